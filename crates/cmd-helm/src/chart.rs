@@ -88,7 +88,7 @@ impl Chart {
     }
 
     pub fn text(&self, field: &str) -> &str {
-        self.metadata[field].as_str().unwrap_or_default()
+        self.metadata[field].text()
     }
 
     pub fn name(&self) -> &str {
@@ -148,7 +148,7 @@ fn checked(mut metadata: Value) -> Result<Value, String> {
     if !metadata["apiVersion"].is_string() {
         metadata["apiVersion"] = "v1".into();
     }
-    let [name, version, kind] = ["name", "version", "type"].map(|field| metadata[field].as_str().unwrap_or_default());
+    let [name, version, kind] = ["name", "version", "type"].map(|field| metadata[field].text());
     for (field, text, is_valid) in
         [("name", name, !name.contains('/')), ("version", version, version::numbers(version).is_some())]
     {

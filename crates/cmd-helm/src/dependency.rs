@@ -43,10 +43,6 @@ fn folder(cli: &Cli) -> &str {
     cli.args().first().map_or(".", String::as_str)
 }
 
-fn text<'a>(value: &'a Value, field: &str) -> &'a str {
-    value[field].as_str().unwrap_or_default()
-}
-
 fn list(cli: &Cli) -> Result<(), Failure> {
     let chart = directory(&cli.process, &cli.process.path(folder(cli))).and_then(Chart::of).map_err(Failure::plain)?;
     if chart.dependencies().is_empty() {
@@ -55,14 +51,14 @@ fn list(cli: &Cli) -> Result<(), Failure> {
     }
     let mut table = Table::new(&["NAME", "VERSION", "REPOSITORY", "STATUS"], 80);
     for one in chart.dependencies() {
-        let (name, range) = (text(one, "name"), text(one, "version"));
+        let (name, range) = (one["name"].text(), one["version"].text());
         let status = match chart.charts.iter().find(|below| below.name() == name) {
             None => "missing",
             Some(below) if version::fits(below.text("version"), range) != Some(true) => "wrong version",
             Some(_) if chart.file(&format!("charts/{name}/Chart.yaml")).is_some() => "unpacked",
             Some(_) => "ok",
         };
-        table.row(&[name, range, text(one, "repository"), status]);
+        table.row(&[name, range, one["repository"].text(), status]);
     }
     cli.println(table.text());
     Ok(())
@@ -89,7 +85,7 @@ pub async fn fetch(cli: &Cli, folder: &str, is_locked: bool) -> Result<(), Failu
     let wanted = chart.dependencies();
     let lock = chart.file("Chart.lock").and_then(|text| values::parse(&text).ok()).unwrap_or_default();
     let locked = lock["dependencies"].as_array().filter(|_| is_locked);
-    if locked.is_some_and(|locked| digest(wanted, locked) != text(&lock, "digest")) {
+    if locked.is_some_and(|locked| digest(wanted, locked) != lock["digest"].text()) {
         let words = "the lock file (Chart.lock) is out of sync with the dependencies file (Chart.yaml).";
         return Err(Failure::plain(format!("{words} Please update the dependencies")));
     }
@@ -99,17 +95,17 @@ pub async fn fetch(cli: &Cli, folder: &str, is_locked: bool) -> Result<(), Failu
     cli.println(format_args!("Saving {} charts", wanted.len()));
     let (mut entries, mut archives) = (Vec::new(), Vec::new());
     for one in locked.map_or(wanted, Vec::as_slice) {
-        let mut version = text(one, "version").to_owned();
+        let mut version = one["version"].text().to_owned();
         if let Some(below) = download(cli, &at, &chart, one).await? {
             below.text("version").clone_into(&mut version);
             archives.push((format!("charts/{}.tgz", below.title()), below.packed()));
         }
-        entries.push(json!({"name": one["name"], "repository": text(one, "repository"), "version": version}));
+        entries.push(json!({"name": one["name"], "repository": one["repository"].text(), "version": version}));
     }
     cli.println("Deleting outdated charts");
     let is_local = |path: &str| {
-        let local = wanted.iter().filter(|one| text(one, "repository").is_empty());
-        local.map(|one| format!("charts/{}-", text(one, "name"))).any(|start| path.starts_with(&start))
+        let local = wanted.iter().filter(|one| one["repository"].text().is_empty());
+        local.map(|one| format!("charts/{}-", one["name"].text())).any(|start| path.starts_with(&start))
     };
     let is_archive = |path: &str| shell::path::parent(&format!("/{path}")) == "/charts" && path.ends_with(".tgz");
     for (path, _) in chart.files.iter().filter(|(path, _)| is_archive(path) && !is_local(path)) {
@@ -118,7 +114,7 @@ pub async fn fetch(cli: &Cli, folder: &str, is_locked: bool) -> Result<(), Failu
     }
     archives.iter().try_for_each(|(path, content)| repository::write(cli, &format!("{at}/{path}"), content))?;
     let digest = digest(wanted, &entries);
-    if digest == text(&lock, "digest") {
+    if digest == lock["digest"].text() {
         return Ok(());
     }
     let lock =
@@ -128,7 +124,7 @@ pub async fn fetch(cli: &Cli, folder: &str, is_locked: bool) -> Result<(), Failu
 
 /// The chart of a dependency; `None` for one that has no repository and is in `charts` already.
 async fn download(cli: &Cli, at: &str, parent: &Chart, one: &Value) -> Result<Option<Chart>, Failure> {
-    let (name, from, range) = (text(one, "name"), text(one, "repository"), text(one, "version"));
+    let (name, from, range) = (one["name"].text(), one["repository"].text(), one["version"].text());
     if from.is_empty() {
         if !parent.charts.iter().any(|below| below.name() == name) {
             return Err(Failure::plain(format!("directory {at}/charts/{name} not found")));

@@ -31,12 +31,12 @@ pub async fn run(owner: &Owner<'_>, release: &mut Release, event: &str) -> Resul
     all.sort_by_key(|hook| (hook["weight"].as_i64(), hook["name"].as_str().map(str::to_owned)));
     let (mut succeeded, mut result) = (Vec::new(), Ok(()));
     for hook in all.into_iter().filter(|_| !cli.flags.bool("no-hooks")) {
-        let objects = objects(hook["manifest"].as_str().unwrap_or_default());
+        let objects = objects(hook["manifest"].text());
         if has(hook, "before-hook-creation") {
             remove(owner, &objects).await?;
         }
         let began = rfc3339::micros(cli.process.wall_clock());
-        let path = hook["path"].as_str().unwrap_or_default();
+        let path = hook["path"].text();
         owner.create(&objects).await.map_err(|why| why.because(format!("warning: Hook {event} {path} failed: ")))?;
         result = owner.ended(&objects).await.map_err(|why| listed(&[why]));
         let (ended, phase) =

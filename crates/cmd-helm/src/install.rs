@@ -134,7 +134,7 @@ async fn place<'a>(cli: &Cli, name: &'a str, namespace: &'a str, revision: u64) 
     let mut place = local(cli, name, namespace);
     (place.revision, place.versions) = (revision, Vec::new());
     let version = cli.client().await?.get("/version").await?;
-    place.kubernetes = version["gitVersion"].as_str().unwrap_or_default().to_owned();
+    place.kubernetes = version["gitVersion"].text().to_owned();
     for one in cli.discovery().await?.all() {
         let version = one.api_version();
         place.versions.push(format!("{version}/{}", one.kind));

@@ -158,7 +158,7 @@ pub fn show(cli: &Cli, release: &Release, with_manifest: bool) -> Result<(), Fai
         if cli.flags.bool("show-desc") || !cli.flags.text("description").is_empty() {
             out.push_str(&format!("DESCRIPTION: {}\n", release.text("/info/description")));
         }
-        let all = release.0["hooks"].as_array().into_iter().flatten();
+        let all = release.0["hooks"].items().iter();
         let tests: Vec<&Value> = all.filter(|hook| hooks::is_for(hook, "test")).collect();
         if tests.is_empty() {
             out.push_str("TEST SUITE: None\n");
@@ -166,15 +166,15 @@ pub fn show(cli: &Cli, release: &Release, with_manifest: bool) -> Result<(), Fai
         for test in tests.iter().filter(|test| test["last_run"]["phase"].is_string()) {
             let run = &test["last_run"];
             let moment = |field: &str| {
-                let micros = rfc3339::parse_micros(run[field].as_str().unwrap_or_default()).unwrap_or_default();
+                let micros = rfc3339::parse_micros(run[field].text()).unwrap_or_default();
                 ansi(micros)
             };
             out.push_str(&format!(
                 "TEST SUITE:     {}\nLast Started:   {}\nLast Completed: {}\nPhase:          {}\n",
-                test["name"].as_str().unwrap_or_default(),
+                test["name"].text(),
                 moment("started_at"),
                 moment("completed_at"),
-                run["phase"].as_str().unwrap_or_default()
+                run["phase"].text()
             ));
         }
         if spelling::is_debugging(&cli.process) {
@@ -182,14 +182,9 @@ pub fn show(cli: &Cli, release: &Release, with_manifest: bool) -> Result<(), Fai
             out.push_str(&format!("USER-SUPPLIED VALUES:\n{set}\n\nCOMPUTED VALUES:\n{all}\n\n"));
         }
         if with_manifest {
-            let all = release.0["hooks"].as_array().into_iter().flatten();
-            let hooks = all.map(|hook| {
-                format!(
-                    "---\n# Source: {}\n{}\n",
-                    hook["path"].as_str().unwrap_or_default(),
-                    hook["manifest"].as_str().unwrap_or_default()
-                )
-            });
+            let all = release.0["hooks"].items().iter();
+            let hooks =
+                all.map(|hook| format!("---\n# Source: {}\n{}\n", hook["path"].text(), hook["manifest"].text()));
             out.push_str(&format!("HOOKS:\n{}MANIFEST:\n{}\n", hooks.collect::<String>(), release.text("/manifest")));
         }
         let notes = release.text("/info/notes").trim();
@@ -309,8 +304,8 @@ async fn history(cli: &Cli) -> Result<(), Failure> {
 async fn get(cli: &Cli, what: &str) -> Result<(), Failure> {
     let release = named(cli, &format!("get {what}")).await?;
     let hooks = || -> String {
-        let all = release.0["hooks"].as_array().into_iter().flatten();
-        let text = |hook: &Value, field: &str| hook[field].as_str().unwrap_or_default().to_owned();
+        let all = release.0["hooks"].items().iter();
+        let text = |hook: &Value, field: &str| hook[field].text().to_owned();
         all.map(|hook| format!("---\n# Source: {}\n{}\n", text(hook, "path"), text(hook, "manifest"))).collect()
     };
     match what {
@@ -490,11 +485,11 @@ async fn test(cli: &Cli) -> Result<(), Failure> {
     show(cli, &release, false)?;
     if cli.flags.bool("logs") {
         cli.println("");
-        let all = release.0["hooks"].as_array().into_iter().flatten();
+        let all = release.0["hooks"].items().iter();
         for pod in
             all.filter(|hook| hooks::is_for(hook, "test") && hook["kind"] == "Pod" && hook["last_run"].is_object())
         {
-            let name = pod["name"].as_str().unwrap_or_default();
+            let name = pod["name"].text();
             let path = format!("/api/v1/namespaces/{namespace}/pods/{name}/log");
             let log = store.client.call("GET", &path, "*/*", Body::None).await;
             let log = log.map_err(|failure| failure.because(format!("unable to get pod logs for {name}: ")))?;

@@ -23,8 +23,7 @@ pub struct Owner<'a> {
 /// The API version, kind, namespace and name.
 fn identity(object: &Value) -> [&str; 4] {
     let about = &object["metadata"];
-    [&object["apiVersion"], &object["kind"], &about["namespace"], &about["name"]]
-        .map(|one| one.as_str().unwrap_or_default())
+    [&object["apiVersion"], &object["kind"], &about["namespace"], &about["name"]].map(|one| one.text())
 }
 
 /// Whether Helm leaves an object behind instead of deleting it.
@@ -143,7 +142,7 @@ impl Owner<'_> {
             look("annotation", &about["annotations"], NAMESPACE, self.namespace);
             if !faults.is_empty() && !self.cli.flags.bool("take-ownership") {
                 let [_, kind, _, name] = identity(object);
-                let place = about["namespace"].as_str().unwrap_or_default();
+                let place = about["namespace"].text();
                 return Err(Failure::plain(format!(
                     "{kind} {} in namespace {} exists and cannot be imported into the current release: invalid ownership metadata; {}",
                     go_compat::quote(name),

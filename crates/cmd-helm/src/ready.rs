@@ -11,7 +11,7 @@ const LOOK: u64 = 500_000;
 const REVISION: &str = "deployment.kubernetes.io/revision";
 
 fn condition<'a>(live: &'a Value, kind: &str) -> Option<&'a Value> {
-    let mut all = live["status"]["conditions"].as_array().into_iter().flatten();
+    let mut all = live["status"]["conditions"].items().iter();
     all.find(|one| one["type"] == kind && one["status"] == "True")
 }
 
@@ -72,7 +72,7 @@ impl Owner<'_> {
         let deadline = self.deadline();
         for object in objects.iter().filter(|object| matches!(object["kind"].as_str(), Some("Pod" | "Job"))) {
             while let Some(live) = self.live(object).await? {
-                let name = live["metadata"]["name"].as_str().unwrap_or_default();
+                let name = live["metadata"]["name"].text();
                 if live["status"]["phase"] == "Succeeded" || condition(&live, "Complete").is_some() {
                     break;
                 }
@@ -94,7 +94,7 @@ impl Owner<'_> {
         let is_seen = count("observedGeneration") >= about["generation"].as_i64().unwrap_or(0);
         let (wanted, rolling) = (spec["replicas"].as_i64().unwrap_or(1), &spec["updateStrategy"]["rollingUpdate"]);
         let is_set = |list: &Value| list.as_array().is_some_and(|items| !items.is_empty());
-        Ok(match live["kind"].as_str().unwrap_or_default() {
+        Ok(match live["kind"].text() {
             "" => false,
             "Pod" => condition(live, "Ready").is_some(),
             "Deployment" if spec["paused"] == true => true,
@@ -119,8 +119,7 @@ impl Owner<'_> {
             }
             "Job" if self.cli.flags.bool("wait-for-jobs") => match condition(live, "Failed") {
                 Some(_) => {
-                    let [namespace, name] =
-                        ["namespace", "name"].map(|field| about[field].as_str().unwrap_or_default());
+                    let [namespace, name] = ["namespace", "name"].map(|field| about[field].text());
                     return Err(Failure::plain(format!("job is failed: {namespace}/{name}")));
                 }
                 None => condition(live, "Complete").is_some(),
@@ -138,10 +137,8 @@ impl Owner<'_> {
     async fn new_and_ready(&self, deployment: &Value) -> Result<Option<i64>, Failure> {
         let about = &deployment["metadata"];
         let labels = deployment["spec"]["selector"]["matchLabels"].as_object().into_iter().flatten();
-        let pairs: Vec<String> =
-            labels.map(|(key, one)| format!("{key}={}", one.as_str().unwrap_or_default())).collect();
-        let (namespace, query) =
-            (about["namespace"].as_str().unwrap_or_default(), query(&[("labelSelector", &pairs.join(","))]));
+        let pairs: Vec<String> = labels.map(|(key, one)| format!("{key}={}", one.text())).collect();
+        let (namespace, query) = (about["namespace"].text(), query(&[("labelSelector", &pairs.join(","))]));
         let sets =
             self.cli.client().await?.get(&format!("/apis/apps/v1/namespaces/{namespace}/replicasets?{query}")).await?;
         let is_new = |set: &&Value| {
@@ -149,7 +146,7 @@ impl Owner<'_> {
             own["ownerReferences"][0]["uid"] == about["uid"]
                 && own["annotations"][REVISION] == about["annotations"][REVISION]
         };
-        let new = sets["items"].as_array().into_iter().flatten().find(is_new);
+        let new = sets["items"].items().iter().find(is_new);
         Ok(new.map(|set| set["status"]["readyReplicas"].as_i64().unwrap_or(0)))
     }
 }

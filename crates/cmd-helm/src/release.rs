@@ -21,7 +21,7 @@ pub struct Release(pub Value);
 
 impl Release {
     pub fn text(&self, pointer: &str) -> &str {
-        self.0.pointer(pointer).and_then(Value::as_str).unwrap_or_default()
+        self.0.at(pointer).text()
     }
 
     pub fn name(&self) -> &str {
@@ -151,8 +151,7 @@ impl Store {
         let selector = if selector.is_empty() { "owner=helm".to_owned() } else { format!("owner=helm,{selector}") };
         let at = if namespace.is_empty() { "/api/v1/secrets".to_owned() } else { secrets(namespace) };
         let found = self.client.get(&format!("{at}?{}", query(&[("labelSelector", &selector)]))).await?;
-        let mut all: Vec<Release> =
-            found["items"].as_array().into_iter().flatten().filter_map(Release::of_secret).collect();
+        let mut all: Vec<Release> = found["items"].items().iter().filter_map(Release::of_secret).collect();
         all.sort_by(|one, other| {
             let key = |one: &Release| (one.name().to_owned(), one.namespace().to_owned(), one.revision());
             key(one).cmp(&key(other))
@@ -192,7 +191,7 @@ impl Store {
     /// The server rejects the request.
     pub async fn update(&self, release: &Release) -> Result<(), Failure> {
         let secret = release.secret();
-        let name = secret["metadata"]["name"].as_str().unwrap_or_default();
+        let name = secret["metadata"]["name"].text();
         let at = format!("{}/{name}", secrets(release.namespace()));
         self.client.send("PUT", &at, Body::Json(&secret)).await.map(|_| ())
     }

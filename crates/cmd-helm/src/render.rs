@@ -97,11 +97,11 @@ impl Part {
     }
 
     pub fn kind(&self) -> &str {
-        self.object["kind"].as_str().unwrap_or_default()
+        self.object["kind"].text()
     }
 
     pub fn name(&self) -> &str {
-        self.object["metadata"]["name"].as_str().unwrap_or_default()
+        self.object["metadata"]["name"].text()
     }
 }
 

@@ -106,10 +106,6 @@ fn remember(cli: &Cli, all: &[Value]) -> Result<(), Failure> {
     write(cli, &config(cli), yaml::write(&file))
 }
 
-fn text<'a>(value: &'a Value, field: &str) -> &'a str {
-    value[field].as_str().unwrap_or_default()
-}
-
 /// Downloads a page.
 ///
 /// # Errors
@@ -146,7 +142,7 @@ async fn add(cli: &Cli) -> Result<(), Failure> {
     };
     let mut all = known(cli);
     if let Some(old) = all.iter().find(|one| one["name"] == name.as_str()).filter(|_| !cli.flags.bool("force-update")) {
-        if text(old, "url") != url {
+        if old["url"].text() != url {
             return Err(Failure::plain(format!(
                 "repository name ({name}) already exists, please specify a different name"
             )));
@@ -182,7 +178,7 @@ fn list(cli: &Cli) -> Result<(), Failure> {
         return Err(Failure::plain("no repositories to show"));
     }
     let mut table = Table::new(&["NAME", "URL"], usize::MAX);
-    all.iter().for_each(|one| table.row(&[text(one, "name"), text(one, "url")]));
+    all.iter().for_each(|one| table.row(&[one["name"].text(), one["url"].text()]));
     super::print(cli, &shown.into(), || table.text())
 }
 
@@ -225,7 +221,7 @@ async fn update(cli: &Cli) -> Result<(), Failure> {
     for one in
         all.iter().filter(|one| cli.args().is_empty() || cli.args().iter().any(|name| one["name"] == name.as_str()))
     {
-        let (name, url) = (text(one, "name"), text(one, "url"));
+        let (name, url) = (one["name"].text(), one["url"].text());
         match fetch_index(cli, name, url).await {
             Ok(()) => cli.println(format_args!(
                 "...Successfully got an update from the {} chart repository",
@@ -245,7 +241,7 @@ async fn update(cli: &Cli) -> Result<(), Failure> {
 /// The versions of a chart in an index, newest first.
 fn versions(index: &Value, name: &str) -> Vec<Value> {
     let mut all = index["entries"][name].as_array().cloned().unwrap_or_default();
-    all.sort_by(|one, other| by_version(text(other, "version"), text(one, "version")));
+    all.sort_by(|one, other| by_version(other["version"].text(), one["version"].text()));
     all
 }
 
@@ -254,7 +250,7 @@ fn explain_missing(cli: &Cli, index: &Value, wanted: &str) {
     if index["annotations"].get(crate::PARTIAL).is_none() {
         return;
     }
-    let latest = |name: &str| Some(format!("{name} {}", text(versions(index, name).first()?, "version")));
+    let latest = |name: &str| Some(format!("{name} {}", versions(index, name).first()?["version"].text()));
     let all: Vec<String> =
         index["entries"].as_object().into_iter().flatten().filter_map(|(name, _)| latest(name)).collect();
     cli.process.notice(format!(
@@ -272,16 +268,15 @@ fn search(cli: &Cli) -> Result<(), Failure> {
     let (word, range) = (cli.args().join(" ").to_lowercase(), cli.flags.text("version"));
     let mut found = Vec::new();
     for repository in &repositories {
-        let repository = text(repository, "name");
+        let repository = repository["name"].text();
         let Some(index) = read(cli, &index_file(cli, repository)) else { continue };
         for name in index["entries"].as_object().into_iter().flatten().map(|(name, _)| name) {
             let all = versions(&index, name).into_iter();
-            let all = all.filter(|one| range.is_empty() || version::fits(text(one, "version"), range) == Some(true));
+            let all = all.filter(|one| range.is_empty() || version::fits(one["version"].text(), range) == Some(true));
             for one in all.take(if cli.flags.bool("versions") { usize::MAX } else { 1 }) {
                 let full = format!("{repository}/{name}");
-                let keywords: Vec<&str> =
-                    one["keywords"].as_array().into_iter().flatten().filter_map(Value::as_str).collect();
-                let about = format!("{full} {} {}", text(&one, "description"), keywords.join(" ")).to_lowercase();
+                let keywords: Vec<&str> = one["keywords"].texts().collect();
+                let about = format!("{full} {} {}", one["description"].text(), keywords.join(" ")).to_lowercase();
                 if about.contains(&word) {
                     found.push(json!({
                         "name": full, "version": one["version"], "app_version": one["appVersion"],
@@ -292,7 +287,7 @@ fn search(cli: &Cli) -> Result<(), Failure> {
         }
     }
     // The list of a whole repository is incomplete, too.
-    let names = repositories.iter().map(|one| text(one, "name"));
+    let names = repositories.iter().map(|one| one["name"].text());
     for name in names.filter(|name| found.is_empty() || word.is_empty() || *name == word.trim_end_matches('/')) {
         read(cli, &index_file(cli, name)).inspect(|index| explain_missing(cli, index, "another one"));
     }
@@ -305,7 +300,7 @@ fn search(cli: &Cli) -> Result<(), Failure> {
         cli.flags.int("max-col-width").max(4) as usize,
     );
     for one in &found {
-        table.row(&["name", "version", "app_version", "description"].map(|field| text(one, field)));
+        table.row(&["name", "version", "app_version", "description"].map(|field| one[field].text()));
     }
     super::print(cli, &found.into(), || table.text())
 }
@@ -352,14 +347,14 @@ pub async fn of(cli: &Cli, given: &str, name: &str, range: &str) -> Result<Vec<u
         };
         let index = read(cli, &index_file(cli, repository));
         let missing = || Failure::plain("no cached repo found. (try 'helm repo update')");
-        (text(found, "url").to_owned(), wanted.to_owned(), index.ok_or_else(missing)?)
+        (found["url"].text().to_owned(), wanted.to_owned(), index.ok_or_else(missing)?)
     } else {
         let text = get(cli, &format!("{}/index.yaml", given.trim_end_matches('/'))).await?;
         let index = yaml::documents(&String::from_utf8_lossy(&text)).map_err(Failure::plain)?;
         (given.to_owned(), name.to_owned(), index.into_iter().next().unwrap_or_default())
     };
     let fits = |one: &Value| {
-        let own = text(one, "version");
+        let own = one["version"].text();
         range.is_empty() || own == range || version::fits(own, range) == Some(true)
     };
     let Some(found) = versions(&index, &wanted).into_iter().find(fits) else {
@@ -379,7 +374,7 @@ pub async fn of(cli: &Cli, given: &str, name: &str, range: &str) -> Result<Vec<u
         };
         return Err(Failure::plain(format!("{about}{hint}")));
     };
-    let address = found["urls"][0].as_str().unwrap_or_default();
+    let address = found["urls"][0].text();
     let address =
         if address.contains("://") { address.to_owned() } else { format!("{}/{address}", url.trim_end_matches('/')) };
     get(cli, &address).await

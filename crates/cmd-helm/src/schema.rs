@@ -55,10 +55,6 @@ pub fn type_name(value: &Value) -> &'static str {
     }
 }
 
-fn list(value: &Value) -> &[Value] {
-    value.as_array().map_or(&[], Vec::as_slice)
-}
-
 fn quoted(text: &str) -> String {
     let double = go_compat::quote(text);
     format!("'{}'", double[1..double.len() - 1].replace("\\\"", "\"").replace('\'', "\\'"))
@@ -163,9 +159,8 @@ impl Checker<'_> {
     }
 
     fn fields(&self, schema: &Value, value: &Value, place: &str, depth: usize, faults: &mut Vec<String>) {
-        let missing = |names: &Value, plural| {
-            properties(list(names).iter().filter_map(Value::as_str).filter(|name| value.get(name).is_none()), plural)
-        };
+        let missing =
+            |names: &Value, plural| properties(names.texts().filter(|name| value.get(name).is_none()), plural);
         faults.extend(missing(&schema["required"], false).map(|names| fault(place, &format!("missing {names}"), &[])));
         let mut foreign = Vec::new();
         for (key, inner) in value.as_object().into_iter().flatten() {
@@ -216,7 +211,7 @@ impl Checker<'_> {
             faults.push(fault(place, "'not' failed", &[]));
         }
         for word in ["allOf", "anyOf", "oneOf"] {
-            let results: Vec<Option<String>> = list(&schema[word]).iter().map(failure).collect();
+            let results: Vec<Option<String>> = schema[word].items().iter().map(failure).collect();
             let passed: Vec<usize> = (0..results.len()).filter(|at| results[*at].is_none()).collect();
             let causes: Vec<String> = results.into_iter().flatten().collect();
             faults.push(match (word, &passed[..]) {
@@ -240,13 +235,13 @@ fn mismatch(schema: &Value, value: &Value) -> Option<String> {
         return Some("false schema".to_owned());
     }
     let order = ["null", "boolean", "number", "integer", "string", "array", "object"];
-    let is_wanted = |name: &&str| schema["type"] == *name || list(&schema["type"]).iter().any(|one| one == *name);
+    let is_wanted = |name: &&str| schema["type"] == *name || schema["type"].items().iter().any(|one| one == *name);
     let types: Vec<&str> = order.into_iter().filter(is_wanted).collect();
     let is_whole = value.as_f64().is_some_and(|number| number.fract() == 0.0);
     if !(types.is_empty() || types.contains(&type_name(value)) || is_whole && types.contains(&"integer")) {
         return Some(format!("got {}, want {}", type_name(value), types.join(" or ")));
     }
-    let allowed = schema.get("const").map_or(list(&schema["enum"]), std::slice::from_ref);
+    let allowed = schema.get("const").map_or(schema["enum"].items(), std::slice::from_ref);
     match allowed {
         _ if allowed.iter().any(|one| with_whole_numbers(one) == *value) => None,
         [] => None,

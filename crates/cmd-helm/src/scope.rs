@@ -100,7 +100,7 @@ fn record(json: &Json, texts: &str, more: Vec<(&str, Value)>) -> Value {
         "url" => "URL".to_owned(),
         _ => tag[..1].to_uppercase() + &tag[1..],
     };
-    let texts = texts.split(' ').map(|tag| (field(tag), json[tag].as_str().unwrap_or_default().into()));
+    let texts = texts.split(' ').map(|tag| (field(tag), json[tag].text().into()));
     Value::map(Shape::Struct(&METADATA), texts.chain(more.into_iter().map(|(name, one)| (name.to_owned(), one))))
 }
 
@@ -118,9 +118,8 @@ fn record_as_json(record: &Value) -> Json {
 }
 
 fn metadata(json: &Json, is_root: bool) -> Value {
-    let each = |list: &Json, of: Of, convert: &dyn Fn(&Json) -> Value| {
-        Value::list_of(of, list.as_array().into_iter().flatten().map(convert))
-    };
+    let each =
+        |list: &Json, of: Of, convert: &dyn Fn(&Json) -> Value| Value::list_of(of, list.items().iter().map(convert));
     let texts = |list: &Json| each(list, Of::Texts, &|one| one.into());
     let dependency = |one: &Json| {
         let imports = each(&one["import-values"], Of::Any, &|one| one.into());

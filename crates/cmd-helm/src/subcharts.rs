@@ -8,10 +8,6 @@ use crate::version;
 /// The most charts that aliases can make of one.
 const MOST: usize = 1_000;
 
-fn list(value: &Value) -> &[Value] {
-    value.as_array().map_or(&[], Vec::as_slice)
-}
-
 fn at<'a>(values: &'a Value, path: &str) -> Option<&'a Value> {
     path.split('.').try_fold(values, |value, key| value.get(key))
 }
@@ -31,7 +27,7 @@ pub fn fill_in(values: &mut Value, defaults: &Value, keeps_nulls: bool) {
 impl Chart {
     /// The dependencies in `Chart.yaml`.
     pub fn dependencies(&self) -> &[Value] {
-        list(&self.metadata["dependencies"])
+        self.metadata["dependencies"].items()
     }
 
     /// The chart for these values: with subcharts under their aliases, without disabled ones, and with imported values.
@@ -81,7 +77,7 @@ impl Chart {
             return Ok(());
         }
         let is_meant = |chart: &Chart, one: &Value| {
-            let range = one["version"].as_str().unwrap_or_default();
+            let range = one["version"].text();
             one["name"] == chart.name() && version::fits(chart.text("version"), range) == Some(true)
         };
         let all = std::mem::take(&mut self.charts);
@@ -117,8 +113,8 @@ impl Chart {
         }
         let (mut values, mut imported) = (self.coalesce(json!({}), true)?, json!({}));
         for one in self.dependencies() {
-            for entry in list(&one["import-values"]) {
-                let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
+            for entry in one["import-values"].items() {
+                let text = |value: &Value| value.text().to_owned();
                 let (child, parent) = match entry.as_str() {
                     Some(name) => (format!("exports.{name}"), String::new()),
                     None => (text(&entry["child"]), text(&entry["parent"])),
@@ -146,8 +142,8 @@ impl Chart {
 
 /// The first condition that has a value decides. Otherwise one true tag is enough.
 fn is_enabled(dependency: &Value, values: &Value, path: &str) -> bool {
-    let mut conditions = dependency["condition"].as_str().unwrap_or_default().trim().split(',');
-    let tags = list(&dependency["tags"]).iter().filter_map(|tag| values["tags"].get(tag.as_str()?)?.as_bool());
+    let mut conditions = dependency["condition"].text().trim().split(',');
+    let tags = dependency["tags"].items().iter().filter_map(|tag| values["tags"].get(tag.as_str()?)?.as_bool());
     let condition = conditions.find_map(|condition| at(values, &format!("{path}{condition}"))?.as_bool());
     condition.or(tags.max()).unwrap_or(true)
 }

@@ -22,7 +22,7 @@ const REMOVED: [(&str, &str); 5] = [
 
 /// Checks the API version of a document (`validateSupportedVersion`).
 fn check_version(document: &Value) -> Result<(), String> {
-    let version = document["apiVersion"].as_str().unwrap_or_default();
+    let version = document["apiVersion"].text();
     if !version.starts_with("kubeadm.k8s.io/") || [CURRENT, DEPRECATED].contains(&version) {
         return Ok(());
     }
@@ -40,7 +40,7 @@ fn check_version(document: &Value) -> Result<(), String> {
 
 /// The error for a document with an unknown kind or version.
 fn unknown(document: &Value) -> String {
-    let text = |field: &str| quote(document[field].as_str().unwrap_or_default());
+    let text = |field: &str| quote(document[field].text());
     format!(
         "no kind {} is registered for version {} in scheme \
          \"k8s.io/kubernetes/cmd/kubeadm/app/apis/kubeadm/scheme/scheme.go:42\"",
@@ -104,8 +104,8 @@ impl File {
     pub fn parse(text: &str) -> Result<Self, String> {
         let mut file = Self::default();
         for document in yaml::documents(text)?.into_iter().filter(|document| !document.is_null()) {
-            let version = document["apiVersion"].as_str().unwrap_or_default().to_owned();
-            let kind = document["kind"].as_str().unwrap_or_default().to_owned();
+            let version = document["apiVersion"].text().to_owned();
+            let kind = document["kind"].text().to_owned();
             check_version(&document)?;
             match (kind.as_str(), version.split_once('/').map_or("", |(group, _)| group)) {
                 ("ClusterConfiguration", "kubeadm.k8s.io") => file.cluster = document,
@@ -145,7 +145,7 @@ pub fn arguments(component: &Value) -> Vec<(String, String)> {
 
 /// The texts in a list.
 pub fn texts(list: &Value) -> Vec<String> {
-    list.as_array().into_iter().flatten().filter_map(|text| text.as_str().map(str::to_owned)).collect()
+    list.items().iter().filter_map(|text| text.as_str().map(str::to_owned)).collect()
 }
 
 /// The settings that differ between clusters.

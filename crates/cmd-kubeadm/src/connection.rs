@@ -65,7 +65,7 @@ pub fn with(cli: &Cli, session: Session) -> Result<Rc<Client>, Failure> {
 /// The server rejects the request.
 pub async fn put(client: &Client, path: &str, object: &json::Value) -> Result<(), Failure> {
     use kube_client::client::Body;
-    let name = object["metadata"]["name"].as_str().unwrap_or_default();
+    let name = object["metadata"]["name"].text();
     let mut tries = 0;
     loop {
         let put = match client.send("POST", path, Body::Json(object)).await {

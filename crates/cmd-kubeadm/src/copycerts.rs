@@ -102,7 +102,7 @@ pub async fn download(cli: &Cli, client: &Client, key: &str) -> Result<(), Failu
     })?;
     let mut found = Vec::new();
     for name in SHARED {
-        let text = secret["data"][name.replace('/', "-")].as_str().unwrap_or_default();
+        let text = secret["data"][name.replace('/', "-")].text();
         let sealed = STANDARD.decode(text).unwrap_or_default();
         let content = open(&key, &sealed).ok_or_else(|| {
             let why = "error decoding secret data with provided key: cipher: message authentication failed";
@@ -154,7 +154,7 @@ pub fn missing(cli: &Cli) -> Option<&'static str> {
 
 /// The value of a field in the configuration of `kubeadm-config`.
 pub fn setting(config_map: &Value, path: &[&str]) -> String {
-    let text = config_map["data"]["ClusterConfiguration"].as_str().unwrap_or_default();
+    let text = config_map["data"]["ClusterConfiguration"].text();
     let document = yaml::documents(text).unwrap_or_default().into_iter().next().unwrap_or_default();
-    path.iter().fold(&document, |at, key| &at[*key]).as_str().unwrap_or_default().to_owned()
+    path.iter().fold(&document, |at, key| &at[*key]).text().to_owned()
 }

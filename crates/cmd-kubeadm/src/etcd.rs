@@ -38,7 +38,7 @@ impl<'a> Etcd<'a> {
         let path = "/api/v1/namespaces/kube-system/pods?labelSelector=component%3Detcd%2Ctier%3Dcontrol-plane";
         let pods = client.get(path).await?;
         let url = |pod: &json::Value| pod["metadata"]["annotations"][ANNOTATION].as_str().map(str::to_owned);
-        let mut endpoints: Vec<String> = pods["items"].as_array().into_iter().flatten().filter_map(url).collect();
+        let mut endpoints: Vec<String> = pods["items"].items().iter().filter_map(url).collect();
         endpoints.sort();
         match endpoints.is_empty() {
             true => Err(Failure::plain("could not retrieve the list of etcd endpoints")),

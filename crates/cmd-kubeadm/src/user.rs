@@ -38,7 +38,7 @@ async fn user(cli: &Cli) -> Result<(), Failure> {
     let file = match cli.flags.text("config") {
         "" => {
             let config = client(cli)?.get("/api/v1/namespaces/kube-system/configmaps/kubeadm-config").await?;
-            File::parse(config["data"]["ClusterConfiguration"].as_str().unwrap_or_default()).map_err(Failure::plain)?
+            File::parse(config["data"]["ClusterConfiguration"].text()).map_err(Failure::plain)?
         }
         path => File::read(cli, &read(path)?)?,
     };

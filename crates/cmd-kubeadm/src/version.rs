@@ -18,7 +18,7 @@ pub static VERSION_COMMAND: Command =
 fn version(cli: &Cli) -> Result<(), Failure> {
     let release = super::release(cli);
     let own = kube_api::BUILD.info(&release, false);
-    let text = |field: &str| own[field].as_str().unwrap_or_default().to_owned();
+    let text = |field: &str| own[field].text().to_owned();
     match cli.flags.text("output") {
         "" => {
             let fields = [

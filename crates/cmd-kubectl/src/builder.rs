@@ -206,7 +206,7 @@ pub async fn list(
         let bytes = client.call("GET", &path, accept, Body::None).await;
         let bytes = bytes.map_err(|failure| unable_to_list(failure, resource, wanted))?;
         let part: Value = json::from_slice(&bytes).map_err(Failure::plain)?;
-        page = part["metadata"]["continue"].as_str().unwrap_or_default().to_owned();
+        page = part["metadata"]["continue"].text().to_owned();
         whole = Some(match whole {
             None => part,
             Some(mut whole) => {
@@ -227,12 +227,12 @@ pub async fn list(
 fn unable_to_list(failure: Failure, resource: &Resource, wanted: &Wanted) -> Failure {
     match failure {
         Failure::Status(mut status) if status["reason"] == "Timeout" && status["details"].is_null() => {
-            let message = status["message"].as_str().unwrap_or_default();
+            let message = status["message"].text();
             status["message"] = format!("{message} (get {})", resource.qualified()).into();
             Failure::Status(status)
         }
         Failure::Status(mut status) if matches!(status["reason"].as_str(), Some("BadRequest" | "NotFound")) => {
-            let mut message = status["message"].as_str().unwrap_or_default().to_owned();
+            let mut message = status["message"].text().to_owned();
             // If the server's response contains only a status code, client-go adds the request to the message.
             if status["details"].is_null() && message.ends_with("the requested resource") {
                 message = format!("{message} (get {})", resource.qualified());
@@ -330,7 +330,7 @@ pub async fn named_missing<T>(client: &Client, namespace: &str, found: Result<T,
 /// The objects of a list, each with its API version and kind.
 pub fn of_list(resource: &Rc<Resource>, mut list: Value) -> Vec<Info> {
     let api_version = list["apiVersion"].clone();
-    let kind = list["kind"].as_str().unwrap_or_default().trim_end_matches("List").to_owned();
+    let kind = list["kind"].text().trim_end_matches("List").to_owned();
     let Some(items) = list.get_mut("items").and_then(Value::as_array_mut) else { return Vec::new() };
     let items = std::mem::take(items).into_iter();
     items
@@ -339,7 +339,7 @@ pub fn of_list(resource: &Rc<Resource>, mut list: Value) -> Vec<Info> {
             if let (Some(fields), Value::Object(item)) = (object.as_object_mut(), item) {
                 fields.extend(item);
             }
-            let text = |field: &str| object["metadata"][field].as_str().unwrap_or_default().to_owned();
+            let text = |field: &str| object["metadata"][field].text().to_owned();
             let (namespace, name) = (text("namespace"), text("name"));
             Info { resource: resource.clone(), namespace, name, object, source: String::new() }
         })

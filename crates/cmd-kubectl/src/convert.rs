@@ -70,7 +70,7 @@ async fn convert(cli: &Cli) -> Result<(), Failure> {
 
 /// An object in the current version of its kind, with the defaults of its old version.
 fn converted(mut object: Value, wanted: &str) -> Result<Value, String> {
-    let text = |field: &str| object[field].as_str().unwrap_or_default().to_owned();
+    let text = |field: &str| object[field].text().to_owned();
     let (old, kind) = (text("apiVersion"), text("kind"));
     let unknown = |version: &str| format!("no kind {kind:?} is registered for version {version:?}");
     let group = old.rsplit_once('/').map_or("", |(group, _)| group);

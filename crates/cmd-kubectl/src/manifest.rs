@@ -234,7 +234,7 @@ fn flatten(object: Value, source: &str, is_checked: bool, found: &mut Vec<Docume
         }
     }
     if object["kind"].as_str().is_some_and(|kind| kind.ends_with("List")) && object["items"].is_array() {
-        for item in object["items"].as_array().into_iter().flatten() {
+        for item in object["items"].items() {
             flatten(item.clone(), source, is_checked, found, failures);
         }
         return;
@@ -245,9 +245,9 @@ fn flatten(object: Value, source: &str, is_checked: bool, found: &mut Vec<Docume
 /// A document with its resource and namespace. With `--local`, these come only from the document.
 async fn info(cli: &Cli, document: Document) -> Result<Info, Failure> {
     let Document { mut object, source } = document;
-    let (api_version, kind) = (text(&object, "apiVersion"), text(&object, "kind"));
-    let name = object["metadata"]["name"].as_str().unwrap_or_default().to_owned();
-    let own = object["metadata"]["namespace"].as_str().unwrap_or_default().to_owned();
+    let (api_version, kind) = (object["apiVersion"].text().to_owned(), object["kind"].text().to_owned());
+    let name = object["metadata"]["name"].text().to_owned();
+    let own = object["metadata"]["namespace"].text().to_owned();
     let is_local = cli.flags.bool("local");
     let found = if is_local { None } else { cli.discovery().await?.of_kind(&api_version, &kind).await? };
     // `auth reconcile` skips kinds that it does not handle, even if the server does not know them.
@@ -285,8 +285,4 @@ async fn info(cli: &Cli, document: Document) -> Result<Info, Failure> {
     }
     object["metadata"]["namespace"] = namespace.clone().into();
     Ok(Info { resource, namespace, name, object, source })
-}
-
-fn text(object: &Value, field: &str) -> String {
-    object[field].as_str().unwrap_or_default().to_owned()
 }

@@ -1,6 +1,6 @@
 //! The add-ons that both tools install, from the built-in manifests of their projects.
 
-use crate::cluster::{feed, get, items, kubectl};
+use crate::cluster::{feed, get, kubectl};
 use shell::Process;
 
 /// An add-on that works here.
@@ -76,7 +76,7 @@ impl Addon {
         feed(process, &["kubectl", "apply", "-f", "-"], self.manifest(process).await?.as_bytes()).await?;
         if self.name == CLASS.name {
             let classes = get(process, &["storageclasses"]).await?;
-            if !items(&classes["items"]).any(|class| class["metadata"]["annotations"][DEFAULT_CLASS] == "true") {
+            if !classes["items"].items().iter().any(|class| class["metadata"]["annotations"][DEFAULT_CLASS] == "true") {
                 kubectl(process, &["annotate", self.object[0], &format!("{DEFAULT_CLASS}=true")]).await?;
             }
         }

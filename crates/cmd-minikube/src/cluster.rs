@@ -16,16 +16,6 @@ pub struct Node {
     pub is_control_plane: bool,
 }
 
-/// A text in an object; empty if there is none.
-pub fn text(value: &Value) -> &str {
-    value.as_str().unwrap_or_default()
-}
-
-/// The items of a list; none if it is no list.
-pub fn items(value: &Value) -> impl Iterator<Item = &Value> {
-    value.as_array().into_iter().flatten()
-}
-
 /// A word that a shell reads unchanged.
 pub fn quoted(word: &str) -> String {
     format!("'{}'", word.replace('\'', "'\\''"))
@@ -77,16 +67,16 @@ pub async fn get(process: &Process, words: &[&str]) -> Result<Value, String> {
 pub async fn nodes(process: &Process) -> Result<Vec<Node>, String> {
     let node = |node: &Value| {
         let status = &node["status"];
-        let internal = items(&status["addresses"]).find(|address| address["type"] == "InternalIP");
+        let internal = status["addresses"].items().iter().find(|address| address["type"] == "InternalIP");
         Node {
-            name: text(&node["metadata"]["name"]).to_owned(),
-            address: internal.map_or("", |address| text(&address["address"])).to_owned(),
-            version: text(&status["nodeInfo"]["kubeletVersion"]).to_owned(),
+            name: node["metadata"]["name"].text().to_owned(),
+            address: internal.map_or("", |address| address["address"].text()).to_owned(),
+            version: status["nodeInfo"]["kubeletVersion"].text().to_owned(),
             is_control_plane: !node["metadata"]["labels"][CONTROL_PLANE].is_null(),
         }
     };
     let found = get(process, &["nodes"]).await.and_then(|list| {
-        let mut all: Vec<Node> = items(&list["items"]).map(node).collect();
+        let mut all: Vec<Node> = list["items"].items().iter().map(node).collect();
         all.sort_by_key(|node| (!node.is_control_plane, node.name.len()));
         if all.is_empty() { Err("the cluster has no nodes".to_owned()) } else { Ok(all) }
     });
@@ -116,7 +106,7 @@ pub async fn add_context(process: &Process, name: &str) -> Result<(), String> {
     let config = kubectl(process, &["config", "view", "--minify", "-o", "json"]).await?;
     let config = json::from_str(&config).unwrap_or_default();
     let current = &config["contexts"][0]["context"];
-    let [cluster, user] = ["cluster", "user"].map(|key| format!("--{key}={}", text(&current[key])));
+    let [cluster, user] = ["cluster", "user"].map(|key| format!("--{key}={}", current[key].text()));
     kubectl(process, &["config", "set-context", name, &cluster, &user, "--namespace=default"]).await?;
     kubectl(process, &["config", "use-context", name]).await.map(drop)
 }

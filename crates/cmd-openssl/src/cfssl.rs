@@ -115,12 +115,12 @@ fn generate(tool: &Tool, description: &Value, options: &Options) -> Result<(Priv
     // All keys here are RSA keys.
     let key = keys::generate(size, tool.process.random()).ok_or("no key could be made")?;
     let mut subject = String::new();
-    let names = description["names"].as_array().into_iter().flatten();
+    let names = description["names"].items().iter();
     for (kind, value) in names.filter_map(Value::as_object).flatten() {
-        subject.push_str(&format!("/{kind}={}", value.as_str().unwrap_or_default()));
+        subject.push_str(&format!("/{kind}={}", value.text()));
     }
-    subject.push_str(&format!("/CN={}", description["CN"].as_str().unwrap_or_default()));
-    let hosts = description["hosts"].as_array().into_iter().flatten().filter_map(Value::as_str);
+    subject.push_str(&format!("/CN={}", description["CN"].text()));
+    let hosts = description["hosts"].texts();
     let hosts = options.value("--hostname").map_or_else(|| hosts.collect(), |hosts| hosts.split(',').collect());
     let request = certificate::request(certificate::name(&subject)?, &key, names_of(hosts).into_iter().collect());
     log(tool, "encoded CSR");
@@ -162,7 +162,7 @@ fn with_profile(
     profile: &Value,
     options: &Options,
 ) -> Result<String, String> {
-    let usages: Vec<&str> = profile["usages"].as_array().into_iter().flatten().filter_map(Value::as_str).collect();
+    let usages: Vec<&str> = profile["usages"].texts().collect();
     let mut lines = vec![format!("basicConstraints=critical,CA:{}", profile["ca_constraint"]["is_ca"] == true)];
     for (kind, start) in [("keyUsage", "critical"), ("extendedKeyUsage", "")] {
         let own =

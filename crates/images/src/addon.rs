@@ -220,7 +220,7 @@ impl<'a> Api<'a> {
         let body = self.call("GET", &kind.path(), None).await;
         let body = body.inspect_err(|failure| self.log_watch_failure(kind, true, failure)).ok()?;
         let mut list: Value = json::from_slice(&body).unwrap_or_default();
-        let version = list["metadata"]["resourceVersion"].as_str().unwrap_or_default();
+        let version = list["metadata"]["resourceVersion"].text();
         let target = format!("{}?watch=true&resourceVersion={version}&timeoutSeconds={WATCH}", kind.path());
         let watch = self.call("GET", &target, None);
         let object = |mut item: Value| {

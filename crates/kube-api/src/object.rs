@@ -99,7 +99,7 @@ impl Object {
 
     /// The string at a JSON pointer such as `/metadata/name`; empty if there is none.
     pub fn text(&self, pointer: &str) -> &str {
-        self.pointer(pointer).and_then(Value::as_str).unwrap_or_default()
+        self.at(pointer).text()
     }
 
     /// The number at a JSON pointer; `None` if there is none.
@@ -114,7 +114,7 @@ impl Object {
 
     /// The list at a JSON pointer; empty if there is none.
     pub fn list(&self, pointer: &str) -> &[Value] {
-        self.pointer(pointer).and_then(Value::as_array).map_or(&[], Vec::as_slice)
+        self.at(pointer).items()
     }
 
     /// The fields of the object at a JSON pointer; `None` if there is none.
@@ -123,7 +123,7 @@ impl Object {
     }
 
     pub fn kind(&self) -> &str {
-        self["kind"].as_str().unwrap_or_default()
+        self["kind"].text()
     }
 
     fn meta(&self) -> &Meta {

@@ -67,10 +67,6 @@ fn state<'a>(status: &'a Value, which: &str) -> Option<&'a Value> {
     status["state"].get(which).filter(|state| state.is_object())
 }
 
-fn text<'a>(value: &'a Value, field: &str) -> &'a str {
-    value[field].as_str().unwrap_or_default()
-}
-
 /// The reason for a container that ended without one: `Signal:9`, `ExitCode:1`.
 fn ending(terminated: &Value) -> String {
     match terminated["signal"].as_i64() {
@@ -131,7 +127,7 @@ pub fn summary(object: &Object) -> Summary {
 fn init_containers(object: &Object, found: &mut Summary) -> bool {
     let total = object.list("/spec/initContainers").len();
     for (at, status) in object.list("/status/initContainerStatuses").iter().enumerate() {
-        let sidecar = is_sidecar(object, text(status, "name"));
+        let sidecar = is_sidecar(object, status["name"].text());
         found.restarts += status["restartCount"].as_i64().unwrap_or(0);
         found.last_restart = found.last_restart.max(restarted(status));
         match (state(status, "terminated"), state(status, "waiting")) {
@@ -141,14 +137,14 @@ fn init_containers(object: &Object, found: &mut Summary) -> bool {
                 continue;
             }
             (Some(terminated), _) => {
-                let why = match text(terminated, "reason") {
+                let why = match terminated["reason"].text() {
                     "" => ending(terminated),
                     reason => reason.to_owned(),
                 };
                 found.reason = format!("Init:{why}");
             }
-            (_, Some(waiting)) if !matches!(text(waiting, "reason"), "" | "PodInitializing") => {
-                found.reason = format!("Init:{}", text(waiting, "reason"));
+            (_, Some(waiting)) if !matches!(waiting["reason"].text(), "" | "PodInitializing") => {
+                found.reason = format!("Init:{}", waiting["reason"].text());
             }
             _ => found.reason = format!("Init:{at}/{total}"),
         }
@@ -159,7 +155,7 @@ fn init_containers(object: &Object, found: &mut Summary) -> bool {
 
 fn containers(object: &Object, found: &mut Summary) {
     // Restarts of finished init containers do not count, but those of sidecars do.
-    let sidecar = |status: &&Value| is_sidecar(object, text(status, "name"));
+    let sidecar = |status: &&Value| is_sidecar(object, status["name"].text());
     let initial = object.list("/status/initContainerStatuses").iter().filter(sidecar);
     (found.restarts, found.last_restart) = initial.fold((0, None), |(restarts, last), status| {
         (restarts + status["restartCount"].as_i64().unwrap_or(0), last.max(restarted(status)))
@@ -168,10 +164,10 @@ fn containers(object: &Object, found: &mut Summary) {
     for status in object.list("/status/containerStatuses").iter().rev() {
         found.restarts += status["restartCount"].as_i64().unwrap_or(0);
         found.last_restart = found.last_restart.max(restarted(status));
-        let waiting = state(status, "waiting").map_or("", |waiting| text(waiting, "reason"));
+        let waiting = state(status, "waiting").map_or("", |waiting| waiting["reason"].text());
         match (waiting, state(status, "terminated")) {
             ("", Some(terminated)) => {
-                found.reason = match text(terminated, "reason") {
+                found.reason = match terminated["reason"].text() {
                     "" => ending(terminated),
                     reason => reason.to_owned(),
                 };

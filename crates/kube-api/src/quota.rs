@@ -84,7 +84,7 @@ impl<'a> Measure<'a> {
         match self {
             Self::Objects { .. } => 1_000,
             Self::Containers { which, resource } => {
-                let of_list = |list: &str| spec[list].as_array().into_iter().flatten();
+                let of_list = |list: &str| spec[list].items().iter();
                 let amount = |container: &Value| of(&container["resources"][which][resource]);
                 let first = of_list("initContainers").map(amount).max().unwrap_or(0);
                 match &spec["resources"][which][resource] {
@@ -130,8 +130,8 @@ pub fn covers(quota: &Object, object: &Value) -> bool {
     let exists = |scope: &Value| matches_scope(scope, "Exists", &[], object);
     quota.list("/spec/scopes").iter().all(exists)
         && quota.list("/spec/scopeSelector/matchExpressions").iter().all(|one| {
-            let values = one["values"].as_array().map_or(&[][..], Vec::as_slice);
-            matches_scope(&one["scopeName"], one["operator"].as_str().unwrap_or_default(), values, object)
+            let values = one["values"].items();
+            matches_scope(&one["scopeName"], one["operator"].text(), values, object)
         })
 }
 
@@ -143,7 +143,7 @@ fn matches_scope(scope: &Value, operator: &str, values: &[Value], object: &Value
         let class = class.as_str().filter(|class| !class.is_empty());
         set_based(operator, class, values)
     };
-    let scope = scope.as_str().unwrap_or_default();
+    let scope = scope.text();
     if spec["accessModes"].is_array() {
         // While a volume is changed, its claim has two classes.
         let classes = [
@@ -172,7 +172,7 @@ fn matches_scope(scope: &Value, operator: &str, values: &[Value], object: &Value
 /// Whether one of a pod's affinity terms selects pods in other namespaces.
 fn has_foreign_affinity(affinity: &Value) -> bool {
     let mut terms = ["podAffinity", "podAntiAffinity"].into_iter().flat_map(|kind| {
-        let list = |list: &str| affinity[kind][list].as_array().into_iter().flatten();
+        let list = |list: &str| affinity[kind][list].items().iter();
         let preferred = list("preferredDuringSchedulingIgnoredDuringExecution").map(|term| &term["podAffinityTerm"]);
         list("requiredDuringSchedulingIgnoredDuringExecution").chain(preferred)
     });

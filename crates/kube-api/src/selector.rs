@@ -145,9 +145,9 @@ pub fn matches(pairs: &Value, labels: Option<&Labels>) -> bool {
 
 /// Whether labels match a requirement of `matchExpressions`, in a label selector or a node selector.
 pub fn expression(expression: &Value, labels: Option<&Labels>) -> bool {
-    let text = |field: &str| expression[field].as_str().unwrap_or_default();
+    let text = |field: &str| expression[field].text();
     let value = labels.and_then(|labels| labels.get(text("key"))).and_then(Value::as_str);
-    set_based(text("operator"), value, expression["values"].as_array().map_or(&[], Vec::as_slice))
+    set_based(text("operator"), value, expression["values"].items())
 }
 
 /// Whether a value matches an operator and its values.
@@ -189,11 +189,11 @@ pub fn show_labels(labels: &Value) -> String {
 /// Formats a label selector on one line (`metav1.FormatLabelSelector`).
 pub fn show(selector: &Value) -> String {
     let expression = |one: &Value| {
-        let key = one["key"].as_str().unwrap_or_default();
-        let mut values: Vec<&str> = one["values"].as_array().into_iter().flatten().filter_map(Value::as_str).collect();
+        let key = one["key"].text();
+        let mut values: Vec<&str> = one["values"].texts().collect();
         values.sort_unstable();
         let values = values.join(",");
-        let text = match one["operator"].as_str().unwrap_or_default() {
+        let text = match one["operator"].text() {
             "In" => format!("{key} in ({values})"),
             "NotIn" => format!("{key} notin ({values})"),
             "Exists" => key.to_owned(),
@@ -201,7 +201,7 @@ pub fn show(selector: &Value) -> String {
         };
         (key.to_owned(), text)
     };
-    let expressions = selector["matchExpressions"].as_array().into_iter().flatten().map(expression);
+    let expressions = selector["matchExpressions"].items().iter().map(expression);
     listed(pairs(&selector["matchLabels"]).chain(expressions).collect())
 }
 

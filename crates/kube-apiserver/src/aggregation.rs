@@ -72,7 +72,7 @@ pub(super) fn find_backend(cache: &Cache, namespace: &str, name: &str, port: &st
     let service = cache.get(&format!("/registry/services/specs/{namespace}/{name}"))?;
     let number = Some(port.parse::<u64>().unwrap_or(0));
     let named = service.list("/spec/ports").iter().find(|port| port["port"].as_u64() == number);
-    let port = named.map_or(port, |one| one["name"].as_str().unwrap_or_default());
+    let port = named.map_or(port, |one| one["name"].text());
     let prefix = format!("/registry/endpointslices/{namespace}/");
     let slices = cache.range(&prefix, "").map(|(_, slice)| slice);
     let mut slices = slices.filter(|slice| slice.label("kubernetes.io/service-name") == Some(name));

@@ -28,10 +28,6 @@ pub(super) enum Stage {
     ResponseComplete,
 }
 
-fn list<'a>(rule: &'a Value, field: &str) -> impl Iterator<Item = &'a str> + Clone {
-    rule[field].as_array().map_or(&[][..], Vec::as_slice).iter().filter_map(Value::as_str)
-}
-
 /// Whether a list is empty, or contains the word.
 fn is_empty_or_contains<'a>(mut list: impl Iterator<Item = &'a str> + Clone, word: &str) -> bool {
     list.clone().next().is_none() || list.any(|known| known == word)
@@ -52,19 +48,19 @@ pub(super) fn groups(user: &User) -> impl Iterator<Item = &str> {
 /// Whether a rule applies to a request (`pkg/audit/policy/checker.go`).
 fn matches_rule(rule: &Value, attributes: &Attributes) -> bool {
     let sender = sender(attributes.user);
-    let mut wanted = list(rule, "userGroups");
+    let mut wanted = rule["userGroups"].texts();
     let is_member = wanted.clone().next().is_none() || wanted.any(|group| groups(sender).any(|known| known == group));
-    if !is_empty_or_contains(list(rule, "users"), &sender.name)
+    if !is_empty_or_contains(rule["users"].texts(), &sender.name)
         || !is_member
-        || !is_empty_or_contains(list(rule, "verbs"), attributes.verb)
+        || !is_empty_or_contains(rule["verbs"].texts(), attributes.verb)
     {
         return false;
     }
-    let paths = list(rule, "nonResourceURLs");
-    let resources = rule["resources"].as_array().map_or(&[][..], Vec::as_slice);
-    if list(rule, "namespaces").next().is_some() || !resources.is_empty() {
+    let paths = rule["nonResourceURLs"].texts();
+    let resources = rule["resources"].items();
+    if rule["namespaces"].texts().next().is_some() || !resources.is_empty() {
         return attributes.path.is_empty()
-            && is_empty_or_contains(list(rule, "namespaces"), attributes.namespace)
+            && is_empty_or_contains(rule["namespaces"].texts(), attributes.namespace)
             && (resources.is_empty() || resources.iter().any(|resource| matches_resource(resource, attributes)));
     }
     let is_path = |pattern: &str| match pattern.strip_suffix('*') {
@@ -75,7 +71,7 @@ fn matches_rule(rule: &Value, attributes: &Attributes) -> bool {
 }
 
 fn matches_resource(rule: &Value, attributes: &Attributes) -> bool {
-    if rule["group"].as_str().unwrap_or_default() != attributes.group {
+    if rule["group"].text() != attributes.group {
         return false;
     }
     let fits = |name: &str| match name.split_once('/') {
@@ -87,8 +83,8 @@ fn matches_resource(rule: &Value, attributes: &Attributes) -> bool {
                 || (part == "*" && resource == attributes.resource)
         }
     };
-    let mut resources = list(rule, "resources");
-    is_empty_or_contains(list(rule, "resourceNames"), attributes.name)
+    let mut resources = rule["resources"].texts();
+    is_empty_or_contains(rule["resourceNames"].texts(), attributes.name)
         && (resources.clone().next().is_none() || resources.any(fits))
 }
 
@@ -104,14 +100,14 @@ impl Audit {
         let policy = yaml::documents(&String::from_utf8_lossy(text));
         let policy = policy.map_err(|why| failed(format!("failed decoding: {why}: from file {path}")))?;
         let policy = policy.into_iter().next().unwrap_or_default();
-        let rules = policy["rules"].as_array().map_or(&[][..], Vec::as_slice);
+        let rules = policy["rules"].items();
         if rules.is_empty() {
             return Err(failed(format!("loaded illegal policy with 0 rules: from file {path}")));
         }
         let level = |rule: &Value| rule["level"].as_str().is_some_and(|level| LEVELS.contains(&level));
         if let Some(at) = rules.iter().position(|rule| !level(rule)) {
             let known = LEVELS.map(|level| format!("{level:?}")).join(", ");
-            let found = rules[at]["level"].as_str().unwrap_or_default();
+            let found = rules[at]["level"].text();
             let why = format!("rules[{at}].level: Unsupported value: {found:?}: supported values: {known}");
             return Err(failed(format!("{why}: from file {path}")));
         }
@@ -128,10 +124,10 @@ impl Audit {
         if self.path.is_none() {
             return 0;
         }
-        let mut rules = self.policy["rules"].as_array().into_iter().flatten();
+        let mut rules = self.policy["rules"].items().iter();
         let Some(rule) = rules.find(|rule| matches_rule(rule, attributes)) else { return 0 };
         let stage = format!("{stage:?}");
-        if list(&self.policy, "omitStages").chain(list(rule, "omitStages")).any(|omitted| omitted == stage) {
+        if self.policy["omitStages"].texts().chain(rule["omitStages"].texts()).any(|omitted| omitted == stage) {
             return 0;
         }
         LEVELS.iter().position(|level| rule["level"] == *level).unwrap_or(0)

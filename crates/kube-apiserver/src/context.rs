@@ -35,7 +35,7 @@ impl Context<'_> {
         for path in ["spec", "template.spec", "spec.template.spec", "spec.jobTemplate.spec.template.spec"] {
             let spec = path.split('.').fold(object, |parent, name| &parent[name]);
             for list in ["containers", "initContainers", "ephemeralContainers"] {
-                let all = spec[list].as_array().into_iter().flatten().enumerate();
+                let all = spec[list].items().iter().enumerate();
                 for (at, _) in all.filter(|(_, container)| container["securityContext"]["privileged"] == true) {
                     faults.forbidden(
                         &format!("{path}.{list}[{at}].securityContext.privileged"),

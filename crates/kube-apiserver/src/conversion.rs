@@ -106,12 +106,12 @@ impl Call {
             return Err(match result["message"].as_str().filter(|message| !message.is_empty()) {
                 Some(message) => format!("failed: {message}"),
                 None => {
-                    let status = result["status"].as_str().unwrap_or_default();
+                    let status = result["status"].text();
                     format!("failed: response.result.status was '{status}', not 'Success'")
                 }
             });
         }
-        let all = response["convertedObjects"].as_array().map_or(&[][..], Vec::as_slice);
+        let all = response["convertedObjects"].items();
         if all.len() != self.objects.len() {
             return Err(format!("returned {} objects, expected {}", all.len(), self.objects.len()));
         }

@@ -32,7 +32,7 @@ fn resources_of(definition: &Object) -> Vec<Resource> {
     let (group, plural) = (definition.text("/spec/group").to_owned(), names("plural"));
     let resource = |version: &Value| Resource {
         group: group.clone().into(),
-        version: version["name"].as_str().unwrap_or_default().to_owned().into(),
+        version: version["name"].text().to_owned().into(),
         plural: plural.clone().into(),
         singular: names("singular"),
         kind: names("kind").into(),

@@ -73,8 +73,8 @@ impl Encryption {
         let config = yaml::documents(&String::from_utf8_lossy(text)).map_err(undecoded)?;
         let config = config.into_iter().next().unwrap_or_default();
         if config["kind"] != "EncryptionConfiguration" {
-            let kind = config["kind"].as_str().unwrap_or_default();
-            let version = config["apiVersion"].as_str().unwrap_or_default();
+            let kind = config["kind"].text();
+            let version = config["apiVersion"].text();
             return Err(undecoded(format!("no kind {kind:?} is registered for version {version:?}")));
         }
         let rules = config["resources"].as_array().cloned().unwrap_or_default();
@@ -173,7 +173,7 @@ fn keys(cipher: &(&str, &[usize], &str, usize), settings: &Value, place: &str) -
         let place = format!("{place}.{name}.keys[{at}]");
         let title = key["name"].as_str().filter(|title| !title.is_empty());
         let title = title.ok_or_else(|| format!("{place}.name: Required value: name must be specified"))?;
-        let secret = key["secret"].as_str().unwrap_or_default();
+        let secret = key["secret"].text();
         let secret = STANDARD
             .decode(secret)
             .map_err(|_| format!("{place}.secret: Invalid value: \"REDACTED\": secret must be base64 encoded"))?;

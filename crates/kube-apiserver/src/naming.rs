@@ -18,7 +18,7 @@ const NAMES: [&[(&str, &str)]; 2] = [
 
 /// A name, or each name in a list.
 fn each(names: &Value) -> impl Iterator<Item = &Value> {
-    names.as_array().into_iter().flatten().chain(Some(names).filter(|name| name.is_string()))
+    names.items().iter().chain(Some(names).filter(|name| name.is_string()))
 }
 
 /// The names that a definition gets, and the reason and message of the last conflict.

@@ -79,7 +79,7 @@ impl Plugins {
         let failed = |why: String| format!("failed to read plugin config: {why}");
         let config = path.map_or(Ok(Value::Null), read).map_err(failed)?;
         let settings = |name: &str| {
-            let mut own = config["plugins"].as_array().into_iter().flatten();
+            let mut own = config["plugins"].items().iter();
             let own = own.find(|plugin| plugin["name"] == name).cloned().unwrap_or_default();
             let Some(file) = own["path"].as_str() else { return Ok(own["configuration"].clone()) };
             // A path is relative to the file that contains it.
@@ -104,7 +104,7 @@ impl Plugins {
             return Err(initialize("no config specified".into()));
         };
         let backend = read(kubeconfig).map_err(initialize)?;
-        let server = backend["clusters"][0]["cluster"]["server"].as_str().unwrap_or_default();
+        let server = backend["clusters"][0]["cluster"]["server"].text();
         self.images = Some((server.to_owned(), policy["defaultAllow"] == true));
         Ok(())
     }

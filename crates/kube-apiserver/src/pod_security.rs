@@ -29,7 +29,7 @@ impl Settings {
             defaults.push((name.to_string(), value.to_owned()));
         }
         let [namespaces, users, runtime_classes] = ["namespaces", "usernames", "runtimeClasses"].map(|list| {
-            let all = config["exemptions"][list].as_array().into_iter().flatten();
+            let all = config["exemptions"][list].items().iter();
             all.filter_map(Value::as_str).map(str::to_owned).collect::<Vec<_>>()
         });
         Ok(Self { defaults, namespaces, users, runtime_classes })

@@ -22,7 +22,7 @@ impl Paths {
             return Some(Self { replicas: replicas.into(), status: status.into(), selector: "/spec/selector".into() });
         }
         let paths = custom::subresource(cache, resource, "scale")?;
-        let pointer = |field: &str| paths[field].as_str().unwrap_or_default().replace('.', "/");
+        let pointer = |field: &str| paths[field].text().replace('.', "/");
         let selector = pointer("labelSelectorPath");
         Some(Self { replicas: pointer("specReplicasPath"), status: pointer("statusReplicasPath"), selector })
     }
@@ -34,8 +34,7 @@ pub(crate) fn scale_of(object: &Object, paths: &Paths) -> Object {
     let labels = match selector.map(|selector| selector.get("matchLabels").unwrap_or(selector)) {
         Some(Value::String(text)) => text.to_string(),
         Some(Value::Object(labels)) => {
-            let pairs: Vec<_> =
-                labels.iter().map(|(key, value)| format!("{key}={}", value.as_str().unwrap_or_default())).collect();
+            let pairs: Vec<_> = labels.iter().map(|(key, value)| format!("{key}={}", value.text())).collect();
             pairs.join(",")
         }
         _ => String::new(),

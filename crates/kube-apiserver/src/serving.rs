@@ -51,7 +51,7 @@ impl Serving {
             Some(path) => authentication(invocation, path)?["anonymous"].clone(),
             None => Value::Null,
         };
-        let conditions = anonymous["conditions"].as_array().into_iter().flatten();
+        let conditions = anonymous["conditions"].items().iter();
         let anonymous_paths: Vec<String> =
             conditions.filter_map(|one| one["path"].as_str().map(str::to_owned)).collect();
         let is_enabled = anonymous.is_object().then(|| anonymous["enabled"] == true);
@@ -115,8 +115,7 @@ fn authentication(invocation: &Invocation, path: &str) -> Result<Value, String> 
     let failed = |why: String| format!("failed to load authentication configuration from file {path:?}: {why}");
     let text = String::from_utf8_lossy(invocation.read(path).map_err(failed)?);
     let config = yaml::documents(&text).map_err(failed)?.into_iter().next().unwrap_or_default();
-    let (kind, version) =
-        (config["kind"].as_str().unwrap_or_default(), config["apiVersion"].as_str().unwrap_or_default());
+    let (kind, version) = (config["kind"].text(), config["apiVersion"].text());
     if kind != "AuthenticationConfiguration" || !version.starts_with("apiserver.config.k8s.io/v1") {
         return Err(failed(format!("no kind {kind:?} is registered for version {version:?}")));
     }

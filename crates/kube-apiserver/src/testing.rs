@@ -391,10 +391,7 @@ impl World {
     /// Lists the names of objects.
     pub fn names(&mut self, resource: &str, namespace: &str) -> Vec<String> {
         let list = self.call(request(Verb::List, resource, namespace, "", Value::Null)).expect("a list");
-        list.list("/items")
-            .iter()
-            .map(|item| item["metadata"]["name"].as_str().unwrap_or_default().to_owned())
-            .collect()
+        list.list("/items").iter().map(|item| item["metadata"]["name"].text().to_owned()).collect()
     }
 }
 

@@ -322,7 +322,7 @@ fn discovered(world: &mut World, target: &str) -> Vec<Value> {
     let kind = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList";
     let answer = world.http("GET", target, &[("accept", kind)], "");
     let list: Value = json::from_slice(&answer.body).expect("JSON");
-    let versions = list["items"].as_array().into_iter().flatten().filter_map(|group| group["versions"].as_array());
+    let versions = list["items"].items().iter().filter_map(|group| group["versions"].as_array());
     versions.flatten().filter_map(|version| version["resources"].as_array()).flatten().cloned().collect()
 }
 
@@ -346,9 +346,7 @@ fn discovery_lists_each_resource_once_and_the_kinds_of_its_subresources() {
             .filter_map(|resource| resource["subresources"].as_array());
         let kind = parts.flatten().find(|one| one["subresource"] == part).map(|one| one["responseKind"].clone());
         let kind = kind.unwrap_or_default();
-        [&kind["group"], &kind["version"], &kind["kind"]]
-            .map(|word| word.as_str().unwrap_or_default().to_owned())
-            .join(" ")
+        [&kind["group"], &kind["version"], &kind["kind"]].map(|word| word.text().to_owned()).join(" ")
     };
     assert_eq!(part("serviceaccounts", "token"), "authentication.k8s.io v1 TokenRequest");
     assert_eq!(part("deployments", "scale"), "autoscaling v1 Scale");
@@ -425,7 +423,7 @@ fn status_of_a_rejected_request_contains_its_reason() {
     let mut reason = |method: &str, target: &str, body: &str| {
         let answer = world.http(method, target, &[], body);
         let status: Value = json::from_slice(&answer.body).expect("JSON");
-        (answer.status, status["reason"].as_str().unwrap_or_default().to_owned())
+        (answer.status, status["reason"].text().to_owned())
     };
     let pods = "/api/v1/namespaces/default/pods";
     assert_eq!(reason("GET", &format!("{pods}/nope"), ""), (404, "NotFound".into()));

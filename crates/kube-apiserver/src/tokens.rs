@@ -151,7 +151,7 @@ pub(super) fn user(cache: &Cache, keys: &Keys, token: &str, audience: &str, now:
     if claims["exp"].as_i64()? <= now || !claims["aud"].as_array()?.iter().any(|known| known == audience) {
         return None;
     }
-    let id = format!("JTI={}", claims["jti"].as_str().unwrap_or_default());
+    let id = format!("JTI={}", claims["jti"].text());
     let claims = &claims["kubernetes.io"];
     let namespace = claims["namespace"].as_str()?;
     let name = claims["serviceaccount"]["name"].as_str()?;

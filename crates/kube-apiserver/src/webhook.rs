@@ -30,7 +30,7 @@ impl WebhookClient<'_> {
     pub(super) fn url(&self) -> String {
         let place = match self.service() {
             Some((namespace, name, path, port)) => format!("https://{name}.{namespace}.svc:{port}/{path}"),
-            None => self.config["url"].as_str().unwrap_or_default().to_owned(),
+            None => self.config["url"].text().to_owned(),
         };
         format!("{place}?timeout={}s", self.timeout)
     }
@@ -46,7 +46,7 @@ impl WebhookClient<'_> {
         let line = line.ok_or("http: server gave HTTP response to HTTPS client")?;
         let shown = Certificate::read(line.as_bytes()).ok_or("remote error: tls: internal error")?;
         let wrong = |why: String| format!("tls: failed to verify certificate: {why}");
-        let bundle = STANDARD.decode(self.config["caBundle"].as_str().unwrap_or_default());
+        let bundle = STANDARD.decode(self.config["caBundle"].text());
         shown.check_issuer(&Certificate::read_all(&bundle.unwrap_or_default()), Usage::Server).map_err(wrong)?;
         let name = self.service().map(|(namespace, name, ..)| format!("{name}.{namespace}.svc")).unwrap_or_default();
         shown.check_host(&name).map_err(wrong)
@@ -100,7 +100,7 @@ pub(super) struct Webhook {
 
 impl Webhook {
     pub(super) fn name(&self) -> &str {
-        self.hook["name"].as_str().unwrap_or_default()
+        self.hook["name"].text()
     }
 
     /// Applies the failure policy of a webhook that could not be called.

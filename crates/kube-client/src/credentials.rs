@@ -19,7 +19,7 @@ const HINT: &str = "It looks like you are trying to use a client-go credential p
 /// # Errors
 /// The configuration is incomplete, the plugin fails, or its output is invalid.
 pub async fn fetch(process: &Process, user: &str, exec: &Value) -> Result<Value, Failure> {
-    let text = |field: &str| exec[field].as_str().unwrap_or_default();
+    let text = |field: &str| exec[field].text();
     let (command, version) = (text("command"), text("apiVersion"));
     let missing = |what: &str| {
         let words = format!("{what} must be specified for {user} to use exec authentication plugin");
@@ -43,13 +43,13 @@ pub async fn fetch(process: &Process, user: &str, exec: &Value) -> Result<Value,
     }
     super::kuberc::check_plugin(process, command).map_err(failed)?;
     let mut env = process.env.clone();
-    for variable in exec["env"].as_array().into_iter().flatten() {
-        let part = |field: &str| variable[field].as_str().unwrap_or_default().to_owned();
+    for variable in exec["env"].items() {
+        let part = |field: &str| variable[field].text().to_owned();
         env.insert(part("name"), part("value"));
     }
     let info = json!({"kind": "ExecCredential", "apiVersion": version, "spec": {"interactive": interactive}});
     env.insert("KUBERNETES_EXEC_INFO".to_owned(), info.to_string());
-    let arguments = exec["args"].as_array().into_iter().flatten().filter_map(Value::as_str).map(str::to_owned);
+    let arguments = exec["args"].texts().map(str::to_owned);
     let words = std::iter::once(command.to_owned()).chain(arguments).collect();
     let stdin = if interactive { process.stdin.clone() } else { Reader::null() };
     let (reader, writer) = pipe();
@@ -67,7 +67,7 @@ pub async fn fetch(process: &Process, user: &str, exec: &Value) -> Result<Value,
     }
     let words = "decoding stdout: couldn't get version/kind; json parse error";
     let answer: Value = json::from_slice(&output).map_err(|error| failed(format!("{words}: {error}")))?;
-    let given = answer["apiVersion"].as_str().unwrap_or_default();
+    let given = answer["apiVersion"].text();
     if given != version || !given.starts_with(GROUP) {
         let words = format!("exec plugin is configured to use API version {version}, plugin returned version {given}");
         return Err(failed(words));

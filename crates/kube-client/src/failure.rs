@@ -47,7 +47,7 @@ impl Failure {
     /// The reason in the `Status`; empty for other errors.
     pub fn reason(&self) -> &str {
         match self {
-            Self::Status(status) => status["reason"].as_str().unwrap_or_default(),
+            Self::Status(status) => status["reason"].text(),
             _ => "",
         }
     }
@@ -75,7 +75,7 @@ impl Failure {
     pub fn while_doing(self, verb: &str, source: &str) -> Self {
         match self {
             Self::Status(mut status) => {
-                let message = status["message"].as_str().unwrap_or_default();
+                let message = status["message"].text();
                 status["message"] = format!("error when {verb} {}: {message}", go_compat::quote(source)).into();
                 Self::Status(status)
             }
@@ -120,7 +120,7 @@ impl Failure {
 
     fn standard(&self) -> String {
         match self {
-            Self::Status(status) => match status["reason"].as_str().unwrap_or_default() {
+            Self::Status(status) => match status["reason"].text() {
                 "Unauthorized" => format!("error: You must be logged in to the server ({})", self.text()),
                 "" => format!("Error from server: {}", self.text()),
                 reason => format!("Error from server ({reason}): {}", self.text()),
@@ -141,16 +141,16 @@ impl Failure {
 
 fn invalid(status: &Value) -> String {
     let details = &status["details"];
-    let message = status["message"].as_str().unwrap_or_default();
+    let message = status["message"].text();
     let mut causes: Vec<String> = Vec::new();
-    for cause in details["causes"].as_array().into_iter().flatten() {
-        let field = cause["field"].as_str().unwrap_or_default();
-        let line = format!("{field}: {}", cause["message"].as_str().unwrap_or_default());
+    for cause in details["causes"].items() {
+        let field = cause["field"].text();
+        let line = format!("{field}: {}", cause["message"].text());
         if !causes.contains(&line) {
             causes.push(line);
         }
     }
-    let (kind, name) = (details["kind"].as_str().unwrap_or_default(), details["name"].as_str().unwrap_or_default());
+    let (kind, name) = (details["kind"].text(), details["name"].text());
     let subject = match (kind, name) {
         ("", "") if !message.is_empty() && causes.is_empty() => format!("The request is invalid: {message}"),
         ("", "") => "The request is invalid".to_owned(),

@@ -75,7 +75,7 @@ impl KubeConfig {
         let mut merged = json!({"apiVersion": "v1", "kind": "Config"});
         for (part, _) in PARTS {
             let mut all: Vec<Value> = Vec::new();
-            for item in files.iter().flat_map(|(_, value)| value[part].as_array().into_iter().flatten()) {
+            for item in files.iter().flat_map(|(_, value)| value[part].items().iter()) {
                 if !all.iter().any(|known| known["name"] == item["name"]) {
                     all.push(item.clone());
                 }
@@ -120,9 +120,7 @@ impl KubeConfig {
     pub fn resolve(&mut self) {
         for (part, field) in [PARTS[0], PARTS[2]] {
             for item in self.merged[part].as_array_mut().into_iter().flatten() {
-                let is_in = |file: &Value| {
-                    file[part].as_array().into_iter().flatten().any(|known| known["name"] == item["name"])
-                };
+                let is_in = |file: &Value| file[part].items().iter().any(|known| known["name"] == item["name"]);
                 let Some((own, _)) = self.files.iter().find(|(_, file)| is_in(file)) else { continue };
                 for name in ["certificate-authority", "client-certificate", "client-key"] {
                     let path = item[field].get(name).and_then(Value::as_str).filter(|path| !path.is_empty());
@@ -142,7 +140,7 @@ impl KubeConfig {
     }
 
     pub fn current(&self) -> &str {
-        self.merged["current-context"].as_str().unwrap_or_default()
+        self.merged["current-context"].text()
     }
 
     /// The current context.
@@ -178,12 +176,10 @@ impl KubeConfig {
 /// The headers that request another user's permissions, from flags or else from the user in the configuration.
 fn impersonation(flags: &Flags, user_name: &str, user: &Value) -> Result<Vec<(String, String)>, Failure> {
     let pick = |flag: &str| match flags.text(flag) {
-        "" => user[flag].as_str().unwrap_or_default().to_owned(),
+        "" => user[flag].text().to_owned(),
         given => given.to_owned(),
     };
-    let texts = |value: &Value| -> Vec<String> {
-        value.as_array().into_iter().flatten().filter_map(Value::as_str).map(str::to_owned).collect()
-    };
+    let texts = |value: &Value| -> Vec<String> { value.texts().map(str::to_owned).collect() };
     let pair = |pair: String| match pair.split_once('=') {
         Some((key, value)) => (key.to_owned(), value.to_owned()),
         None => (pair, String::new()),
@@ -255,7 +251,7 @@ impl Session {
         let missing = RefCell::new(Vec::new());
         let file = |value: &Value, flag: &str| -> Option<Vec<u8>> {
             let name = match flags.text(flag) {
-                "" => value[flag].as_str().unwrap_or_default(),
+                "" => value[flag].text(),
                 given => given,
             };
             if let Some(data) = value[format!("{flag}-data")].as_str().filter(|_| !flags.changed(flag)) {
@@ -305,20 +301,15 @@ impl Session {
             all => return Err(Failure::Words(format!("Error in configuration: \n* {}", all.join("\n* ")))),
         }
         let token = match flags.text("token") {
-            "" => user["token"].as_str().unwrap_or_default(),
+            "" => user["token"].text(),
             given => given,
         };
         if !token.is_empty() {
             headers.push(("authorization".to_owned(), format!("Bearer {token}")));
         }
-        let name =
-            if flags.changed("username") { flags.text("username") } else { user["username"].as_str().unwrap_or("") };
+        let name = if flags.changed("username") { flags.text("username") } else { user["username"].text() };
         if !name.is_empty() {
-            let word = if flags.changed("password") {
-                flags.text("password")
-            } else {
-                user["password"].as_str().unwrap_or("")
-            };
+            let word = if flags.changed("password") { flags.text("password") } else { user["password"].text() };
             headers.push(("authorization".to_owned(), format!("Basic {}", STANDARD.encode(format!("{name}:{word}")))));
         }
         let identified = !headers.is_empty() || certificate.is_some();
@@ -380,5 +371,5 @@ fn subject(pem: &[u8]) -> Option<String> {
     let fields: Value = json::from_slice(&bytes).ok()?;
     let subject = fields["subject"].as_str()?;
     let subject = if subject.contains('=') { subject.to_owned() } else { format!("CN={subject}") };
-    Some(format!("{subject},issuer={}", fields["issuer"].as_str().unwrap_or_default()))
+    Some(format!("{subject},issuer={}", fields["issuer"].text()))
 }

@@ -32,7 +32,7 @@ pub fn applied(root: &'static Command, process: &Process) -> Result<Vec<String>,
         list(&alias[field]).iter().filter_map(Value::as_str).map(str::to_owned).collect()
     };
     let at = words.iter().position(|word| word == name).unwrap_or(0);
-    let command = alias["command"].as_str().unwrap_or_default().split_whitespace().map(str::to_owned);
+    let command = alias["command"].text().split_whitespace().map(str::to_owned);
     let command: Vec<String> = command.chain(texts("prependArgs")).collect();
     words.splice(at..=at, command);
     words.extend(texts("appendArgs"));
@@ -43,7 +43,7 @@ pub fn applied(root: &'static Command, process: &Process) -> Result<Vec<String>,
 /// Prepends flags that the command line does not contain.
 fn set(root: &'static Command, words: &mut Vec<String>, options: &[Value]) {
     let given = find(root, words).flags();
-    let text = |option: &Value, field: &str| option[field].as_str().unwrap_or_default().to_owned();
+    let text = |option: &Value, field: &str| option[field].text().to_owned();
     let missing = |option: &&Value| !given.as_ref().is_ok_and(|flags| flags.changed(&text(option, "name")));
     let flags = options.iter().filter(missing).map(|o| format!("--{}={}", text(o, "name"), text(o, "default")));
     words.splice(0..0, flags.collect::<Vec<_>>());
@@ -129,7 +129,7 @@ pub fn check_plugin(process: &Process, command: &str) -> Result<(), String> {
     let all = found.ok().flatten().map(|(_, all)| all).unwrap_or_default();
     let Some(preferences) = all.iter().find(is_known) else { return Ok(()) };
     let listed = preferences["credentialPluginAllowlist"].as_array();
-    match (preferences["credentialPluginPolicy"].as_str().unwrap_or_default(), listed) {
+    match (preferences["credentialPluginPolicy"].text(), listed) {
         ("" | "AllowAll", None) => Ok(()),
         ("DenyAll", None) => {
             Err(format!("plugin {} not allowed: policy set to \"DenyAll\"", go_compat::quote(command)))
@@ -178,9 +178,9 @@ fn unknown(preferences: &Value) -> Vec<String> {
     };
     check(preferences, "", &TOP);
     for (field, known) in [("aliases", &ALIAS[..]), ("defaults", &["command", "options"])] {
-        for (i, one) in preferences[field].as_array().into_iter().flatten().enumerate() {
+        for (i, one) in preferences[field].items().iter().enumerate() {
             check(one, &format!("{field}[{i}]."), known);
-            for (j, option) in one["options"].as_array().into_iter().flatten().enumerate() {
+            for (j, option) in one["options"].items().iter().enumerate() {
                 check(option, &format!("{field}[{i}].options[{j}]."), &["name", "default"]);
             }
         }

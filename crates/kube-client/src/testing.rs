@@ -42,7 +42,7 @@ impl Server {
             ("GET", "/api") => (200, groups(true)),
             ("GET", "/apis") => (200, groups(false)),
             ("POST", path) => {
-                let name = body["metadata"]["name"].as_str().unwrap_or_default();
+                let name = body["metadata"]["name"].text();
                 if !rehearsed {
                     objects.insert(format!("{path}/{name}"), body.clone());
                 }

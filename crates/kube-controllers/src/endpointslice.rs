@@ -80,7 +80,7 @@ fn sync(view: &mut View, key: &str) -> Plan {
         };
         let is_same = slice.as_endpoint_slice().endpoints().as_slice() == remaining.as_slice()
             && *slice.object_meta().labels().json() == labels
-            && slice.as_endpoint_slice().ports().as_slice() == ports.as_array().map_or(&[][..], Vec::as_slice);
+            && slice.as_endpoint_slice().ports().as_slice() == ports.items();
         if !is_same {
             calls.push(Call::new(kinds::ENDPOINT_SLICES.update(slice.edit(|slice| {
                 slice["metadata"]["labels"] = labels.clone();

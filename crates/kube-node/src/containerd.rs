@@ -33,7 +33,7 @@ impl Settings {
         if let Some(version) = config["version"].as_i64().filter(|version| *version > 3) {
             return Err(format!("expected containerd config version equal to or less than `3`, got `{version}`"));
         }
-        let mut disabled = config["disabled_plugins"].as_array().into_iter().flatten().filter_map(Value::as_str);
+        let mut disabled = config["disabled_plugins"].texts();
         let plugins = ["io.containerd.cri.v1.runtime", "io.containerd.grpc.v1.cri"];
         let runtimes = plugins.iter().filter_map(|name| config["plugins"][*name]["containerd"]["runtimes"].as_object());
         let kind = |runtime: &Value| runtime["runtime_type"].as_str().unwrap_or(RUNC).to_owned();

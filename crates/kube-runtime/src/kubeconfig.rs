@@ -28,10 +28,6 @@ pub struct Kubeconfig {
     pub credentials: Option<Credentials>,
 }
 
-fn text<'a>(value: &'a Value, field: &str) -> &'a str {
-    value[field].as_str().unwrap_or_default()
-}
-
 /// Parses a file, without looking at its contexts.
 ///
 /// # Errors
@@ -52,8 +48,8 @@ pub fn document(invocation: &Invocation, path: &str) -> Result<Value, String> {
 
 /// A named cluster, context or user; null if there is none.
 fn entry<'a>(file: &'a Value, kind: &str, name: &str) -> &'a Value {
-    let mut all = file[format!("{kind}s")].as_array().into_iter().flatten();
-    all.find(|one| text(one, "name") == name).map_or(&Value::Null, |one| &one[kind])
+    let mut all = file[format!("{kind}s")].items().iter();
+    all.find(|one| one["name"].text() == name).map_or(&Value::Null, |one| &one[kind])
 }
 
 impl Kubeconfig {
@@ -64,15 +60,15 @@ impl Kubeconfig {
     pub fn load(invocation: &Invocation, path: &str) -> Result<Self, String> {
         let file = document(invocation, path)?;
         let invalid = |why: String| format!("invalid configuration: {why}");
-        let current = text(&file, "current-context");
+        let current = file["current-context"].text();
         let context = entry(&file, "context", current);
         if context.is_null() && !current.is_empty() {
             let why = format!("context was not found for specified context: {current}");
             return Err(invalid(format!("[{why}, cluster has no server defined]")));
         }
-        let (cluster_name, user_name) = (text(context, "cluster"), text(context, "user"));
+        let (cluster_name, user_name) = (context["cluster"].text(), context["user"].text());
         let (cluster, user) = (entry(&file, "cluster", cluster_name), entry(&file, "user", user_name));
-        let url = match text(cluster, "server") {
+        let url = match cluster["server"].text() {
             _ if cluster.is_null() => return Err(EMPTY.into()),
             "" => return Err(invalid(format!("no server found for cluster {cluster_name:?}"))),
             url => {
@@ -82,7 +78,7 @@ impl Kubeconfig {
         let folder = path.rsplit_once('/').map_or(".", |(folder, _)| folder);
         let pem = |of: &Value, owner: &str, field: &str| {
             let what = field.replace("client-certificate", "client-cert");
-            match (text(of, &format!("{field}-data")), text(of, field)) {
+            match (of[&format!("{field}-data")].text(), of[field].text()) {
                 ("", "") => Ok(None),
                 (data, "") => STANDARD
                     .decode(data.replace('\n', ""))

@@ -43,7 +43,7 @@ fn is_peer(peer: &Value, namespace: &str, traffic: &Traffic) -> bool {
     let address = traffic.address;
     if let Some(range) = peer["ipBlock"]["cidr"].as_str() {
         let except = peer["ipBlock"]["except"].as_array();
-        let is_out = |range: &Value| is_in(address, range.as_str().unwrap_or_default());
+        let is_out = |range: &Value| is_in(address, range.text());
         return is_in(address, range) && !except.is_some_and(|list| list.iter().any(is_out));
     }
     let Some(pod) = traffic.peer else { return false };

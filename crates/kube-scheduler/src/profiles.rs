@@ -52,7 +52,7 @@ impl Default for Profiles {
 
 impl Profile {
     fn read(value: &Value) -> Self {
-        let settings = value["pluginConfig"].as_array().into_iter().flatten();
+        let settings = value["pluginConfig"].items().iter();
         let fit = settings
             .filter(|setting| setting["name"] == "NodeResourcesFit")
             .map(|setting| &setting["args"]["scoringStrategy"])
@@ -76,7 +76,7 @@ impl Profile {
     /// The settings of a plugin at an extension point: its weight if it is enabled, and whether it is disabled.
     fn configured(&self, point: &str, plugin: &str) -> (Option<i64>, bool) {
         let find = |list: &str, names: &[&str]| {
-            let mut all = self.plugins[point][list].as_array().into_iter().flatten();
+            let mut all = self.plugins[point][list].items().iter();
             all.rfind(|plugin_config| plugin_config["name"].as_str().is_some_and(|name| names.contains(&name))).cloned()
         };
         let enabled = find("enabled", &[plugin]).map(|plugin_config| plugin_config["weight"].as_i64().unwrap_or(0));
@@ -140,7 +140,7 @@ impl Profiles {
         }
         let identity = config["clientConnection"]["kubeconfig"].as_str().filter(|path| !path.is_empty());
         let election = &config["leaderElection"];
-        let all: Vec<Profile> = config["profiles"].as_array().into_iter().flatten().map(Profile::read).collect();
+        let all: Vec<Profile> = config["profiles"].items().iter().map(Profile::read).collect();
         for (index, profile) in all.iter().enumerate() {
             if all[..index].iter().any(|other| other.name == profile.name) {
                 return Err(format!("profiles[{index}].schedulerName: Duplicate value: {:?}", profile.name));

@@ -19,7 +19,7 @@ impl<'a, T: Read<'a>> List<'a, T> {
 
     /// The items as JSON.
     pub fn as_slice(self) -> &'a [Value] {
-        items(self.0)
+        self.0.items()
     }
 
     /// A copy of the items, to change and write back.
@@ -49,14 +49,9 @@ impl<'a, T: Read<'a>> List<'a, T> {
     }
 }
 
-#[inline(never)]
-fn items(list: &Value) -> &[Value] {
-    list.as_array().map_or(&[], Vec::as_slice)
-}
-
 impl List<'_, &str> {
     pub fn contains(self, text: &str) -> bool {
-        items(self.0).iter().any(|item| item == text)
+        self.0.items().iter().any(|item| item == text)
     }
 }
 

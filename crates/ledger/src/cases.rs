@@ -55,7 +55,7 @@ fn children(schema: &Value) -> impl Iterator<Item = &Value> {
 
 /// Whether a rule in a schema has a loop, and a list without bounds in its reach.
 fn is_costly(schema: &Value) -> bool {
-    let rules = schema["x-kubernetes-validations"].as_array().into_iter().flatten();
+    let rules = schema["x-kubernetes-validations"].items().iter();
     let loops = rules.filter_map(|rule| rule["rule"].as_str()).any(|rule| LOOPS.iter().any(|name| rule.contains(name)));
     loops && is_unbounded(schema) || children(schema).any(is_costly)
 }

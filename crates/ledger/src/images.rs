@@ -36,9 +36,7 @@ pub(crate) fn of_image(reference: &str) -> Option<String> {
 
 /// The notice for the options of a server that rests. One that runs gives it itself.
 pub(crate) fn of_arguments(container: &Value) -> Option<String> {
-    let list = |field: &str| -> Vec<String> {
-        container[field].as_array().into_iter().flatten().filter_map(Value::as_str).map(str::to_owned).collect()
-    };
+    let list = |field: &str| -> Vec<String> { container[field].texts().map(str::to_owned).collect() };
     let image = container["image"].as_str()?;
     let words = container_api::Command { image, command: &list("command"), args: &list("args"), env: &[] }.words();
     container_api::rest(image, &words, false)?;

@@ -79,7 +79,7 @@ fn of_certificates(disk: &Texts) -> Option<String> {
 
 /// All keys of a document at any depth. Only those without keys inside have a value.
 pub(crate) fn flat(value: &Value) -> Settings {
-    let mut all: Settings = value.as_array().into_iter().flatten().flat_map(flat).collect();
+    let mut all: Settings = value.items().iter().flat_map(flat).collect();
     for (name, value) in value.as_object().into_iter().flatten() {
         let inside = flat(value);
         all.push((name.to_string(), if inside.is_empty() { value.to_string() } else { String::new() }));

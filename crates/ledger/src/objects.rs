@@ -11,7 +11,7 @@ pub fn of_object(object: &Value) -> Vec<String> {
     let mut found = Vec::new();
     let group =
         object["apiVersion"].as_str().and_then(|version| version.split_once('/')).map_or("", |(group, _)| group);
-    let kind = object["kind"].as_str().unwrap_or_default();
+    let kind = object["kind"].text();
     let is_built_in = kube_api::built_in().iter().any(|resource| *resource.group == *group && *resource.kind == *kind);
     match types().name_of(group, kind).filter(|_| is_built_in) {
         Some(name) => walk(name, object, &mut found),
@@ -48,7 +48,7 @@ pub fn of_manifest(text: &str) -> Vec<String> {
         resource.and_then(|resource| kube_api::schema::decode("Warn", &resource, pod.clone(), &Value::Null).ok());
     let unknown = decoded.iter().flat_map(|(_, warnings)| warnings).filter_map(|warning| warning.split('"').nth(1));
     found.extend(unknown.map(|field| crate::spelling::misspelt("a Pod", field, "")));
-    for container in pod["spec"]["containers"].as_array().into_iter().flatten() {
+    for container in pod["spec"]["containers"].items() {
         let lists = ["command", "args"].into_iter().filter_map(|field| container[field].as_array());
         found.extend(settings::of_command_line(&lists.flatten().filter_map(Value::as_str).collect::<Vec<_>>()));
     }

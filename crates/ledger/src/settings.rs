@@ -258,7 +258,7 @@ pub fn of_encryption(text: &str) -> Option<String> {
 
 /// The notices for a ConfigMap in `kube-system`, where kubeadm keeps the settings of components.
 pub(crate) fn of_config_map(object: &Value) -> Vec<String> {
-    let text = |key: &str| object["data"][key].as_str().unwrap_or_default();
+    let text = |key: &str| object["data"][key].text();
     let mut found = [
         of_kubeconfig(text("kubeconfig.conf")),
         of_settings(text("config.conf")),

@@ -123,7 +123,7 @@ fn backend_fails(case: &mut Case, object: &Object, Backend { namespace, name, po
         }
         return true;
     };
-    let named = || Some(ports(&service).iter().find(|one| one.name() == port.as_str().unwrap_or(""))?.port());
+    let named = || Some(ports(&service).iter().find(|one| one.name() == port.text())?.port());
     let Some(number) = port.as_i64().or_else(named).and_then(|number| u16::try_from(number).ok()) else {
         case.about(object, Cause::NoNamedPort { service });
         case.blame(object, SPEC);

@@ -44,6 +44,11 @@ impl Value {
         rest.is_empty().then_some(value)
     }
 
+    /// Like [`pointer`](Self::pointer), but null if there is no such value.
+    pub fn at(&self, pointer: &str) -> &Value {
+        self.pointer(pointer).unwrap_or(&Value::Null)
+    }
+
     pub fn pointer_mut(&mut self, pointer: &str) -> Option<&mut Value> {
         // Without this check, the maps on the way to a missing field would be copied.
         self.pointer(pointer)?;
@@ -143,7 +148,23 @@ impl Value {
         if let Self::Array(items) = self { Some(items) } else { None }
     }
 
-    /// The items of an array; none if the value is anything else.
+    /// The items of an array; none if the value is anything else, like a slice that Go has omitted.
+    pub fn items(&self) -> &[Value] {
+        self.as_array().map_or(&[], Vec::as_slice)
+    }
+
+    /// The strings among the [`items`](Self::items).
+    pub fn texts(&self) -> impl DoubleEndedIterator<Item = &str> + Clone {
+        self.items().iter().filter_map(Value::as_str)
+    }
+
+    /// The string; empty if the value is anything else, like a string that Go has omitted. For a field that is required,
+    /// use [`as_str`](Self::as_str) and report its absence.
+    pub fn text(&self) -> &str {
+        self.as_str().unwrap_or_default()
+    }
+
+    /// Takes the [`items`](Self::items).
     pub fn into_items(self) -> Vec<Value> {
         if let Self::Array(items) = self { items } else { Vec::new() }
     }

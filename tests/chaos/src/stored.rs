@@ -15,7 +15,7 @@ pub struct Object {
 
 impl Object {
     pub fn text(&self, pointer: &str) -> &str {
-        self.value.pointer(pointer).and_then(Value::as_str).unwrap_or_default()
+        self.value.at(pointer).text()
     }
 
     pub fn number(&self, pointer: &str) -> i64 {
@@ -23,7 +23,7 @@ impl Object {
     }
 
     pub fn list(&self, pointer: &str) -> &[Value] {
-        self.value.pointer(pointer).and_then(Value::as_array).map_or(&[], Vec::as_slice)
+        self.value.at(pointer).items()
     }
 
     /// `namespace/name`, or the name of an object without a namespace.

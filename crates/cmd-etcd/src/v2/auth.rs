@@ -77,6 +77,6 @@ impl<'a> AuthService<'a> {
 
 /// The values of a field in all objects of a list.
 pub fn field_of_each(list: &Value, field: &str) -> Vec<String> {
-    let items = list.as_array().into_iter().flatten();
+    let items = list.items().iter();
     items.filter_map(|item| item[field].as_str().map(str::to_owned)).collect()
 }

@@ -52,10 +52,6 @@ impl Member {
     }
 }
 
-fn text(json: &Value, name: &str) -> String {
-    json.get(name).and_then(Value::as_str).unwrap_or_default().to_owned()
-}
-
 fn texts(json: &Value, name: &str) -> Vec<String> {
     let items = json.get(name).and_then(Value::as_array);
     items.into_iter().flatten().filter_map(Value::as_str).map(str::to_owned).collect()
@@ -69,9 +65,9 @@ impl Node {
     fn read(json: &Value) -> Node {
         let nodes = json.get("nodes").and_then(Value::as_array);
         Node {
-            key: text(json, "key"),
+            key: json["key"].text().to_owned(),
             dir: json.get("dir").and_then(Value::as_bool).unwrap_or_default(),
-            value: text(json, "value"),
+            value: json["value"].text().to_owned(),
             nodes: nodes.into_iter().flatten().map(Node::read).collect(),
             has_nodes: nodes.is_some(),
             created_index: number(json, "createdIndex"),
@@ -108,7 +104,7 @@ impl KeyResponse {
         }
         let json: Value = json::from_slice(body).map_err(|_| Failure::InvalidJson)?;
         Ok(KeyResponse {
-            action: text(&json, "action"),
+            action: json["action"].text().to_owned(),
             node: json.get("node").map(Node::read).unwrap_or_default(),
             prev_node: json.get("prevNode").map(Node::read),
             index: head.header("X-Etcd-Index").and_then(|index| index.parse().ok()).unwrap_or_default(),
@@ -149,8 +145,8 @@ fn refusal(body: &[u8]) -> Failure {
     match json::from_slice(body) {
         Ok(json) if json.is_object() => Failure::Refused {
             code: number(&json, "errorCode"),
-            message: text(&json, "message"),
-            cause: text(&json, "cause"),
+            message: json["message"].text().to_owned(),
+            cause: json["cause"].text().to_owned(),
             index: number(&json, "index"),
         },
         _ => Failure::InvalidJson,
@@ -167,8 +163,8 @@ pub fn read_members(body: &[u8]) -> Result<Vec<Member>, Failure> {
 /// One member.
 pub fn read_member(json: &Value) -> Member {
     Member {
-        id: text(json, "id"),
-        name: text(json, "name"),
+        id: json["id"].text().to_owned(),
+        name: json["name"].text().to_owned(),
         peer_urls: texts(json, "peerURLs"),
         client_urls: texts(json, "clientURLs"),
     }
@@ -176,5 +172,5 @@ pub fn read_member(json: &Value) -> Member {
 
 /// The message in an error response.
 pub fn read_message(body: &[u8]) -> String {
-    json::from_slice(body).map(|json| text(&json, "message")).unwrap_or_default()
+    json::from_slice(body).map(|json| json["message"].text().to_owned()).unwrap_or_default()
 }

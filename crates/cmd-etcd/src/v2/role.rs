@@ -62,10 +62,10 @@ async fn remove(context: Context) -> Ended {
 async fn get(context: Context) -> Ended {
     let (mut service, name) = AuthService::with_name(&context, "role name").await?;
     let role = service.ask("GET", &format!("roles/{name}"), None).await?;
-    context.println(format_args!("Role: {}", role["role"].as_str().unwrap_or_default()));
+    context.println(format_args!("Role: {}", role["role"].text()));
     for (title, list) in [("KV Read:", "read"), ("KV Write:", "write")] {
         context.println(title);
-        for pattern in role["permissions"]["kv"][list].as_array().into_iter().flatten().filter_map(Value::as_str) {
+        for pattern in role["permissions"]["kv"][list].texts() {
             context.println(format_args!("\t{pattern}"));
         }
     }

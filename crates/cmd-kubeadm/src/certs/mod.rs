@@ -61,5 +61,5 @@ async fn read_configuration(cli: &Cli, command: &str) -> Result<Value, Failure> 
     }
     cli.println("");
     let config = read.unwrap_or_default();
-    Ok(File::parse(config["data"]["ClusterConfiguration"].as_str().unwrap_or_default()).unwrap_or_default().cluster)
+    Ok(File::parse(config["data"]["ClusterConfiguration"].text()).unwrap_or_default().cluster)
 }

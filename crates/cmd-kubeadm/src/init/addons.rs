@@ -38,7 +38,7 @@ pub async fn install(init: &Init) -> Result<(), Failure> {
 
 /// Whether an object belongs to an addon.
 fn is_of(object: &Value, part: &str) -> bool {
-    let name = object["metadata"]["name"].as_str().unwrap_or_default();
+    let name = object["metadata"]["name"].text();
     match part {
         "coredns" => name.contains("coredns") || name == "kube-dns",
         _ => name.contains("kube-proxy") || name == "kubeadm:node-proxier",

@@ -93,7 +93,7 @@ fn aim_probes(pod: &mut Value, name: &str) {
         "etcd" => "--listen-metrics-urls=",
         _ => "--bind-address=",
     };
-    let words = container["command"].as_array().into_iter().flatten().filter_map(Value::as_str);
+    let words = container["command"].texts();
     let Some(value) = words.filter_map(|word| word.strip_prefix(flag)).next_back().map(str::to_owned) else { return };
     let first = value.split(',').next().unwrap_or_default();
     let (scheme, place) = first.split_once("://").unwrap_or(("https", first));
@@ -136,7 +136,7 @@ fn customize(pod: &mut Value, component: &Value) {
         }
         words[1..].sort_by(|one, other| one.as_str().cmp(&other.as_str()));
     }
-    for volume in component["extraVolumes"].as_array().into_iter().flatten() {
+    for volume in component["extraVolumes"].items() {
         let name = &volume["name"];
         let mut mount = json!({ "mountPath": volume["mountPath"], "name": name });
         if volume["readOnly"] == true {

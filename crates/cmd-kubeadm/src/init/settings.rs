@@ -87,7 +87,7 @@ impl Settings {
     /// The settings of an existing cluster from its stored configuration, for a node that joins or is upgraded.
     pub fn of_cluster(configuration: &str, node: &dyn Node) -> Self {
         let cluster = yaml::documents(configuration).unwrap_or_default().into_iter().next().unwrap_or_default();
-        let text = |pointer: &str| cluster.pointer(pointer).and_then(Value::as_str).unwrap_or_default().to_owned();
+        let text = |pointer: &str| cluster.at(pointer).text().to_owned();
         Self {
             version: text("/kubernetesVersion"),
             name: node.name(),

@@ -55,7 +55,7 @@ impl Joining {
                  shared among control plane instances are provided.\n\n"
             )));
         }
-        let text = config["data"]["ClusterConfiguration"].as_str().unwrap_or_default();
+        let text = config["data"]["ClusterConfiguration"].text();
         let settings = Settings { endpoint, ..Settings::of_cluster(text, &**node) };
         let init = Init::of(cli, node, settings, true);
         init.say("[preflight] Running pre-flight checks before initializing the new control plane instance");

@@ -268,7 +268,7 @@ async fn look(cli: &Cli, settings: &Settings) -> Result<(String, String), (Failu
     let path = "/api/v1/namespaces/kube-public/configmaps/cluster-info?timeout=10s";
     let info = client.get(path).await;
     let info = info.map_err(|failure| early(failure.because("failed to request the cluster-info ConfigMap: ")))?;
-    let content = info["data"]["kubeconfig"].as_str().unwrap_or_default();
+    let content = info["data"]["kubeconfig"].text();
     if content.is_empty() {
         return Err(early(Failure::plain(
             "there is no kubeconfig key in the cluster-info ConfigMap. This API Server isn't set up for token bootstrapping, can't connect",
@@ -288,7 +288,7 @@ async fn look(cli: &Cli, settings: &Settings) -> Result<(String, String), (Failu
     }
     let config = yaml::documents(content).unwrap_or_default().into_iter().next().unwrap_or_default();
     let cluster: &Value = &config["clusters"][0]["cluster"];
-    let data = cluster["certificate-authority-data"].as_str().unwrap_or_default();
+    let data = cluster["certificate-authority-data"].text();
     let authority = kubeconfig::decode(data);
     let hash = cmd_openssl::pin(&authority).unwrap_or_default();
     let known = [&hash, &token::hash_of_content(&authority)];
@@ -299,7 +299,7 @@ async fn look(cli: &Cli, settings: &Settings) -> Result<(String, String), (Failu
         );
         return Err(certain(words));
     }
-    Ok((cluster["server"].as_str().unwrap_or_default().to_owned(), authority))
+    Ok((cluster["server"].text().to_owned(), authority))
 }
 
 /// A client that uses the bootstrap token.

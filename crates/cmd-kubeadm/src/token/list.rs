@@ -23,7 +23,7 @@ async fn list(cli: &Cli) -> Result<(), Failure> {
     let secrets = client(cli)?.get(&path).await;
     let secrets = secrets.map_err(|failure| failure.because("failed to list bootstrap tokens: "))?;
     let mut tokens = Vec::new();
-    for secret in secrets["items"].as_array().into_iter().flatten() {
+    for secret in secrets["items"].items() {
         match Token::of_object(secret) {
             Ok(token) => tokens.push(token),
             Err(why) => cli.eprint(why),

@@ -96,10 +96,10 @@ impl Token {
     /// kubeadm's error for an invalid Secret.
     pub fn of_object(secret: &Value) -> Result<Self, String> {
         let text = |key: &str| {
-            let bytes = STANDARD.decode(secret["data"][key].as_str().unwrap_or_default()).unwrap_or_default();
+            let bytes = STANDARD.decode(secret["data"][key].text()).unwrap_or_default();
             String::from_utf8_lossy(&bytes).into_owned()
         };
-        let given = secret["metadata"]["name"].as_str().unwrap_or_default();
+        let given = secret["metadata"]["name"].text();
         let id = text("token-id");
         if id.is_empty() {
             return Err(format!("bootstrap Token Secret has no token-id data: {given}"));

@@ -33,7 +33,7 @@ pub(super) async fn apply(cli: &Rc<Cli>) -> Result<(), Failure> {
     let own = crate::release(cli);
     let client = client(cli)?;
     let config = read_configuration(cli, &client, "upgrade").await?;
-    let text = config["data"]["ClusterConfiguration"].as_str().unwrap_or_default().to_owned();
+    let text = config["data"]["ClusterConfiguration"].text().to_owned();
     let wanted = match cli.args().first() {
         Some(wanted) => version(wanted, &own).map_err(Failure::plain)?,
         None => return Err(Failure::plain("missing one or more required arguments. Required arguments: [version]")),
@@ -179,7 +179,7 @@ pub(super) async fn upgrade_control_plane(
         ));
         cli.println("[upgrade/staticpods] Waiting for the kubelet to restart the component");
         cli.println("[upgrade/staticpods] This can take up to 5m0s");
-        let image = new["spec"]["containers"][0]["image"].as_str().unwrap_or_default();
+        let image = new["spec"]["containers"][0]["image"].text();
         if !is_up(cli, client, &format!("{name}-{}", node.name()), image).await {
             let why = format!(
                 "couldn't upgrade control plane. kubeadm has tried to recover everything into the earlier state. Errors faced: timed out waiting for {name}"
@@ -204,7 +204,7 @@ async fn is_up(cli: &Cli, client: &Rc<Client>, pod: &str, image: &str) -> bool {
     while cli.process.now() - began < PATIENCE {
         cli.process.sleep(PERIOD).await;
         let Ok(found) = client.get(&path).await else { continue };
-        let mut conditions = found["status"]["conditions"].as_array().into_iter().flatten();
+        let mut conditions = found["status"]["conditions"].items().iter();
         let is_ready = conditions.any(|one| one["type"] == "Ready" && one["status"] == "True");
         if found["spec"]["containers"][0]["image"] == image && is_ready {
             return true;

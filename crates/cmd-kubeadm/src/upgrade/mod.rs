@@ -98,15 +98,15 @@ async fn check_health(cli: &Cli, client: &Client) -> Result<Vec<Member>, Failure
     cli.println("[upgrade] Running cluster health checks");
     let nodes = client.get("/api/v1/nodes").await?;
     let member = |node: &Value| {
-        let mut conditions = node["status"]["conditions"].as_array().into_iter().flatten();
+        let mut conditions = node["status"]["conditions"].items().iter();
         Member {
-            name: node["metadata"]["name"].as_str().unwrap_or_default().to_owned(),
-            kubelet: node["status"]["nodeInfo"]["kubeletVersion"].as_str().unwrap_or_default().to_owned(),
+            name: node["metadata"]["name"].text().to_owned(),
+            kubelet: node["status"]["nodeInfo"]["kubeletVersion"].text().to_owned(),
             controls: !node["metadata"]["labels"]["node-role.kubernetes.io/control-plane"].is_null(),
             is_ready: conditions.any(|one| one["type"] == "Ready" && one["status"] == "True"),
         }
     };
-    let members: Vec<Member> = nodes["items"].as_array().into_iter().flatten().map(member).collect();
+    let members: Vec<Member> = nodes["items"].items().iter().map(member).collect();
     let ill = members.iter().filter(|member| member.controls && !member.is_ready);
     let ill: Vec<&str> = ill.map(|member| member.name.as_str()).collect();
     if ill.is_empty() {
@@ -121,5 +121,5 @@ async fn check_health(cli: &Cli, client: &Client) -> Result<Vec<Member>, Failure
 /// The version of the API server.
 async fn cluster_version(client: &Rc<Client>) -> Result<String, Failure> {
     let server = client.get("/version").await?;
-    Ok(server["gitVersion"].as_str().unwrap_or_default().to_owned())
+    Ok(server["gitVersion"].text().to_owned())
 }

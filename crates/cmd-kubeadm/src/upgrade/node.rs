@@ -33,7 +33,7 @@ pub(super) async fn upgrade(cli: &Rc<Cli>) -> Result<(), Failure> {
     let controls = cli.process.fs().exists(&manifests::path("kube-apiserver"));
     let client = of_file(cli, if controls { ADMIN } else { KUBELET })?;
     let config = read_configuration(cli, &client, "upgrade").await?;
-    let text = config["data"]["ClusterConfiguration"].as_str().unwrap_or_default();
+    let text = config["data"]["ClusterConfiguration"].text();
     if runs("preflight") {
         cli.println("[upgrade/preflight] Running pre-flight checks");
         crate::preflight::root_only(cli).await?;

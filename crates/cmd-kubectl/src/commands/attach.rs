@@ -35,7 +35,7 @@ pub async fn attach(cli: &Cli) -> Result<(), Failure> {
 }
 
 async fn to(cli: &Cli, pod: &Info, wanted: &str) -> Result<(), Failure> {
-    let phase = pod.object["status"]["phase"].as_str().unwrap_or_default();
+    let phase = pod.object["status"]["phase"].text();
     if matches!(phase, "Succeeded" | "Failed") {
         let words = format!("cannot attach a container in a completed pod; current phase is {phase}");
         return Err(Failure::plain(words));
@@ -102,7 +102,7 @@ async fn follow(cli: &Cli, made: &Info) -> Result<(), Failure> {
     match terminated["exitCode"].as_i64() {
         _ if pod.object["status"]["phase"] == "Succeeded" => Ok(()),
         Some(code) if code != 0 => {
-            let reason = terminated["reason"].as_str().unwrap_or_default();
+            let reason = terminated["reason"].text();
             cli.eprintln(format_args!("pod {}/{} terminated ({reason})", pod.namespace, pod.name));
             Err(Failure::Silent(i32::try_from(code).unwrap_or(1)))
         }
@@ -117,7 +117,7 @@ async fn follow(cli: &Cli, made: &Info) -> Result<(), Failure> {
 pub async fn to_new_container(cli: &Cli, made: &Info, name: &str) -> Result<(), Failure> {
     let state = |pod: &Value, state: &str| {
         let lists = ["containerStatuses", "ephemeralContainerStatuses"];
-        let mut all = lists.iter().flat_map(|list| pod["status"][*list].as_array().into_iter().flatten());
+        let mut all = lists.iter().flat_map(|list| pod["status"][*list].items().iter());
         all.any(|one| one["name"] == name && one["state"].get(state).is_some())
     };
     let pod = wait(cli, made, u64::MAX, &|pod| state(pod, "running") || state(pod, "terminated")).await?;
@@ -153,7 +153,7 @@ async fn wait(cli: &Cli, pod: &Info, limit: u64, wanted: &dyn Fn(&Value) -> bool
 }
 
 async fn logs(cli: &Cli, pod: &Info, container: &str) -> Result<(), Failure> {
-    let first = pod.object["spec"]["containers"][0]["name"].as_str().unwrap_or_default();
+    let first = pod.object["spec"]["containers"][0]["name"].text();
     let container = if container.is_empty() { first } else { container };
     let path = format!("{}/log?{}", pod.path(), query(&[("container", container)]));
     let text = cli.client().await?.call("GET", &path, "*/*", Body::None).await?;

@@ -127,7 +127,7 @@ pub async fn can_i(cli: &Cli) -> Result<(), Failure> {
     if !cli.flags.bool("quiet") {
         let mut words = if allowed { "yes" } else { "no" }.to_owned();
         for field in ["reason", "evaluationError"] {
-            let text = status[field].as_str().unwrap_or_default();
+            let text = status[field].text();
             if !allowed && !text.is_empty() {
                 words = format!("{words} - {text}");
             }
@@ -187,9 +187,9 @@ pub async fn who_am_i(cli: &Cli) -> Result<(), Failure> {
         return Ok(());
     }
     let user = &answer["status"]["userInfo"];
-    let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
+    let text = |value: &Value| value.text().to_owned();
     let list = |value: &Value| {
-        let all: Vec<String> = value.as_array().into_iter().flatten().map(text).collect();
+        let all: Vec<String> = value.items().iter().map(text).collect();
         format!("[{}]", all.join(" "))
     };
     let mut rows = vec![vec!["ATTRIBUTE".to_owned(), "VALUE".to_owned()]];

@@ -69,11 +69,11 @@ async fn services(cli: &Cli) -> Result<Vec<(String, String)>, Failure> {
     let wanted = Wanted { label_selector: label, ..Wanted::default() };
     let found = list(&client, &resource, "kube-system", &wanted, "application/json", &[]).await?;
     let mut all = Vec::new();
-    for service in found["items"].as_array().into_iter().flatten() {
+    for service in found["items"].items() {
         let metadata = &service["metadata"];
-        let name = metadata["name"].as_str().unwrap_or_default();
+        let name = metadata["name"].text();
         let shown = metadata["labels"]["kubernetes.io/name"].as_str().unwrap_or(name);
-        let port = service["spec"]["ports"][0]["name"].as_str().unwrap_or_default();
+        let port = service["spec"]["ports"][0]["name"].text();
         let link = if port.is_empty() { name.to_owned() } else { format!("{name}:{port}") };
         all.push((shown.to_owned(), format!("/api/v1/namespaces/kube-system/services/{link}/proxy")));
     }
@@ -136,7 +136,7 @@ pub async fn dump(cli: &Cli) -> Result<(), Failure> {
     if cli.flags.bool("all-namespaces") {
         let all = known("", "v1", "namespaces", "Namespace", false);
         let all = list(&client, &all, "", &everything, "application/json", &[]).await?;
-        let all = all["items"].as_array().into_iter().flatten();
+        let all = all["items"].items().iter();
         namespaces = all.filter_map(|one| one["metadata"]["name"].as_str().map(str::to_owned)).collect();
     } else if namespaces.is_empty() {
         namespaces = vec!["kube-system".to_owned(), cli.namespace()?];
@@ -146,8 +146,8 @@ pub async fn dump(cli: &Cli) -> Result<(), Failure> {
             let resource = Rc::new(known(group, "v1", plural, "", true));
             let all = list(&client, &resource, &namespace, &everything, "application/json", &[]).await?;
             dump.object(&format!("{namespace}/{file}"), &all)?;
-            for pod in all["items"].as_array().into_iter().flatten().filter(|_| plural == "pods") {
-                let name = pod["metadata"]["name"].as_str().unwrap_or_default();
+            for pod in all["items"].items().iter().filter(|_| plural == "pods") {
+                let name = pod["metadata"]["name"].text();
                 let logs = logs(&client, &resource.at(&namespace, name), pod).await;
                 dump.write(&format!("{namespace}/{name}/logs.txt"), logs)?;
             }
@@ -163,10 +163,10 @@ pub async fn dump(cli: &Cli) -> Result<(), Failure> {
 async fn logs(client: &Client, path: &str, pod: &Value) -> Vec<u8> {
     let mut all = Vec::new();
     let (name, namespace) = (&pod["metadata"]["name"], &pod["metadata"]["namespace"]);
-    let title = format!("{}/{}", namespace.as_str().unwrap_or_default(), name.as_str().unwrap_or_default());
+    let title = format!("{}/{}", namespace.text(), name.text());
     for field in ["initContainers", "containers"] {
-        for container in pod["spec"][field].as_array().into_iter().flatten() {
-            let container = container["name"].as_str().unwrap_or_default();
+        for container in pod["spec"][field].items() {
+            let container = container["name"].text();
             all.extend(format!("==== START logs for container {container} of pod {title} ====\n").bytes());
             match client.call("GET", &format!("{path}/log?container={container}"), "*/*", Body::None).await {
                 Ok(text) => all.extend_from_slice(&text),

@@ -217,7 +217,7 @@ impl Deletion<'_> {
                 source => failure.while_doing("deleting", source),
             })?;
             let found = if answer["kind"] == "Status" { &answer["details"]["uid"] } else { &answer["metadata"]["uid"] };
-            uid = found.as_str().unwrap_or_default().to_owned();
+            uid = found.text().to_owned();
         }
         if !self.cli.flags.bool("quiet") {
             self.say(info);

@@ -142,7 +142,7 @@ fn fate(cli: &Cli, pod: &Value) -> Fate {
     if patience > 0 && ending.is_some_and(|since| cli.now() - since > patience) {
         return Fate::Leave;
     }
-    let mut owners = pod["metadata"]["ownerReferences"].as_array().into_iter().flatten();
+    let mut owners = pod["metadata"]["ownerReferences"].items().iter();
     let controller = owners.find(|owner| owner["controller"] == true);
     if controller.is_some_and(|owner| owner["kind"] == "DaemonSet") && !ended {
         return match flags.bool("ignore-daemonsets") {
@@ -153,7 +153,7 @@ fn fate(cli: &Cli, pod: &Value) -> Fate {
     if pod["metadata"]["annotations"]["kubernetes.io/config.mirror"].is_string() {
         return Fate::Leave;
     }
-    let mut volumes = pod["spec"]["volumes"].as_array().into_iter().flatten();
+    let mut volumes = pod["spec"]["volumes"].items().iter();
     let local = volumes.any(|volume| volume["emptyDir"].is_object());
     if local && !ended && !flags.bool("delete-emptydir-data") {
         return Fate::Forbid("Pods with local storage (use --delete-emptydir-data to override)");

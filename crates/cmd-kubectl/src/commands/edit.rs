@@ -271,11 +271,11 @@ async fn save(cli: &Cli, infos: &mut [Info], documents: &[Value]) -> Result<Resu
 /// The server's errors about an object, for the top of the file.
 fn reasons(title: &str, failure: &Failure) -> String {
     let Failure::Status(status) = failure else { return String::new() };
-    let causes = status["details"]["causes"].as_array().map_or(&[][..], Vec::as_slice);
+    let causes = status["details"]["causes"].items();
     let colon = if causes.is_empty() { "" } else { ":" };
     let mut lines = format!("# {title} was not valid{colon}\n");
     for cause in causes {
-        let part = |name: &str| cause[name].as_str().unwrap_or_default().replace('\n', "\n# ");
+        let part = |name: &str| cause[name].text().replace('\n', "\n# ");
         lines.push_str(&format!("# * {}: {}\n", part("field"), part("message")));
     }
     lines + "#\n"

@@ -50,7 +50,7 @@ pub async fn events(cli: &Cli) -> Result<(), Failure> {
     let namespace = cli.namespace()?;
     let resource = Rc::new(known("", "v1", "events", "Event", true));
     let found = list(&client, &resource, &namespace, &wanted, "application/json", &[]).await?;
-    let version = found["metadata"]["resourceVersion"].as_str().unwrap_or_default().to_owned();
+    let version = found["metadata"]["resourceVersion"].text().to_owned();
     let fits = |event: &Value| {
         types.is_empty()
             || types.iter().any(|kind| event["type"].as_str().is_some_and(|t| t.eq_ignore_ascii_case(kind)))
@@ -102,7 +102,7 @@ fn moment(event: &Value) -> (i64, String) {
 }
 
 fn row(event: &Value, with_namespace: bool, now: i64) -> Vec<String> {
-    let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
+    let text = |value: &Value| value.text().to_owned();
     let first = if event["eventTime"].is_string() { &event["eventTime"] } else { &event["firstTimestamp"] };
     let first = age::since(first.as_str(), now);
     let count = event["series"]["count"].as_i64().or(event["count"].as_i64()).unwrap_or(0);

@@ -41,7 +41,7 @@ async fn exec(cli: &Cli) -> Result<(), Failure> {
     }
     let pod = pod(cli, word).await?;
     if matches!(pod.object["status"]["phase"].as_str(), Some("Succeeded" | "Failed")) {
-        let phase = pod.object["status"]["phase"].as_str().unwrap_or_default();
+        let phase = pod.object["status"]["phase"].text();
         let words = format!("cannot exec into a container in a completed pod; current phase is {phase}");
         return Err(Failure::plain(words));
     }

@@ -70,7 +70,7 @@ pub async fn explain(cli: &Cli) -> Result<(), Failure> {
     kube_api::schema::describe(&mut document["components"]["schemas"]);
     let schemas = document["components"]["schemas"].as_object().cloned().unwrap_or_default();
     let is_kind = |schema: &&Value| {
-        schema["x-kubernetes-group-version-kind"].as_array().into_iter().flatten().any(|gvk| {
+        schema["x-kubernetes-group-version-kind"].items().iter().any(|gvk| {
             gvk["kind"] == resource.kind.as_str()
                 && gvk["version"] == version.as_str()
                 && gvk["group"] == group.as_str()
@@ -137,7 +137,7 @@ impl<'a> Schemas<'a> {
         if here["additionalProperties"].is_object() {
             return self.field(&here["additionalProperties"], name);
         }
-        here["allOf"].as_array().into_iter().flatten().find_map(|part| self.field(part, name))
+        here["allOf"].items().iter().find_map(|part| self.field(part, name))
     }
 
     fn type_of(&self, schema: &'a Value) -> String {
@@ -171,7 +171,7 @@ impl<'a> Schemas<'a> {
         if let Some(words) = here["description"].as_str() {
             text = format!("{words}\n");
         }
-        for part in here["allOf"].as_array().into_iter().flatten() {
+        for part in here["allOf"].items() {
             text.push_str(&self.description(part));
         }
         for below in ["items", "additionalProperties"] {
@@ -189,7 +189,7 @@ impl<'a> Schemas<'a> {
     }
 
     fn fields(&self, schema: &'a Value, level: usize, recursive: bool, depth: i64, seen: &mut Vec<String>) -> String {
-        let reference = schema["$ref"].as_str().unwrap_or_default().to_owned();
+        let reference = schema["$ref"].text().to_owned();
         if !reference.is_empty() && seen.contains(&reference) {
             return String::new();
         }
@@ -200,13 +200,13 @@ impl<'a> Schemas<'a> {
         names.sort();
         for name in names {
             let field = &here["properties"][name.as_str()];
-            let required = here["required"].as_array().into_iter().flatten().any(|one| one == name.as_str());
+            let required = here["required"].items().iter().any(|one| one == name.as_str());
             out.push_str(&self.detail(name, field, required, level, recursive));
             if recursive && (depth == 0 || (level as i64) < depth) {
                 out.push_str(&self.fields(field, level + 1, recursive, depth, seen));
             }
         }
-        for part in here["allOf"].as_array().into_iter().flatten() {
+        for part in here["allOf"].items() {
             out.push_str(&self.fields(part, level, recursive, depth, seen));
         }
         for below in ["items", "additionalProperties"] {

@@ -165,12 +165,9 @@ fn own_ports(object: &Value, kind: &str) -> Vec<(i64, String)> {
         Some((port[field].as_i64()?, protocol))
     };
     if kind == "Service" {
-        return object["spec"]["ports"].as_array().into_iter().flatten().filter_map(|p| port(p, "port")).collect();
+        return object["spec"]["ports"].items().iter().filter_map(|p| port(p, "port")).collect();
     }
     let spec = pod_spec(kind).and_then(|at| object.pointer(at));
     let containers = spec.and_then(|spec| spec["containers"].as_array()).into_iter().flatten();
-    containers
-        .flat_map(|container| container["ports"].as_array().into_iter().flatten())
-        .filter_map(|p| port(p, "containerPort"))
-        .collect()
+    containers.flat_map(|container| container["ports"].items()).filter_map(|p| port(p, "containerPort")).collect()
 }

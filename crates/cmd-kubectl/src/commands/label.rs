@@ -126,8 +126,7 @@ async fn one(
             ));
         }
         let indent = if single { "" } else { " " };
-        let mut lines: Vec<String> =
-            old.iter().map(|(key, value)| format!("{indent}{key}={}", value.as_str().unwrap_or_default())).collect();
+        let mut lines: Vec<String> = old.iter().map(|(key, value)| format!("{indent}{key}={}", value.text())).collect();
         lines.sort_unstable();
         lines.iter().for_each(|line| cli.println(line));
         return Ok(());
@@ -135,9 +134,8 @@ async fn one(
     if !cli.flags.bool("overwrite") {
         let taken =
             set.iter().filter(|(key, value)| *key != CAUSE && old.get(key).is_some_and(|known| known != *value));
-        let mut taken: Vec<String> = taken
-            .map(|(key, _)| format!("'{key}' already has a value ({})", old[key].as_str().unwrap_or_default()))
-            .collect();
+        let mut taken: Vec<String> =
+            taken.map(|(key, _)| format!("'{key}' already has a value ({})", old[key].text())).collect();
         taken.sort_unstable();
         if !taken.is_empty() {
             return Err(Failure::plain(match field.one {

@@ -183,8 +183,8 @@ fn containers(cli: &Cli, pod: &Info, wanted: &str) -> Result<Vec<String>, Failur
         return Ok(vec![container(cli, pod, wanted, cli.flags.bool("all-pods"))?]);
     }
     let fields = ["initContainers", "containers", "ephemeralContainers"].into_iter();
-    let all = fields.flat_map(|field| pod.object["spec"][field].as_array().into_iter().flatten());
-    Ok(all.map(|one| one["name"].as_str().unwrap_or_default().to_owned()).collect())
+    let all = fields.flat_map(|field| pod.object["spec"][field].items());
+    Ok(all.map(|one| one["name"].text().to_owned()).collect())
 }
 
 /// Waits for all futures, or for the first one that fails.

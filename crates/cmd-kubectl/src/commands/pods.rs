@@ -73,8 +73,7 @@ pub async fn pods_of(cli: &Cli, info: &Info) -> Result<Vec<Info>, Failure> {
     let labels = match info.resource.kind.as_str() {
         "Service" | "ReplicationController" => {
             let pairs = spec.as_object().into_iter().flatten();
-            let pairs: Vec<String> =
-                pairs.map(|(key, value)| format!("{key}={}", value.as_str().unwrap_or_default())).collect();
+            let pairs: Vec<String> = pairs.map(|(key, value)| format!("{key}={}", value.text())).collect();
             pairs.join(",")
         }
         _ if spec.is_object() => selector(spec),
@@ -101,7 +100,7 @@ pub async fn pods_of(cli: &Cli, info: &Info) -> Result<Vec<Info>, Failure> {
             Some("Pending") => 2,
             _ => 1,
         };
-        let mut conditions = status["conditions"].as_array().into_iter().flatten();
+        let mut conditions = status["conditions"].items().iter();
         let ready = conditions.find(|one| one["type"] == "Ready" && one["status"] == "True");
         let since = ready.map(|ready| ready["lastTransitionTime"].to_string());
         let ends = !logs && !metadata["deletionTimestamp"].is_null();
@@ -114,8 +113,8 @@ pub async fn pods_of(cli: &Cli, info: &Info) -> Result<Vec<Info>, Failure> {
 pub fn listed(pod: &Value) -> String {
     let mut all = Vec::new();
     for (field, note) in [("containers", ""), ("initContainers", " (init)"), ("ephemeralContainers", " (ephem)")] {
-        for container in pod["spec"][field].as_array().into_iter().flatten() {
-            all.push(format!("{}{note}", container["name"].as_str().unwrap_or_default()));
+        for container in pod["spec"][field].items() {
+            all.push(format!("{}{note}", container["name"].text()));
         }
     }
     all.join(", ")
@@ -128,7 +127,7 @@ pub fn listed(pod: &Value) -> String {
 pub fn container(cli: &Cli, pod: &Info, wanted: &str, quiet: bool) -> Result<String, Failure> {
     let spec = &pod.object["spec"];
     let fields = ["containers", "initContainers", "ephemeralContainers"];
-    let mut all = fields.iter().flat_map(|field| spec[*field].as_array().into_iter().flatten());
+    let mut all = fields.iter().flat_map(|field| spec[*field].items().iter());
     if !wanted.is_empty() {
         return match all.any(|container| container["name"] == wanted) {
             true => Ok(wanted.to_owned()),

@@ -52,7 +52,7 @@ pub async fn forward(cli: &Cli) -> Result<(), Failure> {
         pairs.push(pair(text, service.as_ref(), &pod.object)?);
     }
     if pod.object["status"]["phase"] != "Running" {
-        let phase = pod.object["status"]["phase"].as_str().unwrap_or_default();
+        let phase = pod.object["status"]["phase"].text();
         let words = format!("unable to forward port because pod is not running. Current status={phase}");
         return Err(Failure::plain(words));
     }
@@ -132,14 +132,14 @@ fn pair(text: &str, service: Option<&Value>, pod: &Value) -> Result<(u16, u16), 
             u16::try_from(number).map_err(|_| wrong(side, remote))?
         }
         Err(_) => {
-            let containers = pod["spec"]["containers"].as_array().into_iter().flatten();
+            let containers = pod["spec"]["containers"].items().iter();
             let (kind, object, ports, field) = match service {
                 Some(service) => ("Service", service, service["spec"]["ports"].as_array(), "port"),
                 None => ("Pod", pod, None, "containerPort"),
             };
-            let own = containers.flat_map(|one| one["ports"].as_array().into_iter().flatten());
+            let own = containers.flat_map(|one| one["ports"].items());
             let ports: Vec<&Value> = ports.map_or_else(|| own.collect(), |ports| ports.iter().collect());
-            let name = object["metadata"]["name"].as_str().unwrap_or_default();
+            let name = object["metadata"]["name"].text();
             let missing = || Failure::plain(format!("{kind} '{name}' does not have a named port '{remote}'"));
             named(&ports, remote, field).ok_or_else(missing)?
         }
@@ -154,13 +154,13 @@ fn pair(text: &str, service: Option<&Value>, pod: &Value) -> Result<(u16, u16), 
     };
     let ports = service["spec"]["ports"].as_array();
     let Some(port) = ports.into_iter().flatten().find(|port| port["port"] == asked) else {
-        let name = service["metadata"]["name"].as_str().unwrap_or_default();
+        let name = service["metadata"]["name"].text();
         return Err(Failure::plain(format!("Service {name} does not have a service port {asked}")));
     };
     let remote = match &port["targetPort"] {
         Value::String(name) => {
-            let containers = pod["spec"]["containers"].as_array().into_iter().flatten();
-            let mut ports = containers.flat_map(|container| container["ports"].as_array().into_iter().flatten());
+            let containers = pod["spec"]["containers"].items().iter();
+            let mut ports = containers.flat_map(|container| container["ports"].items());
             ports.find(|port| port["name"] == name.as_str()).and_then(|port| port["containerPort"].as_u64())
         }
         number => number.as_u64(),
@@ -216,8 +216,8 @@ async fn carry(
                 if status["status"] == "Success" {
                     return Ok(());
                 }
-                let why = status["details"]["causes"][0]["message"].as_str().unwrap_or_default();
-                let name = pod.object["metadata"]["uid"].as_str().unwrap_or_default();
+                let why = status["details"]["causes"][0]["message"].text();
+                let name = pod.object["metadata"]["uid"].text();
                 lost(cli, local, remote, format!("error forwarding port {remote} to pod {name}, uid : {why}"));
                 return Err(Failure::plain("lost connection to pod"));
             }

@@ -64,9 +64,7 @@ pub fn rows(rules: &[Value]) -> Vec<Vec<String>> {
 }
 
 fn broken_down(rule: &Value) -> Vec<Rule> {
-    let texts = |field: &str| -> Vec<String> {
-        rule[field].as_array().into_iter().flatten().filter_map(Value::as_str).map(str::to_owned).collect()
-    };
+    let texts = |field: &str| -> Vec<String> { rule[field].texts().map(str::to_owned).collect() };
     let (verbs, names) = (texts("verbs"), texts("resourceNames"));
     let names = if names.is_empty() { vec![None] } else { names.into_iter().map(Some).collect() };
     let mut all = Vec::new();

@@ -73,7 +73,7 @@ async fn one(cli: &Cli, info: &Info, replicas: i64) -> Result<(), Failure> {
         if current >= 0 && now != current {
             return Err(Failure::plain(format!("Expected replicas to be {current}, was {now}")));
         }
-        let known = scale["metadata"]["resourceVersion"].as_str().unwrap_or_default();
+        let known = scale["metadata"]["resourceVersion"].text();
         if !version.is_empty() && version != known {
             return Err(Failure::plain(format!("Expected resource version to be {version}, was {known}")));
         }

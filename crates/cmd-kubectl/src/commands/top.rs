@@ -49,7 +49,7 @@ struct Used {
 
 impl Used {
     fn of(usage: &Value) -> Self {
-        let amount = |name: &str| quantity::Amount::of(usage[name].as_str().unwrap_or_default());
+        let amount = |name: &str| quantity::Amount::of(usage[name].text());
         Self { cpu: amount("cpu").milli() as f64, memory: amount("memory").units() as f64 }
     }
 
@@ -97,7 +97,7 @@ fn selection(cli: &Cli) -> String {
 }
 
 fn name(object: &Value) -> String {
-    object["metadata"]["name"].as_str().unwrap_or_default().to_owned()
+    object["metadata"]["name"].text().to_owned()
 }
 
 /// Sorts by usage in descending order if requested, otherwise by name.
@@ -134,7 +134,7 @@ async fn nodes(cli: &Cli) -> Result<(), Failure> {
     let field = if cli.flags.bool("show-capacity") { "capacity" } else { "allocatable" };
     let mut rows: Vec<(String, Used, Value)> = Vec::new();
     let mut unknown = Vec::new();
-    for node in nodes["items"].as_array().into_iter().flatten() {
+    for node in nodes["items"].items() {
         match measured.iter().find(|one| name(one) == name(node)) {
             Some(one) => rows.push((name(node), Used::of(&one["usage"]), node["status"][field].clone())),
             None if cli.args().is_empty() => unknown.push(name(node)),
@@ -167,11 +167,10 @@ async fn pods(cli: &Cli) -> Result<(), Failure> {
     }
     let (mut rows, mut sum): (Vec<(Place, Used)>, Used) = (Vec::new(), Used::default());
     for pod in &measured {
-        let namespace = pod["metadata"]["namespace"].as_str().unwrap_or_default().to_owned();
-        let containers = pod["containers"].as_array().into_iter().flatten();
-        let each: Vec<(String, Used)> = containers
-            .map(|one| (one["name"].as_str().unwrap_or_default().to_owned(), Used::of(&one["usage"])))
-            .collect();
+        let namespace = pod["metadata"]["namespace"].text().to_owned();
+        let containers = pod["containers"].items().iter();
+        let each: Vec<(String, Used)> =
+            containers.map(|one| (one["name"].text().to_owned(), Used::of(&one["usage"]))).collect();
         let all = each.iter().fold(Used::default(), |sum, (_, used)| sum.plus(*used));
         sum = sum.plus(all);
         match apart {

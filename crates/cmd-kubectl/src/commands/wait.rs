@@ -80,7 +80,7 @@ impl Condition {
             Self::Create => true,
             Self::Delete => false,
             Self::Status(kind, status) => {
-                let mut conditions = object["status"]["conditions"].as_array().into_iter().flatten();
+                let mut conditions = object["status"]["conditions"].items().iter();
                 let found = conditions.find(|one| one["type"].as_str().is_some_and(|t| t.eq_ignore_ascii_case(kind)));
                 let Some(found) = found else { return false };
                 let generation = object["metadata"]["generation"].as_i64().unwrap_or(0);

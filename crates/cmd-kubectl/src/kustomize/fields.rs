@@ -6,8 +6,6 @@
 
 use json::Value;
 
-use super::{list, text};
-
 /// A kind, a version and a group. An empty part stands for any.
 #[derive(Clone, Default, PartialEq)]
 pub(super) struct Kinds([String; 3]);
@@ -19,7 +17,7 @@ impl Kinds {
     }
 
     fn read(entry: &Value) -> Self {
-        Self(["kind", "version", "group"].map(|field| text(entry, field).to_owned()))
+        Self(["kind", "version", "group"].map(|field| entry[field].text().to_owned()))
     }
 
     pub(super) fn contain(&self, api_version: &str, kind: &str) -> bool {
@@ -42,7 +40,7 @@ pub(super) struct Field {
 
 impl Field {
     pub(super) fn is_of(&self, object: &Value) -> bool {
-        self.kinds.contain(text(object, "apiVersion"), text(object, "kind"))
+        self.kinds.contain(object["apiVersion"].text(), object["kind"].text())
     }
 
     /// Changes the field wherever an object has it. A created one is null at first.
@@ -109,10 +107,10 @@ pub(super) fn listed(section: &str, specifications: &Value) -> Vec<Field> {
         section: section.to_owned(),
         target: Kinds::default(),
         kinds: Kinds::read(one),
-        path: text(one, "path").to_owned(),
+        path: one["path"].text().to_owned(),
         creates: one["create"] == true,
     };
-    list(specifications).iter().map(field).collect()
+    specifications.items().iter().map(field).collect()
 }
 
 /// The fields in a file of `configurations`.
@@ -123,7 +121,7 @@ pub(super) fn configured(file: &Value) -> Vec<Field> {
             all.extend(listed(section, entries));
             continue;
         }
-        for entry in list(entries) {
+        for entry in entries.items() {
             let fields = listed(section, &entry["fieldSpecs"]).into_iter();
             all.extend(fields.map(|field| Field { target: Kinds::read(entry), ..field }));
         }

@@ -3,24 +3,24 @@
 use base64::Engine;
 use json::{Map, Value, json};
 
-use super::{Built, Directory, Item, list, text};
+use super::{Built, Directory, Item};
 use crate::failure::Failure;
 
 /// Adds the generated objects of a kustomization and of its `generators`.
 pub(super) fn all(at: &Directory, kustomization: &Value, plugins: &[Value], built: &mut Built) -> Result<(), Failure> {
     for (field, kind) in [("configMapGenerator", "ConfigMap"), ("secretGenerator", "Secret")] {
-        for source in list(&kustomization[field]) {
-            absorb(one(at, source, &kustomization["generatorOptions"], kind)?, text(source, "behavior"), built)?;
+        for source in kustomization[field].items() {
+            absorb(one(at, source, &kustomization["generatorOptions"], kind)?, source["behavior"].text(), built)?;
         }
     }
     for plugin in plugins {
         let kind =
-            text(plugin, "kind").strip_suffix("Generator").filter(|kind| matches!(*kind, "ConfigMap" | "Secret"));
-        let (kind, mut source) = (kind.ok_or_else(|| at.unsupported(text(plugin, "kind")))?, plugin.clone());
+            plugin["kind"].text().strip_suffix("Generator").filter(|kind| matches!(*kind, "ConfigMap" | "Secret"));
+        let (kind, mut source) = (kind.ok_or_else(|| at.unsupported(plugin["kind"].text()))?, plugin.clone());
         for field in ["name", "namespace"].into_iter().filter(|field| plugin[*field].is_null()) {
             source[field] = plugin["metadata"][field].clone();
         }
-        absorb(one(at, &source, &Value::Null, kind)?, text(plugin, "behavior"), built)?;
+        absorb(one(at, &source, &Value::Null, kind)?, plugin["behavior"].text(), built)?;
     }
     Ok(())
 }
@@ -64,7 +64,7 @@ fn encoded(content: &[u8]) -> String {
 }
 
 fn one(at: &Directory, source: &Value, common: &Value, kind: &str) -> Result<Item, Failure> {
-    let name = text(source, "name");
+    let name = source["name"].text();
     if name.is_empty() {
         let words = format!("generator of a {kind} without a name");
         return Err(Failure::plain(words));
@@ -86,7 +86,7 @@ fn one(at: &Directory, source: &Value, common: &Value, kind: &str) -> Result<Ite
         Failure::plain(format!("loading KV pairs: {what}: [{}]: {why}", files.join(" ")))
     };
     let environments: Vec<&str> =
-        list(&source["envs"]).iter().chain([&source["env"]]).filter_map(Value::as_str).collect();
+        source["envs"].items().iter().chain([&source["env"]]).filter_map(Value::as_str).collect();
     for file in &environments {
         let failed = |why| missing("env source files", &environments, why);
         let content = at.bytes(file).map_err(failed)?;
@@ -97,7 +97,7 @@ fn one(at: &Directory, source: &Value, common: &Value, kind: &str) -> Result<Ite
             put(key, value.as_bytes())?;
         }
     }
-    for pair in list(&source["literals"]).iter().filter_map(Value::as_str) {
+    for pair in source["literals"].texts() {
         let Some((key, value)) = pair.split_once('=') else {
             let words = format!("loading KV pairs: literal sources: invalid literal source {pair}, expected key=value");
             return Err(Failure::plain(words));
@@ -105,7 +105,7 @@ fn one(at: &Directory, source: &Value, common: &Value, kind: &str) -> Result<Ite
         let inner = ['"', '\''].into_iter().find_map(|mark| value.strip_prefix(mark)?.strip_suffix(mark));
         put(key, inner.unwrap_or(value).as_bytes())?;
     }
-    let files: Vec<&str> = list(&source["files"]).iter().filter_map(Value::as_str).collect();
+    let files: Vec<&str> = source["files"].texts().collect();
     for file in &files {
         let (key, path) = file.split_once('=').unwrap_or((file.rsplit('/').next().unwrap_or(file), file));
         put(key, &at.bytes(path).map_err(|why| missing("file sources", &files, why))?)?;

@@ -4,8 +4,6 @@ use json::Value;
 use kube_api::schema::is_cluster_scoped;
 use kube_api::selector;
 
-use super::text;
-
 /// The kind, name and namespace of an object at some time.
 #[derive(Clone, PartialEq)]
 pub(super) struct Id {
@@ -17,13 +15,13 @@ pub(super) struct Id {
 
 impl Id {
     pub(super) fn of(object: &Value) -> Self {
-        let (kind, about) = (text(object, "kind"), &object["metadata"]);
-        let namespace = match text(about, "namespace") {
+        let (kind, about) = (object["kind"].text(), &object["metadata"]);
+        let namespace = match about["namespace"].text() {
             _ if is_cluster_scoped(kind) => "",
             "" => "default",
             namespace => namespace,
         };
-        Self { kind: kind.to_owned(), name: text(about, "name").to_owned(), namespace: namespace.to_owned() }
+        Self { kind: kind.to_owned(), name: about["name"].text().to_owned(), namespace: namespace.to_owned() }
     }
 }
 
@@ -45,19 +43,19 @@ impl Item {
     }
 
     pub(super) fn api_version(&self) -> &str {
-        text(&self.object, "apiVersion")
+        self.object["apiVersion"].text()
     }
 
     pub(super) fn kind(&self) -> &str {
-        text(&self.object, "kind")
+        self.object["kind"].text()
     }
 
     pub(super) fn name(&self) -> &str {
-        text(&self.object["metadata"], "name")
+        self.object["metadata"]["name"].text()
     }
 
     pub(super) fn namespace(&self) -> &str {
-        text(&self.object["metadata"], "namespace")
+        self.object["metadata"]["namespace"].text()
     }
 
     /// `Deployment.v1.apps/web.dev`
@@ -80,18 +78,18 @@ impl Item {
     /// Whether it has, or has had, the id of an object.
     pub(super) fn was(&self, object: &Value) -> bool {
         let wanted = Id::of(object);
-        self.api_version() == text(object, "apiVersion") && self.ids().any(|id| id == wanted)
+        self.api_version() == object["apiVersion"].text() && self.ids().any(|id| id == wanted)
     }
 
     /// Whether a selector selects it, by any of its ids. `fits` compares a field of the selector with the object's.
     pub(super) fn is_selected(&self, selector: &Value, fits: fn(&str, &str) -> bool) -> bool {
         let (group, version) = self.api_version().split_once('/').unwrap_or(("", self.api_version()));
-        let has = |field: &str, own: &str| text(selector, field).is_empty() || fits(text(selector, field), own);
+        let has = |field: &str, own: &str| selector[field].text().is_empty() || fits(selector[field].text(), own);
         let is_labelled = |field: &str, place: &str| {
             // Selectors in objects lack `!=`.
             let rewritten =
                 |part: &str| part.split_once("!=").map_or(part.to_owned(), |(key, one)| format!("{key} notin ({one})"));
-            let parts: Vec<String> = text(selector, field).split(',').map(rewritten).collect();
+            let parts: Vec<String> = selector[field].text().split(',').map(rewritten).collect();
             let labels = self.object["metadata"][place].as_object();
             parts == [""]
                 || selector::to_object(&parts.join(",")).is_ok_and(|wanted| selector::selects(&wanted, labels))

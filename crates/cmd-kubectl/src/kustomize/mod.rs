@@ -67,10 +67,6 @@ impl Built {
     }
 }
 
-fn text<'a>(value: &'a Value, field: &str) -> &'a str {
-    value[field].as_str().unwrap_or_default()
-}
-
 /// The documents in a text. Unlike kubectl's own reader, kustomize adds no line break to a last line without one, so a
 /// block scalar at the end has none.
 fn parse(text: &str) -> Result<Vec<Value>, String> {
@@ -91,10 +87,6 @@ fn parse(text: &str) -> Result<Vec<Value>, String> {
         };
     }
     Ok(documents)
-}
-
-fn list(value: &Value) -> &[Value] {
-    value.as_array().map_or(&[][..], Vec::as_slice)
 }
 
 /// Additional permissions of a kustomization.
@@ -192,7 +184,7 @@ impl Directory<'_> {
 
     /// Adds the objects of this directory, and changes all of them (`api/internal/target/kusttarget.go`).
     fn build(&self, kustomization: &Value, built: &mut Built) -> Result<(), Failure> {
-        let names = |field: &str| list(&kustomization[field]).iter().filter_map(Value::as_str);
+        let names = |field: &str| kustomization[field].texts();
         names("resources").chain(names("bases")).try_for_each(|name| self.resource(name, built))?;
         for name in names("configurations") {
             let files = self.read(name).and_then(|text| yaml::documents(&text)).map_err(Failure::plain)?;
@@ -210,9 +202,9 @@ impl Directory<'_> {
         transform::all(self, kustomization, &fields, &mut built.items)?;
         for plugin in self.plugins(names("transformers").chain(names("validators")))? {
             let own = fields::listed("", &plugin["fieldSpecs"]);
-            transform::run(self, text(&plugin, "kind"), &plugin, &own, &mut built.items)?;
+            transform::run(self, plugin["kind"].text(), &plugin, &own, &mut built.items)?;
         }
-        built.variables.extend_from_slice(list(&kustomization["vars"]));
+        built.variables.extend_from_slice(kustomization["vars"].items());
         Ok(())
     }
 
@@ -291,7 +283,7 @@ impl Directory<'_> {
         if fields.is_empty() {
             return Err(Failure::plain("kustomization.yaml is empty"));
         }
-        if let Some(chart) = list(&kustomization["helmCharts"]).first() {
+        if let Some(chart) = kustomization["helmCharts"].items().first() {
             let words = "trouble configuring builtin HelmChartInflationGenerator with config";
             let why = match self.leave.helm {
                 true => {
@@ -366,8 +358,8 @@ impl Directory<'_> {
         }
         let mut found = Vec::new();
         for document in documents {
-            match document.get("items").filter(|_| self::text(&document, "kind").ends_with("List")) {
-                Some(items) => found.extend_from_slice(list(items)),
+            match document.get("items").filter(|_| document["kind"].text().ends_with("List")) {
+                Some(items) => found.extend_from_slice(items.items()),
                 None if document == json::json!({}) => {}
                 None => found.push(document),
             }
@@ -387,8 +379,8 @@ impl Directory<'_> {
 fn check(kustomization: &Value, at: &str) -> Result<(), String> {
     let values = |map: &Value| map.as_object().into_iter().flat_map(Map::values).cloned().collect::<Vec<_>>();
     for (place, all) in [
-        ("Image.images.newTag", list(&kustomization["images"]).iter().map(|one| one["newTag"].clone()).collect()),
-        ("Label.labels.pairs", list(&kustomization["labels"]).iter().flat_map(|one| values(&one["pairs"])).collect()),
+        ("Image.images.newTag", kustomization["images"].items().iter().map(|one| one["newTag"].clone()).collect()),
+        ("Label.labels.pairs", kustomization["labels"].items().iter().flat_map(|one| values(&one["pairs"])).collect()),
         ("Kustomization.commonLabels", values(&kustomization["commonLabels"])),
         ("Kustomization.commonAnnotations", values(&kustomization["commonAnnotations"])),
     ] {
@@ -399,7 +391,7 @@ fn check(kustomization: &Value, at: &str) -> Result<(), String> {
             ));
         }
     }
-    match text(kustomization, "kind") {
+    match kustomization["kind"].text() {
         "" | "Kustomization" | "Component" => Ok(()),
         _ => Err(format!("Failed to read kustomization file under {at}:\nkind should be Kustomization or Component")),
     }

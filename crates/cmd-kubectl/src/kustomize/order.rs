@@ -3,7 +3,6 @@
 use json::Value;
 
 use super::item::Item;
-use super::list;
 
 /// The kinds that come first and last.
 const FIRST: &str = "Namespace ResourceQuota StorageClass CustomResourceDefinition ServiceAccount PodSecurityPolicy Role \
@@ -18,7 +17,7 @@ pub(super) fn sort(options: &Value, items: &mut [Item]) {
     }
     let kinds = |field: &str, usual: &'static str| -> Vec<&str> {
         match options.get("legacySortOptions") {
-            Some(own) => list(&own[field]).iter().filter_map(Value::as_str).collect(),
+            Some(own) => own[field].texts().collect(),
             None => usual.split(' ').collect(),
         }
     };

@@ -3,7 +3,7 @@
 use json::Value;
 use kube_api::schema::{List, Place, Rules, merged};
 
-use super::{Directory, Item, list, text};
+use super::{Directory, Item};
 use crate::failure::Failure;
 use crate::merge;
 
@@ -15,7 +15,7 @@ pub(super) fn named(at: &Directory, patch: &str, items: &mut Vec<Item>) -> Resul
 
 /// Applies an entry of `patches` or `patchesJson6902`.
 pub(super) fn entry(at: &Directory, entry: &Value, items: &mut Vec<Item>) -> Result<(), Failure> {
-    let (inline, path) = ([text(entry, "patch"), text(entry, "jsonOp")].concat(), text(entry, "path"));
+    let (inline, path) = ([entry["patch"].text(), entry["jsonOp"].text()].concat(), entry["path"].text());
     let text = match (inline.is_empty(), path.is_empty()) {
         (false, true) => inline,
         (true, false) => at.read(path).map_err(|why| {
@@ -67,7 +67,7 @@ pub(super) fn apply(patch: &str, entry: &Value, items: &mut Vec<Item>) -> Result
 /// Merges a patch into a value; `None` if it deletes the value (`kyaml/yaml/merge2`).
 fn strategic(mut value: Value, patch: &Value, place: Place) -> Option<Value> {
     let Value::Object(changes) = patch else { return Some(patch.clone()).filter(|new| !new.is_null()) };
-    match text(patch, "$patch") {
+    match patch["$patch"].text() {
         "delete" => return None,
         "replace" => value = Value::Null,
         _ => {}
@@ -77,7 +77,7 @@ fn strategic(mut value: Value, patch: &Value, place: Place) -> Option<Value> {
         let old = fields.remove(name).unwrap_or_default();
         let new = match (change, place.list(name)) {
             (Value::Array(_), how @ (List::Set | List::By(_))) => {
-                merge_items(list(&old), list(change), how, place.field(name))
+                merge_items(old.items(), change.items(), how, place.field(name))
             }
             _ => strategic(old, change, place.field(name)),
         };
@@ -90,7 +90,7 @@ fn strategic(mut value: Value, patch: &Value, place: Place) -> Option<Value> {
 fn merge_items(old: &[Value], changes: &[Value], how: List, place: Place) -> Option<Value> {
     let is_directive =
         |one: &&Value| one.as_object().is_some_and(|fields| fields.len() == 1 && fields.contains_key("$patch"));
-    let old = match changes.iter().find(is_directive).map(|one| text(one, "$patch")) {
+    let old = match changes.iter().find(is_directive).map(|one| one["$patch"].text()) {
         Some("delete") => return None,
         Some("replace") => &[],
         _ => old,

@@ -4,7 +4,6 @@ use json::Value;
 
 use super::fields::Field;
 use super::item::{Id, Item};
-use super::{list, text};
 use crate::failure::Failure;
 
 /// Updates all references.
@@ -13,7 +12,7 @@ pub(super) fn follow(fields: &[Field], items: &mut [Item]) -> Result<(), Failure
     for at in 0..items.len() {
         let (referrer, mut result) = (&items[at], Ok(()));
         let mut object = referrer.object.clone();
-        let subjects = list(&referrer.object["subjects"]);
+        let subjects = referrer.object["subjects"].items();
         let is_near = |(item, id): &(&Item, &Id)| {
             let is_subject =
                 item.kind() == "ServiceAccount" && subjects.iter().any(|one| one["namespace"] == item.namespace());
@@ -49,7 +48,7 @@ fn update(reference: &mut Value, referrer: &Item, mut found: Vec<&Item>) -> Resu
             false => found.retain(|item| Id::of(&item.object).namespace == namespace),
         }
     }
-    let name = reference.as_str().unwrap_or(text(reference, "name"));
+    let name = reference.as_str().unwrap_or(reference["name"].text());
     found.retain(|item| item.earlier.iter().any(|id| id.name == name));
     // If overlays have made several objects of one, it is the one from the referrer's overlay.
     for accepts_none in [true, false] {

@@ -4,7 +4,7 @@
 use json::{Map, Value};
 
 use super::fields::Field;
-use super::{Directory, Item, list, text};
+use super::{Directory, Item};
 use crate::failure::Failure;
 
 /// A step in the path to a field.
@@ -104,7 +104,7 @@ fn is_selected(item: &Item, selector: &Value) -> bool {
 
 /// Formats a selector as `Deployment.v1.apps/web.dev`, with placeholders for missing parts.
 fn shown(selector: &Value) -> String {
-    let part = |field: &str, missing: &str| match text(selector, field) {
+    let part = |field: &str, missing: &str| match selector[field].text() {
         "" => missing.to_owned(),
         value => value.to_owned(),
     };
@@ -114,8 +114,8 @@ fn shown(selector: &Value) -> String {
 
 /// Applies the replacements of a kustomization.
 pub(super) fn all(directory: &Directory<'_>, kustomization: &Value, items: &mut [Item]) -> Result<(), Failure> {
-    for entry in list(&kustomization["replacements"]) {
-        let path = text(entry, "path");
+    for entry in kustomization["replacements"].items() {
+        let path = entry["path"].text();
         if path.is_empty() {
             one(entry, items)?;
             continue;
@@ -136,12 +136,12 @@ fn one(entry: &Value, items: &mut [Item]) -> Result<(), Failure> {
         Value::Null => source(&entry["source"], items)?,
         value => value.clone(),
     };
-    for target in list(&entry["targets"]) {
+    for target in entry["targets"].items() {
         let options = &target["options"];
         let create = options["create"] == true;
-        let is_rejected = |item: &Item| list(&target["reject"]).iter().any(|selector| is_selected(item, selector));
+        let is_rejected = |item: &Item| target["reject"].items().iter().any(|selector| is_selected(item, selector));
         for item in items.iter_mut().filter(|item| is_selected(item, &target["select"]) && !is_rejected(item)) {
-            let paths = list(&target["fieldPaths"]).iter().filter_map(Value::as_str);
+            let paths = target["fieldPaths"].texts();
             for path in paths.chain(target["fieldPaths"].is_null().then_some("metadata.name")) {
                 let found = each(&mut item.object, &steps(path), create, &mut |field| put(field, &value, options));
                 if found == 0 {
@@ -156,7 +156,7 @@ fn one(entry: &Value, items: &mut [Item]) -> Result<(), Failure> {
 
 /// The value to copy.
 fn source(source: &Value, items: &mut [Item]) -> Result<Value, Failure> {
-    let path = if text(source, "fieldPath").is_empty() { "metadata.name" } else { text(source, "fieldPath") };
+    let path = if source["fieldPath"].text().is_empty() { "metadata.name" } else { source["fieldPath"].text() };
     let mut found = items.iter_mut().filter(|item| is_selected(item, source));
     let item = match (found.next(), found.next()) {
         (None, _) => return Err(Failure::plain(format!("nothing selected by {}", shown(source)))),
@@ -169,7 +169,7 @@ fn source(source: &Value, items: &mut [Item]) -> Result<Value, Failure> {
     each(&mut item.object, &steps(path), false, &mut |field| value = Some(field.clone()));
     let missing = || format!("fieldPath `{path}` is missing for replacement source {}", shown(source));
     let value = value.ok_or_else(|| Failure::plain(missing()))?;
-    let delimiter = text(&source["options"], "delimiter");
+    let delimiter = source["options"]["delimiter"].text();
     if delimiter.is_empty() {
         return Ok(value);
     }
@@ -180,7 +180,7 @@ fn source(source: &Value, items: &mut [Item]) -> Result<Value, Failure> {
 
 /// Replaces the value of a field, or the part of its text that the options select. The type of the field is kept.
 fn put(field: &mut Value, value: &Value, options: &Value) {
-    let delimiter = text(options, "delimiter");
+    let delimiter = options["delimiter"].text();
     let (old, new) = (scalar(field), scalar(value));
     *field = match (old, new) {
         (Some(old), Some(new)) if !delimiter.is_empty() => {
@@ -203,14 +203,14 @@ fn put(field: &mut Value, value: &Value, options: &Value) {
 pub(super) fn variables(variables: &[Value], fields: &[Field], items: &mut [Item]) -> Result<(), Failure> {
     let mut values = Vec::new();
     for variable in variables {
-        let (name, object) = (text(variable, "name"), &variable["objref"]);
+        let (name, object) = (variable["name"].text(), &variable["objref"]);
         // Go's decoder ignores the case of names.
         let reference = variable.get("fieldref").unwrap_or(&variable["fieldRef"]);
-        let path = reference["fieldPath"].as_str().unwrap_or(text(reference, "fieldpath"));
+        let path = reference["fieldPath"].as_str().unwrap_or(reference["fieldpath"].text());
         let path = if path.is_empty() { "metadata.name".to_owned() } else { path.replace('[', ".").replace(']', "") };
         let fits = |item: &&mut Item| {
-            let version = text(object, "apiVersion");
-            is_selected(item, object) && (version.is_empty() || version == text(&item.object, "apiVersion"))
+            let version = object["apiVersion"].text();
+            is_selected(item, object) && (version.is_empty() || version == item.object["apiVersion"].text())
         };
         let mut value = None;
         if let Some(item) = items.iter_mut().find(fits) {
@@ -218,9 +218,9 @@ pub(super) fn variables(variables: &[Value], fields: &[Field], items: &mut [Item
         }
         let Some(value) = value else {
             let (group, version) =
-                text(object, "apiVersion").split_once('/').unwrap_or(("[noGrp]", text(object, "apiVersion")));
+                object["apiVersion"].text().split_once('/').unwrap_or(("[noGrp]", object["apiVersion"].text()));
             let words = "cannot be mapped to a field in the set of known resources";
-            let kind = text(object, "kind");
+            let kind = object["kind"].text();
             return Err(Failure::plain(format!("var '{{{name} {kind}.{version}.{group} {{{path}}}}}' {words}")));
         };
         values.push((format!("$({name})"), value));

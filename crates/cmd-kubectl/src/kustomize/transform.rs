@@ -5,7 +5,7 @@ use kube_api::schema::is_cluster_scoped;
 use sha2::{Digest, Sha256};
 
 use super::fields::{self, Field};
-use super::{Directory, Item, list, patch, replace, text};
+use super::{Directory, Item, patch, replace};
 use crate::failure::Failure;
 
 /// Kinds whose names are never changed.
@@ -16,11 +16,11 @@ pub(super) fn all(at: &Directory, own: &Value, known: &[Field], items: &mut Vec<
     let of = |section: &str| known.iter().filter(|field| field.section == section).cloned().collect::<Vec<_>>();
     let mut step = |kind: &str, settings: &Value, fields: &[Field]| run(at, kind, settings, fields, items);
     step("PatchStrategicMergeTransformer", &json!({"paths": own["patchesStrategicMerge"]}), &[])?;
-    list(&own["patches"]).iter().try_for_each(|entry| step("PatchTransformer", entry, &[]))?;
+    own["patches"].items().iter().try_for_each(|entry| step("PatchTransformer", entry, &[]))?;
     step("NamespaceTransformer", &json!({"metadata": {"namespace": own["namespace"]}}), &of("namespace"))?;
     step("PrefixTransformer", &json!({"prefix": own["namePrefix"]}), &of("namePrefix"))?;
     step("SuffixTransformer", &json!({"suffix": own["nameSuffix"]}), &of("nameSuffix"))?;
-    for set in list(&own["labels"]) {
+    for set in own["labels"].items() {
         let more = match (set["includeSelectors"] == true, set["includeTemplates"] == true) {
             (true, _) => of("commonLabels"),
             (_, true) => of("templateLabels"),
@@ -31,11 +31,11 @@ pub(super) fn all(at: &Directory, own: &Value, known: &[Field], items: &mut Vec<
     }
     step("LabelTransformer", &json!({"labels": own["commonLabels"]}), &of("commonLabels"))?;
     step("AnnotationsTransformer", &json!({"annotations": own["commonAnnotations"]}), &of("commonAnnotations"))?;
-    list(&own["patchesJson6902"]).iter().try_for_each(|entry| step("PatchTransformer", entry, &[]))?;
+    own["patchesJson6902"].items().iter().try_for_each(|entry| step("PatchTransformer", entry, &[]))?;
     for (field, kind, key) in
         [("replicas", "ReplicaCountTransformer", "replica"), ("images", "ImageTagTransformer", "imageTag")]
     {
-        for one in list(&own[field]) {
+        for one in own[field].items() {
             step(kind, &Value::Object([(key, one.clone())].into_iter().collect()), &of(field))?;
         }
     }
@@ -53,17 +53,14 @@ pub(super) fn run(
     match kind {
         "PatchTransformer" | "PatchJson6902Transformer" => patch::entry(at, settings, items)?,
         "PatchStrategicMergeTransformer" => {
-            list(&settings["paths"])
-                .iter()
-                .filter_map(Value::as_str)
-                .try_for_each(|one| patch::named(at, one, items))?;
-            patch::apply(text(settings, "patches"), &Value::Null, items)?;
+            settings["paths"].texts().try_for_each(|one| patch::named(at, one, items))?;
+            patch::apply(settings["patches"].text(), &Value::Null, items)?;
         }
         "NamespaceTransformer" => items.iter_mut().for_each(|item| set_namespace(item, settings, fields)),
         "PrefixTransformer" | "SuffixTransformer" | "PrefixSuffixTransformer" => {
             items
                 .iter_mut()
-                .for_each(|item| rename(item, [text(settings, "prefix"), text(settings, "suffix")], fields));
+                .for_each(|item| rename(item, [settings["prefix"].text(), settings["suffix"].text()], fields));
         }
         "LabelTransformer" | "AnnotationsTransformer" => {
             let pairs = &settings[if kind == "LabelTransformer" { "labels" } else { "annotations" }];
@@ -94,7 +91,7 @@ pub(super) fn run(
 
 /// `api/filters/namespace`. A subject other than `default` follows its ServiceAccount later, as a reference.
 fn set_namespace(item: &mut Item, settings: &Value, fields: &[Field]) {
-    let namespace = text(&settings["metadata"], "namespace");
+    let namespace = settings["metadata"]["namespace"].text();
     if namespace.is_empty() {
         return;
     }
@@ -111,7 +108,7 @@ fn set_namespace(item: &mut Item, settings: &Value, fields: &[Field]) {
     for subject in
         item.object.get_mut("subjects").filter(|_| is_binding).and_then(Value::as_array_mut).into_iter().flatten()
     {
-        let is_meant = match text(settings, "setRoleBindingSubjects") {
+        let is_meant = match settings["setRoleBindingSubjects"].text() {
             "none" => false,
             "allServiceAccounts" => subject["kind"] == "ServiceAccount",
             _ => subject["name"] == "default",
@@ -141,13 +138,13 @@ fn rename(item: &mut Item, affixes: [&str; 2], fields: &[Field]) {
             added.for_each(|(all, text)| all.push(text.to_owned()));
         }
         field.change(&mut item.object, &mut |name| {
-            *name = format!("{prefix}{}{suffix}", name.as_str().unwrap_or_default()).into();
+            *name = format!("{prefix}{}{suffix}", name.text()).into();
         });
     }
 }
 
 fn set_replicas(wanted: &Value, fields: &[Field], items: &mut [Item]) -> Result<(), Failure> {
-    let (name, mut is_found) = (text(wanted, "name"), false);
+    let (name, mut is_found) = (wanted["name"].text(), false);
     for item in items.iter_mut().filter(|item| item.ids().any(|id| id.name == name)) {
         for field in fields {
             is_found |= field.is_of(&item.object);
@@ -190,10 +187,10 @@ fn other_image(image: &str, wanted: &Value) -> Option<String> {
         Some(at) => (&bare[..folder + at], Some(&bare[folder + at + 1..])),
         None => (bare, None),
     };
-    if !patch::fits(text(wanted, "name"), name) {
+    if !patch::fits(wanted["name"].text(), name) {
         return None;
     }
-    let given = |field: &str| Some(text(wanted, field)).filter(|value| !value.is_empty());
+    let given = |field: &str| Some(wanted[field].text()).filter(|value| !value.is_empty());
     let name = given("newName").unwrap_or(name);
     let (tag, digest) = match (given("newTag"), given("digest")) {
         (None, None) => (tag, digest),
@@ -216,7 +213,7 @@ pub(super) fn hash_names(items: &mut [Item]) {
 
 /// The name of an object with a hash of its name and content (`kubectl create --append-hash`).
 pub fn hashed_name(object: &Value) -> String {
-    let name = object["metadata"]["name"].as_str().unwrap_or_default();
+    let name = object["metadata"]["name"].text();
     format!("{name}-{}", hash(object, name))
 }
 

@@ -155,8 +155,7 @@ fn names(value: &Value) -> String {
 
 /// `deployment.apps/web`
 pub fn name(value: &Value) -> String {
-    let (api_version, kind) =
-        (value["apiVersion"].as_str().unwrap_or_default(), value["kind"].as_str().unwrap_or_default());
+    let (api_version, kind) = (value["apiVersion"].text(), value["kind"].text());
     let kind = kind.to_lowercase();
     let name = value["metadata"]["name"].as_str().unwrap_or("<unknown>");
     match api_version.split_once('/') {

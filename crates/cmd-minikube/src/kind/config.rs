@@ -1,6 +1,5 @@
 //! The file of `kind create cluster --config` (`pkg/apis/config/v1alpha4`).
 
-use crate::cluster::{items, text};
 use json::Value;
 
 const API_VERSION: &str = "kind.x-k8s.io/v1alpha4";
@@ -47,7 +46,7 @@ fn fields(value: &Value) -> impl Iterator<Item = (&str, &Value)> {
 /// The entries of a map, or of a list with `name` and `value`, as kubeadm's newer format has.
 fn pairs(value: &Value) -> Pairs {
     let word = |value: &Value| value.as_str().map_or_else(|| value.to_string(), str::to_owned);
-    let listed = items(value).map(|item| (word(&item["name"]), word(&item["value"])));
+    let listed = value.items().iter().map(|item| (word(&item["name"]), word(&item["value"])));
     fields(value).map(|(key, value)| (key.to_owned(), word(value))).chain(listed).collect()
 }
 
@@ -65,13 +64,13 @@ impl Config {
         let documents = documents.map_err(|why| format!("could not determine kind / apiVersion for config: {why}"))?;
         let file = documents.into_iter().next().unwrap_or_default();
         if file["apiVersion"] != API_VERSION {
-            return Err(format!("unknown apiVersion: {}", text(&file["apiVersion"])));
+            return Err(format!("unknown apiVersion: {}", file["apiVersion"].text()));
         }
         if file["kind"] != "Cluster" {
-            return Err(format!("unknown kind {} for apiVersion: {API_VERSION}", text(&file["kind"])));
+            return Err(format!("unknown kind {} for apiVersion: {API_VERSION}", file["kind"].text()));
         }
         let mut config = Self::default();
-        for node in items(&file["nodes"]) {
+        for node in file["nodes"].items() {
             config.add_node(node)?;
         }
         if config.nodes.is_empty() {
@@ -90,7 +89,7 @@ impl Config {
                     config.nodes.iter_mut().for_each(|node| node.kubelet_flags.push(flag.clone()));
                 }
                 "runtimeConfig" => config.component(API_SERVER).flags.push(("runtime-config".into(), joined(value))),
-                "kubeadmConfigPatches" => items(value).try_for_each(|patch| config.patch(patch, 0))?,
+                "kubeadmConfigPatches" => value.items().iter().try_for_each(|patch| config.patch(patch, 0))?,
                 "networking" => config.ignored.extend(fields(value).map(|(key, _)| format!("networking.{key}"))),
                 "kubeadmConfigPatchesJSON6902" | "containerdConfigPatches" | "containerdConfigPatchesJSON6902" => {
                     config.ignored.push(key.to_owned());
@@ -122,14 +121,14 @@ impl Config {
                 "labels" => node.labels = pairs(value),
                 "extraMounts" => {
                     let paths =
-                        |mount: &Value| ["hostPath", "containerPath"].map(|key| text(&mount[key]).to_owned()).into();
-                    node.mounts = items(value).map(paths).collect();
+                        |mount: &Value| ["hostPath", "containerPath"].map(|key| mount[key].text().to_owned()).into();
+                    node.mounts = value.items().iter().map(paths).collect();
                 }
                 "extraPortMappings" => {
                     let ports = |ports: &Value| {
                         ["hostPort", "containerPort"].map(|key| ports[key].as_u64().unwrap_or(0)).into()
                     };
-                    node.ports = items(value).map(ports).collect();
+                    node.ports = value.items().iter().map(ports).collect();
                 }
                 "kubeadmConfigPatches" => {}
                 "kubeadmConfigPatchesJSON6902" => self.ignored.push(key.to_owned()),
@@ -137,14 +136,14 @@ impl Config {
             }
         }
         self.nodes.push(node);
-        items(&given["kubeadmConfigPatches"]).try_for_each(|patch| self.patch(patch, self.nodes.len() - 1))
+        given["kubeadmConfigPatches"].items().iter().try_for_each(|patch| self.patch(patch, self.nodes.len() - 1))
     }
 
     /// Reads a patch of kubeadm's configuration, for the nodes from `first` on.
     fn patch(&mut self, patch: &Value, first: usize) -> Result<(), String> {
-        let parsed = yaml::documents(text(patch)).map_err(|why| format!("failed to parse patches: {why}"))?;
+        let parsed = yaml::documents(patch.text()).map_err(|why| format!("failed to parse patches: {why}"))?;
         let patch = parsed.into_iter().next().unwrap_or_default();
-        let kind = text(&patch["kind"]);
+        let kind = patch["kind"].text();
         for (key, value) in fields(&patch).filter(|(key, _)| !["apiVersion", "kind", "metadata"].contains(key)) {
             let component = COMPONENTS.iter().find(|(known, _)| *known == key && kind == "ClusterConfiguration");
             if value.as_object().is_none() {
@@ -153,7 +152,9 @@ impl Config {
             for (inner, value) in fields(value) {
                 match (component, kind, key, inner) {
                     (Some((_, name)), .., "extraArgs") => self.component(name).flags.extend(pairs(value)),
-                    (Some((_, name)), .., "extraVolumes") => self.component(name).volumes.extend(items(value).cloned()),
+                    (Some((_, name)), .., "extraVolumes") => {
+                        self.component(name).volumes.extend(value.items().iter().cloned())
+                    }
                     (_, "InitConfiguration" | "JoinConfiguration", "nodeRegistration", "kubeletExtraArgs") => {
                         self.add_kubelet_flags(value, first, kind == "InitConfiguration");
                     }

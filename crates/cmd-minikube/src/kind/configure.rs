@@ -175,7 +175,7 @@ impl Changes<'_> {
             let name = &volume["name"];
             let mount =
                 json!({ "name": name, "mountPath": volume["mountPath"], "readOnly": volume["readOnly"] == true });
-            let source = json!({ "path": volume["hostPath"], "type": volume["pathType"].as_str().unwrap_or_default() });
+            let source = json!({ "path": volume["hostPath"], "type": volume["pathType"].text() });
             for (place, entry) in [
                 (format!("{container}/volumeMounts"), mount),
                 ("/spec/volumes".to_owned(), json!({ "name": name, "hostPath": source })),

@@ -1,6 +1,6 @@
 //! What `kind` remembers of a cluster: the names of its nodes as containers, and how to undo its configuration.
 
-use crate::cluster::{Node, items, text};
+use crate::cluster::Node;
 use json::{Value, json};
 use sha2::{Digest, Sha256};
 use shell::Files;
@@ -67,7 +67,7 @@ impl Record {
 
     pub fn read(files: &Files, name: &str) -> Option<Self> {
         let saved = json::from_slice(&files.read(&path(name)).ok().filter(|_| is_name(name))?).ok()?;
-        let own = |value: &Value| text(value).to_owned();
+        let own = |value: &Value| value.text().to_owned();
         let container = |node: &Value| NodeContainer {
             name: own(&node["name"]),
             node: own(&node["node"]),
@@ -76,8 +76,8 @@ impl Record {
         };
         Some(Self {
             name: name.to_owned(),
-            nodes: items(&saved["nodes"]).map(container).collect(),
-            undo: items(&saved["undo"]).map(|step| (own(&step["node"]), own(&step["command"]))).collect(),
+            nodes: saved["nodes"].items().iter().map(container).collect(),
+            undo: saved["undo"].items().iter().map(|step| (own(&step["node"]), own(&step["command"]))).collect(),
             restarts: saved["restarts"] == true,
         })
     }

@@ -1,7 +1,7 @@
 //! `minikube service`: the node ports of Services (`pkg/minikube/service`).
 
 use super::{Done, GUEST_ERROR, Minikube, USAGE, row};
-use crate::cluster::{SECOND, get, items, text};
+use crate::cluster::{SECOND, get};
 use json::Value;
 
 const SERVICE_NOT_FOUND: i32 = 115;
@@ -12,7 +12,7 @@ impl Minikube<'_> {
     async fn services(&self, scope: &str) -> Done<Vec<Value>> {
         let list = get(self.process, &["services", scope]).await;
         let list = list.map_err(|why| self.exit("SVC_LIST", GUEST_ERROR, &why))?;
-        Ok(items(&list["items"]).cloned().collect())
+        Ok(list["items"].items().to_vec())
     }
 
     /// The name of each port of a Service, and its URL at `address`. `field` selects the number.
@@ -22,13 +22,13 @@ impl Minikube<'_> {
             let name = port["name"].as_str().map(|name| format!("{name}/")).unwrap_or_default();
             Some((format!("{name}{}", port["port"]), format!("{scheme}://{address}:{}", port[field].as_u64()?)))
         };
-        items(&service["spec"]["ports"]).filter_map(url).collect()
+        service["spec"]["ports"].items().iter().filter_map(url).collect()
     }
 
     fn print_services(&self, services: &[&Value], address: &str) {
         let mut rows = vec![row(["NAMESPACE", "NAME", "TARGET PORT", "URL"])];
         for service in services {
-            let mut names = ["namespace", "name"].map(|field| text(&service["metadata"][field]));
+            let mut names = ["namespace", "name"].map(|field| service["metadata"][field].text());
             let urls = self.urls(service, address, "nodePort");
             if urls.is_empty() {
                 rows.push(row([names[0], names[1], "No node port", ""]));
@@ -52,16 +52,16 @@ impl Minikube<'_> {
     /// Waits until a pod of a Service runs (`CheckServicePods`).
     async fn wait_for_pod(&self, service: &Value, scope: &str) -> Done {
         let Some(selector) = service["spec"]["selector"].as_object() else { return Ok(()) };
-        let labels: Vec<String> = selector.iter().map(|(key, value)| format!("{key}={}", text(value))).collect();
+        let labels: Vec<String> = selector.iter().map(|(key, value)| format!("{key}={}", value.text())).collect();
         for _ in 0..ATTEMPTS {
             let pods = get(self.process, &["pods", scope, "--selector", &labels.join(",")]).await.unwrap_or_default();
-            if items(&pods["items"]).any(|pod| pod["status"]["phase"] == "Running") {
+            if pods["items"].items().iter().any(|pod| pod["status"]["phase"] == "Running") {
                 return Ok(());
             }
             self.process.sleep(SECOND).await;
         }
         let why =
-            format!("service not available: no running pod for service {} found", text(&service["metadata"]["name"]));
+            format!("service not available: no running pod for service {} found", service["metadata"]["name"].text());
         Err(self.exit("SVC_UNREACHABLE", SERVICE_NOT_FOUND, &why))
     }
 
@@ -73,7 +73,7 @@ impl Minikube<'_> {
         let namespace = self.options.value("--namespace").unwrap_or("default");
         let scope = format!("--namespace={namespace}");
         let mut services = self.services(&scope).await?;
-        services.retain(|service| names.is_empty() || names.contains(&text(&service["metadata"]["name"])));
+        services.retain(|service| names.is_empty() || names.contains(&service["metadata"]["name"].text()));
         if services.is_empty() {
             let name = names.first().unwrap_or(&"");
             let why = format!(
@@ -90,14 +90,14 @@ impl Minikube<'_> {
     }
 
     async fn open_service(&self, service: &Value, address: &str) -> Done {
-        let name = format!("{}/{}", text(&service["metadata"]["namespace"]), text(&service["metadata"]["name"]));
+        let name = format!("{}/{}", service["metadata"]["namespace"].text(), service["metadata"]["name"].text());
         if !self.options.has("--url") {
             self.print_services(&[service], address);
         }
         let mut urls = self.urls(service, address, "nodePort");
         if urls.is_empty() {
             self.say("😿", &format!("service {name} has no node port"));
-            let own = text(&service["spec"]["clusterIP"]);
+            let own = service["spec"]["clusterIP"].text();
             if matches!(own, "" | "None") || self.options.has("--all") {
                 return Ok(());
             }

@@ -2,7 +2,7 @@
 //! (`pkg/minikube/tunnel`). The console needs no route to these addresses, because it runs on a node.
 
 use super::{Done, Minikube};
-use crate::cluster::{SECOND, get, items, kubectl, text};
+use crate::cluster::{SECOND, get, kubectl};
 use json::{Value, json};
 use shell::{Either, Signal, race};
 
@@ -25,7 +25,7 @@ impl Minikube<'_> {
                      {error}\n",
                     self.profile,
                     self.process.pid(),
-                    text(&ranges["spec"]["cidrs"][0]),
+                    ranges["spec"]["cidrs"][0].text(),
                 ));
                 shown = Some(state);
             }
@@ -41,12 +41,12 @@ impl Minikube<'_> {
     async fn set_addresses(&self, is_on: bool) -> Result<String, String> {
         let list = get(self.process, &["services", "--all-namespaces"]).await?;
         let mut names = Vec::new();
-        for service in items(&list["items"]).filter(|service| service["spec"]["type"] == "LoadBalancer") {
+        for service in list["items"].items().iter().filter(|service| service["spec"]["type"] == "LoadBalancer") {
             let (own, now) = (&service["spec"]["clusterIP"], &service["status"]["loadBalancer"]["ingress"][0]["ip"]);
             if !now.is_null() && now != own {
                 continue;
             }
-            let [namespace, name] = ["namespace", "name"].map(|field| text(&service["metadata"][field]));
+            let [namespace, name] = ["namespace", "name"].map(|field| service["metadata"][field].text());
             if now.is_null() == is_on {
                 let ingress = if is_on { json!([{ "ip": own }]) } else { Value::Null };
                 let patch = json!({ "status": { "loadBalancer": { "ingress": ingress } } }).to_string();

@@ -45,18 +45,13 @@ impl Server for Proxy {
     }
 }
 
-fn list<'a>(value: &'a Value, field: &str) -> impl Iterator<Item = &'a Value> {
-    value[field].as_array().into_iter().flatten()
-}
-
-fn text<'a>(value: &'a Value, field: &str) -> &'a str {
-    value[field].as_str().unwrap_or_default()
-}
-
 /// The ports of the listeners.
 fn ports(config: &Value) -> Vec<u16> {
-    let mut ports: Vec<u16> =
-        list(config, "listeners").filter_map(|listener| u16::try_from(listener["port"].as_u64()?).ok()).collect();
+    let mut ports: Vec<u16> = config["listeners"]
+        .items()
+        .iter()
+        .filter_map(|listener| u16::try_from(listener["port"].as_u64()?).ok())
+        .collect();
     ports.sort_unstable();
     ports.dedup();
     ports
@@ -82,7 +77,7 @@ struct Hit<'a> {
 /// Ranks a match for a request, in the order of precedence of the Gateway API (`HTTPRouteRule.matches`).
 fn rank(found: &Value, request: &HttpRequest) -> Option<[usize; 5]> {
     let (path, query) = request.target.split_once('?').unwrap_or((&request.target, ""));
-    let kind = text(&found["path"], "type");
+    let kind = found["path"]["type"].text();
     let wanted = found["path"]["value"].as_str().unwrap_or("/");
     let regex =
         |pattern: &str, text: &str| Regex::new(&format!("^(?:{pattern})$")).is_ok_and(|regex| regex.is_match(text));
@@ -96,9 +91,9 @@ fn rank(found: &Value, request: &HttpRequest) -> Option<[usize; 5]> {
     };
     let method = found["method"].as_str();
     let is_value = |wanted: &Value, value: Option<&str>| {
-        value.is_some_and(|value| match text(wanted, "type") {
-            "RegularExpression" => regex(text(wanted, "value"), value),
-            _ => value == text(wanted, "value"),
+        value.is_some_and(|value| match wanted["type"].text() {
+            "RegularExpression" => regex(wanted["value"].text(), value),
+            _ => value == wanted["value"].text(),
         })
     };
     let parameter = |name: &str| {
@@ -107,26 +102,29 @@ fn rank(found: &Value, request: &HttpRequest) -> Option<[usize; 5]> {
     };
     let all = fits
         && method.is_none_or(|method| method == request.method)
-        && list(found, "headers").all(|header| is_value(header, request.header(text(header, "name"))))
-        && list(found, "queryParams").all(|query_param| is_value(query_param, parameter(text(query_param, "name"))));
-    let counts = [list(found, "headers").count(), list(found, "queryParams").count()];
+        && found["headers"].items().iter().all(|header| is_value(header, request.header(header["name"].text())))
+        && found["queryParams"]
+            .items()
+            .iter()
+            .all(|query_param| is_value(query_param, parameter(query_param["name"].text())));
+    let counts = [found["headers"].items().iter().count(), found["queryParams"].items().iter().count()];
     all.then(|| [usize::from(kind == "Exact"), wanted.len(), method.iter().count(), counts[0], counts[1]])
 }
 
 /// The rule with the best match in a listener's routes. Among equal matches, the first one wins.
 fn best<'a>(listener: &'a Value, host: &str, request: &HttpRequest) -> Option<Hit<'a>> {
     let mut found: Option<((usize, [usize; 5]), Hit)> = None;
-    for route in list(listener, "routes") {
-        let mut names = list(route, "hostnames").filter_map(Value::as_str).peekable();
+    for route in listener["routes"].items() {
+        let mut names = route["hostnames"].texts().peekable();
         let named = if names.peek().is_none() { Some(0) } else { names.filter_map(|name| fits_host(name, host)).max() };
         let Some(named) = named else { continue };
-        for rule in list(route, "rules") {
+        for rule in route["rules"].items() {
             let matches = rule["matches"].as_array().filter(|all| !all.is_empty());
             // A rule without matches applies to every request.
             for one in matches.map_or(&[Value::Null][..], Vec::as_slice) {
                 let Some(rank) = rank(one, request).map(|rank| (named, rank)) else { continue };
                 if found.as_ref().is_none_or(|(best, _)| rank > *best) {
-                    let is_prefix = matches!(text(&one["path"], "type"), "" | "PathPrefix");
+                    let is_prefix = matches!(one["path"]["type"].text(), "" | "PathPrefix");
                     let prefix = if is_prefix { one["path"]["value"].as_str().unwrap_or("/") } else { "" };
                     found = Some((rank, Hit { rule, prefix: prefix.to_owned() }));
                 }
@@ -155,9 +153,9 @@ fn answer(
     let authority = request.header("host").unwrap_or_default();
     let host = authority.rsplit_once(':').map_or(authority, |(host, _)| host).to_ascii_lowercase();
     let is_secured = request.header(SECURED).is_some();
-    let here = list(config, "listeners").filter(|listener| listener["port"] == port);
+    let here = config["listeners"].items().iter().filter(|listener| listener["port"] == port);
     let listener = here
-        .filter_map(|listener| Some((fits_host(text(listener, "hostname"), &host)?, listener)))
+        .filter_map(|listener| Some((fits_host(listener["hostname"].text(), &host)?, listener)))
         .max_by_key(|listener| listener.0);
     let Some((_, listener)) = listener else { return respond(404, Vec::new()) };
     let certificate = listener["certificate"].as_str();
@@ -168,19 +166,19 @@ fn answer(
     headers.extend(certificate.map(|pem| (CERTIFICATE.to_owned(), pem.replace('\n', " "))));
     let Some(hit) = best(listener, &host, request) else { return respond(404, headers) };
     let rule = hit.rule;
-    if let Some(filter) = list(rule, "filters").find(|filter| filter["type"] == "RequestRedirect") {
+    if let Some(filter) = rule["filters"].items().iter().find(|filter| filter["type"] == "RequestRedirect") {
         let (status, to) = hit.redirect(&filter["requestRedirect"], request, &host, port);
         headers.push(("Location".to_owned(), to));
         return respond(status, headers);
     }
     // The maximum weight is a million.
     let weight = |backend: &Value| backend["weight"].as_u64().unwrap_or(0).min(1_000_000);
-    let weights: u64 = list(rule, "backends").map(weight).sum();
+    let weights: u64 = rule["backends"].items().iter().map(weight).sum();
     if weights == 0 {
         return respond(500, headers);
     }
     let mut drawn = chance % weights;
-    let backend = list(rule, "backends").find(|backend| {
+    let backend = rule["backends"].items().iter().find(|backend| {
         let is_it = drawn < weight(backend);
         drawn = drawn.saturating_sub(weight(backend));
         is_it
@@ -195,16 +193,20 @@ fn answer(
     };
     let Some((to, to_port)) = pick(addresses) else { return respond(503, headers) };
     let is_mirrored = |mirror: &&Value| (chance >> 4) % 100 < mirror["percent"].as_u64().unwrap_or(100);
-    let mirrors =
-        list(rule, "mirrors").filter(is_mirrored).filter_map(|mirror| pick(mirror["addresses"].as_array()?)).collect();
-    let filters: Vec<&Value> = [rule].into_iter().chain(backend).flat_map(|owner| list(owner, "filters")).collect();
+    let mirrors = rule["mirrors"]
+        .items()
+        .iter()
+        .filter(is_mirrored)
+        .filter_map(|mirror| pick(mirror["addresses"].as_array()?))
+        .collect();
+    let filters: Vec<&Value> = [rule].into_iter().chain(backend).flat_map(|owner| owner["filters"].items()).collect();
     let request = hit.changed(request, &filters, &host, (from, port), &mut headers);
     headers.push(("Server".to_owned(), "nginx".to_owned()));
     let changes = || filters.iter().map(|filter| &filter["responseHeaderModifier"]);
-    let replaced = changes().flat_map(|changes| list(changes, "set")).map(|header| &header["name"]);
-    let removed = replaced.chain(changes().flat_map(|changes| list(changes, "remove"))).filter_map(Value::as_str);
+    let replaced = changes().flat_map(|changes| changes["set"].items()).map(|header| &header["name"]);
+    let removed = replaced.chain(changes().flat_map(|changes| changes["remove"].items())).filter_map(Value::as_str);
     let removed: Vec<String> = removed.chain(["server"]).map(str::to_lowercase).collect();
-    let limits = ["request", "backendRequest"].iter().filter_map(|name| duration(text(&rule["timeouts"], name)));
+    let limits = ["request", "backendRequest"].iter().filter_map(|name| duration(rule["timeouts"][name].text()));
     let reading = limits.filter(|limit| *limit > 0).min().unwrap_or(TIMEOUTS.1);
     let finish: Finish = Box::new(move |net, result| {
         let mut response = result.unwrap_or_else(|failure| page(failure.status()));
@@ -234,11 +236,11 @@ impl Hit<'_> {
     /// The request target with the path replaced.
     fn path(&self, new: &Value, target: &str) -> String {
         let (path, query) = target.split_once('?').map_or((target, None), |(path, query)| (path, Some(query)));
-        let changed = match text(new, "type") {
-            "ReplaceFullPath" => text(new, "replaceFullPath").to_owned(),
+        let changed = match new["type"].text() {
+            "ReplaceFullPath" => new["replaceFullPath"].text().to_owned(),
             "ReplacePrefixMatch" => {
                 let rest = path.strip_prefix(self.prefix.trim_end_matches('/')).unwrap_or(path);
-                let start = text(new, "replacePrefixMatch").trim_end_matches('/');
+                let start = new["replacePrefixMatch"].text().trim_end_matches('/');
                 if start.is_empty() && !rest.starts_with('/') { format!("/{rest}") } else { format!("{start}{rest}") }
             }
             _ => path.to_owned(),
@@ -273,16 +275,16 @@ impl Hit<'_> {
                 target = Some(&rewrite["path"]);
             }
             let changes = &filter["requestHeaderModifier"];
-            for header in list(changes, "set") {
-                set(&mut request, text(header, "name"), header["value"].as_str());
+            for header in changes["set"].items() {
+                set(&mut request, header["name"].text(), header["value"].as_str());
             }
-            for header in list(changes, "add") {
-                add(&mut request, text(header, "name"), text(header, "value"));
+            for header in changes["add"].items() {
+                add(&mut request, header["name"].text(), header["value"].text());
             }
-            list(changes, "remove").filter_map(Value::as_str).for_each(|name| set(&mut request, name, None));
+            changes["remove"].texts().for_each(|name| set(&mut request, name, None));
             let changes = &filter["responseHeaderModifier"];
-            let added = list(changes, "set").chain(list(changes, "add"));
-            headers.extend(added.map(|header| (text(header, "name").to_owned(), text(header, "value").to_owned())));
+            let added = changes["set"].items().iter().chain(changes["add"].items());
+            headers.extend(added.map(|header| (header["name"].text().to_owned(), header["value"].text().to_owned())));
         }
         if let Some(new) = target {
             request.target = self.path(new, &request.target);

@@ -63,8 +63,7 @@ fn decode(lines: &str) -> Store {
     let mut store = Store::default();
     for line in lines.lines().filter_map(|line| json::from_slice(line.as_bytes()).ok()) {
         let line: Value = line;
-        let words: Vec<String> =
-            line[1].as_array().into_iter().flatten().filter_map(Value::as_str).map(str::to_owned).collect();
+        let words: Vec<String> = line[1].texts().map(str::to_owned).collect();
         store.perform(&words, line[0].as_u64().unwrap_or_default());
     }
     store

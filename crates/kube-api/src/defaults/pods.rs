@@ -58,7 +58,7 @@ pub fn requests(spec: &mut Value) {
 /// (`setDefaultPodRequests`).
 fn whole_requests(spec: &mut Value) {
     for resource in ["cpu", "memory"] {
-        let asked = spec["containers"].as_array().into_iter().flatten();
+        let asked = spec["containers"].items().iter();
         let asked = asked.filter_map(|container| container["resources"]["requests"][resource].as_str());
         let sum = asked.map(Amount::of).reduce(Amount::plus).map(|sum| sum.to_string().into());
         let limit = spec["resources"]["limits"].get(resource).cloned();
@@ -93,7 +93,7 @@ fn container(container: &mut Value) {
     }
     set(container, "terminationMessagePath", || "/dev/termination-log".into());
     set(container, "terminationMessagePolicy", || "File".into());
-    let image = container["image"].as_str().unwrap_or_default().to_owned();
+    let image = container["image"].text().to_owned();
     set(container, "imagePullPolicy", || pull_policy(&image).into());
 }
 

@@ -18,7 +18,7 @@ pub static STRATEGY: Strategy = Strategy {
 /// `staging/src/k8s.io/kube-aggregator/pkg/apis/apiregistration/validation`
 fn check(service: &Value, faults: &mut Faults) {
     let spec = &service["spec"];
-    let name = ["version", "group"].map(|part| spec[part].as_str().unwrap_or_default()).join(".");
+    let name = ["version", "group"].map(|part| spec[part].text()).join(".");
     if service["metadata"]["name"] != name {
         let why = format!("must be `spec.version+\".\"+spec.group`: {name:?}");
         faults.invalid("metadata.name", service["metadata"]["name"].clone(), &why);
@@ -45,8 +45,8 @@ fn served_by(object: &Object, _: i64) -> Value {
 fn available(object: &Object, _: i64) -> Value {
     let found = object.list("/status/conditions").iter().find(|condition| condition["type"] == "Available");
     let Some(condition) = found else { return "Unknown".into() };
-    let reason = condition["reason"].as_str().unwrap_or_default();
-    match condition["status"].as_str().unwrap_or_default() {
+    let reason = condition["reason"].text();
+    match condition["status"].text() {
         "True" => "True".into(),
         other => format!("{other} ({reason})").into(),
     }

@@ -21,7 +21,7 @@ pub static STRATEGY: Strategy = Strategy {
 /// Checks that the request is in PEM format.
 fn certificate_request(spec: &Value, faults: &mut Faults) {
     use base64::Engine;
-    let request = spec["request"].as_str().unwrap_or_default();
+    let request = spec["request"].text();
     let decoded = base64::engine::general_purpose::STANDARD.decode(request).unwrap_or_default();
     if !String::from_utf8_lossy(&decoded).contains("-----BEGIN CERTIFICATE REQUEST-----") {
         faults.invalid("spec.request", json!(request), "PEM block type must be CERTIFICATE REQUEST");
@@ -29,7 +29,7 @@ fn certificate_request(spec: &Value, faults: &mut Faults) {
     if spec["usages"].as_array().is_none_or(Vec::is_empty) {
         faults.required("spec.usages", "");
     }
-    let signer = spec["signerName"].as_str().unwrap_or_default();
+    let signer = spec["signerName"].text();
     let is_path = signer.split_once('/').is_some_and(|(domain, path)| domain.contains('.') && !path.is_empty());
     if signer.is_empty() {
         faults.required("spec.signerName", "");

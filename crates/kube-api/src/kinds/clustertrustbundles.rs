@@ -14,8 +14,8 @@ pub static STRATEGY: Strategy = Strategy {
 };
 
 fn check(value: &Value, faults: &mut Faults) {
-    let name = value["metadata"]["name"].as_str().unwrap_or_default();
-    let signer = value["spec"]["signerName"].as_str().unwrap_or_default();
+    let name = value["metadata"]["name"].text();
+    let signer = value["spec"]["signerName"].text();
     let prefix = format!("{}:", signer.replace('/', ":"));
     let wrong = match name.strip_prefix(&prefix) {
         _ if signer.is_empty() && name.contains(':') => {
@@ -29,9 +29,7 @@ fn check(value: &Value, faults: &mut Faults) {
         faults.invalid("metadata.name", name.into(), &why);
     }
     let mut certificates = Vec::new();
-    for (at, block) in
-        value["spec"]["trustBundle"].as_str().unwrap_or_default().split("-----BEGIN ").skip(1).enumerate()
-    {
+    for (at, block) in value["spec"]["trustBundle"].text().split("-----BEGIN ").skip(1).enumerate() {
         match certificate(block) {
             Ok(der) if certificates.contains(&der) => invalid("duplicate trust anchor", faults),
             Ok(der) => certificates.push(der),

@@ -10,7 +10,7 @@ pub static STRATEGY: Strategy = Strategy {
 
 fn controller(object: &Object, _: i64) -> Value {
     let Some(owner) = object.controller() else { return "<none>".into() };
-    let text = |field: &str| owner[field].as_str().unwrap_or_default();
+    let text = |field: &str| owner[field].text();
     let group = text("apiVersion").split_once('/').map_or(String::new(), |(group, _)| format!(".{group}"));
     format!("{}{group}/{}", text("kind").to_lowercase(), text("name")).into()
 }

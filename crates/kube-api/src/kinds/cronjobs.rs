@@ -36,7 +36,7 @@ fn defaults(value: &mut Value) {
 
 fn check(value: &Value, faults: &mut Faults) {
     let spec = &value["spec"];
-    if spec["schedule"].as_str().unwrap_or_default().is_empty() {
+    if spec["schedule"].text().is_empty() {
         faults.required("spec.schedule", "");
     } else {
         schedule(spec, faults);
@@ -66,7 +66,7 @@ fn check(value: &Value, faults: &mut Faults) {
     }
     at_least_zero(spec, "successfulJobsHistoryLimit", "spec", faults);
     at_least_zero(spec, "failedJobsHistoryLimit", "spec", faults);
-    let name = value["metadata"]["name"].as_str().unwrap_or_default();
+    let name = value["metadata"]["name"].text();
     if name.len() > 52 {
         // The name of a Job has 11 more characters.
         faults.invalid("metadata.name", json!(name), "must be no more than 52 characters");
@@ -74,7 +74,7 @@ fn check(value: &Value, faults: &mut Faults) {
 }
 
 fn schedule(spec: &Value, faults: &mut Faults) {
-    let text = spec["schedule"].as_str().unwrap_or_default();
+    let text = spec["schedule"].text();
     let wrong = match text.contains("TZ") {
         true => Err("cannot use TZ or CRON_TZ in schedule, use timeZone field instead".to_owned()),
         false => crate::schedule::check(text),

@@ -30,7 +30,7 @@ fn defaults(definition: &mut Value) {
 
 fn check(definition: &Value, faults: &mut Faults) {
     let spec = &definition["spec"];
-    let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
+    let text = |value: &Value| value.text().to_owned();
     let (group, plural) = (text(&spec["group"]), text(&spec["names"]["plural"]));
     // An update that changes these fields gets another error.
     let is_new = definition["status"]["acceptedNames"]["plural"].as_str().is_none_or(str::is_empty);
@@ -49,7 +49,7 @@ fn check(definition: &Value, faults: &mut Faults) {
         "" => faults.required("spec.scope", ""),
         _ => faults.one_of("spec.scope", &spec["scope"], &["Cluster", "Namespaced"]),
     }
-    let versions = spec["versions"].as_array().map_or(&[][..], Vec::as_slice);
+    let versions = spec["versions"].items();
     for (at, version) in versions.iter().enumerate() {
         label(&version["name"], &format!("spec.versions[{at}].name"), faults);
     }
@@ -96,7 +96,7 @@ fn check(definition: &Value, faults: &mut Faults) {
         faults.invalid("spec.names.listKind", spec["names"]["listKind"].clone(), why);
     }
     for list in ["shortNames", "categories"] {
-        for (at, name) in spec["names"][list].as_array().into_iter().flatten().enumerate() {
+        for (at, name) in spec["names"][list].items().iter().enumerate() {
             label(name, &format!("spec.names.{list}[{at}]"), faults);
         }
     }
@@ -125,10 +125,10 @@ fn check(definition: &Value, faults: &mut Faults) {
         }
         scale(&version["subresources"]["scale"], &place(at, "subresources", "subresources"), faults);
         let [columns, fields] = ["additionalPrinterColumns", "selectableFields"].map(|name| place(at, name, name));
-        for (at, column) in version["additionalPrinterColumns"].as_array().into_iter().flatten().enumerate() {
+        for (at, column) in version["additionalPrinterColumns"].items().iter().enumerate() {
             printer_column(column, &format!("{columns}[{at}]"), faults);
         }
-        for (at, field) in version["selectableFields"].as_array().into_iter().flatten().enumerate() {
+        for (at, field) in version["selectableFields"].items().iter().enumerate() {
             match schema {
                 Value::Null => {
                     faults.invalid(&fields, "".into(), "may only be set when validations.schema is included")
@@ -160,7 +160,7 @@ fn approval(definition: &Value, group: &str, faults: &mut Faults) {
         [".k8s.io", ".kubernetes.io"].iter().any(|domain| group.ends_with(domain) || *group == domain[1..]);
     let (field, see) =
         (format!("metadata.annotations[{KEY}]"), "see https://github.com/kubernetes/enhancements/pull/1111");
-    match definition["metadata"]["annotations"][KEY].as_str().unwrap_or_default() {
+    match definition["metadata"]["annotations"][KEY].text() {
         given if !is_protected || given.starts_with("unapproved") || given.contains("://") => {}
         "" => faults.required(&field, &format!("protected groups must have approval annotation {KEY:?}, {see}")),
         given => {
@@ -183,7 +183,7 @@ fn scale(scale: &Value, place: &str, faults: &mut Faults) {
         ("labelSelectorPath", &[".spec", ".status"]),
     ];
     for (name, parts) in paths.into_iter().filter(|_| scale.is_object()) {
-        let (field, path) = (format!("{place}.scale.{name}"), scale[name].as_str().unwrap_or_default());
+        let (field, path) = (format!("{place}.scale.{name}"), scale[name].text());
         let is_under = |part: &&str| path.strip_prefix(part).is_some_and(|rest| rest.starts_with('.'));
         match (path, parts) {
             ("", [_]) => faults.required(&field, ""),
@@ -196,7 +196,7 @@ fn scale(scale: &Value, place: &str, faults: &mut Faults) {
 }
 
 fn printer_column(column: &Value, place: &str, faults: &mut Faults) {
-    let text = |name: &str| column[name].as_str().unwrap_or_default();
+    let text = |name: &str| column[name].text();
     if text("name").is_empty() {
         faults.required(&format!("{place}.name"), "");
     }
@@ -226,7 +226,7 @@ fn selectable(path: &Value, schema: &Value, field: &str, faults: &mut Faults) {
             &format!("is an invalid path: expected [ or . but got: {}", start.trim()),
         );
     }
-    let names = path.as_str().unwrap_or_default().split('.').skip(1);
+    let names = path.text().split('.').skip(1);
     let found =
         names.fold(schema, |schema, name| schema["properties"].get(name).unwrap_or(&schema["additionalProperties"]));
     if found.is_null() {
@@ -264,7 +264,7 @@ fn items_of(value: &mut Value) -> impl Iterator<Item = &mut Value> {
 }
 
 fn label(name: &Value, field: &str, faults: &mut Faults) {
-    let text = name.as_str().unwrap_or_default();
+    let text = name.text();
     let wrong = names::label_1035(text);
     if !wrong.is_empty() {
         faults.invalid(field, text.into(), &wrong.join(","));
@@ -273,7 +273,7 @@ fn label(name: &Value, field: &str, faults: &mut Faults) {
 
 /// Adds the storage version to `status.storedVersions`.
 fn add_stored_version(definition: &mut Value) {
-    let mut versions = definition["spec"]["versions"].as_array().into_iter().flatten();
+    let mut versions = definition["spec"]["versions"].items().iter();
     let Some(storage) = versions.find(|version| version["storage"] == true) else { return };
     let mut stored = definition["status"]["storedVersions"].as_array().cloned().unwrap_or_default();
     if !stored.contains(&storage["name"]) {
@@ -288,10 +288,10 @@ fn check_change(_: &str, new: &Value, old: &Object, faults: &mut Faults) {
         let field = format!("spec.names.{name}");
         validate::unchanged(&field, &new["spec"]["names"][name], &old["spec"]["names"][name], faults);
     }
-    let versions = new["spec"]["versions"].as_array().map_or(&[][..], Vec::as_slice);
-    for (at, stored) in new["status"]["storedVersions"].as_array().into_iter().flatten().enumerate() {
+    let versions = new["spec"]["versions"].items();
+    for (at, stored) in new["status"]["storedVersions"].items().iter().enumerate() {
         if !versions.iter().any(|version| version["name"] == *stored) {
-            let version = stored.as_str().unwrap_or_default();
+            let version = stored.text();
             let why = format!(
                 "missing from spec.versions; {version} was previously a storage version, and must remain in \
                  spec.versions until a storage migration ensures no data remains persisted in {version} and removes \

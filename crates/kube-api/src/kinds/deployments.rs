@@ -54,7 +54,7 @@ fn check(value: &Value, faults: &mut Faults) {
 
 fn strategy(spec: &Value, faults: &mut Faults) {
     let strategy = &spec["strategy"];
-    match strategy["type"].as_str().unwrap_or_default() {
+    match strategy["type"].text() {
         "Recreate" => {
             if strategy["rollingUpdate"].is_object() {
                 let why = "may not be specified when strategy `type` is 'Recreate'";

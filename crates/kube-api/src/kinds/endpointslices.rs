@@ -39,9 +39,9 @@ fn check(slice: &Value, faults: &mut Faults) {
         let all = Path::Field(&Path::Top, "endpoints");
         let place = Path::Item(&all, at);
         let place = Path::Field(&place, "addresses");
-        for (at, address) in endpoint["addresses"].as_array().into_iter().flatten().enumerate() {
+        for (at, address) in endpoint["addresses"].items().iter().enumerate() {
             ["ip", "remote"].into_iter().for_each(|check| value_at(check, address, &Path::Item(&place, at), faults));
-            let family = slice["addressType"].as_str().unwrap_or_default();
+            let family = slice["addressType"].text();
             let parsed = address.as_str().and_then(|address| address.parse::<std::net::IpAddr>().ok());
             if parsed.is_some_and(|parsed| parsed.is_ipv4() != (family == "IPv4")) {
                 faults.invalid(&format!("{place}[{at}]"), address.clone(), &format!("must be an {family} address"));
@@ -68,8 +68,7 @@ fn slice_ports(object: &Object, _: i64) -> Value {
 }
 
 fn slice_endpoints(object: &Object, _: i64) -> Value {
-    let addresses = object.list("/endpoints").iter().flat_map(|endpoint| {
-        endpoint["addresses"].as_array().into_iter().flatten().filter_map(Value::as_str).map(str::to_owned)
-    });
+    let addresses =
+        object.list("/endpoints").iter().flat_map(|endpoint| endpoint["addresses"].texts().map(str::to_owned));
     few(&addresses.collect::<Vec<_>>())
 }

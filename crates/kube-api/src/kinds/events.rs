@@ -82,7 +82,7 @@ fn from_core(event: &Value) -> Value {
 /// The rules for both groups (`pkg/apis/core/validation/events.go`, `legacyValidateEvent`). `name` is the
 /// client's name for `reportingComponent`.
 fn check(event: &Value, name: &str, faults: &mut Faults) {
-    let text = |field: &str| event[field].as_str().unwrap_or_default();
+    let text = |field: &str| event[field].text();
     let (own, other) = (&event["metadata"]["namespace"], event["involvedObject"]["namespace"].as_str());
     let is_old = event["eventTime"].is_null();
     let fits = match other.unwrap_or_default() {
@@ -115,7 +115,7 @@ fn check_newer(event: &Value, faults: &mut Faults) {
     if event["eventTime"].is_null() {
         faults.required("eventTime", "");
     }
-    let kind = event["type"].as_str().unwrap_or_default();
+    let kind = event["type"].text();
     if !matches!(kind, "Normal" | "Warning") {
         faults.invalid("type", "".into(), &format!("has invalid value: {kind}"));
     }

@@ -60,7 +60,7 @@ fn check(value: &Value, faults: &mut Faults) {
     }
     spec_fields("HorizontalPodAutoscalerSpec", spec, faults);
     let measures = |metric: &Value| metric["type"] == "Object" || metric["type"] == "External";
-    if least == 0 && !spec["metrics"].as_array().into_iter().flatten().any(measures) {
+    if least == 0 && !spec["metrics"].items().iter().any(measures) {
         let why = "must specify at least one Object or External metric to support scaling to zero replicas";
         faults.forbidden("spec.metrics", why);
     }
@@ -73,9 +73,9 @@ fn reference(object: &Object, _: i64) -> Value {
 /// `cpu: 20%/50%`
 fn targets(object: &Object, _: i64) -> Value {
     let current = object.list("/status/currentMetrics");
-    let text = |value: &Value, field: &str| value[field].as_str().unwrap_or_default().to_owned();
+    let text = |value: &Value, field: &str| value[field].text().to_owned();
     let part = |(at, metric): (usize, &Value)| {
-        let kind = metric["type"].as_str().unwrap_or_default();
+        let kind = metric["type"].text();
         let field =
             format!("{}{}", kind.chars().next().unwrap_or(' ').to_ascii_lowercase(), kind.get(1..).unwrap_or(""));
         let (spec, status) = (&metric[&field], current.get(at).map(|current| &current[&field]["current"]));

@@ -94,7 +94,7 @@ fn selected(job: &Value, faults: &mut Faults) {
         // The older labels come first.
         for (label, value) in own.iter().skip(2).chain(own.iter().take(2)) {
             let field = format!("spec.template.metadata.labels[{label}]");
-            let why = format!("must be '{}'", value.as_str().unwrap_or_default());
+            let why = format!("must be '{}'", value.text());
             match &labels[label] {
                 Value::Null => faults.required(&field, &why),
                 given if given != value => faults.invalid(&field, labels.clone(), &why),

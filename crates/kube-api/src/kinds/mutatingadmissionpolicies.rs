@@ -31,8 +31,8 @@ fn defaults(value: &mut Value) {
 
 /// Validates the operations of a policy or a binding. `DELETE` is invalid, because there is no new object to change.
 pub(super) fn check_operations(rules: &Value, field: &str, faults: &mut Faults) {
-    let rules = rules["resourceRules"].as_array().into_iter().flatten();
-    for operation in rules.flat_map(|rule| rule["operations"].as_array().into_iter().flatten()) {
+    let rules = rules["resourceRules"].items().iter();
+    for operation in rules.flat_map(|rule| rule["operations"].items()) {
         faults.one_of(&format!("{field}.resourceRules.operations"), operation, &["*", "CREATE", "UPDATE"]);
     }
 }
@@ -44,7 +44,7 @@ fn check_policy(policy: &Value, faults: &mut Faults) {
     check_operations(&spec["matchConstraints"], "spec.matchConstraints", faults);
     check_conditions(spec, "spec", &NAMES, faults);
     check_expressions(&spec["variables"], "spec.variables", false, faults);
-    let mutations = spec["mutations"].as_array().map_or(&[][..], Vec::as_slice);
+    let mutations = spec["mutations"].items();
     if mutations.is_empty() {
         faults.required("spec.mutations", "mutations must contain at least one item");
     }

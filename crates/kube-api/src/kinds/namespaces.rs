@@ -10,7 +10,7 @@ pub static STRATEGY: Strategy = Strategy {
     prepare_update,
     defaults: |value| value["metadata"]["labels"]["kubernetes.io/metadata.name"] = value["metadata"]["name"].clone(),
     check: |value, faults| {
-        for name in validate::rules::list(&value["spec"], "finalizers").iter().filter_map(Value::as_str) {
+        for name in value["spec"]["finalizers"].texts() {
             faults.name("spec.finalizers", name, names::qualified);
             faults.name("spec.finalizers", name, names::finalizer);
         }
@@ -24,7 +24,7 @@ pub static STRATEGY: Strategy = Strategy {
 };
 
 fn prepare_namespace(value: &mut Value) {
-    let mut finalizers = validate::rules::list(&value["spec"], "finalizers").to_vec();
+    let mut finalizers = value["spec"]["finalizers"].items().to_vec();
     if !finalizers.iter().any(|name| name == "kubernetes") {
         finalizers.push("kubernetes".into());
     }

@@ -39,8 +39,8 @@ fn defaults(node: &mut Value) {
 /// Upstream reports the errors of taints as those of the metadata.
 fn check(node: &Value, faults: &mut Faults) {
     let mut is_repeated = validate::repeats();
-    for (at, taint) in node["spec"]["taints"].as_array().into_iter().flatten().enumerate() {
-        let (field, text) = (format!("metadata.taints[{at}]"), |name: &str| taint[name].as_str().unwrap_or_default());
+    for (at, taint) in node["spec"]["taints"].items().iter().enumerate() {
+        let (field, text) = (format!("metadata.taints[{at}]"), |name: &str| taint[name].text());
         for (name, whys) in [("key", names::qualified(text("key"))), ("value", names::label_value(text("value")))] {
             whys.iter().for_each(|why| faults.invalid(&format!("{field}.{name}"), text(name).into(), why));
         }
@@ -105,6 +105,6 @@ fn kernel(object: &Object, _: i64) -> Value {
     let info = text_or(object, "/status/nodeInfo/kernelVersion", "<unknown>");
     match object.text("/status/nodeInfo/architecture") {
         "" => info,
-        architecture => format!("{} ({architecture})", info.as_str().unwrap_or_default()).into(),
+        architecture => format!("{} ({architecture})", info.text()).into(),
     }
 }

@@ -38,7 +38,7 @@ pub(super) fn claim_defaults(spec: &mut Value) {
 /// (`pkg/api/persistentvolumeclaim/util.go`).
 fn data_sources(spec: &mut Value) {
     let (old, new) = (spec["dataSource"].clone(), spec["dataSourceRef"].clone());
-    let source = (old["apiGroup"].as_str().unwrap_or_default(), old["kind"].as_str().unwrap_or_default());
+    let source = (old["apiGroup"].text(), old["kind"].text());
     let is_known = matches!(source, ("", "PersistentVolumeClaim") | ("snapshot.storage.k8s.io", "VolumeSnapshot"));
     match (old.is_object(), new.is_object()) {
         (true, false) if is_known => spec["dataSourceRef"] = old.clone(),

@@ -87,7 +87,7 @@ fn prepare_update(subresource: &str, new: &mut Value, old: &Value) {
             }
             for list in ["containers", "initContainers"] {
                 for container in items(&mut new["spec"], list) {
-                    let mut same = given[list].as_array().into_iter().flatten();
+                    let mut same = given[list].items().iter();
                     if let Some(same) = same.find(|one| one["name"] == container["name"]) {
                         container["resources"] = same["resources"].clone();
                     }
@@ -112,7 +112,7 @@ fn ephemeral_containers(spec: &Value, before: &Value, faults: &mut Faults) {
     let list = |spec: &Value| spec["ephemeralContainers"].as_array().cloned().unwrap_or_default();
     let now = list(spec);
     for old in list(before) {
-        let name = old["name"].as_str().unwrap_or_default();
+        let name = old["name"].text();
         let field = "spec.ephemeralContainers";
         match now.iter().find(|one| one["name"] == name) {
             None => faults.forbidden(field, &format!("existing ephemeral containers {name:?} may not be removed\n")),
@@ -132,7 +132,7 @@ fn resize(new: &Value, old: &Object, faults: &mut Faults) {
         faults.invalid("spec", before.into(), "Pod QOS Class may not change as a result of resizing");
     }
     let others = |pod: &Value| -> Vec<Value> {
-        let containers = pod["spec"]["containers"].as_array().into_iter().flatten();
+        let containers = pod["spec"]["containers"].items().iter();
         let lists = containers.flat_map(|container| ["requests", "limits"].map(|which| &container["resources"][which]));
         let rest = lists.map(|amounts| without(amounts, &["cpu", "memory"]));
         rest.filter(|rest| rest.as_object().is_some_and(|rest| !rest.is_empty())).collect()
@@ -164,8 +164,7 @@ fn gates(object: &Object, _: i64) -> Value {
     if gates.is_empty() {
         return "<none>".into();
     }
-    let holds =
-        gates.iter().filter(|gate| has_condition(object, gate["conditionType"].as_str().unwrap_or_default())).count();
+    let holds = gates.iter().filter(|gate| has_condition(object, gate["conditionType"].text())).count();
     format!("{holds}/{}", gates.len()).into()
 }
 

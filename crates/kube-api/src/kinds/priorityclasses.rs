@@ -20,7 +20,7 @@ pub static STRATEGY: Strategy = Strategy {
 };
 
 fn check(value: &Value, faults: &mut Faults) {
-    let name = value["metadata"]["name"].as_str().unwrap_or_default();
+    let name = value["metadata"]["name"].text();
     let number = value["value"].as_i64().unwrap_or(0);
     if number > 1_000_000_000 && !name.starts_with("system-") {
         faults.forbidden("value", "maximum allowed value of a user defined priority is 1000000000");

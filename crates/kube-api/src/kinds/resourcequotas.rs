@@ -23,7 +23,7 @@ fn used_of_hard(object: &Object, limits: bool) -> Value {
         .filter(|(name, _)| name.starts_with("limits") == limits)
         .map(|(name, hard)| {
             let used = object["status"]["used"][name].as_str().unwrap_or("0");
-            format!("{name}: {used}/{}", hard.as_str().unwrap_or_default())
+            format!("{name}: {used}/{}", hard.text())
         })
         .collect();
     parts.sort();

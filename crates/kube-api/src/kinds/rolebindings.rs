@@ -30,7 +30,7 @@ fn defaults(value: &mut Value) {
 }
 
 fn check(value: &Value, faults: &mut Faults) {
-    let text = |value: &Value, field: &str| value[field].as_str().unwrap_or_default().to_owned();
+    let text = |value: &Value, field: &str| value[field].text().to_owned();
     let is_global = value["kind"] == "ClusterRoleBinding";
     let kinds = if is_global { &["ClusterRole"][..] } else { &["Role", "ClusterRole"] };
     faults.one_of("roleRef.apiGroup", &value["roleRef"]["apiGroup"], &[GROUP]);
@@ -39,7 +39,7 @@ fn check(value: &Value, faults: &mut Faults) {
         "" => faults.required("roleRef.name", ""),
         name => faults.name("roleRef.name", name, names::path_segment),
     }
-    for (at, subject) in value["subjects"].as_array().into_iter().flatten().enumerate() {
+    for (at, subject) in value["subjects"].items().iter().enumerate() {
         let field = |name: &str| format!("subjects[{at}].{name}");
         let (kind, name, group) = (text(subject, "kind"), text(subject, "name"), text(subject, "apiGroup"));
         if name.is_empty() {
@@ -78,7 +78,7 @@ fn role_ref(object: &Object, _: i64) -> Value {
 fn subjects(object: &Object, kind: &str) -> Value {
     let of_kind = object.list("/subjects").iter().filter(|subject| subject["kind"] == kind);
     let name = |subject: &Value| {
-        let name = subject["name"].as_str().unwrap_or_default();
+        let name = subject["name"].text();
         match subject["namespace"].as_str() {
             Some(namespace) if kind == "ServiceAccount" => format!("{namespace}/{name}"),
             _ => name.to_owned(),

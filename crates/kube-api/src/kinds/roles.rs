@@ -10,10 +10,10 @@ fn check(role: &Value, faults: &mut Faults) {
     if role["aggregationRule"].is_object() && selectors.is_null() {
         faults.required(field, "at least one clusterRoleSelector required if aggregationRule is non-nil");
     }
-    for (at, selector) in selectors.as_array().into_iter().flatten().enumerate() {
+    for (at, selector) in selectors.items().iter().enumerate() {
         names::selector(selector, &format!("{field}[{at}]"), faults);
     }
-    for (at, rule) in role["rules"].as_array().into_iter().flatten().enumerate() {
+    for (at, rule) in role["rules"].items().iter().enumerate() {
         let field = |name: &str| format!("rules[{at}].{name}");
         let is_empty = |name: &str| rule[name].as_array().is_none_or(Vec::is_empty);
         if is_empty("verbs") {

@@ -17,7 +17,7 @@ fn encode_strings(value: &mut Value) {
     use base64::Engine;
     let Some(strings) = value.as_object_mut().and_then(|fields| fields.remove("stringData")) else { return };
     for (name, text) in strings.as_object().into_iter().flatten() {
-        let encoded = base64::engine::general_purpose::STANDARD.encode(text.as_str().unwrap_or_default());
+        let encoded = base64::engine::general_purpose::STANDARD.encode(text.text());
         value["data"][name] = encoded.into();
     }
 }
@@ -25,7 +25,7 @@ fn encode_strings(value: &mut Value) {
 fn secret(value: &Value, faults: &mut Faults) {
     names::keys(&value["data"], "data", faults);
     super::configmaps::check_size(super::configmaps::decoded_size(&value["data"]), "data", faults);
-    let needs: &[&str] = match value["type"].as_str().unwrap_or_default() {
+    let needs: &[&str] = match value["type"].text() {
         "kubernetes.io/tls" => &["tls.crt", "tls.key"],
         "kubernetes.io/dockerconfigjson" => &[".dockerconfigjson"],
         "kubernetes.io/dockercfg" => &[".dockercfg"],
@@ -35,7 +35,7 @@ fn secret(value: &Value, faults: &mut Faults) {
         "kubernetes.io/ssh-auth" => &["ssh-privatekey"],
         "kubernetes.io/service-account-token" => {
             let account = "kubernetes.io/service-account.name";
-            if value["metadata"]["annotations"][account].as_str().unwrap_or_default().is_empty() {
+            if value["metadata"]["annotations"][account].text().is_empty() {
                 faults.required(&format!("metadata.annotations[{account}]"), "");
             }
             &[]

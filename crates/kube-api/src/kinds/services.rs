@@ -98,8 +98,7 @@ fn prepare_update(subresource: &str, new: &mut Value, old: &Value) {
         }
     }
     if has_node_ports(before) && !has_node_ports(spec) {
-        let was_used =
-            |port: &Value| validate::rules::list(before, "ports").iter().any(|old| old["nodePort"] == port["nodePort"]);
+        let was_used = |port: &Value| before["ports"].items().iter().any(|old| old["nodePort"] == port["nodePort"]);
         items(spec, "ports").filter(|port| was_used(port)).for_each(|port| remove(port, "nodePort"));
     }
 }

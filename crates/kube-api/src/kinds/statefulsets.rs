@@ -54,7 +54,7 @@ fn check(value: &Value, faults: &mut Faults) {
         faults.invalid("spec.podManagementPolicy", given["podManagementPolicy"].clone(), why);
     }
     let update = &given["updateStrategy"];
-    match update["type"].as_str().unwrap_or_default() {
+    match update["type"].text() {
         "RollingUpdate" => {
             at_least_zero(&update["rollingUpdate"], "partition", "spec.updateStrategy.rollingUpdate", faults)
         }
@@ -72,13 +72,13 @@ fn check(value: &Value, faults: &mut Faults) {
     spec_fields("StatefulSetSpec", given, faults);
     let mut spec = given.clone();
     let mut is_repeated = validate::repeats();
-    let claims = validate::rules::list(given, "volumeClaimTemplates").iter().map(|claim| &claim["metadata"]["name"]);
+    let claims = given["volumeClaimTemplates"].items().iter().map(|claim| &claim["metadata"]["name"]);
     let claims = claims.filter(|name| !is_repeated(name));
     let mut volumes: Vec<Value> =
         claims.map(|name| json!({ "name": name, "persistentVolumeClaim": { "claimName": name } })).collect();
     if !volumes.is_empty() {
         // A claim replaces the volume of the same name.
-        let own = validate::rules::list(&given["template"]["spec"], "volumes").iter();
+        let own = given["template"]["spec"]["volumes"].items().iter();
         let own: Vec<Value> =
             own.filter(|own| volumes.iter().all(|claim| claim["name"] != own["name"])).cloned().collect();
         volumes.extend(own);

@@ -3,7 +3,6 @@
 use super::prelude::*;
 use crate::cel;
 use crate::path::Path;
-use crate::validate::rules::{list, text};
 
 pub static STRATEGY: Strategy = Strategy {
     categories: &["api-extensions"],
@@ -51,7 +50,7 @@ pub(super) const NAMES: [&str; 7] =
 
 /// Validates an expression.
 pub(super) fn check_expression(text: &Value, field: &str, names: &[&str], needs_bool: bool, faults: &mut Faults) {
-    let text = text.as_str().unwrap_or_default();
+    let text = text.text();
     if text.trim().is_empty() {
         faults.required(field, "expression is not specified");
     } else if let Err(why) = cel::check(text, names, needs_bool) {
@@ -61,20 +60,20 @@ pub(super) fn check_expression(text: &Value, field: &str, names: &[&str], needs_
 
 /// Validates the expressions of the list at `place`.
 pub(super) fn check_expressions(list: &Value, place: &str, needs_bool: bool, faults: &mut Faults) {
-    for (at, one) in list.as_array().into_iter().flatten().enumerate() {
+    for (at, one) in list.items().iter().enumerate() {
         check_expression(&one["expression"], &format!("{place}[{at}].expression"), &NAMES, needs_bool, faults);
     }
 }
 
 /// Validates the conditions under which a policy or webhook applies. Their expressions can use these names.
 pub(super) fn check_conditions(owner: &Value, place: &str, known: &[&str], faults: &mut Faults) {
-    for (at, one) in list(owner, "matchConditions").iter().enumerate() {
+    for (at, one) in owner["matchConditions"].items().iter().enumerate() {
         let field = format!("{place}.matchConditions[{at}]");
-        match text(one, "expression").trim() {
+        match one["expression"].text().trim() {
             "" => faults.required(&format!("{field}.expression"), ""),
             _ => check_expression(&one["expression"], &format!("{field}.expression"), known, true, faults),
         }
-        match text(one, "name") {
+        match one["name"].text() {
             "" => faults.required(&format!("{field}.name"), ""),
             name => faults.name(&format!("{field}.name"), name, names::qualified),
         }
@@ -86,7 +85,7 @@ pub(super) fn check_conditions(owner: &Value, place: &str, known: &[&str], fault
 fn check_variables<'a>(variables: &'a [Value], faults: &mut Faults) -> Vec<&'a str> {
     let mut declared = Vec::new();
     for (at, variable) in variables.iter().enumerate() {
-        let (field, name) = (format!("spec.variables[{at}]"), text(variable, "name"));
+        let (field, name) = (format!("spec.variables[{at}]"), variable["name"].text());
         let is_part = |c: char| c.is_ascii_alphanumeric() || c == '_';
         if name.trim().is_empty() {
             faults.required(&format!("{field}.name"), "name is not specified");
@@ -94,7 +93,7 @@ fn check_variables<'a>(variables: &'a [Value], faults: &mut Faults) -> Vec<&'a s
             faults.invalid(&format!("{field}.name"), name.into(), "must be a valid CEL identifier");
         }
         check_expression(&variable["expression"], &format!("{field}.expression"), &NAMES, false, faults);
-        declared.extend(Some(name).filter(|_| !text(variable, "expression").trim().is_empty()));
+        declared.extend(Some(name).filter(|_| !variable["expression"].text().trim().is_empty()));
     }
     declared
 }
@@ -115,26 +114,26 @@ fn check_policy(policy: &Value, faults: &mut Faults) {
     // The name `variables` is the last one.
     let known = &NAMES[..NAMES.len() - usize::from(variables.is_empty())];
     let check = |expression: &Value, field: String, needs_bool: bool, faults: &mut Faults| {
-        let text = expression.as_str().unwrap_or_default();
+        let text = expression.text();
         match cel::check_fields(text, "variables.", &declared) {
             Err(why) if !variables.is_empty() => faults.invalid(&field, text.into(), &why),
             _ => check_expression(expression, &field, known, needs_bool, faults),
         }
     };
-    for (at, one) in list(&spec, "validations").iter().enumerate() {
+    for (at, one) in spec["validations"].items().iter().enumerate() {
         check(&one["expression"], format!("spec.validations[{at}].expression"), true, faults);
         if one["messageExpression"].is_string() {
             check(&one["messageExpression"], format!("spec.validations[{at}].messageExpression"), false, faults);
         }
-        if text(one, "message").trim().contains('\n') {
+        if one["message"].text().trim().contains('\n') {
             let field = format!("spec.validations[{at}].message");
             faults.invalid(&field, one["message"].clone(), "must not contain line breaks");
         }
     }
-    for (at, one) in list(&spec, "auditAnnotations").iter().enumerate() {
-        let (field, key) = (format!("spec.auditAnnotations[{at}]"), text(one, "key"));
-        faults.name(&format!("{field}.key"), &format!("{}/{key}", text(&policy["metadata"], "name")), names::qualified);
-        match text(one, "valueExpression").trim() {
+    for (at, one) in spec["auditAnnotations"].items().iter().enumerate() {
+        let (field, key) = (format!("spec.auditAnnotations[{at}]"), one["key"].text());
+        faults.name(&format!("{field}.key"), &format!("{}/{key}", policy["metadata"]["name"].text()), names::qualified);
+        match one["valueExpression"].text().trim() {
             "" => faults.required(&format!("{field}.valueExpression"), "valueExpression is not specified"),
             _ => check(&one["valueExpression"], format!("{field}.valueExpression"), false, faults),
         }

@@ -12,9 +12,9 @@ pub(super) const BINDING: Strategy = Strategy {
     defaults: |value| value.pointer_mut("/spec/matchResources").into_iter().for_each(constraints),
     check: |value, faults| {
         let actions = &value["spec"]["validationActions"];
-        let has = |action: &str| actions.as_array().into_iter().flatten().any(|one| one == action);
+        let has = |action: &str| actions.items().iter().any(|one| one == action);
         let mut is_repeated = validate::repeats();
-        for (at, action) in actions.as_array().into_iter().flatten().enumerate().filter(|(_, one)| is_repeated(one)) {
+        for (at, action) in actions.items().iter().enumerate().filter(|(_, one)| is_repeated(one)) {
             faults.duplicate(&format!("spec.validationActions[{at}]"), action.clone());
         }
         if has("Deny") && has("Warn") {

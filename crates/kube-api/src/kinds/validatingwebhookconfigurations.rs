@@ -32,9 +32,9 @@ pub(super) fn webhook(hook: &mut Value) {
 /// Validates the webhooks of a configuration (`pkg/apis/admissionregistration/validation`).
 fn check_webhooks(value: &Value, faults: &mut Faults) {
     let mut is_repeated = validate::repeats();
-    for (at, hook) in value["webhooks"].as_array().into_iter().flatten().enumerate() {
+    for (at, hook) in value["webhooks"].items().iter().enumerate() {
         let field = |name: &str| format!("webhooks[{at}].{name}");
-        let name = hook["name"].as_str().unwrap_or_default();
+        let name = hook["name"].text();
         if name.is_empty() {
             faults.required(&field("name"), "");
         } else if !names::subdomain_1123(name).is_empty() {

@@ -29,7 +29,7 @@ pub fn three_way(original: &Value, modified: &Value, current: &Value, place: Opt
                 }
             }
             (Some(Value::Array(now)), Value::Array(wanted)) => {
-                let before = before.as_array().map_or(&[][..], Vec::as_slice);
+                let before = before.items();
                 if let Some(value) = list_patch(name, before, wanted, now, place, &mut patch) {
                     patch.insert(name.clone(), value);
                 }

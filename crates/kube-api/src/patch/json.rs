@@ -16,7 +16,7 @@ pub fn apply(value: &mut Value, patch: &Value) -> Result<(), String> {
 }
 
 fn one(document: &mut Value, operation: &Value, total: &mut usize) -> Result<(), String> {
-    let text = |name: &str| operation[name].as_str().unwrap_or_default();
+    let text = |name: &str| operation[name].text();
     let (path, from) = (text("path"), text("from"));
     let value = || operation.get("value").cloned().unwrap_or(Value::Null);
     match text("op") {

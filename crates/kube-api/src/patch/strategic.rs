@@ -34,7 +34,7 @@ fn object(place: Place, fields: &mut Map, patch: &Map) -> Result<(), String> {
     }
     for (name, change) in patch {
         if let Some(list) = name.strip_prefix("$deleteFromPrimitiveList/") {
-            let gone = change.as_array().map_or(&[][..], Vec::as_slice);
+            let gone = change.items();
             if let Some(items) = fields.get_mut(list).and_then(Value::as_array_mut) {
                 items.retain(|item| !gone.contains(item));
             }

@@ -55,14 +55,14 @@ fn write_message(slots: &[(u64, Slot)], value: &Value) -> Vec<u8> {
 /// Writes a value, whose type is in the notation of `facts.txt`.
 fn write_value(number: u64, kind: &str, value: &Value, out: &mut Vec<u8>) {
     if let Some(kind) = kind.strip_prefix('[') {
-        return value.as_array().into_iter().flatten().for_each(|item| write_value(number, kind, item, out));
+        return value.items().iter().for_each(|item| write_value(number, kind, item, out));
     }
     if let Some(kind) = kind.strip_prefix('{') {
         let mut entries = value.as_object().cloned().unwrap_or_default();
         entries.sort_keys();
         return entries.iter().for_each(|(key, value)| delimited(number, &entry(key, kind, value), out));
     }
-    let (text, mut inner) = (value.as_str().unwrap_or_default(), Vec::new());
+    let (text, mut inner) = (value.text(), Vec::new());
     match kind {
         "i" | "l" | "b" => return integer(number, value.as_i64().unwrap_or(i64::from(*value == true)), out),
         "s" => inner.extend(text.bytes()),

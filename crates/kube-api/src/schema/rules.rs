@@ -27,7 +27,7 @@ pub fn check(value: &Value, old: Option<&Value>, schema: &Value, place: &str, fa
     if old == Some(value) {
         return;
     }
-    let wanted = schema["type"].as_str().unwrap_or_default();
+    let wanted = schema["type"].text();
     let is = kind_of(value);
     let either = schema["x-kubernetes-int-or-string"] == true;
     let wanted = if either { "integer,string" } else { wanted };
@@ -95,7 +95,7 @@ pub fn check(value: &Value, old: Option<&Value>, schema: &Value, place: &str, fa
         for name in ["apiVersion", "kind"].into_iter().filter(|name| is_object && fields.get(name).is_none()) {
             faults.required(&at(name), "must not be empty");
         }
-        for name in schema["required"].as_array().into_iter().flatten().filter_map(Value::as_str) {
+        for name in schema["required"].texts() {
             if !fields.contains_key(name) {
                 faults.required(&at(name), "");
             }
@@ -137,7 +137,7 @@ pub fn check_lists(value: &Value, schema: &Value, place: &str, faults: &mut Faul
         }
     }
     let mut seen = BTreeSet::new();
-    for (at, item) in value.as_array().into_iter().flatten().enumerate() {
+    for (at, item) in value.items().iter().enumerate() {
         let place = format!("{place}[{at}]");
         if schema["x-kubernetes-list-type"] == "map" && !item.is_object() && !item.is_null() {
             faults.invalid(&place, item.clone(), "must be an object for an array of list-type map");

@@ -98,7 +98,7 @@ impl<'a> Place<'a> {
 
     /// An object, by its own `apiVersion` and `kind`. Its type is unknown unless the kind is built in.
     pub fn of_object(types: &'static Types, rules: Rules, object: &Value) -> Self {
-        let text = |field: &str| object[field].as_str().unwrap_or_default();
+        let text = |field: &str| object[field].text();
         let group = text("apiVersion").split_once('/').map_or("", |(group, _)| group);
         let is_built_in = !group.contains('.') || group.ends_with(".k8s.io");
         let kind = types.name_of(group, text("kind")).filter(|_| is_built_in);

@@ -18,9 +18,9 @@ pub fn check_rules(
     place: &str,
     (faults, warnings): (&mut Faults, &mut Faults),
 ) {
-    for rule in schema["x-kubernetes-validations"].as_array().into_iter().flatten().filter(|_| !value.is_null()) {
+    for rule in schema["x-kubernetes-validations"].items().iter().filter(|_| !value.is_null()) {
         if let Err(why) = check_rule(value, old, rule) {
-            let field = format!("{place}{}", rule["fieldPath"].as_str().unwrap_or_default());
+            let field = format!("{place}{}", rule["fieldPath"].text());
             let field = if field.is_empty() { "<nil>" } else { field.trim_start_matches('.') };
             let is_kept = old == Some(value) && !compares(rule);
             let found = if is_kept { &mut *warnings } else { &mut *faults };
@@ -35,7 +35,7 @@ pub fn check_rules(
         }
     }
     let (before, is_same) = (Items::new(old, schema), old == Some(value));
-    for (at, item) in value.as_array().into_iter().flatten().enumerate() {
+    for (at, item) in value.items().iter().enumerate() {
         let old = if is_same { Some(item) } else { before.find(item, schema) };
         check_rules(item, old, &schema["items"], &format!("{place}[{at}]"), (&mut *faults, &mut *warnings));
     }
@@ -82,7 +82,7 @@ fn compares(rule: &Value) -> bool {
 /// # Errors
 /// The message of a violated rule.
 fn check_rule(value: &Value, old: Option<&Value>, rule: &Value) -> Result<(), String> {
-    let text = rule["rule"].as_str().unwrap_or_default();
+    let text = rule["rule"].text();
     let is_optional = rule["optionalOldSelf"] == true;
     if old.is_none() && !is_optional && compares(rule) {
         return Ok(());

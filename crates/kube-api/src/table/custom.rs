@@ -19,7 +19,7 @@ pub(super) fn columns(definition: &Object, version: &str) -> Vec<CustomColumn> {
     let found = definition.list("/spec/versions").iter().find(|known| known["name"] == version);
     let named = found.and_then(|version| version["additionalPrinterColumns"].as_array());
     let column = |column: &Value| {
-        let text = |field: &str| column[field].as_str().unwrap_or_default().to_owned();
+        let text = |field: &str| column[field].text().to_owned();
         CustomColumn {
             name: text("name"),
             kind: text("type"),

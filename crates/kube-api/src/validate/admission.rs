@@ -5,14 +5,10 @@ use json::Value;
 use super::Faults;
 use crate::path::Path;
 
-fn list<'a>(object: &'a Value, name: &str) -> &'a [Value] {
-    object[name].as_array().map_or(&[], Vec::as_slice)
-}
-
 /// Validates the operations and resources to which a webhook or a policy applies.
 pub(super) fn rule(rule: &Value, place: &Path, faults: &mut Faults) {
     for (name, what) in [("operations", "operations"), ("apiGroups", "API groups"), ("apiVersions", "API versions")] {
-        let (field, all) = (format!("{place}.{name}"), list(rule, name));
+        let (field, all) = (format!("{place}.{name}"), rule[name].items());
         if all.is_empty() {
             faults.required(&field, "");
         } else if all.len() > 1 && all.iter().any(|one| one == "*") {
@@ -26,7 +22,7 @@ pub(super) fn rule(rule: &Value, place: &Path, faults: &mut Faults) {
         }
     }
     let field = format!("{place}.resources");
-    let resources: Vec<&str> = list(rule, "resources").iter().filter_map(Value::as_str).collect();
+    let resources: Vec<&str> = rule["resources"].texts().collect();
     if resources.is_empty() {
         faults.required(&field, "");
     }

@@ -2,7 +2,6 @@
 
 use json::{Value, json};
 
-use super::rules::{list, text};
 use super::{Faults, fields, repeats};
 use crate::path::Path;
 
@@ -14,9 +13,9 @@ pub(super) fn check(spec: &Value, container: &Value, place: &Path, volumes: &[&s
     fields::check("Container/2", container, place, faults);
     resize_policy(spec, container, place, faults);
     env_files(spec, container, place, faults);
-    for (at, claim) in list(&container["resources"], "claims").iter().enumerate() {
-        if list(spec, "resourceClaims").iter().all(|known| known["name"] != claim["name"]) {
-            faults.not_found(&format!("{place}.resources.claims[{at}]"), text(claim, "name").into());
+    for (at, claim) in container["resources"]["claims"].items().iter().enumerate() {
+        if spec["resourceClaims"].items().iter().all(|known| known["name"] != claim["name"]) {
+            faults.not_found(&format!("{place}.resources.claims[{at}]"), claim["name"].text().into());
         }
     }
     if container["securityContext"]["procMount"] == "Unmasked" && spec["hostUsers"] != false {
@@ -27,10 +26,10 @@ pub(super) fn check(spec: &Value, container: &Value, place: &Path, volumes: &[&s
 
 /// Checks that the files with variables are in an `emptyDir` of the pod (`validateFileKeyRefVolumes`).
 fn env_files(spec: &Value, container: &Value, place: &Path, faults: &mut Faults) {
-    for (at, variable) in list(container, "env").iter().enumerate() {
+    for (at, variable) in container["env"].items().iter().enumerate() {
         let Some(name) = variable["valueFrom"]["fileKeyRef"]["volumeName"].as_str() else { continue };
         let field = format!("{place}.env[{at}].valueFrom.fileKeyRef.volumeName");
-        match list(spec, "volumes").iter().find(|volume| volume["name"] == name) {
+        match spec["volumes"].items().iter().find(|volume| volume["name"] == name) {
             None => faults.not_found(&field, name.into()),
             Some(volume) if volume["emptyDir"].is_null() => {
                 faults.invalid(&field, name.into(), "referenced volume must be of type emptyDir")
@@ -41,16 +40,16 @@ fn env_files(spec: &Value, container: &Value, place: &Path, faults: &mut Faults)
 }
 
 fn mounts(container: &Value, place: &Path, volumes: &[&str], faults: &mut Faults) {
-    let (mounts, devices) = (list(container, "volumeMounts"), list(container, "volumeDevices"));
+    let (mounts, devices) = (container["volumeMounts"].items(), container["volumeDevices"].items());
     let all = Path::Field(place, "volumeMounts");
     for (at, mount) in mounts.iter().enumerate() {
         let place = Path::Item(&all, at);
         let name = volume_name(mount, &place, volumes, faults);
-        let path = text(mount, "mountPath");
+        let path = mount["mountPath"].text();
         if path.is_empty() {
             faults.required(&format!("{place}.mountPath"), "");
         }
-        if mounts[..at].iter().any(|other| text(other, "mountPath") == path) {
+        if mounts[..at].iter().any(|other| other["mountPath"].text() == path) {
             faults.invalid(&format!("{place}.mountPath"), json!(path), "must be unique");
         }
         if devices.iter().any(|device| device["name"] == name) {
@@ -69,12 +68,12 @@ fn mounts(container: &Value, place: &Path, volumes: &[&str], faults: &mut Faults
 }
 
 fn devices(spec: &Value, container: &Value, place: &Path, volumes: &[&str], faults: &mut Faults) {
-    let mounts = list(container, "volumeMounts");
+    let mounts = container["volumeMounts"].items();
     let all = Path::Field(place, "volumeDevices");
-    for (at, device) in list(container, "volumeDevices").iter().enumerate() {
+    for (at, device) in container["volumeDevices"].items().iter().enumerate() {
         let place = Path::Item(&all, at);
-        let (name, path) = (volume_name(device, &place, volumes, faults), text(device, "devicePath"));
-        let volume = list(spec, "volumes").iter().find(|volume| volume["name"] == name);
+        let (name, path) = (volume_name(device, &place, volumes, faults), device["devicePath"].text());
+        let volume = spec["volumes"].items().iter().find(|volume| volume["name"] == name);
         if volume.is_some_and(|volume| volume["persistentVolumeClaim"].is_null() && volume["ephemeral"].is_null()) {
             let why = "can only use volume source type of PersistentVolumeClaim or Ephemeral for block mode";
             faults.invalid(&format!("{place}.name"), json!(name), why);
@@ -94,7 +93,7 @@ fn devices(spec: &Value, container: &Value, place: &Path, volumes: &[&str], faul
 
 /// Checks that the pod has the volume that is mounted, and returns its name.
 fn volume_name<'a>(mount: &'a Value, place: &Path, volumes: &[&str], faults: &mut Faults) -> &'a str {
-    let name = text(mount, "name");
+    let name = mount["name"].text();
     if name.is_empty() {
         faults.required(&format!("{place}.name"), "");
     }
@@ -121,7 +120,7 @@ pub(super) fn read_only(mount: &Value, place: &Path, faults: &mut Faults) {
 
 /// Rules for restarts are exceptions to the container's own policy.
 pub(super) fn restart_rules(container: &Value, place: &Path, faults: &mut Faults) {
-    if !list(container, "restartPolicyRules").is_empty() && container["restartPolicy"].is_null() {
+    if !container["restartPolicyRules"].items().is_empty() && container["restartPolicy"].is_null() {
         let why = "must specify restartPolicy when restart rules are used";
         faults.required(&format!("{place}.restartPolicy"), why);
     }
@@ -129,22 +128,22 @@ pub(super) fn restart_rules(container: &Value, place: &Path, faults: &mut Faults
 
 fn resize_policy(spec: &Value, container: &Value, place: &Path, faults: &mut Faults) {
     let mut is_repeated = repeats();
-    for (at, policy) in list(container, "resizePolicy").iter().enumerate() {
+    for (at, policy) in container["resizePolicy"].items().iter().enumerate() {
         let field = format!("{place}.resizePolicy");
         if is_repeated(&policy["resourceName"]) {
-            faults.duplicate(&format!("{field}[{at}]"), text(policy, "resourceName").into());
+            faults.duplicate(&format!("{field}[{at}]"), policy["resourceName"].text().into());
         }
         for (name, known) in
             [("resourceName", ["cpu", "memory"]), ("restartPolicy", ["NotRequired", "RestartContainer"])]
         {
-            match text(policy, name) {
+            match policy[name].text() {
                 "" => faults.required(&field, ""),
                 _ => faults.one_of(&field, &policy[name], &known),
             }
         }
         if spec["restartPolicy"] == "Never" && policy["restartPolicy"] != "NotRequired" {
             let why = "must be 'NotRequired' when `restartPolicy` is 'Never'";
-            faults.invalid(&field, text(policy, "restartPolicy").into(), why);
+            faults.invalid(&field, policy["restartPolicy"].text().into(), why);
         }
     }
 }

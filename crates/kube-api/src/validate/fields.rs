@@ -150,7 +150,7 @@ fn passes(check: &str, value: &Value, field: Option<&Field>, place: &Path, fault
                 (values, _) => values.split('|').collect(),
             };
             let mut allowed = |value: &Value, place: &Path| {
-                let text = value.as_str().unwrap_or_default();
+                let text = value.text();
                 if !known.contains(&text) {
                     faults.unsupported(&place.to_string(), text.into(), &known);
                 }
@@ -190,7 +190,7 @@ pub(crate) fn value_at(check: &str, value: &Value, place: &Path, faults: &mut Fa
 
 /// Checks a value by the name of a check.
 fn value(check: &str, value: &Value, field: &str, faults: &mut Faults) {
-    let text = value.as_str().unwrap_or_default();
+    let text = value.text();
     let number = value.as_i64().unwrap_or(0);
     let between = |least: i64, most: i64| (least..=most).contains(&number);
     let why = match check {

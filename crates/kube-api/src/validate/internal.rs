@@ -56,10 +56,10 @@ fn selector(selector: &Value) -> Value {
         (!is_empty).then_some((name, value))
     };
     let expression = |one: &Value| {
-        let text = |name: &'static str| Some((name, one[name].as_str().unwrap_or_default().into()));
+        let text = |name: &'static str| Some((name, one[name].text().into()));
         Value::from(Map::of_present([text("key"), text("operator"), present("values", one["values"].clone())]))
     };
-    let expressions = selector["matchExpressions"].as_array().into_iter().flatten().map(expression).collect();
+    let expressions = selector["matchExpressions"].items().iter().map(expression).collect();
     let labels = shown("", &selector["matchLabels"]);
     Map::of_present([present("matchLabels", labels), present("matchExpressions", expressions)]).into()
 }

@@ -2,7 +2,6 @@
 
 use json::Value;
 
-use super::rules::{list, text};
 use super::workloads::{at_least_zero, template};
 use super::{Faults, IMMUTABLE, immutable, internal, names, pod_updates, unchanged_as};
 use crate::defaults::{items, tidy};
@@ -45,7 +44,7 @@ pub(crate) fn spec(spec: &Value, field: &str, faults: &mut Faults) {
             }
         }
     }
-    for (number, rule) in list(&spec["podFailurePolicy"], "rules").iter().enumerate() {
+    for (number, rule) in spec["podFailurePolicy"]["rules"].items().iter().enumerate() {
         failure_rule(spec, rule, &format!("{field}.podFailurePolicy.rules[{number}]"), faults);
     }
     let has_policy = spec["podFailurePolicy"].is_object();
@@ -53,7 +52,7 @@ pub(crate) fn spec(spec: &Value, field: &str, faults: &mut Faults) {
     faults.one_of(&at("podReplacementPolicy"), &spec["podReplacementPolicy"], known);
     template(&spec["template"], &at("template"), faults);
     let place = at("template.spec.restartPolicy");
-    match text(&spec["template"]["spec"], "restartPolicy") {
+    match spec["template"]["spec"]["restartPolicy"].text() {
         // The default, `Always`, is not allowed here, so a Job has to set a policy.
         "Always" | "" => faults.required(&place, "valid values: \"OnFailure\", \"Never\""),
         "OnFailure" if has_policy => {
@@ -69,7 +68,7 @@ pub(crate) fn spec(spec: &Value, field: &str, faults: &mut Faults) {
 
 /// The host name of a pod of an indexed Job is the Job's name with the index.
 pub(crate) fn host_names(job: &Value, faults: &mut Faults) {
-    let (name, count) = (text(&job["metadata"], "name"), job["spec"]["completions"].as_i64().unwrap_or(0));
+    let (name, count) = (job["metadata"]["name"].text(), job["spec"]["completions"].as_i64().unwrap_or(0));
     let last = format!("{name}-{}", count.saturating_sub(1));
     if job["spec"]["completionMode"] == "Indexed" && count > 0 && !names::label_1123(&last).is_empty() {
         let why = format!("will not able to create pod with invalid DNS label: {last}");
@@ -79,20 +78,20 @@ pub(crate) fn host_names(job: &Value, faults: &mut Faults) {
 
 fn failure_rule(spec: &Value, rule: &Value, field: &str, faults: &mut Faults) {
     let action = format!("{field}.action");
-    match text(rule, "action") {
+    match rule["action"].text() {
         "" => faults.required(&action, "valid values: [\"Count\" \"FailIndex\" \"FailJob\" \"Ignore\"]"),
         "FailIndex" if spec["backoffLimitPerIndex"].is_null() => {
             faults.invalid(&action, "FailIndex".into(), "requires the backoffLimitPerIndex to be set");
         }
         _ => faults.one_of(&action, &rule["action"], &["Count", "FailIndex", "FailJob", "Ignore"]),
     }
-    let (codes, patterns) = (&rule["onExitCodes"], list(rule, "onPodConditions"));
+    let (codes, patterns) = (&rule["onExitCodes"], rule["onPodConditions"].items());
     if codes.is_object() {
         exit_codes(&spec["template"]["spec"], codes, &format!("{field}.onExitCodes"), faults);
     }
     for (at, pattern) in patterns.iter().enumerate() {
         let field = format!("{field}.onPodConditions[{at}]");
-        faults.name(&format!("{field}.type"), text(pattern, "type"), names::qualified);
+        faults.name(&format!("{field}.type"), pattern["type"].text(), names::qualified);
         faults.one_of(&format!("{field}.status"), &pattern["status"], &["False", "True", "Unknown"]);
     }
     match (codes.is_object(), patterns.is_empty()) {
@@ -105,17 +104,17 @@ fn failure_rule(spec: &Value, rule: &Value, field: &str, faults: &mut Faults) {
 }
 
 fn exit_codes(pod: &Value, codes: &Value, field: &str, faults: &mut Faults) {
-    match text(codes, "operator") {
+    match codes["operator"].text() {
         "" => faults.required(&format!("{field}.operator"), "valid values: [\"In\" \"NotIn\"]"),
         _ => faults.one_of(&format!("{field}.operator"), &codes["operator"], &["In", "NotIn"]),
     }
-    let mut containers = list(pod, "containers").iter().chain(list(pod, "initContainers"));
-    if let Some(name) = codes["containerName"].as_str().filter(|name| containers.all(|one| text(one, "name") != *name))
+    let mut containers = pod["containers"].items().iter().chain(pod["initContainers"].items());
+    if let Some(name) = codes["containerName"].as_str().filter(|name| containers.all(|one| one["name"].text() != *name))
     {
         let why = "must be one of the container or initContainer names in the pod template";
         faults.invalid(&format!("{field}.containerName"), name.into(), why);
     }
-    let (values, field) = (list(codes, "values"), format!("{field}.values"));
+    let (values, field) = (codes["values"].items(), format!("{field}.values"));
     if values.is_empty() {
         faults.invalid(&field, codes["values"].clone(), "at least one value is required");
     }
@@ -134,7 +133,7 @@ fn exit_codes(pod: &Value, codes: &Value, field: &str, faults: &mut Faults) {
 }
 
 fn success_rules(spec: &Value, field: &str, faults: &mut Faults) {
-    let rules = list(&spec["successPolicy"], "rules");
+    let rules = spec["successPolicy"]["rules"].items();
     if rules.is_empty() {
         faults.required(field, "at least one rules must be specified when the successPolicy is specified");
     }

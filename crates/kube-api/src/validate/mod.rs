@@ -173,7 +173,7 @@ impl Faults {
 
     /// The value must be one of these.
     pub fn one_of(&mut self, field: &str, value: &Value, supported: &[&str]) {
-        let text = value.as_str().unwrap_or_default();
+        let text = value.text();
         if !value.is_null() && !supported.contains(&text) {
             self.unsupported(field, value.clone(), supported);
         }

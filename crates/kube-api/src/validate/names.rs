@@ -145,7 +145,7 @@ pub(crate) fn labels(labels: &Value, field: &str, faults: &mut Faults) {
         for why in qualified(key) {
             faults.invalid(field, json!(key), &why);
         }
-        let text = value.as_str().unwrap_or_default();
+        let text = value.text();
         for why in label_value(text) {
             faults.invalid(field, json!(text), &why);
         }
@@ -238,7 +238,7 @@ pub(crate) fn env_name(name: &str, field: &str, faults: &mut Faults) {
 /// Validates the name, labels and annotations of an object.
 pub(crate) fn metadata(resource: &Resource, value: &Value, faults: &mut Faults) {
     let metadata = &value["metadata"];
-    let name = metadata["name"].as_str().unwrap_or_default();
+    let name = metadata["name"].text();
     if let Some(start) = metadata["generateName"].as_str().filter(|start| !start.is_empty()) {
         // It may end with any character that a name can contain.
         for why in (resource.strategy.name)(&format!("{start}a")) {
@@ -251,11 +251,11 @@ pub(crate) fn metadata(resource: &Resource, value: &Value, faults: &mut Faults) 
     labels(&metadata["labels"], "metadata.labels", faults);
     super::workloads::at_least_zero(metadata, "generation", "metadata", faults);
     annotations(&metadata["annotations"], "metadata.annotations", faults);
-    let owners = metadata["ownerReferences"].as_array().map_or(&[][..], Vec::as_slice);
+    let owners = metadata["ownerReferences"].items();
     for (owner, field) in
         owners.iter().flat_map(|owner| ["apiVersion", "kind", "name", "uid"].map(|field| (owner, field)))
     {
-        if owner[field].as_str().unwrap_or_default().is_empty() {
+        if owner[field].text().is_empty() {
             let (field, why) = (format!("metadata.ownerReferences.{field}"), "must not be empty");
             faults.invalid(
                 &field,
@@ -266,8 +266,7 @@ pub(crate) fn metadata(resource: &Resource, value: &Value, faults: &mut Faults) 
     }
     let mut controllers = owners.iter().filter(|owner| owner["controller"] == true);
     if let (Some(one), Some(other)) = (controllers.next(), controllers.next()) {
-        let show =
-            |owner: &Value| [&owner["kind"], &owner["name"]].map(|part| part.as_str().unwrap_or_default()).join("/");
+        let show = |owner: &Value| [&owner["kind"], &owner["name"]].map(|part| part.text()).join("/");
         let why = format!(
             "Only one reference can have Controller set to true. Found \"true\" in references for {} and {}",
             show(one),
@@ -275,7 +274,7 @@ pub(crate) fn metadata(resource: &Resource, value: &Value, faults: &mut Faults) 
         );
         faults.invalid("metadata.ownerReferences", metadata["ownerReferences"].clone(), &why);
     }
-    let finalizers = super::rules::list(metadata, "finalizers");
+    let finalizers = metadata["finalizers"].items();
     let names = || finalizers.iter().filter_map(Value::as_str);
     names().for_each(|name| faults.name("metadata.finalizers", name, qualified));
     if ["orphan", "foregroundDeletion"].into_iter().all(|wanted| names().any(|name| name == wanted)) {
@@ -289,10 +288,10 @@ pub(crate) fn metadata(resource: &Resource, value: &Value, faults: &mut Faults) 
 
 /// Validates the key and the values of a selector's requirement.
 pub(crate) fn requirement(expression: &Value, field: &str, faults: &mut Faults) {
-    let key = expression["key"].as_str().unwrap_or_default();
+    let key = expression["key"].text();
     qualified(key).iter().for_each(|why| faults.invalid(&format!("{field}.key"), json!(key), why));
-    for (at, value) in expression["values"].as_array().into_iter().flatten().enumerate() {
-        let why = label_value(value.as_str().unwrap_or_default());
+    for (at, value) in expression["values"].items().iter().enumerate() {
+        let why = label_value(value.text());
         why.iter().for_each(|why| faults.invalid(&format!("{field}.values[{at}]"), value.clone(), why));
     }
 }
@@ -300,10 +299,10 @@ pub(crate) fn requirement(expression: &Value, field: &str, faults: &mut Faults) 
 /// Validates the label selector in a field.
 pub(crate) fn selector(selector: &Value, field: &str, faults: &mut Faults) {
     labels(&selector["matchLabels"], &format!("{field}.matchLabels"), faults);
-    for (at, expression) in selector["matchExpressions"].as_array().into_iter().flatten().enumerate() {
+    for (at, expression) in selector["matchExpressions"].items().iter().enumerate() {
         let field = format!("{field}.matchExpressions[{at}]");
         let values = expression["values"].as_array().map_or(0, Vec::len);
-        match expression["operator"].as_str().unwrap_or_default() {
+        match expression["operator"].text() {
             "In" | "NotIn" if values == 0 => {
                 faults.required(&format!("{field}.values"), "must be specified when `operator` is 'In' or 'NotIn'");
             }

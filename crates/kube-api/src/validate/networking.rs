@@ -3,7 +3,6 @@
 use json::{Value, json};
 use std::net::IpAddr;
 
-use super::rules::{list, text};
 use super::{Faults, names, pods};
 use crate::path::Path;
 
@@ -11,17 +10,17 @@ use crate::path::Path;
 pub(crate) fn network_policy(spec: &Value, faults: &mut Faults) {
     names::selector(&spec["podSelector"], "spec.podSelector", faults);
     for (direction, side) in [("ingress", "from"), ("egress", "to")] {
-        for (at, rule) in list(spec, direction).iter().enumerate() {
+        for (at, rule) in spec[direction].items().iter().enumerate() {
             let place = format!("spec.{direction}[{at}]");
-            for (at, port) in list(rule, "ports").iter().enumerate() {
+            for (at, port) in rule["ports"].items().iter().enumerate() {
                 policy_port(port, &format!("{place}.ports[{at}]"), faults);
             }
-            for (at, peer) in list(rule, side).iter().enumerate() {
+            for (at, peer) in rule[side].items().iter().enumerate() {
                 self::peer(peer, &format!("{place}.{side}[{at}]"), faults);
             }
         }
     }
-    let types = list(spec, "policyTypes");
+    let types = spec["policyTypes"].items();
     if types.len() > 2 {
         let why = "may not specify more than two policyTypes";
         return faults.invalid("spec.policyTypes", spec["policyTypes"].clone(), why);
@@ -76,7 +75,7 @@ pub(super) const CIDR: &str = "must be a valid CIDR value, (e.g. 10.9.8.0/24 or 
 
 /// Validates the CIDR of a network, whose address must be its first one.
 pub(crate) fn network(value: &Value, field: &str, faults: &mut Faults) {
-    match cidr::parse(value.as_str().unwrap_or_default()) {
+    match cidr::parse(value.text()) {
         None => faults.invalid(field, value.clone(), CIDR),
         Some(range) if range.addr() != range.network() => {
             faults.invalid(field, value.clone(), "must not have bits set beyond the prefix length");
@@ -87,26 +86,26 @@ pub(crate) fn network(value: &Value, field: &str, faults: &mut Faults) {
 
 /// A subset of Endpoints needs an address, and names for its ports if it has several.
 pub(super) fn subset(subset: &Value, place: &Path, faults: &mut Faults) {
-    if list(subset, "addresses").is_empty() && list(subset, "notReadyAddresses").is_empty() {
+    if subset["addresses"].items().is_empty() && subset["notReadyAddresses"].items().is_empty() {
         faults.required(&place.to_string(), "must specify `addresses` or `notReadyAddresses`");
     }
-    let ports = list(subset, "ports");
-    for (at, _) in ports.iter().enumerate().filter(|(_, port)| ports.len() > 1 && text(port, "name").is_empty()) {
+    let ports = subset["ports"].items();
+    for (at, _) in ports.iter().enumerate().filter(|(_, port)| ports.len() > 1 && port["name"].text().is_empty()) {
         faults.required(&format!("{place}.ports[{at}].name"), "");
     }
 }
 
 fn ip_block(block: &Value, field: &str, faults: &mut Faults) {
-    let whole = text(block, "cidr");
+    let whole = block["cidr"].text();
     if whole.is_empty() {
         return faults.required(&format!("{field}.cidr"), "");
     }
     let Some(outer) = cidr::parse(whole) else {
         return faults.invalid(&format!("{field}.cidr"), json!(whole), CIDR);
     };
-    for (at, except) in list(block, "except").iter().enumerate() {
+    for (at, except) in block["except"].items().iter().enumerate() {
         let place = format!("{field}.except[{at}]");
-        let Some(inner) = cidr::parse(except.as_str().unwrap_or_default()) else {
+        let Some(inner) = cidr::parse(except.text()) else {
             faults.invalid(&place, except.clone(), CIDR);
             continue;
         };
@@ -118,7 +117,7 @@ fn ip_block(block: &Value, field: &str, faults: &mut Faults) {
 
 /// Validates the `spec` of an Ingress.
 pub(crate) fn ingress(spec: &Value, faults: &mut Faults) {
-    let rules = list(spec, "rules");
+    let rules = spec["rules"].items();
     if rules.is_empty() && spec["defaultBackend"].is_null() {
         faults.invalid("spec", spec["rules"].clone(), "either `defaultBackend` or `rules` must be specified");
     }
@@ -126,7 +125,7 @@ pub(crate) fn ingress(spec: &Value, faults: &mut Faults) {
         backend(&spec["defaultBackend"], "spec.defaultBackend", faults);
     }
     for (at, rule) in rules.iter().enumerate() {
-        let (host, field) = (text(rule, "host"), format!("spec.rules[{at}]"));
+        let (host, field) = (rule["host"].text(), format!("spec.rules[{at}]"));
         if host.parse::<IpAddr>().is_ok() {
             faults.invalid(&format!("{field}.host"), json!(host), "must be a DNS name, not an IP address");
         }
@@ -137,17 +136,17 @@ pub(crate) fn ingress(spec: &Value, faults: &mut Faults) {
                 faults.invalid(&format!("{field}.host"), json!(host), &why);
             }
         }
-        if rule["http"].is_object() && list(&rule["http"], "paths").is_empty() {
+        if rule["http"].is_object() && rule["http"]["paths"].items().is_empty() {
             faults.required(&format!("{field}.http.paths"), "");
         }
-        for (at, path) in list(&rule["http"], "paths").iter().enumerate() {
+        for (at, path) in rule["http"]["paths"].items().iter().enumerate() {
             self::path(path, &format!("{field}.http.paths[{at}]"), faults);
         }
     }
 }
 
 fn path(path: &Value, field: &str, faults: &mut Faults) {
-    let (kind, at) = (text(path, "pathType"), text(path, "path"));
+    let (kind, at) = (path["pathType"].text(), path["path"].text());
     if path["pathType"].is_null() {
         return faults.required(&format!("{field}.pathType"), "pathType must be specified");
     }
@@ -174,7 +173,7 @@ fn backend(backend: &Value, field: &str, faults: &mut Faults) {
         (_, false) => return faults.invalid(field, json!(""), "resource or service backend is required"),
         _ => {}
     }
-    match text(service, "name") {
+    match service["name"].text() {
         "" => faults.required(&format!("{field}.service.name"), ""),
         name => {
             for why in names::label_1123(name) {
@@ -183,7 +182,7 @@ fn backend(backend: &Value, field: &str, faults: &mut Faults) {
         }
     }
     let port = &service["port"];
-    match (text(port, "name"), port["number"].as_i64().unwrap_or(0)) {
+    match (port["name"].text(), port["number"].as_i64().unwrap_or(0)) {
         ("", 0) => faults.required(field, "port name or number is required"),
         ("", number) => pods::port_number(number, &format!("{field}.service.port.number"), faults),
         (name, 0) => pods::port_name(name, &format!("{field}.service.port.name"), faults),
@@ -194,7 +193,7 @@ fn backend(backend: &Value, field: &str, faults: &mut Faults) {
 /// The parameters of an IngressClass have a namespace if their scope says so.
 pub(super) fn class_scope(parameters: &Value, place: &Path, faults: &mut Faults) {
     let field = format!("{place}.namespace");
-    match (text(parameters, "scope"), parameters["namespace"].as_str()) {
+    match (parameters["scope"].text(), parameters["namespace"].as_str()) {
         ("Namespace", None) => faults.required(&field, "`parameters.scope` is set to 'Namespace'"),
         ("Namespace", Some(name)) => faults.name(&field, name, names::label_1123),
         ("Cluster", Some(_)) => faults.forbidden(&field, "`parameters.scope` is set to 'Cluster'"),

@@ -3,7 +3,6 @@
 use json::{Value, json};
 
 use super::internal::{difference, shown};
-use super::rules::{list, text};
 use super::{Faults, without};
 use crate::defaults::{items, tidy};
 
@@ -14,7 +13,7 @@ pub(crate) fn check(spec: &Value, before: &Value, faults: &mut Faults) {
         return;
     }
     for name in ["containers", "initContainers"] {
-        if list(spec, name).len() != list(before, name).len() {
+        if spec[name].items().len() != before[name].items().len() {
             return faults.forbidden(&format!("spec.{name}"), "pod updates may not add or remove containers");
         }
     }
@@ -27,13 +26,13 @@ pub(crate) fn check(spec: &Value, before: &Value, faults: &mut Faults) {
         _ => {}
     }
     let lasting = |toleration: &Value| without(toleration, &["tolerationSeconds"]);
-    let tolerations: Vec<Value> = list(spec, "tolerations").iter().map(lasting).collect();
-    if !list(before, "tolerations").iter().all(|old| tolerations.contains(&lasting(old))) {
+    let tolerations: Vec<Value> = spec["tolerations"].items().iter().map(lasting).collect();
+    if !before["tolerations"].items().iter().all(|old| tolerations.contains(&lasting(old))) {
         faults.forbidden("spec.tolerations", "existing toleration can not be modified except its tolerationSeconds");
     }
-    let gates = list(before, "schedulingGates");
-    for (at, gate) in list(spec, "schedulingGates").iter().enumerate().filter(|(_, gate)| !gates.contains(gate)) {
-        let why = format!("only deletion is allowed, but found new scheduling gate '{}'", text(gate, "name"));
+    let gates = before["schedulingGates"].items();
+    for (at, gate) in spec["schedulingGates"].items().iter().enumerate().filter(|(_, gate)| !gates.contains(gate)) {
+        let why = format!("only deletion is allowed, but found new scheduling gate '{}'", gate["name"].text());
         faults.forbidden(&format!("spec.schedulingGates[{at}].name"), &why);
     }
     // Fields that can change keep their old value, so that the message only shows the others.
@@ -83,13 +82,14 @@ fn narrower(spec: &Value, before: &Value, faults: &mut Faults) {
     let field = format!("spec.affinity.nodeAffinity.{REQUIRED}.nodeSelectorTerms");
     let [new, old] = [spec, before].map(|spec| &spec["affinity"]["nodeAffinity"][REQUIRED]);
     let given = faults.as_given(&field, &new["nodeSelectorTerms"]);
-    let [new, old] = [new, old].map(|required| list(required, "nodeSelectorTerms"));
+    let [new, old] = [new, old].map(|required| required["nodeSelectorTerms"].items());
     if !old.is_empty() && new.len() != old.len() {
         let why = "no additions/deletions to non-empty NodeSelectorTerms list are allowed";
         return faults.invalid(&field, shown("[NodeSelectorTerm", &given), why);
     }
     for (at, (new, old)) in new.iter().zip(old).enumerate() {
-        if !["matchExpressions", "matchFields"].into_iter().all(|name| list(new, name).starts_with(list(old, name))) {
+        if !["matchExpressions", "matchFields"].into_iter().all(|name| new[name].items().starts_with(old[name].items()))
+        {
             let why = "only additions are allowed (no mutations or deletions)";
             faults.invalid(&format!("{field}[{at}]"), shown("NodeSelectorTerm", &given[at]), why);
         }

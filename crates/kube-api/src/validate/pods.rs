@@ -2,7 +2,6 @@
 
 use json::{Value, json};
 
-use super::rules::{list, text};
 use super::{Faults, containers, fields, resources};
 use crate::path::Path;
 
@@ -11,13 +10,13 @@ pub(crate) fn spec(spec: &Value, field: &str, faults: &mut Faults) {
     let place = Path::Field(&Path::Top, field);
     let volumes = volumes(spec, &place, faults);
     let mut known: Vec<&str> = Vec::new();
-    if list(spec, "containers").is_empty() {
+    if spec["containers"].items().is_empty() {
         faults.required(&format!("{field}.containers"), "");
     }
     let mut used = Vec::new();
     for kind in ["containers", "initContainers"] {
         let all = Path::Field(&place, kind);
-        for (at, container) in list(spec, kind).iter().enumerate() {
+        for (at, container) in spec[kind].items().iter().enumerate() {
             let place = Path::Item(&all, at);
             containers::check(spec, container, &place, &volumes, faults);
             named(container, &place, &mut known, faults);
@@ -36,9 +35,9 @@ pub(crate) fn spec(spec: &Value, field: &str, faults: &mut Faults) {
         }
     }
     let all = Path::Field(&place, "ephemeralContainers");
-    for (at, container) in list(spec, "ephemeralContainers").iter().enumerate() {
+    for (at, container) in spec["ephemeralContainers"].items().iter().enumerate() {
         let place = Path::Item(&all, at);
-        let target = text(container, "targetContainerName");
+        let target = container["targetContainerName"].text();
         let has_target = target.is_empty() || known.contains(&target);
         named(container, &place, &mut known, faults);
         if !has_target {
@@ -55,8 +54,8 @@ pub(crate) fn spec(spec: &Value, field: &str, faults: &mut Faults) {
         }
     }
     if spec["hostNetwork"] == true {
-        for (at, container) in list(spec, "containers").iter().enumerate() {
-            for (port_at, port) in list(container, "ports").iter().enumerate() {
+        for (at, container) in spec["containers"].items().iter().enumerate() {
+            for (port_at, port) in container["ports"].items().iter().enumerate() {
                 // In a template, the port can be missing. Pods get it by default.
                 if !port["hostPort"].is_null() && port["hostPort"] != port["containerPort"] {
                     let field = format!("{field}.containers[{at}].ports[{port_at}].hostPort");
@@ -73,13 +72,13 @@ pub(crate) fn spec(spec: &Value, field: &str, faults: &mut Faults) {
     if spec["os"]["name"] == "windows" {
         windows(spec, field, faults);
     }
-    let gates = list(spec, "schedulingGates");
+    let gates = spec["schedulingGates"].items();
     for (at, gate) in gates.iter().enumerate().filter(|(at, gate)| gates[..*at].contains(gate)) {
-        faults.duplicate(&format!("{field}.schedulingGates[{at}]"), text(gate, "name").into());
+        faults.duplicate(&format!("{field}.schedulingGates[{at}]"), gate["name"].text().into());
     }
-    let constraints = list(spec, "topologySpreadConstraints");
+    let constraints = spec["topologySpreadConstraints"].items();
     for (at, one) in constraints.iter().enumerate() {
-        let [topology, policy] = ["topologyKey", "whenUnsatisfiable"].map(|key| text(one, key));
+        let [topology, policy] = ["topologyKey", "whenUnsatisfiable"].map(|key| one[key].text());
         let is_same = |other: &Value| other["topologyKey"] == topology && other["whenUnsatisfiable"] == policy;
         if constraints[at + 1..].iter().any(is_same) {
             let field = format!("{field}.topologySpreadConstraints[{at}].{{topologyKey, whenUnsatisfiable}}");
@@ -91,7 +90,7 @@ pub(crate) fn spec(spec: &Value, field: &str, faults: &mut Faults) {
 /// Validates what a pod needs, but a template does not.
 pub(crate) fn images(spec: &Value, faults: &mut Faults) {
     for kind in ["containers", "initContainers"] {
-        for (at, image) in list(spec, kind).iter().map(|container| text(container, "image")).enumerate() {
+        for (at, image) in spec[kind].items().iter().map(|container| container["image"].text()).enumerate() {
             if image.trim() != image {
                 let why = "must not have leading or trailing whitespace";
                 faults.invalid(&format!("spec.{kind}[{at}].image"), image.into(), why);
@@ -113,7 +112,7 @@ fn windows(spec: &Value, field: &str, faults: &mut Faults) {
     forbid(spec, "hostUsers hostPID hostIPC shareProcessNamespace", field.to_owned());
     forbid(&spec["securityContext"], LINUX, format!("{field}.securityContext"));
     for kind in ["initContainers", "containers"] {
-        for (at, container) in list(spec, kind).iter().enumerate() {
+        for (at, container) in spec[kind].items().iter().enumerate() {
             forbid(&container["securityContext"], LINUX, format!("{field}.{kind}[{at}].securityContext"));
         }
     }
@@ -121,7 +120,7 @@ fn windows(spec: &Value, field: &str, faults: &mut Faults) {
 
 /// Checks that no other container has the name.
 fn named<'a>(container: &'a Value, place: &Path, known: &mut Vec<&'a str>, faults: &mut Faults) {
-    let name = text(container, "name");
+    let name = container["name"].text();
     if known.contains(&name) {
         faults.duplicate(&format!("{place}.name"), json!(name));
     }
@@ -132,8 +131,8 @@ fn named<'a>(container: &'a Value, place: &Path, known: &mut Vec<&'a str>, fault
 fn volumes<'a>(spec: &'a Value, place: &Path, faults: &mut Faults) -> Vec<&'a str> {
     let mut known: Vec<&str> = Vec::new();
     let all = Path::Field(place, "volumes");
-    for (at, volume) in list(spec, "volumes").iter().enumerate() {
-        let (place, name) = (Path::Item(&all, at), text(volume, "name"));
+    for (at, volume) in spec["volumes"].items().iter().enumerate() {
+        let (place, name) = (Path::Item(&all, at), volume["name"].text());
         let before = faults.count();
         fields::check("Volume", volume, &place, faults);
         if known.contains(&name) {
@@ -160,9 +159,9 @@ fn sleeps(spec: &Value, container: &Value, place: &Path, faults: &mut Faults) {
 
 /// Checks that no other container uses a port of the node.
 fn host_ports(container: &Value, place: &Path, used: &mut Vec<String>, faults: &mut Faults) {
-    for (at, port) in list(container, "ports").iter().enumerate() {
+    for (at, port) in container["ports"].items().iter().enumerate() {
         let Some(number) = port["hostPort"].as_i64().filter(|number| *number != 0) else { continue };
-        let text = format!("{}/{}/{number}", text(port, "protocol"), text(port, "hostIP"));
+        let text = format!("{}/{}/{number}", port["protocol"].text(), port["hostIP"].text());
         if used.contains(&text) {
             faults.duplicate(&format!("{place}.ports[{at}].hostPort"), json!(text));
         }
@@ -172,9 +171,9 @@ fn host_ports(container: &Value, place: &Path, used: &mut Vec<String>, faults: &
 
 /// Validates the ports of a container.
 pub(super) fn ports(container: &Value, place: &Path, faults: &mut Faults) {
-    let ports = list(container, "ports");
+    let ports = container["ports"].items();
     for (at, port) in ports.iter().enumerate() {
-        let (place, name) = (format!("{place}.ports[{at}]"), text(port, "name"));
+        let (place, name) = (format!("{place}.ports[{at}]"), port["name"].text());
         let before = faults.count();
         port_name(name, &format!("{place}.name"), faults);
         if faults.count() == before && !name.is_empty() && ports[..at].iter().any(|other| other["name"] == name) {

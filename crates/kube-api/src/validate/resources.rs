@@ -2,7 +2,6 @@
 
 use json::{Value, json};
 
-use super::rules::{list, text};
 use super::{Faults, internal, names};
 use crate::quantity;
 
@@ -77,7 +76,7 @@ pub(super) fn container(resources: &Value, field: &str, faults: &mut Faults) {
             }
             let size = name.strip_prefix("hugepages-").map_or(0, |size| quantity::milli(size).unwrap_or(0));
             if size > 0 && amount(given) % size != 0 {
-                let why = format!("{} is not positive integer multiple of {name}", given.as_str().unwrap_or_default());
+                let why = format!("{} is not positive integer multiple of {name}", given.text());
                 faults.invalid(&field, given.clone(), &why);
             }
             has_pages |= size > 0;
@@ -112,7 +111,7 @@ pub(super) fn container(resources: &Value, field: &str, faults: &mut Faults) {
 pub(super) fn pod(spec: &Value, place: &str, faults: &mut Faults) {
     let (whole, field) = (&spec["resources"], format!("{place}.resources"));
     container(whole, &field, faults);
-    let containers = list(spec, "containers");
+    let containers = spec["containers"].items();
     for (name, request) in whole["requests"].as_object().into_iter().flatten() {
         let asked = containers.iter().filter_map(|container| container["resources"]["requests"][name].as_str());
         let sum = asked.map(quantity::Amount::of).fold(quantity::Amount::default(), quantity::Amount::plus);
@@ -144,13 +143,13 @@ pub(super) fn quota(spec: &Value, faults: &mut Faults) {
             faults.invalid(&field, hard.clone(), "must be an integer");
         }
     }
-    let scopes = list(spec, "scopes");
+    let scopes = spec["scopes"].items();
     if scopes.iter().any(|scope| !is_scope(scope)) {
         faults.invalid("spec.scopes", spec["scopes"].clone(), "unsupported scope");
     }
     combination(spec, scopes.iter(), ("spec.scopes", &spec["scopes"]), faults);
     let (selector, field) = (&spec["scopeSelector"], "spec.scopeSelector.matchExpressions");
-    let expressions = list(selector, "matchExpressions");
+    let expressions = selector["matchExpressions"].items();
     expressions.iter().for_each(|one| scope_expression(one, field, faults));
     let scopes = expressions.iter().map(|one| &one["scopeName"]);
     combination(spec, scopes, (field, &internal::shown("ScopeSelector", selector)), faults);
@@ -191,7 +190,7 @@ fn combination<'a>(
 
 /// Checks an expression of a scope selector (`validateScopedResourceSelectorRequirement`).
 fn scope_expression(one: &Value, field: &str, faults: &mut Faults) {
-    let (scope, operator) = (text(one, "scopeName"), text(one, "operator"));
+    let (scope, operator) = (one["scopeName"].text(), one["operator"].text());
     if !is_scope(&one["scopeName"]) {
         faults.invalid(&format!("{field}.scopeName"), json!(scope), "unsupported scope");
     } else if !matches!(scope, "PriorityClass" | "VolumeAttributesClass") && operator != "Exists" {
@@ -200,7 +199,7 @@ fn scope_expression(one: &Value, field: &str, faults: &mut Faults) {
                    ResourceQuotaScopeCrossNamespacePodAffinity";
         faults.invalid(&format!("{field}.operator"), json!(operator), why);
     }
-    match (operator, list(one, "values").len()) {
+    match (operator, one["values"].items().len()) {
         ("In" | "NotIn", 0) => {
             let why = "must be at least one value when `operator` is 'In' or 'NotIn' for scope selector";
             faults.required(&format!("{field}.values"), why);
@@ -226,9 +225,9 @@ pub(super) fn limits(spec: &Value, faults: &mut Faults) {
         ("min", "min value", "default", "default value", "default", 0),
         ("default", "default value", "max", "max value", "default", 1),
     ];
-    let limits = list(spec, "limits");
+    let limits = spec["limits"].items();
     for (at, limit) in limits.iter().enumerate() {
-        let (field, kind) = (format!("spec.limits[{at}]"), text(limit, "type"));
+        let (field, kind) = (format!("spec.limits[{at}]"), limit["type"].text());
         let wrong = names::qualified(kind);
         wrong.iter().for_each(|why| faults.invalid(&format!("{field}.type"), json!(kind), why));
         if wrong.is_empty() && !matches!(kind, "Pod" | "Container" | "PersistentVolumeClaim") && !kind.contains('/') {
@@ -257,7 +256,7 @@ pub(super) fn limits(spec: &Value, faults: &mut Faults) {
             for (resource, least) in limit[low].as_object().into_iter().flatten() {
                 let most = &limit[high][resource];
                 if !most.is_null() && amount(least) > amount(most) {
-                    let [least, most] = [least, most].map(|amount| amount.as_str().unwrap_or_default());
+                    let [least, most] = [least, most].map(|amount| amount.text());
                     let why = format!("{low_name} {least} is greater than {high_name} {most}");
                     faults.invalid(&format!("{field}.{blamed}[{resource}]"), json!([least, most][shown]), &why);
                 }
@@ -265,13 +264,13 @@ pub(super) fn limits(spec: &Value, faults: &mut Faults) {
         }
         for (resource, ratio) in limit["maxLimitRequestRatio"].as_object().into_iter().flatten() {
             if amount(ratio) < 1_000 {
-                let why = format!("ratio {} is less than 1", ratio.as_str().unwrap_or_default());
+                let why = format!("ratio {} is less than 1", ratio.text());
                 faults.invalid(&format!("{field}.maxLimitRequestRatio[{resource}]"), ratio.clone(), &why);
             }
             let [least, most] = ["min", "max"].map(|part| &limit[part][resource]);
             let widest = amount(most) as f64 / amount(least) as f64;
             if !least.is_null() && !most.is_null() && amount(ratio) as f64 > widest * 1_000.0 {
-                let why = format!("ratio {} is greater than max/min = {widest:.6}", ratio.as_str().unwrap_or_default());
+                let why = format!("ratio {} is greater than max/min = {widest:.6}", ratio.text());
                 faults.invalid(&format!("{field}.maxLimitRequestRatio[{resource}]"), ratio.clone(), &why);
             }
         }

@@ -5,14 +5,6 @@ use json::{Value, json};
 use super::{Faults, containers, flows, internal, names, networking, pods, resources, storage};
 use crate::path::Path;
 
-pub(crate) fn list<'a>(value: &'a Value, field: &str) -> &'a [Value] {
-    value[field].as_array().map_or(&[][..], Vec::as_slice)
-}
-
-pub(crate) fn text<'a>(value: &'a Value, field: &str) -> &'a str {
-    value[field].as_str().unwrap_or_default()
-}
-
 /// Checks a rule for the object at `place`.
 pub(super) fn check(rule: &str, object: &Value, place: &Path, faults: &mut Faults) {
     match rule {
@@ -22,7 +14,7 @@ pub(super) fn check(rule: &str, object: &Value, place: &Path, faults: &mut Fault
         "dns" if object["dnsPolicy"] == "None" && object["dnsConfig"].is_null() => {
             faults.required(&format!("{place}.dnsConfig"), "must provide `dnsConfig` when `dnsPolicy` is None");
         }
-        "dns" if object["dnsPolicy"] == "None" && list(&object["dnsConfig"], "nameservers").is_empty() => {
+        "dns" if object["dnsPolicy"] == "None" && object["dnsConfig"]["nameservers"].items().is_empty() => {
             let why = "must provide at least one DNS nameserver when `dnsPolicy` is None";
             faults.required(&format!("{place}.dnsConfig.nameservers"), why);
         }
@@ -32,7 +24,7 @@ pub(super) fn check(rule: &str, object: &Value, place: &Path, faults: &mut Fault
         "hints" => ["forZones", "forNodes"].into_iter().for_each(|name| unique(object, (name, "name"), place, faults)),
         "method" => flows::method(object, place, faults),
         "namespaces" => {
-            for name in list(object, "namespaces").iter().filter_map(Value::as_str) {
+            for name in object["namespaces"].texts() {
                 faults.name(&format!("{place}.namespace"), name, names::label_1123);
             }
         }
@@ -64,7 +56,7 @@ pub(super) fn check(rule: &str, object: &Value, place: &Path, faults: &mut Fault
             faults.invalid(&place.outer().to_string(), json!(""), why);
         }
         "group" => {
-            let version = text(object, "apiVersion");
+            let version = object["apiVersion"].text();
             if version.matches('/').count() > 1 {
                 let why = format!("unexpected GroupVersion string: {version}");
                 return faults.invalid(&format!("{place}.apiVersion"), version.into(), &why);
@@ -73,7 +65,7 @@ pub(super) fn check(rule: &str, object: &Value, place: &Path, faults: &mut Fault
             // The object of a metric can be in the core group (`AllowEmptyAPIGroup`).
             if !has_group && !place.to_string().ends_with("describedObject") {
                 let why = "apiVersion must specify API group";
-                faults.invalid(&format!("{place}.apiVersion"), json!(text(object, "apiVersion")), why);
+                faults.invalid(&format!("{place}.apiVersion"), json!(object["apiVersion"].text()), why);
             }
         }
         "hard" => resources::quota(&object["spec"], faults),
@@ -99,13 +91,13 @@ pub(super) fn check(rule: &str, object: &Value, place: &Path, faults: &mut Fault
             let field = format!("{place}.securityContext.shareProcessNamespace");
             faults.invalid(&field, json!(true), "ShareProcessNamespace and HostPID cannot both be enabled");
         }
-        "subpath" if !text(object, "subPath").is_empty() && !text(object, "subPathExpr").is_empty() => {
+        "subpath" if !object["subPath"].text().is_empty() && !object["subPathExpr"].text().is_empty() => {
             let why = "subPathExpr and subPath are mutually exclusive";
             let field = format!("{place}.subPathExpr");
             faults.invalid(&field, object["subPathExpr"].clone(), why);
         }
         "parameters" => super::admission::parameters(object, place, faults),
-        "request" if object["exactly"].is_null() && list(object, "firstAvailable").is_empty() => {
+        "request" if object["exactly"].is_null() && object["firstAvailable"].items().is_empty() => {
             faults.required(&place.to_string(), "exactly one of `exactly` or `firstAvailable` is required");
         }
         "rule" => super::admission::rule(object, place, faults),
@@ -121,7 +113,7 @@ pub(super) fn check(rule: &str, object: &Value, place: &Path, faults: &mut Fault
 /// Checks the access modes of a volume or claim.
 pub(super) fn access_modes(modes: &Value, field: &str, faults: &mut Faults) {
     let known = ["ReadOnlyMany", "ReadWriteMany", "ReadWriteOnce", "ReadWriteOncePod"];
-    let modes = modes.as_array().map_or(&[][..], Vec::as_slice);
+    let modes = modes.items();
     modes.iter().for_each(|mode| faults.one_of(field, mode, &known));
     let is_other = |mode: &Value| known[..3].iter().any(|other| mode == *other);
     if modes.iter().any(is_other) && modes.iter().any(|mode| mode == "ReadWriteOncePod") {
@@ -137,15 +129,15 @@ pub(super) fn is_positive(amount: &Value) -> bool {
 /// Checks that a field has another value in each item of a list.
 pub(crate) fn unique(object: &Value, (name, key): (&str, &str), place: &Path, faults: &mut Faults) {
     let mut is_repeated = super::repeats();
-    for (at, item) in list(object, name).iter().enumerate().filter(|(_, item)| is_repeated(&item[key])) {
-        faults.duplicate(&format!("{}[{at}].{key}", Path::Field(place, name)), text(item, key).into());
+    for (at, item) in object[name].items().iter().enumerate().filter(|(_, item)| is_repeated(&item[key])) {
+        faults.duplicate(&format!("{}[{at}].{key}", Path::Field(place, name)), item[key].text().into());
     }
 }
 
 /// How many devices a claim requests (`validateDeviceAllocationMode`).
 fn devices(request: &Value, place: &Path, faults: &mut Faults) {
     let (field, count) = (format!("{place}.count"), request["count"].as_i64().unwrap_or(0));
-    match text(request, "allocationMode") {
+    match request["allocationMode"].text() {
         "All" if count != 0 => {
             faults.invalid(&field, count.into(), "must not be specified when allocationMode is 'All'")
         }
@@ -159,7 +151,7 @@ fn devices(request: &Value, place: &Path, faults: &mut Faults) {
 fn scheduling(scheduling: &Value, place: &Path, faults: &mut Faults) {
     let all = Path::Field(place, "tolerations");
     let mut is_repeated = super::repeats();
-    for (at, one) in list(scheduling, "tolerations").iter().enumerate() {
+    for (at, one) in scheduling["tolerations"].items().iter().enumerate() {
         super::fields::check("Toleration", one, &Path::Item(&Path::Field(&all, "tolerations"), at), faults);
         if is_repeated(&internal::shown("Toleration", &super::without(one, &["tolerationSeconds"]))) {
             faults.duplicate(&format!("{all}[{at}]"), internal::shown("Toleration", one));
@@ -169,10 +161,10 @@ fn scheduling(scheduling: &Value, place: &Path, faults: &mut Faults) {
 
 /// A node can only be selected by one field, its name (`ValidateNodeFieldSelectorRequirement`).
 fn node_fields(term: &Value, place: &Path, faults: &mut Faults) {
-    for (at, one) in list(term, "matchFields").iter().enumerate() {
+    for (at, one) in term["matchFields"].items().iter().enumerate() {
         let field = |name: &str| format!("{place}.matchFields[{at}].{name}");
-        match text(one, "operator") {
-            "In" | "NotIn" if list(one, "values").len() != 1 => {
+        match one["operator"].text() {
+            "In" | "NotIn" if one["values"].items().len() != 1 => {
                 let why = "must be only one value when `operator` is 'In' or 'NotIn' for node field selector";
                 faults.required(&field("values"), why);
             }
@@ -180,7 +172,7 @@ fn node_fields(term: &Value, place: &Path, faults: &mut Faults) {
             other => faults.invalid(&field("operator"), other.into(), "not a valid selector operator"),
         }
         if one["key"] != "metadata.name" {
-            faults.invalid(&field("key"), text(one, "key").into(), "not a valid field selector key");
+            faults.invalid(&field("key"), one["key"].text().into(), "not a valid field selector key");
         }
     }
 }
@@ -190,7 +182,7 @@ fn domains(constraint: &Value, place: &Path, faults: &mut Faults) {
     if least.as_i64().is_some_and(|least| least < 1) {
         faults.invalid(&field, least.clone(), "must be greater than zero");
     }
-    let policy = text(constraint, "whenUnsatisfiable");
+    let policy = constraint["whenUnsatisfiable"].text();
     if !least.is_null() && policy != "DoNotSchedule" {
         let why = format!("can only use minDomains if whenUnsatisfiable=DoNotSchedule, not {policy}");
         faults.invalid(&field, least.clone(), &why);
@@ -214,7 +206,7 @@ const FOR_FILES: [&str; 5] =
 
 /// Checks a reference to a field of the pod (`validateObjectFieldSelector`).
 fn field_path(reference: &Value, field: &str, allowed: &[&str], faults: &mut Faults) {
-    let (path, field) = (text(reference, "fieldPath"), format!("{field}.fieldPath"));
+    let (path, field) = (reference["fieldPath"].text(), format!("{field}.fieldPath"));
     let has_key =
         path.ends_with("']") && ["metadata.annotations['", "metadata.labels['"].iter().any(|of| path.starts_with(of));
     let others = ["spec.restartPolicy", "spec.schedulerName", "status.phase"];
@@ -233,7 +225,7 @@ fn field_path(reference: &Value, field: &str, allowed: &[&str], faults: &mut Fau
 
 /// Checks a reference to a resource of a container (`validateContainerResourceFieldSelector`).
 fn resource_path(reference: &Value, field: &str, faults: &mut Faults) {
-    let (path, field) = (text(reference, "resource"), format!("{field}.resource"));
+    let (path, field) = (reference["resource"].text(), format!("{field}.resource"));
     let known = [
         "limits.cpu",
         "limits.ephemeral-storage",
@@ -264,7 +256,7 @@ fn variable(variable: &Value, place: &Path, faults: &mut Faults) {
     let sources = from.as_object().map_or(0, |from| from.values().filter(|source| source.is_object()).count());
     let why = match sources {
         0 => "must specify one of: `fieldRef`, `resourceFieldRef`, `configMapKeyRef`, `secretKeyRef` or `fileKeyRef`",
-        _ if !text(variable, "value").is_empty() => "may not be specified when `value` is not empty",
+        _ if !variable["value"].text().is_empty() => "may not be specified when `value` is not empty",
         1 => return,
         _ => "may not have more than one field specified at a time",
     };
@@ -292,7 +284,7 @@ fn escalation(context: &Value, place: &Path, faults: &mut Faults) {
     if context["allowPrivilegeEscalation"] != false {
         return;
     }
-    let adds_all = list(&context["capabilities"], "add").iter().any(|name| name == "CAP_SYS_ADMIN");
+    let adds_all = context["capabilities"]["add"].items().iter().any(|name| name == "CAP_SYS_ADMIN");
     let what = match (context["privileged"] == true, adds_all) {
         (true, _) => "`privileged` to true",
         (_, true) => "`capabilities.Add` CAP_SYS_ADMIN",
@@ -306,7 +298,7 @@ fn escalation(context: &Value, place: &Path, faults: &mut Faults) {
 fn profile(profile: &Value, place: &Path, faults: &mut Faults) {
     let is_seccomp = matches!(place, Path::Field(_, "seccompProfile"));
     let (what, name) = if is_seccomp { ("seccomp", "seccompProfile") } else { ("AppArmor", "appArmorProfile") };
-    let (kind, local) = (text(profile, "type"), &profile["localhostProfile"]);
+    let (kind, local) = (profile["type"].text(), &profile["localhostProfile"]);
     if kind.is_empty() {
         faults.required(&format!("{place}.type"), &format!("type is required when {name} is set"));
     } else {
@@ -330,7 +322,7 @@ fn profile(profile: &Value, place: &Path, faults: &mut Faults) {
 
 /// The source of a metric for autoscaling (`validateMetricSpec`).
 fn metric(metric: &Value, place: &Path, faults: &mut Faults) {
-    let kind = text(metric, "type");
+    let kind = metric["type"].text();
     if kind.is_empty() {
         faults.required(&format!("{place}.type"), "must specify a metric source type");
     }
@@ -356,7 +348,7 @@ fn metric(metric: &Value, place: &Path, faults: &mut Faults) {
 /// The target of a metric.
 fn target(source: &Value, place: &Path, faults: &mut Faults) {
     let (target, field) = (&source["target"], format!("{place}.target"));
-    let kind = text(target, "type");
+    let kind = target["type"].text();
     if kind.is_empty() {
         faults.required(&format!("{field}.type"), "must specify a metric target type");
     }
@@ -400,8 +392,8 @@ fn target(source: &Value, place: &Path, faults: &mut Faults) {
 }
 
 fn requirement(expression: &Value, place: &Path, faults: &mut Faults) {
-    let (field, values) = (format!("{place}.values"), list(expression, "values").len());
-    match text(expression, "operator") {
+    let (field, values) = (format!("{place}.values"), expression["values"].items().len());
+    match expression["operator"].text() {
         "In" | "NotIn" if values == 0 => {
             faults.required(&field, "must be specified when `operator` is 'In' or 'NotIn'");
         }
@@ -421,9 +413,9 @@ fn requirement(expression: &Value, place: &Path, faults: &mut Faults) {
 }
 
 fn sysctls(context: &Value, place: &Path, faults: &mut Faults) {
-    let sysctls = list(context, "sysctls");
+    let sysctls = context["sysctls"].items();
     for (at, sysctl) in sysctls.iter().enumerate() {
-        let name = text(sysctl, "name");
+        let name = sysctl["name"].text();
         let is_word = |part: &str| {
             let ends = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit();
             part.starts_with(ends) && part.ends_with(ends) && part.chars().all(|c| ends(c) || matches!(c, '-' | '_'))
@@ -442,15 +434,15 @@ fn sysctls(context: &Value, place: &Path, faults: &mut Faults) {
 }
 
 fn toleration(toleration: &Value, place: &Path, faults: &mut Faults) {
-    let (operator, value) = (text(toleration, "operator"), text(toleration, "value"));
+    let (operator, value) = (toleration["operator"].text(), toleration["value"].text());
     let field = format!("{place}.operator");
-    if text(toleration, "key").is_empty() && operator != "Exists" {
+    if toleration["key"].text().is_empty() && operator != "Exists" {
         let why = "operator must be Exists when `key` is empty, which means \"match all values and all keys\"";
         faults.invalid(&field, json!(operator), why);
     }
     if !toleration["tolerationSeconds"].is_null() && toleration["effect"] != "NoExecute" {
         let why = "effect must be 'NoExecute' when `tolerationSeconds` is set";
-        faults.invalid(&format!("{place}.effect"), json!(text(toleration, "effect")), why);
+        faults.invalid(&format!("{place}.effect"), json!(toleration["effect"].text()), why);
     }
     match operator {
         "" | "Equal" => names::label_value(value).iter().for_each(|why| faults.invalid(&field, json!(value), why)),

@@ -5,17 +5,16 @@ use std::net::IpAddr;
 use json::{Value, json};
 
 use super::fields::value_at;
-use super::rules::{list, text};
 use super::{Faults, internal, names, networking, pods, repeats};
 use crate::path::Path;
 
 pub(crate) fn has_node_ports(spec: &Value) -> bool {
-    matches!(text(spec, "type"), "NodePort" | "LoadBalancer")
+    matches!(spec["type"].text(), "NodePort" | "LoadBalancer")
 }
 
 /// Whether clients outside of the cluster can reach a Service.
 pub(crate) fn is_external(spec: &Value) -> bool {
-    has_node_ports(spec) || spec["type"] == "ClusterIP" && !list(spec, "externalIPs").is_empty()
+    has_node_ports(spec) || spec["type"] == "ClusterIP" && !spec["externalIPs"].items().is_empty()
 }
 
 /// Whether a load balancer asks the nodes if they have pods of a Service.
@@ -35,7 +34,7 @@ pub fn addresses(service: &Value, faults: &mut Faults) {
     if spec["type"] == "ExternalName" {
         return;
     }
-    let (all, families) = (list(spec, "clusterIPs"), list(spec, "ipFamilies"));
+    let (all, families) = (spec["clusterIPs"].items(), spec["ipFamilies"].items());
     let mut wrong = |why: &str| faults.invalid("spec.clusterIPs", json!(all), why);
     match (all.first(), &spec["clusterIP"]) {
         (Some(_), Value::Null) => wrong("must be empty when `clusterIP` is not specified"),
@@ -79,8 +78,8 @@ pub fn addresses(service: &Value, faults: &mut Faults) {
 
 /// Validates the `spec` of a Service.
 pub(crate) fn check(spec: &Value, faults: &mut Faults) {
-    let (kind, is_headless) = (text(spec, "type"), spec["clusterIP"] == "None");
-    if list(spec, "ports").is_empty() && !is_headless && kind != "ExternalName" {
+    let (kind, is_headless) = (spec["type"].text(), spec["clusterIP"] == "None");
+    if spec["ports"].items().is_empty() && !is_headless && kind != "ExternalName" {
         faults.required("spec.ports", "");
     }
     if is_headless && has_node_ports(spec) {
@@ -90,7 +89,7 @@ pub(crate) fn check(spec: &Value, faults: &mut Faults) {
         for name in ["clusterIPs", "ipFamilies", "ipFamilyPolicy"].into_iter().filter(|name| !spec[*name].is_null()) {
             faults.forbidden(&format!("spec.{name}"), "may not be set for ExternalName services");
         }
-        let name = text(spec, "externalName");
+        let name = spec["externalName"].text();
         match name.strip_suffix('.').unwrap_or(name) {
             "" => faults.required("spec.externalName", ""),
             name => faults.name("spec.externalName", name, names::subdomain_1123),
@@ -120,12 +119,12 @@ pub(crate) fn check(spec: &Value, faults: &mut Faults) {
 }
 
 fn ports(spec: &Value, faults: &mut Faults) {
-    let (ports, all) = (list(spec, "ports"), Path::Field(&Path::Top, "spec.ports"));
+    let (ports, all) = (spec["ports"].items(), Path::Field(&Path::Top, "spec.ports"));
     let mut is_repeated_name = repeats();
     for (at, port) in ports.iter().enumerate() {
         let place = Path::Item(&all, at);
         let field = |name: &str| format!("{place}.{name}");
-        match text(port, "name") {
+        match port["name"].text() {
             "" if ports.len() > 1 => faults.required(&field("name"), ""),
             "" => {}
             name => {
@@ -146,7 +145,7 @@ fn ports(spec: &Value, faults: &mut Faults) {
 
 /// Checks the ports against the type of their Service and against each other.
 fn numbers(spec: &Value, faults: &mut Faults) {
-    let ports = || list(spec, "ports").iter().enumerate();
+    let ports = || spec["ports"].items().iter().enumerate();
     for (at, _) in ports().filter(|(_, port)| spec["type"] == "ClusterIP" && !port["nodePort"].is_null()) {
         faults.forbidden(&format!("spec.ports[{at}].nodePort"), "may not be used when `type` is 'ClusterIP'");
     }
@@ -169,8 +168,8 @@ fn balancer(spec: &Value, faults: &mut Faults) {
             faults.forbidden(&format!("spec.{name}"), "may only be used when `type` is 'LoadBalancer'");
         }
     }
-    for (at, range) in list(spec, "loadBalancerSourceRanges").iter().enumerate() {
-        let range = range.as_str().unwrap_or_default().trim();
+    for (at, range) in spec["loadBalancerSourceRanges"].items().iter().enumerate() {
+        let range = range.text().trim();
         if cidr::parse(range).is_none() {
             faults.invalid(&format!("spec.{}[{at}]", fields[0]), range.into(), networking::CIDR);
         }

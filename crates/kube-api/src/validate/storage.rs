@@ -3,7 +3,7 @@
 use json::{Value, json};
 
 use super::fields::value_at;
-use super::rules::{is_positive, list, text};
+use super::rules::is_positive;
 use super::{Faults, names, repeats};
 use crate::path::Path;
 
@@ -17,10 +17,10 @@ pub(super) fn claim(spec: &Value, place: &Path, faults: &mut Faults) {
     }
     for name in ["dataSource", "dataSourceRef"].into_iter().filter(|name| spec[*name].is_object()) {
         let (source, field) = (&spec[name], format!("{place}.{name}"));
-        for part in ["name", "kind"].into_iter().filter(|part| text(source, part).is_empty()) {
+        for part in ["name", "kind"].into_iter().filter(|part| source[part].text().is_empty()) {
             faults.required(&format!("{field}.{part}"), "");
         }
-        match (text(source, "apiGroup"), text(source, "kind")) {
+        match (source["apiGroup"].text(), source["kind"].text()) {
             ("", "PersistentVolumeClaim") => {}
             ("", kind) => {
                 let why = "must be 'PersistentVolumeClaim' when referencing the default apiGroup";
@@ -30,7 +30,7 @@ pub(super) fn claim(spec: &Value, place: &Path, faults: &mut Faults) {
         }
     }
     let (one, other) = (&spec["dataSource"], &spec["dataSourceRef"]);
-    let differs = |part: &str| text(one, part) != text(other, part);
+    let differs = |part: &str| one[part].text() != other[part].text();
     if one.is_object() && other.is_object() && ["apiGroup", "kind", "name"].into_iter().any(differs) {
         // Upstream shows the path instead of the value.
         faults.invalid(&place.to_string(), json!({}), "must match dataSourceRef");
@@ -65,7 +65,7 @@ pub(super) fn volume(spec: &Value, place: &Path, faults: &mut Faults) {
 
 /// The driver of a CSI volume (`ValidateCSIDriverName`).
 pub(super) fn driver_name(source: &Value, place: &Path, faults: &mut Faults) {
-    let (name, field) = (text(source, "driver"), format!("{place}.driver"));
+    let (name, field) = (source["driver"].text(), format!("{place}.driver"));
     if name.is_empty() {
         return faults.required(&field, "");
     }
@@ -78,15 +78,15 @@ pub(super) fn driver_name(source: &Value, place: &Path, faults: &mut Faults) {
 /// The tokens and modes of a CSIDriver.
 pub(super) fn driver(spec: &Value, place: &Path, faults: &mut Faults) {
     let (all, mut is_repeated) = (Path::Field(place, "tokenRequests"), repeats());
-    for (at, request) in list(spec, "tokenRequests").iter().enumerate() {
-        let (place, audience) = (Path::Item(&all, at), Value::from(text(request, "audience")));
+    for (at, request) in spec["tokenRequests"].items().iter().enumerate() {
+        let (place, audience) = (Path::Item(&all, at), Value::from(request["audience"].text()));
         if is_repeated(&audience) {
             faults.duplicate(&format!("{place}.audience"), audience);
         } else {
             super::fields::check("ServiceAccountTokenProjection", request, &place, faults);
         }
     }
-    for mode in list(spec, "volumeLifecycleModes") {
+    for mode in spec["volumeLifecycleModes"].items() {
         faults.one_of(&format!("{place}.volumeLifecycleModes"), mode, &["Persistent", "Ephemeral"]);
     }
 }
@@ -94,20 +94,20 @@ pub(super) fn driver(spec: &Value, place: &Path, faults: &mut Faults) {
 /// No topology of a StorageClass appears twice (`validateAllowedTopologies`).
 pub(super) fn topologies(class: &Value, faults: &mut Faults) {
     let mut is_repeated_term = repeats();
-    for (at, term) in list(class, "allowedTopologies").iter().enumerate() {
+    for (at, term) in class["allowedTopologies"].items().iter().enumerate() {
         let (field, expressions) = (format!("allowedTopologies[{at}].matchLabelExpressions"), "matchLabelExpressions");
         let mut is_repeated_key = repeats();
-        for (at, one) in list(term, expressions).iter().enumerate() {
+        for (at, one) in term[expressions].items().iter().enumerate() {
             let mut is_repeated = repeats();
-            for (number, value) in list(one, "values").iter().enumerate().filter(|(_, value)| is_repeated(value)) {
+            for (number, value) in one["values"].items().iter().enumerate().filter(|(_, value)| is_repeated(value)) {
                 faults.duplicate(&format!("{field}[{at}].values[{number}]"), value.clone());
             }
             if is_repeated_key(&one["key"]) {
-                faults.duplicate(&format!("{field}[{at}].key"), text(one, "key").into());
+                faults.duplicate(&format!("{field}[{at}].key"), one["key"].text().into());
             }
         }
         // Upstream starts with a list of empty terms, so an empty one is a duplicate.
-        if is_repeated_term(term) || list(term, expressions).is_empty() {
+        if is_repeated_term(term) || term[expressions].items().is_empty() {
             faults.duplicate(&field, "".into());
         }
     }
@@ -116,18 +116,18 @@ pub(super) fn topologies(class: &Value, faults: &mut Faults) {
 /// Each source of a projected volume has one type, and files of its own (`validateProjectionSources`).
 pub(super) fn projections(volume: &Value, place: &Path, faults: &mut Faults) {
     let mut paths: Vec<&str> = Vec::new();
-    for (at, source) in list(volume, "sources").iter().enumerate() {
+    for (at, source) in volume["sources"].items().iter().enumerate() {
         for name in ["secret", "configMap", "downwardAPI"] {
-            for path in list(&source[name], "items").iter().map(|item| text(item, "path")) {
+            for path in source[name]["items"].items().iter().map(|item| item["path"].text()) {
                 if !path.is_empty() && paths.contains(&path) {
-                    let shown = if name == "downwardAPI" { path } else { text(&source[name], "name") };
+                    let shown = if name == "downwardAPI" { path } else { source[name]["name"].text() };
                     faults.invalid(&place.to_string(), shown.into(), "conflicting duplicate paths");
                 }
                 paths.push(path);
             }
         }
         let (token, field) = (&source["serviceAccountToken"], Path::Field(place, "path"));
-        if token.is_object() && text(token, "path").is_empty() {
+        if token.is_object() && token["path"].text().is_empty() {
             faults.required(&field.to_string(), "");
         } else if token.is_object() {
             ["relative", "below", "visible"]

@@ -61,7 +61,7 @@ fn parts<'a>(schema: &'a Value, place: &str) -> Vec<(&'a Value, Level, String)> 
 fn alternatives<'a>(schema: &'a Value, place: &str) -> Vec<(&'a Value, String)> {
     let mut all = Vec::from_iter(schema["not"].is_object().then(|| (&schema["not"], format!("{place}.not"))));
     for name in ["allOf", "anyOf", "oneOf"] {
-        let list = schema[name].as_array().into_iter().flatten();
+        let list = schema[name].items().iter();
         all.extend(list.enumerate().map(|(at, inner)| (inner, format!("{place}.{name}[{at}]"))));
     }
     all
@@ -131,7 +131,7 @@ fn has_type(schema: &Value, kind: &str, field: &str, why: &str, faults: &mut Fau
 
 /// The keys of a list that is merged like a map must be fields that all items have.
 fn list_keys(schema: &Value, place: &str, faults: &mut Faults) {
-    let (keys, items) = (schema[LIST_KEYS].as_array().map_or(&[][..], Vec::as_slice), &schema["items"]);
+    let (keys, items) = (schema[LIST_KEYS].items(), &schema["items"]);
     if schema[LIST_TYPE] != "map" {
         let (field, why) = (format!("{place}.{LIST_TYPE}"), format!("must be map if {LIST_KEYS} is non-empty"));
         match &schema[LIST_TYPE] {
@@ -150,9 +150,9 @@ fn list_keys(schema: &Value, place: &str, faults: &mut Faults) {
     }
     if items.is_object() && items["type"] != "object" {
         let why = format!("must be object if parent array's {LIST_TYPE} is map");
-        return faults.invalid(&format!("{place}.items.type"), json!(items["type"].as_str().unwrap_or_default()), &why);
+        return faults.invalid(&format!("{place}.items.type"), json!(items["type"].text()), &why);
     }
-    let required = items["required"].as_array().into_iter().flatten().filter_map(Value::as_str);
+    let required = items["required"].texts();
     let required: Map = required.map(|name| (name, Value::Null)).collect();
     let names = || keys.iter().filter_map(Value::as_str).filter(|_| items.is_object());
     if names().any(|name| items["properties"][name].is_null()) {
@@ -271,8 +271,8 @@ fn default(schema: &Value, place: &str, faults: &mut Faults) {
 
 /// Checks that the rules of a schema compile.
 fn rules(schema: &Value, place: &str, faults: &mut Faults) {
-    for (at, rule) in schema["x-kubernetes-validations"].as_array().into_iter().flatten().enumerate() {
-        let text = rule["rule"].as_str().unwrap_or_default();
+    for (at, rule) in schema["x-kubernetes-validations"].items().iter().enumerate() {
+        let text = rule["rule"].text();
         let field = format!("{place}.x-kubernetes-validations[{at}].rule");
         if text.trim().is_empty() {
             faults.required(&field, "rule is not specified");

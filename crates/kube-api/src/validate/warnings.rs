@@ -2,7 +2,6 @@
 
 use json::Value;
 
-use super::rules::{list, text};
 use crate::{Resource, quantity};
 
 /// Labels of nodes that have a new name: the old one, the release that deprecated it, and the new one.
@@ -32,7 +31,7 @@ pub fn warnings(resource: &Resource, object: &Value) -> Vec<String> {
             all.push(format!("{place}.nodeSelector[{key}]: deprecated since v{since}; use {new:?} instead"));
         }
     }
-    for (at, one) in list(spec, "topologySpreadConstraints").iter().enumerate() {
+    for (at, one) in spec["topologySpreadConstraints"].items().iter().enumerate() {
         if one["labelSelector"].is_null() {
             let field = format!("{place}.topologySpreadConstraints[{at}].labelSelector");
             all.push(format!("{field}: a null labelSelector results in matching no pod"));
@@ -43,7 +42,7 @@ pub fn warnings(resource: &Resource, object: &Value) -> Vec<String> {
         all.push(format!("{place}.terminationGracePeriodSeconds: {why}"));
     }
     for kind in ["initContainers", "containers"] {
-        for (at, one) in list(spec, kind).iter().enumerate() {
+        for (at, one) in spec[kind].items().iter().enumerate() {
             container(one, &format!("{place}.{kind}[{at}]"), &mut all);
         }
     }
@@ -53,21 +52,21 @@ pub fn warnings(resource: &Resource, object: &Value) -> Vec<String> {
 fn container(container: &Value, place: &str, all: &mut Vec<String>) {
     for which in ["limits", "requests"] {
         for name in ["memory", "ephemeral-storage"] {
-            let amount = text(&container["resources"][which], name);
+            let amount = container["resources"][which][name].text();
             if quantity::milli(amount).is_some_and(|amount| amount % 1_000 != 0) {
                 let field = format!("{place}.resources.{which}[{name}]");
                 all.push(format!("{field}: fractional byte value {amount:?} is invalid, must be an integer"));
             }
         }
     }
-    let variables = list(container, "env");
+    let variables = container["env"].items();
     for (at, variable) in variables.iter().enumerate() {
         if variables[..at].iter().any(|other| other["name"] == variable["name"]) {
             let why = "which may be dropped when using apply";
             all.push(format!("{place}.env[{at}]: hides previous definition of {}, {why}", variable["name"]));
         }
     }
-    let ports = list(container, "ports");
+    let ports = container["ports"].items();
     for (at, port) in ports.iter().enumerate() {
         let is_same = |other: &Value| {
             ["containerPort", "protocol", "hostIP", "hostPort"].iter().all(|key| other[*key] == port[*key])

@@ -42,7 +42,7 @@ fn url(url: &str, field: &str, faults: &mut Faults) {
 }
 
 fn service(service: &Value, field: &str, faults: &mut Faults) {
-    let text = |name: &str| service[name].as_str().unwrap_or_default();
+    let text = |name: &str| service[name].text();
     for name in ["name", "namespace"].into_iter().filter(|name| text(name).is_empty()) {
         faults.required(&format!("{field}.{name}"), "");
     }
@@ -70,7 +70,7 @@ fn service(service: &Value, field: &str, faults: &mut Faults) {
 
 /// Validates the versions of a review that a webhook accepts. `missing` explains an empty list.
 pub(crate) fn review_versions(versions: &Value, field: &str, missing: &str, faults: &mut Faults) {
-    let list = versions.as_array().map_or(&[][..], Vec::as_slice);
+    let list = versions.items();
     if list.is_empty() {
         return faults.required(field, missing);
     }
@@ -79,7 +79,7 @@ pub(crate) fn review_versions(versions: &Value, field: &str, missing: &str, faul
         faults.invalid(&format!("{field}[{at}]"), version.clone(), "duplicate version");
     }
     for (at, version) in list.iter().enumerate() {
-        faults.name(&format!("{field}[{at}]"), version.as_str().unwrap_or_default(), names::label_1035);
+        faults.name(&format!("{field}[{at}]"), version.text(), names::label_1035);
     }
     if !list.iter().any(|version| version == "v1" || version == "v1beta1") {
         faults.invalid(field, versions.clone(), "must include at least one of v1, v1beta1");

@@ -40,9 +40,9 @@ pub(super) fn set_ingress_class(context: &Context, ingress: &mut Value) {
 
 /// Applies the overhead and scheduling constraints of a pod's RuntimeClass.
 pub(super) fn apply_runtime_class(context: &Context, pod: &mut Value) -> Result<(), Status> {
-    let pod_name = pod["metadata"]["name"].as_str().unwrap_or_default().to_owned();
+    let pod_name = pod["metadata"]["name"].text().to_owned();
     let refused = |why: &str| Err(forbidden("pods", &pod_name, why));
-    let name = pod["spec"]["runtimeClassName"].as_str().unwrap_or_default().to_owned();
+    let name = pod["spec"]["runtimeClassName"].text().to_owned();
     let class = context.cache.get(&format!("/registry/runtimeclasses/{name}")).filter(|_| !name.is_empty());
     if class.is_none() && !name.is_empty() {
         return refused(&format!("pod rejected: RuntimeClass {name:?} not found"));
@@ -62,7 +62,7 @@ pub(super) fn apply_runtime_class(context: &Context, pod: &mut Value) -> Result<
     for (label, value) in class.map("/scheduling/nodeSelector").into_iter().flatten() {
         let given = &pod["spec"]["nodeSelector"][label];
         if !given.is_null() && given != value {
-            let [value, given] = [value, given].map(|value| value.as_str().unwrap_or_default());
+            let [value, given] = [value, given].map(|value| value.text());
             let of_class = format!("runtimeClass.scheduling.nodeSelector[{label}] = {value}");
             return refused(&format!("conflict: {of_class}; pod.spec.nodeSelector[{label}] = {given}"));
         }

@@ -11,7 +11,7 @@ const ANNOTATION: &str = "kubernetes.io/limit-ranger";
 
 /// Sets the defaults of a pod, and checks pods and claims.
 pub(super) fn apply(context: &Context, resource: &Resource, value: &mut Value) -> Result<(), Status> {
-    let namespace = value["metadata"]["namespace"].as_str().unwrap_or_default().to_owned();
+    let namespace = value["metadata"]["namespace"].text().to_owned();
     let prefix = format!("/registry/limitranges/{namespace}/");
     let limits: Vec<Value> =
         context.cache.range(&prefix, "").flat_map(|(_, range)| range.list("/spec/limits").to_vec()).collect();
@@ -23,11 +23,11 @@ pub(super) fn apply(context: &Context, resource: &Resource, value: &mut Value) -
     }
     let mut why = Vec::new();
     for limit in &limits {
-        let kind = limit["type"].as_str().unwrap_or_default();
-        let containers = || value["spec"]["containers"].as_array().into_iter().flatten();
+        let kind = limit["type"].text();
+        let containers = || value["spec"]["containers"].items().iter();
         match (kind, resource.plural.as_ref()) {
             ("Container", "pods") => {
-                let first = value["spec"]["initContainers"].as_array().into_iter().flatten();
+                let first = value["spec"]["initContainers"].items().iter();
                 containers().chain(first).for_each(|container| check(&container["resources"], limit, kind, &mut why));
             }
             ("Pod", "pods") => {
@@ -45,7 +45,7 @@ pub(super) fn apply(context: &Context, resource: &Resource, value: &mut Value) -
         [one] => one.clone(),
         many => format!("[{}]", many.join(", ")),
     };
-    Err(forbidden(&resource.plural, value["metadata"]["name"].as_str().unwrap_or_default(), &why))
+    Err(forbidden(&resource.plural, value["metadata"]["name"].text(), &why))
 }
 
 /// Sets missing requests and limits of containers, and records this in an annotation.
@@ -63,7 +63,7 @@ fn set_defaults(pod: &mut Value, limits: &[Value]) {
                 }
                 set.sort_unstable();
                 if !set.is_empty() {
-                    let name = container["name"].as_str().unwrap_or_default();
+                    let name = container["name"].text();
                     changes.push(format!("{} {what} for {word} {name}", set.join(", ")));
                 }
             }
@@ -97,7 +97,7 @@ fn check(resources: &Value, limit: &Value, kind: &str, why: &mut Vec<String>) {
     let milli = |text: &str| quantity::milli(text).unwrap_or(0);
     let bounds = |which: &str| limit[which].as_object().into_iter().flatten();
     for (name, least) in bounds("min") {
-        let least = least.as_str().unwrap_or_default();
+        let least = least.text();
         let head = format!("minimum {name} usage per {kind} is {least}");
         let low = |which: &str| text(which, name).filter(|has| milli(has) < milli(least));
         match (text("requests", name), low("requests"), low("limits")) {
@@ -108,7 +108,7 @@ fn check(resources: &Value, limit: &Value, kind: &str, why: &mut Vec<String>) {
         }
     }
     for (name, most) in bounds("max") {
-        let most = most.as_str().unwrap_or_default();
+        let most = most.text();
         let head = format!("maximum {name} usage per {kind} is {most}");
         let high = |which: &str| text(which, name).filter(|has| milli(has) > milli(most));
         // Claims have requests, but no limits.
@@ -121,7 +121,7 @@ fn check(resources: &Value, limit: &Value, kind: &str, why: &mut Vec<String>) {
         }
     }
     for (name, most) in bounds("maxLimitRequestRatio") {
-        let shown = most.as_str().unwrap_or_default();
+        let shown = most.text();
         let head = format!("{name} max limit to request ratio per {kind} is {shown}");
         let amount = |which: &str| text(which, name).map(milli).filter(|amount| *amount > 0);
         match (amount("requests"), amount("limits")) {

@@ -103,7 +103,7 @@ fn apply_mutation(mutation: &Value, scope: &Scope, value: &Value) -> Result<Valu
             Err(why) => Err(format!("JSON Patch: {why}")),
         };
     }
-    let expression = mutation["applyConfiguration"]["expression"].as_str().unwrap_or_default();
+    let expression = mutation["applyConfiguration"]["expression"].text();
     let mut config = evaluate(expression, scope)?;
     if !config.is_object() {
         return Err("unsupported return type from ApplyConfiguration expression".into());

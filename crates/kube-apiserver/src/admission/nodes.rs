@@ -36,7 +36,7 @@ fn is_restricted(label: &str) -> bool {
 /// Rejects labels that only administrators may set, because they affect scheduling.
 pub(super) fn check(request: &Request, old: Option<&Object>, node: &Value) -> Result<(), Status> {
     let Some(node_name) = request.user.name.strip_prefix("system:node:") else { return Ok(()) };
-    let name = node["metadata"]["name"].as_str().unwrap_or_default();
+    let name = node["metadata"]["name"].text();
     if name != node_name {
         return Err(forbidden("nodes", name, &format!("node {node_name:?} is not allowed to modify node {name:?}")));
     }
@@ -66,7 +66,7 @@ pub(super) fn check(request: &Request, old: Option<&Object>, node: &Value) -> Re
 /// Allows a kubelet to create only mirror pods of its own static pods.
 pub(super) fn check_mirror_pod(request: &Request, pod: &Value) -> Result<(), Status> {
     let Some(node_name) = request.user.name.strip_prefix("system:node:") else { return Ok(()) };
-    let name = pod["metadata"]["name"].as_str().unwrap_or_default();
+    let name = pod["metadata"]["name"].text();
     if pod["metadata"]["annotations"].get("kubernetes.io/config.mirror").is_none() {
         let why = format!(
             "pod does not have \"kubernetes.io/config.mirror\" annotation, node {node_name:?} can only create mirror pods"
@@ -84,7 +84,7 @@ pub(super) fn check_mirror_pod(request: &Request, pod: &Value) -> Result<(), Sta
 /// also taints a node that is ready, for a moment.
 pub(super) fn taint_until_ready(node: &mut Value) {
     let taint = json!({ "key": "node.kubernetes.io/not-ready", "effect": "NoSchedule" });
-    let mut conditions = node["status"]["conditions"].as_array().into_iter().flatten();
+    let mut conditions = node["status"]["conditions"].items().iter();
     let is_ready = conditions.any(|condition| condition["type"] == "Ready" && condition["status"] == "True");
     let mut taints = node["spec"]["taints"].as_array().cloned().unwrap_or_default();
     if !is_ready && !taints.iter().any(|known| known["key"] == taint["key"] && known["effect"] == taint["effect"]) {

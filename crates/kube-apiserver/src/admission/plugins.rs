@@ -11,7 +11,7 @@ const NODE_SELECTOR: &str = "scheduler.alpha.kubernetes.io/node-selector";
 /// Applies those plugins to a new pod that are disabled by default.
 pub(super) fn admit_pod(context: &Context, pod: &mut Value) -> Result<(), Status> {
     let plugins = &context.config.plugins;
-    let name = pod["metadata"]["name"].as_str().unwrap_or_default().to_owned();
+    let name = pod["metadata"]["name"].text().to_owned();
     if plugins.is_enabled("AlwaysPullImages") {
         for list in ["initContainers", "containers"] {
             let containers = pod["spec"].get_mut(list).and_then(Value::as_array_mut);
@@ -19,7 +19,7 @@ pub(super) fn admit_pod(context: &Context, pod: &mut Value) -> Result<(), Status
         }
     }
     if plugins.is_enabled("PodNodeSelector") {
-        let namespace = pod["metadata"]["namespace"].as_str().unwrap_or_default();
+        let namespace = pod["metadata"]["namespace"].text();
         let namespace = context.cache.get(&format!("/registry/namespaces/{namespace}"));
         let wanted = namespace.and_then(|namespace| namespace.annotation(NODE_SELECTOR)).unwrap_or_default();
         for (label, value) in wanted.split(',').filter_map(|pair| pair.split_once('=')) {
@@ -54,6 +54,6 @@ pub(super) fn admit_service(context: &Context, value: &Value) -> Result<(), Stat
     if !has || !context.config.plugins.is_enabled("DenyServiceExternalIPs") {
         return Ok(());
     }
-    let name = value["metadata"]["name"].as_str().unwrap_or_default();
+    let name = value["metadata"]["name"].text();
     Err(forbidden("services", name, "Use of external IPs is denied by admission control."))
 }

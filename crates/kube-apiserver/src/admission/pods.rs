@@ -30,7 +30,7 @@ static TOLERATIONS: LazyLock<[Value; 2]> = LazyLock::new(|| {
 });
 
 fn name(pod: &Value) -> String {
-    pod["metadata"]["name"].as_str().unwrap_or_default().to_owned()
+    pod["metadata"]["name"].text().to_owned()
 }
 
 /// Sets the pod's service account and mounts its token.
@@ -38,8 +38,8 @@ pub(super) fn set_service_account(context: &mut Context, pod: &mut Value) -> Res
     if pod["metadata"]["annotations"].get(MIRROR).is_some() {
         return Ok(());
     }
-    let namespace = pod["metadata"]["namespace"].as_str().unwrap_or_default().to_owned();
-    let text = |field: &str| pod["spec"][field].as_str().unwrap_or_default().to_owned();
+    let namespace = pod["metadata"]["namespace"].text().to_owned();
+    let text = |field: &str| pod["spec"][field].text().to_owned();
     let requested = [text("serviceAccountName"), text("serviceAccount")].into_iter().find(|name| !name.is_empty());
     let account = requested.unwrap_or_else(|| "default".into());
     let found = context.cache.get(&format!("/registry/serviceaccounts/{namespace}/{account}")).cloned();
@@ -91,7 +91,7 @@ fn mount_token(context: &mut Context, pod: &mut Value) {
 
 /// Sets the priority from the pod's PriorityClass.
 pub(super) fn set_priority(context: &Context, pod: &mut Value) -> Result<(), Status> {
-    let class_name = pod["spec"]["priorityClassName"].as_str().unwrap_or_default().to_owned();
+    let class_name = pod["spec"]["priorityClassName"].text().to_owned();
     let class = |name: &str| context.cache.get(&format!("/registry/priorityclasses/{name}"));
     let found: Option<Object> = if class_name.is_empty() {
         let all = context.cache.range("/registry/priorityclasses/", "");
@@ -136,11 +136,11 @@ pub(super) fn keep_priority(old: &Object, pod: &mut Value) {
 
 /// By default, a pod tolerates a node that is not ready or unreachable for five minutes.
 pub(super) fn add_default_tolerations(pod: &mut Value) {
-    let given = pod["spec"]["tolerations"].as_array().map_or(&[][..], Vec::as_slice);
+    let given = pod["spec"]["tolerations"].items();
     let is_missing = |default: &&Value| {
         !given.iter().any(|toleration| {
             let effect = &toleration["effect"];
-            let any_key = toleration["key"].as_str().unwrap_or_default().is_empty();
+            let any_key = toleration["key"].text().is_empty();
             (any_key || toleration["key"] == default["key"])
                 && (effect.is_null() || effect == "" || effect == "NoExecute")
         })

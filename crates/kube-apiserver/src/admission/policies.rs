@@ -47,24 +47,20 @@ impl AdmissionAttributes<'_> {
     }
 
     pub(crate) fn name(&self) -> &str {
-        let own = self.object()["metadata"]["name"].as_str().unwrap_or_default();
+        let own = self.object()["metadata"]["name"].text();
         if own.is_empty() { &self.request.name } else { own }
     }
 }
 
-fn strings<'a>(value: &'a Value, field: &str) -> impl Iterator<Item = &'a str> {
-    value[field].as_array().into_iter().flatten().filter_map(Value::as_str)
-}
-
 /// Whether a rule with operations and resources applies to a request.
 fn matches_rule(rule: &Value, attributes: &AdmissionAttributes) -> bool {
-    let any = |field: &str, word: &str| strings(rule, field).any(|known| known == "*" || known == word);
+    let any = |field: &str, word: &str| rule[field].texts().any(|known| known == "*" || known == word);
     let (plural, part) = (attributes.resource.plural.as_ref(), attributes.request.subresource.as_ref());
-    let is_resource = strings(rule, "resources").any(|known| match known.split_once('/') {
+    let is_resource = rule["resources"].texts().any(|known| match known.split_once('/') {
         None => part.is_empty() && (known == "*" || known == plural),
         Some((resource, own)) => (resource == "*" || resource == plural) && (own == "*" || own == part),
     });
-    let mut named = strings(rule, "resourceNames").peekable();
+    let mut named = rule["resourceNames"].texts().peekable();
     let scope = rule["scope"].as_str().unwrap_or("*");
     is_resource
         && any("operations", attributes.operation())
@@ -81,7 +77,8 @@ fn matches_version(cache: &Cache, rule: &Value, policy: &Value, attributes: &Adm
         Some(definition) => definition.list("/spec/versions").iter().any(|known| known["name"] == version),
         None => built_in().iter().any(|known| known.is(&resource.group, &resource.plural) && known.version == version),
     };
-    strings(rule, "apiVersions")
+    rule["apiVersions"]
+        .texts()
         .any(|known| known == "*" || known == requested || (policy != "Exact" && is_served(known)))
 }
 
@@ -97,8 +94,8 @@ pub(crate) fn matches_request(
     attributes: &AdmissionAttributes,
     needs_rules: bool,
 ) -> bool {
-    let mut own = rules["resourceRules"].as_array().into_iter().flatten().peekable();
-    let mut excluded = rules["excludeResourceRules"].as_array().into_iter().flatten();
+    let mut own = rules["resourceRules"].items().iter().peekable();
+    let mut excluded = rules["excludeResourceRules"].items().iter();
     let applies = |rule: &Value| {
         matches_rule(rule, attributes) && matches_version(cache, rule, &rules["matchPolicy"], attributes)
     };
@@ -162,7 +159,7 @@ pub(super) fn matching_policies(
 pub(crate) fn check(context: &mut Context, attributes: &AdmissionAttributes) -> Result<(), Status> {
     for bound in matching_policies(context, &VALIDATING, attributes) {
         let BoundPolicy { policy, binding, params } = &bound;
-        let mut actions: Vec<&str> = strings(&binding["spec"], "validationActions").collect();
+        let mut actions: Vec<&str> = binding["spec"]["validationActions"].texts().collect();
         let ignores = bound.ignores_errors();
         let failures = match params {
             Ok(all) => all.iter().flat_map(|params| validate(context, policy, params, attributes, ignores)).collect(),
@@ -199,17 +196,16 @@ fn parameters(
     if kind.is_null() || reference.is_null() {
         return Ok(vec![Value::Null]);
     }
-    let is_param_kind = |resource: &Resource| {
-        resource.kind == kind["kind"].as_str().unwrap_or_default() && resource.api_version() == kind["apiVersion"]
-    };
+    let is_param_kind =
+        |resource: &Resource| resource.kind == kind["kind"].text() && resource.api_version() == kind["apiVersion"];
     let mut known = built_in();
     known.extend(custom::resources(context.cache));
     let failed = |why: &str| format!("failed to configure binding: {why}");
     let resource = known.iter().find(|resource| is_param_kind(resource)).ok_or_else(|| {
         failed(&format!(
             "failed to find resource referenced by paramKind: '{}, Kind={}'",
-            kind["apiVersion"].as_str().unwrap_or_default(),
-            kind["kind"].as_str().unwrap_or_default()
+            kind["apiVersion"].text(),
+            kind["kind"].text()
         ))
     })?;
     let namespace = reference["namespace"].as_str().unwrap_or(&attributes.request.namespace);
@@ -296,8 +292,8 @@ pub(super) fn evaluate(text: &str, scope: &Scope) -> Result<Value, String> {
 /// The evaluation errors, unless another condition is false or the failure policy is `Ignore`.
 pub(crate) fn conditions_hold(conditions: &Value, scope: &Scope, ignores: bool) -> Result<bool, String> {
     let mut failures = Vec::new();
-    for condition in conditions.as_array().into_iter().flatten() {
-        match evaluate(condition["expression"].as_str().unwrap_or_default(), scope) {
+    for condition in conditions.items() {
+        match evaluate(condition["expression"].text(), scope) {
             Ok(Value::Bool(true)) => {}
             Ok(_) => return Ok(false),
             Err(why) => failures.push(why),
@@ -314,9 +310,9 @@ pub(crate) fn conditions_hold(conditions: &Value, scope: &Scope, ignores: bool) 
 /// Defines the policy's variables. Each can use the ones before it.
 pub(super) fn define_variables(policy: &Object, scope: &mut Scope) {
     for variable in policy.list("/spec/variables") {
-        let parsed = cel::parse(variable["expression"].as_str().unwrap_or_default());
+        let parsed = cel::parse(variable["expression"].text());
         let value = parsed.map_err(|wrong| wrong.why).and_then(|parsed| cel::run(&parsed, scope));
-        scope.put_variable(variable["name"].as_str().unwrap_or_default(), value);
+        scope.put_variable(variable["name"].text(), value);
     }
 }
 
@@ -337,7 +333,7 @@ fn validate(
     }
     define_variables(policy, &mut scope);
     let failure_message = |validation: &Value| {
-        let expression = validation["expression"].as_str().unwrap_or_default();
+        let expression = validation["expression"].text();
         match evaluate(expression, &scope) {
             Ok(Value::Bool(true)) => None,
             Err(_) if ignores => None,

@@ -13,7 +13,7 @@ pub(super) fn check(context: &Context, resource: &Resource, old: Option<&Object>
     if !resource.is_namespaced() || !context.cache.may_have_quotas() {
         return Ok(());
     }
-    let text = |field: &str| value["metadata"][field].as_str().unwrap_or_default();
+    let text = |field: &str| value["metadata"][field].text();
     let (namespace, name) = (text("namespace"), text("name"));
     let refused = |why: String| Err(forbidden(&resource.qualified(), name, &why));
     for (_, quota) in context.cache.range(&format!("/registry/resourcequotas/{namespace}/"), "") {
@@ -40,7 +40,7 @@ pub(super) fn check(context: &Context, resource: &Resource, old: Option<&Object>
             let known =
                 context.cache.range(&prefix, "").map(|(_, other)| other).chain(context.cache.pending_objects(&prefix));
             let used: i128 = known.filter(|other| covers(quota, other)).map(|other| measure.amount(other)).sum();
-            let most = most.as_str().unwrap_or_default();
+            let most = most.text();
             if quantity::milli(most).is_some_and(|most| used + wanted > most) {
                 over.push([what.to_string(), measure.show(wanted), measure.show(used), most.to_owned()]);
             }

@@ -26,7 +26,7 @@ pub(super) fn check(
         _ => return Ok(()),
     };
     let Some(spec) = value.pointer(spec) else { return Ok(()) };
-    let namespace = value["metadata"]["namespace"].as_str().unwrap_or_default();
+    let namespace = value["metadata"]["namespace"].text();
     let Some(labels) = context
         .cache
         .get(&format!("/registry/namespaces/{namespace}"))
@@ -50,7 +50,7 @@ pub(super) fn check(
         let policy = settings.policy(labels, "enforce");
         let found = violations(spec, policy.level);
         if !found.is_empty() {
-            let name = value["metadata"]["name"].as_str().unwrap_or_default();
+            let name = value["metadata"]["name"].text();
             return Err(forbidden(
                 "pods",
                 name,
@@ -143,7 +143,7 @@ fn quoted(words: impl IntoIterator<Item = String>) -> String {
 fn name_containers(spec: &Value, fits: impl Fn(&Value) -> bool) -> Option<(String, bool)> {
     let names: Vec<String> = containers(spec)
         .filter(|container| fits(container))
-        .map(|container| container["name"].as_str().unwrap_or_default().to_owned())
+        .map(|container| container["name"].text().to_owned())
         .collect();
     let many = names.len() > 1;
     (!names.is_empty()).then(|| (format!("container{} {}", if many { "s" } else { "" }, quoted(names)), many))
@@ -185,14 +185,10 @@ const CAPABILITIES: [&str; 13] = [
 const VOLUMES: [&str; 8] =
     ["configMap", "csi", "downwardAPI", "emptyDir", "ephemeral", "persistentVolumeClaim", "projected", "secret"];
 
-fn strings<'a>(value: &'a Value, list: &str) -> impl Iterator<Item = &'a str> {
-    value[list].as_array().into_iter().flatten().filter_map(Value::as_str)
-}
-
 /// Capabilities that containers add although they are not in `allowed`.
 fn added(spec: &Value, allowed: &[&str]) -> Option<String> {
     let more = |container: &Value| -> Vec<String> {
-        let added = strings(&container["securityContext"]["capabilities"], "add");
+        let added = container["securityContext"]["capabilities"]["add"].texts();
         added.filter(|added| !allowed.contains(added)).map(str::to_owned).collect()
     };
     let (names, _) = name_containers(spec, |container| !more(container).is_empty())?;
@@ -208,7 +204,7 @@ fn violations(spec: &Value, level: usize) -> Vec<Violation> {
     }
     let mut add = |reason: &'static str, detail: Option<String>| found.extend(detail.map(|detail| (reason, detail)));
     let in_user_namespace = spec["hostUsers"] == false;
-    let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
+    let text = |value: &Value| value.text().to_owned();
 
     let profile = setters(spec, "appArmorProfile/type", |kind| kind == "Unconfined");
     add(
@@ -221,7 +217,7 @@ fn violations(spec: &Value, level: usize) -> Vec<Violation> {
     let shared = ["hostNetwork", "hostPID", "hostIPC"].into_iter().filter(|field| spec[*field] == true);
     let shared: Vec<String> = shared.map(|field| format!("{field}=true")).collect();
     add("host namespaces", (!shared.is_empty()).then(|| shared.join(", ")));
-    let volumes = spec["volumes"].as_array().map_or(&[][..], Vec::as_slice);
+    let volumes = spec["volumes"].items();
     let plural = |count: usize| if count == 1 { "" } else { "s" };
     if level == 1 {
         let paths: Vec<String> = volumes
@@ -233,7 +229,7 @@ fn violations(spec: &Value, level: usize) -> Vec<Violation> {
         add("hostPath volumes", (count > 0).then(|| format!("volume{} {}", plural(count), quoted(paths))));
     }
     let host_ports = |container: &Value| -> Vec<i64> {
-        let ports = container["ports"].as_array().into_iter().flatten();
+        let ports = container["ports"].items().iter();
         ports.filter_map(|port| port["hostPort"].as_i64()).filter(|port| *port != 0).collect()
     };
     let mut ports: Vec<String> = containers(spec).flat_map(host_ports).map(|port| port.to_string()).collect();
@@ -257,7 +253,7 @@ fn violations(spec: &Value, level: usize) -> Vec<Violation> {
     );
     let types = ["", "container_t", "container_init_t", "container_kvm_t", "container_engine_t"];
     let is_foreign = |options: &Value| {
-        !types.contains(&options["type"].as_str().unwrap_or_default())
+        !types.contains(&options["type"].text())
             || ["user", "role"].iter().any(|field| !text(&options[*field]).is_empty())
     };
     let options = setters(spec, "seLinuxOptions", is_foreign);
@@ -273,8 +269,7 @@ fn violations(spec: &Value, level: usize) -> Vec<Violation> {
     if level == 1 {
         add("seccompProfile", profiles.clone());
     }
-    let sysctls =
-        spec["securityContext"]["sysctls"].as_array().into_iter().flatten().map(|sysctl| text(&sysctl["name"]));
+    let sysctls = spec["securityContext"]["sysctls"].items().iter().map(|sysctl| text(&sysctl["name"]));
     let sysctls: Vec<String> = sysctls.filter(|name| !SYSCTLS.contains(&name.as_str())).collect();
     add("forbidden sysctls", (!sysctls.is_empty()).then(|| sysctls.join(", ")));
     if level == 1 {
@@ -285,7 +280,7 @@ fn violations(spec: &Value, level: usize) -> Vec<Violation> {
     let must = "must set securityContext.allowPrivilegeEscalation=false";
     add("allowPrivilegeEscalation != false", may_gain.map(|(names, _)| format!("{names} {must}")));
     let keeps = |container: &Value| {
-        !strings(&container["securityContext"]["capabilities"], "drop").any(|dropped| dropped == "ALL")
+        !container["securityContext"]["capabilities"]["drop"].texts().any(|dropped| dropped == "ALL")
     };
     let keeps = name_containers(spec, keeps)
         .map(|(names, _)| format!("{names} must set securityContext.capabilities.drop=[\"ALL\"]"));

@@ -59,7 +59,7 @@ pub(crate) fn allocate(
     let mut allocated = Allocation::default();
     validate::service_addresses(service, faults);
     if faults.is_empty() && service["spec"]["type"] != "ExternalName" {
-        let requested = service["spec"]["clusterIP"].as_str().unwrap_or_default();
+        let requested = service["spec"]["clusterIP"].text();
         // A Service keeps its address; the validation refuses another one.
         if requested != "None" && old.is_none_or(|old| old.text("/spec/clusterIP").is_empty()) {
             let full = || Status::new(Reason::InternalError, NO_ADDRESS);
@@ -152,7 +152,7 @@ fn allocates_ports(service: &Value) -> bool {
 /// Keeps the allocated ports that an update omits (`patchAllocatedValues`).
 fn keep_ports(service: &mut Value, old: &Object) {
     let allocates = allocates_ports(service);
-    let ports = service["spec"]["ports"].as_array().into_iter().flatten();
+    let ports = service["spec"]["ports"].items().iter();
     let mut used: Vec<i64> = ports.filter_map(|port| port["nodePort"].as_i64()).collect();
     for port in service["spec"]["ports"].as_array_mut().into_iter().flatten().filter(|_| allocates) {
         let before = old.list("/spec/ports").iter().find(|before| before["name"] == port["name"]);

@@ -14,7 +14,7 @@ pub(crate) fn check(cache: &Cache, request: &Request, resource: &Resource, value
     {
         return Ok(());
     }
-    let name = value["metadata"]["name"].as_str().unwrap_or_default();
+    let name = value["metadata"]["name"].text();
     let namespace = request.namespace.as_ref();
     let may = |verb: &str, plural: &str, name: &str| {
         let attributes = Attributes { verb, resource: plural, name, subresource: "", ..Attributes::of(request) };
@@ -29,8 +29,7 @@ pub(crate) fn check(cache: &Cache, request: &Request, resource: &Resource, value
             value["rules"].as_array().unwrap_or(&empty).clone()
         }
         _ => {
-            let (kind, role) =
-                (value["roleRef"]["kind"].as_str(), value["roleRef"]["name"].as_str().unwrap_or_default());
+            let (kind, role) = (value["roleRef"]["kind"].as_str(), value["roleRef"]["name"].text());
             if !matches!(kind, Some("ClusterRole" | "Role")) {
                 let message = format!("unsupported role reference kind: {:?}", kind.unwrap_or_default());
                 return Err(Status::new(Reason::Unknown, message));
@@ -63,7 +62,7 @@ pub(crate) fn check(cache: &Cache, request: &Request, resource: &Resource, value
 }
 
 fn strings(rule: &Value, field: &str) -> Vec<String> {
-    rule[field].as_array().into_iter().flatten().filter_map(|value| value.as_str().map(str::to_owned)).collect()
+    rule[field].items().iter().filter_map(|value| value.as_str().map(str::to_owned)).collect()
 }
 
 /// The missing permissions in the format of the error, grouped by resource.

@@ -29,7 +29,7 @@ pub(super) fn reason(cache: &Cache, attributes: &Attributes) -> Option<String> {
     let (binding, subject) = bindings(cache, attributes.user, attributes.namespace)
         .find(|(binding, _)| role_of(cache, binding).is_some_and(allows))?;
     let qualified = |name: &str, namespace: &str| [name, namespace].join(if namespace.is_empty() { "" } else { "/" });
-    let text = |field: &str| subject[field].as_str().unwrap_or_default();
+    let text = |field: &str| subject[field].text();
     let home = if text("kind") == "ServiceAccount" { home(subject, binding) } else { "" };
     Some(format!(
         "RBAC: allowed by {} {:?} of {} {:?} to {} {:?}",
@@ -127,7 +127,7 @@ fn home<'a>(subject: &'a Value, binding: &'a Object) -> &'a str {
 }
 
 fn is_subject(subject: &Value, user: &User, binding: &Object) -> bool {
-    let text = |name: &str| subject[name].as_str().unwrap_or_default();
+    let text = |name: &str| subject[name].text();
     match text("kind") {
         "User" => text("name") == user.name,
         "Group" => user.groups.iter().any(|group| group == text("name")),
@@ -140,7 +140,7 @@ fn is_subject(subject: &Value, user: &User, binding: &Object) -> bool {
 }
 
 fn has(rule: &Value, field: &str, wanted: &str) -> bool {
-    let values = rule[field].as_array().map_or(&[][..], Vec::as_slice);
+    let values = rule[field].items();
     values.iter().any(|value| value == wanted || value == "*")
 }
 
@@ -149,20 +149,20 @@ fn rule_allows(rule: &Value, attributes: &Attributes) -> bool {
         return false;
     }
     if !attributes.path.is_empty() {
-        let urls = rule["nonResourceURLs"].as_array().map_or(&[][..], Vec::as_slice);
+        let urls = rule["nonResourceURLs"].items();
         return urls.iter().filter_map(Value::as_str).any(|url| match url.strip_suffix('*') {
             Some(beginning) => attributes.path.starts_with(beginning),
             None => url == attributes.path,
         });
     }
-    let names = rule["resourceNames"].as_array().map_or(&[][..], Vec::as_slice);
+    let names = rule["resourceNames"].items();
     has(rule, "apiGroups", attributes.group)
         && covers_resource(rule, attributes.resource, attributes.subresource)
         && (names.is_empty() || names.iter().any(|name| name == attributes.name))
 }
 
 fn covers_resource(rule: &Value, resource: &str, subresource: &str) -> bool {
-    let resources = rule["resources"].as_array().map_or(&[][..], Vec::as_slice);
+    let resources = rule["resources"].items();
     resources.iter().filter_map(Value::as_str).any(|known| match (known.split_once('/'), subresource) {
         _ if known == "*" => true,
         (None, "") => known == resource,
@@ -177,7 +177,7 @@ fn covers_resource(rule: &Value, resource: &str, subresource: &str) -> bool {
 /// (`pkg/registry/rbac/validation/policy_comparator.go`).
 pub(crate) fn covers(owned: &[Value], wanted: &Value) -> bool {
     let each = |rule: &Value, field: &str| -> Vec<String> {
-        let values = rule[field].as_array().map_or(&[][..], Vec::as_slice);
+        let values = rule[field].items();
         values.iter().filter_map(Value::as_str).map(str::to_owned).collect()
     };
     let contains = |rule: &Value, field: &str, value: &str| has(rule, field, value);

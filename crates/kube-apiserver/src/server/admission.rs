@@ -125,7 +125,7 @@ impl Server {
         state: &WebhookState,
     ) -> Result<Option<Webhook>, Status> {
         let hooks = self.cache.range(place, "").flat_map(|(key, configuration)| {
-            let id = |hook: &Value| format!("{key} {}", hook["name"].as_str().unwrap_or_default());
+            let id = |hook: &Value| format!("{key} {}", hook["name"].text());
             configuration.list("/webhooks").iter().map(move |hook| (id(hook), hook)).collect::<Vec<_>>()
         });
         let hooks: Vec<(String, &Value)> = hooks.collect();
@@ -179,7 +179,7 @@ impl Server {
 
     fn handle_webhook_decision(&mut self, number: u64, webhook: &Webhook, response: &Value) -> Result<(), Status> {
         let Some(task) = self.tasks.get_mut(&number) else { return Ok(()) };
-        let warnings = response["warnings"].as_array().into_iter().flatten();
+        let warnings = response["warnings"].items().iter();
         task.warnings.extend(warnings.filter_map(|warning| warning.as_str().map(str::to_owned)));
         if response["allowed"] != true {
             let status = &response["status"];

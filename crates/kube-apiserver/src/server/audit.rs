@@ -166,7 +166,7 @@ impl Server {
         if stage == Stage::RequestReceived {
             event.as_object_mut().and_then(|event| event.remove("responseStatus"));
         } else {
-            let message = event["responseStatus"]["message"].as_str().unwrap_or_default();
+            let message = event["responseStatus"]["message"].text();
             let decision = if message.contains("forbidden: User") { "forbid" } else { "allow" };
             event["annotations"] =
                 json!({ "authorization.k8s.io/decision": decision, "authorization.k8s.io/reason": "" });

@@ -99,5 +99,5 @@ impl Server {
 }
 
 fn name_of(body: &Value) -> &str {
-    body["metadata"]["name"].as_str().unwrap_or_default()
+    body["metadata"]["name"].text()
 }

@@ -44,7 +44,7 @@ impl Server {
         let addresses = self.cache.get(&format!("/registry/minions/{node}"))?.list("/status/addresses");
         let of_type = |name: &String| addresses.iter().find(|one| one["type"] == name.as_str())?["address"].as_str();
         let Some(host) = client.address_types.iter().find_map(of_type) else {
-            let text = |one: &json::Value, field: &str| one[field].as_str().unwrap_or_default().to_owned();
+            let text = |one: &json::Value, field: &str| one[field].text().to_owned();
             let known: Vec<_> =
                 addresses.iter().map(|one| format!("{{{} {}}}", text(one, "type"), text(one, "address"))).collect();
             return Some(Status::new(

@@ -61,7 +61,7 @@ impl Server {
         let requested = match request.subresource.as_ref() {
             // The containers of a pod share its ports, so any container will do.
             "portforward" => pod.text("/spec/containers/0/name"),
-            _ => options["container"].as_str().unwrap_or_default(),
+            _ => options["container"].text(),
         };
         let container = choose_container(pod, requested)?;
         let node = pod.text("/spec/nodeName");

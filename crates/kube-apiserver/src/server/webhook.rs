@@ -31,7 +31,7 @@ impl Server {
             let mut parts = host.split(['/', '?']).next().unwrap_or_default().split(':');
             let (host, port) = (parts.next().unwrap_or_default(), parts.next().unwrap_or("443"));
             if matches!(host, "127.0.0.1" | "localhost") {
-                let authority = client.config["caBundle"].as_str().unwrap_or_default();
+                let authority = client.config["caBundle"].text();
                 let request = HttpRequest {
                     method: "POST".into(),
                     target: url.clone(),

@@ -70,7 +70,7 @@ pub(super) fn applied(
     let is_own = |entry: &Value| {
         entry["manager"] == name.as_str()
             && entry["operation"] == "Apply"
-            && entry["subresource"].as_str().unwrap_or_default() == request.subresource
+            && entry["subresource"].text() == request.subresource
     };
     if let Some(old) = old {
         let bad = |message: String| Status::new(Reason::BadRequest, message);
@@ -155,7 +155,7 @@ pub(super) fn track_creation(
 /// Sets the managers that own fields, in their standard order.
 fn set_entries(value: &mut Value, mut entries: Vec<Value>) {
     entries.retain(|entry| !is_empty(&entry["fieldsV1"]));
-    let text = |entry: &Value, field: &str| entry[field].as_str().unwrap_or_default().to_owned();
+    let text = |entry: &Value, field: &str| entry[field].text().to_owned();
     entries.sort_by_cached_key(|entry| ["operation", "time", "manager"].map(|field| text(entry, field)));
     value["metadata"]["managedFields"] = entries.into();
 }
@@ -191,7 +191,7 @@ pub(super) fn track_update(
     let is_own = |entry: &Value| {
         entry["manager"] == name.as_str()
             && entry["operation"] == "Update"
-            && entry["subresource"].as_str().unwrap_or_default() == subresource
+            && entry["subresource"].text() == subresource
     };
     for entry in &mut entries {
         if !is_own(entry) {
@@ -274,7 +274,7 @@ fn conflicts(
             subtract(&mut entry["fieldsV1"], wanted);
             continue;
         }
-        let text = |field: &str| entry[field].as_str().unwrap_or_default();
+        let text = |field: &str| entry[field].text();
         let mut manager = format!("{:?}", text("manager"));
         if !text("subresource").is_empty() {
             manager = format!("{manager} with subresource {:?}", text("subresource"));
@@ -390,7 +390,7 @@ fn items_changed(place: Place, list: List, before: &Value, items: &[Value], name
     if is_new {
         tree.insert(".", json!({}));
     }
-    let known = before.as_array().map_or(&[][..], Vec::as_slice);
+    let known = before.items();
     for item in items {
         let Some(key) = item_key(list, item) else { return json!({}) };
         let same = known.iter().find(|known| item_key(list, known).as_ref() == Some(&key));

@@ -23,7 +23,7 @@ pub(super) fn named(
 ) -> Result<Plan, Status> {
     let mut value = prepared(context, request, resource)?;
     if value["metadata"]["name"] != request.name.as_ref() {
-        let name = value["metadata"]["name"].as_str().unwrap_or_default();
+        let name = value["metadata"]["name"].text();
         let message = format!("the name of the object ({name}) does not match the name on the URL ({})", request.name);
         return Err(Status::new(Reason::BadRequest, message));
     }
@@ -34,7 +34,7 @@ pub(super) fn named(
 }
 
 fn finish(context: &mut Context, request: &Request, resource: &Resource, mut value: Value) -> Result<Plan, Status> {
-    let name = value["metadata"]["name"].as_str().unwrap_or_default().to_owned();
+    let name = value["metadata"]["name"].text().to_owned();
     if resource.custom && custom::definition(context.cache, resource).is_some_and(Object::is_terminating) {
         let why = "create not allowed while custom resource definition is terminating";
         return Err(admission::forbidden(&resource.qualified(), &name, why));
@@ -150,7 +150,7 @@ fn prepared(context: &mut Context, request: &Request, resource: &Resource) -> Re
 
 /// Checks that kind and API version of the body match the URL.
 pub(super) fn check_type(value: &Value, resource: &Resource) -> Result<(), Status> {
-    let text = |name: &str| value[name].as_str().unwrap_or_default();
+    let text = |name: &str| value[name].text();
     let (kind, version) = (text("kind"), text("apiVersion"));
     let expected = resource.api_version();
     if !version.is_empty() && version != expected {

@@ -199,13 +199,13 @@ fn bound_objects<'a>(
         Some("Secret") => ("secret", "secrets", format!("secrets/{}/", account.namespace())),
         Some("Node") => ("node", "nodes", "minions/".to_owned()),
         Some(other) => {
-            let version = bound["apiVersion"].as_str().unwrap_or_default();
+            let version = bound["apiVersion"].text();
             let (group, version) = version.split_once('/').unwrap_or(("", version));
             let why = format!("cannot bind token to object of type {group}/{version}, Kind={other}");
             return Err(Status::new(Reason::BadRequest, why));
         }
     };
-    let name = bound["name"].as_str().unwrap_or_default();
+    let name = bound["name"].text();
     let object = cache.get(&format!("/registry/{folder}{name}")).ok_or_else(|| Status::not_found(plural, name))?;
     if kind == "pod" && object.text("/spec/serviceAccountName") != account.name() {
         let why = "to pod running with different serviceaccount name.";
@@ -217,7 +217,7 @@ fn bound_objects<'a>(
             "the UID in the bound object reference ({uid}) does not match the UID in record. The object might have been \
              deleted and then recreated"
         );
-        let kind = bound["kind"].as_str().unwrap_or_default();
+        let kind = bound["kind"].text();
         let message = format!("Operation cannot be fulfilled on {kind} {name:?}: {why}");
         return Err(Status::of(Reason::Conflict, kind, name, message));
     }

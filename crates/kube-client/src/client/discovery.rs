@@ -125,8 +125,8 @@ impl Discovery {
     pub async fn refresh(&self) -> Result<(), Failure> {
         let groups = self.fetch().await?;
         *self.resources.borrow_mut() = read(&groups);
-        let stale = groups.as_array().into_iter().flatten().flat_map(|group| {
-            let versions = group["versions"].as_array().into_iter().flatten().filter(|one| one["freshness"] == "Stale");
+        let stale = groups.items().iter().flat_map(|group| {
+            let versions = group["versions"].items().iter().filter(|one| one["freshness"] == "Stale");
             versions
                 .filter_map(|one| Some(format!("{}/{}", group["metadata"]["name"].as_str()?, one["version"].as_str()?)))
         });
@@ -166,9 +166,9 @@ impl Discovery {
         if other["kind"] == "APIGroupDiscoveryList" {
             groups.extend(other["items"].as_array().cloned().unwrap_or_default());
         } else {
-            for group in other["groups"].as_array().into_iter().flatten() {
+            for group in other["groups"].items() {
                 let versions = group["versions"].as_array().cloned().unwrap_or_default();
-                let name = group["name"].as_str().unwrap_or_default();
+                let name = group["name"].text();
                 groups.push(self.unaggregated(name, "/apis", &versions).await?);
             }
         }
@@ -184,11 +184,11 @@ impl Discovery {
     async fn unaggregated(&self, group: &str, root: &str, versions: &[Value]) -> Result<Value, Failure> {
         let mut all = Vec::new();
         for version in versions {
-            let path = format!("{root}/{}", version["groupVersion"].as_str().unwrap_or_default());
+            let path = format!("{root}/{}", version["groupVersion"].text());
             let list = self.client.get(&path).await?;
             let mut resources: Vec<Value> = Vec::new();
-            for item in list["resources"].as_array().into_iter().flatten() {
-                let name = item["name"].as_str().unwrap_or_default();
+            for item in list["resources"].items() {
+                let name = item["name"].text();
                 match name.split_once('/') {
                     Some((parent, sub)) => {
                         let parent = resources.iter_mut().find(|known| known["resource"] == parent);
@@ -310,16 +310,16 @@ fn find(resources: &[Rc<Resource>], word: &str) -> Option<Rc<Resource>> {
 }
 
 fn read(groups: &Value) -> Vec<Rc<Resource>> {
-    let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
-    let texts = |value: &Value| value.as_array().into_iter().flatten().map(text).collect::<Vec<_>>();
+    let text = |value: &Value| value.text().to_owned();
+    let texts = |value: &Value| value.items().iter().map(text).collect::<Vec<_>>();
     let mut all = Vec::new();
-    for group in groups.as_array().into_iter().flatten() {
+    for group in groups.items() {
         let name = text(&group["metadata"]["name"]);
-        for version in group["versions"].as_array().into_iter().flatten() {
-            for item in version["resources"].as_array().into_iter().flatten() {
+        for version in group["versions"].items() {
+            for item in version["resources"].items() {
                 let kind = text(&item["responseKind"]["kind"]);
                 let singular = text(&item["singularResource"]);
-                let subs = item["subresources"].as_array().into_iter().flatten();
+                let subs = item["subresources"].items().iter();
                 let is_same = |known: &Rc<Resource>| known.group == name && item["resource"] == known.plural;
                 let preferred = !all.iter().any(is_same);
                 all.push(Rc::new(Resource {

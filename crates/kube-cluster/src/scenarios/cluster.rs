@@ -125,8 +125,8 @@ impl Cluster {
     fn networked() -> Self {
         let mut cluster = Self::of(true);
         for object in crate::layout::objects() {
-            let kind = object["kind"].as_str().unwrap_or_default().to_lowercase() + "s";
-            let namespace = object["metadata"]["namespace"].as_str().unwrap_or_default().to_owned();
+            let kind = object["kind"].text().to_lowercase() + "s";
+            let namespace = object["metadata"]["namespace"].text().to_owned();
             cluster.world.create(&kind, &namespace, object);
         }
         cluster.run(20);
@@ -242,13 +242,7 @@ fn told(kind: EventKind, object: &Object) -> String {
             let conditions: Vec<String> = object
                 .list("/status/conditions")
                 .iter()
-                .map(|condition| {
-                    format!(
-                        "{}={}",
-                        condition["type"].as_str().unwrap_or_default(),
-                        condition["status"].as_str().unwrap_or_default()
-                    )
-                })
+                .map(|condition| format!("{}={}", condition["type"].text(), condition["status"].text()))
                 .collect();
             let state = object.list("/status/containerStatuses").iter().map(|status| status["state"].to_string());
             let states: Vec<String> = state.collect();

@@ -127,11 +127,7 @@ fn terminating_namespace_reports_remaining_resources_and_finalizers() {
     let said = |kind: &str| {
         let condition =
             old.list("/status/conditions").iter().find(|condition| condition["type"] == kind).expect("it is there");
-        format!(
-            "{} {}",
-            condition["status"].as_str().unwrap_or_default(),
-            condition["message"].as_str().unwrap_or_default()
-        )
+        format!("{} {}", condition["status"].text(), condition["message"].text())
     };
     assert_eq!(
         said("NamespaceContentRemaining"),

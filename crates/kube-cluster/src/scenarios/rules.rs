@@ -92,7 +92,7 @@ fn job_with_failed_indexes_fails_and_success_policy_completes_a_job_early() {
     let last = |cluster: &mut Cluster, name: &str| {
         let job = cluster.get("jobs", name).expect("it exists");
         let last = job.list("/status/conditions").last().cloned().unwrap_or_default();
-        (job.clone(), format!("{} {}", last["type"].as_str().unwrap_or(""), last["reason"].as_str().unwrap_or("")))
+        (job.clone(), format!("{} {}", last["type"].text(), last["reason"].text()))
     };
     let (parts, end) = last(&mut cluster, "parts");
     assert_eq!(end, "Failed FailedIndexes", "{:?}", parts.pointer("/status"));

@@ -150,7 +150,7 @@ impl Metrics {
         let key = |name: &str| (pod.namespace().to_owned(), pod.name().to_owned(), name.to_owned());
         let mut containers = Vec::new();
         for spec in pod.list("/spec/containers") {
-            let name = spec["name"].as_str().unwrap_or_default();
+            let name = spec["name"].text();
             // A pod has metrics once all of its containers occur in two samples.
             let used = (last.containers.get(&key(name))?, before.containers.get(&key(name))?);
             containers.push(json!({ "name": name, "usage": self.usage(used, span) }));

@@ -28,7 +28,7 @@ pub(super) fn add(disk: &Disk) -> Result<Option<String>, String> {
     let Some(config) = &disk.network else { return Ok(None) };
     let (version, mut range) = (config["cniVersion"].as_str().unwrap_or(VERSIONS[0]), None);
     let loopback = json!({ "type": "loopback" });
-    for plugin in config["plugins"].as_array().into_iter().flatten().chain([&loopback]) {
+    for plugin in config["plugins"].items().iter().chain([&loopback]) {
         let (ipam, failed) =
             (&plugin["ipam"], |why: &str| format!("plugin type={} failed (add): {why}", plugin["type"]));
         let mut programs = [plugin, ipam].into_iter().filter_map(|part| part["type"].as_str());

@@ -67,11 +67,11 @@ fn reference<'a>(sort: Source, source: &'a Value, name: &str, key: Option<&'a st
 /// The references in a container's variables.
 fn of_container(container: &Value) -> Vec<Reference<'_>> {
     let mut found = Vec::new();
-    for source in container["envFrom"].as_array().into_iter().flatten() {
+    for source in container["envFrom"].items() {
         found.extend(reference(Source::ConfigMap, &source["configMapRef"], "name", None));
         found.extend(reference(Source::Secret, &source["secretRef"], "name", None));
     }
-    for source in container["env"].as_array().into_iter().flatten().map(|variable| &variable["valueFrom"]) {
+    for source in container["env"].items().iter().map(|variable| &variable["valueFrom"]) {
         for (sort, field) in [(Source::ConfigMap, "configMapKeyRef"), (Source::Secret, "secretKeyRef")] {
             found.extend(reference(sort, &source[field], "name", source[field]["key"].as_str()));
         }
@@ -83,12 +83,12 @@ fn of_container(container: &Value) -> Vec<Reference<'_>> {
 fn of_volumes(pod: &Object) -> Vec<(&str, Reference<'_>)> {
     let mut found = Vec::new();
     for volume in pod.list("/spec/volumes") {
-        let name = volume["name"].as_str().unwrap_or_default();
+        let name = volume["name"].text();
         let own = reference(Source::ConfigMap, &volume["configMap"], "name", None)
             .or_else(|| reference(Source::Secret, &volume["secret"], "secretName", None))
             .or_else(|| reference(Source::Claim, &volume["persistentVolumeClaim"], "claimName", None));
         found.extend(own.map(|reference| (name, reference)));
-        for source in volume["projected"]["sources"].as_array().into_iter().flatten() {
+        for source in volume["projected"]["sources"].items() {
             let of_map = reference(Source::ConfigMap, &source["configMap"], "name", None);
             // The ConfigMap that every pod gets automatically is assumed to exist.
             let of_map = of_map.filter(|reference| reference.name != "kube-root-ca.crt");
@@ -101,7 +101,7 @@ fn of_volumes(pod: &Object) -> Vec<(&str, Reference<'_>)> {
 
 /// The bytes of a value in a ConfigMap or Secret.
 pub(super) fn plain(sort: Source, value: &Value) -> Vec<u8> {
-    let text = value.as_str().unwrap_or_default();
+    let text = value.text();
     match sort {
         Source::Secret => base64::engine::general_purpose::STANDARD.decode(text).unwrap_or_default(),
         _ => text.as_bytes().to_vec(),
@@ -153,7 +153,7 @@ fn missing(read: &Read, namespace: &str, reference: &Reference) -> Option<String
             (!has_key(object, key)).then(|| format!("couldn't find key {key} in {place}"))
         }
         (Some(object), None) => {
-            let mut selected = reference.items.as_array().into_iter().flatten().filter_map(|item| item["key"].as_str());
+            let mut selected = reference.items.items().iter().filter_map(|item| item["key"].as_str());
             let key = selected.find(|key| !has_key(object, key))?;
             Some(match reference.sort {
                 Source::ConfigMap => format!("configmap references non-existent config key: {key}"),

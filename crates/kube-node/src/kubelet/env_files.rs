@@ -19,12 +19,12 @@ pub(super) struct EnvFiles {
 }
 
 fn references(container: &Value) -> impl Iterator<Item = &Value> {
-    let variables = container["env"].as_array().into_iter().flatten();
+    let variables = container["env"].items().iter();
     variables.map(|variable| &variable["valueFrom"]["fileKeyRef"]).filter(|reference| reference.is_object())
 }
 
 fn place(reference: &Value) -> (String, String) {
-    let text = |field: &str| reference[field].as_str().unwrap_or_default().to_owned();
+    let text = |field: &str| reference[field].text().to_owned();
     (text("volumeName"), text("path"))
 }
 
@@ -53,7 +53,7 @@ impl EnvFiles {
     /// # Errors
     /// Why the container cannot be created.
     pub(super) fn value(&self, reference: &Value) -> Result<Option<String>, String> {
-        let (place, key) = (place(reference), reference["key"].as_str().unwrap_or_default());
+        let (place, key) = (place(reference), reference["key"].text());
         let content = self.places.iter().zip(&self.contents).find(|(known, _)| **known == place);
         let is_optional = reference["optional"] == true;
         match content.and_then(|(_, content)| content.as_deref()).map(|text| find(text, key)) {

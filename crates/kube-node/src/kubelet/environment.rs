@@ -43,8 +43,8 @@ impl PodContext<'_> {
         }
         let text = |sort: Source, value: &Value| String::from_utf8_lossy(&plain(sort, value)).into_owned();
         let data = |sort: Source, name: &str| self.read.get(&(sort, name.to_owned()))?.as_ref()?.map("/data");
-        for source in spec["envFrom"].as_array().into_iter().flatten() {
-            let prefix = source["prefix"].as_str().unwrap_or_default();
+        for source in spec["envFrom"].items() {
+            let prefix = source["prefix"].text();
             for (sort, field) in [(Source::ConfigMap, "configMapRef"), (Source::Secret, "secretRef")] {
                 let found = source[field]["name"].as_str().and_then(|name| data(sort, name));
                 for (key, value) in found.into_iter().flatten() {
@@ -52,7 +52,7 @@ impl PodContext<'_> {
                 }
             }
         }
-        for variable in spec["env"].as_array().into_iter().flatten() {
+        for variable in spec["env"].items() {
             let Some(name) = variable["name"].as_str() else { continue };
             let from = &variable["valueFrom"];
             let key = |sort: Source, field: &str| {
@@ -90,8 +90,7 @@ impl PodContext<'_> {
             "spec.serviceAccountName" => own(self.pod.text("/spec/serviceAccountName")),
             "metadata.labels" | "metadata.annotations" => {
                 let map = self.pod.map(&format!("/{}", path.replace('.', "/")));
-                let line =
-                    |(key, value): (&json::Key, &Value)| format!("{key}={:?}", value.as_str().unwrap_or_default());
+                let line = |(key, value): (&json::Key, &Value)| format!("{key}={:?}", value.text());
                 Some(map.into_iter().flatten().map(line).collect::<Vec<_>>().join("\n"))
             }
             path => self.pod.pointer(&format!("/{}", path.replace('.', "/")))?.as_str().map(str::to_owned),

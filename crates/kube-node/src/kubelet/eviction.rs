@@ -258,7 +258,7 @@ impl Kubelet {
             let mut in_volumes = 0;
             let mut why = None;
             for volume in worker.pod.list("/spec/volumes").iter().filter(|volume| volume["emptyDir"].is_object()) {
-                let name = volume["name"].as_str().unwrap_or_default();
+                let name = volume["name"].text();
                 let used = stats.volumes.get(&format!("{uid}/{name}")).copied().unwrap_or_default();
                 let limit = &volume["emptyDir"]["sizeLimit"];
                 // A volume in memory cannot grow beyond its limit.
@@ -305,7 +305,7 @@ impl Kubelet {
         let is_critical = pod.number("/spec/priority").unwrap_or(0) >= CRITICAL;
         let tolerates = || {
             pod.list("/spec/tolerations").iter().any(|toleration| {
-                let key = toleration["key"].as_str().unwrap_or_default();
+                let key = toleration["key"].text();
                 matches!(key, "" | "node.kubernetes.io/memory-pressure") && toleration["effect"] != "NoExecute"
             })
         };

@@ -126,7 +126,7 @@ impl Kubelet {
             let (Some(sent), Some(spec)) = (&mut container.sent, worker.container(&container.name)) else { continue };
             let (memory, cpu) = limits(&worker.pod, spec);
             let restarts = |resource: &str| {
-                let mut policies = spec["resizePolicy"].as_array().into_iter().flatten();
+                let mut policies = spec["resizePolicy"].items().iter();
                 policies.any(|one| one["resourceName"] == resource && one["restartPolicy"] == "RestartContainer")
             };
             if sent.spec.memory != memory && restarts("memory") || sent.spec.cpu != cpu && restarts("cpu") {
@@ -208,7 +208,7 @@ impl Kubelet {
             args: command.words(),
             is_command: !command.command.is_empty() || !container_api::find(&made.image).is_unknown(),
             rests: made.is_idle(),
-            cwd: spec["workingDir"].as_str().unwrap_or_default().to_owned(),
+            cwd: spec["workingDir"].text().to_owned(),
             hostname: if is_full { full_name } else { hostname.to_owned() },
             ip: context.ip.to_owned(),
             on_host_network,
@@ -499,13 +499,13 @@ impl Kubelet {
 
 /// The ports that a container declares.
 pub(super) fn declared_ports(spec: &Value) -> Vec<u16> {
-    let ports = spec["ports"].as_array().into_iter().flatten().filter(|port| port["protocol"] != "UDP");
+    let ports = spec["ports"].items().iter().filter(|port| port["protocol"] != "UDP");
     ports.filter_map(|port| u16::try_from(port["containerPort"].as_u64()?).ok()).collect()
 }
 
 /// The host ports of a container, with the container ports.
 fn host_ports(spec: &Value) -> Vec<(u16, u16)> {
-    let ports = spec["ports"].as_array().into_iter().flatten();
+    let ports = spec["ports"].items().iter();
     let number = |port: &Value, field: &str| port[field].as_u64().and_then(|port| u16::try_from(port).ok());
     ports
         .filter_map(|port| Some((number(port, "hostPort").filter(|port| *port > 0)?, number(port, "containerPort")?)))
@@ -528,7 +528,7 @@ fn limits(pod: &Object, spec: &Value) -> (Option<u64>, Option<u64>) {
 /// The first processes of the other containers that a container can see.
 fn visible_processes(pod: &Object, spec: &Value) -> Vec<Neighbour> {
     let first = |other: &Value| {
-        let image = other["image"].as_str().unwrap_or_default();
+        let image = other["image"].text();
         let (command, args) = (string_list(other, "command"), string_list(other, "args"));
         let args = Command { image, command: &command, args: &args, env: &[] }.words();
         Neighbour { image: image.to_owned(), args }
@@ -543,6 +543,6 @@ fn visible_processes(pod: &Object, spec: &Value) -> Vec<Neighbour> {
 
 /// The words in a container's `command` or `args`.
 pub(super) fn string_list(spec: &Value, field: &str) -> Vec<String> {
-    let words = spec[field].as_array().into_iter().flatten();
+    let words = spec[field].items().iter();
     words.filter_map(|word| word.as_str().map(str::to_owned)).collect()
 }

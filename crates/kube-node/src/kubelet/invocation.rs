@@ -27,7 +27,7 @@ impl Kubelet {
             invocation.account = Some(User::new(name, groups.into()));
         }
 
-        for mount in spec["volumeMounts"].as_array().into_iter().flatten() {
+        for mount in spec["volumeMounts"].items() {
             let volume = worker.pod.list("/spec/volumes").iter().find(|volume| volume["name"] == mount["name"]);
             let (Some(inside), Some(volume)) = (mount["mountPath"].as_str(), volume) else { continue };
             let inside = inside.trim_end_matches('/');

@@ -104,7 +104,7 @@ impl Kubelet {
     pub(super) fn probe_process(&mut self, now: Time, probe: ProbeKey, process: NodeId, spec: &Value, out: &mut Out) {
         let settings = &spec[probe.2];
         let target = Target::of(spec, settings, &self.config.ip);
-        let words = ["command", "args"].into_iter().flat_map(|field| spec[field].as_array().into_iter().flatten());
+        let words = ["command", "args"].into_iter().flat_map(|field| spec[field].items());
         let words: Vec<&str> = words.filter_map(Value::as_str).collect();
         let listener = match target.connect(&words) {
             Ok(listener) => listener,

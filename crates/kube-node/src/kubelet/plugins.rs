@@ -34,7 +34,7 @@ impl Kubelet {
         let Some(worker) = self.workers.get(uid) else { return (errors, false) };
         let unknown = |driver: &str| format!("driver name {driver} not found in the list of registered CSI drivers");
         for source in worker.pod.list("/spec/volumes") {
-            let name = source["name"].as_str().unwrap_or_default();
+            let name = source["name"].text();
             if let Some(driver) = source["csi"]["driver"].as_str().filter(|_| !self.has_drivers()) {
                 let why = format!("kubernetes.io/csi: mounter.SetUpAt failed to get CSI client: {}", unknown(driver));
                 errors.push(format!("MountVolume.SetUp failed for volume {name:?} : {why}"));

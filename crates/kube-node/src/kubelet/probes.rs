@@ -173,7 +173,7 @@ impl Kubelet {
             || probing.printed.lines().any(is_named);
         if spec[which]["exec"].is_object()
             && (is_missing || super::stand_in::uses_lent_tool(&spec[which]))
-            && container_api::find(spec["image"].as_str().unwrap_or_default()).is_unknown()
+            && container_api::find(spec["image"].text()).is_unknown()
         {
             return self.record_result(now, uid, name, which, Ok(()), out);
         }
@@ -266,7 +266,7 @@ fn title(which: &str) -> &'static str {
 fn unknown_port<'a>(spec: &Value, probe: &'a Value) -> Option<&'a Value> {
     let port = ["httpGet", "tcpSocket"].iter().find_map(|sort| probe[*sort].get("port"))?;
     let is_named = |one: &Value| one["name"] == *port;
-    (port.is_string() && !spec["ports"].as_array().into_iter().flatten().any(is_named)).then_some(port)
+    (port.is_string() && !spec["ports"].items().iter().any(is_named)).then_some(port)
 }
 
 /// The action of a probe.
@@ -280,7 +280,7 @@ pub(super) enum Handler {
 
 pub(super) fn handler(spec: &Value, probe: &Value) -> Handler {
     if probe["exec"].is_object() {
-        let words = probe["exec"]["command"].as_array().into_iter().flatten();
+        let words = probe["exec"]["command"].items().iter();
         return Handler::Command(words.filter_map(|word| word.as_str().map(str::to_owned)).collect());
     }
     let Some(port) = port(spec, probe) else { return Handler::Nothing };
@@ -298,14 +298,14 @@ pub(super) fn user_agent() -> String {
 
 /// Whether the simulation knows on which ports a container listens.
 fn is_simulated(spec: &Value) -> bool {
-    let image = spec["image"].as_str().unwrap_or_default();
+    let image = spec["image"].text();
     let known = container_api::find(image);
     known.is_server() || known.is_unknown() || runs_tool(spec)
 }
 
 /// Whether a container runs a shell or another tool of its image, not a server.
 fn runs_tool(spec: &Value) -> bool {
-    let known = container_api::find(spec["image"].as_str().unwrap_or_default());
+    let known = container_api::find(spec["image"].text());
     let words = with_command(spec, |command| command.words());
     !known.is_unknown() && words.first().is_some_and(|word| known.base.has(container_api::base_name(word)))
 }
@@ -313,7 +313,7 @@ fn runs_tool(spec: &Value) -> bool {
 /// Passes the command of a container to a function.
 fn with_command<T>(spec: &Value, function: impl FnOnce(Command) -> T) -> T {
     let (command, args) = (string_list(spec, "command"), string_list(spec, "args"));
-    let image = spec["image"].as_str().unwrap_or_default();
+    let image = spec["image"].text();
     function(Command { image, command: &command, args: &args, env: &[] })
 }
 
@@ -321,7 +321,7 @@ fn with_command<T>(spec: &Value, function: impl FnOnce(Command) -> T) -> T {
 fn grpc_result(spec: &Value, probe: &Value, ip: &str, age: Micros) -> Result<(), String> {
     let action = &probe["grpc"];
     let port = action["port"].as_u64().and_then(|port| u16::try_from(port).ok()).unwrap_or_default();
-    let service = action["service"].as_str().unwrap_or_default();
+    let service = action["service"].text();
     Err(match with_command(spec, |command| command.health(port, service, age.as_micros())) {
         Some(Health::Serving) => return Ok(()),
         Some(Health::NotServing) => "service unhealthy (responded with \"NOT_SERVING\")".into(),

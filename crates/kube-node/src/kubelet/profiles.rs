@@ -22,9 +22,9 @@ pub(super) fn of(pod: &Object, spec: &Value, disk: &Disk) -> Result<Profiles, St
     if spec["securityContext"]["privileged"] == true {
         return Ok(Profiles { label: "unconfined".into(), ..Profiles::default() });
     }
-    let named = |name: &str| setting(pod, spec, name)["localhostProfile"].as_str().unwrap_or_default().to_owned();
-    let key = format!("{ANNOTATION}/{}", spec["name"].as_str().unwrap_or_default());
-    let annotated = pod["metadata"]["annotations"][key].as_str().unwrap_or_default();
+    let named = |name: &str| setting(pod, spec, name)["localhostProfile"].text().to_owned();
+    let key = format!("{ANNOTATION}/{}", spec["name"].text());
+    let annotated = pod["metadata"]["annotations"][key].text();
     let apparmor = match (setting(pod, spec, "appArmorProfile")["type"].as_str(), annotated.split_once('/')) {
         (Some("Localhost"), _) => Some(named("appArmorProfile")),
         (None, Some(("localhost", name))) => Some(name.to_owned()),
@@ -42,7 +42,7 @@ pub(super) fn of(pod: &Object, spec: &Value, disk: &Disk) -> Result<Profiles, St
         }
         None => ("cri-containerd.apparmor.d (enforce)".to_owned(), String::new()),
     };
-    let seccomp = setting(pod, spec, "seccompProfile")["type"].as_str().unwrap_or_default();
+    let seccomp = setting(pod, spec, "seccompProfile")["type"].text();
     let mut refused = Vec::new();
     if seccomp == "Localhost" {
         let path = format!("{SECCOMP_PROFILES}/{}", named("seccompProfile"));
@@ -105,7 +105,7 @@ fn refused_calls(profile: &Value) -> Vec<String> {
         |action: &Value| ["SCMP_ACT_ALLOW", "SCMP_ACT_LOG", "SCMP_ACT_TRACE"].iter().any(|known| action == known);
     let usual = allows(&profile["defaultAction"]);
     let can = |call: &&str| {
-        let mut rules = profile["syscalls"].as_array().into_iter().flatten();
+        let mut rules = profile["syscalls"].items().iter();
         let names = |rule: &&Value| rule["names"].as_array().is_some_and(|names| names.iter().any(|name| name == call));
         rules.find(names).map_or(usual, |rule| allows(&rule["action"]))
     };

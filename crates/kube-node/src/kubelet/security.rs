@@ -29,7 +29,7 @@ pub(super) fn setting<'a>(pod: &'a Object, spec: &'a Value, name: &str) -> &'a V
 
 /// The user and group that an image specifies. An unknown image is assumed to fit its pod's `runAsNonRoot`.
 fn user_of_image(pod: &Object, spec: &Value) -> (u32, u32) {
-    let image = container_api::find(spec["image"].as_str().unwrap_or_default());
+    let image = container_api::find(spec["image"].text());
     if image.is_unknown() && *setting(pod, spec, "runAsNonRoot") == true { (65_532, 65_532) } else { image.user }
 }
 
@@ -37,7 +37,7 @@ fn user_of_image(pod: &Object, spec: &Value) -> (u32, u32) {
 pub(super) fn user(pod: &Object, spec: &Value) -> User {
     let number = |value: &Value| value.as_u64().and_then(|number| u32::try_from(number).ok());
     let context = &pod["spec"]["securityContext"];
-    let listed = context["supplementalGroups"].as_array().into_iter().flatten();
+    let listed = context["supplementalGroups"].items().iter();
     let own_user = user_of_image(pod, spec);
     let uid = number(setting(pod, spec, "runAsUser"));
     let gid = number(setting(pod, spec, "runAsGroup"));
@@ -49,7 +49,7 @@ pub(super) fn user(pod: &Object, spec: &Value) -> User {
     let own = &spec["securityContext"];
     let mut capabilities = if own["privileged"] == true { ALL } else { DEFAULT };
     let bits = |list: &str| {
-        let names = own["capabilities"][list].as_array().into_iter().flatten().filter_map(Value::as_str);
+        let names = own["capabilities"][list].texts();
         names.fold(0, |all, name| all | bit(name))
     };
     capabilities = (capabilities & !bits("drop")) | bits("add");

@@ -16,10 +16,10 @@ impl Kubelet {
         if !made.is_idle() || made.process.is_some() || self.config.host.is_none() {
             return;
         }
-        let mut paths = spec["volumeMounts"].as_array().into_iter().flatten().map(|mount| &mount["mountPath"]);
+        let mut paths = spec["volumeMounts"].items().iter().map(|mount| &mount["mountPath"]);
         let is_hidden =
             paths.clone().filter_map(Value::as_str).any(|path| container_api::hides_server(&made.image, path));
-        let has_settings = paths.any(|path| container_api::is_settings(&made.image, path.as_str().unwrap_or_default()));
+        let has_settings = paths.any(|path| container_api::is_settings(&made.image, path.text()));
         let is_unusual = || {
             let container = self.container_of(uid, &made.id, &Tokens::default());
             container.is_some_and(|container| container_api::nginx::ports(&container.spec).is_none())
@@ -27,7 +27,7 @@ impl Kubelet {
         let shares_port = || worker.pod.list("/spec/containers").len() > 1 && shares_port(&worker.pod, spec);
         let must_run = (has_settings && is_unusual() || shares_port()) && !ports(spec).is_empty();
         let refers = |variable: &Value| variable["value"].as_str().is_some_and(|text| text.contains("$("));
-        let is_too_long = spec["env"].as_array().into_iter().flatten().any(refers) && {
+        let is_too_long = spec["env"].items().iter().any(refers) && {
             let container = self.container_of(uid, &made.id, &Tokens::default());
             container.is_some_and(|one| one.spec.env.iter().any(|(_, value)| value.len() >= TOO_LONG))
         };
@@ -41,7 +41,7 @@ impl Kubelet {
 /// The ports of a container's server, judging by its command line.
 pub(super) fn ports(spec: &Value) -> Vec<u16> {
     let (command, args) = (string_list(spec, "command"), string_list(spec, "args"));
-    Command { image: spec["image"].as_str().unwrap_or_default(), command: &command, args: &args, env: &[] }.ports()
+    Command { image: spec["image"].text(), command: &command, args: &args, env: &[] }.ports()
 }
 
 /// Whether a container that starts earlier usually listens on one of this container's ports.

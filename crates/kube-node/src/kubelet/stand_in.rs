@@ -9,15 +9,14 @@ use net::Peer;
 
 /// Whether the container's program may be one that Kubarium does not have.
 pub(super) fn may_need(spec: &Value) -> bool {
-    container_api::find(spec["image"].as_str().unwrap_or_default()).has_stand_in()
+    container_api::find(spec["image"].text()).has_stand_in()
 }
 
 impl Kubelet {
     /// The stand-in of a container.
     pub(super) fn stand_in(&self, context: &PodContext, container: &Value, spec: &Spec) -> StandIn {
         let (pod, mut mistakes, mut traits) = (context.pod, Vec::new(), Traits::default());
-        let mut notes =
-            Annotations { pod, container: container["name"].as_str().unwrap_or_default(), mistakes: &mut mistakes };
+        let mut notes = Annotations { pod, container: container["name"].text(), mistakes: &mut mistakes };
         for (name, example) in Traits::NAMES {
             notes.read(name, example, |text| traits.set(name, text, |text| kube_api::quantity::units_of(&text.into())));
         }

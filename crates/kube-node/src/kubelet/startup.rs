@@ -223,7 +223,7 @@ impl Disk {
 
     /// The settings from its configuration.
     fn settings(&self, config: Value, access: Access) -> Settings {
-        let servers = config["clusterDNS"].as_array().into_iter().flatten();
+        let servers = config["clusterDNS"].items().iter();
         let servers: Vec<String> = servers.filter_map(|server| server.as_str().map(str::to_owned)).collect();
         let resolver =
             self.file(config["resolvConf"].as_str().unwrap_or("/etc/resolv.conf")).map(String::from_utf8_lossy);
@@ -232,10 +232,10 @@ impl Disk {
             .filter(|line| line.starts_with("nameserver") || line.starts_with("search"))
             .flat_map(|line| [line, "\n"])
             .collect();
-        let configured = config["allowedUnsafeSysctls"].as_array().into_iter().flatten();
+        let configured = config["allowedUnsafeSysctls"].items().iter();
         Settings {
             dns: servers,
-            domain: config["clusterDomain"].as_str().unwrap_or_default().to_owned(),
+            domain: config["clusterDomain"].text().to_owned(),
             max_pods: config["maxPods"].as_u64().filter(|most| *most > 0).unwrap_or(110),
             authority: self
                 .file(AUTHORITY)
@@ -247,7 +247,7 @@ impl Disk {
             signs_serving: config["serverTLSBootstrap"] == true,
             sysctls: configured.filter_map(|name| name.as_str().map(str::to_owned)).collect(),
             seccomp_default: config["seccompDefault"] == true,
-            pod_url: config["staticPodURL"].as_str().unwrap_or_default().to_owned(),
+            pod_url: config["staticPodURL"].text().to_owned(),
             read_only_port: config["readOnlyPort"]
                 .as_u64()
                 .and_then(|port| u16::try_from(port).ok())

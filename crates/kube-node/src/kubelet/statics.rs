@@ -352,7 +352,7 @@ pub(super) fn manifest(content: &[u8]) -> Result<Value, String> {
     let text = std::str::from_utf8(content).map_err(|_| "yaml: invalid leading UTF-8 octet".to_owned())?;
     let first = yaml::documents(text)?.into_iter().next().unwrap_or_default();
     let unparsed = |why: &str| format!("couldn't parse as pod({why}), please check config file");
-    let [kind, version] = ["kind", "apiVersion"].map(|field| first[field].as_str().unwrap_or_default());
+    let [kind, version] = ["kind", "apiVersion"].map(|field| first[field].text());
     let resource = match POD.as_ref().filter(|_| (kind, version) == ("Pod", "v1")) {
         Some(resource) => resource,
         None if kind.is_empty() => return Err(unparsed("Object 'Kind' is missing")),
@@ -373,7 +373,7 @@ fn static_pod(manifest: &Value, source: &str, config: &Config, now: Time) -> Obj
     let digest = sha2::Sha256::digest(manifest.to_string().as_bytes());
     let hash: String = digest.iter().take(16).map(|byte| format!("{byte:02x}")).collect();
     let mut pod = manifest.clone();
-    let name = format!("{}-{}", pod["metadata"]["name"].as_str().unwrap_or_default(), config.name);
+    let name = format!("{}-{}", pod["metadata"]["name"].text(), config.name);
     pod["kind"] = "Pod".into();
     pod["apiVersion"] = "v1".into();
     pod["metadata"]["name"] = name.into();

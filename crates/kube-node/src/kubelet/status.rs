@@ -88,11 +88,10 @@ fn statuses(place: &Place, worker: &PodWorker, sandbox: Option<&Sandbox>, list: 
     let is_ephemeral = list == "ephemeralContainers";
     let has_init = !pod.list("/spec/initContainers").is_empty();
     pod["spec"][list]
-        .as_array()
-        .into_iter()
-        .flatten()
+        .items()
+        .iter()
         .map(|spec| {
-            let name = spec["name"].as_str().unwrap_or_default();
+            let name = spec["name"].text();
             let (last, before) =
                 (sandbox.and_then(|sandbox| sandbox.last(name)), sandbox.and_then(|sandbox| sandbox.previous(name)));
             let reason = worker.reasons.get(name);
@@ -117,7 +116,7 @@ fn container_status(
     reason: Option<&(String, String)>,
     has_init: bool,
 ) -> Value {
-    let name = spec["name"].as_str().unwrap_or_default();
+    let name = spec["name"].text();
     let waits = |reason: &str, message: &str| {
         let mut waiting = json!({ "reason": reason });
         if !message.is_empty() {
@@ -160,7 +159,7 @@ fn container_status(
     };
     status["ready"] = is_ready.into();
     status["restartCount"] = last.map_or(0, |last| last.attempt).into();
-    let image = spec["image"].as_str().unwrap_or_default();
+    let image = spec["image"].text();
     status["image"] = match last {
         Some(last) => normalized(&last.image).into(),
         None => image.into(),
@@ -173,7 +172,7 @@ fn container_status(
     if last.is_some() {
         resources(spec, &mut status);
     }
-    let mounts: Vec<Value> = spec["volumeMounts"].as_array().into_iter().flatten().map(mount).collect();
+    let mounts: Vec<Value> = spec["volumeMounts"].items().iter().map(mount).collect();
     if !mounts.is_empty() {
         status["volumeMounts"] = mounts.into();
     }

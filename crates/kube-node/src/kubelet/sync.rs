@@ -160,7 +160,7 @@ impl Kubelet {
         let policy = worker.restart_policy();
         // Ephemeral containers start before all others, and only once.
         for spec in worker.pod.list("/spec/ephemeralContainers") {
-            let name = spec["name"].as_str().unwrap_or_default();
+            let name = spec["name"].text();
             if sandbox.last(name).is_none() && !worker.waiting.contains_key(name) {
                 return Action::Start(name.into());
             }
@@ -168,7 +168,7 @@ impl Kubelet {
         let mut main = worker.pod.list("/spec/containers").iter().filter_map(|spec| spec["name"].as_str());
         let has_begun = main.any(|name| sandbox.last(name).is_some());
         for spec in worker.pod.list("/spec/initContainers") {
-            let name = spec["name"].as_str().unwrap_or_default();
+            let name = spec["name"].text();
             let is_sidecar = spec["restartPolicy"] == "Always";
             let last = sandbox.last(name);
             let is_resized = last.is_some_and(|last| last.is_resized);
@@ -187,7 +187,7 @@ impl Kubelet {
         }
         let mut is_done = true;
         for spec in worker.pod.list("/spec/containers") {
-            let name = spec["name"].as_str().unwrap_or_default();
+            let name = spec["name"].text();
             let restarts = match sandbox.last(name).map(|last| (last, last.exit(now))) {
                 None => true,
                 // A running container is replaced if its image has changed, or if new resources require it.
@@ -209,7 +209,7 @@ impl Kubelet {
     fn start_container(&mut self, now: Time, uid: &str, name: &str, out: &mut Out) -> Started {
         let Some(worker) = self.workers.get_mut(uid) else { return Started::Runs };
         let Some(spec) = worker.container(name).cloned() else { return Started::Runs };
-        let image = spec["image"].as_str().unwrap_or_default().to_owned();
+        let image = spec["image"].text().to_owned();
         let pod = worker.pod.clone();
         let failed_probe = worker.failed_probe(name) && !worker.reasons.contains_key(name);
         let at = field_path(&pod, name);
@@ -404,7 +404,7 @@ impl Kubelet {
         };
         worker.reasons.remove(name);
         let (own, args) = (string_list(&spec, "command"), string_list(&spec, "args"));
-        let image = spec["image"].as_str().unwrap_or_default();
+        let image = spec["image"].text();
         let command = Command { image, command: &own, args: &args, env: &[] };
         let argv = [own.as_slice(), args.as_slice()].concat();
         let argv: Vec<&str> = argv.iter().map(String::as_str).collect();

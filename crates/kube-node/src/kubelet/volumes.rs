@@ -41,7 +41,7 @@ pub(super) fn mounts(context: &PodContext, spec: &Value, env: &[(String, String)
         })
         .collect();
     let volumes = pod.list("/spec/volumes");
-    for mount in spec["volumeMounts"].as_array().into_iter().flatten() {
+    for mount in spec["volumeMounts"].items() {
         let (Some(path), Some(name)) = (mount["mountPath"].as_str(), mount["name"].as_str()) else { continue };
         let Some(source) = volumes.iter().find(|volume| volume["name"] == name) else { continue };
         let Some((volume, of_volume)) = volume(context, source, spec) else { continue };
@@ -100,7 +100,7 @@ fn volume(context: &PodContext, source: &Value, container: &Value) -> Option<(Vo
         }
         return files(all);
     }
-    let name = format!("{}/{}", pod.uid(), source["name"].as_str().unwrap_or_default());
+    let name = format!("{}/{}", pod.uid(), source["name"].text());
     if source["emptyDir"]["medium"] == "Memory" {
         let size = u64::try_from(units(&source["emptyDir"]["sizeLimit"])).ok().filter(|size| *size > 0);
         return Some((Volume::Memory(name, size), false));
@@ -110,7 +110,7 @@ fn volume(context: &PodContext, source: &Value, container: &Value) -> Option<(Vo
 
 /// The images that a container mounts, with their pull policies.
 pub(super) fn images(pod: &Object, container: &Value) -> Vec<(String, String)> {
-    let mounts = container["volumeMounts"].as_array().into_iter().flatten();
+    let mounts = container["volumeMounts"].items().iter();
     let image = |mount: &Value| {
         let image = &pod.list("/spec/volumes").iter().find(|volume| volume["name"] == mount["name"])?["image"];
         let policy = image["pullPolicy"].as_str().unwrap_or("IfNotPresent");
@@ -172,17 +172,17 @@ impl Kubelet {
 /// The path of a projected token, with its audience and its lifetime in seconds.
 fn token(source: &Value) -> Option<(String, (String, i64))> {
     let token = &source["serviceAccountToken"];
-    let audience = token["audience"].as_str().unwrap_or_default().to_owned();
+    let audience = token["audience"].text().to_owned();
     Some((token["path"].as_str()?.to_owned(), (audience, token["expirationSeconds"].as_i64().unwrap_or(3_600))))
 }
 
 /// The paths of a container's token files, with the audience and lifetime of each token.
 pub(super) fn token_files(pod: &Object, container: &Value) -> Vec<(String, (String, i64))> {
     let mut found = Vec::new();
-    for mount in container["volumeMounts"].as_array().into_iter().flatten() {
+    for mount in container["volumeMounts"].items() {
         let volume = pod.list("/spec/volumes").iter().find(|volume| volume["name"] == mount["name"]);
         let sources = volume.and_then(|volume| volume["projected"]["sources"].as_array()).into_iter().flatten();
-        let at = mount["mountPath"].as_str().unwrap_or_default().trim_end_matches('/');
+        let at = mount["mountPath"].text().trim_end_matches('/');
         found.extend(sources.filter_map(token).map(|(path, kind)| (format!("{at}/{path}"), kind)));
     }
     found
@@ -240,7 +240,7 @@ pub(super) fn keys(read: &Read, source: &Value, mode: u32) -> Files {
 
 /// The fields of a pod as files (`pkg/volume/downwardapi`).
 fn downward(context: &PodContext, source: &Value, container: &Value, mode: u32) -> Files {
-    let items = source["items"].as_array().into_iter().flatten();
+    let items = source["items"].items().iter();
     let file = |item: &Value| {
         let path = item["path"].as_str()?.to_owned();
         let field = item["fieldRef"]["fieldPath"].as_str().and_then(|field| context.field(field));
@@ -271,9 +271,9 @@ fn hosts(context: &PodContext) -> String {
         hosts.push_str("\n# Entries added by HostAliases.\n");
     }
     for alias in aliases {
-        let names = alias["hostnames"].as_array().into_iter().flatten().filter_map(Value::as_str);
+        let names = alias["hostnames"].texts();
         let names: Vec<&str> = names.collect();
-        hosts.push_str(&format!("{}\t{}\n", alias["ip"].as_str().unwrap_or_default(), names.join("\t")));
+        hosts.push_str(&format!("{}\t{}\n", alias["ip"].text(), names.join("\t")));
     }
     hosts
 }
@@ -302,7 +302,7 @@ fn resolver(pod: &Object, on_host: bool, settings: &Settings) -> String {
     servers.extend(words("/spec/dnsConfig/nameservers"));
     search.extend(words("/spec/dnsConfig/searches"));
     for option in pod.list("/spec/dnsConfig/options") {
-        let name = option["name"].as_str().unwrap_or_default();
+        let name = option["name"].text();
         options.retain(|known| known.split(':').next() != Some(name));
         options.push(option["value"].as_str().map_or_else(|| name.to_owned(), |value| format!("{name}:{value}")));
     }

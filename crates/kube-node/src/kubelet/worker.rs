@@ -170,7 +170,7 @@ impl PodWorker {
 
     /// Whether a running container has passed its startup probe, if it has one.
     pub(super) fn has_started(&self, spec: &Value) -> bool {
-        let key = (spec["name"].as_str().unwrap_or_default().to_owned(), "startupProbe");
+        let key = (spec["name"].text().to_owned(), "startupProbe");
         !spec["startupProbe"].is_object() || self.probes.get(&key).is_some_and(|probe| probe.verdict == Some(true))
     }
 

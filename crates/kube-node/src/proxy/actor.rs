@@ -219,7 +219,7 @@ impl Daemon for Proxy {
                 if file["kind"] != "KubeProxyConfiguration"
                     || file["apiVersion"] != "kubeproxy.config.k8s.io/v1alpha1" =>
             {
-                let [kind, version] = ["kind", "apiVersion"].map(|field| file[field].as_str().unwrap_or_default());
+                let [kind, version] = ["kind", "apiVersion"].map(|field| file[field].text());
                 return Err(format!("failed complete: no kind {kind:?} is registered for version {version:?}"));
             }
             Some(file) => {

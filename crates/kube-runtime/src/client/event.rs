@@ -64,7 +64,7 @@ impl EventSpec {
 
     /// A field of the reference to the object.
     fn about(&self, field: &str) -> &str {
-        self.object[field].as_str().unwrap_or_default()
+        self.object[field].text()
     }
 
     /// The namespace and the name of the event, if it was first recorded at this Unix time in nanoseconds.

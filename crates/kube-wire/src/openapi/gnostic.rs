@@ -3,7 +3,7 @@
 use json::Value;
 use protowire::write::{delimited, double, integer};
 
-use super::v2::{fields, items};
+use super::v2::fields;
 
 /// A message that is being written from a JSON object.
 struct Writer<'a>(&'a Value, Vec<u8>);
@@ -13,7 +13,7 @@ impl<'a> Writer<'a> {
     fn of(object: &'a Value, scalars: &[(u64, &str)]) -> Self {
         let mut out = Vec::new();
         for (number, name) in scalars {
-            for value in items(&object[*name]).chain([&object[*name]]) {
+            for value in object[*name].items().iter().chain([&object[*name]]) {
                 if let Some(text) = value.as_str() {
                     delimited(*number, text.as_bytes(), &mut out);
                 } else if let Some(whole) = value.as_i64().or(value.as_bool().map(i64::from)) {
@@ -27,7 +27,7 @@ impl<'a> Writer<'a> {
     /// Adds a field that is a message or a list of messages.
     fn with(mut self, number: u64, name: &str, write: fn(&Value) -> Vec<u8>) -> Self {
         let single = Some(&self.0[name]).filter(|value| !value.is_null() && !value.is_array());
-        items(&self.0[name]).chain(single).for_each(|value| delimited(number, &write(value), &mut self.1));
+        self.0[name].items().iter().chain(single).for_each(|value| delimited(number, &write(value), &mut self.1));
         self
     }
 
@@ -102,7 +102,7 @@ fn schema(given: &Value) -> Vec<u8> {
             }
             out
         })
-        .with(22, "type", |name| only(1, name.as_str().unwrap_or_default().as_bytes()))
+        .with(22, "type", |name| only(1, name.text().as_bytes()))
         .with(23, "items", |item| only(1, &schema(item)))
         .with(25, "properties", |all| named(1, fields(all), schema))
         .extended(31)

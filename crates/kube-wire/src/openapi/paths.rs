@@ -90,7 +90,7 @@ impl<'a> Endpoint<'a> {
             Some("token") => "authentication.k8s.io/v1",
             _ => api_version,
         };
-        let verbs = entry["verbs"].as_array().into_iter().flatten().filter_map(Value::as_str).collect();
+        let verbs = entry["verbs"].texts().collect();
         let is_namespaced = entry["namespaced"].as_bool() == Some(true);
         Some(Self { api_version, plural, subresource, kind: Gvk { api_version: home, kind }, is_namespaced, verbs })
     }

@@ -28,10 +28,6 @@ pub(super) fn fields(object: &Value) -> impl Iterator<Item = (&str, &Value)> {
     object.as_object().into_iter().flatten().map(|(name, value)| (name.as_str(), value))
 }
 
-pub(super) fn items(list: &Value) -> impl Iterator<Item = &Value> {
-    list.as_array().into_iter().flatten()
-}
-
 fn definition(name: &str, given: &Value) -> Value {
     let mut converted = schema(given);
     if converted["type"].is_null() {
@@ -69,7 +65,7 @@ fn schema(given: &Value) -> Value {
             "type" if value == "array" && !given["items"].is_object() => continue,
             "items" | "additionalProperties" if value.is_object() => schema(value),
             "properties" => fields(value).map(|(name, one)| (name.to_owned(), schema(one))).collect::<Map>().into(),
-            "required" => items(value).filter(|name| !is_nullable(name)).cloned().collect(),
+            "required" => value.items().iter().filter(|name| !is_nullable(name)).cloned().collect(),
             _ => value.clone(),
         };
         converted.insert(key, value);
@@ -85,7 +81,7 @@ fn path_item(item: &Value) -> Value {
 }
 
 fn parameters(all: &Value) -> impl Iterator<Item = Value> {
-    items(all).map(|given| {
+    all.items().iter().map(|given| {
         let mut parameter = given.clone();
         parameter.make_object().remove("schema");
         parameter["type"] = given["schema"]["type"].clone();

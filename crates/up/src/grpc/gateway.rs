@@ -78,7 +78,7 @@ pub async fn serve(member: Member, request: Request<Incoming>) -> Result<Respons
         && let Some(members) = answer.get_mut("members").and_then(Value::as_array_mut)
     {
         for one in members.iter_mut().filter(|one| one["clientURLs"].is_array()) {
-            one["clientURLs"] = json!(member.urls_of(one["name"].as_str().unwrap_or_default()));
+            one["clientURLs"] = json!(member.urls_of(one["name"].text()));
         }
         head.body = answer.to_text().into();
     }

@@ -20,7 +20,7 @@ fn containers(world: &World, namespace: &str, pod: &str) -> Vec<String> {
     let object = found.iter().find(is_it).and_then(|kv| kube_api::stored::read(&kv.value));
     let spec = object.map(|object| object["spec"].clone()).unwrap_or_default();
     let lists = ["containers", "initContainers", "ephemeralContainers"];
-    let all = lists.iter().flat_map(|list| spec[*list].as_array().into_iter().flatten());
+    let all = lists.iter().flat_map(|list| spec[*list].items().iter());
     all.filter_map(|container| container["name"].as_str()).map(str::to_owned).collect()
 }
 

@@ -63,13 +63,13 @@ pub(super) fn stored_pod(stored: &[u8]) -> Option<StoredPod> {
     let ports = ports.filter_map(|port| port["containerPort"].as_u64()).collect();
     let owner = pod.controller().filter(|owner| owner["kind"] == "ReplicaSet");
     let ip = pod.text("/status/podIP").parse().ok();
-    Some(StoredPod { view, ports, ip, replica_set: owner.map_or("", |owner| text(owner, "/name")).into() })
+    Some(StoredPod { view, ports, ip, replica_set: owner.map_or("", |owner| owner.at("/name").text()).into() })
 }
 
 /// The images of a pod whose programs Kubarium does not have.
 pub(super) fn stand_ins(pod: &Object) -> impl Iterator<Item = &str> {
     pod.list("/spec/containers").iter().filter_map(|container| {
-        let (image, program) = (text(container, "/image"), text(container, "/command/0"));
+        let (image, program) = (container.at("/image").text(), container.at("/command/0").text());
         let known = container_api::find(image);
         (known.is_unknown() && !known.has(program)).then_some(image)
     })
@@ -79,7 +79,7 @@ pub(super) fn stand_ins(pod: &Object) -> impl Iterator<Item = &str> {
 /// the template.
 pub(super) fn workload(pod: &Object) -> String {
     let Some(owner) = pod.controller() else { return pod.name().into() };
-    let (name, hash) = (text(owner, "/name"), pod.label("pod-template-hash").unwrap_or("-"));
+    let (name, hash) = (owner.at("/name").text(), pod.label("pod-template-hash").unwrap_or("-"));
     name.strip_suffix(hash).and_then(|name| name.strip_suffix('-')).unwrap_or(name).into()
 }
 
@@ -91,10 +91,6 @@ pub(super) fn is_available(stored: &[u8]) -> bool {
 /// The number of endpoints in an EndpointSlice.
 pub(super) fn endpoints(stored: &[u8]) -> usize {
     object(stored).map_or(0, |slice| slice.list("/endpoints").len())
-}
-
-pub(super) fn text<'a>(value: &'a Value, pointer: &str) -> &'a str {
-    value.pointer(pointer).and_then(Value::as_str).unwrap_or_default()
 }
 
 fn condition<'a>(object: &'a Object, kind: &str) -> Option<&'a Value> {
@@ -137,8 +133,8 @@ pub(super) fn pod_status(pod: &Object) -> String {
 
 /// Why a container is waiting, or how it ended; empty while it is running.
 fn reason(container: &Value) -> &str {
-    match text(container, "/state/waiting/reason") {
-        "" => text(container, "/state/terminated/reason"),
+    match container.at("/state/waiting/reason").text() {
+        "" => container.at("/state/terminated/reason").text(),
         waiting => waiting,
     }
 }
@@ -176,10 +172,11 @@ pub(super) fn details(cluster: &Cluster, part: &Part) -> Option<Details> {
 /// Why a pod is not ready, according to its conditions and containers.
 fn unready(pod: &Object) -> String {
     let containers = pod.list("/status/containerStatuses").iter().chain(pod.list("/status/initContainerStatuses"));
-    let message = containers.map(|of| text(of, "/state/waiting/message")).find(|message| !message.is_empty());
+    let message = containers.map(|of| of.at("/state/waiting/message").text()).find(|message| !message.is_empty());
     let unmet = || {
-        let is_unmet = |condition: &&Value| condition["status"] == "False" && !text(condition, "/message").is_empty();
-        pod.list("/status/conditions").iter().find(is_unmet).map(|condition| text(condition, "/message"))
+        let is_unmet =
+            |condition: &&Value| condition["status"] == "False" && !condition.at("/message").text().is_empty();
+        pod.list("/status/conditions").iter().find(is_unmet).map(|condition| condition.at("/message").text())
     };
     message.or_else(unmet).unwrap_or_default().into()
 }
@@ -192,7 +189,7 @@ fn warning(events: &[KeyValue]) -> Option<String> {
 
 /// `a=1, b=2`
 fn pairs(object: &Object, pointer: &str) -> String {
-    let pair = |(key, value): (&json::Key, &Value)| format!("{key}={}", value.as_str().unwrap_or_default());
+    let pair = |(key, value): (&json::Key, &Value)| format!("{key}={}", value.text());
     object.map(pointer).into_iter().flatten().map(pair).collect::<Vec<_>>().join(", ")
 }
 
@@ -215,32 +212,32 @@ fn node_facts(node: &Object) -> Vec<Fact> {
     let address = node.list("/status/addresses").iter().find(|address| address["type"] == "InternalIP");
     let mut facts = vec![
         fact("Status", node_view(node).status()),
-        fact("Address", address.map_or("", |address| text(address, "/address"))),
+        fact("Address", address.map_or("", |address| address.at("/address").text())),
         fact("Pod network", node.text("/spec/podCIDR")),
         fact("Kubelet", node.text("/status/nodeInfo/kubeletVersion")),
         fact("CPU", node.text("/status/capacity/cpu")),
         fact("Memory", node.text("/status/capacity/memory")),
     ];
     for taint in node.list("/spec/taints") {
-        facts.push(fact("Taint", format!("{}:{}", text(taint, "/key"), text(taint, "/effect"))));
+        facts.push(fact("Taint", format!("{}:{}", taint.at("/key").text(), taint.at("/effect").text())));
     }
     for condition in node.list("/status/conditions") {
-        let why = text(condition, "/reason");
-        facts.push(fact(text(condition, "/type"), format!("{} ({why})", text(condition, "/status"))));
+        let why = condition.at("/reason").text();
+        facts.push(fact(condition.at("/type").text(), format!("{} ({why})", condition.at("/status").text())));
     }
     facts
 }
 
 fn pod_facts(pod: &Object) -> Vec<Fact> {
-    let owner = pod.controller().map(|owner| format!("{} {}", text(owner, "/kind"), text(owner, "/name")));
+    let owner = pod.controller().map(|owner| format!("{} {}", owner.at("/kind").text(), owner.at("/name").text()));
     let node = pod.text("/spec/nodeName");
     let mut facts = vec![fact("Status", pod_status(pod))];
     let statuses = pod.list("/status/containerStatuses");
     for container in pod.list("/spec/containers") {
-        let name = text(container, "/name");
+        let name = container.at("/name").text();
         let status = statuses.iter().find(|status| status["name"] == name);
         let state = status.map_or_else(String::new, |status| format!(", {}", container_state(status)));
-        facts.push(fact(&format!("Container {name}"), format!("{}{state}", text(container, "/image"))));
+        facts.push(fact(&format!("Container {name}"), format!("{}{state}", container.at("/image").text())));
     }
     facts.extend([
         fact("Node", if node.is_empty() { "none yet" } else { node }),

@@ -1,7 +1,7 @@
 //! Services with their endpoints, and why there are none: a selector or port that does not match, or pods that are not
 //! ready.
 
-use super::objects::{object, text};
+use super::objects::object;
 use json::Value;
 use kube_api::Object;
 use protocol::ServiceView;
@@ -55,7 +55,7 @@ pub(super) fn parse_service(stored: &[u8]) -> Option<ServiceSpec> {
 pub(super) fn ports(service: &Object) -> String {
     let port = |port: &Value| {
         let node = port["nodePort"].as_u64().map_or(String::new(), |node| format!(":{node}"));
-        format!("{}{node}/{}", port["port"], text(port, "/protocol"))
+        format!("{}{node}/{}", port["port"], port.at("/protocol").text())
     };
     service.list("/spec/ports").iter().map(port).collect::<Vec<_>>().join(",")
 }
@@ -68,7 +68,7 @@ pub(super) fn parse_slice(stored: &[u8]) -> Option<ServiceEndpoints> {
     }
     let pod = |endpoint: &Value| {
         let is_ready = endpoint.pointer("/conditions/ready") != Some(&Value::Bool(false));
-        (text(endpoint, "/targetRef/name").to_owned(), is_ready)
+        (endpoint.at("/targetRef/name").text().to_owned(), is_ready)
     };
     Some(ServiceEndpoints {
         namespace: slice.namespace().into(),

@@ -150,7 +150,7 @@ async fn states(one: &One<'_>, object: Value) -> Result<(Value, Value), Failure>
 /// `apps.v1.Deployment.default.web`
 fn file_name(resource: &Resource, namespace: &str, object: &Value) -> String {
     let group = if resource.group.is_empty() { String::new() } else { format!("{}.", resource.group) };
-    let name = object["metadata"]["name"].as_str().unwrap_or_default();
+    let name = object["metadata"]["name"].text();
     let namespace = if resource.namespaced { namespace } else { "" };
     format!("{group}{}.{}.{namespace}.{name}", resource.version, resource.kind)
 }

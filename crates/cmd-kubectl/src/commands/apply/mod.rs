@@ -111,7 +111,7 @@ async fn apply(cli: &Cli) -> Result<(), Failure> {
             Ok(Outcome { object, done }) => {
                 visited.add(&namespace, &object);
                 if format.is_human() {
-                    let name = object["metadata"]["name"].as_str().unwrap_or_default();
+                    let name = object["metadata"]["name"].text();
                     cli.println(format_args!("{}/{name} {done}{}", resource.titled(), dry.note()));
                 } else {
                     shown.push(object);
@@ -169,8 +169,8 @@ struct One<'a> {
 
 impl One<'_> {
     fn name(&self, object: &Value) -> Result<String, Failure> {
-        match object["metadata"]["name"].as_str().unwrap_or_default() {
-            "" => match object["metadata"]["generateName"].as_str().unwrap_or_default() {
+        match object["metadata"]["name"].text() {
+            "" => match object["metadata"]["generateName"].text() {
                 "" => Err(Failure::plain("resource name may not be empty")),
                 prefix => Err(Failure::plain(format!("from {prefix}: cannot use generate name with apply"))),
             },
@@ -329,7 +329,7 @@ impl One<'_> {
             Ok(object) => Ok(object),
             Err(failure @ Failure::Url { .. }) => Err(failure),
             Err(failure) => {
-                let name = current["metadata"]["name"].as_str().unwrap_or_default();
+                let name = current["metadata"]["name"].text();
                 let about = format!(
                     "applying patch:\n{text}\nto:\nResource: {}, GroupVersionKind: {}\nName: {}, Namespace: {}\nfor:",
                     go_compat::quote(&self.resource.gvr()),

@@ -46,7 +46,7 @@ impl Visited {
     }
 
     pub fn add(&mut self, namespace: &str, object: &Value) {
-        self.uids.push(object["metadata"]["uid"].as_str().unwrap_or_default().to_owned());
+        self.uids.push(object["metadata"]["uid"].text().to_owned());
         if !namespace.is_empty() && !self.namespaces.iter().any(|known| known == namespace) {
             self.namespaces.push(namespace.to_owned());
         }

@@ -108,12 +108,12 @@ pub fn get(cli: &Cli) -> Result<(), Failure> {
             missing.push(Failure::plain(format!("context {name} not found")));
         }
     }
-    for item in config.merged["contexts"].as_array().into_iter().flatten() {
-        let name = item["name"].as_str().unwrap_or_default();
+    for item in config.merged["contexts"].items() {
+        let name = item["name"].text();
         if !cli.args().is_empty() && !cli.args().iter().any(|wanted| wanted == name) {
             continue;
         }
-        let text = |field: &str| item["context"][field].as_str().unwrap_or_default();
+        let text = |field: &str| item["context"][field].text();
         let mark = if name == config.current() { "*" } else { "" };
         match names_only {
             true => rows.push_str(&format!("{name}\n")),

@@ -63,7 +63,7 @@ impl<'a> Editor<'a> {
 
     /// The index of the file that contains an entry, or else of the file for new entries.
     fn index(&self, part: &str, name: &str) -> usize {
-        let has = |value: &Value| value[part].as_array().into_iter().flatten().any(|item| item["name"] == name);
+        let has = |value: &Value| value[part].items().iter().any(|item| item["name"] == name);
         let known = self.config.files.iter().position(|(_, value)| has(value));
         known.unwrap_or_else(|| self.config.files.iter().position(|(file, _)| file == self.file()).unwrap_or(0))
     }

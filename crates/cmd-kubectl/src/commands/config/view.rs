@@ -32,8 +32,8 @@ pub static GET_USERS: Command =
 pub fn names(cli: &Cli, part: &str) -> Result<(), Failure> {
     let config = KubeConfig::load(&cli.process, &cli.flags)?;
     cli.println("NAME");
-    for item in config.merged[part].as_array().into_iter().flatten() {
-        cli.println(item["name"].as_str().unwrap_or_default());
+    for item in config.merged[part].items() {
+        cli.println(item["name"].text());
     }
     Ok(())
 }
@@ -72,8 +72,8 @@ fn minify(cli: &Cli, config: &KubeConfig, shown: &mut Value) -> Result<(), Failu
     };
     let keep = [
         ("contexts", name.to_owned()),
-        ("clusters", context["cluster"].as_str().unwrap_or_default().to_owned()),
-        ("users", context["user"].as_str().unwrap_or_default().to_owned()),
+        ("clusters", context["cluster"].text().to_owned()),
+        ("users", context["user"].text().to_owned()),
     ];
     for (part, name) in keep {
         if let Some(items) = shown[part].as_array_mut() {

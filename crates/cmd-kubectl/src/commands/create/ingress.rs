@@ -110,7 +110,7 @@ fn hosts(rules: &[Rule<'_>]) -> Vec<Value> {
             None => (rule.path, "Exact"),
         };
         let path = json!({"path": format!("/{path}"), "pathType": kind, "backend": rule.backend});
-        let known = all.iter_mut().find(|known| known["host"].as_str().unwrap_or_default() == rule.host);
+        let known = all.iter_mut().find(|known| known["host"].text() == rule.host);
         match known.and_then(|known| known["http"]["paths"].as_array_mut()) {
             Some(paths) => paths.push(path),
             None => {
@@ -135,7 +135,7 @@ fn secured(rules: &[Rule<'_>]) -> Vec<Value> {
             continue;
         }
         seen.push(rule.host);
-        let known = all.iter_mut().find(|known| known["secretName"].as_str().unwrap_or_default() == secret);
+        let known = all.iter_mut().find(|known| known["secretName"].text() == secret);
         match known {
             Some(known) => match known["hosts"].as_array_mut() {
                 Some(hosts) => hosts.push(rule.host.into()),

@@ -60,7 +60,7 @@ async fn create(cli: &Cli) -> Result<(), Failure> {
     let path = known("", "v1", "serviceaccounts", "ServiceAccount", true).at(&cli.namespace()?, &name) + "/token";
     let answer = cli.client().await?.send("POST", &path, Body::Json(&body)).await;
     let answer = answer.map_err(|failure| failure.because("failed to create token: "))?;
-    let token = answer["status"]["token"].as_str().unwrap_or_default();
+    let token = answer["status"]["token"].text();
     if token.is_empty() {
         return Err(Failure::plain("failed to create token: no token in server response"));
     }

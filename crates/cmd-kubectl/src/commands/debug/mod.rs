@@ -228,7 +228,7 @@ async fn beside(cli: &Cli, pod: &Info, command: &[String], profile: Profile) -> 
     }
     apply(cli, profile, Style::Beside, &mut json!({}), &mut container)?;
     // Without an order, the new container would be the first.
-    let others = pod.object["spec"]["ephemeralContainers"].as_array().into_iter().flatten().map(|one| &one["name"]);
+    let others = pod.object["spec"]["ephemeralContainers"].items().iter().map(|one| &one["name"]);
     let order: Vec<Value> = others.chain([&container["name"]]).map(|name| json!({ "name": name })).collect();
     let patch = json!({"spec": {"$setElementOrder/ephemeralContainers": order, "ephemeralContainers": [container]}});
     let patch = patch.to_string();
@@ -263,7 +263,7 @@ async fn create(cli: &Cli, namespace: &str, pod: &Value) -> Result<Info, Failure
     let resource = Rc::new(known("", "v1", "pods", "Pod", true));
     let path = format!("{}?{}", resource.path(namespace), query(&[("fieldManager", "kubectl-debug")]));
     let object = cli.client().await?.send("POST", &path, Body::Json(pod)).await?;
-    let name = object["metadata"]["name"].as_str().unwrap_or_default().to_owned();
+    let name = object["metadata"]["name"].text().to_owned();
     Ok(Info { resource, namespace: namespace.to_owned(), name, object, source: String::new() })
 }
 
@@ -295,7 +295,7 @@ async fn copied(cli: &Cli, pod: &Info, command: &[String], profile: Profile) -> 
     let mut containers = spec["containers"].as_array().cloned().unwrap_or_default();
     for container in &mut containers {
         let of = |wanted: &str| images.iter().find(|(name, _)| name == wanted).map(|(_, image)| image.as_str());
-        let name = container["name"].as_str().unwrap_or_default().to_owned();
+        let name = container["name"].text().to_owned();
         if let Some(image) = of(&name).or(of("*")) {
             container["image"] = image.into();
         }
@@ -311,7 +311,7 @@ async fn copied(cli: &Cli, pod: &Info, command: &[String], profile: Profile) -> 
         };
         fill(cli, command, &mut container);
         apply(cli, profile, Style::Copy, &mut spec, &mut container)?;
-        name = container["name"].as_str().unwrap_or_default().to_owned();
+        name = container["name"].text().to_owned();
         containers.insert(at.unwrap_or(containers.len()), container);
         keeps.strip(&mut spec, &mut containers);
     } else if images.is_empty() {

@@ -5,7 +5,7 @@ use base64::engine::general_purpose::STANDARD;
 use json::Value;
 use kube_api::kinds::signing_status;
 
-use super::writer::{Writer, formatted, items, keys, plain, string, time};
+use super::writer::{Writer, formatted, keys, plain, string, time};
 use super::{head, marks};
 use crate::age;
 use crate::commands::rules;
@@ -75,7 +75,7 @@ pub fn signing_request(w: &mut Writer, object: &Value) {
 pub fn service_account(w: &mut Writer, object: &Value) {
     head(w, object);
     marks(w, object);
-    let names: Vec<String> = items(&object["imagePullSecrets"]).iter().map(|one| string(&one["name"])).collect();
+    let names: Vec<String> = object["imagePullSecrets"].items().iter().map(|one| string(&one["name"])).collect();
     w.list("Image pull secrets", &names);
 }
 
@@ -85,7 +85,7 @@ pub fn role(w: &mut Writer, object: &Value) {
     w.line(0, "PolicyRule:");
     w.line(1, "Resources\tNon-Resource URLs\tResource Names\tVerbs");
     w.line(1, "---------\t-----------------\t--------------\t-----");
-    for row in rules::rows(items(&object["rules"])) {
+    for row in rules::rows(object["rules"].items()) {
         w.line(1, row.join("\t"));
     }
 }
@@ -99,7 +99,7 @@ pub fn binding(w: &mut Writer, object: &Value) {
     w.line(0, "Subjects:");
     w.line(1, "Kind\tName\tNamespace");
     w.line(1, "----\t----\t---------");
-    for subject in items(&object["subjects"]) {
+    for subject in object["subjects"].items() {
         let (kind, name, namespace) =
             (string(&subject["kind"]), string(&subject["name"]), string(&subject["namespace"]));
         w.line(1, format_args!("{kind}\t{name}\t{namespace}"));

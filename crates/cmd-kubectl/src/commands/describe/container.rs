@@ -3,22 +3,22 @@
 use json::Value;
 use kube_api::quantity::milli;
 
-use super::writer::{Writer, items, joined, keys, number, plain, string, time, truth};
+use super::writer::{Writer, joined, keys, number, plain, string, time, truth};
 
 /// `statuses` is `None` for a template; `space` indents it.
 pub fn containers(w: &mut Writer, title: &str, all: &Value, statuses: Option<&Value>, space: &str, pod: &Value) {
-    let none = if items(all).is_empty() { " <none>" } else { "" };
+    let none = if all.items().is_empty() { " <none>" } else { "" };
     w.line(0, format_args!("{space}{title}:{none}"));
     let indent = if space.is_empty() { "" } else { " " };
-    for container in items(all) {
+    for container in all.items() {
         let name = string(&container["name"]);
-        let status = statuses.and_then(|all| items(all).iter().find(|status| status["name"] == name.as_str()));
+        let status = statuses.and_then(|all| all.items().iter().find(|status| status["name"] == name.as_str()));
         w.line(1, format_args!("{indent}{name}:"));
         basics(w, container, status);
         for (title, field) in [("Command", "command"), ("Args", "args")] {
-            if !items(&container[field]).is_empty() {
+            if !container[field].items().is_empty() {
                 w.line(2, format_args!("{title}:"));
-                for word in items(&container[field]) {
+                for word in container[field].items() {
                     plain(word).split('\n').for_each(|line| w.line(3, line));
                 }
             }
@@ -65,7 +65,8 @@ fn basics(w: &mut Writer, container: &Value, status: Option<&Value>) {
         w.field(2, "Image ID", string(&status["imageID"]));
     }
     for (one, several, field) in [("Port", "Ports", "containerPort"), ("Host Port", "Host Ports", "hostPort")] {
-        let ports: Vec<String> = items(&container["ports"])
+        let ports: Vec<String> = container["ports"]
+            .items()
             .iter()
             .map(|port| {
                 let protocol = port["protocol"].as_str().unwrap_or("TCP");
@@ -136,9 +137,9 @@ fn probe(probe: &Value) -> String {
 }
 
 fn environment(w: &mut Writer, container: &Value, pod: &Value) {
-    if !items(&container["envFrom"]).is_empty() {
+    if !container["envFrom"].items().is_empty() {
         w.line(2, "Environment Variables from:");
-        for one in items(&container["envFrom"]) {
+        for one in container["envFrom"].items() {
             let (kind, source) = match one["configMapRef"].is_object() {
                 true => ("ConfigMap", &one["configMapRef"]),
                 false => ("Secret", &one["secretRef"]),
@@ -151,12 +152,12 @@ fn environment(w: &mut Writer, container: &Value, pod: &Value) {
             w.line(3, format_args!("{name}\t{kind}{with}\tOptional: {optional}"));
         }
     }
-    if items(&container["env"]).is_empty() {
+    if container["env"].items().is_empty() {
         w.field(2, "Environment", "<none>");
         return;
     }
     w.line(2, "Environment:");
-    for one in items(&container["env"]) {
+    for one in container["env"].items() {
         let (name, from) = (string(&one["name"]), &one["valueFrom"]);
         if !from.is_object() {
             for (i, line) in string(&one["value"]).split('\n').enumerate() {
@@ -201,7 +202,7 @@ fn environment(w: &mut Writer, container: &Value, pod: &Value) {
 }
 
 fn mounts(w: &mut Writer, container: &Value) {
-    let mut all: Vec<&Value> = items(&container["volumeMounts"]).iter().collect();
+    let mut all: Vec<&Value> = container["volumeMounts"].items().iter().collect();
     all.sort_by_key(|mount| string(&mount["mountPath"]));
     if all.is_empty() {
         w.field(2, "Mounts", "<none>");

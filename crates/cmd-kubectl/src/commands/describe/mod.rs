@@ -23,7 +23,7 @@ use crate::client::{Client, Resource};
 use crate::cmdline::{Command, Flag};
 use crate::failure::Failure;
 use crate::generate::{FILES, known};
-use writer::{Writer, items, number, string};
+use writer::{Writer, number, string};
 
 pub use pod::template as pod_template;
 pub use workload::same_template;
@@ -256,7 +256,7 @@ fn marks(w: &mut Writer, object: &Value) {
 
 /// `Conditions` with their type, status and reason.
 fn conditions(w: &mut Writer, object: &Value) {
-    let all = items(&object["status"]["conditions"]);
+    let all = object["status"]["conditions"].items();
     if all.is_empty() {
         return;
     }

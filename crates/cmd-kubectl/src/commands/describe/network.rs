@@ -2,7 +2,7 @@
 
 use json::Value;
 
-use super::writer::{Writer, formatted, items, joined, number, plain, selector, string};
+use super::writer::{Writer, formatted, joined, number, plain, selector, string};
 use super::{Context, head, listed, marks};
 use crate::failure::Failure;
 use crate::generate::known;
@@ -21,14 +21,15 @@ pub async fn service(context: &Context<'_>, w: &mut Writer, object: &Value) -> R
     w.some(0, "External IPs", &joined(&spec["externalIPs"], ","));
     w.some(0, "Desired LoadBalancer IP", &string(&spec["loadBalancerIP"]));
     w.some(0, "External Name", &string(&spec["externalName"]));
-    let ingress: Vec<String> = items(&object["status"]["loadBalancer"]["ingress"])
+    let ingress: Vec<String> = object["status"]["loadBalancer"]["ingress"]
+        .items()
         .iter()
         .map(|one| one["ip"].as_str().or(one["hostname"].as_str()).unwrap_or_default().to_owned())
         .collect();
     w.some(0, "LoadBalancer Ingress", &ingress.join(", "));
     let namespace = string(&object["metadata"]["namespace"]);
     let slices = slices(context, &namespace, &string(&object["metadata"]["name"])).await.unwrap_or_default();
-    for port in items(&spec["ports"]) {
+    for port in spec["ports"].items() {
         let name = string(&port["name"]);
         let shown = if name.is_empty() { "<unset>" } else { &name };
         let protocol = port["protocol"].as_str().unwrap_or("TCP");
@@ -64,14 +65,14 @@ fn addresses(slices: &[Value], port_name: &str) -> String {
     }
     let (mut all, mut more) = (Vec::new(), 0);
     for slice in slices {
-        let ports = items(&slice["ports"]);
+        let ports = slice["ports"].items();
         let of_name = |port: &&Value| string(&port["name"]) == port_name;
         for port in ports.iter().filter(of_name) {
-            for endpoint in items(&slice["endpoints"]) {
+            for endpoint in slice["endpoints"].items() {
                 if endpoint["conditions"]["ready"] == false {
                     continue;
                 }
-                for address in items(&endpoint["addresses"]) {
+                for address in endpoint["addresses"].items() {
                     match all.len() < MOST {
                         true => all.push(format!("{}:{}", plain(address), number(&port["port"]))),
                         false => more += 1,
@@ -88,16 +89,16 @@ pub fn endpoints(w: &mut Writer, object: &Value) {
     head(w, object);
     marks(w, object);
     w.line(0, "Subsets:");
-    for subset in items(&object["subsets"]) {
+    for subset in object["subsets"].items() {
         for (title, field) in [("Addresses", "addresses"), ("NotReadyAddresses", "notReadyAddresses")] {
-            let all: Vec<String> = items(&subset[field]).iter().map(|one| string(&one["ip"])).collect();
+            let all: Vec<String> = subset[field].items().iter().map(|one| string(&one["ip"])).collect();
             w.field(1, title, if all.is_empty() { "<none>".to_owned() } else { all.join(",") });
         }
-        if !items(&subset["ports"]).is_empty() {
+        if !subset["ports"].items().is_empty() {
             w.line(1, "Ports:");
             w.line(2, "Name\tPort\tProtocol");
             w.line(2, "----\t----\t--------");
-            for port in items(&subset["ports"]) {
+            for port in subset["ports"].items() {
                 let name = port["name"].as_str().filter(|name| !name.is_empty()).unwrap_or("<unset>");
                 let protocol = port["protocol"].as_str().unwrap_or("TCP");
                 w.line(2, format_args!("{name}\t{}\t{protocol}", number(&port["port"])));
@@ -115,24 +116,24 @@ pub fn endpoint_slice(w: &mut Writer, object: &Value) {
         text if text.is_empty() => "<unset>".to_owned(),
         text => text,
     };
-    if items(&object["ports"]).is_empty() {
+    if object["ports"].items().is_empty() {
         w.line(0, "Ports: <unset>");
     } else {
         w.line(0, "Ports:");
         w.line(1, "Name\tPort\tProtocol");
         w.line(1, "----\t----\t--------");
-        for port in items(&object["ports"]) {
+        for port in object["ports"].items() {
             let (name, number, protocol) =
                 (or_unset(&port["name"]), or_unset(&port["port"]), string(&port["protocol"]));
             w.line(1, format_args!("{name}\t{number}\t{protocol}"));
         }
     }
-    if items(&object["endpoints"]).is_empty() {
+    if object["endpoints"].items().is_empty() {
         w.line(0, "Endpoints: <none>");
         return;
     }
     w.line(0, "Endpoints:");
-    for endpoint in items(&object["endpoints"]) {
+    for endpoint in object["endpoints"].items() {
         w.field(1, "- Addresses", joined(&endpoint["addresses"], ", "));
         w.line(2, "Conditions:");
         w.field(3, "Ready", or_unset(&endpoint["conditions"]["ready"]));
@@ -152,7 +153,8 @@ pub async fn ingress(context: &Context<'_>, w: &mut Writer, object: &Value) -> R
     w.field(0, "Name", string(&object["metadata"]["name"]));
     w.labels("Labels", &object["metadata"]["labels"]);
     w.field(0, "Namespace", &namespace);
-    let addresses: Vec<String> = items(&object["status"]["loadBalancer"]["ingress"])
+    let addresses: Vec<String> = object["status"]["loadBalancer"]["ingress"]
+        .items()
         .iter()
         .map(|one| one["ip"].as_str().or(one["hostname"].as_str()).unwrap_or_default().to_owned())
         .collect();
@@ -163,9 +165,9 @@ pub async fn ingress(context: &Context<'_>, w: &mut Writer, object: &Value) -> R
         false => "<default>".to_owned(),
     };
     w.field(0, "Default backend", &default);
-    if !items(&spec["tls"]).is_empty() {
+    if !spec["tls"].items().is_empty() {
         w.line(0, "TLS:");
-        for tls in items(&spec["tls"]) {
+        for tls in spec["tls"].items() {
             let hosts = joined(&tls["hosts"], ",");
             match string(&tls["secretName"]) {
                 secret if secret.is_empty() => w.line(1, format_args!("SNI routes {hosts}")),
@@ -176,10 +178,10 @@ pub async fn ingress(context: &Context<'_>, w: &mut Writer, object: &Value) -> R
     w.line(0, "Rules:\n  Host\tPath\tBackends");
     w.line(1, "----\t----\t--------");
     let mut rules = 0;
-    for rule in items(&spec["rules"]).iter().filter(|rule| rule["http"].is_object()) {
+    for rule in spec["rules"].items().iter().filter(|rule| rule["http"].is_object()) {
         rules += 1;
         w.line(1, format_args!("{}\t", rule["host"].as_str().filter(|host| !host.is_empty()).unwrap_or("*")));
-        for path in items(&rule["http"]["paths"]) {
+        for path in rule["http"]["paths"].items() {
             let target = backend(context, &namespace, &path["backend"]).await;
             w.line(2, format_args!("\t{} \t{target}", string(&path["path"])));
         }
@@ -225,7 +227,7 @@ async fn backend(context: &Context<'_>, namespace: &str, backend: &Value) -> Str
     };
     let fits =
         |one: &&Value| one["port"] == port["number"] || (port["name"].is_string() && one["name"] == port["name"]);
-    let port_name = items(&found["spec"]["ports"]).iter().find(fits).map(|one| string(&one["name"]));
+    let port_name = found["spec"]["ports"].items().iter().find(fits).map(|one| string(&one["name"]));
     let slices = slices(context, namespace, &name).await.unwrap_or_default();
     format!("{name}:{shown} ({})", addresses(&slices, &port_name.unwrap_or_default()))
 }
@@ -241,7 +243,7 @@ pub fn policy(w: &mut Writer, object: &Value) {
     let all = if pods == "<none>" { " (Allowing the specific traffic to all pods in this namespace)" } else { "" };
     // Upstream formats this value separately, indented by two levels.
     w.line(1, format_args!("PodSelector:     {pods}{all}"));
-    let has = |kind: &str| items(&spec["policyTypes"]).iter().any(|known| known == kind);
+    let has = |kind: &str| spec["policyTypes"].items().iter().any(|known| known == kind);
     for (kind, word, field, peer) in [("Ingress", "ingress", "ingress", "from"), ("Egress", "egress", "egress", "to")] {
         match has(kind) {
             true => {
@@ -256,17 +258,17 @@ pub fn policy(w: &mut Writer, object: &Value) {
 
 fn rules(w: &mut Writer, all: &Value, word: &str, peer: &str) {
     let indent = "    ";
-    if items(all).is_empty() {
+    if all.items().is_empty() {
         w.line(0, format_args!("{indent}<none> (Selected pods are isolated for {word} connectivity)"));
         return;
     }
     let (title, restricted) = if peer == "from" { ("From", "source") } else { ("To", "destination") };
-    let last = items(all).len() - 1;
-    for (i, rule) in items(all).iter().enumerate() {
-        if items(&rule["ports"]).is_empty() {
+    let last = all.items().len() - 1;
+    for (i, rule) in all.items().iter().enumerate() {
+        if rule["ports"].items().is_empty() {
             w.line(0, format_args!("{indent}To Port: <any> (traffic allowed to all ports)"));
         }
-        for port in items(&rule["ports"]) {
+        for port in rule["ports"].items() {
             let protocol = port["protocol"].as_str().unwrap_or("TCP");
             match port["endPort"].as_i64() {
                 Some(end) => {
@@ -275,10 +277,10 @@ fn rules(w: &mut Writer, all: &Value, word: &str, peer: &str) {
                 None => w.line(0, format_args!("{indent}To Port: {}/{protocol}", plain(&port["port"]))),
             }
         }
-        if items(&rule[peer]).is_empty() {
+        if rule[peer].items().is_empty() {
             w.line(0, format_args!("{indent}{title}: <any> (traffic not restricted by {restricted})"));
         }
-        for one in items(&rule[peer]) {
+        for one in rule[peer].items() {
             w.line(0, format_args!("{indent}{title}:"));
             for (name, field) in [("NamespaceSelector", "namespaceSelector"), ("PodSelector", "podSelector")] {
                 if one[field].is_object() {

@@ -2,7 +2,7 @@
 
 use json::Value;
 
-use super::writer::{Writer, items, joined, keys, plain, string, time};
+use super::writer::{Writer, joined, keys, plain, string, time};
 use super::{Context, listed, marks};
 use crate::age;
 use crate::failure::Failure;
@@ -20,15 +20,15 @@ pub async fn node(context: &Context<'_>, w: &mut Writer, object: &Value) -> Resu
     w.field(0, "Roles", if roles.is_empty() { "<none>".to_owned() } else { roles.join(",") });
     marks(w, object);
     w.field(0, "CreationTimestamp", time(&metadata["creationTimestamp"]));
-    let mut taints: Vec<&Value> = items(&spec["taints"]).iter().collect();
+    let mut taints: Vec<&Value> = spec["taints"].items().iter().collect();
     taints.sort_by_key(|taint| format!("{},{}", string(&taint["effect"]), string(&taint["key"])));
     w.list("Taints", &taints.into_iter().map(taint).collect::<Vec<_>>());
     w.field(0, "Unschedulable", spec["unschedulable"] == true);
     lease(context, w, &name).await;
-    if !items(&status["conditions"]).is_empty() {
+    if !status["conditions"].items().is_empty() {
         w.line(0, "Conditions:\n  Type\tStatus\tLastHeartbeatTime\tLastTransitionTime\tReason\tMessage");
         w.line(1, "----\t------\t-----------------\t------------------\t------\t-------");
-        for one in items(&status["conditions"]) {
+        for one in status["conditions"].items() {
             let (kind, state) = (string(&one["type"]), string(&one["status"]));
             let (seen, changed) = (time(&one["lastHeartbeatTime"]), time(&one["lastTransitionTime"]));
             let (reason, message) = (string(&one["reason"]), string(&one["message"]));
@@ -36,7 +36,7 @@ pub async fn node(context: &Context<'_>, w: &mut Writer, object: &Value) -> Resu
         }
     }
     w.line(0, "Addresses:");
-    for address in items(&status["addresses"]) {
+    for address in status["addresses"].items() {
         w.field(1, &string(&address["type"]), string(&address["address"]));
     }
     for (title, field) in [("Capacity", "capacity"), ("Allocatable", "allocatable")] {
@@ -99,10 +99,10 @@ async fn lease(context: &Context<'_>, w: &mut Writer, name: &str) {
 fn of_pod(pod: &Value, field: &str, name: &str) -> Amount {
     let spec = &pod["spec"];
     let amount = |container: &Value| Amount::of(&plain(&container["resources"][field][name]));
-    let mut sum = items(&spec["containers"]).iter().map(amount).fold(Amount::default(), Amount::plus);
+    let mut sum = spec["containers"].items().iter().map(amount).fold(Amount::default(), Amount::plus);
     let mut sidecars = Amount::default();
     let mut most = Amount::default();
-    for container in items(&spec["initContainers"]) {
+    for container in spec["initContainers"].items() {
         if container["restartPolicy"] == "Always" {
             sidecars = sidecars.plus(amount(container));
             sum = sum.plus(amount(container));

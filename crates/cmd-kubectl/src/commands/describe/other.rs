@@ -2,7 +2,7 @@
 
 use json::Value;
 
-use super::writer::{Writer, items, keys, number, plain, selector, string, time};
+use super::writer::{Writer, keys, number, plain, selector, string, time};
 use super::{Context, head, listed, marks};
 use crate::failure::Failure;
 use crate::generate::known;
@@ -12,7 +12,7 @@ pub async fn namespace(context: &Context<'_>, w: &mut Writer, object: &Value) ->
     w.field(0, "Name", &name);
     marks(w, object);
     w.field(0, "Status", string(&object["status"]["phase"]));
-    let conditions = items(&object["status"]["conditions"]);
+    let conditions = object["status"]["conditions"].items();
     if !conditions.is_empty() {
         w.line(0, "Conditions:\n  Type\tStatus\tLastTransitionTime\tReason\tMessage");
         w.line(1, "----\t------\t------------------\t------\t-------");
@@ -55,7 +55,7 @@ pub async fn namespace(context: &Context<'_>, w: &mut Writer, object: &Value) ->
 
 pub fn quota(w: &mut Writer, object: &Value) {
     head(w, object);
-    let scopes: Vec<String> = items(&object["spec"]["scopes"]).iter().map(plain).collect();
+    let scopes: Vec<String> = object["spec"]["scopes"].items().iter().map(plain).collect();
     if !scopes.is_empty() {
         w.field(0, "Scopes", scopes.join(", "));
     }
@@ -82,7 +82,7 @@ fn limit_rows(w: &mut Writer, all: Vec<&Value>) {
 
 fn limits(w: &mut Writer, object: &Value, level: usize) {
     const FIELDS: [&str; 5] = ["min", "max", "defaultRequest", "default", "maxLimitRequestRatio"];
-    for limit in items(&object["spec"]["limits"]) {
+    for limit in object["spec"]["limits"].items() {
         let mut names: Vec<String> = FIELDS.iter().flat_map(|field| keys(&limit[*field])).collect();
         names.sort_unstable();
         names.dedup();
@@ -107,8 +107,8 @@ pub fn autoscaler(w: &mut Writer, object: &Value) {
     let kind = string(&spec["scaleTargetRef"]["kind"]);
     w.field(0, "Reference", format_args!("{kind}/{}", string(&spec["scaleTargetRef"]["name"])));
     w.field(0, "Metrics", "( current / target )");
-    for (i, metric) in items(&spec["metrics"]).iter().enumerate() {
-        let current = &items(&status["currentMetrics"]).get(i).cloned().unwrap_or_default()["resource"]["current"];
+    for (i, metric) in spec["metrics"].items().iter().enumerate() {
+        let current = &status["currentMetrics"].items().get(i).cloned().unwrap_or_default()["resource"]["current"];
         let target = &metric["resource"]["target"];
         let name = string(&metric["resource"]["name"]);
         if !target["averageValue"].is_null() {
@@ -134,11 +134,11 @@ pub fn autoscaler(w: &mut Writer, object: &Value) {
     }
     let (now, wanted) = (number(&status["currentReplicas"]), number(&status["desiredReplicas"]));
     w.field(0, &format!("{kind} pods"), format_args!("{now} current / {wanted} desired"));
-    if !items(&status["conditions"]).is_empty() {
+    if !status["conditions"].items().is_empty() {
         w.line(0, "Conditions:");
         w.line(1, "Type\tStatus\tReason\tMessage");
         w.line(1, "----\t------\t------\t-------");
-        for one in items(&status["conditions"]) {
+        for one in status["conditions"].items() {
             let (kind, state) = (string(&one["type"]), string(&one["status"]));
             w.line(1, format_args!("{kind}\t{state}\t{}\t{}", string(&one["reason"]), string(&one["message"])));
         }
@@ -151,12 +151,12 @@ fn direction(w: &mut Writer, title: &str, rules: &Value) {
     if !rules["stabilizationWindowSeconds"].is_null() {
         w.line(2, format_args!("Stabilization Window: {} seconds", number(&rules["stabilizationWindowSeconds"])));
     }
-    if items(&rules["policies"]).is_empty() {
+    if rules["policies"].items().is_empty() {
         return;
     }
     w.line(2, format_args!("Select Policy: {}", rules["selectPolicy"].as_str().unwrap_or("Max")));
     w.line(2, "Policies:");
-    for one in items(&rules["policies"]) {
+    for one in rules["policies"].items() {
         let (kind, value, period) = (string(&one["type"]), number(&one["value"]), number(&one["periodSeconds"]));
         w.line(3, format_args!("- Type: {kind}\tValue: {value}\tPeriod: {period} seconds"));
     }

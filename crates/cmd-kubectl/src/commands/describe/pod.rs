@@ -4,7 +4,7 @@ use json::Value;
 
 use super::container::{containers, resources};
 use super::volume::volumes;
-use super::writer::{Writer, controller, items, number, selector, string, time};
+use super::writer::{Writer, controller, number, selector, string, time};
 use super::{head, marks};
 use crate::age;
 
@@ -35,7 +35,7 @@ pub fn pod(w: &mut Writer, pod: &Value, now: i64) {
     w.some(0, "Message", &string(&status["message"]));
     w.some(0, "SeccompProfile", &string(&spec["securityContext"]["seccompProfile"]["type"]));
     w.field(0, "IP", string(&status["podIP"]));
-    match items(&status["podIPs"]) {
+    match status["podIPs"].items() {
         [] => w.field(0, "IPs", "<none>"),
         all => {
             w.line(0, "IPs:");
@@ -50,25 +50,25 @@ pub fn pod(w: &mut Writer, pod: &Value, now: i64) {
         w.line(0, "Resources:");
         resources(w, 1, &spec["resources"]);
     }
-    if !items(&spec["initContainers"]).is_empty() {
+    if !spec["initContainers"].items().is_empty() {
         containers(w, "Init Containers", &spec["initContainers"], Some(&status["initContainerStatuses"]), "", pod);
     }
     containers(w, "Containers", &spec["containers"], Some(&status["containerStatuses"]), "", pod);
-    if !items(&spec["ephemeralContainers"]).is_empty() {
+    if !spec["ephemeralContainers"].items().is_empty() {
         let statuses = Some(&status["ephemeralContainerStatuses"]);
         containers(w, "Ephemeral Containers", &spec["ephemeralContainers"], statuses, "", pod);
     }
-    if !items(&spec["readinessGates"]).is_empty() {
+    if !spec["readinessGates"].items().is_empty() {
         w.line(0, "Readiness Gates:\n  Type\tStatus");
-        for gate in items(&spec["readinessGates"]) {
-            let condition = items(&status["conditions"]).iter().find(|one| one["type"] == gate["conditionType"]);
+        for gate in spec["readinessGates"].items() {
+            let condition = status["conditions"].items().iter().find(|one| one["type"] == gate["conditionType"]);
             let found = condition.map_or_else(|| "<none>".to_owned(), |condition| string(&condition["status"]));
             w.line(1, format_args!("{} \t{found} ", string(&gate["conditionType"])));
         }
     }
-    if !items(&status["conditions"]).is_empty() {
+    if !status["conditions"].items().is_empty() {
         w.line(0, "Conditions:\n  Type\tStatus");
-        for one in items(&status["conditions"]) {
+        for one in status["conditions"].items() {
             w.line(1, format_args!("{} \t{} ", string(&one["type"]), string(&one["status"])));
         }
     }
@@ -88,7 +88,7 @@ pub fn template(w: &mut Writer, template: &Value) {
         w.annotations("  Annotations", &metadata["annotations"]);
     }
     w.some(1, "Service Account", &string(&spec["serviceAccountName"]));
-    if !items(&spec["initContainers"]).is_empty() {
+    if !spec["initContainers"].items().is_empty() {
         containers(w, "Init Containers", &spec["initContainers"], None, "  ", &Value::Null);
     }
     containers(w, "Containers", &spec["containers"], None, "  ", &Value::Null);
@@ -100,7 +100,7 @@ pub fn template(w: &mut Writer, template: &Value) {
 }
 
 fn tolerations(w: &mut Writer, title: &str, all: &Value) {
-    let mut sorted: Vec<&Value> = items(all).iter().collect();
+    let mut sorted: Vec<&Value> = all.items().iter().collect();
     sorted.sort_by_key(|one| string(&one["key"]));
     let lines: Vec<String> = sorted.into_iter().map(toleration).collect();
     w.list(title, &lines);
@@ -125,7 +125,7 @@ fn toleration(one: &Value) -> String {
 }
 
 fn spread(w: &mut Writer, constraints: &Value, space: &str) {
-    let mut all: Vec<&Value> = items(constraints).iter().collect();
+    let mut all: Vec<&Value> = constraints.items().iter().collect();
     all.sort_by_key(|one| string(&one["topologyKey"]));
     for (i, one) in all.into_iter().enumerate() {
         w.text(0, if i == 0 { format!("{space}Topology Spread Constraints:\t") } else { format!("{space}\t") });

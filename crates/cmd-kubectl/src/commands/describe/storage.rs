@@ -3,7 +3,7 @@
 use json::Value;
 
 use super::volume::source;
-use super::writer::{Writer, bracketed, formatted, items, plain, string};
+use super::writer::{Writer, bracketed, formatted, plain, string};
 use super::{Context, head, listed, marks};
 use crate::age;
 use crate::failure::Failure;
@@ -11,13 +11,13 @@ use crate::generate::known;
 
 /// `RWO,ROX`
 fn access_modes(modes: &Value) -> String {
-    let short = |mode: &Value| match mode.as_str().unwrap_or_default() {
+    let short = |mode: &Value| match mode.text() {
         "ReadWriteOnce" => "RWO",
         "ReadOnlyMany" => "ROX",
         "ReadWriteMany" => "RWX",
         _ => "RWOP",
     };
-    items(modes).iter().map(short).collect::<Vec<_>>().join(",")
+    modes.items().iter().map(short).collect::<Vec<_>>().join(",")
 }
 
 fn status(w: &mut Writer, object: &Value, now: i64) {
@@ -43,7 +43,7 @@ pub fn volume(w: &mut Writer, object: &Value, now: i64) {
     w.field(0, "Access Modes", access_modes(&spec["accessModes"]));
     w.some(0, "VolumeMode", &string(&spec["volumeMode"]));
     w.field(0, "Capacity", plain(&spec["capacity"]["storage"]));
-    let terms = items(&spec["nodeAffinity"]["required"]["nodeSelectorTerms"]);
+    let terms = spec["nodeAffinity"]["required"]["nodeSelectorTerms"].items();
     if terms.is_empty() {
         w.field(0, "Node Affinity", "<none>");
     } else {
@@ -53,7 +53,7 @@ pub fn volume(w: &mut Writer, object: &Value, now: i64) {
                 let (key, operator) = (string(&one["key"]), string(&one["operator"]).to_lowercase());
                 format!("{key} {operator} {}", bracketed(&one["values"]))
             };
-            let all: Vec<String> = items(&term["matchExpressions"]).iter().map(one).collect();
+            let all: Vec<String> = term["matchExpressions"].items().iter().map(one).collect();
             w.line(2, format_args!("Term {i}:\t{}", all.join("\n    \t")));
         }
     }
@@ -78,7 +78,7 @@ pub async fn claim(context: &Context<'_>, w: &mut Writer, object: &Value) -> Res
     let (namespace, name) = (string(&object["metadata"]["namespace"]), string(&object["metadata"]["name"]));
     let pods = listed(context, known("", "v1", "pods", "Pod", true), &namespace, "", "").await?;
     let uses = |pod: &&Value| {
-        let volumes = items(&pod["spec"]["volumes"]);
+        let volumes = pod["spec"]["volumes"].items();
         volumes.iter().any(|volume| volume["persistentVolumeClaim"]["claimName"] == name.as_str())
     };
     let mut users: Vec<String> = pods.iter().filter(uses).map(|pod| string(&pod["metadata"]["name"])).collect();
@@ -101,7 +101,7 @@ pub fn class(w: &mut Writer, object: &Value) {
         Some(false) => w.field(0, "AllowVolumeExpansion", "False"),
         None => w.field(0, "AllowVolumeExpansion", "<unset>"),
     }
-    match items(&object["mountOptions"]) {
+    match object["mountOptions"].items() {
         [] => w.field(0, "MountOptions", "<none>"),
         options => {
             w.line(0, "MountOptions:");

@@ -2,16 +2,16 @@
 
 use json::Value;
 
-use super::writer::{Writer, items, number, plain, string};
+use super::writer::{Writer, number, plain, string};
 
 pub fn volumes(w: &mut Writer, all: &Value, space: &str) {
-    if items(all).is_empty() {
+    if all.items().is_empty() {
         w.line(0, format_args!("{space}Volumes:\t<none>"));
         return;
     }
     w.line(0, format_args!("{space}Volumes:"));
     let indent = if space.is_empty() { "" } else { " " };
-    for volume in items(all) {
+    for volume in all.items() {
         w.line(1, format_args!("{indent}{}:", string(&volume["name"])));
         source(w, volume);
     }
@@ -47,7 +47,7 @@ pub fn source(w: &mut Writer, volume: &Value) {
     } else if is("downwardAPI") {
         w.field(2, "Type", "DownwardAPI (a volume populated by information about the pod)");
         w.line(2, "Items:");
-        for item in items(&volume["downwardAPI"]["items"]) {
+        for item in volume["downwardAPI"]["items"].items() {
             if item["fieldRef"].is_object() {
                 w.line(3, format_args!("{} -> {}", string(&item["fieldRef"]["fieldPath"]), string(&item["path"])));
             }
@@ -78,7 +78,7 @@ pub fn source(w: &mut Writer, volume: &Value) {
 
 fn projected(w: &mut Writer, volume: &Value) {
     w.field(2, "Type", "Projected (a volume that contains injected data from multiple sources)");
-    for source in items(&volume["projected"]["sources"]) {
+    for source in volume["projected"]["sources"].items() {
         if source["secret"].is_object() {
             w.field(2, "SecretName", string(&source["secret"]["name"]));
             w.field(2, "Optional", source["secret"]["optional"] == true);

@@ -3,7 +3,7 @@
 use json::Value;
 
 use super::pod::template;
-use super::writer::{Writer, controller, formatted, items, number, plain, selector, string, time, truth};
+use super::writer::{Writer, controller, formatted, number, plain, selector, string, time, truth};
 use super::{Context, conditions, head, listed, marks};
 use crate::age;
 use crate::failure::Failure;
@@ -50,7 +50,7 @@ async fn replica_sets(context: &Context<'_>, object: &Value) -> Result<(Vec<Valu
     let labels = selector(&object["spec"]["selector"]);
     let all = listed(context, known("apps", "v1", "replicasets", "ReplicaSet", true), &namespace, &labels, "").await?;
     let uid = &object["metadata"]["uid"];
-    let owned = |set: &Value| items(&set["metadata"]["ownerReferences"]).iter().any(|owner| owner["uid"] == *uid);
+    let owned = |set: &Value| set["metadata"]["ownerReferences"].items().iter().any(|owner| owner["uid"] == *uid);
     let (mut old, mut new) = (Vec::new(), Vec::new());
     let mut sets: Vec<Value> = all.into_iter().filter(owned).collect();
     sets.sort_by_key(|set| (string(&set["metadata"]["creationTimestamp"]), string(&set["metadata"]["name"])));
@@ -107,7 +107,8 @@ async fn pods_status(context: &Context<'_>, object: &Value, labels: &str) -> Res
     let pods = listed(context, known("", "v1", "pods", "Pod", true), &namespace, labels, "").await?;
     let uid = &object["metadata"]["uid"];
     let own = |pod: &&Value| {
-        items(&pod["metadata"]["ownerReferences"])
+        pod["metadata"]["ownerReferences"]
+            .items()
             .iter()
             .any(|owner| owner["controller"] == true && owner["uid"] == *uid)
     };
@@ -152,7 +153,7 @@ pub async fn stateful_set(context: &Context<'_>, w: &mut Writer, object: &Value)
     }
     w.field(0, "Pods Status", pods_status(context, object, &labels).await?);
     template(w, &spec["template"]);
-    let claims = items(&spec["volumeClaimTemplates"]);
+    let claims = spec["volumeClaimTemplates"].items();
     if claims.is_empty() {
         w.field(0, "Volume Claims", "<none>");
         return Ok(());
@@ -239,6 +240,6 @@ pub fn cron_job(w: &mut Writer, object: &Value) {
         last if last.is_empty() => w.field(0, "Last Schedule Time", "<unset>"),
         last => w.field(0, "Last Schedule Time", last),
     }
-    let active: Vec<String> = items(&status["active"]).iter().map(|job| string(&job["name"])).collect();
+    let active: Vec<String> = status["active"].items().iter().map(|job| string(&job["name"])).collect();
     w.field(0, "Active Jobs", if active.is_empty() { "<none>".to_owned() } else { active.join(", ") });
 }

@@ -110,7 +110,7 @@ fn pairs(map: Option<&Map>) -> Vec<(String, String)> {
 
 /// The string in a value; empty for other types.
 pub fn string(value: &Value) -> String {
-    value.as_str().unwrap_or_default().to_owned()
+    value.text().to_owned()
 }
 
 /// A value as text.
@@ -132,14 +132,9 @@ pub fn time(value: &Value) -> String {
     value.as_str().map(age::long).unwrap_or_default()
 }
 
-/// The items of a list; empty for other types.
-pub fn items(value: &Value) -> &[Value] {
-    value.as_array().map(Vec::as_slice).unwrap_or_default()
-}
-
 /// The strings of a list, joined with `separator`.
 pub fn joined(value: &Value, separator: &str) -> String {
-    items(value).iter().map(plain).collect::<Vec<_>>().join(separator)
+    value.items().iter().map(plain).collect::<Vec<_>>().join(separator)
 }
 
 /// A list in Go's format: `[a b]`.
@@ -166,6 +161,6 @@ pub fn truth(value: &Value) -> &'static str {
 
 /// The controller of an object: `ReplicaSet/web-1`.
 pub fn controller(object: &Value) -> Option<String> {
-    let owner = items(&object["metadata"]["ownerReferences"]).iter().find(|owner| owner["controller"] == true)?;
+    let owner = object["metadata"]["ownerReferences"].items().iter().find(|owner| owner["controller"] == true)?;
     Some(format!("{}/{}", string(&owner["kind"]), string(&owner["name"])))
 }

@@ -42,7 +42,7 @@ impl Layout {
         match table["columnDefinitions"].as_array() {
             Some(columns) => {
                 let shown = columns.iter().filter(|column| self.shows(column));
-                headers.extend(shown.map(|column| column["name"].as_str().unwrap_or_default().to_uppercase()));
+                headers.extend(shown.map(|column| column["name"].text().to_uppercase()));
             }
             None => headers.extend(["NAME".to_owned(), "AGE".to_owned()]),
         }
@@ -63,7 +63,7 @@ impl Layout {
             // For a server without Tables, only the columns of all objects.
             return crate::print::items(table).iter().map(|object| self.bare(object)).collect();
         };
-        let columns = table["columnDefinitions"].as_array().map(Vec::as_slice).unwrap_or_default();
+        let columns = table["columnDefinitions"].items();
         rows.iter().map(|row| self.row(row, columns)).collect()
     }
 
@@ -71,9 +71,9 @@ impl Layout {
         let metadata = &row["object"]["metadata"];
         let mut cells = Vec::new();
         if self.with_namespace {
-            cells.push(metadata["namespace"].as_str().unwrap_or_default().to_owned());
+            cells.push(metadata["namespace"].text().to_owned());
         }
-        let values = row["cells"].as_array().into_iter().flatten();
+        let values = row["cells"].items().iter();
         for (i, (value, column)) in values.zip(columns).enumerate() {
             if !self.shows(column) {
                 continue;
@@ -90,7 +90,7 @@ impl Layout {
 
     fn bare(&self, object: &Value) -> Vec<String> {
         let metadata = &object["metadata"];
-        let text = |field: &str| metadata[field].as_str().unwrap_or_default().to_owned();
+        let text = |field: &str| metadata[field].text().to_owned();
         let mut cells = Vec::new();
         if self.with_namespace {
             cells.push(text("namespace"));
@@ -103,15 +103,12 @@ impl Layout {
     }
 
     fn labels(&self, metadata: &Value, cells: &mut Vec<String>) {
-        let label = |key: &String| metadata["labels"][key].as_str().unwrap_or_default().to_owned();
+        let label = |key: &String| metadata["labels"][key].text().to_owned();
         cells.extend(self.label_columns.iter().map(label));
         if self.show_labels {
             let labels = metadata["labels"].as_object();
-            let mut pairs: Vec<String> = labels
-                .into_iter()
-                .flatten()
-                .map(|(key, value)| format!("{key}={}", value.as_str().unwrap_or_default()))
-                .collect();
+            let mut pairs: Vec<String> =
+                labels.into_iter().flatten().map(|(key, value)| format!("{key}={}", value.text())).collect();
             pairs.sort_unstable();
             cells.push(if pairs.is_empty() { "<none>".to_owned() } else { pairs.join(",") });
         }

@@ -57,7 +57,7 @@ pub async fn watch(cli: &Cli, format: &Format, wanted: &Wanted) -> Result<(), Fa
         Screen { cli, format, layout, writer: TableWriter::default(), headers: !cli.flags.bool("no-headers") };
     let version = match name.as_str() {
         // The watch continues after the list. A single object is sent again as the first event.
-        "" => first["metadata"]["resourceVersion"].as_str().unwrap_or_default().to_owned(),
+        "" => first["metadata"]["resourceVersion"].text().to_owned(),
         _ => "0".to_owned(),
     };
     if !cli.flags.bool("watch-only") {
@@ -74,7 +74,7 @@ pub async fn watch(cli: &Cli, format: &Format, wanted: &Wanted) -> Result<(), Fa
             return Err(Failure::Status(event["object"].clone()));
         }
         if !std::mem::take(&mut skip) {
-            screen.show(event["type"].as_str().unwrap_or_default(), &event["object"])?;
+            screen.show(event["type"].text(), &event["object"])?;
         }
     }
     if cli.flags.int("v") >= 5 && cli.flags.changed("request-timeout") {

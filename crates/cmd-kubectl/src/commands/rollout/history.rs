@@ -106,11 +106,11 @@ pub async fn revisions(cli: &Cli, info: &Info) -> Result<Vec<Revision>, Failure>
     let mut all = Vec::new();
     for one in of_list(&resource, found) {
         let metadata = &one.object["metadata"];
-        let mut owners = metadata["ownerReferences"].as_array().into_iter().flatten();
+        let mut owners = metadata["ownerReferences"].items().iter();
         if !owners.any(|owner| owner["uid"] == *uid) {
             continue;
         }
-        let annotation = |key: &str| metadata["annotations"][key].as_str().unwrap_or_default().to_owned();
+        let annotation = |key: &str| metadata["annotations"][key].text().to_owned();
         let (number, template) = match of_sets {
             true => {
                 let number = annotation("deployment.kubernetes.io/revision").parse().unwrap_or(0);

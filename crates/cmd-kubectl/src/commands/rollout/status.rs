@@ -94,7 +94,7 @@ fn observed(object: &Value) -> bool {
 
 fn deployment(object: &Value, revision: i64) -> Result<(String, bool), Failure> {
     let (spec, status) = (&object["spec"], &object["status"]);
-    let name = go_compat::quote(object["metadata"]["name"].as_str().unwrap_or_default());
+    let name = go_compat::quote(object["metadata"]["name"].text());
     if revision > 0 {
         let now = object["metadata"]["annotations"]["deployment.kubernetes.io/revision"].as_str().unwrap_or("0");
         if now != revision.to_string() {
@@ -105,7 +105,7 @@ fn deployment(object: &Value, revision: i64) -> Result<(String, bool), Failure> 
     if !observed(object) {
         return Ok(("Waiting for deployment spec update to be observed...\n".to_owned(), false));
     }
-    let conditions = status["conditions"].as_array().map(Vec::as_slice).unwrap_or_default();
+    let conditions = status["conditions"].items();
     let late = |one: &Value| one["type"] == "Progressing" && one["reason"] == "ProgressDeadlineExceeded";
     if conditions.iter().any(late) {
         return Err(Failure::plain(format!("deployment {name} exceeded its progress deadline")));
@@ -123,7 +123,7 @@ fn deployment(object: &Value, revision: i64) -> Result<(String, bool), Failure> 
 
 fn daemon_set(object: &Value) -> Result<(String, bool), Failure> {
     let status = &object["status"];
-    let name = go_compat::quote(object["metadata"]["name"].as_str().unwrap_or_default());
+    let name = go_compat::quote(object["metadata"]["name"].text());
     if object["spec"]["updateStrategy"]["type"] == "OnDelete" {
         return Err(Failure::plain("rollout status is only available for RollingUpdate strategy type"));
     }
@@ -161,7 +161,7 @@ fn stateful_set(object: &Value) -> Result<(String, bool), Failure> {
         }
         return Ok((format!("partitioned roll out complete: {updated} new pods have been updated...\n"), true));
     }
-    let revision = status["updateRevision"].as_str().unwrap_or_default();
+    let revision = status["updateRevision"].text();
     if status["updateRevision"] != status["currentRevision"] {
         let words = "waiting for statefulset rolling update to complete";
         return Ok((format!("{words} {updated} pods at revision {revision}...\n"), false));

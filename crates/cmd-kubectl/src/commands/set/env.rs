@@ -79,7 +79,7 @@ async fn env(cli: &Cli) -> Result<(), Failure> {
         for list in ["containers", "initContainers"] {
             let Some(containers) = spec.get_mut(list).and_then(Value::as_array_mut) else { continue };
             for container in containers.iter_mut().filter(|container| selects(&only, container)) {
-                let name = container["name"].as_str().unwrap_or_default().to_owned();
+                let name = container["name"].text().to_owned();
                 found = true;
                 if !cli.flags.bool("overwrite") {
                     taken = taken.or_else(|| set_before(container, &wanted));
@@ -87,7 +87,7 @@ async fn env(cli: &Cli) -> Result<(), Failure> {
                 apply(container, &wanted, &removed);
                 if lists {
                     cli.println(format_args!("# {} {}, container {name}", info.resource.kind, info.name));
-                    for one in container["env"].as_array().into_iter().flatten() {
+                    for one in container["env"].items() {
                         let shown =
                             if cli.flags.bool("resolve") { resolved(cli, &info, one).await } else { shown(one) };
                         cli.println(shown);
@@ -113,9 +113,9 @@ async fn env(cli: &Cli) -> Result<(), Failure> {
 fn set_before(container: &Value, wanted: &[Value]) -> Option<String> {
     let all = container["env"].as_array()?;
     let known = wanted.iter().find_map(|one| {
-        all.iter().find(|known| known["name"] == one["name"] && text(&known["value"]) != text(&one["value"]))
+        all.iter().find(|known| known["name"] == one["name"] && known["value"].text() != one["value"].text())
     })?;
-    Some(format!("'{}' already has a value ({})", text(&known["name"]), text(&known["value"])))
+    Some(format!("'{}' already has a value ({})", known["name"].text(), known["value"].text()))
 }
 
 fn apply(container: &mut Value, wanted: &[Value], removed: &[String]) {
@@ -136,18 +136,18 @@ fn apply(container: &mut Value, wanted: &[Value], removed: &[String]) {
 }
 
 fn shown(one: &Value) -> String {
-    let name = one["name"].as_str().unwrap_or_default();
+    let name = one["name"].text();
     let from = &one["valueFrom"];
     for (field, what) in [("configMapKeyRef", "configmap"), ("secretKeyRef", "secret")] {
         if from[field].is_object() {
-            let text = |part: &str| from[field][part].as_str().unwrap_or_default();
+            let text = |part: &str| from[field][part].text();
             return format!("# {name} from {what} {}, key {}", text("name"), text("key"));
         }
     }
     if from["fieldRef"].is_object() {
-        return format!("# {name} from field path {}", from["fieldRef"]["fieldPath"].as_str().unwrap_or_default());
+        return format!("# {name} from field path {}", from["fieldRef"]["fieldPath"].text());
     }
-    format!("{name}={}", one["value"].as_str().unwrap_or_default())
+    format!("{name}={}", one["value"].text())
 }
 
 /// A variable with its value, which can come from another object (`env.GetEnvVarRefValue`).
@@ -157,13 +157,13 @@ async fn resolved(cli: &Cli, info: &Info, one: &Value) -> String {
     let Some((field, plural)) = sources.into_iter().find(|(field, _)| from[*field].is_object()) else {
         return shown(one);
     };
-    let (name, key) = (text(&from[field]["name"]), text(&from[field]["key"]));
+    let (name, key) = (from[field]["name"].text(), from[field]["key"].text());
     let path = known("", "v1", plural, "", true).at(&info.namespace, name);
     let found = match cli.client().await {
         Ok(client) => client.get(&path).await,
         Err(failure) => Err(failure),
     };
-    let variable = text(&one["name"]);
+    let variable = one["name"].text();
     let value = match found {
         Err(failure) => return format!("# {variable} could not be resolved: {}", failure.text()),
         Ok(object) => object["data"][key].as_str().map(str::to_owned),
@@ -178,10 +178,6 @@ async fn resolved(cli: &Cli, info: &Info, one: &Value) -> String {
         Some(value) => format!("{variable}={value}"),
         None => format!("# {variable} could not be resolved: key {key} not found in {plural} {name}"),
     }
-}
-
-fn text(value: &Value) -> &str {
-    value.as_str().unwrap_or_default()
 }
 
 /// Creates variables from the keys of a ConfigMap or Secret.

@@ -54,7 +54,7 @@ fn all((infos, failures): (Vec<Info>, Vec<Failure>)) -> Result<Vec<Info>, Failur
 
 /// Whether a container is selected by name, where `*` stands for any text (`selectString`).
 fn selects(pattern: &str, container: &Value) -> bool {
-    let mut rest = container["name"].as_str().unwrap_or_default();
+    let mut rest = container["name"].text();
     let (first, parts) = pattern.split_once('*').map_or((pattern, None), |(first, parts)| (first, Some(parts)));
     let (true, Some(parts)) = (rest.starts_with(first), parts) else { return rest == pattern };
     rest = &rest[first.len()..];

@@ -46,7 +46,7 @@ async fn selector(cli: &Cli) -> Result<(), Failure> {
     };
     let selector = kube_api::selector::to_object(expression).map_err(Failure::plain)?;
     let (infos, mut failures) = chosen(cli, names).await?;
-    let others: Vec<String> = selector["matchExpressions"].as_array().into_iter().flatten().map(shown).collect();
+    let others: Vec<String> = selector["matchExpressions"].items().iter().map(shown).collect();
     let mut changed = Vec::new();
     for info in infos {
         if info.resource.kind != "Service" {
@@ -71,8 +71,8 @@ async fn selector(cli: &Cli) -> Result<(), Failure> {
 
 /// A requirement of a selector as Go prints it: `{tier In [front back]}`.
 fn shown(expression: &Value) -> String {
-    let text = |field: &str| expression[field].as_str().unwrap_or_default();
-    let values: Vec<&str> = expression["values"].as_array().into_iter().flatten().filter_map(Value::as_str).collect();
+    let text = |field: &str| expression[field].text();
+    let values: Vec<&str> = expression["values"].texts().collect();
     format!("{{{} {} [{}]}}", text("key"), text("operator"), values.join(" "))
 }
 

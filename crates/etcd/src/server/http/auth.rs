@@ -100,14 +100,14 @@ pub(super) fn unauthorized() -> HttpResponse {
 }
 
 fn texts(json: &Value) -> Vec<String> {
-    json.as_array().into_iter().flatten().filter_map(|item| item.as_str().map(str::to_owned)).collect()
+    json.items().iter().filter_map(|item| item.as_str().map(str::to_owned)).collect()
 }
 
 fn put_user(json: &Value, name: &str, salt: u64) -> Result<AuthChange, &'static str> {
-    if json["user"].as_str().unwrap_or_default() != name {
+    if json["user"].text() != name {
         return Err("User JSON name does not match the name in the URL");
     }
-    let password = match json["password"].as_str().unwrap_or_default() {
+    let password = match json["password"].text() {
         "" => String::new(),
         password => hash_password(password, salt),
     };
@@ -125,7 +125,7 @@ fn permissions(json: &Value) -> Permissions {
 }
 
 fn put_role(json: &Value, name: &str) -> Result<AuthChange, &'static str> {
-    if json["role"].as_str().unwrap_or_default() != name {
+    if json["role"].text() != name {
         return Err("Role JSON name does not match the name in the URL");
     }
     let (own, grant, revoke) =

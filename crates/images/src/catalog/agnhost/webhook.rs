@@ -53,7 +53,7 @@ fn decide(path: &str, object: &Value) -> Option<Value> {
             _ => patch(vec![add("/metadata/labels", json!({ "added-label": "yes" }))]),
         },
         "/pods" => {
-            let mut containers = object["spec"]["containers"].as_array().into_iter().flatten();
+            let mut containers = object["spec"]["containers"].items().iter();
             let is_unwanted =
                 |container: &Value| container["name"].as_str().is_some_and(|name| name.contains(UNWANTED));
             let label = if labels[MARK] == UNWANTED { "the pod contains unwanted label; " } else { "" };
@@ -81,8 +81,8 @@ fn decide(path: &str, object: &Value) -> Option<Value> {
 
 /// The response to the request of a ConversionReview.
 fn convert_all(request: &Value) -> Value {
-    let version = request["desiredAPIVersion"].as_str().unwrap_or_default();
-    let objects = request["objects"].as_array().into_iter().flatten();
+    let version = request["desiredAPIVersion"].text();
+    let objects = request["objects"].items().iter();
     match objects.map(|object| convert(object.clone(), version)).collect::<Result<Vec<_>, _>>() {
         Ok(objects) => json!({ "convertedObjects": objects, "result": { "metadata": {}, "status": "Success" } }),
         Err(why) => {
@@ -97,7 +97,7 @@ fn convert(mut object: Value, to: &str) -> Result<Value, String> {
     const NEW: &str = "stable.example.com/v2";
     let from = std::mem::replace(&mut object["apiVersion"], to.into());
     let mut take = |field: &str| Some(object.make_object().remove(field)?.as_str()?.to_owned());
-    match (from.as_str().unwrap_or_default(), to) {
+    match (from.text(), to) {
         (OLD, NEW) => {
             if let Some(both) = take("hostPort") {
                 let parts = both.split_once(':').filter(|(_, port)| !port.contains(':'));

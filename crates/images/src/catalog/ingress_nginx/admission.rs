@@ -29,7 +29,7 @@ pub(super) fn answer(context: &Context, request: &HttpRequest, known: &[Object])
 /// The hosts and paths of an Ingress.
 fn locations(ingress: &Object) -> impl Iterator<Item = (&str, &str)> {
     ingress.list("/spec/rules").iter().flat_map(|rule| {
-        let paths = rule["http"]["paths"].as_array().into_iter().flatten();
+        let paths = rule["http"]["paths"].items().iter();
         paths.map(|path| (rule["host"].as_str().unwrap_or("_"), path["path"].as_str().unwrap_or("/")))
     })
 }

@@ -100,8 +100,7 @@ fn ignored(ingress: &Object) -> Problem {
 fn problems(ingress: &Object, services: &[Object], slices: &[Object], secrets: &[Object]) -> Vec<Problem> {
     let namespace = ingress.namespace();
     let exists = |all: &[Object], name: &str| all.iter().any(|one| one.namespace() == namespace && one.name() == name);
-    let paths =
-        ingress.list("/spec/rules").iter().flat_map(|rule| rule["http"]["paths"].as_array().into_iter().flatten());
+    let paths = ingress.list("/spec/rules").iter().flat_map(|rule| rule["http"]["paths"].items());
     let mut found = Vec::new();
     for name in paths.filter_map(|path| path["backend"]["service"]["name"].as_str()) {
         let key = format!("{namespace}/{name}");

@@ -118,7 +118,7 @@ fn find<'a>(objects: &'a [Object], namespace: &str, name: &str) -> Option<&'a Ob
 
 /// Whether a name in a certificate matches a host.
 fn fits(name: &Value, host: &str) -> bool {
-    let name = name.as_str().unwrap_or_default();
+    let name = name.text();
     name == host
         || name.strip_prefix('*').is_some_and(|end| host.split_once('.').is_some_and(|(_, rest)| end[1..] == *rest))
 }
@@ -142,7 +142,7 @@ struct Location<'a> {
 
 impl Proxy {
     fn of(config: &Value) -> Self {
-        let objects = |field: &str| config[field].as_array().into_iter().flatten().cloned().map(Object::from).collect();
+        let objects = |field: &str| config[field].items().iter().cloned().map(Object::from).collect();
         let [ingresses, services, slices, secrets] = ["ingresses", "services", "slices", "secrets"].map(objects);
         let default = config["default"].as_str().and_then(|service| service.split_once('/'));
         let default = default.map(|(namespace, name)| (namespace.to_owned(), name.to_owned()));
@@ -168,13 +168,9 @@ impl Proxy {
         let rules = |wanted: &str| {
             let mut found = Vec::new();
             for ingress in self.ingresses.iter().filter(|ingress| self.notes(ingress).is("canary") == of_canaries) {
-                for rule in ingress
-                    .list("/spec/rules")
-                    .iter()
-                    .filter(|rule| rule["host"].as_str().unwrap_or_default() == wanted)
-                {
-                    for path in rule["http"]["paths"].as_array().into_iter().flatten() {
-                        let text = |field: &str| path[field].as_str().unwrap_or_default();
+                for rule in ingress.list("/spec/rules").iter().filter(|rule| rule["host"].text() == wanted) {
+                    for path in rule["http"]["paths"].items() {
+                        let text = |field: &str| path[field].text();
                         let place = if text("path").is_empty() { "/" } else { text("path") };
                         found.push(Location {
                             ingress,
@@ -185,8 +181,7 @@ impl Proxy {
                     }
                 }
                 let default = ingress.pointer("/spec/defaultBackend");
-                let has_rule =
-                    ingress.list("/spec/rules").iter().any(|rule| rule["host"].as_str().unwrap_or_default() == wanted);
+                let has_rule = ingress.list("/spec/rules").iter().any(|rule| rule["host"].text() == wanted);
                 if let Some(backend) =
                     default.filter(|_| has_rule || wanted.is_empty() && ingress.list("/spec/rules").is_empty())
                 {
@@ -206,7 +201,7 @@ impl Proxy {
     /// untrusted default one.
     fn certificate_header(&self, request: &HttpRequest) -> Option<(String, String)> {
         let host = request.header(SECURED)?;
-        let is_for = |entry: &&Value| entry["hosts"].as_array().into_iter().flatten().any(|name| fits(name, host));
+        let is_for = |entry: &&Value| entry["hosts"].items().iter().any(|name| fits(name, host));
         let found = self.ingresses.iter().find_map(|ingress| {
             let name = ingress.list("/spec/tls").iter().find(is_for)?["secretName"].as_str()?;
             let secret = find(&self.secrets, ingress.namespace(), name)?;
@@ -245,8 +240,7 @@ impl Proxy {
             context.net.log(&format!("{before}{why}{after}"));
             own(page(status))
         };
-        let mut tls =
-            location.ingress.list("/spec/tls").iter().flat_map(|entry| entry["hosts"].as_array().into_iter().flatten());
+        let mut tls = location.ingress.list("/spec/tls").iter().flat_map(|entry| entry["hosts"].items());
         let is_secured = tls.any(|known| fits(known, &host)) && notes.setting("ssl-redirect") != Some("false");
         if context.port == 80 && (is_secured || notes.setting("force-ssl-redirect") == Some("true")) {
             return own(page(308).with("Location", format!("https://{host}{}", request.target)));
@@ -301,7 +295,7 @@ impl Proxy {
 
     fn endpoints_of(&self, location: &Location) -> Vec<(String, u16)> {
         let service = &location.backend["service"];
-        self.endpoints(location.ingress.namespace(), service["name"].as_str().unwrap_or_default(), &service["port"])
+        self.endpoints(location.ingress.namespace(), service["name"].text(), &service["port"])
     }
 
     /// The ready endpoints of a Service port.
@@ -312,12 +306,12 @@ impl Proxy {
             number => candidate["port"] == *number,
         };
         let Some(wanted) = service.list("/spec/ports").iter().find(is_it) else { return Vec::new() };
-        let wanted = wanted["name"].as_str().unwrap_or_default();
+        let wanted = wanted["name"].text();
         let slices = self.slices.iter().filter(|slice| slice.namespace() == namespace);
         let slices = slices.filter(|slice| slice.label("kubernetes.io/service-name") == Some(name));
         let mut all = Vec::new();
         for slice in slices {
-            let port = slice.list("/ports").iter().find(|port| port["name"].as_str().unwrap_or_default() == wanted);
+            let port = slice.list("/ports").iter().find(|port| port["name"].text() == wanted);
             let Some(port) = port.and_then(|port| u16::try_from(port["port"].as_u64()?).ok()) else { continue };
             let ready = slice.list("/endpoints").iter().filter(|endpoint| endpoint["conditions"]["ready"] != false);
             all.extend(ready.filter_map(|endpoint| Some((endpoint["addresses"][0].as_str()?.to_owned(), port))));
@@ -354,7 +348,7 @@ impl Location<'_> {
         let service = &self.backend["service"];
         let port =
             service["port"]["name"].as_str().map_or_else(|| service["port"]["number"].to_string(), str::to_owned);
-        format!("{}-{}-{port}", self.ingress.namespace(), service["name"].as_str().unwrap_or_default())
+        format!("{}-{}-{port}", self.ingress.namespace(), service["name"].text())
     }
 
     /// Ranks the match with a path; `None` if it does not match. Exact matches precede prefixes, and longer prefixes

@@ -74,14 +74,14 @@ impl Data {
     pub(super) fn load(disk: &Disk) -> Self {
         let content = disk.files.read(&disk.table(disk.system, "users")).unwrap_or_default();
         let content: Json = json::from_slice(&content).unwrap_or_default();
-        let text = |value: &Json| value.as_str().unwrap_or_default().to_owned();
+        let text = |value: &Json| value.text().to_owned();
         let user = |user: &Json| User {
             name: text(&user["name"]),
             host: text(&user["host"]),
             password: text(&user["password"]),
-            grants: user["grants"].as_array().into_iter().flatten().map(text).collect(),
+            grants: user["grants"].items().iter().map(text).collect(),
         };
-        let users = content.as_array().into_iter().flatten().map(user).collect();
+        let users = content.items().iter().map(user).collect();
         let found = disk.files.list(&disk.root).unwrap_or_default().into_iter();
         let databases = found.filter(|(_, meta)| meta.kind == shell::Kind::Dir).map(|(name, _)| name);
         let databases = databases.filter(|name| !OWN.contains(&name.as_str()) && !name.starts_with(['.', '#']));
@@ -130,7 +130,7 @@ impl Table {
             default: text(&column["default"]),
             counts: column["counts"] == true,
         };
-        let row = |row: &Json| row.as_array().into_iter().flatten().map(text).collect();
+        let row = |row: &Json| row.items().iter().map(text).collect();
         Some(Self {
             columns: content["columns"].as_array()?.iter().map(column).collect(),
             rows: content["rows"].as_array()?.iter().map(row).collect(),

@@ -35,8 +35,7 @@ const RELEASE: &str = "v3.31.2";
 
 /// The path for creating an object.
 fn place(object: &Value) -> String {
-    let (version, kind) =
-        (object["apiVersion"].as_str().unwrap_or_default(), object["kind"].as_str().unwrap_or_default());
+    let (version, kind) = (object["apiVersion"].text(), object["kind"].text());
     let base = if version.contains('/') { "apis" } else { "api" };
     let namespace = object["metadata"]["namespace"].as_str();
     let namespace = namespace.map_or(String::new(), |namespace| format!("namespaces/{namespace}/"));

@@ -68,7 +68,7 @@ fn older(scaler: &mut Value) {
             let resource = &metric["resource"];
             resource[of]["averageUtilization"].as_i64().filter(|_| resource["name"] == "cpu")
         };
-        if let Some(share) = metrics.as_array().into_iter().flatten().find_map(share) {
+        if let Some(share) = metrics.items().iter().find_map(share) {
             fields.insert(field, share.into());
         }
     }

@@ -118,7 +118,7 @@ fn write(query: &Query, kind: &'static str, faults: &mut Faults) -> &'static str
 
 /// Checks the list of stages that a dry run skips.
 pub(super) fn dry_run(stages: Value, faults: &mut Faults) {
-    if stages.as_array().into_iter().flatten().any(|stage| stage != "All") {
+    if stages.items().iter().any(|stage| stage != "All") {
         faults.unsupported_shown("dryRun", stages, &["\"All\"".into()]);
     }
 }

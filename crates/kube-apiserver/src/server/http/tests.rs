@@ -246,7 +246,7 @@ fn access_reviews_follow_role_bindings_and_roles_cannot_escalate_permissions() {
         "subjects": [{ "kind": "User", "name": "jane" }] });
     ask(world, bindings, &[], granting);
     let refused = ask(world, "POST /apis/rbac.authorization.k8s.io/v1/namespaces/default/roles", &[JANE], role).json();
-    let message = refused["message"].as_str().unwrap_or_default();
+    let message = refused["message"].text();
     assert!(
         message
             .ends_with("permissions not currently held:\n{APIGroups:[\"\"], Resources:[\"nodes\"], Verbs:[\"get\"]}"),
@@ -569,12 +569,7 @@ fn list_with_a_limit_is_returned_in_pages() {
     let world = &mut World::new();
     let first = ask(world, "GET /api/v1/namespaces?limit=3", &[], Value::Null).json();
     let names = |list: &Value| -> Vec<String> {
-        list["items"]
-            .as_array()
-            .into_iter()
-            .flatten()
-            .map(|item| item["metadata"]["name"].as_str().unwrap_or_default().to_owned())
-            .collect()
+        list["items"].items().iter().map(|item| item["metadata"]["name"].text().to_owned()).collect()
     };
     assert_eq!(names(&first), ["default", "kube-node-lease", "kube-public"]);
     assert_eq!(first["metadata"]["remainingItemCount"], 1);

@@ -89,7 +89,7 @@ impl Engine {
                     created: self.now(),
                 },
             ));
-            let names = one["RepoTags"].as_array().into_iter().flatten().filter_map(text).collect();
+            let names = one["RepoTags"].items().iter().filter_map(text).collect();
             let id = name.trim_end_matches(".json").to_owned();
             images.push(Image {
                 id,
@@ -129,18 +129,16 @@ pub(super) fn config_json(config: &Config) -> Value {
 }
 
 fn config_of(value: &Value) -> Config {
-    let texts = |value: &Value| {
-        value.as_array().into_iter().flatten().filter_map(Value::as_str).map(str::to_owned).collect::<Vec<_>>()
-    };
+    let texts = |value: &Value| value.texts().map(str::to_owned).collect::<Vec<_>>();
     let pair = |text: String| text.split_once('=').map(|(name, value)| (name.to_owned(), value.to_owned()));
     let port = |(name, _): (&json::Key, &Value)| name.split('/').next()?.parse().ok();
-    let label = |(name, value): (&json::Key, &Value)| (name.to_string(), value.as_str().unwrap_or_default().to_owned());
+    let label = |(name, value): (&json::Key, &Value)| (name.to_string(), value.text().to_owned());
     Config {
         entry: texts(&value["Entrypoint"]),
         command: texts(&value["Cmd"]),
         env: texts(&value["Env"]).into_iter().filter_map(pair).collect(),
-        cwd: value["WorkingDir"].as_str().unwrap_or_default().to_owned(),
-        user: value["User"].as_str().unwrap_or_default().to_owned(),
+        cwd: value["WorkingDir"].text().to_owned(),
+        user: value["User"].text().to_owned(),
         ports: value["ExposedPorts"].as_object().into_iter().flatten().filter_map(port).collect(),
         labels: value["Labels"].as_object().into_iter().flatten().map(label).collect(),
     }

@@ -62,7 +62,7 @@ pub(super) async fn list(engine: &Engine, process: &Process, options: Options) -
                 "Created": format!("{} ago", span(engine.now() - image.created)), "Size": image::size(image.size()) }));
         }
     }
-    let cell = |row: &Value, name: &str| row[name].as_str().unwrap_or_default().to_owned();
+    let cell = |row: &Value, name: &str| row[name].text().to_owned();
     let text: String = if options.has("-q --quiet") {
         rows.iter().map(|row| cell(row, "ID") + "\n").collect()
     } else if let Some(format) = options.value("--format") {

@@ -339,7 +339,7 @@ pub(super) async fn list(engine: &Engine, process: &Process, options: Options) -
             "Status": status, "State": status.to_lowercase().split(' ').next(), "Ports": ports.join(", "), "Names": record.name }));
     }
     rows.extend(super::nodes::rows(process, options.has("--no-trunc")));
-    let cell = |row: &Value, name: &str| row[name].as_str().unwrap_or_default().to_owned();
+    let cell = |row: &Value, name: &str| row[name].text().to_owned();
     let text: String = if options.has("-q --quiet") {
         rows.iter().map(|row| cell(row, "ID") + "\n").collect()
     } else if let Some(format) = options.value("--format") {

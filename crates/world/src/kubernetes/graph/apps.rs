@@ -1,6 +1,6 @@
 //! Services with the pods that they select, and the applications that these connections form.
 
-use super::super::{objects::text, traffic};
+use super::super::traffic;
 use super::cards::{self, copy_id, flag};
 use super::space::{Builder, is_standard};
 use super::stock::Stored;
@@ -91,7 +91,7 @@ impl<'a> Builder<'a> {
         let is_ready = |endpoint: &Value| endpoint["conditions"]["ready"] != false;
         let listed = || slices.iter().flat_map(|slice| slice.object.list("/endpoints"));
         let endpoints: BTreeMap<&str, bool> =
-            listed().map(|one| (text(one, "/targetRef/name"), is_ready(one))).collect();
+            listed().map(|one| (one["targetRef"]["name"].text(), is_ready(one))).collect();
         let has_selector = chosen.as_object().is_some_and(|pairs| !pairs.is_empty());
         let fits = |labels: Option<&json::Map>| has_selector && selector::matches(chosen, labels);
         let (mut leads_to, mut lines, mut served) = (Vec::new(), BTreeMap::new(), None);

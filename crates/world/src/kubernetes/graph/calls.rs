@@ -1,10 +1,8 @@
 //! The Services that a workload names in its variables, arguments and mounted ConfigMaps, or that its image needs.
 
-use super::super::objects::text;
 use super::apps::Members;
 use super::cards::{self, copy_id, flag};
 use super::space::{Builder, is_standard};
-use super::uses::items;
 use super::workloads::Made;
 use crate::cluster::Cluster;
 use container_api::addresses::{self, Address};
@@ -36,7 +34,7 @@ impl<'a> Builder<'a> {
         let Some(spec) = spec.filter(|spec| spec["hostNetwork"] != true && spec["hostAliases"].is_null()) else {
             return;
         };
-        let containers = || items(spec, "containers").iter().chain(items(spec, "initContainers"));
+        let containers = || spec["containers"].items().iter().chain(spec["initContainers"].items());
         let lines: Vec<String> = containers().map(command_line).filter(|line| line.len() <= TEXT_MAX).collect();
         let mut found = Vec::new();
         let (stock, newest) = (self.stock, made.pods.iter().max_by_key(|pod| pod.created).map(|pod| pod.object.uid()));
@@ -48,7 +46,7 @@ impl<'a> Builder<'a> {
         for (name, value) in containers().flat_map(|container| self.variables(container)) {
             found.extend(addresses::in_variable(name, value).into_iter().map(|address| (name, address)));
         }
-        let files = items(spec, "volumes").iter().flat_map(|volume| self.data(&volume["configMap"]));
+        let files = spec["volumes"].items().iter().flat_map(|volume| self.data(&volume["configMap"]));
         let mut texts: Vec<(&str, &str)> = files.collect();
         texts.extend(lines.iter().map(|line| ("the command", line.as_str())));
         for (source, text) in texts {
@@ -116,9 +114,9 @@ impl<'a> Builder<'a> {
     /// The variables of a container, except for those from Secrets.
     fn variables(&self, container: &'a Value) -> Vec<(&'a str, &'a str)> {
         let mut all: Vec<_> =
-            items(container, "envFrom").iter().flat_map(|source| self.data(&source["configMapRef"])).collect();
-        for variable in items(container, "env") {
-            let (name, source) = (text(variable, "/name"), &variable["valueFrom"]["configMapKeyRef"]);
+            container["envFrom"].items().iter().flat_map(|source| self.data(&source["configMapRef"])).collect();
+        for variable in container["env"].items() {
+            let (name, source) = (variable.at("/name").text(), &variable["valueFrom"]["configMapKeyRef"]);
             let referred = || Some(self.data(source).into_iter().find(|(key, _)| source["key"] == *key)?.1);
             let value = variable["value"].as_str().or_else(referred).filter(|value| value.len() <= TEXT_MAX);
             all.retain(|(earlier, _)| *earlier != name);
@@ -138,6 +136,6 @@ impl<'a> Builder<'a> {
 }
 
 fn command_line(container: &Value) -> String {
-    let words = items(container, "command").iter().chain(items(container, "args"));
+    let words = container["command"].items().iter().chain(container["args"].items());
     words.filter_map(Value::as_str).collect::<Vec<_>>().join(" ")
 }

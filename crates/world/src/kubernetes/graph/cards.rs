@@ -1,6 +1,6 @@
 //! Summarizes an object on a card.
 
-use super::super::objects::{pod_state, stand_ins, text};
+use super::super::objects::{pod_state, stand_ins};
 use super::stock::Stored;
 use fnv1a::Fnv64;
 use json::Value;
@@ -80,7 +80,7 @@ pub(super) fn of(stored: &Stored) -> Card {
             card.lines = first(words(&object["spec"]["hostnames"]).into_iter().map(String::from));
             let conditions = object.list("/status/parents").iter().filter_map(|one| one["conditions"].as_array());
             if let Some(unmet) = conditions.flatten().find(|condition| condition["status"] == "False") {
-                flag(&mut card, Health::Bad, text(unmet, "/message"));
+                flag(&mut card, Health::Bad, unmet.at("/message").text());
             }
         }
         "NetworkPolicy" => card.lines = policy(object),
@@ -117,7 +117,7 @@ pub(super) fn plain(value: &Value) -> String {
 }
 
 fn words(list: &Value) -> Vec<&str> {
-    list.as_array().into_iter().flatten().filter_map(Value::as_str).collect()
+    list.texts().collect()
 }
 
 /// The first lines, and the number of the others.
@@ -139,7 +139,7 @@ fn conditions(card: &mut Card, object: &Object) {
     let with =
         |status| ["Accepted", "Programmed", "Ready"].into_iter().find_map(|kind| condition(object, kind, status));
     match (with("False").or_else(|| with("Unknown")), with("True")) {
-        (Some(unmet), _) => flag(card, Health::Bad, text(unmet, "/message")),
+        (Some(unmet), _) => flag(card, Health::Bad, unmet.at("/message").text()),
         (None, Some(_)) => card.health = Health::Good,
         (None, None) => {}
     }
@@ -165,7 +165,7 @@ fn pod(card: &mut Card, pod: &Object) {
 /// The images of a workload's template, without their registries.
 pub(super) fn images(workload: &Object) -> String {
     let containers = workload.list("/spec/template/spec/containers").iter();
-    containers.filter_map(|one| text(one, "/image").rsplit('/').next()).collect::<Vec<_>>().join(", ")
+    containers.filter_map(|one| one.at("/image").text().rsplit('/').next()).collect::<Vec<_>>().join(", ")
 }
 
 fn replicas(card: &mut Card, workload: &Object, ready: i64, desired: i64) {
@@ -180,7 +180,7 @@ fn replicas(card: &mut Card, workload: &Object, ready: i64, desired: i64) {
         format!("{ready} of {desired} ready")
     });
     if let Some(failure) = condition(workload, "ReplicaFailure", "True") {
-        flag(card, Health::Bad, text(failure, "/message"));
+        flag(card, Health::Bad, failure.at("/message").text());
     } else if condition(workload, "Progressing", "False").is_some() {
         flag(card, Health::Bad, "The rollout has exceeded its deadline");
     }
@@ -191,7 +191,7 @@ fn job(card: &mut Card, job: &Object) {
     card.lines.push(format!("{done} of {desired} completed"));
     card.health = if condition(job, "Complete", "True").is_some() { Health::Idle } else { Health::Busy };
     if let Some(failure) = condition(job, "Failed", "True") {
-        flag(card, Health::Bad, text(failure, "/message"));
+        flag(card, Health::Bad, failure.at("/message").text());
     }
 }
 
@@ -209,8 +209,8 @@ fn service(card: &mut Card, service: &Object) {
 }
 
 fn ingress_rule(rule: &Value) -> Vec<String> {
-    let line = |path: &Value| format!("{}{}", rule["host"].as_str().unwrap_or("*"), text(path, "/path"));
-    rule["http"]["paths"].as_array().into_iter().flatten().map(line).collect()
+    let line = |path: &Value| format!("{}{}", rule["host"].as_str().unwrap_or("*"), path.at("/path").text());
+    rule["http"]["paths"].items().iter().map(line).collect()
 }
 
 fn role_rule(rule: &Value) -> String {
@@ -236,10 +236,10 @@ fn role_rule(rule: &Value) -> String {
 /// The users, groups and ServiceAccounts that a binding names.
 pub(super) fn subjects(binding: &Stored) -> Vec<Subject> {
     let subject = |one: &Value| {
-        let kind = text(one, "/kind");
+        let kind = one.at("/kind").text();
         let namespace =
             if kind == "ServiceAccount" { one["namespace"].as_str().unwrap_or(&binding.subject.namespace) } else { "" };
-        Subject { kind: kind.into(), namespace: namespace.into(), name: text(one, "/name").into() }
+        Subject { kind: kind.into(), namespace: namespace.into(), name: one.at("/name").text().into() }
     };
     binding.object.list("/subjects").iter().map(subject).collect()
 }
@@ -263,7 +263,7 @@ fn policy(policy: &Object) -> Vec<String> {
         }
     };
     let rule = |rule: &Value, peers: &str| {
-        let all = |field: &str| rule[field].as_array().into_iter().flatten();
+        let all = |field: &str| rule[field].items().iter();
         let peers: Vec<String> = all(peers).map(peer).collect();
         let port = |port: &Value| match (port.get("port"), port.get("endPort")) {
             (Some(first), Some(last)) => format!("{first}–{last}"),
@@ -315,7 +315,7 @@ fn autoscaler(card: &mut Card, scaler: &Object) {
     card.lines.push(format!("keeps {least} to {most} pods"));
     if let Some(unmet) = ["AbleToScale", "ScalingActive"].into_iter().find_map(|kind| condition(scaler, kind, "False"))
     {
-        let words = match text(unmet, "/reason") {
+        let words = match unmet.at("/reason").text() {
             "FailedGetResourceMetric" | "FailedGetContainerResourceMetric" => "It gets no metrics",
             "FailedGetScale" => "It cannot read its workload",
             "ScalingDisabled" => "It does not scale up from zero",

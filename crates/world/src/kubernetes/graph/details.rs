@@ -1,6 +1,6 @@
 //! The details of the selected object.
 
-use super::super::objects::{self, object, text};
+use super::super::objects::{self, object};
 use super::super::registry::stored;
 use super::cards;
 use super::stock::{Stock, Stored};
@@ -38,7 +38,7 @@ pub(super) fn of(stock: &Stock, cluster: &Cluster, subject: &Subject) -> Option<
 fn facts(stored: &Stored) -> Vec<Fact> {
     let (card, object) = (cards::of(stored), &stored.object);
     let fact = |name: &str, value: String| Fact { name: name.into(), value };
-    let owner = object.controller().map(|owner| format!("{} {}", text(owner, "/kind"), text(owner, "/name")));
+    let owner = object.controller().map(|owner| format!("{} {}", owner.at("/kind").text(), owner.at("/name").text()));
     let mut all = vec![
         fact("Summary", card.lines.join(" · ")),
         fact("Images", cards::images(object)),
@@ -47,9 +47,9 @@ fn facts(stored: &Stored) -> Vec<Fact> {
         fact("Labels", selector::show_labels(&object["metadata"]["labels"])),
     ];
     for condition in object.list("/status/conditions") {
-        let parts = ["/status", "/reason", "/message"].map(|field| text(condition, field));
+        let parts = ["/status", "/reason", "/message"].map(|field| condition.at(field).text());
         let parts: Vec<&str> = parts.into_iter().filter(|part| !part.is_empty()).collect();
-        all.push(fact(text(condition, "/type"), parts.join(" · ")));
+        all.push(fact(condition.at("/type").text(), parts.join(" · ")));
     }
     all.extend(ledger::of_object(object).into_iter().map(|notice| fact("Not simulated", notice)));
     all.retain(|fact| !matches!(fact.value.as_str(), "" | "<none>"));

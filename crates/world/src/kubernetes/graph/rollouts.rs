@@ -1,7 +1,7 @@
 //! The course of a Deployment's latest rollout, from the versions of its ReplicaSets in etcd. A good rollout is over in
 //! seconds, so the view keeps its steps.
 
-use super::super::objects::{object, text};
+use super::super::objects::object;
 use super::stock::{Stock, Stored};
 use super::workloads::revision_of;
 use etcd::store::Store;
@@ -38,7 +38,7 @@ impl Rollouts {
                 |owner: &&Stored| owner.object.number("/spec/replicas").is_some_and(|count| count <= REPLICAS_MAX);
             let Some(owner) = owner.filter(is_small) else { continue };
             let mut sets = stock.of("ReplicaSet", &owner.subject.namespace);
-            sets.retain(|set| set.object.controller().is_some_and(|one| text(one, "/uid") == owner.object.uid()));
+            sets.retain(|set| set.object.controller().is_some_and(|one| one.at("/uid").text() == owner.object.uid()));
             let Some(changed) = sets.iter().map(|set| set.revision).max() else { continue };
             let state = (changed, store.compact_revision());
             let kept = known.remove(&workload.id).filter(|(read, _)| *read == state).map(|(_, steps)| steps);

@@ -1,6 +1,5 @@
 //! Ingresses and the routes of Gateways, with the Services that they lead to.
 
-use super::super::objects::text;
 use super::apps::Members;
 use super::cards::{self, copy_id, flag, plain};
 use super::space::Builder;
@@ -28,28 +27,24 @@ struct Target<'a> {
     hosts: Vec<String>,
 }
 
-fn items(value: &Value) -> &[Value] {
-    value.as_array().map_or(&[], Vec::as_slice)
-}
-
 fn targets(route: &Stored) -> Vec<Target<'_>> {
     let (spec, namespace) = (&route.object["spec"], route.subject.namespace.as_str());
     let mut all = Vec::new();
     if route.subject.kind == "Ingress" {
-        let paths = items(&spec["rules"]).iter().flat_map(|rule| {
-            items(&rule["http"]["paths"]).iter().map(|path| (&path["backend"]["service"], rule["host"].as_str()))
+        let paths = spec["rules"].items().iter().flat_map(|rule| {
+            rule["http"]["paths"].items().iter().map(|path| (&path["backend"]["service"], rule["host"].as_str()))
         });
         for (service, host) in paths.chain([(&spec["defaultBackend"]["service"], None)]) {
             let port = service["port"].get("number").unwrap_or(&service["port"]["name"]);
             let hosts = host.into_iter().map(String::from).collect();
-            all.push(Target { namespace, name: text(service, "/name"), port, hosts });
+            all.push(Target { namespace, name: service.at("/name").text(), port, hosts });
         }
     } else {
-        let backends = items(&spec["rules"]).iter().flat_map(|rule| items(&rule["backendRefs"]));
-        for backend in backends.filter(|backend| matches!(text(backend, "/kind"), "" | "Service")) {
+        let backends = spec["rules"].items().iter().flat_map(|rule| rule["backendRefs"].items());
+        for backend in backends.filter(|backend| matches!(backend.at("/kind").text(), "" | "Service")) {
             let namespace = backend["namespace"].as_str().unwrap_or(namespace);
-            let hosts = items(&spec["hostnames"]).iter().map(plain).collect();
-            all.push(Target { namespace, name: text(backend, "/name"), port: &backend["port"], hosts });
+            let hosts = spec["hostnames"].items().iter().map(plain).collect();
+            all.push(Target { namespace, name: backend.at("/name").text(), port: &backend["port"], hosts });
         }
     }
     all.retain(|target| !target.name.is_empty());
@@ -124,9 +119,10 @@ impl Builder<'_> {
 /// The Gateways of a route, and the Secrets with the certificates of an Ingress.
 fn parents(route: &Stored) -> Vec<(&'static str, &str, &str)> {
     let (spec, namespace) = (&route.object["spec"], route.subject.namespace.as_str());
-    let gateways = items(&spec["parentRefs"]).iter().filter(|one| matches!(text(one, "/kind"), "" | "Gateway"));
-    let gateways = gateways.map(|one| ("Gateway", one["namespace"].as_str().unwrap_or(namespace), text(one, "/name")));
-    let secrets = items(&spec["tls"]).iter().filter_map(|tls| Some(("Secret", namespace, tls["secretName"].as_str()?)));
+    let gateways = spec["parentRefs"].items().iter().filter(|one| matches!(one.at("/kind").text(), "" | "Gateway"));
+    let gateways =
+        gateways.map(|one| ("Gateway", one["namespace"].as_str().unwrap_or(namespace), one.at("/name").text()));
+    let secrets = spec["tls"].items().iter().filter_map(|tls| Some(("Secret", namespace, tls["secretName"].as_str()?)));
     let mut all: Vec<_> = gateways.chain(secrets).collect();
     all.sort_unstable();
     all.dedup();

@@ -1,6 +1,5 @@
 //! The references of workloads: settings, storage and permissions, and the objects that scale or protect them.
 
-use super::super::objects::text;
 use super::cards::{self, copy_id, flag};
 use super::space::{Builder, is_standard};
 use super::stock::Stored;
@@ -24,38 +23,34 @@ struct Reference<'a> {
     is_optional: bool,
 }
 
-pub(super) fn items<'a>(value: &'a Value, field: &str) -> &'a [Value] {
-    value[field].as_array().map_or(&[], Vec::as_slice)
-}
-
 fn references<'a>(spec: &'a Value) -> Vec<Reference<'a>> {
     let mut all = Vec::new();
     let mut add = |kind, source: &'a Value, field: &str| {
         let Some(name) = source[field].as_str() else { return };
-        let plain = Reference { kind, name, key: text(source, "/key"), is_optional: source["optional"] == true };
+        let plain = Reference { kind, name, key: source.at("/key").text(), is_optional: source["optional"] == true };
         all.push(plain);
-        all.extend(items(source, "items").iter().map(|item| Reference { key: text(item, "/key"), ..plain }));
+        all.extend(source["items"].items().iter().map(|item| Reference { key: item.at("/key").text(), ..plain }));
     };
-    for volume in items(spec, "volumes") {
+    for volume in spec["volumes"].items() {
         add("PersistentVolumeClaim", &volume["persistentVolumeClaim"], "claimName");
         add("ConfigMap", &volume["configMap"], "name");
         add("Secret", &volume["secret"], "secretName");
-        for source in items(&volume["projected"], "sources") {
+        for source in volume["projected"]["sources"].items() {
             add("ConfigMap", &source["configMap"], "name");
             add("Secret", &source["secret"], "name");
         }
     }
-    for container in items(spec, "initContainers").iter().chain(items(spec, "containers")) {
-        for source in items(container, "envFrom") {
+    for container in spec["initContainers"].items().iter().chain(spec["containers"].items()) {
+        for source in container["envFrom"].items() {
             add("ConfigMap", &source["configMapRef"], "name");
             add("Secret", &source["secretRef"], "name");
         }
-        for variable in items(container, "env") {
+        for variable in container["env"].items() {
             add("ConfigMap", &variable["valueFrom"]["configMapKeyRef"], "name");
             add("Secret", &variable["valueFrom"]["secretKeyRef"], "name");
         }
     }
-    items(spec, "imagePullSecrets").iter().for_each(|secret| add("Secret", secret, "name"));
+    spec["imagePullSecrets"].items().iter().for_each(|secret| add("Secret", secret, "name"));
     add("ServiceAccount", spec, "serviceAccountName");
     // The API server adds the authority's certificate to every pod.
     all.retain(|one| one.name != "kube-root-ca.crt");
@@ -105,11 +100,13 @@ impl<'a> Builder<'a> {
         if let Some(owner) = made.owner {
             let is_target = |scaler: &&Stored| {
                 let target = &scaler.object["spec"]["scaleTargetRef"];
-                text(target, "/kind") == owner.subject.kind && text(target, "/name") == owner.subject.name
+                target.at("/kind").text() == owner.subject.kind && target.at("/name").text() == owner.subject.name
             };
             found.extend(self.all("HorizontalPodAutoscaler").into_iter().filter(is_target));
             let above = owner.object.controller();
-            found.extend(above.and_then(|one| self.stock.get(text(one, "/kind"), self.namespace, text(one, "/name"))));
+            found.extend(
+                above.and_then(|one| self.stock.get(one.at("/kind").text(), self.namespace, one.at("/name").text())),
+            );
         }
         let covers =
             |budget: &&Stored| made.matches(|labels| selector::selects(&budget.object["spec"]["selector"], labels));
@@ -197,7 +194,7 @@ impl<'a> Builder<'a> {
             "PodDisruptionBudget" if selects_none(&spec["selector"]) => flag(card, Health::Busy, "selects no pod"),
             "HorizontalPodAutoscaler" => {
                 let (from, target) = (card.id, &spec["scaleTargetRef"]);
-                self.refer(from, (text(target, "/kind"), self.namespace, text(target, "/name")), None, chain);
+                self.refer(from, (target.at("/kind").text(), self.namespace, target.at("/name").text()), None, chain);
             }
             _ => {}
         }

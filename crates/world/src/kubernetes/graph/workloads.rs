@@ -1,6 +1,5 @@
 //! Workloads with their pods, and the NetworkPolicies around them.
 
-use super::super::objects::text;
 use super::Place;
 use super::cards::{self, copy_id, count};
 use super::space::Builder;
@@ -58,7 +57,7 @@ impl Made<'_> {
 fn by_owner<'a>(all: impl IntoIterator<Item = &'a Stored>) -> BTreeMap<&'a str, Vec<&'a Stored>> {
     let mut owned: BTreeMap<&str, Vec<&Stored>> = BTreeMap::new();
     for stored in all {
-        owned.entry(stored.object.controller().map_or("", |owner| text(owner, "/uid"))).or_default().push(stored);
+        owned.entry(stored.object.controller().map_or("", |owner| owner.at("/uid").text())).or_default().push(stored);
     }
     owned
 }

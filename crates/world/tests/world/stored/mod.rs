@@ -23,13 +23,13 @@ impl Stored {
     pub fn read(path: &std::path::Path) -> Self {
         let text = std::fs::read_to_string(path).unwrap_or_else(|error| panic!("{}: {error}", path.display()));
         let value: Value = json::from_str(&text).expect("it is JSON");
-        let word = |name: &str| value[name].as_str().unwrap_or_default().to_owned();
-        let seen = value["seen"].as_array().into_iter().flatten();
+        let word = |name: &str| value[name].text().to_owned();
+        let seen = value["seen"].items().iter();
         Self {
             name: path.file_stem().map(|stem| stem.to_string_lossy().into_owned()).unwrap_or_default(),
             bytes: URL_SAFE_NO_PAD.decode(word("fragment").trim_start_matches("#s=")).expect("it is base64"),
             see: word("see"),
-            seen: seen.map(|line| line.as_str().unwrap_or_default().to_owned()).collect(),
+            seen: seen.map(|line| line.text().to_owned()).collect(),
         }
     }
 }

@@ -84,20 +84,12 @@ struct Planner<'a> {
 /// A condition: type, status, reason and message.
 type Condition = (&'static str, bool, &'static str, String);
 
-fn list<'a>(value: &'a Value, field: &str) -> &'a [Value] {
-    value[field].as_array().map_or(&[], Vec::as_slice)
-}
-
-fn text<'a>(value: &'a Value, field: &str) -> &'a str {
-    value[field].as_str().unwrap_or_default()
-}
-
 fn name(object: &Value) -> &str {
-    text(&object["metadata"], "name")
+    object["metadata"]["name"].text()
 }
 
 fn namespace(object: &Value) -> &str {
-    text(&object["metadata"], "namespace")
+    object["metadata"]["namespace"].text()
 }
 
 fn condition(kind: &'static str, is_true: bool, reason: &'static str, message: impl Into<String>) -> Condition {
@@ -132,10 +124,10 @@ pub(super) fn plan(controller: &Controller, state: &State, now: &str) -> Plan {
         planner.update_status(class, "gatewayclasses", json!({ "conditions": conditions }));
     }
     let classes: Vec<&str> = state[0].iter().filter(|class| controller.accepts(class)).map(name).collect();
-    let ours = |gateway: &&Value| classes.contains(&text(&gateway["spec"], "gatewayClassName"));
+    let ours = |gateway: &&Value| classes.contains(&gateway["spec"]["gatewayClassName"].text());
     let gateways: Vec<&Value> = state[1].iter().filter(ours).collect();
     let mut routes: Vec<&Value> = state[2].iter().collect();
-    routes.sort_by_key(|route| (text(&route["metadata"], "creationTimestamp"), namespace(route), name(route)));
+    routes.sort_by_key(|route| (route["metadata"]["creationTimestamp"].text(), namespace(route), name(route)));
     for gateway in &gateways {
         planner.gateway(gateway, &routes);
     }
@@ -151,10 +143,11 @@ impl<'a> Planner<'a> {
     fn conditions(&self, before: &Value, object: &Value, all: &[Condition]) -> Vec<Value> {
         let written = |(kind, is_true, reason, message): &Condition| {
             let status = if *is_true { "True" } else { "False" };
-            let old = list(before, "conditions")
+            let old = before["conditions"]
+                .items()
                 .iter()
                 .find(|condition| condition["type"] == *kind && condition["status"] == status);
-            let since = old.map_or(self.now, |old| text(old, "lastTransitionTime"));
+            let since = old.map_or(self.now, |old| old["lastTransitionTime"].text());
             json!({ "type": kind, "status": status, "reason": reason, "message": message, "lastTransitionTime": since,
                 "observedGeneration": object["metadata"]["generation"] })
         };
@@ -189,14 +182,14 @@ impl<'a> Planner<'a> {
             let is_to = |reference: &Value| {
                 reference["kind"] == to_kind && reference["name"].as_str().is_none_or(|name| name == to_name)
             };
-            list(&grant["spec"], "from").iter().any(is_from) && list(&grant["spec"], "to").iter().any(is_to)
+            grant["spec"]["from"].items().iter().any(is_from) && grant["spec"]["to"].items().iter().any(is_to)
         };
         from == to || self.state[3].iter().filter(|grant| namespace(grant) == to).any(|grant| allows(&grant))
     }
 
     /// The certificate and key of a listener, or the condition that describes the error.
     fn certificate(&self, gateway: &Value, listener: &Value) -> Result<Option<String>, (&'static str, String)> {
-        match text(listener, "protocol") {
+        match listener["protocol"].text() {
             "HTTP" => return Ok(None),
             "HTTPS" => {}
             other => {
@@ -206,7 +199,7 @@ impl<'a> Planner<'a> {
         }
         let reference = &listener["tls"]["certificateRefs"][0];
         let own = namespace(gateway);
-        let (at, secret) = (reference["namespace"].as_str().unwrap_or(own), text(reference, "name"));
+        let (at, secret) = (reference["namespace"].as_str().unwrap_or(own), reference["name"].text());
         if !self.is_granted(("Gateway", own), ("Secret", at, secret)) {
             let why = format!("Certificate ref to secret {at}/{secret} not permitted by any ReferenceGrant");
             return Err(("RefNotPermitted", why));
@@ -218,14 +211,14 @@ impl<'a> Planner<'a> {
         if found["type"] != "kubernetes.io/tls" {
             return Err(wrong("secret type must be \"kubernetes.io/tls\""));
         }
-        let pem = STANDARD.decode(text(&found["data"], "tls.crt")).unwrap_or_default();
+        let pem = STANDARD.decode(found["data"]["tls.crt"].text()).unwrap_or_default();
         Ok(Some(String::from_utf8_lossy(&pem).into_owned()))
     }
 
     /// Whether a listener accepts routes from a namespace.
     fn accepts(&self, gateway: &Value, listener: &Value, from: &str) -> bool {
         let allowed = &listener["allowedRoutes"]["namespaces"];
-        match text(allowed, "from") {
+        match allowed["from"].text() {
             "All" => true,
             "Selector" => {
                 let labels = self.find(7, "", from).map_or(&Value::Null, |found| &found["metadata"]["labels"]);
@@ -248,7 +241,7 @@ impl<'a> Planner<'a> {
             parent["sectionName"].as_str().is_none_or(|name| listener["name"] == name)
                 && parent["port"].as_u64().is_none_or(|port| listener["port"] == port)
         };
-        let meant: Vec<&Value> = list(&gateway["spec"], "listeners").iter().filter(is_meant).collect();
+        let meant: Vec<&Value> = gateway["spec"]["listeners"].items().iter().filter(is_meant).collect();
         if meant.is_empty() {
             return refuse("NoMatchingParent", "Listener is not found for this parent ref");
         }
@@ -262,11 +255,11 @@ impl<'a> Planner<'a> {
         if allowed.is_empty() {
             return refuse("NotAllowedByListeners", "Route is not allowed by any listener");
         }
-        let names = list(&route["spec"], "hostnames");
+        let names = route["spec"]["hostnames"].items();
         let shares = |one: &&Value| {
-            let host = text(one, "hostname");
+            let host = one["hostname"].text();
             let meets = |name: &Value| {
-                let name = name.as_str().unwrap_or_default();
+                let name = name.text();
                 fits_host(host, name).is_some() || fits_host(name, host).is_some()
             };
             host.is_empty() || names.is_empty() || names.iter().any(meets)
@@ -280,19 +273,19 @@ impl<'a> Planner<'a> {
 
     /// The parent references of a route to a Gateway.
     fn parents<'b>(route: &'b Value, gateway: &'b Value) -> impl Iterator<Item = &'b Value> {
-        list(&route["spec"], "parentRefs").iter().filter(move |parent| {
+        route["spec"]["parentRefs"].items().iter().filter(move |parent| {
             let at = parent["namespace"].as_str().unwrap_or(namespace(route));
             parent["kind"].as_str().is_none_or(|kind| kind == "Gateway")
-                && (text(parent, "name"), at) == (name(gateway), namespace(gateway))
+                && (parent["name"].text(), at) == (name(gateway), namespace(gateway))
         })
     }
 
     /// The condition for an invalid backend; `None` if it is valid.
     fn backend_error(&self, route: &Value, backend: &Value, place: &str) -> Option<Condition> {
         let fault = |reason, why: String| Some(condition("ResolvedRefs", false, reason, format!("{place}.{why}")));
-        let (at, service) = (backend["namespace"].as_str().unwrap_or(namespace(route)), text(backend, "name"));
+        let (at, service) = (backend["namespace"].as_str().unwrap_or(namespace(route)), backend["name"].text());
         // NGINX Gateway Fabric: `validateRouteBackendRef`.
-        if let (count @ 1.., false) = (list(backend, "filters").len(), self.controller.is_envoy()) {
+        if let (count @ 1.., false) = (backend["filters"].items().len(), self.controller.is_envoy()) {
             return fault("UnsupportedValue", format!("filters: Too many: {count}: must have at most 0 items"));
         }
         if backend["kind"].as_str().is_some_and(|kind| kind != "Service") {
@@ -311,16 +304,16 @@ impl<'a> Planner<'a> {
 
     /// The ready addresses for a port of a Service.
     fn addresses(&self, at: &str, service: &str, port: &Value) -> Vec<String> {
-        let ports = self.find(5, at, service).map_or(&[][..], |service| list(&service["spec"], "ports"));
+        let ports = self.find(5, at, service).map_or(&[][..], |service| service["spec"]["ports"].items());
         let Some(named) = ports.iter().find(|one| one["port"] == *port) else { return Vec::new() };
         let mut all = Vec::new();
         for slice in self.state[6].iter().filter(|slice| namespace(slice) == at) {
             if slice["metadata"]["labels"]["kubernetes.io/service-name"] != service {
                 continue;
             }
-            let port = list(slice, "ports").iter().find(|port| text(port, "name") == text(named, "name"));
+            let port = slice["ports"].items().iter().find(|port| port["name"].text() == named["name"].text());
             let Some(port) = port.and_then(|port| port["port"].as_u64()) else { continue };
-            let ready = list(slice, "endpoints").iter().filter(|endpoint| endpoint["conditions"]["ready"] != false);
+            let ready = slice["endpoints"].items().iter().filter(|endpoint| endpoint["conditions"]["ready"] != false);
             all.extend(ready.filter_map(|endpoint| Some(format!("{}:{port}", endpoint["addresses"][0].as_str()?))));
         }
         all
@@ -333,7 +326,7 @@ impl<'a> Planner<'a> {
             let weight = backend["weight"].as_u64().unwrap_or(1);
             let addresses = match self.backend_error(route, backend, "") {
                 Some(_) => Value::Null,
-                None => self.addresses(at, text(backend, "name"), &backend["port"]).into(),
+                None => self.addresses(at, backend["name"].text(), &backend["port"]).into(),
             };
             let mut planned = json!({ "weight": weight, "addresses": addresses });
             planned.make_object().extend(backend.get("filters").map(|filters| ("filters", filters.clone())));
@@ -344,14 +337,14 @@ impl<'a> Planner<'a> {
             Some(json!({ "addresses": backend(&mirror["backendRef"])["addresses"], "percent": mirror["percent"] }))
         };
         let rule = |rule: &Value| {
-            let backends: Vec<Value> = list(rule, "backendRefs").iter().map(backend).collect();
-            let mirrors: Vec<Value> = list(rule, "filters").iter().filter_map(mirror).collect();
+            let backends: Vec<Value> = rule["backendRefs"].items().iter().map(backend).collect();
+            let mirrors: Vec<Value> = rule["filters"].items().iter().filter_map(mirror).collect();
             // NGINX Gateway Fabric does not support timeouts.
             let timeouts = if self.controller.is_envoy() { &rule["timeouts"] } else { &Value::Null };
             json!({ "matches": rule["matches"], "filters": rule["filters"], "backends": backends, "mirrors": mirrors,
                 "timeouts": timeouts })
         };
-        list(&route["spec"], "rules").iter().map(rule).collect()
+        route["spec"]["rules"].items().iter().map(rule).collect()
     }
 
     /// Deletes servers whose Gateway was deleted in another namespace, because garbage collection does not.
@@ -376,7 +369,7 @@ impl<'a> Planner<'a> {
 
     fn gateway(&mut self, gateway: &'a Value, routes: &[&'a Value]) {
         let (mut listeners, mut config) = (Vec::new(), Vec::new());
-        for listener in list(&gateway["spec"], "listeners") {
+        for listener in gateway["spec"]["listeners"].items() {
             let certificate = self.certificate(gateway, listener);
             let is_attached = |route: &&&Value| {
                 Self::parents(route, gateway).any(|parent| {
@@ -398,7 +391,7 @@ impl<'a> Planner<'a> {
                     condition("Programmed", false, "Invalid", why.as_str()),
                 ],
             };
-            let before = list(&gateway["status"], "listeners").iter().find(|one| one["name"] == listener["name"]);
+            let before = gateway["status"]["listeners"].items().iter().find(|one| one["name"] == listener["name"]);
             listeners.push(json!({ "name": listener["name"], "attachedRoutes": own.len(),
                 "supportedKinds": [{ "group": GROUP, "kind": "HTTPRoute" }],
                 "conditions": self.conditions(before.unwrap_or(&Value::Null), gateway, &conditions) }));
@@ -425,12 +418,11 @@ impl<'a> Planner<'a> {
         let mut status =
             json!({ "conditions": self.conditions(&gateway["status"], gateway, &conditions), "listeners": listeners });
         let addresses: Vec<Value> = match service {
-            Some(service) if service["spec"]["type"] == "LoadBalancer" => {
-                list(&service["status"]["loadBalancer"], "ingress")
-                    .iter()
-                    .map(|address| address["ip"].clone())
-                    .collect()
-            }
+            Some(service) if service["spec"]["type"] == "LoadBalancer" => service["status"]["loadBalancer"]["ingress"]
+                .items()
+                .iter()
+                .map(|address| address["ip"].clone())
+                .collect(),
             Some(service) => vec![service["spec"]["clusterIP"].clone()],
             None => Vec::new(),
         };
@@ -440,7 +432,7 @@ impl<'a> Planner<'a> {
         }
         self.update_status(gateway, "gateways", status);
         let config = json!({ "listeners": config });
-        let pods = service.map_or(&[][..], |service| list(&service["spec"], "ports")).first();
+        let pods = service.map_or(&[][..], |service| service["spec"]["ports"].items()).first();
         let pods = pods.map(|port| self.addresses(&at, &server, &port["port"])).unwrap_or_default();
         let host = |address: String| address.split(':').next().unwrap_or_default().to_owned();
         self.plan.configurations.extend(pods.into_iter().map(|address| (host(address), config.clone())));
@@ -466,10 +458,11 @@ impl<'a> Planner<'a> {
             .map(|port| {
                 let mut service_port =
                     json!({ "name": format!("port-{port}"), "port": port, "protocol": "TCP", "targetPort": port });
-                let fixed = list(&settings["service"], "nodePorts")
+                let fixed = settings["service"]["nodePorts"]
+                    .items()
                     .iter()
                     .find(|node_port| node_port["listenerPort"] == **port);
-                let known = service.into_iter().flat_map(|service| list(&service["spec"], "ports"));
+                let known = service.into_iter().flat_map(|service| service["spec"]["ports"].items());
                 let known = known.map(|port| (&port["port"], &port["nodePort"])).find(|(of, _)| of == port);
                 let fixed = fixed.map(|one| &one["port"]).or(known.map(|(_, port)| port)).filter(|port| port.is_u64());
                 if let Some(fixed) = fixed {
@@ -513,7 +506,7 @@ impl<'a> Planner<'a> {
     }
 
     fn route(&mut self, route: &'a Value, gateways: &[&'a Value]) {
-        let mut parents: Vec<Value> = list(&route["status"], "parents").to_vec();
+        let mut parents: Vec<Value> = route["status"]["parents"].items().to_vec();
         parents.retain(|parent| parent["controllerName"] != self.controller.name.as_str());
         for gateway in gateways {
             for parent in Self::parents(route, gateway) {
@@ -521,15 +514,15 @@ impl<'a> Planner<'a> {
                     Ok(_) => condition("Accepted", true, "Accepted", "The route is accepted"),
                     Err(why) => why,
                 };
-                let rules = list(&route["spec"], "rules").iter().enumerate();
+                let rules = route["spec"]["rules"].items().iter().enumerate();
                 let backends = rules.flat_map(|(at, rule)| {
-                    let all = list(rule, "backendRefs").iter().enumerate();
+                    let all = rule["backendRefs"].items().iter().enumerate();
                     all.map(move |(of, one)| (one, format!("spec.rules[{at}].backendRefs[{of}]")))
                 });
                 let fault =
                     backends.into_iter().find_map(|(backend, place)| self.backend_error(route, backend, &place));
                 let resolved = fault.unwrap_or_else(|| condition("ResolvedRefs", true, "ResolvedRefs", RESOLVED));
-                let known = list(&route["status"], "parents").iter().find(|one| one["parentRef"] == *parent);
+                let known = route["status"]["parents"].items().iter().find(|one| one["parentRef"] == *parent);
                 let conditions = self.conditions(known.unwrap_or(&Value::Null), route, &[accepted, resolved]);
                 parents.push(
                     json!({ "parentRef": parent, "controllerName": self.controller.name, "conditions": conditions }),

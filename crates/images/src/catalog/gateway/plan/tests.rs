@@ -23,10 +23,10 @@ fn check(state: &State, expected: [&str; 2]) {
     let plan = plan(&Controller::nginx("c".into(), "nginx".into()), state, "2026-01-01T00:00:00Z");
     let answer = plan.requests.iter().find(|(_, target, _)| target.ends_with("/httproutes/r/status"));
     let (_, _, route) = answer.expect("the route's status is written");
-    let conditions = list(&route["status"]["parents"][0], "conditions");
+    let conditions = route["status"]["parents"][0]["conditions"].items();
     let written: Vec<String> = conditions
         .iter()
-        .map(|condition| format!("{} {}", text(condition, "status"), text(condition, "reason")))
+        .map(|condition| format!("{} {}", condition["status"].text(), condition["reason"].text()))
         .collect();
     assert_eq!(written, expected);
 }
