@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use calendar::micros::SECOND;
 use etcd::apply::Snapshot;
 use etcd::server::DataDir;
 pub use machine_api::{IN_USE, WAL_FILE, database, snap_dir, wal_dir};
@@ -95,7 +96,7 @@ pub fn check_origin(process: &Process, file: &[u8]) -> Result<(), &'static str> 
 }
 
 /// The interval between two checks of a locked database, in microseconds.
-const LOCK_WAIT: u64 = 1_000_000;
+const LOCK_WAIT: u64 = SECOND;
 
 /// Reads a member's data from `dir`.
 ///

@@ -24,7 +24,7 @@ pub fn json_of_fields(process: &Process, caller: &str, message: &str, fields: &[
 
 /// Formats a line for people: time, level, caller, message, and the fields as JSON, separated by tabs.
 pub fn console(process: &Process, level: &str, caller: &str, message: &str, fields: &[(&str, String)]) {
-    let time = rfc3339::seconds(process.wall_clock().div_euclid(1_000_000));
+    let time = rfc3339::seconds(process.unix_time());
     let fields: Vec<_> = fields.iter().map(|(k, v)| format!("{}: {v}", json_quote(k))).collect();
     let tail = if fields.is_empty() { String::new() } else { format!("\t{{{}}}", fields.join(", ")) };
     process.eprint(format!("{time}\t{level}\t{caller}\t{message}{tail}\n"));

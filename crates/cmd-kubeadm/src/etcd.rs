@@ -1,6 +1,7 @@
 //! The cluster's etcd. kubeadm connects to the members' client ports with the certificate for health checks
 //! (`cmd/kubeadm/app/util/etcd`).
 
+use calendar::micros::SECOND;
 use etcd_api::rpc::{
     Member, MemberAddRequest, MemberListRequest, MemberPromoteRequest, MemberRemoveRequest, RangeRequest,
 };
@@ -18,8 +19,8 @@ use program::transport::{Call, CallError, Endpoint, Tls};
 const ANNOTATION: &str = "kubeadm.kubernetes.io/etcd.advertise-client-urls";
 /// The timeout of a request, the time for retries (`timeouts.etcdAPICall`), and the delay between them, in
 /// microseconds.
-const ANSWER: u64 = 5_000_000;
-const PATIENCE: u64 = 120_000_000;
+const ANSWER: u64 = 5 * SECOND;
+const PATIENCE: u64 = 120 * SECOND;
 const PERIOD: u64 = 500_000;
 
 /// The members of a cluster's etcd.

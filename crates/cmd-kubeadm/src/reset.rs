@@ -2,6 +2,7 @@
 
 use crate::connection::{KUBECONFIG, client};
 use crate::etcd::Etcd;
+use calendar::micros::SECOND;
 use kube_client::cli::Cli;
 use kube_client::cmdline::{Command, Flag};
 use kube_client::failure::Failure;
@@ -81,7 +82,7 @@ async fn reset(cli: &Cli) -> Result<(), Failure> {
     }
     cli.println("[reset] Stopping the kubelet service");
     node.run_kubelet(false);
-    cli.process.sleep(1_000_000).await;
+    cli.process.sleep(SECOND).await;
     cli.println("[reset] Unmounting mounted directories in \"/var/lib/kubelet\"");
     cli.println(format_args!("[reset] Deleting contents of directories: [{MANIFESTS} /var/lib/kubelet {PKI}]"));
     let mut folders = vec![MANIFESTS, "/var/lib/kubelet", PKI];

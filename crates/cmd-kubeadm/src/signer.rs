@@ -35,7 +35,7 @@ pub fn issue_for(
     let read = |path: &str| process.fs().read(&place(path)).ok();
     let files = signer.and_then(|signer| Some((read(&signer.path())?, read(&signer.path().replace(".crt", ".key"))?)));
     let files = files.as_ref().map(|(authority, key)| (authority.as_slice(), key.as_slice()));
-    let now = process.wall_clock().div_euclid(1_000_000);
+    let now = process.unix_time();
     let issued = cmd_openssl::of_kubeadm(certificate, files, process.random(), (now - BACKDATE, now + seconds));
     // Without a valid CA key, this creates an unsigned certificate with the right content.
     issued.unwrap_or_else(|| certificate.short())

@@ -45,9 +45,7 @@ mod tests {
 
     #[test]
     fn ages_have_two_units_at_most() {
-        const MINUTE: i64 = 60;
-        const HOUR: i64 = 60 * MINUTE;
-        const DAY: i64 = 24 * HOUR;
+        use calendar::{DAY, HOUR, MINUTE};
         const YEAR: i64 = 365 * DAY;
         let cases = [
             (-2, "<invalid>"),

@@ -3,7 +3,6 @@
 use json::Value;
 use shell::{Capture, Process, Reader, Writer};
 
-pub const SECOND: u64 = 1_000_000;
 /// The most bytes that are read from a program.
 const OUTPUT: usize = 16 << 20;
 const CONTROL_PLANE: &str = "node-role.kubernetes.io/control-plane";

@@ -1,7 +1,7 @@
 //! `cfssl` and `cfssljson`, which create certificates from descriptions in JSON. The documentation of Kubernetes uses
 //! them for requests and for a CA.
 
-use calendar::Moment;
+use calendar::{HOUR, Moment};
 use json::{Value, json};
 use rsa::PrivateKey;
 use x509_cert::ext::Extension;
@@ -18,7 +18,6 @@ const OPTIONS: Spec =
         .unsupported("--cn NAME, --cert FILE, --stdout")
         .style(Style::OneDash);
 
-const HOUR: i64 = 3_600;
 /// The validity period of a CA in hours.
 const AUTHORITY: i64 = 43_800;
 

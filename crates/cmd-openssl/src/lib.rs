@@ -100,7 +100,7 @@ impl Tool<'_> {
     }
 
     fn now(&self) -> i64 {
-        self.process.wall_clock().div_euclid(1_000_000)
+        self.process.unix_time()
     }
 
     async fn carry_out(&self) -> Result<(), String> {

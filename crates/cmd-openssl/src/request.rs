@@ -1,5 +1,6 @@
 //! `openssl req`, `openssl x509`, `openssl verify`.
 
+use calendar::DAY;
 use x509_cert::ext::Extension;
 use x509_cert::spki::SubjectPublicKeyInfoOwned;
 
@@ -7,8 +8,6 @@ use crate::Tool;
 use crate::certificate::{self, Signer, Wanted};
 use crate::{keys, show};
 use shell::options::Options;
-
-const DAY: i64 = 86_400;
 
 /// The validity period of a new certificate in seconds since 1970.
 fn span(tool: &Tool, options: &Options) -> (i64, i64) {

@@ -1,5 +1,6 @@
 //! The configuration of a member: the flags of `etcd`.
 
+use calendar::micros::SECOND;
 use sorted::SortedMap;
 
 use serde::{Deserialize, Serialize};
@@ -7,7 +8,7 @@ use sim::{Micros, NodeId};
 
 /// The default interval of progress notifications for idle watchers, in microseconds (etcd: `progressReportInterval`,
 /// to which it adds up to a tenth at random).
-const PROGRESS_INTERVAL: u64 = 600_000_000;
+const PROGRESS_INTERVAL: u64 = 600 * SECOND;
 
 /// The combination of `--auto-compaction-mode` and `--auto-compaction-retention`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -5,6 +5,7 @@
 
 use crate::behaviour::TERMINATION;
 use crate::net::PodNet;
+use calendar::micros::SECOND;
 use calendar::rfc3339;
 use container_api::{error_line, watch_failure};
 use json::{Value, json};
@@ -24,7 +25,7 @@ const WATCH: u64 = 120;
 const PAUSE: u64 = 100_000;
 /// The first and the longest delay after a failure, in microseconds (client-go: `tools/cache/reflector.go`).
 const FIRST_DELAY: u64 = 800_000;
-const LONGEST_DELAY: u64 = 30_000_000;
+const LONGEST_DELAY: u64 = 30 * SECOND;
 /// The number of events whose repetitions are counted.
 const EVENTS: usize = 4_096;
 
@@ -100,7 +101,7 @@ impl<'a> Api<'a> {
 
     /// The current time as objects contain it.
     pub(crate) fn now(&self) -> String {
-        rfc3339::seconds(self.process.wall_clock() / 1_000_000)
+        rfc3339::seconds(self.process.unix_time())
     }
 
     /// Sends a request, and returns the body of the response.

@@ -116,7 +116,7 @@ pub(crate) async fn listen(process: Process, net: PodNet) -> i32 {
         let is_local = container_api::file_server(&words).is_some_and(|(_, is_local)| is_local);
         for port in &ports {
             if !net.bind(*port, is_local).await {
-                let time = crate::server::stamp(process.wall_clock() / 1_000_000);
+                let time = crate::server::stamp(process.unix_time());
                 process.eprint(format!("{time} listen tcp :{port}: bind: address already in use\n"));
                 return 1;
             }
@@ -166,7 +166,7 @@ impl Drop for Running {
 
 /// Writes the lines that the image's server logs when it starts with this command line.
 pub(crate) fn log_start(process: &Process, net: &PodNet, words: &[String]) {
-    let date = calendar::rfc3339::seconds(process.wall_clock() / 1_000_000);
+    let date = calendar::rfc3339::seconds(process.unix_time());
     for line in container_api::first_lines(net.image(), words, process.var("HOSTNAME").unwrap_or_default(), &date) {
         process.stderr.put(line + "\n");
     }

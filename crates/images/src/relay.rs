@@ -1,6 +1,7 @@
 //! Passes a request to another server, for the proxies among the images.
 
 use crate::net::PodNet;
+use calendar::micros::SECOND;
 use container_api::{Answer, Event, PacketAnswer, PacketRequest, Query, QueryKind};
 use net::{HttpRequest, HttpResponse};
 use std::cell::Cell;
@@ -8,7 +9,7 @@ use std::net::Ipv4Addr;
 use std::rc::Rc;
 
 /// The timeout for a name server, in microseconds.
-const LOOKUP: u64 = 5_000_000;
+const LOOKUP: u64 = 5 * SECOND;
 
 /// Why the other server has not responded.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -7,11 +7,11 @@ mod rules;
 #[cfg(test)]
 mod tests;
 
+use calendar::micros::SECOND;
 use json::Value;
 use kube_api::Object;
 use world::World;
 
-const SECOND: u64 = 1_000_000;
 /// How long the controllers get to catch up, and the interval between two checks meanwhile, in seconds.
 const PATIENCE: u64 = 120;
 const INTERVAL: u64 = 5;

@@ -1,10 +1,10 @@
 //! Presses the buttons of a page in a world of this program, for `check` and `runs`.
 
+use calendar::micros::SECOND;
 use protocol::{CommandView, ConsoleChunk, Frame, TerminalId};
 use tutorial::runner::{Desk, Effect, End, News, Order, Runner, Stay, Ticket};
 use world::World;
 
-pub const SECOND: u64 = 1_000_000;
 /// The time between two looks at the console.
 const STRIDE: u64 = SECOND / 10;
 /// The most output of a command that is kept, in bytes.

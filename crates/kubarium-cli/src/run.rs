@@ -1,6 +1,7 @@
 //! Runs a script in the console of a fresh world.
 
 use crate::{exchange::Exchange, kubernetes, memory, options, output};
+use calendar::micros::SECOND;
 use lexopt::{Arg, Parser, ValueExt};
 use machine_api::{Job, Maker};
 use protocol::{Session, Setup};
@@ -10,12 +11,12 @@ use std::process::ExitCode;
 use world::{World, WorldSetup};
 
 /// The most world time for a line before it is interrupted, in microseconds. A script that waits forever is a mistake.
-const LINE_LIMIT: u64 = 3600 * 1_000_000;
+const LINE_LIMIT: u64 = 3600 * SECOND;
 /// How long the cluster may take to elect a leader before the first line, in microseconds of world time.
-const BOOT_LIMIT: u64 = 30_000_000;
+const BOOT_LIMIT: u64 = 30 * SECOND;
 
 /// A Kubernetes cluster is idle when only leases were written for this long, in microseconds.
-const QUIET: u64 = 3_000_000;
+const QUIET: u64 = 3 * SECOND;
 
 /// The result of a line, for `--json`.
 #[derive(Serialize)]

@@ -1,8 +1,9 @@
 //! Proves the run blocks of the tour and the notes: each must work in the console of a fresh world, a second time, and
 //! after all the others, and print the output on its page.
 
-use crate::reader::{Reader, SECOND};
+use crate::reader::Reader;
 use crate::{content, parallel};
+use calendar::micros::SECOND;
 use lesson::Run;
 use protocol::{Nodes, Session, Setup, TerminalId};
 use tutorial::compare::{Tolerance, difference};

@@ -210,7 +210,7 @@ impl Cli {
 
     /// The current time, in seconds since 1970.
     pub fn now(&self) -> i64 {
-        self.process.wall_clock().div_euclid(1_000_000)
+        self.process.unix_time()
     }
 
     /// The beginning of a `klog` line: severity, date, time and process.
@@ -221,7 +221,7 @@ impl Cli {
 
 /// The beginning of a `klog` line for this process.
 pub fn klog(process: &Process, severity: char) -> String {
-    let (seconds, micros) = (process.wall_clock().div_euclid(1_000_000), process.wall_clock().rem_euclid(1_000_000));
+    let (seconds, micros) = (process.unix_time(), process.wall_clock().rem_euclid(1_000_000));
     let moment = Moment::of(seconds);
     format!("{severity}{:02}{:02} {}.{micros:06} {:7}", moment.month, moment.day, moment.time(), process.pid())
 }

@@ -2,6 +2,7 @@
 //! cluster (`pkg/scheduler/backend/queue`).
 
 use crate::filters::{Hint, Plugin};
+use calendar::micros::SECOND;
 use kube_api::Object;
 use kube_runtime::client::{Key, key};
 use kube_types::Typed;
@@ -10,8 +11,8 @@ use sorted::SortedSet;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The back-off starts at one second and doubles up to ten seconds.
-const INITIAL_BACKOFF: u64 = 1_000_000;
-const MAX_BACKOFF: u64 = 10_000_000;
+const INITIAL_BACKOFF: u64 = SECOND;
+const MAX_BACKOFF: u64 = 10 * SECOND;
 /// An idle scheduler does not wait for the back-off of unschedulable pods (`SchedulerPopFromBackoffQ`). Attempts take no
 /// time in the simulation, so this pause limits how many it makes.
 const EARLY_PAUSE: Micros = Micros::millis(10);

@@ -12,10 +12,9 @@ pub use lab::SEEDS;
 pub use protocol::proof::{Action, Failure, Report};
 
 use crate::{Attempt, Move, exam, goals};
+use calendar::micros::SECOND;
 use protocol::{LabSetup, Verdict};
 
-/// A second of a world's time.
-pub const SECOND: u64 = 1_000_000;
 /// How long a goal must stay unreached if you do nothing.
 pub const WAIT: u64 = 600 * SECOND;
 

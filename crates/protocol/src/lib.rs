@@ -47,6 +47,7 @@ pub use view::{
 pub use waterfall::{Waterfall, WaterfallSpan};
 pub use why::{Step, Subject, Why};
 
+use calendar::micros::SECOND;
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 
 /// A message from the page to the worker.
@@ -119,7 +120,7 @@ pub enum ClockControl {
 }
 
 /// The interval between two [`FromWorld::Replaying`] reports, in microseconds of world time.
-pub const REPLAY_REPORT_INTERVAL: u64 = 10_000_000;
+pub const REPLAY_REPORT_INTERVAL: u64 = 10 * SECOND;
 
 /// A message from the worker to the page.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

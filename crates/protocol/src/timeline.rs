@@ -1,10 +1,11 @@
 //! The past of a world: what you did, what followed, and how the requests to its Services fared.
 
 use crate::{CommandView, Fault, Part, Program};
+use calendar::micros::SECOND;
 use serde::{Deserialize, Serialize};
 
 /// How far "Skip ahead" looks for an event, in microseconds: longer than a pod tolerates a lost node.
-pub const SKIP_LIMIT: u64 = 360_000_000;
+pub const SKIP_LIMIT: u64 = 360 * SECOND;
 
 /// The application that a first visit finds: its namespace, its Deployment and its Service.
 pub const NAMESPACE: &str = "default";

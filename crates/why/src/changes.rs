@@ -3,6 +3,7 @@
 use crate::actions::Action;
 use crate::case::Case;
 use crate::journal::{By, Deed, What};
+use calendar::micros::SECOND;
 use etcd::Bytes;
 use etcd::rpc::{Permission, Request, Response};
 use etcd::store::KeyRange;
@@ -11,7 +12,7 @@ use machine_api::by_hand::{OwnUnit, Phase};
 /// The most changes, the most calls that wait for their response, and the most units.
 const KEPT_MAX: usize = 128;
 /// For this many microseconds after a restart, a unit still counts as failing.
-const SETTLING: u64 = 6_000_000;
+const SETTLING: u64 = 6 * SECOND;
 
 /// What a change is about. A later change with the same topic replaces it.
 #[derive(Clone, Debug, PartialEq, Eq)]

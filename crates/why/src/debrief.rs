@@ -5,6 +5,7 @@ use crate::actions::{Action, FileEdit, at, child};
 use crate::journal::{By, Deed, What};
 use crate::objects::parse;
 use crate::wording::debrief as wording;
+use calendar::micros::SECOND;
 use etcd::Bytes;
 use json::Value;
 use kube_api::Object;
@@ -13,7 +14,7 @@ use protocol::{CommandView, Debrief};
 /// The most outages that are told apart. Later failures are only counted.
 const OUTAGES_MAX: usize = 8;
 /// Failures belong to one outage if at most this many microseconds are between them.
-const OUTAGE_GAP: u64 = 5_000_000;
+const OUTAGE_GAP: u64 = 5 * SECOND;
 
 /// The requests of a lab's visitors.
 #[derive(Clone, Debug, Default)]

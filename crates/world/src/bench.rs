@@ -1,12 +1,12 @@
 //! Carries out the actions of a proof. The program and the site's worker both use it, so they get the same verdicts.
 
 use crate::{Kubernetes, Trials, World, WorldSetup, check::Check, preparation::Preparation};
+use calendar::micros::SECOND;
 use machine_api::Maker;
 use protocol::proof::{Action, Failure, Report};
 use protocol::trial::Outcome;
 use protocol::{Input, LabSetup, PromptState, TerminalId};
 
-const SECOND: u64 = 1_000_000;
 /// The time limit for a block of commands.
 const TYPE_LIMIT: u64 = 300 * SECOND;
 /// How often to look whether the prompt is back.

@@ -1,12 +1,13 @@
 //! Checks whether a lab's goal is reached. A check runs in a fork of the world, so it changes nothing.
 
 use crate::World;
+use calendar::micros::SECOND;
 use machine_api::Job;
 use protocol::{Debrief, Postmortem, Verdict, objects::Packed};
 
 /// The world time a check may take, in microseconds. A client that reaches no server gives up after five seconds, and a
 /// check makes several requests.
-const LIMIT: u64 = 60_000_000;
+const LIMIT: u64 = 60 * SECOND;
 /// The number of budget checks before a check is aborted. This ends a check that loops without letting time pass.
 pub(crate) const TURNS: u32 = 1_000;
 /// The most characters of a check's output that are shown.

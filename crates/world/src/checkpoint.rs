@@ -1,6 +1,7 @@
 //! Checkpoints shorten a replay. The worker stores its memory between two pumps, and a later driver continues from there
 //! (`js/checkpoints.js`). This module decides when one is worth storing, and for which sessions it is valid.
 
+use calendar::micros::SECOND;
 use protocol::{Digest, Logged, SESSION_VERSION, Session};
 
 /// What a replay may cost before a checkpoint is due, in microseconds of processor time.
@@ -9,7 +10,7 @@ const WORK_MAX: u64 = 400_000;
 const INPUT_WORK: u64 = 10_000;
 const SECOND_WORK: u64 = 500;
 /// The shortest interval between two checkpoints, in microseconds of wall time.
-const INTERVAL: u64 = 10_000_000;
+const INTERVAL: u64 = 10 * SECOND;
 /// A session with fewer inputs and less world time opens about as fast as a new cluster.
 const SHORT: (usize, u64) = (10, 600_000_000);
 

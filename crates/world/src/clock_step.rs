@@ -1,5 +1,7 @@
 //! Steps of the clock: runs the world until a message is visible on the diagram.
 
+use calendar::micros::SECOND;
+
 use crate::{World, inside, wire};
 
 /// The longest step, in microseconds.
@@ -7,7 +9,7 @@ const STEP_LIMIT: u64 = 10_000_000;
 /// How long to wait for a message other than a heartbeat: longer than any election timeout.
 const CATCH_LIMIT: u64 = 2_500_000;
 /// How long to wait for any message after that.
-const HEARTBEAT_LIMIT: u64 = 1_000_000;
+const HEARTBEAT_LIMIT: u64 = SECOND;
 
 /// A step to the next message. Its result does not depend on where it is interrupted.
 pub(crate) struct ClockStep {

@@ -1,12 +1,13 @@
 //! Operations on servers from outside the cluster: start, stop, move, replace the disk.
 
 use crate::{World, etcd_flags::set_flag};
+use calendar::micros::SECOND;
 use machine_api::{HOME, wal_dir};
 use protocol::Fault as Press;
 use sim::{Fault, NodeId};
 
 /// How long a process may take to end before it is killed, in microseconds.
-pub(crate) const TERMINATE_LIMIT: u64 = 10_000_000;
+pub(crate) const TERMINATE_LIMIT: u64 = 10 * SECOND;
 
 /// An operation on a server.
 #[derive(Clone, Debug, PartialEq, Eq)]

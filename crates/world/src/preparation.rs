@@ -5,11 +5,11 @@ use crate::{
     kubernetes::{Components, Kubernetes},
     operations::TERMINATE_LIMIT,
 };
+use calendar::micros::SECOND;
 use machine_api::{Job, SessionId};
 use protocol::{Fault, LabSetup, Preparation as Step};
 use std::collections::VecDeque;
 
-const SECOND: u64 = 1_000_000;
 /// How long members may take to agree on a leader.
 const SETTLE_LIMIT: u64 = 30 * SECOND;
 /// How long one script may take.

@@ -1,10 +1,11 @@
 //! Determines when a new world is ready.
 
+use calendar::micros::SECOND;
 use protocol::{FromWorld, KubernetesNews, Part, PodPhase, Role, Setup};
 use std::collections::BTreeMap;
 
 /// The time after which a world is shown in any case, in microseconds of world time.
-const PATIENCE: u64 = 120_000_000;
+const PATIENCE: u64 = 120 * SECOND;
 
 /// The known state of a starting world.
 pub struct Readiness {

@@ -11,12 +11,12 @@ use crate::{
     preparation::Preparation,
     scrollback::Scrollback,
 };
+use calendar::micros::SECOND;
 use protocol::{
     CommandState, CommandView, Ended, Input, Logged, PromptState, PromptView, SESSION_VERSION, Session, TERMINALS_MAX,
     TerminalId,
 };
 
-const SECOND: u64 = 1_000_000;
 /// How often to check whether an input has waited long enough.
 const STRIDE: u64 = SECOND / 100;
 /// An input waits for this multiple of its original delay after the preceding event, and a little longer.

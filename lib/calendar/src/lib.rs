@@ -4,13 +4,19 @@
 #![forbid(unsafe_code)]
 
 pub mod duration;
+pub mod micros;
+pub mod nanos;
 pub mod rfc3339;
 mod zone;
 
 pub use zone::Zone;
 
+/// The seconds in a minute.
+pub const MINUTE: i64 = 60;
+/// The seconds in an hour.
+pub const HOUR: i64 = 60 * MINUTE;
 /// The seconds in a day.
-pub const DAY: i64 = 86_400;
+pub const DAY: i64 = 24 * HOUR;
 
 /// The date and time of a timestamp.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

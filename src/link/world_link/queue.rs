@@ -3,6 +3,7 @@
 //! teaches nothing.
 
 use super::WorldLink;
+use calendar::micros::SECOND;
 use leptos::prelude::{UpdateValue, WithValue};
 use protocol::{Input, PromptState, Setup, TerminalId, ToWorld};
 
@@ -11,7 +12,7 @@ const LIMIT: usize = 200;
 
 /// The world time in microseconds after which a cluster is no longer new. Nodes that are not ready are then no reason
 /// to wait.
-const NEW_UNTIL: u64 = 30_000_000;
+const NEW_UNTIL: u64 = 30 * SECOND;
 
 impl WorldLink {
     /// Runs a script from a note: at once if the prompt is free, otherwise after the running program.

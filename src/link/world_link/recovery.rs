@@ -5,6 +5,7 @@
 
 use super::{Notice, Phase, WorldLink};
 use crate::base::dom;
+use calendar::micros::SECOND;
 use leptos::prelude::{UpdateValue, WithValue};
 use protocol::{Input, Logged, REPLAY_REPORT_INTERVAL, Session, TerminalId};
 
@@ -15,7 +16,7 @@ const TEXT_MAX: usize = 80;
 /// How far a replay can be ahead of its last progress report, with a margin, in microseconds of world time.
 const AHEAD: u64 = 2 * REPLAY_REPORT_INTERVAL;
 /// How far the world must get past the moment of a failure before the omitted input is named, in microseconds.
-const PROOF: u64 = 2_000_000;
+const PROOF: u64 = 2 * SECOND;
 
 /// Whether the simulation itself stopped, because of a panic or a lack of memory. Code that did not load causes other
 /// errors.

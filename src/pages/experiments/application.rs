@@ -1,7 +1,8 @@
 //! The Deployment and the Service of a figure, with steady requests.
 
-use super::figure::{Orders, SECOND, WIDTH, group, label, path, tile};
+use super::figure::{Orders, WIDTH, group, label, path, tile};
 use crate::base::paint::{Node, el};
+use calendar::micros::SECOND;
 use protocol::{FromWorld, Input, PodState, PodView};
 
 const NAMESPACE: &str = "default";

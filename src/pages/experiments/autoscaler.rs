@@ -2,8 +2,9 @@
 
 use super::application::Application;
 use super::chart::{self, COLUMNS, Chart, PITCH, Series, Stack};
-use super::figure::{Figure, Orders, SECOND, canvas, counted, slider};
+use super::figure::{Figure, Orders, canvas, counted, slider};
 use crate::base::paint::Node;
+use calendar::micros::SECOND;
 use protocol::objects::{ObjectsQuery, Space};
 use protocol::{FromWorld, Inside, Subscription, ToWorld};
 use std::cmp::Ordering;

@@ -5,8 +5,6 @@ use crate::base::paint::{Node, button, el};
 use protocol::{CommandState, Frame, FromWorld, Input, TerminalId, ToWorld};
 use std::collections::VecDeque;
 
-/// In microseconds, like all times of a world.
-pub const SECOND: u64 = 1_000_000;
 /// The width of every drawing, in its own units.
 pub const WIDTH: usize = 400;
 

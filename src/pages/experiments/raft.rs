@@ -1,8 +1,9 @@
 //! Three etcd members, whose processes and links the reader can break.
 
-use super::figure::{Figure, Orders, SECOND, action, canvas, group, label, path, switch, tile};
+use super::figure::{Figure, Orders, action, canvas, group, label, path, switch, tile};
 use crate::base::paint::{Node, el};
 use crate::views::diagram::role_word;
+use calendar::micros::SECOND;
 use protocol::{
     Fault, FromWorld, Input, Inside, LogEntry, MemberView, Power, RaftMember, Role, Subscription, ToWorld, WireKind,
     WireMessage,

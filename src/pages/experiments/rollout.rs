@@ -2,8 +2,9 @@
 
 use super::application::Application;
 use super::chart::{self, COLUMNS, Chart, PITCH, Series, Stack};
-use super::figure::{Figure, Orders, SECOND, action, canvas, counted, slider, switch};
+use super::figure::{Figure, Orders, action, canvas, counted, slider, switch};
 use crate::base::paint::{Node, el};
+use calendar::micros::SECOND;
 use protocol::timeline::{Requests, TimelineRequest};
 use protocol::{FromWorld, PodState, ToWorld};
 

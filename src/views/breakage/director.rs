@@ -5,13 +5,13 @@ use super::plan::{self, Obstacle, Plan, Repair};
 use super::{Caption, Card, Ending};
 use crate::base::{dom, layout::Breakage};
 use crate::link::world_link::{Phase, WorldLink};
+use calendar::micros::SECOND;
 use gloo_timers::future::TimeoutFuture;
 use protocol::timeline::{DEPLOYMENT, Event, NAMESPACE, SKIP_LIMIT, Survey, Timeline, TimelineRequest};
 use protocol::{ClockControl, CommandState, Fault, Input, Part, Power, PromptState, TERMINALS_MAX};
 use std::cell::Cell;
 use std::sync::Weak;
 
-pub const SECOND: u64 = 1_000_000;
 /// How long a caption stands before the next one, and how often a condition is checked, in milliseconds.
 const READING: f64 = 3_000.0;
 const POLL: u32 = 40;

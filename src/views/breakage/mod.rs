@@ -16,7 +16,8 @@ use crate::link::{
     world_link::{Phase, WorldLink},
 };
 use crate::views::timeline;
-use director::{Director, Halt, SECOND};
+use calendar::micros::SECOND;
+use director::{Director, Halt};
 use leptos::prelude::*;
 use plan::{Obstacle, Repair};
 use protocol::Subject;

@@ -1,8 +1,9 @@
 //! The four stories. A caption waits for the mark that proves it, and takes its names, numbers and times from there.
 
-use super::director::{Director, Halt, SECOND};
+use super::director::{Director, Halt};
 use super::plan::{BAD_IMAGE, Plan, Repair};
 use crate::views::timeline::words::count;
+use calendar::micros::SECOND;
 use protocol::timeline::{DEPLOYMENT, Event, NAMESPACE, PodChange, Pods, SKIP_LIMIT, TimelineRequest};
 use protocol::{Fault, Part, Program, Subject};
 

@@ -18,6 +18,7 @@ use crate::base::{
     reactive::{Effect, Memo, RwSignal, live_flag, live_view, on},
 };
 use crate::link::world_link::Phase;
+use calendar::micros::SECOND;
 use document::Documents;
 use gloo_timers::future::TimeoutFuture;
 use hub::Hub;
@@ -30,7 +31,7 @@ const HOME: &str = "/root";
 /// The pause between two looks at the open folders, in milliseconds.
 const PAUSE: u32 = 1_000;
 /// The world time by which a new cluster can check a manifest, if it ever can, in microseconds.
-const STARTED: u64 = 3_000_000;
+const STARTED: u64 = 3 * SECOND;
 const NAME_FIELD: &str = "new-file-name";
 
 /// The tab.

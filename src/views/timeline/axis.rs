@@ -1,6 +1,8 @@
 //! Where a time is on the track. A pod returns within a second and an eviction takes minutes, so the room between two
 //! marks grows with the logarithm of their distance.
 
+use calendar::micros::SECOND;
+
 /// The times that the track shows, each with its position in pixels. Both ascend, and there are at least two.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Axis(Vec<(u64, f64)>);
@@ -8,7 +10,7 @@ pub struct Axis(Vec<(u64, f64)>);
 /// The average room of a mark, in pixels.
 const ROOM: f64 = 44.0;
 /// A young world fills the track after this many microseconds.
-const YOUNG: u64 = 60_000_000;
+const YOUNG: u64 = 60 * SECOND;
 
 impl Axis {
     /// The axis for the marks at `times`. If they do not all fit, it has the stretch that contains `cursor`.
@@ -64,8 +66,6 @@ impl Axis {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    const SECOND: u64 = 1_000_000;
 
     #[test]
     fn a_second_stays_visible_beside_five_minutes() {

@@ -5,12 +5,11 @@
 
 #![forbid(unsafe_code)]
 
+use calendar::micros::HOUR;
 use chaos::plan::{Act, Plan};
 use protocol::{ClockControl, FromWorld, Input, Nodes, Session, Setup, TerminalId, ToWorld};
 use world::{Driver, Kubernetes};
 
-const SECOND: u64 = 1_000_000;
-const HOUR: u64 = 3600 * SECOND;
 /// The time between two frames of the page, in microseconds.
 const FRAME: u64 = 20_000;
 /// How much slower people work than a chaos run.

@@ -11,11 +11,11 @@ pub mod plan;
 pub mod rest;
 mod stored;
 
+use calendar::micros::SECOND;
 use plan::{Act, Plan};
 use protocol::{Input, Nodes};
 use world::{Job, SessionId, World, WorldSetup};
 
-const SECOND: u64 = 1_000_000;
 /// The interval between two checks of the stored objects.
 const LOOK: u64 = SECOND / 5;
 /// How long a repaired cluster may take to settle: pods are evicted from a lost node after five minutes, and image

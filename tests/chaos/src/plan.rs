@@ -2,10 +2,10 @@
 
 use std::fmt;
 
+use calendar::micros::SECOND;
 use protocol::Fault;
 use sim::Random;
 
-const SECOND: u64 = 1_000_000;
 /// The number of actions.
 const ACTS: u64 = 24;
 /// The longest pause between two actions. It is longer than a node's grace period, so that some nodes are considered

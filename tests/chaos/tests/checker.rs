@@ -1,9 +1,8 @@
 //! Tests the checker with objects that are written to the store directly.
 
+use calendar::micros::SECOND;
 use chaos::always::Checker;
 use world::{World, WorldSetup};
-
-const SECOND: u64 = 1_000_000;
 
 /// Writes the objects to their keys, checks the store after each, and returns the first violation.
 fn complaint(writes: &[(&str, &str)]) -> Option<String> {

@@ -1,11 +1,12 @@
 //! The worlds in which transcripts run.
 
+use calendar::micros::SECOND;
 use world::{Operation, SessionId, World, WorldSetup};
 
 use crate::transcript::{self, Etcd, LINE_LIMIT};
 
 /// Membership changes are only allowed once a cluster has been healthy for this long, in microseconds.
-const QUIET: u64 = 6_000_000;
+const QUIET: u64 = 6 * SECOND;
 
 /// A healthy etcd cluster.
 pub fn etcd(Etcd { release, members, tls }: Etcd) -> World {

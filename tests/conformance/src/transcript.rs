@@ -4,8 +4,10 @@ use std::fmt::Write;
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
+use calendar::micros::SECOND;
+
 /// The time limit for a line, in microseconds.
-pub const LINE_LIMIT: u64 = 100_000_000;
+pub const LINE_LIMIT: u64 = 100 * SECOND;
 
 /// What the sections of a file run on. Each kind has a folder.
 #[derive(Clone, Copy, PartialEq, Eq)]

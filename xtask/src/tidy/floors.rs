@@ -38,7 +38,7 @@ const FLOORS: &[&[(&[&str], May)]] = &[
     ],
     &[(&["net"], May::Only(&["etcd-api", "shared-bytes", "sim"]))],
     &[(&["etcd", "kube-api", "lesson"], May::Any), (&["shell"], LIBRARIES), (&["cobra"], May::Only(&["go-compat"]))],
-    &[(&["container-api", "machine-api"], CLUSTER), (&["tutorial"], May::Only(&["lesson", "protocol"]))],
+    &[(&["container-api", "machine-api"], CLUSTER), (&["tutorial"], May::Only(&["calendar", "lesson", "protocol"]))],
     &[(&["kube-runtime"], CLUSTER), (&["program"], PROGRAMS)],
     &[
         (&["kube-apiserver", "kube-controllers", "kube-node", "kube-scheduler", "ledger", "why"], CLUSTER),
@@ -58,7 +58,7 @@ const FLOORS: &[&[(&[&str], May)]] = &[
     ],
     &[
         (&["conformance"], May::Any),
-        (&["site"], May::Only(&["fnv1a", "lesson", "protocol", "tutorial"])),
+        (&["site"], May::Only(&["calendar", "fnv1a", "lesson", "protocol", "tutorial"])),
         (&["xtask"], May::Only(&["fnv1a", "lesson", "protocol", "static-server", "tar"])),
     ],
 ];

@@ -6,6 +6,7 @@ use std::future::poll_fn;
 use std::rc::Rc;
 use std::task::Poll;
 
+use calendar::micros::SECOND;
 use etcd::rpc::Status;
 use shell::Process;
 
@@ -13,8 +14,8 @@ use program::transport::{CallError, Endpoint, LocalBoxFuture, Transport};
 
 /// gRPC's reconnection back-off in microseconds: it starts at one second and grows by a factor of 1.6 up to two
 /// minutes.
-const FIRST_BACKOFF: u64 = 1_000_000;
-const LONGEST_BACKOFF: u64 = 120_000_000;
+const FIRST_BACKOFF: u64 = SECOND;
+const LONGEST_BACKOFF: u64 = 120 * SECOND;
 
 struct Target {
     /// The address, or the error if it is invalid.

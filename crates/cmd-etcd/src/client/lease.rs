@@ -2,6 +2,7 @@
 //! reopens the stream when it breaks. It stops when the lease has expired, or when there was no response for the whole
 //! time to live.
 
+use calendar::micros::SECOND;
 use etcd::rpc::{Code, LeaseKeepAliveRequest, LeaseKeepAliveResponse, Request, Response, errors};
 use shell::{Either, race};
 
@@ -13,7 +14,7 @@ use super::{Client, ClientError, OpenStream};
 const TICK: u64 = 501_000;
 
 /// The interval for checking whether the lease has expired without a response.
-const DEADLINE_TICK: u64 = 1_000_000;
+const DEADLINE_TICK: u64 = SECOND;
 
 /// Keeps a lease alive while you await [`KeepAlive::next`].
 pub struct KeepAlive {

@@ -1,5 +1,6 @@
 //! `etcdctl del`.
 
+use calendar::micros::SECOND;
 use etcd::rpc::DeleteRangeRequest;
 
 use crate::client::{from_key, prefix_end};
@@ -24,7 +25,7 @@ pub static DEL: Command = Command::leaf(
 );
 
 /// The delay in microseconds before etcdctl 3.6 deletes a range without `--range`.
-const TIME_TO_THINK: u64 = 2_000_000;
+const TIME_TO_THINK: u64 = 2 * SECOND;
 
 async fn run(mut invocation: Invocation) -> Result<(), Exit> {
     let request = delete_request(&invocation.flags)?;

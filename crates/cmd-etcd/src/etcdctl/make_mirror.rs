@@ -3,6 +3,7 @@
 
 use std::cell::Cell;
 
+use calendar::micros::SECOND;
 use etcd::Bytes;
 use etcd::rpc::{
     DeleteRangeRequest, Event, EventType, PutRequest, RangeRequest, RequestOp, TxnRequest, WatchCreateRequest, errors,
@@ -19,7 +20,7 @@ use super::global::{TlsFlags, client, connect, login};
 const BATCH: i64 = 1000;
 
 /// The interval in microseconds at which the number of copied keys is printed.
-const REPORT_EVERY: u64 = 30_000_000;
+const REPORT_EVERY: u64 = 30 * SECOND;
 
 pub static MAKE_MIRROR: Command = Command::leaf(
     "make-mirror",

@@ -1,5 +1,6 @@
 //! Checks the data directory before `etcd` starts: whether it contains data, and whether that is valid.
 
+use calendar::micros::SECOND;
 use etcd::apply::Snapshot;
 use etcd::server::{DataDir, Fields};
 use shell::Process;
@@ -12,7 +13,7 @@ use crate::datadir::{self, IN_USE};
 /// The time to create or map the database file, in microseconds.
 const OPENING: u64 = 4_000;
 /// The time after which the program reports that it waits for a lock, and the interval of its checks, in microseconds.
-const LOCK_PATIENCE: u64 = 10_000_000;
+const LOCK_PATIENCE: u64 = 10 * SECOND;
 const LOCK_POLL: u64 = 100_000;
 
 fn none() -> Fields {

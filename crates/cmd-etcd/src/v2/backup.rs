@@ -20,7 +20,7 @@ async fn run(context: Context) -> Ended {
     let (from, to) = (flags.text("data-dir"), flags.text("backup-dir"));
     let Err(exit) = etcdutl::backup(&context.process, from, to, flags.text("backup-wal-dir")) else { return Ok(()) };
     // Go's log package prints the time before the message.
-    let moment = Moment::of(context.process.wall_clock().div_euclid(1_000_000));
+    let moment = Moment::of(context.process.unix_time());
     let Moment { year, month, day, .. } = moment;
     context.eprintln(format_args!(
         "{year}/{month:02}/{day:02} {} I | {}",

@@ -1,5 +1,6 @@
 //! `etcdctl cluster-health`.
 
+use calendar::micros::SECOND;
 use json::Value;
 use net::HttpRequest;
 use shell::{Either, race};
@@ -12,7 +13,7 @@ use super::spec::{Command, FlagSpec};
 use super::{Context, Ended, code};
 
 /// The interval between checks in microseconds.
-const INTERVAL: u64 = 10_000_000;
+const INTERVAL: u64 = 10 * SECOND;
 
 pub static CLUSTER_HEALTH: Command =
     Command::leaf("cluster-health", "asks every member whether it is well", " ", |context| Box::pin(run(context)))

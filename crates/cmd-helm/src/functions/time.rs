@@ -2,12 +2,12 @@
 
 use std::rc::Rc;
 
+use calendar::nanos::SECOND;
 use calendar::{DAY, Moment, Zone};
 
 use super::{Call, Function, Host, Outcome, function, ok, on_missing_method};
 use go_template::value::{Type, Value};
 
-const SECOND: i64 = 1_000_000_000;
 const MONTHS: &str = "January February March April May June July August September October November December";
 const DAYS: &str = "Sunday Monday Tuesday Wednesday Thursday Friday Saturday";
 /// The parts of Go's reference time, each before those that it begins with.

@@ -180,7 +180,7 @@ pub async fn start_kubelet(init: &Init) -> Result<(), Failure> {
     init.node.run_kubelet(true);
     let files = init.cli.process.fs();
     if let Ok(config) = files.read(KUBELET) {
-        let now = init.cli.process.wall_clock().div_euclid(1_000_000);
+        let now = init.cli.process.unix_time();
         identity::store(&files, &init.settings.name, &String::from_utf8_lossy(&config), now);
     }
     Ok(())

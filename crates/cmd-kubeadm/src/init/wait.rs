@@ -2,6 +2,7 @@
 
 use super::Init;
 use crate::connection::{of_file, put};
+use calendar::micros::SECOND;
 use go_compat::format_duration;
 use kube_client::failure::Failure;
 use net::Bytes;
@@ -11,7 +12,7 @@ use program::transport::Tls;
 use shell::{Either, race};
 
 /// The timeout of each wait and the polling interval, in microseconds.
-const PATIENCE: u64 = 240_000_000;
+const PATIENCE: u64 = 240 * SECOND;
 const PERIOD: u64 = 500_000;
 
 /// The components with the URLs of their health endpoints.

@@ -3,6 +3,7 @@
 
 use std::rc::Rc;
 
+use calendar::micros::SECOND;
 use json::Value;
 
 use crate::copycerts::{self, setting};
@@ -18,7 +19,7 @@ use program::Node;
 
 /// How often a new etcd member is polled until it responds, and the interval in microseconds.
 const LOOKS: u32 = 8;
-const INTERVAL: u64 = 5_000_000;
+const INTERVAL: u64 = 5 * SECOND;
 
 /// A node that joins the control plane.
 pub struct Joining {

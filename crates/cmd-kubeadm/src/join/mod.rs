@@ -3,6 +3,7 @@
 
 use std::rc::Rc;
 
+use calendar::micros::SECOND;
 use json::Value;
 
 mod control_plane;
@@ -53,10 +54,10 @@ whose signature it checks with the token and whose authority with the hash. Then
 );
 
 /// The timeout for the discovery (`timeouts.discovery`) and the polling interval, in microseconds.
-const DISCOVERY: u64 = 300_000_000;
-const PERIOD: u64 = 5_000_000;
+const DISCOVERY: u64 = 300 * SECOND;
+const PERIOD: u64 = 5 * SECOND;
 /// The timeout until the kubelet has a certificate (`timeouts.tlsBootstrap`), in microseconds.
-const BOOTSTRAP: u64 = 300_000_000;
+const BOOTSTRAP: u64 = 300 * SECOND;
 
 const KUBELET: &str = "/etc/kubernetes/kubelet.conf";
 const BOOTSTRAP_KUBELET: &str = "/etc/kubernetes/bootstrap-kubelet.conf";
@@ -184,7 +185,7 @@ async fn join(cli: &Rc<Cli>) -> Result<(), Failure> {
     .dated(cli.now());
     let user = certificate.subject.clone();
     let config = kubeconfig::of_certificate(&server, &authority, &user, &node.issue(&certificate));
-    identity::store(&cli.process.fs(), &node.name(), &config, cli.process.wall_clock().div_euclid(1_000_000));
+    identity::store(&cli.process.fs(), &node.name(), &config, cli.process.unix_time());
     write(KUBELET, identity::referring(&config))?;
     let _ = cli.process.fs().remove_file(BOOTSTRAP_KUBELET);
     if let Some(joining) = &joining {

@@ -3,6 +3,7 @@
 
 use std::rc::Rc;
 
+use calendar::micros::SECOND;
 use json::Value;
 
 use super::policy::faults;
@@ -18,8 +19,8 @@ use kube_client::client::{Body, Client};
 use kube_client::failure::Failure;
 
 /// The timeout for the restart of a component and the polling interval, in microseconds.
-const PATIENCE: u64 = 300_000_000;
-const PERIOD: u64 = 1_000_000;
+const PATIENCE: u64 = 300 * SECOND;
+const PERIOD: u64 = SECOND;
 const PROXY: &str = "/apis/apps/v1/namespaces/kube-system/daemonsets/kube-proxy";
 /// The components in the order of their upgrade, with their certificates.
 const COMPONENTS: [(&str, &[&str]); 4] = [
@@ -74,7 +75,7 @@ pub(super) async fn apply(cli: &Rc<Cli>) -> Result<(), Failure> {
         cli.println(format_args!("[dryrun] Would upgrade the control plane of this node to {wanted:?}"));
         return Ok(());
     }
-    cli.process.sleep(6_000_000).await;
+    cli.process.sleep(6 * SECOND).await;
     upgrade_control_plane(cli, &client, &text, &wanted).await?;
     cli.println("[upload-config] Storing the configuration used in ConfigMap \"kubeadm-config\" in the \"kube-system\" Namespace");
     let text = with_version(&text, &wanted);

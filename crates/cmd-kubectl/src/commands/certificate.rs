@@ -45,7 +45,7 @@ pub async fn decide(cli: &Cli, kind: &str, reason: &str, verb: &str) -> Result<(
             return Err(Failure::plain(format!("certificate signing request {name} is already {other}")));
         }
         if !conditions.iter().any(|one| one["type"] == kind) {
-            let now = calendar::rfc3339::seconds(cli.process.wall_clock().div_euclid(1_000_000));
+            let now = calendar::rfc3339::seconds(cli.process.unix_time());
             conditions.push(json!({
                 "type": kind, "status": "True", "reason": reason,
                 "message": format!("This CSR was {} by kubectl certificate {verb}.", kind.to_lowercase()),

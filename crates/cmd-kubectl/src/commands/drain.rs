@@ -1,5 +1,6 @@
 //! `kubectl cordon`, `uncordon` and `drain` (`k8s.io/kubectl/pkg/cmd/drain`, `pkg/drain`).
 
+use calendar::micros::SECOND;
 use json::{Value, json};
 use shell::{Either, race};
 
@@ -43,8 +44,8 @@ pub static DRAIN: Command = Command::leaf(
 
 /// The polling interval for evicted pods, and the delay before an eviction is retried that a PodDisruptionBudget has
 /// prevented, in microseconds.
-const LOOK: u64 = 1_000_000;
-const RETRY: u64 = 5_000_000;
+const LOOK: u64 = SECOND;
+const RETRY: u64 = 5 * SECOND;
 
 async fn nodes(cli: &Cli) -> Result<Vec<Info>, Failure> {
     let selects = cli.flags.changed("selector");

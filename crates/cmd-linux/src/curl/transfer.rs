@@ -328,7 +328,7 @@ impl Transfer<'_> {
         let mut tls = Tls {
             ca: self.process.fs().read(program::tls::BUNDLE).ok().map(|bundle| bundle.to_vec()),
             skip_verify: options.insecure,
-            now: Some(self.process.wall_clock().div_euclid(1_000_000)),
+            now: Some(self.process.unix_time()),
             trusts_common_name: true,
             keeps_certificate: options.verbose,
             ..Tls::default()
@@ -409,7 +409,7 @@ impl Transfer<'_> {
 
     /// The time in the format of the `Date` header.
     fn date(&self) -> String {
-        let moment = Moment::of(self.process.wall_clock().div_euclid(1_000_000));
+        let moment = Moment::of(self.process.unix_time());
         let (weekday, month, time) = (moment.weekday_name(), moment.month_name(), moment.time());
         format!("{weekday}, {:02} {month} {} {time} GMT", moment.day, moment.year)
     }

@@ -1,6 +1,7 @@
 //! `dmesg`: prints the kernel's log.
 
 use calendar::Moment;
+use calendar::micros::SECOND;
 use machine_api::node::KernelLine;
 use shell::Process;
 
@@ -12,7 +13,6 @@ const OPTIONS: Spec = Spec::new("-T --ctime, -t --notime, -w --follow")
     .inert("-k --kernel, -P --nopager")
     .unsupported("-H --human, -l --level LEVELS, -x --decode, -e --reltime, -c --read-clear, -C --clear");
 
-const SECOND: u64 = 1_000_000;
 /// The polling interval of `-w` in microseconds.
 const POLL: u64 = 200_000;
 

@@ -1,6 +1,7 @@
 //! Runs a service: starts its program, writes the journal, and restarts it according to the unit.
 
 use calendar::Moment;
+use calendar::micros::SECOND;
 use shell::{Either, Process, Reader, pipe, race};
 
 use machine_api::Unit;
@@ -13,7 +14,7 @@ pub const PATH: &str = "/lib/systemd/systemd-executor";
 
 /// The defaults of `RestartSec` and `StartLimitIntervalSec` in microseconds, and of `StartLimitBurst`.
 const RESTART_PAUSE: u64 = 100_000;
-const START_INTERVAL: u64 = 10_000_000;
+const START_INTERVAL: u64 = 10 * SECOND;
 const START_BURST: usize = 5;
 /// The number of lines of a unit that "Why?" gets.
 const REPORTED: usize = 12;

@@ -1,6 +1,6 @@
 //! `journalctl`: prints the logs of services.
 
-use calendar::Moment;
+use calendar::{DAY, Moment};
 use machine_api::node::{KernelLine, Service};
 use shell::Process;
 
@@ -26,7 +26,6 @@ const OPTIONS: Spec = Spec::new(
 const POLL: u64 = 200_000;
 /// The number of lines for `-f`, and for `-n` without a number.
 const LAST: usize = 10;
-const DAY: i64 = 86_400;
 /// The name of the kernel's journal (`-k`). The kernel is not a unit.
 const KERNEL: &str = "kernel";
 
@@ -97,7 +96,7 @@ impl Wanted {
     /// The message for an invalid time.
     fn of(process: &Process, options: &Options) -> Result<Self, String> {
         let moment = |value: &str| {
-            let found = moment(value, process.wall_clock().div_euclid(1_000_000));
+            let found = moment(value, process.unix_time());
             found.ok_or_else(|| format!("Failed to parse timestamp: {value}\n"))
         };
         let matched = options.operands.iter().filter_map(|word| word.strip_prefix("_SYSTEMD_UNIT="));
@@ -216,7 +215,7 @@ pub async fn run(process: Process, node: Services) -> i32 {
     }
     let mut newest: Option<String> = None;
     loop {
-        let now = process.wall_clock().div_euclid(1_000_000);
+        let now = process.unix_time();
         let mut lines: Vec<String> = Vec::new();
         for unit in &units {
             lines.extend(of_unit(&process, &node, unit).await.lines().map(str::to_owned));

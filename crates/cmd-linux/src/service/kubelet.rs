@@ -1,6 +1,7 @@
 //! A kubelet that only runs static pods: it watches a manifest directory, starts and stops the pods in it, and restarts
 //! those that have changed or ended (kubernetes: pkg/kubelet/config/file.go).
 
+use calendar::micros::SECOND;
 use sorted::SortedMap;
 
 use shell::{Child, Either, Process, Reader, Signal, pipe, race};
@@ -8,11 +9,11 @@ use shell::{Child, Either, Process, Reader, Signal, pipe, race};
 /// The manifest directory of kubeadm.
 const MANIFESTS: &str = "/etc/kubernetes/manifests";
 /// The polling interval in microseconds. The real kubelet is notified of changes, and also polls every 20 seconds.
-const PERIOD: u64 = 1_000_000;
+const PERIOD: u64 = SECOND;
 /// The first and the maximum back-off before a container is restarted, in microseconds.
 const BACK_OFF: (u64, u64) = (10_000_000, 300_000_000);
 /// The grace period before a container is killed, in microseconds.
-const GRACE: u64 = 30_000_000;
+const GRACE: u64 = 30 * SECOND;
 const LOG_MAX: u64 = 1 << 20;
 const LINE_MAX: usize = 64 << 10;
 

@@ -1,5 +1,6 @@
 //! `systemctl`: starts, stops and shows services.
 
+use calendar::micros::SECOND;
 use calendar::rfc3339;
 use machine_api::Unit;
 use machine_api::node::UnitVerb;
@@ -24,7 +25,7 @@ const OPTIONS: Spec =
 
 /// The polling interval and the timeout of a change, in microseconds (systemd: `DefaultTimeoutStopSec`).
 const POLL: u64 = 50_000;
-const PATIENCE: u64 = 90_000_000;
+const PATIENCE: u64 = 90 * SECOND;
 /// The number of journal lines in `status`.
 const TAIL: usize = 10;
 

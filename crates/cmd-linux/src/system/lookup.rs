@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use calendar::micros::SECOND;
 use net::dns::{PORT, Query, QueryKind, Record};
 use net::{Request, Response};
 use shell::{Either, Process, race};
@@ -17,7 +18,7 @@ use shell::read_options;
 const HOST: Spec = Spec::new("-t TYPE").inert("-W SECONDS, -4, -T, -R COUNT").unsupported("-a, -v, -d, -6, -N DOTS");
 
 /// The timeout of a query in microseconds.
-const PATIENCE: u64 = 5_000_000;
+const PATIENCE: u64 = 5 * SECOND;
 
 /// The response of a name server.
 struct Found {

@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use calendar::micros::SECOND;
 use shell::{Either, Process, race};
 
 use super::hosts::address_of;
@@ -18,7 +19,6 @@ const OPTIONS: Spec = Spec::new("-c COUNT, -i SECONDS, -W SECONDS")
 
 /// This service is not in use any more, so a reachable machine refuses the connection.
 const ECHO: u16 = 7;
-const SECOND: u64 = 1_000_000;
 
 /// The result of a connection attempt.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -179,7 +179,7 @@ fn since_start(process: &Process) -> String {
     let load = text(process, "/proc/loadavg");
     let load: Vec<&str> = load.split_whitespace().take(3).collect();
     let load = if load.len() == 3 { load.join(", ") } else { "0.00, 0.00, 0.00".to_owned() };
-    let time = Moment::of(process.wall_clock().div_euclid(1_000_000)).time();
+    let time = Moment::of(process.unix_time()).time();
     format!(" {time} up {up},  1 user,  load average: {load}\n")
 }
 

@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use calendar::micros::SECOND;
 use machine_api::node::Socket;
 use shell::{Process, race};
 
@@ -28,7 +29,7 @@ const NC: Spec = Spec::new("-l, -w SECONDS, -v, -z, -i SECONDS")
     .unsupported("-p PORT, -s ADDRESS, -u, -6, -U, -C");
 
 /// The default timeout of `nc` for a connection, in microseconds.
-const PATIENCE: u64 = 127_000_000;
+const PATIENCE: u64 = 127 * SECOND;
 
 /// Whether a socket matches a filter of `ss`: `sport = :2379`, `dport = 443`. Other conditions have no effect.
 fn fits(socket: &Socket, filter: &[&str]) -> bool {

@@ -101,7 +101,7 @@ impl<'a> Accounts<'a> {
     fn change_password(&mut self, name: &str, change: impl FnOnce(&str) -> String) -> Result<(), Failure> {
         find(&mut self.users, "user", name)?;
         if !self.passwords.iter().any(|row| row[0] == name) {
-            let today = self.process.wall_clock().div_euclid(1_000_000) / calendar::DAY;
+            let today = self.process.unix_time() / calendar::DAY;
             self.passwords.push(format!("{name}:!:{today}:0:99999:7:::").split(':').map(str::to_owned).collect());
         }
         let row = find(&mut self.passwords, "user", name)?;

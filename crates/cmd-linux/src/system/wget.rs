@@ -104,7 +104,7 @@ async fn download(process: &Process, options: &Options, url: &str) -> i32 {
             process.eprint(text);
         }
     };
-    let date = rfc3339::seconds(process.wall_clock().div_euclid(1_000_000)).replace('T', " ").replace('Z', "");
+    let date = rfc3339::seconds(process.unix_time()).replace('T', " ").replace('Z', "");
     say(format!("--{date}--  {url}\n"));
     let (stderr, complaint) = shell::Capture::new(1 << 16);
     let child = process.spawn(words, process.env.clone(), process.stdin.clone(), process.stdout.clone(), stderr);

@@ -5,9 +5,10 @@
 mod html;
 mod text;
 
-use crate::cluster::{SECOND, output};
+use crate::cluster::output;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
+use calendar::micros::SECOND;
 use html::Piece;
 use shell::options::Spec;
 use shell::{Process, Screen, read_options};

@@ -2,7 +2,8 @@
 
 use super::config::{API_SERVER, Component, Config, NodeConfig};
 use super::record::Record;
-use crate::cluster::{Node, SECOND, feed, kubectl, output, quoted};
+use crate::cluster::{Node, feed, kubectl, output, quoted};
+use calendar::micros::SECOND;
 use json::{Value, json};
 use shell::{Process, path};
 

@@ -144,7 +144,7 @@ async fn create(process: &Process, options: &Options, name: Option<&str>) -> Res
     step(&format!("Ensuring node image (kindest/node:{version}) 🖼"));
     step(&format!("Preparing nodes {}", "📦 ".repeat(config.nodes.len().clamp(1, 100))));
     step("Writing configuration 📜");
-    let mut record = Record::new(name, &nodes, process.wall_clock() / 1_000_000);
+    let mut record = Record::new(name, &nodes, process.unix_time());
     let mut done = configure::apply(process, &config, &nodes, &mut record).await;
     if done.is_ok() {
         step("Starting control-plane 🕹️");

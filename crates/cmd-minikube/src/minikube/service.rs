@@ -1,7 +1,8 @@
 //! `minikube service`: the node ports of Services (`pkg/minikube/service`).
 
 use super::{Done, GUEST_ERROR, Minikube, USAGE, row};
-use crate::cluster::{SECOND, get};
+use crate::cluster::get;
+use calendar::micros::SECOND;
 use json::Value;
 
 const SERVICE_NOT_FOUND: i32 = 115;

@@ -2,7 +2,8 @@
 //! (`pkg/minikube/tunnel`). The console needs no route to these addresses, because it runs on a node.
 
 use super::{Done, Minikube};
-use crate::cluster::{SECOND, get, kubectl};
+use crate::cluster::{get, kubectl};
+use calendar::micros::SECOND;
 use json::{Value, json};
 use shell::{Either, Signal, race};
 

@@ -1,13 +1,14 @@
 //! Simple tokens: a client gets one for its password and sends it with every request (etcd:
 //! server/auth/simple_token.go). Members only keep them in memory, so clients log in again after a restart.
 
+use calendar::micros::SECOND;
 use sorted::SortedMap;
 
 use super::{Auth, AuthInfo, password};
 use crate::rpc::{Code, Status, errors};
 
 /// How long an unused token stays valid, in microseconds (etcd: `simpleTokenTTLDefault`).
-const TTL: u64 = 300_000_000;
+const TTL: u64 = 300 * SECOND;
 
 /// The most tokens kept at a time; the real server has no limit. The one that would expire first is dropped.
 const MAX_TOKENS: usize = 10_000;

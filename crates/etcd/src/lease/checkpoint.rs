@@ -4,7 +4,9 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use super::{Lessor, SECOND};
+use calendar::micros::SECOND;
+
+use super::Lessor;
 use crate::rpc::LeaseCheckpoint;
 
 /// The interval between two checkpoints of a lease, in microseconds (etcd: `defaultLeaseCheckpointInterval`).

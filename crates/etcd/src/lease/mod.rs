@@ -8,6 +8,7 @@
 
 mod checkpoint;
 
+use calendar::micros::SECOND;
 use sorted::SortedSet;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -20,8 +21,6 @@ pub const NO_LEASE: i64 = 0;
 
 /// The longest time to live that can be requested, in seconds (etcd: `MaxLeaseTTL`).
 pub const MAX_TTL: i64 = 9_000_000_000;
-
-const SECOND: u64 = 1_000_000;
 
 /// How often the real server checks for expired leases, in microseconds (etcd: `runLoop`).
 pub const CHECK_INTERVAL: u64 = SECOND / 2;

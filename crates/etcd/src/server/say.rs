@@ -352,24 +352,9 @@ impl Process {
     }
 }
 
-/// Formats a duration of at least a millisecond, in whole milliseconds, like Go.
+/// Formats a duration like Go.
 pub(crate) fn go_duration(micros: u64) -> String {
-    if micros < 1_000_000 {
-        let fraction = format!("{:03}", micros % 1_000);
-        let fraction = fraction.trim_end_matches('0');
-        let dot = if fraction.is_empty() { "" } else { "." };
-        return format!("{}{dot}{fraction}ms", micros / 1_000);
-    }
-    let fraction = format!("{:06}", micros % 1_000_000);
-    let fraction = fraction.trim_end_matches('0');
-    let dot = if fraction.is_empty() { "" } else { "." };
-    let seconds = micros / 1_000_000;
-    let rest = format!("{}{dot}{fraction}s", seconds % 60);
-    match (seconds / 3600, seconds / 60 % 60) {
-        (0, 0) => rest,
-        (0, minutes) => format!("{minutes}m{rest}"),
-        (hours, minutes) => format!("{hours}h{minutes}m{rest}"),
-    }
+    calendar::duration::format(i64::try_from(micros.saturating_mul(1_000)).unwrap_or(i64::MAX))
 }
 
 impl Server {

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use calendar::micros::SECOND;
 use etcd::Bytes;
 use etcd::apply::{Command, DEFAULT_MAX_TXN_OPS, Op, Snapshot, StateMachine, is_read_only, validate};
 use etcd::auth::AuthInfo;
@@ -10,8 +11,6 @@ use etcd::rpc::*;
 use etcd::store::WatchHub;
 
 use crate::show;
-
-const SECOND: u64 = 1_000_000;
 
 pub struct Bench {
     machine: StateMachine,

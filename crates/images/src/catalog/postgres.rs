@@ -126,7 +126,7 @@ async fn run(process: Process, net: PodNet) -> i32 {
     }
     let port = process.var("PGPORT").and_then(|port| port.parse().ok()).unwrap_or(PORT);
     let log = |text: &str| {
-        let time = crate::server::stamp(process.wall_clock() / 1_000_000).replace('/', "-");
+        let time = crate::server::stamp(process.unix_time()).replace('/', "-");
         process.stderr.put(format!("{time}.000 UTC [1] LOG:  {text}\n"));
     };
     log(&format!("starting PostgreSQL {release} on x86_64-pc-linux-gnu, 64-bit"));
@@ -174,7 +174,7 @@ fn initialize(
     for (file, statements) in first_scripts(&files) {
         process.stdout.put(format!("/usr/local/bin/docker-entrypoint.sh: running {file}\n"));
         for text in statements {
-            match cluster.perform(&login, &text, process.wall_clock() / 1_000_000) {
+            match cluster.perform(&login, &text, process.unix_time()) {
                 Reply::Error(why) => return Err(format!("psql:{file}: {why}")),
                 Reply::Status(tag) => process.stdout.put(tag + "\n"),
                 _ => {}

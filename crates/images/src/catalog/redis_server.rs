@@ -5,6 +5,7 @@ use super::redis_cli::split;
 use crate::behaviour::{Running, TERMINATION, errno, read_text};
 use crate::net::PodNet;
 use crate::server::{Context, Server};
+use calendar::micros::SECOND;
 use container_api::{PacketAnswer, PacketRequest, Reply, Spec, is_loopback};
 use json::{Value, json};
 use shell::{Files, Process, path, race};
@@ -31,7 +32,7 @@ const WRITES: &str =
     "DECR DECRBY DEL EXPIRE FLUSHALL FLUSHDB HDEL HSET INCR INCRBY LPOP LPUSH RPOP RPUSH SADD SET UNLINK";
 const JOURNAL: &str = "appendonlydir/appendonly.aof.1.incr.aof";
 /// How often a replica asks its primary for changes, in microseconds.
-const PERIOD: u64 = 1_000_000;
+const PERIOD: u64 = SECOND;
 
 /// A running server.
 #[derive(Clone, Default)]
@@ -292,7 +293,7 @@ impl Server for Redis {
 }
 
 fn log(process: &Process, text: &str) {
-    let moment = calendar::Moment::of(process.wall_clock() / 1_000_000);
+    let moment = calendar::Moment::of(process.unix_time());
     let date = format!("{:02} {} {} {}", moment.day, moment.month_name(), moment.year, moment.time());
     process.stdout.put(format!("{}:M {date}.000 {text}\n", process.pid()));
 }

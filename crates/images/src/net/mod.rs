@@ -3,6 +3,7 @@
 
 mod visits;
 
+use calendar::micros::SECOND;
 use container_api::{
     Answer, CERTIFICATE, Channel, Event, PacketAnswer, PacketRequest, Query, QueryKind, Spec, StandIn, Wiring,
 };
@@ -21,9 +22,9 @@ use std::rc::Rc;
 use std::task::{Poll, Waker};
 
 /// How long the kernel tries to connect: with six retries and doubling delays (`tcp_syn_retries`).
-const CONNECTING: u64 = 133_000_000;
+const CONNECTING: u64 = 133 * SECOND;
 /// The timeout of the C library for a name server (`resolv.conf(5)`).
-const PATIENCE: u64 = 5_000_000;
+const PATIENCE: u64 = 5 * SECOND;
 
 /// Text that was received over a connection: its flow, the text, and whether the other end expects an HTTP response.
 type Typed = (u64, String, bool);

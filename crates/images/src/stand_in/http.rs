@@ -1,9 +1,10 @@
 //! The responses of a stand-in: those that are described, or else its own page.
 
-use super::{Application, SECOND};
+use super::Application;
 use crate::description::{HELPERS, Route, fits};
 use crate::dockerfile::expand;
 use crate::server::{agent, headers, path, text};
+use calendar::micros::SECOND;
 use container_api::{Event, PacketAnswer, wire};
 use net::{HttpRequest, HttpResponse};
 use shell::{Capture, Either, Reader, Signal, race};

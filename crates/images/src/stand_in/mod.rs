@@ -3,6 +3,7 @@
 mod http;
 mod peers;
 
+use calendar::micros::SECOND;
 use container_api::{StandIn, Traits};
 use shell::{Either, Process, race};
 
@@ -15,7 +16,6 @@ pub(crate) use http::Visit;
 
 /// The name under which a container's machine has the stand-in as a program.
 pub const STAND_IN: &str = "kubarium-stand-in";
-const SECOND: u64 = 1_000_000;
 
 /// A running stand-in.
 struct Application {

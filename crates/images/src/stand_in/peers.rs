@@ -1,6 +1,7 @@
 //! The connections of a stand-in to the servers that it depends on.
 
-use super::{Application, SECOND};
+use super::Application;
+use calendar::micros::SECOND;
 use container_api::{Event, PacketAnswer, PacketRequest};
 use net::Peer;
 use shell::race;

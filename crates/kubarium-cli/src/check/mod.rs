@@ -3,8 +3,9 @@
 mod disk;
 mod play;
 
-use crate::reader::{Reader, SECOND};
+use crate::reader::Reader;
 use crate::{memory, options, output};
+use calendar::micros::SECOND;
 use disk::Disk;
 use lexopt::{Arg, Parser};
 use play::Play;

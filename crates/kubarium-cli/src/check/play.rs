@@ -1,7 +1,8 @@
 //! Goes through the steps of a page like a patient reader, and judges what happens.
 
 use super::Options;
-use crate::reader::{Outcome, Reader, SECOND, Typed};
+use crate::reader::{Outcome, Reader, Typed};
+use calendar::micros::SECOND;
 use protocol::Stream;
 use std::ops::Range;
 use std::path::Path;

@@ -4,11 +4,11 @@ use super::case::{Answer, Answers};
 use super::known::{self, Known};
 use super::{Report, read, recorded, texts};
 use crate::parallel;
+use calendar::micros::SECOND;
 use serde::Deserialize;
 use std::{collections::BTreeMap, fs, io, path::Path};
 use world::{Job, Operation, SessionId, World};
 
-const SECOND: u64 = 1_000_000;
 /// A cluster is idle when only leases were written for this long.
 const QUIET: u64 = 3 * SECOND / 2;
 /// How long a step may wait for that, as in the recording.

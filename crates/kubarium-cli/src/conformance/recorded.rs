@@ -1,9 +1,8 @@
 //! The cluster on which the cases of `kubectl` were recorded.
 
 use crate::kubernetes;
+use calendar::micros::SECOND;
 use world::{Operation, World};
-
-const SECOND: u64 = 1_000_000;
 
 /// Moves the CoreDNS pod of a worker to a node without one. A kubelet reports within ten seconds that its node is
 /// schedulable again.

@@ -2,11 +2,11 @@
 
 use super::case::{Answer, Case, Setup, Step};
 use super::score::{self, Bound};
+use calendar::micros::SECOND;
 use protocol::Nodes;
 use std::collections::BTreeMap;
 use world::{Job, Operation, SessionId, World, WorldSetup};
 
-const SECOND: u64 = 1_000_000;
 /// The time limit for a step, as in the recording.
 const STEP_LIMIT: u64 = 100 * SECOND;
 /// The pause of a person who switches to another terminal after starting a command there, and before ending it.

@@ -1,6 +1,7 @@
 //! The two clusters that are compared: Debian's etcd on this machine, and the simulated one. Both get the same command
 //! lines and the same requests to the JSON gateway.
 
+use calendar::micros::SECOND;
 use json::Value;
 use std::{
     io::{Read, Write},
@@ -46,7 +47,7 @@ pub struct Ours {
 }
 
 /// The time limit for a line, in microseconds of world time.
-const LINE_LIMIT: u64 = 120_000_000;
+const LINE_LIMIT: u64 = 120 * SECOND;
 
 impl Ours {
     pub fn new(members: u8, release: &str) -> Self {

@@ -1,11 +1,12 @@
 //! Back-offs that double from 10 s up to 5 min, and reset after ten minutes without a failure
 //! (`client-go/util/flowcontrol/backoff.go`).
 
+use calendar::micros::SECOND;
 use sim::{Micros, Time};
 use sorted::SortedMap;
 
 const FIRST: Micros = Micros::secs(10);
-const LONGEST: u64 = 300_000_000;
+const LONGEST: u64 = 300 * SECOND;
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Backoff(SortedMap<String, (Micros, Time)>);

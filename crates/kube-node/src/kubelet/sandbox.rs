@@ -8,6 +8,7 @@ use super::runtime::Sandbox;
 use super::sync::{AGAIN, Action};
 use super::volumes;
 use super::worker::Stage;
+use calendar::micros::SECOND;
 use kube_api::Object;
 use kube_runtime::client::{EventSpec, Out};
 use sim::{Micros, Time};
@@ -16,7 +17,7 @@ use sim::{Micros, Time};
 const VOLUMES: Micros = Micros::millis(300);
 /// The delay after a failed mount. It doubles each time, up to two minutes and two seconds.
 const MOUNT_AGAIN: u64 = 500_000;
-const MOUNT_LONGEST: u64 = 122_000_000;
+const MOUNT_LONGEST: u64 = 122 * SECOND;
 
 /// A pod that waits for an attachment has the delay after this number of failures.
 const ATTACHING: u32 = 3;

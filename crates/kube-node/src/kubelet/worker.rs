@@ -6,6 +6,7 @@ use super::env_files::EnvFiles;
 use super::hooks::PreStop;
 use super::resize::Pending;
 use super::runtime::{Pull, Sandbox};
+use calendar::micros::SECOND;
 use json::Value;
 use kube_api::Object;
 use sim::{Cause, Micros, Time};
@@ -206,7 +207,7 @@ pub(super) struct Relist {
     pub(super) first: Time,
 }
 
-const PERIOD: u64 = 1_000_000;
+const PERIOD: u64 = SECOND;
 
 impl Relist {
     /// The next time after a given one.

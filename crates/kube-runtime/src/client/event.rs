@@ -3,6 +3,7 @@
 
 use super::kinds;
 use crate::Clock;
+use calendar::micros::SECOND;
 use json::{Map, Value, json};
 use kube_api::{Object, Patch, Request, Status, Words};
 use sim::{Cause, Digest, Micros, Time};
@@ -112,13 +113,13 @@ const SIMILAR: u32 = 10;
 const SIMILAR_FOR: Micros = Micros::secs(600);
 /// The maximum number of events about one object in a burst. After that, one event is allowed every five minutes.
 const BURST: u64 = 25;
-const REFILL: u64 = 300_000_000;
+const REFILL: u64 = 300 * SECOND;
 /// The maximum number of entries in each cache (`maxLruCacheEntries`).
 const CACHED: usize = 4_096;
 /// The maximum number of waiting events. Further ones are dropped.
 const WAITING: usize = 1_000;
 /// The pause in microseconds before a failed event is sent again, and the maximum number of attempts.
-const RETRY: u64 = 10_000_000;
+const RETRY: u64 = 10 * SECOND;
 const TRIES: u32 = 12;
 /// Events in the new format are counted as a series if they recur within this time.
 const SERIES: Micros = Micros::secs(360);

@@ -2,6 +2,7 @@
 //! existing objects. Further ones continue at the last revision, or start over if that was compacted.
 
 use super::{Cache, Key, Kind, key};
+use calendar::micros::SECOND;
 use kube_api::{EventKind, Object, Options, Request, Status, Verb, Words};
 use sim::{Micros, Time};
 use std::collections::BTreeSet;
@@ -27,7 +28,7 @@ impl Change {
 /// The back-off between failed watches: it starts at 0.8 s, doubles up to 30 s, and is randomly extended by up to its
 /// length.
 const FIRST_PAUSE: u64 = 800_000;
-const LONGEST_PAUSE: u64 = 30_000_000;
+const LONGEST_PAUSE: u64 = 30 * SECOND;
 
 #[derive(Clone, Debug)]
 enum State {

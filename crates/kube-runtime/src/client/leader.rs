@@ -4,13 +4,14 @@
 use super::{Client, EventSpec, Out, kinds};
 use crate::Log;
 use crate::Note;
+use calendar::micros::SECOND;
 use json::{Value, json};
 use kube_api::{Object, Status, Verb, Words};
 use sim::{Micros, Time};
 
 const LEASE: Micros = Micros::secs(15);
 const RENEW_WITHIN: Micros = Micros::secs(10);
-const RETRY: u64 = 2_000_000;
+const RETRY: u64 = 2 * SECOND;
 
 /// The result of a step in the election.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

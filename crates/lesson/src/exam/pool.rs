@@ -1,5 +1,6 @@
 //! The pool of tasks: the worlds and checks that they share functions for, and the file that the site fetches.
 
+use calendar::micros::SECOND;
 use protocol::{LabSetup, Nodes, Preparation};
 
 use super::Task;
@@ -8,7 +9,7 @@ use crate::lab::{AS_ADMINISTRATOR, kubernetes_ready};
 
 /// How long a cluster runs on by itself before it is scored, in microseconds. Rollouts finish in this time, and broken
 /// containers crash.
-pub const SETTLE: u64 = 60_000_000;
+pub const SETTLE: u64 = 60 * SECOND;
 
 /// The nodes as in the real exams, where `k` stands for `kubectl` and there is no `why`.
 const CONSOLE: &str = "for node in controlplane worker1 worker2; do

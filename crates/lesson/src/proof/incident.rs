@@ -1,6 +1,8 @@
 //! The claims of an incident.
 
-use super::{Action, Check, Claim, SECOND};
+use calendar::micros::SECOND;
+
+use super::{Action, Check, Claim};
 use crate::incident::Incident;
 
 /// The pauses between the checks after a repair. A container that has crashed often waits for five minutes.

@@ -1,6 +1,8 @@
 //! The claims of a lab.
 
-use super::{Action, Check, Claim, SECOND};
+use calendar::micros::SECOND;
+
+use super::{Action, Check, Claim};
 use crate::Lab;
 
 /// The seeds of the worlds for a lab's own solution. A lab must not depend on which member wins an election.

@@ -46,7 +46,7 @@ impl Shell {
                 let passed = session.started.map_or(0, |started| self.kernel().now.get().saturating_sub(started));
                 Some(assigned.saturating_add_unsigned(passed / 1_000_000).to_string())
             }
-            "EPOCHSECONDS" => Some((self.process.wall_clock() / 1_000_000).to_string()),
+            "EPOCHSECONDS" => Some((self.process.unix_time()).to_string()),
             "EPOCHREALTIME" => {
                 let clock = self.process.wall_clock();
                 Some(format!("{}.{:06}", clock / 1_000_000, clock % 1_000_000))

@@ -12,7 +12,7 @@ use std::rc::Rc;
 use std::task::{Poll, ready};
 
 const MICROSECOND: u64 = 1_000;
-const SECOND: u64 = 1_000_000_000;
+const SECOND: u64 = calendar::nanos::SECOND.unsigned_abs();
 /// The work that takes no time on a machine that has been idle. Ordinary commands stay within it, so they end at the same
 /// times as in stored sessions.
 const ALLOWANCE: u64 = 2 * SECOND;

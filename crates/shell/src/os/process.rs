@@ -233,6 +233,11 @@ impl Process {
         self.kernel.epoch.get().saturating_mul(1_000_000).saturating_add_unsigned(self.now())
     }
 
+    /// The wall clock in whole seconds since 1970.
+    pub fn unix_time(&self) -> i64 {
+        self.wall_clock().div_euclid(calendar::micros::SECOND.cast_signed())
+    }
+
     /// The calendar time at which the machine was set up, in seconds since 1970. `date --set` does not change it.
     pub fn first_epoch(&self) -> i64 {
         self.kernel.first_epoch.get()

@@ -1,5 +1,7 @@
 //! The CPU and memory usage of a machine's programs, and the limits of its control group (`cgroups(7)`).
 
+use calendar::micros::SECOND;
+
 use super::kernel::{Kernel, Sleep};
 use super::process::Signal;
 use std::cell::Cell;
@@ -7,8 +9,6 @@ use std::rc::Rc;
 
 /// The period of the CPU quota in microseconds (`cpu.max`).
 const PERIOD: u64 = 100_000;
-/// The interval after which a busy machine is simulated in larger steps.
-const SECOND: u64 = 1_000_000;
 const COARSEST: u64 = 32;
 /// The most bytes of variables in all subshells of a machine. Linux shares them with the parent, but here each subshell
 /// has a copy.

@@ -362,7 +362,7 @@ pub fn of_touch(process: &Process, options: &Options) -> Result<Option<i64>, Str
         let meta = process.fs().metadata(&process.path(file));
         return meta.map(|meta| Some(meta.modified)).map_err(|e| format!("failed to get attributes of '{file}': {e}"));
     }
-    let (now, local) = (process.wall_clock().div_euclid(1_000_000), TimeZone::of(process));
+    let (now, local) = (process.unix_time(), TimeZone::of(process));
     let seconds = match (options.value('d'), options.value('t')) {
         (Some(text), _) => parse(text, now, &local),
         (_, Some(text)) => {
@@ -427,7 +427,7 @@ pub fn run(mut process: Process) -> LocalBoxFuture<'static, i32> {
             process.eprint(format!("date: extra operand '{extra}'\nTry 'date --help' for more information.\n"));
             return 1;
         }
-        let (now, nanos) = (process.wall_clock().div_euclid(1_000_000), process.wall_clock().rem_euclid(1_000_000));
+        let (now, nanos) = (process.unix_time(), process.wall_clock().rem_euclid(1_000_000));
         let (mut at, mut nanos) = (now, nanos as u32 * 1000);
         if options.has('R') {
             wanted = "%a, %d %b %Y %H:%M:%S %z".to_owned();

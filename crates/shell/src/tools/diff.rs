@@ -174,7 +174,7 @@ async fn compare(process: &Process, options: &Options, left_name: &str, right_na
     } else if options.has('q') {
         verdict("differ")
     } else if options.has('u') || options.value('U').is_some() {
-        let stamp = super::date::format(process.wall_clock() / 1_000_000, 0, "%Y-%m-%d %H:%M:%S.%N %z");
+        let stamp = super::date::format(process.unix_time(), 0, "%Y-%m-%d %H:%M:%S.%N %z");
         let head = format!("--- {left_name}\t{stamp}\n+++ {right_name}\t{stamp}\n");
         head + &unified(&changes, &left, &right, context)
     } else if options.has('y') {

@@ -230,7 +230,7 @@ impl Listing<'_> {
             let links = if meta.kind == Kind::Dir { 2 } else { 1 };
             let seconds = epoch + meta.modified.div_euclid(1_000_000);
             // Times in the future or more than half a year ago are shown with their year.
-            let now = self.process.wall_clock() / 1_000_000;
+            let now = self.process.unix_time();
             let when = match (0..=15_778_476).contains(&(now - seconds)) {
                 _ if self.options.has('D') => "%Y-%m-%d %H:%M:%S.%N %z",
                 true => "%b %e %H:%M",

@@ -20,7 +20,7 @@ pub fn run(process: Process) -> LocalBoxFuture<'static, i32> {
             process.eprint("printf: usage: printf [-v var] format [arguments]\n");
             return 2;
         };
-        let mut printer = Printer::at(process.wall_clock() / 1_000_000);
+        let mut printer = Printer::at(process.unix_time());
         printer.run(format.as_bytes(), values);
         process.print(&printer.out).await;
         for error in &printer.errors {

@@ -54,7 +54,7 @@ pub fn run(process: Process) -> LocalBoxFuture<'static, i32> {
             let mut screen = b"\x1b[H\x1b[2J".to_vec();
             let mut head = String::new();
             if !options.has('t') {
-                let now = super::date::format(process.wall_clock() / 1_000_000, 0, "%a %b %e %H:%M:%S %Y");
+                let now = super::date::format(process.unix_time(), 0, "%a %b %e %H:%M:%S %Y");
                 let host = process.fs().read("/etc/hostname").unwrap_or_default();
                 let host = String::from_utf8_lossy(&host).trim().to_owned();
                 head = format!("Every {:.1}s: {command}    {host}: {now}\n\n", interval as f64 / 1e6);

@@ -1,12 +1,12 @@
 //! Details of the interactive shell: prompts, history, jobs, completion, full-screen programs and limits.
 
+use calendar::micros::SECOND;
 use shell::{
     Candidate, LocalBoxFuture, Os, Process, Program, Progress, Relay, Running, Session, Signal, State, Stream,
     Terminal, Vfs,
 };
 use std::rc::Rc;
 
-const SECOND: u64 = 1_000_000;
 const ENTER: &str = "\x1b[?1049h";
 const LEAVE: &str = "\x1b[?1049l";
 

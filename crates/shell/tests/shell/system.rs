@@ -1,5 +1,6 @@
 //! The machine without a terminal: processes, signals, resource limits, copies, pipes, permissions and mounts.
 
+use calendar::micros::SECOND;
 use shell::FsError::{Denied, Exists, Invalid, IsADirectory, NoSpace, NotADirectory, NotPermitted, ReadOnly};
 use shell::{
     Capture, Child, Costs, Files, Guard, IoError, Limits, LocalBoxFuture, Os, Process, Program, Progress, Reader,
@@ -8,8 +9,6 @@ use shell::{
 use std::rc::Rc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::task::{Context, Poll, Waker};
-
-const SECOND: u64 = 1_000_000;
 
 struct Closure<F>(F);
 

@@ -1,8 +1,8 @@
 //! What the tools do that cannot be recorded from real ones: virtual time, the clock, and the limits of the machine.
 
+use calendar::micros::SECOND;
 use shell::{Os, Progress, Reader, Session, User, Vfs, gunzip, gzip};
 
-const SECOND: u64 = 1_000_000;
 /// The capacity of the file system in bytes.
 const CAPACITY: u64 = 8 << 20;
 

@@ -7,10 +7,10 @@ mod terminals;
 use crate::blocks::{Block, Command};
 use crate::names::Names;
 use crate::statement::Statement;
+use calendar::micros::SECOND;
 use protocol::{CommandState, Frame, Input, PromptState, PromptView, Stream, TerminalId};
 use terminals::{Choice, Terminals, Waits};
 
-const SECOND: u64 = 1_000_000;
 /// How long a watch gets to start before the next command is typed.
 const HEAD_START: u64 = SECOND;
 /// How long later blocks wait for any other command, and for hidden setup.

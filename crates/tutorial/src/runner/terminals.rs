@@ -1,9 +1,10 @@
 //! Knows what occupies each terminal, and chooses the one for a command.
 
-use super::{Desk, Effect, SECOND};
+use super::{Desk, Effect};
 use crate::blocks::{Addressee, Command};
 use crate::compare::plain;
 use crate::statement::{Statement, assigned};
+use calendar::micros::SECOND;
 use protocol::{Frame, Input, PromptState, PromptView, Stream, TERMINALS_MAX, TerminalId};
 
 /// With this many tabs, an old watch ends before another terminal opens.

@@ -2,6 +2,7 @@
 
 use crate::cluster::Cluster;
 use crate::simulation::Simulation;
+use calendar::micros::SECOND;
 use protocol::{Fault, Input, ToWorld};
 use serde::{Deserialize, Serialize};
 use std::io::{Read, Write};
@@ -11,7 +12,7 @@ use std::net::{Ipv4Addr, TcpStream};
 pub const VARIABLE: &str = "KUBARIUM_CLUSTER";
 pub(super) const PATH: &str = "/up/order";
 /// How much world time is skipped at once, in microseconds. Clients are served in between.
-const STRIDE: u64 = 1_000_000;
+const STRIDE: u64 = SECOND;
 
 /// The faults and their ends, by their names on the command line.
 pub const FAULTS: [(&str, Fault); 13] = [

@@ -2,12 +2,12 @@
 
 use super::{Driver, SPEED_ONE};
 use crate::history::{Moment, SAMPLE};
+use calendar::micros::SECOND;
 use protocol::objects::Packed;
 use protocol::timeline::{Event, Mark, SKIP_LIMIT, Skipped, Timeline, TimelineRequest};
 use protocol::{FLOW_SECONDS, Flow, FromWorld, PromptState, Subscription};
 use std::sync::Arc;
 
-const SECOND: u64 = 1_000_000;
 /// How much faster than real time a skip is at most. Five minutes then take a second, so you see them pass.
 const SKIP_FACTOR: u64 = 300;
 /// How long a skip goes on after its event, so that the immediate effects are there as well.

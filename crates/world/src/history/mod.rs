@@ -7,6 +7,7 @@ pub(crate) use moment::Moment;
 
 use crate::cluster::{Cluster, MIRROR};
 use crate::{World, view};
+use calendar::micros::SECOND;
 use etcd::server::Server;
 use protocol::timeline::{Event, Mark, Requests};
 use protocol::{Fault, Input, Power, Role};
@@ -16,7 +17,7 @@ use std::sync::Arc;
 /// The time between two samples, in microseconds.
 pub(crate) const SAMPLE: u64 = 250_000;
 /// Pods of a workload that change alike within this time share a mark.
-const TOGETHER: u64 = 3_000_000;
+const TOGETHER: u64 = 3 * SECOND;
 const MARKS_MAX: usize = 200;
 const MOMENTS_MAX: usize = 240;
 /// The most bytes of etcd's data that only the moments keep alive, because etcd has compacted or reloaded them.

@@ -2,12 +2,13 @@
 
 use super::raft::flights;
 use crate::{World, cluster::Cluster, wire};
+use calendar::micros::SECOND;
 use kube_runtime::Msg;
 use protocol::{Input, MadeUp, WireKind};
 use sim::{EventId, Fault, InFlight, Micros};
 
 /// The longest delay of a message, in microseconds.
-const DELAY_MAX: u64 = 60_000_000;
+const DELAY_MAX: u64 = 60 * SECOND;
 
 /// A message, and whether to drop or delay it.
 pub(crate) struct MessageFault {

@@ -2,6 +2,7 @@
 
 use super::{objects::object, registry::stored};
 use crate::{World, cluster::Cluster, story::list};
+use calendar::micros::SECOND;
 use json::Value;
 use kube_api::Object;
 use kube_runtime::Msg;
@@ -12,7 +13,7 @@ use std::collections::BTreeMap;
 use std::net::SocketAddrV4;
 
 /// After how many microseconds a request that has reached no process counts as failed. Its client may wait longer.
-const PATIENCE: u64 = 2_000_000;
+const PATIENCE: u64 = 2 * SECOND;
 /// The most nodes of a request. One to a node port passes three.
 const HOPS_MAX: usize = 4;
 /// The images that pass requests on according to Ingresses or the routes of a Gateway.

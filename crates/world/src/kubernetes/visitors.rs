@@ -3,14 +3,15 @@
 
 use super::traffic;
 use crate::{World, cluster::Cluster};
+use calendar::micros::SECOND;
 use kube_runtime::journal::{Load, Sender};
 use protocol::Debrief;
 use why::Tally;
 
 /// The time between two counts, in microseconds.
-const INTERVAL: u64 = 1_000_000;
+const INTERVAL: u64 = SECOND;
 /// After this time, the outcome of a request is known: its sender has given up.
-const DECIDED: u64 = 3_000_000;
+const DECIDED: u64 = 3 * SECOND;
 
 /// The requests to one Service.
 #[derive(Clone)]

@@ -4,6 +4,7 @@ use super::objects::{object, workload};
 use super::registry::{read, store};
 use super::traffic;
 use crate::{cluster::Cluster, history::Witness, quiet::written, view};
+use calendar::micros::SECOND;
 use etcd::{Bytes, store::Store};
 use kube_api::Object;
 use kube_runtime::client::pods::{condition, is};
@@ -12,7 +13,6 @@ use protocol::timeline::{Event, Placement, PodChange, Pods, Requests};
 use protocol::{Power, Program};
 use std::collections::VecDeque;
 
-const SECOND: u64 = 1_000_000;
 /// For this many seconds, the outcome of a request may still be open.
 const OPEN_SECONDS: u64 = 4;
 /// The most seconds with requests that are remembered.

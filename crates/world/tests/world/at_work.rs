@@ -1,11 +1,10 @@
 //! Worlds whose cluster already runs a workload when the learner starts.
 
 use crate::stored::Page;
+use calendar::micros::SECOND;
 use protocol::{FromWorld, Nodes, Session, Setup};
 use sim::Drift;
 use world::{Driver, Kubernetes};
-
-const SECOND: u64 = 1_000_000;
 
 fn fresh(nodes: Nodes) -> Session {
     Session::fresh(5, Setup::AtWork(nodes))

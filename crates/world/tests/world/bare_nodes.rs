@@ -1,9 +1,8 @@
 //! Sets up a cluster with kubeadm on bare nodes.
 
+use calendar::micros::SECOND;
 use protocol::Nodes;
 use world::{SessionId, World, WorldSetup};
-
-const SECOND: u64 = 1_000_000;
 
 /// A world of bare nodes, with a session on the first one.
 struct Console {

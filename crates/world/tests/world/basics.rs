@@ -1,5 +1,6 @@
 //! A world as the page sees it: typed commands run, and their effects can be followed and replayed.
 
+use calendar::micros::SECOND;
 use protocol::{
     CommandState, Fault, Frame, FromWorld, Input, Logged, Power, PromptState, Role, Session, Setup, TerminalId, ToWorld,
 };
@@ -15,8 +16,6 @@ struct Page {
     wire: Vec<protocol::WireMessage>,
     said: Vec<FromWorld>,
 }
-
-const SECOND: u64 = 1_000_000;
 
 impl Page {
     fn open(session: Session) -> Self {

@@ -1,9 +1,8 @@
 //! Work takes cluster time, and memory has a limit, whatever you type.
 
+use calendar::micros::SECOND;
 use protocol::{Input, Nodes, TerminalId};
 use world::{World, WorldSetup};
-
-const SECOND: u64 = 1_000_000;
 
 pub fn cluster() -> World {
     World::at_work(1, Nodes::default(), &machine::maker(), world::Kubernetes::kubeadm()).expect("a cluster")

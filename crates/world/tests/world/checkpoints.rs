@@ -1,10 +1,9 @@
 //! A driver that continues from a checkpoint gives the same world and the same output as a whole replay.
 
 use crate::stored::Page;
+use calendar::micros::SECOND;
 use protocol::{FromWorld, Nodes, Session, Setup, ToWorld};
 use world::{Checkpoint, Driver};
-
-const SECOND: u64 = 1_000_000;
 
 /// Pumps a driver until it has shown everything, and returns its output.
 fn output(driver: &mut Driver) -> String {

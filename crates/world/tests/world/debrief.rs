@@ -1,9 +1,9 @@
 //! The visitors of a lab, and the account of what the learner's commands have done.
 
+use calendar::micros::SECOND;
 use protocol::{Finding, Input, LabSetup, Nodes, Preparation, TerminalId};
 use world::{Kubernetes, World};
 
-const SECOND: u64 = 1_000_000;
 const TERMINAL: TerminalId = TerminalId(0);
 const SETUP: &str = "until kubectl get serviceaccount default; do sleep 1; done
 kubectl create configmap prices --from-literal=tea=2

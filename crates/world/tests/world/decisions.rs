@@ -1,9 +1,9 @@
 //! The panels of the scheduler and the controller manager show their decisions and their work.
 
 use crate::stored::Page;
+use calendar::micros::SECOND;
 use protocol::{FromWorld, Nodes, Session, Setup, ToWorld};
 
-const SECOND: u64 = 1_000_000;
 const SCHEDULER: &str = "kube-scheduler";
 const MANAGER: &str = "kube-controller-manager";
 /// The part of a pod's spec that selects the nodes of [`cluster`].

@@ -1,8 +1,7 @@
 //! Common deployments of etcd: as a service set up from scratch, and as a static pod on a control plane node.
 
+use calendar::micros::SECOND;
 use world::{World, WorldSetup};
-
-const SECOND: u64 = 1_000_000;
 
 fn run(world: &mut World, script: &str) -> (i32, String) {
     let job = world.begin(script);

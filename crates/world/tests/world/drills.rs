@@ -1,9 +1,9 @@
 //! Disaster drills: the failure, its symptoms and its repair, using only what a learner can do.
 
+use calendar::micros::SECOND;
 use protocol::{Fault, Input, MemberView, Power, Role};
 use world::{Job, World, WorldSetup};
 
-const SECOND: u64 = 1_000_000;
 const ALL: &str = "--endpoints=127.0.0.1:2379,127.0.0.1:22379,127.0.0.1:32379";
 
 struct Drill(World);

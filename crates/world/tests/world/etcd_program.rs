@@ -1,8 +1,7 @@
 //! The program `etcd` as a learner uses it: started by hand, stopped with Ctrl-C, and started again with its data.
 
+use calendar::micros::SECOND;
 use world::{Job, World, WorldSetup};
-
-const SECOND: u64 = 1_000_000;
 
 /// A machine, and the session used on it.
 struct Machine(World);

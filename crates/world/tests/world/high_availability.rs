@@ -1,9 +1,9 @@
 //! Clusters with three control plane nodes: the failures they survive, and how to set them up.
 
+use calendar::micros::SECOND;
 use protocol::{Fault, Input, LabSetup, Nodes, Preparation};
 use world::{Kubernetes, World, WorldSetup};
 
-const SECOND: u64 = 1_000_000;
 /// The settings with which etcdctl reaches members secured by kubeadm.
 const ETCD: &str = "export ETCDCTL_CACERT=/etc/kubernetes/pki/etcd/ca.crt ETCDCTL_CERT=/etc/kubernetes/pki/etcd/server.crt \
     ETCDCTL_KEY=/etc/kubernetes/pki/etcd/server.key;";

@@ -1,13 +1,12 @@
 //! The internals of the cluster as the page requests them: the Raft view, a member's keys, and watches; and messages
 //! that are dropped or delayed by hand.
 
+use calendar::micros::SECOND;
 use protocol::{
     ClockControl, Fault, FromWorld, Input, Inside, KeysQuery, KeysView, Logged, RaftView, Session, Setup, Subscription,
     TerminalId, ToWorld, WatchView, WireKind, WireMessage,
 };
 use world::Driver;
-
-const SECOND: u64 = 1_000_000;
 
 /// A page that keeps what it last received.
 struct Page {

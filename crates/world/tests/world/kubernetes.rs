@@ -1,12 +1,11 @@
 //! A world with Kubernetes, controlled through the protocol like the page does.
 
+use calendar::micros::SECOND;
 use protocol::{
     Fault, FromWorld, Input, KubernetesNews, LabSetup, Logged, NodeView, Nodes, Part, Power, Preparation, Session,
     Setup, TerminalId, ToWorld,
 };
 use world::{Driver, Kubernetes, World};
-
-const SECOND: u64 = 1_000_000;
 
 /// A driver and its reports on Kubernetes.
 struct Page {

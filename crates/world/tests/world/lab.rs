@@ -1,9 +1,9 @@
 //! A lab as the page sees it: its world is prepared, a check changes nothing, and going back replays a shorter log.
 
+use calendar::micros::SECOND;
 use protocol::{FromWorld, Input, LabSetup, Logged, Preparation, Session, TerminalId, ToWorld, Verdict};
 use world::{Driver, World};
 
-const SECOND: u64 = 1_000_000;
 const CHECK: &str = "test \"$(etcdctl get /a --print-value-only)\" = 2 || { echo not two; exit 1; }";
 
 fn lab() -> LabSetup {

@@ -1,9 +1,9 @@
 //! Each node of a cluster is a machine whose kubelet reads the files there.
 
 use crate::stored::Page;
+use calendar::micros::SECOND;
 use protocol::{Input, Nodes, Session, Setup, TerminalId};
 
-const SECOND: u64 = 1_000_000;
 /// Prints whether worker1 is ready.
 const READY: &str = "kubectl get node worker1 -o jsonpath='{.status.conditions[?(@.type==\"Ready\")].status}{\"\\n\"}'";
 

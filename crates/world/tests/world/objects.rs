@@ -1,10 +1,10 @@
 //! The view of the objects, and the traffic in it.
 
 use crate::stored::Page;
+use calendar::micros::SECOND;
 use protocol::objects::{Card, CardRole, Health, LinkState, Meter, ObjectsQuery, ObjectsView};
 use protocol::{Fault, FromWorld, Input, Inside, Nodes, Session, Setup, Subject, Subscription, ToWorld};
 
-const SECOND: u64 = 1_000_000;
 const INGRESS_NGINX: &str = "https://raw.githubusercontent.com/kubernetes/ingress-nginx/controller-v1.14.0/deploy/static/provider/baremetal/deploy.yaml";
 
 fn open() -> Page {

@@ -1,6 +1,7 @@
 //! Real clients: their messages are inputs, and a session with them replays exactly.
 
 use crate::stored::Page;
+use calendar::micros::SECOND;
 use etcd::rpc::PutRequest;
 use machine_api::{Arrival, Message, Outside};
 use net::{Code, HttpRequest, HttpResponse, Request, Status};
@@ -10,7 +11,6 @@ use world::Outbound;
 
 /// 2030-01-01
 const EPOCH: u64 = 1_893_456_000;
-const SECOND: u64 = 1_000_000;
 
 fn call(to: NodeId, request: impl Into<Request>) -> Vec<u8> {
     let message = Message::Call { id: Outside::FIRST_ID, token: None, request: request.into() };

@@ -1,6 +1,7 @@
 //! The learner's machine in a module of its own. The events must not depend on where the machine is, or when it
 //! finishes loading.
 
+use calendar::micros::SECOND;
 use machine_api::{Channel, MachineClient, MachineServer, Maker};
 use program::{Lazy, Package, package};
 use protocol::{
@@ -13,7 +14,6 @@ use std::{
 use world::Driver;
 
 const FRAME: u64 = 16_000;
-const SECOND: u64 = 1_000_000;
 
 /// A second module in the same program, which is available once `here` is true.
 struct Module {

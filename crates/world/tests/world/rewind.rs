@@ -1,10 +1,10 @@
 //! Going back: a session without its later inputs gives the same world as before them. From there, it can continue in
 //! the same way or differently.
 
+use calendar::micros::SECOND;
 use protocol::{ClockControl, Fault, FromWorld, Input, Logged, Session, Setup, TerminalId, ToWorld};
 use world::Driver;
 
-const SECOND: u64 = 1_000_000;
 const FRAME: u64 = 20_000;
 
 fn submit(text: &str) -> Input {

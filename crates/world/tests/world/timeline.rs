@@ -1,10 +1,9 @@
 //! The timeline: its marks, skipping ahead, and looking back.
 
 use crate::stored::Page;
+use calendar::micros::SECOND;
 use protocol::timeline::{Event, PodChange, SKIP_LIMIT, Skipped, Timeline, TimelineRequest};
 use protocol::{Fault, FromWorld, Input, LabSetup, Nodes, Power, Preparation, Session, Setup, ToWorld};
-
-const SECOND: u64 = 1_000_000;
 
 fn ask(page: &mut Page, request: TimelineRequest) -> Vec<FromWorld> {
     let mut out = Vec::new();

@@ -1,10 +1,9 @@
 //! "Why?" names the cause that the setup of each troubleshooting lab plants, and the input that started a fault.
 
 use crate::stored::Page;
+use calendar::micros::SECOND;
 use protocol::{Fault, FromWorld, Input, Nodes, Session, Setup, Subject, ToWorld};
 use world::{Kubernetes, World};
-
-const SECOND: u64 = 1_000_000;
 
 /// A lab, a question, and what the answer contains, in this order and separated by `|`.
 const LABS: &[(&str, &str, &str)] = &[

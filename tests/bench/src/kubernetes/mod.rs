@@ -5,6 +5,7 @@ mod load;
 use std::collections::LinkedList;
 use std::rc::Rc;
 
+use calendar::micros::HOUR;
 use load::{Load, Seen};
 use machine_api::{Channel, MachineClient};
 use wasm_alloc::Headroom;
@@ -23,8 +24,6 @@ pub struct KubernetesPlan {
 
 /// How long the cluster may take for a step, in world time.
 const PATIENCE: u64 = 6 * HOUR;
-/// In microseconds.
-const HOUR: u64 = 3_600 * 1_000_000;
 /// The name of the measurement whose memory is only that of the pods.
 const IDLE_PODS: &str = "memory that 1000 idle pods add";
 /// The most pods in a Deployment of the large cluster.

@@ -3,9 +3,10 @@
 //! Damaged scripts rarely do that, so the bytes of an input only choose the parts of a script. It has to end without
 //! Ctrl-C, and the cluster has to answer afterwards.
 
+use calendar::micros::SECOND;
 use world::World;
 
-use super::worlds::{SECOND, kubernetes};
+use super::worlds::kubernetes;
 use super::{Target, Withstands};
 
 /// Output into an input file.

@@ -1,5 +1,6 @@
 //! The data that page and worker receive from outside: stored and shared sessions, and messages.
 
+use calendar::micros::SECOND;
 use protocol::{Ended, Fault, FromWorld, Input, Logged, MadeUp, SESSION_VERSION, Session, Setup, TerminalId, ToWorld};
 use world::Driver;
 
@@ -15,7 +16,6 @@ pub const REPLAY: Target = Target { name: "replay", samples: short_sessions, pre
 pub const MESSAGE: Target =
     Target { name: "message", samples: messages, prepare: || Box::new(reads_a_message), quick: 5_000 };
 
-const SECOND: u64 = 1_000_000;
 /// The longest session that is replayed.
 const LENGTH: u64 = 60 * SECOND;
 

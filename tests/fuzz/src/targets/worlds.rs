@@ -1,12 +1,12 @@
 //! Whole worlds: command lines in the console, and manifests for a cluster that must continue to work with them.
 
+use calendar::micros::SECOND;
 use protocol::Nodes;
 use world::{World, WorldSetup};
 
 use super::{Target, Withstands};
 use crate::samples;
 
-pub const SECOND: u64 = 1_000_000;
 /// How long a line may run before Ctrl-C, and how quickly it must end after that.
 const PATIENCE: u64 = 5 * SECOND;
 

@@ -1,5 +1,6 @@
 //! `etcdctl check perf`: writes at a fixed rate for a minute.
 
+use calendar::micros::SECOND;
 use shell::{Either, race};
 
 use crate::flags::{Command, Flag};
@@ -53,7 +54,7 @@ async fn run(mut invocation: Invocation) -> Result<(), Exit> {
 async fn show_progress(invocation: &Invocation) {
     for second in 0..=DURATION {
         invocation.print(load::bar(second, DURATION, second));
-        invocation.process.sleep(1_000_000).await;
+        invocation.process.sleep(SECOND).await;
     }
 }
 

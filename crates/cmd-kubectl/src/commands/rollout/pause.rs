@@ -93,7 +93,7 @@ fn restarted(cli: &Cli, info: &Info) -> Result<Value, Failure> {
         let (kind, name) = (info.resource.qualified(), go_compat::quote(&info.name));
         return Err(Failure::plain(format!("{kind} {name} restarting is not supported")));
     }
-    let now = calendar::rfc3339::seconds(cli.process.wall_clock().div_euclid(1_000_000));
+    let now = calendar::rfc3339::seconds(cli.process.unix_time());
     let annotations = json!({"kubectl.kubernetes.io/restartedAt": now});
     Ok(json!({"spec": {"template": {"metadata": {"annotations": annotations}}}}))
 }

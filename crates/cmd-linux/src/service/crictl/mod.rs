@@ -6,6 +6,7 @@ mod objects;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
+use calendar::micros::SECOND;
 use json::{Value, json};
 use machine_api::Certificate;
 use machine_api::node::{Container, Image, RuntimeVerb, Sandbox, Usage};
@@ -22,8 +23,8 @@ const SOCKET: &str = "unix:///run/containerd/containerd.sock";
 /// The polling interval of `logs -f`, the duration of an image pull, and the default time between the measurements of
 /// `stats`, in microseconds.
 const POLL: u64 = 500_000;
-const PULL: u64 = 2_000_000;
-const SAMPLE: u64 = 1_000_000;
+const PULL: u64 = 2 * SECOND;
+const SAMPLE: u64 = SECOND;
 
 pub(crate) fn refused() -> String {
     unreachable("connection refused")

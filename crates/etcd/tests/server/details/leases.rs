@@ -1,13 +1,12 @@
 //! The times at which leases expire, are reported, and get checkpoints.
 
+use calendar::micros::SECOND;
 use etcd::lease::{Lessor, MAX_TTL, Renewal, min_ttl};
 use etcd::rpc::*;
 use sim::Micros;
 
 use super::IDS;
 use crate::common::cluster;
-
-const SECOND: u64 = 1_000_000;
 
 /// A lessor that became the primary at time 0, with leases numbered from 1.
 fn primary(with_checkpoints: bool, ttls: impl IntoIterator<Item = i64>) -> Lessor {

@@ -2,6 +2,7 @@
 
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 
+use calendar::micros::SECOND;
 use etcd::Bytes;
 use etcd::apply::{Command, Op, StateMachine};
 use etcd::auth::{Auth, AuthInfo, hash_password};
@@ -14,7 +15,6 @@ use serde::de::value::{BoolDeserializer, Error, StrDeserializer};
 use super::put;
 
 const EMPTY_DATABASE: i64 = 20_480;
-const SECOND: u64 = 1_000_000;
 
 fn apply_op(machine: &mut StateMachine, op: Op) -> Result<Response, Status> {
     let command = Command { id: 1, auth: machine.auth.root(), op };

@@ -70,7 +70,7 @@ async fn server(process: Process, net: PodNet) -> i32 {
     let env: Vec<(String, String)> = process.env.iter().map(|(name, value)| (name.clone(), value.clone())).collect();
     let is_maria = process.args.first().is_some_and(|name| name.contains("mariadb"));
     let (name, prefix) = if is_maria { ("MariaDB", "MARIADB") } else { ("MySQL", "MYSQL") };
-    let stamp = calendar::Moment::of(process.wall_clock() / 1_000_000);
+    let stamp = calendar::Moment::of(process.unix_time());
     let time = format!("{:04}-{:02}-{:02} {}+00:00", stamp.year, stamp.month, stamp.day, stamp.time());
     process.eprint(format!("{time} [Note] [Entrypoint]: Entrypoint script for {name} Server started.\n"));
     if !Data::exists(&disk) {
@@ -107,7 +107,7 @@ async fn server(process: Process, net: PodNet) -> i32 {
             process.eprint(format!("{time} [Note] [Entrypoint]: running {file}\n"));
             for text in statements {
                 let words = ["root", password.unwrap_or_default(), &database, &text].map(str::to_owned);
-                match perform(&words, &spec, &disk.files, "127.0.0.1", process.wall_clock() / 1_000_000) {
+                match perform(&words, &spec, &disk.files, "127.0.0.1", process.unix_time()) {
                     Reply::Status(name) => database = name,
                     Reply::Error(why) => {
                         process.eprint(format!("ERROR {why}\n"));

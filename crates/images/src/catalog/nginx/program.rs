@@ -60,7 +60,7 @@ impl Options {
 }
 
 fn log_line(process: &Process, level: &str, text: &str) -> String {
-    format!("{} [{level}] {1}#{1}: {text}", stamp(process.wall_clock() / 1_000_000), process.pid())
+    format!("{} [{level}] {1}#{1}: {text}", stamp(process.unix_time()), process.pid())
 }
 
 /// Reports an error that ends nginx, in its log and on its standard error.
@@ -151,7 +151,7 @@ async fn send_signal(process: &Process, net: &PodNet, options: &Options, signal:
 
 /// Makes a running nginx read its configuration again. After a mistake, it keeps the old one.
 async fn reload(process: &Process, net: &PodNet, old: &Loaded) {
-    let time = stamp(process.wall_clock() / 1_000_000);
+    let time = stamp(process.unix_time());
     let log = |level: &str, text: &str| net.log(&format!("{time} [{level}] {0}#{0}: {text}", old.pid.unwrap_or(1)));
     log("notice", "signal 1 (SIGHUP) received, reconfiguring");
     let attempt = async {

@@ -4,13 +4,14 @@ use super::http::{Exchange, Step};
 use super::start::split;
 use crate::relay::{Pass, duration, set_header};
 use crate::server::Outcome;
+use calendar::micros::SECOND;
 use container_api::SECURED;
 use container_api::nginx::page;
 use net::HttpRequest;
 use std::net::Ipv4Addr;
 
 /// The default of the timeouts, in microseconds.
-const TIMEOUT: u64 = 60_000_000;
+const TIMEOUT: u64 = 60 * SECOND;
 
 /// A request for an upstream server.
 pub(super) struct Upstream {

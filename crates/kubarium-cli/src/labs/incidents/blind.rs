@@ -1,9 +1,9 @@
 //! Counts the faults that a command repairs without any diagnosis.
 
 use crate::parallel;
+use calendar::micros::SECOND;
 use lesson::Attempt;
 use lesson::incident::{Incident, Stock, Ticket};
-use lesson::proof::SECOND;
 use protocol::{Input, TerminalId};
 use std::collections::BTreeMap;
 use world::{Kubernetes, World};

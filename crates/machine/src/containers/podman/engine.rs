@@ -133,7 +133,7 @@ impl Engine {
 
     /// Sets the clock to the time of the calling process.
     pub(super) fn update_clock(&self, process: &Process) {
-        self.now.set(process.wall_clock() / 1_000_000);
+        self.now.set(process.unix_time());
     }
 
     /// A unique ID with 64 digits.

@@ -16,7 +16,7 @@ fn explain(process: &Process) {
 pub(super) fn rows(process: &Process, has_full_ids: bool) -> Vec<Value> {
     let row = |node: NodeContainer| {
         explain(process);
-        let age = span(process.wall_clock() / 1_000_000 - node.created);
+        let age = span(process.unix_time() - node.created);
         let id = &node.id()[..if has_full_ids { 64 } else { 12 }];
         json!({ "ID": id, "Image": node.image, "Command": "", "Created": format!("{age} ago"),
             "Status": format!("Up {age}"), "State": "up", "Ports": "", "Names": node.name })

@@ -6,6 +6,7 @@ use super::image::{Image, own_name};
 use super::{Failure, fail, operand};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
+use calendar::micros::SECOND;
 use json::{Value, json};
 use net::{HttpRequest, HttpResponse, Request, Response};
 use program::transport::{Call, CallError, Endpoint, Transport};
@@ -65,7 +66,7 @@ impl Engine {
                 Image::pulled(&whole, self.base(&whole), self.now())
             }
         };
-        process.sleep(2_000_000).await;
+        process.sleep(2 * SECOND).await;
         let mut text = "Getting image source signatures\n".to_owned();
         for layer in image.layers.iter().filter(|layer| layer.size > 0) {
             text += &format!("Copying blob sha256:{}\n", layer.id);
@@ -180,7 +181,7 @@ pub(super) async fn push(engine: &Engine, process: &Process, options: Options) -
             engine.state.borrow_mut().public.insert(whole.clone(), image.clone());
         }
     }
-    process.sleep(2_000_000).await;
+    process.sleep(2 * SECOND).await;
     process.eprint(text + &format!("Copying config sha256:{}\nWriting manifest to image destination\n", image.id));
     Ok(())
 }

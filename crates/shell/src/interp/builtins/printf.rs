@@ -13,7 +13,7 @@ pub fn printf<'a>(shell: &'a Shell, args: Vec<String>, io: &'a Io) -> LocalBoxFu
             [flag, name, format, values @ ..] if flag == "-v" => (name, format, values),
             _ => return Ok(run(shell.as_process(args, io)).await),
         };
-        let mut printer = Printer::at(shell.process.wall_clock() / 1_000_000);
+        let mut printer = Printer::at(shell.process.unix_time());
         printer.run(format.as_bytes(), values);
         let text = String::from_utf8_lossy(&printer.out);
         let set = shell.session.borrow_mut().assign(name, &text, false);

@@ -49,7 +49,7 @@ pub fn run(process: Process) -> LocalBoxFuture<'static, i32> {
         };
         let reads = !program.rules.is_empty() || !program.end.is_empty();
         let mut machine = Machine::new(program);
-        machine.now = process.wall_clock() / 1_000_000;
+        machine.now = process.unix_time();
         let environ = process.env.iter().map(|(name, value)| (name.clone(), Value::input(value)));
         machine.arrays.replace("ENVIRON", array_of(environ));
         if let Some(separator) = options.value('F') {

@@ -291,7 +291,7 @@ impl Parser<'_> {
             "-mtime" | "-ctime" | "-atime" => Expr::Age(amount(value)?, 86_400),
             "-mmin" | "-cmin" | "-amin" => Expr::Age(amount(value)?, 60),
             "-newermt" | "-newerct" => {
-                let now = self.process.wall_clock().div_euclid(1_000_000);
+                let now = self.process.unix_time();
                 let moment = crate::tools::date::parse(value, now, &TimeZone::of(self.process))
                     .ok_or_else(|| format!("I cannot figure out how to interpret '{value}' as a date or time"))?;
                 Expr::Newer((moment - self.process.kernel.epoch.get()).saturating_mul(1_000_000))

@@ -6,6 +6,7 @@ use super::cards::{self, copy_id, id_of};
 use super::stock::Stock;
 use super::{Graph, Place};
 use crate::World;
+use calendar::micros::SECOND;
 use kube_runtime::journal::{Fate, Load, Question};
 use protocol::Subject;
 use protocol::objects::{
@@ -13,7 +14,6 @@ use protocol::objects::{
 };
 use std::collections::{BTreeMap, BTreeSet};
 
-const SECOND: u64 = 1_000_000;
 /// How long a failure marks its line and is named on its Service.
 const RECENT: u64 = 10 * SECOND;
 /// The most requests to draw with one view, and the most clients of an application.

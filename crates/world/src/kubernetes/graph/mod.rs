@@ -15,6 +15,7 @@ mod workloads;
 
 use super::registry::store;
 use crate::World;
+use calendar::micros::SECOND;
 use protocol::objects::{ObjectsQuery, ObjectsView, Packed};
 use protocol::{Subject, Subscription};
 use std::collections::BTreeMap;
@@ -24,7 +25,7 @@ use stock::Stock;
 const INTERVAL: u64 = 200_000;
 /// Each pod adds this much to the interval, up to a second in all: many pods are folded, so only their numbers change.
 const INTERVAL_OF_POD: u64 = 1_000;
-const INTERVAL_MAX: u64 = 1_000_000;
+const INTERVAL_MAX: u64 = SECOND;
 
 /// The objects as cards, without their traffic.
 #[derive(Default)]
