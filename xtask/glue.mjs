@@ -25,7 +25,7 @@ const options = [
   `--remove-exports=*${UNUSED}*`,
   // Addresses below 1024 are at the far end of the stack, and no pointer refers to them.
   "--low-memory-unused",
-  // The compiler has already optimised for size. These passes save more bytes, but the result after brotli is larger.
+  // The compiler has already optimized for size. These passes save more bytes, but the result after brotli is larger.
   ...["local-cse", "simplify-locals", "inlining-optimizing"].map((pass) => `--skip-pass=${pass}`),
   "-Os",
   // wasm-bindgen sorts functions by size. Those of the same Rust module are more similar, so they compress better.

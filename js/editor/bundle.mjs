@@ -1,4 +1,4 @@
-// Writes CodeMirror and its configuration to standard output as one script, after the licences of the packages in it.
+// Writes CodeMirror and its configuration to standard output as one script, after the licenses of the packages in it.
 import { build } from 'esbuild';
 import { readFileSync } from 'node:fs';
 

@@ -51,7 +51,7 @@ const indentation = indentService.of((context, position) => {
   return rest.includes(': ') ? lead.length : lead.search(/-|$/);
 });
 
-/** To replace coloured text, Chromium would create inline styles, which the Content-Security-Policy reports. */
+/** To replace colored text, Chromium would create inline styles, which the Content-Security-Policy reports. */
 const overtyping = EditorView.domEventHandlers({
   beforeinput({ inputType, data }, view) {
     if (inputType !== 'insertText' || !data || view.composing || view.state.selection.main.empty) return false;

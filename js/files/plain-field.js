@@ -1,4 +1,4 @@
-// A textarea with line numbers, in place of CodeMirror. It has no colours and suggests nothing.
+// A textarea with line numbers, in place of CodeMirror. It has no colors and suggests nothing.
 
 /** @type {import('./editing.js').CreateField} */
 export const createField = (parent, changed) => {

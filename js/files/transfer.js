@@ -20,7 +20,7 @@ const begin = () => (running = new AbortController()).signal;
 
 /** Ends the running transfer. */
 export function cancel() {
-  running.abort(new Error('you cancelled it'));
+  running.abort(new Error('you canceled it'));
 }
 
 /**

@@ -102,7 +102,7 @@ function answerer(folder) {
     const headers = { 'Cache-Control': 'no-cache', Vary: 'Accept-Encoding', ...headersOf(known, path) };
     const file = await find(folder, path);
     if (!file) {
-      // Addresses of the site's router have no extension. A missing file must be recognisable as missing.
+      // Addresses of the site's router have no extension. A missing file must be recognizable as missing.
       if (extname(path)) return send(404, text, 'no such file\n');
       return send(404, { ...headers, 'Content-Type': TYPES['.html'] }, missing);
     }

@@ -54,7 +54,7 @@ pub fn program(profile: &str, target: &str) -> Result<PathBuf, String> {
     program.ok_or_else(|| "cargo built no program".to_string())
 }
 
-/// Writes the archive: the program in `bin`, the site in `share`, where `kubarium serve` expects it, and the licence
+/// Writes the archive: the program in `bin`, the site in `share`, where `kubarium serve` expects it, and the license
 /// with its notices. The same files give the same bytes.
 pub fn write(out: &Path, name: &str, program: &Path, site: &Path) -> Result<(), String> {
     let mut files = files_of(site)?;
@@ -88,7 +88,7 @@ fn files_of(site: &Path) -> Result<Vec<(String, Vec<u8>)>, String> {
     Ok(files)
 }
 
-/// Compresses the entries, and adds the licence to the top folder `name`.
+/// Compresses the entries, and adds the license to the top folder `name`.
 fn pack(out: &Path, name: &str, mut entries: Vec<Entry>) -> Result<(), String> {
     for file in ["LICENSE", "NOTICE"] {
         entries.push(Entry::new(format!("{name}/{file}"), PLAIN, read(&sh::root().join(file))?));

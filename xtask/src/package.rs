@@ -114,7 +114,7 @@ mod tests {
         assert_eq!(manifest["version"], env!("CARGO_PKG_VERSION"));
         let command = manifest["bin"]["kubarium"].as_str();
         assert!(SOURCES.iter().any(|(_, to)| Some(*to) == command), "{command:?}");
-        // npm packs the listed files, and the README and the licence by itself.
+        // npm packs the listed files, and the README and the license by itself.
         let listed = manifest["files"].as_array().unwrap();
         for (from, to) in SOURCES {
             assert!(sh::root().join(from).is_file(), "{from}");

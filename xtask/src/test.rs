@@ -34,7 +34,7 @@ static STEPS: [Step; 25] = [
     step(Lane::Code, "drills", &[], drills, "drills accept right answers, and no wrong ones").sampling("drills"),
     step(Lane::Code, "storms", &[], storms, "random faults against etcd find planted bugs, and no others"),
     step(Lane::Code, "tidy", &[], project_rules, "the rules of this repository"),
-    step(Lane::Code, "deny", &[], deny, "the licences and sources of dependencies, by cargo-deny"),
+    step(Lane::Code, "deny", &[], deny, "the licenses and sources of dependencies, by cargo-deny"),
     step(Lane::Site, "build", &["set-up"], build, "the site as it is shipped, for the tests below"),
     step(Lane::Site, "size", &["build"], sizes, "the site's downloads are within their budgets"),
     step(Lane::Code, "parity", &["build", "chromium"], parity, "the simulation does the same natively and in wasm"),
@@ -315,7 +315,7 @@ fn playwright(choice: &[&str], more: impl FnOnce(&mut Command) -> &mut Command) 
     more(&mut playwright)
         .current_dir(sh::root().join("tests/browser"))
         .env("KUBARIUM_URL", served(&site::dist_dir(), "/")?);
-    // Without colours, whose codes would be in the summary.
+    // Without colors, whose codes would be in the summary.
     playwright.env("CHROMIUM", chromium()?).env("PLAYWRIGHT_JSON_OUTPUT_NAME", &report).env("FORCE_COLOR", "0");
     let result = sh::run(&mut playwright);
     let Some(tally) = std::fs::read_to_string(&report).ok().and_then(|text| playwright_tally(&text)) else {

@@ -1,5 +1,5 @@
 //! The table of known images. Each row starts with the name of the file in `crates/images/src/catalog` that has the
-//! image's behaviour, or with `plain` if it has none. The rest is what a node needs to know without loading that file.
+//! image's behavior, or with `plain` if it has none. The rest is what a node needs to know without loading that file.
 
 use crate::image::Base::{Bare, Busybox, Debian};
 use crate::image::BuiltIn::{Dns, Health, Metrics};
@@ -7,7 +7,7 @@ use crate::image::Port::{Flag, Modes, Variable};
 use crate::image::Script::{BeforeFlags, BeforeWords};
 use crate::image::{Image, image};
 
-/// Makes the data for this crate, and the list of behaviours for the crate `images`, which nodes do not link.
+/// Makes the data for this crate, and the list of behaviors for the crate `images`, which nodes do not link.
 macro_rules! table {
     ($($file:ident: $image:expr,)*) => {
         pub(crate) static IMAGES: &[Image] = &[$($image),*];

@@ -1,4 +1,4 @@
-//! The messages between a container runtime and the programs in its containers, modelled on those of containerd and its
+//! The messages between a container runtime and the programs in its containers, modeled on those of containerd and its
 //! shims (`api/runtime/task/v2/shim.proto`).
 
 use crate::{PacketAnswer, PacketRequest};

@@ -21,7 +21,7 @@ pub struct Login {
     pub home: &'static str,
 }
 
-/// The behaviour of an image.
+/// The behavior of an image.
 pub struct Behaviour {
     /// Its programs by name. The other programs in its row listen on its ports until a signal ends them.
     pub(crate) programs: &'static [(&'static str, Run)],

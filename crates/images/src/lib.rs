@@ -1,6 +1,6 @@
 //! What runs in a pod: the files, programs and servers of images.
 //!
-//! Each image with behaviour has a file in `catalog`, which its row in `container-api/src/table.rs` names. Other images
+//! Each image with behavior has a file in `catalog`, which its row in `container-api/src/table.rs` names. Other images
 //! are described as data, or get a stand-in.
 
 #![forbid(unsafe_code)]

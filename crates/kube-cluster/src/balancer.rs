@@ -191,7 +191,7 @@ impl Balancer {
             if let Some(flow) = self.flows.get(&number).filter(|flow| flow.alone) {
                 Self::refuse(flow.client, flow.id, true, out);
             }
-            // The request of a server that was only slow can be cancelled.
+            // The request of a server that was only slow can be canceled.
             out.send(self.backends[backend].server.node, Msg::Cancel { id: number });
             self.close(number);
         }

@@ -66,7 +66,7 @@ pub enum Inline {
 pub enum Target {
     /// A glossary term, by its id.
     Term(String),
-    /// A component on the diagram, by its id. The link has the component's colour and focuses the diagram.
+    /// A component on the diagram, by its id. The link has the component's color and focuses the diagram.
     Component(String),
     /// Another note by its slug, optionally with a heading in it.
     Note { slug: String, heading: Option<String> },

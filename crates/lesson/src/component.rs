@@ -23,7 +23,7 @@ pub struct Component {
     pub id: String,
     /// The displayed name.
     pub name: String,
-    /// The id of the group whose colour it has, or its own id: `etcd` for `etcd-0`.
+    /// The id of the group whose color it has, or its own id: `etcd` for `etcd-0`.
     pub family: String,
     /// Ports with their purposes, such as `2379 clients`; empty if it listens on none.
     pub ports: Vec<String>,

@@ -37,7 +37,7 @@ pub struct Sending {
 pub enum Arrival {
     /// The response to a call.
     Answer { id: u64, result: Result<Response, Status> },
-    /// A process listens where a call dialled.
+    /// A process listens where a call dialed.
     Accepted { id: u64 },
     /// One message of a stream.
     Item { id: u64, response: Response },

@@ -46,7 +46,7 @@ pub struct Timeline {
 /// The state of a [`TimelineRequest::Skip`].
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Skipped {
-    /// It has found an event or was cancelled, or there was no skip.
+    /// It has found an event or was canceled, or there was no skip.
     #[default]
     Done,
     Running,

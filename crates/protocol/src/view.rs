@@ -114,7 +114,7 @@ pub struct Gist {
     pub is_change: bool,
 }
 
-/// The kind of a message, which determines its colour and shape.
+/// The kind of a message, which determines its color and shape.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum WireKind {
     Append,

@@ -313,7 +313,7 @@ impl Pager {
         let found = self.searched.as_ref().map_or(Vec::new(), |pattern| pattern.all(text));
         let skipped = if self.chop { self.left } else { 0 };
         let mut at = 0;
-        // Colours printed by a program are not part of the text.
+        // Colors printed by a program are not part of the text.
         let mut in_sequence = false;
         for (byte, c) in text.char_indices() {
             if in_sequence || c == key::ESCAPE {

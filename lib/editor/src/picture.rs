@@ -104,7 +104,7 @@ pub struct Picture {
 }
 
 impl Picture {
-    /// The text of the screen without colours.
+    /// The text of the screen without colors.
     pub fn text(&self) -> String {
         let mut text = String::new();
         for row in &self.rows {

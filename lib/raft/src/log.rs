@@ -174,7 +174,7 @@ impl<S: Storage> RaftLog<S> {
         Ok(())
     }
 
-    /// Commits up to `id` if that advances the commit index. A leader may only count acknowledgements for entries of
+    /// Commits up to `id` if that advances the commit index. A leader may only count acknowledgments for entries of
     /// its own term, so the term has to match (Raft thesis, 3.6.2).
     pub fn maybe_commit(&mut self, id: EntryId) -> Result<bool> {
         let new = id.term != 0 && id.index > self.committed && self.matches(id);

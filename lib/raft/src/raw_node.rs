@@ -266,7 +266,7 @@ impl<S: Storage> RawNode<S> {
         let mut responses = std::mem::take(&mut self.raft.messages_after_append);
         let writes = !ready.entries.is_empty() || ready.hard_state.is_some() || ready.snapshot.is_some();
         if writes || !responses.is_empty() {
-            // This response comes last, so that the leader's own acknowledgement, if any, still finds the entries'
+            // This response comes last, so that the leader's own acknowledgment, if any, still finds the entries'
             // terms here instead of in the storage.
             responses.extend(self.storage_append_response(ready)?);
             let HardState { term, vote, commit } = ready.hard_state.unwrap_or_default();

@@ -157,13 +157,13 @@ export function excess(page: Page): Promise<number> {
 const COLOUR_RULES = ['color-contrast', 'link-in-text-block'];
 
 /**
- * The problems that axe finds on the page, or in a part of it. The light and the dark theme only differ in colours, so rules
- * about colours are checked twice, in `coloured`, and the others once.
+ * The problems that axe finds on the page, or in a part of it. The light and the dark theme only differ in colors, so rules
+ * about colors are checked twice, in `coloured`, and the others once.
  */
 export async function violations(page: Page, part?: string, coloured = part): Promise<string[]> {
   const found: string[] = [];
   const check = async (colorScheme: 'light' | 'dark', within: string | undefined, choose: (axe: AxeBuilder) => void) => {
-    // Without transitions, because axe would otherwise see intermediate colours.
+    // Without transitions, because axe would otherwise see intermediate colors.
     await page.emulateMedia({ colorScheme, reducedMotion: 'reduce' });
     // Loading axe takes longer than most checks, so a page only loads it once.
     const axeSource = (await page.evaluate(() => 'axe' in window)) ? ';' : undefined;

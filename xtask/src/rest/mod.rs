@@ -75,7 +75,7 @@ mod tests {
     use super::{Cut, Symbols, cut, extended, layout};
 
     /// A module with an imported function (0), one that scripts call (1), and three that it calls: the first (2) and the
-    /// last (4) call each other's neighbour (3), which is in the table.
+    /// last (4) call each other's neighbor (3), which is in the table.
     fn module() -> Vec<u8> {
         let (mut types, mut imports, mut functions) =
             (TypeSection::new(), ImportSection::new(), FunctionSection::new());

@@ -1,4 +1,4 @@
-//! Compares the licences and sources of all linked crates with the list in `deny.toml`. `cargo deny` checks more
+//! Compares the licenses and sources of all linked crates with the list in `deny.toml`. `cargo deny` checks more
 //! (`cargo xtask test` runs it if it is installed), but this check works on every machine.
 
 use serde_json::Value;
@@ -9,7 +9,7 @@ use crate::sh;
 
 pub fn allowed() -> Result<Vec<String>, String> {
     let deny = read(&sh::root().join("deny.toml"))?;
-    let allowed = allow_list(&deny).ok_or("deny.toml has no `allow = [...]` of licences")?;
+    let allowed = allow_list(&deny).ok_or("deny.toml has no `allow = [...]` of licenses")?;
     let mut metadata = sh::cargo();
     metadata.args(["metadata", "--format-version", "1", "--locked"]);
     // Crates that are only linked on other systems are not downloaded here.
@@ -22,7 +22,7 @@ pub fn allowed() -> Result<Vec<String>, String> {
         let name = format!("{} {}", string(&package["name"]), string(&package["version"]));
         let licence = string(&package["license"]);
         if !satisfied(&licence, &allowed) {
-            offences.push(format!("{name}: the licence {licence:?} is not in deny.toml"));
+            offences.push(format!("{name}: the license {licence:?} is not in deny.toml"));
         }
         // The project's own crates have no source. All others must come from a registry, not from a git repository.
         if package["source"].as_str().is_some_and(|source| !source.starts_with("registry+")) {

@@ -41,7 +41,7 @@ const RULES: [Rule; 20] = [
     Rule { claim: "the README counts the content correctly", check: documents::counts_are_true },
     Rule { claim: "files that documents name exist", check: documents::files_exist },
     Rule {
-        claim: "every dependency comes from the registry with a licence listed in deny.toml",
+        claim: "every dependency comes from the registry with a license listed in deny.toml",
         check: licences::allowed,
     },
     Rule { claim: "no npm package is required by a tag such as `latest`", check: locks::no_tags },

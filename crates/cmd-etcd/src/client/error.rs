@@ -7,7 +7,7 @@ use etcd::rpc::{Code, Status};
 pub enum ClientError {
     /// The deadline has passed. The change may still have happened.
     DeadlineExceeded,
-    /// The caller cancelled the call.
+    /// The caller canceled the call.
     Canceled,
     /// An error from the server.
     Status(Status),

@@ -64,7 +64,7 @@ pub fn wants_new_token(status: &Status, have_credentials: bool) -> bool {
     is(errors::invalid_auth_token()) || is(errors::auth_old_revision())
 }
 
-/// Whether the server's own deadline has passed or it cancelled the call, so that the client can retry.
+/// Whether the server's own deadline has passed or it canceled the call, so that the client can retry.
 pub fn is_context_error(status: &Status) -> bool {
     matches!(status.code, Code::DeadlineExceeded | Code::Canceled)
 }

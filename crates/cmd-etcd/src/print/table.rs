@@ -1,4 +1,4 @@
-//! ASCII tables like those of github.com/olekukonko/tablewriter: centred headers in capitals, right-aligned cells, and
+//! ASCII tables like those of github.com/olekukonko/tablewriter: centered headers in capitals, right-aligned cells, and
 //! word wrap in cells with more than thirty columns.
 
 /// The width beyond which a cell with several words is wrapped.

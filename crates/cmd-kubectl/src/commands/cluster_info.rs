@@ -60,7 +60,7 @@ pub async fn info(cli: &Cli) -> Result<(), Failure> {
     found.map(|_| ())
 }
 
-/// The labelled cluster services with the URLs of their proxies.
+/// The labeled cluster services with the URLs of their proxies.
 async fn services(cli: &Cli) -> Result<Vec<(String, String)>, Failure> {
     let discovery = cli.discovery().await?;
     let client = cli.client().await?;

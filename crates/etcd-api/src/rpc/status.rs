@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 pub enum Code {
     /// No error: the stream ended normally.
     Ok = 0,
-    /// The caller cancelled the call, or the server ended a stream.
+    /// The caller canceled the call, or the server ended a stream.
     Canceled = 1,
     /// No other code fits.
     Unknown = 2,

@@ -95,11 +95,11 @@ pub struct WatchResponse {
     pub watch_id: i64,
     /// Whether the watcher was created.
     pub created: bool,
-    /// Whether the watcher was cancelled.
+    /// Whether the watcher was canceled.
     pub canceled: bool,
-    /// If it was cancelled because its start revision was compacted: the first revision still available.
+    /// If it was canceled because its start revision was compacted: the first revision still available.
     pub compact_revision: i64,
-    /// Why it was cancelled.
+    /// Why it was canceled.
     pub cancel_reason: String,
     /// Whether more events of the same revision follow.
     pub fragment: bool,

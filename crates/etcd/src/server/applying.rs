@@ -118,7 +118,7 @@ impl Process {
         let result = match outcome {
             Ok(member_change) => self.change_members(change, member_change, out),
             Err(status) => {
-                // Raft has to know that the change is cancelled, so that another one can be proposed.
+                // Raft has to know that the change is canceled, so that another one can be proposed.
                 let nothing = ConfChange { change_type: ConfChangeType::AddNode, node_id: raft::NONE, ..change };
                 if let Err(error) = self.raft.apply_conf_change(nothing) {
                     self.fail(error.to_string());

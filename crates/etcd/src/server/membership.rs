@@ -1,5 +1,5 @@
 //! Changes the membership, with checks that protect the quorum (etcd: server/etcdserver/server.go, `AddMember` and its
-//! neighbours).
+//! neighbors).
 
 use core::fmt;
 

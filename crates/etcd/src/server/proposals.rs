@@ -96,7 +96,7 @@ impl Proposals {
         self.queue.push_back((id, cause, entry));
     }
 
-    /// Takes the next entry for Raft to append. Skips those whose caller has cancelled, and revocations from a term
+    /// Takes the next entry for Raft to append. Skips those whose caller has canceled, and revocations from a term
     /// other than the one in which this member leads.
     pub(crate) fn next_queued(&mut self, leads_in: Option<u64>) -> Option<(u64, Cause, raft::Entry)> {
         loop {
@@ -127,7 +127,7 @@ impl Proposals {
         self.waiting.remove(id)
     }
 
-    /// Handles a cancelled call. Its proposal may still be applied.
+    /// Handles a canceled call. Its proposal may still be applied.
     pub(crate) fn cancel(&mut self, node: NodeId, call: u64) {
         self.let_go(|caller| caller.node == node && caller.call == call);
     }

@@ -59,7 +59,7 @@ impl Process {
         Fields::default().id("cluster-id", self.identity.cluster).id("local-member-id", self.me())
     }
 
-    /// Logs the lines before Raft starts (etcd: server/etcdserver/raft.go, `startNode` and its neighbours). Raft has
+    /// Logs the lines before Raft starts (etcd: server/etcdserver/raft.go, `startNode` and its neighbors). Raft has
     /// already created its own lines, which have to follow these.
     pub(crate) fn say_origin(&mut self, restarted: bool) {
         if !self.config.keep_log {

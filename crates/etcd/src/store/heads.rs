@@ -1,6 +1,6 @@
 //! A search in sorted keys that rarely has to read the keys themselves.
 //!
-//! Neighbouring keys have a long common prefix (`/registry/pods/default/…`). A node stores it once, and the next eight
+//! Neighboring keys have a long common prefix (`/registry/pods/default/…`). A node stores it once, and the next eight
 //! bytes of each key as a number. A search then reads a few cache lines of numbers and usually no key at all, instead
 //! of one key somewhere in memory for each comparison.
 

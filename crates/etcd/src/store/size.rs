@@ -2,7 +2,7 @@
 //!
 //! The real server stores its rows in bbolt, a B+ tree of 4 KiB pages in one file. The file only grows: later writes
 //! reuse the pages that a compaction has freed, and only a defragmentation returns them to the file system. The quota,
-//! `endpoint status` and the lesson on defragmentation depend on these rules, so they are modelled; the exact layout is
+//! `endpoint status` and the lesson on defragmentation depend on these rules, so they are modeled; the exact layout is
 //! not.
 
 use serde::{Deserialize, Serialize};

@@ -61,7 +61,7 @@ impl WatchHub {
         Ok(Watch { start_index: store.index(), known })
     }
 
-    /// Handles a cancelled request.
+    /// Handles a canceled request.
     pub fn cancel(&mut self, id: WatchId) {
         self.by_key.values_mut().for_each(|watchers| watchers.retain(|watcher| watcher.id != id));
         self.by_key.retain(|_, watchers| !watchers.is_empty());

@@ -1,4 +1,4 @@
-//! The images with behaviour, one in each module. The table in `container-api/src/table.rs` names the modules.
+//! The images with behavior, one in each module. The table in `container-api/src/table.rs` names the modules.
 
 mod agnhost;
 mod bootcamp;
@@ -56,10 +56,10 @@ pub mod resp {
     pub use super::redis_server::signed;
 }
 
-/// The behaviour for each row of the table.
+/// The behavior for each row of the table.
 static BEHAVIOURS: &[&Behaviour] = &container_api::behaviours!();
 
-/// The behaviour of the image with this reference.
+/// The behavior of the image with this reference.
 pub fn behaviour(image: &str) -> &'static Behaviour {
     container_api::find(image).row.map_or(&plain::BEHAVIOUR, |row| BEHAVIOURS[row])
 }

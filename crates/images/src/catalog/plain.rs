@@ -1,4 +1,4 @@
-//! The behaviour of an image without a file of its own, which the others start from.
+//! The behavior of an image without a file of its own, which the others start from.
 
 use crate::behaviour::Behaviour;
 use crate::server::{Context, Outcome, path, stateless, text};

@@ -1,4 +1,4 @@
-//! Turns a description into the files of an image. The description is one of them, so an image keeps its behaviour when
+//! Turns a description into the files of an image. The description is one of them, so an image keeps its behavior when
 //! you save it or build on it.
 
 use super::Description;

@@ -121,7 +121,7 @@ fn history_file() -> Option<PathBuf> {
     Some(folder.join("kubarium/history"))
 }
 
-/// Removes control sequences from a prompt to get its visible width, because `PS1` may contain colours.
+/// Removes control sequences from a prompt to get its visible width, because `PS1` may contain colors.
 fn without_escapes(text: &str) -> String {
     let mut out = String::new();
     let mut parts = text.split("\x1b[");

@@ -47,7 +47,7 @@ impl Screen {
     }
 
     fn painted(&self, colour: &str, text: &str) -> String {
-        // Text that contains colours of its own is not changed.
+        // Text that contains colors of its own is not changed.
         if !self.has_colours || text.is_empty() || text.contains('\x1b') {
             return text.to_owned();
         }

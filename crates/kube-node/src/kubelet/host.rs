@@ -383,7 +383,7 @@ impl Kubelet {
     }
 
     /// Runs the action of a probe on the host: a command in the container, or a request to a port of the pod. If the
-    /// previous action of the probe is still running, it is cancelled without a response.
+    /// previous action of the probe is still running, it is canceled without a response.
     pub(super) fn run_probe(
         &mut self,
         probing: Probing,

@@ -1,4 +1,4 @@
-//! `vi`: the modes, the keys, and their shared state. Behaviour and texts are those of Vim 9 (`:help`).
+//! `vi`: the modes, the keys, and their shared state. Behavior and texts are those of Vim 9 (`:help`).
 
 mod draw;
 mod ex;
@@ -301,7 +301,7 @@ impl Vi {
         self.halted = self.depth > 0 && !self.lenient;
     }
 
-    /// Replays keys, and returns whether all commands succeeded. An incomplete command at the end is cancelled.
+    /// Replays keys, and returns whether all commands succeeded. An incomplete command at the end is canceled.
     fn replay(&mut self, keys: &[char], files: &dyn Files) -> bool {
         if self.depth >= 50 {
             return false;

@@ -19,7 +19,7 @@ impl<S: Storage> Raft<S> {
             message.term = self.term;
         }
         match message.kind {
-            // A vote or an acknowledgement is a promise. It must not be sent before the state it depends on is on disk,
+            // A vote or an acknowledgment is a promise. It must not be sent before the state it depends on is on disk,
             // or a restart could break it (Raft thesis, 3.8). Rejections promise nothing, but wait as well: they are
             // rare, and it is not proven that sending them earlier is safe.
             MessageKind::AppResp | MessageKind::VoteResp | MessageKind::PreVoteResp => {

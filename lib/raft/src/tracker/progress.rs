@@ -124,7 +124,7 @@ impl Progress {
         index > self.sent_commit && self.sent_commit < self.next_index - 1
     }
 
-    /// Records an acknowledgement. Returns false if it contains nothing new.
+    /// Records an acknowledgment. Returns false if it contains nothing new.
     pub(crate) fn maybe_update(&mut self, index: u64) -> bool {
         if index <= self.match_index {
             return false;

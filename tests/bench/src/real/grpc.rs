@@ -1,7 +1,7 @@
 //! A minimal client for gRPC over HTTP/2 (RFC 9113, and gRPC's own description of its use).
 //!
 //! The runtime of a library would compete for the processors with the etcd that is measured. This client needs almost
-//! no processor time, so the comparison favours the real etcd.
+//! no processor time, so the comparison favors the real etcd.
 
 use std::collections::BTreeMap;
 use std::io::{BufReader, Read, Write};

@@ -1,4 +1,4 @@
-//! `ip`: the interfaces, addresses, routes, neighbours and network namespaces of this machine (`iproute2`).
+//! `ip`: the interfaces, addresses, routes, neighbors and network namespaces of this machine (`iproute2`).
 
 pub mod firewall;
 mod links;

@@ -37,7 +37,7 @@ impl WatchHub {
     }
 
     /// Sends past events to some of the unsynced watchers. Call this every [`super::SYNC_INTERVAL`] while there are
-    /// any. A watcher whose start revision was compacted is cancelled.
+    /// any. A watcher whose start revision was compacted is canceled.
     pub fn sync(&mut self, store: &Store) -> Vec<Delivery> {
         let (current, compacted) = (store.revision(), store.compact_revision());
         let mut deliveries = Vec::new();

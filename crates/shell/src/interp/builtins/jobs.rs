@@ -209,7 +209,7 @@ pub fn kill<'a>(shell: &'a Shell, args: Vec<String>, io: &'a Io) -> Future<'a> {
                 code = 1;
             }
         }
-        // Lets a shell that signalled itself handle the signal before its next command.
+        // Lets a shell that signaled itself handle the signal before its next command.
         crate::os::future::yield_now().await;
         Ok(code)
     })
