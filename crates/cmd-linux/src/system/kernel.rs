@@ -146,6 +146,10 @@ pub fn sysctl(process: &Process) -> i32 {
     }
     if options.has("-p --load") {
         let named = options.operands.first().map_or("/etc/sysctl.conf", String::as_str);
+        if !options.operands.is_empty() && !process.fs().exists(&process.path(named)) {
+            process.eprint(format!("sysctl: cannot open \"{named}\": No such file or directory\n"));
+            return 1;
+        }
         return i32::from(!load(process, &process.path(named), is_quiet)) * 255;
     }
     if options.has("-a --all") {

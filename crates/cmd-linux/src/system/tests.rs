@@ -29,6 +29,13 @@ fn sysctl_and_modprobe_change_kernel_settings() {
 }
 
 #[test]
+fn sysctl_fails_for_a_file_that_it_cannot_apply() {
+    check("echo net.ipv4.ip_forward=1 > /etc/a; sysctl -p /etc/a; echo $?", "net.ipv4.ip_forward = 1\n0\n");
+    check("echo net.nope=1 > /etc/a; sysctl -p /etc/a 2> /dev/null || echo failed", "failed\n");
+    check("sysctl -p /etc/a; echo $?", "1\nsysctl: cannot open \"/etc/a\": No such file or directory\n");
+}
+
+#[test]
 fn apt_installs_a_kubernetes_release_unless_the_package_is_held() {
     let refused = "E: Held packages were changed and -y was used without --allow-change-held-packages.\n";
     check(
