@@ -100,3 +100,17 @@ impl Drills {
         Some(Self { common: common.to_owned(), decks: records.split(RECORD).map(deck).collect::<Option<_>>()? })
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_note_ends_with_the_first_three_drills_that_name_it() {
+        let drill = |(id, note): (&str, &str)| Drill { id: id.into(), notes: vec![note.into()], ..Drill::default() };
+        let drills = [("a", "pods"), ("b", "jobs"), ("c", "pods"), ("d", "pods"), ("e", "pods")].map(drill).into();
+        let all = Drills { decks: vec![Deck { drills, ..Deck::default() }], ..Drills::default() };
+        let ids = |note| all.of_note(note).iter().map(|drill| drill.id.as_str()).collect::<String>();
+        assert_eq!(["pods", "jobs", "pod"].map(ids), ["acd", "b", ""]);
+    }
+}

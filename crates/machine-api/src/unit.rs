@@ -265,6 +265,20 @@ mod tests {
     }
 
     #[test]
+    fn a_missing_file_or_directory_prevents_a_start_unless_it_is_optional() {
+        let code = |setting: &str| {
+            let text = format!("[Service]\nExecStart=/usr/bin/a\n{setting}\n");
+            let files: &[(&str, &str)] = &[("/lib/systemd/system/a.service", &text)];
+            let unit = Unit::load(&files, "a.service").expect("it is there");
+            unit.obstacle(&|path| path == "/srv").map(|(code, _)| code)
+        };
+        // EXIT_CHDIR in systemd.exec(5).
+        assert_eq!(code("WorkingDirectory=/gone"), Some(200));
+        assert!(code("EnvironmentFile=/gone").is_some());
+        assert_eq!(["WorkingDirectory=/srv", "WorkingDirectory=-/gone", "EnvironmentFile=-/gone"].map(code), [None; 3]);
+    }
+
+    #[test]
     fn quotes_group_words() {
         assert_eq!(
             words("/usr/bin/etcd  --name 'a b' \"\" x=\"y z\""),

@@ -132,8 +132,9 @@ fn Status(name: Part, is_known: Signal<bool>) -> impl IntoView {
             if is_known.get() {
                 view! { <Now name=told.clone() /> }.into_any()
             } else {
+                let scene = Scene { members: Vec::new(), known: world.kubernetes.get_untracked() };
                 view! {
-                    <p class="quiet">{away(&told, world)}</p>
+                    <p class="quiet">{away(&told, world.setup(), State::of(&told, &scene))}</p>
                     {offers_kubernetes(&told, world).then(|| begin_kubernetes(told.clone(), world))}
                 }
                 .into_any()
@@ -146,9 +147,7 @@ fn Status(name: Part, is_known: Signal<bool>) -> impl IntoView {
 }
 
 /// Explains why there is no data about a component.
-fn away(name: &Part, world: WorldLink) -> &'static str {
-    let setup = world.setup();
-    let scene = Scene { members: Vec::new(), known: world.kubernetes.get_untracked() };
+fn away(name: &Part, setup: Setup, state: State) -> &'static str {
     let is_set_up = matches!(setup, Setup::Kubernetes(_) | Setup::AtWork(_) | Setup::Serving(_));
     match Family::of(name) {
         Family::Etcd => "This cluster does not have this member. The diagram shows the members that it has.",
@@ -156,9 +155,7 @@ fn away(name: &Part, world: WorldLink) -> &'static str {
             "In this cluster, the kubelet does only one thing: it starts the static pods in \
              /etc/kubernetes/manifests."
         }
-        _ if State::of(name, &scene) == State::Missing => {
-            "It should run on this node, but it does not. Find out why in the console."
-        }
+        _ if state == State::Missing => "It should run on this node, but it does not. Find out why in the console.",
         Family::Learner => "Its console is beside the diagram.",
         _ if matches!(name, Part::Pod { .. }) => "This pod is gone.",
         _ if matches!(name, Part::Service { .. }) => "This Service does not exist.",
@@ -224,7 +221,16 @@ fn section<'a>(words: &'a str, id: &str) -> Option<&'a str> {
 
 #[cfg(test)]
 mod tests {
-    use super::section;
+    use super::{Part, Setup, State, away, section};
+
+    #[test]
+    fn the_reason_for_an_absent_component_fits_the_cluster() {
+        let reason = |setup, state| away(&Part::from("kubelet worker1"), setup, state);
+        let bare = Setup::BareNodes(protocol::Nodes::FEW);
+        assert!(reason(Setup::default(), State::Absent).contains("has only etcd"));
+        assert!(reason(bare, State::Absent).contains("not running here yet"));
+        assert!(reason(bare, State::Missing).contains("should run on this node"));
+    }
 
     #[test]
     fn the_description_of_a_component_is_found_by_its_id() {

@@ -150,3 +150,20 @@ pub fn Track(report: Memo<Timeline>) -> impl IntoView {
         </div>
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::moved;
+    use protocol::timeline::{Event, Mark, Timeline};
+
+    #[test]
+    fn arrows_move_from_mark_to_mark_between_the_start_and_the_present() {
+        let mark = |at| Mark { at, event: Event::Node { name: "worker1".into(), is_ready: true } };
+        let timeline = Timeline { since: 1, marks: vec![mark(5), mark(9)], ..Timeline::default() };
+        for (earlier, later) in [(Some(1), Some(5)), (Some(5), Some(9)), (Some(9), None)] {
+            assert_eq!(moved(&timeline, earlier, "ArrowRight"), Some(later));
+            assert_eq!(moved(&timeline, later, "ArrowLeft"), Some(earlier));
+        }
+        assert_eq!(["Home", "End", "Tab"].map(|key| moved(&timeline, Some(5), key)), [Some(Some(1)), Some(None), None]);
+    }
+}

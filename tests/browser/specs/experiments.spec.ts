@@ -47,6 +47,11 @@ test('only a readiness probe stops a broken rollout', async ({ site, page }) => 
   await button(page, 'Roll out a broken version').click();
   await says(page, 'stuck, because v2 does not become ready. No request has failed.');
   await expect(page.locator('.x-pod')).toHaveText(['v1', 'v1', 'v1', 'v1', 'v2', 'v2', 'v2']);
+  // The pods stand side by side, once they have moved to their places.
+  await expect(async () => {
+    const boxes = await page.locator('.x-pod rect').evaluateAll((all) => all.map((one) => one.getBoundingClientRect().toJSON()));
+    expect(boxes.filter((box, at) => box.left >= (boxes[at - 1]?.right ?? 0))).toHaveLength(7);
+  }).toPass({ timeout: 30_000 });
   await toggle(page, 'Readiness probe');
   await button(page, 'Roll out a broken version').click();
   await says(page, /All 4 pods run v3 and count as ready\. (Requests have|\d+ requests) failed/);

@@ -45,3 +45,11 @@ test('a track continues where you were, and a wrong answer comes back', async ({
   await button(page, 'Check the answer').click();
   await expect(quiz).toContainText('comes back in your review in 3 days');
 });
+
+test('the right answer to its quiz finishes a note', async ({ site, page }) => {
+  await site.ready('notes/etcd-tour');
+  await page.getByRole('radio', { name: /^keep its data/ }).check();
+  await button(page, 'Check the answer').click();
+  await site.open('tracks/etcd');
+  await expect(page.getByText(/^1 of \d+ steps done$/)).toBeVisible();
+});

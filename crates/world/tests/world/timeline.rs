@@ -83,3 +83,18 @@ fn the_faults_of_a_lab_get_no_marks() {
     assert!(page.run("sleep 70; kubectl get nodes").concat().contains("NotReady"));
     assert!(timeline(&mut page).marks.iter().all(|mark| matches!(mark.event, Event::Command(_))));
 }
+
+#[test]
+fn a_pod_that_crashes_or_lacks_its_image_is_marked_as_failing() {
+    let mut page = Page::open(Session::fresh(1, Setup::Serving(Nodes::FEW)));
+    page.run("kubectl run crashing --image=busybox -- false; kubectl run good --image=nginx; sleep 20");
+    page.run("kubectl run lacking --image=redis --image-pull-policy=Never; sleep 20");
+    let failing = |event| match event {
+        Event::Pods(pods) if matches!(pods.change, PodChange::Failing(_)) => Some(pods.first.pod),
+        _ => None,
+    };
+    let mut pods: Vec<String> = timeline(&mut page).marks.into_iter().filter_map(|mark| failing(mark.event)).collect();
+    pods.sort();
+    pods.dedup();
+    assert_eq!(pods, ["crashing", "lacking"]);
+}

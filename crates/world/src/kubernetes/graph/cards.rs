@@ -324,3 +324,26 @@ fn autoscaler(card: &mut Card, scaler: &Object) {
         flag(card, Health::Bad, words);
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use json::json;
+
+    use super::*;
+
+    #[test]
+    fn the_bar_of_an_autoscaler_is_busy_above_its_target() {
+        let bar = |used: u32| {
+            let scaler = json!({
+                "spec": { "metrics": [{ "resource": { "name": "cpu", "target": { "averageUtilization": 50 } } }] },
+                "status": { "currentMetrics": [{ "resource": { "name": "cpu", "current": { "averageUtilization": used } } }] },
+            });
+            let mut card = missing("HorizontalPodAutoscaler", "default", "web");
+            autoscaler(&mut card, &Object::from(scaler));
+            card.bar
+        };
+        assert_eq!(bar(50), [(Health::Good, 50), (Health::Plain, 50)]);
+        assert_eq!(bar(51), [(Health::Busy, 51), (Health::Plain, 49)]);
+        assert_eq!(bar(300), [(Health::Busy, 100), (Health::Plain, 0)]);
+    }
+}
