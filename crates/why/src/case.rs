@@ -97,7 +97,7 @@ impl<'a> Case<'a> {
         self.add((subject.clone(), cause));
     }
 
-    /// Whether something is still to be explained. From now on, it is not.
+    /// Records a visit. Returns false if it is a repeat or beyond the limit, so that nothing is explained twice.
     pub fn enter(&mut self, visit: Visit) -> bool {
         self.visits += 1;
         let is_new = self.visits < VISITS_MAX && !self.seen.contains(&visit);
