@@ -50,7 +50,7 @@ const FLOORS: &[&[(&[&str], May)]] = &[
     &[(&["kube-cluster"], CLUSTER)],
     // Only the native program uses `kube-wire`: on this floor, no crate of a wasm module can.
     &[(&["world"], CLUSTER), (&["kube-wire"], May::Only(&["calendar", "json", "kube-api", "protowire"]))],
-    &[(&["invariants", "up"], May::Any)],
+    &[(&["invariants", "up"], May::Any), (&["page"], May::Only(&["calendar", "fnv1a", "lesson", "protocol"]))],
     &[
         (&["wasm-cluster"], May::Only(&["machine-api", "protocol", "wasm-alloc", "world"])),
         (&["wasm-machine"], May::Only(&["cmd-", "internet", "machine", "machine-api", "program", "shell"])),
@@ -58,7 +58,7 @@ const FLOORS: &[&[(&[&str], May)]] = &[
     ],
     &[
         (&["conformance"], May::Any),
-        (&["site"], May::Only(&["calendar", "fnv1a", "lesson", "protocol", "tutorial"])),
+        (&["site"], May::Only(&["calendar", "fnv1a", "lesson", "page", "protocol", "tutorial"])),
         (&["xtask"], May::Only(&["fnv1a", "lesson", "protocol", "static-server", "tar"])),
     ],
 ];

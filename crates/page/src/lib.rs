@@ -1,0 +1,5 @@
+//! What the site decides, without browser types: events in, typed state and effects out.
+//!
+//! `src/` draws this state and carries out the effects. Time, randomness and the answers of worker and store are inputs.
+
+#![forbid(unsafe_code)]
