@@ -7,6 +7,7 @@
 
 mod debrief;
 pub mod files;
+pub mod help;
 mod input;
 mod inside;
 mod kubernetes;
@@ -90,6 +91,8 @@ pub enum ToWorld {
     Trial(objects::Packed<trial::Trial>),
     /// Carries out a step of a proof, beside a world that is ready; answered by [`FromWorld::Proof`].
     Proof(objects::Packed<proof::Action>),
+    /// Asks for tips, or for the meaning of a line; answered by [`FromWorld::Help`].
+    Help(objects::Packed<help::Request>),
 }
 
 impl ToWorld {
@@ -171,6 +174,8 @@ pub enum FromWorld {
     Trial(objects::Packed<trial::Outcome>),
     /// The answer to [`ToWorld::Proof`].
     Proof(objects::Packed<proof::Report>),
+    /// An answer to [`ToWorld::Help`].
+    Help(objects::Packed<help::Answer>),
 }
 
 /// A completion candidate.

@@ -260,6 +260,7 @@ impl Driver {
             }
             ToWorld::Trial(trial) => self.start_trial(&trial),
             ToWorld::Proof(action) => self.start_action(&action),
+            ToWorld::Help(_) => {}
             ToWorld::Complete { id, terminal, line, cursor } => {
                 self.pending_completion = Some(PendingCompletion { id, terminal, line, cursor });
                 self.complete(out);

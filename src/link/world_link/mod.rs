@@ -200,6 +200,8 @@ pub struct WorldLink {
     pub draft: RwSignal<Option<String>>,
     /// News that the tab Files has not taken yet.
     pub file_news: RwSignal<Vec<protocol::objects::Packed<protocol::files::FileNews>>>,
+    /// Tips and explanations that the console has not taken yet.
+    pub help: RwSignal<Vec<protocol::objects::Packed<protocol::help::Answer>>>,
     inner: StoredValue<Inner, LocalStorage>,
 }
 
@@ -242,6 +244,7 @@ impl WorldLink {
             can_answer: RwSignal::new(false),
             draft: RwSignal::new(None),
             file_news: RwSignal::default(),
+            help: RwSignal::default(),
             inner: StoredValue::new_local(Inner {
                 worker: None,
                 keeper,
@@ -328,6 +331,7 @@ impl WorldLink {
         self.last_verdict.set(None);
         self.inside.forget();
         self.file_news.update(Vec::clear);
+        self.help.update(Vec::clear);
         self.playback.forget();
         self.history.forget();
         self.inner.update_value(|inner| {

@@ -61,6 +61,8 @@ kinds! {
     Filters: "kubarium.labs", "settings";
     /// `light` or `dark`.
     Theme: "kubarium.theme", "settings";
+    /// `on` or `off`.
+    Tips: "kubarium.tips", "settings";
 }
 
 impl Kind {
@@ -77,14 +79,14 @@ impl Kind {
             Self::Incidents | Self::IncidentResults => Ok(texts::union(ours, theirs, "\n") + "\n"),
             Self::Exams => exams::merge(ours, theirs),
             Self::LabExam | Self::LabDrafts | Self::Edits => Ok(texts::merge(ours, theirs)),
-            Self::Filters | Self::Theme => Ok(if ours.is_empty() { theirs } else { ours }.to_owned()),
+            Self::Filters | Self::Theme | Self::Tips => Ok(if ours.is_empty() { theirs } else { ours }.to_owned()),
         }
     }
 
     /// Whether the page asks before it closes with this text unwritten.
     pub(super) fn is_work(self, text: &str) -> bool {
         match self {
-            Self::Filters | Self::Theme => false,
+            Self::Filters | Self::Theme | Self::Tips => false,
             // Merely opening a note also changes this record.
             Self::Learning => learning::has_results(text),
             _ => true,
