@@ -25,8 +25,9 @@ pub enum Answer {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LineTips {
     pub terminal: TerminalId,
-    /// Its [`crate::CommandView::id`]; `None` for a trial, and for a line that the shell has not run yet.
-    pub command: Option<u64>,
+    /// How often its first line has been typed there again since. Lines inside `ssh` have no command of their own, so
+    /// the page finds a line by its text and this number.
+    pub repeats: u32,
     /// The text as typed, which can have several lines.
     pub line: String,
     pub tips: Vec<Tip>,
