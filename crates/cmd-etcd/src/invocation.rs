@@ -93,6 +93,7 @@ impl Invocation {
 
 /// Parses the command line of `process`, runs the command, and returns the exit code.
 pub async fn run_tool(tool: &Tool, process: Process, transport: Rc<dyn Transport>) -> i32 {
+    crate::facts::declare(&process, tool);
     let process = Rc::new(process);
     let words = process.args.get(1..).unwrap_or(&[]);
     match tool.resolve(words) {

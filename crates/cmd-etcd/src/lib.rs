@@ -7,6 +7,7 @@ mod completion;
 mod datadir;
 mod etcdctl;
 mod etcdutl;
+pub mod facts;
 mod flags;
 mod invocation;
 mod log;

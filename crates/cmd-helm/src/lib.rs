@@ -111,11 +111,15 @@ async fn run_line(process: Rc<Process>, environment: &Environment) -> i32 {
     let words = spelling::words(&process);
     let wants_help = words.first().is_some_and(|word| word == "help");
     let found = find(&ROOT, &words[usize::from(wants_help)..]);
+    process.record_fact(|| kube_client::facts::Declaration(&ROOT));
     let command = found.command();
     let flags = match found.flags() {
         Ok(flags) => flags,
         Err(why) => {
-            found.unknown_flag().into_iter().for_each(|flag| shell::options::unknown(&process, flag));
+            found
+                .unknown_flag()
+                .into_iter()
+                .for_each(|flag| kube_client::facts::report_unknown(&process, &found, flag));
             return conclude(&process, Err(Failure::plain(why)));
         }
     };
@@ -138,7 +142,7 @@ async fn run_line(process: Rc<Process>, environment: &Environment) -> i32 {
 }
 
 fn unknown(process: &Process, found: &Found, word: &str) -> i32 {
-    shell::options::unknown(process, word);
+    kube_client::facts::report_unknown(process, found, word);
     let (message, path) = (found.unknown_command(word), found.path());
     process.eprint(format!("Error: {}\nRun '{path} --help' for usage.\n", message.trim_end()));
     1

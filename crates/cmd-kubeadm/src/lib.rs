@@ -88,11 +88,15 @@ async fn run_line(process: Rc<Process>, environment: &Environment) -> i32 {
     let words = if words.first().is_some_and(|word| word == "help") { &words[1..] } else { words };
     let asks_for_help = words.len() + 1 < process.args.len();
     let found = find(&ROOT, words);
+    process.record_fact(|| kube_client::facts::Declaration(&ROOT));
     let command = found.command();
     let flags = match found.flags() {
         Ok(flags) => flags,
         Err(why) => {
-            found.unknown_flag().into_iter().for_each(|flag| shell::options::unknown(&process, flag));
+            found
+                .unknown_flag()
+                .into_iter()
+                .for_each(|flag| kube_client::facts::report_unknown(&process, &found, flag));
             return conclude(&process, Err(Failure::plain(why)));
         }
     };
@@ -112,7 +116,7 @@ async fn run_line(process: Rc<Process>, environment: &Environment) -> i32 {
 fn unrunnable(process: &Process, found: &Found) -> i32 {
     let (word, name) = (found.word(), found.command().name);
     let is_root = found.chain.len() == 1;
-    word.into_iter().for_each(|word| shell::options::unknown(process, word));
+    word.into_iter().for_each(|word| kube_client::facts::report_unknown(process, found, word));
     let words = match word {
         None if is_root => {
             process.stdout.put(help::help(found));

@@ -71,6 +71,10 @@ async fn run_command(process: Rc<Process>, transport: Rc<dyn Transport>, extras:
     if let Some(code) = plugin(&process, &found).await {
         return code;
     }
+    // An alias or a default of kuberc changes what the typed words mean.
+    if words == process.args[1..] {
+        process.record_fact(|| kube_client::facts::Declaration(&ROOT));
+    }
     let command = found.command();
     let path = found.path();
     // Without this variable, the real kubectl does not know the flag either.
@@ -118,6 +122,7 @@ async fn plugin(process: &Process, found: &cmdline::Found) -> Option<i32> {
         && let Some(flag) = found.rest.first().filter(|word| word.starts_with('-'))
         && found.word().is_some()
     {
+        process.record_fact(|| kube_client::facts::Declaration(&ROOT));
         process.eprint(format!("Error: flags cannot be placed before plugin name: {flag}\n"));
         return Some(1);
     }
@@ -125,6 +130,9 @@ async fn plugin(process: &Process, found: &cmdline::Found) -> Option<i32> {
     for count in (1..=names).rev() {
         let (name, rest) = found.rest.split_at(count);
         let name: String = name.iter().map(|word| format!("-{}", word.replace('-', "_"))).collect();
+        if process.which(&format!("{own}{name}")).is_none() {
+            continue;
+        }
         let words = std::iter::once(format!("{own}{name}")).chain(rest.iter().cloned()).collect();
         let streams = (process.stdin.clone(), process.stdout.clone(), process.stderr.clone());
         let mut env = process.env.clone();
@@ -141,6 +149,7 @@ fn conclude(process: &Process, result: Result<(), Failure>) -> i32 {
     match result {
         Ok(()) => 0,
         Err(failure) => {
+            process.record_fact(|| failure.clone());
             process.eprint(failure.report());
             failure.code()
         }

@@ -125,6 +125,10 @@ async fn documents(cli: &Cli, is_checked: bool, failures: &mut Vec<Failure>) -> 
                 (name.to_owned(), yaml::text(&bytes))
             }
         };
+        if text.len() <= shell::record::TEXT_MAX {
+            let path = Some(name).filter(|name| name != "-");
+            cli.process.record_fact(|| kube_client::facts::Manifest { path, text: text.clone() });
+        }
         let (mut objects, why) = yaml::stream(&text);
         // kubectl only finds a separator after a line feed, and reads one document of each piece.
         if !text.contains('\n') && text.contains("\r---") {

@@ -28,6 +28,23 @@ struct LineOutcome<'a> {
     /// What the line has met that is not simulated.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     notices: Vec<String>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    tips: Vec<Tip>,
+}
+
+/// The explanation of a mistake, and perhaps the corrected line.
+#[derive(Serialize)]
+struct Tip {
+    text: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    command: Option<String>,
+}
+
+/// The tips for the latest line of the script.
+fn tips(world: &World, text: &str) -> Vec<Tip> {
+    let line = world.typed_lines(0).into_iter().rfind(|line| line.text == text.trim_end_matches('\n'));
+    let tips = line.and_then(|line| world.tips(line.id, world::Tact::Open));
+    tips.into_iter().flatten().map(|tip| Tip { text: tip.text, command: tip.command }).collect()
 }
 
 /// `run [WORLD] [--seed N] [--json] FILE`
@@ -104,7 +121,7 @@ fn statements(world: &mut World, script: impl BufRead, json: bool) -> Result<Exi
         background.iter_mut().for_each(|started| started.collect(&mut streams));
         background.retain(|started| started.job.is_busy());
         let notices = world.take_console(usize::MAX).into_iter().map(|chunk| chunk.text).collect();
-        let is_read = report(&line, streams, code, notices, json)?;
+        let is_read = report(world, &line, streams, code, notices, json)?;
         if has_exited {
             return Ok(ExitCode::from(code.to_le_bytes()[0]));
         }
@@ -129,10 +146,17 @@ fn finish(world: &mut World, job: &dyn Job) -> i32 {
 }
 
 /// Prints the result of a command; `false` if the reader has closed the pipe.
-fn report(cmd: &str, [out, err]: [Vec<u8>; 2], code: i32, notices: Vec<String>, json: bool) -> Result<bool, String> {
+fn report(
+    world: &World,
+    cmd: &str,
+    [out, err]: [Vec<u8>; 2],
+    code: i32,
+    notices: Vec<String>,
+    json: bool,
+) -> Result<bool, String> {
     if json {
         let [stdout, stderr] = [out, err].map(|bytes| String::from_utf8_lossy(&bytes).into_owned());
-        let outcome = LineOutcome { cmd, stdout, stderr, code, notices };
+        let outcome = LineOutcome { cmd, stdout, stderr, code, notices, tips: tips(world, cmd) };
         return output::print(&(serde_json::to_string(&outcome).map_err(|error| error.to_string())? + "\n"));
     }
     let is_read = output::print(&out)?;

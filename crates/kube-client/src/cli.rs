@@ -123,6 +123,10 @@ impl Cli {
         let rehearses = self.command.name == "diff" || DryRun::of(self)? != DryRun::No;
         let flags = self.flags.only(&GLOBAL_FLAGS);
         let config = KubeConfig::of_client(&self.process, &flags)?;
+        self.process.record_fact(|| crate::facts::Configuration {
+            namespace: config.namespace(&flags).ok(),
+            has_clusters: !config.merged["clusters"].items().is_empty(),
+        });
         self.log(&config, &flags);
         let session = Session::new(&config, &flags, &self.process)?.authenticated(&self.process).await?;
         let client = Client::new(self.process.clone(), self.transport.clone(), session, &flags)?;
@@ -165,6 +169,7 @@ impl Cli {
             return Ok(known.clone());
         }
         let found = Rc::new(Discovery::load(self.client().await?).await?);
+        self.process.record_fact(|| crate::facts::Resources(found.all()));
         Ok(self.discovery.get_or_init(|| found).clone())
     }
 

@@ -10,6 +10,7 @@ mod completion;
 mod credentials;
 mod dry_run;
 pub mod encoding;
+pub mod facts;
 pub mod failure;
 pub mod kubeconfig;
 pub mod kuberc;

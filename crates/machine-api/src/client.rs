@@ -1,6 +1,7 @@
 //! The near end of the border: a proxy for a machine in a wasm module of its own.
 
 use crate::question::{Answer, Ask, Question, Tell, What};
+use crate::tips::{Advice, FailedLine, Inquiry, TypedLine};
 use crate::{Arrival, Event, Job, Machine, Maker, Network, SessionId, Setup, Turn};
 use protocol::files::{FileEntry, FileNews};
 use protocol::{Candidate, CommandView, ConsoleChunk, Input, PromptView, TerminalId};
@@ -250,6 +251,33 @@ impl Machine for MachineClient {
             Some(Answer::Completion(completion)) => completion,
             _ => None,
         }
+    }
+
+    fn typed_lines(&self, after: u64) -> Vec<TypedLine> {
+        match self.0.ask(Ask::TypedLines { after }) {
+            Some(Answer::TypedLines(lines)) => lines,
+            _ => Vec::new(),
+        }
+    }
+
+    fn last_failure(&self) -> Option<FailedLine> {
+        match self.0.ask(Ask::LastFailure) {
+            Some(Answer::LastFailure(failure)) => failure,
+            _ => None,
+        }
+    }
+
+    fn advise(&self, inquiry: &Inquiry) -> Advice {
+        match self.0.ask(Ask::Advise(inquiry.clone())) {
+            Some(Answer::Advice(advice)) => advice,
+            _ => Advice::Loading,
+        }
+    }
+
+    fn start_trial(&mut self) -> Box<dyn Job> {
+        let id = self.0.connection.next_id();
+        self.0.tell(Tell::StartTrial { job: id });
+        Box::new(RemoteJob { machine: self.0.clone(), id })
     }
 
     fn read(&self, path: &str) -> Option<Vec<u8>> {

@@ -20,6 +20,7 @@ mod outside;
 mod question;
 pub mod release;
 mod server;
+pub mod tips;
 mod unit;
 pub mod why;
 

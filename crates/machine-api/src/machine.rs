@@ -1,5 +1,6 @@
 //! The learner's machine from the world's point of view.
 
+use crate::tips::{Advice, FailedLine, Inquiry, TypedLine};
 use crate::{Arrival, Event, MachineRequest, Network, Sending};
 use protocol::files::{FileEntry, FileNews};
 use protocol::{Candidate, CommandView, ConsoleChunk, Input, Nodes, PromptView, TerminalId};
@@ -98,6 +99,18 @@ pub trait Machine {
     /// Completes a line at the cursor: returns where the replaced part begins, and the candidates. `None` while the
     /// required code is loading; the call starts loading it.
     fn complete(&self, terminal: TerminalId, line: &str, cursor: u32) -> Option<(u32, Vec<Candidate>)>;
+
+    /// The latest lines with an id above `after`, the oldest first.
+    fn typed_lines(&self, after: u64) -> Vec<TypedLine>;
+
+    /// The newest of the latest lines that has failed.
+    fn last_failure(&self) -> Option<FailedLine>;
+
+    /// Looks for the tips of a line. Programs cannot notice this.
+    fn advise(&self, inquiry: &Inquiry) -> Advice;
+
+    /// In a fork, starts the line for which its original has answered [`Advice::NeedsTrial`].
+    fn start_trial(&mut self) -> Box<dyn Job>;
 
     /// The content of a file; `None` if it does not exist. Here and below, a path on another node is prefixed with the
     /// node's name, as for `scp`: `controlplane2:/var/lib/etcd`.

@@ -1,5 +1,6 @@
 //! The calls of [`Machine`](crate::Machine) and [`Job`](crate::Job) as data.
 
+use crate::tips::{Advice, FailedLine, Inquiry, TypedLine};
 use crate::{Arrival, Event, Network, SessionId, Setup, Turn};
 use protocol::files::{FileEntry, FileNews};
 use protocol::{Candidate, CommandView, ConsoleChunk, Input, PromptView, TerminalId};
@@ -41,6 +42,7 @@ pub(crate) enum Tell {
     DropJob { job: u32 },
     PerformTask { node: NodeId, task: Vec<u8> },
     Notice(String),
+    StartTrial { job: u32 },
 }
 
 /// Calls with a result.
@@ -63,6 +65,9 @@ pub(crate) enum Ask {
     Code { job: u32 },
     HasExited { job: u32 },
     IsBusy { job: u32 },
+    TypedLines { after: u64 },
+    LastFailure,
+    Advise(Inquiry),
 }
 
 /// The result of a call. A call to a machine or job that does not exist returns `Nothing`.
@@ -82,4 +87,7 @@ pub(crate) enum Answer {
     Session(SessionId),
     Code(Option<i32>),
     Is(bool),
+    TypedLines(Vec<TypedLine>),
+    LastFailure(Option<FailedLine>),
+    Advice(Advice),
 }

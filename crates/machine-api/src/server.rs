@@ -69,6 +69,9 @@ impl Hosted {
                 let started = machine.exec(&script, session);
                 jobs.insert(job, started);
             }
+            Tell::StartTrial { job } => {
+                jobs.insert(job, machine.start_trial());
+            }
             Tell::Signal { job, name } => {
                 if let Some(job) = jobs.get(&job) {
                     job.signal(&name);
@@ -90,6 +93,9 @@ impl Hosted {
             Ask::Complete { terminal, line, cursor } => Answer::Completion(machine.complete(terminal, &line, cursor)),
             Ask::Read(path) => Answer::Content(machine.read(&path)),
             Ask::Write { path, content } => Answer::Written(machine.write(&path, &content)),
+            Ask::TypedLines { after } => Answer::TypedLines(machine.typed_lines(after)),
+            Ask::LastFailure => Answer::LastFailure(machine.last_failure()),
+            Ask::Advise(inquiry) => Answer::Advice(machine.advise(&inquiry)),
             Ask::Paths => Answer::Paths(machine.paths()),
             Ask::List(folder) => Answer::Entries(machine.list(&folder)),
             Ask::FileNews => Answer::FileNews(machine.take_file_news()),

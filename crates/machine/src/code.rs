@@ -22,6 +22,8 @@ pub struct Code {
     pub web: Web,
     /// What expands and writes the files of an input.
     pub files: Lazy<Receive>,
+    /// The rules of tips.
+    pub tips: Lazy<tips::Advise>,
     /// The way to the real Internet, which only the native program can have.
     pub online: Option<Online>,
 }
@@ -43,6 +45,7 @@ impl Code {
         containers: Lazy::new(|| Some(&CONTAINERS)),
         web: Lazy::new(|| Some(internet::answer)),
         files: Lazy::new(|| Some(receive)),
+        tips: Lazy::new(|| Some(tips::advise)),
         online: None,
     };
 

@@ -28,3 +28,4 @@ pub use containers::{CONTAINERS, ContainerCode};
 pub use files::{Receive, receive};
 pub use local::{maker, maker_with};
 pub use program::downloads::{NotFetched, Online};
+pub use tips::{Advise, advise};

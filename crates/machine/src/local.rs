@@ -1,5 +1,7 @@
 //! The machine in this program: handles the world's requests with the shell's [`Os`].
 
+mod advice;
+
 use crate::{
     Code, base,
     containers::{ContainerEnvironment, Runtime},
@@ -12,6 +14,7 @@ use crate::{
     terminal::ConsoleTerminal,
     watch::Watched,
 };
+use machine_api::tips::{Advice, FailedLine, Inquiry, TypedLine};
 use machine_api::{Arrival, Event, Job, Machine, MachineRequest, Maker, Network, SessionId, Setup, Turn};
 use program::{downloads::Downloads, transport::Transport};
 use protocol::files::{FileEntry, FileNews};
@@ -19,6 +22,7 @@ use protocol::{Candidate, CommandView, ConsoleChunk, Input, PromptView, Stream, 
 use shell::{Files, JobHandle, Os, Progress, Reader, SessionHandle, Signal};
 use sim::NodeId;
 use sorted::SortedMap;
+use std::cell::RefCell;
 use std::rc::Rc;
 
 /// Creates machines in this program.
@@ -52,6 +56,9 @@ struct Local {
     /// The terminal of the latest command, which gets the notices.
     latest: Option<TerminalId>,
     inbox: Inbox,
+    /// The files of all machines before the first command. Those of a lab may contain its fault.
+    prepared_files: Vec<shell::Vfs>,
+    trials: Rc<RefCell<advice::Trials>>,
 }
 
 impl Local {
@@ -98,6 +105,8 @@ impl Local {
             pending_tasks,
             latest,
             inbox: Inbox::default(),
+            prepared_files: Vec::new(),
+            trials: Rc::default(),
         }
     }
 
@@ -248,6 +257,7 @@ impl Machine for Local {
                 // What happened before the first command is the preparation of a lab, not something that the learner did.
                 if self.latest.replace(*terminal).is_none() {
                     self.net.notices().clear();
+                    self.prepared_files = self.machines().map(|os| os.files().snapshot()).collect();
                 }
                 self.with_terminal(*terminal, |terminal| terminal.submit(text));
             }
@@ -301,6 +311,23 @@ impl Machine for Local {
             Some(terminal) => terminal.complete(line, cursor),
             None => Some((cursor, Vec::new())),
         }
+    }
+
+    fn typed_lines(&self, after: u64) -> Vec<TypedLine> {
+        let lines = self.net.notices().recorder().lines();
+        lines.iter().filter(|line| line.id > after).map(|line| self.describe(line)).collect()
+    }
+
+    fn last_failure(&self) -> Option<FailedLine> {
+        self.failed_line()
+    }
+
+    fn advise(&self, inquiry: &Inquiry) -> Advice {
+        self.advice(inquiry)
+    }
+
+    fn start_trial(&mut self) -> Box<dyn Job> {
+        Box::new(LocalJob(self.run_wanted_trial()))
     }
 
     fn read(&self, path: &str) -> Option<Vec<u8>> {
@@ -377,6 +404,7 @@ impl Machine for Local {
         provision::install_own_programs(&os, self.code, &net, &hosting, &self.setup);
         let guests = self.guests.fork(&net, &hosting, &os);
         let mut fork = Self::on(self.setup.clone(), self.code, os, net, hosting, guests);
+        fork.trials = self.trials.clone();
         fork.watched = self.watched.clone();
         fork.pending_tasks = self.pending_tasks.clone();
         let others =

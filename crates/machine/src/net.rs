@@ -3,6 +3,8 @@
 //! Programs run on the shell's executor and use [`cli::Transport`], while the members run in the simulation and use
 //! messages. This module translates between the two.
 
+mod failure;
+
 use crate::presented::{API_PORT, Presented};
 use container_api::{CERTIFICATE, DESTINATION, TLS_ALERT};
 use etcd_api::rpc::{self, Member, MemberListResponse};
@@ -476,7 +478,10 @@ impl Transport for Net {
         let forwarded = self.0.borrow().forwarded(to);
         let to = forwarded.as_ref().map_or(to, |(end, _)| end);
         let call = self.open(to, command, |id| Message::Dial { id });
-        Box::pin(async move { call.next().await.map(|_| ()) })
+        let to = to.clone();
+        Box::pin(async move {
+            call.next().await.map(drop).inspect_err(|error| call.net.record_failure(command, &to, error))
+        })
     }
 
     fn dial(&self, command: u64, to: &Endpoint) -> LocalBoxFuture<'static, Result<(), CallError>> {

@@ -88,6 +88,7 @@ async fn reached(process: &Process, reach: &MachinesHandle, destination: &str) -
         found => found,
     };
     if found.is_none() {
+        options::record_unknown(process, "host", host, &mut std::iter::empty());
         process.eprint(format!("ssh: Could not resolve hostname {host}: Name or service not known\n"));
     }
     found

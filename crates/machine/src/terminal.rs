@@ -45,6 +45,10 @@ impl ConsoleTerminal {
         self.terminal.resize(rows, columns);
     }
 
+    pub fn has_read(&self, line: &shell::record::Line) -> bool {
+        self.terminal.has_read(line)
+    }
+
     pub fn interrupt(&mut self) {
         self.terminal.signal(Signal::Int);
     }

@@ -8,6 +8,7 @@ use crate::os::Candidate;
 use crate::os::future::LocalBoxFuture;
 use crate::os::kernel::Kernel;
 use crate::os::process::Process;
+use crate::record::Stage;
 use crate::terminal::{View, complete, session};
 use crate::tools::{self, Toolbox};
 use std::rc::Rc;
@@ -93,9 +94,12 @@ pub(crate) fn run_basic_tool(name: &'static str, process: Process) -> LocalBoxFu
 fn run(task: Task) -> LocalBoxFuture<'static, i32> {
     match task {
         Task::Terminal(process, tty, view) => Box::pin(session::run(process, tty, view)),
-        Task::Script(process, session, script) => {
-            Box::pin(async move { Shell::new(process, session).run_script(&script).await })
-        }
+        Task::Script(process, session, script) => Box::pin(async move {
+            let line = process.record_line(&script, &session, Stage::Running);
+            let code = Shell::new(process, session).run_script(&script).await;
+            line.stage.set(Stage::Ended(code));
+            code
+        }),
         Task::Tool(name, process) => tools::run(tools::BASICS, name, process),
     }
 }

@@ -17,12 +17,14 @@ mod notices;
 pub mod options;
 mod order;
 mod os;
+pub mod record;
+pub mod spelling;
 mod terminal;
 mod tools;
 mod vfs;
 
 pub use code::{Code, INTERPRETER, Interpreter, UTILITIES, Utilities};
-pub use grammar::{Statement, is_complete};
+pub use grammar::{Awaits, ParseError, Statement, Token, TokenKind, is_complete, is_name, syntax_error, tokens};
 pub use interp::session::{Session, SessionHandle};
 pub use io::{Capture, IoError, Pty, Reader, Relay, Screen, Stream, Writer, pipe};
 pub use lazy::Lazy;

@@ -1,6 +1,7 @@
 //! Notices: sentences that tell the learner where the simulation differs from a real machine. They are not output, so
 //! no redirection hides them and no pipe receives them.
 
+use crate::record::Recorder;
 use std::cell::RefCell;
 use std::rc::Rc;
 
@@ -14,7 +15,7 @@ pub type Notice = (u64, String);
 
 /// The notices of the machines that share this handle.
 #[derive(Clone, Default)]
-pub struct Notices(Rc<RefCell<Given>>);
+pub struct Notices(Rc<RefCell<Given>>, Recorder);
 
 #[derive(Default)]
 struct Given {
@@ -23,6 +24,11 @@ struct Given {
 }
 
 impl Notices {
+    /// The record of the lines that were typed on the same machines.
+    pub fn recorder(&self) -> Recorder {
+        self.1.clone()
+    }
+
     /// Adds a notice, unless it was given before.
     pub fn give(&self, command: u64, text: String) {
         let (all, text) = (&mut self.0.borrow_mut().all, text.replace(char::is_control, " "));

@@ -4,6 +4,34 @@ pub use getopt::{Error, Options, Spec, Style, Support};
 
 use crate::os::process::Process;
 
+/// The fact that a tool has rejected an option.
+pub struct RejectedOption {
+    pub error: Error,
+    pub spec: Spec,
+}
+
+/// The fact that a word names nothing of its kind.
+pub struct UnknownName {
+    /// What it should have named, such as `command` or `unit`.
+    pub noun: &'static str,
+    pub word: String,
+    /// The names that exist.
+    pub names: Vec<String>,
+}
+
+/// Records an [`UnknownName`].
+pub fn record_unknown(process: &Process, noun: &'static str, word: &str, names: &mut dyn Iterator<Item = &str>) {
+    process.record_fact(|| UnknownName { noun, word: word.to_owned(), names: names.map(str::to_owned).collect() });
+}
+
+/// Like [`unknown`], but without a notice if the word is a misspelling of one of these options or subcommands.
+pub fn unknown_among(process: &Process, word: &str, names: &[&str]) {
+    let mut names = names.iter().map(|name| name.trim_start_matches('-')).filter(|name| name.len() > 1);
+    if word.is_ascii() && crate::spelling::all_closest(word.trim_start_matches('-'), &mut names).is_empty() {
+        unknown(process, word);
+    }
+}
+
 /// Parses some of the arguments of a process, and gives a notice for each option that has no effect or is unknown.
 ///
 /// # Errors
@@ -12,7 +40,14 @@ pub fn parse(process: &Process, spec: &Spec, words: &[String]) -> Result<Options
     let parsed = spec.parse(words);
     match &parsed {
         Ok(options) => report_unsupported(process, options),
-        Err(error) if error.is_unknown && error.option != "--help" => unknown(process, &error.option),
+        Err(error) if error.option != "--help" => {
+            process.record_fact(|| RejectedOption { error: error.clone(), spec: *spec });
+            let names: Vec<&str> = spec.options().flat_map(|option| option.names()).collect();
+            // A tool with only this option has no others in reality either.
+            if error.is_unknown && names != ["--version"] {
+                unknown_among(process, &error.option, &names);
+            }
+        }
         Err(_) => {}
     }
     parsed

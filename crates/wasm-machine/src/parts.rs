@@ -32,6 +32,7 @@ pub const CODE: Code = Code {
     containers: Lazy::new(containers::get),
     web: Lazy::new(|| Some(web::get()?.1)),
     files: Lazy::new(|| Some(utilities::get()?.1)),
+    tips: Lazy::new(tips::get),
     online: None,
 };
 
@@ -68,6 +69,7 @@ part!(extras: &'static Extras = &cmd_kubectl::extras::EXTRAS);
 part!(kubeadm: (Tools, Tools) = (cmd_kubeadm::TOOLS, cmd_openssl::TOOLS));
 part!(linux: Tools = cmd_linux::TOOLS);
 part!(web: (Tools, Serve, Tools, Tools) = (cmd_helm::TOOLS, internet::answer, cmd_minikube::TOOLS, cmd_kubectl::KUSTOMIZE));
+part!(tips: machine::Advise = machine::advise);
 part!(containers: &'static ContainerCode = &machine::CONTAINERS);
 
 struct Kubectl;

@@ -198,6 +198,7 @@ impl Balancer {
                 Failure::Status(super::error::connection_lost())
             }
             CallError::Status(status) => {
+                self.process.record_fact(|| status.clone());
                 self.move_on(picked);
                 Failure::Status(status)
             }

@@ -121,7 +121,7 @@ impl Client {
         if matches!(result, Err(ClientError::DeadlineExceeded)) {
             self.warn_of_deadline(&request, &attempt);
         }
-        result
+        result.inspect(|response| self.0.process.record_fact(|| crate::facts::Reply::new(response)))
     }
 
     /// Runs `work` until the context's deadline.

@@ -73,6 +73,7 @@ pub fn environment(invocation: &mut Invocation) -> Result<(), Exit> {
         log::json(&invocation.process, "warn", "", "flags/flag.go:93", "unrecognized environment variable", fields);
     }
     let Some(variable) = report.conflict else { return Ok(()) };
+    invocation.process.record_fact(|| crate::facts::ConflictingVariable(variable.clone()));
     let message = "conflicting environment variable is shadowed by corresponding command-line flag (either unset \
                    environment variable or disable flag))";
     let fields = Fields::default().text("environment-variable", &variable);

@@ -47,6 +47,12 @@ pub fn run(process: Process, environment: Rc<Environment>) -> LocalBoxFuture<'st
         let release = &installed::etcd(&process, release);
         // Since 3.6, there is only one version of the API.
         let api = process.var("ETCDCTL_API").filter(|_| !release.is_3_6());
+        if let Some(value) = api.filter(|value| !matches!(*value, "" | "3")) {
+            process.record_fact(|| crate::facts::OtherApi {
+                value: value.to_owned(),
+                fits_version_3: matches!(etcdctl(release).resolve(&process.args[1..]), flags::Resolution::Run { .. }),
+            });
+        }
         let code = match api {
             None | Some("" | "3") if environment.node.is_some() && release.is_3_6() && is_moved(&process) => {
                 run_moved(process, release, transport.clone()).await
@@ -80,6 +86,7 @@ async fn run_moved(process: Process, release: &Release, transport: Rc<dyn progra
          etcdctl fails.",
     );
     let older = etcdctl(&Release::new(BEFORE_THE_MOVE));
+    crate::facts::declare(&process, &older);
     match older.resolve(&process.args[1..]) {
         flags::Resolution::Run { chain, flags } => {
             let (process, release) = (Rc::new(process), release.clone());

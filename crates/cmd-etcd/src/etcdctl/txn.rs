@@ -3,6 +3,7 @@
 use etcd::rpc::{Compare, RequestOp, TxnRequest};
 
 use crate::client::Context;
+use crate::facts::InvalidTransaction;
 use crate::flags::{Command, Flag};
 use crate::invocation::{Exit, Invocation, RunFuture, code};
 
@@ -43,6 +44,7 @@ fn prompt(invocation: &Invocation, text: &str) {
 async fn next_line(invocation: &Invocation) -> Result<Option<String>, Exit> {
     let line = invocation.process.stdin.read_line(MAX_LINE).await.ok().flatten().unwrap_or_default();
     let Some(line) = line.strip_suffix(b"\n") else {
+        invocation.process.record_fact(|| InvalidTransaction::Unfinished);
         // Go's reader returns EOF for a last line without a newline.
         return Err(Exit::new(code::INVALID_INPUT, "EOF"));
     };
@@ -54,7 +56,9 @@ async fn read_compares(invocation: &Invocation) -> Result<Vec<Compare>, Exit> {
     prompt(invocation, "compares:");
     let mut compares = Vec::new();
     while let Some(line) = next_line(invocation).await? {
-        compares.push(parse_compare(invocation, &line)?);
+        let record =
+            |_: &Exit| invocation.process.record_fact(|| InvalidTransaction::Comparison(format!("{line:.80}")));
+        compares.push(parse_compare(invocation, &line).inspect_err(record)?);
     }
     Ok(compares)
 }
@@ -63,7 +67,8 @@ async fn read_operations(invocation: &Invocation, title: &str) -> Result<Vec<Req
     prompt(invocation, title);
     let mut operations = Vec::new();
     while let Some(line) = next_line(invocation).await? {
-        operations.push(parse_operation(invocation, &line)?);
+        let record = |_: &Exit| invocation.process.record_fact(|| InvalidTransaction::Request(format!("{line:.80}")));
+        operations.push(parse_operation(invocation, &line).inspect_err(record)?);
     }
     Ok(operations)
 }

@@ -127,6 +127,7 @@ async fn delete(cli: &Cli) -> Result<(), Failure> {
     let named = targets.iter().any(|target| !matches!(target, Target::List(_)));
     Failure::all(failures)?;
     if found == 0 && !named {
+        cli.process.record_fact(|| kube_client::facts::NothingFound);
         cli.print("No resources found\n");
         return Ok(());
     }

@@ -84,6 +84,7 @@ async fn logs(cli: &Cli) -> Result<(), Failure> {
             let (pods, failures) = find(cli, &["pods".to_owned()], &Wanted::of(cli)).await?;
             Failure::all(failures)?;
             if pods.is_empty() {
+                cli.process.record_fact(|| kube_client::facts::NothingFound);
                 cli.eprintln(format_args!("No resources found in {} namespace.", cli.namespace()?));
             }
             (pods, 10)

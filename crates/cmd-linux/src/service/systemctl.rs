@@ -23,6 +23,9 @@ const OPTIONS: Spec =
              --reverse",
         );
 
+const COMMANDS: &str = "cat daemon-reexec daemon-reload disable edit enable halt is-active is-enabled is-failed kill list-unit-files \
+    list-units mask poweroff reboot reload reload-or-restart reset-failed restart show start status stop try-restart unmask";
+
 /// The polling interval and the timeout of a change, in microseconds (systemd: `DefaultTimeoutStopSec`).
 const POLL: u64 = 50_000;
 const PATIENCE: u64 = 90 * SECOND;
@@ -85,6 +88,9 @@ pub async fn run(process: Process, node: Services) -> i32 {
     };
     let (command, names) =
         line.words.split_first().map_or(("list-units", &[][..]), |(first, rest)| (first.as_str(), rest));
+    if !COMMANDS.split(' ').any(|name| name == command) {
+        shell::options::record_unknown(&process, "command", command, &mut COMMANDS.split(' '));
+    }
     if let Some(code) = crate::privileges::systemctl(&process, command, names.first().map(|name| full_name(name))) {
         return code;
     }
@@ -266,6 +272,7 @@ fn own_units(process: &Process, node: &Services) -> Vec<Unit> {
 }
 
 async fn missing(process: &Process, command: &str, name: &str, is_quiet: bool) -> i32 {
+    shell::options::record_unknown(process, "unit", name.trim_end_matches(".service"), &mut std::iter::empty());
     let usual = ["apparmor.service", "cron.service", "rsyslog.service", "ssh.service", "sshd.service"];
     if name.starts_with("systemd-") || name.ends_with(".socket") || usual.contains(&name) {
         process.notice(format!(

@@ -230,6 +230,7 @@ impl Discovery {
             found = find(&self.resources.borrow(), word);
         }
         let Some(found) = found else {
+            self.client.process().record_fact(|| crate::facts::UnknownType(word.to_owned()));
             // The message names the resource without its version and group.
             let name = go_compat::quote(word.split('.').next().unwrap_or(word));
             return Err(Failure::plain(format!("the server doesn't have a resource type {name}")));

@@ -236,7 +236,13 @@ impl Client {
         self.process.decode(bytes.len()).await;
         self.log().body("Response", &bytes);
         match answer.head.status {
-            status if status >= 400 => Err(refusal(status, &bytes)),
+            status if status >= 400 => {
+                let failure = refusal(status, &bytes);
+                if let Failure::Status(status) = &failure {
+                    self.process.record_fact(|| crate::facts::Refusal(status.clone()));
+                }
+                Err(failure)
+            }
             _ => Ok(bytes),
         }
     }

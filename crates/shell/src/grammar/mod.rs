@@ -11,12 +11,14 @@ mod cond;
 pub mod error;
 mod lexer;
 mod parser;
+mod tokens;
 mod word;
 
 pub use cond::is_unary;
 pub use error::{Awaits, ParseError};
 pub use lexer::{is_name, is_name_char};
 pub use parser::Parser;
+pub use tokens::{Token, TokenKind, syntax_error, tokens};
 
 /// Whether a script is complete, with no open quote, loop or here-document at its end. A script with another syntax
 /// error is complete: running it reports the error.
@@ -26,14 +28,7 @@ pub fn is_complete(text: &str) -> bool {
 
 /// The error at the end of a script that is not complete.
 fn open_end(text: &str) -> Option<ParseError> {
-    let mut parser = Parser::new(text, true);
-    loop {
-        match parser.next_command() {
-            Ok(Some(_)) => {}
-            Ok(None) => return None,
-            Err(error) => return Some(error).filter(|error| error.incomplete),
-        }
-    }
+    syntax_error(text).filter(|error| error.incomplete)
 }
 
 /// Joins lines until they are a complete command. A long command is parsed again only after a line that may end it.

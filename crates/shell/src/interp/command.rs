@@ -11,6 +11,7 @@ use crate::grammar::{Parser, is_name};
 use crate::os::future::LocalBoxFuture;
 use crate::os::loader;
 use crate::os::process::{Process, Signal, SpawnError, Spec, Stdio, start};
+use crate::record::{FailedRedirection, Run};
 use sorted::SortedMap;
 use std::rc::Rc;
 
@@ -18,17 +19,29 @@ impl Shell {
     /// Runs a simple command. `last` means that this shell has no further commands.
     pub(super) async fn simple(&self, simple: &Simple, redirects: &[Redirect], io: &Io, last: bool) -> Ran {
         let outer = self.process_files.borrow().len();
+        let mut run = None;
         let ran = match self.alias(simple, redirects) {
             Some(list) => self.run_alias(&list, io, last).await,
-            None => self.expanded_simple(simple, redirects, io, last).await,
+            None => self.expanded_simple(simple, redirects, io, last, &mut run).await,
         };
+        if let Some(run) = run {
+            run.code.set(Some(ran.unwrap_or(0)));
+        }
         if self.process_files.borrow().len() > outer {
             self.close_process_files(outer, io).await?;
         }
         ran
     }
 
-    async fn expanded_simple(&self, simple: &Simple, redirects: &[Redirect], io: &Io, last: bool) -> Ran {
+    /// Sets `run` to the record of the command, once its words are known.
+    async fn expanded_simple(
+        &self,
+        simple: &Simple,
+        redirects: &[Redirect],
+        io: &Io,
+        last: bool,
+        run: &mut Option<Rc<Run>>,
+    ) -> Ran {
         self.substituted.set(0);
         let declares = simple.words.first().and_then(Word::plain).is_some_and(builtins::declares);
         let known = match self.ahead.borrow().first() {
@@ -41,6 +54,7 @@ impl Shell {
             None if declares => self.declaration_words(&simple.words, io).await?,
             None => self.words(&simple.words, io).await?,
         };
+        *run = self.process.record_run(&argv, self.session.borrow().cwd());
         if argv.first().is_some_and(|name| self.builtin(name).is_none()) {
             self.catch_up_for(argv.iter().map(String::as_str)).await;
         }
@@ -57,7 +71,10 @@ impl Shell {
                     inner = redirected;
                     &inner
                 }
-                None => return Ok(1),
+                None => {
+                    self.process.record_fact_of(&argv, || FailedRedirection);
+                    return Ok(1);
+                }
             }
         };
         argv.last().map_or("", String::as_str).clone_into(&mut self.session.borrow_mut().last_word);
@@ -302,7 +319,10 @@ impl Shell {
             .and_then(|_| loader::find(self.kernel(), &files, &argv, &env, &cwd));
         let program = match found {
             Ok(program) => program,
-            Err(error) => return Ok(self.not_started(&argv[0], error, io)),
+            Err(error) => {
+                self.process.record_fact_of(&argv, || error.clone());
+                return Ok(self.not_started(&argv, error, io));
+            }
         };
         if last && self.script.exit_trap.borrow().is_none() {
             let cost = program.start_cost().unwrap_or(self.kernel().costs.get().program);
@@ -352,8 +372,14 @@ impl Shell {
         }
     }
 
-    fn not_started(&self, name: &str, error: SpawnError, io: &Io) -> i32 {
-        crate::os::loader::explain(self.kernel(), self.process.command_id(), name, &error);
+    fn not_started(&self, argv: &[String], error: SpawnError, io: &Io) -> i32 {
+        let name = argv[0].as_str();
+        // A file in the working directory lacks `./`, and a variable lacks `$` or has spaces around `=`.
+        let file = crate::path::resolve(self.session.borrow().cwd(), name);
+        let is_own = self.kernel().files.borrow().metadata(&file).is_ok() || self.session.borrow().get(name).is_some();
+        if error != SpawnError::NotFound || !is_own && argv.get(1).is_none_or(|next| !next.starts_with('=')) {
+            crate::os::loader::explain(self.kernel(), self.process.command_id(), name, &error);
+        }
         let is_known = self.dialect() == Dialect::Bash || error != SpawnError::NotFound;
         // bash makes control characters visible, such as the carriage return of a line from Windows.
         let is_quoted = self.dialect() == Dialect::Bash && name.contains(char::is_control);

@@ -17,7 +17,7 @@ pub(crate) use reader::Source;
 pub use relay::Relay;
 pub use screen::Screen;
 pub use tty::Stream;
-pub(crate) use tty::Tty;
+pub(crate) use tty::{Tty, WeakTty};
 pub use writer::Writer;
 pub(crate) use writer::{FileSink, Sink};
 

@@ -89,7 +89,24 @@ impl Digest {
     }
 }
 
+/// A reference that does not keep a terminal's buffers alive.
+pub(crate) struct WeakTty(Weak<Shared>);
+
+impl WeakTty {
+    pub fn upgrade(&self) -> Option<Tty> {
+        self.0.upgrade().map(Tty)
+    }
+
+    pub fn is(&self, tty: &Tty) -> bool {
+        self.0.as_ptr() == Rc::as_ptr(&tty.0)
+    }
+}
+
 impl Tty {
+    pub fn downgrade(&self) -> WeakTty {
+        WeakTty(Rc::downgrade(&self.0))
+    }
+
     pub fn new() -> Self {
         Self(Rc::new(Shared::default()))
     }

@@ -10,6 +10,7 @@ use crate::io::{Capture, Reader};
 const CAPTURE_LIMIT: usize = 16 << 20;
 
 /// A running or finished command line with its output so far.
+#[derive(Clone)]
 pub struct JobHandle {
     stdout: Capture,
     stderr: Capture,

@@ -94,7 +94,10 @@ pub(crate) fn explain(kernel: &Kernel, command: u64, name: &str, error: &SpawnEr
         _ => false,
     };
     let name = path::file_name(name);
-    if is_missing && name.starts_with(char::is_alphabetic) && !kernel.programs.borrow().contains_key(name) {
+    let programs = kernel.programs.borrow();
+    let names: Vec<&str> = programs.keys().map(String::as_str).collect();
+    let is_mistake = *error == SpawnError::NotFound && crate::spelling::is_mistaken_program(name, &names);
+    if is_missing && name.starts_with(char::is_alphabetic) && !programs.contains_key(name) && !is_mistake {
         let text = format!(
             "Kubarium has no program {name} here, even if a real machine or image has one; the note \"What is simulated\" \
              lists the programs."

@@ -406,6 +406,7 @@ impl Process {
     fn find(&self, argv: &[String], env: &SortedMap<String, String>) -> Result<Rc<dyn Program>, SpawnError> {
         let name = argv.first().map_or("", String::as_str);
         let found = loader::find(&self.kernel, &self.fs(), argv, env, &self.cwd);
+        let found = found.inspect_err(|error| self.record_fact_of(argv, || error.clone()));
         found.inspect_err(|error| loader::explain(&self.kernel, self.command_id(), name, error))
     }
 

@@ -237,6 +237,11 @@ impl Terminal {
         (kernel.code.interpreter.get()?.complete)(Unfinished { kernel, session, line, cursor })
     }
 
+    /// Whether a line was typed here.
+    pub fn has_read(&self, line: &crate::record::Line) -> bool {
+        line.tty.as_ref().is_some_and(|tty| tty.is(&self.tty))
+    }
+
     /// Prints a message of the owner.
     pub fn announce(&mut self, text: &str) {
         self.tty.write(Stream::Stderr, text.as_bytes());

@@ -10,6 +10,7 @@ use crate::interp::shell::Shell;
 use crate::io::{Reader, Stream, Tty};
 use crate::os::future::{Either, race};
 use crate::os::process::{ExitStatus, Process, Signal};
+use crate::record::{Line, Stage};
 use std::rc::Rc;
 
 /// The maximum length of a command with all its lines.
@@ -155,6 +156,10 @@ impl Console {
             }
             text.push_str(&line);
             if awaits.as_ref().is_some_and(|awaited| !awaited.is_in(&line)) {
+                // The end of a here-document with blanks around it is a mistake that a tip can explain.
+                if awaits.as_ref().is_some_and(|awaited| awaited.is_in(line.trim())) {
+                    self.record(&text, Stage::Incomplete);
+                }
                 continue;
             }
             match parse(&text) {
@@ -163,8 +168,12 @@ impl Console {
                     self.view.session.borrow_mut().remember(&text);
                     return Input::Command(text, lists);
                 }
-                Err(error) if error.incomplete => awaits = error.awaits,
+                Err(error) if error.incomplete => {
+                    self.record(&text, Stage::Incomplete);
+                    awaits = error.awaits;
+                }
                 Err(error) => {
+                    self.record(&text, Stage::Ended(2));
                     self.view.session.borrow_mut().remember(&text);
                     self.complain(&error.message);
                     return Input::Nothing;
@@ -194,6 +203,10 @@ impl Console {
                 None
             }
         }
+    }
+
+    fn record(&self, text: &str, stage: Stage) -> Rc<Line> {
+        self.shell.process.record_line(text, &self.view.session, stage)
     }
 
     fn complain(&self, message: &str) {
@@ -232,6 +245,7 @@ impl Console {
         let digest = || if self.is_nested { 0 } else { self.tty.take_digest() };
         digest();
         *self.view.running.borrow_mut() = Some(Running { command, text: text.clone(), started });
+        let line = self.record(&text, Stage::Running);
         self.shell.catch_up(&text).await;
         let ran = self.shell.interruptible(&[Signal::Int], self.shell.run_lists(lists)).await;
         let mut ending = None;
@@ -245,6 +259,7 @@ impl Console {
             Err(signal) => ExitStatus::killed(signal).code,
         };
         self.shell.reset();
+        line.stage.set(Stage::Ended(code));
         self.tty.leave_screen();
         self.view.session.borrow_mut().status = code;
         *self.view.running.borrow_mut() = None;

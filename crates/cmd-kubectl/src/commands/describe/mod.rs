@@ -86,6 +86,7 @@ pub async fn describe(cli: &Cli) -> Result<(), Failure> {
         cli.print(text);
     }
     if infos.is_empty() && failures.is_empty() {
+        cli.process.record_fact(|| kube_client::facts::NothingFound);
         // Upstream names the namespace even if the kind has none.
         match wanted.all_namespaces {
             false => cli.eprintln(format_args!("No resources found in {} namespace.", cli.namespace()?)),

@@ -200,6 +200,7 @@ async fn human(cli: &Cli, targets: &[Target], wanted: &Wanted, wide: bool) -> Re
     }
     cli.print(&written);
     if written.is_empty() && !cli.flags.bool("ignore-not-found") && failures.is_empty() {
+        cli.process.record_fact(|| kube_client::facts::NothingFound);
         let namespaced = !wanted.all_namespaces && blocks.iter().all(|block| block.resource.namespaced);
         match namespaced {
             true => cli.eprintln(format_args!("No resources found in {namespace} namespace.")),

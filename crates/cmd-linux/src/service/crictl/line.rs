@@ -62,6 +62,14 @@ pub fn parse(process: &Process) -> Result<Options, Error> {
     let global = options::parse(process, &GLOBAL, &process.args[1..])?;
     let Some((command, rest)) = global.operands.split_first() else { return Ok(global) };
     let spec = COMMANDS.iter().find(|(names, _)| names.contains(&command.as_str()));
+    if spec.is_none() {
+        options::record_unknown(
+            process,
+            "command",
+            command,
+            &mut COMMANDS.iter().flat_map(|(names, _)| *names).copied(),
+        );
+    }
     let spec = spec.map_or(Spec::new("").inert("-o --output FORMAT, -q --quiet"), |(_, spec)| *spec);
     let mut line = options::parse(process, &spec.style(Style::OneDash), rest)?;
     line.operands.insert(0, command.clone());

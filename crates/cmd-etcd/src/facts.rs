@@ -1,0 +1,78 @@
+//! What `etcdctl` and `etcdutl` record about a run, for tips. They also record each `Status` with which a member
+//! refuses a request.
+
+use etcd::rpc::{Member, Response};
+
+/// The most keys of a [`Reply`], and the most bytes of each.
+const KEYS_MAX: usize = 1_000;
+const KEY_LENGTH_MAX: usize = 256;
+
+/// The commands of the tool that has run.
+pub struct Declaration {
+    pub root: &'static crate::flags::Command,
+    pub version: cobra::Version,
+    /// The environment variables that are meant for etcd's tools.
+    pub variables: Vec<(String, String)>,
+}
+
+/// `ETCDCTL_API` has selected another version of the API than 3.
+pub struct OtherApi {
+    pub value: String,
+    /// Whether the line names a command of version 3, with valid flags.
+    pub fits_version_3: bool,
+}
+
+/// An environment variable sets a flag that the line also has.
+pub struct ConflictingVariable(pub String);
+
+/// What is wrong with the input of `txn`.
+pub enum InvalidTransaction {
+    /// It ends before the third blank line.
+    Unfinished,
+    Comparison(String),
+    Request(String),
+}
+
+/// The gist of a successful response.
+pub enum Reply {
+    Keys {
+        first: Vec<String>,
+        count: i64,
+        revision: i64,
+    },
+    Deleted(i64),
+    Members(Vec<Member>),
+    Leases(Vec<i64>),
+    /// In seconds; -1 for a lease that does not exist.
+    TimeToLive(i64),
+    /// Of users or roles.
+    Names(Vec<String>),
+    Other,
+}
+
+impl Reply {
+    pub(crate) fn new(response: &Response) -> Self {
+        match response {
+            Response::Range(range) => {
+                let short = range.kvs.iter().take(KEYS_MAX).filter(|pair| pair.key.len() <= KEY_LENGTH_MAX);
+                let first = short.map(|pair| String::from_utf8_lossy(&pair.key).into_owned()).collect();
+                Self::Keys { first, count: range.count, revision: range.header.revision }
+            }
+            Response::DeleteRange(deletion) => Self::Deleted(deletion.deleted),
+            Response::MemberList(list) => Self::Members(list.members.clone()),
+            Response::LeaseLeases(list) => Self::Leases(list.leases.iter().map(|lease| lease.id).collect()),
+            Response::LeaseTimeToLive(lease) => Self::TimeToLive(lease.ttl),
+            Response::UserList(list) => Self::Names(list.users.clone()),
+            Response::RoleList(list) => Self::Names(list.roles.clone()),
+            _ => Self::Other,
+        }
+    }
+}
+
+pub(crate) fn declare(process: &shell::Process, tool: &crate::flags::Tool) {
+    process.record_fact(|| {
+        let variables = process.env.iter().filter(|(name, _)| name.starts_with("ETCD"));
+        let variables = variables.map(|(name, value)| (name.clone(), value.clone())).collect();
+        Declaration { root: tool.root, version: crate::flags::version(&tool.release), variables }
+    });
+}

@@ -1,0 +1,116 @@
+//! What the world and the machine exchange to explain a command line. See docs/internals/tips.md.
+
+use protocol::TerminalId;
+use protocol::help::Tip;
+use serde::{Deserialize, Serialize};
+
+/// How much a tip may say.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Tact {
+    /// Whatever explains the result.
+    Open,
+    /// Only what is wrong with the line, because finding what is wrong with the cluster is the exercise.
+    Exercise,
+}
+
+/// One of the latest command lines.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TypedLine {
+    /// Counts from 1, in a fork too.
+    pub id: u64,
+    /// `None` for a line of a script.
+    pub terminal: Option<TerminalId>,
+    /// The id of its command; 0 if it did not run. Lines that you type after `ssh` have the id of that command.
+    pub command: u64,
+    pub text: String,
+    /// The world time in microseconds.
+    pub started_at: u64,
+    pub state: LineState,
+    /// False if it certainly has no tip in this state, so that the rules need not be loaded.
+    pub may_have_tips: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum LineState {
+    /// The shell waits for the rest of it.
+    Incomplete,
+    Running,
+    /// With its exit code.
+    Ended(i32),
+}
+
+/// A line whose exit code is not 0.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct FailedLine {
+    pub line: TypedLine,
+    /// The last connection that it could not open.
+    pub connection: Option<FailedConnection>,
+    /// The last request that a server has refused.
+    pub refusal: Option<Refusal>,
+}
+
+/// An error from a server, with its message.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Refusal {
+    Etcd {
+        message: String,
+    },
+    /// `code` is the HTTP status.
+    Api {
+        code: u16,
+        message: String,
+    },
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct FailedConnection {
+    pub host: String,
+    pub port: u16,
+    pub cause: ConnectionCause,
+}
+
+/// Why a connection could not be opened.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum ConnectionCause {
+    Refused,
+    NoSuchHost,
+    ClientWithoutTls,
+    ServerWithoutTls,
+    /// The client's authorities have not signed the server's certificate, or it has expired.
+    UntrustedServer,
+    /// The server's certificate is not for this host.
+    WrongServerName,
+    NoClientCertificate,
+    RejectedClientCertificate,
+}
+
+/// An etcd member, as far as it matters to a client.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Member {
+    pub view: protocol::MemberView,
+    /// Its hosts and ports for clients.
+    pub clients: Vec<(String, u16)>,
+    pub peer_port: u16,
+}
+
+/// A request for the tips of a line.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Inquiry {
+    /// The id of the line.
+    pub line: u64,
+    pub tact: Tact,
+    pub members: Vec<Member>,
+    /// The number of trials for this request so far.
+    pub trials: u32,
+}
+
+/// The answer to an [`Inquiry`].
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Advice {
+    /// The code of the rules is loading.
+    Loading,
+    /// The rules need a trial: fork the world, run [`Machine::start_trial`](crate::Machine::start_trial) there, and
+    /// ask again.
+    NeedsTrial,
+    Tips(Vec<Tip>),
+}

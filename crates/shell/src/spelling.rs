@@ -1,0 +1,103 @@
+//! Tells a slip of the fingers from another word.
+
+/// Longer words are not compared, in bytes.
+const LENGTH_MAX: usize = 256;
+
+/// The candidate that `typed` is a misspelling of; `None` if there is none, or if two are equally close.
+pub fn closest<'a>(typed: &str, candidates: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
+    match all_closest(typed, &mut candidates.into_iter())[..] {
+        [only] => Some(only),
+        _ => None,
+    }
+}
+
+/// The candidates that are closest to `typed`: at most one slip away, or two in a long word. Case does not count.
+pub fn all_closest<'a>(typed: &str, candidates: &mut dyn Iterator<Item = &'a str>) -> Vec<&'a str> {
+    let mut fewest = if typed.len() < 7 { 1 } else { 2 };
+    let mut found = Vec::new();
+    for candidate in candidates {
+        if candidate == typed || typed.len() > LENGTH_MAX || typed.len().abs_diff(candidate.len()) > fewest {
+            continue;
+        }
+
+        let count = slips(typed.to_ascii_lowercase().as_bytes(), candidate.to_ascii_lowercase().as_bytes());
+        // Any two short words are close.
+        if count > 0 && typed.len().max(candidate.len()) < 3 && !typed.chars().rev().eq(candidate.chars()) {
+            continue;
+        }
+        if count < fewest {
+            fewest = count;
+            found.clear();
+        }
+        if count == fewest && !found.contains(&candidate) {
+            found.push(candidate);
+        }
+    }
+    found
+}
+
+/// The optimal string alignment distance. Unlike in cobra's Levenshtein distance, two swapped letters count once.
+fn slips(one: &[u8], other: &[u8]) -> usize {
+    let mut rows = vec![(0..=other.len()).collect::<Vec<_>>()];
+    for (i, letter) in one.iter().enumerate() {
+        let mut row = vec![i + 1];
+        for (j, other_letter) in other.iter().enumerate() {
+            let mut count = (rows[i][j] + usize::from(letter != other_letter)).min(rows[i][j + 1] + 1).min(row[j] + 1);
+            if i > 0 && j > 0 && *letter == other[j - 1] && one[i - 1] == *other_letter {
+                count = count.min(rows[i - 1][j - 1] + 1);
+            }
+            row.push(count);
+        }
+        rows.push(row);
+    }
+    rows[one.len()][other.len()]
+}
+
+/// Real programs whose names look like a misspelling of another program, or like its name with a word attached.
+const LOOKALIKES: &str = "ack ag ash at atop bat bc btop bzip2 cal chsh cmake col dc ed etcdadm etcdhelper ex fd ftp gawk \
+    gh go gvim helmfile htop ip6tables ip6tables-save jo kubectx kubens ksh link lz4 lsusb lspci make man mawk most mtr \
+    nmap nvim pip psql rg rsh runc runsc sar sftp sshd ssh-add tc tig tree umount unzip xz zip zsh";
+
+/// Words that people type first by mistake: subcommands without their program, and commands of other systems.
+const NO_PROGRAMS: &str = "apply cls copy create del delete describe endpoint expose get ipconfig k kube kubernetes label \
+    lease list ll logs member move put q quit rollout run scale snapshot wq";
+
+/// Whether a name is a real program's, although it resembles another.
+pub fn is_lookalike(name: &str) -> bool {
+    LOOKALIKES.split(' ').any(|real| real == name)
+}
+
+/// Whether a command that was not found is a mistake, so that a real machine would not have it either.
+pub(crate) fn is_mistaken_program(name: &str, programs: &[&str]) -> bool {
+    let is_plain = name.chars().all(|c| c.is_ascii_lowercase() || c.is_ascii_digit() || "._+-".contains(c));
+    let lacks_space =
+        |program: &&str| program.len() > 6 && name.strip_prefix(program).is_some_and(|rest| !rest.starts_with('-'));
+    let builtins = ["alias", "cd", "exit", "export", "history", "source", "unset"];
+
+    !is_lookalike(name)
+        && (!is_plain
+            || name.ends_with('.')
+            || NO_PROGRAMS.split(' ').any(|word| word == name)
+            || programs.iter().any(lacks_space)
+            || !all_closest(name, &mut programs.iter().copied().chain(builtins)).is_empty())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_single_close_word_is_a_correction() {
+        let words = ["get", "set", "describe", "ls"];
+        for (typed, expected) in [
+            ("gte", Some("get")),
+            ("GET", Some("get")),
+            ("discrbe", Some("describe")),
+            ("sl", Some("ls")),
+            ("let", None),
+            ("lq", None),
+        ] {
+            assert_eq!(closest(typed, words), expected, "{typed}");
+        }
+    }
+}
