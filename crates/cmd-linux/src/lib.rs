@@ -37,7 +37,9 @@ pub static TOOLS: &[Tool] = &[
     Tool::new(&["containerd"], |process, env| Box::pin(ctr::daemon(process, env))).on_nodes(),
     Tool::instant(&RUNTIME_HELPERS, component::helper).on_nodes().not_installed(),
     Tool::new(&["cri-dockerd"], |process, _| Box::pin(system::cri_dockerd(process))).not_installed(),
-    Tool::new(&["crictl"], |process, env| Box::pin(crictl::run(process, Services::of_node(&env)))).on_nodes(),
+    Tool::new(&["crictl"], |process, env| Box::pin(crictl::run(process, Services::of_node(&env))))
+        .completing(crictl::complete)
+        .on_nodes(),
     Tool::new(&["ctr"], |process, env| Box::pin(ctr::run(process, Services::of_node(&env)))).on_nodes(),
     Tool::new(&["curl"], |process, env| Box::pin(curl::run(process, env.transport.clone()))).also_in_containers(),
     Tool::instant(&["df"], df::run).also_in_containers(),
@@ -58,7 +60,8 @@ pub static TOOLS: &[Tool] = &[
     Tool::new(&["iptables", "iptables-save"], |process, env| {
         Box::pin(async move { ip::firewall::run(&process, &env).await })
     }),
-    Tool::new(&["journalctl"], |process, env| Box::pin(journalctl::run(process, Services::of_node(&env)))),
+    Tool::new(&["journalctl"], |process, env| Box::pin(journalctl::run(process, Services::of_node(&env))))
+        .completing_from_files(service::completion::journalctl),
     Tool::new(&["kube-apiserver"], |process, env| Box::pin(component::run(process, env, Program::ApiServer)))
         .not_installed(),
     Tool::new(&["kube-controller-manager"], |process, env| {
@@ -77,24 +80,30 @@ pub static TOOLS: &[Tool] = &[
     Tool::new(&["lsof"], |process, env| Box::pin(lsof::run(process, Services::of(&env)))),
     Tool::instant(&["mkswap"], swap::mkswap),
     Tool::instant(&["mount", "nproc"], resources::disks).also_in_containers(),
-    Tool::new(&["nc", "ncat", "telnet"], |process, env| Box::pin(async move { sockets::nc(&process, &env).await })),
+    Tool::new(&["nc", "ncat", "telnet"], |process, env| Box::pin(async move { sockets::nc(&process, &env).await }))
+        .completing_from_files(program::completion::hosts),
     Tool::new(&["netstat", "ss"], |process, env| Box::pin(async move { sockets::run(&process, &env).await }))
         .also_in_containers(),
     Tool::new(&["nsenter"], |process, env| Box::pin(nsenter::run(process, Services::of_node(&env)))).on_nodes(),
     Tool::new(&["passwd"], |process, _| Box::pin(users::passwd(process))),
-    Tool::new(&["ping"], |process, env| Box::pin(async move { ping::run(&process, &env).await })).also_in_containers(),
+    Tool::new(&["ping"], |process, env| Box::pin(async move { ping::run(&process, &env).await }))
+        .completing_from_files(program::completion::hosts)
+        .also_in_containers(),
     Tool::new(&["ps"], |process, env| Box::pin(async move { processes::ps(&process, &env).await }))
         .also_in_containers(),
     Tool::new(&["reboot"], |process, env| Box::pin(systemctl::run_reboot(process, Services::of_node(&env))))
         .on_nodes()
         .in_directory("/usr/sbin"),
     Tool::new(&["service"], |process, _| Box::pin(async move { processes::service(&process).await })),
-    Tool::new(&["ssh-copy-id"], |process, _| Box::pin(async move { ssh_copy_id::run(&process).await })).on_nodes(),
+    Tool::new(&["ssh-copy-id"], |process, _| Box::pin(async move { ssh_copy_id::run(&process).await }))
+        .completing_from_files(program::completion::hosts)
+        .on_nodes(),
     Tool::new(&["su", "sudo"], |process, _| Box::pin(accounts::run_as(process))),
     Tool::instant(&["swapoff"], swap::swapoff).in_directory("/usr/sbin"),
     Tool::instant(&["swapon"], swap::swapon).in_directory("/usr/sbin"),
     Tool::instant(&["sysctl"], kernel::sysctl).in_directory("/usr/sbin"),
-    Tool::new(&["systemctl"], |process, env| Box::pin(systemctl::run(process, Services::of_node(&env)))),
+    Tool::new(&["systemctl"], |process, env| Box::pin(systemctl::run(process, Services::of_node(&env))))
+        .completing_from_files(service::completion::systemctl),
     Tool::new(&["systemd-executor"], |process, env| Box::pin(executor::run(process, Services::of(&env))))
         .in_directory("/lib/systemd"),
     Tool::new(&["top"], |process, _| Box::pin(async move { resources::top(&process).await })).also_in_containers(),

@@ -130,6 +130,7 @@ fn a_machine() -> machine_api::Setup {
         kubernetes: false,
         bare: false,
         has_base: false,
+        has_alias_k: false,
         nodes: protocol::Nodes::FEW,
         epoch: 1_767_225_600,
     }

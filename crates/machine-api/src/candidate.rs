@@ -20,6 +20,13 @@ pub struct Named<'a> {
 const MARK: char = '\u{1}';
 
 impl<'a> Named<'a> {
+    /// The kind for the containers in a node's runtime. The node's name takes the place of the namespace.
+    pub const CRI_CONTAINERS: &'static str = "cri/containers";
+    /// Likewise for its sandboxes.
+    pub const CRI_SANDBOXES: &'static str = "cri/sandboxes";
+    /// Likewise for its images.
+    pub const CRI_IMAGES: &'static str = "cri/images";
+
     /// Encodes the placeholder as a candidate's text.
     pub fn text(&self) -> String {
         format!("{MARK}{}\t{}\t{}\t{}", self.kind, self.namespace, self.lead, self.begin)

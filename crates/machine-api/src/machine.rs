@@ -27,6 +27,8 @@ pub struct Setup {
     pub bare: bool,
     /// Whether the terminals are on another machine: see [`protocol::Preparation::Base`].
     pub has_base: bool,
+    /// See [`protocol::Session::has_alias_k`].
+    pub has_alias_k: bool,
     /// The nodes of that cluster.
     pub nodes: Nodes,
     /// The calendar time when the world begins, in seconds since 1970.

@@ -142,9 +142,10 @@ impl Local {
         if id.0 >= TERMINALS_MAX {
             return;
         }
+        let aliases: shell::Aliases = if self.setup.has_alias_k { &[("k", "kubectl")] } else { &[] };
         act(self.terminals.entry(id).or_insert_with(|| match &self.base {
-            Some(base) => ConsoleTerminal::open(base, id, base::login_session),
-            None => ConsoleTerminal::open(&self.os, id, provision::login_session),
+            Some(base) => ConsoleTerminal::open(base, id, base::login_session).with_aliases(aliases),
+            None => ConsoleTerminal::open(&self.os, id, provision::login_session).with_aliases(aliases),
         }));
     }
 

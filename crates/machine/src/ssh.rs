@@ -3,10 +3,12 @@
 
 use crate::{containers::ContainerCode, guests::MachinesHandle};
 use machine_api::HOME;
+use program::completion::{self, Position};
 use program::transport::LocalBoxFuture;
 use shell::options::{self, Options, Spec};
 use shell::{
-    Account, Child, Either, Files, Os, Process, Program, Reader, Session, Signal, SpawnError, Stdio, User, path, race,
+    Account, Candidate, Child, Either, Files, Os, Process, Program, Reader, Session, Signal, SpawnError, Stdio, User,
+    path, race,
 };
 use std::rc::Rc;
 
@@ -43,6 +45,17 @@ impl Program for Tool {
     fn run(&self, process: Process) -> LocalBoxFuture<'static, i32> {
         let (reach, copies, loading) = (self.reach.clone(), self.copies, process.load(self.code));
         Box::pin(async move { (loading.await.remote)(RemoteCall { process, reach, copies }).await })
+    }
+
+    fn complete(&self, words: &[String], files: &Files) -> Option<Vec<Candidate>> {
+        let hosts = completion::hosts(words, files);
+        let remote_path = |host: Candidate| Candidate { text: host.text + ":", complete: false, ..host };
+
+        Some(match completion::position(if self.copies { &SCP } else { &SSH }, words).1 {
+            Position::Operand(_) if self.copies => hosts.into_iter().map(remote_path).collect(),
+            Position::Operand(earlier) if earlier.is_empty() => hosts,
+            _ => Vec::new(),
+        })
     }
 }
 

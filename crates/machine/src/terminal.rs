@@ -26,6 +26,11 @@ impl ConsoleTerminal {
         Self { id, terminal, login, output: VecDeque::new(), commands: VecDeque::new() }
     }
 
+    pub fn with_aliases(mut self, aliases: shell::Aliases) -> Self {
+        self.terminal.set_aliases(aliases);
+        self
+    }
+
     /// Types a line. If the shell has ended, this starts a new one.
     pub fn submit(&mut self, text: &str) {
         if self.terminal.state() == State::Closed {

@@ -6,6 +6,7 @@
 
 #![forbid(unsafe_code)]
 
+pub mod completion;
 pub mod downloads;
 pub mod host;
 pub mod http;

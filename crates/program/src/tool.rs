@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use shell::{Candidate, Lazy, LocalBoxFuture, Process, Program};
+use shell::{Candidate, Files, Lazy, LocalBoxFuture, Process, Program};
 
 use crate::Node;
 use crate::Release;
@@ -47,7 +47,11 @@ pub struct Listing {
 }
 
 /// Completes the words of a command line.
-type Complete = fn(&[String], &Environment) -> Vec<Candidate>;
+#[derive(Clone, Copy)]
+enum Complete {
+    FromEnvironment(fn(&[String], &Environment) -> Vec<Candidate>),
+    FromFiles(fn(&[String], &Files) -> Vec<Candidate>),
+}
 
 /// A program that you can type.
 pub struct Tool {
@@ -78,12 +82,18 @@ impl Tool {
 
     const fn of(names: &'static [&'static str], run: Run) -> Self {
         let listing = Listing { names, directory: Some("/usr/bin"), machines: Machines::All, in_containers: false };
-        Self { listing, run, complete: |_, _| Vec::new() }
+        Self { listing, run, complete: Complete::FromEnvironment(|_, _| Vec::new()) }
     }
 
     /// Sets how the Tab key completes its arguments.
-    pub const fn completing(mut self, complete: Complete) -> Self {
-        self.complete = complete;
+    pub const fn completing(mut self, complete: fn(&[String], &Environment) -> Vec<Candidate>) -> Self {
+        self.complete = Complete::FromEnvironment(complete);
+        self
+    }
+
+    /// Like [`Tool::completing`], for arguments that the machine's files list, such as hosts and units.
+    pub const fn completing_from_files(mut self, complete: fn(&[String], &Files) -> Vec<Candidate>) -> Self {
+        self.complete = Complete::FromFiles(complete);
         self
     }
 
@@ -190,7 +200,10 @@ impl Program for Installed {
         })
     }
 
-    fn complete(&self, words: &[String]) -> Option<Vec<Candidate>> {
-        Some((self.tools.get()?[self.row].complete)(words, &self.environment))
+    fn complete(&self, words: &[String], files: &Files) -> Option<Vec<Candidate>> {
+        Some(match self.tools.get()?[self.row].complete {
+            Complete::FromEnvironment(complete) => complete(words, &self.environment),
+            Complete::FromFiles(complete) => complete(words, files),
+        })
     }
 }

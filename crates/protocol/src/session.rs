@@ -18,6 +18,8 @@ const OLDEST_VERSION: u32 = 5;
 
 /// The tag of the section with [`Session::epoch`].
 const EPOCH: u32 = 1;
+/// The tag of the empty section for [`Session::has_alias_k`].
+const ALIAS_K: u32 = 2;
 /// The latest epoch: the year 2200.
 const EPOCH_MAX: u64 = 7_258_118_400;
 
@@ -172,6 +174,18 @@ impl Session {
     #[must_use]
     pub fn serving_from(mut self, epoch: u64) -> Self {
         self.more.insert(0, (EPOCH, epoch.to_le_bytes().to_vec()));
+        self
+    }
+
+    /// Whether the shells at its terminals begin with `alias k=kubectl`.
+    pub fn has_alias_k(&self) -> bool {
+        self.more.iter().any(|(tag, _)| *tag == ALIAS_K)
+    }
+
+    /// Gives a new session the alias `k`. In a session with inputs, this could change their results.
+    #[must_use]
+    pub fn with_alias_k(mut self) -> Self {
+        self.more.push((ALIAS_K, Vec::new()));
         self
     }
 

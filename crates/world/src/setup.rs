@@ -34,6 +34,8 @@ pub struct WorldSetup {
     pub bare: bool,
     /// See [`Preparation::Base`].
     pub has_base: bool,
+    /// See [`protocol::Session::has_alias_k`].
+    pub has_alias_k: bool,
     /// Additional flags of every server: names without dashes, and values.
     pub flags: Vec<(String, String)>,
     /// The calendar time when the world begins, in seconds since 1970.
@@ -57,6 +59,7 @@ impl WorldSetup {
             nodes: Nodes::FEW,
             bare: false,
             has_base: false,
+            has_alias_k: false,
             flags: Vec::new(),
             epoch: EPOCH,
             serves_outside: false,
@@ -75,7 +78,12 @@ impl WorldSetup {
             (None, Setup::BareNodes(nodes)) => Self::bare_nodes(nodes),
         };
         let epoch = session.epoch();
-        Self { epoch: epoch.unwrap_or(EPOCH), serves_outside: epoch.is_some(), ..setup }
+        Self {
+            epoch: epoch.unwrap_or(EPOCH),
+            serves_outside: epoch.is_some(),
+            has_alias_k: session.has_alias_k(),
+            ..setup
+        }
     }
 
     /// The world of a lab.
@@ -117,6 +125,7 @@ impl WorldSetup {
             kubernetes,
             bare,
             has_base: self.has_base,
+            has_alias_k: self.has_alias_k,
             nodes,
             epoch,
         }

@@ -518,6 +518,11 @@ impl Nano {
         picture
     }
 
+    /// Whether the text has changed since it was last written.
+    pub fn is_modified(&self) -> bool {
+        self.text.is_changed()
+    }
+
     /// Draws a line in a single row. A long line is scrolled horizontally if the cursor is far to the right.
     fn draw_line(&self, line: usize, columns: usize, picture: &mut Picture) -> Row {
         let wide = |c: char, at: usize| if c == '\t' { 8 - at % 8 } else { width(c) };

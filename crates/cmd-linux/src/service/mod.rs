@@ -2,6 +2,7 @@
 //! is a process without a terminal. Its state is stored in files under `/run` and `/var/log`, as far as the tools
 //! display it. The kubelet and containerd of a Kubernetes node run in the simulation: see [`program::Services`].
 
+pub(crate) mod completion;
 pub(crate) mod component;
 pub(crate) mod crictl;
 pub(crate) mod ctr;

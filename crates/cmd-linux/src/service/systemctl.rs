@@ -8,11 +8,11 @@ use shell::{Process, Signal};
 
 use super::executor::{self, PATH};
 use super::journalctl;
-use super::unit::{DIRECTORIES, State, full_name, load, loaded, on_disk, reload, unload, wanted};
+use super::unit::{State, full_name, installed, load, loaded, on_disk, reload, unload, wanted};
 use program::Services;
 use shell::options::{Options, Spec};
 
-const OPTIONS: Spec =
+pub(super) const OPTIONS: Spec =
     Spec::new("--now, -a --all, -q --quiet, -n --lines N, --state STATE, --failed, -p --property NAMES, --value")
         .inert(
             "-t --type TYPE, -l --full, --no-pager, --system, -f --force, --no-ask-password, --no-block, \
@@ -417,11 +417,7 @@ async fn state_of(process: &Process, unit: &Unit, node: &Services) -> State {
 
 /// `list-units` and `list-unit-files`.
 async fn list(process: &Process, node: &Services, line: &Line, files: bool) -> i32 {
-    let in_directory = |directory: &&str| process.fs().list(directory).unwrap_or_default();
-    let names = DIRECTORIES.iter().flat_map(in_directory).map(|(name, _)| name);
-    let mut names: Vec<String> = names.filter(|name| name.ends_with(".service")).collect();
-    names.sort();
-    names.dedup();
+    let names = installed(&process.fs());
     let patterns = line.words.get(1..).unwrap_or_default();
     let fits = |name: &String| {
         patterns.is_empty()

@@ -5,6 +5,15 @@ use machine_api::{Disk, LOADED_UNITS, Unit};
 use program::Services;
 use shell::{Files, Process};
 
+/// The full names of the services that have a unit file, sorted.
+pub fn installed(files: &Files) -> Vec<String> {
+    let entries = DIRECTORIES.iter().flat_map(|directory| files.list(directory).unwrap_or_default());
+    let mut names: Vec<String> = entries.map(|(name, _)| name).filter(|name| name.ends_with(".service")).collect();
+    names.sort();
+    names.dedup();
+    names
+}
+
 /// The full name of a unit: `etcd.service` for `etcd`.
 pub fn full_name(name: &str) -> String {
     // systemctl escapes slashes (`unit_name_mangle`).

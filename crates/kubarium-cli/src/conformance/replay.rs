@@ -70,6 +70,7 @@ impl Run {
             nodes: Nodes::FEW,
             bare: false,
             has_base: false,
+            has_alias_k: false,
             members: setup.members,
             version: setup.version.clone(),
             tls: setup.tls,

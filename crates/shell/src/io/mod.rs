@@ -16,7 +16,7 @@ pub use reader::Reader;
 pub(crate) use reader::Source;
 pub use relay::Relay;
 pub use screen::Screen;
-pub use tty::Stream;
+pub use tty::{Aliases, Stream};
 pub(crate) use tty::{Tty, WeakTty};
 pub use writer::Writer;
 pub(crate) use writer::{FileSink, Sink};

@@ -24,6 +24,9 @@ pub enum Stream {
     Stderr,
 }
 
+/// Names of aliases, each with its value.
+pub type Aliases = &'static [(&'static str, &'static str)];
+
 #[derive(Clone)]
 pub(crate) struct Tty(Rc<Shared>);
 
@@ -44,6 +47,7 @@ struct Shared {
     resized: Cell<bool>,
     /// See [`Tty::take_stale`].
     is_stale: Cell<bool>,
+    aliases: Cell<Aliases>,
     /// The shells that were started as programs here, the innermost last.
     nested: RefCell<Vec<Weak<Nested>>>,
 }
@@ -109,6 +113,11 @@ impl Tty {
 
     pub fn new() -> Self {
         Self(Rc::new(Shared::default()))
+    }
+
+    /// The aliases with which each `bash` at this terminal begins.
+    pub fn aliases(&self) -> &Cell<Aliases> {
+        &self.0.aliases
     }
 
     /// Adds input; `false` if the queue is full.

@@ -34,8 +34,8 @@ pub trait Program {
 
     /// Completes a word. `words` are those typed so far, from the program's name to the unfinished word, which can be
     /// empty. Returns `None` while the code for it is being fetched, which the first call starts.
-    fn complete(&self, words: &[String]) -> Option<Vec<Candidate>> {
-        let _ = words;
+    fn complete(&self, words: &[String], files: &Files) -> Option<Vec<Candidate>> {
+        let _ = (words, files);
         Some(Vec::new())
     }
 

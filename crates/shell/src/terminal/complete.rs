@@ -6,7 +6,7 @@ use crate::interp::session::{Session, Value};
 use crate::os::Candidate;
 use crate::os::kernel::Kernel;
 use crate::os::loader::DEFAULT_PATH;
-use crate::vfs::{Kind, path};
+use crate::vfs::{Files, Kind, path};
 
 /// The maximum number of candidates.
 const LIMIT: usize = 500;
@@ -117,10 +117,11 @@ pub(crate) fn complete(unfinished: Unfinished<'_>) -> Option<(usize, Vec<Candida
         if words.current.contains('/') { Vec::new() } else { commands(kernel, session, &words.current) }
     } else {
         let from_program = program_words(kernel, session, &words)?;
-        if !from_program.is_empty() {
+        // `host:` begins a remote path, in whose place a local one can stand.
+        if from_program.iter().any(|candidate| candidate.complete || !candidate.text.ends_with(':')) {
             return Some((words.start, limit(from_program)));
         }
-        Vec::new()
+        from_program
     };
     if words.target || !words.done.is_empty() || words.current.contains('/') {
         // `--flag=file` completes the file.
@@ -189,7 +190,7 @@ fn program_words(kernel: &Kernel, session: &Session, words: &Words) -> Option<Ve
     let program = kernel.programs.borrow().get(path::file_name(first)).cloned();
     let Some(program) = program else { return Some(Vec::new()) };
     all.push(words.current.clone());
-    program.complete(&all)
+    program.complete(&all, &Files::new(kernel.files.clone(), None))
 }
 
 fn files(kernel: &Kernel, session: &Session, prefix: &str, quoted: bool, executable: bool) -> Vec<Candidate> {

@@ -115,6 +115,12 @@ impl Terminal {
         Self { os: os.clone(), tty, view, shell }
     }
 
+    /// Gives aliases to each `bash` that starts here from now on, also through `ssh`. Unlike a startup file, this takes
+    /// no time and leaves no file.
+    pub fn set_aliases(&mut self, aliases: crate::Aliases) {
+        self.tty.aliases().set(aliases);
+    }
+
     /// Starts another shell after the last one has ended, with its history. Background jobs of the last shell continue
     /// and still print here.
     pub fn start_again(&mut self, mut session: Session) {

@@ -8,8 +8,8 @@ use crate::os::kernel::Kernel;
 use crate::os::process::{ExitStatus, Process, Signal};
 use crate::vfs::path;
 
-/// Makes a shell interactive: sets the prompts and the signals that do not end it.
-pub(super) fn sit_down(process: &Process, view: &View) {
+/// Makes a shell interactive: sets the prompts, the aliases, and the signals that do not end it.
+pub(super) fn sit_down(process: &Process, tty: &Tty, view: &View) {
     process.record.catch(Signal::Int);
     for signal in [Signal::Term, Signal::Quit, Signal::Pipe] {
         process.record.ignore(signal);
@@ -19,6 +19,12 @@ pub(super) fn sit_down(process: &Process, view: &View) {
     for (name, value) in [("PS1", "\\u@\\h:\\w\\$ "), ("PS2", "> ")] {
         if session.get(name).is_none() {
             session.set(name, value);
+        }
+    }
+
+    if session.name != "sh" {
+        for (name, value) in tty.aliases().get() {
+            session.aliases.insert((*name).to_owned(), (*value).to_owned());
         }
     }
 }
@@ -33,7 +39,7 @@ pub(super) fn startup_file(process: &Process, session: &Session) -> Option<Strin
 
 /// Shows the prompt until there is something for the shell to do: a typed line, or a startup file.
 pub(super) async fn wait_for_work(process: &Process, tty: &Tty, view: &View) {
-    sit_down(process, view);
+    sit_down(process, tty, view);
     if startup_file(process, &view.session.borrow()).is_some() {
         view.state.set(State::Running);
         return;

@@ -39,7 +39,7 @@ struct Console {
 /// Runs a shell that was started as a program at a terminal, for example `bash` or the login shell of `ssh`.
 pub(crate) async fn run_nested(process: Process, tty: Tty, session: Session) -> i32 {
     let view = View::of(session);
-    prompt::sit_down(&process, &view);
+    prompt::sit_down(&process, &tty, &view);
     let nested = Rc::new(Nested { kernel: process.kernel.clone(), session: view.session.clone() });
     tty.nest(&nested);
     let stdin = process.stdin.clone();

@@ -42,12 +42,22 @@ impl editor::Files for Disk<'_> {
 pub(super) struct Canvas {
     pub screen: Screen,
     painter: Painter,
+    /// What [`Canvas::report_document`] has reported last.
+    is_modified: Option<bool>,
 }
 
 impl Canvas {
     pub fn of(process: &Process) -> Option<Self> {
         let screen = Screen::take(&process.stdin, &process.stdout)?;
-        Some(Self { painter: Painter::default(), screen })
+        Some(Self { painter: Painter::default(), screen, is_modified: None })
+    }
+
+    /// Tells the terminal that it shows a document, and whether that has unsaved changes. The private mode 8450 travels
+    /// through `ssh` and `kubectl exec` to the site's console, and other terminals ignore it.
+    fn report_document(&mut self, is_modified: bool) {
+        if self.is_modified.replace(is_modified) != Some(is_modified) {
+            self.screen.draw(if is_modified { "\x1b[?8450h" } else { "\x1b[?8450l" });
+        }
     }
 
     pub fn show(&mut self, draw: impl FnOnce(usize, usize) -> Picture) {
@@ -146,6 +156,7 @@ pub(super) async fn vi(process: Process) -> i32 {
         return if silent { vi.code() } else { 1 };
     };
     loop {
+        canvas.report_document(vi.is_modified());
         canvas.show(|rows, columns| vi.draw(rows, columns));
         for key in key::decode(&canvas.screen.keys().await) {
             let step = vi.key(key, &disk);
@@ -172,6 +183,7 @@ pub(super) async fn nano(process: Process) -> i32 {
     let disk = Disk(&process);
     let mut nano = Nano::open(name, line.unwrap_or(1), &disk);
     loop {
+        canvas.report_document(nano.is_modified());
         canvas.show(|rows, columns| nano.draw(rows, columns));
         for key in key::decode(&canvas.screen.keys().await) {
             if let Step::Quit(code) = nano.key(key, &disk) {
@@ -243,6 +255,7 @@ pub(super) async fn page(process: Process) -> i32 {
             if let Some(begin) = begin.take() {
                 pager.begin(&begin);
             }
+            canvas.report_document(false);
             canvas.show(|rows, columns| pager.draw(rows, columns));
             if !press(&mut pager, &canvas.screen.keys().await) {
                 return code;
@@ -272,6 +285,7 @@ pub(super) async fn page(process: Process) -> i32 {
             Either::Second(_) => drop(readers.next()),
         }
         if begun {
+            canvas.report_document(false);
             canvas.show(|rows, columns| pager.draw(rows, columns));
         }
     }

@@ -259,7 +259,7 @@ impl Program for Remote {
         })
     }
 
-    fn complete(&self, words: &[String]) -> Option<Vec<Candidate>> {
+    fn complete(&self, words: &[String], _: &shell::Files) -> Option<Vec<Candidate>> {
         Some(vec![Candidate::word(words.join(","))])
     }
 }

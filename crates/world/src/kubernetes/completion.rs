@@ -5,7 +5,9 @@ use crate::World;
 use etcd::rpc::KeyValue;
 use kube_api::{Scope, built_in, find};
 use machine_api::Named;
+use machine_api::node::{Cri, Request, Response};
 use protocol::Candidate;
+use why::Scene;
 
 /// The most names that are offered.
 const NAMES_MAX: usize = 100;
@@ -24,6 +26,26 @@ fn containers(world: &World, namespace: &str, pod: &str) -> Vec<String> {
     all.filter_map(|container| container["name"].as_str()).map(str::to_owned).collect()
 }
 
+/// The objects in a node's runtime as `crictl` lists them, each with a hint; `None` for other kinds.
+fn in_runtime(world: &World, wanted: &Named) -> Option<Vec<(String, String)>> {
+    let request = match wanted.kind {
+        Named::CRI_CONTAINERS => Cri::Containers,
+        Named::CRI_SANDBOXES => Cri::Sandboxes,
+        Named::CRI_IMAGES => Cri::Images,
+        _ => return None,
+    };
+
+    let short = |id: &str| format!("{id:.13}");
+    Some(match Scene::ask(world, wanted.namespace, &Request::Cri(request)) {
+        Some(Response::Containers(all)) => all.into_iter().map(|one| (short(&one.id), one.name)).collect(),
+        Some(Response::Sandboxes(all)) => {
+            all.into_iter().map(|one| (short(&one.pod.sandbox_id()), one.pod.name)).collect()
+        }
+        Some(Response::Images(all)) => all.iter().map(|one| (one.name(), String::new())).collect(),
+        _ => Vec::new(),
+    })
+}
+
 /// The names that match.
 pub(super) fn names(world: &World, wanted: &Named) -> Vec<Candidate> {
     let resources = built_in();
@@ -34,6 +56,8 @@ pub(super) fn names(world: &World, wanted: &Named) -> Vec<Candidate> {
             .iter()
             .filter(|of| of.plural.starts_with(wanted.begin) && of.verbs.iter().any(|verb| *verb == "list"));
         fits.map(|of| candidate(&of.plural, &of.short_names.join(", "))).collect()
+    } else if let Some(objects) = in_runtime(world, wanted) {
+        objects.iter().filter(|(id, _)| id.starts_with(wanted.begin)).map(|(id, hint)| candidate(id, hint)).collect()
     } else if let Some(pod) = wanted.kind.strip_prefix("pods/") {
         containers(world, wanted.namespace, pod)
             .iter()

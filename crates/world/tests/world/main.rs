@@ -5,6 +5,7 @@ mod bare_nodes;
 mod basics;
 mod budget;
 mod checkpoints;
+mod completion;
 mod debrief;
 mod decisions;
 mod deployment;

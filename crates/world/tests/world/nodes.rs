@@ -156,6 +156,7 @@ fn check_vi(page: &mut Page, command: &str, read: &str) {
     let drawn = page.printed[0][from..].to_owned();
     assert!(drawn.contains("\x1b[7;"), "{command}: the last of seven rows in {drawn:?}");
     assert!(!drawn.contains("\x1b[24;"), "{command}: {drawn:?}");
+    assert!(drawn.contains("\x1b[?8450h"), "{command}: the editor reports unsaved text in {drawn:?}");
     keys(page, ":wq\n");
     assert!(!takes_keys(page), "{command}");
     page.submit(0, "exit");

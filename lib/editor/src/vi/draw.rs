@@ -46,6 +46,11 @@ impl Vi {
         picture
     }
 
+    /// Whether the text has changed since it was last written.
+    pub fn is_modified(&self) -> bool {
+        self.text.is_changed()
+    }
+
     /// The number of screen rows that a line needs.
     fn height(&self, line: usize, columns: usize) -> usize {
         if self.options.wrap { self.shown_width(line, usize::MAX).div_ceil(columns).max(1) } else { 1 }

@@ -3,14 +3,14 @@
 use shell::Process;
 use shell::options::{self, Error, Options, Spec, Style};
 
-const GLOBAL: Spec = Spec::new("-v --version")
+pub const GLOBAL: Spec = Spec::new("-v --version")
     .inert("-r --runtime-endpoint URL, -i --image-endpoint URL, -t --timeout TIME, -h --help")
     .unsupported("-c --config FILE, -D --debug")
     .style(Style::OneDash)
     .until_operand();
 
 /// The options of each command.
-const COMMANDS: [(&[&str], Spec); 10] = [
+pub const COMMANDS: [(&[&str], Spec); 10] = [
     (
         &["ps", "pods"],
         Spec::new(

@@ -1,5 +1,6 @@
 //! `crictl`: the contents of this node's container runtime (`sigs.k8s.io/cri-tools`).
 
+mod completion;
 mod inspect;
 mod line;
 mod objects;
@@ -12,6 +13,7 @@ use machine_api::Certificate;
 use machine_api::node::{Container, Image, RuntimeVerb, Sandbox, Usage};
 use shell::Process;
 
+pub use completion::complete;
 use inspect::inspect;
 use objects::{Object, short};
 use program::Services;
