@@ -6,6 +6,15 @@ use protocol::TerminalId;
 
 const ENTER: &str = "\x1b[?1049h";
 const LEAVE: &str = "\x1b[?1049l";
+/// Editors and pagers report their [`Document`] with `h` or `l` after this (`crates/shell/src/tools/editors.rs`).
+const DOCUMENT_MODE: &str = "\x1b[?8450";
+
+/// The state of the text in an editor or a pager.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Document {
+    Saved,
+    Modified,
+}
 
 /// The screen output of one terminal; a handle that can be copied.
 #[derive(Clone, Copy)]
@@ -13,6 +22,8 @@ pub struct ScreenOutput {
     pub terminal: TerminalId,
     /// Whether a program uses the whole screen, which then replaces the log.
     pub is_on: RwSignal<bool>,
+    /// `None` for other programs, such as `watch`.
+    pub document: RwSignal<Option<Document>>,
     /// Incremented for new output.
     pub turn: RwSignal<u32>,
     codes: StoredValue<String>,
@@ -20,7 +31,7 @@ pub struct ScreenOutput {
 
 impl ScreenOutput {
     pub fn new(terminal: TerminalId) -> Self {
-        Self { terminal, is_on: RwSignal::new(false), turn: RwSignal::new(0), codes: StoredValue::new(String::new()) }
+        Self { terminal, is_on: RwSignal::new(false), document: RwSignal::new(None), turn: RwSignal::new(0), codes: StoredValue::new(String::new()) }
     }
 
     /// Removes the screen output from a text, and returns the rest.
@@ -33,7 +44,11 @@ impl ScreenOutput {
                 None => (rest, None),
             };
             if is_on { &mut drawn } else { &mut printed }.push_str(part);
+            if is_on && let Some((_, mode)) = part.rsplit_once(DOCUMENT_MODE) {
+                self.document.set(Some(if mode.starts_with('h') { Document::Modified } else { Document::Saved }));
+            }
             let Some(after) = after else { break };
+            self.document.set(None);
             is_on = !is_on;
             // Clears the screen for the next program.
             drawn.push_str("\x1bc");
@@ -58,6 +73,7 @@ impl ScreenOutput {
     pub fn reset(self) {
         self.codes.update_value(String::clear);
         self.is_on.set(false);
+        self.document.set(None);
     }
 }
 

@@ -3,3 +3,6 @@
 //! `src/` draws this state and carries out the effects. Time, randomness and the answers of worker and store are inputs.
 
 #![forbid(unsafe_code)]
+
+pub mod console;
+pub mod room;

@@ -14,6 +14,7 @@ use crate::base::{
     router::Router,
 };
 use leptos::prelude::*;
+use page::room::{self, Room};
 
 /// Below this width, there is room for only one pane.
 const NARROW: &str = "(max-width: 859px)";
@@ -141,6 +142,7 @@ pub struct Layout {
     pub view: RwSignal<ClusterView>,
     /// The button of the front page whose story is being told. Each `set` is a press.
     pub pressed: RwSignal<Option<Breakage>>,
+    room: RwSignal<Room>,
     router: Router,
 }
 
@@ -161,6 +163,7 @@ impl Layout {
             purpose: RwSignal::new(Purpose::Read),
             view: RwSignal::new(ClusterView::Diagram),
             pressed: RwSignal::new(None),
+            room: RwSignal::default(),
             router,
         };
         Effect::new(move |_| {
@@ -206,6 +209,20 @@ impl Layout {
         });
     }
 
+    /// Which pane has the room.
+    pub fn room(self) -> Room {
+        self.room.get()
+    }
+
+    /// Reports something that may give the room to another pane.
+    pub fn report(self, event: room::Event) {
+        let before = self.room.get_untracked();
+        let after = before.after(event);
+        if after != before {
+            self.room.set(after);
+        }
+    }
+
     /// Whether this is the front page, which has the diagram and the console in a grid of its own on any screen.
     pub fn is_front(self) -> bool {
         self.router.route.with(|route| *route == Route::Front)
@@ -224,6 +241,11 @@ impl Layout {
     /// Whether the page has panes that you can arrange.
     pub fn has_panes(self) -> bool {
         !self.is_front() && !self.is_wide()
+    }
+
+    /// Whether the page has a list of pages beside its text.
+    pub fn has_sidebar(self) -> bool {
+        self.router.route.with(|route| matches!(route, Route::Tour | Route::Note(_) | Route::Lab(_)))
     }
 
     /// Whether the panes are tabs.
@@ -312,6 +334,12 @@ impl Layout {
 
     /// Makes a pane visible with as few changes as possible.
     pub fn reveal(self, pane: Pane) {
+        match pane {
+            Pane::Cluster => self.report(room::Event::ClusterUsed),
+            Pane::Console => self.report(room::Event::CommandSent),
+            Pane::Notes => {}
+        }
+
         if pane != Pane::Notes && untrack(|| self.is_wide()) {
             self.set_working(true);
         }

@@ -15,6 +15,7 @@ pub(super) async fn build(page: &Page) -> Option<()> {
             .labs
             .with_untracked(|labs| labs.iter().any(|(lab, solved)| *solved && path.strip_prefix("labs/") == Some(lab)))
     };
+    let offers_tour = dom::query(&place, "a[href$=tour]").is_some();
     place.set_text_content(None);
     let card = el("section", "resume").with("aria-label", "Where you were").add_to(&place)?;
     if let Some(track) = tracks.iter().find(|track| track.slug == record.track) {
@@ -35,6 +36,9 @@ pub(super) async fn build(page: &Page) -> Option<()> {
     let due = record.due(today()).count();
     if due > 0 {
         page.link(&el("p", "").add_to(&card)?, "", "review", &format!("Review {}", count(due, "question")))?;
+    }
+    if offers_tour {
+        page.link(&el("p", "").add_to(&card)?, "", "tour", "Take the tour")?;
     }
     Some(())
 }

@@ -2,7 +2,7 @@
 
 use crate::base::{
     dom,
-    layout::{Stage, piece},
+    layout::{Layout, Stage, piece},
     reactive::{Effect, Memo, RwSignal, each, live_flag, live_option, live_text, live_view, on},
     route::Route,
     router::Router,
@@ -63,6 +63,14 @@ pub fn NotesNav() -> impl IntoView {
             dom::on_next_frame(move |_| _ = nav.get_untracked().and_then(|nav| show_current(&nav)));
         }
     });
+    let layout: Layout = expect_context();
+    let unfold = move |_| {
+        layout.report(page::room::Event::SidebarOpened);
+        dom::on_next_frame(|_| {
+            dom::focus_first(".notes-list a");
+            dom::focus_first(".notes-list [aria-current]");
+        });
+    };
     view! {
         <nav node_ref=nav class="notes-nav" aria-label=live_text(label) class:open=live_flag(move || open.get()) hidden=live_flag(move || listed.get() == Listed::Nothing)>
             <button
@@ -74,6 +82,7 @@ pub fn NotesNav() -> impl IntoView {
             >
                 "Contents"
             </button>
+            <button type="button" class="notes-nav-rail" aria-expanded="false" aria-controls="notes-list" on:click=on(unfold)>"Contents"</button>
             <div class="notes-list" id="notes-list">
                 {live_view(move || match catalog.index.get() {
                     Loaded::Loading => view! { <p class="quiet">"Loading the list…"</p> }.into_any(),

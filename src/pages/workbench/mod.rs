@@ -4,12 +4,13 @@ mod banner;
 mod cluster;
 mod editor;
 mod front;
+mod room;
 mod separator;
 
 use crate::base::{
     dom,
-    layout::{Covered, HIGH, Layout, Pane, Purpose, Stage, Tabs, piece},
-    reactive::{Effect, Memo, RwSignal, live_flag, live_option, live_text, live_view, on},
+    layout::{Covered, Layout, Pane, Purpose, Stage, Tabs, piece},
+    reactive::{Effect, Memo, live_flag, live_option, live_text, live_view, on},
     router::Router,
 };
 use crate::link::world_link::WorldLink;
@@ -48,9 +49,7 @@ pub fn Workbench() -> impl IntoView {
 
 fn panes(layout: Layout) -> AnyView {
     let world: WorldLink = expect_context();
-    // The shares of the window in percent.
-    let across = RwSignal::new(46);
-    let down = RwSignal::new(if dom::matches_media(HIGH) { 67 } else { 70 });
+    room::follow(layout);
     let is_practice = Memo::new(move |_| layout.is_practice());
     let hidden = move |pane: Pane| live_flag(move || !layout.shows(pane));
     let role = move || layout.has_tabs().then_some("tabpanel");
@@ -81,8 +80,11 @@ fn panes(layout: Layout) -> AnyView {
             class:teach=live_flag(teaches)
             class:practice=live_flag(move || layout.is_for(Purpose::Practice))
             class:more-below=live_flag(move || layout.has_more_below())
-            style:--across=live_text(move || format!("{}%", across.get()))
-            style:--down=live_text(move || format!("{}%", down.get()))
+            class:folded=live_flag(move || layout.has_sidebar() && layout.room().is_sidebar_folded())
+            class:width-chosen=live_flag(move || layout.room().sizes().notes_width.is_some())
+            data-room=live_text(move || room::name(layout.room().emphasis()))
+            style:--across=live_text(move || format!("{}%", Axis::Across.share(layout)))
+            style:--down=live_text(move || format!("{}%", Axis::Down.share(layout)))
         >
             {piece(move || view! { <Tabs layout=layout /> }.into_any())}
             {live_view(move || alone().map(|pane| view! { <h1 class="visually-hidden">{pane.label()}</h1> }))}
@@ -94,7 +96,7 @@ fn panes(layout: Layout) -> AnyView {
                 <Panel beside=Pane::Notes />
             </div>
             <div class="separator-slot" hidden=live_flag(move || !split())>
-                {piece(move || view! { <Separator axis=Axis::Across label="Width of the notes" share=across controls=Pane::Notes.id() /> }.into_any())}
+                {piece(move || view! { <Separator axis=Axis::Across label="Width of the notes" controls=Pane::Notes.id() /> }.into_any())}
             </div>
             <div class="column" hidden=live_flag(move || !layout.shows(Pane::Cluster) && !layout.shows(Pane::Console))>
                 {live_view(move || layout.has_more_below().then(|| {
@@ -116,7 +118,7 @@ fn panes(layout: Layout) -> AnyView {
                     {piece(|| view! { <ClusterPane /> }.into_any())}
                 </div>
                 <div class="separator-slot" hidden=live_flag(move || !both() || teaches())>
-                    {piece(move || view! { <Separator axis=Axis::Down label="Height of the diagram" share=down controls=Pane::Cluster.id() /> }.into_any())}
+                    {piece(move || view! { <Separator axis=Axis::Down label="Height of the diagram" controls=Pane::Cluster.id() /> }.into_any())}
                 </div>
                 <div class="pane pane-console" id=Pane::Console.id() role=live_option(role) aria-labelledby=labelled(Pane::Console) hidden=hidden(Pane::Console)>
                     {piece(|| view! { <Console /> }.into_any())}

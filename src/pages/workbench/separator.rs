@@ -1,13 +1,14 @@
 //! A separator that can be moved with pointer and keyboard.
 
-use crate::base::reactive::{RwSignal, live_flag, live_text, on};
+use crate::base::{dom, layout::{HIGH, Layout}, reactive::{RwSignal, live_flag, live_text, on}};
+use page::room::{Event, SHARES};
 use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, KeyboardEvent, PointerEvent};
 
 /// The minimum share of a pane in percent.
-const LEAST: i32 = 15;
-const MOST: i32 = 85;
+const LEAST: i32 = *SHARES.start();
+const MOST: i32 = *SHARES.end();
 const STEP: i32 = 2;
 const LEAP: i32 = 10;
 
@@ -16,6 +17,41 @@ const LEAP: i32 = 10;
 pub enum Axis {
     Across,
     Down,
+}
+
+impl Axis {
+    /// The share of the first pane in percent, while no pane is in use.
+    pub fn share(self, layout: Layout) -> i32 {
+        let sizes = layout.room().sizes();
+        match self {
+            Self::Across => sizes.notes_width.unwrap_or(46),
+            Self::Down => sizes.cluster_height.unwrap_or(if dom::matches_media(HIGH) { 67 } else { 70 }),
+        }
+    }
+
+    /// Fixes the share, or lets it follow the work again.
+    fn choose(self, layout: Layout, share: Option<i32>) {
+        let mut sizes = untrack(|| layout.room().sizes());
+        match self {
+            Self::Across => sizes.notes_width = share,
+            Self::Down => sizes.cluster_height = share,
+        }
+        layout.report(Event::Resized(sizes));
+    }
+
+    /// The share at a point of the window, or else at the separator that an event is about.
+    fn measure(self, event: &web_sys::Event, point: Option<(f64, f64)>) -> Option<i32> {
+        let slot = event.target()?.dyn_into::<Element>().ok()?.parent_element()?;
+        let line = slot.get_bounding_client_rect();
+        let (x, y) = point.unwrap_or((line.left(), line.top()));
+
+        let container = slot.parent_element()?.get_bounding_client_rect();
+        let fraction = match self {
+            Self::Across => (x - container.left()) / container.width(),
+            Self::Down => (y - container.top()) / container.height(),
+        };
+        Some(((fraction * 100.0).round() as i32).clamp(LEAST, MOST))
+    }
 }
 
 /// The new share after a key, given the current one in percent; `None` for other keys.
@@ -37,11 +73,17 @@ fn moved(axis: Axis, key: &str, now: i32) -> Option<i32> {
 }
 
 #[component]
-pub fn Separator(axis: Axis, label: &'static str, share: RwSignal<i32>, controls: &'static str) -> impl IntoView {
+pub fn Separator(axis: Axis, label: &'static str, controls: &'static str) -> impl IntoView {
+    let layout: Layout = expect_context();
+    let choose = move |share| {
+        axis.choose(layout, share);
+        super::room::store_sizes(layout);
+    };
     let key = move |event: KeyboardEvent| {
-        if let Some(next) = moved(axis, &event.key(), share.get_untracked()) {
+        let next = axis.measure(&event, None).and_then(|share| moved(axis, &event.key(), share));
+        if next.is_some() || event.key() == "Enter" {
             event.prevent_default();
-            share.set(next);
+            choose(next);
         }
     };
     let dragging = RwSignal::new(false);
@@ -54,22 +96,14 @@ pub fn Separator(axis: Axis, label: &'static str, share: RwSignal<i32>, controls
         }
     };
     let drag = move |event: PointerEvent| {
-        if !dragging.get_untracked() {
-            return;
-        }
-        let Some(element) = event.target().and_then(|target| target.dyn_into::<Element>().ok()) else { return };
-        // The share applies to the container that lays out the slot.
-        let Some(container) = element.parent_element().and_then(|slot| slot.parent_element()) else { return };
-        let bounds = container.get_bounding_client_rect();
-        let (offset, length) = match axis {
-            Axis::Across => (event.client_x() - bounds.left() as i32, bounds.width() as i32),
-            Axis::Down => (event.client_y() - bounds.top() as i32, bounds.height() as i32),
-        };
-        if length > 0 {
-            share.set((offset * 100 / length).clamp(LEAST, MOST));
+        if dragging.get_untracked() {
+            axis.choose(layout, axis.measure(&event, Some((event.client_x().into(), event.client_y().into()))));
         }
     };
-    let up = move |_: PointerEvent| dragging.set(false);
+    let up = move |_: PointerEvent| {
+        dragging.set(false);
+        super::room::store_sizes(layout);
+    };
     // A separator between panes side by side is vertical.
     let orientation = if axis == Axis::Across { "vertical" } else { "horizontal" };
     view! {
@@ -83,7 +117,9 @@ pub fn Separator(axis: Axis, label: &'static str, share: RwSignal<i32>, controls
             aria-controls=controls
             aria-valuemin=LEAST.to_string()
             aria-valuemax=MOST.to_string()
-            aria-valuenow=live_text(move || share.get().to_string())
+            aria-valuenow=live_text(move || axis.share(layout).to_string())
+            title="Drag to set the size. Double-click or press Enter to reset it."
+            on:dblclick=on(move |_| choose(None))
             on:keydown=on(key)
             on:pointerdown=on(down)
             on:pointermove=on(drag)

@@ -77,7 +77,7 @@ pub fn FullScreen(drawn: ScreenOutput) -> impl IntoView {
     });
     view! {
         <Preview page=page />
-        <div class="screen" node_ref=root></div>
+        <div class="screen" translate="no" node_ref=root></div>
         <p class="visually-hidden" role="status">{live_text(move || told.get())}</p>
     }
 }

@@ -1,6 +1,6 @@
 //! A row with the keys that phone keyboards lack.
 
-use super::input::Keys;
+use super::keys::Keys;
 use crate::base::reactive::{each, live_text, on};
 use leptos::prelude::*;
 use web_sys::{MouseEvent, PointerEvent};

@@ -1,118 +1,366 @@
-//! Translates key events to the sequences that a terminal sends to full-screen programs.
+//! Passes the keys of the input line to `page::console`, and carries out what it decides.
 
-use web_sys::KeyboardEvent;
+use super::{Output, PROMPT, field, selection};
+use crate::base::{
+    dom,
+    layout::Layout,
+    reactive::{Effect, Memo, RwSignal},
+};
+use crate::link::world_link::{Phase, WorldLink};
+use leptos::prelude::*;
+use page::console::{
+    history::History,
+    keyboard::{Chord, KeyEvent},
+    keymap::{self, Command},
+    line::{Line, common_prefix},
+    readline::{Completion, Outcome, Readline},
+    xterm::{self, Pressed},
+};
+use page::room;
+use protocol::{Candidate, PromptState, TerminalId};
+use wasm_bindgen::JsCast;
+use web_sys::{Element, Event, InputEvent, KeyboardEvent};
 
-/// The meaning of a pressed key.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Pressed {
-    Sent(String),
-    /// Ctrl-Alt-C, which ends any program.
-    Leave,
-    /// A key for the browser.
-    Nothing,
+/// The maximum size of an input in bytes. The real limit of a command-line argument is 128 KiB; this leaves room for a
+/// script.
+const INPUT_LIMIT: usize = 256 * 1024;
+/// Kept in the field while keys go to a program, so that a phone's keyboard has something to delete.
+const SENTINEL: &str = "\u{200b}";
+/// The most candidates in the list.
+const LISTED: usize = 60;
+
+const NO_SUSPEND: &str = "Kubarium's terminal cannot suspend a program with Ctrl-Z. Open another terminal with +, or \
+    press Ctrl-C and run the command again with & at its end.";
+const NO_QUIT: &str = "Kubarium's terminal does not send SIGQUIT for Ctrl-\\. Press Ctrl-C instead.";
+
+/// The state used by the key handlers; a handle that can be copied.
+#[derive(Clone, Copy)]
+pub struct Keys {
+    world: WorldLink,
+    output: Output,
+    layout: Layout,
+    pub area: NodeRef<leptos::html::Textarea>,
+    readline: StoredValue<Readline>,
+    /// The editors and the unsent lines of the terminals that are not visible.
+    hidden: StoredValue<Vec<(TerminalId, Readline, Line)>>,
+    /// The pending completion request, and the line for which it was sent.
+    requested: StoredValue<Option<(u64, Line, Completion)>>,
+    pub candidates: RwSignal<Vec<Candidate>>,
+    /// What a search through the history shows.
+    pub search_result: RwSignal<Option<String>>,
+    /// What an input method is composing for a full-screen program.
+    pub composition: RwSignal<String>,
+    /// Whether the next Tab leaves the field, after Escape.
+    pub leaving: RwSignal<bool>,
+    /// Whether the Control button of the key row is active, which applies to the next key.
+    pub control: RwSignal<bool>,
 }
 
-/// Translates a key event.
-pub fn pressed(event: &KeyboardEvent) -> Pressed {
-    // If AltGr produces a character, the program gets that character.
-    let with_alt = event.alt_key() && !event.get_modifier_state("AltGraph");
-    let ctrl = event.ctrl_key() && !event.get_modifier_state("AltGraph");
-    let key = event.key();
-    // With Alt, a Mac reports a different character than the one on the key.
-    let on_key = event.code().strip_prefix("Key").map(str::to_ascii_lowercase);
-    let key = on_key.filter(|_| with_alt).unwrap_or(key);
-    if event.meta_key() { Pressed::Nothing } else { read(&key, ctrl, with_alt, event.shift_key()) }
-}
-
-fn read(key: &str, ctrl: bool, alt: bool, shift: bool) -> Pressed {
-    let mut chars = key.chars();
-    let sent = match (chars.next(), chars.next()) {
-        (Some(one), None) => match (ctrl, alt) {
-            (true, true) if one.eq_ignore_ascii_case(&'c') => return Pressed::Leave,
-            // Ctrl-Shift-C and Ctrl-Shift-V copy and paste. Ctrl-Alt stands for Ctrl, which browsers reserve for some
-            // keys.
-            (true, false) if shift && one.is_ascii_alphabetic() => return Pressed::Nothing,
-            (true, _) => match control(one) {
-                Some(control) => control.to_string(),
-                None => return Pressed::Nothing,
-            },
-            (false, true) => format!("\x1b{one}"),
-            (false, false) => one.to_string(),
-        },
-        _ => match named(key, shift) {
-            Some(sequence) => sequence.to_owned(),
-            None => return Pressed::Nothing,
-        },
-    };
-    Pressed::Sent(sent)
-}
-
-/// The control character for Ctrl and another character.
-pub fn control(key: char) -> Option<char> {
-    let code = match key {
-        'a'..='z' | 'A'..='Z' | '[' | '\\' | ']' => key as u8 & 0x1f,
-        '^' | '6' => 0x1e,
-        '_' | '-' | '/' | '7' => 0x1f,
-        ' ' | '@' => 0,
-        _ => return None,
-    };
-    Some(char::from(code))
-}
-
-/// The sequence for a key without a character. F5, F11 and F12 belong to the browser.
-pub fn named(key: &str, shift: bool) -> Option<&'static str> {
-    Some(match key {
-        "Enter" => "\r",
-        "Backspace" => "\x7f",
-        "Tab" if shift => "\x1b[Z",
-        "Tab" => "\t",
-        "Escape" => "\x1b",
-        "ArrowUp" => "\x1b[A",
-        "ArrowDown" => "\x1b[B",
-        "ArrowRight" => "\x1b[C",
-        "ArrowLeft" => "\x1b[D",
-        "Home" => "\x1b[H",
-        "End" => "\x1b[F",
-        "Insert" => "\x1b[2~",
-        "Delete" => "\x1b[3~",
-        "PageUp" => "\x1b[5~",
-        "PageDown" => "\x1b[6~",
-        "F1" => "\x1b[11~",
-        "F2" => "\x1b[12~",
-        "F3" => "\x1b[13~",
-        "F4" => "\x1b[14~",
-        "F6" => "\x1b[17~",
-        "F7" => "\x1b[18~",
-        "F8" => "\x1b[19~",
-        "F9" => "\x1b[20~",
-        "F10" => "\x1b[21~",
-        _ => return None,
-    })
-}
-
-/// Converts text that arrived at once. Text with several lines was pasted, and is sent as text instead of keys.
-pub fn entered(text: &str) -> String {
-    match text.contains('\n') && text.len() > 1 {
-        true => format!("\x1b[200~{text}\x1b[201~"),
-        false => text.replace('\n', "\r"),
+impl Keys {
+    pub fn new(world: WorldLink, output: Output, layout: Layout) -> Self {
+        Self {
+            world,
+            output,
+            layout,
+            area: NodeRef::new(),
+            readline: StoredValue::default(),
+            hidden: StoredValue::default(),
+            requested: StoredValue::default(),
+            candidates: RwSignal::default(),
+            search_result: RwSignal::default(),
+            composition: RwSignal::default(),
+            leaving: RwSignal::default(),
+            control: RwSignal::default(),
+        }
     }
-}
 
-#[cfg(test)]
-mod tests {
-    use super::*;
+    /// Keeps the field in step with the terminals.
+    pub fn follow_world(self) {
+        let world = self.world;
+        let mut visible = None;
+        Effect::new(move |_| {
+            let active = world.terminals.active.get();
+            if visible != Some(active) {
+                self.switch(visible.replace(active), active);
+            }
+            let open = world.terminals.open.get();
+            self.hidden.update_value(|hidden| hidden.retain(|(terminal, ..)| open.contains(terminal)));
+        });
 
-    #[test]
-    fn keys_reserved_by_the_browser_have_a_substitute() {
-        let sent = |text: &str| Pressed::Sent(text.to_owned());
-        assert_eq!(read("w", true, false, false), sent("\x17"));
-        assert_eq!(read("w", true, true, false), sent("\x17"));
-        assert_eq!(read("c", true, true, false), Pressed::Leave);
-        assert_eq!(read("c", true, false, false), sent("\x03"));
-        assert_eq!(read("V", true, false, true), Pressed::Nothing);
-        assert_eq!(read("u", false, true, false), sent("\x1bu"));
-        assert_eq!(read("ü", false, false, false), sent("ü"));
-        assert_eq!(read("Shift", false, false, true), Pressed::Nothing);
-        assert_eq!(entered("a\nb"), "\x1b[200~a\nb\x1b[201~");
+        Effect::new(move |_| {
+            world.restored.track();
+            let lines = world.past_lines(world.terminals.active.get_untracked());
+            if !lines.is_empty() {
+                self.readline.update_value(|readline| readline.history = History::of(lines));
+            }
+        });
+
+        Effect::new(move |_| {
+            if let Some(completion) = world.completion.get() {
+                self.complete(completion.id, completion.start, completion.candidates);
+            }
+        });
+
+        Effect::new(move |_| {
+            // Text inserted here can be reviewed first: nothing runs before Enter.
+            if let Some(text) = world.draft.get() {
+                self.run(Command::Abort);
+                self.show(&Line::at_end(text));
+                dom::focus(PROMPT);
+                world.draft.set(None);
+            }
+        });
+
+        // Keys typed before the program was ready to read them still go to it.
+        let takes_keys = Memo::new(move |_| world.takes_keys());
+        Effect::new(move |_| {
+            if takes_keys.get() {
+                self.send_field();
+            } else if self.line().text.contains(SENTINEL) {
+                self.show(&Line::default());
+            }
+        });
+    }
+
+    /// Switches to another terminal, with its history and unsent text.
+    fn switch(self, previous: Option<TerminalId>, next: TerminalId) {
+        let mut readline = Readline::default();
+        readline.history = History::of(self.world.past_lines(next));
+        let Some(previous) = previous else { return self.readline.set_value(readline) };
+
+        let mut line = Line::default();
+        self.hidden.update_value(|hidden| {
+            hidden.push((previous, self.readline.get_value(), self.line()));
+            if let Some(at) = hidden.iter().position(|(terminal, ..)| *terminal == next) {
+                (_, readline, line) = hidden.remove(at);
+            }
+        });
+        self.readline.set_value(readline);
+        self.show(&line);
+    }
+
+    /// Handles a key in the field.
+    pub fn down(self, event: &KeyboardEvent) {
+        let key = field::key_event(event);
+        let selected = || self.area.get_untracked().and_then(|area| field::selected(&area)).or_else(selection::in_page);
+
+        let is_handled = match key.chord() {
+            Chord::Copy => {
+                selected().inspect(|text| selection::copy(text));
+                true
+            }
+            Chord::Control('c') if !key.alt && selected().is_some() => false,
+            Chord::Text(_) if self.control.get_untracked() => {
+                self.press(&key.key);
+                true
+            }
+            _ if self.world.takes_keys() => self.send_key(&key),
+            Chord::Control('x') if selected().is_some() => false,
+            _ => self.edit(&|readline, line| readline.press(&key, line)),
+        };
+
+        if is_handled {
+            event.prevent_default();
+            if key.chord() != Chord::Copy {
+                self.layout.report(room::Event::Typed);
+            }
+        }
+    }
+
+    /// Takes a key to the field while the output, the screen or a button has the focus, as after selecting text.
+    pub fn down_beside_prompt(self, event: &KeyboardEvent) {
+        let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
+        let is_on = |selector| target.as_ref().is_some_and(|target| target.matches(selector) == Ok(true));
+        if !is_on("div, button") {
+            return;
+        }
+
+        let key = field::key_event(event);
+        let is_for_prompt = match key.chord() {
+            Chord::Copy | Chord::Control('c') => return self.down(event),
+            _ if key.is_paste() || key.key == "Dead" => return dom::focus(PROMPT),
+            Chord::Foreign => false,
+            Chord::Text(' ') | Chord::Named("Enter" | "Backspace") => is_on(".console-log, .full"),
+            Chord::Text(_) => true,
+            _ => is_on(".full"),
+        };
+        if is_for_prompt {
+            dom::focus(PROMPT);
+            self.down(event);
+        }
+    }
+
+    /// Handles a button of the key row, or the key after its Control button.
+    pub fn press(self, key: &str) {
+        let key = KeyEvent { ctrl: self.control.get_untracked(), ..KeyEvent::plain(key) };
+        self.control.set(false);
+
+        if self.world.takes_keys() {
+            // A phone's keyboard may still be composing the last word.
+            self.send_field();
+            self.send_key(&key);
+        } else if let Some(command) = keymap::lookup(&key) {
+            self.run(command);
+        }
+    }
+
+    /// Follows a change of the field. Text from an on-screen keyboard, an input method or the clipboard has no key events.
+    pub fn edited(self, event: &Event) {
+        self.layout.report(room::Event::Typed);
+        let line = self.line();
+
+        if self.control.get_untracked()
+            && let Some((at, typed)) = line.text[..line.cursor].char_indices().next_back()
+        {
+            self.show(&line.replaced(at, ""));
+            return self.press(&typed.to_string());
+        }
+
+        if !self.world.takes_keys() {
+            self.readline.update_value(|readline| readline.typed(&line));
+            return self.refresh(&line);
+        }
+
+        let typed = line.text.replace(SENTINEL, "");
+        // Android composes every Latin word, but the commands of `vi` cannot wait for a space.
+        let is_urgent = typed.is_ascii() && dom::matches_media("(pointer: coarse)");
+        if event.dyn_ref::<InputEvent>().is_some_and(InputEvent::is_composing) && !is_urgent {
+            return self.composition.set(typed);
+        }
+        if line.text.is_empty() {
+            self.send_key(&KeyEvent::plain("Backspace"));
+        }
+        self.send_field();
+    }
+
+    /// Sends a key to the full-screen program; `false` if it belongs to the browser.
+    fn send_key(self, key: &KeyEvent) -> bool {
+        match xterm::pressed(key) {
+            Pressed::Nothing => return false,
+            Pressed::Sent(sequence) => self.world.press(&sequence),
+            Pressed::Leave => self.world.interrupt(),
+        }
+        true
+    }
+
+    /// Moves the field's text to the full-screen program.
+    fn send_field(self) {
+        let text = self.line().text.replace(SENTINEL, "");
+        if !text.is_empty() {
+            self.world.press(&xterm::entered(&text));
+        }
+        self.composition.set(String::new());
+        self.show(&Line::at_end(SENTINEL.to_owned()));
+    }
+
+    fn run(self, command: Command) {
+        self.edit(&|readline, line| readline.run(command, line));
+    }
+
+    /// Lets readline change the line; `false` if it leaves the key to the browser.
+    fn edit(self, change: &dyn Fn(&mut Readline, &mut Line) -> Outcome) -> bool {
+        let mut line = self.line();
+        let Some(outcome) = self.readline.try_update_value(|readline| change(readline, &mut line)) else { return false };
+        self.leaving.set(self.readline.with_value(Readline::is_after_escape));
+        if outcome == Outcome::Default {
+            return false;
+        }
+
+        self.show(&line);
+        self.output.to_end();
+        let is_running = self.prompt_state() == Some(PromptState::Running);
+        match outcome {
+            Outcome::Accept => self.enter(line.text),
+            Outcome::Complete(completion) => {
+                let id = self.world.complete(line.text.clone(), line.cursor);
+                self.requested.set_value(Some((id, line, completion)));
+            }
+            Outcome::ClearScreen => self.output.clear(),
+            Outcome::EndOfInput => self.world.end_of_input(),
+            Outcome::Interrupt => self.world.interrupt(),
+            Outcome::Suspend if is_running && line.text.is_empty() => self.output.notice(NO_SUSPEND),
+            // bash ignores Ctrl-Z at its prompt, so the key keeps its meaning in a text field.
+            Outcome::Suspend => self.run(Command::Undo),
+            Outcome::Quit if is_running => self.output.notice(NO_QUIT),
+            Outcome::Quit | Outcome::Edited | Outcome::Default => {}
+        }
+        true
+    }
+
+    fn prompt_state(self) -> Option<PromptState> {
+        self.world.prompt.with_untracked(|prompt| prompt.as_ref().map(|prompt| prompt.state))
+    }
+
+    fn line(self) -> Line {
+        self.area.get_untracked().map_or_else(Line::default, |area| field::read(&area))
+    }
+
+    fn show(self, line: &Line) {
+        if let Some(area) = self.area.get_untracked() {
+            field::write(&area, line);
+        }
+        self.refresh(line);
+    }
+
+    /// Updates what depends on the line.
+    fn refresh(self, line: &Line) {
+        // Not every browser adjusts the height of the field itself.
+        if let Some(area) = self.area.get_untracked() {
+            area.set_rows(u32::try_from(line.text.split('\n').count()).unwrap_or(1));
+        }
+
+        let no_match = if line.text.is_empty() { "Type part of an earlier command." } else { "No earlier command contains this text." };
+        let result = |readline: &Readline| readline.is_searching().then(|| readline.found().unwrap_or(no_match).to_owned());
+        self.search_result.set(self.readline.with_value(result));
+        self.candidates.set(Vec::new());
+    }
+
+    fn enter(self, text: String) {
+        if self.world.phase.get_untracked() != Phase::Ready {
+            return;
+        }
+
+        let is_command = matches!(self.prompt_state(), Some(PromptState::Ready | PromptState::Closed));
+        let entered = if text.len() > INPUT_LIMIT {
+            let limit = INPUT_LIMIT / 1024;
+            let size = text.len() / 1024;
+            Err(format!("kubarium: an input can have at most {limit} KiB; this one has {size} KiB and was ignored"))
+        } else if is_command && !text.contains('\n') {
+            self.readline.with_value(|readline| readline.history.expanded(&text)).map(|expanded| expanded.unwrap_or(text))
+        } else {
+            Ok(text)
+        };
+
+        let remembered = entered.clone().unwrap_or_default();
+        if let Some(next) = self.readline.try_update_value(|readline| readline.next_line(remembered)) {
+            self.show(&next);
+        }
+        match entered {
+            Ok(text) => self.world.submit(text),
+            Err(why) => self.output.say(&why),
+        }
+    }
+
+    fn complete(self, id: u64, start: usize, mut candidates: Vec<Candidate>) {
+        // The line may have changed in the meantime.
+        let request = self.requested.get_value().filter(|(requested, line, _)| *requested == id && *line == self.line());
+        let Some((_, line, completion)) = request.filter(|_| !candidates.is_empty()) else { return };
+        self.requested.set_value(None);
+
+        // The world adds a space to each word that is complete.
+        let texts = candidates.iter().map(|candidate| candidate.text.as_str());
+        let common = common_prefix(texts.clone());
+        match completion {
+            Completion::InsertAll => {
+                let all: String = texts.flat_map(|text| [text.trim_end(), " "]).collect();
+                return self.show(&line.replaced(start, &all));
+            }
+            Completion::CommonPrefix if candidates.len() == 1 => return self.show(&line.replaced(start, common)),
+            Completion::CommonPrefix if start + common.len() > line.cursor => self.show(&line.replaced(start, common)),
+            Completion::CommonPrefix | Completion::List => {}
+        }
+
+        candidates.truncate(LISTED);
+        self.candidates.set(candidates);
     }
 }

@@ -279,6 +279,7 @@ impl Sheet {
         let Some(line) = el("div", if stream == Stream::Echo { "line echo" } else { "line" }).add_to(&self.root) else {
             return;
         };
+        dom::set(&line, "translate", "no");
         if stream == Stream::Echo {
             if self.echoes.len() == COMMANDS {
                 self.echoes.pop_front();
@@ -307,6 +308,11 @@ impl Sheet {
         let parent = error.as_ref().unwrap_or(line);
         if wraps {
             add_words(parent, shown);
+        } else if let Some(cells) = page::console::text::cells(shown) {
+            dom::set(line, "data-row", "");
+            for cell in cells {
+                el("span", "table-cell").text(cell).add_to(parent);
+            }
         } else {
             let _ = parent.append_with_str_1(shown);
         }

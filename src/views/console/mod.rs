@@ -1,8 +1,7 @@
 //! The console: a log and an input line, as accessible as a page and as familiar as a terminal.
 
-pub mod editing;
+pub mod field;
 mod full_screen;
-mod history;
 mod input;
 mod key_row;
 mod keys;
@@ -10,22 +9,26 @@ mod log;
 mod operations;
 mod preview;
 mod prose;
+mod selection;
 mod tabs;
 pub mod waterfall;
 
 use crate::base::{
     dom,
-    layout::piece,
+    layout::{Layout, piece},
     parts::{View, late, once_loaded},
     reactive::{Effect, Memo, live_flag, live_text, live_view, on},
-    screen_output::ScreenOutput,
+    screen_output::{Document, ScreenOutput},
 };
 use crate::link::world_link::{Phase, WorldLink};
 use crate::views::console::waterfall::WaterfallPane;
 pub use full_screen::FullScreen;
 pub use input::ID as PROMPT;
+pub use page::console::line as editing;
 
-use input::{InputLine, Keys};
+use input::InputLine;
+use keys::Keys;
+use page::room;
 use key_row::KeyRow;
 use leptos::prelude::*;
 use log::Log;
@@ -139,6 +142,18 @@ impl Output {
         self.with(|log| log.say(words));
     }
 
+    /// Says that something is not simulated.
+    fn notice(self, text: &str) {
+        let terminal = self.world.terminals.active.get_untracked();
+        let chunk = ConsoleChunk { terminal, stream: protocol::Stream::Notice, text: text.to_owned(), command: 0 };
+        self.with(|log| log.take(&[chunk], &[]));
+    }
+
+    /// Whether an editor in a terminal has unsaved text.
+    fn has_unsaved_text(self, terminal: TerminalId) -> bool {
+        self.drawn(terminal).document.get_untracked() == Some(Document::Modified)
+    }
+
     /// Scrolls to the end of the output.
     pub fn to_end(self) {
         self.with(Log::to_end);
@@ -155,7 +170,11 @@ pub fn Console() -> impl IntoView {
     let world: WorldLink = expect_context();
     let output = Output::new(world);
     provide_context(output);
-    provide_context(Keys::new(world, output));
+    let layout: Layout = expect_context();
+    let keys = Keys::new(world, output, layout);
+    provide_context(keys);
+    ask_for_room(world, layout);
+    ask_before_closing(world, output);
     world.on_frame(move |frame: &Frame| {
         if !frame.console.is_empty() || !frame.commands.is_empty() {
             output.take(frame);
@@ -179,21 +198,12 @@ pub fn Console() -> impl IntoView {
             world.follow(command);
         }
     };
-    // Text typed while a log or a tab has the focus goes to the prompt, which is focused before the character arrives.
-    let key = move |event: KeyboardEvent| {
-        let is_letter = event.key().chars().count() == 1 && event.key() != " ";
-        let with = event.ctrl_key() || event.meta_key() || event.alt_key();
-        let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
-        if is_letter && !with && target.is_some_and(|target| matches!(target.tag_name().as_str(), "DIV" | "BUTTON")) {
-            dom::focus(PROMPT);
-        }
-    };
     let running = Memo::new(move |_| {
         world.prompt.with(|prompt| prompt.as_ref().is_some_and(|prompt| prompt.state == PromptState::Running))
     });
     let playing = Memo::new(move |_| world.clock.get().playing);
     view! {
-        <section class="console" aria-label="Console" on:keydown=on(key)>
+        <section class="console" aria-label="Console" on:keydown=on(move |event: KeyboardEvent| keys.down_beside_prompt(&event)) on:dblclick=on(|event: MouseEvent| _ = selection::extend_to_name(&event))>
             <div class="pane-bar">
                 <h2 class="pane-title visually-hidden">"Console"</h2>
                 {piece(|| view! { <TerminalTabs /> }.into_any())}
@@ -235,12 +245,44 @@ pub fn Console() -> impl IntoView {
     }
 }
 
+/// Reports the length of each command's output.
+fn ask_for_room(world: WorldLink, layout: Layout) {
+    let lines = StoredValue::new(0);
+    world.on_frame(move |frame: &Frame| {
+        let active = world.terminals.active.get_untracked();
+        let mut chunks = frame.console.iter().filter(|chunk| chunk.terminal == active).peekable();
+        if chunks.peek().is_some() && !untrack(|| layout.is_front()) {
+            lines.set_value(chunks.fold(lines.get_value(), |lines: usize, chunk| match chunk.stream {
+                protocol::Stream::Echo => 0,
+                _ => lines.saturating_add(chunk.text.matches('\n').count()),
+            }));
+            layout.report(room::Event::Printed(lines.get_value()));
+        }
+    });
+}
+
+/// Ctrl-W deletes a word in an editor, but closes the page in a browser.
+fn ask_before_closing(world: WorldLink, output: Output) {
+    let Some(window) = dom::window() else { return };
+    dom::listen(&window, "beforeunload", move |event: web_sys::Event| {
+        if world.terminals.open.get_untracked().into_iter().any(|terminal| output.has_unsaved_text(terminal)) {
+            event.prevent_default();
+        }
+    });
+}
+
 /// Moves the focus to the prompt after a click into the console, unless text was selected. Not on touch screens, where
 /// this would open the keyboard.
 pub fn type_on() {
     let marks = dom::window().and_then(|window| window.get_selection().ok().flatten());
     if marks.is_none_or(|marks| marks.is_collapsed()) && dom::matches_media("(pointer: fine)") {
+        // The focus scrolls to the prompt, so the second half of a double click would land on another line.
+        let flow = dom::document().and_then(|page| page.query_selector(".console .flow").ok()?);
+        let scrolled = flow.map(|flow| (flow.scroll_top(), flow));
         dom::focus(PROMPT);
+        if let Some((top, flow)) = scrolled {
+            flow.set_scroll_top(top);
+        }
     }
 }
 
@@ -282,6 +324,15 @@ fn terminal_log(terminal: TerminalId, output: Output) -> AnyView {
 fn full_screen_view(terminal: TerminalId, output: Output) -> AnyView {
     let world: WorldLink = expect_context();
     let drawn = output.drawn(terminal);
+    let layout: Layout = expect_context();
+    let keys: Keys = expect_context();
+    let has_document = Memo::new(move |_| drawn.document.get().is_some());
+    Effect::new(move |_| {
+        if world.terminals.active.get() == terminal {
+            layout.report(room::Event::Document(has_document.get()));
+        }
+    });
+
     let was_on = StoredValue::new(false);
     let is_made = Memo::new(move |_| {
         let is_on = drawn.is_on.get() || was_on.get_value();
@@ -293,10 +344,17 @@ fn full_screen_view(terminal: TerminalId, output: Output) -> AnyView {
             class="full"
             role="region"
             aria-label="Console screen"
+            tabindex="-1"
             hidden=live_flag(move || !drawn.is_on.get() || world.terminals.active.get() != terminal)
-            on:click=on(move |_: MouseEvent| type_on())
+            on:click=on(move |_: MouseEvent| {
+                // The screen covers the prompt, so a tap is the only way to open a phone's keyboard.
+                if selection::in_page().is_none() {
+                    dom::focus(PROMPT);
+                }
+            })
         >
             {live_view(move || is_made.get().then(|| late(View::Terminal(drawn))))}
+            <p class="composition" translate="no" hidden=live_flag(move || keys.composition.with(String::is_empty))>{live_text(move || keys.composition.get())}</p>
             <p class="full-hint">
                 "Ctrl-Alt-C leaves this program. Ctrl-Shift-V pastes. "
                 <span>"Ctrl-Alt-W, -N and -T stand for Ctrl-W, -N and -T, which browsers keep."</span>

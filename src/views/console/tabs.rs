@@ -31,6 +31,14 @@ pub fn TerminalTabs() -> impl IntoView {
     let world: WorldLink = expect_context();
     let terminals = world.terminals;
     let ready = move || world.phase.get() == Phase::Ready;
+    let output: super::Output = expect_context();
+    let close = move |terminal| {
+        let question = "An editor in this terminal has unsaved text. Close the terminal anyway?";
+        let is_confirmed = || dom::window().is_some_and(|window| window.confirm_with_message(question) == Ok(true));
+        if !output.has_unsaved_text(terminal) || is_confirmed() {
+            world.close_terminal(terminal);
+        }
+    };
     let key = move |event: KeyboardEvent| {
         let open = terminals.open.get_untracked();
         let now = open.iter().position(|terminal| *terminal == terminals.active.get_untracked()).unwrap_or(0);
@@ -42,7 +50,7 @@ pub fn TerminalTabs() -> impl IntoView {
             "End" => count - 1,
             "Delete" if count > 1 => {
                 event.prevent_default();
-                world.close_terminal(open[now]);
+                close(open[now]);
                 return dom::focus(&tab_id(terminals.active.get_untracked()));
             }
             _ => return,
@@ -99,7 +107,7 @@ pub fn TerminalTabs() -> impl IntoView {
                 title="Close this terminal (or press Delete on its tab)"
                 hidden=live_flag(move || !several())
                 on:click=on(move |_| {
-                    world.close_terminal(terminals.active.get_untracked());
+                    close(terminals.active.get_untracked());
                     dom::focus("console-input");
                 })
             >

@@ -48,6 +48,9 @@ impl Drawing {
     /// Replaces the contents of an `<svg>`.
     pub fn build(root: &Element, packets: &Element, picture: Picture) -> Option<Self> {
         let _ = root.parent_element()?.class_list().toggle_with_force("long", picture.is_long);
+        let holder: web_sys::HtmlElement = wasm_bindgen::JsCast::dyn_into(root.parent_element()?).ok()?;
+        let ratio = format!("({} / {})", picture.width as u32, picture.height as u32);
+        let _ = holder.style().set_property("--aspect-ratio", &ratio);
         for svg in [root, packets] {
             dom::set(svg, "viewBox", &picture.view_box());
         }

@@ -85,7 +85,7 @@ test('an open panel and a used console have no violations', async ({ site, page 
 });
 
 test('a phone has no violations', async ({ site, page }) => {
-  await page.setViewportSize({ width: 390, height: 844 });
+  await page.setViewportSize({ width: 390, height: 664 });
   await site.open();
   for (const tab of ['Notes', 'Cluster', 'Console']) {
     await page.getByRole('tab', { name: tab, exact: true }).click();

@@ -56,7 +56,7 @@ test('a round works by keyboard, explains a mistake, and brings it back the next
 });
 
 test('a note ends with drills, which fit a phone', async ({ site, page }) => {
-  await page.setViewportSize({ width: 390, height: 844 });
+  await page.setViewportSize({ width: 390, height: 664 });
   await site.open('notes/labels-and-selectors');
   // Until the page's code runs, the link leads to the page of the drills.
   await expect(button(page, 'Check the answer')).toBeVisible();

@@ -73,7 +73,7 @@ test('the prompt follows the output, and earlier commands come back by their sig
 });
 
 test.describe('on a phone', () => {
-  test.use({ viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true });
+  test.use({ viewport: { width: 390, height: 664 }, hasTouch: true, isMobile: true });
 
   test('a row of keys has what its keyboard lacks', async ({ site, page }) => {
     await site.ready('console');

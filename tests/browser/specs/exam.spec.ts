@@ -84,7 +84,7 @@ test('an exam keeps the work on each task, and scores the final state, whatever 
 });
 
 test.describe('on a phone', () => {
-  test.use({ viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true });
+  test.use({ viewport: { width: 390, height: 664 }, hasTouch: true, isMobile: true });
 
   test('an exam of an earlier release can be finished, also after a reload', async ({ site, page }) => {
     await site.open('labs');

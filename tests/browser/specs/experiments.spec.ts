@@ -36,7 +36,7 @@ test('a leader without links loses its write, and the figure runs only in view',
 });
 
 test('only a readiness probe stops a broken rollout', async ({ site, page }) => {
-  await page.setViewportSize({ width: 390, height: 844 });
+  await page.setViewportSize({ width: 390, height: 664 });
   await site.open('notes/deployments');
   await stage(page).scrollIntoViewIfNeeded();
   await says(page, 'All 4 pods run v1');

@@ -98,7 +98,7 @@ test('the views have no violations and fit, also on a phone', async ({ site, pag
   const keys = await view(page);
   await keys.getByRole('button', { name: /^a/ }).click();
   await expect(keys.getByRole('deletion')).toHaveText(/one/);
-  for (const viewport of [{ width: 1280, height: 800 }, { width: 390, height: 844 }]) {
+  for (const viewport of [{ width: 1280, height: 800 }, { width: 390, height: 664 }]) {
     await page.setViewportSize(viewport);
     expect(await violations(page), `${viewport.width} wide`).toEqual([]);
     expect(await excess(page)).toBeLessThanOrEqual(0);

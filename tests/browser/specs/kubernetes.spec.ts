@@ -112,7 +112,7 @@ test('a component is cut off and connected again by keys alone', async ({ site, 
 });
 
 test.describe('on a phone', () => {
-  test.use({ viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true });
+  test.use({ viewport: { width: 390, height: 664 }, hasTouch: true, isMobile: true });
 
   test('the cluster fits the screen, and a pod is opened by a tap', async ({ site, page }) => {
     await begin(site, page, 'cluster');

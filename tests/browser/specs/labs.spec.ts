@@ -315,7 +315,7 @@ test('a lab is worked with the keyboard alone', async ({ site, page }) => {
 });
 
 test.describe('on a phone', () => {
-  test.use({ viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true });
+  test.use({ viewport: { width: 390, height: 664 }, hasTouch: true, isMobile: true });
 
   test('a lab fits the screen and is solved', async ({ site, page }) => {
     await site.open('labs');

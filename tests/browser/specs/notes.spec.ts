@@ -41,7 +41,7 @@ test('the anchor of a renamed heading leads to its section', async ({ site, page
 });
 
 test('on a phone, commands are not cut off and figures have readable text', async ({ site, page }) => {
-  await page.setViewportSize({ width: 390, height: 844 });
+  await page.setViewportSize({ width: 390, height: 664 });
   await site.open('notes/quorum-and-raft');
   const sizes = await page.locator('.drawing text').evaluateAll((all) => all.map((text) => parseFloat(getComputedStyle(text).fontSize)));
   expect(sizes.length).toBeGreaterThan(0);

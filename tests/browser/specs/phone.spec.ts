@@ -1,7 +1,7 @@
 // A phone of ordinary size: one pane at a time, nothing wider than the screen.
 import { button, excess, expect, test } from '../support/site';
 
-test.use({ viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true });
+test.use({ viewport: { width: 390, height: 664 }, hasTouch: true, isMobile: true });
 
 test('every page fits the screen, and its tabs a thumb', async ({ site, page }) => {
   for (const path of ['', 'learn', 'docs/embed', 'nowhere', 'playground', 'notes/etcd-quick-start', 'cluster']) {

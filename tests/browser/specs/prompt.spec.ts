@@ -75,7 +75,7 @@ test('much output is put into the page a little at a time', async ({ site, page 
 });
 
 test('a long answer of why is read from its beginning, and wraps on a phone', async ({ site, page }) => {
-  await page.setViewportSize({ width: 390, height: 420 });
+  await page.setViewportSize({ width: 390, height: 360 });
   await site.ready('console');
   await site.run('kubectl run lost --image=nginx:nope >/dev/null; sleep 5; why pod/lost');
   await expect(site.log).toContainText('you created', { timeout: 30_000 });

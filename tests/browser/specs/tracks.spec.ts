@@ -34,7 +34,7 @@ test('a track continues where you were, and a wrong answer comes back', async ({
   await expect(page.getByRole('link', { name: /^Next step/ })).toContainText('Search etcd for a value');
 
   await page.clock.setSystemTime(Date.now() + 1.1 * DAY);
-  await page.setViewportSize({ width: 390, height: 844 });
+  await page.setViewportSize({ width: 390, height: 664 });
   await site.open('');
   const resume = page.getByRole('region', { name: 'Where you were' });
   await expect(resume.getByRole('link', { name: /^Continue/ })).toContainText('key-value store');

@@ -120,7 +120,7 @@ test('a lab begins again by its own button only', async ({ site, page }) => {
 });
 
 test.describe('on a phone', () => {
-  test.use({ viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true });
+  test.use({ viewport: { width: 390, height: 664 }, hasTouch: true, isMobile: true });
 
   test('the choice fits the screen', async ({ site, page }) => {
     await site.open('cluster');

@@ -5,7 +5,7 @@ import { button } from './site';
 const SIZES = [
   { width: 1280, height: 720 },
   { width: 1920, height: 1080 },
-  { width: 390, height: 844 },
+  { width: 390, height: 664 },
 ];
 
 /** Checks the paused cluster at each size. With SCENES=FOLDER, it also saves screenshots in both themes. */
@@ -14,6 +14,8 @@ export async function atEachSize(page: Page, scene: string, check: (message: str
   for (const size of SIZES) {
     await page.setViewportSize(size);
     if (size.width < 860) await page.getByRole('tab', { name: 'Cluster', exact: true }).click();
+    // While the console is in use, a low window shows a smaller diagram.
+    await page.getByRole('tablist', { name: 'Cluster views' }).getByRole('tab', { selected: true }).click();
     await check(`${scene} at ${size.width}`);
     for (const colorScheme of process.env.SCENES ? (['dark', 'light'] as const) : []) {
       await page.emulateMedia({ colorScheme });

@@ -20,6 +20,7 @@ const FIRST: usize = 120;
 #[component]
 pub fn WaterfallPane() -> impl IntoView {
     let world: WorldLink = expect_context();
+    let layout: Layout = expect_context();
     let close = move || {
         world.followed.set(Followed::Nothing);
         world.highlighted.set(Vec::new());
@@ -40,6 +41,7 @@ pub fn WaterfallPane() -> impl IntoView {
             Followed::Forgotten => "a command".to_owned(),
         };
         let label = format!("Trace of {command}");
+        layout.report(page::room::Event::TraceOpened);
         // The view covers the button that was pressed.
         crate::base::dom::after(0, || crate::base::dom::focus("back-to-output"));
         view! {

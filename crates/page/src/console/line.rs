@@ -1,13 +1,17 @@
-//! Edits the input line like `readline`. Browsers count positions in UTF-16 units, the world in bytes.
+//! The input line with its cursor. Browsers count positions in UTF-16 units, the world in bytes.
 
 /// A line, with the cursor as a byte offset at a character boundary.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Line {
     pub text: String,
     pub cursor: usize,
 }
 
 impl Line {
+    pub fn at_end(text: String) -> Self {
+        Self { cursor: text.len(), text }
+    }
+
     /// Converts the browser's position.
     pub fn from_browser(text: String, cursor: u32) -> Self {
         let mut units = 0;
@@ -25,35 +29,73 @@ impl Line {
         u32::try_from(self.text[..self.cursor].encode_utf16().count()).unwrap_or(u32::MAX)
     }
 
-    /// Ctrl-W: removes the word before the cursor, including the spaces after it.
-    pub fn without_word_before(&self) -> Self {
-        let head = self.text[..self.cursor].trim_end();
-        let start = head
-            .rfind(char::is_whitespace)
-            .map_or(0, |space| space + head[space..].chars().next().map_or(0, char::len_utf8));
-        Self { text: format!("{}{}", &self.text[..start], &self.text[self.cursor..]), cursor: start }
+    pub(super) fn previous_char(&self) -> usize {
+        self.cursor - self.text[..self.cursor].chars().next_back().map_or(0, char::len_utf8)
     }
 
-    /// Alt-B and Alt-F: the beginning of the word before the cursor, or the end of the one after it. Words consist of
-    /// letters and digits.
-    pub fn word(&self, back: bool) -> usize {
-        if back {
-            let head = self.text[..self.cursor].trim_end_matches(|c| !in_word(c));
-            return head
-                .rfind(|c| !in_word(c))
-                .map_or(0, |at| at + head[at..].chars().next().map_or(0, char::len_utf8));
+    pub(super) fn next_char(&self) -> usize {
+        self.cursor + self.text[self.cursor..].chars().next().map_or(0, char::len_utf8)
+    }
+
+    /// The beginning of the word before a position.
+    pub(super) fn word_start(&self, from: usize, in_word: fn(char) -> bool) -> usize {
+        self.text[..from].trim_end_matches(|c| !in_word(c)).trim_end_matches(in_word).len()
+    }
+
+    /// The end of the word after a position.
+    pub(super) fn word_end(&self, from: usize) -> usize {
+        self.text.len() - self.text[from..].trim_start_matches(|c| !in_word(c)).trim_start_matches(in_word).len()
+    }
+
+    /// Removes the text between the cursor and another position, and returns it.
+    pub(super) fn remove_to(&mut self, to: usize) -> String {
+        let start = self.cursor.min(to);
+        self.cursor = self.cursor.max(to);
+
+        let removed = self.text[start..self.cursor].to_owned();
+        *self = self.replaced(start, "");
+        removed
+    }
+
+    pub(super) fn delete_horizontal_space(&mut self) {
+        self.cursor = self.text[..self.cursor].trim_end_matches([' ', '\t']).len();
+        self.remove_to(self.text.len() - self.text[self.cursor..].trim_start_matches([' ', '\t']).len());
+    }
+
+    /// Drags the character before the cursor over the next one. At the end, it swaps the last two.
+    pub(super) fn transpose_chars(&mut self) {
+        if self.cursor == 0 || self.text.chars().nth(1).is_none() {
+            return;
         }
-        let tail = &self.text[self.cursor..];
-        let start = tail.find(in_word).unwrap_or(tail.len());
-        let length = tail[start..].find(|c| !in_word(c)).unwrap_or(tail.len() - start);
-        self.cursor + start + length
+        if self.cursor == self.text.len() {
+            self.cursor = self.previous_char();
+        }
+
+        let dragged = self.remove_to(self.previous_char());
+        self.cursor = self.next_char();
+        *self = self.replaced(self.cursor, &dragged);
     }
 
-    /// Removes the text between the cursor and another position, and returns it, too.
-    pub fn without(&self, to: usize) -> (Self, String) {
-        let (from, to) = (self.cursor.min(to), self.cursor.max(to));
-        let text = format!("{}{}", &self.text[..from], &self.text[to..]);
-        (Self { text, cursor: from }, self.text[from..to].to_owned())
+    pub(super) fn transpose_words(&mut self) {
+        let second_end = self.word_end(self.cursor);
+        let second_start = self.word_start(second_end, in_word);
+        let first_start = self.word_start(second_start, in_word);
+        let first_end = self.word_end(first_start);
+        if first_start == second_start || second_start < first_end {
+            return;
+        }
+
+        let swapped = [second_start..second_end, first_end..second_start, first_start..first_end];
+        let swapped = swapped.map(|part| &self.text[part]).concat();
+        self.cursor = second_end;
+        *self = self.replaced(first_start, &swapped);
+    }
+
+    /// Changes the text from the cursor to the end of a word, and moves there.
+    pub(super) fn change_word(&mut self, change: fn(&mut str)) {
+        let end = self.word_end(self.cursor);
+        change(&mut self.text[self.cursor..end]);
+        self.cursor = end;
     }
 
     /// Replaces the text between `start` and the cursor.
@@ -91,21 +133,6 @@ mod tests {
     fn line(marked: &str) -> Line {
         let cursor = marked.find('|').expect("the cursor is marked");
         Line { text: marked.replace('|', ""), cursor }
-    }
-
-    #[test]
-    fn ctrl_w_removes_a_word_and_the_spaces_after_it() {
-        assert_eq!(line("etcdctl put  |x").without_word_before(), line("etcdctl |x"));
-        assert_eq!(line("größe|").without_word_before(), line("|"));
-        assert_eq!(line("|x").without_word_before(), line("|x"));
-    }
-
-    #[test]
-    fn alt_b_and_f_move_by_words() {
-        assert_eq!(line("kubectl get pods/web-1|").word(true), "kubectl get pods/web-".len());
-        assert_eq!(line("kubectl |get pods").word(true), 0);
-        assert_eq!(line("kubectl| get-pods").word(false), "kubectl get".len());
-        assert_eq!(line("a b|").without(0), (line("|"), "a b".to_owned()));
     }
 
     #[test]

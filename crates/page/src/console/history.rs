@@ -6,56 +6,71 @@ const LIMIT: usize = 1_000;
 #[derive(Clone, Debug, Default)]
 pub struct History {
     lines: Vec<String>,
-    /// The index of the displayed line, counted from the oldest; `None` for the line being typed.
-    at: Option<usize>,
-    /// The text that was being typed before the history was opened.
-    draft: String,
+    /// The index of the displayed line, counted from the oldest; [`Self::end`] for the new line.
+    position: usize,
+    /// The new line and changed ones by their index, until a line is entered.
+    edits: Vec<(usize, String)>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Direction {
+    Older,
+    Newer,
+}
+
+/// A line that contains a query, and the byte at which it does.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Match {
+    pub index: usize,
+    pub offset: usize,
 }
 
 impl History {
     pub fn of(lines: impl IntoIterator<Item = String>) -> Self {
         let mut history = Self::default();
-        lines.into_iter().for_each(|line| history.push(line));
+        lines.into_iter().for_each(|line| _ = history.push(line));
         history
     }
 
-    /// Adds a line, except for empty ones and repetitions.
-    pub fn push(&mut self, line: String) {
-        self.at = None;
-        self.draft.clear();
-        if line.trim().is_empty() || self.lines.last() == Some(&line) {
-            return;
+    /// Adds a line, except for empty ones and repetitions. Returns the index of the line after the displayed one.
+    pub(super) fn push(&mut self, line: String) -> Option<usize> {
+        let mut following = self.position + 1;
+        if !line.trim().is_empty() && self.lines.last() != Some(&line) {
+            self.lines.push(line);
         }
-        if self.lines.len() == LIMIT {
+        if self.lines.len() > LIMIT {
             self.lines.remove(0);
+            following -= 1;
         }
-        self.lines.push(line);
+
+        self.edits.clear();
+        self.position = self.end();
+        (following < self.end()).then_some(following)
     }
 
-    /// Up: returns the previous line. `typed` is the current input.
-    pub fn older(&mut self, typed: &str) -> Option<String> {
-        let before = match self.at {
-            None => {
-                self.draft = typed.to_owned();
-                self.lines.len()
-            }
-            Some(at) => at,
-        };
-        let at = before.checked_sub(1)?;
-        self.at = Some(at);
-        self.lines.get(at).cloned()
+    pub(super) fn position(&self) -> usize {
+        self.position
     }
 
-    /// Down: returns the next line, and finally the text that was being typed.
-    pub fn newer(&mut self) -> Option<String> {
-        let at = self.at? + 1;
-        if let Some(line) = self.lines.get(at) {
-            self.at = Some(at);
-            Some(line.clone())
-        } else {
-            self.at = None;
-            Some(std::mem::take(&mut self.draft))
-        }
+    /// The index of the new line.
+    pub(super) fn end(&self) -> usize {
+        self.lines.len()
+    }
+
+    /// A line with its changes.
+    pub(super) fn line(&self, index: usize) -> Option<&str> {
+        let edited = self.edits.iter().find(|(at, _)| *at == index).map(|(_, text)| text);
+        edited.or(self.lines.get(index)).map(String::as_str)
+    }
+
+    /// Keeps the `displayed` text, and returns another line; `None` if there is no such other line.
+    pub(super) fn go_to(&mut self, index: usize, displayed: &str) -> Option<String> {
+        let text = self.line(index).filter(|_| index != self.position)?.to_owned();
+
+        let left = std::mem::replace(&mut self.position, index);
+        self.edits.retain(|(at, _)| *at != left);
+        self.edits.push((left, displayed.to_owned()));
+        Some(text)
     }
 
     /// The last word of the line `back` lines ago (Alt-.).
@@ -80,7 +95,7 @@ impl History {
                 }
                 (b'\\', Some(next)) if !is_quoted => next.len_utf8(),
                 (b'!', Some('!' | '$')) if !is_quoted => 1,
-                (b'!', Some(next)) if !is_quoted && (super::editing::in_word(next) || next == '-') => {
+                (b'!', Some(next)) if !is_quoted && (super::line::in_word(next) || next == '-') => {
                     event.find(ends).unwrap_or(event.len())
                 }
                 _ => 0,
@@ -111,35 +126,26 @@ impl History {
         Ok(is_changed.then_some(out))
     }
 
-    /// Ctrl-R: the newest line that contains `query`, after skipping `skip` matches.
-    pub fn find(&self, query: &str, skip: usize) -> Option<&str> {
-        if query.is_empty() {
-            return None;
+    /// The nearest line that contains `query`, from the displayed one, or from a match whose repetitions are skipped.
+    pub(super) fn find(&self, query: &str, direction: Direction, after: Option<Match>) -> Option<Match> {
+        let from = after.map_or(self.position, |found| found.index);
+        let skipped = after.and_then(|found| self.line(found.index));
+        let matching = |index| {
+            let line = self.line(index).filter(|line| !query.is_empty() && Some(*line) != skipped)?;
+            let offset = if direction == Direction::Older { line.rfind(query) } else { line.find(query) }?;
+            Some(Match { index, offset })
+        };
+
+        match direction {
+            Direction::Older => (0..self.end().min(from + 1)).rev().find_map(matching),
+            Direction::Newer => (from..self.end()).find_map(matching),
         }
-        self.lines.iter().rev().filter(|line| line.contains(query)).nth(skip).map(String::as_str)
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    fn history() -> History {
-        History::of(["one", "two", "two", "", "three"].map(str::to_owned))
-    }
-
-    #[test]
-    fn up_and_down_move_through_the_history_and_back_to_the_draft() {
-        let mut history = history();
-        assert_eq!(history.older("dra").as_deref(), Some("three"));
-        assert_eq!(history.older("").as_deref(), Some("two"));
-        assert_eq!(history.older("").as_deref(), Some("one"));
-        assert_eq!(history.older(""), None);
-        assert_eq!(history.newer().as_deref(), Some("two"));
-        assert_eq!(history.newer().as_deref(), Some("three"));
-        assert_eq!(history.newer().as_deref(), Some("dra"));
-        assert_eq!(history.newer(), None);
-    }
 
     #[test]
     fn history_expansion_inserts_earlier_commands() {
@@ -154,15 +160,6 @@ mod tests {
             assert_eq!(history.expanded(plain), Ok(None), "{plain}");
         }
         assert_eq!(history.expanded("!zz"), Err("bash: !zz: event not found".to_owned()));
-    }
-
-    #[test]
-    fn the_search_starts_with_the_latest_command() {
-        let history = history();
-        assert_eq!(history.find("t", 0), Some("three"));
-        assert_eq!(history.find("t", 1), Some("two"));
-        assert_eq!(history.find("t", 2), None);
-        assert_eq!(history.find("", 0), None);
     }
 
     #[test]

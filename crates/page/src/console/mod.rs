@@ -1,0 +1,9 @@
+//! What keys, clicks and output mean in a console.
+
+pub mod history;
+pub mod keyboard;
+pub mod keymap;
+pub mod line;
+pub mod readline;
+pub mod text;
+pub mod xterm;

@@ -1,0 +1,144 @@
+// The pane in use gets the room, on a small laptop and on a phone.
+import type { Page } from '@playwright/test';
+import { button, expect, type Site, test, violations } from '../support/site';
+
+test.use({ viewport: { width: 1366, height: 650 } });
+
+/** How many of these lines are completely visible. */
+function visibleLines(page: Page, selector: string): Promise<number> {
+  return page.locator(selector).evaluateAll((lines) =>
+    lines.filter((line) => {
+      const { left, top, bottom } = line.getBoundingClientRect();
+      return [top + 2, bottom - 2].every((y) => line.contains(document.elementFromPoint(left + 30, y)));
+    }).length,
+  );
+}
+
+const consoleLines = (page: Page) => visibleLines(page, '.console-log .line, .console-line');
+const editorLines = (page: Page) => visibleLines(page, '.screen-rows > :not(:last-child)');
+const box = (page: Page, selector: string) => page.locator(selector).evaluate((it) => it.getBoundingClientRect().toJSON());
+
+async function checkRoom(site: Site, page: Page) {
+  await site.outputOf('seq 40');
+  await expect.poll(() => consoleLines(page)).toBeGreaterThanOrEqual(14);
+  const before = await box(page, '#pane-console');
+
+  await site.run('kubectl edit deployment coredns -n kube-system');
+  await expect(site.screen).toContainText('kind: Deployment');
+  await expect.poll(() => editorLines(page)).toBeGreaterThanOrEqual(24);
+
+  await page.keyboard.type(':q\n');
+  await expect.poll(() => box(page, '#pane-console')).toEqual(before);
+}
+
+test('beside a note, the console has 14 lines and an editor 24', async ({ site, page }) => {
+  await site.ready('notes/pods');
+  await checkRoom(site, page);
+
+  await site.run('seq 100 | less');
+  await expect.poll(() => editorLines(page)).toBeGreaterThanOrEqual(24);
+  await page.keyboard.type('q');
+  await expect(site.screen).toBeHidden();
+
+  await site.run('watch kubectl get pods');
+  await expect(site.screen).toContainText('READY');
+  await expect(page.locator('#pane-cluster')).toBeVisible();
+});
+
+test('in a lab, the console has 14 lines and an editor 24', async ({ site, page }) => {
+  await site.open('labs/first-pod');
+  await button(page, 'Start it').click();
+  await site.answers();
+  await checkRoom(site, page);
+  expect(await site.outputOf('k get namespace default -o name')).toEqual(['namespace/default']);
+});
+
+test('a click moves nothing, and typing folds the sidebar without wrapping the text again', async ({ site, page }) => {
+  await site.open('tour');
+  await expect(site.input).toBeEditable();
+  const atRest = await box(page, '#pane-console');
+  const text = await box(page, '#text-pane');
+  await site.input.click();
+  expect(await box(page, '#pane-console')).toEqual(atRest);
+
+  await site.answers();
+  const link = page.getByRole('link', { name: 'All notes' });
+  await expect(link).toBeHidden();
+  const inUse = await box(page, '#pane-console');
+  expect(inUse.width).toBeGreaterThan(atRest.width + 100);
+  expect((await box(page, '#text-pane')).width).toBeCloseTo(text.width, 0);
+  expect(await violations(page, '.notes-nav')).toEqual([]);
+
+  const panel = await site.inspect('kube-scheduler');
+  expect(await box(page, '#pane-console')).toEqual(inUse);
+  await panel.hover();
+  await expect.poll(async () => (await box(page, '#pane-console')).height).toBeLessThan(inUse.height);
+
+  await button(page, 'Contents').click();
+  await site.input.hover();
+  await site.answers();
+  await expect(link).toBeVisible();
+});
+
+test('a size that you chose stays, until you reset it', async ({ site, page }) => {
+  await site.ready();
+  const separator = page.getByRole('separator', { name: 'Height of the diagram' });
+  await separator.press('PageDown');
+  const { height } = await box(page, '#pane-console');
+
+  await page.reload();
+  await site.answers();
+  expect((await box(page, '#pane-console')).height).toBe(height);
+  await separator.press('Enter');
+  expect((await box(page, '#pane-console')).height).toBeGreaterThan(height);
+});
+
+for (const [path, width, height] of [['', 1366, 650], ['tour?layout=teach', 1280, 720], ['console', 390, 664]] as const) {
+  test(`a wide table is neither cut nor broken inside a value at /${path}`, async ({ site, page }) => {
+    await page.setViewportSize({ width, height });
+    await site.ready(path);
+    const [header] = await site.outputOf('kubectl get pods -o wide');
+    expect(header).toMatch(/^NAME {3,}READY {3}STATUS .* READINESS GATES$/);
+
+    const damaged = await site.log.locator('.table-cell').evaluateAll((cells) =>
+      cells.map((cell) => {
+        const { right, height: own } = cell.getBoundingClientRect();
+        const edge = cell.closest('.flow')?.getBoundingClientRect().right ?? 0;
+        return right > edge || own > 1.5 * Number.parseFloat(getComputedStyle(cell).lineHeight);
+      }),
+    );
+    expect(damaged).toEqual(Array.from({ length: 4 * 9 }, () => false));
+  });
+}
+
+test('a note prints whole', async ({ site, page }) => {
+  await site.ready('notes/backup-and-restore');
+  await page.emulateMedia({ media: 'print' });
+  await expect(site.log).toBeHidden();
+  const note = await box(page, '.note');
+  expect(note.left).toBe(0);
+  expect((await box(page, 'body')).bottom).toBeGreaterThanOrEqual(note.bottom);
+});
+
+test.describe('on a phone', () => {
+  test.use({ viewport: { width: 390, height: 664 }, hasTouch: true, isMobile: true });
+
+  for (const path of ['', 'console']) {
+    test(`the console of /${path} has the screen above an open keyboard`, async ({ site, page }) => {
+      await site.ready(path);
+      await page.setViewportSize({ width: 390, height: 360 });
+      await site.outputOf('seq 40');
+      await expect.poll(() => consoleLines(page)).toBeGreaterThanOrEqual(14);
+
+      await site.run('kubectl edit deployment web');
+      await expect.poll(() => editorLines(page)).toBeGreaterThanOrEqual(12);
+      await expect(button(page, 'Escape')).toBeInViewport();
+
+      await page.setViewportSize({ width: 390, height: 664 });
+      await expect.poll(() => editorLines(page)).toBeGreaterThanOrEqual(22);
+      await site.input.blur();
+      await site.screen.tap();
+      await expect(site.input).toBeFocused();
+    });
+  }
+});
