@@ -40,6 +40,7 @@ pub fn Body(html: String, class: &'static str) -> impl IntoView {
             body.set_inner_html(&html);
         }
         enliven(&body);
+        all(&body, "pre, code").iter().for_each(|code| dom::set(code, "translate", "no"));
         if let Some(run) = worlds::typical_block(&body).filter(|_| is_note()) {
             world.prefer(worlds::of_block(&run));
         }

@@ -76,10 +76,10 @@ pub fn ClusterPane() -> impl IntoView {
                 {router.embedded.then(|| view! { <NewCluster /><ShareButton /> })}
             </div>
             <div class="stage">
-                <div class="stage-picture" id="view-diagram" role="tabpanel" aria-labelledby="tab-view-diagram" hidden=live_flag(move || chosen.get() != ClusterView::Diagram)>
+                <div class="stage-picture" id="view-diagram" translate="no" role="tabpanel" aria-labelledby="tab-view-diagram" hidden=live_flag(move || chosen.get() != ClusterView::Diagram)>
                     {once_opened(Signal::derive(move || layout.shows(Pane::Cluster)), View::Diagram(shows(ClusterView::Diagram)))}
                 </div>
-                <div class="object-pane" id="view-objects" role="tabpanel" aria-labelledby="tab-view-objects" hidden=live_flag(move || chosen.get() != ClusterView::Objects)>
+                <div class="object-pane" id="view-objects" translate="no" role="tabpanel" aria-labelledby="tab-view-objects" hidden=live_flag(move || chosen.get() != ClusterView::Objects)>
                     {once_opened(shows(ClusterView::Objects), View::Objects(shows(ClusterView::Objects)))}
                 </div>
                 {piece(move || inside("view-etcd", shows(ClusterView::Raft), View::Etcd(shows(ClusterView::Raft), query, half)).into_any())}

@@ -63,7 +63,7 @@ for (let share = 0; share < SHARES; share += 1) {
     await site.ready();
     // A running cluster makes the browser paint the whole high window again and again.
     await button(page, 'Pause time').click();
-    const links = page.getByRole('navigation', { name: 'Notes' }).locator('a[href*="/notes/"]');
+    const links = (await site.sidebar()).locator('a[href*="/notes/"]');
     await expect(links).toHaveCount(notes.length);
     for (const [at, link] of (await links.all()).filter((_, at) => at % SHARES === share).entries()) {
       const title = (await link.textContent()) ?? '';

@@ -30,7 +30,7 @@ test('a press before the code has loaded is remembered', async ({ site, page }) 
 test('the anchors of the tour still work on the front page, and Back returns to your place', async ({ site, page }) => {
   await site.ready('#step-5');
   await expect(page.getByRole('heading', { name: 'Stop a worker' })).toBeInViewport();
-  await page.getByRole('navigation', { name: 'Notes' }).getByRole('link', { name: 'Pods', exact: true }).click();
+  await (await site.sidebar()).getByRole('link', { name: 'Pods', exact: true }).click();
   await expect(page.getByRole('heading', { level: 1, name: 'Pods' })).toBeInViewport();
   const heading = page.locator('.note h2').nth(2);
   await heading.scrollIntoViewIfNeeded();
@@ -50,7 +50,7 @@ test('a note opens its view and its cluster, but asks before it replaces your wo
   await expect(page.getByRole('tab', { name: 'etcd', selected: true })).toBeVisible();
   await site.answers();
   expect(await site.outputOf('etcdctl member list | wc -l')).toEqual(['3']);
-  await page.getByRole('navigation', { name: 'Notes' }).getByRole('link', { name: 'Deployments', exact: true }).click();
+  await (await site.sidebar()).getByRole('link', { name: 'Deployments', exact: true }).click();
   await expect(page.getByRole('tab', { name: 'Objects', selected: true })).toBeVisible();
   await expect(site.log).toContainText('member list');
   await button(page, 'Start it').click();

@@ -55,6 +55,15 @@ export class Site {
     return between.filter((line) => line !== '' && !notices.includes(line));
   }
 
+  /** The list beside the text, which is unfolded if typing has folded it. */
+  async sidebar(name = 'Notes'): Promise<Locator> {
+    const list = this.page.getByRole('navigation', { name });
+    await expect(list).toBeVisible();
+    const rail = list.getByRole('button', { name: 'Contents', expanded: false });
+    if (await rail.isVisible()) await rail.click();
+    return list;
+  }
+
   /** The button of a component on the diagram. */
   component(name: string): Locator {
     return this.page.getByRole('button', { name: new RegExp(`^${escaped(name)}(?![\\w-])`) });
