@@ -31,7 +31,13 @@ pub struct ScreenOutput {
 
 impl ScreenOutput {
     pub fn new(terminal: TerminalId) -> Self {
-        Self { terminal, is_on: RwSignal::new(false), document: RwSignal::new(None), turn: RwSignal::new(0), codes: StoredValue::new(String::new()) }
+        Self {
+            terminal,
+            is_on: RwSignal::new(false),
+            document: RwSignal::new(None),
+            turn: RwSignal::new(0),
+            codes: StoredValue::new(String::new()),
+        }
     }
 
     /// Removes the screen output from a text, and returns the rest.

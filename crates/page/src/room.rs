@@ -71,7 +71,9 @@ pub enum Event {
     Resized(Sizes),
     SidebarOpened,
     /// Another page has opened. `keeps_sidebar` if both pages have a sidebar.
-    Navigated { keeps_sidebar: bool },
+    Navigated {
+        keeps_sidebar: bool,
+    },
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

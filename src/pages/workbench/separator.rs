@@ -1,8 +1,12 @@
 //! A separator that can be moved with pointer and keyboard.
 
-use crate::base::{dom, layout::{HIGH, Layout}, reactive::{RwSignal, live_flag, live_text, on}};
-use page::room::{Event, SHARES};
+use crate::base::{
+    dom,
+    layout::{HIGH, Layout},
+    reactive::{RwSignal, live_flag, live_text, on},
+};
 use leptos::prelude::*;
+use page::room::{Event, SHARES};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, KeyboardEvent, PointerEvent};
 

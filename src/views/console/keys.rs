@@ -260,7 +260,9 @@ impl Keys {
     /// Lets readline change the line; `false` if it leaves the key to the browser.
     fn edit(self, change: &dyn Fn(&mut Readline, &mut Line) -> Outcome) -> bool {
         let mut line = self.line();
-        let Some(outcome) = self.readline.try_update_value(|readline| change(readline, &mut line)) else { return false };
+        let Some(outcome) = self.readline.try_update_value(|readline| change(readline, &mut line)) else {
+            return false;
+        };
         self.leaving.set(self.readline.with_value(Readline::is_after_escape));
         if outcome == Outcome::Default {
             return false;
@@ -309,8 +311,13 @@ impl Keys {
             area.set_rows(u32::try_from(line.text.split('\n').count()).unwrap_or(1));
         }
 
-        let no_match = if line.text.is_empty() { "Type part of an earlier command." } else { "No earlier command contains this text." };
-        let result = |readline: &Readline| readline.is_searching().then(|| readline.found().unwrap_or(no_match).to_owned());
+        let no_match = if line.text.is_empty() {
+            "Type part of an earlier command."
+        } else {
+            "No earlier command contains this text."
+        };
+        let result =
+            |readline: &Readline| readline.is_searching().then(|| readline.found().unwrap_or(no_match).to_owned());
         self.search_result.set(self.readline.with_value(result));
         self.candidates.set(Vec::new());
     }
@@ -326,7 +333,9 @@ impl Keys {
             let size = text.len() / 1024;
             Err(format!("kubarium: an input can have at most {limit} KiB; this one has {size} KiB and was ignored"))
         } else if is_command && !text.contains('\n') {
-            self.readline.with_value(|readline| readline.history.expanded(&text)).map(|expanded| expanded.unwrap_or(text))
+            self.readline
+                .with_value(|readline| readline.history.expanded(&text))
+                .map(|expanded| expanded.unwrap_or(text))
         } else {
             Ok(text)
         };
@@ -343,7 +352,8 @@ impl Keys {
 
     fn complete(self, id: u64, start: usize, mut candidates: Vec<Candidate>) {
         // The line may have changed in the meantime.
-        let request = self.requested.get_value().filter(|(requested, line, _)| *requested == id && *line == self.line());
+        let request =
+            self.requested.get_value().filter(|(requested, line, _)| *requested == id && *line == self.line());
         let Some((_, line, completion)) = request.filter(|_| !candidates.is_empty()) else { return };
         self.requested.set_value(None);
 

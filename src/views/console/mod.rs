@@ -27,11 +27,11 @@ pub use input::ID as PROMPT;
 pub use page::console::line as editing;
 
 use input::InputLine;
-use keys::Keys;
-use page::room;
 use key_row::KeyRow;
+use keys::Keys;
 use leptos::prelude::*;
 use log::Log;
+use page::room;
 use protocol::{ConsoleChunk, Frame, PromptState, TerminalId};
 use std::sync::Arc;
 use tabs::{TerminalTabs, each_terminal, log_id};

@@ -45,7 +45,7 @@ test('a shell in a container shows what is typed there', async ({ site, page }) 
 test('a page that is opened first begins the cluster it is about, and offers it to who has another', async ({ site, page }) => {
   await site.ready('notes/quorum-and-raft');
   expect(await site.outputOf('etcdctl member list | wc -l')).toEqual(['3']);
-  await page.getByRole('link', { name: 'Tour', exact: true }).first().click();
+  await (await site.sidebar()).getByRole('link', { name: 'Tour', exact: true }).first().click();
   const block = page.locator('.run').first();
   await expect(block.getByRole('status')).toContainText('These commands need a Kubernetes cluster.');
   await block.getByRole('button', { name: 'Begin a Kubernetes cluster' }).click();

@@ -87,7 +87,7 @@ async function solveEach(site: Site, page: Page, kubernetes: boolean, { first, o
       await one();
     });
   }
-  await page.getByRole('link', { name: 'All labs' }).click();
+  await (await site.sidebar('Labs')).getByRole('link', { name: 'All labs' }).click();
   await expect(page.getByText(new RegExp(`^${labs.length} of \\d+ solved$`))).toBeVisible();
 }
 

@@ -8,6 +8,7 @@ test('a track continues where you were, and a wrong answer comes back', async ({
   await page.addInitScript(() => localStorage.setItem('kubarium.progress', 'kubarium-progress 1\nsolved first-steps\n'));
   await site.ready();
   await door(page, 'Learn').click();
+  await expect(page.getByRole('link', { name: 'Take the tour' })).toBeVisible();
   await page.locator('.tiles').getByRole('link', { name: 'etcd', exact: true }).click();
   await expect(page.getByText(/^1 of \d+ steps done$/)).toBeVisible();
   expect(await violations(page, '.note')).toEqual([]);

@@ -28,7 +28,10 @@ pub enum Chord<'a> {
     /// Alt and an ASCII character.
     Meta(char),
     /// Option and a key that types a rare symbol, such as `∫` for `b`. It may stand for [`Self::Meta`].
-    Symbol { symbol: char, key: char },
+    Symbol {
+        symbol: char,
+        key: char,
+    },
     /// A key without a character.
     Named(&'a str),
     /// Ctrl-Shift-C.
@@ -52,7 +55,9 @@ impl KeyEvent {
             return match self.key.as_str() {
                 // Option-N is a dead key even while Ctrl is down.
                 "Dead" if self.ctrl && self.is_apple => self.us_key().map_or(Chord::Foreign, Chord::Control),
-                "Dead" | "Process" | "Unidentified" | "Shift" | "Control" | "Alt" | "AltGraph" | "Meta" => Chord::Foreign,
+                "Dead" | "Process" | "Unidentified" | "Shift" | "Control" | "Alt" | "AltGraph" | "Meta" => {
+                    Chord::Foreign
+                }
                 "Insert" if self.ctrl || self.shift => Chord::Foreign,
                 name => Chord::Named(name),
             };
@@ -85,7 +90,8 @@ impl KeyEvent {
 
     /// Whether the browser pastes for this key.
     pub fn is_paste(&self) -> bool {
-        (self.ctrl || self.command) && matches!(self.shortcut_key(), Some('v' | 'V')) || self.shift && self.key == "Insert"
+        (self.ctrl || self.command) && matches!(self.shortcut_key(), Some('v' | 'V'))
+            || self.shift && self.key == "Insert"
     }
 
     fn character(&self) -> Option<char> {

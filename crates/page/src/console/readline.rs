@@ -46,8 +46,13 @@ enum Previous {
     Prefix,
     CharacterSearch,
     Kill,
-    Yank { start: usize },
-    YankLastArg { start: usize, lines_back: usize },
+    Yank {
+        start: usize,
+    },
+    YankLastArg {
+        start: usize,
+        lines_back: usize,
+    },
     OperateAndGetNext,
 }
 
@@ -101,7 +106,7 @@ impl Readline {
 
         let Some(command) = command else {
             self.previous = Previous::Other;
-self.is_after_escape = false;
+            self.is_after_escape = false;
             return Outcome::Default;
         };
         self.run(command, line)
@@ -292,7 +297,7 @@ self.is_after_escape = false;
     fn catch_up(&mut self, line: &Line) {
         if !self.is_searching() && *line != self.last_seen {
             self.previous = Previous::Other;
-self.is_after_escape = false;
+            self.is_after_escape = false;
             // Each typed character would be a step otherwise.
             let continues_typing = self.is_typing && self.last_seen.cursor < line.cursor;
             let is_changed = self.last_seen.text != line.text;

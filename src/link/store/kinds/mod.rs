@@ -57,6 +57,8 @@ kinds! {
     LabDrafts: "kubarium.draft", "drafts of labs";
     /// See [`edits`].
     Edits: "kubarium.edits", "unsaved files";
+    /// See `room::Sizes`.
+    Panes: "kubarium.panes", "settings";
     /// The selected filters of `/labs`, one on each line.
     Filters: "kubarium.labs", "settings";
     /// `light` or `dark`.
@@ -79,14 +81,16 @@ impl Kind {
             Self::Incidents | Self::IncidentResults => Ok(texts::union(ours, theirs, "\n") + "\n"),
             Self::Exams => exams::merge(ours, theirs),
             Self::LabExam | Self::LabDrafts | Self::Edits => Ok(texts::merge(ours, theirs)),
-            Self::Filters | Self::Theme | Self::Tips => Ok(if ours.is_empty() { theirs } else { ours }.to_owned()),
+            Self::Panes | Self::Filters | Self::Theme | Self::Tips => {
+                Ok(if ours.is_empty() { theirs } else { ours }.to_owned())
+            }
         }
     }
 
     /// Whether the page asks before it closes with this text unwritten.
     pub(super) fn is_work(self, text: &str) -> bool {
         match self {
-            Self::Filters | Self::Theme | Self::Tips => false,
+            Self::Panes | Self::Filters | Self::Theme | Self::Tips => false,
             // Merely opening a note also changes this record.
             Self::Learning => learning::has_results(text),
             _ => true,

@@ -4,6 +4,7 @@ mod layout;
 
 use crate::base::{
     component::{Family, title},
+    dom,
     layout::{Layout, Pane},
     parts::{View, late},
     reactive::{RwSignal, each, live_view, on},
@@ -24,7 +25,7 @@ pub fn WaterfallPane() -> impl IntoView {
     let close = move || {
         world.followed.set(Followed::Nothing);
         world.highlighted.set(Vec::new());
-        crate::base::dom::focus("console-input");
+        dom::focus("console-input");
     };
     let key = move |event: KeyboardEvent| {
         if event.key() == "Escape" {
@@ -43,7 +44,11 @@ pub fn WaterfallPane() -> impl IntoView {
         let label = format!("Trace of {command}");
         layout.report(page::room::Event::TraceOpened);
         // The view covers the button that was pressed.
-        crate::base::dom::after(0, || crate::base::dom::focus("back-to-output"));
+        dom::after(0, || {
+            dom::focus("back-to-output");
+            // On the front page, the console may have grown beyond the window.
+            dom::document().and_then(|page| page.get_element_by_id(Pane::Console.id())).inspect(dom::keep_in_sight);
+        });
         view! {
             <section class="waterfall" aria-label=label on:keydown=on(key)>
                 <div class="waterfall-head">
