@@ -71,7 +71,7 @@ test.describe('under a path', () => {
 
   test('the site works where it is put', async ({ site, page }) => {
     await site.ready();
-    await page.getByRole('link', { name: 'Tour', exact: true }).click();
+    await (await site.sidebar()).getByRole('link', { name: 'Tour', exact: true }).click();
     await expect(page).toHaveURL(`${elsewhere}tour`);
     await page.reload();
     await site.answers();

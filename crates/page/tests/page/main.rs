@@ -1,0 +1,5 @@
+//! Tests of the core.
+
+mod console;
+mod readline;
+mod room;
