@@ -152,3 +152,9 @@ pub fn random_seed() -> u64 {
     // Below 2^53, where every integer is exact in a float.
     (js_sys::Math::random() * 9_007_199_254_740_991.0) as u64
 }
+
+/// The days since 1970 in the learner's time zone.
+pub fn today() -> u32 {
+    let now = js_sys::Date::new_0();
+    ((now.get_time() - now.get_timezone_offset() * 60_000.0) / 86_400_000.0) as u32
+}

@@ -8,6 +8,7 @@ pub mod layout;
 pub mod paint;
 pub mod parts;
 pub mod reactive;
-pub mod route;
 pub mod router;
 pub mod screen_output;
+
+pub use page::route;

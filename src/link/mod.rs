@@ -5,7 +5,8 @@ pub mod catalog;
 pub mod embed;
 pub mod opening;
 pub mod progress;
-pub mod session;
 pub mod store;
 pub mod theme;
 pub mod world_link;
+
+pub use page::session;

@@ -2,7 +2,7 @@
 
 use crate::link::session::{self, Course};
 use crate::link::store::kinds::{labs, learning};
-use crate::link::store::{self, Draft, Entry, Kind, Origin, backup};
+use crate::link::store::{self, Draft, Kind, Origin, backup};
 use crate::link::world_link::WorldLink;
 use lesson::MAX_FILE_BYTES;
 use protocol::Session;
@@ -123,7 +123,7 @@ impl Chosen {
                 remark += " The lab is on the page Write a lab.";
             }
             Sort::Session(session) => {
-                let entry = Entry::new(None, session::name(&session), Origin::Opened).touched();
+                let entry = store::get().new_entry(session::name(&session), Origin::Opened);
                 import.add_session(&Draft::of(entry, Course::of(*session), None)).await;
                 remark += " Sessions are listed in Your clusters.";
             }

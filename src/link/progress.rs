@@ -54,7 +54,7 @@ impl Progress {
 
     /// Formats the progress as a file: the labs, and then the tracks and quizzes.
     pub fn to_text(self) -> String {
-        self.labs.with(|labs| labs::write(labs)) + &Record::read().to_text()
+        self.labs.with(|labs| labs::write(labs)) + &Record::read(store::get()).to_text()
     }
 }
 

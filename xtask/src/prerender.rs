@@ -16,7 +16,7 @@ use static_server::EMBED;
 use crate::postbuild::{read, write};
 use crate::site;
 
-/// The page below [`EMBED`] that shows any page, depending on its address (`src/base/route.rs`).
+/// The page below [`EMBED`] that shows any page, depending on its address (`crates/page/src/route.rs`).
 const FRAME: &str = "embed.htm";
 
 /// A route as a file.

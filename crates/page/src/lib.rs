@@ -4,5 +4,9 @@
 
 #![forbid(unsafe_code)]
 
+pub mod cluster;
 pub mod console;
 pub mod room;
+pub mod route;
+pub mod session;
+pub mod store;

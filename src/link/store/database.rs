@@ -1,7 +1,6 @@
 //! The real browser: IndexedDB, beside the values of [`local`].
 
-use super::tables::{Table, Transaction, Trouble};
-use super::{Browser, local};
+use super::{Browser, Table, Transaction, Trouble, local};
 use idb::{
     DatabaseEvent, Factory, KeyRange, ObjectStore, ObjectStoreParams, Query, TransactionMode, TransactionResult,
 };
@@ -36,12 +35,24 @@ impl Browser for Web {
         local::keys(prefix)
     }
 
-    fn new_id(&self) -> String {
-        super::draft::new_id()
+    fn get_for_tab(&self, key: &str) -> Option<String> {
+        local::read_for_tab(key)
+    }
+
+    fn set_for_tab(&self, key: &str, value: Option<&str>) {
+        local::set_for_tab(key, value);
+    }
+
+    fn now(&self) -> u64 {
+        js_sys::Date::now() as u64
+    }
+
+    fn random(&self) -> u64 {
+        crate::base::dom::random_seed()
     }
 
     async fn begin(&self, writes: bool) -> Result<impl Transaction, Trouble> {
-        let mut opening = factory()?.open(NAME, Some(VERSION))?;
+        let mut opening = factory()?.open(NAME, Some(VERSION)).map_err(refused)?;
         opening.on_upgrade_needed(|event| {
             for name in STORES {
                 // This fails for a store that exists. Without one, every transaction fails.
@@ -49,12 +60,12 @@ impl Browser for Web {
                     event.database().and_then(|database| database.create_object_store(name, ObjectStoreParams::new()));
             }
         });
-        let database = opening.await?;
+        let database = opening.await.map_err(refused)?;
         let mode = if writes { TransactionMode::ReadWrite } else { TransactionMode::ReadOnly };
         let transaction = database.transaction(&STORES, mode);
         // It closes after the transaction, so it never blocks the upgrade of a later release.
         database.close();
-        Ok(Open(Some(transaction?)))
+        Ok(Open(Some(transaction.map_err(refused)?)))
     }
 
     async fn make_room(&self) {
@@ -71,13 +82,11 @@ impl Browser for Web {
 }
 
 fn factory() -> Result<Factory, Trouble> {
-    if local::is_lasting() { Ok(Factory::new()?) } else { Err(Trouble::Refused) }
+    if local::is_lasting() { Factory::new().map_err(refused) } else { Err(Trouble::Refused) }
 }
 
-impl From<idb::Error> for Trouble {
-    fn from(_: idb::Error) -> Self {
-        Self::Refused
-    }
+fn refused(_: idb::Error) -> Trouble {
+    Trouble::Refused
 }
 
 /// A transaction until its commit.
@@ -85,12 +94,12 @@ struct Open(Option<idb::Transaction>);
 
 impl Open {
     fn store(&self, table: Table) -> Result<ObjectStore, Trouble> {
-        Ok(self.0.as_ref().ok_or(Trouble::Refused)?.object_store(STORES[table as usize])?)
+        self.0.as_ref().ok_or(Trouble::Refused)?.object_store(STORES[table as usize]).map_err(refused)
     }
 }
 
 fn query([first, last]: [&str; 2]) -> Result<Query, Trouble> {
-    Ok(KeyRange::bound(&first.into(), &last.into(), None, None)?.into())
+    Ok(KeyRange::bound(&first.into(), &last.into(), None, None).map_err(refused)?.into())
 }
 
 impl Transaction for Open {
@@ -98,20 +107,28 @@ impl Transaction for Open {
         // Release 08b8b677 has stored the files of sessions as strings.
         let bytes =
             |value: JsValue| value.as_string().map_or_else(|| Uint8Array::from(value).to_vec(), String::into_bytes);
-        Ok(self.store(table)?.get_all(range.map(query).transpose()?, None)?.await?.into_iter().map(bytes).collect())
+        Ok(self
+            .store(table)?
+            .get_all(range.map(query).transpose()?, None)
+            .map_err(refused)?
+            .await
+            .map_err(refused)?
+            .into_iter()
+            .map(bytes)
+            .collect())
     }
 
     async fn put(&self, table: Table, key: &str, value: &[u8]) -> Result<(), Trouble> {
-        self.store(table)?.put(&Uint8Array::from(value), Some(&key.into()))?.await?;
+        self.store(table)?.put(&Uint8Array::from(value), Some(&key.into())).map_err(refused)?.await.map_err(refused)?;
         Ok(())
     }
 
     async fn delete(&self, table: Table, range: [&str; 2]) -> Result<(), Trouble> {
-        Ok(self.store(table)?.delete(query(range)?)?.await?)
+        self.store(table)?.delete(query(range)?).map_err(refused)?.await.map_err(refused)
     }
 
     async fn commit(mut self) -> Result<(), Trouble> {
-        let result = self.0.take().ok_or(Trouble::Refused)?.await?;
+        let result = self.0.take().ok_or(Trouble::Refused)?.await.map_err(refused)?;
         (result == TransactionResult::Committed).then_some(()).ok_or(Trouble::Refused)
     }
 }

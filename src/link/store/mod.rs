@@ -1,61 +1,14 @@
-//! Everything that a learner makes: sessions, and the small records in [`kinds`]. No other module touches the browser's
-//! storage, so the export is always complete (docs/internals/store.md).
-//!
-//! [`Store`] only knows a [`Browser`], so its tests run natively. Its `async` functions belong into a part of the site.
+//! [`page::store`] in the real browser. No other module touches the browser's storage, so the export is always complete.
 
-pub mod backup;
 mod database;
-mod draft;
-pub mod heads;
-pub mod kinds;
 mod local;
 pub mod locks;
-mod merge;
-mod outbox;
-mod records;
-mod sessions;
-mod tables;
-#[cfg(test)]
-mod tests;
 
-pub use draft::{Draft, Entry, Origin, Written};
-pub use kinds::Kind;
 pub use local::{forget_with_the_page, is_lasting};
+pub use page::store::*;
 
 use crate::base::dom;
-use std::cell::RefCell;
-use tables::{Transaction, Trouble};
 use web_sys::Event;
-
-/// What the tabs of a browser share: values that a page can also write while it closes, and a database.
-pub trait Browser {
-    fn get(&self, key: &str) -> Option<String>;
-    /// Returns whether the value is stored.
-    fn set(&self, key: &str, value: &str) -> bool;
-    fn remove(&self, key: &str);
-    /// The keys that begin with a prefix.
-    fn keys(&self, prefix: &str) -> Vec<String>;
-    /// A word that no tab has used before.
-    fn new_id(&self) -> String;
-    async fn begin(&self, writes: bool) -> Result<impl Transaction, Trouble>;
-    /// Deletes caches.
-    async fn make_room(&self);
-    /// Asks not to delete the data when the disk gets full.
-    fn persist(&self);
-}
-
-/// The store as one page sees it: what the browser has, and what the page could not write yet.
-pub struct Store<B> {
-    browser: B,
-    outbox: RefCell<Vec<outbox::Posted>>,
-    unwritten: RefCell<Vec<records::Unwritten>>,
-}
-
-impl<B: Browser> Store<B> {
-    fn new(browser: B) -> Self {
-        Self { browser, outbox: RefCell::default(), unwritten: RefCell::default() }
-    }
-}
 
 /// The store of this page.
 pub fn get() -> &'static Store<database::Web> {

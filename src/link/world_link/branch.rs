@@ -18,8 +18,8 @@ impl Inner {
         let (course, entry) = (self.keeper.record.course(), &self.keeper.entry);
         let has_it = |aside: &Draft| aside.entry.id != entry.id && aside.continues(course.digest());
         if self.keeper.is_touched() && !self.aside.as_ref().is_some_and(has_it) {
-            let copy = Entry::new(None, format!("{} ({suffix})", entry.name), entry.origin);
-            store::get().post(self.aside.insert(Draft::of(copy.touched(), course, None)).clone());
+            let copy = store::get().new_entry(format!("{} ({suffix})", entry.name), entry.origin);
+            store::get().post(self.aside.insert(Draft::of(copy, course, None)).clone());
         }
     }
 }

@@ -3,7 +3,7 @@
 use crate::base::dom::random_seed;
 use crate::link::{
     session::{self, Record},
-    store::{Draft, Entry, Origin, heads, locks::Claim},
+    store::{self, Browser, Draft, Entry, Origin, heads, locks::Claim},
 };
 use protocol::{Digest, Frame, Input, Session, Setup, TerminalId};
 
@@ -48,12 +48,12 @@ impl Keeper {
     /// A session that is not in the store yet.
     pub fn unstored(session: Session, origin: Origin) -> Self {
         let standing = if origin == Origin::Opened { Standing::OnTrial } else { Standing::Current };
-        Self::new(Entry::new(None, session::name(&session), origin), session, standing)
+        Self::new(store::get().new_entry(session::name(&session), origin), session, standing)
     }
 
     /// The session of the head under this key, or else a new one with the world `first`.
     pub fn of_head(key: &str, first: Setup) -> Self {
-        match heads::read(key) {
+        match heads::read(store::get(), key) {
             Some((entry, head)) => Self::new(entry, head, Standing::Awaited),
             None => Self::unstored(Session::fresh(random_seed(), first), Origin::Own),
         }
@@ -103,7 +103,7 @@ impl Keeper {
     /// What to write for it.
     pub fn draft(&self) -> Option<Draft> {
         let is_worth = self.standing == Standing::Current && self.is_worth_storing();
-        is_worth.then(|| Draft::of(self.entry.touched(), self.record.course(), self.base))
+        is_worth.then(|| Draft::of(self.entry.touched(store::get().browser().now()), self.record.course(), self.base))
     }
 
     /// Whether it is the world `first`, which a page has chosen, and has never had an input.
@@ -116,10 +116,10 @@ impl Keeper {
     pub fn write_head(&self, first: Setup) {
         match self.standing {
             Standing::OnTrial => {}
-            _ if self.is_default(first) => heads::write(None),
+            _ if self.is_default(first) => heads::write(store::get(), None),
             _ => {
                 let inputs = self.entry.inputs.max(self.record.session().log.len() as u32);
-                heads::write(Some((&Entry { inputs, ..self.entry.clone() }, self.record.session())));
+                heads::write(store::get(), Some((&Entry { inputs, ..self.entry.clone() }, self.record.session())));
             }
         }
     }

@@ -29,6 +29,7 @@ use inside::InsideSignals;
 use keeper::Keeper;
 pub use kubernetes::Known;
 use leptos::prelude::*;
+pub use page::cluster::{CheckState, Phase, Stage};
 use protocol::{
     Candidate, ClockControl, CommandView, Details, Fault, Flow, Frame, Input, MemberView, Nodes, Part, PromptView,
     Setup, TerminalId, ToWorld, Verdict, Waterfall,
@@ -42,31 +43,6 @@ pub use story::{REPLAY_PARAMETER, Scene, Shot};
 use terminals::Terminals;
 pub use time::{clock_text, duration, seconds_text};
 pub use worker::{Report, WorldWorker};
-
-/// The state of the world.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Phase {
-    /// The worker has not been requested yet, because the page paints first.
-    Waiting,
-    /// The worker's code is loading.
-    Loading,
-    /// A stored session is being replayed; the progress in percent.
-    Replaying(u64),
-    Ready,
-    /// The worker died or did not load. Contains the reason for the learner.
-    Failed {
-        reason: String,
-        during: Stage,
-    },
-}
-
-/// What the worker was doing when it died.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Stage {
-    Loading,
-    Replaying,
-    Running,
-}
 
 /// A notice about the session, shown until it is dismissed.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -100,14 +76,6 @@ pub enum Followed {
     Found(Waterfall),
     /// The trace no longer contains the command.
     Forgotten,
-}
-
-/// The result of checking a lab's goal.
-#[derive(Clone, Debug, PartialEq)]
-pub enum CheckState {
-    Nothing,
-    Asked,
-    Found(Verdict),
 }
 
 /// The response to a completion request.
@@ -208,7 +176,7 @@ pub struct WorldLink {
 impl WorldLink {
     /// Restores the stored session, or starts one with the world `first`. [`Self::load`] starts the worker.
     pub fn new(router: Router, first: Setup) -> Self {
-        let notice = heads::move_in().map(|damaged| Notice {
+        let notice = heads::move_in(store::get()).map(|damaged| Notice {
             text: format!("The stored session could not be read: {}. It is kept in Your clusters.", damaged.reason),
             offer: Some(Offer::File(damaged.text)),
         });

@@ -130,7 +130,7 @@ fn start(router: Router, world: WorldLink, lab: &Foreign, fragment: String) {
         Foreign::Steps(lab) => (&lab.title, lab.world.clone().filter(|_| world.session().lab != lab.world)),
     };
     if let Some(setup) = new {
-        world.start_lab(setup, Entry::new(Some(format!("lab/{FOREIGN}")), title.clone(), Origin::Lab));
+        world.start_lab(setup, Entry::new(format!("lab/{FOREIGN}"), title.clone(), Origin::Lab));
     }
     if is_first {
         world.load();

@@ -1,8 +1,10 @@
 //! The page between rounds: a way into each tool, and the map of the commands that you know.
 
 use super::screen::Screen;
+use crate::base::dom::today;
 use crate::base::paint::{Node, el};
-use crate::link::store::kinds::{drills::Record, learning::today};
+use crate::link::store;
+use crate::link::store::kinds::drills::Record;
 use lesson::drill::{Deck, Drill, Drills, TOOLS};
 use lesson::site::DRILLS;
 
@@ -12,7 +14,7 @@ const STATES: [(&str, &str); 4] =
 
 /// The whole page. `unknown` has the names in the address, if no drill has them.
 pub fn page(screen: &Screen, drills: &Drills, unknown: &str) -> Vec<Node> {
-    let map = Map { screen, drills, record: Record::read(), today: today() };
+    let map = Map { screen, drills, record: Record::read(store::get()), today: today() };
     let mut page = vec![
         el("div", "drill-top").kid(el("h1", "").text(DRILLS.title)).kid(streak()),
         el("p", "summary").text(DRILLS.summary),
@@ -39,7 +41,7 @@ pub fn page(screen: &Screen, drills: &Drills, unknown: &str) -> Vec<Node> {
 
 /// The last seven days, and how many in a row had a drill.
 pub fn streak() -> Node {
-    let (record, today) = (Record::read(), today());
+    let (record, today) = (Record::read(store::get()), today());
     let words = match record.streak(today) {
         0 => return el("p", ""),
         1 => "Day 1 of your streak".to_owned(),

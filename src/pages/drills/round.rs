@@ -2,9 +2,11 @@
 
 use super::screen::{Action, Screen};
 use super::{prompt, view, world::World};
+use crate::base::dom::today;
 use crate::base::{dom, paint};
 use crate::link::embed::{self, Event};
-use crate::link::store::kinds::{drills::Record, learning::today};
+use crate::link::store;
+use crate::link::store::kinds::drills::Record;
 use crate::views::console::editing::Line;
 use lesson::drill::{Deck, Drill, Drills, Judgment, Question};
 use protocol::trial::Outcome;
@@ -69,14 +71,14 @@ impl<'a> Turn<'a> {
         let id = &self.drill.id;
         self.grade.get_or_insert_with(|| Grade {
             is_known,
-            days: Record::change(|record| record.answer(id, is_known, today())),
+            days: Record::change(store::get(), |record| record.answer(id, is_known, today())),
         });
     }
 }
 
 /// Plays rounds of drills from the pool, until the learner leaves.
 pub async fn play(screen: &Screen, drills: &Drills, pool: &[Entry<'_>]) -> Result<(), String> {
-    let (mut entries, mut previous) = (choose(pool, &Record::read(), today(), dom::random_seed()), None);
+    let (mut entries, mut previous) = (choose(pool, &Record::read(store::get()), today(), dom::random_seed()), None);
     loop {
         let mut turns: Vec<Turn<'_>> = entries.into_iter().map(Turn::new).collect();
         for at in 0..turns.len() {
@@ -96,7 +98,7 @@ pub async fn play(screen: &Screen, drills: &Drills, pool: &[Entry<'_>]) -> Resul
         }
         entries = loop {
             match screen.actions.next().await? {
-                Action::Start => break choose(pool, &Record::read(), today(), dom::random_seed()),
+                Action::Start => break choose(pool, &Record::read(store::get()), today(), dom::random_seed()),
                 Action::RepeatMissed => {
                     break turns.iter().filter(|turn| !turn.is_known()).map(|turn| (turn.deck, turn.drill)).collect();
                 }

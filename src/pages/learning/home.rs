@@ -4,12 +4,14 @@ use super::{
     Page, add, count,
     steps::{Way, outlines},
 };
+use crate::base::dom::today;
 use crate::base::{dom, paint::el};
-use crate::link::store::kinds::learning::{Record, today};
+use crate::link::store;
+use crate::link::store::kinds::learning::Record;
 
 pub(super) async fn build(page: &Page) -> Option<()> {
     let place = dom::query(&page.body, ".resume-place").filter(|_| super::has_begun(page.progress))?;
-    let (tracks, record) = (outlines(page).await.unwrap_or_default(), Record::read());
+    let (tracks, record) = (outlines(page).await.unwrap_or_default(), Record::read(store::get()));
     let is_solved = |path: &str| {
         page.progress
             .labs

@@ -2,11 +2,13 @@
 //! a collapsed answer, which are converted to a form.
 
 use super::add;
+use crate::base::dom::today;
 use crate::base::{
     dom::{self, all},
     paint::el,
 };
-use crate::link::store::kinds::learning::{Record, today};
+use crate::link::store;
+use crate::link::store::kinds::learning::Record;
 use fnv1a::Fnv32;
 use std::cell::Cell;
 use wasm_bindgen::JsCast;
@@ -102,7 +104,7 @@ pub fn build(section: &Element, note: Option<&str>) -> Option<()> {
 /// Records an answer, and says when the question comes back.
 fn schedule(section: &Element, note: &str, id: u32, is_right: bool) {
     let mut days = None;
-    Record::change(|record| days = record.answer(note, id, is_right, today()));
+    Record::change(store::get(), |record| days = record.answer(note, id, is_right, today()));
     let Some(days) = days else { return };
     let when = if days == 1 { "tomorrow".to_owned() } else { format!("in {days} days") };
     add(section, "p", "quiz-hint comes-back", &format!("This question comes back in your review {when}."));
@@ -112,7 +114,7 @@ fn schedule(section: &Element, note: &str, id: u32, is_right: bool) {
 fn finish_note(section: &Element, note: &str) -> Option<()> {
     let page = section.closest(".note").ok()?.filter(|page| dom::query(page, ".note-footer").is_some())?;
     if all(&page, ".quiz .verdict.right").len() == all(&page, ".quiz").len() {
-        Record::change(|record| record.finish(&format!("notes/{note}")));
+        Record::change(store::get(), |record| record.finish(&format!("notes/{note}")));
     }
     Some(())
 }

@@ -1,8 +1,10 @@
 //! `/review`: asks the questions that are due again. They are taken from the pages of their notes.
 
 use super::{Page, add, count, quiz};
+use crate::base::dom::today;
 use crate::base::{dom, fetch, paint::el};
-use crate::link::store::kinds::learning::{Record, today};
+use crate::link::store;
+use crate::link::store::kinds::learning::Record;
 
 /// The most questions at a time, so that a long break does not end in a wall of them.
 const QUESTIONS_MAX: usize = 10;
@@ -19,7 +21,7 @@ pub(super) fn state(record: &Record) -> String {
 }
 
 pub(super) async fn build(page: &Page) -> Option<()> {
-    let (place, record) = (dom::query(&page.body, ".learning")?, Record::read());
+    let (place, record) = (dom::query(&page.body, ".learning")?, Record::read(store::get()));
     let said = el("p", "").add_to(&place)?;
     for card in record.due(today()).take(QUESTIONS_MAX) {
         let note = el("div", "").build()?;
@@ -33,7 +35,7 @@ pub(super) async fn build(page: &Page) -> Option<()> {
         }
         let Some(section) = dom::all(&note, ".quiz").into_iter().find(|it| quiz::id(it) == card.question) else {
             // A new release has reworded or removed the question.
-            Record::change(|record| record.cards.retain(|other| other != card));
+            Record::change(store::get(), |record| record.cards.retain(|other| other != card));
             continue;
         };
         place.append_child(&section).ok()?;
@@ -41,7 +43,7 @@ pub(super) async fn build(page: &Page) -> Option<()> {
         let source = add(&place, "p", "quiz-source", "From the note ")?;
         page.link(&source, "", &format!("notes/{}", card.note), &dom::query(&note, "h1")?.text_content()?)?;
     }
-    let record = Record::read();
+    let record = Record::read(store::get());
     said.set_text_content(Some(&state(&record)));
     if record.due(today()).count() > QUESTIONS_MAX {
         add(&place, "p", "", "When you have answered these, open this page again for more.")?;

@@ -2,6 +2,7 @@
 
 use super::{Page, add};
 use crate::base::{dom, fetch, paint::el};
+use crate::link::store;
 use crate::link::{progress::Trail, store::kinds::learning::Record};
 use lesson::track::{Outline, Step, read_outlines};
 use web_sys::{Element, Event};
@@ -80,7 +81,7 @@ impl<'a> Way<'a> {
 fn on_follow(link: &Element, change: impl Fn(&mut Record) + Clone + 'static) {
     for name in ["click", "auxclick"] {
         let change = change.clone();
-        dom::listen(link, name, move |_: Event| Record::change(&change));
+        dom::listen(link, name, move |_: Event| Record::change(store::get(), &change));
     }
 }
 
@@ -88,8 +89,8 @@ fn on_follow(link: &Element, change: impl Fn(&mut Record) + Clone + 'static) {
 pub(super) async fn build(page: &Page) -> Option<()> {
     let (place, path) = (dom::query(&page.body, ".note-footer, .step-place")?, page.route.path());
     let title = dom::query(&page.body.closest(".note").ok()??, "h1")?.text_content()?;
-    Record::change(|record| record.last = Some((path.clone(), title)));
-    let (tracks, record) = (outlines(page).await?, Record::read());
+    Record::change(store::get(), |record| record.last = Some((path.clone(), title)));
+    let (tracks, record) = (outlines(page).await?, Record::read(store::get()));
     let followed = tracks.iter().find(|track| track.slug == record.track);
     let mut way = followed.map(|track| Way::new(track, &record, page));
     page.progress.trail.set(way.as_ref().map(Way::trail));

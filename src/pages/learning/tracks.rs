@@ -5,12 +5,13 @@ use super::{
     steps::{Way, outlines},
 };
 use crate::base::dom::{self, all};
+use crate::link::store;
 use crate::link::store::kinds::learning::Record;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, Event};
 
 pub(super) async fn build_list(page: &Page) -> Option<()> {
-    let (tracks, record) = (outlines(page).await?, Record::read());
+    let (tracks, record) = (outlines(page).await?, Record::read(store::get()));
     for track in &tracks {
         let item = dom::query(&page.body, &format!("[data-track='{}']", track.slug))?;
         if track.slug == record.track {
@@ -33,10 +34,10 @@ pub(super) async fn build_track(page: &Page, slug: &str) -> Option<()> {
         if target
             .is_some_and(|target| matches!(target.closest("[data-step] a, .track-state.neighbours a"), Ok(Some(_))))
         {
-            Record::change(|record| record.track.clone_from(&track));
+            Record::change(store::get(), |record| record.track.clone_from(&track));
         }
     });
-    let (tracks, record) = (outlines(page).await?, Record::read());
+    let (tracks, record) = (outlines(page).await?, Record::read(store::get()));
     let way = Way::new(tracks.iter().find(|track| track.slug == slug)?, &record, page);
     let current = way.current(&record);
     for ((item, step), is_done) in all(&page.body, "[data-step]").iter().zip(&way.track.steps).zip(&way.done) {

@@ -114,8 +114,8 @@ pub fn LabControls() -> impl IntoView {
             progress.note(&lab.name, false);
             let title = catalog.lab_title(&lab.name).unwrap_or_else(|| lab.name.clone());
             let entry = match sitting {
-                Some(sitting) => Entry::new(Some(sitting.id()), title, Origin::Exam),
-                None => Entry::new(Some(format!("lab/{}", lab.name)), title, Origin::Lab),
+                Some(sitting) => Entry::new(sitting.id(), title, Origin::Exam),
+                None => Entry::new(format!("lab/{}", lab.name), title, Origin::Lab),
             };
             world.start_lab(lab, entry);
             type_on_after_click();

@@ -3,3 +3,4 @@
 mod console;
 mod readline;
 mod room;
+mod worker;

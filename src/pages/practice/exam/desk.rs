@@ -150,8 +150,7 @@ impl Desk {
         }
         if let Some((sheet, task)) = exam.sheets.get(at).and_then(|sheet| Some((sheet, pool.task(&sheet.task)?))) {
             let title = format!("Mock {} exam, task {}", exam.name, at + 1);
-            self.world
-                .start_lab(pool.world(task, sheet.seed, name.clone()), Entry::new(Some(name), title, Origin::Exam));
+            self.world.start_lab(pool.world(task, sheet.seed, name.clone()), Entry::new(name, title, Origin::Exam));
         }
     }
 }

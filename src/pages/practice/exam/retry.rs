@@ -24,8 +24,7 @@ pub fn button(desk: Desk, pool: &Arc<Pool>, task: &Task, before: u64) -> AnyView
     let begin = move |_| {
         let seed = task.fresh_seed(dom::random_seed(), Some(before));
         let name = format!("{SESSIONS}{}/{seed}", task.slug);
-        desk.world
-            .start_lab(pool.world(&task, seed, name.clone()), Entry::new(Some(name), task.title.clone(), Origin::Exam));
+        desk.world.start_lab(pool.world(&task, seed, name.clone()), Entry::new(name, task.title.clone(), Origin::Exam));
     };
     view! { <button type="button" class="button small" on:click=on(begin)>"Retry with new values"</button> }.into_any()
 }

@@ -131,7 +131,7 @@ fn controls(incident: StoredValue<Incident>, watch: Watch, has_given_up: RwSigna
         }
         let (ticket, lab) = incident.with_value(|incident| (incident.ticket.clone(), incident.world()));
         has_given_up.set(false);
-        world.start_lab(lab, Entry::new(Some(ticket.address()), format!("Incident {ticket}"), Origin::Lab));
+        world.start_lab(lab, Entry::new(ticket.address(), format!("Incident {ticket}"), Origin::Lab));
         type_on_after_click();
     };
     let layout: Layout = expect_context();

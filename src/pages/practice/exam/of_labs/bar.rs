@@ -7,6 +7,7 @@ use crate::base::{
     route::Route,
     router::Router,
 };
+use crate::link::store;
 use crate::link::{catalog::Catalog, world_link::WorldLink};
 use crate::pages::practice::{
     exam::{clock, now},
@@ -26,7 +27,7 @@ pub struct Sitting {
 impl Sitting {
     /// The sitting at a lab, if an exam is running and includes it.
     pub fn of(lab: &str) -> Option<Sitting> {
-        let exam = Exam::restore().filter(|exam| exam.left(now()).is_some())?;
+        let exam = Exam::restore(store::get()).filter(|exam| exam.left(now()).is_some())?;
         let at = exam.tasks.iter().position(|task| task.lab == lab)?;
         Some(Sitting { exam: RwSignal::new(exam), at })
     }
@@ -42,7 +43,7 @@ impl Sitting {
             let lab = exam.tasks[self.at].lab.clone();
             if exam.left(now()).is_some() {
                 exam.record(&lab, marks);
-                exam.keep();
+                exam.keep(store::get());
             }
         });
     }
@@ -51,7 +52,7 @@ impl Sitting {
     fn end(self, router: Router) {
         self.exam.update(|exam| {
             exam.end(now());
-            exam.keep();
+            exam.keep(store::get());
         });
         router.go(&Route::Labs);
     }

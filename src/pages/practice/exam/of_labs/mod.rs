@@ -10,9 +10,10 @@ mod offer;
 pub use bar::{Bar, Sitting};
 pub use offer::Offer;
 
+use crate::link::store;
 use crate::link::store::kinds::lab_exam::{Exam, Task};
 
 /// Whether the browser has stored such an exam.
 pub fn exists() -> bool {
-    Exam::restore().is_some()
+    Exam::restore(store::get()).is_some()
 }

@@ -7,13 +7,14 @@ use crate::base::{
     router::Router,
 };
 use crate::link::catalog::Catalog;
+use crate::link::store;
 use crate::pages::practice::exam::{PASS, now};
 use leptos::prelude::*;
 
 /// `is_kept` becomes false when the learner gives up the result.
 #[component]
 pub fn Offer(is_kept: RwSignal<bool>) -> impl IntoView {
-    Exam::restore().map(|exam| match exam.left(now()) {
+    Exam::restore(store::get()).map(|exam| match exam.left(now()) {
         Some(_) => view! { <Running exam=exam /> }.into_any(),
         None => view! { <Outcome ended=exam is_kept=is_kept /> }.into_any(),
     })
@@ -47,7 +48,7 @@ fn Outcome(ended: Exam, is_kept: RwSignal<bool>) -> impl IntoView {
     };
     let tasks = each(ended.tasks.iter().map(task));
     let again = move |_| {
-        Exam::forget();
+        Exam::forget(store::get());
         is_kept.set(false);
     };
     view! {

@@ -1,9 +1,13 @@
-//! A browser in memory, whose writes can fail.
+//! A browser in memory, whose writes can fail. Native tests run the page in it.
 
-use crate::link::store::Browser;
-use crate::link::store::tables::{Table, Transaction, Trouble};
+use crate::store::Browser;
+use crate::store::tables::{Table, Transaction, Trouble};
 use std::cell::{Cell, RefCell};
-use std::{collections::BTreeMap, rc::Rc, task::Poll};
+use std::{
+    collections::BTreeMap,
+    rc::Rc,
+    task::{Context, Poll, Waker},
+};
 
 type Rows = BTreeMap<(Table, String), Rc<[u8]>>;
 
@@ -19,6 +23,8 @@ pub struct Profile {
     /// The bytes of all writes.
     pub written: Cell<usize>,
     pub last_id: Cell<u64>,
+    /// Milliseconds since 1970.
+    pub now: Cell<u64>,
 }
 
 impl Profile {
@@ -31,6 +37,16 @@ impl Profile {
         self.value_limit.set(None);
         self.row_limit.set(None);
         self.has_no_database.set(false);
+    }
+}
+
+/// Runs a function of the store to its end.
+pub fn run<T>(future: impl Future<Output = T>) -> T {
+    let mut future = std::pin::pin!(future);
+    loop {
+        if let Poll::Ready(value) = future.as_mut().poll(&mut Context::from_waker(Waker::noop())) {
+            return value;
+        }
     }
 }
 
@@ -60,10 +76,14 @@ impl Browser for &Profile {
         self.values.borrow().keys().filter(|key| key.starts_with(prefix)).cloned().collect()
     }
 
-    fn new_id(&self) -> String {
+    fn now(&self) -> u64 {
+        self.now.get()
+    }
+
+    fn random(&self) -> u64 {
         self.last_id.set(self.last_id.get() + 1);
         // As in a real browser, the order of the keys says nothing about their age.
-        format!("{:x}", self.last_id.get().reverse_bits())
+        self.last_id.get().reverse_bits()
     }
 
     async fn begin(&self, _: bool) -> Result<impl Transaction, Trouble> {

@@ -1,7 +1,7 @@
 //! Which drills the learner knows, when each is due again, and the days with practice.
 
-use crate::base::route::is_slug;
-use crate::link::store::{self, Kind};
+use crate::route::is_slug;
+use crate::store::{Kind, Records};
 
 /// The days until a drill comes back, by level. A miss leads to level 0, and each success to the next one.
 const INTERVALS: [u32; 5] = [1, 3, 7, 21, 60];
@@ -45,17 +45,17 @@ pub(super) fn merge(ours: &str, theirs: &str) -> String {
 
 impl Record {
     /// The stored record.
-    pub fn read() -> Self {
+    pub fn read(store: &dyn Records) -> Self {
         let mut record = Self::default();
-        record.merge(&store::read(Kind::Drills));
+        record.merge(&store.record(Kind::Drills));
         record
     }
 
     /// Changes the stored record.
-    pub fn change<T>(change: impl FnOnce(&mut Self) -> T) -> T {
-        let mut record = Self::read();
+    pub fn change<T>(store: &dyn Records, change: impl FnOnce(&mut Self) -> T) -> T {
+        let mut record = Self::read(store);
         let result = change(&mut record);
-        store::change(Kind::Drills, |_| record.to_text());
+        store.set_record(Kind::Drills, record.to_text());
         result
     }
 

@@ -1,7 +1,7 @@
 //! What the learner has read and answered. Labs have a record of their own, whose format earlier releases insist on.
 
-use crate::base::route::is_slug;
-use crate::link::store::{self, Kind};
+use crate::route::is_slug;
+use crate::store::{Kind, Records};
 
 /// The first line of the record. In a progress file, it follows the labs.
 pub const HEAD: &str = "kubarium-learning 1";
@@ -30,14 +30,8 @@ pub struct Card {
     pub question: u32,
     /// How often it has been answered correctly since.
     streak: usize,
-    /// The [day](today) on which it comes back.
+    /// The local day since 1970 on which it comes back.
     pub due: u32,
-}
-
-/// The days since 1970 in the learner's time zone.
-pub fn today() -> u32 {
-    let now = js_sys::Date::new_0();
-    ((now.get_time() - now.get_timezone_offset() * 60_000.0) / 86_400_000.0) as u32
 }
 
 pub(super) fn merge(ours: &str, theirs: &str) -> String {
@@ -54,17 +48,17 @@ pub(super) fn has_results(text: &str) -> bool {
 
 impl Record {
     /// The stored record.
-    pub fn read() -> Self {
+    pub fn read(store: &dyn Records) -> Self {
         let mut record = Self::default();
-        record.merge(&store::read(Kind::Learning));
+        record.merge(&store.record(Kind::Learning));
         record
     }
 
     /// Changes the stored record. It is read anew each time, because other tabs also write it.
-    pub fn change(change: impl FnOnce(&mut Self)) {
-        let mut record = Self::read();
+    pub fn change(store: &dyn Records, change: impl FnOnce(&mut Self)) {
+        let mut record = Self::read(store);
         change(&mut record);
-        store::change(Kind::Learning, |_| record.to_text());
+        store.set_record(Kind::Learning, record.to_text());
     }
 
     /// Marks a step as finished.

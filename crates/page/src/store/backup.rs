@@ -1,8 +1,8 @@
 //! The whole store as one file. It is text with a line for each thing: `session ENTRY TEXT` or `value KEY TEXT`, where
 //! all but the key is in base64. It is written and read line by line, so its size has no limit.
 
-use super::{Browser, Draft, Entry, Kind, Origin, Store, Written};
-use crate::link::session::{self, FILE_BYTES};
+use super::{Browser, Draft, Entry, Kind, Origin, Records, Store, Written};
+use crate::session::{self, FILE_BYTES};
 use base64::{Engine, engine::general_purpose::STANDARD};
 
 pub const FILE: &str = "kubarium-backup.txt";

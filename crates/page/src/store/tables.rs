@@ -2,7 +2,7 @@
 //! under its hash. The types here are stored in postcard's encoding.
 
 use super::{Draft, Entry};
-use crate::link::session::{Course, encode};
+use crate::session::{Course, encode};
 use base64::{Engine, engine::general_purpose::STANDARD};
 use protocol::{Input, Session, files::Bytes};
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
@@ -44,6 +44,7 @@ impl From<Trouble> for String {
 }
 
 /// Changes take effect together at the commit, or not at all. Ranges include both of their keys.
+#[expect(async_fn_in_trait, reason = "a page has one thread")]
 pub trait Transaction {
     /// The values in the order of their keys.
     async fn values(&self, table: Table, range: Option<[&str; 2]>) -> Result<Vec<Vec<u8>>, Trouble>;

@@ -2,7 +2,7 @@
 //! `localStorage` does, so such a page leaves them there for the next one.
 
 use super::{Browser, Draft, Entry, Store};
-use crate::link::session;
+use crate::session;
 use base64::{Engine, engine::general_purpose::STANDARD};
 use protocol::Digest;
 use std::rc::Rc;

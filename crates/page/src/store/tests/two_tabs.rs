@@ -2,9 +2,9 @@
 //! worst case. Whatever the store has acknowledged must be there for a new page.
 
 use super::{Page, Profile, entry, export, file, import, line, run};
-use crate::link::session::{Course, Record};
-use crate::link::store::kinds::texts;
-use crate::link::store::{Browser, Draft, Entry, Kind, Store, Written};
+use crate::session::{Course, Record};
+use crate::store::kinds::texts;
+use crate::store::{Browser, Draft, Entry, Kind, Records, Store, Written};
 use protocol::{Digest, Session, Setup};
 use std::task::{Context, Waker};
 use std::{cell::RefCell, pin::Pin, rc::Rc};

@@ -1,8 +1,8 @@
 //! An exam that release 0d361efc has begun: labs within a time limit.
 
 use super::{exams::SESSIONS, texts};
-use crate::base::route::is_slug;
-use crate::link::store::{self, Kind};
+use crate::route::is_slug;
+use crate::store::{Kind, Records};
 use std::fmt::Write as _;
 
 /// The first line of a stored exam.
@@ -39,16 +39,16 @@ pub struct Exam {
 
 impl Exam {
     /// The stored exam, if there is one.
-    pub fn restore() -> Option<Exam> {
-        parse(&store::read(Kind::LabExam))
+    pub fn restore(store: &dyn Records) -> Option<Exam> {
+        parse(&store.record(Kind::LabExam))
     }
 
-    pub fn keep(&self) {
-        replace_current(&self.to_text());
+    pub fn keep(&self, store: &dyn Records) {
+        replace_current(store, &self.to_text());
     }
 
-    pub fn forget() {
-        replace_current("");
+    pub fn forget(store: &dyn Records) {
+        replace_current(store, "");
     }
 
     /// The id of a task's session in the store.
@@ -95,8 +95,9 @@ impl Exam {
 }
 
 /// An exam from an import waits behind the current one.
-fn replace_current(text: &str) {
-    store::change(Kind::LabExam, |record| texts::replace(record, texts::all(record).next().unwrap_or_default(), text));
+fn replace_current(store: &dyn Records, text: &str) {
+    let record = &store.record(Kind::LabExam);
+    store.set_record(Kind::LabExam, texts::replace(record, texts::all(record).next().unwrap_or_default(), text));
 }
 
 /// Parses the current exam of the record. Returns `None` if it is damaged.

@@ -1,27 +1,16 @@
 //! The store in a browser that is only memory.
 
-mod fake;
 mod two_tabs;
 
 use super::backup::Report;
 use super::kinds::exams::{self, Exam, Sheet};
+use super::memory::{Profile, run};
 use super::tables::Table;
-use super::{Draft, Entry, Kind, Origin, Store};
-use crate::link::session::{self, Course};
-use fake::Profile;
+use super::{Draft, Entry, Kind, Origin, Records, Store};
+use crate::session::{self, Course};
 use protocol::{Ended, Input, Logged, Session, Setup, TerminalId, files::Bytes};
-use std::task::{Context, Poll, Waker};
 
 type Page<'a> = Store<&'a Profile>;
-
-fn run<T>(future: impl Future<Output = T>) -> T {
-    let mut future = std::pin::pin!(future);
-    loop {
-        if let Poll::Ready(value) = future.as_mut().poll(&mut Context::from_waker(Waker::noop())) {
-            return value;
-        }
-    }
-}
 
 fn line(text: String) -> Logged {
     Logged { at: 0, input: Input::Submit { terminal: TerminalId(0), text } }
@@ -32,7 +21,7 @@ fn file(address: String, size: usize) -> Logged {
 }
 
 fn entry(id: &str) -> Entry {
-    Entry::new(Some(id.into()), "two\nlines".into(), Origin::Own)
+    Entry::new(id.into(), "two\nlines".into(), Origin::Own)
 }
 
 /// A draft with one input for each letter, and a file of 1 MB for `F`.

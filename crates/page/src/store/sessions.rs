@@ -4,8 +4,8 @@ use super::kinds::edits;
 use super::merge::{self, Merge};
 use super::outbox::{self, Posted};
 use super::tables::{Tables, Transaction, Trouble};
-use super::{Browser, Draft, Entry, Kind, Store, Written};
-use crate::link::session::{self, Course};
+use super::{Browser, Draft, Entry, Kind, Records, Store, Written};
+use crate::session::{self, Course};
 use protocol::Digest;
 use std::rc::Rc;
 

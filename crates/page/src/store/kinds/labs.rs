@@ -1,6 +1,6 @@
 //! The started and solved labs.
 
-use crate::base::route::is_slug;
+use crate::route::is_slug;
 
 /// The first line of a progress file.
 pub const HEAD: &str = "kubarium-progress 1";

@@ -25,7 +25,7 @@ pub fn of(draft: &Draft, stored: &Entry) -> Merge {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::link::store::tests::draft;
+    use crate::store::tests::draft;
 
     #[test]
     fn no_tab_replaces_the_inputs_of_another() {

@@ -1,6 +1,6 @@
 //! A session with its place in the store.
 
-use crate::link::session::{self, Course};
+use crate::session::{self, Course};
 use protocol::{Digest, Input};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
@@ -38,20 +38,15 @@ pub struct Entry {
 }
 
 impl Entry {
-    /// The entry of a session that is not stored yet. Without an id, it gets a random one.
-    pub fn new(id: Option<String>, name: String, origin: Origin) -> Self {
-        let (id, last_command) = (id.unwrap_or_else(new_id), String::new());
-        Self { id, name, origin, changed_at: 0, size: 0, inputs: 0, digest: Digest(0), last_command }
+    /// The entry of a session that is not stored yet.
+    pub fn new(id: String, name: String, origin: Origin) -> Self {
+        Self { id, name, origin, changed_at: 0, size: 0, inputs: 0, digest: Digest(0), last_command: String::new() }
     }
 
-    /// The same entry, changed now.
-    pub fn touched(&self) -> Self {
-        Self { changed_at: js_sys::Date::now() as u64, ..self.clone() }
+    /// The same entry, changed at a time in milliseconds since 1970.
+    pub fn touched(&self, now: u64) -> Self {
+        Self { changed_at: now, ..self.clone() }
     }
-}
-
-pub(super) fn new_id() -> String {
-    format!("{:x}", crate::base::dom::random_seed())
 }
 
 /// A file that is no valid session.

@@ -1,0 +1,5 @@
+//! The open cluster.
+
+mod state;
+
+pub use state::{CheckState, Phase, Stage};

@@ -1,0 +1,82 @@
+//! Everything that a learner makes: sessions, and the small records in [`kinds`]. No other module touches the browser's
+//! storage, so the export is always complete (docs/internals/store.md).
+//!
+//! [`Store`] only knows a [`Browser`], so its tests run natively. Its `async` functions belong into a part of the site.
+
+pub mod backup;
+mod draft;
+pub mod heads;
+pub mod kinds;
+pub mod memory;
+mod merge;
+mod outbox;
+mod records;
+mod sessions;
+mod tables;
+#[cfg(test)]
+mod tests;
+
+pub use draft::{Draft, Entry, Origin, Unreadable, Written};
+pub use kinds::Kind;
+pub use records::Records;
+pub use tables::{Table, Transaction, Trouble};
+
+use std::cell::RefCell;
+
+/// What the tabs of a browser share: values that a page can also write while it closes, and a database.
+#[expect(async_fn_in_trait, reason = "a page has one thread")]
+pub trait Browser {
+    fn get(&self, key: &str) -> Option<String>;
+    /// Returns whether the value is stored.
+    fn set(&self, key: &str, value: &str) -> bool;
+    fn remove(&self, key: &str);
+    /// The keys that begin with a prefix.
+    fn keys(&self, prefix: &str) -> Vec<String>;
+    /// The value of a key for this tab, or else the one that any tab has stored last.
+    fn get_for_tab(&self, key: &str) -> Option<String> {
+        self.get(key)
+    }
+    /// Stores or removes a value for this tab, and for tabs that open later.
+    fn set_for_tab(&self, key: &str, value: Option<&str>) {
+        match value {
+            Some(value) => _ = self.set(key, value),
+            None => self.remove(key),
+        }
+    }
+    /// Milliseconds since 1970.
+    fn now(&self) -> u64;
+    fn random(&self) -> u64;
+    /// A word that no tab has used before.
+    fn new_id(&self) -> String {
+        format!("{:x}", self.random())
+    }
+    async fn begin(&self, writes: bool) -> Result<impl Transaction, Trouble>;
+    /// Deletes caches.
+    async fn make_room(&self);
+    /// Asks not to delete the data when the disk gets full.
+    fn persist(&self);
+}
+
+/// The store as one page sees it: what the browser has, and what the page could not write yet.
+pub struct Store<B> {
+    browser: B,
+    outbox: RefCell<Vec<outbox::Posted>>,
+    unwritten: RefCell<Vec<records::Unwritten>>,
+}
+
+impl<B: Browser> Store<B> {
+    /// The source of the time and of random numbers.
+    pub fn browser(&self) -> &B {
+        &self.browser
+    }
+
+    /// The store of a page that has just loaded.
+    pub fn new(browser: B) -> Self {
+        Self { browser, outbox: RefCell::default(), unwritten: RefCell::default() }
+    }
+
+    /// The entry of a session that begins now, with a random id.
+    pub fn new_entry(&self, name: String, origin: Origin) -> Entry {
+        Entry::new(self.browser.new_id(), name, origin).touched(self.browser.now())
+    }
+}
