@@ -154,6 +154,11 @@ impl Router {
         self.push(&self.href(route));
     }
 
+    /// The same, with a text after `#` unless that is empty.
+    pub fn go_to_fragment(self, route: &Route, fragment: &str) {
+        self.push(format!("{}#{fragment}", self.href(route)).trim_end_matches('#'));
+    }
+
     fn push(self, address: &str) {
         if let Some(history) = dom::window().and_then(|window| window.history().ok()) {
             let _ = history.push_state_with_url(&JsValue::NULL, "", Some(address));

@@ -81,7 +81,7 @@ pub fn start(router: Router, world: WorldLink) -> RwSignal<bool> {
         });
         if let Err(reason) = opened {
             let text = format!("This is not the cluster that the page requested: {reason}.");
-            world.notice.set(Some(Notice { text, offer: None }));
+            world.notify(Some(Notice::plain(text)));
         }
     }
     tell(router, Event::Loaded);

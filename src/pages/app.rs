@@ -12,7 +12,7 @@ use crate::link::{
     catalog::{Catalog, Loaded},
     embed::{self, Event},
     progress::Progress,
-    store,
+    session, store,
     world_link::{Phase, REPLAY_PARAMETER, WorldLink},
 };
 use crate::pages::{
@@ -22,7 +22,6 @@ use crate::pages::{
     workbench::Workbench,
 };
 use leptos::prelude::*;
-use protocol::Setup;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, MouseEvent};
 
@@ -30,6 +29,8 @@ use web_sys::{Element, MouseEvent};
 const WORKER_DELAY_MS: i32 = 50;
 /// The pause before everything else is downloaded, so that it does not slow down a command that was typed ahead.
 const PREFETCH_DELAY_MS: i32 = 1_000;
+/// How long a page without a cluster has the line to itself.
+const OFFLINE_DELAY_MS: i32 = 15_000;
 
 #[component]
 pub fn App(prerendered: Prerendered) -> impl IntoView {
@@ -50,28 +51,41 @@ pub fn App(prerendered: Prerendered) -> impl IntoView {
 #[component]
 fn Site() -> impl IntoView {
     let router: Router = expect_context();
-    let stage: Stage = expect_context();
     if router.route.get_untracked() == Route::Write {
         provide_context(Parts::new(&LINKER));
         return late(View::Author(Author::Editor));
     }
-    // An embedded page begins in the world that its author expects.
-    let world = WorldLink::new(router, if router.embedded { Setup::default() } else { worlds::first() });
-    provide_context(world);
+    provide_context(WorldLink::new(router, worlds::arrival(router)));
+    piece(|| view! { <Page /> }.into_any())
+}
+
+/// Starts the worker once a page shows a cluster.
+fn start_when_shown(router: Router, world: WorldLink, layout: Layout) {
+    let stage: Stage = expect_context();
     Effect::new(move |_| {
-        // A foreign lab starts the worker when it knows its world.
-        if stage.is_built() && !router.is_foreign(&router.route.get_untracked()) {
-            dom::after(WORKER_DELAY_MS, move || world.load());
+        // The page around an embedded one waits for its cluster. A foreign lab starts it when it knows its world.
+        let is_shown = if router.embedded { !router.is_foreign(&router.route.get()) } else { !layout.is_wide() };
+        if stage.is_built() && is_shown && world.is_decided.get() {
+            dom::after(WORKER_DELAY_MS, move || world.wake());
         }
     });
-    piece(|| view! { <Page /> }.into_any())
+
+    dom::after(OFFLINE_DELAY_MS, move || {
+        if world.phase.get_untracked() == Phase::Waiting {
+            keep_offline(router);
+        }
+    });
 }
 
 /// Downloads what the first answer does not need.
 fn prefetch(router: Router, world: WorldLink, parts: Parts) {
     world.prefetch();
     parts.fetch(Part::Views);
-    // start.js lets the browser cache the site. Visitors of another site did not ask for that.
+    keep_offline(router);
+}
+
+/// Has start.js let the browser cache the site. Visitors of another site did not ask for that.
+fn keep_offline(router: Router) {
     if !router.embedded
         && let (Some(window), Ok(event)) = (dom::window(), web_sys::Event::new("kubarium-stands"))
     {
@@ -90,6 +104,7 @@ fn Page() -> impl IntoView {
     provide_context(parts);
     let layout = Layout::new(router);
     provide_context(layout);
+    start_when_shown(router, world, layout);
     Effect::new(move |_| {
         if world.phase.get() == Phase::Ready {
             parts.fetch(Part::Picture);
@@ -106,11 +121,13 @@ fn Page() -> impl IntoView {
         world.follow_link(&moment);
     }
     Effect::new(move |_| {
+        let fragment = router.fragment.get();
         // An embedded page opens its session again after a reload.
-        if world.open_link(&router.fragment.get()) && !router.embedded {
+        if fragment.starts_with(session::LINK) && !router.embedded {
             router.drop_fragment();
             layout.set_working(true);
         }
+        world.open_link(&fragment);
     });
     title(router, catalog);
     let workbench = piece(|| view! { <Workbench /> }.into_any());

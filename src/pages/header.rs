@@ -7,7 +7,7 @@ use crate::base::{
     route::Route,
     router::Router,
 };
-use crate::link::{session, theme::ThemeButton, world_link::WorldLink};
+use crate::link::{theme::ThemeButton, world_link::WorldLink};
 use crate::pages::notes::search::SearchButton;
 use leptos::prelude::*;
 use wasm_bindgen::JsCast;
@@ -68,18 +68,14 @@ fn cluster_menu() -> AnyView {
     let (world, parts, layout): (WorldLink, Parts, Layout) = (expect_context(), expect_context(), expect_context());
     let router: Router = expect_context();
     let is_lab = move || world.lab.with(Option::is_some);
-    let name = move || {
-        // A new world begins with a new phase.
-        world.phase.track();
-        if is_lab() { "A lab\u{2019}s cluster" } else { session::kind(world.setup()) }
-    };
+    let name = move || world.name.get();
     let item = move |(dialog, label): (Dialog, &'static str)| {
         // A lab has its own button to start again.
         let is_hidden = move || dialog == Dialog::NewCluster && is_lab();
         let open = move |_| {
             // An index would not show the cluster that the dialog is about.
             if untrack(|| layout.is_wide()) {
-                router.go(&Route::Playground);
+                if dialog == Dialog::Share { world.go_to_cluster() } else { router.go(&Route::Playground) }
             }
             // The dialog gives the focus back to where it was, and this item is hidden by then.
             crate::base::dom::focus_first("[popovertarget=cluster-menu]");

@@ -65,7 +65,7 @@ impl Shelf {
 
     async fn delete(self, id: String) -> Result<String, String> {
         dom::focus_first(".clusters h2");
-        self.world.forget_aside(&id);
+        self.world.deleted(&id);
         store::get().delete(&id).await?;
         // There may now be room for what was refused.
         self.world.saved().await;
@@ -74,7 +74,8 @@ impl Shelf {
 
     async fn rename(self, id: String, name: String) -> Result<String, String> {
         dom::focus_first(".clusters h2");
-        store::get().rename(&id, name).await?;
+        store::get().rename(&id, name.clone()).await?;
+        self.world.renamed(&id, name);
         Ok("The cluster is renamed.".to_owned())
     }
 }

@@ -257,7 +257,9 @@ pub fn kind(setup: Setup) -> &'static str {
         Setup::ControlPlane => "A kubeadm control plane",
         Setup::BareNodes(nodes) if nodes.is_plain() => "Plain machines",
         Setup::BareNodes(_) => "Bare nodes",
-        _ => "Kubernetes",
+        _ if setup.nodes().is_some_and(Nodes::is_highly_available) => "Highly available Kubernetes",
+        Setup::AtWork(_) | Setup::Serving(_) => "Kubernetes with web",
+        Setup::Kubernetes(_) => "Kubernetes",
     }
 }
 

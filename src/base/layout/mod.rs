@@ -115,7 +115,6 @@ pub struct Invitation {
 /// What an [`Invitation`] takes the place of.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Covered {
-    Nothing,
     Views,
     ViewsAndConsole,
 }

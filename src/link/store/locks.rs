@@ -1,6 +1,7 @@
 //! Web Locks that another tab can ask for. The browser releases a lock when its page ends, in whatever way.
 
 use js_sys::{Function, Object, Promise, Reflect};
+pub use page::cluster::Claim;
 use std::{cell::Cell, rc::Rc};
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
@@ -27,15 +28,6 @@ extern "C" {
     fn set_onmessage(this: &BroadcastChannel, listener: &JsValue);
     #[wasm_bindgen(method)]
     fn close(this: &BroadcastChannel);
-}
-
-/// What to do if another tab has the lock.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Claim {
-    /// Go without it.
-    IfFree,
-    /// Ask for it, and take it if there is no answer.
-    TakeOver,
 }
 
 /// A lock, until it is dropped.

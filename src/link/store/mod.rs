@@ -4,6 +4,7 @@ mod database;
 mod local;
 pub mod locks;
 
+pub use database::Web;
 pub use local::{forget_with_the_page, is_lasting};
 pub use page::store::*;
 

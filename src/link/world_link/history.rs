@@ -76,7 +76,7 @@ impl WorldLink {
                 return;
             }
             // A command that was typed while the code was loading does not count.
-            let is_new = !self.is_touched() || self.inner.with_value(|inner| inner.keeper.record.is_new());
+            let is_new = !self.is_touched() || self.core().record().is_new();
             if !is_wanted {
                 self.send_visitors(false);
             } else if is_new && matches!(self.setup(), Setup::Serving(_)) {

@@ -1,14 +1,11 @@
-//! The page's connection to the world: its known state, and requests to it.
+//! The page's connection to the world: [`page::cluster`] decides, and this module gives it a worker, timers and
+//! signals. It also keeps what the world reports for the views.
 
-mod branch;
-mod handover;
+mod effects;
+mod events;
 mod history;
 mod inside;
-mod keeper;
-mod kubernetes;
 mod messages;
-mod queue;
-mod recovery;
 mod saving;
 mod story;
 mod terminals;
@@ -22,43 +19,23 @@ use crate::base::{
 };
 use crate::link::{
     session,
-    store::{self, Draft, heads},
+    store::{self, Web, locks::Lock},
 };
-use handover::Held;
 use inside::InsideSignals;
-use keeper::Keeper;
-pub use kubernetes::Known;
 use leptos::prelude::*;
-pub use page::cluster::{CheckState, Phase, Stage};
+use page::cluster::{Arrival, Cluster};
+pub use page::cluster::{CheckState, Known, Notice, Offer, Phase};
 use protocol::{
     Candidate, ClockControl, CommandView, Details, Fault, Flow, Frame, Input, MemberView, Nodes, Part, PromptView,
-    Setup, TerminalId, ToWorld, Verdict, Waterfall,
+    TerminalId, ToWorld, Verdict, Waterfall,
 };
-use recovery::{Failure, Recovery, is_panic};
-use saving::Saving;
-use std::collections::VecDeque;
+use std::cell::RefCell;
 use std::rc::Rc;
 use story::Playback;
 pub use story::{REPLAY_PARAMETER, Scene, Shot};
 use terminals::Terminals;
 pub use time::{clock_text, duration, seconds_text};
 pub use worker::{Report, WorldWorker};
-
-/// A notice about the session, shown until it is dismissed.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Notice {
-    pub text: String,
-    pub offer: Option<Offer>,
-}
-
-/// A session that a notice offers.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Offer {
-    /// The one that was put aside, to download or to bring back.
-    Aside,
-    /// One that cannot be opened, to download.
-    File(std::sync::Arc<str>),
-}
 
 /// The world time, and the state of the clock.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -86,39 +63,21 @@ pub struct Completion {
     pub candidates: Vec<Candidate>,
 }
 
+type Core = Cluster<'static, Web>;
 type FrameListener = Rc<dyn Fn(&Frame)>;
 type ResetListener = Rc<dyn Fn()>;
 
 struct Inner {
+    core: &'static RefCell<Core>,
     worker: Option<WorldWorker>,
-    keeper: Keeper,
-    /// The world to start if no session is stored.
-    first: Setup,
-    saving: Saving,
-    held: Vec<Held>,
-    /// The session that this page has put aside last.
-    aside: Option<Draft>,
-    /// Whether the worker has loaded before the store has answered.
-    waits_for_session: bool,
+    /// The number of workers that have been started.
+    workers: u32,
+    lock: Option<Lock>,
     on_frame: Vec<FrameListener>,
     on_reset: Vec<ResetListener>,
-    queue: VecDeque<String>,
-    /// Inputs that the worker has not confirmed yet.
-    sent: VecDeque<Input>,
-    /// The progress of the replay in microseconds of world time.
-    replayed: u64,
-    /// The recovery after a panic of the simulation.
-    recovery: Option<Recovery>,
-    /// Whether the cluster is set up, or old enough to be considered so.
-    is_settled: bool,
     /// When the time in [`WorldLink::clock`] last changed, in milliseconds of the page.
     clock_shown_at: f64,
     next_completion: u64,
-    next_check: u64,
-    /// The number of sessions started on this page.
-    begun: u64,
-    /// The number of inputs that the worker has confirmed.
-    heard: u64,
 }
 
 /// The world as known to the page; a handle that can be copied.
@@ -157,6 +116,12 @@ pub struct WorldLink {
     pub history: history::History,
     /// The name of the lab to which this world belongs; `None` in the learner's own cluster.
     pub lab: RwSignal<Option<String>>,
+    /// What the console calls the cluster.
+    pub name: RwSignal<String>,
+    /// Whether the cluster is the one that the page is about.
+    pub has_prompt: RwSignal<bool>,
+    /// Whether the page has said which cluster it needs.
+    pub is_decided: RwSignal<bool>,
     pub verdict: RwSignal<CheckState>,
     /// The last verdict, even if the learner did not request it.
     pub last_verdict: RwSignal<Option<Verdict>>,
@@ -174,18 +139,14 @@ pub struct WorldLink {
 }
 
 impl WorldLink {
-    /// Restores the stored session, or starts one with the world `first`. [`Self::load`] starts the worker.
-    pub fn new(router: Router, first: Setup) -> Self {
-        let notice = heads::move_in(store::get()).map(|damaged| Notice {
-            text: format!("The stored session could not be read: {}. It is kept in Your clusters.", damaged.reason),
-            offer: Some(Offer::File(damaged.text)),
-        });
-        let keeper = Keeper::of_head(heads::CURRENT, first);
-        let lab = keeper.lab();
+    /// Opens the cluster of the first page. [`Self::wake`] starts the worker.
+    pub fn new(router: Router, arrival: Arrival) -> Self {
+        // It lasts as long as the page.
+        let core = Box::leak(Box::new(RefCell::new(Core::new(store::get(), arrival))));
         let world = Self {
             router,
             phase: RwSignal::new(Phase::Waiting),
-            notice: RwSignal::new(notice),
+            notice: RwSignal::default(),
             unsaved: RwSignal::default(),
             is_elsewhere: RwSignal::default(),
             restored: RwSignal::default(),
@@ -205,7 +166,10 @@ impl WorldLink {
             inside: InsideSignals::new(),
             playback: Playback::new(),
             history: history::History::default(),
-            lab: RwSignal::new(lab),
+            lab: RwSignal::default(),
+            name: RwSignal::default(),
+            has_prompt: RwSignal::default(),
+            is_decided: RwSignal::default(),
             verdict: RwSignal::new(CheckState::Nothing),
             last_verdict: RwSignal::default(),
             fetching: RwSignal::new(false),
@@ -214,30 +178,27 @@ impl WorldLink {
             file_news: RwSignal::default(),
             help: RwSignal::default(),
             inner: StoredValue::new_local(Inner {
+                core,
                 worker: None,
-                keeper,
-                first,
-                saving: Saving::default(),
-                held: Vec::new(),
-                aside: None,
-                waits_for_session: false,
+                workers: 0,
+                lock: None,
                 on_frame: Vec::new(),
                 on_reset: Vec::new(),
-                queue: VecDeque::new(),
-                sent: VecDeque::new(),
-                replayed: 0,
-                recovery: None,
-                is_settled: false,
                 clock_shown_at: 0.0,
                 next_completion: 0,
-                next_check: 0,
-                begun: 0,
-                heard: 0,
             }),
         };
-        world.restore();
+        world.follow_core();
+        store::guard(move || {
+            world.core().post();
+            world.act(Core::store_soon);
+        });
+        Effect::new(move |_| {
+            router.route.track();
+            world.follow_route();
+        });
         if let Some(window) = dom::window() {
-            dom::listen(&window, "focus", move |_: web_sys::Event| world.take_over_if_free());
+            dom::listen(&window, "focus", move |_: web_sys::Event| world.act(Core::take_over_if_free));
         }
         if let Some(page) = dom::document() {
             dom::listen(&page, "visibilitychange", move |_: web_sys::Event| world.tell_visibility());
@@ -263,84 +224,8 @@ impl WorldLink {
         self.inner.update_value(|inner| inner.on_reset.push(Rc::new(listener)));
     }
 
-    /// Starts the worker with the current session.
-    pub fn load(self) {
-        self.forget_world();
-        self.can_answer.set(false);
-        self.history.can_serve.set(false);
-        messages::preload();
-        let script = self.router.asset(&dom::meta("kubarium-worker").unwrap_or_default());
-        let spawned = WorldWorker::spawn(&script, self.modules(), move |report| self.handle_report(report));
-        match spawned {
-            Ok(worker) => self.inner.update_value(|inner| {
-                if store::is_lasting() {
-                    worker.allow_checkpoints();
-                }
-                // Dropping the old worker ends it.
-                inner.worker = Some(worker);
-            }),
-            Err(reason) => self.fail(reason),
-        }
-    }
-
-    /// Resets the state shown for the old world.
-    fn forget_world(self) {
-        self.phase.set(Phase::Loading);
-        self.members.set(Vec::new());
-        // The time of the old world does not apply to the new one.
-        self.clock.update(|clock| clock.now = 0);
-        self.kubernetes.set(Known::default());
-        self.flows.set(Vec::new());
-        self.prompt.set(None);
-        self.fetching.set(false);
-        self.terminals.forget();
-        self.followed.set(Followed::Nothing);
-        self.verdict.set(CheckState::Nothing);
-        self.last_verdict.set(None);
-        self.inside.forget();
-        self.file_news.update(Vec::clear);
-        self.help.update(Vec::clear);
-        self.playback.forget();
-        self.history.forget();
-        self.inner.update_value(|inner| {
-            inner.begun += 1;
-            inner.waits_for_session = false;
-            // A pending verdict is about the old world.
-            inner.next_check += 1;
-            inner.sent.clear();
-            inner.replayed = 0;
-        });
-        let lab = self.inner.with_value(|inner| inner.keeper.lab());
-        if self.lab.get_untracked() != lab {
-            self.lab.set(lab);
-        }
-        let listeners = self.inner.with_value(|inner| inner.on_reset.clone());
-        listeners.iter().for_each(|listener| listener());
-        self.forget_queued();
-    }
-
-    /// The cluster module that the session's world needs.
-    fn modules(self) -> &'static str {
-        if self.has_kubernetes() { "kubernetes" } else { "etcd" }
-    }
-
-    /// Continues with the current session, in the existing worker if possible.
-    fn begin(self) {
-        let modules = self.modules();
-        if self.inner.with_value(|inner| inner.worker.as_ref().is_none_or(|worker| worker.modules != modules)) {
-            return self.load();
-        }
-        self.forget_world();
-        self.start_session();
-    }
-
     fn tell_visibility(self) {
         self.send(&ToWorld::Hidden(dom::document().is_some_and(|page| page.hidden())));
-    }
-
-    /// Whether the current world has any inputs besides traffic.
-    pub fn is_touched(self) -> bool {
-        self.inner.with_value(|inner| inner.keeper.is_touched())
     }
 
     /// Checks whether the lab's goal is reached. `aloud` shows the result to the learner.
@@ -350,19 +235,7 @@ impl WorldLink {
         } else if self.verdict.with_untracked(|judged| *judged == CheckState::Asked) {
             return;
         }
-        let id = self
-            .inner
-            .try_update_value(|inner| {
-                inner.next_check += 1;
-                inner.next_check
-            })
-            .unwrap_or(0);
-        self.send(&ToWorld::Check { id, script });
-    }
-
-    /// The world that the learner has chosen.
-    pub fn setup(self) -> Setup {
-        self.inner.with_value(|inner| inner.keeper.setup())
+        self.act(|core| core.check(script));
     }
 
     /// Whether the current world has Kubernetes.
@@ -382,23 +255,15 @@ impl WorldLink {
 
     /// The initial number of members in the world.
     pub fn members_at_first(self) -> u8 {
-        self.inner.with_value(|inner| session::members_at_first(inner.keeper.record.session()))
+        session::members_at_first(self.core().session())
     }
 
     /// Sends a message. Does nothing while there is no worker.
     pub fn send(self, message: &ToWorld) {
-        if message.ends_look() && self.history.looked_at.get_untracked().is_some() {
-            self.history.looked_at.set(None);
-        }
-        if let ToWorld::Input(input) = message {
-            if !handover::is_automatic(input) && self.hold(&|| Held::Input(input.clone())) {
-                return;
-            }
-            self.inner.update_value(|inner| inner.sent.extend(inner.worker.is_some().then(|| input.clone())));
-        }
-        let sent = self.inner.with_value(|inner| inner.worker.as_ref().map(|worker| worker.send(message)));
-        if let Some(Err(reason)) = sent {
-            self.fail(reason);
+        match message {
+            ToWorld::Input(input) => self.act(|core| core.input(input.clone())),
+            ToWorld::Clock(control) => self.act(|core| core.control_clock(*control)),
+            _ => self.post(message),
         }
     }
 
@@ -410,11 +275,6 @@ impl WorldLink {
     /// The terminal that receives input.
     fn terminal(self) -> TerminalId {
         self.terminals.active.get_untracked()
-    }
-
-    /// Submits one or several lines to the terminal.
-    pub fn submit(self, text: String) {
-        self.send(&ToWorld::Input(Input::Submit { terminal: self.terminal(), text }));
     }
 
     /// Ctrl-D on an empty line.
@@ -454,33 +314,5 @@ impl WorldLink {
         let cursor = u32::try_from(cursor).unwrap_or(u32::MAX);
         self.send(&ToWorld::Complete { id, terminal: self.terminal(), line, cursor });
         id
-    }
-
-    /// The lines typed at a terminal in this session so far, oldest first.
-    pub fn past_lines(self, terminal: TerminalId) -> Vec<String> {
-        self.inner.with_value(|inner| inner.keeper.lines(terminal))
-    }
-
-    fn fail(self, reason: String) {
-        self.inner.update_value(|inner| inner.worker = None);
-        let reason = reason.trim_start_matches("Uncaught ").trim_end_matches('.').to_owned();
-        self.phase.update(|phase| {
-            let during = match phase {
-                Phase::Ready => Stage::Running,
-                Phase::Replaying(_) => Stage::Replaying,
-                _ => Stage::Loading,
-            };
-            *phase = Phase::Failed { reason, during };
-        });
-    }
-
-    fn handle_report(self, report: Report) {
-        match report {
-            Report::Message(bytes) => self.receive(bytes),
-            Report::CanServe => self.history.can_serve.set(true),
-            Report::CanAnswer => self.can_answer.set(true),
-            Report::Died(reason) if is_panic(&reason) && self.recover(Failure::of(&reason)) => {}
-            Report::Died(reason) => self.fail(reason),
-        }
     }
 }

@@ -145,7 +145,7 @@ impl WorldLink {
     pub(super) fn show_story(self, story: Option<Story>) {
         if story.is_none() {
             let text = "Only the latest commands that reached the cluster can be followed. Run the command again to follow it.";
-            self.notice.set(Some(Notice { text: text.to_owned(), offer: None }));
+            self.notify(Some(Notice::plain(text)));
         }
         let linked = self.playback.linked.get_untracked().filter(|_| story.is_some());
         self.playback.linked.set(None);

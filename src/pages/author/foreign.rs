@@ -133,7 +133,7 @@ fn start(router: Router, world: WorldLink, lab: &Foreign, fragment: String) {
         world.start_lab(setup, Entry::new(format!("lab/{FOREIGN}"), title.clone(), Origin::Lab));
     }
     if is_first {
-        world.load();
+        world.wake();
     }
     if let Some(page) = dom::document() {
         page.set_title(&format!("{title} (not part of Kubarium)"));

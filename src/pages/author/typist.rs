@@ -111,9 +111,6 @@ impl Typist {
         let world = self.world;
         match effect {
             Effect::Send(input) => world.send(&ToWorld::Input(input)),
-            Effect::Show(terminal) if !world.terminals.open.get_untracked().contains(&terminal) => {
-                world.add_tab(terminal)
-            }
             Effect::Show(terminal) if world.terminals.active.get_untracked() != terminal => {
                 world.select_terminal(terminal)
             }

@@ -8,10 +8,10 @@ pub use crate::base::dom::all;
 use crate::base::{
     component::{Family, named},
     dom,
-    layout::{Covered, Invitation, Layout, Pane, Stage, prerendered::Prerendered},
+    layout::{Layout, Pane, Stage, prerendered::Prerendered},
     paint::el,
     parts::{View, late},
-    reactive::{Effect, Memo, live_view, on},
+    reactive::{Effect, Memo, RwSignal, live_view, on},
     route::Route,
     router::Router,
 };
@@ -22,6 +22,9 @@ use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 use web_sys::{Element, Event, KeyboardEvent, MouseEvent};
 
+/// The class of a whole page, in contrast to a part of one or a placeholder.
+pub const NOTE: &str = "note";
+
 /// A page. `html` comes from the site's build, which escapes all strings of the content.
 #[component]
 pub fn Body(html: String, class: &'static str) -> impl IntoView {
@@ -31,7 +34,15 @@ pub fn Body(html: String, class: &'static str) -> impl IntoView {
     let body = NodeRef::<leptos::html::Div>::new();
     let stage: Stage = expect_context();
     let router: Router = expect_context();
-    let is_note = move || router.route.with_untracked(|route| matches!(route, Route::Tour | Route::Note(_)));
+    let opened_on = router.route.get_untracked();
+    let is_note = matches!(opened_on, Route::Note(_)) && class == NOTE;
+    let need = RwSignal::new(None);
+    // The note stays behind a pane that fills the screen, so the reader can return to this same body.
+    Effect::new(move |_| {
+        if let Some(need) = need.get().filter(|_| router.route.get() == opened_on) {
+            world.require(need);
+        }
+    });
     let has_figures = html.contains("<figure class=\"live\">");
     Effect::new(move |_| {
         // The reader sees the prerendered elements where they are until the page is built.
@@ -41,9 +52,7 @@ pub fn Body(html: String, class: &'static str) -> impl IntoView {
         }
         enliven(&body);
         all(&body, "pre, code").iter().for_each(|code| dom::set(code, "translate", "no"));
-        if let Some(run) = worlds::typical_block(&body).filter(|_| is_note()) {
-            world.prefer(worlds::of_block(&run));
-        }
+        need.set(is_note.then(|| worlds::need(&body)));
         crate::pages::learning::add_to(&body);
         crate::pages::drills::add_to(&body);
         crate::pages::experiments::add_to(&body);
@@ -62,9 +71,6 @@ pub fn Body(html: String, class: &'static str) -> impl IntoView {
         let stands = world.phase.get() == Phase::Ready;
         if let Some(body) = body.get().filter(|_| stands) {
             offer_world(world, layout, &body);
-            if is_note() {
-                layout.invite(invitation(world, &body));
-            }
         }
     });
     // A block that waits for the cluster says what it is waiting for.
@@ -272,17 +278,6 @@ fn offer_world(world: WorldLink, layout: Layout, body: &Element) {
     if !waits && (dom::query(&run, ".run-hint button").is_some() || worlds::lack(world, &run).is_some()) {
         suits(world, layout, &run);
     }
-}
-
-/// Offers the cluster that a note is about, if the learner has work in another kind.
-fn invitation(world: WorldLink, body: &Element) -> Option<Invitation> {
-    let run = worlds::typical_block(body).filter(|_| world.lab.with_untracked(Option::is_none))?;
-    let needed = worlds::of_block(&run);
-    (worlds::lack(world, &run) == Some(Lack::World)).then(|| Invitation {
-        text: format!("This page needs another cluster: {}. Yours is kept.", worlds::called(needed)),
-        covers: Covered::Nothing,
-        accept: std::sync::Arc::new(move || world.start_fresh(needed)),
-    })
 }
 
 /// Shows or hides the explanation of a term right after it.

@@ -27,6 +27,7 @@ pub use enhance::{Body, all};
 pub use lab::{CONTROLS, PageWithControls};
 use leptos::prelude::*;
 use nav::NotesNav;
+use page::cluster::Need;
 
 /// The visible page.
 #[derive(Clone, PartialEq)]
@@ -101,7 +102,7 @@ fn draw(page: Page, catalog: Catalog) -> AnyView {
         Page::Incidents => crate::base::parts::late(crate::base::parts::View::Incidents),
         Page::Loading => view! { <Body html=LOADING.to_owned() class="note note-loading" /> }.into_any(),
         Page::Opened(html) if html.contains(CONTROLS) => view! { <PageWithControls html=html /> }.into_any(),
-        Page::Opened(html) => view! { <Body html=html class="note" /> }.into_any(),
+        Page::Opened(html) => view! { <Body html=html class=enhance::NOTE /> }.into_any(),
         Page::Exam => crate::base::parts::late(crate::base::parts::View::Exam),
         Page::Foreign => late(View::Author(Author::ForeignLab)),
         Page::Missing => view! { <Body html=MISSING.to_owned() class="note" /> }.into_any(),
@@ -124,7 +125,7 @@ const LOADING: &str = "<p class=\"visually-hidden\" role=\"status\">The page is 
 
 /// Relative addresses are resolved against the site's base.
 const MISSING: &str = "<h1>There is no such page</h1>\
-    <p class=\"summary\">There is nothing at this address. Your cluster is still running.</p>\
+    <p class=\"summary\">There is nothing at this address. Your work is kept.</p>\
     <ul class=\"tiles\"><li><a href=\"./\">Break a cluster</a></li><li><a href=\"notes\">All notes</a></li>\
     <li><a href=\"labs\">All labs</a></li></ul>";
 
@@ -143,6 +144,10 @@ fn follow_route(router: Router, catalog: Catalog, page: RwSignal<Page>) {
     let show = move |shown: Page| {
         if shown == Page::Missing {
             embed::tell(router, Event::Missing);
+            world.require(Need::Any);
+        }
+        if matches!(shown, Page::Failed(_)) && !world.is_decided.get_untracked() {
+            world.require(Need::Own);
         }
         if let Page::Opened(html) = &shown {
             // The diagram highlights the components of the page.
@@ -166,13 +171,8 @@ fn follow_route(router: Router, catalog: Catalog, page: RwSignal<Page>) {
             // The notes are unchanged behind a pane that fills the screen; on the first visit, they show the tour.
             Route::Cluster | Route::Console if page.with_untracked(|page| *page != Page::Loading) => return,
             Route::Tour | Route::Cluster | Route::Console => "tour".to_owned(),
-            route @ (Route::Front | Route::Playground) => {
+            Route::Front | Route::Playground => {
                 world.highlighted.set(Vec::new());
-                world.prefer(if route == Route::Front {
-                    crate::link::session::TOUR
-                } else {
-                    crate::link::session::EMPTY
-                });
                 return show(Page::Loading);
             }
             route @ Route::Document(_) => match lesson::site::at(&route.path()) {

@@ -1,24 +1,33 @@
-//! The worlds for pages: the first page to be opened starts its own world, and a block says if it needs another one.
+//! Reads from the HTML of a page which cluster it needs, and what each of its blocks does.
 
-use crate::base::dom;
+use crate::base::{dom, route::Route, router::Router};
 use crate::link::{
     session::TOUR,
     world_link::{Known, WorldLink},
 };
+use page::cluster::{Arrival, Need};
 use protocol::{Nodes, Setup};
 use web_sys::Element;
 
-/// The world of the prerendered page: that of its lab, or of its blocks.
-pub fn first() -> Setup {
-    if let Some(lab) = super::lab::setup() {
-        return if lab.kubernetes.is_some() { TOUR } else { Setup::default() };
-    }
-    let page = dom::document().and_then(|page| page.query_selector("#shell [data-page]").ok()?);
-    page.and_then(|page| typical_block(&page)).map_or(TOUR, |run| of_block(&run))
+/// What the prerendered page says about its cluster.
+pub fn arrival(router: Router) -> Arrival {
+    let route = router.route.get_untracked();
+    let text = dom::document().and_then(|page| page.query_selector("#shell [data-page]").ok()?);
+    let need = text.filter(|_| matches!(route, Route::Note(_))).map(|note| need(&note));
+
+    // The author of an embedded page expects etcd. Beside a lab, the worker loads the module that the lab will need.
+    let begins_with_etcd = router.embedded || super::lab::setup().is_some_and(|lab| lab.kubernetes.is_none());
+    let fallback = if begins_with_etcd { Setup::default() } else { TOUR };
+    Arrival { route, need, fallback, is_embedded: router.embedded }
+}
+
+/// The cluster that a note is about.
+pub fn need(note: &Element) -> Need {
+    typical_block(note).map_or(Need::Own, |run| Need::of_setup(of_block(&run)))
 }
 
 /// The block whose world a page is about: the first, unless most blocks need Kubernetes and that one does not.
-pub fn typical_block(page: &Element) -> Option<Element> {
+fn typical_block(page: &Element) -> Option<Element> {
     let (blocks, with_kubernetes) = (dom::all(page, ".run"), dom::all(page, ".run[data-world]"));
     (if with_kubernetes.len() * 2 > blocks.len() { with_kubernetes } else { blocks }).into_iter().next()
 }

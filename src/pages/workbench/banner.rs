@@ -4,10 +4,11 @@ use crate::base::{
     paint,
     reactive::{live_view, on},
 };
-use crate::link::world_link::{Notice, Offer, Phase, Stage, WorldLink};
+use crate::link::world_link::{Notice, Offer, Phase, WorldLink};
 use crate::pages::practice::AwayFromLab;
 use crate::views::{console::type_on, share::FILE};
 use leptos::prelude::*;
+use page::cluster::wording;
 
 #[component]
 pub fn Banner() -> impl IntoView {
@@ -16,7 +17,7 @@ pub fn Banner() -> impl IntoView {
         <AwayFromLab />
         {live_view(move || match world.phase.get() {
             Phase::Failed { reason, during } => {
-                let (title, promise) = words(during);
+                let (title, promise) = wording::failure(during);
                 Some(
                     view! {
                         <section class="banner failed" role="alert" aria-label="The cluster stopped">
@@ -72,7 +73,7 @@ pub fn Banner() -> impl IntoView {
                             <p>{notice.text}</p>
                             <div class="actions">
                                 {notice.offer.map(|offer| offered(world, offer))}
-                                <button type="button" class="button" on:click=on(move |_| world.notice.set(None))>
+                                <button type="button" class="button" on:click=on(move |_| world.notify(None))>
                                     "Dismiss"
                                 </button>
                             </div>
@@ -95,31 +96,12 @@ fn offered(world: WorldLink, offer: Offer) -> AnyView {
             let file = download("Download the old session", Box::new(move || old.to_text()));
             let bring_back = move |_| {
                 if let Err(reason) = world.open_stored(aside.clone()) {
-                    world
-                        .notice
-                        .set(Some(Notice { text: format!("The old session was not opened: {reason}."), offer: None }));
+                    world.notify(Some(Notice::plain(format!("The old session was not opened: {reason}."))));
                 }
             };
             view! { {file}<button type="button" class="button" on:click=on(bring_back)>"Bring it back"</button> }
                 .into_any()
         }
         (Offer::Aside, None) => ().into_any(),
-    }
-}
-
-fn words(during: Stage) -> (&'static str, &'static str) {
-    match during {
-        Stage::Running => (
-            "The cluster stopped unexpectedly",
-            "What you typed is kept. Start again to replay it and bring the cluster back to where it was.",
-        ),
-        Stage::Replaying => (
-            "The cluster stopped while your session was replayed",
-            "What you typed is kept. If it stops at the same place again, start fresh: the old session stays stored.",
-        ),
-        Stage::Loading => (
-            "The cluster could not be started",
-            "You can read the notes without it, and what you typed earlier is kept.",
-        ),
     }
 }

@@ -75,6 +75,7 @@ fn panes(layout: Layout) -> AnyView {
             class:playground=live_flag(move || layout.is_playground())
             class:covers-views=covers(Covered::Views)
             class:covers-all=covers(Covered::ViewsAndConsole)
+            class:without-cluster=live_flag(move || !world.has_prompt.get())
             class:inspects=live_flag(move || world.selected.with(Option::is_some))
             class:split=live_flag(split)
             class:teach=live_flag(teaches)

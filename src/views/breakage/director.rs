@@ -203,11 +203,6 @@ impl Director {
         })
         .await?;
         self.card.has_world.set(true);
-        if world.lab.with_untracked(Option::is_some) {
-            return Err(Halt::Refused(Obstacle::lasting(
-                "This cluster belongs to a lab, and your work on it stays as it is.",
-            )));
-        }
         if world.kubernetes.with_untracked(|known| known.components.is_empty()) || self.members().is_empty() {
             return Err(Halt::Refused(Obstacle::lasting("This cluster does not run Kubernetes.")));
         }
@@ -253,7 +248,7 @@ impl Director {
         let world = self.world;
         match self.card.repair.get_untracked() {
             Some(Repair::RollBack(_)) if !self.has_typed(1) => {
-                world.run(format!("kubectl rollout undo deployment/{DEPLOYMENT} -n {NAMESPACE}"));
+                world.enqueue(format!("kubectl rollout undo deployment/{DEPLOYMENT} -n {NAMESPACE}"));
             }
             Some(Repair::PlugIn(node)) => world.fault(&Part::Node(node), Fault::Restart),
             Some(Repair::StartEtcd) if !self.has_etcd() => {

@@ -144,7 +144,7 @@ pub fn Captions() -> impl IntoView {
     let painter = Painter::default();
     Effect::new(move |_| {
         if let Some(host) = host.get() {
-            painter.paint(&host, draw(card, world.history.looked_at.get(), world.lab.with(Option::is_some)));
+            painter.paint(&host, draw(card, world.history.looked_at.get()));
         }
     });
     let press = move |event: MouseEvent| match (paint::pressed(event.target()).as_deref(), card.ending.get_untracked())
@@ -159,10 +159,7 @@ pub fn Captions() -> impl IntoView {
         (Some("story-elsewhere"), _) => {
             card.has_world.set(false);
             card.repair.set(None);
-            match world.lab.get_untracked() {
-                Some(_) => world.leave_lab(),
-                None => world.start_fresh(TOUR),
-            }
+            world.start_fresh(TOUR);
             layout.pressed.update(|_| {});
         }
         (Some(does), _) => world.look_at(does.strip_prefix("caption ").and_then(|at| at.parse().ok())),
@@ -180,7 +177,7 @@ pub fn Captions() -> impl IntoView {
     }
 }
 
-fn draw(card: Card, looked_at: Option<u64>, is_lab: bool) -> Vec<Node> {
+fn draw(card: Card, looked_at: Option<u64>) -> Vec<Node> {
     let (captions, actions) = (card.captions.get(), el("div", "captions-actions"));
     match card.ending.get() {
         Ending::Busy(words) if captions.is_empty() => {
@@ -198,14 +195,11 @@ fn draw(card: Card, looked_at: Option<u64>, is_lab: bool) -> Vec<Node> {
             vec![steps(&captions, looked_at), actions]
         }
         Ending::Refused(Obstacle { reason, repair, .. }) => {
-            let (elsewhere, promise) = match is_lab {
-                true => ("Use your own cluster", ""),
-                false => ("Use a new cluster", " If you use a new cluster, your work in this one is kept."),
-            };
+            let promise = " If you use a new cluster, your work in this one is kept.";
             let class = if repair.is_some() { "button small" } else { "button small primary" };
             let actions = actions
                 .kids_after(repair.map(|repair| button("button small primary", "story-repair", repair.label())))
-                .kid(button(class, "story-elsewhere", elsewhere))
+                .kid(button(class, "story-elsewhere", "Use a new cluster"))
                 .kid(button("button small", "story-close", "Cancel"));
             vec![el("strong", "").text("Not in this cluster"), el("p", "").text(&(reason + promise)), actions]
         }

@@ -217,7 +217,10 @@ pub fn Console() -> impl IntoView {
                         (true, waiting) => format!("running, {waiting} waiting"),
                     })}
                 </span>
-                <span class="grow"></span>
+                <span class="cluster-name" title=live_text(move || world.name.get())>
+                    <span class="visually-hidden">"Cluster: "</span>
+                    {live_text(move || world.name.get())}
+                </span>
                 <button
                     type="button"
                     class="button small"

@@ -50,9 +50,9 @@ test('the stories follow a changed cluster, and leave its work alone', async ({ 
 test('a first visit has traffic, which does not count as work', async ({ site, page }) => {
   await site.open('./');
   await expect(page.getByRole('group', { name: 'Timeline' })).toContainText('answered requests', SLOW);
-  // A page only starts its own world if the visitor has none.
-  await site.ready();
-  await site.leader();
+  // A cluster with work would come along.
+  await site.open('playground');
+  await expect(site.cluster).toHaveText(/Yours: Kubernetes$/);
 });
 
 test('the next page gets a cluster that works', async ({ site, page }) => {

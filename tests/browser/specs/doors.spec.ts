@@ -42,7 +42,7 @@ test('the anchors of the tour still work on the front page, and Back returns to 
   await expect(heading).toBeInViewport();
 });
 
-test('a note opens its view and its cluster, but asks before it replaces your work', async ({ site, page }) => {
+test('a note opens its view and its cluster, and your work is there when you return', async ({ site, page }) => {
   await site.open('');
   await expect(site.input).toBeEditable();
   await door(page, 'Learn').click();
@@ -52,14 +52,29 @@ test('a note opens its view and its cluster, but asks before it replaces your wo
   expect(await site.outputOf('etcdctl member list | wc -l')).toEqual(['3']);
   await (await site.sidebar()).getByRole('link', { name: 'Deployments', exact: true }).click();
   await expect(page.getByRole('tab', { name: 'Objects', selected: true })).toBeVisible();
-  await expect(site.log).toContainText('member list');
-  await button(page, 'Start it').click();
   await expect(page.getByRole('tabpanel', { name: 'Objects' })).toContainText('website');
-  await expect(button(page, 'Start it')).toBeHidden();
+  await expect(site.cluster).toContainText('Yours: Kubernetes with web');
+  await page.goBack();
+  await expect(site.cluster).toContainText('Yours: Three etcd members');
+  await expect(site.log).toContainText('member list');
 });
 
-test('the Playground shows the application of the manifest in its editor', async ({ site, page }) => {
-  await site.open('playground');
+test('a page without a cluster starts none, and the front page has its own', async ({ site, page }) => {
+  await site.ready();
+  await site.open('labs');
+  await expect(page.getByText(/\d+ solved$/)).toBeVisible();
+  expect(page.workers()).toEqual([]);
+  await page.getByRole('link', { name: 'Kubarium', exact: true }).click();
+  await page.getByRole('button', { name: /^Kill a pod/ }).click();
+  await expect(site.log).toContainText(/pod "web-\S+" deleted/, { timeout: 60_000 });
+});
+
+test('the Playground shows the application of the manifest in its editor, also during a lab', async ({ site, page }) => {
+  await site.open('labs/first-steps');
+  await button(page, 'Start the lab').click();
+  await site.answers();
+  await door(page, 'Playground').click();
+  await expect(site.cluster).toContainText('Yours: Kubernetes');
   await button(page, 'Apply').click();
   await expect(site.log).toContainText('service/cache created');
   await expect(page.getByRole('tabpanel', { name: 'Objects' })).toContainText('shop');

@@ -42,15 +42,12 @@ test('a shell in a container shows what is typed there', async ({ site, page }) 
   await site.answers();
 });
 
-test('a page that is opened first begins the cluster it is about, and offers it to who has another', async ({ site, page }) => {
+test('a block runs in the cluster of its page, wherever you came from', async ({ site, page }) => {
   await site.ready('notes/quorum-and-raft');
   expect(await site.outputOf('etcdctl member list | wc -l')).toEqual(['3']);
-  await (await site.sidebar()).getByRole('link', { name: 'Tour', exact: true }).first().click();
-  const block = page.locator('.run').first();
-  await expect(block.getByRole('status')).toContainText('These commands need a Kubernetes cluster.');
-  await block.getByRole('button', { name: 'Begin a Kubernetes cluster' }).click();
+  await (await site.sidebar()).getByRole('link', { name: 'Tour', exact: true }).click();
+  await page.locator('.run').filter({ hasText: 'kubectl get' }).first().getByRole('button', { name: 'Run in console' }).click();
   await expect(site.log).toContainText(/web-\S+ +1\/1 +Running/, { timeout: 60_000 });
-  await expect(block.getByRole('status')).toBeHidden();
 });
 
 test('a cluster without the application of the tour is offered it', async ({ site, page }) => {

@@ -1,7 +1,7 @@
 // Labs: the solution of each lab works in the console and on the diagram, the learner's own cluster is restored after a lab,
 // and the progress is stored.
 import { isSampled } from '../support/sample';
-import { button, clock, door, excess, expect, setSpeed, type Site, test, violations } from '../support/site';
+import { button, clock, door, excess, expect, newCluster, setSpeed, type Site, test, violations } from '../support/site';
 import type { Page } from '@playwright/test';
 import { readdirSync, readFileSync } from 'node:fs';
 
@@ -132,9 +132,9 @@ for (const share of shares(2)) {
 }
 
 test('a block of a note that needs Kubernetes offers to begin such a cluster, and runs there once its nodes are ready', async ({ site, page }) => {
-  await site.ready();
-  await door(page, 'Learn').click();
-  await page.locator('#main').getByRole('link', { name: /^Cluster architecture/ }).first().click();
+  await site.open('notes/cluster-architecture');
+  await newCluster(page, /^Three etcd/);
+  await site.answers();
   const block = page.locator('.run').filter({ hasText: 'kubectl get nodes' });
   await block.getByRole('button', { name: 'Run in console' }).click();
   await expect(block.getByRole('status')).toContainText('Kubernetes cluster');
@@ -149,8 +149,10 @@ test('a block of a note that needs Kubernetes offers to begin such a cluster, an
 });
 
 test('a lab leaves the learner their own cluster, and a reload leaves them the lab', async ({ site, page }) => {
-  await site.ready('labs/first-steps');
+  await site.ready();
   await site.outputOf('etcdctl put mine yes');
+  await openLab(page, 'First steps');
+  await expect(site.input).toBeHidden();
   await start(page);
   expect(await site.outputOf('etcdctl get mine')).toEqual([]);
   await site.outputOf('etcdctl put /pay/currency EUR');
@@ -160,12 +162,13 @@ test('a lab leaves the learner their own cluster, and a reload leaves them the l
   await check(page, /Not yet\. .*retries/);
   expect(await site.outputOf('etcdctl get /pay/currency')).toEqual(['/pay/currency', 'EUR']);
 
-  await door(page, 'Learn').click();
-  await expect(page.getByRole('region', { name: 'The lab you are at' })).toContainText('First steps');
-  await button(page, 'Leave the lab').click();
-  await page.goBack();
-  await site.answers();
+  await site.ready();
   expect(await site.outputOf('etcdctl get mine')).toEqual(['mine', 'yes']);
+  await openLab(page, 'First steps');
+  await expect(site.cluster).toContainText('Lab: First steps');
+  await expect(site.log).toContainText('/pay/currency EUR');
+  await button(page, 'Leave the lab').click();
+  await expect(site.input).toBeHidden();
 });
 
 test('going back keeps a copy, and work is given up only when asked twice', async ({ site, page }) => {
@@ -229,7 +232,7 @@ test('the items of a goal are ticked as they are reached, and what is solved is 
 });
 
 test('hints come one by one, and the solution is put into the console unrun', async ({ site, page }) => {
-  await site.ready('labs/first-steps');
+  await site.open('labs/first-steps');
   await start(page);
   await check(page, /^Not yet/);
   const hints = page.locator('.hints li');
@@ -303,7 +306,7 @@ test('a lab draws its values, and its session keeps them', async ({ site, page }
 });
 
 test('a lab is worked with the keyboard alone', async ({ site, page }) => {
-  await site.ready('labs/first-steps');
+  await site.open('labs/first-steps');
   await button(page, 'Start the lab').focus();
   await page.keyboard.press('Enter');
   await expect(button(page, 'Check')).toBeEnabled({ timeout: 60_000 });

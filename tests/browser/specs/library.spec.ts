@@ -211,10 +211,10 @@ test('the first version of the database moves in whole', async ({ site, page }) 
     await new Promise((done) => (opening.onsuccess = done));
     opening.result.close();
   }, RELEASED);
-  await site.open();
+  await site.open('labs/first-steps');
   await expect(site.log).toContainText(/put mine lab[^]*LEFT/);
   await expect(button(page, 'Use the light theme')).toBeVisible();
-  await button(page, 'Leave the lab').click();
+  await site.open();
   await expect(site.log).toContainText('put mine own');
   await site.outputOf('echo later');
   await written(page, 2);

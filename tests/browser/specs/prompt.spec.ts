@@ -26,10 +26,11 @@ test('a new command brings its output into sight, and watch leaves what was ther
   await expect(site.log.getByText('before', { exact: true })).toHaveCount(1);
 });
 
-test('a command that waits for time says so while time is paused', async ({ site, page }) => {
+test('a command starts a paused clock, and says so if time is paused while it runs', async ({ site, page }) => {
   await site.ready();
   await button(page, 'Pause time').click();
-  await site.run('sleep 1');
+  await site.run('sleep 1000');
+  await button(page, 'Pause time').click();
   await expect(page.getByText('running; time is paused')).toBeVisible();
   await button(page, 'Play').click();
   await expect(page.getByText('running; time is paused')).toBeHidden();

@@ -19,7 +19,6 @@ test('the cluster goes back by keys alone, stands still, and takes another turn'
   await expect(button(page, 'Step')).toBeVisible();
   await expect(site.log).toContainText('color red');
   await expect(site.log).not.toContainText('color blue');
-  await button(page, 'Play').click();
   expect(await site.outputOf('etcdctl get color --print-value-only')).toEqual(['red']);
 
   await button(page, 'Bring it back').click();

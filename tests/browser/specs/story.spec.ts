@@ -83,6 +83,7 @@ test('time can be paused, stepped and played', async ({ site, page }) => {
   await site.ready();
   await site.leader();
   await page.getByRole('button', { name: 'Pause time' }).click();
+  await page.getByRole('button', { name: 'Step', exact: true }).click();
   await site.run('etcdctl put while paused');
   const play = page.getByRole('button', { name: 'Play', exact: true });
   await expect(play).toBeVisible();

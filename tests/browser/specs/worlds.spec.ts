@@ -110,7 +110,7 @@ test('an untouched world of another kind is there after a reload, without violat
 });
 
 test('a lab begins again by its own button only', async ({ site, page }) => {
-  await site.ready('labs/first-steps');
+  await site.open('labs/first-steps');
   await button(page, 'Clusters').click();
   await expect(button(page, 'New cluster')).toBeVisible();
   await button(page, 'Start the lab').click();

@@ -10,12 +10,15 @@ export const ALL_ENDPOINTS = '--endpoints=127.0.0.1:2379,127.0.0.1:22379,127.0.0
 export class Site {
   readonly input: Locator;
   readonly log: Locator;
+  /** The name of the cluster in the console's bar. */
+  readonly cluster: Locator;
   /** The screen of a full-screen program. */
   readonly screen: Locator;
 
   constructor(readonly page: Page) {
     this.input = page.getByRole('textbox', { name: 'Console input' });
     this.log = page.getByRole('log', { name: 'Console output' });
+    this.cluster = page.locator('.cluster-name');
     this.screen = page.getByRole('region', { name: 'Console screen' });
   }
 

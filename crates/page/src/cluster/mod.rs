@@ -1,5 +1,191 @@
-//! The open cluster.
+//! The open cluster: which one it is, what reaches it, and how it is saved, recovered and handed over.
+//!
+//! Each event is a method of [`Cluster`], and not a variant of one enum, so that the site can load the code for the
+//! worker's messages and for the database later. After an event, draw the state, and carry out
+//! [the effects](Cluster::next_effect) in order.
 
+mod branch;
+mod handover;
+mod input;
+mod keeper;
+mod kubernetes;
+mod messages;
+mod navigation;
+mod need;
+mod queue;
+mod recovery;
+pub mod saving;
 mod state;
+mod terminals;
+pub mod wording;
+mod worker;
 
-pub use state::{CheckState, Phase, Stage};
+pub use kubernetes::Known;
+pub use need::Need;
+pub use recovery::InterruptWatch;
+pub use state::{CheckState, Claim, Module, Notice, Offer, Phase, Stage, State};
+pub use terminals::Terminals;
+
+use crate::route::Route;
+use crate::session::Record;
+use crate::store::{Browser, Draft, Entry, Store, heads};
+use keeper::Keeper;
+use protocol::{Input, Session, Setup, TerminalId, ToWorld};
+use std::collections::VecDeque;
+
+/// What the page has to do for a [`Cluster`].
+#[derive(Debug)]
+pub enum Effect {
+    /// End the worker, if there is one, and start one with this module.
+    SpawnWorker(Module),
+    EndWorker,
+    Send(Box<ToWorld>),
+    /// Let the worker fetch the code that the first commands do not need.
+    Prefetch,
+    /// The worker has got its session: tell it what the views show.
+    Subscribe,
+    /// Another world begins, so what the views have of the old one is outdated.
+    ResetViews,
+    ClosePanel,
+    /// Start the task that is described in [`saving`].
+    StartSaving,
+    /// Call [`Cluster::interrupt_timed_out`] after [`InterruptWatch::TIMEOUT_MS`].
+    WatchInterrupt(InterruptWatch),
+    /// Go to a page, with this text after the `#` of its address.
+    Navigate(Route, String),
+}
+
+/// How a page was loaded.
+pub struct Arrival {
+    pub route: Route,
+    /// What its prerendered text needs, if the route does not decide that.
+    pub need: Option<Need>,
+    /// The world to start if neither the page nor the store names one.
+    pub fallback: Setup,
+    /// The author of an embedded page chooses its cluster, so its pages never change it.
+    pub is_embedded: bool,
+}
+
+/// The cluster that a tab has open.
+pub struct Cluster<'store, B> {
+    store: &'store Store<B>,
+    state: State,
+    effects: VecDeque<Effect>,
+    keeper: Keeper,
+    /// The session that this page has put aside last.
+    aside: Option<Draft>,
+    page: navigation::Page,
+    worker: worker::Worker,
+    /// What lasts only as long as one world.
+    run: Run,
+    /// The number of worlds that have begun on this page.
+    runs: u64,
+    /// The id of the only check whose verdict still counts.
+    latest_check: u64,
+    queue: VecDeque<String>,
+    held: Vec<handover::Held>,
+    parked: Vec<navigation::Parked>,
+    saving: saving::Saving,
+    recovery: Option<recovery::Recovery>,
+}
+
+#[derive(Default)]
+struct Run {
+    /// Inputs that the worker has not confirmed yet.
+    unconfirmed: VecDeque<Input>,
+    /// The number of inputs that it has confirmed.
+    confirmed: u64,
+    /// How far the world or its replay has come, in microseconds of world time.
+    now: u64,
+    clock: input::ClockMode,
+    /// What is known of a Kubernetes cluster until it is set up.
+    starting: Option<Known>,
+}
+
+impl<'store, B: Browser> Cluster<'store, B> {
+    /// Chooses the cluster for the first page. No worker starts before [`Self::wake`].
+    pub fn new(store: &'store Store<B>, arrival: Arrival) -> Self {
+        let damaged = heads::move_in(store);
+        let page = navigation::Page::new(arrival);
+
+        let mut cluster = Self {
+            store,
+            state: State::default(),
+            effects: VecDeque::new(),
+            keeper: page.restore(store),
+            aside: None,
+            page,
+            worker: worker::Worker::Absent,
+            run: Run::default(),
+            runs: 0,
+            latest_check: 0,
+            queue: VecDeque::new(),
+            held: Vec::new(),
+            parked: Vec::new(),
+            saving: saving::Saving::default(),
+            recovery: None,
+        };
+        cluster.meet_need();
+
+        cluster.state.notice = damaged.map(wording::damaged);
+        cluster.store_soon();
+        cluster
+    }
+
+    /// Takes the oldest effect that is not carried out yet.
+    pub fn next_effect(&mut self) -> Option<Effect> {
+        self.effects.pop_front()
+    }
+
+    pub fn state(&self) -> &State {
+        &self.state
+    }
+
+    /// Shows a notice in place of the current one, or dismisses that.
+    pub fn notify(&mut self, notice: Option<Notice>) {
+        self.state.notice = notice;
+    }
+
+    /// The session as it is being recorded.
+    pub fn record(&self) -> &Record {
+        &self.keeper.record
+    }
+
+    pub fn session(&self) -> &Session {
+        self.keeper.record.session()
+    }
+
+    /// The session's place in the store.
+    pub fn entry(&self) -> &Entry {
+        &self.keeper.entry
+    }
+
+    /// What the console calls the cluster.
+    pub fn name(&self) -> String {
+        wording::cluster_name(self.entry(), self.lab())
+    }
+
+    /// The name of the lab, incident or exam task to which the cluster belongs; `None` in the learner's own.
+    pub fn lab(&self) -> Option<&str> {
+        self.keeper.lab()
+    }
+
+    /// The world that the learner has chosen, or that of the lab if it has nodes.
+    pub fn setup(&self) -> Setup {
+        self.keeper.setup()
+    }
+
+    /// Whether the session has any inputs besides traffic.
+    pub fn is_touched(&self) -> bool {
+        self.keeper.is_touched()
+    }
+
+    /// The lines typed at a terminal since it was last opened, oldest first.
+    pub fn past_lines(&self, terminal: TerminalId) -> Vec<String> {
+        self.keeper.lines(terminal)
+    }
+
+    fn emit(&mut self, effect: Effect) {
+        self.effects.push_back(effect);
+    }
+}

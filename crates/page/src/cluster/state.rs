@@ -1,13 +1,34 @@
 //! The state of the open cluster that views show.
 
+use super::Terminals;
 use protocol::Verdict;
+use std::sync::Arc;
+
+/// What a [`Cluster`](super::Cluster) shows besides its session.
+#[derive(Debug, Default)]
+pub struct State {
+    pub phase: Phase,
+    pub notice: Option<Notice>,
+    /// Why the last write to the store failed, as the end of a sentence.
+    pub unsaved: Option<String>,
+    /// Whether another tab writes the session.
+    pub is_elsewhere: bool,
+    /// Incremented when a session has been read from the store.
+    pub restored: u32,
+    pub terminals: Terminals,
+    /// Whether the world waits for the code of a program to load.
+    pub is_fetching: bool,
+    /// Whether the worker has the code for the first commands.
+    pub can_answer: bool,
+}
 
 /// The state of the world.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub enum Phase {
-    /// The worker has not been requested yet, because the page paints first.
+    /// No worker has been requested yet, because the page paints first, or shows no cluster.
+    #[default]
     Waiting,
-    /// The worker's code is loading.
+    /// The worker's code or the session is loading.
     Loading,
     /// A stored session is being replayed; the progress in percent.
     Replaying(u64),
@@ -25,6 +46,45 @@ pub enum Stage {
     Loading,
     Replaying,
     Running,
+}
+
+/// The wasm module with a worker's cluster.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Module {
+    Etcd,
+    Kubernetes,
+}
+
+/// What to do if another tab has a lock.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Claim {
+    /// Go without it.
+    IfFree,
+    /// Ask for it, and take it if there is no answer.
+    TakeOver,
+}
+
+/// A notice about the session, shown until it is dismissed.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Notice {
+    pub text: String,
+    pub offer: Option<Offer>,
+}
+
+impl Notice {
+    /// One that offers nothing.
+    pub fn plain(text: impl Into<String>) -> Self {
+        Self { text: text.into(), offer: None }
+    }
+}
+
+/// A session that a notice offers.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Offer {
+    /// The one that was put aside, to download or to bring back.
+    Aside,
+    /// One that cannot be opened, to download.
+    File(Arc<str>),
 }
 
 /// The result of checking a lab's goal.

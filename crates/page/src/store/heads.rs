@@ -5,12 +5,44 @@
 use super::draft::Unreadable;
 use super::kinds::lab_exam;
 use super::{Browser, Draft, Entry, Kind, Origin, Records, Store, outbox};
-use crate::session;
+use crate::{route::Route, session};
 use protocol::Session;
 
-/// The head of the session that the tab shows, and of the one that it returns to after a lab.
-pub const CURRENT: &str = "kubarium.current";
-pub const OWN: &str = "kubarium.own";
+/// A place for one head.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Slot {
+    /// The session that the tab shows.
+    Current,
+    /// The one that it returns to after an exercise.
+    Own,
+    // The others are those that each kind of page returns to.
+    Etcd,
+    Kubernetes,
+    Website,
+    HighlyAvailable,
+    Lab,
+    Incident,
+    ExamTask,
+}
+
+/// The key of each slot, in the order of the enum.
+const KEYS: [(Slot, &str); 9] = [
+    (Slot::Current, "kubarium.current"),
+    (Slot::Own, "kubarium.own"),
+    (Slot::Etcd, "kubarium.head.etcd"),
+    (Slot::Kubernetes, "kubarium.head.kubernetes"),
+    (Slot::Website, "kubarium.head.website"),
+    (Slot::HighlyAvailable, "kubarium.head.ha"),
+    (Slot::Lab, "kubarium.head.lab"),
+    (Slot::Incident, "kubarium.head.incident"),
+    (Slot::ExamTask, "kubarium.head.exam"),
+];
+
+/// What a page has written to each slot, which it must find again even if the browser has refused it.
+pub(super) type Values = [Option<String>; KEYS.len()];
+
+/// The key for the id of the current session and the path of the page on which the learner has chosen it.
+const CHOICE: &str = "kubarium.chosen";
 /// Where the releases 899eb4f and 0d361efc stored sessions, and whether they were open: the learner's own, the lab's, the
 /// one that was put aside, and one that could not be opened.
 const OLD: [(&str, bool); 4] = [
@@ -20,23 +52,55 @@ const OLD: [(&str, bool); 4] = [
     ("kubarium.session.unread", false),
 ];
 
-/// The head under a key, with its entry.
-pub fn read(store: &Store<impl Browser>, key: &str) -> Option<(Entry, Session)> {
-    let value = store.browser.get_for_tab(key)?;
+/// The head in a slot, with its entry.
+pub fn read(store: &Store<impl Browser>, slot: Slot) -> Option<(Entry, Session)> {
+    let written = store.heads.borrow()[slot as usize].clone();
+    let value = written.or_else(|| store.browser.get_for_tab(KEYS[slot as usize].1))?;
+
     let (entry, _, text) = outbox::from_value(&value)?;
     Some((entry, session::from_text(text).ok()?))
 }
 
-/// Makes a session the current one, and the one to return to if it is no lab. `None` stands for the first world.
-pub fn write(store: &Store<impl Browser>, head: Option<(&Entry, &Session)>) {
+/// Puts the head of a session into a slot, or empties that.
+pub fn write(store: &Store<impl Browser>, slot: Slot, head: Option<(&Entry, &Session)>) {
     let value = head.map(|(entry, session)| {
-        let head = Session { lab: session.lab.clone(), ..Session::fresh(session.seed, session.setup) };
+        let head = Session {
+            lab: session.lab.clone(),
+            more: session.more.clone(),
+            ..Session::fresh(session.seed, session.setup)
+        };
         outbox::to_value(entry, None, &session::to_text(&head))
     });
-    store.browser.set_for_tab(CURRENT, value.as_deref());
-    if head.is_none_or(|(_, session)| session.lab.is_none()) {
-        store.browser.set_for_tab(OWN, value.as_deref());
+
+    store.browser.set_for_tab(KEYS[slot as usize].1, value.as_deref());
+    store.heads.borrow_mut()[slot as usize] = value;
+}
+
+/// Makes a session the current one, and the one to return to if it belongs to no exercise.
+pub fn write_current(store: &Store<impl Browser>, entry: &Entry, session: &Session) {
+    write(store, Slot::Current, Some((entry, session)));
+    if session.lab.is_none() {
+        write(store, Slot::Own, Some((entry, session)));
     }
+}
+
+/// Empties the slots that have the session with this id.
+pub fn forget(store: &Store<impl Browser>, id: &str) {
+    for (slot, _) in KEYS {
+        if read(store, slot).is_some_and(|(entry, _)| entry.id == id) {
+            write(store, slot, None);
+        }
+    }
+}
+
+/// The page on which the learner has chosen a session, if that is the current one.
+pub fn read_choice(store: &Store<impl Browser>, id: &str) -> Option<Route> {
+    let value = store.browser.get_for_tab(CHOICE)?;
+    value.strip_prefix(id)?.strip_prefix('\n').map(Route::parse)
+}
+
+pub fn write_choice(store: &Store<impl Browser>, id: &str, page: Option<&Route>) {
+    store.browser.set_for_tab(CHOICE, page.map(|page| format!("{id}\n{}", page.path())).as_deref());
 }
 
 /// Takes the sessions of the first two releases into the outbox; those that were open become the current ones. Returns
@@ -59,7 +123,7 @@ pub fn move_in(store: &Store<impl Browser>) -> Option<Unreadable> {
                     _ => (format!("{:x}", entry.digest.0), Origin::Own),
                 };
                 if was_open {
-                    write(store, Some((entry, session)));
+                    write_current(store, entry, session);
                 }
             }
         }

@@ -60,6 +60,7 @@ pub trait Browser {
 /// The store as one page sees it: what the browser has, and what the page could not write yet.
 pub struct Store<B> {
     browser: B,
+    heads: RefCell<heads::Values>,
     outbox: RefCell<Vec<outbox::Posted>>,
     unwritten: RefCell<Vec<records::Unwritten>>,
 }
@@ -72,7 +73,7 @@ impl<B: Browser> Store<B> {
 
     /// The store of a page that has just loaded.
     pub fn new(browser: B) -> Self {
-        Self { browser, outbox: RefCell::default(), unwritten: RefCell::default() }
+        Self { browser, heads: RefCell::default(), outbox: RefCell::default(), unwritten: RefCell::default() }
     }
 
     /// The entry of a session that begins now, with a random id.

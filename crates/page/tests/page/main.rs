@@ -1,6 +1,12 @@
 //! Tests of the core.
 
 mod console;
+mod inputs;
+mod navigation;
 mod readline;
+mod recovery;
 mod room;
+mod sessions;
+mod tab;
+mod visitor;
 mod worker;

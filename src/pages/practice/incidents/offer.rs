@@ -21,7 +21,7 @@ pub fn view(stock: Arc<Stock>, is_unknown: bool) -> AnyView {
         view! { <li><a href=href(router, ticket)>{title.to_owned()}</a><p>{about}</p></li> }.into_any()
     };
     let open = move || {
-        let ticket = Ticket::parse(world.lab.get()?.strip_prefix(INCIDENT)?)?;
+        let ticket = Ticket::parse(world.taken_incident()?.strip_prefix(INCIDENT)?)?;
         Some(card(&ticket, "Continue your incident", format!("The cluster of {ticket} is as you left it.")))
     };
     let asked = move || AREAS.into_iter().find(|area| router.asked("area=").as_deref() == Some(area));

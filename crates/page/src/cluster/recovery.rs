@@ -3,16 +3,14 @@
 //! To find that command, the session is replayed without one suspect at a time, the most likely first, until the world
 //! continues to work.
 
-use super::{Notice, Phase, WorldLink};
-use crate::base::dom;
+use super::{Cluster, Effect, Notice, Phase, wording};
+use crate::session::Record;
+use crate::store::Browser;
 use calendar::micros::SECOND;
-use leptos::prelude::{UpdateValue, WithValue};
 use protocol::{Input, Logged, REPLAY_REPORT_INTERVAL, Session, TerminalId};
 
 /// The most sessions to try before the page asks the learner.
 const SUSPECTS_MAX: usize = 8;
-/// The most characters of a command that are shown.
-const TEXT_MAX: usize = 80;
 /// How far a replay can be ahead of its last progress report, with a margin, in microseconds of world time.
 const AHEAD: u64 = 2 * REPLAY_REPORT_INTERVAL;
 /// How far the world must get past the moment of a failure before the omitted input is named, in microseconds.
@@ -20,12 +18,22 @@ const PROOF: u64 = 2 * SECOND;
 
 /// Whether the simulation itself stopped, because of a panic or a lack of memory. Code that did not load causes other
 /// errors.
-pub fn is_panic(reason: &str) -> bool {
+fn is_panic(reason: &str) -> bool {
     ["RuntimeError", "RangeError", "InternalError"].iter().any(|name| reason.contains(name))
 }
 
-/// How long Ctrl-C may stay unanswered before the worker is replaced, in milliseconds.
-const PATIENCE: i32 = 5_000;
+/// The state of the worker when the wait for its answer to Ctrl-C began.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct InterruptWatch {
+    run: u64,
+    confirmed: u64,
+    has_its_code: bool,
+}
+
+impl InterruptWatch {
+    /// How long Ctrl-C may stay unanswered before the worker is replaced.
+    pub const TIMEOUT_MS: i32 = 5_000;
+}
 
 /// Why the worker is replaced.
 #[derive(Clone, Copy)]
@@ -40,14 +48,6 @@ impl Failure {
     pub fn of(reason: &str) -> Self {
         if reason.contains("out of memory") { Self::Memory } else { Self::Panic }
     }
-
-    fn words(self) -> &'static str {
-        match self {
-            Self::Panic => "made the simulation fail",
-            Self::Memory => "needed more than the 768 MiB of memory that a cluster may use",
-            Self::Hang => "did not stop for Ctrl-C",
-        }
-    }
 }
 
 /// The search for the input to omit.
@@ -57,7 +57,7 @@ pub struct Recovery {
     /// Indexes into its log, the most likely last.
     suspects: Vec<usize>,
     /// What to say once the world has lasted without the current suspect.
-    finding: Option<String>,
+    finding: Option<Notice>,
 }
 
 impl Recovery {
@@ -92,8 +92,8 @@ impl Recovery {
         true
     }
 
-    /// The session without the next suspect, and the suspect's name.
-    fn next(&mut self) -> Option<(Session, String)> {
+    /// The session without the next suspect, and that suspect.
+    fn next(&mut self) -> Option<(Session, Input)> {
         let place = self.suspects.pop()?;
         let mut session = self.whole.clone();
         let Logged { at, input } = session.log.remove(place);
@@ -102,7 +102,7 @@ impl Recovery {
             let until = next.map_or(u64::MAX, |next| next.at);
             session.ended.retain(|ended| ended.terminal != *terminal || !(at..until).contains(&ended.at));
         }
-        Some((session, name(&input)))
+        Some((session, input))
     }
 }
 
@@ -116,76 +116,73 @@ fn is_under_way(session: &Session, place: usize) -> bool {
     !session.ended.iter().any(|ended| ended.terminal == *terminal && ended.at >= *at)
 }
 
-fn name(input: &Input) -> String {
-    match input {
-        Input::Submit { text, .. } => {
-            let text = text.trim();
-            let short: String = text.chars().take(TEXT_MAX).collect();
-            format!("The command \"{short}{}\"", if short.len() < text.len() { "…" } else { "" })
-        }
-        Input::Fault { component, .. } => format!("What you did to {component}"),
-        _ => "An input".to_owned(),
-    }
-}
-
-impl WorldLink {
-    /// Replaces the worker if it does not take the Ctrl-C that was just sent. This ends any loop, even one that never
-    /// gives way to the clock.
-    pub(super) fn watch_interrupt(self) {
-        let state = move || self.inner.with_value(|inner| (inner.begun, inner.heard));
-        let may_work = move || self.can_answer.get_untracked() && !self.fetching.get_untracked();
-        let (before, could_work) = (state(), may_work());
-        dom::after(PATIENCE, move || {
-            let is_interrupt = |input: &Input| matches!(input, Input::Interrupt { .. });
-            let is_open = state().0 == before.0 && self.inner.with_value(|inner| inner.sent.iter().any(is_interrupt));
-            if !is_open || self.phase.get_untracked() != Phase::Ready {
-                return;
-            }
-            // The worker may be busy with an earlier input, or wait for code, and hang afterwards.
-            if state() != before || !could_work || !may_work() {
-                return self.watch_interrupt();
-            }
-            self.inner.update_value(|inner| inner.sent.retain(|input| !is_interrupt(input)));
-            self.recover(Failure::Hang);
-        });
-    }
-
-    /// Names the omitted input once the world has got past its failure.
-    pub(super) fn confirm_recovery(self, now: u64) {
-        let finding = self.inner.try_update_value(|inner| {
-            inner.recovery.as_mut().filter(|recovery| now >= recovery.whole.now + PROOF)?.finding.take()
-        });
-        if let Some(text) = finding.flatten() {
-            self.notice.set(Some(Notice { text, offer: None }));
+impl<B: Browser> Cluster<'_, B> {
+    /// The worker has ended with an error, or did not load.
+    pub fn worker_died(&mut self, reason: &str) {
+        let is_recovering = is_panic(reason) && self.recover(Failure::of(reason));
+        if !is_recovering {
+            self.fail(reason);
         }
     }
 
-    /// Opens the session again without the input that caused the failure; `false` if that was not found.
-    pub(super) fn recover(self, failure: Failure) -> bool {
-        let is_ready = self.phase.get_untracked() == Phase::Ready;
-        let has_suspect = self.inner.try_update_value(|inner| {
-            let session = inner.keeper.session();
-            let sent = Vec::from_iter(std::mem::take(&mut inner.sent));
-            let earlier = inner.recovery.take_if(|recovery| recovery.goes_on(&session, &sent));
-            let mut recovery =
-                earlier.unwrap_or_else(|| Recovery::of(session, sent, (!is_ready).then_some(inner.replayed)));
-            let Some((session, name)) = recovery.next() else {
-                inner.keeper.replace(recovery.whole);
-                inner.recovery = None;
-                return false;
-            };
-            recovery.finding = Some(format!("{name} {}. Your session was opened again without it.", failure.words()));
-            inner.keeper.replace(session);
-            inner.recovery = Some(recovery);
-            true
-        });
-        if has_suspect != Some(true) {
-            self.notice.set(None);
+    fn interrupt_watch(&self) -> InterruptWatch {
+        let has_its_code = self.state.can_answer && !self.state.is_fetching;
+        InterruptWatch { run: self.runs, confirmed: self.run.confirmed, has_its_code }
+    }
+
+    pub(super) fn watch_interrupt(&mut self) {
+        self.emit(Effect::WatchInterrupt(self.interrupt_watch()));
+    }
+
+    /// Replaces the worker if it has not taken Ctrl-C. This ends any loop, even one that never gives way to the clock.
+    pub fn interrupt_timed_out(&mut self, before: InterruptWatch) {
+        let is_interrupt = |input: &Input| matches!(input, Input::Interrupt { .. });
+        let is_unanswered = self.runs == before.run && self.run.unconfirmed.iter().any(is_interrupt);
+        if !is_unanswered || self.state.phase != Phase::Ready {
+            return;
+        }
+
+        // The worker may be busy with an earlier input, or wait for code, and hang afterward.
+        if self.interrupt_watch() != before || !before.has_its_code {
+            return self.watch_interrupt();
+        }
+
+        self.run.unconfirmed.retain(|input| !is_interrupt(input));
+        self.recover(Failure::Hang);
+    }
+
+    /// Names the omitted input, and stores the session without it, once the world has got past its failure.
+    pub(super) fn confirm_recovery(&mut self) {
+        let proven = self.recovery.as_mut().filter(|recovery| self.run.now >= recovery.whole.now + PROOF);
+        if let Some(finding) = proven.and_then(|recovery| recovery.finding.take()) {
+            self.state.notice = Some(finding);
+            self.keeper.before_recovery = None;
+            self.store_soon();
+        }
+    }
+
+    /// Opens the session again without the next suspect; `false` if there is none.
+    fn recover(&mut self, failure: Failure) -> bool {
+        let session = self.session().clone();
+        let sent = Vec::from(std::mem::take(&mut self.run.unconfirmed));
+        let replayed = (self.state.phase != Phase::Ready).then_some(self.run.now);
+        let earlier = self.recovery.take_if(|recovery| recovery.goes_on(&session, &sent));
+        let mut recovery = earlier.unwrap_or_else(|| Recovery::of(session, sent, replayed));
+
+        let Some((trial, omitted)) = recovery.next() else {
+            self.keeper.replace(recovery.whole);
+            self.keeper.before_recovery = None;
+            self.recovery = None;
+            self.state.notice = None;
             return false;
-        }
-        let text = format!("One of your inputs {}. Your session is being replayed to find it.", failure.words());
-        self.notice.set(Some(Notice { text, offer: None }));
-        self.store_soon();
+        };
+
+        self.keeper.before_recovery.get_or_insert_with(|| Record::continuing(self.keeper.record.course()));
+        self.keeper.replace(trial);
+        recovery.finding = Some(wording::recovered(&omitted, failure));
+        self.recovery = Some(recovery);
+
+        self.state.notice = Some(wording::recovering(failure));
         self.load();
         true
     }
@@ -214,7 +211,8 @@ mod tests {
     /// The names of the suspects in order. The world must accept every session.
     fn suspects(mut recovery: Recovery) -> Vec<String> {
         let next = || {
-            let (session, name) = recovery.next()?;
+            let (session, input) = recovery.next()?;
+            let name = wording::input_name(&input);
             assert_eq!(session.check(), Ok(()));
             assert!(recovery.is_about(&session), "{name}");
             Some(name)
@@ -258,7 +256,7 @@ mod tests {
     fn a_wrong_suspect_comes_back_with_what_was_typed_meanwhile() {
         let typed = [(10, 0, "cause &", Some(11)), (20, 0, "harmless", Some(21)), (30, 0, "later", None)];
         let mut recovery = Recovery::of(session(&typed[..2]), [], None);
-        recovery.finding = recovery.next().map(|(_, name)| name);
+        recovery.finding = recovery.next().map(|(_, input)| wording::recovered(&input, Failure::Panic));
         assert!(recovery.goes_on(&session(&[typed[0], typed[2]]), &[]));
         assert_eq!(recovery.next().map(|(next, _)| next.log), Some(session(&typed[1..]).log));
     }

@@ -1,0 +1,89 @@
+//! A session has one writer among the tabs. Any other tab takes over before it changes the session, and first catches up
+//! with what the writer has stored.
+
+use super::keeper::Role;
+use super::{Claim, Cluster, Phase};
+use crate::store::Browser;
+use protocol::{Input, LabSetup};
+
+/// A change that waits until this tab is the writer.
+pub enum Held {
+    Input(Input),
+    GoBack { input: usize, at: u64 },
+    StartOver(LabSetup),
+}
+
+impl Held {
+    /// Keys, messages and moments have only meant something on the screen as it was.
+    pub fn outlasts_replay(&self) -> bool {
+        matches!(self, Self::Input(Input::Submit { .. } | Input::Fault { .. } | Input::Files(_)) | Self::StartOver(_))
+    }
+}
+
+/// Whether a page may give an input by itself. Such an input is no reason to take a session over.
+pub fn is_automatic(input: &Input) -> bool {
+    matches!(input, Input::Resize { .. } | Input::Traffic { .. } | Input::TrafficRate { .. })
+}
+
+impl<B: Browser> Cluster<'_, B> {
+    /// Makes this tab the writer, and continues with the session as it is stored.
+    pub fn take_over(&mut self) {
+        self.post();
+        self.keeper.role = Role::Claiming(Claim::TakeOver);
+        self.store_soon();
+    }
+
+    /// The same, if the writer has closed or has turned to another session.
+    pub fn take_over_if_free(&mut self) {
+        if self.keeper.role == Role::Watcher {
+            self.keeper.role = Role::Claiming(Claim::IfFree);
+            self.store_soon();
+        }
+    }
+
+    /// Whether the tab waits for the lock, or its world is neither ready nor has failed.
+    pub fn is_catching_up(&self) -> bool {
+        matches!(self.keeper.role, Role::Claiming(_))
+            || !matches!(self.state.phase, Phase::Ready | Phase::Failed { .. })
+    }
+
+    pub(super) fn set_role(&mut self, role: Role) {
+        self.keeper.role = role;
+        self.state.is_elsewhere = role == Role::Watcher;
+    }
+
+    /// Stops writing the session with this id.
+    pub(super) fn stand_back(&mut self, id: &str) {
+        if self.entry().id == id && self.keeper.role == Role::Writer {
+            self.post();
+            self.set_role(Role::Watcher);
+        }
+    }
+
+    /// Takes over, and makes a change afterward.
+    pub(super) fn hold(&mut self, change: Held) {
+        self.held.push(change);
+        self.take_over();
+    }
+
+    /// Replays the session that another tab has changed.
+    pub(super) fn replay_taken(&mut self) {
+        self.held.retain(Held::outlasts_replay);
+
+        let queue = std::mem::take(&mut self.queue);
+        self.restart();
+        self.queue = queue;
+    }
+
+    /// Makes the changes that have waited, as long as the world can take them.
+    pub(super) fn release_held(&mut self) {
+        for held in std::mem::take(&mut self.held) {
+            match held {
+                _ if self.is_catching_up() => self.held.push(held),
+                Held::Input(input) => self.give(input),
+                Held::GoBack { input, at } => self.go_back(input, at),
+                Held::StartOver(lab) => self.start_over(lab),
+            }
+        }
+    }
+}

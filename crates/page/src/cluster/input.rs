@@ -1,0 +1,81 @@
+//! What the learner gives to the world: inputs, controls of its clock, and checks.
+
+use super::Cluster;
+use super::handover::{Held, is_automatic};
+use crate::store::Browser;
+use protocol::{ClockControl, Input, TerminalId, ToWorld};
+
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+pub enum ClockMode {
+    #[default]
+    Playing,
+    Paused,
+    /// Paused by someone who goes from message to message, and would miss those of a command.
+    Stepping,
+}
+
+impl<B: Browser> Cluster<'_, B> {
+    /// Enters one or several lines at the visible terminal.
+    pub fn submit(&mut self, text: String) {
+        if self.has_prompt() {
+            self.resume_clock();
+            self.give(Input::Submit { terminal: self.state.terminals.active, text });
+        }
+    }
+
+    /// Gives any input. Text and files only reach the cluster that the page is about.
+    pub fn input(&mut self, input: Input) {
+        match input {
+            Input::Submit { .. } | Input::Keys { .. } | Input::Files(_) if !self.has_prompt() => return,
+            Input::Drop { .. } | Input::Delay { .. } if self.run.clock == ClockMode::Paused => {
+                self.run.clock = ClockMode::Stepping;
+            }
+            _ => {}
+        }
+        self.give(input);
+    }
+
+    /// Sends an input as soon as this tab is the writer of the session.
+    pub(super) fn give(&mut self, input: Input) {
+        if !is_automatic(&input) && !self.keeper.may_write() {
+            self.hold(Held::Input(input));
+        } else if self.send(ToWorld::Input(input.clone())) {
+            self.run.unconfirmed.push_back(input);
+        }
+    }
+
+    /// Ctrl-C: interrupts the running program, and clears the queue.
+    pub fn interrupt(&mut self) {
+        self.queue.clear();
+        self.give(Input::Interrupt { terminal: self.state.terminals.active });
+        self.watch_interrupt();
+    }
+
+    /// Whether a line for a terminal has been sent, but has not taken effect yet.
+    pub fn is_submitting(&self, to: TerminalId) -> bool {
+        self.run.unconfirmed.iter().any(|input| matches!(input, Input::Submit { terminal, .. } if *terminal == to))
+    }
+
+    pub fn control_clock(&mut self, control: ClockControl) {
+        self.run.clock = match (control, self.run.clock) {
+            (ClockControl::Play, _) => ClockMode::Playing,
+            (ClockControl::Step | ClockControl::Catch, _) => ClockMode::Stepping,
+            (ClockControl::Pause, ClockMode::Playing) => ClockMode::Paused,
+            (ClockControl::Pause | ClockControl::Speed(_), unchanged) => unchanged,
+        };
+        self.send(ToWorld::Clock(control));
+    }
+
+    /// A command would seem to hang while time stands still.
+    pub(super) fn resume_clock(&mut self) {
+        if self.run.clock == ClockMode::Paused {
+            self.control_clock(ClockControl::Play);
+        }
+    }
+
+    /// Runs the check of a goal in a copy of the world. Verdicts of earlier checks no longer count.
+    pub fn check(&mut self, script: String) {
+        self.latest_check += 1;
+        self.send(ToWorld::Check { id: self.latest_check, script });
+    }
+}

@@ -1,0 +1,109 @@
+//! Handles the messages from the worker.
+
+use super::handover::is_automatic;
+use super::keeper::Standing;
+use super::{Cluster, Phase, wording};
+use crate::session;
+use crate::store::{Browser, heads};
+use protocol::{CommandState, CommandView, Frame, FromWorld, Logged, SESSION_VERSION, Session, Setup};
+
+impl<B: Browser> Cluster<'_, B> {
+    /// Takes a message. Returns `false` if it is outdated, so that the views must not see it.
+    pub fn receive(&mut self, message: &FromWorld) -> bool {
+        match message {
+            FromWorld::Loaded => self.start_session(),
+            FromWorld::Replaying { at, until } => {
+                self.run.now = *at;
+                self.state.phase = Phase::Replaying((at * 100).checked_div(*until).unwrap_or(100).min(100));
+            }
+            FromWorld::Retold { session, differ } => self.retold(session, differ),
+            FromWorld::SessionRefused { reason } => self.session_refused(reason),
+            FromWorld::Ready => self.ready(),
+
+            // A world first reports that it is ready; earlier messages are from the previous world.
+            _ if self.state.phase != Phase::Ready => return false,
+            FromWorld::Verdict { id, .. } => return *id == self.latest_check,
+            FromWorld::MadeUp(name) => self.keeper.record.name(name.clone()),
+            FromWorld::Logged(logged) => self.confirm_input(logged),
+            FromWorld::Frame(frame) => self.advance(frame),
+            FromWorld::Fetching(is_fetching) => self.state.is_fetching = *is_fetching,
+            FromWorld::Kubernetes(news) => {
+                self.run.starting.iter_mut().for_each(|known| known.take(news.clone()));
+                self.run_queued();
+            }
+            _ => {}
+        }
+        true
+    }
+
+    fn ready(&mut self) {
+        self.state.phase = Phase::Ready;
+        if self.keeper.standing == Standing::OnTrial {
+            self.keeper.standing = Standing::Current;
+            self.write_heads();
+            self.store_soon();
+        }
+        self.release_held();
+    }
+
+    /// Adds an input that has taken effect to the session.
+    fn confirm_input(&mut self, logged: &Logged) {
+        self.run.unconfirmed.pop_front();
+        self.run.confirmed += 1;
+
+        if let Some(record) = &mut self.keeper.before_recovery {
+            record.add(logged.clone());
+        }
+        if self.keeper.record.add(logged.clone()) {
+            self.state.notice = Some(wording::limit_reached());
+        }
+
+        // It was under way when another tab took over.
+        let is_late = !self.keeper.may_write() && !is_automatic(&logged.input);
+        if is_late && let Some(draft) = self.draft() {
+            self.store.post(draft);
+        }
+
+        // A new tab opens the session with the latest input.
+        self.write_heads();
+        self.store_soon();
+    }
+
+    fn advance(&mut self, frame: &Frame) {
+        self.run.now = frame.now;
+        self.keeper.advance(frame);
+        self.confirm_recovery();
+        if frame.commands.iter().any(|command| matches!(command.state, CommandState::Ended { .. })) {
+            self.store_soon();
+        }
+
+        self.state.terminals.update(&frame.prompts);
+        self.run_queued();
+    }
+
+    /// Continues with the replayed session, which differs from the stored one because another release wrote that.
+    fn retold(&mut self, session: &Session, differ: &[CommandView]) {
+        let has_results = self.session().version == SESSION_VERSION;
+        self.keeper.replace(session.clone());
+        self.store_soon();
+
+        if !has_results || !differ.is_empty() {
+            self.state.notice = Some(wording::retold(self.state.notice.take(), differ));
+        }
+    }
+
+    /// Explains why the simulation does not accept a session, and continues with another one.
+    fn session_refused(&mut self, reason: &str) {
+        let file = session::to_text(self.session());
+        if self.lab().is_some() {
+            self.leave_lab();
+            self.state.notice = Some(wording::lab_refused(reason, &file));
+        } else {
+            // Otherwise, each page that it suits would try it again.
+            let id = self.entry().id.clone();
+            self.start_fresh(Setup::default());
+            heads::forget(self.store, &id);
+            self.state.notice = Some(wording::session_refused(reason, &file));
+        }
+    }
+}

@@ -1,0 +1,200 @@
+//! Gives each page its cluster, by the rule in docs/manual.md ("Which cluster is open").
+
+use super::handover::Held;
+use super::keeper::{Keeper, Standing};
+use super::need::{Need, slot_of_exercise};
+use super::{Arrival, Cluster, Effect};
+use crate::route::{INCIDENT, Route, is_slug};
+use crate::store::heads::{self, Slot};
+use crate::store::{Browser, Entry, Kind, Records, Store, kinds::exams};
+use protocol::{Session, Setup};
+use std::collections::VecDeque;
+
+/// The page that the tab shows.
+pub struct Page {
+    pub route: Route,
+    need: Need,
+    pub fallback: Setup,
+    pub is_embedded: bool,
+}
+
+/// What had not reached a cluster when the learner left it. It does when they return.
+pub struct Parked {
+    id: String,
+    held: Vec<Held>,
+    queue: VecDeque<String>,
+}
+
+impl Page {
+    pub fn new(Arrival { route, need, fallback, is_embedded }: Arrival) -> Self {
+        let need = if is_embedded { Need::Any } else { need.unwrap_or_else(|| Need::of_route(&route)) };
+        Self { route, need, fallback, is_embedded }
+    }
+
+    /// The cluster that the tab had open before it was loaded.
+    pub fn restore(&self, store: &Store<impl Browser>) -> Keeper {
+        // Earlier releases have only written these two slots.
+        for (entry, head) in [Slot::Current, Slot::Own].into_iter().filter_map(|slot| heads::read(store, slot)) {
+            remember(store, &entry, &head, &|_| false);
+        }
+
+        Keeper::of_slot(store, Slot::Current).unwrap_or_else(|| Keeper::placeholder(store, self.fallback))
+    }
+}
+
+/// Makes the pages that a session suits return to it: those that have no other cluster, and those for which it
+/// `replaces` that.
+fn remember(store: &Store<impl Browser>, entry: &Entry, session: &Session, replaces: &dyn Fn(Slot) -> bool) {
+    let needs = Need::OF_OWN_CLUSTERS;
+    let own_slots = needs.iter().filter(|need| need.is_met_by(session)).filter_map(Need::slot);
+    let exercise_slot = session.lab.as_ref().map(|lab| slot_of_exercise(&lab.name));
+
+    for slot in own_slots.chain(exercise_slot) {
+        if replaces(slot) || heads::read(store, slot).is_none_or(|(other, _)| other.id == entry.id) {
+            heads::write(store, slot, Some((entry, session)));
+        }
+    }
+}
+
+impl<B: Browser> Cluster<'_, B> {
+    /// The learner has gone to a page.
+    pub fn visit(&mut self, route: Route) {
+        if self.page.route != route {
+            let need = Need::of_route(&route);
+            self.page.route = route;
+            self.require(need);
+        }
+    }
+
+    /// The text of the page has arrived, and names its cluster.
+    pub fn require(&mut self, need: Need) {
+        if !self.page.is_embedded {
+            self.page.need = need;
+            self.meet_need();
+        }
+    }
+
+    /// Whether the page has named its cluster. Before that, a worker might download the wrong module.
+    pub fn is_decided(&self) -> bool {
+        self.page.need != Need::Undecided
+    }
+
+    /// Whether the open cluster is the one that the page is about. If not, nothing that the learner enters reaches it.
+    pub fn has_prompt(&self) -> bool {
+        if self.page.need.is_met_by(self.session()) {
+            return true;
+        }
+
+        match (&self.page.need, self.lab()) {
+            (Need::Exercise(_) | Need::ExamTask, _) => false,
+            (_, None) => self.is_chosen_here(),
+            // The notes are the documentation that an exam allows.
+            (_, Some(_)) => matches!(self.page.route, Route::Note(_) | Route::Tour) && self.keeper.is_in_exam,
+        }
+    }
+
+    /// The name of the incident that the learner has taken and not left, even if another cluster is open.
+    pub fn taken_incident(&self) -> Option<String> {
+        let (_, head) = heads::read(self.store, Slot::Incident)?;
+        Some(head.lab?.name)
+    }
+
+    fn is_chosen_here(&self) -> bool {
+        self.keeper.chosen_on.as_ref() == Some(&self.page.route)
+    }
+
+    /// Whether the open cluster is a task of an exam that still has to be ended or scored.
+    fn is_in_exam(&self) -> bool {
+        let Some(name) = self.lab() else { return false };
+        let exams = exams::from_text(&self.store.record(Kind::Exams));
+        exams.iter().flatten().any(|exam| exam.is_unfinished() && exam.task_of(name).is_some())
+    }
+
+    pub(super) fn meet_need(&mut self) {
+        self.keeper.is_in_exam = self.is_in_exam();
+        if let Some(keeper) = self.better_cluster().filter(|keeper| keeper.entry.id != self.entry().id) {
+            self.switch(keeper);
+        }
+    }
+
+    /// The cluster that the page should have; `None` if the open one stays.
+    fn better_cluster(&self) -> Option<Keeper> {
+        let need = &self.page.need;
+        let suits = need.is_met_by(self.session());
+        let is_chosen = self.keeper.chosen_on.is_some() && self.has_prompt();
+        if self.keeper.is_in_exam || is_chosen {
+            return None;
+        }
+        if *need == Need::Own && !suits {
+            return Some(self.own_cluster());
+        }
+
+        let remembered = Keeper::of_slot(self.store, need.slot()?);
+        remembered.filter(|keeper| need.is_met_by(keeper.record.session())).or_else(|| {
+            let setup = need.setup()?;
+            let stays = if self.keeper.is_unused() { self.setup() == setup } else { suits };
+            (!stays).then(|| Keeper::placeholder(self.store, setup))
+        })
+    }
+
+    /// The learner's own cluster that was open last, or a new one.
+    pub(super) fn own_cluster(&self) -> Keeper {
+        Keeper::of_slot(self.store, Slot::Own).unwrap_or_else(|| Keeper::placeholder(self.store, self.page.fallback))
+    }
+
+    /// Goes to a page that shows the open cluster.
+    pub fn go_to_cluster(&mut self) {
+        let ticket = self.lab().and_then(|name| name.strip_prefix(INCIDENT));
+        let (route, need) = match self.lab().map(str::to_owned) {
+            None => (Route::Playground, Need::Playground),
+            Some(name) if ticket.is_some() => (Route::Incidents, Need::Exercise(name)),
+            Some(name) if is_slug(&name) => (Route::Lab(name.clone()), Need::Exercise(name)),
+            // The page of the exam only shows the tasks of the latest one.
+            Some(_) => (Route::Console, Need::Any),
+        };
+        self.emit(Effect::Navigate(route.clone(), ticket.unwrap_or_default().to_owned()));
+
+        self.keeper.chosen_on = Some(route.clone());
+        self.page.route = route;
+        self.page.need = need;
+        self.write_heads();
+    }
+
+    /// Makes the open session the one that a reload opens, and that pages like this one return to.
+    pub(super) fn write_heads(&self) {
+        if self.keeper.standing == Standing::OnTrial {
+            return;
+        }
+        if self.keeper.is_unused() {
+            return heads::write(self.store, Slot::Current, None);
+        }
+
+        let session = self.session();
+        let entry = Entry { inputs: self.entry().inputs.max(session.log.len() as u32), ..self.entry().clone() };
+        heads::write_current(self.store, &entry, session);
+        heads::write_choice(self.store, &entry.id, self.keeper.chosen_on.as_ref());
+
+        let replaces_all = self.keeper.chosen_on.is_some() || session.lab.is_some();
+        remember(self.store, &entry, session, &|slot| replaces_all || self.page.need.slot() == Some(slot));
+    }
+
+    /// Keeps what has not reached the open cluster yet.
+    pub(super) fn park(&mut self) {
+        let unconfirmed = self.run.unconfirmed.drain(..).map(Held::Input);
+        let held: Vec<Held> = unconfirmed.chain(self.held.drain(..)).filter(Held::outlasts_replay).collect();
+        let queue = std::mem::take(&mut self.queue);
+
+        if !held.is_empty() || !queue.is_empty() {
+            self.parked.push(Parked { id: self.entry().id.clone(), held, queue });
+            self.pin();
+        }
+    }
+
+    pub(super) fn unpark(&mut self) {
+        if let Some(position) = self.parked.iter().position(|parked| parked.id == self.entry().id) {
+            let parked = self.parked.swap_remove(position);
+            self.held = parked.held;
+            self.queue = parked.queue;
+        }
+    }
+}

@@ -1,0 +1,105 @@
+//! Which clusters suit a page.
+
+use crate::route::{INCIDENT, Route};
+use crate::session::{EMPTY, TOUR};
+use crate::store::{heads::Slot, kinds::exams};
+use protocol::{Nodes, Session, Setup};
+
+/// The cluster that a page is about.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Need {
+    /// Whichever is open: the page shows none, or nothing else.
+    Any,
+    /// Its text decides, and has not arrived yet.
+    Undecided,
+    /// Any that belongs to no exercise.
+    Own,
+    /// One without nodes, in which `etcdctl` is the tool.
+    Etcd,
+    Kubernetes,
+    /// Like [`Self::Kubernetes`], but a new one is empty.
+    Playground,
+    /// One that has begun with the Deployment `web`.
+    Website,
+    HighlyAvailable,
+    /// That of the lab or incident with this name.
+    Exercise(String),
+    /// That of any task of an exam.
+    ExamTask,
+}
+
+impl Need {
+    /// One for each slot in which a cluster of the learner can be.
+    pub(super) const OF_OWN_CLUSTERS: [Self; 4] = [Self::Etcd, Self::Kubernetes, Self::Website, Self::HighlyAvailable];
+
+    pub(super) fn of_route(route: &Route) -> Self {
+        match route {
+            Route::Front | Route::Tour => Self::Website,
+            Route::Playground => Self::Playground,
+            Route::Note(_) => Self::Undecided,
+            Route::Lab(name) => Self::Exercise(name.clone()),
+            Route::Exam => Self::ExamTask,
+            _ => Self::Any,
+        }
+    }
+
+    /// The need of a note whose commands are written for this world.
+    pub fn of_setup(setup: Setup) -> Self {
+        match setup.nodes() {
+            None => Self::Etcd,
+            Some(nodes) if nodes.is_highly_available() => Self::HighlyAvailable,
+            Some(_) => Self::Kubernetes,
+        }
+    }
+
+    pub(super) fn is_met_by(&self, session: &Session) -> bool {
+        let nodes = session.setup.nodes();
+        match (self, &session.lab) {
+            (Self::Any, _) => true,
+            (Self::Exercise(name), Some(lab)) => lab.name == *name,
+            (Self::ExamTask, Some(lab)) => slot_of_exercise(&lab.name) == Slot::ExamTask,
+            (Self::Exercise(_) | Self::ExamTask, None) | (_, Some(_)) => false,
+            (Self::Undecided | Self::Own, None) => true,
+            (Self::Etcd, None) => nodes.is_none(),
+            // On bare nodes, the learner sets Kubernetes up.
+            (Self::Kubernetes | Self::Playground, None) => nodes.is_some_and(|nodes| !nodes.is_plain()),
+            (Self::HighlyAvailable, None) => nodes.is_some_and(Nodes::is_highly_available),
+            // Earlier releases began without the Service.
+            (Self::Website, None) => matches!(session.setup, Setup::Serving(_) | Setup::AtWork(Nodes::FEW)),
+        }
+    }
+
+    /// Where the cluster is remembered that such pages return to.
+    pub(super) fn slot(&self) -> Option<Slot> {
+        match self {
+            Self::Any | Self::Undecided | Self::Own => None,
+            Self::Etcd => Some(Slot::Etcd),
+            Self::Kubernetes | Self::Playground => Some(Slot::Kubernetes),
+            Self::Website => Some(Slot::Website),
+            Self::HighlyAvailable => Some(Slot::HighlyAvailable),
+            Self::Exercise(name) => Some(slot_of_exercise(name)),
+            Self::ExamTask => Some(Slot::ExamTask),
+        }
+    }
+
+    /// The world that such a page starts by itself.
+    pub(super) fn setup(&self) -> Option<Setup> {
+        match self {
+            Self::Etcd => Some(Setup::default()),
+            Self::Kubernetes | Self::Website => Some(TOUR),
+            Self::Playground => Some(EMPTY),
+            Self::HighlyAvailable => Some(Setup::AtWork(Nodes::HIGHLY_AVAILABLE)),
+            Self::Any | Self::Undecided | Self::Own | Self::Exercise(_) | Self::ExamTask => None,
+        }
+    }
+}
+
+pub(super) fn slot_of_exercise(name: &str) -> Slot {
+    if name.starts_with(exams::SESSIONS) {
+        Slot::ExamTask
+    } else if name.starts_with(INCIDENT) {
+        Slot::Incident
+    } else {
+        Slot::Lab
+    }
+}

@@ -1,0 +1,158 @@
+//! The sentences about the open cluster. A `reason` is always the end of a sentence.
+
+use super::need::slot_of_exercise;
+use super::recovery::Failure;
+use super::{Notice, Offer, Stage};
+use crate::store::{Entry, Origin, Unreadable, heads::Slot};
+use protocol::{CommandView, Input};
+
+/// The most characters of a command that a notice quotes.
+const QUOTED_MAX: usize = 80;
+
+/// What the name of a copy says about it.
+pub(super) const EARLIER_ATTEMPT: &str = "earlier attempt";
+pub(super) const BEFORE_GOING_BACK: &str = "before you went back";
+
+pub(super) const STORE_NOT_LOADED: &str = "the code for storing it could not be loaded";
+
+pub(super) fn cluster_name(entry: &Entry, lab: Option<&str>) -> String {
+    let owner = match lab.map(slot_of_exercise) {
+        _ if entry.origin == Origin::Opened => "Shared: ",
+        None => "Yours: ",
+        Some(Slot::Lab) => "Lab: ",
+        // Their names say what they are.
+        Some(_) => "",
+    };
+    [owner, &entry.name].concat()
+}
+
+/// The title of the banner about a worker that has died, and what it promises.
+pub fn failure(during: Stage) -> (&'static str, &'static str) {
+    match during {
+        Stage::Running => (
+            "The cluster stopped unexpectedly",
+            "What you typed is kept. Start again to replay it and bring the cluster back to where it was.",
+        ),
+        Stage::Replaying => (
+            "The cluster stopped while your session was replayed",
+            "What you typed is kept. If it stops at the same place again, start fresh: the old session stays stored.",
+        ),
+        Stage::Loading => (
+            "The cluster could not be started",
+            "You can read the notes without it, and what you typed earlier is kept.",
+        ),
+    }
+}
+
+pub(super) fn waits_for(lack: &str) -> String {
+    format!("Runs once the cluster is ready: {lack}.")
+}
+
+fn with_file(text: String, file: &str) -> Notice {
+    Notice { text, offer: Some(Offer::File(file.into())) }
+}
+
+/// A notice about a change, with a second sentence and the offer if a session was put aside.
+fn with_aside(change: &str, aside: Option<&str>) -> Notice {
+    match aside {
+        Some(aside) => Notice { text: format!("{change} {aside}"), offer: Some(Offer::Aside) },
+        None => Notice::plain(change),
+    }
+}
+
+pub(super) fn started_fresh() -> Notice {
+    with_aside("A new cluster was started.", Some("What you did in the one before was put aside."))
+}
+
+pub(super) fn opened(is_put_aside: bool) -> Notice {
+    with_aside("Another session was opened.", is_put_aside.then_some("Your previous one was put aside."))
+}
+
+pub(super) fn went_back(has_later_inputs: bool) -> Notice {
+    with_aside(
+        "The cluster is back at this moment, and its clock is paused until your next command.",
+        has_later_inputs.then_some("Your later inputs were put aside."),
+    )
+}
+
+pub(super) fn damaged(Unreadable { text, reason }: Unreadable) -> Notice {
+    with_file(format!("The stored session could not be read: {reason}. It is kept in Your clusters."), &text)
+}
+
+pub(super) fn unread(reason: &str) -> Notice {
+    Notice::plain(format!(
+        "The stored session could not be read: {reason}. It is unchanged, and this cluster starts again."
+    ))
+}
+
+pub(super) fn bad_link(reason: &str, file: &str) -> Notice {
+    with_file(format!("The session was not opened: {reason}."), file)
+}
+
+pub(super) fn lab_refused(reason: &str, file: &str) -> Notice {
+    with_file(format!("The lab could not be started: {reason}. Your own cluster is back."), file)
+}
+
+pub(super) fn session_refused(reason: &str, file: &str) -> Notice {
+    with_file(format!("The stored session could not be replayed: {reason}. A fresh cluster was started."), file)
+}
+
+pub(super) fn copied() -> Notice {
+    Notice::plain(
+        "Another tab has also continued this cluster. Both are kept: this one is now a copy in Your clusters.",
+    )
+}
+
+pub(super) fn limit_reached() -> Notice {
+    Notice::plain("This session has reached its limit. You can go on, but later inputs are not stored or shared.")
+}
+
+/// Adds to the notice that is shown which commands of a replay have a different result.
+pub(super) fn retold(shown: Option<Notice>, differ: &[CommandView]) -> Notice {
+    let first = |command: &CommandView| {
+        format!("In this version of the site, the command \"{}\" has a different result.", command.text)
+    };
+    let text = match differ {
+        [] => "It comes from the first version of the site, which stored no results, so the cluster may differ in \
+            details."
+            .to_owned(),
+        [one] => first(one),
+        [one, _] => format!("{} Another command also differs.", first(one)),
+        [one, others @ ..] => format!("{} {} other commands also differ.", first(one), others.len()),
+    };
+
+    let shown = shown.unwrap_or_else(|| Notice::plain("Your session was replayed."));
+    Notice { text: format!("{} {text}", shown.text), ..shown }
+}
+
+fn consequence(failure: Failure) -> &'static str {
+    match failure {
+        Failure::Panic => "made the simulation fail",
+        Failure::Memory => "needed more than the 768 MiB of memory that a cluster may use",
+        Failure::Hang => "did not stop for Ctrl-C",
+    }
+}
+
+pub(super) fn recovering(failure: Failure) -> Notice {
+    Notice::plain(format!("One of your inputs {}. Your session is being replayed to find it.", consequence(failure)))
+}
+
+pub(super) fn recovered(omitted: &Input, failure: Failure) -> Notice {
+    Notice::plain(format!(
+        "{} {}. Your session was opened again without it.",
+        input_name(omitted),
+        consequence(failure)
+    ))
+}
+
+pub(super) fn input_name(input: &Input) -> String {
+    match input {
+        Input::Submit { text, .. } => {
+            let text = text.trim();
+            let short: String = text.chars().take(QUOTED_MAX).collect();
+            format!("The command \"{short}{}\"", if short.len() < text.len() { "…" } else { "" })
+        }
+        Input::Fault { component, .. } => format!("What you did to {component}"),
+        _ => "An input".to_owned(),
+    }
+}

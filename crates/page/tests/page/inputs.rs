@@ -1,0 +1,129 @@
+//! What reaches a world, and when: the queue, terminals, the clock and checks.
+
+use crate::tab::{Browser, Core};
+use page::route::Route;
+use protocol::{ClockControl, Frame, FromWorld, Input, Nodes, Setup, TERMINALS_MAX, TerminalId};
+
+#[test]
+fn scripts_run_one_after_another_even_if_they_come_before_the_worker() {
+    let tab = Browser::start().load(Route::Console, None);
+    tab.act(|core| core.run("sleep 1".into()));
+    tab.act(|core| core.run("echo two".into()));
+    tab.until(Core::is_touched);
+    assert_eq!(tab.core().queued(), 1);
+    assert_eq!(tab.core().waits_for(), None);
+
+    tab.settle();
+    assert_eq!(tab.lines(), ["sleep 1", "echo two"]);
+    assert_eq!(tab.core().session().ended.len(), 2);
+}
+
+#[test]
+fn the_queue_is_limited_and_ctrl_c_clears_it() {
+    let tab = Browser::start().ready_tab();
+    (0..300).for_each(|_| tab.act(|core| core.run("sleep 1000".into())));
+    assert_eq!(tab.core().queued(), 200);
+
+    tab.act(Core::interrupt);
+    tab.settle();
+    assert_eq!(tab.lines().len(), 1);
+}
+
+#[test]
+fn a_script_waits_for_the_nodes_of_a_new_cluster() {
+    let tab = Browser::start().load(Route::Playground, None);
+    tab.act(Core::wake);
+    assert_eq!(tab.core().waits_for(), None);
+    tab.act(|core| core.run("kubectl get nodes".into()));
+    assert_eq!(tab.core().waits_for().as_deref(), Some("Runs once the cluster is ready: 0 of 0 nodes are."));
+
+    tab.settle();
+    assert_eq!(tab.output().matches(" Ready ").count(), 3, "{}", tab.output());
+    assert!(tab.core().session().now < 30_000_000);
+
+    tab.act(|core| core.start_fresh(Setup::BareNodes(Nodes::FEW)));
+    assert_eq!(tab.core().lacks(), None);
+}
+
+#[test]
+fn nothing_waits_for_the_nodes_of_an_old_cluster() {
+    let tab = Browser::start().load(Route::Playground, None);
+    tab.act(|core| core.receive(&FromWorld::Ready));
+    for (now, waits) in [(30_000_000, true), (30_000_001, false)] {
+        tab.act(|core| core.receive(&FromWorld::Frame(Frame { now, ..Frame::default() })));
+        assert_eq!(tab.core().lacks().is_some(), waits);
+    }
+}
+
+#[test]
+fn terminals_open_close_and_come_back() {
+    let browser = Browser::start();
+    let tab = browser.ready_tab();
+    tab.act(|core| core.close_terminal(TerminalId(0)));
+    assert_eq!(tab.core().state().terminals.open, [TerminalId(0)]);
+    tab.enter("echo first");
+
+    (0..=TERMINALS_MAX).for_each(|_| tab.act(Core::open_terminal));
+    let last = TerminalId(TERMINALS_MAX - 1);
+    tab.enter("echo last");
+    assert_eq!(tab.core().past_lines(last), ["echo last"]);
+
+    tab.act(|core| core.close_terminal(last));
+    assert_eq!(tab.core().state().terminals.active, TerminalId(last.0 - 1));
+    tab.idle();
+    assert!(tab.core().past_lines(last).is_empty());
+    assert_eq!(tab.core().past_lines(TerminalId(0)), ["echo first"]);
+
+    tab.act(|core| core.select_terminal(TerminalId(0)));
+    tab.act(|core| core.close_terminal(TerminalId(0)));
+    assert_eq!(tab.core().state().terminals.prompt.as_ref().map(|prompt| prompt.terminal), Some(TerminalId(1)));
+    tab.idle();
+    tab.close();
+
+    let tab = browser.ready_tab();
+    assert_eq!(tab.core().state().terminals.open, Vec::from_iter((1..last.0).map(TerminalId)));
+    assert_eq!(tab.core().state().terminals.active, TerminalId(1));
+}
+
+#[test]
+fn a_command_starts_a_paused_clock_unless_you_are_stepping() {
+    use ClockControl::{Catch, Pause, Play, Speed, Step};
+    let tab = Browser::start().ready_tab();
+    for (controls, plays) in [
+        (&[Pause][..], true),
+        (&[Pause, Speed(1000)], true),
+        (&[Pause, Step], false),
+        (&[Catch, Pause], false),
+        (&[Step, Play, Pause], true),
+    ] {
+        for enter in [Core::submit, Core::run] {
+            controls.iter().for_each(|control| tab.act(|core| core.control_clock(*control)));
+            assert!(!tab.is_playing());
+            tab.act(|core| enter(core, "true".into()));
+            assert_eq!(tab.is_playing(), plays, "{controls:?}");
+            tab.act(|core| core.control_clock(Play));
+        }
+    }
+
+    tab.act(|core| {
+        core.control_clock(Pause);
+        core.input(Input::Drop { message: 1 });
+        core.submit("true".into());
+    });
+    assert!(!tab.is_playing());
+}
+
+#[test]
+fn only_the_latest_check_has_a_verdict() {
+    let tab = Browser::start().ready_tab();
+    tab.act(|core| core.check("false".into()));
+    tab.act(|core| core.check("true".into()));
+    tab.idle();
+
+    let seen = tab.seen.borrow();
+    let verdicts = seen.messages.iter().filter_map(|message| match message {
+        FromWorld::Verdict { verdict, .. } => Some(verdict.reached),
+        _ => None,
+    });
+    assert_eq!(Vec::from_iter(verdicts), [true]);
+}

@@ -1,0 +1,275 @@
+//! Each page has the right cluster.
+
+use crate::tab::{Browser, Core, Tab, lab, note};
+use page::cluster::{Arrival, Module, Need, Phase};
+use page::route::Route;
+use page::session::{EMPTY, TOUR};
+use page::store::kinds::exams::{self, Exam, Sheet};
+use page::store::{Kind, Records, Store};
+use protocol::{Input, Nodes, Session, Setup, TerminalId};
+
+fn id(tab: &Tab) -> String {
+    tab.core().entry().id.clone()
+}
+
+/// Counts as work in the open cluster, without the time that its world takes to start. Returns its id.
+fn use_cluster(tab: &Tab) -> String {
+    tab.act(Core::pin);
+    id(tab)
+}
+
+fn lab_page(name: &str) -> Route {
+    Route::Lab(name.to_owned())
+}
+
+#[test]
+fn a_first_page_starts_the_world_that_it_is_about() {
+    let highly_available = Setup::AtWork(Nodes::HIGHLY_AVAILABLE);
+    for (route, need, setup, name) in [
+        (Route::Front, None, TOUR, "Kubernetes with web"),
+        (Route::Tour, None, TOUR, "Kubernetes with web"),
+        (Route::Playground, None, EMPTY, "Kubernetes"),
+        (note("a"), Some(Need::of_setup(TOUR)), TOUR, "Kubernetes with web"),
+        (note("a"), Some(Need::of_setup(highly_available)), highly_available, "Highly available Kubernetes"),
+        (note("a"), Some(Need::of_setup(Setup::default())), Setup::default(), "Three etcd members"),
+    ] {
+        let browser = Browser::start();
+        let tab = browser.load(route, need);
+        assert_eq!(tab.core().setup(), setup);
+        assert_eq!(tab.core().name(), format!("Yours: {name}"));
+
+        tab.close();
+        assert!(browser.profile.values.borrow().is_empty(), "looking stores nothing");
+    }
+}
+
+#[test]
+fn a_page_without_a_cluster_starts_no_worker_and_takes_no_lock() {
+    let browser = Browser::start();
+    let first = browser.ready_tab();
+    first.enter("echo mine");
+    first.close();
+
+    let drills = browser.load(Route::Drills, None);
+    drills.idle();
+    assert_eq!(drills.phase(), Phase::Waiting);
+    assert_eq!(drills.seen.borrow().workers, []);
+    assert!(!browser.ready_tab().core().state().is_elsewhere);
+}
+
+#[test]
+fn each_kind_of_page_returns_to_the_cluster_that_was_used_there() {
+    let tab = Browser::start().load(Route::Playground, None);
+    let playground = use_cluster(&tab);
+    tab.visit(Route::Front);
+    assert_eq!(tab.core().setup(), TOUR);
+    let front = use_cluster(&tab);
+    tab.read("etcd", Need::Etcd);
+    let etcd = use_cluster(&tab);
+
+    for (route, expected) in
+        [(Route::Labs, &etcd), (Route::Tour, &front), (Route::Console, &front), (Route::Playground, &playground)]
+    {
+        tab.visit(route);
+        assert_eq!(id(&tab), *expected);
+    }
+    for (need, expected) in [(Need::Etcd, &etcd), (Need::Own, &etcd), (Need::Kubernetes, &playground)] {
+        tab.read("other", need);
+        assert_eq!(id(&tab), *expected);
+    }
+    assert_eq!(tab.notice(), "");
+}
+
+#[test]
+fn only_a_used_cluster_comes_along_to_the_playground() {
+    let tab = Browser::start().load(Route::Front, None);
+    let unused = id(&tab);
+    tab.read("pods", Need::Kubernetes);
+    assert_eq!(id(&tab), unused);
+    tab.visit(Route::Playground);
+    assert_eq!(tab.core().setup(), EMPTY);
+
+    tab.visit(Route::Front);
+    let front = use_cluster(&tab);
+    tab.visit(Route::Playground);
+    assert_eq!(id(&tab), front);
+}
+
+#[test]
+fn a_chosen_cluster_stays_on_its_page_and_wherever_it_suits() {
+    let plain = Setup::BareNodes(Nodes::plain("a b").expect("these are names"));
+    for (setup, need, suits) in [
+        (Setup::Bare, Need::Etcd, true),
+        (Setup::Bare, Need::Kubernetes, false),
+        (plain, Need::Kubernetes, false),
+        (Setup::BareNodes(Nodes::FEW), Need::Kubernetes, true),
+        (EMPTY, Need::HighlyAvailable, false),
+        (Setup::Kubernetes(Nodes::HIGHLY_AVAILABLE), Need::HighlyAvailable, true),
+        (Setup::AtWork(Nodes::FEW), Need::Website, true),
+        (EMPTY, Need::Website, false),
+    ] {
+        let browser = Browser::start();
+        let tab = browser.load(Route::Front, None);
+        use_cluster(&tab);
+        tab.act(|core| core.start_fresh(setup));
+        let chosen = id(&tab);
+        tab.close();
+
+        let tab = browser.load(Route::Front, None);
+        assert_eq!(id(&tab), chosen);
+        assert!(tab.core().has_prompt());
+
+        tab.visit(lab_page("one"));
+        tab.start_lab("one");
+        tab.read("a", need);
+        assert_eq!(id(&tab) == chosen, suits, "{setup:?}");
+    }
+}
+
+#[test]
+fn a_lab_has_no_prompt_until_it_is_started() {
+    let tab = Browser::start().ready_tab();
+    tab.visit(lab_page("one"));
+    tab.act(|core| {
+        core.submit("echo typed".into());
+        core.run("echo block".into());
+        core.input(Input::Keys { terminal: TerminalId(0), keys: "x".into() });
+    });
+    tab.idle();
+    assert!(!tab.core().is_touched());
+
+    tab.start_lab("one");
+    tab.enter("echo lab");
+    assert_eq!(tab.core().name(), "Lab: one");
+    assert_eq!(tab.lines(), ["echo lab"]);
+
+    tab.visit(note("loading"));
+    assert!(!tab.core().is_decided());
+    assert!(!tab.core().has_prompt());
+}
+
+#[test]
+fn an_incident_is_remembered_until_it_is_left() {
+    let name = "incidents#easy-1";
+    let tab = Browser::start().load(Route::Incidents, None);
+    tab.start_lab(name);
+    tab.visit(Route::Playground);
+    assert_eq!(tab.core().lab(), None);
+    assert_eq!(tab.core().taken_incident().as_deref(), Some(name));
+
+    tab.visit(Route::Incidents);
+    tab.act(|core| core.require(Need::Exercise(name.into())));
+    assert_eq!(tab.core().name(), name);
+    tab.act(Core::leave_lab);
+    assert_eq!(tab.core().taken_incident(), None);
+}
+
+#[test]
+fn commands_that_are_under_way_wait_for_the_return_to_their_cluster() {
+    let tab = Browser::start().ready_tab();
+    tab.act(|core| core.submit("echo sent".into()));
+    tab.act(|core| core.run("echo queued".into()));
+    tab.visit(lab_page("one"));
+    tab.start_lab("one");
+    tab.settle();
+    assert!(tab.lines().is_empty());
+
+    tab.read("etcd", Need::Etcd);
+    tab.settle();
+    assert_eq!(tab.lines(), ["echo sent", "echo queued"]);
+    assert_eq!(tab.seen.borrow().workers, [Module::Etcd], "the worker is used again");
+}
+
+#[test]
+fn only_a_running_exam_keeps_its_task_beside_the_notes() {
+    for is_over in [false, true] {
+        let browser = Browser::start();
+        let sheet = Sheet { misses: is_over.then(Vec::new), ..Sheet::default() };
+        let exam = Exam { is_over, sheets: vec![sheet], ..Exam::default() };
+        let task = exam.session(0);
+        Store::new(&browser.profile).set_record(Kind::Exams, exams::to_text(&[exam]));
+
+        let tab = browser.load(Route::Exam, None);
+        tab.start_lab(&task);
+        tab.read("etcd", Need::Etcd);
+        assert_eq!(tab.core().lab().is_none(), is_over);
+        assert!(tab.core().has_prompt());
+
+        tab.visit(Route::Playground);
+        assert_eq!(tab.core().has_prompt(), is_over);
+        tab.visit(Route::Exam);
+        assert_eq!(tab.core().lab(), Some(task.as_str()));
+    }
+}
+
+#[test]
+fn a_link_leads_to_a_page_that_can_show_its_cluster() {
+    for (from, exercise, to, fragment) in [
+        (Route::Playground, Some("one"), lab_page("one"), ""),
+        (Route::Front, Some("incidents#easy-1"), Route::Incidents, "easy-1"),
+        (Route::Front, Some("exam/1/1"), Route::Console, ""),
+        (Route::Cluster, Some("one"), Route::Cluster, ""),
+        (lab_page("one"), None, Route::Playground, ""),
+        (Route::Front, None, Route::Front, ""),
+    ] {
+        let tab = Browser::start().load(from, None);
+        tab.act(|core| core.open_session(Session { lab: exercise.map(lab), ..Session::fresh(7, Setup::Bare) }));
+        assert_eq!(*tab.route.borrow(), to);
+        assert_eq!(tab.seen.borrow().fragment, fragment);
+
+        tab.visit(to);
+        assert_eq!(tab.core().session().seed, 7);
+        assert!(tab.core().has_prompt());
+        assert!(tab.core().name().starts_with("Shared: "));
+    }
+}
+
+#[test]
+fn an_embedded_page_keeps_the_cluster_of_its_author() {
+    let browser = Browser::start();
+    let tab = browser.arrive(Arrival { route: Route::Tour, need: None, fallback: Setup::Bare, is_embedded: true });
+    tab.read("pods", Need::Kubernetes);
+    assert_eq!(tab.core().setup(), Setup::Bare);
+
+    tab.act(|core| core.open_session(Session::fresh(1, Setup::default())));
+    tab.enter("echo mine");
+    assert_eq!(tab.notice(), "");
+
+    tab.start_lab("one");
+    tab.act(Core::leave_lab);
+    tab.settle();
+    assert_eq!(tab.lines(), ["echo mine"]);
+    assert!(browser.profile.rows.borrow().is_empty());
+}
+
+#[test]
+fn the_clusters_of_a_release_with_two_heads_are_found() {
+    let browser = Browser::start();
+    let tab = browser.load(note("etcd"), Some(Need::Etcd));
+    let own = use_cluster(&tab);
+    tab.start_lab("one");
+    tab.finish_saving();
+    tab.close();
+    browser.profile.values.borrow_mut().retain(|key, _| ["kubarium.current", "kubarium.own"].contains(&key.as_str()));
+
+    let tab = browser.load(Route::Front, None);
+    use_cluster(&tab);
+    tab.read("etcd", Need::Etcd);
+    assert_eq!(id(&tab), own);
+    tab.visit(lab_page("one"));
+    assert_eq!(tab.core().lab(), Some("one"));
+}
+
+#[test]
+fn a_page_finds_its_cluster_even_if_the_browser_stores_nothing() {
+    let browser = Browser::start();
+    browser.profile.value_limit.set(Some(0));
+    browser.profile.has_no_database.set(true);
+    let tab = browser.ready_tab();
+    tab.enter("echo mine");
+
+    tab.visit(Route::Front);
+    tab.read("etcd", Need::Etcd);
+    tab.settle();
+    assert_eq!(tab.lines(), ["echo mine"]);
+}

@@ -1,0 +1,152 @@
+//! Gives events to the [`Core`], copies its state into the signals, and carries out its effects.
+
+use super::{CheckState, Core, Followed, Known, Report, WorldLink, WorldWorker, messages};
+use crate::base::{dom, reactive::RwSignal};
+use crate::link::store;
+use leptos::prelude::{SetValue, UpdateValue, WithValue};
+use page::cluster::{Effect, InterruptWatch, Module};
+use protocol::{ToWorld, timeline::TimelineRequest};
+use std::cell::Ref;
+
+/// Changes a signal only if the value differs.
+fn show<T: Clone + PartialEq + Send + Sync + 'static>(signal: RwSignal<T>, value: &T) {
+    if signal.with_untracked(|shown| shown != value) {
+        signal.set(value.clone());
+    }
+}
+
+impl WorldLink {
+    /// The core, for a question. Not reactive.
+    pub(super) fn core(self) -> Ref<'static, Core> {
+        self.inner.with_value(|inner| inner.core).borrow()
+    }
+
+    /// Gives the core an event.
+    pub(super) fn act<T>(self, event: impl FnOnce(&mut Core) -> T) -> T {
+        let result = event(&mut self.inner.with_value(|inner| inner.core).borrow_mut());
+        self.follow_core();
+        result
+    }
+
+    #[inline(never)] // There is one `act` for each event.
+    pub(super) fn follow_core(self) {
+        self.show_state();
+
+        // An effect can cause another event, so the core is not borrowed meanwhile.
+        let next_effect = || self.inner.with_value(|inner| inner.core).borrow_mut().next_effect();
+        while let Some(effect) = next_effect() {
+            self.carry_out(effect);
+        }
+    }
+
+    fn show_state(self) {
+        let core = self.core();
+        show(self.lab, &core.lab().map(str::to_owned));
+        show(self.name, &core.name());
+        show(self.has_prompt, &core.has_prompt());
+        show(self.is_decided, &core.is_decided());
+        show(self.queued, &core.queued());
+        show(self.waits, &core.waits_for().unwrap_or_default());
+
+        let state = core.state();
+        show(self.phase, &state.phase);
+        show(self.notice, &state.notice);
+        show(self.unsaved, &state.unsaved);
+        show(self.is_elsewhere, &state.is_elsewhere);
+        show(self.restored, &state.restored);
+        show(self.fetching, &state.is_fetching);
+        show(self.can_answer, &state.can_answer);
+        show(self.terminals.open, &state.terminals.open);
+        show(self.terminals.active, &state.terminals.active);
+        show(self.terminals.prompts, &state.terminals.prompts);
+        show(self.prompt, &state.terminals.prompt);
+    }
+
+    fn carry_out(self, effect: Effect) {
+        match effect {
+            Effect::SpawnWorker(module) => self.spawn_worker(module),
+            Effect::EndWorker => self.inner.update_value(|inner| inner.worker = None),
+            Effect::Send(message) => self.post(&message),
+            Effect::Prefetch => self.prefetch(),
+            Effect::Subscribe => {
+                self.tell_visibility();
+                self.timeline(TimelineRequest::Watch);
+                self.post(&ToWorld::Inspect(self.selected.get_untracked()));
+                self.post(&ToWorld::Subscribe(self.inside.subscription.get_untracked()));
+            }
+            Effect::ResetViews => self.reset_views(),
+            Effect::ClosePanel => self.selected.set(None),
+            Effect::StartSaving => self.start_saving(),
+            Effect::WatchInterrupt(watch) => {
+                dom::after(InterruptWatch::TIMEOUT_MS, move || self.act(|core| core.interrupt_timed_out(watch)));
+            }
+            Effect::Navigate(route, fragment) => self.router.go_to_fragment(&route, &fragment),
+        }
+    }
+
+    fn spawn_worker(self, module: Module) {
+        self.history.can_serve.set(false);
+        messages::preload();
+
+        let script = self.router.asset(&dom::meta("kubarium-worker").unwrap_or_default());
+        let name = match module {
+            Module::Etcd => "etcd",
+            Module::Kubernetes => "kubernetes",
+        };
+        let spawned = WorldWorker::spawn(&script, name, move |report| match report {
+            Report::Message(bytes) => self.receive(bytes),
+            Report::CanServe => self.history.can_serve.set(true),
+            Report::CanAnswer => self.act(Core::worker_can_answer),
+            Report::Died(reason) => self.act(|core| core.worker_died(&reason)),
+        });
+
+        match spawned {
+            Ok(worker) => self.inner.update_value(|inner| {
+                if store::is_lasting() {
+                    worker.allow_checkpoints();
+                }
+                // Dropping the old worker ends it.
+                inner.worker = Some(worker);
+                inner.workers += 1;
+            }),
+            Err(reason) => self.fail(&reason),
+        }
+    }
+
+    /// Sends a message to the worker, if there is one.
+    pub(super) fn post(self, message: &ToWorld) {
+        if message.ends_look() {
+            show(self.history.looked_at, &None);
+        }
+
+        let sent = self.inner.with_value(|inner| inner.worker.as_ref().map(|worker| worker.send(message)));
+        if let Some(Err(reason)) = sent {
+            self.fail(&reason);
+        }
+    }
+
+    pub(super) fn fail(self, reason: &str) {
+        self.act(|core| core.fail(reason));
+    }
+
+    fn reset_views(self) {
+        // Views notice a new world by its phase, even if the old one was loading, too.
+        self.phase.update(|_| {});
+        self.clock.update(|clock| clock.now = 0);
+        self.members.set(Vec::new());
+        self.kubernetes.set(Known::default());
+        self.flows.set(Vec::new());
+        self.followed.set(Followed::Nothing);
+        self.verdict.set(CheckState::Nothing);
+        self.last_verdict.set(None);
+        self.file_news.update(Vec::clear);
+        self.help.update(Vec::clear);
+        self.terminals.keys.set_value(None);
+        self.inside.forget();
+        self.playback.forget();
+        self.history.forget();
+
+        let listeners = self.inner.with_value(|inner| inner.on_reset.clone());
+        listeners.iter().for_each(|listener| listener());
+    }
+}

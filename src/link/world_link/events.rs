@@ -1,0 +1,173 @@
+//! What views can tell and ask the core. [`page::cluster::Cluster`] documents the methods of the same name.
+
+use super::{Core, Notice, WorldLink};
+use crate::link::session;
+use crate::link::store::{Draft, Entry};
+use page::cluster::Need;
+use protocol::{Input, LabSetup, Logged, Session, Setup, TerminalId};
+
+impl WorldLink {
+    /// Tells the core about the route. Effects run in no fixed order, so events that depend on the page do so first.
+    pub(super) fn follow_route(self) {
+        self.act(|core| core.visit(self.router.route.get_untracked()));
+    }
+
+    pub fn require(self, need: Need) {
+        self.follow_route();
+        self.act(|core| core.require(need));
+    }
+
+    pub fn open_link(self, fragment: &str) {
+        self.follow_route();
+        self.act(|core| core.open_link(fragment));
+    }
+
+    pub fn open_stored(self, draft: Draft) -> Result<(), String> {
+        self.act(|core| core.open_stored(draft))
+    }
+
+    pub fn wake(self) {
+        self.act(Core::wake);
+    }
+
+    pub fn load(self) {
+        self.act(Core::load);
+    }
+
+    pub fn go_to_cluster(self) {
+        self.act(Core::go_to_cluster);
+    }
+
+    pub fn notify(self, notice: Option<Notice>) {
+        self.act(|core| core.notify(notice));
+    }
+
+    pub fn submit(self, text: String) {
+        self.act(|core| core.submit(text));
+    }
+
+    pub fn run(self, script: String) {
+        self.act(|core| core.run(script));
+    }
+
+    pub fn enqueue(self, script: String) {
+        self.act(|core| core.enqueue(script));
+    }
+
+    pub fn interrupt(self) {
+        self.act(Core::interrupt);
+    }
+
+    pub fn select_terminal(self, terminal: TerminalId) {
+        self.act(|core| core.select_terminal(terminal));
+    }
+
+    pub fn open_terminal(self) {
+        self.act(Core::open_terminal);
+    }
+
+    pub fn close_terminal(self, terminal: TerminalId) {
+        self.act(|core| core.close_terminal(terminal));
+    }
+
+    pub fn start_fresh(self, setup: Setup) {
+        self.act(|core| core.start_fresh(setup));
+    }
+
+    pub fn start_lab(self, lab: LabSetup, entry: Entry) {
+        self.act(|core| core.start_lab(lab, entry));
+    }
+
+    pub fn leave_lab(self) {
+        self.act(Core::leave_lab);
+    }
+
+    pub fn cancel(self) {
+        self.act(Core::cancel);
+    }
+
+    pub fn rewind(self, input: usize) {
+        self.act(|core| core.rewind(input));
+    }
+
+    pub fn continue_from(self, at: u64) {
+        self.act(|core| core.continue_from(at));
+    }
+
+    pub fn open_session(self, session: Session) {
+        self.act(|core| core.open_session(session));
+    }
+
+    pub fn deleted(self, id: &str) {
+        self.act(|core| core.deleted(id));
+    }
+
+    pub fn renamed(self, id: &str, name: String) {
+        self.act(|core| core.renamed(id, name));
+    }
+
+    pub fn take_over(self) {
+        self.act(Core::take_over);
+    }
+
+    pub fn pin(self) {
+        self.act(Core::pin);
+    }
+
+    pub fn session(self) -> Session {
+        self.core().session().clone()
+    }
+
+    /// The inputs of the session, oldest first.
+    pub fn inputs(self) -> Vec<Logged> {
+        self.core().session().log.clone()
+    }
+
+    pub fn entry(self) -> Entry {
+        self.core().entry().clone()
+    }
+
+    pub fn aside(self) -> Option<Draft> {
+        self.core().aside().cloned()
+    }
+
+    pub fn setup(self) -> Setup {
+        self.core().setup()
+    }
+
+    pub fn taken_incident(self) -> Option<String> {
+        self.core().taken_incident()
+    }
+
+    pub fn is_touched(self) -> bool {
+        self.core().is_touched()
+    }
+
+    pub fn lacks(self) -> Option<String> {
+        self.core().lacks()
+    }
+
+    pub fn is_submitting(self, to: TerminalId) -> bool {
+        self.core().is_submitting(to)
+    }
+
+    pub fn past_lines(self, terminal: TerminalId) -> Vec<String> {
+        self.core().past_lines(terminal)
+    }
+
+    /// Whether the latest inputs are missing in the session, because it has reached its limit.
+    pub fn is_cut(self) -> bool {
+        self.core().record().is_full()
+    }
+
+    /// Whether the session can store an input.
+    pub fn has_room_for(self, input: &Input) -> bool {
+        self.core().record().has_room_for(&Logged { at: 0, input: input.clone() })
+    }
+
+    /// The address at which this session can be continued on a page of its own; without the session if it is too long
+    /// for a link.
+    pub fn address(self) -> String {
+        self.router.with_fragment("", &session::to_link(self.core().session()).unwrap_or_default())
+    }
+}
