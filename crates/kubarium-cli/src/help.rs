@@ -16,7 +16,7 @@ usage: kubarium [CLUSTER] [FILES] [--seed N]
   kubarium     opens a console with kubectl, etcdctl and a shell. Tab completes, Ctrl-C stops a program, `exit` ends
                the console and the cluster. When its input is a file or a pipe, it runs that as a script.
   run FILE     runs a script and prints its output; `-` reads standard input. With --json it prints an object for each
-               command, with cmd, stdout, stderr and code.
+               command, with cmd, stdout, stderr and code, and with tips after a mistake.
   check PAGE   runs the commands of a Markdown page, a lab in steps or a Killercoda folder, and compares their output.
                `kubarium check --help` lists its options.
   serve        serves the Kubarium site at http://127.0.0.1:8080, for this machine only. --port chooses another port,

@@ -1,5 +1,6 @@
 //! Presses the buttons of a page in a world of this program, for `check` and `runs`.
 
+use crate::false_tips::FalseTips;
 use calendar::micros::SECOND;
 use protocol::{CommandView, ConsoleChunk, Frame, TerminalId};
 use tutorial::runner::{Desk, Effect, End, News, Order, Runner, Stay, Ticket};
@@ -58,6 +59,7 @@ impl Outcome {
 /// A world with its console.
 pub struct Reader {
     pub world: World,
+    pub false_tips: Option<FalseTips>,
     runner: Runner,
     desk: Desk,
     commands: Vec<CommandView>,
@@ -69,7 +71,8 @@ impl Reader {
         world.open_terminal(active);
         let (now, prompts) = (world.now(), world.prompts());
         let desk = Desk { now, prompts, open: vec![active], active, submitting: Vec::new(), fetches_code: false };
-        Self { world, runner: Runner::default(), desk, commands: Vec::new() }
+        let false_tips = FalseTips::watch(&world, world::Tact::Open);
+        Self { world, false_tips, runner: Runner::default(), desk, commands: Vec::new() }
     }
 
     /// Runs an order until it ends, is left running on purpose, or has taken this long.
@@ -98,6 +101,7 @@ impl Reader {
     /// Lets time pass, and returns what the console has shown meanwhile.
     pub fn pass(&mut self, time: u64) -> Vec<ConsoleChunk> {
         self.world.run_until(self.world.now() + time);
+        self.false_tips.iter_mut().for_each(|tips| tips.examine(&self.world));
         let console = self.world.take_console(usize::MAX);
         let before = std::mem::replace(&mut self.commands, self.world.commands());
         let is_new =

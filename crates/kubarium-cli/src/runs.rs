@@ -157,6 +157,7 @@ fn enter(reader: &mut Reader, run: &Run) -> Result<(), String> {
             return Err(format!("it comes to no end; it has printed\n{output}"));
         }
     }
+    reader.false_tips.iter_mut().try_for_each(|tips| tips.check())?;
     if let Some(lines) = run.expect.as_ref().and_then(|shown| difference(shown, &output, Tolerance::Ellipsis)) {
         return Err(format!("its page says otherwise\n{lines}"));
     }

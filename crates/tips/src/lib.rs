@@ -5,6 +5,21 @@
 
 #![forbid(unsafe_code)]
 
+mod case;
+mod declared;
+mod etcd;
+mod files;
+mod finding;
+mod helm;
+mod kubectl;
+mod linux;
+mod manifest;
+mod programs;
+mod search;
+mod source;
+mod syntax;
+mod variables;
+
 use machine_api::tips::{Inquiry, Refusal};
 use protocol::help::Tip;
 use shell::record::{Line, Recorder, Stage};
@@ -66,8 +81,5 @@ pub fn last_refusal(line: &Line) -> Option<Refusal> {
 
 /// Applies the rules.
 pub fn advise(evidence: &Evidence<'_>) -> Verdict {
-    let is_open =
-        matches!(shell::syntax_error(&evidence.line.text).and_then(|error| error.awaits), Some(shell::Awaits::Char(_)));
-    let text = "A quote is not closed, so the shell waits for more lines.".to_owned();
-    Verdict::Tip(is_open.then_some(Tip { text, place: None, command: None }))
+    search::Search::new(evidence).verdict()
 }

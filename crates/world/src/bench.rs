@@ -53,6 +53,11 @@ impl Bench {
         self.world.as_mut()
     }
 
+    /// The world in whose forks lines are tried, once a trial has prepared one.
+    pub fn stage(&self) -> Option<&World> {
+        self.trials.stage()
+    }
+
     /// Whether an action has work left that does not wait for code to load.
     pub(crate) fn is_busy(&self) -> bool {
         matches!(self.running, Some(Running::Open(_) | Running::Until(_) | Running::Type { .. }))

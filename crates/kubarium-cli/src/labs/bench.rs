@@ -1,6 +1,7 @@
 //! Runs the prover in this process. Unlike the site, the program can look into the world, so it also tests the simulator:
 //! a check must not disturb its world, and every cluster must keep its invariants.
 
+use crate::false_tips::FalseTips;
 use lesson::proof::{Action, Claim, Failure, Prover, Report};
 use std::pin::pin;
 use std::task::{Context, Poll, Waker};
@@ -13,7 +14,20 @@ pub fn bench() -> Bench {
 
 /// Carries out an action.
 pub fn act(bench: &mut Bench, action: Action) -> Report {
+    let world = matches!(action, Action::Type(_)).then(|| bench.world()).flatten();
+    let false_tips = world.and_then(|world| FalseTips::watch(world, world::Tact::Exercise));
     bench.start(action);
+
+    if let Some(mut false_tips) = false_tips {
+        loop {
+            let report = bench.advance(&mut || false);
+            bench.world().into_iter().for_each(|world| false_tips.examine(world));
+            if let Some(report) = report {
+                false_tips.check()?;
+                return report;
+            }
+        }
+    }
     bench.advance(&mut || true).ok_or_else(|| "The code of a program is missing.".to_owned())?
 }
 

@@ -285,7 +285,8 @@ impl Discovery {
     }
 }
 
-fn find(resources: &[Rc<Resource>], word: &str) -> Option<Rc<Resource>> {
+/// The resource that a word names, as in [`Discovery::find`].
+pub fn find(resources: &[Rc<Resource>], word: &str) -> Option<Rc<Resource>> {
     // Only short names are case-sensitive.
     let short = word.split('.').next().unwrap_or(word);
     let word = word.to_lowercase();

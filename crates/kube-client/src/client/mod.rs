@@ -4,5 +4,5 @@ mod discovery;
 mod http;
 mod log;
 
-pub use discovery::{Discovery, Resource};
+pub use discovery::{Discovery, Resource, find as find_resource};
 pub use http::{Body, Client, query, refusal, user_agent};

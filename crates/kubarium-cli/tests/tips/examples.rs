@@ -1,0 +1,63 @@
+//! Compares tips with the files beside this one. `KUBARIUM_REWRITE=1` updates them; read what has changed.
+//!
+//! `$` begins a command that prepares the world, and `?` a mistake that is typed in a fork, with `⏎` for a line break.
+//! The indented lines are its tip, its correction and its notices.
+
+use crate::{etcd, kubernetes, prepare, tip};
+use protocol::Stream;
+use world::{Tact, World};
+
+fn check(name: &str, mut world: World) {
+    let path = format!("{}/tests/tips/{name}.txt", env!("CARGO_MANIFEST_DIR"));
+    let expected = std::fs::read_to_string(&path).expect("the file exists");
+    let mut found = Vec::new();
+
+    for line in expected.lines().filter(|line| !line.starts_with(' ')) {
+        found.push(line.to_owned());
+        if let Some(script) = line.strip_prefix("$ ") {
+            prepare(&mut world, script);
+        }
+        let Some(typed) = line.strip_prefix("? ") else { continue };
+
+        let mut fork = world.fork();
+        if let Some(tip) = tip(&mut fork, &typed.replace('⏎', "\n"), Tact::Open) {
+            found.push(format!("  {}", tip.text));
+            found.extend(tip.command.map(|command| format!("  > {}", command.replace('\n', "⏎"))));
+        }
+        let notices = fork.take_console(usize::MAX).into_iter().filter(|chunk| chunk.stream == Stream::Notice);
+        found.extend(notices.map(|notice| format!("  notice: {:.60}", notice.text).trim_end().to_owned()));
+    }
+
+    if std::env::var_os("KUBARIUM_REWRITE").is_some() {
+        return std::fs::write(path, found.join("\n") + "\n").expect("the file can be written");
+    }
+    for (index, (found, expected)) in found.iter().zip(expected.lines()).enumerate() {
+        assert_eq!(found, expected, "{path}:{}", index + 1);
+    }
+    assert_eq!(found.len(), expected.lines().count(), "{path}");
+}
+
+#[test]
+fn shell() {
+    check("shell", etcd());
+}
+
+#[test]
+fn etcdctl() {
+    check("etcdctl", etcd());
+}
+
+#[test]
+fn kubectl() {
+    check("kubectl", kubernetes());
+}
+
+#[test]
+fn manifests() {
+    check("manifests", kubernetes());
+}
+
+#[test]
+fn tools_of_nodes() {
+    check("nodes", kubernetes());
+}

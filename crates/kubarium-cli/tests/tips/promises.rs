@@ -1,0 +1,101 @@
+//! What holds for tips of any kind.
+
+use crate::{enter, etcd, kubernetes, prepare, tip};
+use machine_api::tips::ConnectionCause;
+use protocol::help::Place;
+use protocol::{Fault, Input};
+use world::Tact;
+
+#[test]
+fn a_world_with_tips_equals_one_without() {
+    let mut asked = etcd();
+    let mut other = etcd();
+    for line in ["etcdctl set k v", "etcdctl snapshot save new/s.db", "ecoh $RANDOM > f"] {
+        assert!(tip(&mut asked, line, Tact::Open).is_some_and(|tip| tip.command.is_some()), "{line}");
+        enter(&mut other, line);
+    }
+
+    for world in [&mut asked, &mut other] {
+        enter(world, "etcdctl get k; ls; cat f; echo $RANDOM $BASHPID; history; env");
+    }
+    assert_eq!(asked.take_console(usize::MAX), other.take_console(usize::MAX));
+    assert_eq!(asked.trace_hash(), other.trace_hash());
+}
+
+#[test]
+fn a_tip_points_at_its_word() {
+    let tip = tip(&mut etcd(), "echo é; etcdctl get / --prefx", Tact::Open).expect("a tip");
+    assert_eq!(tip.place, Some(Place::Word { start: 23, end: 30 }));
+}
+
+#[test]
+fn the_target_of_a_destructive_command_is_never_guessed() {
+    let mut world = etcd();
+    prepare(&mut world, "etcdctl put /app/color red; touch notes.txt");
+    for line in [
+        "etcdctl del /app",
+        "etcdctl del /app/colr",
+        "etcdctl member remo etcd-1",
+        "rm ntoes.txt",
+        "ls ntoes.txt | xargs rm",
+    ] {
+        assert_eq!(tip(&mut world, line, Tact::Open).expect(line).command, None, "{line}");
+    }
+}
+
+#[test]
+fn a_dead_member_is_only_named_outside_of_exercises() {
+    let mut world = etcd();
+    world.apply(&Input::Fault { component: "etcd-0".into(), fault: Fault::Kill });
+
+    let open = tip(&mut world, "etcdctl get k", Tact::Open).expect("a tip");
+    assert!(open.text.contains("etcd-0"), "{}", open.text);
+    assert_eq!(open.command.as_deref(), Some("etcdctl --endpoints=127.0.0.1:22379 get k"));
+
+    assert_eq!(tip(&mut world, "etcdctl get k", Tact::Exercise), None);
+    let connection = world.machine().last_failure().and_then(|failure| failure.connection);
+    assert_eq!(connection.map(|connection| connection.cause), Some(ConnectionCause::Refused));
+
+    let typo = tip(&mut world, "etcdctl gte k", Tact::Exercise).expect("a tip");
+    assert!(!typo.text.contains("etcd-0") && typo.command.is_none(), "{typo:?}");
+}
+
+#[test]
+fn an_exercise_keeps_the_faults_in_its_files_and_objects() {
+    let mut world = kubernetes();
+    prepare(&mut world, "echo '{apiVersion: v1, kind: Job}' > given.yaml; kubectl create configmap setings");
+    for line in [
+        "kubectl apply -f given.yaml",
+        "cat given.yaml | kubectl apply -f -",
+        "kubectl get cm settings",
+        "kubectl get pods -l app=wbe",
+    ] {
+        assert!(tip(&mut world, line, Tact::Open).is_some(), "{line}");
+        assert_eq!(tip(&mut world, line, Tact::Exercise), None, "{line}");
+    }
+
+    enter(&mut world, "echo '{apiVersion: v1, kind: Deployment}' > own.yaml");
+    assert!(tip(&mut world, "kubectl apply -f own.yaml", Tact::Exercise).is_some());
+}
+
+#[test]
+fn mangled_lines_never_cause_a_panic() {
+    let world = etcd();
+    let examples = [include_str!("shell.txt"), include_str!("etcdctl.txt")].concat();
+    let pieces = ["é", "“", "–", "'", "\"", " ", " '' ", "=", "-", " -- ", "$", "(", "<", "\\", "{", "/"];
+
+    for line in examples.lines().filter_map(|line| line.strip_prefix("? ")) {
+        for seed in 0..3 {
+            let draw = lesson::exam::mix(seed, line) as usize;
+            let (before, after) = line.split_at(line.floor_char_boundary(draw / pieces.len() % (line.len() + 1)));
+            let text = [before, pieces[draw % pieces.len()], if seed == 0 { "" } else { after }].concat();
+
+            println!("{text}");
+            if let Some(Place::Word { start, end }) =
+                tip(&mut world.fork(), &text, Tact::Open).and_then(|tip| tip.place)
+            {
+                assert!(text.get(start as usize..end as usize).is_some(), "{text}");
+            }
+        }
+    }
+}

@@ -1,0 +1,147 @@
+//! One run of a program, as a rule sees it.
+
+use crate::finding::{Finding, is_among};
+use crate::search::Search;
+use crate::source::{Args, Source};
+use json::Value;
+use shell::record::{Line, Run, Stage};
+use std::rc::Rc;
+
+/// Programs and subcommands that remove, overwrite or interrupt what they are aimed at.
+const DESTRUCTIVE: &str = "apply compact compaction cordon cp del delete delete-cluster delete-context delete-user deny disable \
+    drain kill mv passwd patch remove replace reset restart restore revoke revoke-permission revoke-role rm rmdir rmi rmp rollback \
+    scale sed set stop stopp taint un undo uninstall update upgrade";
+
+pub struct Case<'a> {
+    pub search: &'a Search<'a>,
+    pub line: &'a Line,
+    pub run: Rc<Run>,
+    /// Without `sudo` or `timeout` before the program; never empty.
+    pub args: Args,
+    pub source: Source,
+}
+
+impl<'a> Case<'a> {
+    /// `None` for a run that you have not typed.
+    pub fn new(search: &'a Search<'a>, line: &'a Line, run: Rc<Run>) -> Option<Self> {
+        let mut args = Args(run.args.clone());
+        loop {
+            args = match args.words()[..] {
+                ["sudo" | "env" | "nohup", next, ..] if !next.starts_with('-') => args.splice(0..1, &[]),
+                ["timeout", time, _, ..] if !time.starts_with('-') => args.splice(0..2, &[]),
+                [assignment, _, ..] if assignment.contains('=') && args.0.len() < run.args.len() => {
+                    args.splice(0..1, &[])
+                }
+                _ => break,
+            };
+        }
+
+        let runs = line.runs();
+        let programs: Vec<&str> = runs.iter().map(|run| run.args[0].as_str()).collect();
+        let source = Source::find(&line.text, &args, &programs)?;
+        Some(Self { search, line, run, args, source })
+    }
+
+    pub fn program(&self) -> &str {
+        shell::path::file_name(&self.args.0[0])
+    }
+
+    /// Its part of the line.
+    pub fn typed(&self) -> &str {
+        &self.line.text[self.source.span.clone()]
+    }
+
+    /// Whether it has ended with an error of its own, not by a signal or by `timeout`.
+    pub fn has_failed(&self) -> bool {
+        self.run.code().is_some_and(|code| !matches!(code, 0 | 124 | 129..=159))
+    }
+
+    pub fn has_succeeded(&self) -> bool {
+        self.run.code() == Some(0)
+    }
+
+    /// Whether it is still running, or was until you or `timeout` interrupted it.
+    pub fn is_stuck(&self) -> bool {
+        matches!(self.run.code(), Some(124 | 130)) || self.run.code().is_none() && self.line.stage() != Stage::Ended(0)
+    }
+
+    pub fn waits_for_input(&self) -> bool {
+        self.run.code().is_none() && self.line.waits_for_input()
+    }
+
+    /// Whether it is the only command of its line. Otherwise, the state that a fork shows may come from a later one.
+    pub fn is_alone(&self) -> bool {
+        self.line.runs().len() == 1
+    }
+
+    pub fn rewrite(&self, args: &Args) -> String {
+        self.source.rewrite(&self.line.text, &self.args, args)
+    }
+
+    /// See [`Search::offer`]. The result is never `None`.
+    pub fn offer(&self, finding: Finding, args: Args) -> Option<Finding> {
+        Some(self.search.offer(finding, self.rewrite(&args)))
+    }
+
+    /// See [`Search::confirm`].
+    pub fn confirm(&self, finding: Finding, args: Args) -> Option<Finding> {
+        self.search.confirm(finding, self.rewrite(&args))
+    }
+
+    /// Like [`Case::confirm`], for a correction that must also print something.
+    pub fn confirm_output(&self, finding: Finding, args: Args) -> Option<Finding> {
+        let has_output = !self.search.trial(&self.rewrite(&args))?.job.stdout().trim_ascii().is_empty();
+        self.confirm(finding, args).filter(|_| has_output).map(|finding| self.without_harm(finding))
+    }
+
+    /// Like [`Case::offer`], for a correction with another target. A line that can destroy something gets none.
+    pub fn offer_target(&self, finding: Finding, args: Args) -> Option<Finding> {
+        if self.is_destructive() { Some(finding) } else { self.offer(finding, args) }
+    }
+
+    /// Like [`Case::confirm`], with the same exception.
+    pub fn confirm_target(&self, finding: Finding, args: Args) -> Option<Finding> {
+        self.confirm(finding, args).map(|finding| self.without_harm(finding))
+    }
+
+    fn without_harm(&self, finding: Finding) -> Finding {
+        Finding { command: finding.command.filter(|_| !self.is_destructive()), ..finding }
+    }
+
+    /// The whole line counts, because a harmless command can feed `xargs kubectl delete`.
+    fn is_destructive(&self) -> bool {
+        let typed = self.line.text.split(|c: char| c.is_whitespace() || "|;&()`'\"".contains(c));
+        // etcdctl accepts the beginning of a subcommand.
+        let path = crate::declared::command_path(self);
+        typed.chain(self.args.words()).chain(path).chain([self.program()]).any(|word| is_among(word, DESTRUCTIVE))
+    }
+
+    /// The data that a command prints in a fork, as JSON.
+    pub fn query(&self, args: &Args) -> Option<Value> {
+        json::from_slice(&self.search.trial(&args.line())?.job.stdout()).ok()
+    }
+
+    pub fn path(&self, name: &str) -> String {
+        shell::path::resolve(&self.run.cwd, name)
+    }
+
+    pub fn exists(&self, name: &str) -> bool {
+        !name.is_empty() && self.run.files().is_some_and(|files| files.exists(&self.path(name)))
+    }
+
+    pub fn is_directory(&self, name: &str) -> bool {
+        !name.is_empty() && self.run.files().is_some_and(|files| files.is_dir(&self.path(name)))
+    }
+
+    /// The names in a directory; none if it does not exist.
+    pub fn list(&self, directory: &str) -> Vec<String> {
+        let entries = self.run.files().and_then(|files| files.list(&self.path(directory)).ok());
+        entries.into_iter().flatten().map(|(name, _)| name).collect()
+    }
+
+    /// Whether a file came with an exercise, so that its name or its content may be the fault to find.
+    pub fn is_part_of_exercise(&self, name: &str) -> bool {
+        let path = self.path(name);
+        !self.search.is_open() && self.search.evidence.prepared_files.iter().any(|files| files.metadata(&path).is_ok())
+    }
+}

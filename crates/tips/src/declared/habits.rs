@@ -1,0 +1,234 @@
+//! Commands and flags from older releases and from other tools. No declaration has them, so they are listed here.
+
+use super::Call;
+use crate::finding::{Finding, is_among, say};
+
+/// The tool, its first words with `|` between alternatives, their replacement if there is one, and the reason.
+const COMMANDS: &[(&str, &str, &str, &str)] = &[
+    ("etcdctl", "set|mk|update", "put", "belongs to version 2 of etcd's API. Version 3 writes a key with `put`."),
+    ("etcdctl", "rm", "del", "belongs to version 2 of etcd's API. Version 3 deletes a key with `del`."),
+    (
+        "etcdctl",
+        "rmdir",
+        "",
+        "belongs to version 2 of etcd's API. Version 3 has no directories: `del --prefix` deletes all keys that begin alike.",
+    ),
+    (
+        "etcdctl",
+        "mkdir|setdir|updatedir",
+        "",
+        "belongs to version 2 of etcd's API. Version 3 has no directories: just `put` a key with slashes in its name.",
+    ),
+    (
+        "etcdctl",
+        "cluster-health",
+        "endpoint health --cluster",
+        "belongs to version 2 of etcd's API. Version 3 has `endpoint health`.",
+    ),
+    ("etcdctl", "backup", "snapshot save", "belongs to version 2 of etcd's API. Version 3 has `snapshot save FILE`."),
+    ("etcdctl", "exec-watch", "watch", "belongs to version 2 of etcd's API. Version 3 has `watch KEY -- COMMAND`."),
+    (
+        "etcdctl",
+        "member|cluster health",
+        "endpoint health --cluster",
+        "is not a command. `endpoint health` checks the members.",
+    ),
+    (
+        "etcdctl",
+        "member|cluster status",
+        "endpoint status --cluster -w table",
+        "is not a command. `endpoint status` shows the state of the members.",
+    ),
+    (
+        "etcdctl",
+        "status|leader",
+        "endpoint status --cluster -w table",
+        "is not a command. `endpoint status` shows the state of the members, and which one leads.",
+    ),
+    ("kubectl", "create pod|pods|po", "run", "is not a command. You create a single pod with `kubectl run`."),
+    ("kubectl", "ps", "get pods", "is a command of Docker. `kubectl get pods` lists what runs."),
+    ("kubectl", "rollback", "rollout undo", "is not a command. `rollout undo` returns to the previous revision."),
+    (
+        "kubectl",
+        "restart pod|pods|po",
+        "",
+        "is not a command, because pods cannot be restarted. Delete the pod so that its controller replaces it, or use `rollout restart` on its Deployment.",
+    ),
+    ("kubectl", "stop", "", "is not a command. Delete a pod, or scale its Deployment to 0 replicas."),
+    (
+        "kubectl",
+        "ssh|shell",
+        "",
+        "is not a command. `kubectl exec -it POD -- sh` opens a shell in a pod, and `ssh` one on a node.",
+    ),
+    ("kubectl", "untaint", "", "is not a command. `kubectl taint` removes a taint if you put `-` after it."),
+    ("kubectl", "unlabel", "", "is not a command. `kubectl label` removes a label if you put `-` after its key."),
+    ("kubectl", "undrain", "uncordon", "is not a command. `uncordon` lets a drained node take pods again."),
+    (
+        "kubectl",
+        "get context|contexts",
+        "config get-contexts",
+        "asks the cluster, but contexts are in your kubeconfig. `config get-contexts` lists them.",
+    ),
+    ("kubectl", "get log|logs", "logs", "looks for a type of object, but `logs` is a command of its own."),
+    (
+        "kubectl",
+        "get container|containers",
+        "get pods",
+        "fails because containers are parts of pods, not objects of their own.",
+    ),
+    (
+        "kubectl",
+        "get|create user|users",
+        "",
+        "fails because Kubernetes has no objects for users. A user is a name in a certificate or a token.",
+    ),
+    (
+        "kubectl",
+        "use|set|switch namespace|ns",
+        "config set-context --current --namespace",
+        "is not a command. Your default namespace is a setting of the context.",
+    ),
+    (
+        "kubectl",
+        "config use-namespace|set-namespace",
+        "config set-context --current --namespace",
+        "is not a command. Your default namespace is a setting of the context.",
+    ),
+    ("helm", "init", "", "belongs to Helm 2. Later versions need no setup in the cluster."),
+];
+
+/// The beginning of a command, its flags that do not exist, and what to do instead.
+const FLAGS: &[(&str, &str, &str)] = &[
+    (
+        "etcdctl put",
+        "--ttl",
+        "belongs to version 2 of etcd's API. In version 3, create a lease with `lease grant SECONDS`, and pass its ID with `--lease`.",
+    ),
+    (
+        "etcdctl put",
+        "--swap-with-value --swap-with-index",
+        "belongs to version 2 of etcd's API. Version 3 compares and writes in a `txn`.",
+    ),
+    ("etcdctl get", "--all -a -A", "does not exist. `get \"\" --prefix` reads all keys."),
+    (
+        "kubectl run",
+        "--replicas",
+        "does not exist here, because `run` creates a single pod. For replicas, use `kubectl create deployment`.",
+    ),
+    (
+        "kubectl run",
+        "--requests --limits --serviceaccount",
+        "was removed from `run`. Write the manifest with `--dry-run=client -o yaml`, and add the field there.",
+    ),
+    (
+        "kubectl create deployment",
+        "--env --labels -l",
+        "only exists for `run`. Create the Deployment first, and then use `kubectl set env` or `kubectl label`.",
+    ),
+];
+
+/// Flags that you can leave out.
+const REMOVED: &[(&str, &str)] =
+    &[("etcdctl", "--no-sync --forever"), ("kubectl", "--short --export --generator --show-all"), ("helm", "--purge")];
+
+/// Flags that mean the same in different tools or releases.
+const SYNONYMS: &[&str] = &[
+    "--cacert --ca-file --ca --trusted-ca-file",
+    "--cert --cert-file",
+    "--key --key-file",
+    "--endpoints --peers -C --host --server",
+    "--write-out --output -o --format",
+    "--prefix --recursive -r",
+    "--user --username -u",
+    "--rev --after-index --revision --to-revision",
+    "--print-value-only --value-only --values-only",
+    "--namespace --ns",
+    "--selector --label --labels",
+    "--all-namespaces --all -a",
+    "--filename --file",
+    "--follow --watch -w",
+    "--env -e",
+    "--port -p",
+    "--tail --lines",
+    "--from-literal --literal",
+    "--delete-emptydir-data --delete-local-data",
+];
+
+pub fn command(call: &Call<'_>) -> Option<Finding> {
+    if !call.has_failed() && !call.is_group {
+        return None;
+    }
+
+    let words = call.positionals();
+    match (call.tool, &words[..]) {
+        ("etcdctl", [word @ ("ls" | "list" | "keys"), rest @ ..]) => {
+            let prefix = rest.first().map_or("", |prefix| prefix.trim_end_matches('*'));
+            let finding = say!(
+                "Version 3 of etcd's API has no `{word}` and no directories. `get` with `--prefix --keys-only` lists keys."
+            );
+            let args = call.with_positionals(0..2, &["get", prefix, "--prefix", "--keys-only"]);
+            return super::commands::rearranged(call, &words)
+                .or_else(|| call.offer(finding.at(word), args.replace("--recursive", &[]).replace("-r", &[])));
+        }
+        ("etcdctl", ["snapshot", word @ ("restore" | "status"), ..]) if call.is_group => {
+            return call.offer(
+                say!("Since etcd 3.6, `snapshot {word}` is a command of `etcdutl`."),
+                call.args.splice(0..1, &["etcdutl"]),
+            );
+        }
+        ("etcdutl", ["snapshot", "save", ..]) => {
+            return call.offer(
+                say!("`etcdutl` only works on files. `etcdctl` saves a snapshot of a running member."),
+                call.args.splice(0..1, &["etcdctl"]),
+            );
+        }
+        _ => {}
+    }
+
+    COMMANDS.iter().filter(|(tool, ..)| *tool == call.tool).find_map(|(_, pattern, replacement, reason)| {
+        let typed = words.get(..pattern.split(' ').count())?;
+        pattern
+            .split(' ')
+            .zip(typed)
+            .all(|(choices, word)| choices.split('|').any(|choice| choice == *word))
+            .then_some(())?;
+
+        let finding = say!("`{}` {reason}", typed.join(" ")).at(typed.last()?);
+        match *replacement {
+            "" => Some(finding),
+            _ => {
+                call.offer(finding, call.with_positionals(0..typed.len(), &replacement.split(' ').collect::<Vec<_>>()))
+            }
+        }
+    })
+}
+
+/// Explains the unknown flag `name` in the argument with this index.
+pub fn flag(call: &Call<'_>, name: &str, index: usize) -> Option<Finding> {
+    let title = call.title();
+    if let Some((.., reason)) =
+        FLAGS.iter().find(|(command, names, _)| title.starts_with(command) && is_among(name, names))
+    {
+        return Some(say!("`{name}` {reason}"));
+    }
+    if REMOVED.iter().any(|(tool, names)| *tool == call.tool && is_among(name, names)) {
+        return call.offer(
+            say!("Only older versions of `{}` have `{name}`. Leave it out.", call.tool),
+            call.args.splice(index..index + 1, &[]),
+        );
+    }
+
+    let synonym = |name: &str| {
+        let group = SYNONYMS.iter().find(|group| is_among(name, group) && call.flags.spelled(name).is_none())?;
+        group.split(' ').find(|other| call.flags.spelled(other).is_some())
+    };
+    synonym(name)?;
+
+    let names = call.args.0.iter().take_while(|arg| *arg != "--").filter_map(|arg| arg.split('=').next());
+    let (old, new): (Vec<&str>, Vec<&str>) = names.filter_map(|name| Some((name, synonym(name)?))).unzip();
+    let args = old.iter().zip(&new).fold(call.args.clone(), |args, (old, new)| args.replace_part(old, new));
+    let finding =
+        say!("`{title}` has no {}. Use {}.", crate::finding::listed(&old, "or"), crate::finding::listed(&new, "and"));
+    call.offer_target(finding, args)
+}

@@ -1,0 +1,306 @@
+//! Why `etcdctl` gets no answer: endpoints, certificates, and members that are down.
+
+use crate::declared::Call;
+use crate::finding::{Finding, closest, is_among, is_number, listed, say};
+use crate::source::quote;
+use cmd_etcd::facts::{Declaration, Reply};
+use etcd_api::rpc::{Code, Status};
+use machine_api::tips::{ConnectionCause, FailedConnection, Member};
+use protocol::Power;
+
+/// Where kubeadm puts the files for each flag.
+const CERTIFICATES: [(&str, &str); 3] = [
+    ("cacert", "/etc/kubernetes/pki/etcd/ca.crt"),
+    ("cert", "/etc/kubernetes/pki/etcd/server.crt"),
+    ("key", "/etc/kubernetes/pki/etcd/server.key"),
+];
+
+fn variable_name(flag: &str) -> String {
+    format!("ETCDCTL_{}", flag.to_uppercase().replace('-', "_"))
+}
+
+fn variable(call: &Call<'_>, flag: &str) -> Option<String> {
+    let tool = call.run.fact::<Declaration>()?;
+    tool.variables
+        .iter()
+        .find(|(name, value)| *name == variable_name(flag) && !value.is_empty())
+        .map(|(_, value)| value.clone())
+}
+
+/// The value of a global flag, which can also come from the environment.
+pub fn setting(call: &Call<'_>, flag: &str) -> String {
+    variable(call, flag).unwrap_or_else(|| call.flags.text(flag).to_owned())
+}
+
+/// The line with other values for global flags, each in the way in which you have set it.
+fn with_settings(call: &Call<'_>, settings: &[(&str, &str)]) -> String {
+    let changed = settings.iter().filter(|(flag, value)| setting(call, flag) != *value);
+    let (variables, flags): (Vec<_>, Vec<_>) = changed.copied().partition(|(flag, _)| variable(call, flag).is_some());
+
+    let names: Vec<&str> = flags.iter().map(|(flag, _)| *flag).collect();
+    let args = flags
+        .iter()
+        .rev()
+        .fold(call.without(&names), |args, (flag, value)| args.splice(1..1, &[&format!("--{flag}={value}")]));
+    let mut line = call.rewrite(&args);
+    for (flag, value) in variables {
+        line.insert_str(call.source.span.start, &format!("{}={} ", variable_name(flag), quote(value)));
+    }
+    line
+}
+
+pub fn offer_setting(call: &Call<'_>, finding: Finding, flag: &str, value: &str) -> Option<Finding> {
+    Some(call.search.offer(finding, with_settings(call, &[(flag, value)])))
+}
+
+pub fn explain(call: &Call<'_>) -> Option<Finding> {
+    if call.tool != "etcdctl" || call.is_group || call.waits_for_input() {
+        return None;
+    }
+    if let Some(finding) = misspelled_variable(call) {
+        return Some(finding);
+    }
+    if call.has_succeeded() {
+        return None;
+    }
+
+    let failure = call.run.fact::<FailedConnection>();
+    let is_refused = call
+        .run
+        .fact::<Status>()
+        .is_some_and(|status| !matches!(status.code, Code::Unavailable | Code::DeadlineExceeded));
+    if is_refused || call.run.fact::<Reply>().is_some() && call.verb() != "endpoint" {
+        return None;
+    }
+    address(call).or_else(|| match failure {
+        Some(failure) => failed_connection(call, &failure),
+        None => certificate_files(call).or_else(|| silence(call)),
+    })
+}
+
+fn misspelled_variable(call: &Call<'_>) -> Option<Finding> {
+    let names: Vec<String> = call.flags.inherited().iter().map(|flag| variable_name(flag.name)).collect();
+    let tool = call.run.fact::<Declaration>()?;
+    tool.variables.iter().filter(|(name, _)| !names.contains(name)).find_map(|(name, _)| {
+        let plain = name.replace("ETCD_", "ETCDCTL_").replace("CA_FILE", "CACERT").replace("_FILE", "");
+        let renamed = names.iter().find(|known| **known == plain && !call.has_succeeded()).map(String::as_str);
+        let meant = renamed
+            .or_else(|| closest(name, &names))
+            .filter(|meant| tool.variables.iter().all(|(set, _)| set != meant))?;
+        (!call.typed().contains(name.as_str()))
+            .then(|| say!("etcdctl ignores the variable `{name}`. The one that it reads is called `{meant}`."))
+    })
+}
+
+/// Endpoints that cannot be right, whatever the state of the members.
+fn address(call: &Call<'_>) -> Option<Finding> {
+    let endpoints = setting(call, "endpoints");
+    let members = &call.search.evidence.inquiry.members;
+    endpoints.split(',').filter(|endpoint| !endpoint.is_empty() && !endpoint.starts_with("unix")).find_map(|endpoint| {
+        let instead = |finding: Finding, new: &str| {
+            offer_setting(call, finding.at(endpoint), "endpoints", &endpoints.replacen(endpoint, new, 1))
+        };
+        let authority = endpoint.rsplit("://").next()?.trim_end_matches('/');
+        if let Some(member) = members.iter().find(|member| {
+            Some(&*member.view.name) == authority.split(':').next()
+                && !call.search.evidence.nodes.contains(&member.view.name)
+        }) {
+            return instead(
+                say!("`{}` is the name of a member, but `--endpoints` takes its address.", member.view.name),
+                &endpoint_of(member)?,
+            );
+        }
+
+        match authority.rsplit_once(':') {
+            None if is_number(authority) => {
+                instead(say!("An endpoint needs a host before the port."), &format!("127.0.0.1:{authority}"))
+            }
+            None => instead(
+                say!("An endpoint needs a port after the host. etcd serves clients on 2379 by default."),
+                &format!("{endpoint}:2379"),
+            ),
+            Some((_, "6443")) => instead(
+                say!("Port 6443 is the API server's. etcd serves clients on 2379."),
+                &endpoint.replace(":6443", ":2379"),
+            ),
+            Some((_, port)) => {
+                let (_, client_port) =
+                    members.iter().find(|member| port.parse() == Ok(member.peer_port))?.clients.first()?;
+                let finding = say!("Port {port} is for the traffic between members. Clients use {client_port}.");
+                instead(finding, &endpoint.replace(&format!(":{port}"), &format!(":{client_port}")))
+                    .filter(|finding| finding.command.is_some())
+            }
+        }
+    })
+}
+
+fn failed_connection(call: &Call<'_>, FailedConnection { host, port, cause }: &FailedConnection) -> Option<Finding> {
+    let endpoints = setting(call, "endpoints");
+    let usual = with_settings(call, &CERTIFICATES);
+    match cause {
+        ConnectionCause::Refused => refused(call, host, *port),
+        ConnectionCause::NoSuchHost => {
+            offer_setting(call, say!("This machine knows no host called `{host}`.").at(host), "endpoints", &endpoints.replace(host, "127.0.0.1"))
+        }
+        ConnectionCause::ClientWithoutTls if endpoints.contains("http://") => {
+            let finding = say!("This etcd only accepts TLS, which `http://` turns off. Use `https://`.");
+            offer_setting(call, finding.at("http"), "endpoints", &endpoints.replace("http://", "https://"))
+        }
+        ConnectionCause::ServerWithoutTls => {
+            let line = call.rewrite(&call.without(&["cacert", "cert", "key"])).replace("https://", "http://");
+            Some(call.search.offer(say!("Port {port} has no TLS. Use `http://`, without certificates.").at("https"), line)).filter(|_| call.search.is_open())
+        }
+        _ if CERTIFICATES.iter().all(|(flag, _)| setting(call, flag).is_empty()) => {
+            Some(call.search.offer(say!("This etcd only accepts TLS connections with a client certificate. Add `--cacert`, `--cert` and `--key`."), usual))
+        }
+        ConnectionCause::NoClientCertificate | ConnectionCause::ClientWithoutTls => {
+            Some(call.search.offer(say!("This etcd requires a certificate from its clients, too. Add `--cert` and `--key`."), usual))
+        }
+        ConnectionCause::UntrustedServer if setting(call, "cacert").is_empty() => {
+            Some(call.search.offer(say!("etcdctl cannot verify the server without etcd's certificate authority. Add `--cacert`."), usual))
+        }
+        // If the usual files do not work either, the fault is not in the line.
+        ConnectionCause::UntrustedServer => {
+            let finding = say!("The file in `--cacert` is not the authority that has signed etcd's certificate. etcd has its own CA, apart from that of Kubernetes.");
+            call.search.confirm(finding.at(&setting(call, "cacert")), usual)
+        }
+        ConnectionCause::RejectedClientCertificate => {
+            let finding = say!("etcd rejects the certificate in `--cert`. It only accepts valid client certificates from its own CA.");
+            call.search.confirm(finding.at(&setting(call, "cert")), usual)
+        }
+        ConnectionCause::WrongServerName => call.search.is_open().then(|| say!("The member's certificate is not valid for `{host}`. Use an address that it lists.").at(host)),
+    }
+}
+
+fn certificate_files(call: &Call<'_>) -> Option<Finding> {
+    if call.run.code() != Some(super::BAD_ARGUMENTS) {
+        return None;
+    }
+
+    let [authority, certificate, key] = CERTIFICATES.map(|(flag, _)| setting(call, flag));
+    if is_among(call.verb(), "get put del watch") && !key.is_empty() && certificate.is_empty() && !call.exists(&key) {
+        let finding = say!("`--key` is the file of a TLS key. The key to work on is a plain argument.");
+        return call.offer(finding.at("--key"), call.without(&["key"]).replace(call.verb(), &[call.verb(), &key]));
+    }
+
+    let usual = with_settings(call, &CERTIFICATES);
+    if let Some(file) = [&authority, &certificate, &key].into_iter().find(|file| !file.is_empty() && !call.exists(file))
+    {
+        let finding = say!("`{file}` does not exist. etcd's certificates are in `/etc/kubernetes/pki/etcd`.").at(file);
+        let plain = say!("`{file}` does not exist, and this etcd needs no certificates.").at(file);
+        let line = call.rewrite(&call.without(&["cacert", "cert", "key"])).replace("https://", "http://");
+        return call
+            .search
+            .confirm(finding, usual)
+            .or_else(|| call.search.confirm(plain, line))
+            .or_else(|| crate::files::missing(call, file));
+    }
+
+    let is_key = |file: &str| {
+        call.run
+            .files()
+            .and_then(|files| files.read(&call.path(file)).ok())
+            .is_some_and(|pem| machine_api::Certificate::read(&pem).is_none())
+    };
+    match (certificate.is_empty(), key.is_empty()) {
+        (false, true) => {
+            Some(call.search.offer(say!("A certificate only works together with its private key. Add `--key`."), usual))
+        }
+        (true, false) => Some(
+            call.search.offer(say!("A private key only works together with its certificate. Add `--cert`."), usual),
+        ),
+        _ if is_key(&authority) => call.search.confirm(
+            say!("`--cacert` takes the certificate of the authority, not a private key.").at(&authority),
+            usual,
+        ),
+        (true, true) => None,
+        _ if is_key(&certificate) || !is_key(&key) => call.search.confirm(
+            say!(
+                "The files are mixed up: `--cert` takes the certificate (`.crt`), and `--key` its private key (`.key`)."
+            ),
+            usual,
+        ),
+        _ => call
+            .search
+            .confirm(say!("The key in `--key` does not belong to the certificate in `--cert`.").at(&key), usual),
+    }
+}
+
+fn endpoint_of(member: &Member) -> Option<String> {
+    member.clients.last().map(|(host, port)| format!("{}:{port}", host.replace("0.0.0.0", "127.0.0.1")))
+}
+
+fn is_working(member: &&Member) -> bool {
+    member.view.power == Power::Running && !member.view.cut_off
+}
+
+fn refused(call: &Call<'_>, host: &str, port: u16) -> Option<Finding> {
+    let evidence = call.search.evidence;
+    let members = &evidence.inquiry.members;
+    // In an exercise, you are meant to find out which members listen where.
+    if !call.search.is_open() {
+        return None;
+    }
+
+    let machine = evidence.nodes.iter().position(|node| Some(node) == call.run.hostname().as_ref());
+    if let Some(machine) =
+        machine.filter(|machine| *machine > 0 && members.iter().all(|member| member.view.machine as usize != *machine))
+    {
+        return Some(say!(
+            "No etcd member runs on `{}`. Use etcdctl on `{}`.",
+            evidence.nodes[machine],
+            evidence.nodes[0]
+        ));
+    }
+
+    let host = host.replace("localhost", "127.0.0.1");
+    let working: Vec<String> = members.iter().filter(is_working).filter_map(endpoint_of).collect();
+    let finding = match members.iter().find(|member| member.clients.contains(&(host.clone(), port))) {
+        Some(member) if member.view.power != Power::Stopped => return None,
+        Some(member) if call.verb() == "endpoint" || working.is_empty() => {
+            return Some(say!("`{}`, the member at `{host}:{port}`, is not running.", member.view.name));
+        }
+        Some(member) => say!(
+            "`{}`, the member at `{host}:{port}`, is not running, and etcdctl only asks the members in `--endpoints`.",
+            member.view.name
+        ),
+        None if working.is_empty() => {
+            return Some(say!("Nothing listens at `{host}:{port}`: no etcd member is running."));
+        }
+        None => say!("Nothing listens at `{host}:{port}`. etcd serves clients at {}.", listed(&working, "and"))
+            .at(&port.to_string()),
+    };
+    offer_setting(call, finding, "endpoints", working.first()?)
+}
+
+/// The connection has not failed, but no answer has come.
+fn silence(call: &Call<'_>) -> Option<Finding> {
+    let is_short = is_among(call.verb(), "get put del txn lease member user role compaction");
+    if !call.search.is_open() || !is_short || call.run.code() == Some(super::BAD_ARGUMENTS) {
+        return None;
+    }
+
+    let members = &call.search.evidence.inquiry.members;
+    let endpoints = setting(call, "endpoints");
+    let asked =
+        members.iter().find(|member| endpoint_of(member).is_some_and(|endpoint| endpoints.ends_with(&endpoint)))?;
+    let working = members.iter().filter(is_working).count();
+    if working * 2 <= members.len()
+        && members.len() > 1
+        && members.iter().filter(is_working).all(|member| member.view.leader.is_none())
+    {
+        return Some(say!(
+            "etcd has no quorum: of its {} members, {} cannot be reached. It needs a majority to answer.",
+            members.len(),
+            members.len() - working
+        ));
+    }
+
+    let state = match asked.view.power {
+        Power::Paused => "paused",
+        _ if asked.view.cut_off => "cut off from the network",
+        _ => return None,
+    };
+    let finding = say!("`{}` is {state}, and etcdctl only asks the members in `--endpoints`.", asked.view.name);
+    offer_setting(call, finding, "endpoints", &endpoint_of(members.iter().find(is_working)?)?)
+}

@@ -1,0 +1,67 @@
+//! The IDs and lifetimes of leases.
+
+use super::{is_refused, query};
+use crate::declared::Call;
+use crate::finding::{Finding, is_number, say};
+use cmd_etcd::facts::Reply;
+use etcd_api::rpc::errors;
+
+pub fn explain(call: &Call<'_>) -> Option<Finding> {
+    let operands = call.operands();
+    let id = match call.path[..] {
+        ["lease", "grant"] => return lifetime(call, &operands),
+        ["lease", "list"] | ["lease"] => return None,
+        ["put"] => call.flags.text("lease"),
+        _ => operands.first()?,
+    };
+
+    let is_unknown = is_refused(call, errors::lease_not_found())
+        || matches!(call.run.fact().as_deref(), Some(Reply::TimeToLive(-1)));
+    let is_hexadecimal = i64::from_str_radix(id, 16).is_ok();
+    if !is_unknown && (is_hexadecimal && call.path != ["lease", "keep-alive"] || !call.has_failed()) {
+        return None;
+    }
+    if id.split(' ').next() == Some("lease") {
+        return Some(say!(
+            "This is the whole sentence that `lease grant` prints. The ID is only its second word, which `awk '{{print $2}}'` cuts out."
+        ));
+    }
+
+    let Reply::Leases(leases) = &*query(call, &["lease", "list"])? else { return None };
+    let ids: Vec<String> = leases.iter().map(|lease| format!("{lease:016x}")).collect();
+    let finding = if let Some(lease) = id.parse().ok().filter(|lease| leases.contains(lease)) {
+        call.offer(
+            say!("This is the lease's ID in decimal, as JSON shows it. etcdctl takes it in hexadecimal."),
+            call.args.replace_part(id, &format!("{lease:x}")),
+        )?
+    } else if let Some(digits) = id.strip_prefix("0x") {
+        call.offer(say!("Write the hexadecimal ID of a lease without `0x`."), call.args.replace_part(id, digits))?
+    } else if id.len() < 6 && is_number(id.trim_end_matches(['s', 'm', 'h'])) {
+        say!(
+            "This takes the ID of a lease, not a time. `etcdctl lease grant SECONDS` creates a lease, and prints its ID."
+        )
+    } else if !is_hexadecimal {
+        say!("This takes the hexadecimal ID of a lease, not a key or a name. `etcdctl lease list` shows the IDs.")
+    } else if call.has_succeeded() || ids.iter().any(|known| known == id) {
+        return None;
+    } else {
+        say!(
+            "No lease has this ID: it has expired, was revoked, or never existed. `etcdctl lease list` shows the current ones."
+        )
+    };
+    Some(finding.at(id))
+}
+
+fn lifetime(call: &Call<'_>, operands: &[&str]) -> Option<Finding> {
+    let [time] = operands else { return None };
+    if !call.has_failed() || is_number(time) {
+        return None;
+    }
+
+    let finding = say!("`lease grant` takes the lifetime as a plain number of seconds, without a unit.").at(time);
+    let units = [("s", 1), ("m", 60), ("min", 60), ("h", 3_600)];
+    match units.iter().find_map(|(unit, seconds)| time.strip_suffix(unit)?.parse::<u64>().ok()?.checked_mul(*seconds)) {
+        Some(seconds) => call.offer(finding, call.with_operands(&[&seconds.to_string()])),
+        None => Some(finding),
+    }
+}

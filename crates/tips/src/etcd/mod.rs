@@ -1,0 +1,194 @@
+//! `etcdctl` and `etcdutl`.
+
+mod auth;
+mod connection;
+mod keys;
+mod leases;
+mod members;
+
+use crate::case::Case;
+use crate::declared::Call;
+use crate::files;
+use crate::finding::{Finding, is_among, is_number, say};
+use cmd_etcd::facts::{ConflictingVariable, InvalidTransaction, OtherApi, Reply};
+use etcd_api::rpc::{Status, errors};
+use std::rc::Rc;
+
+/// The exit code for invalid arguments.
+const BAD_ARGUMENTS: i32 = 128;
+
+pub fn explain(call: &Call<'_>) -> Option<Finding> {
+    if let Some(conflict) = call.run.fact::<ConflictingVariable>() {
+        let variable = &conflict.0;
+        let finding = say!(
+            "You have set both `{variable}` and its flag, which etcdctl refuses. Leave out the flag, or unset the variable."
+        );
+        return Some(call.search.offer(finding, format!("unset {variable}; {}", call.line.text)));
+    }
+
+    let by_command = || match call.verb() {
+        "put" => leases::explain(call).or_else(|| keys::put(call)),
+        "get" | "del" | "watch" | "compaction" => keys::explain(call),
+        "lease" => leases::explain(call),
+        "member" | "move-leader" => members::explain(call),
+        "snapshot" => snapshot(call),
+        "txn" => transaction(call),
+        "endpoint" | "defrag" => {
+            let address = call.operands().into_iter().find(|word| word.contains(':'))?;
+            let finding = say!("`{}` ignores this argument. You choose a member with `--endpoints`.", call.title());
+            call.offer(finding.at(address), call.args.replace(address, &[&format!("--endpoints={address}")]))
+        }
+        _ => None,
+    };
+    connection::explain(call).or_else(|| auth::explain(call)).or_else(by_command).or_else(|| general(call))
+}
+
+/// Whether a member has refused the command with this error.
+fn is_refused(call: &Call<'_>, error: Status) -> bool {
+    !call.has_succeeded() && call.run.fact::<Status>().is_some_and(|status| *status == error)
+}
+
+/// The reply to another command for the same cluster, in a fork.
+fn query(call: &Call<'_>, words: &[&str]) -> Option<Rc<Reply>> {
+    let args = call.sibling(words, &["endpoints", "cacert", "cert", "key", "user", "password"]);
+    call.search.trial(&args.line())?.runs().last()?.fact()
+}
+
+pub fn other_api(case: &Case<'_>) -> Option<Finding> {
+    let api = case.run.fact::<OtherApi>().filter(|_| case.has_failed())?;
+    let value = &api.value;
+    let text = &case.line.text;
+    let assignment = format!("ETCDCTL_API={value}");
+    let corrected = if text.contains(&assignment) {
+        text.replace(&assignment, "ETCDCTL_API=3")
+    } else {
+        format!("export ETCDCTL_API=3; {text}")
+    };
+
+    if value != "2" {
+        return Some(
+            case.search.offer(say!("`ETCDCTL_API` is `{value}`, but it has to be just the number `3`."), corrected),
+        );
+    }
+
+    // Both versions have `get`, which succeeds in version 3 even if it finds nothing.
+    let finding = say!(
+        "`ETCDCTL_API=2` selects version 2 of etcd's API, which has other commands, flags and keys. This line works with version 3."
+    );
+    (api.fits_version_3 && !case.search.trial(&corrected)?.job.stdout().is_empty())
+        .then(|| case.search.confirm(finding, corrected))?
+}
+
+pub fn server_for_client(case: &Case<'_>) -> Option<Finding> {
+    let finding = say!("`etcd` is the server. The client that you type commands into is called `etcdctl`.").at("etcd");
+    match case.args.words()[1..] {
+        ["ctl", ..] => case.offer(finding, case.args.splice(0..2, &["etcdctl"])),
+        [word, ..]
+            if !word.starts_with('-') && !is_among(word, "gateway grpc-proxy") || word.starts_with("--endpoints") =>
+        {
+            case.offer(finding, case.args.splice(0..1, &["etcdctl"]))
+        }
+        _ => None,
+    }
+}
+
+fn snapshot(call: &Call<'_>) -> Option<Finding> {
+    let operands = call.operands();
+    let file = operands.first().filter(|_| call.has_failed())?;
+    if call.path == ["snapshot", "save"] {
+        let endpoints = connection::setting(call, "endpoints");
+        let Some((first, _)) = endpoints.split_once(',') else { return files::unwritable(call, file) };
+        let finding =
+            say!("A snapshot comes from a single member, so name only one endpoint. Each member has all the data.");
+        return connection::offer_setting(call, finding.at(&endpoints), "endpoints", first);
+    }
+    if call.is_directory(file) {
+        return Some(
+            say!("`{file}` is a directory. This command takes the file that `snapshot save` has written.").at(file),
+        );
+    }
+
+    let directory = Some(call.flags.text("data-dir").to_owned())
+        .filter(|name| !name.is_empty())
+        .unwrap_or_else(|| format!("{}.etcd", call.flags.text("name")));
+    files::missing(call, file).or_else(|| match operands[..] {
+        _ if call.path != ["snapshot", "restore"] => None,
+        [file, directory] => call.offer(say!("The directory to restore into needs the flag `--data-dir`.").at(directory), call.with_operands(&[file, "--data-dir", directory])),
+        _ => (!call.list(&directory).is_empty()).then(|| say!("A restore never overwrites data, and `{directory}` is not empty. Name a new directory with `--data-dir`.").at(&directory)),
+    })
+}
+
+fn transaction(call: &Call<'_>) -> Option<Finding> {
+    const PARTS: &str = "comparisons, requests for success, and requests for failure";
+    if !call.operands().is_empty() {
+        return Some(say!(
+            "`txn` takes no arguments. It reads three parts from standard input, each ended by a blank line: {PARTS}."
+        ));
+    }
+    if call.waits_for_input() && !call.flags.bool("interactive") {
+        return Some(say!(
+            "`txn` waits for three parts, each ended by a blank line: {PARTS}. With `-i`, it asks for each part; Ctrl-C cancels."
+        ));
+    }
+
+    Some(match &*call.run.fact()? {
+        InvalidTransaction::Unfinished => say!(
+            "The input ends too early. A transaction has three parts, and each needs a blank line after it, even an empty one: {PARTS}."
+        ),
+        InvalidTransaction::Comparison(line) if is_among(line.split(' ').next()?, "put get del") => {
+            say!(
+                "`{line}` is a request, but etcdctl is still reading comparisons. End them with a blank line, even if there are none."
+            )
+        }
+        InvalidTransaction::Comparison(line) => {
+            say!(
+                "`{line}` is not a valid comparison. Write it like `value(\"key\") = \"text\"`: both sides in double quotes, even numbers, and spaces around `=`, `!=`, `<` or `>`."
+            )
+        }
+        InvalidTransaction::Request(line) => say!(
+            "`{line}` is not a valid request. A request in a transaction begins with `put`, `get` or `del`, without `etcdctl`."
+        ),
+    })
+}
+
+fn general(call: &Call<'_>) -> Option<Finding> {
+    if !call.has_failed() {
+        return None;
+    }
+    if is_refused(call, errors::no_space()) && call.search.is_open() {
+        return Some(say!(
+            "The database has reached its quota, so etcd refuses writes. Compact, defragment, and then disarm the alarm."
+        ));
+    }
+    if call.flags.text("write-out") == "table"
+        && call.run.fact::<Reply>().is_some()
+        && !is_among(call.verb(), "endpoint member")
+    {
+        return call.offer(
+            say!("`{}` cannot print a table. Use the plain format or `-w json`.", call.title()).at("table"),
+            call.without(&["write-out"]),
+        );
+    }
+
+    let usage = call.usage.split(" (").next()?.replace("[options]", "");
+    let required: Vec<&str> = usage.split('<').skip(1).filter_map(|part| part.split('>').next()).collect();
+    let operands = call.operands();
+    let form = format!("{} {}", call.title(), usage.trim());
+    let form = form.trim_end();
+    match required.get(operands.len()) {
+        _ if call.run.code() != Some(BAD_ARGUMENTS) && call.run.fact::<Status>().is_some() => None,
+        Some(_) if call.verb() == "put" && !operands.is_empty() || call.flags.bool("from-key") => None,
+        Some(_) => Some(say!("An argument is missing. The form is `{form}`.")),
+        None if call.run.code() != Some(BAD_ARGUMENTS) && call.verb() != "compaction" => None,
+        None if operands.len() > required.len() && !usage.contains('[') => {
+            Some(say!("There are too many arguments. The form is `{form}`.").at(operands[required.len()]))
+        }
+        None if required == ["revision"] && !is_number(operands[0]) => Some(say!(
+            "`compaction` takes the number of a revision. `etcdctl endpoint status -w json` shows the current one."
+        )),
+        None if call.verb() == "watch" && operands.is_empty() => {
+            Some(say!("`watch` needs a key. `watch \"\" --prefix` watches all keys."))
+        }
+        None => None,
+    }
+}

@@ -1,0 +1,199 @@
+//! `kubectl`.
+
+mod arguments;
+mod containers;
+mod names;
+mod output;
+mod refusals;
+
+pub use containers::separator;
+
+use crate::declared::Call;
+use crate::finding::{Finding, closest, listed, say};
+use crate::source::Args;
+use json::Value;
+use kube_client::client::Resource;
+use kube_client::facts::{Configuration, Refusal, Resources};
+use kube_client::failure::Failure;
+use machine_api::tips::{ConnectionCause, FailedConnection};
+use std::rc::Rc;
+
+type Rule = fn(&Call<'_>) -> Option<Finding>;
+
+const AFTER_FAILURE: &[Rule] = &[
+    configuration,
+    |call| call.missing_file(&["filename", "from-file", "from-env-file", "patch-file", "kustomize", "cert", "key"]),
+    crate::manifest::explain,
+    arguments::explain,
+    names::unknown_type,
+    names::not_found,
+    containers::explain,
+    output::explain,
+    refusals::explain,
+    arguments::usage,
+];
+const AFTER_SUCCESS: &[Rule] =
+    &[names::nothing_found, output::explain, containers::without_terminal, arguments::misunderstood];
+
+pub fn explain(call: &Call<'_>) -> Option<Finding> {
+    if call.run.code().is_none() {
+        return waiting(call);
+    }
+    let rules = if call.has_failed() { AFTER_FAILURE } else { AFTER_SUCCESS };
+    rules.iter().find_map(|rule| rule(call))
+}
+
+fn waiting(call: &Call<'_>) -> Option<Finding> {
+    let has_editor = call.line.text.contains("EDITOR=")
+        || ["KUBE_EDITOR", "EDITOR"].iter().any(|name| call.search.evidence.session.get(name).is_some());
+    if call.verb() == "edit" && call.line.is_full_screen() && !has_editor {
+        return Some(say!(
+            "This is the editor vi: press `i` to type. To leave, press Escape, type `:wq` to save or `:q!` to discard, and press Enter."
+        ));
+    }
+    (call.waits_for_input() && call.flags.text("filename") == "-").then(|| {
+        say!("`-f -` waits for a manifest on standard input. Paste one and press Ctrl-D, or cancel with Ctrl-C.")
+    })
+}
+
+/// The namespace in which the command has looked.
+pub fn namespace(call: &Call<'_>) -> String {
+    let configured = call.run.fact::<Configuration>().and_then(|configuration| configuration.namespace.clone());
+    let given = Some(call.flags.text("namespace").to_owned()).filter(|name| !name.is_empty());
+    given.or(configured).unwrap_or_else(|| "default".to_owned())
+}
+
+/// The `Status` with which the server has made the command fail.
+pub fn status(call: &Call<'_>) -> Option<Value> {
+    fn find(failure: &Failure) -> Option<Value> {
+        match failure {
+            Failure::Status(status) => Some(status.clone()),
+            Failure::Many(all) => all.iter().find_map(find),
+            _ => None,
+        }
+    }
+
+    // `apply` expects that an object may be missing.
+    let is_expected = |status: &Value| status["reason"] == "NotFound" && call.flags.changed("filename");
+    find(&*call.run.fact::<Failure>()?)
+        .or_else(|| Some(call.run.fact::<Refusal>()?.0.clone()).filter(|status| !is_expected(status)))
+}
+
+/// The resources of the server.
+pub fn resources(call: &Call<'_>) -> Vec<Rc<Resource>> {
+    let asked = || call.search.trial(&query(call, "namespaces").line())?.runs().last()?.fact();
+    call.run.fact::<Resources>().or_else(asked).map_or_else(Vec::new, |resources| resources.0.clone())
+}
+
+/// The resource that a word names.
+fn resource(call: &Call<'_>, word: &str) -> Option<Rc<Resource>> {
+    kube_client::client::find_resource(&resources(call), word)
+}
+
+fn query(call: &Call<'_>, types: &str) -> Args {
+    call.sibling(&["get", types, "-A", "-o", "json"], &["kubeconfig", "context"])
+}
+
+/// The objects of these types in all namespaces.
+fn objects(call: &Call<'_>, types: &str) -> Option<Vec<Value>> {
+    Some(call.query(&query(call, types))?["items"].items().to_vec())
+}
+
+fn name(object: &Value) -> &str {
+    object["metadata"]["name"].text()
+}
+
+/// The type and the name of the object that the operands begin with, and the number of these operands.
+fn target<'a>(call: &'a Call<'_>) -> Option<(&'a str, &'a str, usize)> {
+    let operands = call.operands();
+    match operands.first()?.split_once('/') {
+        Some((kind, name)) => Some((kind, name, 1)),
+        None if takes_pod(call) => Some(("pod", operands[0], 1)),
+        None => Some((operands[0], operands.get(1)?, 2)),
+    }
+}
+
+/// Whether a name without a type stands for a pod.
+fn takes_pod(call: &Call<'_>) -> bool {
+    call.usage.contains("(POD") || call.verb() == "port-forward"
+}
+
+/// The current state of the [`target`].
+fn target_object(call: &Call<'_>) -> Option<Value> {
+    let (kind, name, _) = target(call)?;
+    call.query(&call.sibling(&["get", kind, name, "-o", "json"], &["kubeconfig", "context", "namespace"]))
+}
+
+/// Mistakes that keep a client from reaching the API server.
+pub fn configuration(call: &Call<'_>) -> Option<Finding> {
+    if let Some(finding) = call.missing_file(&["kubeconfig"]).or_else(|| context(call)) {
+        return Some(finding);
+    }
+
+    let evidence = call.search.evidence;
+    let failure = call.run.fact::<FailedConnection>()?;
+    let host = call.run.hostname()?;
+    if call.run.fact::<Configuration>()?.has_clusters || call.flags.changed("server") {
+        let is_refused = failure.cause == ConnectionCause::Refused && call.search.is_open();
+        return is_refused.then(|| say!("Nothing listens at `{}:{}`: the API server is down, or this is not its address. `why` looks for the cause.", failure.host, failure.port));
+    }
+
+    match evidence.session.get("KUBECONFIG") {
+        _ if evidence.nodes.iter().skip(1).any(|node| *node == host) && !call.exists("/etc/kubernetes/admin.conf") => {
+            Some(say!(
+                "`{host}` has no kubeconfig for you, so {} falls back to `localhost:8080`. Run it on `{}`.",
+                call.tool,
+                evidence.nodes[0]
+            ))
+        }
+        _ if !call.search.is_open() => None,
+        Some(path) => {
+            let finding = say!(
+                "`KUBECONFIG` points to `{path}`, where there is no kubeconfig, so {} falls back to `localhost:8080`.",
+                call.tool
+            );
+            Some(call.search.offer(finding, format!("unset KUBECONFIG; {}", call.line.text)))
+        }
+        None => {
+            let finding = say!(
+                "{} finds no kubeconfig, so it falls back to `localhost:8080`. It reads the file in `KUBECONFIG`, or else `~/.kube/config`.",
+                call.tool
+            );
+            call.offer(finding, call.with_flag("kubeconfig", "/etc/kubernetes/admin.conf"))
+        }
+    }
+}
+
+/// The names of the contexts in the kubeconfig.
+fn contexts(call: &Call<'_>) -> Option<Vec<String>> {
+    let config = call.query(&call.sibling(&["config", "view", "-o", "json"], &["kubeconfig"]))?;
+    Some(config["contexts"].items().iter().map(|context| context["name"].text().to_owned()).collect())
+}
+
+fn context(call: &Call<'_>) -> Option<Finding> {
+    let operands = call.operands();
+    let typed = match call.path[..] {
+        ["config", "use-context" | "delete-context" | "rename-context"] => *operands.first()?,
+        _ => Some(call.flags.text("context")).filter(|name| !name.is_empty())?,
+    };
+    let names = contexts(call).filter(|names| names.iter().all(|name| name != typed))?;
+
+    if call.verb() == "config"
+        && objects(call, "namespaces").is_some_and(|all| all.iter().any(|object| name(object) == typed))
+    {
+        let finding = say!(
+            "`{typed}` is a namespace, not a context. Your default namespace is a setting of the current context."
+        );
+        return call.offer_target(
+            finding.at(typed),
+            call.sibling(&["config", "set-context", "--current", "--namespace", typed], &["kubeconfig"]),
+        );
+    }
+    let finding = say!("Your kubeconfig has no context `{typed}`. It has {}.", listed(&names, "and")).at(typed);
+    match closest(typed, &names)
+        .or_else(|| crate::finding::only(names.iter().map(String::as_str).filter(|name| name.contains(typed))))
+    {
+        Some(name) => call.offer_target(finding, call.args.replace_part(typed, name)),
+        None => Some(finding),
+    }
+}

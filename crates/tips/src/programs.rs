@@ -1,0 +1,185 @@
+//! Commands that the shell could not start.
+
+use crate::case::Case;
+use crate::finding::{Finding, is_among, listed, say};
+use shell::SpawnError;
+use shell::spelling::{all_closest, is_lookalike};
+
+/// Commands of other systems, and what does the same here.
+const EQUIVALENTS: &[(&str, &[&str])] = &[
+    ("cls", &["clear"]),
+    ("copy", &["cp"]),
+    ("del", &["rm"]),
+    ("dir", &["ls"]),
+    ("findstr", &["grep"]),
+    ("ipconfig", &["ip", "address"]),
+    ("move", &["mv"]),
+    ("oc", &["kubectl"]),
+];
+
+/// The commands on the machine of a run.
+pub fn installed(case: &Case<'_>) -> Vec<String> {
+    let directories = ["/usr/local/bin", "/usr/bin", "/usr/sbin", "/bin"];
+    let builtins = ["alias", "cd", "exit", "export", "history", "source", "unset"].map(str::to_owned);
+    directories.into_iter().flat_map(|directory| case.list(directory)).chain(builtins).collect()
+}
+
+pub fn not_started(case: &Case<'_>) -> Option<Finding> {
+    let error = case.run.fact::<SpawnError>()?;
+    let name = case.args.0[0].as_str();
+    // The error can be that of a program which this one starts.
+    if case.run.code() != Some(error.code()) && case.run.args[0] != "sudo"
+        || is_among(name, "xargs watch sudo env timeout")
+    {
+        return None;
+    }
+
+    let finding = match *error {
+        _ if crate::manifest::has_extension(name)
+            && case.line.text[..case.source.span.start].trim_end().ends_with('|') =>
+        {
+            Some(say!("`|` passes output to a program. To write it to the file `{name}`, use `>`."))
+        }
+        _ if crate::manifest::has_extension(name) && case.exists(name) => {
+            let finding = say!("`{name}` is a manifest, not a program. `kubectl apply -f` sends it to the cluster.");
+            case.offer(finding, case.args.splice(0..0, &["kubectl", "apply", "-f"]))
+        }
+        SpawnError::NotFound => not_found(case, name),
+        SpawnError::IsADirectory => {
+            case.offer(say!("`{name}` is a directory, not a program. `cd` enters it."), case.args.splice(0..0, &["cd"]))
+        }
+        SpawnError::NoSuchFile => {
+            let finding = say!("`{}` is installed in another directory. Type its name without a path.", case.program());
+            case.confirm(finding, case.args.splice(0..1, &[case.program()]))
+                .or_else(|| crate::files::missing(case, name))
+        }
+        SpawnError::Denied if case.exists(name) && !case.is_part_of_exercise(name) => {
+            let finding = say!("`{name}` lacks the permission to be executed. For a script, add it with `chmod +x`.");
+            Some(case.search.offer(finding, format!("chmod +x {} && {}", crate::source::quote(name), case.line.text)))
+        }
+        _ => None,
+    };
+    finding.map(|finding| finding.at(name))
+}
+
+fn not_found(case: &Case<'_>, name: &str) -> Option<Finding> {
+    let instead = |words: &[&str]| case.args.splice(0..1, words);
+    let programs = installed(case);
+    let has = |name: &str| programs.iter().any(|program| program == name);
+
+    match name {
+        "k" if has("kubectl") => {
+            let finding = say!(
+                "`k` is a common alias for `kubectl`, but this shell does not have it yet. `alias k=kubectl` defines it."
+            );
+            return case.offer(finding, instead(&["kubectl"]));
+        }
+        "ll" => {
+            return case.offer(
+                say!("`ll` is a common alias for `ls -l`, but this shell does not have it."),
+                instead(&["ls", "-l"]),
+            );
+        }
+        "etcd" => return crate::etcd::server_for_client(case),
+        "kubectl" | "helm" | "kubeadm" if case.search.evidence.nodes.is_empty() => {
+            return Some(say!("This machine only has etcd, without Kubernetes. `{name}` needs a Kubernetes cluster."));
+        }
+        ":q" | ":q!" | ":wq" | ":x" | "q" | "quit" | "wq" => {
+            return Some(say!("You are at the shell's prompt, so there is no editor or pager to leave."));
+        }
+        _ if has(name) => {
+            return case
+                .search
+                .is_open()
+                .then(|| say!("`{name}` is installed, but the variable `PATH` does not list its directory."));
+        }
+        _ if name.ends_with(':') => {
+            return Some(say!("This is YAML, not a command. Save it in a file, and pass that to `kubectl apply -f`."));
+        }
+        _ if name.starts_with('-') => {
+            return Some(say!(
+                "`{name}` is an option, but the shell takes it as a new command. To continue a command on the next line, end the line before it with `\\`."
+            ));
+        }
+        _ if name.starts_with('[') => {
+            return Some(say!("`[` is a command, so it needs a space after it, and another one before `]`."));
+        }
+        _ if case.is_directory(name) => {
+            return case.offer(say!("`{name}` is a directory, not a program. `cd` enters it."), instead(&["cd", name]));
+        }
+        _ if case.exists(name) => {
+            let finding = say!(
+                "The shell does not look for programs in the current directory. Write `./{name}` to run this file."
+            );
+            return case.offer(finding, instead(&[&format!("./{name}")]));
+        }
+        _ if is_lookalike(name) => return None,
+        _ => {}
+    }
+
+    if case.args.0.len() > 1 && has(&case.args.0[..2].concat()) {
+        let joined = case.args.0[..2].concat();
+        return case.offer(say!("`{joined}` is one word."), case.args.splice(0..2, &[&joined]));
+    }
+
+    let close = all_closest(name, &mut programs.iter().map(String::as_str));
+    let misspelled = |program: &str| say!("There is no command `{name}`. You probably mean `{program}`.");
+    if let [program] = close[..]
+        && (name.len() > 5 || name.eq_ignore_ascii_case(program))
+    {
+        let finding = if name.eq_ignore_ascii_case(program) {
+            say!("Commands are case-sensitive: write `{program}` in lowercase.")
+        } else {
+            misspelled(program)
+        };
+        return case.offer(finding, instead(&[program]));
+    }
+
+    let glued = programs.iter().filter_map(|program| Some((program, name.strip_prefix(program.as_str())?)));
+    let glued = glued
+        .filter(|(program, rest)| program.len() > 3 || rest.starts_with(['-', '.']))
+        .max_by_key(|(program, _)| program.len());
+    let equivalent = EQUIVALENTS.iter().find(|(foreign, _)| *foreign == name);
+
+    glued
+        .and_then(|(program, rest)| {
+            case.confirm(say!("A space is missing after `{program}`."), instead(&[program, rest]))
+        })
+        .or_else(|| {
+            equivalent.and_then(|(_, own)| {
+                case.confirm(
+                    say!("`{name}` is a command of another system. Here, use `{}`.", own.join(" ")),
+                    instead(own),
+                )
+            })
+        })
+        .or_else(|| without_program(case, name))
+        .or_else(|| {
+            let same_letters =
+                |program: &&str| program.len() == name.len() && name.chars().all(|c| program.contains(c));
+            let mut likely =
+                close.iter().copied().filter(|program| close.len() == 1 || name.len() > 4 || same_letters(program));
+            likely.find_map(|program| case.confirm(misspelled(program), instead(&[program])))
+        })
+        .or_else(|| {
+            (name.len() > 5 && !close.is_empty())
+                .then(|| say!("There is no command `{name}`. You probably mean {}.", listed(&close, "or")))
+        })
+        .or_else(|| {
+            let client = ["kubectl", "etcdctl"]
+                .into_iter()
+                .find(|client| name.starts_with(&client[..3]) && case.args.0.len() > 1)?;
+            case.confirm(misspelled(client), instead(&[client]))
+        })
+}
+
+/// `get pods` lacks `kubectl`.
+fn without_program(case: &Case<'_>, name: &str) -> Option<Finding> {
+    let tools: &[&str] = if case.search.evidence.nodes.is_empty() { &["etcdctl"] } else { &["kubectl", "etcdctl"] };
+    tools.iter().find_map(|tool| {
+        let runs = case.search.trial(&format!("{tool} --help"))?.runs();
+        crate::declared::has_subcommand(runs.first()?, name).then_some(())?;
+        let finding = say!("`{name}` is a subcommand, not a program. Write `{tool}` before it.");
+        case.offer(finding, case.args.splice(0..0, &[tool]))
+    })
+}

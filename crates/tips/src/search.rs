@@ -1,0 +1,156 @@
+//! Applies the rules in their order, and runs their trials.
+
+use crate::case::Case;
+use crate::finding::{Finding, is_among};
+use crate::source::find_word;
+use crate::{Evidence, Trial, Verdict, declared, etcd, files, linux, programs, syntax, variables};
+use machine_api::tips::{FailedConnection, Tact};
+use protocol::help::Tip;
+use shell::TokenKind;
+use shell::record::{Line, Run, Stage};
+use std::cell::{Cell, RefCell};
+use std::rc::Rc;
+
+/// The most forks for a line.
+const TRIALS_MAX: usize = 6;
+/// How many further mistakes a correction may turn out to have.
+const DEPTH_MAX: u32 = 2;
+/// A longer text repeats something that nobody has typed by hand, in bytes.
+const TEXT_MAX: usize = 700;
+
+/// The rules for a run. The first finding counts, so a cause comes before its consequences.
+const RULES: &[fn(&Case<'_>) -> Option<Finding>] = &[
+    variables::spaced_assignment,
+    syntax::broken_continuation,
+    programs::not_started,
+    files::failed_redirection,
+    variables::unset,
+    variables::single_quoted,
+    variables::not_exported,
+    syntax::missing_pipe,
+    etcd::other_api,
+    declared::explain,
+    linux::explain,
+    files::operands,
+];
+
+/// One pass of the rules over the evidence.
+pub struct Search<'a> {
+    pub evidence: &'a Evidence<'a>,
+    /// The first trial that a rule has missed. It voids the result of this pass.
+    wanted: RefCell<Option<String>>,
+    depth: Cell<u32>,
+}
+
+impl<'a> Search<'a> {
+    pub fn new(evidence: &'a Evidence<'a>) -> Self {
+        Self { evidence, wanted: RefCell::default(), depth: Cell::new(0) }
+    }
+
+    pub fn verdict(&self) -> Verdict {
+        let finding = self.explain(self.evidence.line).filter(|finding| finding.text.len() <= TEXT_MAX);
+        match self.wanted.take() {
+            Some(text) => Verdict::Try(text),
+            None => Verdict::Tip(finding.map(|Finding { text, place, command, .. }| Tip { text, place, command })),
+        }
+    }
+
+    /// Whether a tip may say what is wrong with the cluster or its machines.
+    pub fn is_open(&self) -> bool {
+        self.evidence.inquiry.tact == Tact::Open
+    }
+
+    fn explain(&self, line: &Line) -> Option<Finding> {
+        if let Some(finding) = syntax::explain(self, line) {
+            return Some(finding);
+        }
+        if matches!(line.stage(), Stage::Ended(0) | Stage::Running) && expects_failures(&line.text) {
+            return None;
+        }
+
+        line.runs().into_iter().filter_map(|run| Case::new(self, line, run)).find_map(|case| {
+            let finding = RULES.iter().find_map(|rule| rule(&case))?;
+            let start = case.source.span.start;
+            let span = finding.word.as_ref().and_then(|word| find_word(case.typed(), word));
+            Some(match span {
+                Some(span) => finding.at_span(start + span.start..start + span.end),
+                None => finding,
+            })
+        })
+    }
+
+    /// The result of a line in a fork; `None` if it cannot be tried, or has yet to be.
+    pub fn trial(&self, text: &str) -> Option<&'a Trial> {
+        let Evidence { trials, can_try, .. } = self.evidence;
+        let found = trials.iter().find(|trial| trial.text == text);
+        if found.is_none() && *can_try && trials.len() < TRIALS_MAX {
+            self.wanted.borrow_mut().get_or_insert_with(|| text.to_owned());
+        }
+        found
+    }
+
+    /// For a cause that is only likely: the finding with its correction if that works, and otherwise nothing.
+    pub fn confirm(&self, finding: Finding, text: String) -> Option<Finding> {
+        (text != self.evidence.line.text && self.trial(&text)?.works())
+            .then_some(Finding { command: Some(text), ..finding })
+    }
+
+    /// For a cause that is certain: adds the correction if it works, if necessary after correcting another mistake.
+    pub fn offer(&self, finding: Finding, text: String) -> Finding {
+        let Some(trial) =
+            Some(&text).filter(|text| **text != self.evidence.line.text).and_then(|text| self.trial(text))
+        else {
+            return finding;
+        };
+        let Some(line) = trial.line() else { return finding };
+
+        let depth = self.depth.replace(self.depth.get() + 1);
+        let next = if depth < DEPTH_MAX { self.explain(&line) } else { None };
+        self.depth.set(depth);
+
+        match next {
+            Some(Finding { text, command: command @ Some(_), .. }) if text.contains(&finding.text) => {
+                Finding { text, command, ..finding }
+            }
+            Some(Finding { text, command: command @ Some(_), .. }) => {
+                Finding { text: format!("{} {text}", finding.text), command, ..finding }
+            }
+            _ => Finding { command: trial.works().then_some(text), ..finding },
+        }
+    }
+}
+
+/// Whether a line tests or hides the results of its commands.
+fn expects_failures(text: &str) -> bool {
+    text.contains("/dev/null")
+        || text.contains("$?")
+        || shell::tokens(text).iter().any(|token| match &token.kind {
+            TokenKind::Operator(operator) => *operator == "||",
+            _ => is_among(&text[token.span.clone()], "if until while !"),
+        })
+}
+
+impl Trial {
+    fn line(&self) -> Option<Rc<Line>> {
+        self.recorder.lines().into_iter().next()
+    }
+
+    pub(crate) fn runs(&self) -> Vec<Rc<Run>> {
+        self.line().map_or_else(Vec::new, |line| line.runs())
+    }
+
+    /// Whether all its programs have succeeded, or are doing something that takes long.
+    pub(crate) fn works(&self) -> bool {
+        const SIGPIPE: i32 = 141;
+        let lasting = "watch lock elect keep-alive -w --watch -f --follow port-forward proxy drain delete rollout wait --wait --rm";
+        let is_lasting = |run: &Rc<Run>| {
+            run.code().is_none()
+                && run.fact::<FailedConnection>().is_none()
+                && run.args.iter().any(|arg| is_among(arg, lasting))
+        };
+
+        let runs = self.runs();
+        runs.iter().all(|run| matches!(run.code(), None | Some(0 | SIGPIPE)))
+            && self.job.code().map_or_else(|| runs.iter().any(is_lasting), |code| code == 0)
+    }
+}
