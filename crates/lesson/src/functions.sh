@@ -20,3 +20,10 @@ selects_template() {
     | .items[0].spec.selector // {} | to_entries | length > 0 and all($labels[.key] == .value)' > /dev/null ||
     { echo "The Service $1 would not select new pods of $2, because its selector does not match their template."; exit 1; }
 }
+
+dead_end() {
+  if test -n "$KUBECONFIG"; then kubectl get namespace default --request-timeout=2s; else etcdctl get / --command-timeout=2s; fi > /dev/null 2>&1 &&
+    printf 'Dead end: '
+  echo "$*"
+  exit 1
+}

@@ -5,8 +5,12 @@
 
 use std::fmt::Write as _;
 
+use protocol::Verdict;
+
 /// The text before the numbers of the items that are not reached, on the last line of a check's output.
 const MISSING: &str = "Goals not reached:";
+/// What the function `dead_end` prints before its reason.
+const DEAD_END: &str = "Dead end: ";
 
 /// Converts a check to a script that checks every item, and prints what is missing for the first one that fails. A
 /// check without items is unchanged. Also returns the numbers of the checked items.
@@ -23,6 +27,10 @@ pub(crate) fn script(check: &str) -> (String, Vec<usize>) {
     let close = |out: &mut String, open: Option<usize>| {
         if let Some(item) = open {
             let _ = writeln!(out, ":\n) || {{ _not=\"$_not {item}\"; _first=${{_first:-$_said}}; }}");
+            // A dead end matters more than the work that is left.
+            if check.contains(DEAD_END) {
+                let _ = writeln!(out, "case $_said in '{DEAD_END}'*) _first=$_said ;; esac");
+            }
         }
     };
     let end = format!("test -z \"$_not\" || {{ printf '%s\\n' \"$_first\" \"{MISSING}$_not\"; exit 1; }}\n");
@@ -50,10 +58,22 @@ pub(crate) fn script(check: &str) -> (String, Vec<usize>) {
 /// Splits a check's output into the text for the learner and the numbers of the items that are not reached, if there
 /// are any.
 pub fn read(says: &str) -> (&str, Vec<usize>) {
+    let says = says.strip_prefix(DEAD_END).unwrap_or(says);
     match says.rsplit_once(MISSING) {
         Some((words, items)) => (words.trim_end(), items.split(' ').filter_map(|item| item.parse().ok()).collect()),
         None => (says, Vec::new()),
     }
+}
+
+/// For each item of a goal whether it is reached. A check that names no items applies to all of them.
+pub fn marks(verdict: &Verdict, item_count: usize) -> Vec<bool> {
+    let (_, missing) = read(&verdict.says);
+    (1..=item_count).map(|item| verdict.reached || !missing.is_empty() && !missing.contains(&item)).collect()
+}
+
+/// Whether the check has found that no further command can reach the goal.
+pub fn is_dead_end(verdict: &Verdict) -> bool {
+    !verdict.reached && verdict.says.starts_with(DEAD_END)
 }
 
 #[cfg(test)]

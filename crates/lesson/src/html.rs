@@ -4,6 +4,7 @@
 use crate::block::{Align, Block, Choice, Inline, Quiz, Run, Target};
 use crate::figure;
 use crate::glossary::Glossary;
+use crate::hints::HintGroup;
 use crate::lab::Move;
 use crate::note::Note;
 
@@ -41,12 +42,45 @@ pub fn body(context: &Context<'_>, note: &Note) -> String {
     out + "</div>"
 }
 
-/// Renders the hints of a lab.
-pub fn hints(context: &Context<'_>, hints: &[Vec<Block>]) -> String {
-    let items: String = hints.iter().map(|hint| format!("<li>{}</li>", blocks(context, hint))).collect();
+/// Renders the hints of a lab. The site reads the items and the `why` command of each group from this markup.
+pub fn hints(context: &Context<'_>, groups: &[HintGroup]) -> String {
+    let render = |group: &HintGroup| {
+        let numbers: Vec<String> = group.items.iter().map(usize::to_string).collect();
+        let title = match &numbers[..] {
+            [earlier @ .., last] if groups.len() > 1 && !earlier.is_empty() => {
+                format!("For items {} and {last} of the goal", earlier.join(", "))
+            }
+            [only] if groups.len() > 1 => format!("For item {only} of the goal"),
+            _ => String::new(),
+        };
+        let hints: Vec<String> = group.hints.iter().map(|hint| blocks(context, hint)).collect();
+        let why = group.why.as_ref().map(|why| format!("<code data-why hidden>{}</code>", escape(why)));
+
+        let list = hint_list(&title, &hints, &group.commands);
+        format!(
+            "<div class=\"hint-group\" data-items=\"{}\">{}{list}</div>",
+            numbers.join(" "),
+            why.unwrap_or_default()
+        )
+    };
+    hint_section(&groups.iter().map(render).collect::<String>())
+}
+
+/// The title of a group unless it is empty, its hints, which are HTML, and the commands as the last hint.
+pub(crate) fn hint_list(title: &str, hints: &[String], commands: &[Move]) -> String {
+    let mut out = if title.is_empty() { String::new() } else { format!("<h3>{}</h3>", escape(title)) };
+    out.push_str("<ol class=\"prose\">");
+    out.extend(hints.iter().flat_map(|hint| ["<li>", hint, "</li>"]));
+    if !commands.is_empty() {
+        out.extend(["<li data-commands>", &solution(commands), "</li>"]);
+    }
+    out + "</ol>"
+}
+
+pub(crate) fn hint_section(groups: &str) -> String {
     format!(
-        "<section class=\"hints\" aria-labelledby=\"hints\"><h2 id=\"hints\">Hints</h2><ol \
-         class=\"prose\">{items}</ol></section>"
+        "<section class=\"hints\" aria-labelledby=\"hints\"><h2 id=\"hints\">Hints</h2><div \
+         aria-live=\"polite\">{groups}</div></section>"
     )
 }
 

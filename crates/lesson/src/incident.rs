@@ -6,11 +6,12 @@ mod choose;
 mod draw;
 #[cfg(not(target_family = "wasm"))]
 pub(crate) mod files;
+mod hints;
 mod stock;
 mod ticket;
 
 pub use draw::Incident;
-pub use stock::{Application, Distraction, Fault, Stock, System};
+pub use stock::{Application, Distraction, Fault, PartCheck, Stock, System};
 pub use ticket::{LEVELS, Ticket};
 
 /// The [`System::parts`] of a system that names none, from the front of the application to the foundation of the cluster.

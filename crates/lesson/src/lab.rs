@@ -6,6 +6,7 @@ use serde::{Deserialize, Serialize};
 use crate::attempt::{self, Attempt};
 use crate::block::{Block, Reference};
 use crate::error::ParseError;
+use crate::hints::{self, HintGroup};
 use crate::note::{normalize, number_and_name};
 use crate::text::plain_text;
 use crate::{exam, front, goals, markdown, sections};
@@ -39,7 +40,7 @@ const BUTTONS: [(&str, Fault); 7] = [
 
 /// A goal with its check and its solution.
 ///
-/// The file has the sections `## Situation`, `## Goal`, `## Hints` (a list), `## Check` (a `sh` fence), `## Solution`
+/// The file has the sections `## Situation`, `## Goal`, `## Hints` (lists), `## Check` (a `sh` fence), `## Solution`
 /// (`sh` and `press` fences), and optionally `## Setup` (`sh` and `servers` fences), `## Explanation`,
 /// `## Also right` and `## Wrong`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -62,8 +63,8 @@ pub struct Lab {
     pub placeholders: String,
     pub situation: Vec<Block>,
     pub goal: Vec<Block>,
-    /// The hints, which are shown one at a time.
-    pub hints: Vec<Vec<Block>>,
+    /// The hints, in the order of the work.
+    pub hints: Vec<HintGroup>,
     /// The recorded keys to load into the store first: the name of a file in `labs/data`, without its extension.
     pub data: Option<String>,
     /// The lab whose solution this one continues.
@@ -194,13 +195,14 @@ pub fn parse_lab(path: &str, text: &str) -> Result<Lab, ParseError> {
     if !before.is_empty() {
         return Err(ParseError::new(first_line, "a lab begins with `## Situation`"));
     }
+    // These two sections refer to the goal, which may come after them.
+    let mut hint_blocks = Vec::new();
+    let mut solution = (Vec::new(), first_line);
     for (part, first_line) in parts.into_iter().zip(parsed.section_lines) {
         match part.title.as_str() {
             "Situation" => lab.situation = part.body,
             "Goal" => lab.goal = part.body,
-            "Hints" => {
-                lab.hints = part.body.into_iter().flat_map(items).collect();
-            }
+            "Hints" => hint_blocks = part.body,
             "Setup" => {
                 let steps = preparation(&part.body).map_err(|what| ParseError::new(first_line, what))?;
                 lab.lab_setup.steps.extend(steps);
@@ -221,7 +223,7 @@ pub fn parse_lab(path: &str, text: &str) -> Result<Lab, ParseError> {
                 lab.check = format!("{as_administrator}{check}");
             }
             "Explanation" => lab.explanation = part.body,
-            "Solution" => lab.solution = moves(&part.body).map_err(|what| ParseError::new(first_line, what))?,
+            "Solution" => solution = (part.body, first_line),
             title @ ("Also right" | "Wrong") => {
                 let attempts = attempt::of_section(title, &part.body);
                 lab.attempts.extend(attempts.map_err(|what| ParseError::new(first_line, what))?);
@@ -234,25 +236,25 @@ pub fn parse_lab(path: &str, text: &str) -> Result<Lab, ParseError> {
             }
         }
     }
+
+    let item_count = lab.items();
+    let (solution_blocks, solution_line) = solution;
+    lab.hints = hints::parse_groups(hint_blocks, item_count);
+    lab.solution = hints::divide_solution(&Vec::from_iter(fences(&solution_blocks)), &mut lab.hints, item_count)
+        .map_err(|what| ParseError::new(solution_line, what))?;
+
     let missing = [
         ("Situation", lab.situation.is_empty()),
         ("Goal", lab.goal.is_empty()),
         ("Check", lab.check.is_empty()),
         ("Solution", lab.solution.is_empty()),
     ];
-    if lab.hints.is_empty() || lab.hints.iter().any(|hint| plain_text(hint).is_empty()) {
+    if lab.hints.is_empty() || lab.hints.iter().flat_map(|group| &group.hints).any(|hint| plain_text(hint).is_empty()) {
         return Err(ParseError::new(first_line, "a lab has hints, and each says something"));
     }
     match missing.iter().find(|(_, empty)| *empty) {
         Some((name, _)) => Err(ParseError::new(first_line, format!("the section `## {name}` is missing or empty"))),
         None => Ok(lab),
-    }
-}
-
-fn items(block: Block) -> Vec<Vec<Block>> {
-    match block {
-        Block::List { items, .. } => items,
-        other => vec![vec![other]],
     }
 }
 
@@ -336,9 +338,9 @@ fn preparation(blocks: &[Block]) -> Result<Vec<Preparation>, String> {
     Ok(steps)
 }
 
-fn moves(blocks: &[Block]) -> Result<Vec<Move>, String> {
+pub(crate) fn moves<'a>(fences: impl Iterator<Item = (&'a str, &'a str)>) -> Result<Vec<Move>, String> {
     let mut moves = Vec::new();
-    for (kind, text) in fences(blocks) {
+    for (kind, text) in fences {
         match kind {
             "sh" => moves.push(Move::Commands(text.to_string())),
             "press" => {

@@ -106,6 +106,7 @@ struct Miss {
     reason: String,
     /// The numbers of the items that are missed.
     items: Vec<usize>,
+    is_dead_end: bool,
 }
 
 impl Check {
@@ -113,12 +114,16 @@ impl Check {
     fn read(&self, verdict: &Verdict) -> Option<Miss> {
         let Self::Scored(_, goals) = self else {
             let (reason, items) = goals::read(&verdict.says);
-            return (!verdict.reached).then(|| Miss { reason: reason.to_owned(), items });
+            return (!verdict.reached).then(|| Miss {
+                reason: reason.to_owned(),
+                items,
+                is_dead_end: goals::is_dead_end(verdict),
+            });
         };
         let misses = exam::misses(&verdict.says, *goals);
         let explained = (1..).zip(&misses).filter(|(_, miss)| miss.as_ref().is_some_and(|why| !why.is_empty()));
         let items = explained.map(|(number, _)| number).collect();
-        misses.into_iter().flatten().next().map(|reason| Miss { reason, items })
+        misses.into_iter().flatten().next().map(|reason| Miss { reason, items, is_dead_end: false })
     }
 }
 
@@ -150,6 +155,10 @@ impl<B: AsyncFnMut(Action) -> Report> Prover<B> {
             (Expected::Rejected, Some(miss)) => return Ok(Some(miss.reason)),
             (Expected::Missed(_), Some(miss)) if miss.reason.is_empty() => {
                 "The check fails, but does not say what is missing. Print a sentence before it exits.".to_owned()
+            }
+            // Waiting may lead into a dead end, but an exercise must not begin in one.
+            (Expected::Missed(_), Some(miss)) if miss.is_dead_end && claim.actions.is_empty() => {
+                format!("The check already reports a dead end: {}", miss.reason)
             }
             (Expected::Missed(items), Some(miss)) => match items.iter().find(|item| !miss.items.contains(item)) {
                 Some(item) => format!("Item {item} is reached, or gets no reason. The check says: {}", miss.reason),

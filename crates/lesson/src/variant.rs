@@ -42,7 +42,12 @@ impl Lab {
     /// The lab with the values of a seed, or its first ones, in its world, its check and its solutions.
     pub fn drawn(&self, seed: Option<u64>) -> Self {
         let (values, mut lab) = (Values::of_lab(&self.placeholders, seed), self.clone());
-        let moves = lab.solution.iter_mut().map(|(Move::Commands(text) | Move::Press { component: text, .. })| text);
+        let hinted = lab.hints.iter_mut().flat_map(|group| &mut group.commands);
+        let moves = lab
+            .solution
+            .iter_mut()
+            .chain(hinted)
+            .map(|(Move::Commands(text) | Move::Press { component: text, .. })| text);
         let attempts = lab.attempts.iter_mut().flat_map(|attempt| [&mut attempt.commands, &mut attempt.about]);
         moves.chain(attempts).chain([&mut lab.check]).for_each(|text| *text = values.fill(text));
         Self { lab_setup: values.fill_setup(lab.lab_setup.clone()), placeholders: String::new(), ..lab }

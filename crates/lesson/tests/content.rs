@@ -229,10 +229,30 @@ fn every_lab_states_a_goal_and_leaves_the_way_to_the_learner() {
     let names_a_command =
         |blocks: &[Block]| ["etcdctl ", "kubectl "].iter().any(|command| lesson::plain_text(blocks).contains(command));
     check_labs("a goal that is no command", |lab| !names_a_command(&lab.goal));
-    check_labs("two hints", |lab| lab.hints.len() >= 2);
     check_labs("a focus", |lab| !lab.focus.is_empty());
     check_labs("a summary that is one sentence", |lab| lab.summary.ends_with('.') && lab.summary.len() < 160);
     check_labs("a check that says what is missing", |lab| lab.check.contains("exit 1"));
+}
+
+#[test]
+fn each_item_of_a_goal_has_hints_that_rise_from_a_question_to_the_command() {
+    let begins_with_question = |group: &lesson::HintGroup| lesson::plain_text(&group.hints[0]).ends_with('?');
+    // The solution has nothing for an item that only has to stay as it is, or that follows from the others.
+    let ends_with_action = |group: &lesson::HintGroup| {
+        let last = &group.hints[group.hints.len() - 1];
+        let is_command = |span: &lesson::Inline| matches!(span, lesson::Inline::Code(code) if code.contains(' '));
+        let names_command = matches!(&last[..], [Block::Paragraph(spans)] if spans.iter().any(is_command));
+        !group.commands.is_empty() || names_command || lesson::plain_text(last).contains("go back")
+    };
+
+    check_labs("hints for each item", |lab| {
+        (1..=lab.items()).all(|item| lab.hints.iter().any(|group| group.items.contains(&item)))
+    });
+    check_labs("an item for each hint", |lab| lab.hints.iter().all(|group| !group.items.is_empty()));
+    check_labs("a question first", |lab| lab.hints.iter().all(begins_with_question));
+    check_labs("a hint after the question", |lab| lab.hints.iter().all(|group| group.hints.len() >= 2));
+    check_labs("a command or the way back last", |lab| lab.hints.iter().all(ends_with_action));
+    check_labs("marks in the solution", |lab| lab.hints.iter().any(|group| !group.commands.is_empty()));
 }
 
 #[test]

@@ -262,7 +262,7 @@ fn a_lab_needs_all_its_sections() {
     let lab = "---\ntitle: T\nsummary: S.\n---\n## Situation\n\ns\n\n## Goal\n\ng\n\n## Hints\n\n1. one\n2. two\n\n\
                ## Check\n\n```sh\ntrue\n```\n\n## Solution\n\n```sh\nls\n```\n";
     let parsed = parse_lab("labs/03-first.md", lab).unwrap();
-    assert_eq!((parsed.slug.as_str(), parsed.order, parsed.hints.len()), ("first", 3, 2));
+    assert_eq!((parsed.slug.as_str(), parsed.order, parsed.hints[0].hints.len()), ("first", 3, 2));
     assert_eq!(parsed.check, "true");
     assert_eq!(parsed.solution, [Move::Commands("ls".into())]);
     let error = parse_lab("labs/03-first.md", &lab.replace("## Goal\n\ng", "")).unwrap_err();

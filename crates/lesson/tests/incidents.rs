@@ -20,6 +20,14 @@ fn every_area_has_faults_and_the_site_gets_all_of_them() {
 }
 
 #[test]
+fn the_hints_of_each_part_begin_with_a_question_and_know_when_it_works() {
+    for system in stock().systems {
+        assert!(system.part_checks.iter().map(|check| &check.part).eq(&system.parts), "{}", system.shape);
+        assert!(system.part_checks.iter().all(|check| check.question.contains('?')), "{}", system.shape);
+    }
+}
+
+#[test]
 fn the_level_sets_the_number_of_faults_and_every_placeholder_has_a_value() {
     let stock = stock();
     for seed in 0..60 {

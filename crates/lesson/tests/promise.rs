@@ -26,7 +26,7 @@ fn pages_written_for_the_first_release_are_read_whole() {
     assert_eq!((note.runs().len(), note.order, note.warnings.len()), (3, 7, 0), "{:?}", note.warnings);
     let lab = parse_lab("labs/02-sample-lab.md", &read("02-sample-lab.md")).expect("it is a lab");
     assert_eq!(
-        (lab.lab_setup.members, lab.lab_setup.mirror, lab.lab_setup.flags.len(), lab.hints.len()),
+        (lab.lab_setup.members, lab.lab_setup.mirror, lab.lab_setup.flags.len(), lab.hints[0].hints.len()),
         (5, true, 2, 2)
     );
     assert_eq!(lab.lab_setup.check(), Ok(()));

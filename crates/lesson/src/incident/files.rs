@@ -1,6 +1,6 @@
 //! Parses the files in `content/incidents`.
 
-use super::{AREAS, Application, Distraction, Fault, PARTS, System};
+use super::{AREAS, Application, Distraction, Fault, PARTS, PartCheck, System};
 use crate::block::Block;
 use crate::error::ParseError;
 use crate::exam::Values;
@@ -13,7 +13,8 @@ use crate::{Attempt, attempt, goals, html, lab, markdown};
 /// The seconds that a fault takes to show, unless its file says otherwise.
 const WAIT: u32 = 25;
 
-/// The optional sections, which have commands for the prover.
+const OPTIONAL: [&str; 4] = ["Also right", "Wrong", "Blind", "Parts"];
+/// The sections with commands for the prover.
 const ATTEMPTS: [&str; 3] = ["Also right", "Wrong", "Blind"];
 
 /// A file with exactly the expected sections.
@@ -33,9 +34,9 @@ impl File {
         }
         let (before, sections) = sections::split(parsed.blocks);
         let found = sections.iter().filter(|one| !one.body.is_empty()).map(|one| one.title.as_str());
-        let required: Vec<&str> = titles.iter().copied().filter(|title| !ATTEMPTS.contains(title)).collect();
+        let required: Vec<&str> = titles.iter().copied().filter(|title| !OPTIONAL.contains(title)).collect();
         if !before.is_empty()
-            || !found.filter(|title| !(ATTEMPTS.contains(title) && titles.contains(title))).eq(required.iter().copied())
+            || !found.filter(|title| !(OPTIONAL.contains(title) && titles.contains(title))).eq(required.iter().copied())
         {
             return Err(ParseError::new(first_line, format!("the sections have to be {}", required.join(", "))));
         }
@@ -94,7 +95,7 @@ pub(crate) fn system(shape: &str, text: &str) -> Result<System, ParseError> {
         "",
         text,
         &["members", "parts", "values"],
-        &["Runbook", "Goal", "Functions", "Setup", "Check", "Blind"],
+        &["Runbook", "Goal", "Functions", "Setup", "Check", "Parts", "Blind"],
     )?;
     let members = match file.front.get("members") {
         None => 0,
@@ -103,10 +104,12 @@ pub(crate) fn system(shape: &str, text: &str) -> Result<System, ParseError> {
         Some(_) => return Err(ParseError::new(file.front.line("members"), "`members` is 3, 5 or left out")),
     };
     let parts = file.front.list("parts");
+    let parts = if parts.is_empty() { PARTS.map(str::to_owned).into() } else { parts };
     Ok(System {
         shape: shape.to_owned(),
         members,
-        parts: if parts.is_empty() { PARTS.map(str::to_owned).into() } else { parts },
+        part_checks: part_checks(file.blocks("Parts"), &parts)?,
+        parts,
         blind: file.attempts()?,
         values: file.values()?,
         runbook: file.html("Runbook"),
@@ -114,6 +117,21 @@ pub(crate) fn system(shape: &str, text: &str) -> Result<System, ParseError> {
         functions: file.script("Functions"),
         setup: file.script("Setup"),
         check: goals::script(&file.script("Check")).0,
+    })
+}
+
+fn part_checks(section: &[Block], parts: &[String]) -> Result<Vec<PartCheck>, ParseError> {
+    let read = |blocks: &[Block]| {
+        let [Block::Heading { text, .. }, Block::Paragraph(_), Block::Code { text: script, .. }] = blocks else {
+            return None;
+        };
+        let part = crate::inline_text(text);
+        parts.contains(&part).then(|| PartCheck { part, question: render(&blocks[1..2]), script: script.clone() })
+    };
+
+    let checks: Option<_> = section.chunks(3).map(read).collect();
+    checks.ok_or_else(|| {
+        ParseError::new(1, "`## Parts` has a heading with the name, a question and an `sh` fence for each part")
     })
 }
 
@@ -157,7 +175,7 @@ pub(crate) fn fault(system: &System, path: &str, text: &str) -> Result<Fault, Pa
         answer: file.front.require("answer")?,
         note: file.front.require("note")?,
         symptom: file.html("Symptom"),
-        hints: hints.iter().flat_map(|hint| ["<li>".to_owned(), render(hint), "</li>".to_owned()]).collect(),
+        hints: hints.iter().map(|hint| render(hint)).collect(),
         setup: file.script("Setup"),
         solution: file.script("Solution"),
         explanation: file.html("Explanation"),

@@ -5,6 +5,8 @@ use crate::Attempt;
 /// The separators of ASCII for records and their fields.
 const RECORD: &str = "\u{1e}";
 const UNIT: &str = "\u{1f}";
+/// Separates the hints of a fault.
+const GROUP: &str = "\u{1d}";
 
 /// An architecture, which any of the applications can have.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -27,6 +29,18 @@ pub struct System {
     pub check: String,
     /// Commands that need no diagnosis. The site does not get them.
     pub blind: Vec<Attempt>,
+    pub part_checks: Vec<PartCheck>,
+}
+
+/// How to find out whether a part works, whatever has damaged it and however it was repaired.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct PartCheck {
+    /// One of [`System::parts`].
+    pub part: String,
+    /// The first hint for each fault of the part.
+    pub question: String,
+    /// Succeeds if the part works. It may rely on the later parts, but not on the earlier ones.
+    pub script: String,
 }
 
 /// The names and the story of an application.
@@ -71,8 +85,7 @@ pub struct Fault {
     /// The note about its subject.
     pub note: String,
     pub symptom: String,
-    /// Items of a list.
-    pub hints: String,
+    pub hints: Vec<String>,
     pub setup: String,
     pub solution: String,
     pub explanation: String,
@@ -107,6 +120,11 @@ impl Stock {
             let (members, parts) = (&members.to_string(), &parts.join(","));
             records.push(record("system", &[shape, members, parts, values, runbook, goal, functions, setup, check]));
         }
+        for system in &self.systems {
+            for PartCheck { part, question, script } in &system.part_checks {
+                records.push(record("part", &[&system.shape, part, question, script]));
+            }
+        }
         for Application { slug, title, values, story } in &self.applications {
             records.push(record("application", &[slug, title, values, story]));
         }
@@ -114,7 +132,8 @@ impl Stock {
             records.push(record("distraction", &[shape, slug, setup, explanation]));
         }
         for fault in &self.faults {
-            let Fault { slug, title, part, ask, answer, note, symptom, hints, setup, solution, .. } = fault;
+            let Fault { slug, title, part, ask, answer, note, symptom, setup, solution, .. } = fault;
+            let hints = &fault.hints.join(GROUP);
             let (breaks, wait, why) = (&fault.breaks.to_string(), &fault.wait.to_string(), &fault.explanation);
             let (shape, area, release) = (&fault.shape, &fault.areas.join(","), &fault.release);
             let fields = [
@@ -147,7 +166,13 @@ impl Stock {
                         setup: next()?,
                         check: next()?,
                         blind: Vec::new(),
+                        part_checks: Vec::new(),
                     });
+                }
+                "part" => {
+                    let shape = next()?;
+                    let system = stock.systems.iter_mut().find(|system| system.shape == shape)?;
+                    system.part_checks.push(PartCheck { part: next()?, question: next()?, script: next()? });
                 }
                 "application" => {
                     stock.applications.push(Application {
@@ -178,7 +203,7 @@ impl Stock {
                     answer: next()?,
                     note: next()?,
                     symptom: next()?,
-                    hints: next()?,
+                    hints: next()?.split(GROUP).map(str::to_owned).collect(),
                     setup: next()?,
                     solution: next()?,
                     explanation: next()?,

@@ -2,7 +2,7 @@
 
 use calendar::micros::SECOND;
 
-use super::{Action, Check, Claim};
+use super::{Action, Check, Claim, Expected};
 use crate::incident::Incident;
 
 /// The pauses between the checks after a repair. A container that has crashed often waits for five minutes.
@@ -17,8 +17,16 @@ impl Incident {
         let check = Check::Goal(self.check());
         let broken: Vec<usize> = self.faults.iter().map(|fault| fault.breaks as usize).collect();
         let mut claims = Claim::unsolved(self.ticket.seed.into(), self.world(), &check, &broken);
+
+        let faults = Check::Goal(self.fault_check());
+        let has_part_checks = self.faults.iter().all(|fault| self.part_check(fault).is_some());
+        let about_parts =
+            |words, expected| has_part_checks.then(|| Claim::new(words, "Parts", Vec::new(), &faults, expected));
+        claims.extend(about_parts("The hints begin with the deepest fault", Expected::Missed(vec![1])));
+
         let repairs = self.faults.iter().rev().map(|fault| Action::Type(self.fill(&fault.solution)));
         claims.push(Claim::solved(repairs.collect(), &check, &PAUSES));
+        claims.extend(about_parts("No hint is left after the repair", Expected::Reached(vec![0, SETTLING])));
         claims
     }
 

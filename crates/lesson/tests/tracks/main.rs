@@ -89,13 +89,14 @@ impl Learner {
 
     fn solve(&mut self, slug: &str) -> Vec<String> {
         let (_, lab) = CONTENT.labs.iter().find(|(_, lab)| lab.slug == slug).unwrap();
-        let mut page = Wording::of(&[&lab.goal[..], &lab.hints.concat(), &lab.situation].concat());
+        let hints: Vec<_> = lab.hints.iter().flat_map(|group| group.hints.concat()).collect();
+        let mut page = Wording::of(&[&lab.goal[..], &hints, &lab.situation].concat());
         for step in &lab.solution {
             if let Move::Commands(script) = step {
                 page.run.extend(commands(script));
             }
         }
-        let needed = self.unknown_terms(&Wording::of(&[&lab.goal[..], &lab.hints.concat()].concat()).prose);
+        let needed = self.unknown_terms(&Wording::of(&[&lab.goal[..], &hints].concat()).prose);
         let mut lacks: Vec<String> = needed.iter().map(|term| format!("lesson on {term}")).collect();
         lacks.extend(self.understand(page));
         lacks
