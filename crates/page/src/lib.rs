@@ -6,6 +6,10 @@
 
 pub mod cluster;
 pub mod console;
+pub mod exam;
+pub mod exercise;
+pub mod incident;
+pub mod lab;
 pub mod room;
 pub mod route;
 pub mod session;

@@ -282,7 +282,7 @@ const FORMAT: [(&str, &str); 10] = [
     ),
     ("Situation", "What has happened, and why it matters."),
     ("Goal", "The state to reach, as a list. It names no command."),
-    ("Hints", "A list. Learners see one item at a time."),
+    ("Hints", "A list, shown one item at a time. A heading such as “### Goal 2” begins the hints for that item."),
     (
         "Setup",
         "Optional. `sh` blocks that prepare the cluster, and `servers` blocks with lines such as `stop kube-scheduler`.",

@@ -1,7 +1,7 @@
 //! The body of a page: the prerendered HTML with interactive elements.
 
 use super::{
-    hints, run_in_console,
+    run_in_console,
     worlds::{self, Lack},
 };
 pub use crate::base::dom::all;
@@ -212,9 +212,6 @@ fn enliven(body: &Element) {
         if let Ok(Some(code)) = typed.query_selector("pre") {
             dom::set(&code, "tabindex", "0");
         }
-    }
-    for section in all(body, ".hints") {
-        hints::build(&section);
     }
 }
 

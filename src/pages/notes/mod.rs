@@ -3,7 +3,6 @@
 //! A page is an HTML fragment that the build creates from its Markdown file. It contains no data of the reader.
 
 mod enhance;
-mod hints;
 pub mod lab;
 mod nav;
 pub mod search;

@@ -12,6 +12,9 @@ test('an incident shows its symptom, accepts a repair, and explains its cause', 
   const work = page.getByRole('region', { name: 'Your work' });
   await expect(work.getByRole('status')).toHaveText(/^A request to worker1:\d+ returns 502\.$/, { timeout: 90_000 });
 
+  await button(page, 'Show a hint').click();
+  await expect(page.getByRole('region', { name: 'Hints' }).getByRole('listitem')).toHaveText([/^Does routes have the pods/], { timeout: 60_000 });
+
   const repair = 'kubectl -n freight scale deployment routes --replicas=2';
   await site.outputOf(repair);
   await site.outputOf('kubectl -n freight rollout status deployment routes; sleep 2');

@@ -231,23 +231,40 @@ test('the items of a goal are ticked as they are reached, and what is solved is 
   await expect(ticks).toHaveCount(0);
 });
 
-test('hints come one by one, and the solution is put into the console unrun', async ({ site, page }) => {
+test('hints skip what is done and rise to the commands, and the solution is put into the console unrun', async ({ site, page }) => {
   await site.open('labs/first-steps');
   await start(page);
-  await check(page, /^Not yet/);
-  const hints = page.locator('.hints li');
-  const count = await hints.count();
-  for (let shown = 0; shown < count; shown++) {
-    await expect(page.locator('.hints li:visible')).toHaveCount(shown);
-    await page.getByRole('button', { name: /hint/ }).click();
-  }
-  await expect(page.locator('.hints li:visible')).toHaveCount(count);
-  await page.getByText('Solution', { exact: true }).click();
-  await page.getByRole('button', { name: 'Put into the console' }).first().click();
+  await site.answers();
+  const hints = page.getByRole('region', { name: 'Hints' }).getByRole('listitem');
+  await expect(hints).toHaveCount(0);
+  await button(page, 'Show a hint').click();
+  await expect(hints).toHaveText([/^Which command stores/]);
+
+  await site.outputOf('etcdctl put /pay/currency EUR');
+  for (const label of ['Show a hint', 'Show another hint', 'Show the commands']) await button(page, label).click();
+  await expect(hints).toHaveText([/^What is stored/, /must match exactly/, /^etcdctl put \/pay\/retries 3/]);
+  await expect(button(page, 'That was the last hint')).toBeFocused();
+
+  await hints.getByRole('button', { name: 'Put into the console' }).click();
   await expect(site.input).toBeFocused();
-  await expect(site.input).toHaveValue(/etcdctl put \/pay\/currency EUR/);
-  expect(await site.log.innerText()).not.toContain('/pay/currency');
+  await expect(site.input).toHaveValue(/^etcdctl put \/pay\/retries 3/);
+  expect(await site.log.innerText()).not.toContain('/pay/retries');
+  await button(page, 'Ask Why?').click();
+  await expect(site.log).toContainText(/[$#] why/);
   expect(await violations(page)).toEqual([]);
+});
+
+test('a lab offers the way back from a dead end', async ({ site, page }) => {
+  await site.open('labs/compaction');
+  await start(page);
+  await site.answers();
+  await check(page, /^Not yet/);
+  await site.run('etcdctl compaction $(etcdctl put a b -w json | jq .header.revision)');
+  await expect(verdict(page)).toHaveText(/^You cannot reach the goal from here\. The store/, { timeout: 60_000 });
+
+  await page.getByRole('button', { name: /^Go back to before etcdctl compaction/ }).click();
+  await expect(button(page, 'Check')).toBeFocused();
+  await check(page, /^Not yet\. The password can still be read/);
 });
 
 test('progress is taken along as a file, and other files are refused in words', async ({ site, page }) => {

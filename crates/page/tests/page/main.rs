@@ -1,6 +1,7 @@
 //! Tests of the core.
 
 mod console;
+mod flows;
 mod inputs;
 mod navigation;
 mod readline;

@@ -1,9 +1,9 @@
 //! The mock exam: tasks from the pool against the clock, each in its own cluster, and a score from their final state.
 //!
-//! [`desk`] shares the stored exams between the views. All of this is in the part `views`.
+//! The views draw the state of `page::exam::Desk`. All of this is in the part `views`.
 
 mod bar;
-mod desk;
+mod link;
 pub mod of_labs;
 mod page;
 mod result;
@@ -11,13 +11,21 @@ mod retry;
 mod scoring;
 mod start;
 
+pub use self::page::Page;
 pub use crate::link::store::kinds::exams::SESSIONS;
 pub use bar::Bar;
-pub use page::Page;
 pub use start::EarlierExam;
 
-/// The score that passes the CKA and the CKAD, in percent.
-const PASS: u32 = 66;
+use ::page::exam::{PASS, Trouble};
+
+fn trouble_text(trouble: &Trouble) -> String {
+    match trouble {
+        Trouble::PoolNotLoaded(reason) => format!("The tasks could not be loaded: {reason}. Try again."),
+        Trouble::NotStored => {
+            "This browser cannot store an exam. Allow this site to store data, and try again.".to_owned()
+        }
+    }
+}
 
 /// The current time, in milliseconds since 1970.
 fn now() -> u64 {

@@ -1,85 +1,65 @@
 //! `/exam`: the rules before the first exam, the open task during an exam, and the result after it.
 
-use super::desk::Desk;
-use super::{PASS, now, result::Results, retry, scoring::Scoring, start::Start};
+use super::link::DeskLink;
+use super::{PASS, result::Results, retry, scoring::Scoring, start::Start, trouble_text};
 use crate::base::{
     dom,
     layout::{Layout, Purpose},
-    reactive::{Effect, Memo, RwSignal, live_flag, live_text, live_view, on},
+    reactive::{Effect, RwSignal, live_flag, live_text, live_view, on},
 };
 use crate::link::catalog::Loaded;
-use crate::link::store::kinds::exams::Exam;
 use crate::views::console::type_on_after_click;
 use leptos::prelude::*;
 use lesson::exam::{Pool, Task};
-use std::sync::Arc;
+use page::exam::{Desk, Event, Stage};
 use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 use web_sys::{Element, MouseEvent};
 
 pub const GONE: &str = "This version of the site no longer has this task.";
 
-/// What the page shows.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Stage {
-    Rules,
-    /// The beginning of the exam, and the position of the task.
-    Task(u64, usize),
-    Scoring,
-    Result,
-    /// The seed of the task.
-    Retry(u64),
-}
-
-fn stage(exam: &Exam) -> Stage {
-    match (exam.is_over, exam.unscored()) {
-        (false, _) => Stage::Task(exam.began_at, exam.at),
-        (true, Some(_)) => Stage::Scoring,
-        (true, None) => Stage::Result,
-    }
-}
-
 #[component]
 pub fn Page() -> impl IntoView {
-    let desk = Desk::get();
-    let stage = Memo::new(move |_| {
-        let retried = desk.world.lab.with(|lab| Some(retry::of_session(lab.as_ref()?)?.1));
-        match (desk.last(stage).unwrap_or(Stage::Rules), retried) {
-            (Stage::Rules | Stage::Result, Some(seed)) => Stage::Retry(seed),
-            (stage, _) => stage,
-        }
-    });
+    let link = DeskLink::get();
     let layout: Layout = expect_context();
+    let stage = link.select(Desk::stage);
+    let has_task = link.select(|desk| desk.open_session().is_some());
+
     Effect::new(move |_| {
-        let has_task = desk.world.lab.with(|lab| lab.as_ref().is_some_and(|lab| lab.starts_with(super::SESSIONS)));
-        let is_running = matches!(stage.get(), Stage::Task(..) | Stage::Retry(_));
-        layout.set_working(is_running || stage.get() == Stage::Result && has_task && !desk.is_scoring.get());
+        let is_running = matches!(stage.get(), Stage::Task { .. } | Stage::Retry(_));
+        layout.set_working(is_running || stage.get() == Stage::Results && has_task.get());
         layout.notes_fill.set(false);
         layout.purpose.set(if is_running { Purpose::Practice } else { Purpose::Read });
     });
-    let load = move || spawn_local(async move { _ = desk.load_pool().await });
-    let has_exam = Memo::new(move |_| stage.get() != Stage::Rules);
     Effect::new(move |_| {
-        if has_exam.get() {
-            load();
-        }
+        stage.with(|_| ());
+        // Signals that other views read must not change while a view is being drawn.
+        dom::after(0, move || link.send(Event::Shown));
+    });
+
+    let pool = link.select(|desk| match (desk.pool(), desk.trouble()) {
+        (Some(pool), _) => Loaded::Here(pool.clone()),
+        (None, Some(trouble)) => Loaded::Failed(trouble_text(trouble)),
+        (None, None) => Loaded::Loading,
     });
     // Drawing the rules again would discard the choices and the error of `Start`.
-    let pool = move || if has_exam.get() { desk.pool.get() } else { Loaded::Loading };
-    let shown = move || match (stage.get(), pool()) {
+    let pool = move || if stage.get() == Stage::Rules { Loaded::Loading } else { pool.get() };
+    let shown = move || {
+        match (stage.get(), pool()) {
         (Stage::Rules, _) => rules(),
         (_, Loaded::Loading) => view! { <p role="status">"The tasks are loading."</p> }.into_any(),
         (_, Loaded::Failed(reason)) => view! {
             <p role="alert">{reason}</p>
-            <p><button type="button" class="button" on:click=on(move |_| load())>"Try again"</button></p>
+            <p><button type="button" class="button" on:click=on(move |_| link.send(Event::Shown))>"Try again"</button></p>
         }
         .into_any(),
-        (Stage::Task(_, at), Loaded::Here(pool)) => untrack(|| task(desk, pool, at)),
-        (Stage::Retry(_), Loaded::Here(pool)) => untrack(|| retry::view(desk, &pool)),
+        (Stage::Task { began_at, at }, Loaded::Here(pool)) => untrack(|| task(link, &pool, began_at, at)),
+        (Stage::Retry(assignment), Loaded::Here(pool)) => untrack(|| retry::view(link, &pool, assignment)),
         (Stage::Scoring, Loaded::Here(_)) => view! { <Scoring /> }.into_any(),
-        (Stage::Result, Loaded::Here(pool)) => view! { <Results pool=pool /> }.into_any(),
+        (Stage::Results, Loaded::Here(pool)) => view! { <Results pool=pool /> }.into_any(),
+    }
     };
-    view! { <div class="note exam-page" class:without-task=live_flag(move || desk.world.lab.with(Option::is_none))>{live_view(shown)}</div> }
+    view! { <div class="note exam-page" class:without-task=live_flag(move || !has_task.get())>{live_view(shown)}</div> }
 }
 
 fn rules() -> AnyView {
@@ -92,7 +72,7 @@ fn rules() -> AnyView {
             <li><strong>"New tasks"</strong>"They are not among the labs, and their names and numbers change every time."</li>
             <li><strong>"A cluster for each task"</strong>"You can flag a task, leave it and come back."</li>
             <li><strong>"The real routine"</strong>"You connect to the host of each task with ssh, as an ordinary user with sudo."</li>
-            <li><strong>"No help"</strong>"You have the console and the notes, but no diagram, no hints and no undo."</li>
+            <li><strong>"No help"</strong>"You have the console and the notes, but no diagram, no hints, no tips and no undo."</li>
             <li><strong>{format!("You pass with {PASS} %")}</strong>"Only the final state counts."</li>
             <li><strong>"Another try"</strong>"Afterward, you can retry each task with new values and without a clock."</li>
         </ul>
@@ -146,31 +126,29 @@ pub fn take_focus() {
     }
 }
 
-fn task(desk: Desk, pool: Arc<Pool>, at: usize) -> AnyView {
-    let Some(exam) = desk.last(Exam::clone).filter(|exam| at < exam.sheets.len()) else { return ().into_any() };
-    let (sheet, count, session) = (exam.sheets[at].clone(), exam.sheets.len(), exam.session(at));
-    let share = exam.share(&sheet);
+fn task(link: DeskLink, pool: &Pool, began_at: u64, at: usize) -> AnyView {
+    let Some(exam) = link.peek(|desk| desk.running().cloned()) else { return ().into_any() };
+    let Some(sheet) = exam.sheets.get(at) else { return ().into_any() };
+    let count = exam.sheets.len();
+    let share = exam.share(sheet);
     let text =
         pool.task(&sheet.task).map_or_else(|| view! { <p>{GONE}</p> }.into_any(), |task| wording(task, sheet.seed));
-    let open = move || desk.open(&pool, &exam, at);
-    let first = open.clone();
-    // Signals that other views read must not change while a view is being drawn.
-    dom::after(0, move || {
-        first();
-        take_focus();
-    });
-    let is_flagged = move || desk.last(|exam| exam.sheets.get(at).is_some_and(|sheet| sheet.is_flagged)) == Some(true);
-    let flag =
-        move |_| desk.change(|exam| exam.sheets.get_mut(at).into_iter().for_each(|sheet| sheet.is_flagged ^= true));
+    dom::after(0, take_focus);
+
+    let session = exam.session(at);
+    let is_open = link.select(move |desk| desk.open_session() == Some(&session));
+    let is_flagged = link.select(|desk| desk.running().is_some_and(|exam| exam.sheets[exam.at].is_flagged));
+    let is_waiting = link.select(|desk| desk.running().is_some_and(|exam| exam.is_waiting()));
+
     let turn = move |words: &'static str, to: Option<usize>| {
-        let turn = move |to| on(move |_: MouseEvent| desk.change(|exam| exam.turn_to(to, now())));
+        let turn = move |to| on(move |_: MouseEvent| link.send(Event::TurnTo(to)));
         to.map(|to| view! { <button type="button" class="button" on:click=turn(to)>{words}</button> })
     };
     view! {
         <header class="exam-task-head">
             <h1 id="exam-title" tabindex="-1">{format!("Task {} of {count}", at + 1)}</h1>
             <span class="quiet">{format!("Weight: {share} %")}</span>
-            <button type="button" class="button small exam-flag" aria-pressed=live_text(move || is_flagged().to_string()) on:click=on(flag)>
+            <button type="button" class="button small exam-flag" aria-pressed=live_text(move || is_flagged.get().to_string()) on:click=on(move |_| link.send(Event::ToggleFlag))>
                 "Flag"
             </button>
         </header>
@@ -178,11 +156,12 @@ fn task(desk: Desk, pool: Arc<Pool>, at: usize) -> AnyView {
         <div class="actions">
             {turn("Previous task", at.checked_sub(1))}
             {turn("Next task", Some(at + 1).filter(|next| *next < count))}
-            <button type="button" class="button primary" hidden=live_flag(move || desk.is_open(&session)) on:click=on(move |_| open())>
+            <button type="button" class="button primary" hidden=live_flag(move || is_open.get()) on:click=on(move |_| link.send(Event::OpenTask { began_at, at }))>
                 "Open the task's cluster"
             </button>
         </div>
         {help()}
+        <p class="quiet" hidden=live_flag(move || !is_waiting.get())>"The clock starts when the console is ready."</p>
     }
     .into_any()
 }

@@ -1,7 +1,7 @@
 //! The result of an exam: the score by domain, each task with its goals and its solution, and earlier results.
 
-use super::desk::Desk;
-use super::{PASS, retry, scoring::judge, start::Start};
+use super::link::DeskLink;
+use super::{PASS, retry, start::Start};
 use crate::base::{
     dom,
     layout::{Layout, Pane},
@@ -14,6 +14,7 @@ use crate::pages::notes::Body;
 use leptos::prelude::*;
 use lesson::exam::{DOMAINS, Pool, Task};
 use lesson::html::escape;
+use page::exam::{Advice, Assignment, Event, Practice};
 use std::sync::Arc;
 
 /// The most subjects that are recommended.
@@ -21,8 +22,8 @@ const ADVICE_MAX: usize = 5;
 
 #[component]
 pub fn Results(pool: Arc<Pool>) -> impl IntoView {
-    let desk = Desk::get();
-    let exams = desk.exams.get_untracked();
+    let link = DeskLink::get();
+    let exams = link.peek(|desk| desk.exams().to_vec());
     let shown = RwSignal::new(exams.len().saturating_sub(1));
     let row = |(at, exam): (usize, &Exam)| {
         let day = js_sys::Date::new(&(exam.began_at as f64).into());
@@ -39,7 +40,7 @@ pub fn Results(pool: Arc<Pool>) -> impl IntoView {
     let rows = each(exams.iter().enumerate().rev().map(row));
     let earlier = (exams.len() > 1).then(|| view! { <h2>"All your results"</h2> <ul class="exam-bars">{rows}</ul> });
     view! {
-        {live_view(move || exams.get(shown.get()).map(|exam| untrack(|| outcome(desk, &pool, exam))))}
+        {live_view(move || exams.get(shown.get()).map(|exam| untrack(|| outcome(link, &pool, exam))))}
         {earlier}
         <h2>"Another exam"</h2>
         <Start />
@@ -58,11 +59,11 @@ fn bar(name: AnyView, score: u32) -> AnyView {
     .into_any()
 }
 
-fn outcome(desk: Desk, pool: &Arc<Pool>, exam: &Exam) -> AnyView {
+fn outcome(link: DeskLink, pool: &Pool, exam: &Exam) -> AnyView {
     let total = score(exam.sheets.iter());
     let verdict = if total >= PASS { "You passed." } else { "You did not pass this time." };
     let solved = exam.sheets.iter().filter(|sheet| sheet.is_solved()).count();
-    let (count, time) = (exam.sheets.len(), duration(exam.ends_at.saturating_sub(exam.began_at) / 1000));
+    let (count, time) = (exam.sheets.len(), duration(exam.seconds_spent()));
     let domains = DOMAINS.iter().filter_map(|domain| {
         let sheets = || exam.sheets.iter().filter(|sheet| sheet.domain == domain.id);
         sheets().next().map(|_| bar(domain.name.into_any(), score(sheets())))
@@ -73,9 +74,10 @@ fn outcome(desk: Desk, pool: &Arc<Pool>, exam: &Exam) -> AnyView {
         <p class="summary">{format!("{verdict} The real exam requires {PASS} %. You solved {solved} of {count} tasks completely, in {time}.")}</p>
         <h2>"Domains"</h2>
         <ul class="exam-bars">{each(domains)}</ul>
-        {advice(desk, pool, exam)}
+        {advice(link, pool, exam)}
         <h2>"Tasks"</h2>
-        <ol class="exam-sheets">{each((0..count).filter_map(|at| sheet(desk, pool, exam, at)))}</ol>
+        <p class="quiet">"Open the cluster of a task to see your commands again, now with tips on their mistakes."</p>
+        <ol class="exam-sheets">{each((0..count).filter_map(|at| sheet(link, pool, exam, at)))}</ol>
     }
     .into_any()
 }
@@ -92,29 +94,22 @@ fn goals(task: &Task, seed: u64, misses: &[Option<String>]) -> Vec<AnyView> {
 }
 
 /// Checks the open cluster of a task again, for practice.
-pub fn check_again(desk: Desk, pool: &Arc<Pool>, task: &Task, seed: u64, session: String) -> AnyView {
-    let (is_checking, found) = (RwSignal::new(false), RwSignal::new(None::<Vec<Option<String>>>));
-    let (pool, task) = (pool.clone(), Arc::new(task.clone()));
-    let (own_task, own_session) = (task.clone(), session.clone());
-    let check = move |_| {
-        if is_checking.get_untracked() {
-            return;
+pub fn check_again(link: DeskLink, task: Task, assignment: Assignment) -> AnyView {
+    let Assignment { session, seed, .. } = assignment.clone();
+    let practice = link.select(move |desk| (desk.open_session() == Some(&session)).then(|| desk.practice(&session)));
+
+    let check = move |_| link.send(Event::Practice(assignment.clone()));
+    let said = move || match practice.get()? {
+        Practice::Unchecked => None,
+        Practice::Checking => {
+            Some(view! { <p class="quiet">"The cluster runs on for a minute of its time."</p> }.into_any())
         }
-        is_checking.set(true);
-        let (pool, task, session) = (pool.clone(), own_task.clone(), own_session.clone());
-        wasm_bindgen_futures::spawn_local(async move {
-            found.set(judge(desk, &pool, &task, seed, &session).await);
-            is_checking.set(false);
-        });
-    };
-    let said = move || {
-        if is_checking.get() {
-            return Some(view! { <p class="quiet">"The cluster runs on for a minute of its time."</p> }.into_any());
+        Practice::Checked(misses) => {
+            Some(view! { <ul class="exam-goals">{goals(&task, seed, &misses)}</ul> }.into_any())
         }
-        found.get().map(|misses| view! { <ul class="exam-goals">{goals(&task, seed, &misses)}</ul> }.into_any())
     };
     view! {
-        <div class="exam-again" hidden=live_flag(move || !desk.is_open(&session))>
+        <div class="exam-again" hidden=live_flag(move || practice.with(Option::is_none))>
             <button type="button" class="button small" on:click=on(check)>"Check it as it is now"</button>
             <div role="status">{live_view(said)}</div>
         </div>
@@ -137,7 +132,7 @@ fn duration(seconds: u64) -> String {
     if seconds < 60 { format!("{seconds} s") } else { format!("{} min {} s", seconds / 60, seconds % 60) }
 }
 
-fn sheet(desk: Desk, pool: &Arc<Pool>, exam: &Exam, at: usize) -> Option<AnyView> {
+fn sheet(link: DeskLink, pool: &Pool, exam: &Exam, at: usize) -> Option<AnyView> {
     let layout: Layout = expect_context();
     let sheet = exam.sheets.get(at)?;
     let task = pool.task(&sheet.task)?;
@@ -149,9 +144,10 @@ fn sheet(desk: Desk, pool: &Arc<Pool>, exam: &Exam, at: usize) -> Option<AnyView
     };
     let flagged = if sheet.is_flagged { " · flagged" } else { "" };
     let facts = format!("{points} · weight {} % · {}{flagged}", exam.share(sheet), duration(sheet.spent / 1000));
-    let (own_pool, own_exam) = (pool.clone(), exam.clone());
+    let assignment = Assignment::in_exam(exam, at)?;
+    let began_at = exam.began_at;
     let open = move |_| {
-        desk.open(&own_pool, &own_exam, at);
+        link.send(Event::OpenTask { began_at, at });
         layout.reveal(Pane::Console);
     };
     let words = if all == 0 { "Try this task now" } else { "Open my cluster as I left it" };
@@ -167,9 +163,9 @@ fn sheet(desk: Desk, pool: &Arc<Pool>, exam: &Exam, at: usize) -> Option<AnyView
                 <ul class="exam-goals">{goals(task, sheet.seed, sheet.misses.as_deref().unwrap_or_default())}</ul>
                 <div class="actions">
                     <button type="button" class="button small" on:click=on(open)>{words}</button>
-                    {retry::button(desk, pool, task, sheet.seed)}
+                    {retry::button(link, assignment.clone())}
                 </div>
-                {check_again(desk, pool, task, sheet.seed, exam.session(at))}
+                {check_again(link, task.clone(), assignment)}
                 {solution(task, sheet.seed)}
             </details>
         </li>
@@ -178,23 +174,13 @@ fn sheet(desk: Desk, pool: &Arc<Pool>, exam: &Exam, at: usize) -> Option<AnyView
 }
 
 /// The notes about the tasks that cost the most points.
-fn advice(desk: Desk, pool: &Pool, exam: &Exam) -> Option<AnyView> {
+fn advice(link: DeskLink, pool: &Pool, exam: &Exam) -> Option<AnyView> {
     let catalog: Catalog = expect_context();
-    let mut lost: Vec<(&str, u32)> = Vec::new();
-    for sheet in exam.sheets.iter().filter(|sheet| !sheet.is_solved()) {
-        let Some(task) = pool.task(&sheet.task) else { continue };
-        let points = sheet.weight * (100 - score([sheet].into_iter()));
-        match lost.iter_mut().find(|(note, _)| *note == task.note) {
-            Some((_, sum)) => *sum += points,
-            None => lost.push((&task.note, points)),
-        }
-    }
-    lost.sort_unstable_by_key(|(note, points)| (std::cmp::Reverse(*points), *note));
-    let most = exam.sheets.iter().map(|sheet| sheet.weight).sum::<u32>().max(1);
-    let item = |(note, points): &(&str, u32)| {
-        let (slug, href) = ((*note).to_owned(), desk.router.href(&Route::Note((*note).to_owned())));
+    let lost = page::exam::advice(pool, exam);
+    let item = |Advice { note, percent_to_gain }: &Advice<'_>| {
+        let (slug, href) = ((*note).to_owned(), link.router.href(&Route::Note((*note).to_owned())));
         let title = live_text(move || catalog.title(&slug).unwrap_or_else(|| slug.clone()));
-        view! { <li><a href=href>{title}</a> {format!(": {} % to gain", (points + most / 2) / most)}</li> }
+        view! { <li><a href=href>{title}</a> {format!(": {percent_to_gain} % to gain")}</li> }
     };
     let items = each(lost.iter().take(ADVICE_MAX).map(item));
     let view = view! {

@@ -1,29 +1,31 @@
 //! The page of one incident: the reports, the goal, the controls and the hints.
 
-use super::{LEVELS, debrief, href, record::date, watch::Watch};
+use super::{LEVELS, debrief, href, link::CaseLink, record::date};
 use crate::base::{
-    dom,
     layout::{Covered, Invitation, Layout, Pane, Purpose},
-    reactive::{Effect, Memo, RwSignal, live_flag, live_text, live_view, on},
+    reactive::{Effect, Memo, live_flag, live_text, live_view, on},
     route::Route,
     router::Router,
 };
-use crate::link::{
-    store::{Entry, Origin},
-    world_link::{Phase, WorldLink, seconds_text},
-};
+use crate::link::world_link::seconds_text;
 use crate::pages::notes::Body;
-use crate::views::console::type_on_after_click;
+use crate::pages::practice::{
+    hints::{self, HintsView},
+    ticks,
+};
 use leptos::prelude::*;
 use lesson::goals;
 use lesson::incident::{Incident, Stock};
-use protocol::Verdict;
+use page::exercise::Status;
+use page::incident::{Case, Event, Stage};
 use std::sync::Arc;
 
 pub fn view(incident: Incident, stock: Arc<Stock>) -> AnyView {
     let router: Router = expect_context();
-    let watch = Watch::start(expect_context(), &incident);
-    arrange(watch);
+    let link = CaseLink::new(incident.clone());
+    let is_open = link.select(|case| case.status() != Status::Closed);
+    arrange(is_open);
+
     let (ticket, title) = (incident.ticket.clone(), incident.application.title.clone());
     let (level, faults) = LEVELS[ticket.level()];
     let level = if ticket.is_of_day(date(0)) { "Incident of the day" } else { level };
@@ -33,12 +35,15 @@ pub fn view(incident: Incident, stock: Arc<Stock>) -> AnyView {
         reports.extend((!reports.contains(&report)).then_some(report));
     }
     let (goal, runbook) = (incident.fill(&incident.system.goal), incident.fill(&incident.system.runbook));
-    let incident = StoredValue::new(incident);
-    let has_given_up = RwSignal::new(false);
-    let is_over = Memo::new(move |_| watch.is_repaired() || has_given_up.get());
+
+    let marks = link.select(|case| case.verdict().map(|verdict| goals::marks(verdict, ticks::items().len())));
+    Effect::new(move |_| ticks::draw(&marks.get().unwrap_or_default()));
+
+    let hint_section = incident.hint_section();
+    let stage = link.select(Case::stage);
     let after = move || {
-        let has_given_up = has_given_up.get();
-        is_over.get().then(|| untrack(|| debrief::view(incident.get_value(), stock.clone(), watch, has_given_up)))
+        let stage = stage.get();
+        untrack(|| debrief::view(&incident, &stock, link, stage))
     };
     view! {
         <header>
@@ -48,29 +53,30 @@ pub fn view(incident: Incident, stock: Arc<Stock>) -> AnyView {
         <div class="prose" inner_html=story></div>
         <section class="incident-reports" aria-labelledby="reports">
             <h2 id="reports">"What you are told"</h2>
-            {clock(watch)}
+            {clock(link)}
             <div class="prose" inner_html=reports.concat()></div>
         </section>
         <section class="goal" aria-labelledby="goal">
             <h2 id="goal">"Goal"</h2>
-            {live_view(move || view! { <div class="prose" inner_html=watch.verdict.with(|verdict| ticked(&goal, verdict.as_ref()))></div> }.into_any())}
+            <div class="prose" inner_html=goal></div>
         </section>
-        {controls(incident, watch, has_given_up)}
+        {controls(link)}
         {live_view(after)}
         <details class="solution" open><summary>"Runbook"</summary><Body html=runbook class="prose" /></details>
-        {live_view(move || (watch.is_active.get() && !is_over.get()).then(|| untrack(|| hints(incident, watch, has_given_up))))}
+        {live_view(move || (is_open.get() && stage.get() == Stage::Repairing).then(|| untrack(|| help(hint_section.clone(), link))))}
         <p class="quiet incident-link">"To share this incident, copy the link " <a href=href(router, &ticket)>{ticket.to_string()}</a> "."</p>
     }
     .into_any()
 }
 
 /// The length of the outage, which stops at the check that finds the repair.
-fn clock(watch: Watch) -> AnyView {
-    let time =
-        move || watch.outage.get().map(|seconds| seconds_text(u64::from(seconds) * 1_000_000)).unwrap_or_default();
+fn clock(link: CaseLink) -> AnyView {
+    let outage = link.outage_seconds();
+    let is_repaired = link.select(Case::is_repaired);
+    let time = move || outage.get().map(|seconds| seconds_text(u64::from(seconds) * 1_000_000)).unwrap_or_default();
     view! {
-        <p class="incident-clock" class:is-over=live_flag(move || watch.is_repaired()) role="timer" hidden=live_flag(move || watch.outage.get().is_none())>
-            {live_text(move || if watch.is_repaired() { "Outage ended after " } else { "Outage " })}
+        <p class="incident-clock" class:is-over=live_flag(move || is_repaired.get()) role="timer" hidden=live_flag(move || outage.get().is_none())>
+            {live_text(move || if is_repaired.get() { "Outage ended after " } else { "Outage " })}
             <strong>{live_text(time)}</strong>
         </p>
     }
@@ -78,7 +84,7 @@ fn clock(watch: Watch) -> AnyView {
 }
 
 /// Hides the diagram while you work, because it would show the fault.
-fn arrange(watch: Watch) {
+fn arrange(is_open: Memo<bool>) {
     let Layout { purpose, .. } = expect_context();
     let change = move |from, to| {
         if purpose.get_untracked() == from {
@@ -86,134 +92,85 @@ fn arrange(watch: Watch) {
         }
     };
     Effect::new(move |_| {
-        if watch.is_active.get() {
+        if is_open.get() {
             change(Purpose::Read, Purpose::Practice);
         }
     });
     on_cleanup(move || change(Purpose::Practice, Purpose::Read));
 }
 
-/// The list of the goal, with a mark on each item that is reached.
-fn ticked(goal: &str, verdict: Option<&Verdict>) -> String {
-    let missing = verdict.map(|verdict| goals::read(&verdict.says).1).unwrap_or_default();
-    let all = verdict.is_some_and(|verdict| verdict.reached);
-    let start = |item: usize| match item {
-        0 => "",
-        _ if all || !missing.is_empty() && !missing.contains(&item) => {
-            "<li><span class=\"tick\" role=\"img\" aria-label=\"Reached\">✓</span>"
-        }
-        _ => "<li>",
-    };
-    goal.split("<li>").enumerate().flat_map(|(item, text)| [start(item), text]).collect()
-}
-
 /// The class and the text of the line with the state of the cluster.
-fn status(watch: Watch) -> (&'static str, String) {
+fn status_line(case: &Case) -> (&'static str, String) {
     let plain = |text: &str| ("lab-controls-state", text.to_owned());
-    match (watch.world.phase.get(), watch.verdict.get()) {
-        _ if !watch.is_active.get() => plain("The incident has its own cluster. Yours comes back when you leave."),
-        (Phase::Failed { .. }, _) => plain("The cluster is not running."),
-        _ if watch.is_checking() => plain("Checking…"),
+    match (case.status(), case.verdict()) {
+        (Status::Closed, _) => plain("The incident has its own cluster. Yours comes back when you leave."),
+        (Status::Failed, _) => plain("The cluster is not running."),
+        _ if case.is_checking() => plain("Checking…"),
         (_, None) => plain("The incident's cluster is being prepared…"),
-        (_, Some(verdict)) if verdict.reached => ("verdict right", verdict.says),
+        (_, Some(verdict)) if verdict.reached => ("verdict right", verdict.says.clone()),
         (_, Some(verdict)) => ("verdict wrong", goals::read(&verdict.says).0.to_owned()),
     }
 }
 
-fn controls(incident: StoredValue<Incident>, watch: Watch, has_given_up: RwSignal<bool>) -> AnyView {
-    let Watch { world, is_active, is_ready, .. } = watch;
-    // Disabling a button would lose the focus.
-    let is_busy =
-        move || is_active.get() && matches!(world.phase.get(), Phase::Waiting | Phase::Loading | Phase::Replaying(_));
-    let start = move || {
-        if untrack(is_busy) {
-            return;
-        }
-        let (ticket, lab) = incident.with_value(|incident| (incident.ticket.clone(), incident.world()));
-        has_given_up.set(false);
-        world.start_lab(lab, Entry::new(ticket.address(), format!("Incident {ticket}"), Origin::Lab));
-        type_on_after_click();
-    };
+fn controls(link: CaseLink) -> AnyView {
     let layout: Layout = expect_context();
+    let status = link.select(Case::status);
+    let line = link.select(status_line);
+
+    let is_closed = move || status.get() == Status::Closed;
     Effect::new(move |_| {
         let text =
             "You are on call. This incident has its own cluster, and yours comes back when you leave.".to_owned();
-        let accept = Arc::new(start);
-        layout.invite((!is_active.get()).then_some(Invitation { text, covers: Covered::ViewsAndConsole, accept }));
+        let accept = Arc::new(move || link.send(Event::Start));
+        layout.invite(is_closed().then_some(Invitation { text, covers: Covered::ViewsAndConsole, accept }));
     });
-    let button = move |label: &'static str, class: &'static str, act: fn(Watch)| {
-        let act = move |_| {
-            if is_ready.get_untracked() {
-                act(watch);
-            }
-        };
-        view! {
-            <button type="button" class=class hidden=live_flag(move || !is_active.get()) aria-disabled=live_text(move || (!is_ready.get()).to_string()) on:click=on(act)>
-                {label}
-            </button>
-        }
-    };
+
+    // Disabling a button would lose the focus.
     view! {
-        <section class="lab-controls" class:is-waiting=live_flag(move || !is_active.get()) aria-label="Your work">
-            <p role="status" class=live_text(move || status(watch).0)>{live_text(move || status(watch).1)}</p>
+        <section class="lab-controls" class:is-waiting=live_flag(is_closed) aria-label="Your work">
+            <p role="status" class=live_text(move || line.get().0)>{live_text(move || line.get().1)}</p>
             <div class="actions">
-                {button("Check", "button primary", Watch::check)}
                 <button
                     type="button"
-                    class=live_text(move || if is_active.get() { "button" } else { "button primary" })
-                    aria-disabled=live_text(move || is_busy().to_string())
-                    on:click=on(move |_| start())
+                    class="button primary"
+                    hidden=live_flag(is_closed)
+                    aria-disabled=live_text(move || (status.get() != Status::Ready).to_string())
+                    on:click=on(move |_| link.send(Event::Check))
                 >
-                    {live_text(move || if is_active.get() { "Start over" } else { "Take the incident" })}
+                    "Check"
                 </button>
-                {button("Leave the incident", "button", |watch| watch.world.leave_lab())}
+                <button
+                    type="button"
+                    class=live_text(move || if is_closed() { "button primary" } else { "button" })
+                    aria-disabled=live_text(move || (status.get() == Status::Preparing).to_string())
+                    on:click=on(move |_| link.send(Event::Start))
+                >
+                    {live_text(move || if is_closed() { "Take the incident" } else { "Start over" })}
+                </button>
+                <button type="button" class="button" hidden=live_flag(is_closed) on:click=on(move |_| link.send(Event::Leave))>
+                    "Leave the incident"
+                </button>
             </div>
         </section>
     }
     .into_any()
 }
 
-/// The hints and questions begin with the deepest fault, which may hide the others.
-fn hints(incident: StoredValue<Incident>, watch: Watch, has_given_up: RwSignal<bool>) -> AnyView {
-    let (layout, world): (Layout, WorldLink) = (expect_context(), watch.world);
-    let incident = incident.get_value();
-    let faults = || incident.faults.iter().rev();
-    let items = incident.fill(&faults().map(|fault| fault.hints.as_str()).collect::<String>());
-    let html = format!(
-        "<section class=\"hints\" aria-labelledby=\"hints\"><h2 id=\"hints\">Hints</h2><ol class=\"prose\">{items}</ol></section>"
-    );
-    let mut questions = faults().map(|fault| incident.question(fault)).collect::<Vec<_>>().into_iter().cycle();
-    let ask = move |_| {
-        layout.reveal_result();
-        world.run(questions.next().unwrap_or_default());
-    };
-    let give_up = move |_| {
-        watch.ask_for_postmortem();
-        has_given_up.set(true);
-        dom::on_next_frame(|_| dom::focus("debrief"));
-    };
+fn help(hint_section: String, link: CaseLink) -> AnyView {
+    let layout: Layout = expect_context();
+    let state = link.select(|case| HintsView {
+        shown: case.hints().shown(),
+        offer: case.hint_offer(),
+        can_ask_why: case.status() == Status::Ready,
+    });
+    hints::draw(state, move || link.send(Event::Hint), move || link.send(Event::Why));
+
     view! {
-        <Body html=html class="lab-part" />
+        <Body html=hint_section class="lab-part" />
         <div class="actions incident-help">
             <button type="button" class="button" on:click=on(move |_| layout.reveal(Pane::Cluster))>"Show the diagram"</button>
-            <button type="button" class="button" on:click=on(ask)>"Ask Why?"</button>
-            <button type="button" class="button" on:click=on(give_up)>"Show the solution"</button>
+            <button type="button" class="button" on:click=on(move |_| link.send(Event::GiveUp))>"Show the solution"</button>
         </div>
     }
     .into_any()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn only_items_that_a_check_has_passed_get_a_mark() {
-        let marks = |says: &str| {
-            let html = ticked("<ul><li>a</li><li>b</li></ul>", Some(&Verdict { reached: false, says: says.into() }));
-            ["✓</span>a", "✓</span>b"].map(|mark| html.contains(mark))
-        };
-        assert_eq!(marks("No page.\nGoals not reached: 1"), [false, true]);
-        assert_eq!(marks("The check did not finish."), [false, false]);
-    }
 }

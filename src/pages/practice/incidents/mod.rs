@@ -4,9 +4,9 @@
 
 mod case;
 mod debrief;
+mod link;
 mod offer;
 mod record;
-mod watch;
 
 use crate::base::{
     fetch,

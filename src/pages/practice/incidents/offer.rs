@@ -1,22 +1,24 @@
 //! The incidents to choose from.
 
-use super::record::{Record, date};
+use super::record::{date, result_text};
 use super::{LEVELS, href};
 use crate::base::{
+    dom,
     reactive::{Effect, RwSignal, each, live_flag, live_view, on},
     route::INCIDENT,
     router::Router,
 };
-use crate::link::world_link::WorldLink;
+use crate::link::{store, world_link::WorldLink};
 use crate::pages::learning::count;
 use leptos::prelude::*;
 use lesson::incident::{AREAS, Stock, Ticket};
+use page::incident::Record;
 use std::sync::Arc;
 
 /// `is_unknown` says that the address names an incident that does not exist.
 pub fn view(stock: Arc<Stock>, is_unknown: bool) -> AnyView {
     let (router, world): (Router, WorldLink) = (expect_context(), expect_context());
-    let record = Record::read();
+    let record = Record::read(store::get());
     let card = move |ticket: &Ticket, title: &str, about: String| {
         view! { <li><a href=href(router, ticket)>{title.to_owned()}</a><p>{about}</p></li> }.into_any()
     };
@@ -42,7 +44,7 @@ pub fn view(stock: Arc<Stock>, is_unknown: bool) -> AnyView {
                 0 => format!("{faults}."),
                 count => format!("{faults}. You have resolved {count}."),
             };
-            Some(card(&record.next(&stock, at, area.get())?, name, about))
+            Some(card(&record.next(&stock, at, area.get(), dom::random_seed())?, name, about))
         };
         each(LEVELS.into_iter().enumerate().filter_map(level)).into_any()
     };
@@ -70,7 +72,7 @@ fn about_day(record: &Record, today: &Ticket) -> String {
     } else {
         "Everyone gets the same two faults today."
     };
-    let state = record.result(today).unwrap_or_else(|| state.to_owned());
+    let state = record.repair(today).map_or_else(|| state.to_owned(), result_text);
     match record.streak(date) {
         0 => state,
         days => format!("{state} Your streak: {}.", count(days, "day")),

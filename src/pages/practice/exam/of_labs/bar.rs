@@ -7,12 +7,8 @@ use crate::base::{
     route::Route,
     router::Router,
 };
-use crate::link::store;
-use crate::link::{catalog::Catalog, world_link::WorldLink};
-use crate::pages::practice::{
-    exam::{clock, now},
-    values,
-};
+use crate::link::{catalog::Catalog, store};
+use crate::pages::practice::exam::{clock, now};
 use leptos::prelude::*;
 use web_sys::Element;
 
@@ -72,11 +68,11 @@ impl Sitting {
     }
 }
 
+/// `before_end` checks the lab once more.
 #[component]
-pub fn Bar(sitting: Sitting) -> impl IntoView {
+pub fn Bar(sitting: Sitting, before_end: Box<dyn Fn()>) -> impl IntoView {
     let router: Router = expect_context();
     let catalog: Catalog = expect_context();
-    let world: WorldLink = expect_context();
     let face = NodeRef::<leptos::html::Span>::new();
     Effect::new(move |_| {
         if let Some(face) = face.get() {
@@ -104,7 +100,7 @@ pub fn Bar(sitting: Sitting) -> impl IntoView {
             return sitting.end(router);
         }
         // What was done in the last second counts, too.
-        world.check(values::check(world), false);
+        before_end();
         asking.set(true);
     };
     crate::base::layout::mark_page("in-lab-exam");

@@ -37,7 +37,8 @@ pub fn follow(world: WorldLink) {
         // On a page that has just been opened, the solution is added after the controls.
         dom::after(0, move || {
             let values = current(world);
-            for place in super::list::page().iter().flat_map(|page| dom::all(page, "span[data-value]")) {
+            for place in crate::pages::practice::list::page().iter().flat_map(|page| dom::all(page, "span[data-value]"))
+            {
                 let name = place.get_attribute("data-value").unwrap_or_default();
                 place.set_text_content(Some(&values.fill(&["{{", &name, "}}"].concat())));
             }

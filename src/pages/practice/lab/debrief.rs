@@ -1,19 +1,17 @@
 //! The debrief of a lab: the requests that failed, and what the learner's commands have changed.
 
-use super::{reached, values};
 use crate::base::{
     dom,
-    reactive::{Effect, Memo, each, live_view},
+    reactive::{Memo, each, live_view},
 };
-use crate::link::world_link::{CheckState, WorldLink};
 use leptos::prelude::*;
-use protocol::{Finding, ToWorld};
+use protocol::{Debrief, Finding};
 
 /// What the lab is about: the situation, the goal with its check, and the solution.
-fn text_of_lab(world: WorldLink) -> String {
-    let page = super::list::page();
+pub fn text_of_lab(check: String) -> String {
+    let page = crate::pages::practice::list::page();
     let parts = page.iter().flat_map(|page| dom::all(page, ".lab-part > .prose, .goal, .solution code"));
-    parts.filter_map(|part| part.text_content()).chain([values::check(world)]).collect::<Vec<_>>().join("\n")
+    parts.filter_map(|part| part.text_content()).chain([check]).collect::<Vec<_>>().join("\n")
 }
 
 fn list(findings: &[Finding]) -> AnyView {
@@ -28,23 +26,7 @@ fn section(title: &'static str, findings: &[Finding]) -> Option<AnyView> {
     (!findings.is_empty()).then(|| view! { <h3>{title}</h3>{list(findings)} }.into_any())
 }
 
-/// Shown after a check. Until the lab is solved, it only has the failed requests, so that it gives nothing away.
-#[component]
-pub fn Debrief(active: Memo<bool>) -> impl IntoView {
-    let world: WorldLink = expect_context();
-    Effect::new(move |_| {
-        if active.get() && world.verdict.with(|verdict| matches!(verdict, CheckState::Found(_))) {
-            // On a page that has just been opened, the solution is added after the controls.
-            dom::after(0, move || world.send(&ToWorld::Debrief(text_of_lab(world))));
-        }
-    });
-    let shown = Memo::new(move |_| {
-        let mut debrief = world.inside.debrief.get().filter(|_| active.get())?;
-        if !world.verdict.with(reached) {
-            (debrief.needless, debrief.changes) = (Vec::new(), Vec::new());
-        }
-        [&debrief.outages, &debrief.needless, &debrief.changes].iter().any(|list| !list.is_empty()).then_some(debrief)
-    });
+pub fn view(shown: Memo<Option<Debrief>>) -> AnyView {
     live_view(move || {
         let debrief = shown.get()?;
         Some(view! {
@@ -56,5 +38,5 @@ pub fn Debrief(active: Memo<bool>) -> impl IntoView {
                 {section(if debrief.needless.is_empty() { "Your changes" } else { "Your other changes" }, &debrief.changes)}
             </section>
         })
-    })
+    }).into_any()
 }

@@ -1,0 +1,359 @@
+//! The flow of the mock exam: tasks from the pool against the clock, each in its own cluster, and a score from their
+//! final state. The stored exams are the truth, which all tabs share, so each event begins by reading them.
+
+mod clock;
+mod paper;
+mod review;
+mod scoring;
+
+pub use paper::{Assignment, Choice};
+pub use review::{Advice, PASS, advice};
+pub use scoring::Scorer;
+
+use crate::exercise::{Snapshot, Status};
+use crate::store::kinds::exams::{self, Exam};
+use crate::store::{Kind, Records};
+use lesson::exam::Pool;
+use protocol::{ClockControl, LabSetup, Verdict};
+use std::sync::Arc;
+
+/// For each goal of a task, the reason if it was missed.
+pub type Misses = Vec<Option<String>>;
+
+/// What comes with every event.
+pub struct Context<'a> {
+    pub cluster: &'a Snapshot,
+    pub store: &'a dyn Records,
+    /// Milliseconds since 1970.
+    pub now: u64,
+    /// Whether the browser shows something else.
+    pub is_hidden: bool,
+}
+
+/// What happens in and around an exam.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Event {
+    /// A second has passed.
+    Tick,
+    /// The snapshot or the store has changed.
+    Changed,
+    /// The page of the exam shows a new [`Stage`], or wants to try again to load the pool.
+    Shown,
+    /// The answer to [`Effect::LoadPool`], or the reason why there is none.
+    PoolLoaded(Result<Arc<Pool>, String>),
+    Start {
+        choice: Choice,
+        random: u64,
+    },
+    TurnTo(usize),
+    ToggleFlag,
+    End,
+    /// Open the cluster of the task at a position, in the exam that began at this time.
+    OpenTask {
+        began_at: u64,
+        at: usize,
+    },
+    Retry {
+        assignment: Assignment,
+        random: u64,
+    },
+    /// Check the open cluster of a task, without a score.
+    Practice(Assignment),
+    Leave,
+    /// Score in this tab, even if another one is doing so.
+    ScoreHere,
+    /// Count the task whose scoring was interrupted as missed.
+    SkipTask,
+    /// The answers to [`Effect::Lock`].
+    Locked,
+    LockRefused,
+    /// Another tab has asked for the lock.
+    LockWanted,
+    /// The answer to [`Effect::TakeOver`].
+    TakenOver,
+    /// The answer to [`Effect::Check`].
+    Judged(Verdict),
+}
+
+/// What the site has to do for an exam.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Effect {
+    LoadPool,
+    /// Go to the page of the exam.
+    ShowPage,
+    /// Continue the stored session with the name of this world, or start one.
+    Open {
+        setup: LabSetup,
+        title: String,
+    },
+    /// Start the worker again with the open session.
+    Reload,
+    /// Become the writer of the open session, and catch up with what is stored.
+    TakeOver,
+    Leave,
+    Clock(ClockControl),
+    /// Run this script in a fork.
+    Check(String),
+    /// Ask for the lock that the scoring tab holds.
+    Lock {
+        takes_over: bool,
+    },
+    Unlock,
+}
+
+/// What the page of the exam shows.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Stage {
+    Rules,
+    Task { began_at: u64, at: usize },
+    Scoring,
+    Results,
+    Retry(Assignment),
+}
+
+/// Why an exam cannot be started or shown.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Trouble {
+    PoolNotLoaded(String),
+    NotStored,
+}
+
+/// The state of a check for practice.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Practice {
+    Unchecked,
+    Checking,
+    Checked(Misses),
+}
+
+/// The exams as one tab knows them.
+#[derive(Debug, Default)]
+pub struct Desk {
+    /// Oldest first. Only the last one can be running.
+    exams: Vec<Exam>,
+    pool: Option<Arc<Pool>>,
+    /// The event that waits for the pool.
+    postponed: Option<Event>,
+    trouble: Option<Trouble>,
+    now: u64,
+    /// The name of the open session, if it belongs to a task.
+    open_session: Option<String>,
+    scorer: Scorer,
+    judgment: Option<scoring::Judgment>,
+    /// The session and the result of the last check for practice.
+    practiced: Option<(String, Misses)>,
+    effects: Vec<Effect>,
+}
+
+fn stored_exams(store: &dyn Records) -> Vec<Exam> {
+    let mut all = exams::from_text(&store.record(Kind::Exams)).unwrap_or_default();
+    // An import can bring a second unfinished exam, which gets its turn after the first.
+    if let Some(at) = all.iter().rposition(Exam::is_unfinished) {
+        all[at..].rotate_left(1);
+    }
+    all
+}
+
+impl Desk {
+    pub fn new(context: &Context<'_>) -> Self {
+        let mut desk = Self::default();
+        desk.observe(context);
+        desk
+    }
+
+    /// Oldest first.
+    pub fn exams(&self) -> &[Exam] {
+        &self.exams
+    }
+
+    /// The exam that has not ended.
+    pub fn running(&self) -> Option<&Exam> {
+        self.exams.last().filter(|exam| !exam.is_over)
+    }
+
+    /// The name of the open session, if it belongs to a task of any exam or to a retry.
+    pub fn open_session(&self) -> Option<&str> {
+        self.open_session.as_deref()
+    }
+
+    /// Whether the open cluster belongs to the running exam.
+    pub fn is_sitting(&self) -> bool {
+        self.running().zip(self.open_session()).is_some_and(|(exam, session)| exam.task_of(session).is_some())
+    }
+
+    pub fn seconds_left(&self) -> Option<u64> {
+        self.running().map(|exam| exam.seconds_left(self.now))
+    }
+
+    pub fn pool(&self) -> Option<&Arc<Pool>> {
+        self.pool.as_ref()
+    }
+
+    pub fn trouble(&self) -> Option<&Trouble> {
+        self.trouble.as_ref()
+    }
+
+    pub fn scorer(&self) -> Scorer {
+        self.scorer
+    }
+
+    /// Whether a check is under way, which needs an [`Event::Changed`] whenever the world's time changes.
+    pub fn is_judging(&self) -> bool {
+        self.judgment.is_some()
+    }
+
+    pub fn practice(&self, session: &str) -> Practice {
+        match (&self.judgment, &self.practiced) {
+            (Some(judgment), _) if judgment.assignment.session == session => Practice::Checking,
+            (_, Some((practiced, misses))) if practiced == session => Practice::Checked(misses.clone()),
+            _ => Practice::Unchecked,
+        }
+    }
+
+    pub fn stage(&self) -> Stage {
+        if let Some(exam) = self.running() {
+            Stage::Task { began_at: exam.began_at, at: exam.at }
+        } else if self.unscored().is_some() {
+            Stage::Scoring
+        } else if let Some(assignment) = self.open_session().and_then(Assignment::from_retry_session) {
+            Stage::Retry(assignment)
+        } else if self.exams.is_empty() {
+            Stage::Rules
+        } else {
+            Stage::Results
+        }
+    }
+
+    pub fn handle(&mut self, event: Event, context: &Context<'_>) -> Vec<Effect> {
+        let was_sitting = self.is_sitting();
+        self.observe(context);
+
+        let cluster = context.cluster;
+        let can_type = cluster.can_type && self.is_sitting();
+        let is_writer = !cluster.is_elsewhere && self.is_sitting();
+        self.change_running(context, |exam| exam.keep_time(context.now, can_type, is_writer));
+
+        self.react(event, context);
+        self.advance_judgment(context);
+
+        if was_sitting && self.running().is_none() {
+            self.effects.push(Effect::ShowPage);
+        }
+        std::mem::take(&mut self.effects)
+    }
+
+    fn observe(&mut self, context: &Context<'_>) {
+        self.exams = stored_exams(context.store);
+        self.now = context.now;
+        self.open_session = context.cluster.exercise.clone().filter(|name| name.starts_with(exams::SESSIONS));
+        if self.unscored().is_none() && self.scorer != Scorer::ThisTab {
+            self.scorer = Scorer::Nobody;
+        }
+    }
+
+    fn react(&mut self, event: Event, context: &Context<'_>) {
+        match event {
+            Event::Tick if self.scorer == Scorer::OtherTab => self.claim_scoring(false, context),
+            Event::Tick | Event::Changed => {}
+            Event::Shown if self.stage() == Stage::Rules => {}
+            Event::Shown | Event::Start { .. } if self.pool.is_none() => {
+                self.trouble = None;
+                if self.postponed.replace(event).is_none() {
+                    self.effects.push(Effect::LoadPool);
+                }
+            }
+            Event::PoolLoaded(Ok(pool)) => {
+                self.pool = Some(pool);
+                if let Some(event) = self.postponed.take() {
+                    self.react(event, context);
+                }
+            }
+            Event::PoolLoaded(Err(reason)) => {
+                self.postponed = None;
+                self.trouble = Some(Trouble::PoolNotLoaded(reason));
+            }
+            Event::Shown => match self.stage() {
+                Stage::Task { began_at, at } => self.open(began_at, at, context),
+                _ => self.claim_scoring(false, context),
+            },
+            Event::Start { choice, random } => self.start(&choice, random, context),
+            Event::TurnTo(at) => self.change_running(context, |exam| exam.turn_to(at, exam.clock(context.now))),
+            Event::ToggleFlag => self.change_running(context, |exam| exam.sheets[exam.at].is_flagged ^= true),
+            Event::End => self.change_running(context, |exam| exam.end(exam.clock(context.now))),
+            Event::OpenTask { began_at, at } => self.open(began_at, at, context),
+            Event::Retry { assignment, random } => {
+                if let Some(pool) = &self.pool
+                    && let Some(task) = pool.task(&assignment.task)
+                {
+                    self.effects.push(paper::open_retry(pool, task, assignment.seed, random));
+                }
+            }
+            Event::Practice(assignment) => self.check_for_practice(assignment),
+            Event::Leave => self.effects.push(Effect::Leave),
+            Event::ScoreHere => self.claim_scoring(true, context),
+            Event::SkipTask => {
+                if self.scorer == Scorer::Interrupted {
+                    self.record_score(vec![Some("The cluster of this task could not be opened.".to_owned())], context);
+                    self.scorer = Scorer::Claiming;
+                    self.effects.push(Effect::Lock { takes_over: true });
+                }
+            }
+            Event::Locked => self.begin_scoring(context),
+            Event::LockRefused => {
+                if self.scorer == Scorer::Claiming {
+                    self.scorer = Scorer::OtherTab;
+                }
+            }
+            Event::LockWanted => self.stop_scoring(Scorer::OtherTab),
+            Event::TakenOver => self.session_taken_over(),
+            Event::Judged(verdict) => self.take_verdict(&verdict, context),
+        }
+    }
+
+    fn start(&mut self, choice: &Choice, random: u64, context: &Context<'_>) {
+        self.trouble = None;
+
+        // A second click or another tab may already have started one.
+        if let Some(pool) = self.pool.as_ref().filter(|_| self.running().is_none()) {
+            let mut all = self.exams.clone();
+            all.push(choice.draw(pool, &self.exams, random, context.now));
+            all.drain(..all.len().saturating_sub(exams::KEPT));
+
+            let before = context.store.record(Kind::Exams);
+            if !context.store.set_record(Kind::Exams, exams::to_text(&all)) {
+                context.store.set_record(Kind::Exams, before);
+                self.trouble = Some(Trouble::NotStored);
+                return;
+            }
+            self.exams = all;
+        }
+        self.effects.push(Effect::ShowPage);
+    }
+
+    /// Opens the cluster of a task as it was left, or prepares it.
+    fn open(&mut self, began_at: u64, at: usize, context: &Context<'_>) {
+        let Some(exam) = self.exams.iter().find(|exam| exam.began_at == began_at) else { return };
+        match context.cluster.status(&exam.session(at)) {
+            Status::Closed => self.effects.extend(self.pool.as_ref().and_then(|pool| paper::open_task(pool, exam, at))),
+            Status::Failed => self.effects.push(Effect::Reload),
+            // Opening the session that is open would start it over.
+            Status::Preparing | Status::Ready => {}
+        }
+    }
+
+    fn change_running(&mut self, context: &Context<'_>, change: impl FnOnce(&mut Exam)) {
+        if self.running().is_some() {
+            self.change(context, change);
+        }
+    }
+
+    /// Changes the last exam, and stores it if it differs.
+    fn change(&mut self, context: &Context<'_>, change: impl FnOnce(&mut Exam)) {
+        let Some(exam) = self.exams.last_mut() else { return };
+        let before = exam.clone();
+        change(exam);
+        if *exam != before {
+            context.store.set_record(Kind::Exams, exams::to_text(&self.exams));
+        }
+    }
+}

@@ -1,0 +1,88 @@
+//! Draws an exam, and names the sessions of its tasks.
+
+use super::Effect;
+use crate::store::kinds::exams::{Exam, Sheet};
+use lesson::exam::{Drawn, Pool, Task, draw};
+
+/// The beginning of the names of retries. The task and the seed follow, so nothing else has to be stored.
+const RETRIES: &str = "exam/retry/";
+
+/// What the candidate chooses.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Choice {
+    /// `CKA` or `CKAD`.
+    pub name: String,
+    pub minutes: u32,
+    pub is_hard: bool,
+}
+
+impl Choice {
+    /// The real exams have 15 to 20 tasks in two hours.
+    pub fn task_count(&self) -> usize {
+        let per_hour = if self.is_hard { 6 } else { 8 };
+        self.minutes as usize * per_hour / 60
+    }
+
+    /// An exam whose clock has not started yet.
+    pub(super) fn draw(&self, pool: &Pool, earlier: &[Exam], seed: u64, now: u64) -> Exam {
+        let earlier_sheets = earlier.iter().flat_map(|exam| &exam.sheets);
+        let seen: Vec<(&str, u64)> = earlier_sheets.map(|sheet| (sheet.task.as_str(), sheet.seed)).collect();
+        let sheet = |Drawn { task, domain, seed }| Sheet {
+            task: task.slug.clone(),
+            seed,
+            domain: domain.id.to_owned(),
+            weight: task.weight,
+            ..Sheet::default()
+        };
+
+        let mut exam = Exam {
+            name: if self.is_hard { format!("{} (hard)", self.name) } else { self.name.clone() },
+            began_at: now,
+            ends_at: now + u64::from(self.minutes) * 60_000,
+            booked_at: now,
+            sheets: draw(pool, &self.name, self.is_hard, self.task_count(), seed, &seen)
+                .into_iter()
+                .map(sheet)
+                .collect(),
+            ..Exam::default()
+        };
+        exam.turn_to(0, now);
+        exam
+    }
+}
+
+/// A task with its values, in a session of its own.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Assignment {
+    /// The name of the session, which is also its id in the store.
+    pub session: String,
+    pub task: String,
+    pub seed: u64,
+}
+
+impl Assignment {
+    /// The task at a position of an exam.
+    pub fn in_exam(exam: &Exam, at: usize) -> Option<Self> {
+        let sheet = exam.sheets.get(at)?;
+        Some(Self { session: exam.session(at), task: sheet.task.clone(), seed: sheet.seed })
+    }
+
+    /// The retry to which a session belongs.
+    pub fn from_retry_session(session: &str) -> Option<Self> {
+        let (task, seed) = session.strip_prefix(RETRIES)?.split_once('/')?;
+        Some(Self { session: session.to_owned(), task: task.to_owned(), seed: seed.parse().ok()? })
+    }
+}
+
+/// Opens the cluster of a task; `None` if the pool no longer has that task.
+pub(super) fn open_task(pool: &Pool, exam: &Exam, at: usize) -> Option<Effect> {
+    let Assignment { session, task, seed } = Assignment::in_exam(exam, at)?;
+    let title = format!("Mock {} exam, task {}", exam.name, at + 1);
+    Some(Effect::Open { setup: pool.world(pool.task(&task)?, seed, session), title })
+}
+
+/// Opens a new cluster for a task, with other values than those of `previous_seed`.
+pub(super) fn open_retry(pool: &Pool, task: &Task, previous_seed: u64, random: u64) -> Effect {
+    let seed = task.fresh_seed(random, Some(previous_seed));
+    Effect::Open { setup: pool.world(task, seed, format!("{RETRIES}{}/{seed}", task.slug)), title: task.title.clone() }
+}

@@ -1,0 +1,340 @@
+//! The flow of a lab: starting it, checking its goal while you work, its hints, and the way back from a dead end.
+
+use crate::exercise::{HintOffer, Hints, Ladder, Snapshot, Status};
+use lesson::goals;
+use protocol::{Debrief, Input, Logged, Verdict};
+
+/// The shortest and the longest pause between a change and the next automatic check, in milliseconds.
+const PAUSE_MIN: u64 = 1_000;
+const PAUSE_MAX: u64 = 30_000;
+/// The pause is this many times as long as the last check took, so that the worker has time for the cluster.
+const PAUSE_FACTOR: u64 = 10;
+
+/// What happens on the page of a lab.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Event {
+    /// The text of the lab is there.
+    Loaded {
+        item_count: usize,
+        ladders: Vec<Ladder>,
+    },
+    /// The snapshot has changed, a command has begun or ended, or something in the cluster has changed.
+    ClusterChanged,
+    /// The time of [`Effect::SetTimer`] is over.
+    Timer,
+    /// The verdict of [`Effect::Check`], with the inputs of the session so far.
+    Judged {
+        verdict: Verdict,
+        log: Vec<Logged>,
+    },
+    Start,
+    Check,
+    Hint,
+    Why,
+    GoBack,
+    Leave,
+}
+
+/// What the site has to do for a lab.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Effect {
+    /// Continue the lab's stored session or start one; start over if it is open.
+    Open,
+    Leave,
+    Check,
+    /// Send [`Event::Timer`] after this many milliseconds.
+    SetTimer(u64),
+    AskForDebrief,
+    /// Run the `why` command of the ladder at this position, or the general one.
+    AskWhy(Option<usize>),
+    /// Go back to before the input at this position in the log.
+    Rewind(usize),
+    RecordProgress {
+        is_solved: bool,
+    },
+    /// Record the marks in the exam of labs.
+    RecordMarks(Vec<bool>),
+    /// Tell a page that embeds this one.
+    AnnounceSolved,
+}
+
+/// What the learner is told about the goal.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Feedback {
+    Nothing,
+    Checking,
+    NotYet(String),
+    /// Without a way back, the learner has to start over.
+    DeadEnd {
+        reason: String,
+        way_back: Option<WayBack>,
+    },
+    Solved(String),
+}
+
+/// The input that has probably put the goal out of reach.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct WayBack {
+    /// Its position in the log.
+    pub input: usize,
+    /// The first line of the command, or the words on the button.
+    pub label: String,
+}
+
+/// What is known about the running world. It ends with that world.
+#[derive(Clone, Debug, Default)]
+struct Attempt {
+    verdict: Option<Verdict>,
+    /// When the unanswered check was requested.
+    asked_at: Option<u64>,
+    /// Whether nothing has changed since the last check was requested.
+    is_current: bool,
+    /// Whether the learner has ever pressed Check, after which the feedback follows every check.
+    wants_feedback: bool,
+    /// The buttons that wait for the verdict.
+    awaits_feedback: bool,
+    awaits_hint: bool,
+    awaits_why: bool,
+    /// The length of the log at the last check that found no dead end.
+    harmless_inputs: Option<usize>,
+    way_back: Option<WayBack>,
+}
+
+/// The state of a lab's page.
+#[derive(Clone, Debug, Default)]
+pub struct Lab {
+    name: String,
+    /// The id of its session, if the lab is a task in an exam of labs.
+    exam_session: Option<String>,
+    item_count: usize,
+    status: Status,
+    is_confirming: bool,
+    has_timer: bool,
+    /// How long the last check took, in milliseconds.
+    check_duration: u64,
+    hints: Hints,
+    attempt: Attempt,
+}
+
+impl Lab {
+    /// `exam_session` is the id of the session if the lab is a task in a running exam.
+    pub fn new(name: String, exam_session: Option<String>, cluster: &Snapshot) -> Self {
+        Self { status: cluster.status(&name), name, exam_session, ..Self::default() }
+    }
+
+    pub fn status(&self) -> Status {
+        self.status
+    }
+
+    /// Whether the next [`Event::Start`] gives up the work so far.
+    pub fn is_confirming(&self) -> bool {
+        self.is_confirming
+    }
+
+    pub fn is_solved(&self) -> bool {
+        self.attempt.verdict.as_ref().is_some_and(|verdict| verdict.reached)
+    }
+
+    fn is_dead_end(&self) -> bool {
+        self.attempt.verdict.as_ref().is_some_and(goals::is_dead_end)
+    }
+
+    /// The hints, and the marks of the goal's items.
+    pub fn hints(&self) -> &Hints {
+        &self.hints
+    }
+
+    pub fn hint_offer(&self) -> HintOffer {
+        if self.attempt.awaits_hint {
+            HintOffer::Checking
+        } else if self.is_dead_end() {
+            HintOffer::DeadEnd
+        } else {
+            self.hints.offer()
+        }
+    }
+
+    /// Success and a dead end are shown without being asked for.
+    pub fn feedback(&self) -> Feedback {
+        if self.attempt.awaits_feedback {
+            return Feedback::Checking;
+        }
+        let Some(verdict) = &self.attempt.verdict else { return Feedback::Nothing };
+
+        let reason = goals::read(&verdict.says).0.to_owned();
+        if verdict.reached {
+            Feedback::Solved(reason)
+        } else if self.is_dead_end() && self.exam_session.is_none() {
+            Feedback::DeadEnd { reason, way_back: self.attempt.way_back.clone() }
+        } else if self.attempt.wants_feedback {
+            Feedback::NotYet(reason)
+        } else {
+            Feedback::Nothing
+        }
+    }
+
+    /// The part of a debrief to show. Until the lab is solved, that is only the failed requests, which give nothing away.
+    pub fn visible_debrief(&self, mut debrief: Debrief) -> Option<Debrief> {
+        if !self.is_solved() {
+            debrief.needless.clear();
+            debrief.changes.clear();
+        }
+        let is_empty = [&debrief.outages, &debrief.needless, &debrief.changes].iter().all(|list| list.is_empty());
+        (self.status == Status::Ready && !is_empty).then_some(debrief)
+    }
+
+    /// `now` is the time of the page in milliseconds.
+    pub fn handle(&mut self, event: Event, cluster: &Snapshot, now: u64) -> Vec<Effect> {
+        self.status = cluster.status(&self.name);
+        let is_ready = self.status == Status::Ready;
+        if !is_ready {
+            self.attempt = Attempt::default();
+            self.hints.set_marks(Vec::new());
+        }
+        if matches!(event, Event::Check | Event::Leave | Event::GoBack) || self.status == Status::Closed {
+            self.is_confirming = false;
+        }
+
+        let mut effects = Vec::new();
+        match event {
+            Event::Loaded { item_count, ladders } => {
+                self.item_count = item_count;
+                self.hints = Hints::new(ladders);
+                // In an exam, the task begins by itself, because the clock is running.
+                if self.exam_session.as_ref().is_some_and(|id| *id != cluster.session_id) {
+                    effects.extend([Effect::RecordProgress { is_solved: false }, Effect::Open]);
+                }
+            }
+            Event::ClusterChanged => self.attempt.is_current = false,
+            Event::Timer => {
+                self.has_timer = false;
+                if self.needs_check() {
+                    self.check(now, &mut effects);
+                }
+            }
+            Event::Start => self.start(cluster, &mut effects),
+            Event::Leave => effects.extend((self.status != Status::Closed).then_some(Effect::Leave)),
+            Event::Hint if !is_ready => self.hints.reveal(),
+            _ if !is_ready => {}
+            Event::Judged { verdict, log } => self.take_verdict(verdict, &log, cluster, now, &mut effects),
+            Event::Check => {
+                self.attempt.wants_feedback = true;
+                self.attempt.awaits_feedback = true;
+                self.check(now, &mut effects);
+            }
+            Event::Hint => {
+                self.attempt.awaits_hint = true;
+                self.help_when_current(now, &mut effects);
+            }
+            Event::Why => {
+                self.attempt.awaits_why = true;
+                self.help_when_current(now, &mut effects);
+            }
+            Event::GoBack => effects.extend(self.attempt.way_back.as_ref().map(|way| Effect::Rewind(way.input))),
+        }
+
+        if self.needs_check() && !self.has_timer {
+            self.has_timer = true;
+            effects.push(Effect::SetTimer((self.check_duration * PAUSE_FACTOR).clamp(PAUSE_MIN, PAUSE_MAX)));
+        }
+        effects
+    }
+
+    fn start(&mut self, cluster: &Snapshot, effects: &mut Vec<Effect>) {
+        if self.status == Status::Preparing {
+            return;
+        }
+
+        let starts_over = self.status != Status::Closed;
+        let gives_up_work = starts_over && cluster.is_touched && !self.is_solved();
+        self.is_confirming = gives_up_work && !self.is_confirming;
+        if self.is_confirming {
+            return;
+        }
+
+        if starts_over {
+            self.hints.hide_all();
+        }
+        effects.extend([Effect::RecordProgress { is_solved: false }, Effect::Open]);
+    }
+
+    /// Another request would replace the unanswered one, and a busy cluster would never get a verdict.
+    fn needs_check(&self) -> bool {
+        self.status == Status::Ready && !self.attempt.is_current && self.attempt.asked_at.is_none() && !self.is_solved()
+    }
+
+    fn check(&mut self, now: u64, effects: &mut Vec<Effect>) {
+        self.attempt.asked_at = Some(now);
+        self.attempt.is_current = true;
+        effects.push(Effect::Check);
+    }
+
+    /// Help that relied on an outdated verdict could be about work that has just been done.
+    fn help_when_current(&mut self, now: u64, effects: &mut Vec<Effect>) {
+        if !self.attempt.is_current && !self.is_solved() {
+            self.check(now, effects);
+        } else if self.attempt.asked_at.is_none() {
+            self.help(effects);
+        }
+    }
+
+    fn help(&mut self, effects: &mut Vec<Effect>) {
+        if std::mem::take(&mut self.attempt.awaits_hint) && !self.is_dead_end() {
+            self.hints.reveal();
+        }
+        if std::mem::take(&mut self.attempt.awaits_why) {
+            effects.push(Effect::AskWhy(self.hints.unfinished().next()));
+        }
+    }
+
+    fn take_verdict(
+        &mut self,
+        verdict: Verdict,
+        log: &[Logged],
+        cluster: &Snapshot,
+        now: u64,
+        effects: &mut Vec<Effect>,
+    ) {
+        let Some(asked_at) = self.attempt.asked_at.take() else { return };
+        self.check_duration = now.saturating_sub(asked_at);
+
+        if !goals::is_dead_end(&verdict) {
+            self.attempt.harmless_inputs = Some(log.len());
+            self.attempt.way_back = None;
+        } else if !self.is_dead_end() {
+            self.attempt.way_back = find_way_back(log, self.attempt.harmless_inputs);
+        }
+
+        if verdict.reached {
+            effects.extend((!cluster.is_foreign).then_some(Effect::RecordProgress { is_solved: true }));
+            effects.push(Effect::AnnounceSolved);
+        }
+
+        let marks = goals::marks(&verdict, self.item_count);
+        effects.extend(self.exam_session.is_some().then(|| Effect::RecordMarks(marks.clone())));
+        self.hints.set_marks(marks);
+        self.attempt.verdict = Some(verdict);
+        self.attempt.awaits_feedback = false;
+
+        if self.feedback() != Feedback::Nothing {
+            effects.push(Effect::AskForDebrief);
+        }
+        self.help(effects);
+    }
+}
+
+/// The first action since the goal was last within reach. If there is none, an earlier action has had a late effect, or
+/// the page was reloaded. Then it is the last action, and the check in the earlier world can lead further back.
+fn find_way_back(log: &[Logged], harmless_inputs: Option<usize>) -> Option<WayBack> {
+    let action = |(input, logged): (usize, &Logged)| {
+        let label = match &logged.input {
+            Input::Submit { text, .. } => text.trim().lines().next()?.to_owned(),
+            Input::Fault { component, fault } => lesson::Move::press_words(component, *fault),
+            _ => return None,
+        };
+        Some(WayBack { input, label })
+    };
+
+    let first_unchecked = harmless_inputs.and_then(|count| log.iter().enumerate().skip(count).find_map(action));
+    first_unchecked.or_else(|| log.iter().enumerate().rev().find_map(action))
+}

@@ -1,0 +1,281 @@
+use super::{failed, missing, own_cluster, preparing, reached, ready, typed};
+use page::exercise::{HintOffer, Hints, Ladder, Snapshot, Status};
+use page::lab::{Effect, Event, Feedback, Lab, WayBack};
+use protocol::{Debrief, Fault, Finding, Input, Logged, TerminalId, Verdict};
+
+const STARTS: [Effect; 2] = [Effect::RecordProgress { is_solved: false }, Effect::Open];
+
+fn ladder(items: &[usize], length: usize, ends_with_commands: bool) -> Ladder {
+    Ladder { items: items.to_vec(), length, ends_with_commands }
+}
+
+fn loaded() -> Event {
+    Event::Loaded { item_count: 3, ladders: vec![ladder(&[1], 3, true), ladder(&[2, 3], 2, false)] }
+}
+
+fn dead_end() -> Verdict {
+    Verdict { reached: false, says: "Dead end: It is gone.\nGoals not reached: 1".into() }
+}
+
+struct Page {
+    lab: Lab,
+    cluster: Snapshot,
+    log: Vec<Logged>,
+    now: u64,
+}
+
+impl Page {
+    fn new(cluster: Snapshot) -> Self {
+        let mut page = Self { lab: Lab::new("lab".into(), None, &cluster), cluster, log: Vec::new(), now: 500 };
+        assert!(!page.send(loaded()).contains(&Effect::Open));
+        page
+    }
+
+    fn send(&mut self, event: Event) -> Vec<Effect> {
+        self.lab.handle(event, &self.cluster, self.now)
+    }
+
+    fn switch_to(&mut self, cluster: Snapshot) -> Vec<Effect> {
+        self.cluster = cluster;
+        self.send(Event::ClusterChanged)
+    }
+
+    fn answer(&mut self, verdict: Verdict) -> Vec<Effect> {
+        self.send(Event::Judged { verdict, log: self.log.clone() })
+    }
+
+    /// Types commands, and answers the automatic check after them.
+    fn work(&mut self, commands: &[&str], verdict: Verdict) -> Vec<Effect> {
+        self.log.extend(commands.iter().copied().map(typed));
+        self.send(Event::ClusterChanged);
+        assert_eq!(self.send(Event::Timer), [Effect::Check]);
+        self.answer(verdict)
+    }
+
+    fn way_back(&self) -> Option<WayBack> {
+        let Feedback::DeadEnd { reason, way_back } = self.lab.feedback() else { panic!("no dead end") };
+        assert_eq!(reason, "It is gone.");
+        way_back
+    }
+}
+
+#[test]
+fn a_lab_never_acts_on_another_cluster() {
+    for cluster in [own_cluster(), ready("other")] {
+        let mut page = Page::new(cluster);
+        for event in [Event::ClusterChanged, Event::Timer, Event::Check, Event::Why, Event::GoBack, Event::Leave] {
+            assert_eq!(page.send(event), []);
+        }
+        assert_eq!(page.answer(reached()), []);
+        assert_eq!(page.lab.status(), Status::Closed);
+        assert_eq!(page.send(Event::Start), STARTS);
+    }
+}
+
+#[test]
+fn a_lab_that_is_being_prepared_can_only_be_left() {
+    assert_eq!(Lab::new("lab".into(), None, &preparing("lab")).status(), Status::Preparing);
+    let mut page = Page::new(preparing("lab"));
+    for event in [Event::Start, Event::Start, Event::Check] {
+        assert_eq!(page.send(event), []);
+    }
+    assert_eq!(page.send(Event::Leave), [Effect::Leave]);
+}
+
+#[test]
+fn starting_over_asks_only_if_it_gives_up_work() {
+    let mut page = Page::new(ready("lab"));
+    assert_eq!(page.send(Event::Start), []);
+    page.send(Event::ClusterChanged);
+    assert!(page.lab.is_confirming());
+    assert_eq!(page.send(Event::Start), STARTS);
+    assert!(!page.lab.is_confirming());
+
+    page.send(Event::Start);
+    page.send(Event::Check);
+    assert!(!page.lab.is_confirming());
+    page.answer(reached());
+    assert_eq!(page.send(Event::Start), STARTS);
+
+    page.switch_to(failed("lab"));
+    assert_eq!(page.send(Event::Start), []);
+    page.switch_to(own_cluster());
+    assert!(!page.lab.is_confirming());
+
+    page.switch_to(Snapshot { is_touched: false, ..ready("lab") });
+    assert_eq!(page.send(Event::Start), STARTS);
+}
+
+#[test]
+fn automatic_checks_come_one_at_a_time_and_leave_time_for_the_cluster() {
+    let mut page = Page::new(preparing("lab"));
+    assert_eq!(page.switch_to(ready("lab")), [Effect::SetTimer(1_000)]);
+    assert_eq!(page.send(Event::ClusterChanged), []);
+
+    for (duration, pause) in [(20, 1_000), (400, 4_000), (9_000, 30_000)] {
+        assert_eq!(page.send(Event::Timer), [Effect::Check]);
+        assert_eq!(page.send(Event::ClusterChanged), []);
+        page.now += duration;
+        assert_eq!(page.answer(missing("1 3")), [Effect::SetTimer(pause)]);
+    }
+
+    assert_eq!(page.work(&[], missing("1 3")), []);
+    assert_eq!(page.lab.hints().marks(), [false, true, false]);
+    assert_eq!(page.lab.feedback(), Feedback::Nothing);
+}
+
+#[test]
+fn feedback_follows_the_checks_once_it_was_asked_for() {
+    let mut page = Page::new(ready("lab"));
+    assert_eq!(page.send(Event::Check), [Effect::Check]);
+    assert_eq!(page.send(Event::Timer), []);
+    assert_eq!(page.lab.feedback(), Feedback::Checking);
+    assert_eq!(page.answer(missing("2")), [Effect::AskForDebrief]);
+    assert_eq!(page.lab.feedback(), Feedback::NotYet("No pod.".into()));
+
+    page.work(&[], Verdict { reached: false, says: "No answer.".into() });
+    assert_eq!(page.lab.feedback(), Feedback::NotYet("No answer.".into()));
+    assert_eq!(page.lab.hints().marks(), [false; 3]);
+}
+
+#[test]
+fn success_ends_the_checks_and_counts_unless_the_session_is_foreign() {
+    let mut page = Page::new(ready("lab"));
+    let effects = [Effect::RecordProgress { is_solved: true }, Effect::AnnounceSolved, Effect::AskForDebrief];
+    assert_eq!(page.work(&[], reached()), effects);
+    assert_eq!(page.lab.feedback(), Feedback::Solved("Well done.".into()));
+    assert_eq!(page.lab.hint_offer(), HintOffer::Done);
+    assert_eq!(page.send(Event::ClusterChanged), []);
+    assert_eq!(page.send(Event::Why), [Effect::AskWhy(None)]);
+
+    let mut page = Page::new(Snapshot { is_foreign: true, ..ready("lab") });
+    assert_eq!(page.work(&[], reached()), effects[1..]);
+}
+
+#[test]
+fn a_new_world_forgets_the_verdict_and_ignores_a_late_one() {
+    let mut page = Page::new(ready("lab"));
+    page.work(&[], reached());
+    page.send(Event::Check);
+    page.switch_to(preparing("lab"));
+    page.switch_to(ready("lab"));
+
+    assert_eq!(page.answer(reached()), []);
+    assert_eq!(page.lab.feedback(), Feedback::Nothing);
+    assert!(page.lab.hints().marks().is_empty());
+}
+
+#[test]
+fn hints_rise_to_the_commands_and_stay_until_the_lab_starts_over() {
+    use HintOffer::{Another, Commands, Exhausted, First};
+    let mut page = Page::new(own_cluster());
+    let steps = [
+        (First, [1, 0]),
+        (Another, [2, 0]),
+        (Commands, [3, 0]),
+        (Another, [3, 1]),
+        (Another, [3, 2]),
+        (Exhausted, [3, 2]),
+    ];
+    for (offer, shown) in steps {
+        assert_eq!(page.lab.hint_offer(), offer);
+        page.send(Event::Hint);
+        assert_eq!(page.lab.hints().shown(), shown);
+    }
+
+    page.send(Event::Start);
+    page.switch_to(ready("lab"));
+    page.send(Event::Start);
+    assert_eq!(page.lab.hints().shown(), [3, 2]);
+    page.send(Event::Start);
+    assert_eq!(page.lab.hints().shown(), [0, 0]);
+}
+
+#[test]
+fn hints_and_why_skip_what_was_done_a_moment_ago() {
+    let mut page = Page::new(ready("lab"));
+    page.work(&[], missing("1 2 3"));
+    assert_eq!(page.send(Event::Hint), []);
+    assert_eq!(page.send(Event::Why), [Effect::AskWhy(Some(0))]);
+    assert_eq!(page.lab.hints().shown(), [1, 0]);
+
+    page.send(Event::ClusterChanged);
+    assert_eq!(page.send(Event::Hint), [Effect::Check]);
+    assert_eq!(page.send(Event::Why), []);
+    assert_eq!(page.lab.hint_offer(), HintOffer::Checking);
+    assert_eq!(page.answer(missing("3")), [Effect::AskWhy(Some(1))]);
+    assert_eq!(page.lab.hints().shown(), [0, 1]);
+
+    page.work(&[], missing("1"));
+    assert_eq!(page.lab.hints().shown(), [1, 0]);
+}
+
+#[test]
+fn hints_without_items_apply_until_all_items_are_reached() {
+    let mut hints = Hints::new(vec![ladder(&[], 2, false)]);
+    hints.set_marks(vec![true, false]);
+    hints.reveal();
+    assert_eq!(hints.shown(), [1]);
+
+    hints.set_marks(vec![true, true]);
+    assert_eq!(hints.offer(), HintOffer::Done);
+}
+
+#[test]
+fn a_dead_end_leads_back_to_the_first_command_since_the_goal_was_in_reach() {
+    let mut page = Page::new(ready("lab"));
+    page.work(&["ls"], missing("1"));
+    page.work(&[" ", "\nrm a\nrm b", "ls"], dead_end());
+    page.work(&["pwd"], dead_end());
+    assert_eq!(page.way_back(), Some(WayBack { input: 2, label: "rm a".into() }));
+    assert_eq!(page.send(Event::GoBack), [Effect::Rewind(2)]);
+
+    page.send(Event::Hint);
+    assert_eq!(page.lab.hint_offer(), HintOffer::DeadEnd);
+    assert_eq!(page.lab.hints().shown(), [0, 0]);
+
+    page.work(&[], missing("1"));
+    assert_eq!(page.send(Event::GoBack), []);
+}
+
+#[test]
+fn without_such_a_command_it_leads_back_to_the_last_action() {
+    let mut page = Page::new(ready("lab"));
+    page.work(&[], dead_end());
+    assert_eq!(page.way_back(), None);
+
+    let mut page = Page::new(ready("lab"));
+    let kill = Input::Fault { component: "etcd-1".into(), fault: Fault::Kill };
+    page.log.push(typed("ls"));
+    page.log.extend([kill, Input::Interrupt { terminal: TerminalId(0) }].map(|input| Logged { at: 0, input }));
+    page.work(&[], dead_end());
+    page.work(&["pwd"], dead_end());
+    assert_eq!(page.way_back(), Some(WayBack { input: 1, label: "Kill etcd-1".into() }));
+}
+
+#[test]
+fn a_task_of_an_exam_starts_by_itself_and_offers_no_way_back() {
+    let mut page = Page::new(preparing("lab"));
+    page.lab = Lab::new("lab".into(), Some("exam/1/lab".into()), &page.cluster);
+    assert_eq!(page.send(loaded()), STARTS);
+
+    page.switch_to(Snapshot { session_id: "exam/1/lab".into(), ..ready("lab") });
+    assert_eq!(page.send(loaded()), []);
+    assert_eq!(page.work(&["rm a"], dead_end()), [Effect::RecordMarks(vec![false, true, true])]);
+    assert_eq!(page.lab.feedback(), Feedback::Nothing);
+}
+
+#[test]
+fn the_debrief_gives_nothing_away_before_the_lab_is_solved() {
+    let findings = || vec![Finding::default()];
+    let outages = Debrief { outages: findings(), ..Debrief::default() };
+    let whole = Debrief { needless: findings(), changes: findings(), ..outages.clone() };
+    let mut page = Page::new(ready("lab"));
+    assert_eq!(page.lab.visible_debrief(whole.clone()), Some(outages));
+    assert_eq!(page.lab.visible_debrief(Debrief::default()), None);
+
+    page.work(&[], reached());
+    assert_eq!(page.lab.visible_debrief(whole.clone()), Some(whole.clone()));
+    page.switch_to(ready("other"));
+    assert_eq!(page.lab.visible_debrief(whole), None);
+}

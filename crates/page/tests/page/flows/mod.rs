@@ -1,0 +1,52 @@
+//! The flows of labs, incidents and exams: first with scripted answers, and in `played` against real worlds.
+
+mod exam;
+mod incident;
+mod lab;
+mod played;
+mod scoring;
+mod sweep;
+
+use page::cluster::{Phase, Stage};
+use page::exercise::Snapshot;
+use protocol::{Input, Logged, TerminalId, Verdict};
+
+/// The learner's own cluster, in which they have worked.
+fn own_cluster() -> Snapshot {
+    Snapshot { exercise: None, ..ready("own") }
+}
+
+/// The cluster of an exercise, in which the learner has worked.
+fn ready(exercise: &str) -> Snapshot {
+    Snapshot {
+        exercise: Some(exercise.to_owned()),
+        session_id: exercise.to_owned(),
+        phase: Phase::Ready,
+        now: 0,
+        can_type: true,
+        is_touched: true,
+        is_foreign: false,
+        is_elsewhere: false,
+    }
+}
+
+fn preparing(exercise: &str) -> Snapshot {
+    Snapshot { phase: Phase::Loading, can_type: false, ..ready(exercise) }
+}
+
+fn failed(exercise: &str) -> Snapshot {
+    Snapshot { phase: Phase::Failed { reason: String::new(), during: Stage::Running }, ..preparing(exercise) }
+}
+
+fn reached() -> Verdict {
+    Verdict { reached: true, says: "Well done.".into() }
+}
+
+/// The verdict of a check that misses the items with these numbers.
+fn missing(items: &str) -> Verdict {
+    Verdict { reached: false, says: format!("No pod.\nGoals not reached: {items}") }
+}
+
+fn typed(text: &str) -> Logged {
+    Logged { at: 0, input: Input::Submit { terminal: TerminalId(0), text: text.into() } }
+}

@@ -1,0 +1,99 @@
+//! Follows the hints of all labs and faults. `KUBARIUM_ONLY=a,b` narrows them to these names.
+
+use super::played::CONTENT;
+use calendar::micros::SECOND;
+use lesson::incident::{Fault, Incident, Ticket};
+use lesson::{Lab, goals, proof::Action};
+use world::{Bench, Kubernetes};
+
+fn is_chosen(slug: &str) -> bool {
+    std::env::var("KUBARIUM_ONLY").ok().is_none_or(|names| names.split(',').any(|name| name == slug))
+}
+
+fn act(bench: &mut Bench, action: Action) -> Result<(), String> {
+    bench.start(action);
+    bench.advance(&mut || true).expect("all code is loaded").map(drop).map_err(|failure| failure.reason)
+}
+
+/// Whether a check reaches these items after one of the pauses, which are in seconds.
+fn reaches(bench: &mut Bench, check: &str, items: &[usize], pauses: &[u64]) -> Result<bool, String> {
+    for pause in pauses {
+        act(bench, Action::Pass(pause * SECOND))?;
+        let verdict = bench.world().expect("a world is open").check(check);
+        if goals::is_dead_end(&verdict) {
+            return Err(verdict.says);
+        }
+        if items.iter().all(|item| goals::marks(&verdict, *item)[item - 1]) {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}
+
+fn follow_lab(bench: &mut Bench, lab: &Lab) -> Result<(), String> {
+    act(bench, Action::Open { seed: 1, setup: lab.lab_setup.clone() })?;
+    for group in &lab.hints {
+        if !reaches(bench, &lab.check, &group.items, &[1])? {
+            group.commands.iter().try_for_each(|step| act(bench, step.into()))?;
+            if !reaches(bench, &lab.check, &group.items, &[1, 30])? {
+                return Err(format!("the commands do not reach the items {:?}", group.items));
+            }
+        }
+    }
+    Ok(())
+}
+
+fn follow_incident(bench: &mut Bench, incident: &Incident) -> Result<(), String> {
+    act(bench, Action::Open { seed: 1, setup: incident.world() })?;
+    let check = incident.fault_check();
+    for (item, fault) in (1..).zip(incident.deepest_first()) {
+        if reaches(bench, &check, &[item], &[1])? {
+            return Err(format!("{} counts as repaired too early", fault.slug));
+        }
+        act(bench, Action::Type(incident.fill(&fault.solution)))?;
+        if !reaches(bench, &check, &[item], &[20, 40, 90, 200])? {
+            return Err(format!("{} never counts as repaired", fault.slug));
+        }
+    }
+    Ok(())
+}
+
+#[test]
+#[ignore = "plays every lab"]
+fn the_last_hint_for_an_item_reaches_it() {
+    let mut bench = Bench::new(machine::maker(), Some(Kubernetes::kubeadm()));
+    let mut failures = 0;
+    for (_, lab) in CONTENT.labs.iter().filter(|(_, lab)| is_chosen(&lab.slug)) {
+        // The prover covers a hint that is the whole solution.
+        if lab.hints[0].commands != lab.solution || lab.check.contains("dead_end") {
+            let result = follow_lab(&mut bench, &lab.drawn(None));
+            println!("{}: {result:?}", lab.slug);
+            failures += usize::from(result.is_err());
+        }
+    }
+    assert_eq!(failures, 0);
+}
+
+#[test]
+#[ignore = "plays every fault"]
+fn a_fault_has_hints_until_it_is_repaired() {
+    let stock = &CONTENT.incidents;
+    let mut bench = Bench::new(machine::maker(), Some(Kubernetes::kubeadm()));
+    let mut unplayed: Vec<&Fault> = stock.faults.iter().filter(|fault| is_chosen(&fault.slug)).collect();
+    let mut failures = 0;
+
+    // Three faults at a time also show that the check of a part does not depend on the earlier parts.
+    while let Some(fault) = unplayed.first() {
+        let gain =
+            |ticket: &Ticket| stock.faults_of(ticket).iter().flatten().filter(|it| unplayed.contains(it)).count();
+        let ticket = (0..500).map(|seed| Ticket::new(2, seed).of_shape(&fault.shape)).max_by_key(gain).unwrap();
+        assert!(gain(&ticket) > 0, "no incident has {}", fault.slug);
+        let incident = stock.draw(ticket).unwrap();
+        unplayed.retain(|fault| !incident.faults.contains(fault));
+
+        let result = follow_incident(&mut bench, &incident);
+        println!("{} {:?}: {result:?}", incident.ticket, Vec::from_iter(incident.deepest_first().map(|it| &it.slug)));
+        failures += usize::from(result.is_err());
+    }
+    assert_eq!(failures, 0);
+}

@@ -1,0 +1,66 @@
+//! Connects the state machines of exercises to the open cluster.
+
+use crate::base::reactive::{Effect, Memo};
+use crate::link::{
+    store::Origin,
+    world_link::{Phase, WorldLink},
+};
+use leptos::prelude::untrack;
+use page::exercise::Snapshot;
+use protocol::Verdict;
+
+pub fn snapshot(world: WorldLink) -> Snapshot {
+    let entry = world.entry();
+    let phase = world.phase.get_untracked();
+    // A world is ready before its first frame brings the time.
+    let now = match world.clock.get_untracked().now {
+        0 if phase == Phase::Ready => world.session().now,
+        now => now,
+    };
+
+    Snapshot {
+        exercise: world.lab.get_untracked(),
+        session_id: entry.id,
+        now,
+        can_type: phase == Phase::Ready && world.prompt.with_untracked(Option::is_some),
+        phase,
+        is_touched: world.is_touched(),
+        is_foreign: entry.origin == Origin::Opened,
+        is_elsewhere: world.is_elsewhere.get_untracked(),
+    }
+}
+
+/// Calls `changed` at first and whenever another cluster or phase begins, and `judged` with each verdict from now on.
+pub fn follow(world: WorldLink, changed: impl Fn() + 'static, judged: impl Fn(Verdict) + 'static) {
+    let mut is_first = true;
+    Effect::new(move |_| {
+        let is_new = !std::mem::take(&mut is_first);
+        if let Some(verdict) = world.last_verdict.get().filter(|_| is_new) {
+            untrack(|| judged(verdict));
+        }
+    });
+
+    let has_prompt = Memo::new(move |_| world.prompt.with(Option::is_some));
+    Effect::new(move |_| {
+        world.lab.track();
+        world.phase.track();
+        has_prompt.get();
+        untrack(&changed);
+    });
+}
+
+/// Calls a function when a command begins or ends, and when a member or an object of Kubernetes changes.
+pub fn follow_work(world: WorldLink, changed: impl Fn() + 'static) {
+    // A member's log grows all the time, but its role does not change.
+    let roles = Memo::new(move |_| {
+        world
+            .members
+            .with(|members| members.iter().map(|member| (member.name.clone(), member.role)).collect::<Vec<_>>())
+    });
+    Effect::new(move |_| {
+        world.prompt.track();
+        world.kubernetes.track();
+        roles.with(|_| ());
+        untrack(&changed);
+    });
+}
