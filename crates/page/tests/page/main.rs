@@ -8,6 +8,7 @@ mod readline;
 mod recovery;
 mod room;
 mod sessions;
+mod stored;
 mod tab;
 mod visitor;
 mod worker;
