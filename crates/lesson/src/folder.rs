@@ -65,7 +65,7 @@ pub fn read(root: &Path) -> Result<Content, Vec<Problem>> {
     let mut labs = pages(root, "labs", parse_lab, &mut problems);
     for (path, lab) in &mut labs {
         let Some(name) = &lab.data else { continue };
-        match fs::read_to_string(root.join(format!("labs/data/{name}.txt"))) {
+        match read_text(&root.join(format!("labs/data/{name}.txt"))) {
             Ok(recorded) => lab.load(&recorded),
             Err(error) => {
                 let what = format!("`data` names labs/data/{name}.txt, which cannot be read: {error}");
@@ -85,10 +85,10 @@ pub fn read(root: &Path) -> Result<Content, Vec<Problem>> {
         }
     }
     let tasks: Vec<_> = pages(root, "exam", parse_task, &mut problems).into_iter().map(|(_, task)| task).collect();
-    let pool = Pool { common: fs::read_to_string(root.join("exam/common.sh")).unwrap_or_default(), tasks };
+    let pool = Pool { common: read_text(&root.join("exam/common.sh")).unwrap_or_default(), tasks };
     let incidents = incidents(root, &mut problems);
     let decks = pages(root, "drills", parse_deck, &mut problems).into_iter().map(|(_, deck)| deck).collect();
-    let drills = Drills { common: fs::read_to_string(root.join("drills/common.sh")).unwrap_or_default(), decks };
+    let drills = Drills { common: read_text(&root.join("drills/common.sh")).unwrap_or_default(), decks };
     let tour = single(root, "tour.md", parse_tour, &mut problems);
     let glossary = single(root, "glossary.md", parse_glossary, &mut problems);
     let components = single(root, "components.md", parse_components, &mut problems);
@@ -328,13 +328,21 @@ fn list(root: &Path, folder: &str, out: &mut Vec<String>, depth: u32) {
     }
 }
 
+/// Reads a file of content with any line ends.
+///
+/// # Errors
+/// If it cannot be read, or is not UTF-8.
+pub fn read_text(path: &Path) -> std::io::Result<String> {
+    fs::read_to_string(path).map(|text| crate::unix_text(&text))
+}
+
 fn single<T>(
     root: &Path,
     path: &str,
     parse: impl FnOnce(&str) -> Result<T, ParseError>,
     problems: &mut Vec<Problem>,
 ) -> Option<T> {
-    let result = match fs::read_to_string(root.join(path)) {
+    let result = match read_text(&root.join(path)) {
         Ok(text) => parse(&text),
         Err(error) => Err(ParseError::new(1, format!("cannot be read: {error}"))),
     };

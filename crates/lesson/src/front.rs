@@ -13,7 +13,8 @@ pub(crate) struct Front {
 
 /// Splits a file into its header, its body, and the line number at which the body begins.
 pub(crate) fn split<'a>(text: &'a str, known: &[&str]) -> Result<(Front, &'a str, u32), ParseError> {
-    let Some(rest) = text.strip_prefix("---\n") else {
+    let Some(rest) = text.strip_prefix("---").and_then(|rest| rest.trim_start_matches([' ', '\t']).strip_prefix('\n'))
+    else {
         return Err(ParseError::new(1, "the file must begin with a header: `---`, lines of `key: value`, `---`"));
     };
     let mut values = BTreeMap::new();

@@ -55,7 +55,7 @@ pub use hints::HintGroup;
 pub use index::{Index, IndexEntry, IndexSection};
 pub use lab::{Lab, Move, parse_lab};
 pub use note::{FormerId, Note, parse_note, slug_from_path};
-pub use text::{block_text, inline_text, plain_text, slugify};
+pub use text::{block_text, inline_text, plain_text, slugify, unix_text};
 pub use tour::{Step, Tour, parse_tour};
 
 /// The maximum size of a file in bytes. A note has a few kilobytes, so anything near this limit is a mistake.

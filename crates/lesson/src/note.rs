@@ -139,5 +139,5 @@ pub(crate) fn normalize(text: &str) -> Result<String, ParseError> {
     if text.len() > MAX_FILE_BYTES {
         return Err(ParseError::new(1, format!("the file is longer than {MAX_FILE_BYTES} bytes")));
     }
-    Ok(text.replace("\r\n", "\n"))
+    Ok(crate::unix_text(text))
 }

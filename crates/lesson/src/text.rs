@@ -2,6 +2,11 @@
 
 use crate::block::{Block, Inline};
 
+/// The text of a file without a byte order mark, and with `\n` for each of the line ends `\r\n` and `\r`.
+pub fn unix_text(text: &str) -> String {
+    text.trim_start_matches('\u{feff}').replace("\r\n", "\n").replace('\r', "\n")
+}
+
 /// The text of spans without their styling.
 pub fn inline_text(spans: &[Inline]) -> String {
     let mut out = String::new();

@@ -75,3 +75,43 @@ fn a_former_id_needs_a_heading_to_lead_to() {
         assert_eq!(problem, expected.map(|what| format!("anchors.txt:2: {what}")));
     }
 }
+
+/// Copies a folder as another editor saves it: with a byte order mark, these line ends, and a space after the first `---`.
+fn save_again(from: &Path, to: &Path, ending: &str) {
+    fs::create_dir_all(to).unwrap();
+
+    for entry in fs::read_dir(from).unwrap().map(Result::unwrap) {
+        let copy = to.join(entry.file_name());
+        if entry.path().is_dir() {
+            save_again(&entry.path(), &copy, ending);
+            continue;
+        }
+
+        let mut text = fs::read_to_string(entry.path()).unwrap();
+        if text.starts_with("---\n") {
+            text.insert(3, ' ');
+        }
+        fs::write(copy, format!("\u{feff}{}", text.replace('\n', ending))).unwrap();
+    }
+}
+
+fn dump(content: &folder::Content) -> String {
+    let exercises = [content.pool.to_text(), content.incidents.to_text(), content.drills.common.clone()];
+    let drills: Vec<_> = content.drills.all().map(|(_, drill)| drill).collect();
+    format!("{:?}", (&content.notes, &content.labs, &content.glossary, exercises, drills))
+}
+
+#[test]
+fn the_content_is_the_same_with_any_line_ends() {
+    let ours = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../content");
+    let copy = std::env::temp_dir().join(format!("kubarium-lesson-{}-line-ends", std::process::id()));
+    let expected = dump(&folder::read(&ours).unwrap());
+
+    for ending in ["\r\n", "\r"] {
+        save_again(&ours, &copy, ending);
+        let content = folder::read(&copy);
+        fs::remove_dir_all(&copy).unwrap();
+
+        assert!(dump(&content.unwrap()) == expected, "the content differs with {ending:?}");
+    }
+}

@@ -74,7 +74,7 @@ pub(crate) fn normalized(path: &str, text: &str) -> Result<String, String> {
     if text.len() > lesson::MAX_FILE_BYTES {
         return Err(format!("`{path}` is larger than {} KiB", lesson::MAX_FILE_BYTES >> 10));
     }
-    Ok(text.trim_start_matches('\u{feff}').replace("\r\n", "\n"))
+    Ok(lesson::unix_text(text))
 }
 
 /// The path in the folder for one that the file `from` names.

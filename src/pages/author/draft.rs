@@ -108,7 +108,7 @@ impl Draft {
         self.refusal.set(text.as_ref().err().map(|reason| format!("{reason}.")).unwrap_or_default());
         self.imported.set(String::new());
         // A text area only has line feeds.
-        let Ok(text) = text.map(|text| text.trim_start_matches('\u{feff}').replace("\r\n", "\n")) else { return };
+        let Ok(text) = text.map(|text| lesson::unix_text(&text)) else { return };
         self.standing.set(if text == self.stored() { Standing::Stored } else { Standing::Foreign(origin) });
         self.text.set(text);
     }

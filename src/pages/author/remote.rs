@@ -150,7 +150,7 @@ fn order(kind: &str, data: &JsValue) -> Result<Order, &'static str> {
     Ok(match kind {
         "kubarium-run" => Order::Script(text("command")?),
         "kubarium-write" => Order::Hidden(scripts::writing(&in_home(&text("name")?)?, &text("text")?)),
-        "kubarium-setup" => Order::Hidden(scripts::setup(&text("text")?.replace("\r\n", "\n"))),
+        "kubarium-setup" => Order::Hidden(scripts::setup(&lesson::unix_text(&text("text")?))),
         "kubarium-add-ons" => Order::Hidden(scripts::add_ons()),
         "kubarium-block" => {
             match property(data, "index").as_f64().and_then(|at| roles(data).into_iter().nth(at as usize)) {

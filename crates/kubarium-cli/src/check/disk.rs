@@ -56,8 +56,8 @@ pub fn text(path: &Path) -> Result<String, String> {
 
 /// A page with other output in these lines, which are in ascending order. It keeps its indentation and its line endings.
 pub fn updated(page: &str, updates: &[(Range<usize>, String)]) -> String {
-    let mut lines: Vec<String> = page.split_inclusive('\n').map(str::to_owned).collect();
-    let ending = if page.contains("\r\n") { "\r\n" } else { "\n" };
+    let mut lines = lines_with_ends(page);
+    let ending = ["\r\n", "\n", "\r"].into_iter().find(|ending| page.contains(ending)).unwrap_or("\n");
     for (range, output) in updates.iter().rev() {
         let [start, end] = [range.start, range.end].map(|number| (number - 1).min(lines.len()));
         let before_fence =
@@ -70,4 +70,29 @@ pub fn updated(page: &str, updates: &[(Range<usize>, String)]) -> String {
         lines.splice(start..end, output.trim_end().lines().map(line));
     }
     lines.concat()
+}
+
+/// Splits a page where [`lesson::unix_text`] sees the end of a line.
+fn lines_with_ends(page: &str) -> Vec<String> {
+    let mut lines: Vec<String> = Vec::new();
+    for piece in page.split_inclusive(['\r', '\n']) {
+        match lines.last_mut() {
+            Some(line) if piece == "\n" && line.ends_with('\r') => line.push('\n'),
+            _ => lines.push(piece.to_owned()),
+        }
+    }
+    lines
+}
+
+#[cfg(test)]
+mod tests {
+    use super::updated;
+
+    #[test]
+    fn an_update_keeps_any_line_ends() {
+        for ending in ["\n", "\r\n", "\r"] {
+            let page = "Text\n\n```console\n$ ls\nold\n```\n".replace('\n', ending);
+            assert_eq!(updated(&page, &[(5..6, "new\n".to_owned())]), page.replace("old", "new"));
+        }
+    }
 }

@@ -59,7 +59,7 @@ fn parse(words: &[String]) -> Result<Option<Options>, String> {
             Arg::Long("setup") => {
                 let path = PathBuf::from(parser.value().map_err(|_| "--setup takes a file")?);
                 let failed = |why: String| format!("--setup: {}: {why}", path.display());
-                let text = scripts::setup(&disk::text(&path).map_err(failed)?.replace("\r\n", "\n"));
+                let text = scripts::setup(&lesson::unix_text(&disk::text(&path).map_err(failed)?));
                 let file = std::path::absolute(&path).map_err(|error| failed(error.to_string()))?;
                 options.setup.push(Script { file: file.display().to_string(), line: 1, text });
             }

@@ -3,9 +3,9 @@
 use crate::content;
 use lesson::drill::{Drills, parse_deck};
 use lesson::exam::{Pool, parse_task};
+use lesson::folder::read_text;
 use lesson::incident::Stock;
 use lesson::{Lab, ParseError, parse_lab, slug_from_path};
-use std::fs;
 use std::path::Path;
 
 /// The functions for a task or a deck that has no `common.sh` beside it.
@@ -56,10 +56,10 @@ impl Source {
 
     fn with_file(mut self, command: &str, file: &Path, name: &str) -> Result<Self, String> {
         let path = &self.path;
-        let text = fs::read_to_string(file).map_err(|error| format!("{path}: {error}"))?;
+        let text = read_text(file).map_err(|error| format!("{path}: {error}"))?;
         let text = text.trim_start_matches('\u{feff}');
         let located = |error: ParseError| format!("{path}:{}: {}", error.line, error.what);
-        let common = |ours: &str| fs::read_to_string(file.with_file_name("common.sh")).unwrap_or_else(|_| ours.into());
+        let common = |ours: &str| read_text(&file.with_file_name("common.sh")).unwrap_or_else(|_| ours.into());
         match command {
             "incidents" => return Err(format!("{path}: a fault needs its system, so put it into a content folder")),
             "drills" => {
