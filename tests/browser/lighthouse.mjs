@@ -1,4 +1,4 @@
-// Runs Lighthouse with a phone's settings on the tour, a note and a lab. Usage: node lighthouse.mjs [RUNS]
+// Runs Lighthouse with a phone's settings on the tour, a note and a lab. Usage: node lighthouse.mjs [--performance] [RUNS]
 // Single runs vary, so with several runs of each page, the median counts.
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -8,10 +8,12 @@ import lighthouse from 'lighthouse';
 import { CHROMIUM } from './support/chromium.mjs';
 
 const THRESHOLDS = { accessibility: 1 };
-// Reported, but not required: on a busy machine, the score halves.
-const GOALS = { performance: 0.99 };
+// On a busy machine, the performance score halves, so only the benchmark asks for it.
+const isBenchmark = process.argv[2] === '--performance';
+const onlyCategories = isBenchmark ? ['performance'] : ['accessibility', 'best-practices', 'seo'];
+const METRICS = ['first-contentful-paint', 'largest-contentful-paint', 'total-blocking-time', 'cumulative-layout-shift'];
 const PAGES = ['', 'notes/pods', 'labs/first-pod'];
-const RUNS = Number(process.argv[2] ?? 1);
+const RUNS = Number(process.argv[isBenchmark ? 3 : 2] ?? 1);
 // The number of page loads that the browser may fail to record before the script gives up.
 const UNRECORDED = 3;
 
@@ -29,7 +31,7 @@ let unrecorded = 0;
 async function measure(page) {
   const results = [];
   while (results.length < RUNS) {
-    const { lhr } = await lighthouse(new URL(page, url).href, { port: chrome.port, logLevel: 'error' });
+    const { lhr } = await lighthouse(new URL(page, url).href, { port: chrome.port, logLevel: 'error', onlyCategories });
     if (!lhr.runtimeError) {
       results.push(lhr);
     } else {
@@ -47,13 +49,13 @@ function report(page, results) {
   let passes = true;
   for (const name of Object.keys(results[0].categories)) {
     const scores = results.map((result) => result.categories[name].score);
-    const [wanted, goal] = [THRESHOLDS[name], GOALS[name]];
+    const wanted = THRESHOLDS[name];
     const short = wanted !== undefined && median(scores) < wanted;
     passes &&= !short;
-    const remarks = [RUNS > 1 && `of ${scores.join(', ')}`, wanted && `wanted ${wanted.toFixed(2)}`, short && 'FAILED', goal && `goal ${goal}`];
+    const remarks = [RUNS > 1 && `of ${scores.join(', ')}`, wanted && `wanted ${wanted.toFixed(2)}`, short && 'FAILED'];
     console.log(`  ${name.padEnd(26)} ${median(scores).toFixed(2)}  ${remarks.filter(Boolean).join('  ')}`);
   }
-  for (const name of ['first-contentful-paint', 'largest-contentful-paint', 'total-blocking-time', 'cumulative-layout-shift']) {
+  for (const name of isBenchmark ? METRICS : []) {
     console.log(`  ${name.padEnd(26)} ${results.map((result) => result.audits[name].displayValue).join(', ')}`);
   }
   const audits = Object.values(results[0].audits).filter((audit) => audit.score !== null && audit.score < 0.9);

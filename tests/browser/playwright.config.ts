@@ -4,7 +4,7 @@ import { CHROMIUM } from './support/chromium.mjs';
 // `cargo xtask test` serves the built site and sets the address. To run tests by hand, start `cargo xtask serve`.
 const url = process.env.KUBARIUM_URL ?? 'http://127.0.0.1:8080/';
 
-const MEASURING = /smooth\.spec\.ts$/;
+const UNDER_LOAD = /smooth\.spec\.ts$/;
 
 export default defineConfig({
   testDir: 'specs',
@@ -12,13 +12,13 @@ export default defineConfig({
   // These limits only delay failures, so they are long enough for a machine that compiles at the same time.
   timeout: 240_000,
   expect: { timeout: 30_000 },
-  // Clusters run in real time, so a test is idle half of the time, and two can run in parallel. The test that measures time
-  // runs after them, and in `cargo xtask test` after all other steps.
+  // Clusters run in real time, so a test is idle half of the time, and two can run in parallel.
   workers: 2,
   fullyParallel: true,
   projects: [
-    { name: 'site', testIgnore: MEASURING },
-    { name: 'measured', testMatch: MEASURING, dependencies: ['site'] },
+    { name: 'site', testIgnore: UNDER_LOAD },
+    { name: 'load', testMatch: UNDER_LOAD },
+    { name: 'bench', testMatch: /\.bench\.ts$/ },
   ],
   forbidOnly: true,
   use: {

@@ -1,6 +1,6 @@
 //! `cargo xtask bench`: runs the native benchmarks. `bench etcd` compares the simulated cluster with a real one, and
-//! `bench kubernetes` measures clusters of nodes and pods, natively and in Chromium. `bench page` measures
-//! how much of a core the built site uses.
+//! `bench kubernetes` measures clusters of nodes and pods, natively and in Chromium. `bench page`,
+//! `bench stutter` and `bench lighthouse` measure the built site.
 
 use std::path::PathBuf;
 use std::process::{Child, Command, Stdio};
@@ -16,19 +16,24 @@ pub fn main(words: Vec<String>) -> Result<(), String> {
     match words.first().map(String::as_str) {
         Some("etcd") => return etcd(words[1..].to_vec()),
         Some("kubernetes") => return kubernetes(words[1..].to_vec()),
-        Some("page") => return page(&words[1..]),
+        Some("page") => return sh::run(site_script("load.mjs")?.args(&words[1..])),
+        Some("lighthouse") => return sh::run(site_script("lighthouse.mjs")?.arg("--performance").args(&words[1..])),
+        Some("stutter") => return sh::run(site_script(PLAYWRIGHT)?.args(["test", "--project=bench", "--workers=1"])),
         _ => {}
     }
     sh::run(sh::cargo().args(["run", "--quiet", "--release", "-p", "kubarium-cli", "--", "bench"]).args(words))
 }
 
-/// Measures the scenes with these names, or all.
-fn page(scenes: &[String]) -> Result<(), String> {
+/// Playwright's command, from `tests/browser`.
+const PLAYWRIGHT: &str = "node_modules/@playwright/test/cli.js";
+
+/// A script that measures the site in `dist/`.
+fn site_script(name: &str) -> Result<Command, String> {
     setup::for_browsers()?;
     if !crate::site::dist_dir().join("index.html").is_file() {
         return Err("there is no built site: run `cargo xtask dist` first".to_string());
     }
-    sh::run(crate::test::browser_script("load.mjs")?.args(scenes))
+    crate::test::browser_script(name)
 }
 
 /// The results of an arm: for each measurement its name, the number of operations, and the elapsed and processor time

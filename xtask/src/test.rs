@@ -57,8 +57,8 @@ static STEPS: [Step; 25] = [
         first_answer,
         "the downloads of a visit behind a slow line",
     ),
-    step(Lane::Last, "stutter", &["build", "chromium"], stutter, "browser tests that measure time"),
-    step(Lane::Last, "lighthouse", &["build", "chromium"], lighthouse, "Lighthouse's scores for the site"),
+    step(Lane::Site, "stutter", &["build", "chromium"], stutter, "the page does bounded work under load"),
+    step(Lane::Last, "lighthouse", &["build", "chromium"], lighthouse, "Lighthouse's scores, except performance"),
     step(Lane::Last, "mutants", &[], mutants::step, "tests notice mistakes in changed lines; runs only if you name it"),
 ];
 
@@ -268,9 +268,9 @@ fn browser() -> Result<Outcome, String> {
     playwright(&["--project=site"], |command| command.env("KUBARIUM_BASE_URL", elsewhere))
 }
 
-/// The browser tests that measure time.
+/// The browser tests that count the work of the page.
 fn stutter() -> Result<Outcome, String> {
-    playwright(&["--project=measured", "--no-deps"], |command| command)
+    playwright(&["--project=load"], |command| command)
 }
 
 /// Runs the tour in Firefox and WebKit, if they are installed: half a gigabyte is too much to install for a single

@@ -36,7 +36,7 @@ function check(page: Page, scene: string) {
     // The layout has followed the size when the picture fills the width of its pane.
     const gap = (svg: SVGSVGElement) => svg.clientWidth - svg.viewBox.baseVal.width * (svg.getScreenCTM()?.a ?? 0);
     await expect.poll(() => page.locator('.diagram').evaluate(gap)).toBeLessThan(24);
-    await expect.soft.poll(() => page.evaluate(flaws), { message, timeout: 2_000 }).toEqual([]);
+    await expect.soft.poll(() => page.evaluate(flaws), { message }).toEqual([]);
   });
 }
 

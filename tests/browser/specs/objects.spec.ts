@@ -51,7 +51,7 @@ function illegible(page: Page): Promise<string[]> {
 
 function check(page: Page, scene: string) {
   return atEachSize(page, scene, async (message) => {
-    await expect.soft.poll(() => illegible(page), { message, timeout: 3_000 }).toEqual([]);
+    await expect.soft.poll(() => illegible(page), { message }).toEqual([]);
     expect(await excess(page)).toBeLessThanOrEqual(0);
   });
 }
