@@ -23,16 +23,20 @@ pub struct Program {
     pub folder: PathBuf,
 }
 
-/// Compiles all tests, and marks the mutants in `listing` that do not compile.
+/// Compiles the tests of one package or of all, and marks the mutants in `listing` that do not compile.
 ///
 /// # Errors
 /// If the project has a compile error of its own.
-pub fn tests(workspace: &Workspace, listing: &mut Listing) -> Result<Vec<Program>> {
+pub fn tests(workspace: &Workspace, listing: &mut Listing, package: Option<&str>) -> Result<Vec<Program>> {
     loop {
         let rewritten = workspace.update(listing)?;
         let mut cargo = process::cargo();
-        cargo.args(["build", "--locked", "--keep-going", "--message-format=json", "--workspace", "--tests"]);
-        cargo.args(EXCLUDED.map(|package| format!("--exclude={package}"))).current_dir(workspace.copy());
+        cargo.args(["build", "--locked", "--keep-going", "--message-format=json", "--tests"]);
+        match package {
+            Some(package) => cargo.args(["--package", package]),
+            None => cargo.arg("--workspace").args(EXCLUDED.map(|package| format!("--exclude={package}"))),
+        };
+        cargo.current_dir(workspace.copy());
         cargo.env("CARGO_TARGET_DIR", workspace.out.join("build")).env("CARGO_PROFILE_DEV_DEBUG", "0");
         let output = cargo.env("RUSTFLAGS", "--cap-lints=allow").output()?;
         let stdout = String::from_utf8_lossy(&output.stdout);

@@ -79,16 +79,17 @@ struct Position {
 }
 
 impl Listing {
-    /// Lists the mutants of all parts. `cargo-mutants` only reads the files that have changed since the last run.
+    /// Lists the mutants below these paths. `cargo-mutants` only reads the files that have changed since the last run.
     ///
     /// # Errors
     /// If a file cannot be read or parsed, or `cargo-mutants` fails.
-    pub fn new(workspace: &Workspace) -> Result<Listing> {
+    pub fn new(workspace: &Workspace, paths: &[String]) -> Result<Listing> {
         let Workspace { root, out, files } = workspace;
         let cached = fs::read(out.join(CACHE)).ok().and_then(|json| serde_json::from_slice(&json).ok());
         let mut cached: Listing = cached.unwrap_or_default();
         let (mut listing, mut patterns) = (Listing::default(), Vec::new());
-        for file in files.iter().filter(|file| parts::of(file).is_some()) {
+        let is_chosen = |file: &str| paths.iter().any(|path| file.starts_with(path));
+        for file in files.iter().filter(|file| parts::of(file).is_some() && is_chosen(file)) {
             let text = fs::read_to_string(root.join(file))?;
             let source = cached.sources.remove(file).filter(|source| source.text == text);
             if source.is_none() {

@@ -12,7 +12,8 @@ use mutants::listing::{Listing, Mutant};
 use mutants::trial::{self, Verdict};
 use mutants::{Result, compile, parts, report};
 
-const USAGE: &str = "usage: cargo xtask mutants [--sample N] [--seed N] [--since COMMIT] [--skip TEST] [PATH...]";
+const USAGE: &str =
+    "usage: cargo xtask mutants [--sample N] [--seed N] [--since COMMIT] [--skip TEST] [--package NAME] [PATH...]";
 
 struct Options {
     out: PathBuf,
@@ -21,6 +22,8 @@ struct Options {
     since: Option<String>,
     /// Tests whose names contain one of these texts do not run.
     skip: Vec<String>,
+    /// The package whose tests run; by default, all.
+    package: Option<String>,
     /// Files and folders from the project's root; none stands for the usual ones.
     paths: Vec<String>,
 }
@@ -42,6 +45,7 @@ fn options() -> std::result::Result<Options, lexopt::Error> {
         seed: 1,
         since: None,
         skip: Vec::new(),
+        package: None,
         paths: Vec::new(),
     };
     let mut parser = lexopt::Parser::from_env();
@@ -52,6 +56,7 @@ fn options() -> std::result::Result<Options, lexopt::Error> {
             Long("seed") => options.seed = parser.value()?.parse()?,
             Long("since") => options.since = Some(parser.value()?.string()?),
             Long("skip") => options.skip.push(parser.value()?.string()?),
+            Long("package") => options.package = Some(parser.value()?.string()?),
             Value(path) => options.paths.push(path.string()?),
             other => return Err(other.unexpected()),
         }
@@ -71,11 +76,9 @@ fn run(options: &Options) -> Result<()> {
     }
     let workspace = Workspace::new(root.clone(), root.join(&options.out))?;
     println!("listing the mutants");
-    let all = Listing::new(&workspace)?;
-    let is_chosen = |(file, mutant): &(&str, &Mutant)| {
-        options.paths.iter().any(|path| file.starts_with(path))
-            && changes.as_ref().is_none_or(|changes| changes.touch(file, &mutant.lines))
-    };
+    let all = Listing::new(&workspace, &options.paths)?;
+    let is_chosen =
+        |(file, mutant): &(&str, &Mutant)| changes.as_ref().is_none_or(|changes| changes.touch(file, &mutant.lines));
     let listed = all.viable().filter(is_chosen).count();
     if listed == 0 {
         if changes.is_none() {
@@ -87,7 +90,7 @@ fn run(options: &Options) -> Result<()> {
     // Spare ones take the place of those that do not compile.
     let mut listing = all.draw(options.sample.saturating_mul(2), options.seed, is_chosen);
     println!("compiling the sample in one copy of the project (about ten minutes on two cores)");
-    let programs = compile::tests(&workspace, &mut listing)?;
+    let programs = compile::tests(&workspace, &mut listing, options.package.as_deref())?;
     println!("running the tests without a mutant");
     let tests = trial::baseline(&programs, &options.skip, &workspace.out)?;
 
