@@ -38,7 +38,6 @@ jobs:
           KUBARIUM_ORIGIN: ${{ steps.pages.outputs.origin }}
         run: |
           cargo xtask dist --base "$BASE_PATH/"
-          cp LICENSE NOTICE dist/
       - uses: actions/upload-pages-artifact@v5.0.0
         with:
           path: dist

@@ -25,6 +25,7 @@ mod labs;
 mod modules;
 mod mutants;
 mod offline;
+mod output;
 mod package;
 mod page;
 mod pages;
@@ -64,7 +65,8 @@ usage: cargo xtask COMMAND
   serve --dir DIR [--base /x/]           serve a folder that `dist` has built
   check                                  the quick check: format, Clippy, tidy and the native tests; needs only Rust
   test [--all] [STEP...]                 the whole check, with the site in a browser; `test help` lists its steps
-  dist [--base /x/] [--out DIR]          build the folder to put on any static host; under any path with --base ./
+  dist [--base /x/] [--out DIR]          build the folder to put on any static host; under any path with --base ./;
+                                         DIR must be new, empty, or hold only an earlier build
   archive [--out FILE] [--target TRIPLE] build an archive with the program and the site: unpack, start bin/kubarium
   package [--dev] [--out DIR]            build the npm package; with --dev quickly, for trying it
   release [--dev] [--only-program]       build and try what a tag publishes, in target/publish;
@@ -81,6 +83,7 @@ usage: cargo xtask COMMAND
   bench [NAME]                           run the benchmarks of the program
   bench etcd [--keys N] [--puts N]       the cluster natively and in Chromium, beside a real etcd where there is one
   bench page [idle|etcd|front|pods]      the share of a core that the site in dist/ uses in Chromium
+  bench stutter | lighthouse [RUNS]      its longest tasks under load; Lighthouse's performance score
   bench kubernetes [--nodes N] [--pods N] [--only TEXT] [--profile NAME]
                                          three nodes, an hour of them, 1,000 pods on 100 nodes, and as many as asked
   labs [NAME...]                         prove labs and exam tasks: unsolved at first, solved by their solutions
@@ -90,7 +93,7 @@ usage: cargo xtask COMMAND
   raft-scenarios DIR                     run the scenarios in a clone of etcd's Raft library against lib/raft
   fuzz [--runs N] [--from SEED] [TARGET...]
                                          give damaged inputs to all code that reads external data
-  mutants [--sample N] [--seed N] [--since COMMIT] [--skip TEST] [PATH...]
+  mutants [--sample N] [--seed N] [--since COMMIT] [--skip TEST] [--package NAME] [PATH...]
                                          make small mistakes in the code, and count how many the tests notice
   chaos [--seeds N] [--from SEED]        give Kubernetes random work and faults, and check that it recovers
   storm --seeds N [--from SEED]          cause random faults in etcd, and check the answers that its clients get";

@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use crate::args::Args;
 use crate::postbuild::{read, write};
 use crate::site::{self, Build};
-use crate::{setup, sh};
+use crate::{output, setup, sh};
 
 /// The files in the package besides the site, by their paths in the project.
 const SOURCES: [(&str, &str); 7] = [
@@ -28,8 +28,10 @@ pub fn main(words: Vec<String>) -> Result<(), String> {
     args.finish()?;
     if dev { setup::for_build() } else { setup::for_release() }?;
     let folder = out.join("kubarium");
-    Build { out: folder.join("site"), base: site::ANYWHERE.to_string(), dev }.run()?;
-    let file = pack(&folder, &out)?;
+    let file = output::replace(&folder, || {
+        Build { out: folder.join("site"), base: site::ANYWHERE.to_string(), dev }.run()?;
+        pack(&folder, &out)
+    })?;
     println!("{} is ready: `npm install {0}`, then `npx kubarium`", file.display());
     Ok(())
 }

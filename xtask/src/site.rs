@@ -3,7 +3,7 @@
 
 use std::path::{Path, PathBuf};
 
-use crate::{modules, page, postbuild, sh, worker};
+use crate::{modules, output, package, page, postbuild, sh, worker};
 
 /// The name of the site's own wasm module and its files. The names of its parts begin with it.
 pub const MODULE: &str = "kubarium-site";
@@ -13,7 +13,7 @@ pub const ANYWHERE: &str = "./";
 
 /// The options of a build.
 pub struct Build {
-    /// The output folder. Its previous content is replaced.
+    /// The output folder. An earlier build in it is replaced, and anything else is refused.
     pub out: PathBuf,
     /// The path of the site, which begins and ends with a slash, or [`ANYWHERE`].
     pub base: String,
@@ -37,24 +37,22 @@ impl Build {
 
     pub fn run(&self) -> Result<(), String> {
         let Build { out, base, dev } = self;
+        output::check(out)?;
+
         // The longest step comes first: until it has succeeded, the folder of the last build is unchanged.
         let modules = modules::build(*dev)?;
-        empty(out)?;
-        page::lay_out(out, base)?;
-        for folder in modules {
-            for file in files(&folder)? {
-                let from = folder.join(&file);
-                std::fs::copy(&from, out.join(&file)).map_err(|error| format!("{}: {error}", from.display()))?;
+        output::replace(out, || {
+            page::lay_out(out, base)?;
+            for folder in modules {
+                for file in files(&folder)? {
+                    let from = folder.join(&file);
+                    std::fs::copy(&from, out.join(&file)).map_err(|error| format!("{}: {error}", from.display()))?;
+                }
             }
-        }
-        postbuild::finish(out, base, *dev)
+            postbuild::finish(out, base, *dev)?;
+            ["LICENSE", "NOTICE"].iter().try_for_each(|name| package::copy(&sh::root().join(name), &out.join(name)))
+        })
     }
-}
-
-/// Creates the folder, or removes its content.
-fn empty(folder: &Path) -> Result<(), String> {
-    let done = if folder.exists() { std::fs::remove_dir_all(folder) } else { Ok(()) };
-    done.and_then(|()| std::fs::create_dir_all(folder)).map_err(|error| format!("{}: {error}", folder.display()))
 }
 
 /// The folder that the tests and `dist` use.

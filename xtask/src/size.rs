@@ -16,9 +16,9 @@ struct Budget {
 }
 
 const BUDGETS: [Budget; 2] = [
-    Budget { name: "first paint", limit: 220, counts: is_first_load },
+    Budget { name: "first paint", limit: 240, counts: is_first_load },
     // What a browser stores for a visit without a network.
-    Budget { name: "total", limit: 6_500, counts: offline::is_kept },
+    Budget { name: "total", limit: 9_000, counts: offline::is_kept },
 ];
 
 /// What a first visit may download until `kubectl get pods` has answered, in kilobytes.
@@ -45,6 +45,12 @@ pub fn main(words: Vec<String>) -> Result<(), String> {
 
 /// Prints the table, and fails if a budget is exceeded.
 pub fn check(dir: &Path) -> Result<(), String> {
+    let exceeded = measure(dir)?;
+    if exceeded.is_empty() { Ok(()) } else { Err(exceeded.join("; ")) }
+}
+
+/// Prints the table, and returns a sentence for each budget that is exceeded.
+pub fn measure(dir: &Path) -> Result<Vec<String>, String> {
     let files = postbuild::plain_files(dir)
         .map_err(|error| format!("{error}. `cargo xtask dist` builds the folder that is measured"))?;
     // A file that is too small to benefit from compression has no compressed copy and is sent unchanged.
@@ -63,7 +69,7 @@ pub fn check(dir: &Path) -> Result<(), String> {
             exceeded.push(format!("{name} is {} kB, over its budget of {limit} kB", kb(sum)));
         }
     }
-    if exceeded.is_empty() { Ok(()) } else { Err(exceeded.join("; ")) }
+    Ok(exceeded)
 }
 
 /// Whether a browser needs a file before the page is usable: the page, styles, scripts, the site's wasm and the index

@@ -15,5 +15,8 @@ pub fn main(words: Vec<String>) -> Result<(), String> {
     let out = told("TRUNK_STAGING_DIR").ok_or("`trunk serve` calls this command, and says where the site goes")?;
     let dev = told("TRUNK_PROFILE").is_none_or(|profile| profile != "release");
     if dev { setup::for_build() } else { setup::for_release() }?;
+
+    // Trunk has made this folder for the hook, and has put its own version of the page there.
+    std::fs::remove_dir_all(&out).map_err(|error| format!("{out}: {error}"))?;
     Build { out: PathBuf::from(out), base: Build::base(told("TRUNK_PUBLIC_URL"))?, dev }.run()
 }

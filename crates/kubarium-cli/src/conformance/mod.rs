@@ -65,6 +65,19 @@ pub fn command(words: &[String]) -> Result<(), String> {
     Ok(())
 }
 
+/// Fails if the answers to these cases would replace anything but earlier answers, such as the cases themselves.
+fn refuse_foreign_files(out: &Path, cases: &[std::path::PathBuf]) -> io::Result<()> {
+    type Fields = std::collections::BTreeMap<String, serde::de::IgnoredAny>;
+
+    for file in cases.iter().filter_map(|case| Some(out.join(case.file_name()?))).filter(|file| file.exists()) {
+        let fields = serde_json::from_slice::<Fields>(&fs::read(&file)?);
+        if !fields.is_ok_and(|fields| fields.keys().eq(["name", "steps"])) {
+            return Err(io::Error::other(format!("--answers would replace {}; name a new folder", file.display())));
+        }
+    }
+    Ok(())
+}
+
 /// Replays every case of a folder, in order of their names; writes the simulation's answers to `answers`, if given,
 /// with one file per case.
 ///
@@ -73,6 +86,7 @@ pub fn command(words: &[String]) -> Result<(), String> {
 pub fn run(folder: &Path, answers: Option<&Path>) -> io::Result<Report> {
     let paths = case_files(folder)?;
     if let Some(out) = answers {
+        refuse_foreign_files(out, &paths)?;
         fs::create_dir_all(out)?;
     }
     if paths.first().is_some_and(|path| is_of_kubectl(path)) {
