@@ -19,9 +19,12 @@ pub struct Term {
     pub name: String,
     /// One sentence of plain text.
     pub sentence: String,
+    /// Other names, which only the search uses.
+    #[serde(skip)]
+    pub synonyms: Vec<String>,
 }
 
-/// Parses `term: One sentence.` lines; empty lines and lines that begin with `#` are ignored.
+/// Parses `term | synonym: One sentence.` lines; empty lines and lines that begin with `#` are ignored.
 ///
 /// # Errors
 /// The first invalid line, duplicate term, or sentence without a full stop.
@@ -36,12 +39,18 @@ pub fn parse_glossary(text: &str) -> Result<Glossary, ParseError> {
         let Some((name, sentence)) = line.split_once(": ") else {
             return Err(ParseError::new(no, format!("expected `term: One sentence.`, found `{line}`")));
         };
-        let (name, sentence) = (name.trim(), sentence.trim());
+        let mut names = name.split(" | ").map(str::trim);
+        let name = names.next().unwrap_or(name);
+        let sentence = sentence.trim();
         if !sentence.ends_with('.') {
             return Err(ParseError::new(no, format!("the sentence about `{name}` must end with a full stop")));
         }
         let id = crate::slugify(name);
-        let term = Term { name: name.to_string(), sentence: sentence.to_string() };
+        let term = Term {
+            name: name.to_string(),
+            sentence: sentence.to_string(),
+            synonyms: names.map(str::to_owned).collect(),
+        };
         if id.is_empty() || terms.insert(id, term).is_some() {
             return Err(ParseError::new(no, format!("the term `{name}` is empty or there twice")));
         }

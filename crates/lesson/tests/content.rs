@@ -207,6 +207,12 @@ fn search_finds_the_page_a_learner_means() {
         ("no endpoints", "notes/service-does-not-answer labs/service notes/endpoints-controllers"),
         ("webhook", "notes/api-server-does-not-answer notes/custom-resources"),
         ("upgrade", "notes/upgrading-a-cluster"),
+        ("architecture diagram", "cluster"),
+        ("hard way", "docs/from-scratch"),
+        ("teach", "docs/manual"),
+        ("What is a pod?", "notes/pods"),
+        ("How can I go back to the previous version of my Deployment?", "notes/deployments"),
+        ("Error: etcdserver: mvcc: database space exceeded", "notes/etcd-maintenance"),
     ] {
         let hits = library.find(query, 12);
         let found: Vec<&str> = hits.iter().filter_map(|hit| hit.passage.page.as_deref()).take(3).collect();

@@ -1,20 +1,25 @@
 //! Finds the pages that match a query, best first, each with a sentence that shows the match.
 
-use super::words::{also, is_slip, spelled, stem, words};
+use std::ops::Range;
+
+use super::query::{Term, Vocabulary, WordId};
+use super::rank::{Collection, Fields};
+use super::words::{is_stop_word, keywords, spelled};
 use super::{Passage, read};
 
-/// The most words of a query that count.
-const WORDS_MAX: usize = 8;
 /// The most characters of a sentence that are shown.
 const SENTENCE_MAX: usize = 180;
-/// The score of a word in a title, a heading and the text, and the most occurrences that count there.
-const WORTH: [(u32, u32); 3] = [(12, 2), (6, 2), (1, 6)];
+/// A question or a pasted message asks for an explanation, so for a sentence, the score of a note counts this many times.
+const NOTE_BOOST: f32 = 1.5;
 
 /// All passages, prepared for search.
 pub struct Library {
-    passages: Vec<(Passage, [Vec<u32>; 3])>,
-    /// All known words, sorted; the passages refer to them by index.
-    known: Vec<String>,
+    passages: Vec<(Passage, Fields<Vec<WordId>>)>,
+    /// The passages of each page.
+    pages: Vec<Range<usize>>,
+    vocabulary: Vocabulary,
+    passage_collection: Collection,
+    page_collection: Collection,
 }
 
 /// A page, or a term of the glossary.
@@ -26,128 +31,82 @@ pub struct Hit {
     pub sentence: Vec<(String, bool)>,
 }
 
-/// A word of the query, with its possible meanings.
-struct Meant {
-    /// The indexes of the known words that it can mean.
-    places: Vec<u32>,
-    /// The word itself, whose matches count twice as much.
-    own: Option<u32>,
-    /// The score of a match: a word on fewer pages counts more.
-    weight: u32,
-}
-
-impl Meant {
-    fn found(&self, field: &[u32]) -> u32 {
-        let worth = |place: &u32| match self.places.binary_search(place) {
-            Ok(_) if self.own == Some(*place) => 2,
-            Ok(_) => 1,
-            Err(_) => 0,
-        };
-        field.iter().map(worth).sum()
-    }
-}
-
 impl Library {
     /// Parses the output of [`super::write`].
     pub fn read(text: &str) -> Library {
         let passages = read(text);
         let split = |passage: &Passage| {
-            [&passage.title, &passage.heading, &passage.text].map(|field| words(field).collect::<Vec<String>>())
+            [&passage.title, &passage.heading, &passage.text].map(|field| keywords(field).collect::<Vec<String>>())
         };
-        let fields: Vec<[Vec<String>; 3]> = passages.iter().map(split).collect();
-        let mut known: Vec<String> = fields.iter().flatten().flatten().cloned().collect();
-        known.sort_unstable();
-        known.dedup();
-        let place = |word: &String| known.binary_search(word).unwrap_or_default() as u32;
-        let fields: Vec<_> =
-            fields.iter().map(|f| f.each_ref().map(|field| field.iter().map(place).collect())).collect();
-        Library { passages: passages.into_iter().zip(fields).collect(), known }
+        let stems: Vec<Fields<Vec<String>>> = passages.iter().map(split).collect();
+
+        let glossary = passages.iter().filter(|passage| passage.page.is_none());
+        let synonyms = glossary.map(|term| term.synonyms.iter().chain([&term.title]).cloned().collect()).collect();
+        let vocabulary = Vocabulary::new(stems.iter().flatten().flatten().cloned().collect(), synonyms);
+
+        let mut pages: Vec<Range<usize>> = Vec::new();
+        for page in passages.chunk_by(|one, next| one.page == next.page && one.title == next.title) {
+            let start = pages.last().map_or(0, |last| last.end);
+            pages.push(start..start + page.len());
+        }
+
+        let lengths: Vec<_> = stems.iter().map(|fields| fields.each_ref().map(|field| field.len() as f32)).collect();
+        let ids = |field: Vec<String>| field.iter().filter_map(|stem| vocabulary.id(stem)).collect();
+        Library {
+            passages: passages.into_iter().zip(stems.into_iter().map(|fields| fields.map(ids))).collect(),
+            passage_collection: Collection::new(&lengths),
+            page_collection: Collection::new(&sum_by_page(&pages, &lengths)),
+            pages,
+            vocabulary,
+        }
     }
 
     /// Returns the best pages and terms, at most `limit`, each once with its best passage. Without a search word, these
     /// are the first pages in reading order.
     pub fn find(&self, query: &str, limit: usize) -> Vec<Hit> {
-        let typed: Vec<String> = spelled(query).take(WORDS_MAX).collect();
-        // Matches `config map` with ConfigMap.
-        let joined = |at: usize| stem([typed.get(at).map_or("", |w| w), typed.get(at + 1).map_or("", |w| w)].concat());
-        let meant: Vec<Meant> = typed
-            .iter()
-            .enumerate()
-            .map(|(at, word)| {
-                let joined = [at.checked_sub(1), Some(at)].into_iter().flatten().map(joined);
-                self.meant(word, joined.filter(|joined| self.known.binary_search(joined).is_ok()))
-            })
-            .collect();
-        // For each page: the number of matching words, the total score, and the best passage.
-        let mut pages: Vec<(u32, u32, usize)> = Vec::new();
-        let mut at = 0;
-        while at < self.passages.len() {
-            let own = |other: usize| {
-                let (one, other) = (&self.passages[at].0, &self.passages[other].0);
-                one.page == other.page && one.title == other.title
-            };
-            let end = (at + 1..self.passages.len()).find(|next| !own(*next)).unwrap_or(self.passages.len());
-            pages.push(self.judge(at, end, &meant));
-            at = end;
-        }
-        if typed.is_empty() {
-            pages.retain(|page| self.passages[page.2].0.page.is_some());
+        let terms = self.vocabulary.terms(query);
+
+        let best_passages = if terms.is_empty() {
+            self.pages.iter().map(|page| page.start).filter(|first| self.passages[*first].0.page.is_some()).collect()
         } else {
-            let most = pages.iter().map(|page| page.0).max().unwrap_or(0);
-            pages.retain(|page| page.0 == most && most > 0);
-            // The sort is stable: pages with the same score keep their reading order.
-            pages.sort_by_key(|page| std::cmp::Reverse(page.1));
-        }
-        pages.truncate(limit);
-        pages.into_iter().map(|(_, _, best)| self.hit(best, &meant)).collect()
-    }
-
-    fn judge(&self, from: usize, to: usize, meant: &[Meant]) -> (u32, u32, usize) {
-        let mut best = (0, from);
-        let mut by_word = vec![0; meant.len()];
-        for (at, (_, fields)) in self.passages.iter().enumerate().take(to).skip(from) {
-            let mut sum = 0;
-            for (word, most) in meant.iter().zip(&mut by_word) {
-                let worth: u32 =
-                    fields.iter().zip(WORTH).map(|(field, (worth, most))| word.found(field).min(most) * worth).sum();
-                sum += worth * word.weight;
-                *most = worth.max(*most);
-            }
-            if sum > best.0 {
-                best = (sum, at);
-            }
-        }
-        let has = by_word.iter().filter(|worth| **worth > 0).count() as u32;
-        let all = by_word.iter().zip(meant).map(|(worth, word)| worth * word.weight).sum::<u32>();
-        (has, all + best.0, best.1)
-    }
-
-    /// The known words that a typed word can mean: the word itself, words that begin with it, and synonyms; otherwise,
-    /// words of which it may be a misspelling.
-    fn meant(&self, typed: &str, joined: impl Iterator<Item = String>) -> Meant {
-        let of = |test: &dyn Fn(&str) -> bool| -> Vec<u32> {
-            let fits = self.known.iter().enumerate().filter(|(_, known)| test(known));
-            fits.map(|(place, _)| place as u32).collect()
+            self.rank(&terms, spelled(query).any(|word| is_stop_word(&word)))
         };
-        let word = stem(typed.to_owned());
-        let all: Vec<String> = also(&word).chain(joined).chain([word.clone()]).collect();
-        // The word may not be typed completely yet.
-        let begins = |known: &str| typed.len() > 2 && known.starts_with(typed);
-        let mut places = of(&|known| begins(known) || all.iter().any(|one| known == one));
-        if places.is_empty() {
-            places = of(&|known| is_slip(&word, known));
-        }
-        let has = |fields: &[Vec<u32>; 3]| fields.iter().flatten().any(|place| places.binary_search(place).is_ok());
-        let count = self.passages.iter().filter(|(_, fields)| has(fields)).count().max(1);
-        let own = self.known.binary_search(&word).ok().map(|place| place as u32);
-        Meant { places, own, weight: 1 + (self.passages.len() / count).max(1).ilog2() }
+        best_passages.into_iter().take(limit).map(|best| self.hit(best, &terms)).collect()
     }
 
-    fn hit(&self, at: usize, meant: &[Meant]) -> Hit {
+    /// The best passage of each matching page. A page scores as a whole, plus what that passage scores.
+    fn rank(&self, terms: &[Term], is_sentence: bool) -> Vec<usize> {
+        let mut passage_scores = vec![0.0; self.passages.len()];
+        let mut page_scores = vec![0.0; self.pages.len()];
+        for term in terms {
+            let count = |fields: &Fields<Vec<WordId>>| fields.each_ref().map(|field| term.frequency(field));
+            let frequencies: Vec<_> = self.passages.iter().map(|(_, fields)| count(fields)).collect();
+
+            self.passage_collection.add_scores(&frequencies, term.weight, &mut passage_scores);
+            self.page_collection.add_scores(&sum_by_page(&self.pages, &frequencies), term.weight, &mut page_scores);
+        }
+
+        let mut ranked = Vec::new();
+        for (page, page_score) in self.pages.iter().zip(page_scores).filter(|(_, score)| *score > 0.0) {
+            let better =
+                |best: usize, next: usize| if passage_scores[next] > passage_scores[best] { next } else { best };
+            let best = page.clone().fold(page.start, better);
+
+            let is_note = self.passages[best].0.page.as_ref().is_some_and(|path| path.starts_with("notes/"));
+            let boost = if is_sentence && is_note { NOTE_BOOST } else { 1.0 };
+            ranked.push((boost * (page_score + passage_scores[best]), best));
+        }
+
+        // The sort is stable: pages with the same score keep their reading order.
+        ranked.sort_by(|one, other| other.0.total_cmp(&one.0));
+        ranked.into_iter().map(|(_, best)| best).collect()
+    }
+
+    fn hit(&self, at: usize, terms: &[Term]) -> Hit {
         let passage = &self.passages[at].0;
         let is_meant = |word: &str| {
-            let found = words(word).next().and_then(|word| self.known.binary_search(&word).ok());
-            found.is_some_and(|place| meant.iter().any(|word| word.places.binary_search(&(place as u32)).is_ok()))
+            let found = keywords(word).next().and_then(|word| self.vocabulary.id(&word));
+            found.is_some_and(|id| terms.iter().any(|term| term.contains(id)))
         };
         let sentences = passage.text.lines().flat_map(|line| line.split_inclusive(". ")).map(str::trim);
         let worth = |sentence: &str| parts(sentence).filter(|part| is_meant(part)).count();
@@ -174,6 +133,12 @@ impl Library {
     }
 }
 
+/// Adds up the counts of each page's passages. All of them repeat the title, which counts once.
+fn sum_by_page(pages: &[Range<usize>], counts: &[Fields<f32>]) -> Vec<Fields<f32>> {
+    let add = |sum: Fields<f32>, [title, heading, text]: &Fields<f32>| [*title, sum[1] + heading, sum[2] + text];
+    pages.iter().map(|page| counts[page.clone()].iter().fold([0.0; 3], add)).collect()
+}
+
 /// Splits a text into words and the separators between them.
 fn parts(text: &str) -> impl Iterator<Item = &str> {
     let mut left = text;
@@ -198,13 +163,14 @@ mod tests {
             anchor: heading.to_lowercase(),
             heading: heading.into(),
             text: text.into(),
+            synonyms: Vec::new(),
         };
         Library::read(&write(&[
             passage(Some("notes/raft"), "Quorum and Raft", "", "How members agree."),
             passage(Some("notes/raft"), "Quorum and Raft", "Elections", "A follower waits. Then it asks for votes."),
             passage(Some("notes/backup"), "Backup and restore", "", "A snapshot helps when a quorum is lost."),
             passage(Some("notes/settings"), "Settings", "", "A ConfigMap holds settings."),
-            passage(None, "quorum", "", "More than half."),
+            Passage { synonyms: vec!["majority".into()], ..passage(None, "quorum", "", "More than half.") },
         ]))
     }
 
@@ -215,9 +181,10 @@ mod tests {
     }
 
     #[test]
-    fn the_best_page_comes_first_and_pages_with_fewer_words_not_at_all() {
-        check("quorum", &["notes/raft", "quorum", "notes/backup"]);
-        check("Quorum LOST", &["notes/backup"]);
+    fn the_best_page_comes_first() {
+        check("quorum", &["quorum", "notes/raft", "notes/backup"]);
+        check("Quorum LOST", &["notes/backup", "quorum", "notes/raft"]);
+        check("How do I take a snapshot?", &["notes/backup"]);
         check("vote", &["notes/raft"]);
         check("scheduler", &[]);
         check("?!", &["notes/raft", "notes/backup", "notes/settings"]);
@@ -225,7 +192,7 @@ mod tests {
 
     #[test]
     fn other_names_and_slips_find_the_same() {
-        check("cm", &["notes/settings"]);
+        check("majority", &["quorum", "notes/raft", "notes/backup"]);
         check("config map", &["notes/settings"]);
         check("snapshto", &["notes/backup"]);
     }

@@ -6,6 +6,8 @@
 mod find;
 #[cfg(not(target_family = "wasm"))]
 mod passages;
+mod query;
+mod rank;
 mod words;
 
 pub use find::{Hit, Library};
@@ -25,6 +27,8 @@ pub struct Passage {
     pub heading: String,
     /// Prose and code, one block per line.
     pub text: String,
+    /// The other names of a glossary term.
+    pub synonyms: Vec<String>,
 }
 
 /// The separator between the fields in a passage's first line.
@@ -38,6 +42,10 @@ pub fn write(passages: &[Passage]) -> String {
         out.push_str(
             &[&page, &passage.title, &passage.anchor, &passage.heading].map(|f| f.replace(TAB, " ")).join("\t"),
         );
+        for synonym in &passage.synonyms {
+            out.push(TAB);
+            out.push_str(synonym);
+        }
         out.push('\n');
         for line in passage.text.lines().map(str::trim).filter(|line| !line.is_empty()) {
             out.push(' ');
@@ -62,7 +70,14 @@ fn read(text: &str) -> Vec<Passage> {
         let mut fields = line.split(TAB).map(str::to_owned);
         let mut next = || fields.next().unwrap_or_default();
         let page = next().strip_prefix('/').map(str::to_owned);
-        out.push(Passage { page, title: next(), anchor: next(), heading: next(), text: String::new() });
+        out.push(Passage {
+            page,
+            title: next(),
+            anchor: next(),
+            heading: next(),
+            text: String::new(),
+            synonyms: fields.collect(),
+        });
     }
     out
 }
@@ -79,6 +94,7 @@ mod tests {
             anchor: "a".into(),
             heading: "A heading".into(),
             text: text.into(),
+            synonyms: vec!["one name".into(), "another".into()],
         };
         let all = [
             passage(Some(""), "The tour", "One.\nTwo.\n"),

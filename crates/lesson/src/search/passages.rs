@@ -2,7 +2,7 @@
 //! them out themselves.
 
 use super::Passage;
-use crate::block::Block;
+use crate::block::{Block, Run};
 use crate::glossary::Glossary;
 use crate::lab::Lab;
 use crate::note::Note;
@@ -11,7 +11,7 @@ use crate::tour::Tour;
 
 fn passage(page: &str, title: &str, anchor: &str, heading: &str, text: String) -> Passage {
     let [title, anchor, heading] = [title, anchor, heading].map(str::to_owned);
-    Passage { page: Some(page.to_owned()), title, anchor, heading, text }
+    Passage { page: Some(page.to_owned()), title, anchor, heading, text, synonyms: Vec::new() }
 }
 
 pub(crate) fn of_note(note: &Note) -> Vec<Passage> {
@@ -23,6 +23,12 @@ pub(crate) fn of_note(note: &Note) -> Vec<Passage> {
         } else if let Some(last) = out.last_mut() {
             last.text.push_str(&block_text(block));
             last.text.push('\n');
+
+            // People paste the messages that they get. The output of a prediction is its answer.
+            if let Block::Run(Run { expect: Some(output), prediction: None, .. }) = block {
+                last.text.push_str(output);
+                last.text.push('\n');
+            }
         }
     }
     out
@@ -57,7 +63,11 @@ pub(crate) fn of_deck(deck: &crate::drill::Deck) -> Passage {
 }
 
 pub(crate) fn of_terms(glossary: &Glossary) -> Vec<Passage> {
-    let term =
-        |term: &crate::Term| Passage { title: term.name.clone(), text: term.sentence.clone(), ..Passage::default() };
+    let term = |term: &crate::Term| Passage {
+        title: term.name.clone(),
+        text: term.sentence.clone(),
+        synonyms: term.synonyms.clone(),
+        ..Passage::default()
+    };
     glossary.terms.values().map(term).collect()
 }

@@ -1,45 +1,23 @@
 //! Normalizes words for search: lower case without endings, with synonyms and typing errors.
 
-/// Common search words with the terms used on the pages. Both sides are normalized like any text.
-const ALSO: [(&str, &str); 39] = [
+/// Common search words with the related words of the pages. The synonyms of a term are in the glossary.
+const ALSO: &[(&str, &str)] = &[
     ("apiserver", "kube-apiserver"),
-    ("autoscaling", "autoscaler"),
-    ("cert", "certificate"),
-    ("cm", "configmap"),
-    ("cr", "custom resource"),
     ("crashing", "crashloopbackoff"),
-    ("crd", "customresourcedefinition"),
     ("cri", "container runtime"),
     ("cronjob", "schedule"),
     ("decommission", "drain"),
-    ("deploy", "deployment"),
-    ("ds", "daemonset"),
     ("ep", "endpoints"),
     ("failover", "high availability"),
-    ("healthcheck", "probe"),
-    ("hpa", "horizontalpodautoscaler"),
-    ("ing", "ingress"),
     ("k8s", "kubernetes"),
     ("livenessprobe", "liveness"),
-    ("netpol", "networkpolicy"),
-    ("ns", "namespace"),
     ("oom", "oomkilled"),
-    ("pdb", "poddisruptionbudget"),
     ("permission", "role"),
-    ("po", "pod"),
     ("privilege", "role"),
-    ("pv", "persistentvolume"),
-    ("pvc", "persistentvolumeclaim"),
     ("rbac", "role"),
     ("readinessprobe", "readiness"),
     ("revert", "undo"),
     ("rollback", "undo"),
-    ("rs", "replicaset"),
-    ("sa", "serviceaccount"),
-    ("sc", "storageclass"),
-    ("ssl", "tls"),
-    ("sts", "statefulset"),
-    ("svc", "service"),
     ("upgrade", "update"),
 ];
 
@@ -51,6 +29,27 @@ pub fn words(text: &str) -> impl Iterator<Item = String> {
     spelled(text).map(stem)
 }
 
+/// Like [`words`], without stop words.
+pub fn keywords(text: &str) -> impl Iterator<Item = String> {
+    spelled(text).filter(|word| !is_stop_word(word)).map(stem)
+}
+
+/// Whether a word in lower case says nothing about the subject: a function word, or one that only frames a question.
+/// `no` and `not` count, because they are part of many symptoms.
+pub fn is_stop_word(word: &str) -> bool {
+    #[rustfmt::skip]
+    const SORTED: &[&str] = &[
+        "a", "about", "actually", "am", "an", "and", "any", "are", "as", "at", "be", "because", "been", "being",
+        "between", "but", "by", "can", "could", "did", "differ", "difference", "differences", "do", "does", "doesn",
+        "don", "exactly", "for", "from", "had", "happen", "happens", "has", "have", "how", "i", "if", "in", "instead",
+        "into", "is", "isn", "it", "its", "just", "me", "mean", "means", "my", "of", "on", "or", "our", "s", "should",
+        "so", "some", "t", "than", "that", "the", "their", "them", "then", "there", "these", "they", "this", "those",
+        "to", "us", "versus", "vs", "was", "we", "were", "what", "when", "where", "whether", "which", "who", "why",
+        "will", "with", "would", "you", "your",
+    ];
+    SORTED.binary_search(&word).is_ok()
+}
+
 /// The words of a text in lower case.
 pub fn spelled(text: &str) -> impl Iterator<Item = String> {
     let parts = text.split(|letter: char| !letter.is_alphanumeric()).filter(|part| !part.is_empty());
@@ -58,9 +57,9 @@ pub fn spelled(text: &str) -> impl Iterator<Item = String> {
 }
 
 /// The synonyms of a search word.
-pub fn also(word: &str) -> impl Iterator<Item = String> {
+pub fn also(word: &str) -> impl Iterator<Item = &'static str> {
     let known = ALSO.iter().filter(move |(typed, _)| words(typed).eq([word.to_owned()]));
-    known.flat_map(|(_, called)| words(called))
+    known.map(|(_, called)| *called)
 }
 
 /// Removes the endings for plurals and tenses: `scaling`, `scaled` and `scales` all become `scal`.
