@@ -13,28 +13,39 @@ const link = (code) => {
   isHere = true;
 };
 
-const background = new AbortController();
-
 // Not every browser passes a synchronous request to the service worker, so its copy for offline use is read in advance.
 let storedRest;
-globalThis.caches?.match(place.href, { ignoreVary: true }).then(async (found) => (storedRest = await found?.arrayBuffer())).catch(() => {});
+const lookedUp = globalThis.caches?.match(place.href, { ignoreVary: true }).then(async (found) => (storedRest = await found?.arrayBuffer())).catch(() => {});
 
 // The module calls this when it needs the code before it has been fetched. The call returns when the code is there, so
 // no time passes in the world.
 const fetchNow = () => {
-  // Two downloads of the file would share the line.
-  background.abort();
   if (storedRest) return link(new WebAssembly.Module(storedRest));
   const request = new XMLHttpRequest();
-  // Browsers delay a request for an address until earlier ones have ended, which they cannot while this script waits.
-  request.open('GET', `${place}?now`, false);
+  request.open('GET', place, false);
   request.responseType = 'arraybuffer';
   request.send();
   if (request.status !== 200) throw new Error(`${place} could not be fetched (${request.status})`);
   link(new WebAssembly.Module(request.response));
 };
 
+// Browsers delay a request until an earlier one for the same address has ended, and then answer it from their cache. A
+// download of this worker could not end while `fetchNow` waits, so another worker does it.
+const download = () => new Promise((resolve, reject) => {
+  const downloader = new Worker(new URL('download.js', import.meta.url));
+  downloader.addEventListener('message', ({ data }) => (data ? resolve(data) : reject(new Error(`${place} could not be fetched`))));
+  downloader.addEventListener('error', (event) => {
+    event.preventDefault();
+    reject(new Error(event.message));
+  });
+  downloader.postMessage(place.href);
+});
+
 // Fetches the code without blocking, unless `fetchNow` already has.
 export const fetchRest = async () => {
-  if (!isHere) link(await WebAssembly.compileStreaming(fetch(place, { signal: background.signal })));
+  await lookedUp;
+  if (isHere) return;
+
+  const bytes = storedRest ?? (await download());
+  if (!isHere) link(await WebAssembly.compile(bytes));
 };

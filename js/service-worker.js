@@ -7,9 +7,32 @@ const scope = new URL('./', self.location).href;
 const ours = `kubarium ${scope} `;
 const name = ours + build;
 
-self.addEventListener('install', (event) => {
-  event.waitUntil(caches.open(name).then((cache) => cache.addAll(files.map((file) => new URL(file, scope).href))));
-});
+/** @param {string} path From the root of the site. */
+const isHashed = (path) => /^(site|style|start|worker)-/.test(path);
+
+/** The number of files that are fetched together. Modules are large, and come one at a time. */
+const BATCH = 12;
+
+/** Waits until no cluster's worker is downloading, because a visitor may be waiting for that (start-worker.js). */
+const idleLine = () => navigator.locks?.request('kubarium line', () => {}).catch(() => {});
+
+const fillCache = async () => {
+  const cache = await caches.open(name);
+  let batch = [];
+
+  for (const file of files) {
+    // The browser's own cache may hold the page of an earlier build, whose code this build deletes.
+    batch.push(new Request(new URL(file, scope), { cache: isHashed(file) ? 'default' : 'no-cache' }));
+    const isLarge = file.startsWith('worker-') && file.endsWith('.wasm');
+    if (batch.length < BATCH && !isLarge && file !== files.at(-1)) continue;
+
+    await idleLine();
+    await cache.addAll(batch);
+    batch = [];
+  }
+};
+
+self.addEventListener('install', (event) => event.waitUntil(fillCache()));
 
 // When this version takes over, no tab of an earlier build is open any more.
 self.addEventListener('activate', (event) => {
@@ -33,7 +56,7 @@ const answer = async (request) => {
   const cache = await caches.open(name);
   const loosely = { ignoreSearch: true, ignoreVary: true };
   // After an update, the new page runs under this worker, and its files are in the cache of the next one.
-  if (/^(site|style|start|worker)-/.test(request.url.slice(scope.length))) return (await caches.match(request, loosely)) ?? fetched(cache, request);
+  if (isHashed(request.url.slice(scope.length))) return (await caches.match(request, loosely)) ?? fetched(cache, request);
   const fresh = fetched(cache, request);
   const late = new Promise((resolve) => setTimeout(resolve, PATIENCE));
   const response = await Promise.race([fresh.catch(() => undefined), late]);

@@ -49,7 +49,23 @@ const fetchOrCached = (address, options) =>
     if (!cached) throw error;
     return cached;
   });
-Object.assign(globalThis, { fetch: fetchOrCached });
+
+/**
+ * Keeps the copy for offline use off the line until a download has ended (service-worker.js).
+ * @param {Promise<unknown>} download
+ */
+const claimLine = (download) => {
+  const ended = download.catch(() => {});
+  navigator.locks?.request('kubarium line', { mode: 'shared' }, () => ended).catch(() => {});
+};
+
+/** @type {typeof fetch} */
+const fetchFirst = (address, options) => {
+  const answered = fetchOrCached(address, options);
+  claimLine(answered.then((response) => response.clone().arrayBuffer()));
+  return answered;
+};
+Object.assign(globalThis, { fetch: fetchFirst });
 
 /** @param {string} name A script that the build writes. */
 const script = (name) => import(`./${name}.js`);
@@ -90,6 +106,7 @@ let comingRest;
 const restLoaded = mayPrefetch.then(() => {
   comingRest = clusterLoaded.then(({ fetchRest }) => fetchRest?.()).catch(() => {});
   Object.assign(globalThis, { comingRest });
+  claimLine(comingRest);
   return comingRest;
 });
 const machineLoaded = clusterLoaded.then(async () => {

@@ -14,8 +14,8 @@ const START: &str = "start.js";
 const ORIGIN: &str = "KUBARIUM_ORIGIN";
 
 /// Files that keep their names, by their paths in the project.
-const COPIED: [&str; 4] =
-    ["style/favicon.svg", "style/manifest.webmanifest", "js/start-worker.js", "js/checkpoints.js"];
+const COPIED: [&str; 5] =
+    ["style/favicon.svg", "style/manifest.webmanifest", "js/start-worker.js", "js/checkpoints.js", "js/download.js"];
 
 /// Writes the page for a site under the path `base` to `out`.
 pub fn lay_out(out: &Path, base: &str) -> Result<(), String> {

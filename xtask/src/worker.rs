@@ -6,6 +6,8 @@ use std::path::Path;
 pub const START: &str = "start-worker.js";
 /// The script that it loads for a long session.
 pub const CHECKPOINTS: &str = "checkpoints.js";
+/// The worker that it starts to download the rest of a cluster.
+const DOWNLOAD: &str = "download.js";
 
 /// The module with the world, for worlds of etcd alone.
 pub const ETCD: &str = "kubarium-cluster-etcd";
@@ -27,7 +29,10 @@ pub fn rest(module: &str) -> String {
 /// Whether a file in the build output belongs to the worker.
 pub fn is_built(file: &Path) -> bool {
     let name = file.file_name().map(|name| name.to_string_lossy()).unwrap_or_default();
-    name == START || name == CHECKPOINTS || [ETCD, KUBERNETES, MACHINE].iter().any(|module| name.starts_with(module))
+    name == START
+        || name == CHECKPOINTS
+        || name == DOWNLOAD
+        || [ETCD, KUBERNETES, MACHINE].iter().any(|module| name.starts_with(module))
 }
 
 /// Whether a file in the finished folder belongs to the worker.

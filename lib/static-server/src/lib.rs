@@ -192,8 +192,7 @@ impl Files {
             ("X-Content-Type-Options", "nosniff".to_string()),
             ("Referrer-Policy", "no-referrer".to_string()),
             ("Cross-Origin-Opener-Policy", "same-origin".to_string()),
-            // Each build may differ, and the server is local: browsers should revalidate every time.
-            ("Cache-Control", "no-cache".to_string()),
+            ("Cache-Control", cache_control(path).to_string()),
             ("Vary", "Accept-Encoding".to_string()),
         ];
         if path == ELEMENTS {
@@ -266,6 +265,15 @@ impl Request {
                 && weight.trim().strip_prefix("q=").and_then(|weight| weight.parse().ok()) != Some(0.0)
         })
     }
+}
+
+/// Files in a folder that is named after a hash of its content never change. All others may differ in the next build.
+fn cache_control(path: &str) -> &'static str {
+    let suffix = path.split_once('/').and_then(|(folder, _)| folder.rsplit_once('-'));
+    let is_hashed =
+        suffix.is_some_and(|(_, hash)| hash.len() == 16 && hash.bytes().all(|byte| byte.is_ascii_hexdigit()));
+
+    if is_hashed { "public, max-age=31536000, immutable" } else { "no-cache" }
 }
 
 fn mime(file: &Path) -> &'static str {

@@ -1,11 +1,14 @@
 // The machine's module has several parts. A part is fetched when it is first needed, and the world waits for it.
 import { expect, hold, test } from '../support/site';
+import type { Request } from '@playwright/test';
 
 const PART = '**/kubarium-machine_utilities.wasm';
 /** The parts that the first commands need. */
 const FIRST = /kubarium-machine_(interpreter|etcd)\.wasm$/;
 /** The code of the cluster that the first commands do not need. */
 const REST = /kubarium-cluster-(etcd|kubernetes)_rest\.wasm$/;
+
+const stopsWorker = (request: Request) => request.resourceType() === 'xhr';
 
 test('a program whose part is still on its way is waited for, and so is the world', async ({ site, page }) => {
   const come = await hold(page, PART);
@@ -80,27 +83,27 @@ for (const [path, command, answer, part] of [
 test('a session that is taken up again waits for the rest of the code without stopping the worker', async ({ site, page }) => {
   await site.ready();
   await site.outputOf('etcdctl lease grant 600');
-  const asked: string[] = [];
-  page.on('request', (request) => asked.push(request.url()));
+  const asked: Request[] = [];
+  page.on('request', (request) => asked.push(request));
   const come = await hold(page, REST);
   await page.reload();
-  await expect.poll(() => asked.some((url) => REST.test(url))).toBe(true);
+  await expect.poll(() => asked.some((request) => REST.test(request.url()))).toBe(true);
   come();
   await site.answers();
   expect(await site.outputOf('etcdctl lease list | head -1')).toEqual(['found 1 leases']);
-  // A request that stops the worker has this address.
-  expect(asked.filter((url) => url.endsWith('?now'))).toEqual([]);
+  expect(asked.filter(stopsWorker)).toEqual([]);
 });
 
 test('what needs the rest of the cluster\'s code before it is here fetches it at once', async ({ site, page }) => {
-  const come = await hold(page, REST);
+  // The download in the background never ends.
+  await page.route(REST, (route) => (stopsWorker(route.request()) ? route.continue() : undefined));
+  const request = page.waitForRequest(stopsWorker);
   await site.open();
   await site.leader();
-  const request = page.waitForRequest(/kubarium-cluster-etcd_rest\.wasm\?now$/);
+
   await site.act('etcd-2', 'Kill');
   await request;
   await expect.poll(() => site.saysOf('etcd-2')).toMatch(/stopped/);
-  come();
   expect(await site.outputOf('etcdctl put one less')).toEqual(['OK']);
 });
 
