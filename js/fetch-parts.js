@@ -26,7 +26,12 @@ const loader = (part) => (callback, data) => {
   const tell = (came) => start().then((module) => shared(module).__indirect_function_table.get(callback)(data, came));
   Promise.all([globalThis.comingRest, ...parts[part].map((name) => file(name))])
     .then(() => tell(1))
-    .catch((error) => (globalThis.document ? tell(0) : setTimeout(() => { throw error; })));
+    .catch((error) => {
+      if (globalThis.document) return tell(0);
+      // No command waits for these, so the world goes on, and they are tried again.
+      if (part === 'tips' || part === 'gloss') return setTimeout(loader(part), 5_000, callback, data);
+      return setTimeout(() => { throw error; });
+    });
 };
 
 // Fetches parts before they are needed. Failures are ignored, because a part is fetched again when it is needed.

@@ -5,7 +5,7 @@
  * The exports of crates/wasm-cluster, and of fetch-rest.js, which builds for development do not have.
  * @typedef {object} Cluster
  * @property {(message: Uint8Array) => void} receive
- * @property {() => boolean} pump
+ * @property {(hasRest: boolean) => boolean} pump
  * @property {() => boolean} wants_checkpoint
  * @property {() => string} checkpoint
  * @property {(message: Uint8Array) => boolean} may_resume
@@ -117,6 +117,13 @@ const machineLoaded = clusterLoaded.then(async () => {
   return script('kubarium-machine_parts');
 });
 
+// Tips wait for the rest, because the call that needs it would block the prompt.
+let hasRest = false;
+const awaitRest = () => {
+  clusterLoaded.then(({ fetchRest }) => fetchRest?.()).then(() => (hasRest = true), () => setTimeout(awaitRest, 30_000));
+};
+restLoaded.then(awaitRest, failed);
+
 const prefetch = async () => {
   const parts = await machineLoaded;
   await parts.prefetch(FIRST);
@@ -189,7 +196,7 @@ const run = (cluster) => {
       [hasRead, unread] = [false, 1];
       postMessage('read');
     }
-    const isBusy = !restoring && withinBudget(cluster.pump);
+    const isBusy = !restoring && withinBudget(() => cluster.pump(hasRest));
     if (hasCheckpoints && !restoring) store();
     timer = setTimeout(pump, isBusy ? 0 : isResting() ? RESTING : FRAME);
   };

@@ -27,6 +27,8 @@ pub enum View {
     Files(Signal<bool>),
     /// What the console says about files that come in.
     Transfers,
+    /// Tips, and lines word by word.
+    Help,
     /// The panel of a component.
     Panel(protocol::Part),
     Trace(Waterfall),

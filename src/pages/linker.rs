@@ -71,6 +71,7 @@ fn build_view(view: View) -> Result<AnyView, SplitLoaderError> {
         View::Etcd(shown, query, only) => view! { <EtcdView shown=shown query=query only=only /> }.into_any(),
         View::Files(shown) => view! { <files::Files shown=shown /> }.into_any(),
         View::Transfers => view! { <files::Transfers /> }.into_any(),
+        View::Help => view! { <crate::views::console::Help /> }.into_any(),
         View::Panel(name) => view! { <panel::Open name=name /> }.into_any(),
         View::Trace(waterfall) => view! { <waterfall::Tree waterfall=waterfall /> }.into_any(),
         View::Drawer(is_open) => view! { <timeline::Drawer is_open /> }.into_any(),

@@ -5,6 +5,7 @@ pub mod console;
 pub mod diagram;
 pub mod etcd_view;
 pub mod files;
+pub mod help;
 pub mod new_cluster;
 pub mod objects;
 pub mod panel;

@@ -1,6 +1,6 @@
 //! `cargo xtask bench`: runs the native benchmarks. `bench etcd` compares the simulated cluster with a real one, and
 //! `bench kubernetes` measures clusters of nodes and pods, natively and in Chromium. `bench page`,
-//! `bench stutter` and `bench lighthouse` measure the built site.
+//! `bench stutter`, `bench tips` and `bench lighthouse` measure the built site.
 
 use std::path::PathBuf;
 use std::process::{Child, Command, Stdio};
@@ -18,6 +18,7 @@ pub fn main(words: Vec<String>) -> Result<(), String> {
         Some("kubernetes") => return kubernetes(words[1..].to_vec()),
         Some("page") => return sh::run(site_script("load.mjs")?.args(&words[1..])),
         Some("lighthouse") => return sh::run(site_script("lighthouse.mjs")?.arg("--performance").args(&words[1..])),
+        Some("tips") => return sh::run(&mut site_script("tip-time.mjs")?),
         Some("stutter") => return sh::run(site_script(PLAYWRIGHT)?.args(["test", "--project=bench", "--workers=1"])),
         _ => {}
     }

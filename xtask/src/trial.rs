@@ -73,6 +73,7 @@ impl Visit {
         let own = [
             ToWorld::Hidden(false),
             ToWorld::Inspect(None),
+            ToWorld::Help(protocol::objects::Packed::of(&protocol::help::Request::Tips(true))),
             ToWorld::Subscribe(Subscription::Nothing),
             ToWorld::Timeline(protocol::timeline::TimelineRequest::Watch),
             ToWorld::Input(Input::Resize { terminal, rows: 24, columns: 80 }),

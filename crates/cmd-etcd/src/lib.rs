@@ -27,10 +27,17 @@ pub use datadir::protect as protect_data;
 
 /// The tools of this crate.
 pub static TOOLS: &[Tool] = &[
-    Tool::new(&["etcd"], run_etcd).completing(|words, _| server::complete(words)).not_installed(),
-    Tool::new(&["etcdctl"], etcdctl::run).completing(etcdctl::complete).also_in_containers(),
+    Tool::new(&["etcd"], run_etcd)
+        .completing(|words, _| server::complete(words))
+        .declaring(|_, release| server::declare(release))
+        .not_installed(),
+    Tool::new(&["etcdctl"], etcdctl::run)
+        .completing(etcdctl::complete)
+        .declaring(|words, release| etcdctl::etcdctl(release).declaration(words))
+        .also_in_containers(),
     Tool::new(&["etcdutl"], run_etcdutl)
         .completing(|words, environment| flags::complete(&etcdutl::etcdutl(environment.release.clone()), words))
+        .declaring(|words, release| etcdutl::etcdutl(release.clone()).declaration(words))
         .also_in_containers(),
 ];
 

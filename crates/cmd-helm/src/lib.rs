@@ -100,7 +100,10 @@ fn run(process: Process, environment: Rc<Environment>) -> LocalBoxFuture<'static
 pub const PARTIAL: &str = "kubarium/partial";
 
 /// The tools of this crate.
-pub static TOOLS: &[Tool] = &[Tool::new(&["helm"], run).completing(|words, _| complete(words)).on_nodes()];
+pub static TOOLS: &[Tool] = &[Tool::new(&["helm"], run)
+    .completing(|words, _| complete(words))
+    .declaring(|words, _| program::Declaration::find(&ROOT, words))
+    .on_nodes()];
 
 /// Completes a command line.
 fn complete(words: &[String]) -> Vec<Candidate> {

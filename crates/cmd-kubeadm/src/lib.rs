@@ -71,7 +71,10 @@ static ROOT: Command = Command::group(
 .long(help::BANNER);
 
 /// The tools of this crate.
-pub static TOOLS: &[Tool] = &[Tool::new(&["kubeadm"], run).completing(|words, _| complete(words)).on_nodes()];
+pub static TOOLS: &[Tool] = &[Tool::new(&["kubeadm"], run)
+    .completing(|words, _| complete(words))
+    .declaring(|words, _| program::Declaration::find(&ROOT, words))
+    .on_nodes()];
 
 /// Runs kubeadm on a node.
 fn run(process: Process, found: Rc<Environment>) -> LocalBoxFuture<'static, i32> {

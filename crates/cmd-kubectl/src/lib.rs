@@ -42,6 +42,7 @@ pub const fn tools<L: Loader>() -> [Tool; 2] {
     [
         Tool::new(&["kubectl"], |process, environment| run(process, environment.transport.clone(), L::EXTRAS))
             .completing(|words, _| kube_client::complete(&ROOT, words))
+            .declaring(|words, _| program::Declaration::find(&ROOT, words))
             .on_nodes()
             .also_in_containers(),
         Tool::new(&["kubectl-convert"], |process, environment| {

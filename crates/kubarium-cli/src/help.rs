@@ -15,6 +15,7 @@ usage: kubarium [CLUSTER] [FILES] [--seed N]
 
   kubarium     opens a console with kubectl, etcdctl and a shell. Tab completes, Ctrl-C stops a program, `exit` ends
                the console and the cluster. When its input is a file or a pipe, it runs that as a script.
+               It explains mistakes with tips, unless you set KUBARIUM_TIPS=off.
   run FILE     runs a script and prints its output; `-` reads standard input. With --json it prints an object for each
                command, with cmd, stdout, stderr and code, and with tips after a mistake.
   check PAGE   runs the commands of a Markdown page, a lab in steps or a Killercoda folder, and compares their output.

@@ -72,6 +72,17 @@ fn console_prints_output_and_exits_with_the_code_of_exit() {
 }
 
 #[test]
+fn a_mistake_gets_a_tip_whose_command_tab_types() {
+    let home = Home::new("tips");
+    let mut console = home.console(&[]);
+    assert!(answer(&mut console, "etcdctl put a b --prev-vk").contains("\ntip: "));
+
+    press(&mut console, "\t");
+    console.exp_string("etcdctl put a b --prev-kv").unwrap();
+    assert_eq!(answer(&mut console, ""), "OK\n");
+}
+
+#[test]
 fn editor_receives_keys_and_the_prompt_returns_afterwards() {
     let home = Home::new("editor");
     let mut console = home.console(&["--bare-machine"]);

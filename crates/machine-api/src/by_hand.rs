@@ -73,3 +73,14 @@ pub enum Phase {
         restarts: bool,
     },
 }
+
+/// How a run of `etcd` has failed.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Exit {
+    /// The name of its member; `None` if its flags could not be read.
+    pub member: Option<String>,
+    pub code: i32,
+    /// The message and the fields of its last error, as in `LogView`.
+    pub text: String,
+    pub fields: String,
+}

@@ -280,6 +280,13 @@ impl Machine for MachineClient {
         Box::new(RemoteJob { machine: self.0.clone(), id })
     }
 
+    fn words(&self, line: &str) -> Option<Vec<protocol::help::Word>> {
+        match self.0.ask(Ask::Words(line.to_owned())) {
+            Some(Answer::Words(words)) => words,
+            _ => None,
+        }
+    }
+
     fn read(&self, path: &str) -> Option<Vec<u8>> {
         match self.0.ask(Ask::Read(path.to_owned())) {
             Some(Answer::Content(content)) => content,

@@ -102,6 +102,9 @@ pub trait Machine {
     /// required code is loading; the call starts loading it.
     fn complete(&self, terminal: TerminalId, line: &str, cursor: u32) -> Option<(u32, Vec<Candidate>)>;
 
+    /// What each word of a line does. `None` while the required code is loading; the call starts loading it.
+    fn words(&self, line: &str) -> Option<Vec<protocol::help::Word>>;
+
     /// The latest lines with an id above `after`, the oldest first.
     fn typed_lines(&self, after: u64) -> Vec<TypedLine>;
 

@@ -115,6 +115,8 @@ pub enum MachineRequest {
     Kubelet { node: String, runs: bool },
     /// Starts a component of Kubernetes for this program, which owns it like a member.
     Start { program: u64, node: String, start: crate::by_hand::Start },
+    /// The program `etcd` has ended with an error. Only "Why?" takes note.
+    Exited { node: String, exit: crate::by_hand::Exit },
 }
 
 /// An event of a member that its program reacts to.

@@ -44,6 +44,8 @@ pub enum Request {
         server: String,
         name: String,
     },
+    /// A kubelet only answers this while it waits for its serving certificate.
+    AwaitsCertificate,
 }
 
 /// A request to the container runtime.

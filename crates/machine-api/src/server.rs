@@ -91,6 +91,7 @@ impl Hosted {
             Ask::Prompts => Answer::Prompts(machine.prompts()),
             Ask::Commands => Answer::Commands(machine.commands()),
             Ask::Complete { terminal, line, cursor } => Answer::Completion(machine.complete(terminal, &line, cursor)),
+            Ask::Words(line) => Answer::Words(machine.words(&line)),
             Ask::Read(path) => Answer::Content(machine.read(&path)),
             Ask::Write { path, content } => Answer::Written(machine.write(&path, &content)),
             Ask::TypedLines { after } => Answer::TypedLines(machine.typed_lines(after)),

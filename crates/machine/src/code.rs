@@ -24,6 +24,8 @@ pub struct Code {
     pub files: Lazy<Receive>,
     /// The rules of tips.
     pub tips: Lazy<tips::Advise>,
+    /// What explains a line word by word.
+    pub gloss: Lazy<gloss::Explain>,
     /// The way to the real Internet, which only the native program can have.
     pub online: Option<Online>,
 }
@@ -46,6 +48,7 @@ impl Code {
         web: Lazy::new(|| Some(internet::answer)),
         files: Lazy::new(|| Some(receive)),
         tips: Lazy::new(|| Some(tips::advise)),
+        gloss: Lazy::new(|| Some(gloss::explain)),
         online: None,
     };
 

@@ -167,6 +167,10 @@ impl Host for Hosting {
         Box::new(self.link(|program| MachineRequest::Start { program, node: self.node.to_string(), start }))
     }
 
+    fn report_exit(&self, exit: machine_api::by_hand::Exit) {
+        self.state.borrow_mut().requests.push(MachineRequest::Exited { node: self.node.to_string(), exit });
+    }
+
     fn is_plain(&self) -> bool {
         self.is_plain
     }

@@ -331,6 +331,13 @@ impl Machine for Local {
         Box::new(LocalJob(self.run_wanted_trial()))
     }
 
+    fn words(&self, line: &str) -> Option<Vec<protocol::help::Word>> {
+        let release = program::Release::new(&self.setup.version);
+        self.code.gloss.get()?(line, &|name, arguments| {
+            self.code.packages.iter().find_map(|package| package.declaration(name, arguments, &release))
+        })
+    }
+
     fn read(&self, path: &str) -> Option<Vec<u8>> {
         let (files, path) = self.on_node(path);
         files.read(path).ok().map(|content| content.to_vec())

@@ -8,6 +8,7 @@ pub mod cluster;
 pub mod console;
 pub mod exam;
 pub mod exercise;
+pub mod help;
 pub mod incident;
 pub mod lab;
 pub mod room;

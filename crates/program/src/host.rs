@@ -3,6 +3,7 @@
 
 use etcd_api::Config;
 pub use machine_api::Event;
+pub use machine_api::by_hand::Exit;
 use machine_api::node::{Request, Response};
 
 use crate::transport::LocalBoxFuture;
@@ -70,6 +71,9 @@ pub trait Host {
 
     /// Starts a component of Kubernetes.
     fn start(&self, start: machine_api::by_hand::Start) -> Box<dyn Member>;
+
+    /// Reports that `etcd` ends with an error.
+    fn report_exit(&self, exit: Exit);
 
     /// Whether it is a plain machine, which has no packages of Kubernetes.
     fn is_plain(&self) -> bool;

@@ -7,6 +7,7 @@
 #![forbid(unsafe_code)]
 
 pub mod completion;
+mod declaration;
 pub mod downloads;
 pub mod host;
 pub mod http;
@@ -22,6 +23,7 @@ pub mod transport;
 pub mod versions;
 pub mod web;
 
+pub use declaration::{Declaration, DeclaredFlag};
 pub use node::Node;
 pub use release::Release;
 pub use services::Services;

@@ -1,9 +1,11 @@
 //! A tool is a row in the table `TOOLS` of a `cmd-*` crate: its names, where it is installed, and its code.
 
 use std::rc::Rc;
+use std::task::Poll;
 
 use shell::{Candidate, Files, Lazy, LocalBoxFuture, Process, Program};
 
+use crate::Declaration;
 use crate::Node;
 use crate::Release;
 use crate::host::Host;
@@ -44,7 +46,12 @@ pub struct Listing {
     pub machines: Machines,
     /// Whether it runs in containers whose image has it, or in which you install it.
     pub in_containers: bool,
+    /// Whether it has a [`Declaration`].
+    pub is_declared: bool,
 }
+
+/// Finds the declaration for the arguments of a tool. The release is that of etcd.
+type Declare = fn(&[String], &Release) -> Declaration;
 
 /// Completes the words of a command line.
 #[derive(Clone, Copy)]
@@ -58,6 +65,7 @@ pub struct Tool {
     listing: Listing,
     run: Run,
     complete: Complete,
+    declare: Option<Declare>,
 }
 
 #[derive(Clone, Copy)]
@@ -81,8 +89,14 @@ impl Tool {
     }
 
     const fn of(names: &'static [&'static str], run: Run) -> Self {
-        let listing = Listing { names, directory: Some("/usr/bin"), machines: Machines::All, in_containers: false };
-        Self { listing, run, complete: Complete::FromEnvironment(|_, _| Vec::new()) }
+        let listing = Listing {
+            names,
+            directory: Some("/usr/bin"),
+            machines: Machines::All,
+            in_containers: false,
+            is_declared: false,
+        };
+        Self { listing, run, declare: None, complete: Complete::FromEnvironment(|_, _| Vec::new()) }
     }
 
     /// Sets how the Tab key completes its arguments.
@@ -94,6 +108,13 @@ impl Tool {
     /// Like [`Tool::completing`], for arguments that the machine's files list, such as hosts and units.
     pub const fn completing_from_files(mut self, complete: fn(&[String], &Files) -> Vec<Candidate>) -> Self {
         self.complete = Complete::FromFiles(complete);
+        self
+    }
+
+    /// Sets where a word-by-word explanation finds its commands and flags.
+    pub const fn declaring(mut self, declare: Declare) -> Self {
+        self.listing.is_declared = true;
+        self.declare = Some(declare);
         self
     }
 
@@ -166,6 +187,14 @@ pub const fn listings<const N: usize>(tools: &[Tool]) -> [Listing; N] {
 }
 
 impl Package {
+    /// What the tool with this name declares about its arguments, which is pending while its code loads. `None` if the
+    /// package has no such tool with a declaration.
+    pub fn declaration(self, name: &str, arguments: &[String], release: &Release) -> Option<Poll<Declaration>> {
+        let row = self.listings.iter().position(|listing| listing.is_declared && listing.names.contains(&name))?;
+        let Some(tools) = self.tools.get() else { return Some(Poll::Pending) };
+        Some(Poll::Ready(tools[row].declare?(arguments, release)))
+    }
+
     /// Each name of each tool, with its listing and the program for this environment.
     pub fn programs(self, environment: &Rc<Environment>) -> Vec<(&'static str, Listing, Rc<dyn Program>)> {
         let mut programs = Vec::new();

@@ -91,9 +91,10 @@ pub fn receive(message: &[u8]) {
     post(out);
 }
 
-/// Runs the world for the time since the last call. Returns whether it has more work at once.
+/// Runs the world for the time since the last call. Returns whether it has more work at once. `has_rest` says whether
+/// the rest of this module has arrived.
 #[wasm_bindgen]
-pub fn pump() -> bool {
+pub fn pump(has_rest: bool) -> bool {
     WORKER.with_borrow_mut(|worker| {
         let started = wall();
         let passed = ((started - worker.pumped_at) * 1000.0).clamp(0.0, 1e9) as u64;
@@ -103,6 +104,7 @@ pub fn pump() -> bool {
         let limit = if is_alone { PREPARING_MILLIS } else { PUMP_MILLIS };
         let mut out = Vec::new();
         driver.limit_frames(driver.frame_interval_for_page());
+        driver.defer_help(!has_rest);
         driver.pump(passed, &mut || wall() - started < limit, &mut out);
         post(out);
         worker.headroom.keep();

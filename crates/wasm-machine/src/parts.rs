@@ -33,6 +33,7 @@ pub const CODE: Code = Code {
     web: Lazy::new(|| Some(web::get()?.1)),
     files: Lazy::new(|| Some(utilities::get()?.1)),
     tips: Lazy::new(tips::get),
+    gloss: Lazy::new(gloss::get),
     online: None,
 };
 
@@ -70,6 +71,7 @@ part!(kubeadm: (Tools, Tools) = (cmd_kubeadm::TOOLS, cmd_openssl::TOOLS));
 part!(linux: Tools = cmd_linux::TOOLS);
 part!(web: (Tools, Serve, Tools, Tools) = (cmd_helm::TOOLS, internet::answer, cmd_minikube::TOOLS, cmd_kubectl::KUSTOMIZE));
 part!(tips: machine::Advise = machine::advise);
+part!(gloss: machine::Explain = machine::explain);
 part!(containers: &'static ContainerCode = &machine::CONTAINERS);
 
 struct Kubectl;

@@ -7,7 +7,7 @@ use crate::fields::{controller, field};
 use crate::journal::{By, Deed, What};
 use crate::objects::{Named, parse};
 use crate::processes::Component;
-use crate::workloads;
+use crate::{repairs, workloads};
 use etcd::Bytes;
 use kube_api::Object;
 use kube_types::Typed;
@@ -97,8 +97,10 @@ impl<'a> Case<'a> {
 
     /// Names the latest edit of a field in the template of a pod's workload. Returns whether there is one.
     pub fn blame_template(&mut self, pod: &Object, pointer: &str) -> bool {
+        let Some(owner) = self.owners(pod).into_iter().next() else { return false };
+        let wanted = repairs::original_value(self, pod, &owner, pointer);
         let (workload, pointer) = (self.workload(pod), in_template(pointer));
-        self.blame_edit(&workload, &pointer, &|version| at(version, &pointer) == at(&workload, &pointer))
+        self.blame_edit(&workload, &pointer, &|version| *at(version, &pointer) == wanted)
     }
 
     /// Names the edit that has put a word, such as an address, into the ConfigMaps or the template of a pod. Returns
@@ -144,6 +146,12 @@ impl<'a> Case<'a> {
             if after.uid() != object.uid() || !test(&after) || before.as_ref().is_some_and(test) {
                 continue;
             }
+            // Where the pointer leads to a single value, the rule has found that very value to be wrong.
+            let is_broad = at(&after, pointer).is_object() || at(&after, pointer).is_array();
+            let is_repair = |before| repairs::restores_object(self, &key, pointer, before, &after);
+            if deed.by != By::Setup && is_broad && before.as_ref().is_some_and(is_repair) {
+                continue;
+            }
             let action = match &before {
                 None if !or_creation => return false,
                 None => Action::Created(object.into()),
@@ -177,7 +185,7 @@ impl<'a> Case<'a> {
         if self.blame_value(pod, pointer) {
             return;
         }
-        let wanted = at(owner, &in_template(pointer));
+        let wanted = &repairs::original_value(self, pod, owner, pointer);
         let job = if workload.kind() == "CronJob" { field!(CronJob.spec.job_template) } else { "" };
         let pointer = format!("{job}{}", in_template(pointer));
         if !self.blame_since(workload, &pointer, &|version| at(version, &pointer) == wanted) {
@@ -268,6 +276,7 @@ impl<'a> Case<'a> {
             let edit = match (before, after, now) {
                 (_, None, None) => Some(FileEdit::Removed),
                 (None, Some(_), Some(_)) => Some(FileEdit::Created),
+                (Some(before), Some(after), _) if repairs::restores_file(self, node, path, before, after) => None,
                 (Some(before), Some(after), Some(now)) => FileEdit::of(path, [before, after, now]),
                 _ => None,
             };
@@ -280,6 +289,6 @@ impl<'a> Case<'a> {
 }
 
 /// Where a workload has a field of its pods.
-fn in_template(pointer: &str) -> String {
+pub fn in_template(pointer: &str) -> String {
     [field!(Deployment.spec.template), pointer].concat()
 }

@@ -32,6 +32,9 @@ pub struct Answer {
 pub enum Visit {
     Etcd,
     Api,
+    Handshakes,
+    /// By the name of the member, if it had one.
+    Exit(Option<String>),
     Process(String),
     Unit {
         node: String,

@@ -1,11 +1,12 @@
 //! The static pods of the control plane. These rules need neither the API server nor etcd.
 
 use crate::case::{Case, Visit};
+use crate::changes::Topic;
 use crate::logs::Source;
 use crate::members::Etcdctl;
 use crate::processes::{API_SERVER, CONTROLLER_MANAGER, Component, KUBELET, Role, SCHEDULER, imposed};
 use crate::verdict::{Fault, Verdict};
-use crate::{logs, members, nodes, processes, units};
+use crate::{exits, logs, members, nodes, processes, units};
 use kube_api::Object;
 use kube_api::kubeadm::kubeconfig::ADMIN;
 use kube_runtime::client::pods::is;
@@ -37,6 +38,7 @@ pub enum Cause {
 pub enum ApiCause {
     ExplainedAbove,
     NeedsEtcd,
+    LockedOut,
     NoConnection { error: String },
 }
 
@@ -112,7 +114,23 @@ fn balancer(case: &Case) -> Component {
 /// Whether clients can use the API.
 pub fn has_api(case: &Case) -> bool {
     let has_balancer = case.process(&balancer(case)).is_none_or(|process| process.works());
-    has_balancer && members::has_quorum(case) && working(case, API_SERVER).is_some()
+    has_balancer && members::has_quorum(case) && working(case, API_SERVER).is_some() && !is_locked_out(case)
+}
+
+/// Whether etcd requires a user, which the API server is not.
+fn is_locked_out(case: &Case) -> bool {
+    members::current(case).0.iter().any(|member| member.requires_login)
+}
+
+/// Whether you have started nothing of the API on plain machines, so that you may only want etcd.
+pub fn has_only_etcd(case: &Case) -> bool {
+    instances(case, API_SERVER).is_empty()
+        && case.scene.units().iter().all(|(_, unit)| unit.program != API_SERVER.name())
+}
+
+/// How a client reaches etcd.
+pub fn etcdctl(case: &Case) -> Etcdctl {
+    if units::is_plain(case) { Etcdctl::Plain } else { Etcdctl::Kubeadm }
 }
 
 /// The faults of etcd.
@@ -124,8 +142,9 @@ pub fn etcd(case: &mut Case) -> Fault {
         if !(units::is_plain(case) && units::down(case, server)) {
             component(case, Role::Etcd, &member.name);
         }
+        exits::of_member(case, member);
     };
-    members::cluster(case, down, if units::is_plain(case) { &Etcdctl::Plain } else { &Etcdctl::Kubeadm })
+    members::cluster(case, down, &etcdctl(case))
 }
 
 /// Explains why clients cannot use the API, if they cannot.
@@ -138,6 +157,10 @@ pub fn api(case: &mut Case) -> Fault {
     } else if !members::has_quorum(case) {
         case.add(ApiCause::NeedsEtcd);
         etcd(case);
+    } else if is_locked_out(case) {
+        case.add(ApiCause::LockedOut);
+        case.blame_change(&|topic| *topic == Topic::Authentication);
+        return Some(Verdict::ApiLockedOut);
     } else if working(case, API_SERVER).is_some() {
         let balancer = &balancer(case);
         if !imposed(case, balancer) {

@@ -47,6 +47,9 @@ pub struct Journal {
     pub changes: Changes,
     /// What the setup has staged, if this is an incident.
     pub(crate) incident: Option<Staging>,
+    /// The failed runs of `etcd`, the oldest first.
+    pub(crate) exits: Vec<crate::exits::Cause>,
+    setup_ended_at: u64,
 }
 
 /// One change.
@@ -159,12 +162,21 @@ impl Journal {
 
     /// Attributes everything so far to the preparation of the world.
     pub fn end_setup(&mut self, at: u64) {
+        self.setup_ended_at = at;
         self.incident.iter_mut().for_each(|staging| staging.ended = Some(at));
         self.deeds.iter_mut().chain(&mut self.changes.deeds).for_each(|deed| deed.by = By::Setup);
     }
 
+    /// Whether the preparation of the world had ended at a time.
+    pub(crate) fn is_after_setup(&self, at: u64) -> bool {
+        at >= self.setup_ended_at && self.incident.as_ref().is_none_or(|staging| staging.ended.is_some())
+    }
+
     /// Notes a fault that a button has imposed on a process, or has lifted.
     pub fn press(&mut self, at: u64, process: &str, fault: Fault) {
+        if fault == Fault::Restart {
+            self.forget_exits(process);
+        }
         self.add(at, By::Button, What::Fault { process: process.to_owned(), fault });
     }
 

@@ -8,6 +8,7 @@
 
 mod access;
 mod actions;
+mod agreement;
 mod autoscalers;
 mod blame;
 mod case;
@@ -16,11 +17,13 @@ mod clients;
 mod containers;
 mod control_plane;
 mod debrief;
+mod exits;
 mod fields;
 mod grants;
 mod incident;
 mod ingresses;
 mod journal;
+mod last_command;
 mod logs;
 mod members;
 mod names;
@@ -32,6 +35,7 @@ mod peers;
 mod pods;
 mod policies;
 mod processes;
+mod repairs;
 mod requests;
 mod routes;
 mod scene;
@@ -85,4 +89,11 @@ pub fn of_etcd(scene: &dyn Scene, question: &Question) -> Result<Vec<Why>, Strin
         _ => return Err(BadQuestion::NoKubernetes.into()),
     };
     Ok(vec![wording::answer(answer)])
+}
+
+/// Explains your last failed command, if it is recent and a connection or a server has caused its failure.
+pub fn of_last_command(scene: &dyn Scene) -> Option<Why> {
+    let case = &mut Case::new(scene);
+    let verdict = last_command::explain(case)?;
+    Some(wording::answer(case.close(protocol::Subject::default(), verdict)))
 }

@@ -4,8 +4,8 @@ use crate::case::{Answer, Case, Visit};
 use crate::changes::Topic;
 use crate::processes::{self, Component, Role, imposed};
 use crate::scene::Member;
-use crate::units;
 use crate::verdict::{Fault, Verdict};
+use crate::{agreement, exits, units};
 use etcd::rpc::{AlarmType, KeyValue};
 use machine_api::by_hand::Phase;
 use protocol::{Fault as Press, Subject};
@@ -43,8 +43,10 @@ pub type Down = fn(&mut Case, &Member, &Component);
 
 /// Whatever is wrong in a world with only etcd.
 pub fn overview(case: &mut Case) -> Answer {
-    let fault =
-        etcd(case).or_else(|| case.scene.units().iter().find_map(|(node, unit)| units::failed(case, node, unit)));
+    let fault = etcd(case)
+        .or_else(|| case.scene.units().iter().find_map(|(node, unit)| units::failed(case, node, unit)))
+        .or_else(|| exits::latest(case))
+        .or_else(|| agreement::examine(case, &Etcdctl::Plain));
     if fault.is_none() {
         case.about(&Etcdctl::Plain, if case.scene.members().is_empty() { Cause::NoServer } else { Cause::Fine });
     }
@@ -57,7 +59,7 @@ pub fn etcd(case: &mut Case) -> Fault {
 }
 
 /// The members that the cluster still has, and how many of them vote.
-fn current(case: &Case) -> (Vec<Member>, usize) {
+pub fn current(case: &Case) -> (Vec<Member>, usize) {
     let mut members = case.scene.members();
     let known = members.iter().max_by_key(|member| member.view.applied).map(|member| member.view.members.clone());
     let known = known.unwrap_or_default();
@@ -76,7 +78,7 @@ fn removed(case: &Case, current: &[Member]) -> Vec<String> {
     gone.filter(|member| is_wanted(member) && !works(case, member)).map(|member| member.name).collect()
 }
 
-fn works(case: &Case, member: &Member) -> bool {
+pub fn works(case: &Case, member: &Member) -> bool {
     case.scene.process(&member.name).is_some_and(|process| process.works())
 }
 
@@ -102,7 +104,9 @@ pub fn cluster(case: &mut Case, down: Down, etcdctl: &Etcdctl) -> Fault {
         case.about(etcdctl, Cause::NoQuorum { voters, working, needed });
         Verdict::NoWrites
     } else if !has_quorum(case) {
-        case.about(etcdctl, Cause::NoLeader);
+        if agreement::handshakes(case, etcdctl).is_none() {
+            case.about(etcdctl, Cause::NoLeader);
+        }
         Verdict::NoWrites
     } else if let Some(member) = members.iter().find(|member| !member.view.alarms.is_empty()) {
         alarm(case, member, etcdctl);
@@ -119,6 +123,7 @@ pub fn cluster(case: &mut Case, down: Down, etcdctl: &Etcdctl) -> Fault {
     let absent = voters.saturating_sub(members.len());
     if absent > 0 {
         case.about(etcdctl, Cause::NotStarted { members: absent });
+        exits::latest(case);
     }
     learners.iter().for_each(|learner| case.about(etcdctl, Cause::Learner(learner.name.clone())));
     removed.iter().for_each(|name| case.about(etcdctl, Cause::Removed(name.clone())));
@@ -146,8 +151,10 @@ fn unsupervised(case: &mut Case, member: &Member, component: &Component) {
         units::of_program(case, Role::Etcd, &member.node);
     } else {
         case.about(component, processes::Cause::NotRunning);
-        if !case.blame_fault(component, &[Press::Stop, Press::Kill])
+        if !exits::of_member(case, member)
+            && !case.blame_fault(component, &[Press::Stop, Press::Kill])
             && !units::of_program(case, Role::Etcd, &member.node)
+            && exits::latest(case).is_none()
         {
             case.about(component, processes::Cause::NoRecordOfEnd);
         }

@@ -34,6 +34,9 @@ pub enum Cause {
         message: String,
     },
     DiskFull,
+    NoCertificate,
+    /// The name of a CertificateSigningRequest.
+    PendingRequest(String),
     Cordoned,
     Tainted(Value),
     DrainBlocked {
@@ -101,6 +104,9 @@ fn ready(case: &mut Case, node: &Object) -> Fault {
     if runtime(case, name) {
         return State::NoRuntime.of(node);
     }
+    if awaits_certificate(case, node) {
+        return State::NoLogs.of(node);
+    }
     case.about(node, Cause::Ready);
     if spec.unschedulable() {
         cordoned(case, node);
@@ -116,6 +122,25 @@ fn ready(case: &mut Case, node: &Object) -> Fault {
         }
     }
     None
+}
+
+/// Explains that the kubelet of a node has no serving certificate, and returns whether that is so.
+pub fn awaits_certificate(case: &mut Case, node: &Object) -> bool {
+    if case.scene.ask(node.name(), &Request::AwaitsCertificate).is_none() {
+        return false;
+    }
+    case.about(node, Cause::NoCertificate);
+
+    let pending = case.select("CertificateSigningRequest", "", &|request| {
+        let spec = request.as_certificate_signing_request().spec();
+        spec.signer_name() == "kubernetes.io/kubelet-serving"
+            && spec.username().strip_prefix("system:node:") == Some(node.name())
+            && conditions(request).is_empty()
+    });
+    if let Some(request) = pending.iter().max_by_key(|request| request.object_meta().creation_timestamp()) {
+        case.about(node, Cause::PendingRequest(request.name().to_owned()));
+    }
+    true
 }
 
 /// Whether a controller sets a taint to reflect the node's state.

@@ -4,7 +4,7 @@ use crate::case::{Answer, Case};
 use crate::fields::controller;
 use crate::processes::{API_SERVER, CONTROLLER_MANAGER, SCHEDULER};
 use crate::verdict::{Fault, State, Verdict};
-use crate::{control_plane, names, others, units, workloads};
+use crate::{agreement, control_plane, exits, members, names, others, units, workloads};
 use kube_api::Object;
 use protocol::Subject;
 
@@ -56,10 +56,13 @@ pub fn cluster(case: &mut Case) -> Vec<Answer> {
         answers.push(case.close(subject.unwrap_or_default(), verdict));
     };
     // Without the API, the other components fail and the stored objects are out of date.
-    ask(case, None, &mut control_plane::api);
+    let has_only_etcd = control_plane::has_only_etcd(case);
+    ask(case, None, &mut if has_only_etcd { control_plane::etcd } else { control_plane::api });
     for (node, unit) in case.scene.units() {
         ask(case, None, &mut |case| units::failed(case, &node, &unit));
     }
+    ask(case, None, &mut exits::latest);
+    ask(case, None, &mut |case| agreement::examine(case, &control_plane::etcdctl(case)));
     if control_plane::has_api(case) {
         ask(case, None, &mut control_plane::connection);
         ask(case, None, &mut control_plane::etcd);
@@ -105,6 +108,10 @@ pub fn cluster(case: &mut Case) -> Vec<Answer> {
         answers.truncate(ANSWERS_MAX);
         case.add(Cause::MoreFaults);
         answers.push(case.close(Subject::default(), Verdict::More));
+    } else if answers.is_empty() && has_only_etcd {
+        case.about(&members::Etcdctl::Plain, members::Cause::Fine);
+        case.add(units::NeverStarted(API_SERVER));
+        answers.push(case.close(Subject::default(), Verdict::EtcdFine));
     } else if answers.is_empty() {
         case.add(Cause::ClusterFine);
         case.add(Cause::ExpectationUnknown);

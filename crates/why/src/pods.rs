@@ -81,6 +81,8 @@ pub fn pod(case: &mut Case, pod: &Object) -> Fault {
     let fault = unattended(case, pod).or_else(|| containers::all(case, pod)).or_else(|| unready(case, pod));
     if fault.is_none() {
         fine(case, pod);
+    } else {
+        crate::repairs::outdated(case, pod);
     }
     fault
 }
@@ -195,6 +197,9 @@ fn unready(case: &mut Case, pod: &Object) -> Fault {
 
 /// What there is to know about a pod without a fault.
 fn fine(case: &mut Case, pod: &Object) {
+    if case.get("Node", "", node_of(pod)).is_some_and(|node| nodes::awaits_certificate(case, &node)) {
+        return;
+    }
     case.about(pod, Cause::Ready);
     let Some(Response::Stats(usage)) = case.scene.ask(node_of(pod), &Request::Stats) else { return };
     let is_own = |id: &str| pod.as_pod().status().container_statuses().iter().any(|of| of.container_id().ends_with(id));

@@ -4,6 +4,7 @@ use crate::Journal;
 use etcd::server::{Inside, View};
 use etcd::store::Store;
 use machine_api::node::{Request, Response};
+use machine_api::tips::{FailedLine, TypedLine};
 use protocol::{CommandView, Nodes, Power};
 
 /// A world at one moment. Looking at it changes nothing.
@@ -25,6 +26,18 @@ pub trait Scene {
 
     /// The members of the etcd cluster, whether they run or not.
     fn members(&self) -> Vec<Member>;
+
+    /// The servers with which the TLS handshake of a member fails, by name and with the error.
+    fn refused_peers(&self, member: &str) -> Vec<(String, String)>;
+
+    /// The hash of a member's keys and their history; `None` unless it runs.
+    fn hash_of_keys(&self, member: &str) -> Option<u32>;
+
+    /// The newest of the latest command lines that has failed.
+    fn last_failure(&self) -> Option<FailedLine>;
+
+    /// The command lines after the one with this id.
+    fn lines_after(&self, id: u64) -> Vec<TypedLine>;
 
     /// A process by its name on the diagram.
     fn process(&self, name: &str) -> Option<Process>;
@@ -76,6 +89,8 @@ pub struct Member {
     pub data_dir: String,
     /// The limit of its database in bytes.
     pub quota: i64,
+    /// Whether it runs with authentication enabled.
+    pub requires_login: bool,
 }
 
 impl Member {

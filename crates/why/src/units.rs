@@ -126,7 +126,9 @@ pub fn complaint(case: &mut Case, Component { role, node, process, .. }: &Compon
 
 /// Says that no machine runs a program.
 pub fn absent(case: &mut Case, role: Role) -> Fault {
-    if !case.scene.units().iter().any(|(node, _)| of_program(case, role, node)) {
+    if !case.scene.units().iter().any(|(node, _)| of_program(case, role, node))
+        && (role != Role::Etcd || crate::exits::latest(case).is_none())
+    {
         case.add(NeverStarted(role));
     }
     Some(Verdict::NotStarted(role))

@@ -1,6 +1,7 @@
 //! The driver: a world with clock controls, driven by the page. It converts wall time to world time, records the inputs,
 //! and reports what changed. The events in the world never depend on how it is pumped.
 
+mod help;
 mod proof;
 mod serving;
 mod timeline;
@@ -78,6 +79,7 @@ pub struct Driver {
     pending_completion: Option<PendingCompletion>,
     queries: Queries,
     trials: Trials,
+    help: help::Help,
     bench: Option<Box<Bench>>,
     behind: bool,
     /// How long code has been loading, in microseconds of wall time, and whether the page was informed.
@@ -183,6 +185,7 @@ impl Driver {
         reporter: Option<Box<dyn Reporter>>,
     ) -> Self {
         Self {
+            help: help::Help::new(&replay.recorded),
             world,
             machines,
             kubernetes,
@@ -260,7 +263,7 @@ impl Driver {
             }
             ToWorld::Trial(trial) => self.start_trial(&trial),
             ToWorld::Proof(action) => self.start_action(&action),
-            ToWorld::Help(_) => {}
+            ToWorld::Help(request) => self.help.requests.push(request),
             ToWorld::Complete { id, terminal, line, cursor } => {
                 self.pending_completion = Some(PendingCompletion { id, terminal, line, cursor });
                 self.complete(out);
@@ -352,6 +355,9 @@ impl Driver {
     pub fn pump(&mut self, wall: u64, in_time: &mut dyn FnMut() -> bool, out: &mut Vec<FromWorld>) {
         self.progress.pass(wall, self.is_behind());
         self.hidden = self.hidden.map(|time| time.saturating_add(wall));
+        if self.help.is_active() {
+            self.continue_help(wall, out);
+        }
         if self.replay.is_some() {
             self.pump_replay(in_time, out);
             return;
@@ -385,6 +391,7 @@ impl Driver {
     /// Reports what the views show, of the present or of the moment that the page looks at.
     fn report(&mut self, with_frame: bool, wall: u64, out: &mut Vec<FromWorld>) {
         let present = self.moment().map(|moment| self.world.cluster.show_past(moment));
+        self.help.is_output_pending = !with_frame;
         if with_frame {
             self.since_frame = 0;
             self.frame(out);
@@ -455,7 +462,8 @@ impl Driver {
             return;
         };
         self.behind = true;
-        if replay.advance(&mut self.world, in_time) {
+        if replay.advance(&mut self.world, in_time, &mut |world| self.help.lets_replay_continue(world)) {
+            self.help.ready_at = self.world.now();
             self.printed = std::mem::take(&mut replay.printed);
             out.extend(
                 replay.recorded_session(&self.world).map(|(session, differ)| FromWorld::Retold { session, differ }),
@@ -495,6 +503,7 @@ impl Driver {
         }
         // The page waits for the rest of a long output.
         if console.iter().map(|chunk| chunk.text.len()).sum::<usize>() >= CONSOLE_MAX {
+            self.help.is_output_pending = true;
             self.time.unattended = 0;
         }
         self.shown.extend(console.iter().cloned());

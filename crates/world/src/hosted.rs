@@ -58,6 +58,7 @@ impl World {
         for request in requests {
             match request {
                 MachineRequest::Launch { program, launch } => self.launch(program, *launch),
+                MachineRequest::Exited { node, exit } => self.journal.exit(self.now(), node, exit),
                 MachineRequest::Terminate { program } => {
                     if let Some(node) = self.linked(program) {
                         self.cluster.fault(&Fault::Terminate { node });
@@ -74,8 +75,11 @@ impl World {
                     }
                 }
                 MachineRequest::Ask { program, request: Request::Why(question), .. } => {
-                    let answers = self.why(&question);
+                    let mut answers = self.why(&question);
                     self.journal.keep(answers.as_deref().unwrap_or_default());
+                    if let (Ok(answers), machine_api::why::Question::Cluster) = (&mut answers, question) {
+                        answers.splice(..0, why::of_last_command(self));
+                    }
                     self.machine.notify(program, Event::Answer(Some(Response::Why(answers))));
                 }
                 MachineRequest::Ask { program, request: Request::DataDir(dir), .. } => {
@@ -127,6 +131,7 @@ impl World {
             self.machine.notify(program, Event::Ended { code: 1 });
             return;
         };
+        self.journal.forget_exits(&launch.config.name);
         let Launch { config, data_dir, wal_dir, clients, tls, peers, peer_tls, metrics } = launch;
         let port = |sockets: &[(String, u16)]| sockets.first().map_or(0, |(_, port)| *port);
         let node = self.cluster.put(Member {

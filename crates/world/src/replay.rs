@@ -135,8 +135,13 @@ impl Replay {
     }
 
     /// Continues as long as `in_time` returns true. Returns whether the replay is finished. Its result does not depend
-    /// on where it is interrupted.
-    pub fn advance(&mut self, world: &mut World, in_time: &mut dyn FnMut() -> bool) -> bool {
+    /// on where it is interrupted. `may_continue` sees the world before each input and at the end, and can interrupt too.
+    pub fn advance(
+        &mut self,
+        world: &mut World,
+        in_time: &mut dyn FnMut() -> bool,
+        may_continue: &mut dyn FnMut(&World) -> bool,
+    ) -> bool {
         if let Some(steps) = &mut self.preparation {
             if !steps.advance(world, in_time) {
                 return false;
@@ -148,9 +153,11 @@ impl Replay {
             world.history = Some(History::begin(world, witness, self.stored.lab.is_some()));
         }
         loop {
-            let Some(next) = self.stored.log.last() else { return world.advance(self.until(), in_time) };
+            let Some(next) = self.stored.log.last() else {
+                return world.advance(self.until(), in_time) && may_continue(world);
+            };
             let at = next.at;
-            if !world.advance(self.check_at.max(at + self.delay), in_time) {
+            if !world.advance(self.check_at.max(at + self.delay), in_time) || !may_continue(world) {
                 return false;
             }
             if self.has_diverged && self.misses_message(world) {

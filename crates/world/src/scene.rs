@@ -8,6 +8,7 @@ use kube_runtime::Invocation;
 use kube_runtime::connection::Network;
 use kube_runtime::kubeconfig::Kubeconfig;
 use machine_api::node::{Request, Response};
+use machine_api::tips::{FailedLine, TypedLine};
 use machine_api::why::Question;
 use machine_api::{Arrival, Message, Sending};
 use net::{Request as Call, Response as Reply};
@@ -162,8 +163,31 @@ impl Scene for World {
             data_dir: member.data_dir.clone(),
             node: self.cluster.setup().nodes.name(self.cluster.machine_of(member)),
             quota: self.cluster.server(member.node).map_or(0, |server| server.config().quota()),
+            requires_login: self
+                .cluster
+                .server(member.node)
+                .and_then(|it| it.inside())
+                .is_some_and(|it| it.auth.is_enabled()),
         };
         members.map(member).collect()
+    }
+
+    fn refused_peers(&self, member: &str) -> Vec<(String, String)> {
+        let refused = self.cluster.find(member).into_iter().flat_map(|member| self.cluster.refused_peers(member.node));
+        refused.map(|(peer, error)| (self.cluster.name_of(peer).to_owned(), error)).collect()
+    }
+
+    fn hash_of_keys(&self, member: &str) -> Option<u32> {
+        let server = self.cluster.server(self.cluster.find(member)?.node)?;
+        Some(server.inside()?.store.hash_kv(0).ok()?.hash)
+    }
+
+    fn last_failure(&self) -> Option<FailedLine> {
+        self.machine.last_failure()
+    }
+
+    fn lines_after(&self, id: u64) -> Vec<TypedLine> {
+        self.typed_lines(id)
     }
 
     fn process(&self, name: &str) -> Option<Process> {

@@ -96,7 +96,10 @@ impl World {
             }
             MachineRequest::Start { program, node, start } => self.start_by_hand(program, &node, start),
             MachineRequest::Kubelet { node, runs } => self.control_kubelet(&node, runs),
-            MachineRequest::Launch { .. } | MachineRequest::Terminate { .. } | MachineRequest::Abandon { .. } => {}
+            MachineRequest::Launch { .. }
+            | MachineRequest::Terminate { .. }
+            | MachineRequest::Abandon { .. }
+            | MachineRequest::Exited { .. } => {}
         }
     }
 

@@ -19,6 +19,8 @@ const SAYS_MAX: usize = 16_000;
 pub struct Trials {
     stage: Option<Box<World>>,
     running: Option<Box<Running>>,
+    /// The line of the latest trial, and the fork of [`Trials::after_line`].
+    latest: Option<(Line, Option<Box<World>>)>,
 }
 
 struct Running {
@@ -54,8 +56,22 @@ impl Trials {
         self.running.is_some()
     }
 
+    /// A fork in which only the line of the latest trial has run, without the scripts that have changed the first one.
+    /// `None` if there is no such line, or its trial has not ended.
+    pub(crate) fn after_line(&mut self, world: &World) -> Option<&World> {
+        let (line, fork) = self.latest.as_mut().filter(|_| self.running.is_none())?;
+
+        Some(fork.get_or_insert_with(|| {
+            let mut typed = Typed::start(self.stage.as_deref().unwrap_or(world).fork(), line.clone());
+            // The trial has loaded all code that the line needs.
+            typed.advance(&mut Vec::new());
+            Box::new(typed.fork)
+        }))
+    }
+
     /// Starts a trial in place of the running one.
     pub fn start(&mut self, world: &World, trial: Trial) {
+        self.latest = trial.line.clone().map(|line| (line, None));
         let step = match trial.line {
             Some(line) => Step::Line(Typed::start(self.stage().unwrap_or(world).fork(), line)),
             None => Step::Idle(world.fork()),

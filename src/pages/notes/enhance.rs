@@ -10,7 +10,7 @@ use crate::base::{
     dom,
     layout::{Layout, Pane, Stage, prerendered::Prerendered},
     paint::el,
-    parts::{View, late},
+    parts::{Part, Parts, View, late},
     reactive::{Effect, Memo, RwSignal, live_view, on},
     route::Route,
     router::Router,
@@ -33,6 +33,7 @@ pub fn Body(html: String, class: &'static str) -> impl IntoView {
     let prerendered: Prerendered = expect_context();
     let body = NodeRef::<leptos::html::Div>::new();
     let stage: Stage = expect_context();
+    let parts: Parts = expect_context();
     let router: Router = expect_context();
     let opened_on = router.route.get_untracked();
     let is_note = matches!(opened_on, Route::Note(_)) && class == NOTE;
@@ -100,6 +101,11 @@ pub fn Body(html: String, class: &'static str) -> impl IntoView {
             run_in_console(world, layout, text(&run, CLEAN_UP));
         } else if let Ok(Some(button)) = target.closest(".copy-button") {
             copy(button);
+        } else if let Ok(Some(button)) = target.closest(".explain-button") {
+            // The console's help follows this attribute.
+            let is_open = button.get_attribute("aria-expanded").as_deref() == Some("true");
+            dom::set(&button, "aria-expanded", if is_open { "false" } else { "true" });
+            parts.fetch(Part::Views);
         } else if let Ok(Some(button)) = target.closest(".put-button") {
             let typed = button.parent_element().and_then(|typed| typed.query_selector("code").ok().flatten());
             layout.reveal(Pane::Console);
@@ -189,11 +195,13 @@ fn enliven(body: &Element) {
         (".run, .commands", "button small copy-button", "Copy"),
         (".clean-up", "button small clean-button", "Clean up"),
         (".typed", "button small put-button", "Put into the console"),
+        (".run, .commands, .typed", "button small explain-button", "Explain"),
     ] {
         for block in all(body, selector) {
             el("button", class).with("type", "button").text(words).add_to(&block);
         }
     }
+    all(body, ".explain-button").iter().for_each(|button| dom::set(button, "aria-expanded", "false"));
     for link in all(body, "a[data-component]") {
         let id = link.get_attribute("data-component").unwrap_or_default();
         let _ = link.class_list().add_1(Family::of(&named(&id)).class());

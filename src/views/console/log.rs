@@ -23,9 +23,11 @@ const QUOTED: usize = 60;
 #[derive(Clone)]
 pub struct Log(Rc<RefCell<Sheet>>);
 
+/// A change to the element with the lines.
+type Addition = Box<dyn FnOnce(&Element)>;
+
 struct Sheet {
     root: Element,
-    lines: usize,
     /// The incomplete last line, with its number of characters.
     open: Option<(Element, usize)>,
     waiting: VecDeque<(Stream, Op)>,
@@ -37,6 +39,8 @@ struct Sheet {
     echoes: VecDeque<(Element, String)>,
     /// Commands with changes to process after all waiting text has been added.
     news: Vec<u64>,
+    /// What else to add then.
+    additions: Vec<Addition>,
     /// The text and the element of the incomplete line, which is displayed with the prompt.
     begun: RwSignal<String>,
     begins: Option<Element>,
@@ -48,7 +52,6 @@ impl Log {
     pub fn new(root: Element) -> Self {
         Self(Rc::new(RefCell::new(Sheet {
             root,
-            lines: 0,
             open: None,
             waiting: VecDeque::new(),
             asked_for_frame: false,
@@ -56,6 +59,7 @@ impl Log {
             commands: BTreeMap::new(),
             echoes: VecDeque::new(),
             news: Vec::new(),
+            additions: Vec::new(),
             begun: RwSignal::new(String::new()),
             begins: None,
             is_held: false,
@@ -103,6 +107,17 @@ impl Log {
         self.wake();
     }
 
+    /// Makes an addition once the log shows all output so far.
+    pub fn after_output(&self, addition: Addition) {
+        self.0.borrow_mut().additions.push(addition);
+        self.wake();
+    }
+
+    /// The element with the lines.
+    pub fn root(&self) -> Element {
+        self.0.borrow().root.clone()
+    }
+
     /// Scrolls to the end.
     pub fn to_end(&self) {
         self.0.borrow().scroll_back_to(None);
@@ -125,6 +140,7 @@ impl Log {
         sheet.waiting.clear();
         sheet.commands.clear();
         sheet.news.clear();
+        sheet.additions.clear();
     }
 
     pub fn command(&self, id: u64) -> Option<CommandView> {
@@ -133,7 +149,8 @@ impl Log {
 
     fn wake(&self) {
         let mut sheet = self.0.borrow_mut();
-        if (sheet.waiting.is_empty() && sheet.news.is_empty()) || std::mem::replace(&mut sheet.asked_for_frame, true) {
+        let is_idle = sheet.waiting.is_empty() && sheet.news.is_empty() && sheet.additions.is_empty();
+        if is_idle || std::mem::replace(&mut sheet.asked_for_frame, true) {
             return;
         }
         let log = self.clone();
@@ -175,7 +192,6 @@ impl Sheet {
 
     fn clear(&mut self) {
         self.root.set_text_content(None);
-        self.lines = 0;
         self.open = None;
         self.places.clear();
         self.echoes.clear();
@@ -185,7 +201,6 @@ impl Sheet {
     fn clear_output(&mut self) {
         while let Some(last) = self.root.last_element_child().filter(|last| !last.class_list().contains("echo")) {
             last.remove();
-            self.lines = self.lines.saturating_sub(1);
         }
         self.open = None;
     }
@@ -209,12 +224,10 @@ impl Sheet {
                 self.mark_ended(id);
                 self.hold_answer(id);
             }
+            self.additions.drain(..).for_each(|add| add(&self.root));
         }
-        while self.lines > SCROLL_BACK
-            && let Some(first) = self.root.first_element_child()
-        {
-            first.remove();
-            self.lines -= 1;
+        for _ in SCROLL_BACK..self.root.child_element_count() as usize {
+            self.root.first_element_child().iter().for_each(Element::remove);
         }
         self.tell_begun();
     }
@@ -272,7 +285,6 @@ impl Sheet {
         if let Some((line, _)) = &self.open {
             let _ = self.root.append_child(line);
         }
-        self.lines += 1;
     }
 
     fn begin_line(&mut self, stream: Stream) {
@@ -286,7 +298,6 @@ impl Sheet {
             }
             self.echoes.push_back((line.clone(), String::new()));
         }
-        self.lines += 1;
         self.open = Some((line, 0));
     }
 
@@ -361,7 +372,7 @@ impl Sheet {
 }
 
 /// Adds text that may wrap between its words.
-fn add_words(parent: &Element, text: &str) {
+pub fn add_words(parent: &Element, text: &str) {
     for (piece, is_flag) in pieces(text) {
         if is_flag {
             el("span", "flag").text(piece).add_to(parent);

@@ -2,6 +2,7 @@
 
 pub mod field;
 mod full_screen;
+mod help;
 mod input;
 mod key_row;
 mod keys;
@@ -23,6 +24,7 @@ use crate::base::{
 use crate::link::world_link::{Phase, WorldLink};
 use crate::views::console::waterfall::WaterfallPane;
 pub use full_screen::FullScreen;
+pub use help::Help;
 pub use input::ID as PROMPT;
 pub use page::console::line as editing;
 
@@ -221,6 +223,7 @@ pub fn Console() -> impl IntoView {
                     <span class="visually-hidden">"Cluster: "</span>
                     {live_text(move || world.name.get())}
                 </span>
+                {once_loaded(View::Help)}
                 <button
                     type="button"
                     class="button small"

@@ -31,6 +31,10 @@ test('an exam keeps the work on each task, and scores the final state, whatever 
   await expect(site.input).toBeEditable({ timeout: 90_000 });
   await site.run(ssh);
   await site.answers();
+  // The tip for a mistake stays hidden until the review.
+  await site.run('kubectl get nodse');
+  await expect(site.log.locator('.tip-card')).toBeAttached({ timeout: 60_000 });
+  await expect(site.log.locator('.tip-card')).toBeHidden();
   await site.input.fill(`k get namespace ${namespace.slice(0, -1)}`);
   await site.input.press('Tab');
   await expect(site.input).toHaveValue(`k get namespace ${namespace} `, { timeout: 30_000 });
@@ -61,6 +65,7 @@ test('an exam keeps the work on each task, and scores the final state, whatever 
   expect(await violations(page, '.exam-page')).toEqual([]);
   await button(page, 'Open my cluster as I left it').click();
   await expect(site.log).toContainText('resumed', { timeout: 60_000 });
+  await expect(site.log.getByRole('note', { name: 'Tip' })).toContainText('nodes');
 
   // You can finish the task for practice, but the score stays.
   const kept = /to (\d) old ReplicaSets/.exec(wording)?.[1];

@@ -54,7 +54,7 @@ export class Site {
     const lines = (await this.log.innerText()).split('\n').map((line) => line.trimEnd());
     // Blank lines at the edges come from the layout, not from the command.
     const between = lines.slice(lines.indexOf(`b${mark}`) + 1, lines.indexOf(`e${mark}`));
-    const notices = await this.log.getByRole('note').allInnerTexts();
+    const notices = (await this.log.locator('[role=note], .tip-repeat').allInnerTexts()).flatMap((text) => text.split('\n'));
     return between.filter((line) => line !== '' && !notices.includes(line));
   }
 

@@ -16,7 +16,8 @@ enum May {
 const LIBRARIES: May =
     May::Only(&["calendar", "editor", "fnv1a", "getopt", "json", "protowire", "shared-bytes", "sorted", "tar"]);
 /// The cluster reaches the machines through `machine-api` and `container-api`, because they are in another wasm module.
-const CLUSTER: May = May::Except(&["cmd-", "images", "internet", "kube-client", "machine", "program", "shell", "tips"]);
+const CLUSTER: May =
+    May::Except(&["cmd-", "gloss", "images", "internet", "kube-client", "machine", "program", "shell", "tips"]);
 /// Programs are clients of the cluster.
 const PROGRAMS: May =
     May::Except(&["kube-apiserver", "kube-controllers", "kube-node", "kube-runtime", "kube-scheduler"]);
@@ -44,7 +45,7 @@ const FLOORS: &[&[(&[&str], May)]] = &[
         (&["kube-apiserver", "kube-controllers", "kube-node", "kube-scheduler", "ledger", "why"], CLUSTER),
         (&["cmd-etcd", "cmd-linux", "cmd-openssl", "images", "kube-client"], PROGRAMS),
     ],
-    &[(&["cmd-helm", "cmd-kubeadm", "cmd-kubectl", "cmd-minikube", "tips"], PROGRAMS)],
+    &[(&["cmd-helm", "cmd-kubeadm", "cmd-kubectl", "cmd-minikube", "gloss", "tips"], PROGRAMS)],
     &[(&["internet"], PROGRAMS)],
     &[(&["machine"], PROGRAMS)],
     &[(&["kube-cluster"], CLUSTER)],

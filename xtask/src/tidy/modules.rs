@@ -9,7 +9,7 @@ type Floors = [(&'static str, &'static str)];
 const SITE: &Floors = &[
     ("base", "reactive dom inbox paint fetch route router component layout screen_output parts"),
     ("link", "session store theme progress catalog world_link opening embed"),
-    ("views", "console diagram objects etcd_view files story panel timeline breakage new_cluster share"),
+    ("views", "help console diagram objects etcd_view files story panel timeline breakage new_cluster share"),
     ("pages", "learning drills experiments notes header practice shelf author workbench linker app"),
 ];
 

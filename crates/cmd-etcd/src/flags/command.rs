@@ -101,6 +101,11 @@ impl Tool {
     pub(super) fn find(&self, words: &[String]) -> Found<Run> {
         Lookup { version: version(&self.release), prefixes: true }.find(self.root, words)
     }
+
+    /// The declaration of the command that the words select.
+    pub fn declaration(&self, words: &[String]) -> program::Declaration {
+        program::Declaration::of_cobra(&self.find(words), version(&self.release))
+    }
 }
 
 /// The word that names no command. Only the root rejects such a word; other groups show their help.

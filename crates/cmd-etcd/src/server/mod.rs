@@ -16,8 +16,9 @@ use shell::{Candidate, Either, Process, Signal, race};
 
 use parse::{EnvironmentError, EnvironmentLine, FileError, ParseError, Values};
 use program::Release;
-use program::host::{Event, Host, Launch, Listen, Member};
+use program::host::{Event, Exit, Host, Launch, Listen, Member};
 use program::transport::Transport;
+use program::{Declaration, DeclaredFlag};
 use report::Report;
 use settings::{Settings, UNSET_ADVERTISE};
 
@@ -43,6 +44,17 @@ pub fn complete(words: &[String]) -> Vec<Candidate> {
     let flags = flags.map(|flag| (format!("--{}", flag.name), flag));
     let fitting = flags.filter(|(name, _)| word.starts_with('-') && name.starts_with(word));
     fitting.map(|(text, flag)| Candidate { text, help: flag.usage.to_owned(), complete: true }).collect()
+}
+
+/// The flags of a release.
+pub fn declare(release: &Release) -> Declaration {
+    let declare = |flag: &flags::Flag| DeclaredFlag {
+        names: flag.names(release.is_3_6()).map(|name| format!("--{name}")).collect(),
+        takes_value: flag.kind != flags::Kind::Bool,
+        summary: flag.usage,
+    };
+    let flags = flags::all(release.is_3_6()).map(declare).collect();
+    Declaration { summaries: vec!["runs a member of an etcd cluster"], flags, ..Declaration::default() }
 }
 
 struct Run {
@@ -75,6 +87,7 @@ impl Run {
             }
             Err(ParseError::Bad(message)) => {
                 self.process.eprint(format!("{message}\n{}", flags::USAGE));
+                self.host.report_exit(Exit { member: None, code: code::USAGE, text: message, fields: String::new() });
                 return code::USAGE;
             }
         };
@@ -113,9 +126,15 @@ impl Run {
                 let fields = none().text("error", &failure);
                 report.warn("etcdmain/etcd.go:78", "advertise client URLs are not set", fields).await;
             }
+            self.host.report_exit(Exit { member: None, code: code::FAILED, text: failure, fields: String::new() });
             return code::FAILED;
         }
-        self.serve(&settings, &report).await
+
+        let code = self.serve(&settings, &report).await;
+        if let (code::FAILED | code::USAGE, Some((text, fields))) = (code, report.last_error.take()) {
+            self.host.report_exit(Exit { member: Some(settings.name), code, text, fields });
+        }
+        code
     }
 
     /// Applies the environment or a configuration file to the settings.

@@ -2,6 +2,7 @@
 
 use etcd::server::{Fields, LogView, log_line};
 use shell::Process;
+use std::cell::Cell;
 
 use crate::log::file_error;
 
@@ -10,6 +11,8 @@ pub struct Report<'a> {
     process: &'a Process,
     threshold: usize,
     outputs: Vec<Output>,
+    /// The message and the fields of the last line with the level `error` or a higher one.
+    pub last_error: Cell<Option<(String, String)>>,
 }
 
 /// A destination of `--log-outputs`.
@@ -39,7 +42,7 @@ impl<'a> Report<'a> {
             "" | "default" | "stderr" | "systemd/journal" => Output::Stderr,
             file => Output::File(file.to_owned()),
         };
-        Report { process, threshold, outputs: outputs.split(',').map(output).collect() }
+        Report { process, threshold, outputs: outputs.split(',').map(output).collect(), last_error: Cell::new(None) }
     }
 
     /// Opens the files of the log. If one cannot be opened, returns the reason, and the log goes to standard error.
@@ -81,6 +84,9 @@ impl<'a> Report<'a> {
     }
 
     async fn write(&self, at: i64, level: &str, caller: &str, text: &str, fields: &str) {
+        if position(level) >= position("error") {
+            self.last_error.set(Some((text.to_owned(), fields.to_owned())));
+        }
         if position(level).is_some_and(|level| level < self.threshold) {
             return;
         }

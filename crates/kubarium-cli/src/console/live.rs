@@ -4,8 +4,12 @@
 use super::TERMINAL;
 use super::keyboard::{Raw, Typed, typed};
 use super::screen::Screen;
+use super::tips;
 use crate::exchange::Exchange;
+use page::help::ShownTips;
 use protocol::files::FileNews;
+use protocol::help::{Answer, Request};
+use protocol::objects::Packed;
 use protocol::{Candidate, CommandState, Frame, FromWorld, Input, PromptState, PromptView, Session, ToWorld};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
@@ -56,6 +60,9 @@ struct News {
     /// Whether all output is on the screen.
     is_printed: bool,
     code: i32,
+    /// The command that the tip for the last line offers.
+    correction: Option<String>,
+    shown_tips: ShownTips,
     completion: Option<(u64, u32, Vec<Candidate>)>,
     /// Whether the thread has ended, which only happens because of a bug.
     is_gone: bool,
@@ -192,6 +199,9 @@ impl Live {
 
     /// Completes the line at the cursor: returns where the word begins, and the candidates.
     pub fn complete(&self, line: &str, cursor: usize) -> Option<(usize, Vec<Candidate>)> {
+        if let Some(text) = self.shared.news().correction.clone().filter(|_| line.is_empty()) {
+            return Some((0, vec![Candidate { text, hint: String::new() }]));
+        }
         let asked = self.shared.asked.fetch_add(1, Ordering::SeqCst);
         let cursor = u32::try_from(cursor).ok()?;
         self.lab.send(ToWorld::Complete { id: asked, terminal: TERMINAL, line: line.to_owned(), cursor }).ok()?;
@@ -262,6 +272,7 @@ fn live(
         shared.given.fetch_add(1, Ordering::SeqCst);
         driver.handle(ToWorld::Input(files), &mut out);
     }
+    driver.handle(ToWorld::Help(Packed::of(&Request::Tips(tips::are_on()))), &mut out);
     shared.tell(|news| news.has_begun = true);
     let mut is_copied_out = false;
     let (mut pumped, mut runs) = (Instant::now(), false);
@@ -291,6 +302,8 @@ fn live(
                 is_printed = show(frame, screen) < world::CONSOLE_MAX;
             }
         }
+        // Not every terminal can print above a prompt, so the tip comes before it.
+        driver.continue_help(0, &mut out);
         let prompt = driver.world().prompts().into_iter().find(|prompt| prompt.terminal == TERMINAL);
         runs = prompt.as_ref().is_none_or(|prompt| prompt.state == PromptState::Running);
         let is_closed = prompt.as_ref().is_some_and(|prompt| prompt.state == PromptState::Closed);
@@ -300,15 +313,26 @@ fn live(
         }
         shared.tell(|news| {
             (news.prompt, news.is_printed) = (prompt, is_printed);
-            out.drain(..).for_each(|message| news.hear(message));
+            out.drain(..).for_each(|message| news.hear(message, screen));
         });
     }
 }
 
 impl News {
-    fn hear(&mut self, message: FromWorld) {
+    fn hear(&mut self, message: FromWorld, screen: &Screen) {
         match message {
-            FromWorld::Logged(_) => self.taken += 1,
+            FromWorld::Logged(logged) => {
+                self.taken += 1;
+                self.correction.take_if(|_| matches!(logged.input, Input::Submit { .. }));
+            }
+            // A tip would damage the picture of a full-screen program.
+            FromWorld::Help(answer) if self.prompt.as_ref().is_none_or(|prompt| !prompt.takes_keys) => {
+                let Some(Answer::Tips(found)) = answer.open() else { return };
+                for tip in found.tips {
+                    screen.tip(&tips::text(&found.line, &tip, self.shown_tips.repeats(&tip)));
+                    self.correction = tip.command;
+                }
+            }
             FromWorld::Files(news) => {
                 if let Some(FileNews::Stored { refusal: Some(why) }) = news.open() {
                     self.failure = Some(format!("--copy: {why}"));

@@ -4,6 +4,7 @@ mod editor;
 mod keyboard;
 mod live;
 mod screen;
+mod tips;
 
 use crate::{memory, options, run};
 use editor::{Editor, Entered};

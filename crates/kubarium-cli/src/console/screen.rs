@@ -7,6 +7,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 
 const RED: &str = "\x1b[31m";
 const YELLOW: &str = "\x1b[33m";
+const CYAN: &str = "\x1b[36m";
 const BOLD: &str = "\x1b[1m";
 const PLAIN: &str = "\x1b[0m";
 /// Returns to the start of the line and clears it.
@@ -110,6 +111,12 @@ impl Screen {
                 }
             }
         }
+    }
+
+    /// Prints a tip on lines of its own.
+    pub fn tip(&self, text: &str) {
+        let start = if self.state().is_within_line { "\n" } else { "" };
+        self.write(&format!("{start}{}", self.painted(CYAN, text)));
     }
 
     /// Prints a message of the program itself.

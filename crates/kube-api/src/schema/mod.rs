@@ -23,7 +23,7 @@ pub use prune::prune;
 pub use rules::{check, check_lists};
 pub use types::{List, Place, Rules, is_cluster_scoped, key_of, merged, types};
 pub use validations::check_rules;
-pub use words::describe;
+pub use words::{describe, describe_kind};
 
 /// Decodes an object of a kind. Quantities get their canonical form; unknown and empty fields are dropped.
 /// Gives warnings for what the client wants to be warned of; `validation` is `fieldValidation` of the request.

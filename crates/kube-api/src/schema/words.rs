@@ -21,6 +21,11 @@ fn words(kind: &str, field: &str) -> Option<&'static str> {
     found.or_else(|| if kind.ends_with("Condition") && kind != CONDITION { words(CONDITION, field) } else { None })
 }
 
+/// The description of a built-in kind, if it has one.
+pub fn describe_kind(kind: &str) -> Option<&'static str> {
+    words(kind, "")
+}
+
 /// Adds descriptions of built-in types and their fields to the schemas of an OpenAPI document.
 pub fn describe(schemas: &mut Value) {
     for (definition, schema) in schemas.as_object_mut().into_iter().flatten() {

@@ -85,6 +85,7 @@ impl Daemon for Kubelet {
     fn answer(&self, request: &Request, now: Time) -> Option<Response> {
         match request {
             Request::Journal(Service::Kubelet) => Some(Response::Journal(self.log.lines().cloned().collect())),
+            Request::AwaitsCertificate => self.has_no_certificate().then_some(Response::Done),
             Request::Cri(request) => self.cri(request, now),
             Request::Processes => Some(Response::Processes(self.processes(now))),
             Request::Sockets => {

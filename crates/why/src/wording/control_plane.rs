@@ -51,6 +51,10 @@ impl Link for ApiCause {
                 "The API server keeps all objects in etcd, and cannot work without it.",
                 "kubectl get --raw /readyz?verbose",
             ),
+            Self::LockedOut => say(
+                "etcd has authentication enabled, and refuses the requests of the API server. A real etcd accepts them \
+                 from a user with the name in the API server's certificate; in Kubarium, disable authentication.",
+            ),
             Self::NoConnection { error } => show(
                 format!("The API server runs, but a client with admin.conf cannot connect to it: {}", quote(error)),
                 format!("kubectl --kubeconfig {ADMIN} get nodes"),

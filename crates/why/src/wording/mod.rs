@@ -3,13 +3,16 @@
 
 mod access;
 mod actions;
+mod agreement;
 mod autoscalers;
 mod blame;
 mod clients;
 mod containers;
 mod control_plane;
 pub mod debrief;
+mod exits;
 mod ingresses;
+mod last_command;
 mod logs;
 mod members;
 mod names;
@@ -19,6 +22,7 @@ mod overview;
 mod pods;
 mod policies;
 mod processes;
+mod repairs;
 mod requests;
 mod routes;
 mod scheduling;

@@ -27,6 +27,22 @@ impl Link for (Object, Cause) {
                 format!("The kubelet of {name} reports that the node is not ready: {}", quote(message))
             }
             Cause::Pressure { condition, message } => format!("{it} has the condition {condition}: {}", quote(message)),
+            Cause::NoCertificate => {
+                return show(
+                    format!(
+                        "The kubelet of {} has no serving certificate, so kubectl logs and exec fail for its pods. With \
+                     serverTLSBootstrap, it asks the cluster for one.",
+                        node.name()
+                    ),
+                    "kubectl get csr",
+                );
+            }
+            Cause::PendingRequest(name) => {
+                return show(
+                    format!("Its request is pending, and stays so until you run `kubectl certificate approve {name}`."),
+                    format!("kubectl describe csr {name}"),
+                );
+            }
             Cause::DiskFull => {
                 return show("Its disk is nearly full, so the kubelet evicts pods.", on_node(name, "df -h /"));
             }

@@ -1,6 +1,6 @@
 //! The question above a chain, and the errors in place of one.
 
-use super::words::noun;
+use super::words::{COMMAND_MAX, noun, short};
 use crate::objects::Named;
 use crate::verdict::{BadQuestion, State, Verdict};
 use protocol::Subject;
@@ -22,6 +22,12 @@ pub fn question(verdict: &Verdict) -> String {
         Verdict::UnitFails(unit) => format!("Why does {unit} fail?"),
         Verdict::UnitEnds(unit) => format!("Why does {unit} not keep running?"),
         Verdict::UnitFine(unit) => format!("Is anything wrong with {unit}?"),
+        Verdict::CommandFailed(line) => format!("Why did `{}` fail?", short(line, COMMAND_MAX)),
+        Verdict::EtcdEnded => "Why did etcd end?".into(),
+        Verdict::PeersRefused => "Why can the members of etcd not reach each other?".into(),
+        Verdict::SeparateClusters => "Do the etcd servers form one cluster?".into(),
+        Verdict::DataDiffers => "Why do the members of etcd give different answers?".into(),
+        Verdict::ApiLockedOut => "Why do requests to the API server fail?".into(),
         Verdict::NoWrites => "Why does etcd not accept writes?".into(),
         Verdict::Degraded => "Why is etcd degraded?".into(),
         Verdict::EtcdFine => "Is anything wrong with etcd?".into(),
@@ -53,6 +59,7 @@ fn of_object(object: &Named, state: State) -> String {
         State::AboutToFail => format!("Why is {object} about to fail?"),
         State::UnderPressure => format!("Why does {object} refuse new pods?"),
         State::NoRuntime => format!("Why does {object} not start containers?"),
+        State::NoLogs => format!("Why do kubectl logs and exec fail on {object}?"),
         State::RolloutStuck => format!("Why does the rollout of {object} not finish?"),
         State::NotUpdated => format!("Why is {object} not updated?"),
         State::NoPods => format!("Why does {object} get no pods?"),

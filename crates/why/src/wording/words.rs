@@ -9,7 +9,7 @@ use std::fmt;
 /// The most characters of a quoted message.
 const QUOTE_MAX: usize = 300;
 /// The most characters of a command.
-const COMMAND_MAX: usize = 120;
+pub const COMMAND_MAX: usize = 120;
 /// The most items that a sentence lists.
 const LISTED_MAX: usize = 4;
 

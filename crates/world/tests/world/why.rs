@@ -59,7 +59,7 @@ const LABS: &[(&str, &str, &str)] = &[
 ];
 
 /// The first of the expected texts that an answer lacks, with the answer.
-fn lacks(answer: &str, expected: &str) -> Option<String> {
+pub fn lacks(answer: &str, expected: &str) -> Option<String> {
     let mut rest = answer;
     expected.split('|').find_map(|words| match rest.split_once(words) {
         Some((_, after)) => {
@@ -70,7 +70,7 @@ fn lacks(answer: &str, expected: &str) -> Option<String> {
     })
 }
 
-fn ask(world: &mut World, line: &str) -> String {
+pub fn ask(world: &mut World, line: &str) -> String {
     let job = world.begin(line);
     world.run_while(world.now() + 60 * SECOND, &mut || job.code().is_none());
     String::from_utf8_lossy(&[job.stdout(), job.stderr()].concat()).into_owned()

@@ -1,0 +1,49 @@
+//! Tips as text for a terminal.
+
+use protocol::help::{Place, Tip};
+
+/// Whether you want tips.
+pub fn are_on() -> bool {
+    std::env::var_os("KUBARIUM_TIPS").is_none_or(|value| value != "off")
+}
+
+/// A tip for a line, with the place of the mistake and the correction. A repeated one only has the correction.
+pub fn text(line: &str, tip: &Tip, is_repeat: bool) -> String {
+    let mut text = match is_repeat {
+        true => "tip: The same as before.\n".to_owned(),
+        false => format!("tip: {}\n", tip.text),
+    };
+
+    text.extend(tip.place.as_ref().filter(|_| !is_repeat).and_then(|place| excerpt(line, place)));
+    text.extend(tip.command.iter().map(|command| format!("     Tab at an empty prompt types: {command}\n")));
+
+    // A name from the cluster must not control the terminal.
+    text.replace(|letter: char| letter.is_control() && letter != '\n', " ")
+}
+
+fn excerpt(typed: &str, place: &Place) -> Option<String> {
+    match place {
+        Place::File { path, line, text } => Some(format!("     {path}:{line}: {}\n", text.trim())),
+        Place::Word { start, end } => {
+            let (before, after) = typed.split_at_checked(*start as usize)?;
+            let before = before.rsplit('\n').next()?;
+            let word = typed.get(*start as usize..*end as usize)?.lines().next()?;
+
+            let marks = " ".repeat(before.chars().count()) + &"^".repeat(word.chars().count());
+            Some(format!("     {before}{}\n     {marks}\n", after.lines().next()?))
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_tip_points_at_its_word_once() {
+        let tip = Tip { text: "Use `-f`.".into(), place: Some(Place::Word { start: 7, end: 11 }), command: None };
+
+        assert_eq!(text("a \\\nä –f x", &tip, false), "tip: Use `-f`.\n     ä –f x\n       ^^\n");
+        assert_eq!(text("a \\\nä –f x", &tip, true), "tip: The same as before.\n");
+    }
+}

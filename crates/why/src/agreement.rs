@@ -1,0 +1,95 @@
+//! etcd servers that each look healthy, but disagree: about certificates, about their cluster, or about their data.
+
+use crate::Member;
+use crate::case::{Case, Visit};
+use crate::members::{Etcdctl, current, works};
+use crate::verdict::{Fault, Verdict};
+
+/// About the servers that an [`Etcdctl`] reaches.
+pub enum Cause {
+    HandshakeFails {
+        from: String,
+        to: String,
+        error: String,
+    },
+    PeerCertificates,
+    /// The names of the servers in each cluster, and the address of one.
+    Separate {
+        clusters: Vec<Vec<String>>,
+        endpoint: String,
+    },
+    InitialCluster,
+    /// The names of the members with each hash, the largest group first.
+    DataDiffers(Vec<Vec<String>>),
+    RaftDoesNotRepair,
+}
+
+/// The first disagreement.
+pub fn examine(case: &mut Case, etcdctl: &Etcdctl) -> Fault {
+    handshakes(case, etcdctl).or_else(|| data(case, etcdctl)).or_else(|| clusters(case, etcdctl))
+}
+
+fn working(case: &Case) -> Vec<Member> {
+    case.scene.members().into_iter().filter(|member| works(case, member)).collect()
+}
+
+fn knows(member: &Member, other: &Member) -> bool {
+    member.view.members.iter().any(|listed| listed.id == other.view.id)
+}
+
+/// Explains why two members of any cluster cannot connect, if there are such.
+pub fn handshakes(case: &mut Case, etcdctl: &Etcdctl) -> Fault {
+    let servers = working(case);
+    let failure = servers.iter().find_map(|member| {
+        let is_peer = |name: &str| servers.iter().any(|other| other.name == name && knows(member, other));
+        let (to, error) = case.scene.refused_peers(&member.name).into_iter().find(|(name, _)| is_peer(name))?;
+        Some(Cause::HandshakeFails { from: member.name.clone(), to, error })
+    })?;
+
+    case.enter(Visit::Handshakes).then(|| {
+        case.about(etcdctl, failure);
+        case.about(etcdctl, Cause::PeerCertificates);
+        Verdict::PeersRefused
+    })
+}
+
+fn clusters(case: &mut Case, etcdctl: &Etcdctl) -> Fault {
+    let mut servers = working(case);
+    // A server that is joining has no list yet.
+    servers.retain(|server| knows(server, server));
+
+    let clusters = groups(&servers, &|one, other| knows(one, other) || knows(other, one));
+    let endpoint = servers.last().filter(|_| clusters.len() > 1)?.client_url.clone();
+
+    case.about(etcdctl, Cause::Separate { clusters, endpoint });
+    case.about(etcdctl, Cause::InitialCluster);
+    Some(Verdict::SeparateClusters)
+}
+
+fn data(case: &mut Case, etcdctl: &Etcdctl) -> Fault {
+    // A member that lags behind differs without a fault.
+    let (mut members, _) = current(case);
+    let applied = members.iter().map(|member| member.view.applied).max()?;
+    members.retain(|member| member.view.running && member.view.applied == applied);
+
+    let hash = |member: &Member| case.scene.hash_of_keys(&member.name);
+    let versions = Some(groups(&members, &|one, other| hash(one) == hash(other))).filter(|all| all.len() > 1)?;
+
+    case.about(etcdctl, Cause::DataDiffers(versions));
+    case.about(etcdctl, Cause::RaftDoesNotRepair);
+    Some(Verdict::DataDiffers)
+}
+
+/// The names of the members that agree with each other, the largest group first.
+fn groups(members: &[Member], agree: &dyn Fn(&Member, &Member) -> bool) -> Vec<Vec<String>> {
+    let mut groups: Vec<(&Member, Vec<String>)> = Vec::new();
+    for member in members {
+        match groups.iter_mut().find(|(first, _)| agree(first, member)) {
+            Some((_, names)) => names.push(member.name.clone()),
+            None => groups.push((member, vec![member.name.clone()])),
+        }
+    }
+
+    groups.sort_by_key(|(_, names)| std::cmp::Reverse(names.len()));
+    groups.into_iter().map(|(_, names)| names).collect()
+}

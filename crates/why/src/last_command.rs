@@ -1,0 +1,79 @@
+//! Your last failed command, from the same typed causes as its tip. The state of a cluster does not show what a client
+//! has got wrong.
+
+use crate::case::Case;
+use crate::exits::message;
+use crate::verdict::{Fault, Verdict};
+use calendar::micros::SECOND;
+use machine_api::tips::{ConnectionCause, FailedConnection, FailedLine, LineState, Refusal, TypedLine};
+
+/// How long a failure is news, in microseconds.
+pub const RECENT: u64 = 600 * SECOND;
+
+/// Times are those at which the command began.
+pub enum Cause {
+    NoConnection {
+        at: u64,
+        connection: FailedConnection,
+    },
+    Refused {
+        at: u64,
+        refusal: Refusal,
+    },
+    /// What a member has logged about the handshake.
+    Rejection {
+        member: String,
+        error: String,
+    },
+    OtherKubeconfigWorks,
+}
+
+pub fn explain(case: &mut Case) -> Fault {
+    let FailedLine { line, connection, refusal } = case.scene.last_failure().filter(|it| is_news(case, &it.line))?;
+    let at = line.started_at;
+
+    // A client that has got an answer has also got a connection, perhaps to another endpoint.
+    if let Some(refusal) = refusal {
+        case.add(Cause::Refused { at, refusal });
+    } else {
+        let connection = connection?;
+        case.add(Cause::NoConnection { at, connection: connection.clone() });
+        server_side(case, at, &connection);
+    }
+    Some(Verdict::CommandFailed(line.text))
+}
+
+/// Whether you have typed a line lately, and the same program has not succeeded since.
+fn is_news(case: &Case, failed: &TypedLine) -> bool {
+    let program = failed.text.split_whitespace().next();
+    let is_retry =
+        |line: &TypedLine| line.state == LineState::Ended(0) && line.text.split_whitespace().next() == program;
+
+    case.scene.journal().is_after_setup(failed.started_at)
+        && case.scene.now() < failed.started_at + RECENT
+        && !case.scene.lines_after(failed.id).iter().any(is_retry)
+}
+
+fn server_side(case: &mut Case, since: u64, connection: &FailedConnection) {
+    const API_PORT: u16 = 6443;
+
+    match connection.cause {
+        ConnectionCause::RejectedClientCertificate => {
+            let port = format!(":{}", connection.port);
+            for member in case.scene.members().into_iter().filter(|member| member.client_url.ends_with(&port)) {
+                let mut lines = member.view.log.iter();
+                if let Some(line) = lines.rfind(|line| line.at >= since && line.text.starts_with("rejected connection"))
+                {
+                    case.add(Cause::Rejection { member: member.name, error: message(&line.text, &line.fields) });
+                }
+            }
+        }
+        ConnectionCause::UntrustedServer if connection.port == API_PORT => {
+            let is_checked = case.scene.nodes().is_some_and(|nodes| !nodes.is_plain() && nodes.control_planes == 1);
+            if is_checked && case.scene.connection_error().is_none() {
+                case.add(Cause::OtherKubeconfigWorks);
+            }
+        }
+        _ => {}
+    }
+}

@@ -1,0 +1,51 @@
+//! Your last failed command.
+
+use super::words::{clock, quote};
+use super::{say, show};
+use crate::case::Link;
+use crate::last_command::Cause;
+use kube_api::kubeadm::kubeconfig::ADMIN;
+use machine_api::tips::{ConnectionCause, FailedConnection, Refusal};
+use protocol::Step;
+
+impl Link for Cause {
+    fn step(&self) -> Step {
+        match self {
+            Self::NoConnection { at, connection: FailedConnection { host, port, cause } } => {
+                say(format!("At {}, it got no connection to {host}:{port}. {}", clock(*at), reason(*cause)))
+            }
+            Self::Refused { at, refusal } => say(format!("At {}, {}", clock(*at), answer(refusal))),
+            Self::Rejection { member, error } => say(format!("The log of the member {member} says: {}", quote(error))),
+            Self::OtherKubeconfigWorks => show(
+                "With the CA in admin.conf, a client does connect. kubeadm init creates a new CA, so a kubeconfig from \
+                 before a reset has to be copied again.",
+                format!("kubectl --kubeconfig {ADMIN} get nodes"),
+            ),
+        }
+    }
+}
+
+fn reason(cause: ConnectionCause) -> &'static str {
+    match cause {
+        ConnectionCause::Refused => "Nothing accepted connections there.",
+        ConnectionCause::NoSuchHost => "That name has no address.",
+        ConnectionCause::ClientWithoutTls => "The server requires TLS, but the client connected without it.",
+        ConnectionCause::ServerWithoutTls => "The client used TLS, but the server has none on that port.",
+        ConnectionCause::UntrustedServer => {
+            "The client does not trust the server's certificate: another CA has signed it, or it has expired."
+        }
+        ConnectionCause::WrongServerName => "The server's certificate is not for that host.",
+        ConnectionCause::NoClientCertificate => "The server requires a client certificate, but got none.",
+        ConnectionCause::RejectedClientCertificate => "The server rejected the client's certificate.",
+    }
+}
+
+fn answer(refusal: &Refusal) -> String {
+    match refusal {
+        Refusal::Etcd { message } => format!("etcd refused its request: {}", quote(message)),
+        Refusal::Api { code: 401, .. } => "the API server did not accept its credentials. A token has to be valid. A \
+            certificate has to be signed by the cluster's CA, not be expired, and allow client authentication."
+            .to_owned(),
+        Refusal::Api { code, message } => format!("the API server answered with status {code}: {}", quote(message)),
+    }
+}

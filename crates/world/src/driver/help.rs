@@ -1,0 +1,184 @@
+//! What a driver does for tips and word-by-word explanations. It works between two frames, so a prompt comes first.
+
+use super::Driver;
+use crate::World;
+use calendar::micros::SECOND;
+use machine_api::tips::{LineState, Tact, TypedLine};
+use protocol::help::{Answer, LineTips, Request, Tip};
+use protocol::objects::Packed;
+use protocol::{FromWorld, Session, TerminalId};
+use sorted::SortedMap;
+
+/// How long a line runs before it may be hanging, in microseconds of world time.
+const HANG_DELAY: u64 = 2 * SECOND;
+/// The pause between two attempts while code is loading, in microseconds of wall time. An attempt can fork the world.
+const RETRY_INTERVAL: u64 = SECOND / 10;
+/// How long a replay or a trial waits for that code before it goes without tips, in microseconds of wall time.
+const LOAD_TIMEOUT: u64 = 15 * SECOND;
+
+/// The requests for help, and the lines that have been examined.
+pub(super) struct Help {
+    pub requests: Vec<Packed<Request>>,
+    tact: Tact,
+    /// When the replay ended. The world has changed since earlier lines, so it can no longer explain them.
+    pub ready_at: u64,
+    /// Whether the last frame has left output for the next one.
+    pub is_output_pending: bool,
+    is_deferred: bool,
+    /// `None` until the page has said so.
+    wants_tips: Option<bool>,
+    /// By the id of the line.
+    examined: SortedMap<u64, Examined>,
+    /// Tips that wait for the output of their lines to be sent, each with the id of the latest line in its `repeats`.
+    found: Vec<(u64, LineTips)>,
+    /// How long code has been loading, in microseconds of wall time.
+    loading_time: Option<u64>,
+}
+
+struct Examined {
+    state: LineState,
+    tips: Vec<Tip>,
+}
+
+impl Help {
+    pub fn new(session: &Session) -> Self {
+        Self {
+            requests: Vec::new(),
+            tact: if session.lab.is_some() { Tact::Exercise } else { Tact::Open },
+            ready_at: 0,
+            is_output_pending: false,
+            is_deferred: false,
+            wants_tips: None,
+            examined: SortedMap::new(),
+            found: Vec::new(),
+            loading_time: None,
+        }
+    }
+
+    pub fn is_active(&self) -> bool {
+        !self.is_deferred && (self.wants_tips == Some(true) || !self.requests.is_empty())
+    }
+
+    /// Whether a replay may apply its next input. That of an exam first finds the tips so far, for the review.
+    pub fn lets_replay_continue(&mut self, world: &World) -> bool {
+        if self.is_active() && world.cluster.setup().has_base && !self.has_timed_out() {
+            while self.examine_next(world) {}
+            return self.loading_time.is_none();
+        }
+        true
+    }
+
+    fn has_timed_out(&self) -> bool {
+        self.loading_time.is_some_and(|time| time > LOAD_TIMEOUT)
+    }
+
+    fn tips(&mut self, world: &World, line: &TypedLine, tact: Tact) -> Option<Vec<Tip>> {
+        let tips = world.tips(line.id, tact);
+        self.loading_time = tips.is_none().then(|| self.loading_time.unwrap_or(0));
+        tips
+    }
+
+    /// Looks for the tips of the oldest line with a new state. Returns whether it has finished one.
+    #[inline(never)] // It stays out of the first download.
+    fn examine_next(&mut self, world: &World) -> bool {
+        let lines = if self.wants_tips == Some(true) { world.typed_lines(0) } else { Vec::new() };
+        self.examined.retain(|id, _| lines.iter().any(|line| line.id == *id));
+        self.count_repeats(&lines);
+
+        let is_due = |line: &&TypedLine| {
+            line.may_have_tips
+                && line.started_at >= self.ready_at
+                && (line.state != LineState::Running || world.now() >= line.started_at + HANG_DELAY)
+                && self.examined.get(&line.id).is_none_or(|examined| examined.state != line.state)
+        };
+        let Some((line, terminal)) = lines.iter().filter(is_due).find_map(|line| Some((line, line.terminal?))) else {
+            self.loading_time.take_if(|_| self.requests.is_empty());
+            return false;
+        };
+        let Some(mut tips) = self.tips(world, line, self.tact) else { return false };
+
+        // A line that hangs and then fails does so for one reason.
+        let earlier = self.examined.insert(line.id, Examined { state: line.state, tips: tips.clone() });
+        tips.retain(|tip| earlier.iter().flat_map(|it| &it.tips).all(|given| given.text != tip.text));
+
+        if !tips.is_empty() {
+            self.found.push((line.id, LineTips { terminal, repeats: 0, line: line.text.clone(), tips }));
+            self.count_repeats(&lines);
+        }
+        true
+    }
+
+    fn count_repeats(&mut self, lines: &[TypedLine]) {
+        for (counted, found) in &mut self.found {
+            for line in lines.iter().filter(|line| line.terminal == Some(found.terminal)) {
+                if line.id > *counted && line.text.lines().next() == found.line.lines().next() {
+                    found.repeats += 1;
+                    *counted = line.id;
+                }
+            }
+        }
+    }
+}
+
+impl Driver {
+    /// Holds back all help, or lets it continue. A worker defers it while the code for it would have to be fetched with
+    /// a blocking request.
+    pub fn defer_help(&mut self, is_deferred: bool) {
+        self.help.is_deferred = is_deferred;
+    }
+
+    /// Answers requests for help, and examines one line. Each pump begins with this; `wall` is its time in microseconds.
+    #[inline(never)] // It stays out of the first download.
+    pub fn continue_help(&mut self, wall: u64, out: &mut Vec<FromWorld>) {
+        if let Some(time) = &mut self.help.loading_time {
+            let attempts = *time / RETRY_INTERVAL;
+            *time = time.saturating_add(wall);
+            if *time / RETRY_INTERVAL == attempts {
+                return;
+            }
+        }
+
+        let mut requests = std::mem::take(&mut self.help.requests);
+        requests.retain(|request| request.open().is_some_and(|request| self.serve(request, out).is_none()));
+        self.help.requests = requests;
+
+        if self.is_ready() && self.waiting.is_empty() && !self.help.is_output_pending {
+            self.help.examine_next(&self.world);
+            out.extend(self.help.found.drain(..).map(|(_, found)| message(&Answer::Tips(found))));
+        }
+    }
+
+    /// `None` if the request has to wait.
+    fn serve(&mut self, request: Request, out: &mut Vec<FromWorld>) -> Option<()> {
+        match request {
+            Request::Tips(are_wanted) => {
+                // Lines from the time without tips get none afterward.
+                if self.help.wants_tips.replace(are_wanted) == Some(false) {
+                    self.help.ready_at = self.world.now();
+                }
+            }
+            Request::Words { id, line } => {
+                out.push(message(&Answer::Words { id, words: self.world.machine().words(&line)? }));
+            }
+            Request::TipsOfTrial => out.push(message(&Answer::Tips(self.tips_of_trial()?))),
+        }
+        Some(())
+    }
+
+    fn tips_of_trial(&mut self) -> Option<LineTips> {
+        let mut found = LineTips { terminal: TerminalId(0), repeats: 0, line: String::new(), tips: Vec::new() };
+
+        if let Some(fork) = self.trials.after_line(&self.world)
+            && let Some(line) = fork.typed_lines(0).into_iter().rfind(|line| line.terminal.is_some())
+        {
+            found.tips =
+                self.help.tips(fork, &line, Tact::Open).or_else(|| self.help.has_timed_out().then(Vec::new))?;
+            found.line = line.text;
+        }
+        Some(found)
+    }
+}
+
+fn message(answer: &Answer) -> FromWorld {
+    FromWorld::Help(Packed::of(answer))
+}
