@@ -77,6 +77,12 @@ files() {
     printf '%s\t%s\n' ${path#/root/} "$kind"
   done
 }
+# restored FOLDER: the revision with which a member starts from this data directory.
+restored() {
+  test -d $1/member/wal || return 0
+  etcd --data-dir $1 --listen-peer-urls http://127.0.0.1:17380 --{listen,advertise}-client-urls=http://127.0.0.1:17379 &> /dev/null &
+  sleep 2; printf 'Restored data\trevision %s\n' $(ETCDCTL_ENDPOINTS=127.0.0.1:17379 revision)
+}
 contexts() {
   kubectl --kubeconfig ~/.kube/config config view -o json | jq -r '.["current-context"] as $now | .contexts[] | ["Context " + .name,
     (.context | "cluster: \(.cluster)", "user: \(.user)", "namespace: \(.namespace // "default")"), (select(.name == $now) | "current")] | @tsv'
@@ -95,7 +101,7 @@ def labels: .metadata | (.labels | pairs | select(startswith("run=") | not)), (.
 def facts: .kind as $kind |
   if $kind == "Pod" then labels, (.spec | pod)
   elif $kind == "Deployment" or $kind == "StatefulSet" then .spec | (.replicas | fact("replicas")), (.template.spec | pod),
-    (select(.paused) | "paused"), (select(.template.metadata.annotations["kubectl.kubernetes.io/restartedAt"]) | "restarted")
+    (select(.paused) | "paused"), (select(.template.metadata.annotations | length > 0) | "restarted")
   elif $kind == "Job" then .spec.template.spec | pod
   elif $kind == "CronJob" then .spec | (select(.suspend) | "suspended"), (.schedule | fact("schedule")), (.jobTemplate.spec.template.spec | pod)
   elif $kind == "Service" then .spec | .type, (select(.clusterIP == "None") | "headless"), .externalName //
@@ -144,6 +150,12 @@ in_order() {
   for text; do output | grep -anwF -- "$text" | head -n 1 | cut -d: -f1; done > /tmp/order
   test "$(cat /tmp/order)" = "$(sort -n /tmp/order)" || fail "The order should be \`$*\`."
 }
+# ends PROGRAM: the answer has not left it running.
+ends() { ! pgrep $1 > /dev/null || fail 'The command should end by itself.'; }
+# reached KIND/NAME CONDITION: the answer has waited for it, in whichever words it says so.
+reached() { kubectl wait $1 --for condition=$2 --timeout 0 > /dev/null || fail "\`$1\` is not \`$2\` yet."; shows ${1#*/}; ends kubectl; }
+# The answer also works in etcd 3.6.
+current() { ! grep -q ^Deprecated $ERRORS || fail 'etcd 3.6 has removed this command from etcdctl. Use `etcdutl`.'; }
 # logs_in USER:PASSWORD
 logs_in() {
   { etcdctl user add root:$word; etcdctl user grant-role root root; etcdctl auth enable; } > /dev/null

@@ -50,7 +50,7 @@ pub fn Doors() -> impl IntoView {
 /// The link of the header that leads to a page.
 fn door_of(route: Route) -> Route {
     match route {
-        Route::Tour | Route::Tracks | Route::Track(_) | Route::Review | Route::Notes | Route::Note(_) => Route::Learn,
+        Route::Tour | Route::Tracks | Route::Track(_) | Route::Today | Route::Notes | Route::Note(_) => Route::Learn,
         Route::Lab(_) => Route::Labs,
         route => route,
     }

@@ -36,6 +36,7 @@ pub fn write(out: &Path, base: &str) -> Result<Content, String> {
     std::fs::write(out.join("exam.txt"), content.pool.to_text()).map_err(say)?;
     std::fs::write(out.join("incidents.txt"), content.incidents.to_text()).map_err(say)?;
     std::fs::write(out.join("drills.txt"), content.drills.to_text()).map_err(say)?;
+    std::fs::write(out.join("today.txt"), content.syllabus().to_text()).map_err(say)?;
     Ok(content)
 }
 

@@ -88,7 +88,7 @@ fn headers(page: &str, base: &str) -> Result<String, String> {
     // for one of them. Therefore, each route has its own rule for embedding.
     let mut folders: Vec<&str> = lesson::site::PAGES.iter().filter_map(|page| page.path.split('/').next()).collect();
     folders.dedup();
-    for folder in folders.into_iter().chain(["tour", "index", "404"]) {
+    for folder in folders.into_iter().chain(["tour", "review", "index", "404"]) {
         let route = if folder.is_empty() { String::new() } else { format!("{folder}*") };
         let ancestors = ancestors(&route);
         text.push_str(&format!("{base}{route}\n  Content-Security-Policy: {policy}; {ancestors}\n"));

@@ -9,7 +9,7 @@ use std::path::Path;
 
 use lesson::folder::Content;
 use lesson::html::escape;
-use lesson::site::{DOORS, PAGES};
+use lesson::site::{DOORS, PAGES, TODAY};
 use lesson::{Index, IndexEntry};
 use static_server::EMBED;
 
@@ -111,10 +111,11 @@ fn routes(content: &Content, index: &Index) -> Vec<Route> {
     };
     let tour = &content.tour;
     let mut routes = vec![route("tour.html", Some("tour"), "Tour", &tour.summary)];
+    routes.push(route("review.html", Some("lists/today"), TODAY.title, TODAY.summary));
     routes.extend(PAGES.iter().map(|page| {
         let fragment = match page.path {
             "" => Some("front".to_owned()),
-            "learn" | "tracks" | "review" | "notes" | "drills" | "labs" => Some(format!("lists/{}", page.path)),
+            "learn" | "tracks" | "today" | "notes" | "drills" | "labs" => Some(format!("lists/{}", page.path)),
             path => path.starts_with("docs/").then(|| path.to_owned()),
         };
         let name = if page.path.is_empty() { "index" } else { page.path };

@@ -1,20 +1,26 @@
 //! Drills: one line of task, answered with one command. The site and `kubarium drills` judge answers with this code.
 
 mod file;
+mod judgment;
 mod question;
 mod state;
 
 pub use file::parse_deck;
-pub use question::{Judgment, Question};
+pub use judgment::{AnswerKind, Judgment};
+pub(crate) use question::IDLE;
+pub use question::{Question, Staging};
 pub use state::{Change, Item, State};
 
 use crate::exam::{RECORD, UNIT};
+use crate::syllabus::DrillEntry;
 use protocol::LabSetup;
 
 /// The programs that have drills.
 pub const TOOLS: [&str; 2] = ["etcdctl", "kubectl"];
 /// The most drills at the end of a note.
 const PER_NOTE: usize = 3;
+/// Precedes the ids of the core in the file for the site.
+const CORE_MARK: &str = "\n# core: ";
 
 /// The drills of one file, which share a subject and a world.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -58,7 +64,7 @@ pub struct Drill {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Mistake {
     pub line: String,
-    /// What it does, for anyone whose answer has the same result.
+    /// What it does, for anyone whose answer has the same result and its distinguishing words.
     pub because: String,
 }
 
@@ -68,6 +74,10 @@ pub struct Drills {
     /// The shell functions of all scripts.
     pub common: String,
     pub decks: Vec<Deck>,
+    /// The ids of the everyday core of all tools, in the order in which it is taught.
+    pub core: Vec<String>,
+    /// Lines that print a lot without regard to a task. Only the prover has them.
+    pub blanket_answers: Vec<String>,
 }
 
 impl Drills {
@@ -82,6 +92,16 @@ impl Drills {
         self.all().filter(|(deck, drill)| [&deck.tool, &deck.slug, &drill.id].into_iter().any(is_named)).collect()
     }
 
+    /// Every drill without its texts.
+    pub fn entries(&self) -> Vec<DrillEntry> {
+        let entry = |(deck, drill): (&Deck, &Drill)| DrillEntry {
+            id: drill.id.clone(),
+            tool: deck.tool.clone(),
+            is_core: self.core.contains(&drill.id),
+        };
+        self.all().map(entry).collect()
+    }
+
     /// The drills with which a note ends.
     pub fn of_note(&self, slug: &str) -> Vec<&Drill> {
         let drills = self.all().map(|(_, drill)| drill);
@@ -90,14 +110,22 @@ impl Drills {
 
     /// The file for the site.
     pub fn to_text(&self) -> String {
-        self.decks.iter().fold(self.common.clone(), |text, deck| text + RECORD + &deck.slug + UNIT + &deck.source)
+        // The core is a last comment of the shell functions, so an open page of an earlier release can read the file.
+        let head = format!("{}{CORE_MARK}{}", self.common, self.core.join(" "));
+        self.decks.iter().fold(head, |text, deck| text + RECORD + &deck.slug + UNIT + &deck.source)
     }
 
     /// Reads the file for the site; `None` if it is another file.
     pub fn from_text(text: &str) -> Option<Self> {
         let deck = |record: &str| record.split_once(UNIT).and_then(|(slug, source)| parse_deck(slug, source).ok());
-        let (common, records) = text.split_once(RECORD)?;
-        Some(Self { common: common.to_owned(), decks: records.split(RECORD).map(deck).collect::<Option<_>>()? })
+        let (head, records) = text.split_once(RECORD)?;
+        let (common, core) = head.rsplit_once(CORE_MARK)?;
+        Some(Self {
+            common: common.to_owned(),
+            decks: records.split(RECORD).map(deck).collect::<Option<_>>()?,
+            core: core.split_whitespace().map(str::to_owned).collect(),
+            blanket_answers: Vec::new(),
+        })
     }
 }
 

@@ -21,6 +21,8 @@ use crate::search::{self, Passage};
 use crate::tour::{Tour, parse_tour};
 use crate::track::{Track, parse_track};
 
+const DRILL_CORE: &str = "drills/core.txt";
+
 /// All parsed files under `content/`. Pages have their path relative to it, with forward slashes.
 pub struct Content {
     pub notes: Vec<(String, Note)>,
@@ -88,7 +90,12 @@ pub fn read(root: &Path) -> Result<Content, Vec<Problem>> {
     let pool = Pool { common: read_text(&root.join("exam/common.sh")).unwrap_or_default(), tasks };
     let incidents = incidents(root, &mut problems);
     let decks = pages(root, "drills", parse_deck, &mut problems).into_iter().map(|(_, deck)| deck).collect();
-    let drills = Drills { common: read_text(&root.join("drills/common.sh")).unwrap_or_default(), decks };
+    let drills = Drills {
+        common: read_text(&root.join("drills/common.sh")).unwrap_or_default(),
+        decks,
+        core: optional_list(root, DRILL_CORE),
+        blanket_answers: optional_list(root, "drills/blanket.txt"),
+    };
     let tour = single(root, "tour.md", parse_tour, &mut problems);
     let glossary = single(root, "glossary.md", parse_glossary, &mut problems);
     let components = single(root, "components.md", parse_components, &mut problems);
@@ -202,6 +209,9 @@ impl Content {
                 &drill.notes.iter().map(note).collect::<Vec<_>>(),
             );
         }
+        for id in self.drills.core.iter().filter(|id| self.drills.all().all(|(_, drill)| drill.id != **id)) {
+            checker.problem(DRILL_CORE, 1, format!("there is no drill `{id}`"));
+        }
         checker.references("tour.md", None, &self.tour.references);
         checker.warnings("tour.md", &self.tour.warnings);
         checker.references("components.md", None, &self.components.references);
@@ -211,6 +221,12 @@ impl Content {
         checker.components();
         checker.problems
     }
+}
+
+/// The lines of a file that need not exist, without comments and empty lines.
+fn optional_list(root: &Path, file: &str) -> Vec<String> {
+    let text = read_text(&root.join(file)).unwrap_or_default();
+    text.lines().map(str::trim).filter(|line| !line.is_empty() && !line.starts_with('#')).map(str::to_owned).collect()
 }
 
 struct Checker<'a> {

@@ -32,7 +32,8 @@ pub const LEARN: Page =
     page("learn", "Learn", "Short notes beside a live cluster, from your first command to the CKA.");
 pub const TRACKS: Page =
     page("tracks", "Tracks", "A track leads you through notes and labs in small steps, and remembers where you are.");
-pub const REVIEW: Page = page("review", "Review", "Questions that you got wrong come back after 1, 3, 7 and 21 days.");
+pub const TODAY: Page =
+    page("today", "Today", "Review the drills and questions that are due, and take your next step.");
 pub const NOTES: Page = page("notes", "Notes", "How a Kubernetes cluster works, one component at a time.");
 pub const DRILLS: Page = page(
     "drills",
@@ -57,7 +58,7 @@ pub static PAGES: [Page; 23] = [
     page("playground", "Playground", "Paste your own YAML into the editor, or drop a chart, and see your application."),
     TRACKS,
     NOTES,
-    REVIEW,
+    TODAY,
     page("cluster", "Cluster", "The architecture diagram of a simulated cluster: click, break and follow it."),
     page("console", "Console", "A terminal in which kubectl and etcdctl answer as the real ones do."),
     page("write", "Write a lab", "Write a Kubernetes lab in Markdown, prove it, and put it into your page."),

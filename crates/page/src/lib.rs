@@ -6,6 +6,7 @@
 
 pub mod cluster;
 pub mod console;
+pub mod drills;
 pub mod exam;
 pub mod exercise;
 pub mod help;
@@ -15,3 +16,4 @@ pub mod room;
 pub mod route;
 pub mod session;
 pub mod store;
+pub mod today;

@@ -17,8 +17,8 @@ pub enum Route {
     Tracks,
     /// `/tracks/SLUG`: one track.
     Track(String),
-    /// `/review`: the questions that are due again.
-    Review,
+    /// `/today`, formerly `/review`: what is due, and the next step.
+    Today,
     /// `/notes`: every note by section.
     Notes,
     /// `/notes/SLUG`: one note.
@@ -63,7 +63,7 @@ impl Route {
             (Some("tour"), None, _) => Self::Tour,
             (Some("tracks"), None, _) => Self::Tracks,
             (Some("tracks"), Some(slug), None) if is_slug(slug) => Self::Track(slug.to_owned()),
-            (Some("review"), None, _) => Self::Review,
+            (Some("today" | "review"), None, _) => Self::Today,
             (Some("notes"), None, _) => Self::Notes,
             (Some("notes"), Some(slug), None) if is_slug(slug) => Self::Note(slug.to_owned()),
             (Some("incidents"), None, _) => Self::Incidents,
@@ -96,7 +96,7 @@ impl Route {
             Self::Document(slug) => format!("docs/{slug}"),
             Self::Tracks => "tracks".to_owned(),
             Self::Track(slug) => format!("tracks/{slug}"),
-            Self::Review => "review".to_owned(),
+            Self::Today => "today".to_owned(),
             Self::Notes => "notes".to_owned(),
             Self::Note(slug) => format!("notes/{slug}"),
             Self::Incidents => "incidents".to_owned(),
@@ -202,6 +202,7 @@ mod tests {
         check("labs/", &Route::Labs);
         check("labs/first-steps", &Route::Lab("first-steps".into()));
         check("labs/first-steps.html", &Route::Lab("first-steps".into()));
+        check("review.html", &Route::Today);
         check("exam", &Route::Exam);
         check("cluster", &Route::Cluster);
         check("console/", &Route::Console);

@@ -7,6 +7,7 @@ use crate::link::store;
 use crate::link::store::kinds::drills::Record;
 use lesson::drill::{Deck, Drill, Drills, TOOLS};
 use lesson::site::DRILLS;
+use page::drills::{Mastery, ToolProgress};
 
 /// The states of a drill, for the styles and in words.
 const STATES: [(&str, &str); 4] =
@@ -29,8 +30,13 @@ pub fn page(screen: &Screen, drills: &Drills, unknown: &str) -> Vec<Node> {
     page.push(el("div", "drill-tools").kids(TOOLS.map(|tool| map.door(tool)).into()));
     for tool in TOOLS {
         let legend = STATES.map(|(state, words)| el("span", "").with("data-state", state).text(words));
+        let everyday = el("span", "is-core").with("data-state", "new").text("everyday");
         let title = el("h2", "").text(&format!("Your map of {tool}"));
-        page.push(el("div", "drill-top drill-legend").kid(title).kid(el("p", "drill-chips").kids(legend.into())));
+        page.push(
+            el("div", "drill-top drill-legend")
+                .kid(title)
+                .kid(el("p", "drill-chips").kids(legend.into()).kid(everyday)),
+        );
         page.push(
             el("div", "drill-map")
                 .kids(drills.decks.iter().filter(|deck| deck.tool == tool).map(|deck| map.deck(deck)).collect()),
@@ -51,6 +57,16 @@ pub fn streak() -> Node {
     el("p", "drill-streak").kids((today.saturating_sub(6)..=today).map(day).collect()).kid(el("span", "").text(&words))
 }
 
+/// How much of a tool's core the learner knows.
+pub fn core_bar(drills: &Drills, tool: &'static str) -> Node {
+    let progress = ToolProgress::new(tool, &drills.entries(), &Record::read(store::get()), today());
+    let bar = el("progress", "")
+        .with("max", &progress.core.to_string())
+        .with("value", &progress.core_known.to_string())
+        .with("aria-hidden", "true");
+    el("p", "track-progress").kid(bar).kid(el("span", "").text(&format!("{} of {tool}", progress.summary())))
+}
+
 struct Map<'a> {
     screen: &'a Screen,
     drills: &'a Drills,
@@ -61,28 +77,30 @@ struct Map<'a> {
 impl Map<'_> {
     fn state(&self, drill: &Drill) -> (&'static str, &'static str) {
         let [known, due, missed, new] = STATES;
-        match self.record.card(&drill.id) {
-            Some(card) if !card.is_known() => missed,
-            Some(card) if card.due() <= self.today => due,
-            Some(_) => known,
-            None => new,
+        match Mastery::new(&self.record, &drill.id, self.today) {
+            Mastery::Known => known,
+            Mastery::Due => due,
+            Mastery::Missed => missed,
+            Mastery::New => new,
         }
     }
 
-    /// The card from which the rounds of a tool start, with a square for each drill.
-    fn door(&self, tool: &str) -> Node {
-        let all = self.drills.named(tool);
-        let cards = || all.iter().filter_map(|(_, drill)| self.record.card(&drill.id));
-        let (known, due) =
-            (cards().filter(|card| card.is_known()).count(), cards().filter(|card| card.due() <= self.today).count());
-        let words = match (known, due, all.len()) {
-            (0, 0, all) => format!("{all} drills, the basics first"),
-            (_, 0, all) => format!("You know {known} of {all}"),
-            (.., all) => format!("You know {known} of {all} · {due} due today"),
+    /// The card from which the rounds of a tool start, with a square for each drill of its core.
+    fn door(&self, tool: &'static str) -> Node {
+        let progress = ToolProgress::new(tool, &self.drills.entries(), &self.record, self.today);
+        let words = match progress {
+            ToolProgress { last_day: None, core, .. } => format!("{core} everyday commands, each with an example"),
+            ToolProgress { due: 0, .. } => progress.summary(),
+            ToolProgress { due, .. } => format!("{} · {due} due today", progress.summary()),
         };
-        let squares = all
-            .iter()
-            .map(|(_, drill)| el("i", "").with("data-state", self.state(drill).0).with("title", &drill.command));
+        let beyond = match progress.others_known {
+            0 => format!("{} more drills follow.", progress.others),
+            known => format!("You also know {known} of {} other drills.", progress.others),
+        };
+
+        let core = self.drills.core.iter().flat_map(|id| self.drills.named(id)).filter(|(deck, _)| deck.tool == tool);
+        let squares =
+            core.map(|(_, drill)| el("i", "").with("data-state", self.state(drill).0).with("title", &drill.command));
         let start = self
             .screen
             .link("button primary", tool)
@@ -95,12 +113,16 @@ impl Map<'_> {
                     .kid(start),
             )
             .kid(el("div", "drill-squares").with("aria-hidden", "true").kids(squares.collect()))
+            .kid(el("p", "drill-beyond").text(&beyond))
     }
 
     fn deck(&self, deck: &Deck) -> Node {
         let chip = |drill: &Drill| {
             let (state, words) = self.state(drill);
-            let link = self.screen.link("", &drill.id).with("aria-label", &format!("{}: {words}", drill.command));
+            let (class, remark) =
+                if self.drills.core.contains(&drill.id) { ("is-core", ", everyday") } else { ("", "") };
+            let link =
+                self.screen.link(class, &drill.id).with("aria-label", &format!("{}: {words}{remark}", drill.command));
             link.with("data-state", state).text(&drill.command)
         };
         let start =

@@ -6,6 +6,8 @@ mod map;
 mod prompt;
 mod round;
 mod screen;
+mod summary;
+mod verdict;
 mod view;
 mod world;
 

@@ -1,9 +1,11 @@
 //! The line in which you type an answer.
 
-use super::{screen::Action, world::World};
+use super::screen::Action;
 use crate::base::dom;
 use crate::base::paint::{Node, button, el};
 use crate::views::console::editing::{Line, common_prefix};
+use page::drills::Command;
+use protocol::{TerminalId, ToWorld};
 use wasm_bindgen::JsCast;
 use web_sys::{HtmlTextAreaElement, KeyboardEvent};
 
@@ -16,7 +18,7 @@ pub fn view(placeholder: &str) -> Node {
     let attributes = [
         ("id", ID),
         ("aria-label", "Your command"),
-        ("aria-describedby", "drill-task drill-hint"),
+        ("aria-describedby", "drill-task drill-example drill-hint"),
         ("placeholder", placeholder),
         ("rows", "1"),
         ("maxlength", "2000"),
@@ -55,6 +57,11 @@ pub fn show(line: &Line) {
     }
 }
 
+/// Replaces the line, and runs nothing.
+pub fn fill(text: &str) {
+    show(&Line { text: text.to_owned(), cursor: text.len() });
+}
+
 /// Empties the prompt, and returns its text.
 pub fn take() -> Option<String> {
     let text = line()?.text.trim().to_owned();
@@ -68,7 +75,8 @@ pub fn press(event: &KeyboardEvent) -> Option<Action> {
     let is_empty = area.value().is_empty();
     let action = match event.key().as_str() {
         _ if event.is_composing() || event.shift_key() => return None,
-        "Enter" => take().map(|text| if text == "?" { Action::Reveal } else { Action::Submit(text) }),
+        "Enter" => take().map(Command::Submit).map(Action::Command),
+        "F1" => Some(Action::Command(Command::Explain(area.value()))),
         // On an empty line, Tab moves on to the buttons.
         "Tab" if !is_empty => Some(Action::Complete),
         "ArrowUp" if is_empty => Some(Action::Recall),
@@ -79,20 +87,43 @@ pub fn press(event: &KeyboardEvent) -> Option<Action> {
     action
 }
 
-/// Completes the word before the cursor as the shell does, or else with a value from the task. Returns the candidates if
-/// there are several.
-pub async fn complete(world: &World, task: &str) -> Result<Vec<String>, String> {
-    let Some(asked) = line() else { return Ok(Vec::new()) };
-    let (mut start, mut candidates) = world.complete(&asked.text, asked.cursor).await?;
-    if candidates.is_empty() {
-        let head = &asked.text[..asked.cursor];
-        start = head.rfind([' ', '=']).map_or(0, |at| at + 1);
-        let values = task.split('`').skip(1).step_by(2);
-        candidates = values.filter(|value| value.starts_with(&head[start..])).map(str::to_owned).collect();
+/// Completes the word before the cursor as the shell does, or else with a value from the task.
+#[derive(Default)]
+pub struct Completion {
+    asked: Option<Line>,
+    /// The id of the latest request.
+    pub id: u64,
+    /// The choices, if the latest completion has several.
+    pub candidates: Vec<String>,
+}
+
+impl Completion {
+    /// The question for the world, which answers it on the stage of the current drill.
+    pub fn request(&mut self) -> Option<ToWorld> {
+        self.id += 1;
+        let line = self.asked.insert(line()?);
+        Some(ToWorld::Complete {
+            id: self.id,
+            terminal: TerminalId(0),
+            line: line.text.clone(),
+            cursor: line.cursor as u32,
+        })
     }
-    let common = common_prefix(candidates.iter().map(String::as_str));
-    if start + common.len() > asked.cursor && line().as_ref() == Some(&asked) {
-        show(&asked.replaced(start, common));
+
+    /// Takes the world's candidates for the word that begins at `start`, unless the line has changed since.
+    pub fn finish(&mut self, mut start: usize, mut candidates: Vec<String>, task: &str) {
+        let Some(asked) = self.asked.take().filter(|asked| line().as_ref() == Some(asked)) else { return };
+        if candidates.is_empty() {
+            let head = &asked.text[..asked.cursor];
+            start = head.rfind([' ', '=']).map_or(0, |at| at + 1);
+            let values = task.split('`').skip(1).step_by(2);
+            candidates = values.filter(|value| value.starts_with(&head[start..])).map(str::to_owned).collect();
+        }
+
+        let common = common_prefix(candidates.iter().map(String::as_str));
+        if start + common.len() > asked.cursor {
+            show(&asked.replaced(start, common));
+        }
+        self.candidates = if candidates.len() > 1 { candidates } else { Vec::new() };
     }
-    Ok(if candidates.len() > 1 { candidates } else { Vec::new() })
 }

@@ -5,21 +5,21 @@ use crate::base::inbox::Inbox;
 use crate::base::paint::{self, Node, Painter, button, el};
 use crate::base::{dom, fetch, route::Route, router::Router};
 use crate::link::embed::{self, Event};
+use crate::link::world_link::Report;
+use crate::views::help;
 use lesson::drill::Drills;
+use page::drills::Command;
 use std::rc::Rc;
 use web_sys::{Element, KeyboardEvent, MouseEvent};
 
-/// What the learner asks for.
+/// What the task of a round waits for.
 pub enum Action {
-    Submit(String),
+    Command(Command),
     Complete,
     /// Shows the previous line again.
     Recall,
-    Reveal,
-    Next,
-    /// Starts a round, or tries again after an error.
-    Start,
-    RepeatMissed,
+    /// From the worker with this cluster module.
+    Report(&'static str, Report),
 }
 
 pub struct Screen {
@@ -38,7 +38,7 @@ pub async fn show(host: &Element, router: Router, names: &str) -> Option<()> {
     while let Err(reason) = screen.run(text, names).await {
         let alert = el("p", "").with("role", "alert").text(&format!("The drills have stopped: {reason}."));
         screen.paint(el("div", "late").kid(alert).kid(button("button", "start", "Try again")));
-        while !matches!(screen.actions.next().await.ok()?, Action::Start) {}
+        while !matches!(screen.actions.next().await.ok()?, Action::Command(Command::Start)) {}
         text = fetch::text(&router.asset(FILE)).await;
     }
     Some(())
@@ -70,9 +70,8 @@ impl Screen {
 
     async fn run(&self, text: Result<String, String>, names: &str) -> Result<(), String> {
         let drills = Drills::from_text(&text?).ok_or("their file could not be read")?;
-        let pool = drills.named(names);
-        if !pool.is_empty() {
-            return round::play(self, &drills, &pool).await;
+        if !drills.named(names).is_empty() {
+            return round::play(self, &drills, names).await;
         }
         if !names.is_empty() {
             embed::tell(self.router, Event::Missing);
@@ -100,18 +99,23 @@ impl Screen {
 
 fn click(word: &str) -> Option<Action> {
     dom::focus(prompt::ID);
-    Some(match word {
-        "run" => Action::Submit(prompt::take()?),
-        "complete" => Action::Complete,
-        "recall" => Action::Recall,
-        "reveal" => Action::Reveal,
-        "next" => Action::Next,
-        "start" => Action::Start,
-        "repeat" => Action::RepeatMissed,
+    Some(Action::Command(match word {
+        "run" => Command::Submit(prompt::take()?),
+        "complete" => return Some(Action::Complete),
+        "recall" => return Some(Action::Recall),
+        "reveal" => Command::Reveal,
+        "explain" => Command::Explain(prompt::line()?.text),
+        "next" => Command::Next,
+        "skip-examples" => Command::SkipExamples,
+        "start" => Command::Start,
+        "repeat" => Command::RepeatMissed,
         other => {
             let line = prompt::line()?;
-            prompt::show(&line.replaced(line.cursor, other.strip_prefix(prompt::INSERT)?));
+            match other.strip_prefix(help::FILL) {
+                Some(correction) => prompt::fill(correction),
+                None => prompt::show(&line.replaced(line.cursor, other.strip_prefix(prompt::INSERT)?)),
+            }
             return None;
         }
-    })
+    }))
 }

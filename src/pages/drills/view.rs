@@ -1,41 +1,68 @@
-//! Draws a round and its summary.
+//! Draws a turn of a round.
 
-use super::round::{Answer, Turn};
-use super::{map, prompt, screen::Screen};
+use super::{prompt, screen::Screen, verdict};
 use crate::base::paint::{Node, button, el};
 use crate::base::route::Route;
+use crate::views::help;
 use lesson::drill::{Change, Item};
+use page::drills::{Answer, Purpose, Round, Turn};
 use protocol::{ConsoleChunk, Stream, trial::End};
 
 /// The most characters of an answer's output that are shown.
 const SHOWN_MAX: usize = 20_000;
 const UNCHANGED: &str = "In this drill\u{2019}s cluster";
 
-/// The drill at a position of the round.
-pub fn round(screen: &Screen, turns: &[Turn<'_>], at: usize) -> Node {
-    let turn = &turns[at];
-    let (heading, is_solved) = (if screen.is_page() { "h2" } else { "h3" }, turn.solution().is_some());
-    let task = match turn.texts() {
-        Some((task, _)) => words(&task, true),
+/// The current turn, with the `candidates` of the latest completion.
+pub fn turn(screen: &Screen, round: &Round<'_>, turn: &Turn<'_>, candidates: &[String]) -> Node {
+    let heading = if screen.is_page() { "h2" } else { "h3" };
+    let task = match &turn.question {
+        Some(question) => words(&question.task(), true),
         None => vec![el("span", "drill-waiting").text("Preparing the cluster…")],
     };
-    let subject = el("p", "").text(&format!("{} · {}", turn.deck.tool, turn.deck.title));
-    let placeholder = if is_solved { "Press Enter to go on" } else { "Type one command" };
-    let hint = "`Tab` completes, also names from the task. `↑` repeats. `Esc` clears. `?` and `Enter` show an answer.";
+
+    let badge = match turn.purpose {
+        Purpose::Example => Some("New command"),
+        Purpose::Recall => Some("Now from memory"),
+        Purpose::Question => None,
+    };
+    let subject = el("p", "")
+        .kids_after(badge.map(|text| el("strong", "drill-badge").text(text)))
+        .kid(el("span", "").text(&format!("{} · {}", turn.deck.tool, turn.deck.title)));
+
+    let is_example = turn.purpose == Purpose::Example;
+    let placeholder = match turn.solution() {
+        Some(_) => "Press Enter to go on",
+        None if is_example => "Type it yourself",
+        None => "Type one command",
+    };
+    let hint = "`Tab` completes, also names from the task. `↑` repeats. `Esc` clears. `F1` explains your line. `?` and \
+                `Enter` show an answer.";
+
+    // An example stands above the prompt. What you ask for later goes below, so that the prompt stays in its place.
+    let mut model = verdict::model(turn);
+    let example = el("div", "").with("id", "drill-example").with("aria-live", "polite");
     let main = el("div", "drill-main").kids(vec![
-        el("div", "drill-top").kid(subject).kid(dots(turns, Some(at))),
+        el("div", "drill-top").kid(subject).kid(dots(round)),
         el(heading, "drill-task")
             .with("id", "drill-task")
             .with("aria-live", "polite")
             .with("aria-atomic", "true")
             .kids(task),
+        example.kids_after(model.take_if(|_| is_example)),
         el("div", "drill-console").kids(vec![
             log(turn),
             prompt::view(placeholder),
-            el("p", "drill-candidates").text(&turn.candidates.join("  ")),
+            el("p", "drill-candidates").text(&candidates.join("  ")),
             prompt::keys(&turn.deck.tool),
         ]),
-        el("div", "").with("role", "status").kids_after(verdict(turn, !screen.router.embedded)),
+        el("div", "")
+            .with("role", "status")
+            .with("aria-atomic", "false")
+            .kids(verdict::feedback(turn))
+            .kids_after(model)
+            .kids_after(
+                (!turn.line_words.is_empty()).then(|| el("div", "drill-words").kid(help::words(&turn.line_words))),
+            ),
         buttons(screen, turn),
         el("p", "drill-hint").with("id", "drill-hint").kids(words(hint, false)),
     ]);
@@ -43,7 +70,7 @@ pub fn round(screen: &Screen, turns: &[Turn<'_>], at: usize) -> Node {
 }
 
 /// A text with code between backticks. If the code `inserts`, a click on it types it.
-fn words(text: &str, inserts: bool) -> Vec<Node> {
+pub fn words(text: &str, inserts: bool) -> Vec<Node> {
     let span = |(at, part): (usize, &str)| match at % 2 {
         0 => el("span", "").text(part),
         _ if inserts => {
@@ -55,20 +82,28 @@ fn words(text: &str, inserts: bool) -> Vec<Node> {
 }
 
 /// A command line that wraps between its words, and not after the hyphens of an option.
-fn command(line: &str) -> Node {
+pub fn command(line: &str) -> Node {
     el("code", "drill-command").kids(line.split_inclusive(' ').map(|word| el("span", "").text(word)).collect())
 }
 
-fn dots(turns: &[Turn<'_>], current: Option<usize>) -> Node {
-    let dot = |(at, turn): (usize, &Turn<'_>)| {
-        let state = turn.grade.map_or("new", |grade| if grade.is_known { "known" } else { "missed" });
-        el("i", if Some(at) == current { "is-current" } else { "" }).with("data-state", state)
+/// A dot for each turn.
+pub fn dots(round: &Round<'_>) -> Node {
+    let dot = |(position, turn): (usize, &Turn<'_>)| {
+        let state = match turn.grade {
+            Some(_) if turn.is_missed() => "missed",
+            Some(_) => "known",
+            None if position < round.position() => "shown",
+            None => "new",
+        };
+        el("i", if position == round.position() { "is-current" } else { "" }).with("data-state", state)
     };
-    let label = current.map_or("The round is over".to_owned(), |at| format!("Drill {} of {}", at + 1, turns.len()));
-    el("p", "drill-dots")
-        .with("role", "img")
-        .with("aria-label", &label)
-        .kids(turns.iter().enumerate().map(dot).collect())
+
+    let label = match round.current() {
+        Some(_) => format!("Drill {} of {}", round.position() + 1, round.turns().len()),
+        None => "The round is over".to_owned(),
+    };
+    let dots = round.turns().iter().enumerate().map(dot).collect();
+    el("p", "drill-dots").with("role", "img").with("aria-label", &label).kids(dots)
 }
 
 fn log(turn: &Turn<'_>) -> Node {
@@ -105,42 +140,16 @@ fn output(chunks: &[ConsoleChunk]) -> Node {
     el("p", class).text(&text)
 }
 
-fn asks_for_help(line: &str) -> bool {
-    line.split(' ').any(|word| matches!(word, "--help" | "-h" | "help" | "man"))
-}
-
-/// What the latest answer has done. `is_stored` says whether the drill really comes back.
-fn verdict(turn: &Turn<'_>, is_stored: bool) -> Option<Node> {
-    let (grade, (_, model)) = (turn.grade.filter(|_| turn.pending.is_none())?, turn.texts()?);
-    let last = turn.answers.last().map(|answer| (answer.line.as_str(), answer.judgment.miss.as_deref()));
-    let again = match grade.days {
-        _ if !is_stored => String::new(),
-        0 | 1 => "This drill comes back tomorrow.".to_owned(),
-        days => format!("This drill comes back in {days} days."),
-    };
-    let (tone, title, text) = match last {
-        Some((_, None)) => ("right", if grade.is_known { "Right." } else { "Right, this time." }, again.as_str()),
-        Some((line, Some(_))) if asks_for_help(line) => ("plain", "You looked it up.", "Now type the command."),
-        Some((_, Some(miss))) => ("wrong", "Not yet.", miss),
-        None => ("plain", "Type it once,", "so that your fingers learn it too."),
-    };
-    // After a right answer, another way is worth a look only if it has other words.
-    let parts = |line: &str| line.split([' ', '=', '/', '\'', '"']).filter(|part| !part.is_empty()).count();
-    let label = match last {
-        Some((line, None)) => (parts(&model) < parts(line)).then_some("Shorter:"),
-        _ => turn.is_revealed.then_some("One answer:"),
-    };
-    let answer = label.map(|label| el("p", "drill-answer").kid(el("span", "").text(label)).kid(command(&model)));
-    let said = [el("strong", "").text(&format!("{title} "))].into_iter().chain(words(text, false)).collect();
-    Some(el("div", "drill-verdict").with("data-tone", tone).kid(el("p", "").kids(said)).kids_after(answer))
-}
-
 fn buttons(screen: &Screen, turn: &Turn<'_>) -> Node {
     let run = button("button primary", "run", "Run");
     let buttons = match (turn.solution(), turn.is_revealed) {
         (Some(_), _) => vec![button("button primary", "next", "Next")],
         (None, true) => vec![run, button("button", "next", "Skip")],
         (None, false) => vec![run, button("button", "reveal", "Show an answer")],
+    };
+    let extra = match turn.purpose {
+        Purpose::Example => button("button", "skip-examples", "Skip all examples").key(1),
+        _ => button("button", "explain", "Explain").with("title", "Explain your line word by word").key(2),
     };
     // In another tab, so that the round goes on.
     let note = turn.drill.notes.first().filter(|_| screen.is_page()).map(|note| {
@@ -149,7 +158,7 @@ fn buttons(screen: &Screen, turn: &Turn<'_>) -> Node {
             .with("target", "_blank")
             .text("Read the note")
     });
-    el("div", "drill-buttons").kids(buttons).kids_after(note)
+    el("div", "drill-buttons").kids(buttons).kid(extra).kids_after(note)
 }
 
 /// The state of the cluster, with what the latest answer has changed.
@@ -183,40 +192,4 @@ fn card(item: &Item<'_>) -> Node {
     let facts = item.facts.iter().map(|(fact, change)| el(look(*change).0, "").text(fact));
     let cells = [el("b", "").text(item.name)].into_iter().chain(facts).collect();
     el("li", "").with("data-change", word).kid(el("div", "").kids(cells)).kid(el("small", "").text(word))
-}
-
-/// The end of a round.
-pub fn summary(screen: &Screen, turns: &[Turn<'_>]) -> Node {
-    let (known, all) = (turns.iter().filter(|turn| turn.is_known()).count(), turns.len());
-    let row = |turn: &Turn<'_>| {
-        let (task, model) = turn.texts()?;
-        let (state, label) = if turn.is_known() { ("known", "Known") } else { ("missed", "Missed") };
-        let mark = el("i", "").with("data-state", state).with("role", "img").with("aria-label", label);
-        let line = command(turn.solution().map_or(&model, |answer| &answer.line));
-        Some(el("li", "").kid(mark).kid(el("p", "").kids(words(&task, false))).kid(line))
-    };
-    let (remark, buttons) = if known == all {
-        ("Not a single miss.", vec![button("button primary", "start", "Start another round")])
-    } else {
-        let repeat = button("button primary", "repeat", "Repeat what you missed");
-        (
-            "What you missed comes back tomorrow, with other values.",
-            vec![repeat, button("button", "start", "Start another round")],
-        )
-    };
-    let is_stored = !screen.router.embedded;
-    let title = el(if screen.is_page() { "h2" } else { "h3" }, "drill-task").with("id", "drill-score");
-    el("div", "drill-summary")
-        .key(2)
-        .with("role", "group")
-        .with("aria-labelledby", "drill-score")
-        .kid(el("div", "drill-top").kid(dots(turns, None)).kids_after(is_stored.then(map::streak)))
-        .kid(title.text(&format!("{known} of {all} from memory")))
-        .kids_after(is_stored.then(|| el("p", "summary").text(remark)))
-        .kid(
-            el("div", "drill-buttons")
-                .kids(buttons)
-                .kids_after(is_stored.then(|| screen.link("", "").text("See your map"))),
-        )
-        .kid(el("ol", "").kids(turns.iter().filter_map(row).collect()))
 }

@@ -1,21 +1,19 @@
-//! The learner's path: tracks, the next step, quizzes with their review, and predictions.
+//! The learner's path: Today, tracks, the next step, quizzes with their review, and predictions.
 //!
 //! All of it is a part of its own, which works on the elements of a page. Without it, the page stays as the build has
 //! written it, and answers are folded away.
 
-mod home;
 mod predict;
 mod quiz;
 mod review;
 mod steps;
+mod today;
 mod tracks;
 
 use crate::base::{dom, paint::el, parts, route::Route, router::Router};
-use crate::link::{
-    progress::Progress,
-    store::{self, Kind},
-};
+use crate::link::{progress::Progress, store};
 use leptos::prelude::*;
+use page::today::is_returning;
 use wasm_bindgen_futures::spawn_local;
 use wasm_split_helpers::{SplitLoaderError, wasm_split};
 use web_sys::Element;
@@ -34,7 +32,7 @@ pub fn add_to(body: &Element) {
     let route = router.route.get_untracked();
     let is_needed = match route {
         // A first visit does not need the part.
-        Route::Front | Route::Notes => has_begun(progress) && dom::query(body, ".resume-place").is_some(),
+        Route::Front | Route::Notes => is_returning(store::get()) && dom::query(body, ".resume-place").is_some(),
         // The tour is also shown behind the cluster and the console.
         Route::Tour | Route::Cluster | Route::Console => false,
         _ => dom::query(body, ".note-footer, .quiz, .predict, .learning, .step-place").is_some(),
@@ -45,11 +43,6 @@ pub fn add_to(body: &Element) {
         // The next page tries again if the part cannot be fetched.
         spawn_local(async move { _ = build(page).await });
     }
-}
-
-/// Whether the learner has opened a note or a lab before.
-fn has_begun(progress: Progress) -> bool {
-    !store::read(Kind::Learning).is_empty() || progress.labs.with_untracked(|labs| !labs.is_empty())
 }
 
 #[wasm_split(learning, fallible)]
@@ -63,11 +56,11 @@ fn build(page: Page) -> Result<(), SplitLoaderError> {
     }
     if !page.router.embedded && page.body.is_connected() {
         spawn_local(async move {
-            home::build(&page).await;
+            today::build_card(&page).await;
             match &page.route {
                 Route::Learn | Route::Tracks => tracks::build_list(&page).await,
                 Route::Track(slug) => tracks::build_track(&page, slug).await,
-                Route::Review => review::build(&page).await,
+                Route::Today => today::build_page(&page).await,
                 Route::Note(_) | Route::Lab(_) => steps::build(&page).await,
                 _ => None,
             };

@@ -1,29 +1,31 @@
 //! The learner's progress on the list of tracks and on the page of a track (`xtask/src/pages/tracks.rs`).
 
 use super::{
-    Page, add, review,
-    steps::{Way, outlines},
+    Page, add,
+    steps::{draw_progress, follow, outlines},
 };
 use crate::base::dom::{self, all};
 use crate::link::store;
 use crate::link::store::kinds::learning::Record;
+use page::today::{History, TrackProgress};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, Event};
 
 pub(super) async fn build_list(page: &Page) -> Option<()> {
-    let (tracks, record) = (outlines(page).await?, Record::read(store::get()));
+    let tracks = outlines(page).await?;
+    let history = History::read(store::get());
     for track in &tracks {
         let item = dom::query(&page.body, &format!("[data-track='{}']", track.slug))?;
-        if track.slug == record.track {
+        if track.slug == history.learning.track {
             let mark = add(&item, "span", "lab-state your-track", "Your track")?;
             dom::query(&item, "a")?.insert_adjacent_element("afterend", &mark).ok()?;
         }
-        let way = Way::new(track, &record, page);
+        let way = TrackProgress::new(track, &history);
         if way.finished() > 0 {
-            way.draw(&item)?;
+            draw_progress(&way, &item)?;
         }
     }
-    add(&dom::query(&page.body, ".to-review")?, "p", "lab-facts", &review::state(&record)).map(drop)
+    Some(())
 }
 
 pub(super) async fn build_track(page: &Page, slug: &str) -> Option<()> {
@@ -37,12 +39,13 @@ pub(super) async fn build_track(page: &Page, slug: &str) -> Option<()> {
             Record::change(store::get(), |record| record.track.clone_from(&track));
         }
     });
-    let (tracks, record) = (outlines(page).await?, Record::read(store::get()));
-    let way = Way::new(tracks.iter().find(|track| track.slug == slug)?, &record, page);
-    let current = way.current(&record);
+    let tracks = outlines(page).await?;
+    let history = History::read(store::get());
+    let way = TrackProgress::new(tracks.iter().find(|track| track.slug == slug)?, &history);
+    let current = way.current(&history);
     for ((item, step), is_done) in all(&page.body, "[data-step]").iter().zip(&way.track.steps).zip(&way.done) {
         let link = dom::query(item, "a")?;
-        way.follow(&link, step);
+        follow(&way, &link, step);
         if *is_done {
             item.set_class_name("done");
             add(item, "span", "visually-hidden", "Done")?;
@@ -55,10 +58,11 @@ pub(super) async fn build_track(page: &Page, slug: &str) -> Option<()> {
     state.set_text_content(None);
     match current {
         Some(step) => {
-            let above = if way.finished() > 0 || record.track == slug { "Continue" } else { "Start the track" };
-            way.follow(&page.signpost(&state, &step.path, above, &step.title)?, step);
+            let above =
+                if way.finished() > 0 || history.learning.track == slug { "Continue" } else { "Start the track" };
+            follow(&way, &page.signpost(&state, &step.path, above, &step.title)?, step);
         }
         None => _ = page.signpost(&state, "tracks", "You have finished this track", "Choose another track")?,
     }
-    way.draw(&state)
+    draw_progress(&way, &state)
 }

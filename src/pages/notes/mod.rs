@@ -181,7 +181,7 @@ fn follow_route(router: Router, catalog: Catalog, page: RwSignal<Page>) {
             Route::Learn => "lists/learn".to_owned(),
             Route::Incidents => return show(Page::Incidents),
             Route::Tracks => "lists/tracks".to_owned(),
-            Route::Review => "lists/review".to_owned(),
+            Route::Today => "lists/today".to_owned(),
             Route::Notes => "lists/notes".to_owned(),
             Route::Drills => "lists/drills".to_owned(),
             Route::Labs => "lists/labs".to_owned(),

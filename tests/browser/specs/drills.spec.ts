@@ -16,7 +16,49 @@ async function enter(page: Page, line = '') {
   await page.keyboard.press('Enter');
 }
 
-test('a round works by keyboard, explains a mistake, and brings it back the next day', async ({ page }) => {
+/** Stores drills that were known long ago, so that they come without examples. */
+async function remember(page: Page, ...ids: string[]) {
+  const record = ids.map((id) => `drill ${id} 1 1\n`).join('');
+  await page.addInitScript((text) => localStorage.getItem('kubarium.drills') ?? localStorage.setItem('kubarium.drills', text), record);
+}
+
+test('a new command comes as an example, and then from memory', async ({ page }) => {
+  await page.goto('drills#keys/get');
+  const [shown] = await task(page, /^Read the key/);
+  await expect(page.locator('#drill-example').getByRole('term')).toHaveText(['etcdctl', 'get', `${shown}`]);
+  expect(await violations(page)).toEqual([]);
+  await enter(page, `etcdctl get ${shown}`);
+  await expect(verdict(page)).toContainText('It comes again in this round');
+  await enter(page);
+
+  await expect(page.locator('#drill-example')).toBeEmpty();
+  const [asked] = await task(page, /^Read the key/);
+  await enter(page, 'ls');
+  await expect(verdict(page)).toContainText('looking is free');
+  await enter(page, `etcdctl gte ${asked}`);
+  await page.getByRole('button', { name: /^Put at the prompt/ }).click();
+  await expect(prompt(page)).toHaveValue(`etcdctl get ${asked}`);
+  await enter(page);
+  await expect(verdict(page)).toContainText('Right. This drill comes back in 3 days.');
+  await enter(page);
+  await expect(page.getByText('You know 1 of 40 everyday commands')).toBeVisible();
+});
+
+test('Today has the due drills, on the front page and at its former address', async ({ page }) => {
+  await remember(page, 'keys/put', 'keys/get');
+  const round = page.getByRole('link', { name: 'Review 2 etcdctl drills' });
+  await page.goto('');
+  await expect(round).toBeVisible();
+
+  await page.goto('review');
+  await expect(page.getByRole('link', { name: 'Choose a track' })).toBeVisible();
+  expect(await violations(page)).toEqual([]);
+  await round.click();
+  await task(page, /^Store \w+ under the key/);
+});
+
+test('a round works by keyboard, explains a mistake, and brings it back', async ({ page }) => {
+  await remember(page, 'keys/put', 'keys/get', 'leases/put-lease');
   await page.goto('drills#keys/put,keys/get,leases/put-lease');
   const [color, name] = await task(page, /^Store \w+ under the key/);
   await enter(page, `printf ${color} | etcdctl put ${name}`);
@@ -46,13 +88,13 @@ test('a round works by keyboard, explains a mistake, and brings it back the next
 
   await door(page, 'Drills').click();
   await expect(page.getByRole('link', { name: 'put: known' })).toBeVisible();
-  await page.clock.setFixedTime(Date.now() + 25 * 3_600_000);
+  await page.clock.setFixedTime(Date.now() + 49 * 3_600_000);
   await page.reload();
   await expect(page.getByRole('link', { name: 'put --lease: missed' })).toBeVisible();
   await expect(page.getByText('2 due today')).toBeVisible();
   await page.getByRole('link', { name: 'Start a round of etcdctl' }).press('Enter');
   await task(page, /^Read the key/);
-  await expect(page.getByRole('img', { name: 'Drill 1 of 10' })).toBeVisible();
+  await expect(page.getByRole('img', { name: 'Drill 1 of 14' })).toBeVisible();
 });
 
 test('a note ends with drills, which fit a phone', async ({ site, page }) => {

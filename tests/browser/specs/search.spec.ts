@@ -11,7 +11,7 @@ test('a word of the text leads to its passage, other names and slips do as well'
   await expect(first).toContainText('PersistentVolumeClaim');
   await field.fill('deploymnet');
   await expect(first).toContainText('Deployment');
-  for (const [word, title] of [['incident', 'Incidents'], ['embed', 'Embed it in your page'], ['review', 'Review'], ['cka', 'CKA']]) {
+  for (const [word, title] of [['incident', 'Incidents'], ['embed', 'Embed it in your page'], ['today', 'Today'], ['cka', 'CKA']]) {
     await field.fill(word);
     await expect(first.locator('strong')).toContainText(title);
   }

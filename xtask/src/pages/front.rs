@@ -31,6 +31,11 @@ pub fn page(content: &Content, base: &str) -> String {
     let doors = [
         ("tour", "Take the tour", "Six steps with this cluster, in which you type the commands yourself."),
         ("learn", "Learn how it works", &notes),
+        (
+            "drills",
+            "Practice etcdctl and kubectl",
+            "See each everyday command once, then type it from memory. One short round a day.",
+        ),
         ("labs", "Solve a lab", &labs),
         (
             "incidents#today",

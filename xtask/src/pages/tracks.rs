@@ -1,4 +1,4 @@
-//! The pages of the tracks, their list, and the review. The page's script adds the learner's progress to the elements
+//! The pages of the tracks, their list, and Today. The page's script adds the learner's progress to the elements
 //! with the class `learning` (`src/pages/learning`).
 
 use std::fmt::Write as _;
@@ -7,12 +7,12 @@ use std::path::Path;
 use lesson::Index;
 use lesson::folder::Content;
 use lesson::html::escape;
-use lesson::site::{REVIEW, TRACKS};
+use lesson::site::{TODAY, TRACKS};
 use lesson::track::{Page, Track, pace};
 
 use super::{card, footer, head, index_head, signpost};
 
-/// Writes `tracks/SLUG.html`, `lists/tracks.html`, `lists/review.html` and the outlines in `tracks.txt` to `folder`.
+/// Writes `tracks/SLUG.html`, `lists/tracks.html`, `lists/today.html` and the outlines in `tracks.txt` to `folder`.
 pub fn write(content: &Content, index: &Index, base: &str, folder: &Path) -> Result<(), String> {
     let say = |error: std::io::Error| format!("{}: {error}", folder.display());
     std::fs::create_dir_all(folder.join("tracks")).map_err(say)?;
@@ -23,8 +23,9 @@ pub fn write(content: &Content, index: &Index, base: &str, folder: &Path) -> Res
         outlines.push_str(&track.outline_text(index));
     }
     let list = [index_head(&TRACKS), resume(base), list(content, base), footer(base)].concat();
-    let review = index_head(&REVIEW) + "<div class=\"learning prose review\"></div>";
-    for (name, text) in [("lists/tracks.html", list), ("lists/review.html", review), ("tracks.txt", outlines)] {
+    let today =
+        index_head(&TODAY) + "<div class=\"learning\"><p class=\"late\" role=\"status\">Loading your plan…</p></div>";
+    for (name, text) in [("lists/tracks.html", list), ("lists/today.html", today), ("tracks.txt", outlines)] {
         std::fs::write(folder.join(name), text).map_err(say)?;
     }
     Ok(())
@@ -36,7 +37,7 @@ pub fn resume(base: &str) -> String {
     format!("<div class=\"resume-place\">{tour}</div>")
 }
 
-/// The cards of the tracks and of the review.
+/// The cards of the tracks and of Today.
 pub fn list(content: &Content, base: &str) -> String {
     let track = |(_, track): &(String, Track)| {
         let facts = format!("<p class=\"lab-facts\">{}</p>", extent(content, track));
@@ -44,8 +45,8 @@ pub fn list(content: &Content, base: &str) -> String {
         card(&format!(" data-track=\"{}\"", track.slug), &address, &track.title, &track.summary, &facts)
     };
     let tracks: String = content.tracks.iter().map(track).collect();
-    let review = card(" class=\"to-review\"", &format!("{base}review"), REVIEW.title, REVIEW.summary, "");
-    format!("<h2 class=\"index-title\">Choose a track</h2><ul class=\"learning tiles\">{tracks}{review}</ul>")
+    let today = card(" class=\"to-today\"", &format!("{base}today"), TODAY.title, TODAY.summary, "");
+    format!("<h2 class=\"index-title\">Choose a track</h2><ul class=\"learning tiles\">{tracks}{today}</ul>")
 }
 
 fn page(content: &Content, index: &Index, base: &str, track: &Track) -> String {

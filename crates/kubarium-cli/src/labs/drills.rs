@@ -54,9 +54,23 @@ mod tests {
             "---\ntitle: T\ntool: etcdctl\nnote: n\n---\n## put\nStore.\n setup: id=7\n view: etcdctl get '' --prefix\n \
              right: etcdctl put k {{{{id}}}}\n wrong: etcdctl put k 8 # Eight.\n {answers}"
         );
-        let drills = Drills { common: String::new(), decks: vec![lesson::drill::parse_deck("t.md", &text).unwrap()] };
+        prove_deck(&text)
+    }
+
+    fn prove_deck(text: &str) -> Result<String, String> {
+        let decks = vec![lesson::drill::parse_deck("t.md", text).unwrap()];
+        let drills = Drills { decks, blanket_answers: vec!["etcdctl get '' --prefix".into()], ..Drills::default() };
         let (mut bench, drill) = (bench(), drills.all().next().unwrap());
         finish(Prover(async |action| act(&mut bench, action)).prove_drill(&drills, drill, 1, false))
+    }
+
+    #[test]
+    fn a_blanket_answer_may_only_pass_a_drill_that_lists_it_as_right() {
+        let deck = "---\ntitle: T\ntool: etcdctl\nnote: n\n---\n## get\nRead.\n setup: etcdctl put a 7\n view: true\n \
+                    check: grep -q 7 $OUTPUT || { echo No.; exit 1; }\n right: etcdctl get a\n wrong: etcdctl get b # B.\n";
+
+        assert!(prove_deck(deck).unwrap_err().contains("a blanket answer is accepted"));
+        prove_deck(&format!("{deck} right: etcdctl get '' --prefix")).unwrap();
     }
 
     #[test]

@@ -64,7 +64,7 @@ impl Source {
             "incidents" => return Err(format!("{path}: a fault needs its system, so put it into a content folder")),
             "drills" => {
                 let decks = vec![parse_deck(name, text).map_err(located)?];
-                self.drills = Drills { common: common(DRILL_FUNCTIONS), decks };
+                self.drills = Drills { common: common(DRILL_FUNCTIONS), decks, ..Drills::default() };
             }
             _ if text.lines().any(|line| line.trim_end() == "## Task") => {
                 let tasks = vec![parse_task(name, text).map_err(located)?];

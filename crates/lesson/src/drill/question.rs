@@ -1,10 +1,69 @@
-//! A drill with its values: the trials that it needs, and how their outcomes are judged.
+//! A drill with its values, and the trials that it needs before it can judge an answer.
 
-use super::{Drill, Drills, Mistake, State};
+use super::{Drill, Drills, State};
 use crate::exam::{Values, placeholders};
 use crate::lab::AS_ADMINISTRATOR;
-use protocol::trial::{ERRORS, End, Line, OUTPUT, Outcome, Trial};
-use protocol::{Stream, Verdict};
+use protocol::Verdict;
+use protocol::trial::{ERRORS, Line, OUTPUT, Outcome, Trial};
+
+/// The answer that does nothing.
+pub(crate) const IDLE: &str = "true";
+
+/// A drill whose values are drawn, and whose setup has yet to run.
+#[derive(Clone, Debug)]
+pub struct Staging {
+    drill: Drill,
+    values: Values,
+    common: String,
+    /// The placeholders that are variables of the setup, such as the ID of a lease.
+    variables: Vec<String>,
+}
+
+impl Staging {
+    /// Draws the values of a drill.
+    ///
+    /// # Errors
+    /// If their declaration is invalid.
+    pub fn new(drills: &Drills, drill: &Drill, seed: u64) -> Result<Self, String> {
+        let values = Values::draw(&drill.placeholders, seed)?;
+        let common = values.fill(&format!("{AS_ADMINISTRATOR}OUTPUT={OUTPUT} ERRORS={ERRORS}\n{}", drills.common));
+
+        let lines = drill.right.iter().chain(drill.wrong.iter().map(|mistake| &mistake.line));
+        let open: String = [&drill.task, &drill.check].into_iter().chain(lines).map(|text| values.fill(text)).collect();
+        let variables = placeholders(&open).map(str::to_owned).collect();
+
+        Ok(Self { drill: drill.clone(), values, common, variables })
+    }
+
+    /// The trial that prepares the stage, in the world of the drill's deck.
+    pub fn trial(&self) -> Trial {
+        let echoes = self.variables.iter().fold(String::new(), |echoes, name| echoes + "echo \"${" + name + ":?}\"\n");
+        // `set -e` would have no effect on the left of `||`.
+        let setup = format!(
+            "prepare\n(\nset -e\n{{ :\n{}}} >&2\n{echoes}) 2>/tmp/.setup\n\
+             test $? = 0 || {{ tail -n 3 /tmp/.setup; exit 1; }}",
+            self.drill.setup
+        );
+
+        let scripts = [&setup, &self.drill.view].map(|script| format!("{}\n{}", self.common, self.values.fill(script)));
+        Trial { line: None, scripts: scripts.into() }
+    }
+
+    /// Takes the outcome of [`Staging::trial`].
+    ///
+    /// # Errors
+    /// If the setup has failed.
+    pub fn finish(self, outcome: &Outcome) -> Result<Question, String> {
+        let Self { drill, mut values, common, variables } = self;
+        let [setup, view] = verdicts(outcome)?;
+        if !setup.reached {
+            return Err(format!("its setup fails: {}", setup.says));
+        }
+
+        variables.iter().zip(setup.says.lines()).for_each(|(name, value)| values.add(name, value));
+        Ok(Question { drill, before: State::read(&view.says), values, common, rehearsals: Vec::new() })
+    }
+}
 
 /// A drill whose stage is prepared.
 #[derive(Clone, Debug)]
@@ -14,20 +73,13 @@ pub struct Question {
     pub before: State,
     values: Values,
     common: String,
-    /// The outcomes of the model answer and then of the typical mistakes, as far as they were tried.
-    examples: Vec<Outcome>,
-}
-
-/// The verdict on an answer.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Judgment {
-    /// What is wrong, with code between backticks; `None` for a right answer.
-    pub miss: Option<String>,
-    pub after: State,
+    /// As far as they were tried: the outcomes of the model answer, of the typical mistakes, and of [`IDLE`] if the
+    /// state changes by itself.
+    pub(super) rehearsals: Vec<Outcome>,
 }
 
 impl Question {
-    /// Draws the values of a drill, and prepares its stage. Here and below, `run` runs a trial in the world of its deck.
+    /// Takes the steps of [`Staging`]. Here and below, `run` runs a trial in the world of the drill's deck.
     ///
     /// # Errors
     /// If `run` or the setup fails.
@@ -37,32 +89,24 @@ impl Question {
         seed: u64,
         run: &mut impl AsyncFnMut(Trial) -> Result<Outcome, String>,
     ) -> Result<Self, String> {
-        let mut values = Values::draw(&drill.placeholders, seed)?;
-        let common = values.fill(&format!("{AS_ADMINISTRATOR}OUTPUT={OUTPUT} ERRORS={ERRORS}\n{}", drills.common));
-        // The remaining placeholders are variables of the setup, such as the ID of a lease.
-        let lines = drill.right.iter().chain(drill.wrong.iter().map(|mistake| &mistake.line));
-        let open: String = [&drill.task, &drill.check].into_iter().chain(lines).map(|text| values.fill(text)).collect();
-        let names: Vec<&str> = placeholders(&open).collect();
-        let echoes = names.iter().fold(String::new(), |echoes, name| echoes + "echo \"${" + name + ":?}\"\n");
-        // `set -e` would have no effect on the left of `||`.
-        let setup = format!(
-            "prepare\n(\nset -e\n{{ :\n{}}} >&2\n{echoes}) 2>/tmp/.setup\n\
-             test $? = 0 || {{ tail -n 3 /tmp/.setup; exit 1; }}",
-            drill.setup
-        );
-        let scripts = [&setup, &drill.view].map(|script| format!("{common}\n{}", values.fill(script)));
-        let outcome = run(Trial { line: None, scripts: scripts.into() }).await?;
-        let [setup, view] = verdicts(&outcome)?;
-        if !setup.reached {
-            return Err(format!("its setup fails: {}", setup.says));
-        }
-        names.iter().zip(setup.says.lines()).for_each(|(name, value)| values.add(name, value));
-        Ok(Self { drill: drill.clone(), before: State::read(&view.says), values, common, examples: Vec::new() })
+        let staging = Staging::new(drills, drill, seed)?;
+        let outcome = run(staging.trial()).await?;
+        staging.finish(&outcome)
     }
 
     /// Replaces the placeholders in a text of the drill.
     pub fn fill(&self, text: &str) -> String {
         self.values.fill(text)
+    }
+
+    /// The task with its values.
+    pub fn task(&self) -> String {
+        self.fill(&self.drill.task)
+    }
+
+    /// The model answer with its values.
+    pub fn model(&self) -> String {
+        self.drill.right.iter().take(1).map(|line| self.fill(line)).collect()
     }
 
     /// The trial of an answer.
@@ -74,7 +118,22 @@ impl Question {
         Trial { line: Some(line), scripts: vec![script(view), script(check)] }
     }
 
-    /// Tries the model answer and the typical mistakes, with which [`Question::judge`] compares. Returns their outcomes.
+    /// The next trial whose outcome [`Question::judge`] compares with; `None` once it has them all.
+    pub fn next_rehearsal(&self) -> Option<Trial> {
+        let model = self.drill.right.iter().take(1).map(String::as_str);
+        let mistakes = self.drill.wrong.iter().map(|mistake| mistake.line.as_str());
+        let idle = (!self.drill.meanwhile.is_empty()).then_some(IDLE);
+
+        let line = model.chain(mistakes).chain(idle).nth(self.rehearsals.len())?;
+        Some(self.trial(&self.fill(line)))
+    }
+
+    /// Takes the outcome of [`Question::next_rehearsal`].
+    pub fn add_rehearsal(&mut self, outcome: Outcome) {
+        self.rehearsals.push(outcome);
+    }
+
+    /// Runs all rehearsals. Returns their outcomes, beginning with the model answer and the typical mistakes.
     ///
     /// # Errors
     /// If `run` fails.
@@ -82,61 +141,14 @@ impl Question {
         &mut self,
         run: &mut impl AsyncFnMut(Trial) -> Result<Outcome, String>,
     ) -> Result<&[Outcome], String> {
-        let lines = self.drill.right.iter().take(1).chain(self.drill.wrong.iter().map(|mistake| &mistake.line));
-        for line in lines.skip(self.examples.len()) {
-            let outcome = run(self.trial(&self.fill(line))).await?;
-            self.examples.push(outcome);
+        while let Some(trial) = self.next_rehearsal() {
+            self.add_rehearsal(run(trial).await?);
         }
-        Ok(&self.examples)
-    }
-
-    /// An answer is right if it leaves the same state as the model answer, and passes the check.
-    ///
-    /// # Errors
-    /// If the question was not rehearsed, or the outcome is not that of [`Question::trial`].
-    pub fn judge(&self, line: &str, outcome: &Outcome) -> Result<Judgment, String> {
-        let (model, mistakes) = self.examples.split_first().ok_or("the model answer was not tried")?;
-        let ([view, check], [desired, _]) = (verdicts(outcome)?, verdicts(model)?);
-        let after = State::read(&view.says);
-        let is_unchanged = after.deviation(&self.before).is_none();
-        let deviation = after.deviation(&State::read(&desired.says));
-        let miss = match outcome.end {
-            Some(End::Incomplete) => Some("The line is incomplete. Check its quotes and brackets.".to_owned()),
-            Some(End::FullScreen) => Some(
-                "That opens a full-screen program. A drill needs a command that does it all in one line.".to_owned(),
-            ),
-            Some(End::Exited(1..)) if is_unchanged && outcome.end != model.end => {
-                Some("The command failed.".to_owned())
-            }
-            Some(End::Running) if is_unchanged && deviation.is_some() => {
-                Some("The command keeps waiting. If it waits for input, put that into the line.".to_owned())
-            }
-            _ if is_unchanged && deviation.is_some() => deviation.map(|what| format!("Nothing changed here. {what}")),
-            _ => deviation.or_else(|| (!check.reached).then(|| check.says.clone())),
-        };
-        let is_alike = |(other, mistake): &(&Outcome, &Mistake)| {
-            // A change speaks for itself. Without one, a typo can have the same output as a missing option.
-            let is_same_command =
-                || is_same_output(other, outcome) && options(line) == options(&self.fill(&mistake.line));
-            other.end == outcome.end && other.verdicts == outcome.verdicts && (!is_unchanged || is_same_command())
-        };
-        let typical = mistakes.iter().zip(&self.drill.wrong).find(is_alike);
-        Ok(Judgment { miss: miss.map(|miss| typical.map_or(miss, |(_, mistake)| self.fill(&mistake.because))), after })
+        Ok(&self.rehearsals)
     }
 }
 
-fn verdicts(outcome: &Outcome) -> Result<&[Verdict; 2], String> {
+/// The results of a trial's two scripts.
+pub(super) fn verdicts(outcome: &Outcome) -> Result<&[Verdict; 2], String> {
     outcome.verdicts.as_slice().try_into().map_err(|_| "its scripts did not run".to_owned())
-}
-
-/// The number of options in a line.
-fn options(line: &str) -> usize {
-    line.matches(" -").count()
-}
-
-fn is_same_output(one: &Outcome, other: &Outcome) -> bool {
-    let text = |outcome: &Outcome| -> String {
-        outcome.console.iter().filter(|chunk| chunk.stream != Stream::Notice).map(|chunk| &*chunk.text).collect()
-    };
-    text(one) == text(other)
 }

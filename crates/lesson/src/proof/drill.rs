@@ -1,14 +1,14 @@
 //! The proof of a drill. Its answers are compared with the outcome of the model answer, so they are not known in advance.
 
 use super::{Action, Failure, Prover, Report};
-use crate::drill::{Deck, Drill, Drills, Question};
+use crate::drill::{AnswerKind, Deck, Drill, Drills, IDLE, Judgment, Question};
 use crate::exam::mix;
 use protocol::trial::{End, Outcome, Trial};
 use std::fmt::Write as _;
 
 impl<B: AsyncFnMut(Action) -> Report> Prover<B> {
-    /// Proves that doing nothing is wrong, that each right answer is accepted, and that each typical mistake gets its own
-    /// sentence. Returns the task, and if `is_verbose` what each answer does.
+    /// Proves that doing nothing and blanket answers are wrong, that each right answer is accepted, and that each typical
+    /// mistake gets its own sentence. Returns the task, and if `is_verbose` what each answer does.
     ///
     /// # Errors
     /// Lists the answers that are misjudged.
@@ -22,35 +22,66 @@ impl<B: AsyncFnMut(Action) -> Report> Prover<B> {
         self.0(Action::Open { seed, setup: deck.world.clone() }).await?;
         let mut run = async |trial: Trial| self.0(Action::Try(trial)).await.map_err(|failure| failure.reason);
         let mut question = Question::pose(drills, drill, mix(seed, &drill.id), &mut run).await?;
-        let mut examples = question.rehearse(&mut run).await?.to_vec().into_iter();
-        // The rehearsed answers come first. Each has the beginning of the reason that it has to get.
-        let right = drill.right.iter().map(|line| (line.as_str(), None));
-        let wrong = drill.wrong.iter().map(|mistake| (mistake.line.as_str(), Some(question.fill(&mistake.because))));
-        let answers = right.clone().take(1).chain(wrong).chain(right.skip(1)).chain([("true", Some(String::new()))]);
-        let (mut report, mut holds) = (question.fill(&drill.task), true);
+        let rehearsals = question.rehearse(&mut run).await?.to_vec();
+
+        // Printing can only pass a drill whose model changes nothing.
+        let only_reads = question.is_unchanged(rehearsals.first().ok_or("it has no answer".to_owned())?)?;
+        let blankets = drills
+            .blanket_answers
+            .iter()
+            .filter(|line| only_reads && line.split(' ').next() == Some(&deck.tool) && !drill.right.contains(line));
+
+        // The rehearsed answers come first.
+        let mut right = drill.right.iter().map(|line| (line.as_str(), Expected::Right));
+        let mut answers = Vec::from_iter(right.next());
+        answers.extend(drill.wrong.iter().map(|it| (it.line.as_str(), Expected::Mistake(question.fill(&it.because)))));
+        answers.push((IDLE, Expected::Idle));
+        answers.extend(right);
+        answers.extend(blankets.map(|line| (line.as_str(), Expected::Blanket)));
+
+        let mut rehearsals = rehearsals.into_iter();
+        let mut report = question.task();
+        let mut holds = true;
         for (line, expected) in answers {
             let line = question.fill(line);
-            let outcome = match examples.next() {
+            let outcome = match rehearsals.next() {
                 Some(outcome) => outcome,
                 None => run(question.trial(&line)).await?,
             };
-            let miss = question.judge(&line, &outcome)?.miss;
-            let problem = match (&miss, expected) {
-                (None, None) if matches!(outcome.end, Some(End::Exited(2..))) => Some("a right answer fails"),
-                (None, None) => None,
-                (Some(_), None) => Some("a right answer is rejected"),
-                (None, Some(_)) => Some("a wrong answer is accepted"),
-                (Some(miss), Some(own)) => {
-                    (miss.is_empty() || !miss.starts_with(&own)).then_some("it does not get its reason")
-                }
-            };
+
+            let judgment = question.judge(&line, &outcome)?;
+            let problem = expected.problem(&judgment, &outcome);
             holds &= problem.is_none();
             if problem.is_some() || is_verbose {
-                let (problem, miss) = (problem.unwrap_or("as intended"), miss.as_deref().unwrap_or("Right."));
+                let problem = problem.unwrap_or("as intended");
+                let miss = judgment.miss.as_deref().unwrap_or("Right.");
                 let _ = write!(report, "\n  $ {line}\n{}  {problem}: {miss}", transcript(&outcome));
             }
         }
         if holds { Ok(report) } else { Err(report.into()) }
+    }
+}
+
+/// What an answer is meant to be.
+enum Expected {
+    Right,
+    /// A typical mistake, with its sentence.
+    Mistake(String),
+    Idle,
+    Blanket,
+}
+
+impl Expected {
+    fn problem(&self, judgment: &Judgment, outcome: &Outcome) -> Option<&'static str> {
+        match (self, &judgment.miss) {
+            (Self::Right, None) => matches!(outcome.end, Some(End::Exited(2..))).then_some("a right answer fails"),
+            (Self::Right, Some(_)) => Some("a right answer is rejected"),
+            (Self::Blanket, None) => Some("a blanket answer is accepted"),
+            (_, None) => Some("a wrong answer is accepted"),
+            (Self::Mistake(sentence), Some(miss)) if !miss.starts_with(sentence) => Some("it does not get its reason"),
+            (Self::Idle, Some(_)) if judgment.kind != AnswerKind::Look => Some("doing nothing counts as a miss"),
+            (_, Some(miss)) => miss.is_empty().then_some("it does not get its reason"),
+        }
     }
 }
 

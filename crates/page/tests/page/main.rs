@@ -1,6 +1,7 @@
 //! Tests of the core.
 
 mod console;
+mod drills;
 mod flows;
 mod inputs;
 mod navigation;
@@ -10,5 +11,6 @@ mod room;
 mod sessions;
 mod stored;
 mod tab;
+mod today;
 mod visitor;
 mod worker;

@@ -7,6 +7,8 @@ use crate::store::{Kind, Records};
 const INTERVALS: [u32; 5] = [1, 3, 7, 21, 60];
 /// The level of a drill that the learner knew when they first saw it.
 const KNOWN_AT_ONCE: usize = 2;
+/// The level after a right answer with help.
+const AIDED: usize = 1;
 /// The most cards, and the most days. The site has far fewer drills.
 const ITEMS_MAX: usize = 5_000;
 
@@ -21,11 +23,25 @@ pub struct Record {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Card {
     /// The day on which it has reached its level.
-    day: u32,
+    pub day: u32,
     level: usize,
 }
 
+/// How well the learner has remembered a command.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Recall {
+    Missed,
+    /// Right, after an example, a program's help or a tip.
+    Aided,
+    Unaided,
+}
+
 impl Card {
+    /// A card from the future was written under a wrong clock. Its age is unknown, so it is due.
+    pub fn is_due(self, today: u32) -> bool {
+        !(self.day..self.due()).contains(&today)
+    }
+
     /// The day on which it comes back.
     pub fn due(self) -> u32 {
         self.day.saturating_add(INTERVALS[self.level])
@@ -51,12 +67,10 @@ impl Record {
         record
     }
 
-    /// Changes the stored record.
-    pub fn change<T>(store: &dyn Records, change: impl FnOnce(&mut Self) -> T) -> T {
-        let mut record = Self::read(store);
-        let result = change(&mut record);
-        store.set_record(Kind::Drills, record.to_text());
-        result
+    /// Stores a record that was just read and changed. Returns whether the browser has taken it.
+    #[must_use]
+    pub fn write(&self, store: &dyn Records) -> bool {
+        store.set_record(Kind::Drills, self.to_text())
     }
 
     /// The standing of a drill that was answered before.
@@ -69,14 +83,20 @@ impl Record {
     }
 
     /// Records the first try at a drill. Returns the days until it comes back.
-    pub fn answer(&mut self, id: &str, is_right: bool, today: u32) -> u32 {
-        let card = match self.card(id) {
-            _ if !is_right => Card { day: today, level: 0 },
-            None => Card { day: today, level: KNOWN_AT_ONCE },
+    pub fn answer(&mut self, id: &str, recall: Recall, today: u32) -> u32 {
+        let reached = |level| Card { day: today, level };
+        let card = match (recall, self.card(id)) {
+            (Recall::Missed, _) => reached(0),
             // An early answer does not show that it is remembered.
-            Some(card) if card.due() > today => card,
-            Some(card) => Card { day: today, level: (card.level + 1).min(INTERVALS.len() - 1) },
+            (_, Some(card)) if !card.is_due(today) => card,
+            (Recall::Aided, _) => reached(AIDED),
+            (Recall::Unaided, None) => reached(KNOWN_AT_ONCE),
+            (Recall::Unaided, Some(card)) if card.day > today => reached(card.level.max(AIDED)),
+            (Recall::Unaided, Some(card)) => reached((card.level + 1).min(INTERVALS.len() - 1)),
         };
+
+        // Unlike a merge, an answer also replaces a card with a later day.
+        self.cards.retain(|(other, _)| other != id);
         self.add_card(id, card);
         self.add_day(today);
         card.due() - today
@@ -135,7 +155,20 @@ impl Record {
 
 #[cfg(test)]
 mod tests {
-    use super::Record;
+    use super::{Recall, Record};
+
+    #[test]
+    fn a_card_from_a_wrong_clock_is_due_and_the_next_answer_replaces_it() {
+        for (recall, days) in [(Recall::Unaided, 7), (Recall::Aided, 3), (Recall::Missed, 1)] {
+            let mut record = Record::default();
+            record.answer("keys/put", Recall::Unaided, 465);
+            assert!(record.card("keys/put").unwrap().is_due(100));
+
+            assert_eq!(record.answer("keys/put", recall, 100), days);
+            assert_eq!(record.card("keys/put").unwrap().due(), 100 + days);
+            assert_eq!(record.streak(100), 1);
+        }
+    }
 
     #[test]
     fn a_missed_drill_comes_back_after_growing_intervals() {
@@ -143,7 +176,11 @@ mod tests {
         let answers =
             [(true, 0), (false, 1), (true, 1), (true, 2), (true, 3), (true, 5), (true, 12), (true, 33), (true, 93)];
         assert_eq!(
-            answers.map(|(is_right, day)| record.answer("keys/put", is_right, day)),
+            answers.map(|(is_right, day)| record.answer(
+                "keys/put",
+                if is_right { Recall::Unaided } else { Recall::Missed },
+                day
+            )),
             [7, 1, 1, 3, 2, 7, 21, 60, 60]
         );
         assert_eq!([3, 4, 5, 7].map(|day| record.streak(day)), [4, 4, 1, 0]);

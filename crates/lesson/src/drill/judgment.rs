@@ -1,0 +1,192 @@
+//! Whether an answer is right, and if not, whether it was a mistake at all.
+
+use super::question::verdicts;
+use super::{Mistake, Question, State, TOOLS};
+use crate::search::is_slip;
+use protocol::Stream;
+use protocol::trial::{End, Outcome};
+
+/// The shell's exit code for a program that it does not find.
+const NOT_FOUND: i32 = 127;
+
+/// The verdict on an answer.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Judgment {
+    pub kind: AnswerKind,
+    /// What is wrong or still to do, with code between backticks; `None` for a right answer.
+    pub miss: Option<String>,
+    pub after: State,
+}
+
+/// What a line was. Only the last two count against the learner.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum AnswerKind {
+    Right,
+    /// It has changed nothing, and has succeeded or used another program.
+    Look,
+    /// It has asked a program for its help.
+    Help,
+    /// A typo, an open quote or a missing program name, which has changed nothing.
+    Slip,
+    /// One of the drill's typical mistakes.
+    Typical,
+    Wrong,
+}
+
+impl Question {
+    /// An answer is right if it leaves the same state as the model answer, and passes the check.
+    ///
+    /// # Errors
+    /// If the question was not rehearsed, or the outcome is not that of [`Question::trial`].
+    pub fn judge(&self, line: &str, outcome: &Outcome) -> Result<Judgment, String> {
+        let after = state_after(outcome)?;
+        let is_unchanged = self.is_unchanged(outcome)?;
+        let Some(shortfall) = self.shortfall(outcome, is_unchanged)? else {
+            return Ok(Judgment { kind: AnswerKind::Right, miss: None, after });
+        };
+
+        let (kind, reason) = match self.typical_mistake(line, outcome, is_unchanged) {
+            Some(mistake) => (AnswerKind::Typical, self.fill(&mistake.because)),
+            None if is_unchanged => self.classify_harmless(line, outcome, shortfall),
+            None => (AnswerKind::Wrong, shortfall),
+        };
+        Ok(Judgment { kind, miss: Some(reason), after })
+    }
+
+    /// Whether a line has left the same state as doing nothing.
+    pub(crate) fn is_unchanged(&self, outcome: &Outcome) -> Result<bool, String> {
+        let idle = self.rehearsals.get(1 + self.drill.wrong.len()).map(state_after).transpose()?;
+        Ok(state_after(outcome)?.deviation(idle.as_ref().unwrap_or(&self.before)).is_none())
+    }
+
+    /// How an outcome falls short of the model's.
+    fn shortfall(&self, outcome: &Outcome, is_unchanged: bool) -> Result<Option<String>, String> {
+        let model = self.rehearsals.first().ok_or("the model answer was not tried")?;
+        let [_, check] = verdicts(outcome)?;
+        let deviation = state_after(outcome)?.deviation(&state_after(model)?);
+
+        Ok(match outcome.end {
+            Some(End::Incomplete) => Some("The line is incomplete. Check its quotes and brackets.".to_owned()),
+            Some(End::FullScreen) => Some(
+                "That opens a full-screen program. A drill needs a command that does it all in one line.".to_owned(),
+            ),
+            Some(End::Exited(1..)) if is_unchanged && outcome.end != model.end && self.drill.meanwhile.is_empty() => {
+                Some("The command failed.".to_owned())
+            }
+            Some(End::Running) if is_unchanged && deviation.is_some() => {
+                Some("The command keeps waiting. If it waits for input, put that into the line.".to_owned())
+            }
+            _ if is_unchanged && deviation.is_some() => deviation.map(|what| format!("Nothing changed here. {what}")),
+            _ => deviation.or_else(|| (!check.reached).then(|| check.says.clone())),
+        })
+    }
+
+    /// The typical mistake that has both the result of a line and its distinguishing words.
+    fn typical_mistake(&self, line: &str, outcome: &Outcome, is_unchanged: bool) -> Option<&Mistake> {
+        let model = self.model();
+        // Silence and errors have many causes, so they need every word.
+        let is_telling = !printed(outcome, Stream::Out).is_empty();
+
+        let is_alike = |(rehearsal, mistake): &(&Outcome, &Mistake)| {
+            let is_same_output = [Stream::Out, Stream::Err]
+                .iter()
+                .all(|stream| printed(rehearsal, *stream) == printed(outcome, *stream));
+            let is_same_result = rehearsal.end == outcome.end
+                && rehearsal.verdicts == outcome.verdicts
+                && (!is_unchanged || is_same_output);
+            is_same_result && has_words_of_mistake(line, &self.fill(&mistake.line), &model, is_telling)
+        };
+        self.rehearsals.iter().skip(1).zip(&self.drill.wrong).find(is_alike).map(|(_, mistake)| mistake)
+    }
+
+    /// The kind of a line that has changed nothing, and what to say about it.
+    fn classify_harmless(&self, line: &str, outcome: &Outcome, shortfall: String) -> (AnswerKind, String) {
+        let typed = split_words(line);
+        if typed.iter().any(|word| matches!(*word, "--help" | "-h" | "help" | "man")) {
+            return (AnswerKind::Help, shortfall);
+        }
+
+        let slip = self.drill.right.iter().find_map(|right| describe_slip(&typed, &split_words(&self.fill(right))));
+        if let Some(slip) = slip {
+            return (AnswerKind::Slip, slip);
+        }
+
+        let uses_tool = typed.iter().any(|word| is_tool(word));
+        let kind = match outcome.end {
+            Some(End::Incomplete | End::FullScreen | End::Exited(NOT_FOUND)) => AnswerKind::Slip,
+            Some(End::Exited(1..)) if uses_tool => AnswerKind::Wrong,
+            Some(End::Running) if uses_tool && printed(outcome, Stream::Out).is_empty() => AnswerKind::Wrong,
+            _ => AnswerKind::Look,
+        };
+        (kind, shortfall)
+    }
+}
+
+fn state_after(outcome: &Outcome) -> Result<State, String> {
+    verdicts(outcome).map(|[view, _]| State::read(&view.says))
+}
+
+fn printed(outcome: &Outcome, stream: Stream) -> String {
+    outcome.console.iter().filter(|chunk| chunk.stream == stream).map(|chunk| &*chunk.text).collect()
+}
+
+fn is_tool(word: &str) -> bool {
+    TOOLS.contains(&word) || word == "etcdutl"
+}
+
+/// The words of a line, however it quotes them and joins options to their values.
+fn split_words(line: &str) -> Vec<&str> {
+    let words = line.split([' ', '\t', '\n', '=', '\'', '"']).filter(|word| !word.is_empty());
+    words.map(|word| if word == "k" { "kubectl" } else { word }).collect()
+}
+
+/// The words that only the first list has.
+fn difference<'a>(first: &[&'a str], second: &[&str]) -> Vec<&'a str> {
+    first.iter().copied().filter(|word| !second.contains(word)).collect()
+}
+
+/// Whether a line has the words that a mistake adds to the model, and lacks those that it drops. If there are none, or
+/// the result is not telling, the line needs exactly the mistake's words.
+fn has_words_of_mistake(line: &str, mistake: &str, model: &str, is_telling: bool) -> bool {
+    let [line, mistake, model] = [line, mistake, model].map(split_words);
+    let added = difference(&mistake, &model);
+    let dropped = difference(&model, &mistake);
+
+    if !is_telling || added.is_empty() && dropped.is_empty() {
+        return difference(&line, &mistake).is_empty() && difference(&mistake, &line).is_empty();
+    }
+    added.iter().all(|word| line.contains(word)) && !dropped.iter().any(|word| line.contains(word))
+}
+
+/// A sentence about the one slip that separates the typed words from a right answer.
+fn describe_slip(typed: &[&str], right: &[&str]) -> Option<String> {
+    match (&difference(typed, right)[..], &difference(right, typed)[..]) {
+        ([], [program]) if is_tool(program) => Some(format!("A command begins with its program, here `{program}`.")),
+        // With its space, a command of three letters is long enough for a slip.
+        ([word], [intended]) if is_slip(&format!("{word} "), &format!("{intended} ")) => {
+            Some(format!("Check the spelling of `{word}`."))
+        }
+        _ => None,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_mistake_is_recognized_by_the_words_that_make_it_one() {
+        for (line, mistake, model, is_telling, expected) in [
+            ("get 'a/port'", "get a/port", "get /a/port", false, true),
+            ("get /a/prot", "get a/port", "get /a/port", false, false),
+            ("true", "get /a/", "get /a/ --prefix", false, false),
+            ("get /a/ prefix", "get /a/", "get /a/ --prefix", false, false),
+            ("k get po", "kubectl get pods", "kubectl get pods -A", true, true),
+            ("save --cacert=other", "save", "save --cacert ca", true, false),
+            ("keepalive 7", "keep-alive --once 7", "keep-alive 7", true, false),
+            ("put a hello", "put a hello you", "put a 'hello you'", true, false),
+        ] {
+            assert_eq!(has_words_of_mistake(line, mistake, model, is_telling), expected, "{line}");
+        }
+    }
+}

@@ -1,0 +1,11 @@
+//! Drills: which of them a round asks, how the round goes on after each answer, and how far the learner has come.
+
+mod progress;
+mod round;
+mod schedule;
+mod turn;
+
+pub use progress::{Mastery, ToolProgress};
+pub use round::{Command, Context, Effect, Event, Round};
+pub use schedule::{Entry, Mode, Purpose, plan};
+pub use turn::{Answer, Comeback, Feedback, Grade, Turn};

@@ -1,0 +1,239 @@
+//! The flow of a round.
+
+use super::{Learner, WRONG};
+use lesson::drill::AnswerKind;
+use page::drills::{Comeback, Command, Event, Feedback, Grade, Mode, Purpose};
+use page::store::{Kind, Records, Store, kinds::drills::Recall, memory::Profile};
+use protocol::TerminalId;
+use protocol::help::{Answer, LineTips, Request, Role, Tip, Word};
+
+fn right(is_after_miss: bool, comeback: Comeback) -> Option<Feedback<'static>> {
+    Some(Feedback::Right { is_after_miss, comeback, shorter: None })
+}
+
+fn in_real_world<'a>(store: &'a dyn Records, names: &'static str) -> Learner<'a> {
+    Learner { has_real_world: true, ..Learner::new(store, names, Mode::Asking) }.start()
+}
+
+/// The world's answer to the latest request for words: the whole line as one word.
+fn explanation(learner: &mut Learner<'_>) -> Event {
+    let Some(Request::Words { id, line }) = learner.requests.pop() else { panic!("no words were requested") };
+    let word = Word { text: line, role: Role::Unknown, meaning: String::new(), starts_line: true };
+    Event::Help(Answer::Words { id, words: vec![word] })
+}
+
+#[test]
+fn a_new_command_is_shown_without_a_grade_and_then_asked() {
+    let profile = Profile::default();
+    let store = Store::new(&profile);
+    let mut learner = Learner::new(&store, "keys/put", Mode::Teaching).start();
+
+    let words = explanation(&mut learner);
+    learner.handle(words);
+    assert!(learner.turn().is_revealed);
+    assert_eq!(learner.turn().model_words[0].text, learner.model());
+
+    learner.enter(WRONG);
+    learner.enter(&learner.model());
+    assert_eq!(learner.turn().feedback(), right(false, Comeback::ThisRound));
+    assert_eq!(store.record(Kind::Drills), "");
+
+    learner.enter(" ");
+    assert!(!learner.turn().is_revealed);
+    learner.enter(&learner.model());
+    assert_eq!(learner.turn().feedback(), right(false, Comeback::InDays(3)));
+    assert_eq!(store.record(Kind::Drills), "drill keys/put 100 1\nday 100\n");
+
+    learner.command(Command::Next);
+    assert_eq!(learner.results, [true]);
+    assert_eq!(learner.round.position(), 2);
+    assert_eq!(learner.round.questions().map(|turn| turn.purpose).collect::<Vec<_>>(), [Purpose::Recall]);
+}
+
+#[test]
+fn only_the_first_try_counts_and_misses_can_be_repeated() {
+    let profile = Profile::default();
+    let store = Store::new(&profile);
+    let mut learner = Learner::new(&store, "keys/put,keys/get,keys/del", Mode::Asking).start();
+
+    for command in [Command::Submit(String::new()), Command::Next, Command::SkipExamples, Command::Start] {
+        learner.command(command);
+        assert_eq!((learner.round.position(), learner.turn().feedback()), (0, None));
+    }
+    learner.enter(WRONG);
+    assert_eq!(learner.turn().feedback(), Some(Feedback::Wrong("The command failed.")));
+    learner.enter(&learner.model());
+    assert_eq!(learner.turn().feedback(), right(true, Comeback::InDays(1)));
+    learner.enter("");
+
+    learner.solve_and_go_on();
+    learner.enter("?");
+    learner.command(Command::Next);
+    assert_eq!(learner.results, [false]);
+
+    learner.command(Command::RepeatMissed);
+    assert_eq!(learner.round.turns().iter().map(|turn| &turn.drill.command).collect::<Vec<_>>(), ["put", "del"]);
+    learner.solve_and_go_on();
+    learner.solve_and_go_on();
+    learner.command(Command::RepeatMissed);
+    assert_eq!(learner.results, [false, true]);
+    assert_eq!(
+        store.record(Kind::Drills),
+        "drill keys/del 100 0\ndrill keys/get 100 2\ndrill keys/put 100 0\nday 100\n"
+    );
+}
+
+#[test]
+fn looking_around_and_typos_are_no_miss() {
+    let profile = Profile::default();
+    let store = Store::new(&profile);
+    let mut learner = in_real_world(&store, "keys/get");
+
+    for line in ["ls /", "cat /nothing", "true", "etcdctl get / --prefix --keys-only"] {
+        learner.enter(line);
+        assert!(matches!(learner.turn().feedback(), Some(Feedback::Looked(_))), "{line}");
+    }
+    for (line, expected) in [
+        ("get /{{app}}/port", "here `etcdctl`"),
+        ("etcdctl gte /{{app}}/port", "spelling of `gte`"),
+        ("etcdctl get /{{app}}/prot", "spelling"),
+        ("etcdctl get '/{{app}}/port", "incomplete"),
+    ] {
+        learner.enter(line);
+        let feedback = learner.turn().feedback();
+        assert!(matches!(feedback, Some(Feedback::Slipped(reason)) if reason.contains(expected)), "{feedback:?}");
+    }
+
+    learner.enter("etcdctl get /{{app}}/port | cat");
+    let expected =
+        Feedback::Right { is_after_miss: false, comeback: Comeback::InDays(7), shorter: Some(learner.model()) };
+    assert_eq!(learner.turn().feedback(), Some(expected));
+}
+
+#[test]
+fn a_typical_mistake_and_a_wrong_change_are_misses() {
+    for (drill, line, kind, is_missed) in [
+        ("keys/get", "etcdctl get '{{app}}/port'", AnswerKind::Typical, true),
+        ("keys/get", "etcdctl del /{{app}}/port", AnswerKind::Wrong, true),
+        // These states change by themselves.
+        ("history/watch", "ls", AnswerKind::Look, false),
+        ("leases/lease-keep-alive", "etcdctl lease keepalive {{short}}", AnswerKind::Slip, false),
+    ] {
+        let profile = Profile::default();
+        let store = Store::new(&profile);
+        let mut learner = in_real_world(&store, drill);
+
+        learner.enter(line);
+        assert_eq!((learner.turn().answers[0].judgment.kind, learner.turn().is_missed()), (kind, is_missed), "{line}");
+        assert_eq!(learner.requests.contains(&Request::TipsOfTrial), kind != AnswerKind::Typical);
+    }
+}
+
+#[test]
+fn help_and_a_corrected_command_bring_a_drill_back_sooner() {
+    for (line, correction, recall, days) in [
+        ("etcdctl --help", None, Recall::Aided, 3),
+        ("ls", Some("etcdctl version"), Recall::Aided, 3),
+        ("ls", None, Recall::Unaided, 7),
+        ("etcdctl verison", Some("etcdctl version"), Recall::Unaided, 7),
+    ] {
+        let profile = Profile::default();
+        let store = Store::new(&profile);
+        let mut learner = Learner::new(&store, "keys/version", Mode::Asking).start();
+
+        learner.enter(line);
+        assert_eq!(learner.turn().feedback() == Some(Feedback::ReadHelp), line.ends_with("--help"));
+        let tips = vec![Tip { text: String::new(), place: None, command: correction.map(str::to_owned) }];
+        learner.handle(Event::Help(Answer::Tips(LineTips {
+            terminal: TerminalId(0),
+            repeats: 0,
+            line: line.into(),
+            tips,
+        })));
+
+        learner.enter("etcdctl version");
+        assert_eq!(learner.turn().grade, Some(Grade { recall, comeback: Comeback::InDays(days) }), "{line}");
+    }
+}
+
+#[test]
+fn an_explanation_belongs_to_its_request_and_tips_can_be_off() {
+    let profile = Profile::default();
+    let store = Store::new(&profile);
+    let mut learner = Learner::new(&store, "keys", Mode::Asking).start();
+    learner.context.wants_tips = false;
+
+    learner.command(Command::Explain(String::new()));
+    learner.enter("ls");
+    assert_eq!(learner.requests, []);
+
+    for (typed, explained) in [("", "ls"), ("cat", "cat")] {
+        learner.command(Command::Explain(typed.into()));
+        let words = explanation(&mut learner);
+        learner.handle(words);
+        assert_eq!(learner.turn().line_words[0].text, explained);
+    }
+    learner.enter("ls");
+    assert_eq!(learner.turn().line_words, []);
+
+    learner.command(Command::Reveal);
+    let outdated = explanation(&mut learner);
+    learner.command(Command::Next);
+    learner.command(Command::Reveal);
+    learner.handle(outdated);
+    assert!(learner.turn().model_words.is_empty() && learner.turn().line_words.is_empty());
+}
+
+#[test]
+fn skipping_the_examples_lasts_and_only_unseen_commands_are_known_at_once() {
+    let profile = Profile::default();
+    let store = Store::new(&profile);
+    let mut learner = Learner::new(&store, "etcdctl", Mode::Teaching).start();
+
+    learner.command(Command::SkipExamples);
+    let purposes: Vec<_> = learner.round.turns()[learner.round.position()..].iter().map(|turn| turn.purpose).collect();
+    assert_eq!(purposes, [&[Purpose::Recall][..], &[Purpose::Question; 5]].concat());
+
+    purposes.iter().for_each(|_| learner.solve_and_go_on());
+    learner.command(Command::Start);
+    assert_eq!(learner.round.questions().count(), 12);
+}
+
+#[test]
+fn a_line_waits_for_its_world_but_a_double_click_does_not() {
+    let profile = Profile::default();
+    let store = Store::new(&profile);
+    let mut learner = Learner::new(&store, "keys/version", Mode::Teaching);
+    learner.round.handle(Event::Command(Command::Start), learner.context).unwrap();
+
+    learner.command(Command::Next);
+    learner.command(Command::Submit("etcdctl version".into()));
+    learner.handle(Event::Opened);
+    assert_eq!(learner.turn().feedback(), right(false, Comeback::ThisRound));
+
+    learner.round.handle(Event::Command(Command::Submit("ls".into())), learner.context).unwrap();
+    assert_eq!(learner.turn().feedback(), None);
+    assert!(learner.round.handle(Event::Opened, learner.context).is_err());
+}
+
+#[test]
+fn no_return_is_promised_unless_the_grade_is_stored() {
+    let profile = Profile::default();
+    let store = Store::new(&profile);
+    let mut learner = Learner::new(&store, "keys", Mode::Asking).start();
+
+    profile.value_limit.set(Some(0));
+    learner.enter(&learner.model());
+    assert_eq!(learner.turn().feedback(), right(false, Comeback::NotStored));
+    assert!(learner.round.is_unsaved());
+
+    profile.repair();
+    learner.enter("");
+    learner.solve_and_go_on();
+    assert!(!learner.round.is_unsaved());
+    assert!(Store::new(&profile).record(Kind::Drills).contains("keys/put"));
+
+    let mut embedded = Learner::new(&store, "leases", Mode::Embedded).start();
+    embedded.enter(&embedded.model());
+    assert_eq!(embedded.turn().feedback(), right(false, Comeback::Never));
+}
