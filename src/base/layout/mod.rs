@@ -108,15 +108,7 @@ pub enum Breakage {
 #[derive(Clone)]
 pub struct Invitation {
     pub text: String,
-    pub covers: Covered,
     pub accept: std::sync::Arc<dyn Fn() + Send + Sync>,
-}
-
-/// What an [`Invitation`] takes the place of.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Covered {
-    Views,
-    ViewsAndConsole,
 }
 
 /// The visible panes; a handle that can be copied.

@@ -21,7 +21,7 @@ use leptos::prelude::*;
 
 /// The bar of the exam, on every page while the cluster of a task is open.
 #[component]
-pub fn AwayFromLab() -> impl IntoView {
+pub fn ExamBar() -> impl IntoView {
     let world: WorldLink = expect_context();
     let is_task =
         Memo::new(move |_| world.lab.with(|lab| lab.as_ref().is_some_and(|lab| lab.starts_with(exam::SESSIONS))));

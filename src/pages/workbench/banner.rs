@@ -5,7 +5,7 @@ use crate::base::{
     reactive::{live_view, on},
 };
 use crate::link::world_link::{Notice, Offer, Phase, WorldLink};
-use crate::pages::practice::AwayFromLab;
+use crate::pages::practice::ExamBar;
 use crate::views::{console::type_on, share::FILE};
 use leptos::prelude::*;
 use page::cluster::wording;
@@ -14,7 +14,7 @@ use page::cluster::wording;
 pub fn Banner() -> impl IntoView {
     let world: WorldLink = expect_context();
     view! {
-        <AwayFromLab />
+        <ExamBar />
         {live_view(move || match world.phase.get() {
             Phase::Failed { reason, during } => {
                 let (title, promise) = wording::failure(during);

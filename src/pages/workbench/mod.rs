@@ -9,7 +9,7 @@ mod separator;
 
 use crate::base::{
     dom,
-    layout::{Covered, Layout, Pane, Purpose, Stage, Tabs, piece},
+    layout::{Layout, Pane, Purpose, Stage, Tabs, piece},
     reactive::{Effect, Memo, live_flag, live_option, live_text, live_view, on},
     router::Router,
 };
@@ -62,7 +62,6 @@ fn panes(layout: Layout) -> AnyView {
             .then(|| if layout.shows(Pane::Cluster) { Pane::Cluster } else { Pane::Console })
     };
     let both = move || layout.shows(Pane::Cluster) && layout.shows(Pane::Console);
-    let covers = move |what| live_flag(move || layout.invitation().is_some_and(|invitation| invitation.covers == what));
     let (above, below) = front::views(layout);
     view! {
         {piece(|| view! { <Banner /> }.into_any())}
@@ -73,9 +72,7 @@ fn panes(layout: Layout) -> AnyView {
             class:front=live_flag(move || layout.is_front())
             class:wide=live_flag(move || layout.is_wide())
             class:playground=live_flag(move || layout.is_playground())
-            class:covers-views=covers(Covered::Views)
-            class:covers-all=covers(Covered::ViewsAndConsole)
-            class:without-cluster=live_flag(move || !world.has_prompt.get())
+            class:without-cluster=live_flag(move || !world.has_prompt.get() || layout.invitation().is_some())
             class:inspects=live_flag(move || world.selected.with(Option::is_some))
             class:split=live_flag(split)
             class:teach=live_flag(teaches)

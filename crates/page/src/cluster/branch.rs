@@ -50,7 +50,7 @@ impl<B: Browser> Cluster<'_, B> {
 
         keeper.chosen_on = Some(self.page.route.clone());
         self.switch(keeper);
-        if !self.has_prompt() {
+        if !self.can_show_cluster() {
             self.go_to_cluster();
         }
         is_put_aside

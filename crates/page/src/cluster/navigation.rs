@@ -142,6 +142,17 @@ impl<B: Browser> Cluster<'_, B> {
         Keeper::of_slot(self.store, Slot::Own).unwrap_or_else(|| Keeper::placeholder(self.store, self.page.fallback))
     }
 
+    /// Whether the page can show a cluster that the learner has just chosen.
+    pub(super) fn can_show_cluster(&self) -> bool {
+        match self.page.route {
+            _ if self.page.is_embedded => true,
+            // The address has to name the incident.
+            Route::Incidents => false,
+            Route::Exam => self.is_in_exam() || self.lab().is_some_and(|name| name.starts_with(exams::RETRIES)),
+            _ => self.has_prompt(),
+        }
+    }
+
     /// Goes to a page that shows the open cluster.
     pub fn go_to_cluster(&mut self) {
         let ticket = self.lab().and_then(|name| name.strip_prefix(INCIDENT));

@@ -1,11 +1,8 @@
 //! Draws an exam, and names the sessions of its tasks.
 
 use super::Effect;
-use crate::store::kinds::exams::{Exam, Sheet};
+use crate::store::kinds::exams::{Exam, RETRIES, Sheet};
 use lesson::exam::{Drawn, Pool, Task, draw};
-
-/// The beginning of the names of retries. The task and the seed follow, so nothing else has to be stored.
-const RETRIES: &str = "exam/retry/";
 
 /// What the candidate chooses.
 #[derive(Clone, Debug, PartialEq, Eq)]

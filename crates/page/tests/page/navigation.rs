@@ -206,8 +206,9 @@ fn only_a_running_exam_keeps_its_task_beside_the_notes() {
 fn a_link_leads_to_a_page_that_can_show_its_cluster() {
     for (from, exercise, to, fragment) in [
         (Route::Playground, Some("one"), lab_page("one"), ""),
-        (Route::Front, Some("incidents#easy-1"), Route::Incidents, "easy-1"),
-        (Route::Front, Some("exam/1/1"), Route::Console, ""),
+        (Route::Incidents, Some("incidents#easy-1"), Route::Incidents, "easy-1"),
+        (Route::Exam, Some("exam/retry/a/1"), Route::Exam, ""),
+        (Route::Exam, Some("exam/1/1"), Route::Console, ""),
         (Route::Cluster, Some("one"), Route::Cluster, ""),
         (lab_page("one"), None, Route::Playground, ""),
         (Route::Front, None, Route::Front, ""),

@@ -2,7 +2,7 @@
 
 use super::{LEVELS, debrief, href, link::CaseLink, record::date};
 use crate::base::{
-    layout::{Covered, Invitation, Layout, Pane, Purpose},
+    layout::{Invitation, Layout, Pane, Purpose},
     reactive::{Effect, Memo, live_flag, live_text, live_view, on},
     route::Route,
     router::Router,
@@ -122,7 +122,7 @@ fn controls(link: CaseLink) -> AnyView {
         let text =
             "You are on call. This incident has its own cluster, and yours comes back when you leave.".to_owned();
         let accept = Arc::new(move || link.send(Event::Start));
-        layout.invite(is_closed().then_some(Invitation { text, covers: Covered::ViewsAndConsole, accept }));
+        layout.invite(is_closed().then_some(Invitation { text, accept }));
     });
 
     // Disabling a button would lose the focus.

@@ -9,7 +9,7 @@ use super::hints::{self, HintsView};
 use super::ticks;
 use crate::base::{
     dom,
-    layout::{Covered, Invitation, Layout},
+    layout::{Invitation, Layout},
     reactive::{Effect, Memo, live_flag, live_text, live_view, on},
     route::{FOREIGN, Route},
     router::Router,
@@ -91,7 +91,7 @@ pub fn LabControls() -> impl IntoView {
     Effect::new(move |_| {
         let text = "This lab has its own cluster. Yours is kept, and comes back when you leave.".to_owned();
         let accept = Arc::new(move || link.send(Event::Start));
-        layout.invite(is_closed().then_some(Invitation { text, covers: Covered::ViewsAndConsole, accept }));
+        layout.invite(is_closed().then_some(Invitation { text, accept }));
     });
 
     let start_label = move || match (is_confirming.get(), is_closed()) {

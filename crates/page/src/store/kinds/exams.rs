@@ -5,6 +5,8 @@ use serde::{Deserialize, Serialize};
 
 /// The beginning of the names of the tasks' sessions.
 pub const SESSIONS: &str = "exam/";
+/// The same for a task that is tried again, outside of an exam.
+pub const RETRIES: &str = "exam/retry/";
 /// The first line of the stored text. New fields need a new version, because the rest is in postcard's encoding.
 const HEAD: &str = "kubarium-exams 1\n";
 /// The number of exams beyond which a new one replaces the oldest.
