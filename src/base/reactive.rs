@@ -85,6 +85,48 @@ impl<T: Clone + Send + Sync + 'static> RwSignal<T> {
     }
 }
 
+/// A signal for code that may only read it.
+pub struct ReadSignal<T>(RwSignal<T>);
+
+impl<T> Clone for ReadSignal<T> {
+    fn clone(&self) -> Self {
+        *self
+    }
+}
+
+impl<T> Copy for ReadSignal<T> {}
+
+impl<T> From<RwSignal<T>> for ReadSignal<T> {
+    fn from(signal: RwSignal<T>) -> Self {
+        Self(signal)
+    }
+}
+
+impl<T: Send + Sync + 'static> ReadSignal<T> {
+    /// Subscribes the running effect or memo to changes.
+    pub fn track(self) {
+        self.0.track();
+    }
+
+    pub fn with<U>(self, see: impl FnOnce(&T) -> U) -> U {
+        self.0.with(see)
+    }
+
+    pub fn with_untracked<U>(self, see: impl FnOnce(&T) -> U) -> U {
+        self.0.with_untracked(see)
+    }
+}
+
+impl<T: Clone + Send + Sync + 'static> ReadSignal<T> {
+    pub fn get(self) -> T {
+        self.0.get()
+    }
+
+    pub fn get_untracked(self) -> T {
+        self.0.get_untracked()
+    }
+}
+
 #[inline(never)]
 fn new_signal(cell: Cell) -> whole::RwSignal<Cell> {
     whole::RwSignal::new(cell)

@@ -13,7 +13,7 @@ use crate::link::{
     embed::{self, Event},
     progress::Progress,
     session, store,
-    world_link::{Phase, REPLAY_PARAMETER, WorldLink},
+    world_link::{AppFacet, Phase, REPLAY_PARAMETER, WorldLink},
 };
 use crate::pages::{
     header::{BrandMark, Header},
@@ -60,7 +60,7 @@ fn Site() -> impl IntoView {
 }
 
 /// Starts the worker once a page shows a cluster.
-fn start_when_shown(router: Router, world: WorldLink, layout: Layout) {
+fn start_when_shown(router: Router, world: AppFacet, layout: Layout) {
     let stage: Stage = expect_context();
     Effect::new(move |_| {
         // The page around an embedded one waits for its cluster. A foreign lab starts it when it knows its world.
@@ -78,7 +78,7 @@ fn start_when_shown(router: Router, world: WorldLink, layout: Layout) {
 }
 
 /// Downloads what the first answer does not need.
-fn prefetch(router: Router, world: WorldLink, parts: Parts) {
+fn prefetch(router: Router, world: AppFacet, parts: Parts) {
     world.prefetch();
     parts.fetch(Part::Views);
     keep_offline(router);
@@ -96,7 +96,7 @@ fn keep_offline(router: Router) {
 #[component]
 fn Page() -> impl IntoView {
     let router: Router = expect_context();
-    let world: WorldLink = expect_context();
+    let world = AppFacet::from_context();
     let catalog = Catalog::fetch(router);
     provide_context(catalog);
     provide_context(Progress::restore());
@@ -132,7 +132,7 @@ fn Page() -> impl IntoView {
     title(router, catalog);
     let workbench = piece(|| view! { <Workbench /> }.into_any());
     if router.embedded {
-        let remote = embed::start(router, world);
+        let remote = embed::start(router, *world);
         if let Some(body) = dom::document().and_then(|page| page.body()) {
             let _ = body.class_list().add_1("embedded");
         }
@@ -150,7 +150,7 @@ fn Page() -> impl IntoView {
 #[component]
 fn EmbedBar(remote: RwSignal<bool>) -> impl IntoView {
     let router: Router = expect_context();
-    let world: WorldLink = expect_context();
+    let world = AppFacet::from_context();
     let href = move || router.own_page();
     // The session changes with every command, so the address is updated when the link is followed.
     let follow = move |event: MouseEvent| {

@@ -7,7 +7,7 @@ use crate::base::{
     route::Route,
     router::Router,
 };
-use crate::link::{theme::ThemeButton, world_link::WorldLink};
+use crate::link::{theme::ThemeButton, world_link::HeaderFacet};
 use crate::pages::notes::search::SearchButton;
 use leptos::prelude::*;
 use wasm_bindgen::JsCast;
@@ -65,7 +65,9 @@ fn close(event: MouseEvent) {
 }
 
 fn cluster_menu() -> AnyView {
-    let (world, parts, layout): (WorldLink, Parts, Layout) = (expect_context(), expect_context(), expect_context());
+    let world = HeaderFacet::from_context();
+    let parts: Parts = expect_context();
+    let layout: Layout = expect_context();
     let router: Router = expect_context();
     let is_lab = move || world.lab.with(Option::is_some);
     let name = move || world.name.get();

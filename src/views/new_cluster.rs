@@ -6,7 +6,7 @@ use crate::base::{
     parts::{Dialog, Parts},
     reactive::{live_flag, on},
 };
-use crate::link::world_link::WorldLink;
+use crate::link::world_link::NewClusterFacet;
 use crate::views::console::type_on_after_click;
 use leptos::prelude::*;
 use protocol::{Nodes, Setup, WORKERS_MAX};
@@ -69,7 +69,7 @@ const FORM: &str = "<form method=dialog><h2 id=new-cluster>New cluster</h2><div 
 /// The button of an embedded page, which has no header with a menu.
 #[component]
 pub fn NewCluster() -> impl IntoView {
-    let world: WorldLink = expect_context();
+    let world = NewClusterFacet::from_context();
     let parts: Parts = expect_context();
     view! {
         <button
@@ -102,7 +102,7 @@ fn with_workers(setup: Setup, workers: u16) -> Setup {
 
 /// Opens the dialog. The browser restores the focus when it closes.
 pub fn ask() {
-    let world: WorldLink = expect_context();
+    let world = NewClusterFacet::from_context();
     let parts: Parts = expect_context();
     let body = dom::document().and_then(|page| page.query_selector("body").ok().flatten());
     let dialog = body.and_then(|body| el("dialog", "search worlds").add_to(&body));

@@ -3,6 +3,7 @@
 
 mod effects;
 mod events;
+mod facets;
 mod history;
 mod inside;
 mod messages;
@@ -21,6 +22,8 @@ use crate::link::{
     session,
     store::{self, Web, locks::Lock},
 };
+pub use facets::*;
+pub use history::History;
 use inside::InsideSignals;
 use leptos::prelude::*;
 use page::cluster::{Arrival, Cluster};
@@ -75,75 +78,87 @@ struct Inner {
     lock: Option<Lock>,
     on_frame: Vec<FrameListener>,
     on_reset: Vec<ResetListener>,
-    /// When the time in [`WorldLink::clock`] last changed, in milliseconds of the page.
+    /// When the time in [`Shared::clock`] last changed, in milliseconds of the page.
     clock_shown_at: f64,
     next_completion: u64,
 }
 
-/// The world as known to the page; a handle that can be copied.
+/// Takes requests to the world; a handle that can be copied. A view gets the state that it shows from one of the
+/// [`facets`].
 #[derive(Clone, Copy)]
-pub struct WorldLink {
+pub struct WorldLink(&'static Shared);
+
+impl std::ops::Deref for WorldLink {
+    type Target = Shared;
+
+    fn deref(&self) -> &Shared {
+        self.0
+    }
+}
+
+/// The world as known to the page.
+pub struct Shared {
     router: Router,
-    pub phase: RwSignal<Phase>,
-    pub notice: RwSignal<Option<Notice>>,
+    pub(super) phase: RwSignal<Phase>,
+    notice: RwSignal<Option<Notice>>,
     /// Why the last write to the store failed.
-    pub unsaved: RwSignal<Option<String>>,
+    unsaved: RwSignal<Option<String>>,
     /// Whether another tab writes the session.
-    pub is_elsewhere: RwSignal<bool>,
+    pub(super) is_elsewhere: RwSignal<bool>,
     /// Incremented when a session has been read from the store.
-    pub restored: RwSignal<u32>,
-    pub clock: RwSignal<Clock>,
-    pub members: RwSignal<Vec<MemberView>>,
-    pub kubernetes: RwSignal<Known>,
+    restored: RwSignal<u32>,
+    pub(super) clock: RwSignal<Clock>,
+    members: RwSignal<Vec<MemberView>>,
+    kubernetes: RwSignal<Known>,
     /// The component with an open panel.
-    pub selected: RwSignal<Option<Part>>,
+    selected: RwSignal<Option<Part>>,
     /// Components that are highlighted by a note or by the span under the pointer.
-    pub highlighted: RwSignal<Vec<Part>>,
+    highlighted: RwSignal<Vec<Part>>,
     /// The steady traffic to Services.
-    pub flows: RwSignal<Vec<Flow>>,
-    pub details: RwSignal<Option<Details>>,
+    flows: RwSignal<Vec<Flow>>,
+    details: RwSignal<Option<Details>>,
     /// The prompt of the visible terminal.
-    pub prompt: RwSignal<Option<PromptView>>,
-    pub terminals: Terminals,
-    pub followed: RwSignal<Followed>,
-    pub completion: RwSignal<Option<Completion>>,
+    prompt: RwSignal<Option<PromptView>>,
+    terminals: Terminals,
+    followed: RwSignal<Followed>,
+    completion: RwSignal<Option<Completion>>,
     /// The number of scripts from notes that wait for the prompt.
-    pub queued: RwSignal<usize>,
+    queued: RwSignal<usize>,
     /// Describes what else they wait for; empty if there is nothing.
-    pub waits: RwSignal<String>,
-    pub inside: InsideSignals,
-    pub playback: Playback,
-    pub history: history::History,
+    waits: RwSignal<String>,
+    inside: InsideSignals,
+    playback: Playback,
+    history: history::History,
     /// The name of the lab to which this world belongs; `None` in the learner's own cluster.
-    pub lab: RwSignal<Option<String>>,
+    lab: RwSignal<Option<String>>,
     /// What the console calls the cluster.
-    pub name: RwSignal<String>,
+    name: RwSignal<String>,
     /// Whether the cluster is the one that the page is about.
-    pub has_prompt: RwSignal<bool>,
+    has_prompt: RwSignal<bool>,
     /// Whether the page has said which cluster it needs.
-    pub is_decided: RwSignal<bool>,
-    pub verdict: RwSignal<CheckState>,
+    is_decided: RwSignal<bool>,
+    verdict: RwSignal<CheckState>,
     /// The last verdict, even if the learner did not request it.
-    pub last_verdict: RwSignal<Option<Verdict>>,
+    last_verdict: RwSignal<Option<Verdict>>,
     /// Whether the world waits for the code of a program to load.
-    pub fetching: RwSignal<bool>,
+    fetching: RwSignal<bool>,
     /// Whether the worker has the code for the first commands.
-    pub can_answer: RwSignal<bool>,
+    can_answer: RwSignal<bool>,
     /// Text to insert into the console's input line.
-    pub draft: RwSignal<Option<String>>,
+    draft: RwSignal<Option<String>>,
     /// News that the tab Files has not taken yet.
-    pub file_news: RwSignal<Vec<protocol::objects::Packed<protocol::files::FileNews>>>,
+    file_news: RwSignal<Vec<protocol::objects::Packed<protocol::files::FileNews>>>,
     /// Tips and explanations that the console has not taken yet.
-    pub help: RwSignal<Vec<protocol::objects::Packed<protocol::help::Answer>>>,
+    help: RwSignal<Vec<protocol::objects::Packed<protocol::help::Answer>>>,
     inner: StoredValue<Inner, LocalStorage>,
 }
 
 impl WorldLink {
     /// Opens the cluster of the first page. [`Self::wake`] starts the worker.
     pub fn new(router: Router, arrival: Arrival) -> Self {
-        // It lasts as long as the page.
+        // The core and the signals last as long as the page.
         let core = Box::leak(Box::new(RefCell::new(Core::new(store::get(), arrival))));
-        let world = Self {
+        let shared = Shared {
             router,
             phase: RwSignal::new(Phase::Waiting),
             notice: RwSignal::default(),
@@ -188,6 +203,7 @@ impl WorldLink {
                 next_completion: 0,
             }),
         };
+        let world = Self(Box::leak(Box::new(shared)));
         world.follow_core();
         store::guard(move || {
             world.core().post();

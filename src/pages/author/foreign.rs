@@ -11,7 +11,7 @@ use crate::base::{
 };
 use crate::link::{
     store::{Entry, Origin},
-    world_link::{CheckState, WorldLink},
+    world_link::{AuthorFacet, CheckState},
 };
 use crate::pages::notes::{CONTROLS, PageWithControls};
 use base64::{Engine, engine::general_purpose::STANDARD};
@@ -44,7 +44,7 @@ async fn read(router: Router, fragment: &str) -> Result<Foreign, String> {
 #[component]
 pub fn ForeignLab() -> impl IntoView {
     let router: Router = expect_context();
-    let world: WorldLink = expect_context();
+    let world = AuthorFacet::from_context();
     // `None` until the glossary has been fetched.
     let glossary = RwSignal::new(None::<Glossary>);
     wasm_bindgen_futures::spawn_local(async move { glossary.set(Some(source::glossary(router).await)) });
@@ -108,7 +108,7 @@ pub fn ForeignLab() -> impl IntoView {
 }
 
 /// Starts the world of a lab, unless it is already running.
-fn start(router: Router, world: WorldLink, lab: &Foreign, fragment: String) {
+fn start(router: Router, world: AuthorFacet, lab: &Foreign, fragment: String) {
     let is_first = router.carried.with_untracked(String::is_empty);
     if router.carried.get_untracked() != fragment {
         // The check may have changed.

@@ -11,7 +11,7 @@ use crate::base::{
 };
 use crate::link::{
     embed::{self, Event},
-    world_link::{Phase, WorldLink},
+    world_link::{AuthorFacet, Phase},
 };
 use js_sys::{Array, Object};
 use leptos::prelude::*;
@@ -40,7 +40,7 @@ struct Requests {
 #[component]
 pub fn Remote() -> impl IntoView {
     let router: Router = expect_context();
-    let world: WorldLink = expect_context();
+    let world = AuthorFacet::from_context();
     let sender = RwSignal::new(String::new());
     let requests =
         Rc::new(Requests { router, typist: Typist::of(world), open: RefCell::default(), undocked: RefCell::default() });

@@ -10,7 +10,7 @@ use crate::base::{
 };
 use crate::link::{
     embed::{self, Event},
-    world_link::{CheckState, Phase, WorldLink},
+    world_link::{AuthorFacet, CheckState, Phase},
 };
 use crate::pages::notes::Body;
 use leptos::prelude::*;
@@ -28,7 +28,7 @@ const OUTPUT_MAX: usize = 400;
 /// Where the reader is; a handle that can be copied.
 #[derive(Clone, Copy)]
 struct Walk {
-    world: WorldLink,
+    world: AuthorFacet,
     scenario: RwSignal<Option<Arc<Scenario>>>,
     at: RwSignal<usize>,
     /// The number of steps that have begun.
@@ -158,7 +158,9 @@ impl Walk {
 
 #[component]
 pub fn Steps(scenario: Arc<Scenario>) -> impl IntoView {
-    let (router, world, layout): (Router, WorldLink, Layout) = (expect_context(), expect_context(), expect_context());
+    let router: Router = expect_context();
+    let world = AuthorFacet::from_context();
+    let layout: Layout = expect_context();
     let (count, title, notices) = (scenario.steps.len(), scenario.title.clone(), scenario.notices.clone());
     let (at, begun, solved, checked, preparing, remarks) = Default::default();
     let walk = Walk { world, scenario: RwSignal::new(Some(scenario)), at, begun, solved, checked, preparing, remarks };

@@ -1,7 +1,7 @@
 //! Connects the runner of `tutorial` to the page's world, for Run buttons, `run()` and labs in steps.
 
 use crate::base::dom;
-use crate::link::world_link::{Phase, WorldLink};
+use crate::link::world_link::{AuthorFacet, Phase};
 use protocol::{ClockControl, TERMINALS_MAX, TerminalId, ToWorld};
 use std::cell::{Cell, OnceCell, RefCell};
 use std::rc::Rc;
@@ -13,7 +13,7 @@ const SPEEDS: (u32, u32) = (1_000, 20_000);
 type Listener = Rc<dyn Fn(&News)>;
 
 pub struct Typist {
-    world: WorldLink,
+    world: AuthorFacet,
     runner: RefCell<Runner>,
     listeners: RefCell<Vec<(Ticket, Listener)>>,
     /// The time of the latest frame; `None` before the first one of a world.
@@ -28,11 +28,11 @@ thread_local! {
 
 impl Typist {
     /// The one of this page.
-    pub fn of(world: WorldLink) -> Rc<Self> {
+    pub fn of(world: AuthorFacet) -> Rc<Self> {
         TYPIST.with(|cell| cell.get_or_init(|| Self::start(world)).clone())
     }
 
-    fn start(world: WorldLink) -> Rc<Self> {
+    fn start(world: AuthorFacet) -> Rc<Self> {
         let (runner, listeners, now, hurries) = Default::default();
         let typist = Rc::new(Self { world, runner, listeners, now, hurries });
         let [framed, reset] = [(); 2].map(|()| typist.clone());

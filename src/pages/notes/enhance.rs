@@ -15,7 +15,7 @@ use crate::base::{
     route::Route,
     router::Router,
 };
-use crate::link::world_link::{Phase, WorldLink};
+use crate::link::world_link::{NoteFacet, Phase};
 use leptos::prelude::*;
 use protocol::Setup;
 use wasm_bindgen::JsCast;
@@ -28,7 +28,7 @@ pub const NOTE: &str = "note";
 /// A page. `html` comes from the site's build, which escapes all strings of the content.
 #[component]
 pub fn Body(html: String, class: &'static str) -> impl IntoView {
-    let world: WorldLink = expect_context();
+    let world = NoteFacet::from_context();
     let layout: Layout = expect_context();
     let prerendered: Prerendered = expect_context();
     let body = NodeRef::<leptos::html::Div>::new();
@@ -169,7 +169,7 @@ fn copy(button: Element) {
 }
 
 /// Runs a block as soon as the cluster is ready for it.
-fn start(world: WorldLink, layout: Layout, run: &Element) {
+fn start(world: NoteFacet, layout: Layout, run: &Element) {
     let mut script = text(run, "code");
     // The objects of the previous run would be in the way.
     let clean_up = text(run, CLEAN_UP);
@@ -231,7 +231,7 @@ fn make_wide_blocks_focusable(body: &Element) {
 }
 
 /// Whether a block can run in the current cluster. If not, a hint below the block says so.
-fn suits(world: WorldLink, layout: Layout, run: &Element) -> bool {
+fn suits(world: NoteFacet, layout: Layout, run: &Element) -> bool {
     let (needed, lack) = (worlds::of_block(run), worlds::lack(world, run));
     let called = worlds::called(needed);
     let is_own = world.lab.with_untracked(Option::is_none);
@@ -277,7 +277,7 @@ fn suits(world: WorldLink, layout: Layout, run: &Element) -> bool {
 }
 
 /// If a page is about a different world, its first block offers to start that world.
-fn offer_world(world: WorldLink, layout: Layout, body: &Element) {
+fn offer_world(world: NoteFacet, layout: Layout, body: &Element) {
     let Some(run) = dom::query(body, ".run") else { return };
     let waits = dom::query(&run, WAITING).is_some();
     if !waits && (dom::query(&run, ".run-hint button").is_some() || worlds::lack(world, &run).is_some()) {

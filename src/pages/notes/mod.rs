@@ -20,7 +20,7 @@ use crate::base::{
 use crate::link::{
     catalog::{Catalog, Loaded},
     embed::{self, Event},
-    world_link::{REPLAY_PARAMETER, WorldLink},
+    world_link::{NoteFacet, REPLAY_PARAMETER},
 };
 pub use enhance::{Body, all};
 pub use lab::{CONTROLS, PageWithControls};
@@ -135,7 +135,7 @@ fn in_head<'a>(html: &'a str, before: &str) -> &'a str {
 
 /// Keeps `page` in sync with the address.
 fn follow_route(router: Router, catalog: Catalog, page: RwSignal<Page>) {
-    let world: WorldLink = expect_context();
+    let world = NoteFacet::from_context();
     let prerendered: Prerendered = expect_context();
     let layout: Layout = expect_context();
     // Responses that arrive after the reader has left the page are ignored.
@@ -224,7 +224,7 @@ fn follow_route(router: Router, catalog: Catalog, page: RwSignal<Page>) {
 }
 
 /// Runs a block of the notes and makes the console visible.
-fn run_in_console(world: WorldLink, layout: Layout, script: String) {
+fn run_in_console(world: NoteFacet, layout: Layout, script: String) {
     layout.reveal_result();
     world.run(script);
 }

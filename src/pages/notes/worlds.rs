@@ -3,7 +3,7 @@
 use crate::base::{dom, route::Route, router::Router};
 use crate::link::{
     session::TOUR,
-    world_link::{Known, WorldLink},
+    world_link::{Known, NoteFacet},
 };
 use page::cluster::{Arrival, Need};
 use protocol::{Nodes, Setup};
@@ -69,7 +69,7 @@ pub fn has_web(known: &Known) -> bool {
 }
 
 /// What a block requires and the current cluster lacks. In a lab, the cluster can differ from the one in the note.
-pub fn lack(world: WorldLink, run: &Element) -> Option<Lack> {
+pub fn lack(world: NoteFacet, run: &Element) -> Option<Lack> {
     let own = world.setup();
     let suits = match (of_block(run), own.nodes()) {
         (Setup::Etcd { .. }, nodes) => nodes.is_none() || world.lab.with_untracked(Option::is_some),

@@ -3,13 +3,13 @@
 use crate::base::reactive::{Effect, Memo};
 use crate::link::{
     store::Origin,
-    world_link::{Phase, WorldLink},
+    world_link::{Phase, PracticeFacet},
 };
 use leptos::prelude::untrack;
 use page::exercise::Snapshot;
 use protocol::Verdict;
 
-pub fn snapshot(world: WorldLink) -> Snapshot {
+pub fn snapshot(world: PracticeFacet) -> Snapshot {
     let entry = world.entry();
     let phase = world.phase.get_untracked();
     // A world is ready before its first frame brings the time.
@@ -31,7 +31,7 @@ pub fn snapshot(world: WorldLink) -> Snapshot {
 }
 
 /// Calls `changed` at first and whenever another cluster or phase begins, and `judged` with each verdict from now on.
-pub fn follow(world: WorldLink, changed: impl Fn() + 'static, judged: impl Fn(Verdict) + 'static) {
+pub fn follow(world: PracticeFacet, changed: impl Fn() + 'static, judged: impl Fn(Verdict) + 'static) {
     let mut is_first = true;
     Effect::new(move |_| {
         let is_new = !std::mem::take(&mut is_first);
@@ -50,7 +50,7 @@ pub fn follow(world: WorldLink, changed: impl Fn() + 'static, judged: impl Fn(Ve
 }
 
 /// Calls a function when a command begins or ends, and when a member or an object of Kubernetes changes.
-pub fn follow_work(world: WorldLink, changed: impl Fn() + 'static) {
+pub fn follow_work(world: PracticeFacet, changed: impl Fn() + 'static) {
     // A member's log grows all the time, but its role does not change.
     let roles = Memo::new(move |_| {
         world

@@ -9,7 +9,7 @@ use crate::link::{
     opening::{ACCEPT, Chosen},
     progress::Progress,
     store::{self, Kind},
-    world_link::WorldLink,
+    world_link::PracticeFacet,
 };
 use crate::pages::notes::all;
 use leptos::prelude::*;
@@ -117,11 +117,11 @@ fn mark(lab: &Element, progress: Progress) -> Option<()> {
 fn Taken() -> impl IntoView {
     let progress: Progress = expect_context();
     let said = RwSignal::new(String::new());
-    let world: WorldLink = expect_context();
+    let world = PracticeFacet::from_context();
     let import = move |event: Event| {
         let chosen = Chosen::of(&event);
         wasm_bindgen_futures::spawn_local(async move {
-            said.set(match async { chosen.await?.open(world).await }.await {
+            said.set(match async { chosen.await?.open(*world).await }.await {
                 Ok(said) => {
                     said.unwrap_or_else(|| "The file has a session, which is now your open cluster.".to_owned())
                 }

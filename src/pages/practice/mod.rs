@@ -16,13 +16,13 @@ use crate::base::{
     parts::{View, late},
     reactive::{Memo, live_view},
 };
-use crate::link::world_link::WorldLink;
+use crate::link::world_link::PracticeFacet;
 use leptos::prelude::*;
 
 /// The bar of the exam, on every page while the cluster of a task is open.
 #[component]
 pub fn ExamBar() -> impl IntoView {
-    let world: WorldLink = expect_context();
+    let world = PracticeFacet::from_context();
     let is_task =
         Memo::new(move |_| world.lab.with(|lab| lab.as_ref().is_some_and(|lab| lab.starts_with(exam::SESSIONS))));
     live_view(move || is_task.get().then(|| late(View::ExamBar)))

@@ -4,7 +4,7 @@ use crate::base::{
     paint,
     reactive::{live_view, on},
 };
-use crate::link::world_link::{Notice, Offer, Phase, WorldLink};
+use crate::link::world_link::{BannerFacet, Notice, Offer, Phase};
 use crate::pages::practice::ExamBar;
 use crate::views::{console::type_on, share::FILE};
 use leptos::prelude::*;
@@ -12,7 +12,7 @@ use page::cluster::wording;
 
 #[component]
 pub fn Banner() -> impl IntoView {
-    let world: WorldLink = expect_context();
+    let world = BannerFacet::from_context();
     view! {
         <ExamBar />
         {live_view(move || match world.phase.get() {
@@ -85,7 +85,7 @@ pub fn Banner() -> impl IntoView {
 }
 
 /// The buttons for the session that a notice offers.
-fn offered(world: WorldLink, offer: Offer) -> AnyView {
+fn offered(world: BannerFacet, offer: Offer) -> AnyView {
     let download = |words: &'static str, text: Box<dyn Fn() -> String>| {
         view! { <button type="button" class="button" on:click=on(move |_| paint::download(FILE, &text()))>{words}</button> }
     };

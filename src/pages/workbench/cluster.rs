@@ -7,7 +7,7 @@ use crate::base::{
     reactive::{Effect, Memo, RwSignal, live_flag, live_text, live_view, on},
     router::Router,
 };
-use crate::link::world_link::{Known, Phase, WorldLink};
+use crate::link::world_link::{Known, Phase, WorkbenchFacet};
 use crate::views::{etcd_view, new_cluster::NewCluster, panel::Panel, share::ShareButton, timeline::Timeline};
 use leptos::prelude::*;
 use protocol::{MemberView, Power, Role, Subscription};
@@ -19,7 +19,7 @@ static VIEWS: [Tab; 4] =
 /// The views of the cluster, with the timeline below them and the panel of a component beside them.
 #[component]
 pub fn ClusterPane() -> impl IntoView {
-    let world: WorldLink = expect_context();
+    let world = WorkbenchFacet::from_context();
     let layout: Layout = expect_context();
     // An embedded page can show a single view as a figure.
     let router: Router = expect_context();
@@ -118,7 +118,7 @@ pub fn once_opened(shown: Signal<bool>, view: View) -> impl IntoView {
 /// can be looked up.
 #[component]
 fn Announcer() -> impl IntoView {
-    let world: WorldLink = expect_context();
+    let world = WorkbenchFacet::from_context();
     let leader = Memo::new(move |_| {
         world.members.with(|members| {
             let leads = |member: &&MemberView| member.role == Role::Leader && member.power == Power::Running;
@@ -144,7 +144,7 @@ fn trouble(known: &Known) -> String {
 /// Shown while there is no world yet.
 #[component]
 fn Starting() -> impl IntoView {
-    let world: WorldLink = expect_context();
+    let world = WorkbenchFacet::from_context();
     let percent = Memo::new(move |_| if let Phase::Replaying(percent) = world.phase.get() { percent } else { 0 });
     // The button has to outlast the progress reports.
     let phase = Memo::new(move |_| match world.phase.get() {

@@ -8,7 +8,7 @@ use crate::base::{
     reactive::{Effect, Memo, RwSignal, live_flag, live_view, on},
     router::Router,
 };
-use crate::link::world_link::{Phase, WorldLink};
+use crate::link::world_link::{Phase, WorkbenchFacet};
 use crate::pages::notes::{Body, CONTROLS};
 use leptos::prelude::*;
 use wasm_bindgen::JsCast;
@@ -38,7 +38,7 @@ pub fn views(layout: Layout) -> (AnyView, AnyView) {
     let is_front = Memo::new(move |_| layout.is_front());
     let html = text(is_front);
     follow_presses(layout, is_front);
-    expect_context::<WorldLink>().welcome_visitors(is_front);
+    WorkbenchFacet::from_context().welcome_visitors(is_front);
     let part = move |at: usize| {
         live_view(move || {
             let html = html.get().filter(|_| is_front.get())?.split(CONTROLS).nth(at)?.to_owned();
@@ -102,7 +102,9 @@ fn follow_presses(layout: Layout, is_front: Memo<bool>) {
 
 /// The picture of the first paint, until the live diagram replaces it.
 pub fn poster() -> AnyView {
-    let (world, layout, parts): (WorldLink, Layout, Parts) = (expect_context(), expect_context(), expect_context());
+    let world = WorkbenchFacet::from_context();
+    let layout: Layout = expect_context();
+    let parts: Parts = expect_context();
     let poster = dom::document().and_then(|page| page.query_selector("#shell .poster").ok()?);
     // It shows the cluster of a first visit.
     let html =

@@ -13,7 +13,7 @@ use crate::base::{
     reactive::{Effect, Memo, live_flag, live_option, live_text, live_view, on},
     router::Router,
 };
-use crate::link::world_link::WorldLink;
+use crate::link::world_link::WorkbenchFacet;
 use crate::pages::notes::NotesPane;
 use crate::views::{
     console::{Console, PROMPT},
@@ -37,7 +37,7 @@ pub fn Workbench() -> impl IntoView {
         }
     });
     // The panel belongs to the page on which it was opened.
-    let world: WorldLink = expect_context();
+    let world = WorkbenchFacet::from_context();
     let mut page = router.route.get_untracked();
     Effect::new(move |_| {
         if std::mem::replace(&mut page, router.route.get()) != page {
@@ -48,7 +48,7 @@ pub fn Workbench() -> impl IntoView {
 }
 
 fn panes(layout: Layout) -> AnyView {
-    let world: WorldLink = expect_context();
+    let world = WorkbenchFacet::from_context();
     room::follow(layout);
     let is_practice = Memo::new(move |_| layout.is_practice());
     let hidden = move |pane: Pane| live_flag(move || !layout.shows(pane));

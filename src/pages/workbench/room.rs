@@ -3,7 +3,7 @@
 use crate::base::{dom, layout::Layout, reactive::Effect, router::Router};
 use crate::link::{
     store::{self, Kind},
-    world_link::WorldLink,
+    world_link::WorkbenchFacet,
 };
 use leptos::prelude::*;
 use page::room::{Emphasis, Event, Pointer, Sizes};
@@ -32,7 +32,7 @@ pub fn store_sizes(layout: Layout) {
 
 pub fn follow(layout: Layout) {
     let router: Router = expect_context();
-    let world: WorldLink = expect_context();
+    let world = WorkbenchFacet::from_context();
     layout.report(Event::Resized(Sizes::parse(&store::read(Kind::Panes))));
 
     let mut had_sidebar = false;

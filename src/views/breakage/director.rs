@@ -4,7 +4,7 @@
 use super::plan::{self, Obstacle, Plan, Repair};
 use super::{Caption, Card, Ending};
 use crate::base::{dom, layout::Breakage};
-use crate::link::world_link::{Phase, WorldLink};
+use crate::link::world_link::{BreakageFacet, Phase};
 use calendar::micros::SECOND;
 use gloo_timers::future::TimeoutFuture;
 use protocol::timeline::{DEPLOYMENT, Event, NAMESPACE, SKIP_LIMIT, Survey, Timeline, TimelineRequest};
@@ -34,7 +34,7 @@ pub enum Halt {
 
 /// Tells one story.
 pub struct Director {
-    pub world: WorldLink,
+    pub world: BreakageFacet,
     pub card: Card,
     /// Gone when the story is canceled. The card's signals may then be gone, too.
     alive: Weak<()>,
@@ -45,7 +45,7 @@ pub struct Director {
 }
 
 impl Director {
-    pub fn new(world: WorldLink, card: Card, alive: Weak<()>) -> Self {
+    pub fn new(world: BreakageFacet, card: Card, alive: Weak<()>) -> Self {
         Self { world, card, alive, began: Cell::new(0), said_at: Cell::new(f64::MIN), pressed_at: dom::now() }
     }
 

@@ -13,7 +13,7 @@ use crate::base::{
 };
 use crate::link::{
     session::TOUR,
-    world_link::{Phase, WorldLink},
+    world_link::{BreakageFacet, Phase},
 };
 use crate::views::timeline;
 use calendar::micros::SECOND;
@@ -63,7 +63,7 @@ struct Card {
 
 impl Card {
     /// Cancels the running story and repairs what it has broken. Then tells another one, or closes.
-    fn start(self, world: WorldLink, layout: Layout, breakage: Option<Breakage>) {
+    fn start(self, world: BreakageFacet, layout: Layout, breakage: Option<Breakage>) {
         self.running.set(Arc::default());
         self.captions.update(Vec::clear);
         world.highlighted.set(Vec::new());
@@ -97,7 +97,7 @@ async fn perform(director: &Director, breakage: Option<Breakage>) -> Result<Opti
 }
 
 /// Ends what a story has asked of the world.
-fn release(world: WorldLink) {
+fn release(world: BreakageFacet) {
     world.timeline(TimelineRequest::Survey(false));
     world.timeline(TimelineRequest::Linger(0));
 }
@@ -112,9 +112,10 @@ fn close(layout: Layout) {
 
 #[component]
 pub fn Captions() -> impl IntoView {
-    let (world, layout): (WorldLink, Layout) = (expect_context(), expect_context());
+    let world = BreakageFacet::from_context();
+    let layout: Layout = expect_context();
     let card = Card {
-        report: timeline::report(world),
+        report: timeline::report(world.history),
         captions: RwSignal::default(),
         ending: RwSignal::new(Ending::Busy("")),
         repair: RwSignal::default(),

@@ -4,14 +4,14 @@ use crate::base::{
     parts::opened_dialog,
     reactive::{RwSignal, each, live_text, live_view, on},
 };
-use crate::link::world_link::WorldLink;
+use crate::link::world_link::BreakageFacet;
 use leptos::prelude::*;
 use protocol::{Step, Subject, ToWorld};
 
 /// A dialog that asks when it opens, and clears `asked` when it closes.
 #[component]
 pub fn Answer(subject: Subject, asked: RwSignal<Option<Subject>>) -> impl IntoView {
-    let world: WorldLink = expect_context();
+    let world = BreakageFacet::from_context();
     let (dialog, why) = (opened_dialog(), world.inside.why);
     why.set(None);
     world.send(&ToWorld::Why(subject));

@@ -8,7 +8,7 @@ use crate::base::{
     reactive::{Effect, RwSignal, live_text},
     screen_output::ScreenOutput,
 };
-use crate::link::world_link::WorldLink;
+use crate::link::world_link::ConsoleFacet;
 use leptos::prelude::*;
 use std::cell::{Cell, RefCell};
 use std::num::NonZeroU16;
@@ -45,7 +45,7 @@ struct Span {
 
 #[component]
 pub fn FullScreen(drawn: ScreenOutput) -> impl IntoView {
-    let world: WorldLink = expect_context();
+    let world = ConsoleFacet::from_context();
     let root = NodeRef::<leptos::html::Div>::new();
     let told = RwSignal::new(String::new());
     let sheet: Rc<RefCell<Option<Sheet>>> = Rc::default();
@@ -94,7 +94,7 @@ fn begin(root: &Element) -> Option<Sheet> {
 }
 
 /// Sends the size of the display to the terminal, now and whenever it changes while a program draws.
-fn follow_size(root: &Element, world: WorldLink, drawn: ScreenOutput, sheet: Rc<RefCell<Option<Sheet>>>) {
+fn follow_size(root: &Element, world: ConsoleFacet, drawn: ScreenOutput, sheet: Rc<RefCell<Option<Sheet>>>) {
     let Some(measure) = el("span", "measure").with("aria-hidden", "true").text(&"0".repeat(MEASURED)).add_to(root)
     else {
         return;

@@ -2,7 +2,7 @@
 
 use super::keys::Keys;
 use crate::base::reactive::{Effect, Memo, each, live_flag, live_option, live_text, live_view, on};
-use crate::link::world_link::{Phase, WorldLink};
+use crate::link::world_link::{ConsoleFacet, Phase};
 use leptos::prelude::*;
 use protocol::PromptState;
 
@@ -11,7 +11,7 @@ pub const ID: &str = "console-input";
 
 #[component]
 pub fn InputLine() -> impl IntoView {
-    let world: WorldLink = expect_context();
+    let world = ConsoleFacet::from_context();
     let keys: Keys = expect_context();
     let output: super::Output = expect_context();
     keys.follow_world();

@@ -6,7 +6,7 @@ use crate::base::{
     layout::Layout,
     reactive::{Effect, Memo, RwSignal},
 };
-use crate::link::world_link::{Phase, WorldLink};
+use crate::link::world_link::{ConsoleFacet, Phase};
 use leptos::prelude::*;
 use page::console::{
     history::History,
@@ -36,7 +36,7 @@ const NO_QUIT: &str = "Kubarium's terminal does not send SIGQUIT for Ctrl-\\. Pr
 /// The state used by the key handlers; a handle that can be copied.
 #[derive(Clone, Copy)]
 pub struct Keys {
-    world: WorldLink,
+    world: ConsoleFacet,
     output: Output,
     layout: Layout,
     pub area: NodeRef<leptos::html::Textarea>,
@@ -57,7 +57,7 @@ pub struct Keys {
 }
 
 impl Keys {
-    pub fn new(world: WorldLink, output: Output, layout: Layout) -> Self {
+    pub fn new(world: ConsoleFacet, output: Output, layout: Layout) -> Self {
         Self {
             world,
             output,

@@ -21,7 +21,7 @@ use crate::base::{
     reactive::{Effect, Memo, live_flag, live_text, live_view, on},
     screen_output::{Document, ScreenOutput},
 };
-use crate::link::world_link::{Phase, WorldLink};
+use crate::link::world_link::{ConsoleFacet, Phase};
 use crate::views::console::waterfall::WaterfallPane;
 pub use full_screen::FullScreen;
 pub use help::Help;
@@ -48,11 +48,11 @@ pub struct Output {
     drawn: StoredValue<Vec<ScreenOutput>>,
     /// Frames that arrived before the log of their terminal existed.
     early: StoredValue<Vec<(TerminalId, Frame)>, LocalStorage>,
-    world: WorldLink,
+    world: ConsoleFacet,
 }
 
 impl Output {
-    fn new(world: WorldLink) -> Self {
+    fn new(world: ConsoleFacet) -> Self {
         Self {
             logs: StoredValue::new_local(Vec::new()),
             drawn: StoredValue::new(Vec::new()),
@@ -169,7 +169,7 @@ impl Output {
 
 #[component]
 pub fn Console() -> impl IntoView {
-    let world: WorldLink = expect_context();
+    let world = ConsoleFacet::from_context();
     let output = Output::new(world);
     provide_context(output);
     let layout: Layout = expect_context();
@@ -252,7 +252,7 @@ pub fn Console() -> impl IntoView {
 }
 
 /// Reports the length of each command's output.
-fn ask_for_room(world: WorldLink, layout: Layout) {
+fn ask_for_room(world: ConsoleFacet, layout: Layout) {
     let lines = StoredValue::new(0);
     world.on_frame(move |frame: &Frame| {
         let active = world.terminals.active.get_untracked();
@@ -268,7 +268,7 @@ fn ask_for_room(world: WorldLink, layout: Layout) {
 }
 
 /// Ctrl-W deletes a word in an editor, but closes the page in a browser.
-fn ask_before_closing(world: WorldLink, output: Output) {
+fn ask_before_closing(world: ConsoleFacet, output: Output) {
     let Some(window) = dom::window() else { return };
     dom::listen(&window, "beforeunload", move |event: web_sys::Event| {
         if world.terminals.open.get_untracked().into_iter().any(|terminal| output.has_unsaved_text(terminal)) {
@@ -304,7 +304,7 @@ pub fn type_on_after_click() {
 
 /// The log of a terminal. Only the visible terminal's log is available to screen readers.
 fn terminal_log(terminal: TerminalId, output: Output) -> AnyView {
-    let world: WorldLink = expect_context();
+    let world = ConsoleFacet::from_context();
     let root = NodeRef::<leptos::html::Div>::new();
     Effect::new(move |_| {
         if let Some(root) = root.get() {
@@ -328,7 +328,7 @@ fn terminal_log(terminal: TerminalId, output: Output) -> AnyView {
 
 /// The display for full-screen programs, which covers everything else in the terminal. Created for the first one.
 fn full_screen_view(terminal: TerminalId, output: Output) -> AnyView {
-    let world: WorldLink = expect_context();
+    let world = ConsoleFacet::from_context();
     let drawn = output.drawn(terminal);
     let layout: Layout = expect_context();
     let keys: Keys = expect_context();

@@ -7,7 +7,7 @@ use crate::base::{
     dom,
     reactive::{Effect, RwSignal, live_flag, live_text, on},
 };
-use crate::link::world_link::WorldLink;
+use crate::link::world_link::ConsoleFacet;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use js_sys::{Array, Function, Reflect};
@@ -77,7 +77,7 @@ impl Page {
 
 #[component]
 pub fn Preview(page: Page) -> impl IntoView {
-    let world: WorldLink = expect_context();
+    let world = ConsoleFacet::from_context();
     let root = NodeRef::<leptos::html::Div>::new();
     let is_loaded = RwSignal::new(false);
     Effect::new(move |_| {
@@ -110,7 +110,7 @@ pub fn Preview(page: Page) -> impl IntoView {
     }
 }
 
-fn add_frame(root: &Element, page: Page, world: WorldLink, is_loaded: RwSignal<bool>) -> Option<Element> {
+fn add_frame(root: &Element, page: Page, world: ConsoleFacet, is_loaded: RwSignal<bool>) -> Option<Element> {
     // The same origin lets this module fill the frame. Without `allow-scripts`, nothing in the frame can use it.
     let frame = crate::base::paint::el("iframe", "")
         .with("sandbox", "allow-same-origin")

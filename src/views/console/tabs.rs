@@ -5,7 +5,7 @@ use crate::base::{
     dom,
     reactive::{live_flag, live_text, on},
 };
-use crate::link::world_link::{Phase, WorldLink};
+use crate::link::world_link::{ConsoleFacet, Phase};
 use leptos::prelude::*;
 use protocol::{TERMINALS_MAX, TerminalId};
 use std::sync::Arc;
@@ -21,14 +21,14 @@ pub fn log_id(terminal: TerminalId) -> String {
 }
 
 /// Creates a view for every open terminal. Existing views are kept when others are added or removed.
-pub fn each_terminal(world: WorldLink, draw: Arc<dyn Fn(TerminalId) -> AnyView + Send + Sync>) -> AnyView {
+pub fn each_terminal(world: ConsoleFacet, draw: Arc<dyn Fn(TerminalId) -> AnyView + Send + Sync>) -> AnyView {
     view! { <For each=move || world.terminals.open.get() key=|terminal| terminal.0 children=move |terminal| draw(terminal) /> }
         .into_any()
 }
 
 #[component]
 pub fn TerminalTabs() -> impl IntoView {
-    let world: WorldLink = expect_context();
+    let world = ConsoleFacet::from_context();
     let terminals = world.terminals;
     let ready = move || world.phase.get() == Phase::Ready;
     let output: super::Output = expect_context();

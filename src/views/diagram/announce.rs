@@ -2,7 +2,7 @@
 
 use super::pods::is_own;
 use crate::base::reactive::{Effect, Memo, RwSignal, live_text};
-use crate::link::world_link::{Known, WorldLink};
+use crate::link::world_link::{DiagramFacet, Known};
 use leptos::prelude::*;
 use protocol::PodState;
 
@@ -15,7 +15,7 @@ fn settled(known: &Known) -> Vec<String> {
 
 #[component]
 pub fn Workloads() -> impl IntoView {
-    let world: WorldLink = expect_context();
+    let world = DiagramFacet::from_context();
     // With omitted pods, the numbers would be wrong.
     let now =
         Memo::new(move |_| world.kubernetes.with(|known| if known.more == 0 { settled(known) } else { Vec::new() }));

@@ -4,14 +4,14 @@ use crate::base::{
     dom,
     layout::{Layout, Purpose},
 };
-use crate::link::world_link::WorldLink;
+use crate::link::world_link::DiagramFacet;
 use protocol::ClockControl;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, KeyboardEvent};
 
 /// Page Down replays the latest change and steps through it, and Page Up goes back. Space pauses the cluster, and so
 /// do `b` and `.`, which the button for a blank screen sends.
-pub fn listen(world: WorldLink, Layout { purpose, .. }: Layout) {
+pub fn listen(world: DiagramFacet, Layout { purpose, .. }: Layout) {
     let Some(window) = dom::window() else { return };
     dom::listen(&window, "keydown", move |event: KeyboardEvent| {
         let playback = world.playback;

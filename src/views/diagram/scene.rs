@@ -8,7 +8,7 @@ use super::{
     pointing::{self, Marks},
 };
 use crate::base::{dom, layout::Layout, paint, reactive::RwSignal};
-use crate::link::world_link::{Known, Scene, WorldLink};
+use crate::link::world_link::{DiagramFacet, Known, Scene};
 use leptos::prelude::untrack;
 use protocol::{Flow, Frame, Part, WireKind};
 use std::cell::{Cell, RefCell};
@@ -27,7 +27,7 @@ const SAME_BREATH: u64 = 250_000;
 pub struct Stage {
     pub drawing: Rc<RefCell<Option<Drawing>>>,
     pub packets: Packets,
-    world: WorldLink,
+    world: DiagramFacet,
     pub layout: Layout,
     pub unfolded: RwSignal<Vec<String>>,
     /// The part under the pointer, or with the keyboard's focus.
@@ -49,7 +49,7 @@ pub struct Stage {
 }
 
 impl Stage {
-    pub fn new(world: WorldLink, layout: Layout, unfolded: RwSignal<Vec<String>>) -> Self {
+    pub fn new(world: DiagramFacet, layout: Layout, unfolded: RwSignal<Vec<String>>) -> Self {
         Self {
             drawing: Rc::default(),
             packets: Packets::default(),

@@ -17,7 +17,7 @@ use crate::base::{
     dom,
     reactive::{Effect, Memo, RwSignal, on},
 };
-use crate::link::world_link::{Known, WorldLink};
+use crate::link::world_link::{DiagramFacet, Known};
 use leptos::prelude::*;
 use protocol::{Flow, Frame, MemberView, Nodes, Part, PodView};
 use std::sync::Arc;
@@ -31,7 +31,7 @@ type Root = NodeRef<leptos::svg::Svg>;
 
 #[component]
 pub fn Diagram(shown: Signal<bool>) -> impl IntoView {
-    let world: WorldLink = expect_context();
+    let world = DiagramFacet::from_context();
     let (root, motion) = (Root::new(), Root::new());
     let size = RwSignal::new(None);
     let unfolded = RwSignal::new(Vec::<String>::new());
@@ -137,7 +137,7 @@ fn closest(event: &Event, selector: &str) -> Option<Element> {
 }
 
 /// Builds the picture when the members, the nodes or the available size change.
-fn lay_out(world: WorldLink, (root, motion): (Root, Root), size: RwSignal<Option<Point>>, stage: Stage) {
+fn lay_out(world: DiagramFacet, (root, motion): (Root, Root), size: RwSignal<Option<Point>>, stage: Stage) {
     let parts = Memo::new(move |_| {
         // A new world begins with a new phase.
         world.phase.track();
@@ -165,7 +165,7 @@ fn lay_out(world: WorldLink, (root, motion): (Root, Root), size: RwSignal<Option
 }
 
 /// The components that have run on plain machines, each with the index of its machine.
-fn started(world: WorldLink) -> Vec<(u32, Part)> {
+fn started(world: DiagramFacet) -> Vec<(u32, Part)> {
     let Some(nodes) = world.nodes().filter(|nodes| nodes.is_plain()) else { return Vec::new() };
     let mut all: Vec<_> =
         world.members.with(|members| members.iter().map(|member| (member.machine, member.part())).collect());
@@ -176,7 +176,7 @@ fn started(world: WorldLink) -> Vec<(u32, Part)> {
 }
 
 /// The names of the members. Before the world has reported any, they follow from the expected number.
-fn member_names(world: WorldLink) -> Vec<String> {
+fn member_names(world: DiagramFacet) -> Vec<String> {
     let names: Vec<String> =
         world.members.with(|members: &Vec<MemberView>| members.iter().map(|member| member.name.clone()).collect());
     if !names.is_empty() {
@@ -204,7 +204,7 @@ fn open_nodes(known: &Known, unfolded: Vec<String>) -> Vec<String> {
 }
 
 /// Shows the current state of the cluster, or the step of a replay.
-fn follow_cluster(world: WorldLink, stage: &Stage) {
+fn follow_cluster(world: DiagramFacet, stage: &Stage) {
     // Kubernetes writes to etcd every second, and its diagram shows neither logs nor watches.
     let has_rooms = Memo::new(move |_| {
         world.phase.track();
@@ -266,7 +266,7 @@ fn follow_cluster(world: WorldLink, stage: &Stage) {
 }
 
 /// Draws the lines of the traffic when they change, and sends each request along its line.
-fn follow_traffic(world: WorldLink, stage: &Stage) {
+fn follow_traffic(world: DiagramFacet, stage: &Stage) {
     let state =
         |flow: &Flow| (flow.namespace.clone(), flow.service.clone(), flow.failing.clone(), services::verdict(flow));
     let layout = stage.layout;
@@ -285,7 +285,7 @@ fn follow_traffic(world: WorldLink, stage: &Stage) {
 }
 
 /// An open panel takes space; its component stays visible.
-fn keep_selection_in_sight(world: WorldLink, root: Root) {
+fn keep_selection_in_sight(world: DiagramFacet, root: Root) {
     Effect::new(move |_| {
         let Some(name) = world.selected.get() else { return };
         dom::on_next_frame(move |_| {
@@ -299,7 +299,7 @@ fn keep_selection_in_sight(world: WorldLink, root: Root) {
 }
 
 /// Opens or closes the panel of the component that an event is for, or its line of system pods.
-fn choose(world: WorldLink, unfolded: RwSignal<Vec<String>>, event: &Event) {
+fn choose(world: DiagramFacet, unfolded: RwSignal<Vec<String>>, event: &Event) {
     let Some(group) = closest(event, "[data-part],[data-fold]") else { return };
     if let Some(node) = group.get_attribute("data-fold") {
         return unfolded.update(|all| match all.iter().position(|known| *known == node) {

@@ -2,7 +2,7 @@
 
 use super::kinds;
 use crate::base::reactive::{Memo, RwSignal, each, live_text, live_view, on};
-use crate::link::world_link::WorldLink;
+use crate::link::world_link::DiagramFacet;
 use leptos::prelude::*;
 use protocol::WireKind;
 
@@ -40,7 +40,7 @@ fn icon(shape: &'static str) -> impl IntoView {
 
 /// The shapes that can appear in this cluster, with their meanings.
 fn legend() -> impl IntoView {
-    let world: WorldLink = expect_context();
+    let world = DiagramFacet::from_context();
     // A single member sends no messages of Raft.
     let has_raft = Memo::new(move |_| world.members.with(|members| members.len() > 1));
     let line = |mark: kinds::Mark| {

@@ -10,7 +10,7 @@ use crate::base::{
     layout::{ClusterView, Layout},
     reactive::{Effect, Memo, RwSignal, each, live_flag, on},
 };
-use crate::link::world_link::WorldLink;
+use crate::link::world_link::EtcdFacet;
 use keys::KeyView;
 use leptos::prelude::*;
 use protocol::KeysQuery;
@@ -24,7 +24,7 @@ const LOG: (&str, &str) = ("etcd-log", "Raft log");
 /// All sections, or `only` those for Raft or for the keys, in an embedded figure.
 #[component]
 pub fn EtcdView(shown: Signal<bool>, query: RwSignal<KeysQuery>, only: Option<ClusterView>) -> impl IntoView {
-    let world: WorldLink = expect_context();
+    let world = EtcdFacet::from_context();
     let layout: Layout = expect_context();
     let is_visible = Memo::new(move |_| shown.get() && !world.inside.is_page_hidden.get());
     let shown = Signal::derive(move || is_visible.get());

@@ -2,12 +2,12 @@
 
 use crate::base::reactive::RwSignal;
 use crate::link::store::{self, Kind, kinds::edits};
-use crate::link::world_link::WorldLink;
+use crate::link::world_link::FilesFacet;
 
 /// A handle that can be copied.
 #[derive(Clone, Copy)]
 pub struct Edits {
-    world: WorldLink,
+    world: FilesFacet,
     /// The id of the session to which they belong.
     session: RwSignal<String>,
     /// The text that this tab continues for each path.
@@ -15,7 +15,7 @@ pub struct Edits {
 }
 
 impl Edits {
-    pub fn new(world: WorldLink) -> Self {
+    pub fn new(world: FilesFacet) -> Self {
         Self { world, session: RwSignal::default(), texts: RwSignal::default() }
     }
 

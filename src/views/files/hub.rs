@@ -1,8 +1,7 @@
 //! What the tab and the console share: the exchange with the world, and the state of transfers.
 
 use crate::base::reactive::{Effect, RwSignal};
-use crate::link::world_link::{Phase, WorldLink};
-use leptos::prelude::expect_context;
+use crate::link::world_link::{FilesFacet, Phase};
 use protocol::files::{FileAnswer, FileNews, FileQuery, Wanted};
 use protocol::{CommandView, Input, SESSION_LIMITS, ToWorld, objects::Packed};
 use std::cell::{Cell, RefCell};
@@ -32,7 +31,7 @@ pub struct Address {
 /// A handle that can be copied.
 #[derive(Clone, Copy)]
 pub struct Hub {
-    pub world: WorldLink,
+    pub world: FilesFacet,
     pub report: RwSignal<Option<Report>>,
     /// What a running transfer is doing.
     pub progress: RwSignal<String>,
@@ -68,7 +67,7 @@ impl Hub {
     }
 
     fn new() -> Self {
-        let world: WorldLink = expect_context();
+        let world = FilesFacet::from_context();
         let hub = Self {
             world,
             report: RwSignal::default(),

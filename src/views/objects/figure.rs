@@ -6,7 +6,7 @@ use crate::base::{
     paint::{Node, el},
     reactive::{Effect, Memo, live_view},
 };
-use crate::link::world_link::WorldLink;
+use crate::link::world_link::ObjectsFacet;
 use leptos::prelude::*;
 use protocol::Subscription;
 use protocol::objects::{App, Card, ObjectsView};
@@ -18,7 +18,7 @@ pub type Name = String;
 /// Fills the live figures in the body of a page.
 #[component]
 pub fn Figures(body: NodeRef<leptos::html::Div>) -> impl IntoView {
-    let world: WorldLink = expect_context();
+    let world = ObjectsFacet::from_context();
     world.inside.figures.update(|count| *count += 1);
     on_cleanup(move || world.inside.figures.update(|count| *count = count.saturating_sub(1)));
     let mut mounted = Vec::new();
@@ -32,7 +32,7 @@ pub fn Figures(body: NodeRef<leptos::html::Div>) -> impl IntoView {
     });
 }
 
-fn figure(world: WorldLink, only: Vec<Name>) -> impl IntoView {
+fn figure(world: ObjectsFacet, only: Vec<Name>) -> impl IntoView {
     // The world reports on one view at a time.
     let is_live = Memo::new(move |_| world.inside.subscription.with(|now| matches!(now, Subscription::Objects(_))));
     live_view(move || match is_live.get() {

@@ -19,7 +19,7 @@ use crate::base::{
     paint::{Painter, pressed},
     reactive::{Effect, Memo, RwSignal, on},
 };
-use crate::link::world_link::{Phase, WorldLink};
+use crate::link::world_link::{ObjectsFacet, Phase};
 use leptos::prelude::*;
 use protocol::objects::{CardRole, ObjectsQuery, ObjectsView, Packed};
 use protocol::{Input, Part, ToWorld};
@@ -29,7 +29,7 @@ use web_sys::{Element, Event, KeyboardEvent, MouseEvent, ResizeObserver};
 /// What the view's controls work with; a handle that can be copied.
 #[derive(Clone, Copy)]
 struct Controls {
-    world: WorldLink,
+    world: ObjectsFacet,
     layout: Layout,
     query: RwSignal<ObjectsQuery>,
     view: Memo<Option<ObjectsView>>,
@@ -40,7 +40,7 @@ struct Controls {
 /// All objects, or `only` those of a live figure.
 #[component]
 pub fn Objects(shown: Signal<bool>, only: Vec<figure::Name>) -> impl IntoView {
-    let world: WorldLink = expect_context();
+    let world = ObjectsFacet::from_context();
     let absence = figure::absence(&only);
     let view = Memo::new(move |_| {
         let all = world.inside.objects.with(|packed| packed.open())?;

@@ -4,7 +4,7 @@ use crate::base::{
     paint::{Node, Painter, button, el, pressed},
     reactive::{Effect, Memo, on},
 };
-use crate::link::world_link::WorldLink;
+use crate::link::world_link::PanelFacet;
 use leptos::prelude::*;
 use protocol::{Fault, MemberView, Part, Power};
 
@@ -38,7 +38,7 @@ fn of_member(member: &MemberView, is_supervised: bool) -> Vec<Switch> {
 }
 
 /// Whether a part is a worker node, whose power can be switched.
-pub fn is_worker(world: WorldLink, part: &Part) -> bool {
+pub fn is_worker(world: PanelFacet, part: &Part) -> bool {
     let (Part::Node(name), Some(nodes)) = (part, world.nodes()) else { return false };
     !nodes.is_plain() && nodes.index(name) >= Some(nodes.control_planes.into())
 }
@@ -82,7 +82,7 @@ fn draw(switches: &[Switch]) -> Vec<Node> {
 
 #[component]
 pub fn Actions(name: Part) -> impl IntoView {
-    let world: WorldLink = expect_context();
+    let world = PanelFacet::from_context();
     let part = name.clone();
     let switches = Memo::new(move |_| {
         world.kubernetes.with(|known| {

@@ -4,7 +4,7 @@ use crate::base::{
     layout::{Layout, Pane},
     reactive::{each, on},
 };
-use crate::link::world_link::WorldLink;
+use crate::link::world_link::PanelFacet;
 use leptos::prelude::*;
 use protocol::Part;
 
@@ -30,7 +30,7 @@ fn commands(part: &Part) -> Vec<String> {
 
 #[component]
 pub fn Commands(name: Part) -> impl IntoView {
-    let world: WorldLink = expect_context();
+    let world = PanelFacet::from_context();
     let layout: Layout = expect_context();
     let all = if world.has_kubernetes() { commands(&name) } else { Vec::new() };
     let shell = all.iter().find(|line| line.ends_with("-- sh")).cloned();

@@ -18,7 +18,7 @@ use crate::base::{
 };
 use crate::link::{
     catalog::{Catalog, Loaded},
-    world_link::{Scene, WorldLink},
+    world_link::{PanelFacet, Scene},
 };
 use crate::views::diagram::State;
 use actions::Actions;
@@ -39,7 +39,7 @@ const BODY: &str = "panel-body";
 /// The panel of the selected part, while the layout has it in this pane, or in none.
 #[component]
 pub fn Panel(#[prop(optional)] beside: Option<Pane>) -> impl IntoView {
-    let world: WorldLink = expect_context();
+    let world = PanelFacet::from_context();
     let layout: Layout = expect_context();
     let is_here = Memo::new(move |_| layout.place_of_panel() == beside);
     live_view(move || world.selected.get().filter(|_| is_here.get()).map(|name| late(View::Panel(name))))
@@ -47,7 +47,7 @@ pub fn Panel(#[prop(optional)] beside: Option<Pane>) -> impl IntoView {
 
 #[component]
 pub fn Open(name: Part) -> impl IntoView {
-    let world: WorldLink = expect_context();
+    let world = PanelFacet::from_context();
     let catalog: Catalog = expect_context();
     catalog.fetch_components();
     let shown = title(&name);
@@ -123,7 +123,7 @@ pub fn Open(name: Part) -> impl IntoView {
 /// What a part of the diagram is and does. For an object, its state comes first; for a component, its description.
 #[component]
 fn Status(name: Part, is_known: Signal<bool>) -> impl IntoView {
-    let world: WorldLink = expect_context();
+    let world = PanelFacet::from_context();
     let (told, is_object) = (name.clone(), matches!(name, Part::Pod { .. } | Part::Service { .. }));
     view! {
         <Commands name=name.clone() />
@@ -169,14 +169,14 @@ fn away(name: &Part, setup: Setup, state: State) -> &'static str {
 }
 
 /// Whether a component that is only drawn in this world is simulated in another one.
-fn offers_kubernetes(name: &Part, world: WorldLink) -> bool {
+fn offers_kubernetes(name: &Part, world: PanelFacet) -> bool {
     let of_kubernetes =
         !matches!(Family::of(name), Family::Etcd | Family::Learner) && !matches!(name, Part::Pod { .. });
     of_kubernetes && !world.has_kubernetes() && world.lab.with(Option::is_none)
 }
 
 /// The button that starts that world and opens the same panel in it.
-fn begin_kubernetes(name: Part, world: WorldLink) -> impl IntoView {
+fn begin_kubernetes(name: Part, world: PanelFacet) -> impl IntoView {
     let begin = move |_| {
         world.start_fresh(crate::link::session::TOUR);
         world.selected.set(Some(name.clone()));

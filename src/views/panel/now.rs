@@ -4,13 +4,13 @@ use crate::base::{
     component::Family,
     reactive::{Memo, each, live_view},
 };
-use crate::link::world_link::WorldLink;
+use crate::link::world_link::PanelFacet;
 use leptos::prelude::*;
 use protocol::{Details, Fact, LogEntry, Part, PeerView};
 
 #[component]
 pub fn Now(name: Part) -> impl IntoView {
-    let world: WorldLink = expect_context();
+    let world = PanelFacet::from_context();
     // The parts are compared individually, so that a heartbeat does not redraw the log.
     let part = move |name: Part| move || world.details.get().filter(|details| details.component == name);
     let details = part(name);

@@ -5,7 +5,7 @@ use crate::base::{
     paint::{Node, Painter, button, el, pressed},
     reactive::{Effect, Memo, RwSignal, each, live_text, on},
 };
-use crate::link::world_link::WorldLink;
+use crate::link::world_link::PanelFacet;
 use crate::views::objects::{command, place};
 use leptos::prelude::*;
 use protocol::objects::{ObjectDetails, ObjectEvent};
@@ -63,7 +63,7 @@ pub fn Sections(chosen: RwSignal<Section>) -> impl IntoView {
 /// One section. It follows the changes of the object, except for the causes, which are found once.
 #[component]
 pub fn Details(subject: Subject, section: Section) -> impl IntoView {
-    let world: WorldLink = expect_context();
+    let world = PanelFacet::from_context();
     let layout: Layout = expect_context();
     let (inside, host, painter) = (world.inside, NodeRef::<leptos::html::Div>::new(), Painter::default());
     if section == Section::Why {

@@ -4,7 +4,7 @@ use crate::base::{
     component::{Family, title},
     reactive::{each, on},
 };
-use crate::link::world_link::WorldLink;
+use crate::link::world_link::PanelFacet;
 use leptos::prelude::*;
 use protocol::{Nodes, Part, Program};
 
@@ -65,7 +65,7 @@ fn callers(name: &Part, has_kubernetes: bool) -> Option<&'static str> {
 /// Empty for objects. Each partner is a button that opens its panel.
 #[component]
 pub fn Partners(name: Part) -> impl IntoView {
-    let world: WorldLink = expect_context();
+    let world = PanelFacet::from_context();
     let members: Vec<String> = world.members.with_untracked(|all| all.iter().map(|of| of.name.clone()).collect());
     // A link in the notes names a kind of component, without a node.
     let name = match name {

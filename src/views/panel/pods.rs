@@ -5,7 +5,7 @@ use crate::base::{
     paint::{Painter, button, el, pressed},
     reactive::{Effect, on},
 };
-use crate::link::world_link::WorldLink;
+use crate::link::world_link::PanelFacet;
 use leptos::prelude::*;
 use protocol::{Part, Program};
 use web_sys::MouseEvent;
@@ -16,7 +16,7 @@ const OPEN: &str = "open ";
 /// Empty if the component is not a node, or has no pods.
 #[component]
 pub fn Pods(name: Part) -> impl IntoView {
-    let world: WorldLink = expect_context();
+    let world = PanelFacet::from_context();
     let host = NodeRef::<leptos::html::Div>::new();
     let painter = Painter::default();
     Effect::new(move |_| {

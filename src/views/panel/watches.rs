@@ -5,14 +5,14 @@ use crate::base::{
     paint::{Painter, el},
     reactive::Effect,
 };
-use crate::link::world_link::WorldLink;
+use crate::link::world_link::PanelFacet;
 use leptos::prelude::*;
 use protocol::{Part, WatchView};
 
 /// Empty if there are none.
 #[component]
 pub fn Watches(name: Part) -> impl IntoView {
-    let world: WorldLink = expect_context();
+    let world = PanelFacet::from_context();
     let host = NodeRef::<leptos::html::Div>::new();
     let painter = Painter::default();
     Effect::new(move |_| {

@@ -11,7 +11,7 @@ use crate::base::{
 use crate::link::{
     opening::{ACCEPT, Chosen},
     session, store,
-    world_link::WorldLink,
+    world_link::ShareFacet,
 };
 use leptos::prelude::*;
 use snippet::SessionSnippet;
@@ -83,7 +83,7 @@ pub fn CopyField(text: String, what: &'static str, label: &'static str, said: Rw
 /// The dialog, which opens when it is created.
 #[component]
 pub fn Share() -> impl IntoView {
-    let world: WorldLink = expect_context();
+    let world = ShareFacet::from_context();
     let router: Router = expect_context();
     let parts: Parts = expect_context();
     let dialog = opened_dialog();
@@ -101,7 +101,7 @@ pub fn Share() -> impl IntoView {
     let choose = move |event: Event| {
         let chosen = Chosen::of(&event);
         spawn_local(async move {
-            match async { chosen.await?.open(world).await }.await {
+            match async { chosen.await?.open(*world).await }.await {
                 Ok(None) => close(),
                 Ok(Some(words)) => said.set(words),
                 Err(reason) => said.set(format!("The file could not be opened: {reason}.")),

@@ -1,7 +1,7 @@
 //! The HTML that puts a session or a lab into another page.
 
 use crate::base::{dom, reactive::RwSignal, route::FOREIGN, router::Router};
-use crate::link::world_link::WorldLink;
+use crate::link::world_link::ShareFacet;
 use crate::views::share::CopyField;
 use leptos::prelude::*;
 use lesson::html::escape;
@@ -24,7 +24,8 @@ pub fn snippet(script: &str, element: &str, attributes: &[(&str, &str)]) -> Stri
 /// The part of the dialog Share that offers the session in this link as an element.
 #[component]
 pub fn SessionSnippet(link: String, said: RwSignal<String>) -> impl IntoView {
-    let (router, world): (Router, WorldLink) = (expect_context(), expect_context());
+    let router: Router = expect_context();
+    let world = ShareFacet::from_context();
     let script = address(router, "elements.js");
     let session = link.find('#').map_or("", |at| &link[at..]);
     let text = match world.lab.get_untracked() {

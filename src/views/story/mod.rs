@@ -5,7 +5,7 @@ use crate::base::{
     layout::{ClusterView, Layout, Pane},
     reactive::{Effect, each, live_option, live_text, on},
 };
-use crate::link::world_link::{Known, Scene, Shot, WorldLink};
+use crate::link::world_link::{Known, Scene, Shot, StoryFacet};
 use leptos::prelude::*;
 use protocol::Story;
 use wasm_bindgen::JsCast;
@@ -31,7 +31,7 @@ fn scenes(story: &Story, now: &Known) -> Vec<Scene> {
 
 #[component]
 pub fn Replay(story: Story) -> impl IntoView {
-    let world: WorldLink = expect_context();
+    let world = StoryFacet::from_context();
     let layout: Layout = expect_context();
     // The captions are about the diagram, so another view ends them.
     layout.view.set(ClusterView::Diagram);
@@ -127,7 +127,7 @@ pub fn Replay(story: Story) -> impl IntoView {
 
 /// Expands diagram and captions to the whole page, and to the whole screen if the browser allows it; or restores the
 /// layout.
-fn present(world: WorldLink) {
+fn present(world: StoryFacet) {
     let Some(page) = dom::document() else { return };
     let is_presented = !world.playback.is_presented.get_untracked();
     world.playback.is_presented.set(is_presented);

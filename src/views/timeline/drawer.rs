@@ -8,7 +8,7 @@ use crate::base::{
     paint::{self, Node, Painter, button, el},
     reactive::{Effect, RwSignal, each, live_text, on},
 };
-use crate::link::world_link::{Phase, WorldLink, clock_text, seconds_text};
+use crate::link::world_link::{Phase, TimelineFacet, clock_text, seconds_text};
 use crate::views::{diagram, story::TRACK};
 use leptos::prelude::*;
 use protocol::timeline::Timeline;
@@ -22,8 +22,8 @@ const INPUTS: usize = 200;
 
 #[component]
 pub fn Drawer(is_open: RwSignal<bool>) -> impl IntoView {
-    let world: WorldLink = expect_context();
-    let (report, chosen, list) = (super::report(world), RwSignal::new(0), NodeRef::<leptos::html::Div>::new());
+    let world = TimelineFacet::from_context();
+    let (report, chosen, list) = (super::report(world.history), RwSignal::new(0), NodeRef::<leptos::html::Div>::new());
     close_when_left(world, is_open);
     let painter = Painter::default();
     Effect::new(move |_| {
@@ -74,7 +74,7 @@ pub fn Drawer(is_open: RwSignal<bool>) -> impl IntoView {
 }
 
 /// Escape, a press or the focus elsewhere, and another world close the drawer.
-fn close_when_left(world: WorldLink, is_open: RwSignal<bool>) {
+fn close_when_left(world: TimelineFacet, is_open: RwSignal<bool>) {
     let outside = move |event: web_sys::Event| {
         let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
         if target.is_some_and(|target| matches!(target.closest(".timeline-drawer, .timeline-bar > button"), Ok(None))) {

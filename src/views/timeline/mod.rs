@@ -14,7 +14,7 @@ use crate::base::{
     parts::{View, late},
     reactive::{Effect, Memo, RwSignal, live_flag, live_text, live_view, on},
 };
-use crate::link::world_link::{Phase, WorldLink, clock_text, seconds_text};
+use crate::link::world_link::{History, Phase, TimelineFacet, clock_text, seconds_text};
 use leptos::prelude::*;
 use protocol::ClockControl;
 use protocol::timeline::{self, SKIP_LIMIT, Skipped, TimelineRequest};
@@ -28,7 +28,7 @@ const NOTE_MS: i32 = 4_000;
 /// The timeline's place. Its content loads once there is a world.
 #[component]
 pub fn Timeline() -> impl IntoView {
-    let world: WorldLink = expect_context();
+    let world = TimelineFacet::from_context();
     let has_begun = RwSignal::new(false);
     Effect::new(move |_| {
         if !has_begun.get_untracked() && world.phase.get() == Phase::Ready {
@@ -43,15 +43,15 @@ pub fn Timeline() -> impl IntoView {
 }
 
 /// The world's latest report, which is empty until there is one.
-pub fn report(world: WorldLink) -> Memo<timeline::Timeline> {
-    Memo::new(move |_| world.history.report.with(|packed| packed.open().unwrap_or_default()))
+pub fn report(history: History) -> Memo<timeline::Timeline> {
+    Memo::new(move |_| history.report.with(|packed| packed.open().unwrap_or_default()))
 }
 
 /// The content of the timeline.
 #[component]
 pub fn Bar() -> impl IntoView {
-    let world: WorldLink = expect_context();
-    let (report, looked_at, is_open) = (report(world), world.history.looked_at, RwSignal::new(false));
+    let world = TimelineFacet::from_context();
+    let (report, looked_at, is_open) = (report(world.history), world.history.looked_at, RwSignal::new(false));
     let is_paused = Memo::new(move |_| !world.clock.get().playing);
     let runs = move || !is_paused.get() && looked_at.get().is_none();
     let is_idle = move || world.phase.get() != Phase::Ready;
@@ -116,7 +116,7 @@ pub fn Bar() -> impl IntoView {
 /// The button that skips ahead, and what has come of it.
 #[component]
 fn Skip(report: Memo<timeline::Timeline>) -> impl IntoView {
-    let world: WorldLink = expect_context();
+    let world = TimelineFacet::from_context();
     let (asked_at, found, is_in_vain) = (RwSignal::new(None), RwSignal::new(String::new()), RwSignal::new(false));
     let skips = Memo::new(move |_| report.with(|report| report.skips));
     Effect::new(move |_| {

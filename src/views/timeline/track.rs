@@ -6,7 +6,7 @@ use crate::base::{
     paint::{self, Painter},
     reactive::{Effect, Memo, RwSignal, live_flag, live_text, on},
 };
-use crate::link::world_link::{WorldLink, seconds_text};
+use crate::link::world_link::{TimelineFacet, seconds_text};
 use crate::views::story::TRACK;
 use leptos::prelude::*;
 use protocol::timeline::Timeline;
@@ -17,7 +17,7 @@ use web_sys::{KeyboardEvent, MouseEvent, PointerEvent, ResizeObserver};
 const REACH: f64 = 9.0;
 
 /// Ends a look at the past, whose buttons go with it.
-pub fn back_to_now(world: WorldLink) {
+pub fn back_to_now(world: TimelineFacet) {
     world.look_at(None);
     dom::focus(TRACK);
 }
@@ -50,7 +50,7 @@ fn width_of(element: NodeRef<leptos::html::Div>) -> RwSignal<f64> {
 
 #[component]
 pub fn Track(report: Memo<Timeline>) -> impl IntoView {
-    let world: WorldLink = expect_context();
+    let world = TimelineFacet::from_context();
     let cursor = world.history.looked_at;
     let (slider, line, labels) =
         (NodeRef::new(), NodeRef::<leptos::svg::Svg>::new(), NodeRef::<leptos::svg::Svg>::new());

@@ -8,7 +8,7 @@ use crate::base::{
     reactive::{Effect, RwSignal, each, live_flag, live_option, live_text, live_view, on},
     route::Route,
 };
-use crate::link::world_link::WorldLink;
+use crate::link::world_link::PracticeFacet;
 use leptos::prelude::*;
 use page::exam::{Assignment, Desk, Event, Scorer};
 
@@ -48,7 +48,7 @@ pub fn Bar() -> impl IntoView {
 fn keep_to_the_console(link: DeskLink) {
     crate::base::layout::mark_page("in-exam");
     let layout: Layout = expect_context();
-    let selected = expect_context::<WorldLink>().selected;
+    let selected = PracticeFacet::from_context().selected;
     Effect::new(move |_| {
         if layout.purpose.get() != Purpose::Practice {
             layout.purpose.set(Purpose::Practice);

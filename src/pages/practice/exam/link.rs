@@ -10,7 +10,7 @@ use crate::base::{
 use crate::link::store::locks::{self, Claim, Lock};
 use crate::link::{
     store::{self, Entry, Origin},
-    world_link::WorldLink,
+    world_link::PracticeFacet,
 };
 use crate::pages::practice::cluster;
 use leptos::prelude::{Owner, expect_context, untrack};
@@ -30,7 +30,7 @@ thread_local! {
 pub struct DeskLink {
     desk: RwSignal<Desk>,
     pub router: Router,
-    world: WorldLink,
+    world: PracticeFacet,
 }
 
 fn context(cluster: &Snapshot) -> Context<'_> {
@@ -44,7 +44,7 @@ impl DeskLink {
             return link;
         }
         let router = expect_context();
-        let world = expect_context();
+        let world = PracticeFacet::from_context();
 
         // The link outlives that view.
         let owner = Owner::default();
@@ -54,7 +54,7 @@ impl DeskLink {
         link
     }
 
-    fn new(router: Router, world: WorldLink) -> Self {
+    fn new(router: Router, world: PracticeFacet) -> Self {
         let link = Self { desk: RwSignal::new(Desk::new(&context(&cluster::snapshot(world)))), router, world };
         let changed = move || link.send(Event::Changed);
         cluster::follow(world, changed, move |verdict| link.send(Event::Judged(verdict)));

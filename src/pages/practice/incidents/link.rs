@@ -7,7 +7,7 @@ use crate::base::{
 };
 use crate::link::{
     store::{self, Entry, Origin},
-    world_link::WorldLink,
+    world_link::PracticeFacet,
 };
 use crate::pages::practice::cluster;
 use crate::views::console::type_on_after_click;
@@ -23,13 +23,13 @@ pub struct CaseLink {
     case: RwSignal<Case>,
     /// As of the last check.
     pub postmortem: Memo<Option<Postmortem>>,
-    world: WorldLink,
+    world: PracticeFacet,
     layout: Layout,
 }
 
 impl CaseLink {
     pub fn new(incident: Incident) -> Self {
-        let world: WorldLink = expect_context();
+        let world = PracticeFacet::from_context();
         world.require(Need::Exercise(incident.ticket.address()));
 
         let case = RwSignal::new(Case::new(incident, &cluster::snapshot(world)));

@@ -8,7 +8,7 @@ use crate::base::{
     route::INCIDENT,
     router::Router,
 };
-use crate::link::{store, world_link::WorldLink};
+use crate::link::{store, world_link::PracticeFacet};
 use crate::pages::learning::count;
 use leptos::prelude::*;
 use lesson::incident::{AREAS, Stock, Ticket};
@@ -17,7 +17,8 @@ use std::sync::Arc;
 
 /// `is_unknown` says that the address names an incident that does not exist.
 pub fn view(stock: Arc<Stock>, is_unknown: bool) -> AnyView {
-    let (router, world): (Router, WorldLink) = (expect_context(), expect_context());
+    let router: Router = expect_context();
+    let world = PracticeFacet::from_context();
     let record = Record::read(store::get());
     let card = move |ticket: &Ticket, title: &str, about: String| {
         view! { <li><a href=href(router, ticket)>{title.to_owned()}</a><p>{about}</p></li> }.into_any()

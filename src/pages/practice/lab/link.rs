@@ -12,7 +12,7 @@ use crate::link::{
     embed,
     progress::Progress,
     store::{Entry, Origin},
-    world_link::WorldLink,
+    world_link::PracticeFacet,
 };
 use crate::pages::practice::{cluster, exam::of_labs::Sitting, hints, ticks};
 use crate::views::console::type_on_after_click;
@@ -26,7 +26,7 @@ pub struct LabLink {
     lab: RwSignal<Lab>,
     slug: StoredValue<String>,
     sitting: Option<Sitting>,
-    world: WorldLink,
+    world: PracticeFacet,
     router: Router,
     layout: Layout,
     catalog: Catalog,
@@ -35,7 +35,7 @@ pub struct LabLink {
 
 impl LabLink {
     pub fn new(slug: String, sitting: Option<Sitting>) -> Self {
-        let world: WorldLink = expect_context();
+        let world = PracticeFacet::from_context();
         let link = Self {
             lab: RwSignal::new(Lab::new(slug.clone(), sitting.map(Sitting::id), &cluster::snapshot(world))),
             slug: StoredValue::new(slug),

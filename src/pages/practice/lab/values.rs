@@ -1,7 +1,7 @@
 //! The values of a lab's placeholders on its page: see [`lesson::Lab::with_marked_values`].
 
 use crate::base::{dom, reactive::Effect};
-use crate::link::world_link::WorldLink;
+use crate::link::world_link::PracticeFacet;
 use crate::pages::notes::lab::{self, attribute};
 use lesson::exam::Values;
 use protocol::LabSetup;
@@ -15,7 +15,7 @@ pub fn new_setup() -> Option<LabSetup> {
 }
 
 /// The values of the open session if it belongs to this page's lab, and otherwise the first ones.
-fn current(world: WorldLink) -> Values {
+fn current(world: PracticeFacet) -> Values {
     let declared = attribute(DECLARED);
     if declared.is_empty() {
         return Values::default();
@@ -25,12 +25,12 @@ fn current(world: WorldLink) -> Values {
 }
 
 /// The check of this page's lab.
-pub fn check(world: WorldLink) -> String {
+pub fn check(world: PracticeFacet) -> String {
     current(world).fill(&attribute("data-check"))
 }
 
 /// Keeps the values in the text equal to those of the session.
-pub fn follow(world: WorldLink) {
+pub fn follow(world: PracticeFacet) {
     Effect::new(move |_| {
         world.phase.track();
         world.lab.track();

@@ -6,7 +6,7 @@ use crate::base::{
     paint::{Node, button, el},
     reactive::Effect,
 };
-use crate::link::world_link::{Phase, WorldLink};
+use crate::link::world_link::{ConsoleFacet, Phase};
 use crate::views::console::{Output, PROMPT, type_on};
 use crate::views::help;
 use leptos::prelude::{GetValue, LocalStorage, SetValue, StoredValue, UpdateValue};
@@ -20,7 +20,7 @@ pub const CLOSE: &str = "close-explanation";
 /// The open explanations; a handle that can be copied.
 #[derive(Clone, Copy)]
 pub struct Explanations {
-    world: WorldLink,
+    world: ConsoleFacet,
     output: Output,
     last_id: StoredValue<u64>,
     pending: StoredValue<Vec<Pending>, LocalStorage>,
@@ -35,7 +35,7 @@ struct Pending {
 }
 
 impl Explanations {
-    pub fn new(world: WorldLink, output: Output) -> Self {
+    pub fn new(world: ConsoleFacet, output: Output) -> Self {
         let explanations =
             Self { world, output, last_id: StoredValue::new(0), pending: StoredValue::new_local(Vec::new()) };
 

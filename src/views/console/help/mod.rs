@@ -8,7 +8,7 @@ use crate::base::{
     dom, paint,
     reactive::{Effect, on},
 };
-use crate::link::world_link::WorldLink;
+use crate::link::world_link::ConsoleFacet;
 use crate::views::help::FILL;
 use explanations::Explanations;
 use leptos::prelude::*;
@@ -22,7 +22,7 @@ use web_sys::{Element, KeyboardEvent, MouseEvent};
 /// The button that explains a line. It also connects the console and the blocks of a page to the world's answers.
 #[component]
 pub fn Help() -> impl IntoView {
-    let world: WorldLink = expect_context();
+    let world = ConsoleFacet::from_context();
     let output: Output = expect_context();
     let tips = Tips::new(world, output);
     let explanations = Explanations::new(world, output);
@@ -102,6 +102,6 @@ fn is_exam_running() -> bool {
     !on_page("body.in-exam, body.in-lab-exam").is_empty()
 }
 
-fn ask(world: WorldLink, request: &Request) {
+fn ask(world: ConsoleFacet, request: &Request) {
     world.send(&ToWorld::Help(Packed::of(request)));
 }

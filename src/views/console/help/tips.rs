@@ -6,7 +6,7 @@ use crate::base::{
     paint::{Node, button, el},
     reactive::{Effect, RwSignal},
 };
-use crate::link::{store, world_link::WorldLink};
+use crate::link::{store, world_link::ConsoleFacet};
 use crate::views::console::{Output, log::add_words};
 use crate::views::help::{self, tips_are_on};
 use leptos::prelude::{StoredValue, UpdateValue, untrack};
@@ -21,14 +21,14 @@ pub const SWITCH: &str = "switch-tips";
 /// The tips of all terminals; a handle that can be copied.
 #[derive(Clone, Copy)]
 pub struct Tips {
-    world: WorldLink,
+    world: ConsoleFacet,
     output: Output,
     are_on: RwSignal<bool>,
     shown: StoredValue<ShownTips>,
 }
 
 impl Tips {
-    pub fn new(world: WorldLink, output: Output) -> Self {
+    pub fn new(world: ConsoleFacet, output: Output) -> Self {
         let are_on = RwSignal::new(tips_are_on());
         store::watch(move || are_on.set(tips_are_on()));
 

@@ -9,7 +9,7 @@ use crate::base::{
     parts::{View, late},
     reactive::{RwSignal, each, live_view, on},
 };
-use crate::link::world_link::{Followed, WorldLink, duration};
+use crate::link::world_link::{Followed, WaterfallFacet, duration};
 use layout::{Row, rows};
 use leptos::prelude::*;
 use protocol::{Waterfall, WaterfallSpan};
@@ -20,7 +20,7 @@ const FIRST: usize = 120;
 
 #[component]
 pub fn WaterfallPane() -> impl IntoView {
-    let world: WorldLink = expect_context();
+    let world = WaterfallFacet::from_context();
     let layout: Layout = expect_context();
     let close = move || {
         world.followed.set(Followed::Nothing);
@@ -77,7 +77,7 @@ pub fn WaterfallPane() -> impl IntoView {
 
 #[component]
 pub fn Tree(waterfall: Waterfall) -> impl IntoView {
-    let world: WorldLink = expect_context();
+    let world = WaterfallFacet::from_context();
     let layout: Layout = expect_context();
     let rows = rows(&waterfall);
     let whole = rows.iter().map(|row| row.start + row.took).max().unwrap_or(0);

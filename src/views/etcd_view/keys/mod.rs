@@ -10,7 +10,7 @@ use crate::base::{
     paint::{Node, Painter, el, pressed},
     reactive::{Effect, Memo, RwSignal, on},
 };
-use crate::link::world_link::WorldLink;
+use crate::link::world_link::EtcdFacet;
 use leptos::prelude::*;
 use protocol::{KeysQuery, KeysView as View, Power, Role};
 use web_sys::MouseEvent;
@@ -28,7 +28,7 @@ pub fn first_query() -> KeysQuery {
 
 #[component]
 pub fn KeyView(shown: Signal<bool>, query: RwSignal<KeysQuery>) -> impl IntoView {
-    let world: WorldLink = expect_context();
+    let world = EtcdFacet::from_context();
     let keys = world.inside.keys;
     let (picker, facts, branches, versions, running) = (
         NodeRef::<leptos::html::Select>::new(),
@@ -71,7 +71,7 @@ pub fn KeyView(shown: Signal<bool>, query: RwSignal<KeysQuery>) -> impl IntoView
     });
     let paint = move |host: NodeRef<leptos::html::Div>,
                       draw: fn(&View, &[u8], u64) -> Vec<Node>,
-                      more: fn(WorldLink) -> u64| {
+                      more: fn(EtcdFacet) -> u64| {
         let painter = Painter::default();
         Effect::new(move |_| {
             let (Some(host), true) = (host.get(), shown.get()) else { return };

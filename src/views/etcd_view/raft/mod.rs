@@ -11,7 +11,7 @@ use crate::base::{
     paint::{Painter, el, focus_on, pressed},
     reactive::{Effect, Memo, RwSignal, live_flag, live_text, on},
 };
-use crate::link::world_link::WorldLink;
+use crate::link::world_link::EtcdFacet;
 use crate::views::diagram::Packets;
 use leptos::prelude::*;
 use protocol::{ClockControl, Frame, Input, Part, SLOW};
@@ -23,7 +23,7 @@ use web_sys::{KeyboardEvent, MouseEvent};
 const DELAYS: [u64; 2] = [200_000, 2_000_000];
 
 /// Whether the clock is paused or slow enough to show messages at their real positions.
-fn is_slow(world: WorldLink) -> bool {
+fn is_slow(world: EtcdFacet) -> bool {
     let clock = world.clock.get();
     !clock.playing || clock.speed <= SLOW
 }
@@ -52,7 +52,7 @@ fn paced<T: Clone + Send + Sync + 'static>(source: RwSignal<T>, shown: Signal<bo
 /// The members, then `between`, then the logs.
 #[component]
 pub fn RaftView(shown: Signal<bool>, between: AnyView) -> impl IntoView {
-    let world: WorldLink = expect_context();
+    let world = EtcdFacet::from_context();
     let (members, raft) = (paced(world.members, shown), paced(world.inside.raft, shown));
     let is_alone = Memo::new(move |_| world.members.with(Vec::len) == 1);
     let chosen = RwSignal::new(None::<u64>);
