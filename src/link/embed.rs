@@ -74,7 +74,7 @@ pub fn start(router: Router, world: WorldLink) -> RwSignal<bool> {
     }
     if let Some(name) = parameter(&query, "world") {
         let opened = setup_of(name, parameter(&query, "workers")).and_then(|setup| {
-            let session = Session::fresh(random_seed(), setup);
+            let session = Session::fresh(random_seed(), setup).with_alias_k();
             session.check()?;
             world.open_session(session);
             Ok(())

@@ -103,7 +103,7 @@ const COMMANDS: usize = 8;
 
 /// Whether a command that has changed nothing only reads objects.
 fn only_looks(command: &str) -> bool {
-    command.starts_with("kubectl ") && !command.contains(" exec ")
+    matches!(command.split_once(' '), Some(("kubectl" | "k", _))) && !command.contains(" exec ")
 }
 
 impl WorldLink {

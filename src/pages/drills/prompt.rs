@@ -3,15 +3,26 @@
 use super::screen::Action;
 use crate::base::dom;
 use crate::base::paint::{Node, button, el};
-use crate::views::console::editing::{Line, common_prefix};
+use crate::views::console::field;
+use page::console::{
+    keyboard::Chord,
+    line::{Line, common_prefix},
+    readline::{Outcome, Readline},
+};
 use page::drills::Command;
 use protocol::{TerminalId, ToWorld};
+use std::cell::RefCell;
 use wasm_bindgen::JsCast;
 use web_sys::{HtmlTextAreaElement, KeyboardEvent};
 
 pub const ID: &str = "drill-input";
 /// The action of an element that inserts the text after this.
 pub const INSERT: &str = "insert ";
+
+thread_local! {
+    /// A page has one such prompt.
+    static READLINE: RefCell<Readline> = RefCell::default();
+}
 
 /// The prompt. It stays the same element for a whole round, so it keeps the focus.
 pub fn view(placeholder: &str) -> Node {
@@ -45,15 +56,12 @@ fn area() -> Option<HtmlTextAreaElement> {
 }
 
 pub fn line() -> Option<Line> {
-    let area = area()?;
-    Some(Line::from_browser(area.value(), area.selection_start().ok()??))
+    Some(field::read(&area()?))
 }
 
 pub fn show(line: &Line) {
     if let Some(area) = area() {
-        area.set_value(&line.text);
-        // If the browser does not move the cursor, it stays at the end.
-        let _ = area.set_selection_range(line.browser_cursor(), line.browser_cursor());
+        field::write(&area, line);
     }
 }
 
@@ -65,23 +73,42 @@ pub fn fill(text: &str) {
 /// Empties the prompt, and returns its text.
 pub fn take() -> Option<String> {
     let text = line()?.text.trim().to_owned();
-    area()?.set_value("");
+    show(&READLINE.with_borrow_mut(|readline| readline.next_line(text.clone())));
     Some(text)
+}
+
+fn submit() -> Option<Action> {
+    take().map(Command::Submit).map(Action::Command)
 }
 
 /// Handles a key in the prompt.
 pub fn press(event: &KeyboardEvent) -> Option<Action> {
     let area = event.target()?.dyn_into::<HtmlTextAreaElement>().ok()?;
     let is_empty = area.value().is_empty();
-    let action = match event.key().as_str() {
-        _ if event.is_composing() || event.shift_key() => return None,
-        "Enter" => take().map(Command::Submit).map(Action::Command),
-        "F1" => Some(Action::Command(Command::Explain(area.value()))),
-        // On an empty line, Tab moves on to the buttons.
-        "Tab" if !is_empty => Some(Action::Complete),
-        "ArrowUp" if is_empty => Some(Action::Recall),
-        key if key == "Escape" || key == "u" && event.ctrl_key() => take().and(None),
-        _ => return None,
+    let key = field::key_event(event);
+    let action = match key.chord() {
+        Chord::Named("F1") => Some(Action::Command(Command::Explain(area.value()))),
+        Chord::Named("Escape") => take().and(None),
+        Chord::Named("ArrowUp") if is_empty => Some(Action::Recall),
+        Chord::Named("Enter") if !key.shift => submit(),
+        Chord::Control('c' | 'x') if field::selected(&area).is_some() => return None,
+        // There is no place to show a search, and Up and Down move in a long answer.
+        Chord::Control('r' | 's') => None,
+        Chord::Named("ArrowUp" | "ArrowDown") => return None,
+        _ => {
+            let mut line = field::read(&area);
+            let outcome = READLINE.with_borrow_mut(|readline| readline.press(&key, &mut line));
+            if matches!(outcome, Outcome::Default | Outcome::Suspend) {
+                return None;
+            }
+
+            field::write(&area, &line);
+            match outcome {
+                Outcome::Accept => submit(),
+                Outcome::Complete(_) => Some(Action::Complete),
+                _ => None,
+            }
+        }
     };
     event.prevent_default();
     action

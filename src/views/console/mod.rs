@@ -26,7 +26,6 @@ use crate::views::console::waterfall::WaterfallPane;
 pub use full_screen::FullScreen;
 pub use help::Help;
 pub use input::ID as PROMPT;
-pub use page::console::line as editing;
 
 use input::InputLine;
 use key_row::KeyRow;

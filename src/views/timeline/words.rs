@@ -22,7 +22,7 @@ pub fn labels(event: &Event) -> [String; 2] {
     let (long, short) = match event {
         Event::Command(command) => {
             let words: Vec<&str> = command.text.split_whitespace().filter(|word| !word.starts_with('-')).collect();
-            let program = usize::from(matches!(words[..], ["kubectl" | "etcdctl", _, ..]));
+            let program = usize::from(matches!(words[..], ["kubectl" | "k" | "etcdctl", _, ..]));
             let cut = |words: &[&str], most| match words.join(" ") {
                 text if text.chars().count() > most => text.chars().take(most - 1).chain(['…']).collect(),
                 text => text,
