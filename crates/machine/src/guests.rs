@@ -202,6 +202,7 @@ impl Transport for FromNode {
         }
         // Another node would forward the packet to the gateway. Node ports answer on every node.
         if Self::is_own(to) && !self.net.listens(&self.address, to.port) && !self.net.is_beyond(to) {
+            self.net.record_failure(command, to, &CallError::Refused);
             return Box::pin(std::future::ready(Err(CallError::Refused)));
         }
         Transport::connect(&self.net, command, &self.resolve(to))

@@ -5,6 +5,18 @@ use crate::finding::{Finding, closest, is_among, only, say};
 use json::Value;
 
 pub fn explain(call: &Call<'_>) -> Option<Finding> {
+    if call.has_succeeded() && call.path == ["list"] && call.args.0.len() == 2 {
+        let releases = list(call, &["list", "-A"])?;
+        let here = crate::kubectl::namespace(call);
+        let is_elsewhere =
+            !releases.items().is_empty() && releases.items().iter().all(|release| release["namespace"] != here);
+        return is_elsewhere.then(|| {
+            call.offer(
+                say!("This only looks in the namespace `{here}`. `-A` lists the releases of all namespaces."),
+                call.args.add(&["-A"]),
+            )
+        })?;
+    }
     if !call.has_failed() {
         return None;
     }

@@ -15,9 +15,12 @@ mod kubectl;
 mod linux;
 mod manifest;
 mod programs;
+mod runtimes;
 mod search;
+mod services;
 mod source;
 mod syntax;
+mod text_tools;
 mod variables;
 
 use machine_api::tips::{Inquiry, Refusal};
@@ -61,7 +64,13 @@ pub type Advise = fn(&Evidence<'_>) -> Verdict;
 /// False if a line certainly has no tip. This does not need the code of the rules.
 pub fn may_have_tips(line: &Line) -> bool {
     let is_suspect = |run: &std::rc::Rc<shell::record::Run>| {
-        run.code() != Some(0) || run.has_facts() || matches!(run.args[0].as_str(), "alias" | "export" | "journalctl")
+        run.code() != Some(0)
+            || run.has_facts()
+            || matches!(
+                run.args[0].as_str(),
+                "alias" | "awk" | "base64" | "ctr" | "docker" | "export" | "journalctl" | "scp" | "set"
+            )
+            || line.text.contains('>')
     };
     !line.text.is_empty() && (line.stage() != Stage::Ended(0) || line.runs().iter().any(is_suspect))
 }

@@ -87,7 +87,7 @@ fn not_found(case: &Case<'_>, name: &str) -> Option<Finding> {
         ":q" | ":q!" | ":wq" | ":x" | "q" | "quit" | "wq" => {
             return Some(say!("You are at the shell's prompt, so there is no editor or pager to leave."));
         }
-        _ if has(name) => {
+        _ if has(name) && !is_among(name, "cd export source") => {
             return case
                 .search
                 .is_open()
@@ -96,7 +96,13 @@ fn not_found(case: &Case<'_>, name: &str) -> Option<Finding> {
         _ if name.ends_with(':') => {
             return Some(say!("This is YAML, not a command. Save it in a file, and pass that to `kubectl apply -f`."));
         }
-        _ if name.starts_with('-') => {
+        "cd" | "export" | "source" => {
+            return Some(say!("`{name}` is built into the shell, so another program such as `sudo` cannot run it."));
+        }
+        "yum" | "dnf" | "brew" if has("apt-get") => {
+            return Some(say!("This machine installs packages with `apt-get`, not with `{name}`."));
+        }
+        _ if name.starts_with('-') && !case.args.0.get(1).is_some_and(|next| has(next)) => {
             return Some(say!(
                 "`{name}` is an option, but the shell takes it as a new command. To continue a command on the next line, end the line before it with `\\`."
             ));
@@ -117,6 +123,12 @@ fn not_found(case: &Case<'_>, name: &str) -> Option<Finding> {
         _ => {}
     }
 
+    if let Some(tool) = case.args.0.get(1).filter(|word| is_among(word, "kubectl etcdctl etcdutl helm kubeadm")) {
+        let finding = say!("The name of the program, `{tool}`, comes first.");
+        return case
+            .confirm(finding.clone(), case.args.splice(0..2, &[tool, name]))
+            .or_else(|| case.confirm(finding, instead(&[])));
+    }
     if case.args.0.len() > 1 && has(&case.args.0[..2].concat()) {
         let joined = case.args.0[..2].concat();
         return case.offer(say!("`{joined}` is one word."), case.args.splice(0..2, &[&joined]));

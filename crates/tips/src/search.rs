@@ -31,6 +31,9 @@ const RULES: &[fn(&Case<'_>) -> Option<Finding>] = &[
     etcd::other_api,
     declared::explain,
     linux::explain,
+    crate::runtimes::explain,
+    crate::services::explain,
+    crate::text_tools::explain,
     files::operands,
 ];
 
@@ -142,7 +145,7 @@ impl Trial {
     /// Whether all its programs have succeeded, or are doing something that takes long.
     pub(crate) fn works(&self) -> bool {
         const SIGPIPE: i32 = 141;
-        let lasting = "watch lock elect keep-alive -w --watch -f --follow port-forward proxy drain delete rollout wait --wait --rm";
+        let lasting = "watch lock elect keep-alive make-mirror perf -w --watch -f --follow port-forward proxy drain delete rollout wait --wait --rm";
         let is_lasting = |run: &Rc<Run>| {
             run.code().is_none()
                 && run.fact::<FailedConnection>().is_none()

@@ -110,12 +110,15 @@ fn right_answers_get_no_tip_and_corrections_solve_damaged_ones() {
         let question = pose(&mut bench, &drills, drill, seed);
         let stage = bench.stage().expect("the question has one").fork();
 
+        let known = false_tips.len();
         for answer in drill.right.iter().map(|answer| question.fill(answer)) {
             let mut fork = stage.fork();
             let line = enter(&mut fork, &answer).filter(|line| !matches!(line.state, LineState::Ended(1..)));
             let tips = line.and_then(|line| fork.tips(line.id, Tact::Open));
             false_tips.extend(tips.into_iter().flatten().map(|tip| format!("{answer}: {}", tip.text)));
         }
+
+        false_tips[known..].iter().for_each(|problem| println!("{problem}"));
 
         for damage in [Damage::Letter, Damage::DroppedWord, Damage::DroppedFlag, Damage::Quotes, Damage::Order] {
             let damaged = damage.apply(&question.fill(&drill.right[0]), seed);

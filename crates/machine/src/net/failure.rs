@@ -7,7 +7,7 @@ use program::tls::handshake;
 use program::transport::{CallError, Endpoint};
 
 impl Net {
-    pub(super) fn record_failure(&self, command: u64, to: &Endpoint, error: &CallError) {
+    pub fn record_failure(&self, command: u64, to: &Endpoint, error: &CallError) {
         let state = self.0.borrow();
         let cause = match error {
             CallError::Refused => ConnectionCause::Refused,

@@ -56,6 +56,10 @@ pub fn unknown(call: &Call<'_>) -> Option<Finding> {
         return Some(finding.at(word));
     }
 
+    if let Some(finding) = misplaced(call, word, &positionals[depth..], &children) {
+        return Some(if finding.word.is_some() { finding } else { finding.at(word) });
+    }
+
     let groups = SYNONYMS.iter().filter(|group| is_among(word, group));
     if let Some(name) = groups.flat_map(|group| group.split(' ')).find(|name| children.contains(name)) {
         return call.offer(say!("{lacks} It is called `{name}`.").at(word), instead(1, &[name]));
@@ -188,4 +192,46 @@ pub fn kubeadm(call: &Call<'_>) -> Option<Finding> {
         }
         _ => None,
     })
+}
+
+/// A word in the place of a subcommand, which comes elsewhere in the line.
+fn misplaced(call: &Call<'_>, word: &str, rest: &[&str], children: &[&str]) -> Option<Finding> {
+    let depth = call.path.len();
+    let index = *call.positions().get(depth)?;
+    let words = call.args.words();
+    let previous = words[index - 1];
+    let flag = words[..index].iter().rev().take(2).find_map(|word| call.flags.spelled(word.split('=').next()?));
+
+    if word.split_once('=').is_some_and(|(name, _)| shell::is_name(name) && name == name.to_uppercase()) {
+        return call.offer(
+            say!("A variable for a program comes before the program's name."),
+            call.args.replace(word, &[]).splice(0..0, &[word]),
+        );
+    }
+    if let Some(flag) = flag.filter(|_| children.contains(&previous)) {
+        let finding =
+            say!("`--{}` needs a value, so it has taken the subcommand `{previous}` as one.", flag.name).at(previous);
+        return call.offer(finding, call.args.splice(index - 1..index + 1, &[word, previous]));
+    }
+
+    let next = rest.get(1).filter(|next| children.contains(next));
+    match flag.map(|flag| flag.name) {
+        Some("endpoints") if word.contains(':') && previous.contains(':') => {
+            let joined = format!("{},{word}", previous.trim_end_matches(','));
+            call.offer(
+                say!("A space ends the list of endpoints. Separate them with commas only."),
+                call.args.splice(index - 1..index + 1, &[&joined]),
+            )
+        }
+        Some("user") if next.is_some() && !previous.contains(':') => call.offer(
+            say!("Join the name and the password with a colon."),
+            call.args.splice(index - 1..index + 1, &[&format!("{previous}:{word}")]),
+        ),
+        Some(_) if !word.starts_with(char::is_alphabetic) => super::flags::explain(call),
+        _ if call.tool == "kubectl" && depth == 0 => None,
+        _ => call.confirm(
+            say!("The subcommand `{}` comes before its arguments.", next?),
+            call.with_positionals(depth..depth + 2, &[next?, word]),
+        ),
+    }
 }

@@ -136,6 +136,9 @@ fn unknown(call: &Call<'_>, index: usize, name: &str, value: Option<&str>) -> Op
     if let Some(finding) = habits::flag(call, name, index) {
         return Some(finding);
     }
+    if call.flag(bare).is_some() {
+        return call.offer(say!("A long flag begins with exactly two hyphens."), renamed(&format!("--{bare}")));
+    }
     if name.starts_with("--")
         && bare.len() <= 2
         && !bare.is_empty()
@@ -173,7 +176,14 @@ fn unknown(call: &Call<'_>, index: usize, name: &str, value: Option<&str>) -> Op
     {
         return call.offer(say!("`{joined}` is one word."), call.args.splice(index..index + 2, &[&joined]));
     }
-    if let Some(flag) = closest(bare, &names) {
+    if let Some(flag) = only(
+        names
+            .iter()
+            .copied()
+            .filter(|flag| bare.len() > 3 && flag.starts_with(&format!("{bare}-")) && closest(bare, &names).is_some()),
+    )
+    .or_else(|| closest(bare, &names))
+    {
         return call.offer(say!("{lacks} You probably mean `--{flag}`."), renamed(&format!("--{flag}")));
     }
     if call.verb() == "put" && call.operands().len() == 1 && index + 1 == call.args.0.len() {
@@ -220,6 +230,12 @@ fn unknown(call: &Call<'_>, index: usize, name: &str, value: Option<&str>) -> Op
         }
     }
     match (call.verb(), bare) {
+        (_, "cacert" | "cert" | "key" | "endpoints") if call.tool == "etcdutl" => Some(say!(
+            "`etcdutl` works on local files and connects to no server. Leave out the flags for endpoints and certificates."
+        )),
+        _ if call.is_group && !owners.is_empty() => {
+            Some(say!("`{name}` belongs to a subcommand, which has to come before it."))
+        }
         ("describe", "o" | "output") => call.offer(
             say!("`describe` has only one format. `get` takes `{name}`."),
             call.args.replace("describe", &["get"]),
@@ -248,7 +264,7 @@ fn without_hyphens(call: &Call<'_>) -> Option<Finding> {
     let takes_pairs = call.usage.contains("_1=");
     call.operands().into_iter().skip(1).filter(|_| !takes_pairs).find_map(|word| {
         let flag = call.flag(word.split('=').next()?).filter(|flag| !call.flags.changed(flag.name))?;
-        let finding = say!("`{}` is a flag, so it needs two hyphens before it.", flag.name).at(word);
+        let finding = say!("`{}` is a flag, so it needs two hyphens: `--{word}`.", flag.name).at(word);
         let args = call.args.replace(word, &[&format!("--{word}")]);
         if word.contains('=') { call.confirm(finding, args) } else { call.confirm_target(finding, args) }
     })

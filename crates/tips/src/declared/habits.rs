@@ -112,6 +112,18 @@ const FLAGS: &[(&str, &str, &str)] = &[
     ),
     ("etcdctl get", "--all -a -A", "does not exist. `get \"\" --prefix` reads all keys."),
     (
+        "etcdctl put",
+        "-f --file --from-file",
+        "does not exist. `put` reads a file from standard input: `put KEY < FILE`.",
+    ),
+    ("etcdctl get", "--watch -f --follow", "does not exist. `etcdctl watch` follows the changes of a key."),
+    (
+        "etcdctl snapshot save",
+        "--data-dir",
+        "belongs to `snapshot restore`. `snapshot save` asks a running member, and only takes the file to write.",
+    ),
+    ("kubectl run", "-d --detach", "is a flag of Docker. A pod always runs in the background, so leave it out."),
+    (
         "kubectl run",
         "--replicas",
         "does not exist here, because `run` creates a single pod. For replicas, use `kubectl create deployment`.",
@@ -156,6 +168,12 @@ const SYNONYMS: &[&str] = &[
 ];
 
 pub fn command(call: &Call<'_>) -> Option<Finding> {
+    if call.tool == "etcdctl"
+        && let ["get" | "del" | "status", "user" | "role" | "auth", ..] = call.positionals()[..]
+        && (call.is_group || call.operands().len() == 2)
+    {
+        return super::commands::rearranged(call, &call.positionals());
+    }
     if !call.has_failed() && !call.is_group {
         return None;
     }

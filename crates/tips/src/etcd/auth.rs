@@ -47,6 +47,9 @@ pub fn explain(call: &Call<'_>) -> Option<Finding> {
                 false => say!("`{}` needs the role `root`, which `{user}` does not have.", call.path.join(" ")),
             })
         }
+        _ if is(errors::invalid_auth_mgmt()) && operands.contains(&"root") => {
+            Some(say!("While authentication is enabled, etcd keeps the user `root` and its role."))
+        }
         _ if is(errors::root_user_not_exist()) => {
             Some(say!("Authentication needs a user called `root`. Create it first, with `etcdctl user add root`."))
         }

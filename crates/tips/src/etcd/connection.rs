@@ -9,7 +9,7 @@ use machine_api::tips::{ConnectionCause, FailedConnection, Member};
 use protocol::Power;
 
 /// Where kubeadm puts the files for each flag.
-const CERTIFICATES: [(&str, &str); 3] = [
+pub const CERTIFICATES: [(&str, &str); 3] = [
     ("cacert", "/etc/kubernetes/pki/etcd/ca.crt"),
     ("cert", "/etc/kubernetes/pki/etcd/server.crt"),
     ("key", "/etc/kubernetes/pki/etcd/server.key"),

@@ -19,6 +19,12 @@ pub fn put(call: &Call<'_>) -> Option<Finding> {
             without_value(call, key)
         }
         _ if !call.has_succeeded() => None,
+        [key, file] if file.contains('.') && !file.starts_with('/') && call.exists(file.trim_start_matches('@')) && !call.is_directory(file) => {
+            Some(say!("This stored the name of the file, not its content. For that, use standard input: `put {key} < {}`.", file.trim_start_matches('@')).at(file))
+        }
+        [value, key] if key.starts_with('/') && !value.contains('/') && !call.exists(key) && keys(call, shell::path::parent(key))?.1 > 0 => {
+            Some(say!("The key comes first, so this stored the value `{key}` under the key `{value}`."))
+        }
         [key, "=", _, ..] => call.offer(
             say!("This stored `=` as the value. Write only a space between key and value.").at("="),
             call.with_operands(&[key, &operands[2..].join(" ")]),
@@ -126,6 +132,15 @@ pub fn explain(call: &Call<'_>) -> Option<Finding> {
         [first, second, ..] if !second.is_empty() && (operands.len() > 2 || is_empty && second <= first) => {
             Some(say!("`{}` does not take a list of keys: `{second}` is the end of a range that begins at `{first}`, in sorted order. Use one command for each key, or `--prefix`.", call.verb()).at(second))
         }
+        [first, second] if call.is_alone() && call.verb() != "watch" => {
+            let (Reply::Keys { count: 1, .. } | Reply::Deleted(1)) = *call.run.fact()? else { return None };
+            let (names, _) = keys(call, "")?;
+            let are_keys = names.iter().any(|name| name == second) && (call.verb() == "del" || names.iter().any(|name| name == first));
+            are_keys.then(|| say!("Two arguments are a range that ends before `{second}`, not two keys. Use one command for each key, or `--prefix`.").at(second))
+        }
+        [key] if is_empty && call.verb() == "get" && call.flags.int("rev") > 0 && call.is_alone() && keys(call, key)?.0.first()? == key => {
+            Some(say!("`{key}` did not exist at this revision. `--rev` counts the changes of the whole store, not the versions of a key; `-w json` shows its `create_revision`."))
+        }
         // A script often asks for a key only to get the revision.
         [key] if is_empty && call.is_alone() && !call.flags.changed("rev") && !call.flags.changed("write-out") && !call.flags.bool("from-key") => no_such_key(call, key),
         _ => None,
@@ -167,6 +182,16 @@ fn no_such_key(call: &Call<'_>, key: &str) -> Option<Finding> {
     }
 
     let (mut names, _) = keys(call, "")?;
+    if call.verb() == "get" && !names.is_empty() && matches!(key, "/" | "all" | "keys" | ".") {
+        let finding = say!("No key begins with `{key}`. The empty prefix, `\"\" --prefix`, matches all keys.");
+        return call.offer_target(finding.at(key), call.without(&["prefix"]).replace(key, &["", "--prefix"]));
+    }
+    if call.verb() == "get" && key == "/registry/nodes" || key.starts_with("/registry/nodes/") {
+        return call.offer_target(
+            say!("Kubernetes stores nodes under their old name, `minions`.").at(key),
+            call.args.replace(key, &[&key.replace("nodes", "minions")]),
+        );
+    }
     if has_prefix {
         let end = usize::from(key.ends_with('/'));
         names = names
@@ -177,7 +202,15 @@ fn no_such_key(call: &Call<'_>, key: &str) -> Option<Finding> {
         names.dedup();
     }
     let same = only(names.iter().filter(|name| name.trim_matches('/').eq_ignore_ascii_case(key.trim_matches('/'))));
-    let other = same.map(String::as_str).or_else(|| closest(key, &names).filter(|other| is_slip(key, other)))?;
+    let has_all_parts = |name: &&String| {
+        let mut parts = name.split('/').map(|part| part.trim_end_matches('s'));
+        let mut typed = key.split('/').filter(|part| !part.is_empty()).map(|part| part.trim_end_matches('s'));
+        typed.all(|typed| parts.any(|part| part == typed)) && parts.all(str::is_empty)
+    };
+    let other = same
+        .or_else(|| only(names.iter().filter(has_all_parts)))
+        .map(String::as_str)
+        .or_else(|| closest(key, &names).filter(|other| is_slip(key, other)))?;
     let finding = match has_prefix {
         true => say!("No key begins with `{key}`, but some begin with `{other}`."),
         false => say!(

@@ -18,7 +18,9 @@ pub fn explain(call: &Call<'_>) -> Option<Finding> {
     let is_unknown = is_refused(call, errors::lease_not_found())
         || matches!(call.run.fact().as_deref(), Some(Reply::TimeToLive(-1)));
     let is_hexadecimal = i64::from_str_radix(id, 16).is_ok();
-    if !is_unknown && (is_hexadecimal && call.path != ["lease", "keep-alive"] || !call.has_failed()) {
+    if !is_unknown
+        && (call.path != ["lease", "keep-alive"] && (is_hexadecimal || !call.has_failed()) || call.is_stuck())
+    {
         return None;
     }
     if id.split(' ').next() == Some("lease") {
@@ -40,9 +42,9 @@ pub fn explain(call: &Call<'_>) -> Option<Finding> {
         say!(
             "This takes the ID of a lease, not a time. `etcdctl lease grant SECONDS` creates a lease, and prints its ID."
         )
-    } else if !is_hexadecimal {
+    } else if !id.chars().all(|c| c.is_ascii_hexdigit()) {
         say!("This takes the hexadecimal ID of a lease, not a key or a name. `etcdctl lease list` shows the IDs.")
-    } else if call.has_succeeded() || ids.iter().any(|known| known == id) {
+    } else if call.has_succeeded() && call.path != ["lease", "keep-alive"] || ids.iter().any(|known| known == id) {
         return None;
     } else {
         say!(
@@ -53,6 +55,11 @@ pub fn explain(call: &Call<'_>) -> Option<Finding> {
 }
 
 fn lifetime(call: &Call<'_>, operands: &[&str]) -> Option<Finding> {
+    if operands.len() == 2 && call.has_failed() {
+        return Some(say!(
+            "`lease grant` takes only the number of seconds. You attach a key afterward, with `put KEY VALUE --lease=ID`."
+        ));
+    }
     let [time] = operands else { return None };
     if !call.has_failed() || is_number(time) {
         return None;

@@ -6,6 +6,8 @@ mod keys;
 mod leases;
 mod members;
 
+pub use connection::CERTIFICATES;
+
 use crate::case::Case;
 use crate::declared::Call;
 use crate::files;
@@ -82,6 +84,20 @@ pub fn other_api(case: &Case<'_>) -> Option<Finding> {
 pub fn server_for_client(case: &Case<'_>) -> Option<Finding> {
     let finding = say!("`etcd` is the server. The client that you type commands into is called `etcdctl`.").at("etcd");
     match case.args.words()[1..] {
+        [] if case.run.fact::<shell::SpawnError>().is_none()
+            && case.search.is_open()
+            && case
+                .search
+                .evidence
+                .inquiry
+                .members
+                .iter()
+                .any(|member| member.view.power == protocol::Power::Running && member.peer_port == 2380) =>
+        {
+            Some(say!(
+                "This starts another server, but a running member already has its ports. You talk to that one with `etcdctl`."
+            ))
+        }
         ["ctl", ..] => case.offer(finding, case.args.splice(0..2, &["etcdctl"])),
         [word, ..]
             if !word.starts_with('-') && !is_among(word, "gateway grpc-proxy") || word.starts_with("--endpoints") =>
@@ -113,9 +129,37 @@ fn snapshot(call: &Call<'_>) -> Option<Finding> {
         .unwrap_or_else(|| format!("{}.etcd", call.flags.text("name")));
     files::missing(call, file).or_else(|| match operands[..] {
         _ if call.path != ["snapshot", "restore"] => None,
-        [file, directory] => call.offer(say!("The directory to restore into needs the flag `--data-dir`.").at(directory), call.with_operands(&[file, "--data-dir", directory])),
-        _ => (!call.list(&directory).is_empty()).then(|| say!("A restore never overwrites data, and `{directory}` is not empty. Name a new directory with `--data-dir`.").at(&directory)),
+        [file, directory] => call.offer(
+            say!("The directory to restore into needs the flag `--data-dir`.").at(directory),
+            call.with_operands(&[file, "--data-dir", directory]),
+        ),
+        _ => restore(call, file, &directory),
     })
+}
+
+/// A failed restore leaves files behind, so only a trial with another directory shows what was in the way.
+fn restore(call: &Call<'_>, file: &str, directory: &str) -> Option<Finding> {
+    let elsewhere = call.with_flag("data-dir", "/tmp/kubarium/restored");
+    let works = |flags: &[&str]| Some(call.search.trial(&elsewhere.add(flags).line())?.works());
+
+    if works(&[])? {
+        let finding = say!(
+            "A restore never overwrites data, and `{directory}` is not empty. Name a new directory with `--data-dir`."
+        );
+        (!call.list(directory).is_empty()).then(|| finding.at(directory))
+    } else if call.flags.changed("bump-revision") != call.flags.changed("mark-compacted") {
+        Some(say!("`--bump-revision` and `--mark-compacted` only work together."))
+    } else if !call.is_part_of_exercise(file) && works(&["--skip-hash-check"])? {
+        Some(say!("`{file}` lacks the valid checksum that `snapshot save` appends. For a copy of a member's database, use `--skip-hash-check` and a new directory.").at(file))
+    } else {
+        let plain = call.sibling(&["snapshot", "restore", file, "--data-dir=/tmp/kubarium/restored"], &[]);
+        let finding = say!(
+            "`--initial-cluster` has to list this member as `NAME=URL`, with the values of `--name` and `--initial-advertise-peer-urls`."
+        );
+        let names_member =
+            ["name", "initial-cluster", "initial-advertise-peer-urls"].iter().any(|flag| call.flags.changed(flag));
+        (names_member && call.search.trial(&plain.line())?.works()).then_some(finding)
+    }
 }
 
 fn transaction(call: &Call<'_>) -> Option<Finding> {
@@ -168,6 +212,12 @@ fn general(call: &Call<'_>) -> Option<Finding> {
             say!("`{}` cannot print a table. Use the plain format or `-w json`.", call.title()).at("table"),
             call.without(&["write-out"]),
         );
+    }
+
+    if call.path.last() != Some(&"restore")
+        && let Some(finding) = call.missing_file(&["data-dir"])
+    {
+        return Some(finding);
     }
 
     let usage = call.usage.split(" (").next()?.replace("[options]", "");

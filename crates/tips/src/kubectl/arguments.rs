@@ -177,10 +177,30 @@ fn taint(call: &Call<'_>) -> Option<Finding> {
         );
     }
 
+    if let Some(key) =
+        taint.strip_suffix('-').and_then(|taint| taint.split(['=', ':']).next()).filter(|_| call.search.is_open())
+    {
+        let nodes = target_object(call)
+            .map(|node| vec![node])
+            .or_else(|| objects(call, "nodes").filter(|_| call.flags.bool("all")))?;
+        let keys: Vec<&str> =
+            nodes.iter().flat_map(|node| node["spec"]["taints"].items()).map(|taint| taint["key"].text()).collect();
+        if !keys.contains(&key) {
+            return Some(
+                say!("There is no taint `{key}` to remove. Here, you have {}.", listed(&keys, "and")).at(taint),
+            );
+        }
+    }
+
     let finding =
         say!("A taint has the form `KEY=VALUE:EFFECT`, where the effect is {}.", listed(&EFFECTS, "or")).at(taint);
     match taint.trim_end_matches('-').rsplit_once(':') {
-        Some((_, effect)) if EFFECTS.contains(&effect) => None,
+        Some((_, effect)) if EFFECTS.contains(&effect) => {
+            let finding = say!(
+                "The node has this taint already. To remove it, put `-` after it; to change it, add `--overwrite`."
+            );
+            call.search.trial(&call.rewrite(&call.args.add(&["--overwrite"])))?.works().then_some(finding)
+        }
         Some((_, effect)) => call.offer(
             finding,
             call.args.replace(taint, &[&taint.replace(effect, closest(effect, &EFFECTS).unwrap_or(effect))]),
@@ -305,6 +325,13 @@ fn other_commands(call: &Call<'_>) -> Option<Finding> {
         (["create", "rolebinding"], _) if call.flags.changed("role") == call.flags.changed("clusterrole") => Some(say!("A RoleBinding needs either `--role` or `--clusterrole`.")),
         (["config", "set-context"], []) if !call.flags.bool("current") => call.offer(say!("`set-context` needs the name of a context, or `--current`."), call.args.add(&["--current"])),
         (["exec"], [_]) if call.flags.args.len() == 1 => Some(say!("`exec` needs a command after `--`, such as `-- sh`.")),
+        (["create", "ingress"], _) => Some(say!("A rule has the form `--rule='HOST/PATH=SERVICE:PORT'`.")),
+        (["create", "job"], _) if call.flags.changed("from") && !call.flags.text("from").contains('/') => {
+            call.offer(say!("`--from` takes the type and the name, as `cronjob/NAME`."), call.with_flag("from", &format!("cronjob/{}", call.flags.text("from"))))
+        }
+        (["create", "service", _], _) if call.flag("tcp").is_some() && !call.flags.changed("tcp") => Some(say!("A Service needs its ports, as `--tcp=PORT:TARGET_PORT`.")),
+        (["auth", "can-i"], [] | [_] | [_, _, _]) if !call.flags.bool("list") => Some(say!("`can-i` takes a verb and a type, such as `get pods`. You name a user with `--as`.")),
+        (["cp"], [from, _]) if !from.contains(':') && !call.exists(from) => crate::files::missing(call, from),
         (["port-forward"], [_]) => Some(say!("`port-forward` needs the ports after the name, as `LOCAL:REMOTE`.")),
         (["cp"], [from, to]) if !from.contains(':') && !to.contains(':') => Some(say!("One side of `cp` has to be in a pod, written as `POD:PATH`.")),
         (["explain"], [_, _, ..]) => call.offer(say!("`explain` takes one path, with dots between its parts."), call.with_operands(&[&operands.join(".")])),
@@ -352,6 +379,26 @@ pub fn usage(call: &Call<'_>) -> Option<Finding> {
 /// Commands that succeed, but do something else than you mean.
 pub fn misunderstood(call: &Call<'_>) -> Option<Finding> {
     match (&call.path[..], &call.operands()[..]) {
+        (["create", "role" | "clusterrole"], _) => {
+            let verb = call
+                .flags
+                .list("verb")
+                .into_iter()
+                .find(|verb| is_among(verb, "read write view edit describe apply logs exec all"))?;
+            Some(say!("`{verb}` is not a verb of the API, so it permits nothing. The usual ones are `get`, `list`, `watch`, `create`, `update`, `patch` and `delete`.").at(&verb))
+        }
+        (["set", "resources"], _) => {
+            let mut amounts = ["requests", "limits"].into_iter().flat_map(|flag| call.flags.list(flag));
+            let amount = amounts.find(|amount| {
+                amount
+                    .strip_prefix("memory=")
+                    .is_some_and(|size| size.ends_with('m') || size != "0" && size.len() < 5 && is_number(size))
+            })?;
+            Some(say!("Memory is counted in bytes, and `m` means thousandths. For mebibytes, write `Mi`.").at(&amount))
+        }
+        (["run"], [_, word]) if word.split_once('=').is_some_and(|(flag, _)| call.flag(flag).is_some()) => {
+            Some(say!("Without two hyphens, `{word}` is not a flag, but an argument for the container.").at(word))
+        }
         (["run"], [kind @ ("pod" | "deployment"), name]) => {
             let finding = say!(
                 "`run` takes no type, so the pod is now called `{kind}`, and `{name}` is an argument of its container."

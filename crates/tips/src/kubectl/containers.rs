@@ -16,6 +16,23 @@ pub fn separator(call: &Call<'_>) -> Option<Finding> {
         return missing_separator(call).filter(|_| call.has_failed());
     };
 
+    if let [_, "sh" | "bash" | "/bin/sh", "-c", first, second, ..] = words[dash..]
+        && shell::is_name(first)
+        && !second.starts_with("--")
+    {
+        let finding =
+            say!("`-c` takes one word as the script, so only `{first}` runs. Put the whole script in quotes.");
+        return call.offer(finding, call.args.splice(dash + 3..words.len(), &[&words[dash + 3..].join(" ")]));
+    }
+    if let [_, command] = words[dash..]
+        && command.contains(' ')
+        && call.verb() != "exec"
+        && call.has_succeeded()
+        && call.flags.text("image").starts_with("busybox")
+    {
+        return Some(say!("In quotes, `{command}` is the name of one program, so the container cannot start. Leave out the quotes, or use `sh -c`.").at(command));
+    }
+
     let own = match call.verb() {
         "exec" if call.has_failed() && super::status(call).is_some_and(|status| status["reason"] == "NotFound") => {
             "-n --namespace"
@@ -109,24 +126,23 @@ pub fn explain(call: &Call<'_>) -> Option<Finding> {
             call.without(&["previous"]),
         );
     }
-    if object["kind"] == "Pod"
-        && call.verb() != "set"
-        && statuses.iter().all(|status| status["state"]["running"].is_null())
+    if call.verb() == "port-forward" && object["kind"] == "Service" {
+        let ports: Vec<String> = object["spec"]["ports"].items().iter().map(|port| port["port"].to_string()).collect();
+        let remote = operands.get(1)?.rsplit(':').next().filter(|remote| ports.iter().all(|port| port != remote))?;
+        return Some(say!(
+            "The order is `LOCAL:REMOTE`, and this Service has no port {remote}, only {}.",
+            listed(&ports, "and")
+        ));
+    }
+    None
+}
+
+/// The command after `--` of `exec`.
+pub fn command(call: &Call<'_>) -> Option<Finding> {
+    if call.verb() != "exec"
+        || super::status(call).is_some_and(|status| is_among(status["reason"].text(), "NotFound Forbidden"))
     {
-        let has_ended = statuses
-            .iter()
-            .any(|status| !status["state"]["terminated"].is_null() || !status["lastState"]["terminated"].is_null());
-        return match has_ended {
-            _ if !call.search.is_open() => None,
-            true if call.verb() == "logs" => None,
-            true => Some(say!(
-                "The container of `{name}` has exited, and `{}` needs a running one. A container only runs as long as its command does.",
-                call.verb()
-            )),
-            false => Some(say!(
-                "The container of `{name}` has not started. `kubectl describe pod {name}` shows what it waits for."
-            )),
-        };
+        return None;
     }
 
     let dash = call.args.0.iter().position(|word| word == "--")?;
@@ -144,6 +160,24 @@ pub fn explain(call: &Call<'_>) -> Option<Finding> {
             )?;
             let has_bash = call.search.trial(&call.args.splice(dash + 2..usize::MAX, &["-c", "true"]).line())?.works();
             (!has_bash).then_some(finding)
+        }
+        [program, ..]
+            if is_among(program, "curl wget ping dig nslookup ps vi vim nano netstat ip kubectl systemctl sudo") =>
+        {
+            let test = call.args.splice(dash + 1..usize::MAX, &["sh", "-c", &format!("! command -v {program}")]);
+            let other = match program {
+                "curl" => " Try `wget -qO-`.",
+                "wget" => " Try `curl`.",
+                _ => "",
+            };
+            call.search.trial(&test.line())?.works().then(|| say!("`{program}` is not installed in this container. A container only has the programs of its image.{other}").at(program))
+        }
+        ["etcdctl", ..] if !call.typed().contains("--cacert") => {
+            let flags = crate::etcd::CERTIFICATES.map(|(flag, path)| format!("--{flag}={path}"));
+            let finding = say!(
+                "Inside its pod, too, etcd only accepts TLS with a client certificate. Add `--cacert`, `--cert` and `--key`."
+            );
+            call.confirm(finding, call.args.splice(dash + 2..dash + 2, &flags.each_ref().map(String::as_str)))
         }
         ["cd", ..] => {
             Some(say!("`cd` is a part of a shell, and `exec` starts a program without one. Use `sh -c 'cd … && …'`."))

@@ -5,6 +5,7 @@ mod containers;
 mod names;
 mod output;
 mod refusals;
+mod states;
 
 pub use containers::separator;
 
@@ -28,6 +29,8 @@ const AFTER_FAILURE: &[Rule] = &[
     names::unknown_type,
     names::not_found,
     containers::explain,
+    states::explain,
+    containers::command,
     output::explain,
     refusals::explain,
     arguments::usage,
@@ -99,7 +102,7 @@ fn objects(call: &Call<'_>, types: &str) -> Option<Vec<Value>> {
     Some(call.query(&query(call, types))?["items"].items().to_vec())
 }
 
-fn name(object: &Value) -> &str {
+pub fn name(object: &Value) -> &str {
     object["metadata"]["name"].text()
 }
 

@@ -161,7 +161,7 @@ fn not_a_name(call: &Call<'_>, typed: &str, singular: &str) -> Option<Finding> {
         [kind, _, ..] if kind == typed && typed.trim_end_matches('s') == singular => {
             call.offer(say!("`{}` takes only the name, without `{kind}` before it.", call.verb()), instead(&[]))
         }
-        _ if typed.contains('=') && call.flag("selector").is_some() => {
+        _ if typed.contains(['=', '!', '(']) && call.flag("selector").is_some() => {
             call.offer_target(say!("A label selector needs `-l` before it."), instead(&["-l", typed]))
         }
         _ if is_among(typed, "wide yaml json") => {
@@ -248,6 +248,9 @@ pub fn nothing_found(call: &Call<'_>) -> Option<Finding> {
     }
 
     let selector = call.flags.text("selector");
+    if call.args.0.len() == 3 && call.verb() == "get" {
+        return other_namespace(call, &here);
+    }
     if selector.is_empty() || selector.contains([',', '!', '(']) || call.flags.changed("field-selector") {
         return None;
     }
@@ -280,5 +283,21 @@ pub fn nothing_found(call: &Call<'_>) -> Option<Finding> {
     call.offer_target(
         say!("Nothing here has the label `{selector}`, but there is `{other}`.").at(selector),
         call.with_flag("selector", other),
+    )
+}
+
+/// A plain list that is empty, while your objects are all in one other namespace.
+fn other_namespace(call: &Call<'_>, here: &str) -> Option<Finding> {
+    let has_deleted = call.search.evidence.session.history().any(|(_, line)| line.contains("delete"));
+    let all = objects(call, call.operands().first().filter(|_| !has_deleted)?)?;
+    let namespaces = all.iter().filter_map(|object| object["metadata"]["namespace"].as_str());
+    let mut own: Vec<&str> =
+        namespaces.filter(|name| !name.starts_with("kube-") && !name.ends_with("-system")).collect();
+    own.dedup();
+
+    let other = only(own.into_iter()).filter(|other| *other != here)?;
+    call.offer_target(
+        say!("This only looks in the namespace `{here}`. There are some in `{other}`, and `-A` lists all namespaces."),
+        call.with_flag("namespace", other),
     )
 }

@@ -147,6 +147,10 @@ fn field(call: &Call<'_>, root: &'static str, path: &str) -> Option<Finding> {
             };
         };
 
+        if field.kind().starts_with('{') && call.verb() == "get" && name == *part {
+            return map_key(call, path, &parts[..=index], &parts[index + 1..].join("."));
+        }
+
         let is_followed = parts.get(index + 1).is_some_and(|next| next.starts_with(char::is_alphabetic));
         if field.kind().starts_with('[') && name == *part && is_followed && call.verb() == "get" {
             return call.offer_target(
@@ -157,4 +161,25 @@ fn field(call: &Call<'_>, root: &'static str, path: &str) -> Option<Finding> {
         owner = field.kind().trim_start_matches('[');
     }
     None
+}
+
+/// The end of a path, which is a key in the map that `parents` lead to.
+fn map_key(call: &Call<'_>, path: &str, parents: &[&str], key: &str) -> Option<Finding> {
+    if key.is_empty() || key.contains(['\\', '*', '[']) {
+        return None;
+    }
+
+    let instead =
+        |key: &str| call.args.replace_part(path, &format!("{}.{}", parents.join("."), key.replace('.', "\\.")));
+    if key.contains('.') {
+        return call.confirm_output(
+            say!("A dot separates fields. Escape each dot inside a key with a backslash.").at(key),
+            instead(key),
+        );
+    }
+
+    let object = super::target_object(call).filter(|_| parents == ["data"] && call.search.is_open())?;
+    let keys: Vec<&str> =
+        object["data"].as_object().filter(|data| !data.contains_key(key))?.keys().map(|key| key.as_str()).collect();
+    Some(say!("`data` has no key `{key}`, only {}.", crate::finding::listed(&keys, "and")).at(key))
 }

@@ -31,6 +31,7 @@ pub fn explain(call: &Call<'_>) -> Option<Finding> {
     let status = status(call)?;
     let name = status["details"]["name"].text();
     match status["reason"].text() {
+"Forbidden" if call.search.is_open() => forbidden(call, &status),
         "AlreadyExists" if call.flags.changed("filename") => Some(say!("`{name}` exists already, and `create` only makes new objects. `kubectl apply` also updates them.")),
         "AlreadyExists" => Some(say!("The name `{name}` is taken by an existing object of this type. Choose another name, or change or delete that object.").at(name)),
         "Conflict" if is_among(call.verb(), "replace apply") && !call.flags.bool("server-side") => {
@@ -48,4 +49,66 @@ pub fn explain(call: &Call<'_>) -> Option<Finding> {
         }
         _ => None,
     }
+}
+
+fn forbidden(call: &Call<'_>, status: &json::Value) -> Option<Finding> {
+    let resource = super::resource(call, status["details"]["kind"].as_str()?)?;
+    let plural = &resource.plural;
+    let user = call.flags.text("as");
+    let here = super::namespace(call);
+    if user.is_empty() {
+        return None;
+    }
+
+    let all = super::objects(call, "rolebindings,clusterrolebindings,roles")?;
+    let short = user.rsplit(':').next()?;
+    let subject = |binding: &json::Value| {
+        binding["subjects"].items().iter().find(|subject| subject["name"] == short || subject["name"] == user).cloned()
+    };
+    let bindings = || all.iter().filter(|binding| subject(binding).is_some());
+    let applies = |binding: &&json::Value| binding["metadata"]["namespace"].as_str().is_none_or(|own| own == here);
+    let Some(binding) = bindings().find(applies).or_else(|| bindings().next()) else {
+        return Some(say!(
+            "No binding names `{user}`. A role only grants its permissions through a RoleBinding or a ClusterRoleBinding."
+        ));
+    };
+
+    let subject = subject(binding)?;
+    let role = binding["roleRef"]["name"].text();
+    let has_role = all.iter().any(|object| object["kind"] == "Role" && super::name(object) == role && applies(&object));
+    Some(if subject["kind"] == "ServiceAccount" && user == short {
+        say!(
+            "`--as={user}` stands for a user. The ServiceAccount is called `system:serviceaccount:{}:{user}`.",
+            subject["namespace"].text()
+        )
+    } else if subject["kind"] == "User" && subject["name"] != user {
+        say!("The binding names the user `{short}`, not the ServiceAccount. Create it with `--serviceaccount`.")
+    } else if (!resource.namespaced || call.flags.bool("all-namespaces"))
+        && bindings().all(|binding| binding["kind"] == "RoleBinding")
+    {
+        say!(
+            "A RoleBinding only applies inside its namespace. For {plural} of the whole cluster, `{user}` needs a ClusterRole and a ClusterRoleBinding."
+        )
+    } else if !applies(&binding) {
+        say!(
+            "The RoleBinding of `{user}` only applies in the namespace `{}`, and this command works in `{here}`.",
+            binding["metadata"]["namespace"].text()
+        )
+    } else if binding["roleRef"]["kind"] == "Role" && !has_role {
+        say!(
+            "The binding refers to the Role `{role}`, which this namespace does not have. A ClusterRole needs `--clusterrole`."
+        )
+    } else {
+        let needed = match call.verb() {
+            "get" if status["details"]["name"].text().is_empty() => {
+                format!("the verb `list` on `{}`", resource.qualified())
+            }
+            "logs" => "`get` on `pods` and `pods/log`".to_owned(),
+            "exec" => "permissions for `pods` and `pods/exec`".to_owned(),
+            "get" | "delete" => format!("the verb `{}` on `{}`", call.verb(), resource.qualified()),
+            // Admission can forbid other requests, too.
+            _ => return None,
+        };
+        say!("This needs {needed}, which the role `{role}` does not grant to `{user}`.")
+    })
 }

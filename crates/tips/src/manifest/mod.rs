@@ -34,7 +34,7 @@ pub fn explain(call: &Call<'_>) -> Option<Finding> {
 fn examine(call: &Call<'_>, manifest: &Manifest) -> Option<Finding> {
     let title = manifest.path.as_ref().map_or_else(|| "the manifest".to_owned(), |path| format!("`{path}`"));
     if manifest.text.trim().is_empty() {
-        return Some(say!("There is nothing in {title}."));
+        return Some(say!("There is nothing in {title}: it is empty."));
     }
 
     let lines: Vec<&str> = manifest.text.lines().collect();
@@ -157,6 +157,13 @@ pub fn invalid_field(status: &Value, object: &Value) -> Option<Problem> {
             ("Required", "selector") => {
                 format!("A {kind} needs `spec.selector.matchLabels`, with the labels of its pod template.")
             }
+            ("Required", _) if is_split_item(object, field) => format!("This item has no `{last}`, but its neighbor has. Each hyphen begins a new item, so only the first field of an item gets one."),
+            ("Required", "name") if field.contains("ports") => "With more than one port, each needs a `name`.".to_owned(),
+            ("Invalid", "roleRef") => "The role of an existing binding cannot change. Delete the binding, and create it again.".to_owned(),
+            ("Invalid", "template") if kind == "Job" => "The template of an existing Job cannot change. Delete the Job, and create it again.".to_owned(),
+            ("Forbidden", "spec" | "data") if kind != "Pod" => format!("This part of the existing {kind} is immutable. To change it, you have to recreate the {kind}."),
+            ("Invalid", "port" | "containerPort") => format!("`{last}` is required, and has to be between 1 and 65535."),
+            ("Invalid", "labels") if field == "metadata.labels" => "A label can only have letters, digits, `-`, `_` and `.`, without spaces.".to_owned(),
             ("Required", _) => format!("The required field `{field}` is missing."),
             ("Invalid", "name")
                 if name.contains(|c: char| !c.is_ascii_lowercase() && !c.is_ascii_digit() && c != '-')
@@ -195,4 +202,13 @@ pub fn invalid_field(status: &Value, object: &Value) -> Option<Problem> {
         };
         Some((field.to_owned(), text))
     })
+}
+
+/// Whether a missing field is in another item of the same list, which shares no field with this one.
+fn is_split_item(object: &Value, field: &str) -> bool {
+    let Some((item, name)) = field.rsplit_once("].") else { return false };
+    let pointer = format!("/{}", item.replace(['.', '['], "/").replace(']', ""));
+    let own = object.at(&pointer);
+    let mut neighbors = object.at(shell::path::parent(&pointer)).items().iter().filter_map(Value::as_object);
+    neighbors.any(|other| other.contains_key(name) && other.keys().all(|key| own[key.as_str()].is_null()))
 }

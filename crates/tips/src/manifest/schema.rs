@@ -162,6 +162,12 @@ fn check_field(
             .map(|place| join(path, place))
     }) {
         format!("`{key}` belongs {}, but here it is {}.", under(&place), under(path))
+    } else if owner == "PodSecurityContext" && field_names("SecurityContext").contains(&key) {
+        format!("`{key}` belongs in the `securityContext` of a container, not in that of the pod.")
+    } else if owner == "SecurityContext" && field_names("PodSecurityContext").contains(&key) {
+        format!("`{key}` belongs in the `securityContext` of the pod, not in that of a container.")
+    } else if path == "spec" && field_names("DeploymentSpec").contains(&key) {
+        format!("A Deployment has the field `{key}`, but a {} does not.", owner.trim_end_matches("Spec"))
     } else if names.len() <= 8 {
         format!("There is no field `{key}` {}, only {}.", under(path), listed(&names, "and"))
     } else {
