@@ -208,7 +208,11 @@ fn ssh(case: &Case<'_>) -> Option<Finding> {
 fn connection(case: &Case<'_>) -> Option<Finding> {
     let FailedConnection { host, port, cause } = &*case.run.fact()?;
     match cause {
-        ConnectionCause::ServerWithoutTls | ConnectionCause::UntrustedServer if !case.search.is_open() => None,
+        ConnectionCause::ServerWithoutTls | ConnectionCause::UntrustedServer | ConnectionCause::WrongServerName
+            if !case.search.is_open() =>
+        {
+            None
+        }
         ConnectionCause::ClientWithoutTls => {
             Some(say!("Port {port} only speaks TLS, so the address has to begin with `https://`."))
         }
@@ -216,9 +220,13 @@ fn connection(case: &Case<'_>) -> Option<Finding> {
             say!("Port {port} has no TLS, so the address has to begin with `http://`."),
             case.line.text.replace("https://", "http://"),
         )),
-        ConnectionCause::UntrustedServer if case.program() == "curl" && !case.args.has("--cacert") => Some(say!(
-            "The server's certificate is not from an authority that `curl` trusts. Name the authority with `--cacert`, or skip the check with `-k`."
-        )),
+        ConnectionCause::UntrustedServer | ConnectionCause::WrongServerName
+            if case.program() == "curl" && !case.args.has("--cacert") =>
+        {
+            Some(say!(
+                "`curl` cannot verify the certificate of `{host}`. Name its authority with `--cacert`, or skip the check with `-k`."
+            ))
+        }
         ConnectionCause::NoClientCertificate => {
             Some(say!("This server requires a client certificate. Pass one with `--cert` and `--key`."))
         }

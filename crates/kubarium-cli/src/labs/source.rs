@@ -32,7 +32,7 @@ impl Source {
             return Err(format!("{command}: which content folder? You can also name a single file."));
         };
         let mut source = Self { path: path.clone(), names: names.to_vec(), ..Self::default() };
-        let file = fs::canonicalize(path).map_err(|error| format!("{path}: {error}"))?;
+        let file = std::fs::canonicalize(path).map_err(|error| format!("{path}: {error}"))?;
         if file.is_dir() {
             return source.with_folder(path.as_ref());
         }
