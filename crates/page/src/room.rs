@@ -129,7 +129,7 @@ impl Room {
             Event::Resized(sizes) => self.sizes = sizes,
             Event::SidebarOpened => self.sidebar = Sidebar::Pinned,
             Event::Navigated { keeps_sidebar } => {
-                if !self.has_document {
+                if !(self.has_document && keeps_sidebar) {
                     self.give_to(Emphasis::Neither);
                 }
                 if !keeps_sidebar && self.is_sidebar_folded() {

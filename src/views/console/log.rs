@@ -4,10 +4,12 @@ use super::operations::{LINE_LIMIT, Op, clipped, ops};
 use super::prose::{is_prose, pieces};
 use crate::base::{dom, paint::el, reactive::RwSignal};
 use crate::link::world_link::duration;
+use page::console::text::{LastColumn, cells};
 use protocol::{CommandState, CommandView, ConsoleChunk, Stream};
 use std::cell::RefCell;
 use std::collections::{BTreeMap, VecDeque};
 use std::rc::Rc;
+use wasm_bindgen::JsCast;
 use web_sys::Element;
 
 /// The number of lines to keep for scrolling back.
@@ -46,6 +48,7 @@ struct Sheet {
     begins: Option<Element>,
     /// Whether the log was scrolled back to the beginning of an answer.
     is_held: bool,
+    last_column: LastColumn,
 }
 
 impl Log {
@@ -63,6 +66,7 @@ impl Log {
             begun: RwSignal::new(String::new()),
             begins: None,
             is_held: false,
+            last_column: LastColumn::default(),
         })))
     }
 
@@ -319,8 +323,11 @@ impl Sheet {
         let parent = error.as_ref().unwrap_or(line);
         if wraps {
             add_words(parent, shown);
-        } else if let Some(cells) = page::console::text::cells(shown) {
+        } else if let Some(cells) = cells(shown) {
             dom::set(line, "data-row", "");
+            if let Some((width, row)) = self.last_column.min_width(&cells).zip(line.dyn_ref::<web_sys::HtmlElement>()) {
+                let _ = row.style().set_property("--last-column", &width.to_string());
+            }
             for cell in cells {
                 el("span", "table-cell").text(cell).add_to(parent);
             }

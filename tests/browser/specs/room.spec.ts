@@ -115,7 +115,7 @@ test('a note prints whole', async ({ site, page }) => {
   await site.ready('notes/backup-and-restore');
   await page.emulateMedia({ media: 'print' });
   await expect(site.log).toBeHidden();
-  const note = await box(page, '.note');
+  const note = await box(page, 'div.note');
   expect(note.left).toBe(0);
   expect((await box(page, 'body')).bottom).toBeGreaterThanOrEqual(note.bottom);
 });

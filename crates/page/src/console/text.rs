@@ -28,6 +28,28 @@ pub fn cells(line: &str) -> Option<Vec<&str>> {
     ((2..=CELLS_MAX).contains(&cells.len()) && !line.contains('\t')).then_some(cells)
 }
 
+/// The last column of the table that is being printed. It has no padding, so a long heading would wrap without its values.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct LastColumn {
+    start: usize,
+    heading_width: usize,
+}
+
+impl LastColumn {
+    /// The width in characters that the last of the next row's [`cells`] needs, if its text is narrower.
+    pub fn min_width(&mut self, cells: &[&str]) -> Option<usize> {
+        // Two cells are a key and its value.
+        let (last, others) = cells.split_last().filter(|_| cells.len() > 2)?;
+        let start = others.iter().map(|cell| cell.chars().count()).sum();
+        let width = last.chars().count();
+
+        if start != self.start {
+            *self = Self { start, heading_width: width };
+        }
+        (width < self.heading_width).then_some(self.heading_width)
+    }
+}
+
 /// The name, path, address or image that contains the byte `at`, without the punctuation of a sentence after it.
 pub fn name_at(text: &str, at: usize) -> Option<Range<usize>> {
     let in_name = |character: char| in_word(character) || "-_./:@~+%".contains(character);

@@ -3,7 +3,7 @@
 use crate::readline::key;
 use page::console::keyboard::{Chord, KeyEvent};
 use page::console::keymap::{Command, lookup};
-use page::console::text::{cells, name_at};
+use page::console::text::{LastColumn, cells, name_at};
 use page::console::xterm::{Pressed, entered, pressed};
 
 fn pc(name: &str, code: &str) -> KeyEvent {
@@ -90,6 +90,14 @@ fn a_row_is_split_between_its_values() {
     for other in ["", "|", "   ", "    name: web", "a  b\tc", &"a  ".repeat(25)] {
         assert_eq!(cells(other), None, "{other:?}");
     }
+}
+
+#[test]
+fn the_last_value_of_a_row_is_as_wide_as_its_heading() {
+    let mut column = LastColumn::default();
+    let rows = ["A  B  GATES", "1  é  no", "1  2  longer", "key:  a", "1  2  a", "NEW  B  C"];
+    let widths = rows.map(|row| column.min_width(&cells(row).expect("it is a row")));
+    assert_eq!(widths, [None, Some(5), None, None, Some(5), None]);
 }
 
 #[test]

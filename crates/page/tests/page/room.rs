@@ -53,6 +53,8 @@ fn only_an_editor_overrides_a_chosen_size_and_it_gives_it_back() {
         (Navigated { keeps_sidebar: true }, Emphasis::Document),
         (ClusterUsed, Emphasis::Neither),
         (Typed, Emphasis::Document),
+        (Navigated { keeps_sidebar: false }, Emphasis::Neither),
+        (Typed, Emphasis::Document),
         (Document(false), Emphasis::Neither),
         (Resized(Sizes::parse("50,")), Emphasis::Console),
     ]);
