@@ -43,6 +43,26 @@ fn going_back_pauses_and_keeps_one_copy_with_the_later_inputs() {
 }
 
 #[test]
+fn closing_at_any_moment_of_a_write_keeps_both_branches() {
+    for steps in 0..4 {
+        let (browser, tab) = after(&["echo a"]);
+        let run_worker = || (0..100).for_each(|_| tab.step_worker());
+        tab.act(|core| core.run("echo b".into()));
+        run_worker();
+        (0..steps).for_each(|_| tab.step_store());
+
+        tab.act(|core| core.rewind(1));
+        tab.act(|core| core.run("echo c".into()));
+        run_worker();
+        tab.close();
+
+        let mut stored = browser.stored_lines();
+        stored.dedup();
+        assert_eq!(stored, [["echo a", "echo b"], ["echo a", "echo c"]], "after {steps} steps");
+    }
+}
+
+#[test]
 fn a_new_cluster_offers_the_old_one_until_that_is_deleted() {
     let (_, tab) = after(&[]);
     tab.act(|core| core.start_fresh(Setup::Bare));
