@@ -90,7 +90,8 @@ pub fn explain(gloss: &mut Gloss, program: &Argument, arguments: &[Argument]) {
         } else if operands.is_at_command() && !word.value.starts_with('-') {
             return gloss.nested(&|gloss| inner_command(gloss, rest));
         } else {
-            word.explain(gloss, Role::Argument, &operands.describe(word));
+            let meaning = operands.describe(gloss, word);
+            word.explain(gloss, Role::Argument, &meaning);
         }
         rest = after;
     }

@@ -4,11 +4,14 @@
 #![forbid(unsafe_code)]
 
 mod command;
+mod kinds;
 mod manual;
 mod operands;
 mod script;
 
-use program::Declaration;
+pub use kinds::{FindKind, Kind, find_kind};
+
+use program::{Declaration, Lazy};
 use protocol::help::{Role, Word};
 use std::task::Poll;
 
@@ -23,12 +26,19 @@ const DEPTH_MAX: usize = 6;
 pub type Tools<'a> = &'a dyn Fn(&str, &[String]) -> Option<Poll<Declaration>>;
 
 /// The type of [`explain`].
-pub type Explain = fn(&str, Tools) -> Option<Vec<Word>>;
+pub type Explain = fn(&str, Tools, Lazy<FindKind>) -> Option<Vec<Word>>;
 
 /// The words of a line or a script. `None` while the code of a tool loads: ask again.
-pub fn explain(text: &str, tools: Tools) -> Option<Vec<Word>> {
-    let mut gloss =
-        Gloss { tools, words: Vec::new(), functions: Vec::new(), starts_line: true, depth: 0, is_loading: false };
+pub fn explain(text: &str, tools: Tools, kinds: Lazy<FindKind>) -> Option<Vec<Word>> {
+    let mut gloss = Gloss {
+        tools,
+        kinds,
+        words: Vec::new(),
+        functions: Vec::new(),
+        starts_line: true,
+        depth: 0,
+        is_loading: false,
+    };
     script::explain(&mut gloss, text);
 
     if gloss.is_full() {
@@ -41,6 +51,7 @@ pub fn explain(text: &str, tools: Tools) -> Option<Vec<Word>> {
 /// An explanation in the making.
 struct Gloss<'a> {
     tools: Tools<'a>,
+    kinds: Lazy<FindKind>,
     words: Vec<Word>,
     /// The functions that the script has defined so far.
     functions: Vec<String>,
@@ -62,6 +73,12 @@ impl Gloss<'_> {
             meaning: meaning.into(),
             starts_line: std::mem::take(&mut self.starts_line),
         });
+    }
+
+    fn kind(&mut self, word: &str) -> Option<Kind> {
+        let find = self.kinds.get();
+        self.is_loading |= find.is_none();
+        find?(word)
     }
 
     fn is_full(&self) -> bool {

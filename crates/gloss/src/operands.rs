@@ -1,6 +1,7 @@
 //! Matches the operands of a command with the placeholders on its usage line.
 
 use crate::command::Argument;
+use crate::{Gloss, Kind};
 use std::collections::VecDeque;
 
 /// The placeholders of usage lines in lower case, and what they stand for.
@@ -114,7 +115,7 @@ impl Operands {
     }
 
     /// The meaning of the next operand.
-    pub fn describe(&mut self, word: &Argument) -> String {
+    pub fn describe(&mut self, gloss: &mut Gloss, word: &Argument) -> String {
         let Some(slot) = self.slots.pop_front() else { return "a further argument".to_owned() };
         let is_last = self.slots.is_empty();
         let is_setting = !word.is_expanded && (word.value.contains(['=', ':']) || word.value.ends_with('-'));
@@ -127,15 +128,15 @@ impl Operands {
             }
             (Slot::Command, _) => "an argument for the command".to_owned(),
             // A flag has selected the objects, or their names have ended.
-            (Slot::Objects | Slot::Names, _) if is_setting && !is_last => self.describe(word),
+            (Slot::Objects | Slot::Names, _) if is_setting && !is_last => self.describe(gloss, word),
             (_, Some((kind, name))) => {
                 self.slots.extend((is_last && slot != Slot::Pod).then_some(slot));
-                format!("the {} `{name}`", built_in_kind(kind).as_deref().unwrap_or(kind))
+                format!("the {} `{name}`", gloss.kind(kind).as_ref().map_or(kind, |kind| &kind.name))
             }
             (Slot::Pod, None) => "the pod".to_owned(),
             (Slot::Objects, None) => {
                 self.slots.push_front(Slot::Names);
-                if word.is_expanded { "the objects".to_owned() } else { describe_type(word.value) }
+                if word.is_expanded { "the objects".to_owned() } else { describe_type(gloss, word.value) }
             }
             (Slot::Names, None) => {
                 if is_last || self.repeats {
@@ -178,19 +179,15 @@ fn slot(placeholder: &'static str) -> Option<Slot> {
     })
 }
 
-fn built_in_kind(word: &str) -> Option<String> {
-    kube_api::find(&kube_api::built_in(), word).map(|resource| resource.kind.to_string())
-}
-
-fn describe_type(word: &str) -> String {
-    if let Some(kind) = built_in_kind(word) {
-        return match kube_api::schema::describe_kind(&kind) {
+fn describe_type(gloss: &mut Gloss, word: &str) -> String {
+    if let Some(Kind { name: kind, description }) = gloss.kind(word) {
+        return match description {
             Some(description) => format!("the kind {kind}. {description}"),
             None => format!("the kind {kind}"),
         };
     }
 
-    match word.split_once('.').and_then(|(kind, field)| Some((built_in_kind(kind)?, field))) {
+    match word.split_once('.').and_then(|(kind, field)| Some((gloss.kind(kind)?.name, field))) {
         _ if word == "all" => "the common kinds, such as pods, Services and Deployments".to_owned(),
         _ if word.contains(',') => "several kinds of objects".to_owned(),
         Some((kind, field)) => format!("`{field}` of the kind {kind}"),

@@ -26,6 +26,8 @@ pub struct Code {
     pub tips: Lazy<tips::Advise>,
     /// What explains a line word by word.
     pub gloss: Lazy<gloss::Explain>,
+    /// What it says about the kinds of Kubernetes.
+    pub kinds: Lazy<gloss::FindKind>,
     /// The way to the real Internet, which only the native program can have.
     pub online: Option<Online>,
 }
@@ -49,6 +51,7 @@ impl Code {
         files: Lazy::new(|| Some(receive)),
         tips: Lazy::new(|| Some(tips::advise)),
         gloss: Lazy::new(|| Some(gloss::explain)),
+        kinds: Lazy::new(|| Some(gloss::find_kind)),
         online: None,
     };
 

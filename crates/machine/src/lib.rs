@@ -26,7 +26,7 @@ mod watch;
 pub use code::Code;
 pub use containers::{CONTAINERS, ContainerCode};
 pub use files::{Receive, receive};
-pub use gloss::{Explain, explain};
+pub use gloss::{Explain, FindKind, explain, find_kind};
 pub use local::{maker, maker_with};
 pub use program::downloads::{NotFetched, Online};
 pub use tips::{Advise, advise};

@@ -333,9 +333,10 @@ impl Machine for Local {
 
     fn words(&self, line: &str) -> Option<Vec<protocol::help::Word>> {
         let release = program::Release::new(&self.setup.version);
-        self.code.gloss.get()?(line, &|name, arguments| {
+        let tools = |name: &str, arguments: &[String]| {
             self.code.packages.iter().find_map(|package| package.declaration(name, arguments, &release))
-        })
+        };
+        self.code.gloss.get()?(line, &tools, self.code.kinds)
     }
 
     fn read(&self, path: &str) -> Option<Vec<u8>> {

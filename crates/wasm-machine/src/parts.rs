@@ -34,6 +34,7 @@ pub const CODE: Code = Code {
     files: Lazy::new(|| Some(utilities::get()?.1)),
     tips: Lazy::new(tips::get),
     gloss: Lazy::new(gloss::get),
+    kinds: Lazy::new(|| Some(extras::get()?.1)),
     online: None,
 };
 
@@ -66,7 +67,7 @@ part!(utilities: (&'static Utilities, Receive) = (&shell::UTILITIES, machine::re
 part!(editors: Toolbox = shell::EDITORS);
 part!(etcd: Tools = cmd_etcd::TOOLS);
 part!(kubectl: Tools = &const { cmd_kubectl::tools::<Kubectl>() });
-part!(extras: &'static Extras = &cmd_kubectl::extras::EXTRAS);
+part!(extras: (&'static Extras, machine::FindKind) = (&cmd_kubectl::extras::EXTRAS, machine::find_kind));
 part!(kubeadm: (Tools, Tools) = (cmd_kubeadm::TOOLS, cmd_openssl::TOOLS));
 part!(linux: Tools = cmd_linux::TOOLS);
 part!(web: (Tools, Serve, Tools, Tools) = (cmd_helm::TOOLS, internet::answer, cmd_minikube::TOOLS, cmd_kubectl::KUSTOMIZE));
@@ -77,7 +78,7 @@ part!(containers: &'static ContainerCode = &machine::CONTAINERS);
 struct Kubectl;
 
 impl Loader for Kubectl {
-    const EXTRAS: Lazy<&'static Extras> = Lazy::new(extras::get);
+    const EXTRAS: Lazy<&'static Extras> = Lazy::new(|| Some(extras::get()?.0));
 }
 
 enum Part<T> {
