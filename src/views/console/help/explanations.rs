@@ -126,6 +126,8 @@ impl Explanations {
 
         host.set_text_content(None);
         let first_word = help::words(words).add_to(&host).and_then(|list| dom::query(&list, "dl > div"));
+        // If not all of it fits, its beginning matters most.
+        dom::keep_in_sight(&host);
         first_word.iter().for_each(dom::keep_in_sight);
     }
 }

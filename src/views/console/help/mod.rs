@@ -78,6 +78,7 @@ pub fn Help() -> impl IntoView {
             type="button"
             class="button small explain-line"
             title="Explains the line at the prompt, or your last command, word by word (F1)"
+            aria-label="Explain"
             aria-keyshortcuts="F1"
             on:click=on(move |_| explanations.explain_prompt())
         >
