@@ -28,6 +28,7 @@ pub fn tip(tip: &Tip) -> Node {
     let correction = tip.command.as_ref().map(|command| {
         button("tip-command", &format!("{FILL}{command}"), command)
             .with("aria-label", &format!("Put at the prompt: {command}"))
+            .with("translate", "no")
             .with("title", "Puts this command at the prompt, and runs nothing")
     });
 
@@ -54,13 +55,13 @@ fn word(word: &Word) -> Node {
         Role::Shell => "gloss-shell",
         Role::Unknown => "gloss-unknown",
     };
-    el("div", class).kid(el("dt", "").text(&word.text)).kid(sentence("dd", &word.meaning))
+    el("div", class).kid(el("dt", "").with("translate", "no").text(&word.text)).kid(sentence("dd", &word.meaning))
 }
 
 fn sentence(tag: &'static str, text: &str) -> Node {
     let node = |span| match span {
         Span::Prose(text) => el("span", "").text(text),
-        Span::Code(text) => el("code", "").text(text),
+        Span::Code(text) => el("code", "").with("translate", "no").text(text),
     };
     el(tag, "").kids(help::spans(text).into_iter().map(node).collect())
 }

@@ -82,4 +82,8 @@ test('a block of a note and the line at the prompt are explained word by word', 
   await block.getByRole('button', { name: 'Explain' }).click();
   await expect(block.getByRole('term')).toHaveCount(0);
   expect(requests.filter((url) => TIPS_CODE.test(url))).toEqual([]);
+
+  // An editor covers the log, so its tip is on the screen.
+  await site.run('kubectl edit deployment web');
+  await expect(site.screen.getByRole('note', { name: 'Tip' })).toContainText(':wq', { timeout: 30_000 });
 });
