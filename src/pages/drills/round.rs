@@ -91,7 +91,7 @@ impl Player<'_> {
         let effects = self.round.handle(event, context)?;
 
         self.draw();
-        dom::query(&self.screen.root, "[role=status] .drill-verdict").iter().for_each(dom::keep_in_sight);
+        dom::query(&self.screen.root, "[role=status]:not(:empty)").iter().for_each(dom::keep_in_sight);
         effects.into_iter().try_for_each(|effect| self.carry_out(effect))
     }
 
