@@ -32,6 +32,8 @@ fn reaches(bench: &mut Bench, check: &str, items: &[usize], pauses: &[u64]) -> R
 
 fn follow_lab(bench: &mut Bench, lab: &Lab) -> Result<(), String> {
     act(bench, Action::Open { seed: 1, setup: lab.lab_setup.clone() })?;
+    // As in the proof of a lab, the learner reads first.
+    act(bench, Action::Pass(10 * SECOND))?;
     for group in &lab.hints {
         if !reaches(bench, &lab.check, &group.items, &[1])? {
             group.commands.iter().try_for_each(|step| act(bench, step.into()))?;
