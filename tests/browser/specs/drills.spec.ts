@@ -124,3 +124,16 @@ test('an embedded round recovers from a failed download, and reports its end', a
   await button(page, 'Next').click();
   expect(await solved).toBe(true);
 });
+
+test('a round alternates between the clusters of its drills', async ({ page }) => {
+  test.slow();
+  await page.goto('drills#keys/get,backups/snapshot-save,etcd-in-kubernetes/cacert-cert-key');
+  for (const words of [/^Read the key/, /^Back up etcd/, /^Check the health/]) {
+    await task(page, words);
+    await page.getByRole('button', { name: 'Skip', exact: true }).click();
+  }
+
+  const [key] = await task(page, /^Read the key/);
+  await enter(page, `etcdctl get ${key}`);
+  await expect(verdict(page)).toContainText('Right.');
+});
