@@ -8,9 +8,10 @@ use shell::record::{Line, Run, Stage};
 use std::rc::Rc;
 
 /// Programs and subcommands that remove, overwrite or interrupt what they are aimed at.
-const DESTRUCTIVE: &str = "apply compact compaction cordon cp del delete delete-cluster delete-context delete-user deny disable \
-    drain kill mv passwd patch remove replace reset restart restore revoke revoke-permission revoke-role rm rmdir rmi rmp rollback \
-    scale sed set stop stopp taint un undo uninstall update upgrade";
+const DESTRUCTIVE: &str = "apply compact compaction cordon cp del delete delete-cluster delete-context delete-user \
+                           deny disable drain kill mv passwd patch remove replace reset restart restore revoke \
+                           revoke-permission revoke-role rm rmdir rmi rmp rollback scale sed set stop stopp taint un \
+                           undo uninstall update upgrade";
 
 pub struct Case<'a> {
     pub search: &'a Search<'a>,

@@ -121,12 +121,15 @@ pub fn operands(case: &Case<'_>) -> Option<Finding> {
         "cp" | "mv" => before_last,
         "chmod" | "chown" => &operands[1..],
         "grep" | "sed" if case.run.code() == Some(2) && !case.args.has("-e") => &operands[1..],
-        "base64" if !case.exists(last) => return Some(
-            say!(
-                "`base64` takes the name of a file, not a text. Pass the text through a pipe: `echo -n TEXT | base64`."
-            )
-            .at(last),
-        ),
+        "base64" if !case.exists(last) => {
+            return Some(
+                say!(
+                    "`base64` takes the name of a file, not a text. Pass the text through a pipe: `echo -n TEXT | \
+                     base64`."
+                )
+                .at(last),
+            );
+        }
         "mkdir" if !case.exists(last) => {
             return case.confirm(
                 say!("`mkdir` only creates missing parent directories with `-p`."),

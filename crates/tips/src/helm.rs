@@ -111,18 +111,39 @@ fn release(call: &Call<'_>, name: &str) -> Option<Finding> {
     let exists = named().any(|release| release["namespace"] == namespace);
 
     match (call.verb() == "install" || call.flags.bool("install"), exists) {
-        (true, true) if call.verb() == "install" => Some(say!("A release called `{name}` exists already. Change it with `helm upgrade`, or choose another name.").at(name)),
-        (true, false) if name.contains(|c: char| c.is_uppercase() || c == '_') => Some(say!("The name of a release can only have lowercase letters, digits and hyphens.").at(name)),
-        (true, false) if call.flags.changed("namespace") => {
-            call.confirm(say!("The namespace `{namespace}` does not exist. `--create-namespace` creates it."), call.args.add(&["--create-namespace"]))
+        (true, true) if call.verb() == "install" => Some(
+            say!("A release called `{name}` exists already. Change it with `helm upgrade`, or choose another name.")
+                .at(name),
+        ),
+        (true, false) if name.contains(|c: char| c.is_uppercase() || c == '_') => {
+            Some(say!("The name of a release can only have lowercase letters, digits and hyphens.").at(name))
         }
+        (true, false) if call.flags.changed("namespace") => call.confirm(
+            say!("The namespace `{namespace}` does not exist. `--create-namespace` creates it."),
+            call.args.add(&["--create-namespace"]),
+        ),
         (true, _) | (_, true) => None,
         _ => match only(named()).map(|release| release["namespace"].text()) {
-            Some(other) => call.offer_target(say!("The release `{name}` is in the namespace `{other}`, but this command looks in `{namespace}`."), call.with_flag("namespace", other)),
-            None if is_among(call.verb(), "upgrade") => Some(say!("There is no release `{name}` to upgrade. `helm list -A` shows the releases, and `--install` creates a missing one.").at(name)),
+            Some(other) => call.offer_target(
+                say!("The release `{name}` is in the namespace `{other}`, but this command looks in `{namespace}`."),
+                call.with_flag("namespace", other),
+            ),
+            None if is_among(call.verb(), "upgrade") => Some(
+                say!(
+                    "There is no release `{name}` to upgrade. `helm list -A` shows the releases, and `--install` \
+                     creates a missing one."
+                )
+                .at(name),
+            ),
             None => {
                 let names: Vec<&str> = releases.items().iter().map(|release| release["name"].text()).collect();
-                Some(say!("This takes the name of a release, and none is called `{name}`. The cluster has {}.", crate::finding::listed(&names, "and")).at(name))
+                Some(
+                    say!(
+                        "This takes the name of a release, and none is called `{name}`. The cluster has {}.",
+                        crate::finding::listed(&names, "and")
+                    )
+                    .at(name),
+                )
             }
         },
     }

@@ -16,7 +16,8 @@ pub fn explain(case: &Case<'_>) -> Option<Finding> {
         && !case.line.text.contains('>')
     {
         return Some(say!(
-            "`{program}` has no file to read, so it waits for what you type. Press Ctrl-C, and name a file or put a pipe before it."
+            "`{program}` has no file to read, so it waits for what you type. Press Ctrl-C, and name a file or put a \
+             pipe before it."
         ));
     }
 
@@ -134,7 +135,8 @@ fn unit(case: &Case<'_>, name: &str) -> Option<Finding> {
     }
     if is_among(name, STATIC_PODS) && case.exists("/etc/kubernetes/kubelet.conf") {
         let finding = say!(
-            "With kubeadm, `{name}` is a static pod, not a service of systemd. The kubelet runs it from `/etc/kubernetes/manifests`, and `crictl` shows its container and its log."
+            "With kubeadm, `{name}` is a static pod, not a service of systemd. The kubelet runs it from \
+             `/etc/kubernetes/manifests`, and `crictl` shows its container and its log."
         );
         return Some(finding.at(name));
     }
@@ -183,10 +185,18 @@ fn crictl(case: &Case<'_>) -> Option<Finding> {
     }
 
     match words[..] {
-        [_, verb @ ("logs" | "inspect" | "stop" | "rm"), .., name] | [_, verb @ "exec", "-it", name, ..] | [_, verb @ "exec", name, ..]
+        [_, verb @ ("logs" | "inspect" | "stop" | "rm"), .., name]
+        | [_, verb @ "exec", "-it", name, ..]
+        | [_, verb @ "exec", name, ..]
             if !name.starts_with('-') && !name.chars().all(|c| c.is_ascii_hexdigit()) =>
         {
-            Some(say!("`crictl {verb}` takes the ID of a container, not a name. `crictl ps -a` shows the IDs in its first column.").at(name))
+            Some(
+                say!(
+                    "`crictl {verb}` takes the ID of a container, not a name. `crictl ps -a` shows the IDs in its \
+                     first column."
+                )
+                .at(name),
+            )
         }
         _ => None,
     }
@@ -224,7 +234,8 @@ fn connection(case: &Case<'_>) -> Option<Finding> {
             if case.program() == "curl" && !case.args.has("--cacert") =>
         {
             Some(say!(
-                "`curl` cannot verify the certificate of `{host}`. Name its authority with `--cacert`, or skip the check with `-k`."
+                "`curl` cannot verify the certificate of `{host}`. Name its authority with `--cacert`, or skip the \
+                 check with `-k`."
             ))
         }
         ConnectionCause::NoClientCertificate => {
@@ -237,7 +248,8 @@ fn connection(case: &Case<'_>) -> Option<Finding> {
                 .iter()
                 .find(|service| service["metadata"]["name"].as_str() == host.split('.').next())?;
             let finding = say!(
-                "Only pods can resolve the name of a Service, because nodes do not use the cluster's DNS. From a node, use its cluster IP."
+                "Only pods can resolve the name of a Service, because nodes do not use the cluster's DNS. From a \
+                 node, use its cluster IP."
             );
             case.offer(finding.at(host), case.args.replace_part(host, service["spec"]["clusterIP"].as_str()?))
         }
@@ -251,7 +263,8 @@ fn grep(case: &Case<'_>) -> Option<Finding> {
         true => (say!("`|` only means \"or\" in a pattern if you add `-E`."), "-E"),
         false => (
             say!(
-                "`grep` is case-sensitive, and `{pattern}` only occurs with other capitalization. `-i` ignores the case."
+                "`grep` is case-sensitive, and `{pattern}` only occurs with other capitalization. `-i` ignores the \
+                 case."
             ),
             "-i",
         ),

@@ -70,7 +70,8 @@ fn not_found(case: &Case<'_>, name: &str) -> Option<Finding> {
     match name {
         "k" if has("kubectl") => {
             let finding = say!(
-                "`k` is a common alias for `kubectl`, but this shell does not have it yet. `alias k=kubectl` defines it."
+                "`k` is a common alias for `kubectl`, but this shell does not have it yet. `alias k=kubectl` defines \
+                 it."
             );
             return case.offer(finding, instead(&["kubectl"]));
         }
@@ -104,7 +105,8 @@ fn not_found(case: &Case<'_>, name: &str) -> Option<Finding> {
         }
         _ if name.starts_with('-') && !case.args.0.get(1).is_some_and(|next| has(next)) => {
             return Some(say!(
-                "`{name}` is an option, but the shell takes it as a new command. To continue a command on the next line, end the line before it with `\\`."
+                "`{name}` is an option, but the shell takes it as a new command. To continue a command on the next \
+                 line, end the line before it with `\\`."
             ));
         }
         _ if name.starts_with('[') => {

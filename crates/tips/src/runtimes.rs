@@ -11,7 +11,8 @@ pub fn explain(case: &Case<'_>) -> Option<Finding> {
             if case.has_succeeded() && !is_among(words[1], "ns namespace namespaces plugins") =>
         {
             let finding = say!(
-                "containerd keeps the containers and images of Kubernetes in its namespace `k8s.io`, and `ctr` looks in `default`."
+                "containerd keeps the containers and images of Kubernetes in its namespace `k8s.io`, and `ctr` looks \
+                 in `default`."
             );
             case.confirm(finding, case.args.splice(1..1, &["-n", "k8s.io"]))
         }

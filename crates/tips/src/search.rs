@@ -145,7 +145,8 @@ impl Trial {
     /// Whether all its programs have succeeded, or are doing something that takes long.
     pub(crate) fn works(&self) -> bool {
         const SIGPIPE: i32 = 141;
-        let lasting = "watch lock elect keep-alive make-mirror perf -w --watch -f --follow port-forward proxy drain delete rollout wait --wait --rm";
+        let lasting = "watch lock elect keep-alive make-mirror perf -w --watch -f --follow port-forward proxy drain \
+                       delete rollout wait --wait --rm";
         let is_lasting = |run: &Rc<Run>| {
             run.code().is_none()
                 && run.fact::<FailedConnection>().is_none()

@@ -25,35 +25,57 @@ pub fn explain(case: &Case<'_>) -> Option<Finding> {
 
     operands.iter().filter(|word| !word.starts_with('-')).find_map(|word| {
         let authority = word.rsplit("://").next()?.split('/').next()?;
-        let (host, port) = authority.split_once(':').unwrap_or((authority, if word.starts_with("https") { "443" } else { "80" }));
+        let (host, port) =
+            authority.split_once(':').unwrap_or((authority, if word.starts_with("https") { "443" } else { "80" }));
         let port: i64 = port.parse().ok()?;
         let namespace = host.split('.').nth(1).or(here.as_deref());
-        let named = services.iter().filter(|service| service["spec"]["clusterIP"] == host || Some(name(service)) == host.split('.').next());
+        let named = services
+            .iter()
+            .filter(|service| service["spec"]["clusterIP"] == host || Some(name(service)) == host.split('.').next());
         let service = named.min_by_key(|service| service["metadata"]["namespace"].as_str() != namespace);
 
         let finding = match service {
-            Some(_) if *client == "ping" => Some(say!("The address of a Service only forwards its ports, so it does not answer `ping`. Test it with `curl` or `wget`.")),
+            Some(_) if *client == "ping" => Some(say!(
+                "The address of a Service only forwards its ports, so it does not answer `ping`. Test it with `curl` \
+                 or `wget`."
+            )),
             // In an exercise, any of the following may be the fault to find.
             _ if !case.search.is_open() || !case.has_failed() => None,
-            Some(service) if is_in_pod && service["spec"]["clusterIP"] != host && service["metadata"]["namespace"].as_str() != namespace => {
+            Some(service)
+                if is_in_pod
+                    && service["spec"]["clusterIP"] != host
+                    && service["metadata"]["namespace"].as_str() != namespace =>
+            {
                 let full = format!("{}.{}", name(service), service["metadata"]["namespace"].text());
-                case.offer(say!("This Service is in another namespace than the pod. From there, its name is `{full}`."), case.args.replace_part(host, &full))
+                case.offer(
+                    say!("This Service is in another namespace than the pod. From there, its name is `{full}`."),
+                    case.args.replace_part(host, &full),
+                )
             }
             Some(service) if *client != "nslookup" => backend(case, service, &pods, authority, port),
             Some(_) => None,
-            None if pods.iter().any(|pod| name(pod) == host || pod["metadata"]["labels"]["app"] == host) => {
-                Some(say!("There is no Service `{host}`, and the name of a pod or a Deployment is not in the cluster's DNS. `kubectl expose` creates a Service."))
-            }
+            None if pods.iter().any(|pod| name(pod) == host || pod["metadata"]["labels"]["app"] == host) => Some(say!(
+                "There is no Service `{host}`, and the name of a pod or a Deployment is not in the cluster's DNS. \
+                 `kubectl expose` creates a Service."
+            )),
             None if is_in_pod => {
                 let names: Vec<&str> = services.iter().map(|service| name(service)).collect();
                 let other = closest(host, &names)?;
-                case.confirm(say!("There is no Service `{host}`, but there is `{other}`."), case.args.replace_part(host, other))
+                case.confirm(
+                    say!("There is no Service `{host}`, but there is `{other}`."),
+                    case.args.replace_part(host, other),
+                )
             }
             None => {
-                let is_node = is_among(host, "localhost 127.0.0.1") || case.search.evidence.nodes.iter().any(|node| node == host);
-                let is_used = services.iter().any(|service| ports(service, "port").contains(&port)) || pods.iter().any(|pod| container_ports(pod).contains(&port));
+                let is_node =
+                    is_among(host, "localhost 127.0.0.1") || case.search.evidence.nodes.iter().any(|node| node == host);
+                let is_used = services.iter().any(|service| ports(service, "port").contains(&port))
+                    || pods.iter().any(|pod| container_ports(pod).contains(&port));
                 (is_node && is_used && case.run.code() == Some(CURL_CANNOT_CONNECT)).then(|| {
-                    say!("`{host}` is a node, and the ports of pods and Services are not open there. Use the cluster IP, a node port, or `kubectl port-forward`.")
+                    say!(
+                        "`{host}` is a node, and the ports of pods and Services are not open there. Use the cluster \
+                         IP, a node port, or `kubectl port-forward`."
+                    )
                 })
             }
         };

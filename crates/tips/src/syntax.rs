@@ -45,7 +45,10 @@ fn placeholder(text: &str) -> Option<Finding> {
         let is_name = name.starts_with(char::is_alphabetic)
             && name.ends_with(char::is_alphabetic)
             && name.chars().all(|c| c.is_alphanumeric() || "-_ ".contains(c));
-        let finding = say!("`<{name}>` is a placeholder: replace it with your own value, without the angle brackets. The shell reads `<` and `>` as redirections.");
+        let finding = say!(
+            "`<{name}>` is a placeholder: replace it with your own value, without the angle brackets. The shell reads \
+             `<` and `>` as redirections."
+        );
         is_name.then(|| finding.at_span(token.span.start..token.span.end + name.len() + 1))
     })
 }
@@ -63,13 +66,15 @@ fn typography(search: &Search<'_>, line: &Line) -> Option<Finding> {
     let opens_quote = |word: &str| word.split('=').any(|part| part.starts_with(CURLY_QUOTES));
     if let Some((span, _)) = unquoted().find(|(_, word)| opens_quote(word)) {
         let finding = say!(
-            "These are curly quotes, which the shell treats like letters. Only the straight quotes `'` and `\"` hold words together."
+            "These are curly quotes, which the shell treats like letters. Only the straight quotes `'` and `\"` hold \
+             words together."
         );
         return Some(search.offer(finding.at_span(span), text.replace(['“', '”', '„'], "\"").replace(['‘', '’'], "'")));
     }
     if let Some((span, _)) = unquoted().find(|(_, word)| word.contains(NO_BREAK_SPACE)) {
         let finding = say!(
-            "This line has a non-breaking space, probably from a web page. It looks like a space, but does not separate words."
+            "This line has a non-breaking space, probably from a web page. It looks like a space, but does not \
+             separate words."
         );
         return Some(search.offer(finding.at_span(span), text.replace(NO_BREAK_SPACE, " ")));
     }
@@ -102,10 +107,20 @@ fn syntax_error(search: &Search<'_>, line: &Line) -> Option<Finding> {
 
     match error.awaits {
         Some(Awaits::Delimiter(delimiter, _)) => text.lines().any(|line| line.trim() == delimiter).then(|| {
-            say!("`{delimiter}` only ends the here-document if it is alone on its line, without spaces around it. Type it again that way.")
+            say!(
+                "`{delimiter}` only ends the here-document if it is alone on its line, without spaces around it. Type \
+                 it again that way."
+            )
         }),
         // You are writing several lines on purpose.
-        _ if is_waiting && (text.contains('\n') || text.ends_with(['\\', '{', '(']) || text.ends_with(" '") || text.ends_with(" \"")) => None,
+        _ if is_waiting
+            && (text.contains('\n')
+                || text.ends_with(['\\', '{', '('])
+                || text.ends_with(" '")
+                || text.ends_with(" \"")) =>
+        {
+            None
+        }
         Some(Awaits::Char(mark)) => Some(open_quote(search, text, mark, way_out)),
         None if error.incomplete && text.trim_end().ends_with(['|', '&', '\\']) => {
             Some(say!("The line ends with `{}`, so something has to follow.{way_out}", text.split_whitespace().last()?))
@@ -125,7 +140,11 @@ fn open_quote(search: &Search<'_>, text: &str, mark: char, way_out: &str) -> Fin
             .any(|(before, after)| before.ends_with(char::is_alphabetic) && after.starts_with(char::is_alphabetic));
 
     if is_apostrophe {
-        let finding = say!("The shell reads the apostrophe as a quote, so one quote is never closed; put such a text in double quotes.{way_out}").at_span(span.clone());
+        let finding = say!(
+            "The shell reads the apostrophe as a quote, so one quote is never closed; put such a text in double \
+             quotes.{way_out}"
+        )
+        .at_span(span.clone());
         return if rest.ends_with('\'') {
             finding
         } else {
@@ -232,7 +251,8 @@ pub fn broken_continuation(case: &Case<'_>) -> Option<Finding> {
     let text = &case.line.text;
     let word = case.source.words.iter().find(|word| text[word.span.clone()].starts_with("\\ "))?;
     let finding = say!(
-        "A backslash only continues a command if it is the last character of its line. Before a space, it makes that space a part of an argument."
+        "A backslash only continues a command if it is the last character of its line. Before a space, it makes that \
+         space a part of an argument."
     );
     Some(case.search.offer(finding.at_span(word.span.clone()), text.replace(" \\ ", " ")))
 }

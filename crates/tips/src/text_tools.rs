@@ -14,7 +14,8 @@ pub fn explain(case: &Case<'_>) -> Option<Finding> {
         target.filter(|file| is_among(case.program(), "sed grep sort awk cat jq yq head tail") && case.args.has(file))
     {
         return Some(say!(
-            "The redirection `>` has emptied `{file}` before `{}` could read it. Write to another file, or use `sed -i`.",
+            "The redirection `>` has emptied `{file}` before `{}` could read it. Write to another file, or use `sed \
+             -i`.",
             case.program()
         ));
     }
@@ -52,25 +53,29 @@ pub fn explain(case: &Case<'_>) -> Option<Finding> {
         _ if !case.has_failed() => None,
         ["base64", "-d" | "--decode"] if before.contains("secret") && case.line.runs()[0].code() == Some(0) => {
             Some(say!(
-                "`base64 -d` decodes a single value, but gets more than that here. Select one key with `-o jsonpath='{{.data.KEY}}'`."
+                "`base64 -d` decodes a single value, but gets more than that here. Select one key with `-o \
+                 jsonpath='{{.data.KEY}}'`."
             ))
         }
         ["sed", ..] => sed(case),
-        ["openssl", "x509" | "req", ..] => {
-            match case.args.0.iter().position(|word| word == "-in") {
-                Some(index) => {
-                    let file = case.args.0.get(index + 1)?;
-                    crate::files::missing(case, file).or_else(|| file.ends_with(".key").then(|| say!("`{file}` is a private key, not a certificate. The certificate's name ends in `.crt`.").at(file)))
-                }
-                None => {
-                    let file = case.args.0.iter().skip(2).find(|word| case.exists(word))?;
-                    case.confirm(
-                        say!("`openssl` needs `-in` before the file to read.").at(file),
-                        case.args.replace(file, &["-in", file]),
-                    )
-                }
+        ["openssl", "x509" | "req", ..] => match case.args.0.iter().position(|word| word == "-in") {
+            Some(index) => {
+                let file = case.args.0.get(index + 1)?;
+                crate::files::missing(case, file).or_else(|| {
+                    file.ends_with(".key").then(|| {
+                        say!("`{file}` is a private key, not a certificate. The certificate's name ends in `.crt`.")
+                            .at(file)
+                    })
+                })
             }
-        }
+            None => {
+                let file = case.args.0.iter().skip(2).find(|word| case.exists(word))?;
+                case.confirm(
+                    say!("`openssl` needs `-in` before the file to read.").at(file),
+                    case.args.replace(file, &["-in", file]),
+                )
+            }
+        },
         ["tar", options, file, ..] if !options.contains('f') => case.confirm(
             say!("`tar` needs `f` before the name of the archive.").at(file),
             case.args.replace(options, &[&format!("{options}f")]),

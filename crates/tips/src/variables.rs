@@ -57,7 +57,8 @@ fn value_with_spaces(case: &Case<'_>, before: &str) -> Option<Finding> {
     let programs = crate::programs::installed(case);
     if programs.iter().any(|program| program == first) {
         let finding = say!(
-            "This sets `{name}` to the word `{first}`, and runs the rest as a command. To store the output of a command, put it in `$( )`."
+            "This sets `{name}` to the word `{first}`, and runs the rest as a command. To store the output of a \
+             command, put it in `$( )`."
         );
         return Some(case.search.offer(finding, format!("{name}=$({})", case.line.text.split_once('=')?.1)));
     }
@@ -69,7 +70,8 @@ fn value_with_spaces(case: &Case<'_>, before: &str) -> Option<Finding> {
     }
 
     let finding = say!(
-        "The value of `{name}` ends at the first space, and the shell runs the rest as a command. Put a value with spaces in quotes."
+        "The value of `{name}` ends at the first space, and the shell runs the rest as a command. Put a value with \
+         spaces in quotes."
     );
     let value = quote(&format!("{first} {}", case.typed()));
     Some(case.search.offer(finding, replaced(&case.line.text, 0..case.source.span.end, &format!("{name}={value}"))))
@@ -101,17 +103,36 @@ pub fn unset(case: &Case<'_>) -> Option<Finding> {
         }
 
         // The line may set the variable in a subshell or for a function.
-        let is_own = |name: &str| find_word(&text.replace(&format!("${name}"), "").replace(&format!("${{{name}}}"), ""), name).is_some() && !case.is_alone();
-        let is_dynamic = |name: &str| is_among(name, "RANDOM SECONDS HOSTNAME UID EUID PPID BASHPID LINENO EPOCHSECONDS 0 _");
-        let name = references(typed).find(|name| session.get(name).is_none() && !is_dynamic(name) && !is_own(name) && !text.contains("()"))?;
+        let is_own = |name: &str| {
+            find_word(&text.replace(&format!("${name}"), "").replace(&format!("${{{name}}}"), ""), name).is_some()
+                && !case.is_alone()
+        };
+        let is_dynamic =
+            |name: &str| is_among(name, "RANDOM SECONDS HOSTNAME UID EUID PPID BASHPID LINENO EPOCHSECONDS 0 _");
+        let name = references(typed)
+            .find(|name| session.get(name).is_none() && !is_dynamic(name) && !is_own(name) && !text.contains("()"))?;
 
         let mut names: Vec<String> = session.env().keys().cloned().collect();
-        names.extend([name.to_lowercase(), name.to_uppercase()].into_iter().filter(|other| session.get(other).is_some()));
+        names.extend(
+            [name.to_lowercase(), name.to_uppercase()].into_iter().filter(|other| session.get(other).is_some()),
+        );
         let finding = match closest(name, &names) {
-            Some(other) => say!("The variable `{name}` is not set, so the shell has replaced it with nothing. You have one called `{other}`."),
-            None if text.starts_with(&format!("{name}=")) => say!("The shell expands `${name}` before the assignment on the same line takes effect. Set the variable in a command of its own."),
-            None if case.args.has("exec") && case.args.has("--") => say!("Your own shell has replaced `${name}` with nothing before the command reached the container. Use `sh -c '…'` with single quotes."),
-            None => say!("The variable `{name}` is not set, so the shell has replaced `${name}` with nothing. Set it first, or use single quotes if you mean a dollar sign."),
+            Some(other) => say!(
+                "The variable `{name}` is not set, so the shell has replaced it with nothing. You have one called \
+                 `{other}`."
+            ),
+            None if text.starts_with(&format!("{name}=")) => say!(
+                "The shell expands `${name}` before the assignment on the same line takes effect. Set the variable in \
+                 a command of its own."
+            ),
+            None if case.args.has("exec") && case.args.has("--") => say!(
+                "Your own shell has replaced `${name}` with nothing before the command reached the container. Use `sh \
+                 -c '…'` with single quotes."
+            ),
+            None => say!(
+                "The variable `{name}` is not set, so the shell has replaced `${name}` with nothing. Set it first, or \
+                 use single quotes if you mean a dollar sign."
+            ),
         };
         Some(finding.at_span(word.span.clone()))
     })

@@ -95,7 +95,7 @@ fn solves(bench: &mut Bench, question: &Question, line: &str) -> bool {
 
 #[test]
 fn right_answers_get_no_tip_and_corrections_solve_damaged_ones() {
-    let chosen_seed = std::env::var("KUBARIUM_TIPS").ok().map(|seed| seed.parse().expect("a number"));
+    let chosen_seed = std::env::var("KUBARIUM_TIPS").ok().map(|seed| seed.parse().expect("a seed"));
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../content");
     let drills = kubarium_cli::content::of(folder.as_ref()).expect("the content is valid").drills;
     let mut bench = bench();

@@ -113,7 +113,13 @@ pub fn unknown(call: &Call<'_>) -> Option<Finding> {
                 None => Some(finding),
             }
         }
-        (_, ["create"]) => Some(say!("{lacks} It needs a type that it can generate, such as `deployment`, before the name; for other types, write a manifest.").at(word)),
+        (_, ["create"]) => Some(
+            say!(
+                "{lacks} It needs a type that it can generate, such as `deployment`, before the name; for other \
+                 types, write a manifest."
+            )
+            .at(word),
+        ),
         // Kubarium's Helm and kubeadm lack some commands of the real ones.
         _ if is_among(call.tool, "helm kubeadm") => None,
         (_, []) => Some(say!("{lacks} `{title} --help` lists the commands.").at(word)),
@@ -179,17 +185,27 @@ pub fn kubeadm(call: &Call<'_>) -> Option<Finding> {
     let host = call.run.hostname()?;
     let is_worker = call.search.evidence.nodes.first() != Some(&host) && !call.exists("/etc/kubernetes/admin.conf");
     call.missing_file(&["config", "kubeconfig"]).or_else(|| match call.path[..] {
-        ["upgrade", "apply" | "plan"] | ["token" | "certs", _] if is_worker => {
-            Some(say!("`{}` has to run on a control plane node. `{host}` lacks the administrator's kubeconfig, `admin.conf`.", call.title()))
-        }
-        ["upgrade", "apply"] if is_bare => Some(say!("`kubeadm upgrade apply` needs the version to upgrade to. `kubeadm upgrade plan` lists the versions.")),
+        ["upgrade", "apply" | "plan"] | ["token" | "certs", _] if is_worker => Some(say!(
+            "`{}` has to run on a control plane node. `{host}` lacks the administrator's kubeconfig, `admin.conf`.",
+            call.title()
+        )),
+        ["upgrade", "apply"] if is_bare => Some(say!(
+            "`kubeadm upgrade apply` needs the version to upgrade to. `kubeadm upgrade plan` lists the versions."
+        )),
         ["certs", "renew"] if is_bare => Some(say!("`kubeadm certs renew` needs the name of a certificate, or `all`.")),
-        ["join"] if is_bare || !call.args.0.iter().any(|arg| arg.starts_with("--discovery") || arg.starts_with("--config")) => {
-            Some(say!("`kubeadm join` needs the API server's address, a token and the hash of the CA. On the control plane, `kubeadm token create --print-join-command` prints the whole line."))
+        ["join"]
+            if is_bare
+                || !call.args.0.iter().any(|arg| arg.starts_with("--discovery") || arg.starts_with("--config")) =>
+        {
+            Some(say!(
+                "`kubeadm join` needs the API server's address, a token and the hash of the CA. On the control plane, \
+                 `kubeadm token create --print-join-command` prints the whole line."
+            ))
         }
-        ["init" | "join"] if call.search.is_open() && call.exists("/etc/kubernetes/kubelet.conf") => {
-            Some(say!("`{host}` already belongs to a cluster. `{}` is for a machine that has not been set up.", call.title()))
-        }
+        ["init" | "join"] if call.search.is_open() && call.exists("/etc/kubernetes/kubelet.conf") => Some(say!(
+            "`{host}` already belongs to a cluster. `{}` is for a machine that has not been set up.",
+            call.title()
+        )),
         _ => None,
     })
 }

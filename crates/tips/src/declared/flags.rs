@@ -231,7 +231,8 @@ fn unknown(call: &Call<'_>, index: usize, name: &str, value: Option<&str>) -> Op
     }
     match (call.verb(), bare) {
         (_, "cacert" | "cert" | "key" | "endpoints") if call.tool == "etcdutl" => Some(say!(
-            "`etcdutl` works on local files and connects to no server. Leave out the flags for endpoints and certificates."
+            "`etcdutl` works on local files and connects to no server. Leave out the flags for endpoints and \
+             certificates."
         )),
         _ if call.is_group && !owners.is_empty() => {
             Some(say!("`{name}` belongs to a subcommand, which has to come before it."))
@@ -280,7 +281,8 @@ const CHOICES: &[(&str, &str, &str)] = &[
     (
         "kubectl",
         "output",
-        "yaml json wide name jsonpath custom-columns go-template kyaml template templatefile go-template-file jsonpath-file jsonpath-as-json custom-columns-file plaintext plaintext-openapiv2",
+        "yaml json wide name jsonpath custom-columns go-template kyaml template templatefile go-template-file \
+         jsonpath-file jsonpath-as-json custom-columns-file plaintext plaintext-openapiv2",
     ),
     ("kubectl", "dry-run", "client server none"),
     ("kubectl", "restart", "Always OnFailure Never"),

@@ -11,7 +11,8 @@ const COMMANDS: &[(&str, &str, &str, &str)] = &[
         "etcdctl",
         "rmdir",
         "",
-        "belongs to version 2 of etcd's API. Version 3 has no directories: `del --prefix` deletes all keys that begin alike.",
+        "belongs to version 2 of etcd's API. Version 3 has no directories: `del --prefix` deletes all keys that begin \
+         alike.",
     ),
     (
         "etcdctl",
@@ -52,7 +53,8 @@ const COMMANDS: &[(&str, &str, &str, &str)] = &[
         "kubectl",
         "restart pod|pods|po",
         "",
-        "is not a command, because pods cannot be restarted. Delete the pod so that its controller replaces it, or use `rollout restart` on its Deployment.",
+        "is not a command, because pods cannot be restarted. Delete the pod so that its controller replaces it, or \
+         use `rollout restart` on its Deployment.",
     ),
     ("kubectl", "stop", "", "is not a command. Delete a pod, or scale its Deployment to 0 replicas."),
     (
@@ -103,7 +105,8 @@ const FLAGS: &[(&str, &str, &str)] = &[
     (
         "etcdctl put",
         "--ttl",
-        "belongs to version 2 of etcd's API. In version 3, create a lease with `lease grant SECONDS`, and pass its ID with `--lease`.",
+        "belongs to version 2 of etcd's API. In version 3, create a lease with `lease grant SECONDS`, and pass its ID \
+         with `--lease`.",
     ),
     (
         "etcdctl put",
@@ -183,7 +186,8 @@ pub fn command(call: &Call<'_>) -> Option<Finding> {
         ("etcdctl", [word @ ("ls" | "list" | "keys"), rest @ ..]) => {
             let prefix = rest.first().map_or("", |prefix| prefix.trim_end_matches('*'));
             let finding = say!(
-                "Version 3 of etcd's API has no `{word}` and no directories. `get` with `--prefix --keys-only` lists keys."
+                "Version 3 of etcd's API has no `{word}` and no directories. `get` with `--prefix --keys-only` lists \
+                 keys."
             );
             let args = call.with_positionals(0..2, &["get", prefix, "--prefix", "--keys-only"]);
             return super::commands::rearranged(call, &words)

@@ -19,7 +19,8 @@ pub fn explain(call: &Call<'_>) -> Option<Finding> {
         && !call.flags.bool("from-key")
     {
         let finding = say!(
-            "This grants access to the single key `{key}`. For all keys that begin alike, use `--prefix`; etcd has no wildcards."
+            "This grants access to the single key `{key}`. For all keys that begin alike, use `--prefix`; etcd has no \
+             wildcards."
         );
         return call.offer(finding.at(key), call.args.replace(key, &[key.trim_end_matches('*'), "--prefix"]));
     }
@@ -41,7 +42,8 @@ pub fn explain(call: &Call<'_>) -> Option<Finding> {
         _ if is(errors::permission_denied()) && call.search.is_open() && !user.is_empty() => {
             Some(match is_among(call.verb(), "get put del watch txn lock elect lease") {
                 true => say!(
-                    "`{user}` is logged in, but none of its roles permits this `{}` on these keys. As root, `user get {user} --detail` shows its permissions.",
+                    "`{user}` is logged in, but none of its roles permits this `{}` on these keys. As root, `user get \
+                     {user} --detail` shows its permissions.",
                     call.verb()
                 ),
                 false => say!("`{}` needs the role `root`, which `{user}` does not have.", call.path.join(" ")),
@@ -97,7 +99,16 @@ fn absent(call: &Call<'_>, noun: &str, name: &str) -> Option<Finding> {
 
     let Reply::Names(names) = &*query(call, &[noun, "list"])? else { return None };
     match closest(name, names) {
-        Some(other) => call.offer_target(say!("There is no {noun} `{name}`, but there is `{other}`.").at(name), call.args.replace(name, &[other])),
-        None => Some(say!("There is no {noun} `{name}`. `etcdctl {noun} add` creates one, and `etcdctl {noun} list` shows those that exist.").at(name)),
+        Some(other) => call.offer_target(
+            say!("There is no {noun} `{name}`, but there is `{other}`.").at(name),
+            call.args.replace(name, &[other]),
+        ),
+        None => Some(
+            say!(
+                "There is no {noun} `{name}`. `etcdctl {noun} add` creates one, and `etcdctl {noun} list` shows those \
+                 that exist."
+            )
+            .at(name),
+        ),
     }
 }

@@ -139,36 +139,58 @@ fn failed_connection(call: &Call<'_>, FailedConnection { host, port, cause }: &F
     let usual = with_settings(call, &CERTIFICATES);
     match cause {
         ConnectionCause::Refused => refused(call, host, *port),
-        ConnectionCause::NoSuchHost => {
-            offer_setting(call, say!("This machine knows no host called `{host}`.").at(host), "endpoints", &endpoints.replace(host, "127.0.0.1"))
-        }
+        ConnectionCause::NoSuchHost => offer_setting(
+            call,
+            say!("This machine knows no host called `{host}`.").at(host),
+            "endpoints",
+            &endpoints.replace(host, "127.0.0.1"),
+        ),
         ConnectionCause::ClientWithoutTls if endpoints.contains("http://") => {
             let finding = say!("This etcd only accepts TLS, which `http://` turns off. Use `https://`.");
             offer_setting(call, finding.at("http"), "endpoints", &endpoints.replace("http://", "https://"))
         }
         ConnectionCause::ServerWithoutTls => {
             let line = call.rewrite(&call.without(&["cacert", "cert", "key"])).replace("https://", "http://");
-            Some(call.search.offer(say!("Port {port} has no TLS. Use `http://`, without certificates.").at("https"), line)).filter(|_| call.search.is_open())
+            Some(
+                call.search
+                    .offer(say!("Port {port} has no TLS. Use `http://`, without certificates.").at("https"), line),
+            )
+            .filter(|_| call.search.is_open())
         }
-        _ if CERTIFICATES.iter().all(|(flag, _)| setting(call, flag).is_empty()) => {
-            Some(call.search.offer(say!("This etcd only accepts TLS connections with a client certificate. Add `--cacert`, `--cert` and `--key`."), usual))
-        }
+        _ if CERTIFICATES.iter().all(|(flag, _)| setting(call, flag).is_empty()) => Some(call.search.offer(
+            say!(
+                "This etcd only accepts TLS connections with a client certificate. Add `--cacert`, `--cert` and \
+                 `--key`."
+            ),
+            usual,
+        )),
         ConnectionCause::NoClientCertificate | ConnectionCause::ClientWithoutTls => {
-            Some(call.search.offer(say!("This etcd requires a certificate from its clients, too. Add `--cert` and `--key`."), usual))
+            Some(call.search.offer(
+                say!("This etcd requires a certificate from its clients, too. Add `--cert` and `--key`."),
+                usual,
+            ))
         }
-        ConnectionCause::UntrustedServer if setting(call, "cacert").is_empty() => {
-            Some(call.search.offer(say!("etcdctl cannot verify the server without etcd's certificate authority. Add `--cacert`."), usual))
-        }
+        ConnectionCause::UntrustedServer if setting(call, "cacert").is_empty() => Some(call.search.offer(
+            say!("etcdctl cannot verify the server without etcd's certificate authority. Add `--cacert`."),
+            usual,
+        )),
         // If the usual files do not work either, the fault is not in the line.
         ConnectionCause::UntrustedServer => {
-            let finding = say!("The file in `--cacert` is not the authority that has signed etcd's certificate. etcd has its own CA, apart from that of Kubernetes.");
+            let finding = say!(
+                "The file in `--cacert` is not the authority that has signed etcd's certificate. etcd has its own CA, \
+                 apart from that of Kubernetes."
+            );
             call.search.confirm(finding.at(&setting(call, "cacert")), usual)
         }
         ConnectionCause::RejectedClientCertificate => {
-            let finding = say!("etcd rejects the certificate in `--cert`. It only accepts valid client certificates from its own CA.");
+            let finding = say!(
+                "etcd rejects the certificate in `--cert`. It only accepts valid client certificates from its own CA."
+            );
             call.search.confirm(finding.at(&setting(call, "cert")), usual)
         }
-        ConnectionCause::WrongServerName => call.search.is_open().then(|| say!("The member's certificate is not valid for `{host}`. Use an address that it lists.").at(host)),
+        ConnectionCause::WrongServerName => call.search.is_open().then(|| {
+            say!("The member's certificate is not valid for `{host}`. Use an address that it lists.").at(host)
+        }),
     }
 }
 
@@ -216,7 +238,8 @@ fn certificate_files(call: &Call<'_>) -> Option<Finding> {
         (true, true) => None,
         _ if is_key(&certificate) || !is_key(&key) => call.search.confirm(
             say!(
-                "The files are mixed up: `--cert` takes the certificate (`.crt`), and `--key` its private key (`.key`)."
+                "The files are mixed up: `--cert` takes the certificate (`.crt`), and `--key` its private key \
+                 (`.key`)."
             ),
             usual,
         ),

@@ -19,10 +19,27 @@ pub fn put(call: &Call<'_>) -> Option<Finding> {
             without_value(call, key)
         }
         _ if !call.has_succeeded() => None,
-        [key, file] if file.contains('.') && !file.starts_with('/') && call.exists(file.trim_start_matches('@')) && !call.is_directory(file) => {
-            Some(say!("This stored the name of the file, not its content. For that, use standard input: `put {key} < {}`.", file.trim_start_matches('@')).at(file))
+        [key, file]
+            if file.contains('.')
+                && !file.starts_with('/')
+                && call.exists(file.trim_start_matches('@'))
+                && !call.is_directory(file) =>
+        {
+            Some(
+                say!(
+                    "This stored the name of the file, not its content. For that, use standard input: `put {key} < \
+                     {}`.",
+                    file.trim_start_matches('@')
+                )
+                .at(file),
+            )
         }
-        [value, key] if key.starts_with('/') && !value.contains('/') && !call.exists(key) && keys(call, shell::path::parent(key))?.1 > 0 => {
+        [value, key]
+            if key.starts_with('/')
+                && !value.contains('/')
+                && !call.exists(key)
+                && keys(call, shell::path::parent(key))?.1 > 0 =>
+        {
             Some(say!("The key comes first, so this stored the value `{key}` under the key `{value}`."))
         }
         [key, "=", _, ..] => call.offer(
@@ -33,7 +50,8 @@ pub fn put(call: &Call<'_>) -> Option<Finding> {
             let text = &call.line.text;
             let span = text.find("{\"")?..text.rfind('}')? + 1;
             let finding = say!(
-                "The shell has removed the double quotes, so `{key}` does not hold valid JSON. Put single quotes around the whole value."
+                "The shell has removed the double quotes, so `{key}` does not hold valid JSON. Put single quotes \
+                 around the whole value."
             );
             let quoted = crate::source::quote(text.get(span.clone())?);
             Some(call.search.offer(finding.at_span(span.clone()), crate::source::replaced(text, span, &quoted)))
@@ -87,7 +105,8 @@ pub fn explain(call: &Call<'_>) -> Option<Finding> {
         let Reply::Keys { revision, .. } = *query(call, &["get", "/"])? else { return None };
         return Some(match is_refused(call, errors::compacted()) {
             true => say!(
-                "A compaction has already removed the history up to this revision. The store is at revision {revision}."
+                "A compaction has already removed the history up to this revision. The store is at revision \
+                 {revision}."
             ),
             false => say!("This revision does not exist yet. The store is at revision {revision}."),
         });
@@ -125,24 +144,56 @@ pub fn explain(call: &Call<'_>) -> Option<Finding> {
         _ => call.verb() == "watch" && call.is_stuck(),
     };
     match operands[..] {
-        _ if call.typed().contains('*') && !operands.iter().any(|word| word.contains('*')) => Some(say!("The shell has replaced `*` with the names of files. etcd has no wildcards: use `--prefix`.")),
-        [_, word] if call.flag(word).is_some_and(|flag| flag.bare.is_some()) => {
-            call.offer_target(say!("`{word}` is a flag, so it needs two hyphens. Without them, it is the end of a range.").at(word), call.args.replace(word, &[&format!("--{word}")]))
+        _ if call.typed().contains('*') && !operands.iter().any(|word| word.contains('*')) => {
+            Some(say!("The shell has replaced `*` with the names of files. etcd has no wildcards: use `--prefix`."))
         }
-        [first, second, ..] if !second.is_empty() && (operands.len() > 2 || is_empty && second <= first) => {
-            Some(say!("`{}` does not take a list of keys: `{second}` is the end of a range that begins at `{first}`, in sorted order. Use one command for each key, or `--prefix`.", call.verb()).at(second))
-        }
+        [_, word] if call.flag(word).is_some_and(|flag| flag.bare.is_some()) => call.offer_target(
+            say!("`{word}` is a flag, so it needs two hyphens. Without them, it is the end of a range.").at(word),
+            call.args.replace(word, &[&format!("--{word}")]),
+        ),
+        [first, second, ..] if !second.is_empty() && (operands.len() > 2 || is_empty && second <= first) => Some(
+            say!(
+                "`{}` does not take a list of keys: `{second}` is the end of a range that begins at `{first}`, in \
+                 sorted order. Use one command for each key, or `--prefix`.",
+                call.verb()
+            )
+            .at(second),
+        ),
         [first, second] if call.is_alone() && call.verb() != "watch" => {
             let (Reply::Keys { count: 1, .. } | Reply::Deleted(1)) = *call.run.fact()? else { return None };
             let (names, _) = keys(call, "")?;
-            let are_keys = names.iter().any(|name| name == second) && (call.verb() == "del" || names.iter().any(|name| name == first));
-            are_keys.then(|| say!("Two arguments are a range that ends before `{second}`, not two keys. Use one command for each key, or `--prefix`.").at(second))
+            let are_keys = names.iter().any(|name| name == second)
+                && (call.verb() == "del" || names.iter().any(|name| name == first));
+            are_keys.then(|| {
+                say!(
+                    "Two arguments are a range that ends before `{second}`, not two keys. Use one command for each \
+                     key, or `--prefix`."
+                )
+                .at(second)
+            })
         }
-        [key] if is_empty && call.verb() == "get" && call.flags.int("rev") > 0 && call.is_alone() && keys(call, key)?.0.first()? == key => {
-            Some(say!("`{key}` did not exist at this revision. `--rev` counts the changes of the whole store, not the versions of a key; `-w json` shows its `create_revision`."))
+        [key]
+            if is_empty
+                && call.verb() == "get"
+                && call.flags.int("rev") > 0
+                && call.is_alone()
+                && keys(call, key)?.0.first()? == key =>
+        {
+            Some(say!(
+                "`{key}` did not exist at this revision. `--rev` counts the changes of the whole store, not the \
+                 versions of a key; `-w json` shows its `create_revision`."
+            ))
         }
         // A script often asks for a key only to get the revision.
-        [key] if is_empty && call.is_alone() && !call.flags.changed("rev") && !call.flags.changed("write-out") && !call.flags.bool("from-key") => no_such_key(call, key),
+        [key]
+            if is_empty
+                && call.is_alone()
+                && !call.flags.changed("rev")
+                && !call.flags.changed("write-out")
+                && !call.flags.bool("from-key") =>
+        {
+            no_such_key(call, key)
+        }
         _ => None,
     }
 }
@@ -173,7 +224,8 @@ fn no_such_key(call: &Call<'_>, key: &str) -> Option<Finding> {
     {
         let others = if count == 1 { "one begins".to_owned() } else { format!("{count} begin") };
         let finding = say!(
-            "No key is called `{key}`, but {others} with it. etcd has no folders: `--prefix` matches the beginning of keys."
+            "No key is called `{key}`, but {others} with it. etcd has no folders: `--prefix` matches the beginning of \
+             keys."
         );
         return call.offer_target(finding.at(key), call.args.add(&["--prefix"]));
     }

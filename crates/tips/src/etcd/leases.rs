@@ -25,7 +25,8 @@ pub fn explain(call: &Call<'_>) -> Option<Finding> {
     }
     if id.split(' ').next() == Some("lease") {
         return Some(say!(
-            "This is the whole sentence that `lease grant` prints. The ID is only its second word, which `awk '{{print $2}}'` cuts out."
+            "This is the whole sentence that `lease grant` prints. The ID is only its second word, which `awk \
+             '{{print $2}}'` cuts out."
         ));
     }
 
@@ -40,7 +41,8 @@ pub fn explain(call: &Call<'_>) -> Option<Finding> {
         call.offer(say!("Write the hexadecimal ID of a lease without `0x`."), call.args.replace_part(id, digits))?
     } else if id.len() < 6 && is_number(id.trim_end_matches(['s', 'm', 'h'])) {
         say!(
-            "This takes the ID of a lease, not a time. `etcdctl lease grant SECONDS` creates a lease, and prints its ID."
+            "This takes the ID of a lease, not a time. `etcdctl lease grant SECONDS` creates a lease, and prints its \
+             ID."
         )
     } else if !id.chars().all(|c| c.is_ascii_hexdigit()) {
         say!("This takes the hexadecimal ID of a lease, not a key or a name. `etcdctl lease list` shows the IDs.")
@@ -48,7 +50,8 @@ pub fn explain(call: &Call<'_>) -> Option<Finding> {
         return None;
     } else {
         say!(
-            "No lease has this ID: it has expired, was revoked, or never existed. `etcdctl lease list` shows the current ones."
+            "No lease has this ID: it has expired, was revoked, or never existed. `etcdctl lease list` shows the \
+             current ones."
         )
     };
     Some(finding.at(id))
@@ -57,7 +60,8 @@ pub fn explain(call: &Call<'_>) -> Option<Finding> {
 fn lifetime(call: &Call<'_>, operands: &[&str]) -> Option<Finding> {
     if operands.len() == 2 && call.has_failed() {
         return Some(say!(
-            "`lease grant` takes only the number of seconds. You attach a key afterward, with `put KEY VALUE --lease=ID`."
+            "`lease grant` takes only the number of seconds. You attach a key afterward, with `put KEY VALUE \
+             --lease=ID`."
         ));
     }
     let [time] = operands else { return None };

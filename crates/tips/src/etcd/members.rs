@@ -40,7 +40,8 @@ pub fn explain(call: &Call<'_>) -> Option<Finding> {
         }
         _ if is_refused(call, errors::unhealthy()) || is_refused(call, errors::member_not_enough_started()) => {
             Some(say!(
-                "etcd refuses a change that could cost the quorum. Its members have to be running, and connected for five seconds."
+                "etcd refuses a change that could cost the quorum. Its members have to be running, and connected for \
+                 five seconds."
             ))
         }
         _ if call.verb() == "move-leader" && call.run.fact::<Status>().is_none() => {
@@ -70,7 +71,8 @@ fn identity(call: &Call<'_>, word: &str) -> Option<Finding> {
     };
     let Some(member) = members.iter().find(is_meant) else {
         return Some(say!(
-            "`{title}` takes the hexadecimal ID of a member, and none has the ID `{word}`. `etcdctl member list` shows the IDs in its first column."
+            "`{title}` takes the hexadecimal ID of a member, and none has the ID `{word}`. `etcdctl member list` \
+             shows the IDs in its first column."
         ));
     };
 

@@ -23,7 +23,8 @@ pub fn explain(call: &Call<'_>) -> Option<Finding> {
     if let Some(conflict) = call.run.fact::<ConflictingVariable>() {
         let variable = &conflict.0;
         let finding = say!(
-            "You have set both `{variable}` and its flag, which etcdctl refuses. Leave out the flag, or unset the variable."
+            "You have set both `{variable}` and its flag, which etcdctl refuses. Leave out the flag, or unset the \
+             variable."
         );
         return Some(call.search.offer(finding, format!("unset {variable}; {}", call.line.text)));
     }
@@ -75,7 +76,8 @@ pub fn other_api(case: &Case<'_>) -> Option<Finding> {
 
     // Both versions have `get`, which succeeds in version 3 even if it finds nothing.
     let finding = say!(
-        "`ETCDCTL_API=2` selects version 2 of etcd's API, which has other commands, flags and keys. This line works with version 3."
+        "`ETCDCTL_API=2` selects version 2 of etcd's API, which has other commands, flags and keys. This line works \
+         with version 3."
     );
     (api.fits_version_3 && !case.search.trial(&corrected)?.job.stdout().is_empty())
         .then(|| case.search.confirm(finding, corrected))?
@@ -95,7 +97,8 @@ pub fn server_for_client(case: &Case<'_>) -> Option<Finding> {
                 .any(|member| member.view.power == protocol::Power::Running && member.peer_port == 2380) =>
         {
             Some(say!(
-                "This starts another server, but a running member already has its ports. You talk to that one with `etcdctl`."
+                "This starts another server, but a running member already has its ports. You talk to that one with \
+                 `etcdctl`."
             ))
         }
         ["ctl", ..] => case.offer(finding, case.args.splice(0..2, &["etcdctl"])),
@@ -150,11 +153,18 @@ fn restore(call: &Call<'_>, file: &str, directory: &str) -> Option<Finding> {
     } else if call.flags.changed("bump-revision") != call.flags.changed("mark-compacted") {
         Some(say!("`--bump-revision` and `--mark-compacted` only work together."))
     } else if !call.is_part_of_exercise(file) && works(&["--skip-hash-check"])? {
-        Some(say!("`{file}` lacks the valid checksum that `snapshot save` appends. For a copy of a member's database, use `--skip-hash-check` and a new directory.").at(file))
+        Some(
+            say!(
+                "`{file}` lacks the valid checksum that `snapshot save` appends. For a copy of a member's database, \
+                 use `--skip-hash-check` and a new directory."
+            )
+            .at(file),
+        )
     } else {
         let plain = call.sibling(&["snapshot", "restore", file, "--data-dir=/tmp/kubarium/restored"], &[]);
         let finding = say!(
-            "`--initial-cluster` has to list this member as `NAME=URL`, with the values of `--name` and `--initial-advertise-peer-urls`."
+            "`--initial-cluster` has to list this member as `NAME=URL`, with the values of `--name` and \
+             `--initial-advertise-peer-urls`."
         );
         let names_member =
             ["name", "initial-cluster", "initial-advertise-peer-urls"].iter().any(|flag| call.flags.changed(flag));
@@ -171,26 +181,31 @@ fn transaction(call: &Call<'_>) -> Option<Finding> {
     }
     if call.waits_for_input() && !call.flags.bool("interactive") {
         return Some(say!(
-            "`txn` waits for three parts, each ended by a blank line: {PARTS}. With `-i`, it asks for each part; Ctrl-C cancels."
+            "`txn` waits for three parts, each ended by a blank line: {PARTS}. With `-i`, it asks for each part; \
+             Ctrl-C cancels."
         ));
     }
 
     Some(match &*call.run.fact()? {
         InvalidTransaction::Unfinished => say!(
-            "The input ends too early. A transaction has three parts, and each needs a blank line after it, even an empty one: {PARTS}."
+            "The input ends too early. A transaction has three parts, and each needs a blank line after it, even an \
+             empty one: {PARTS}."
         ),
         InvalidTransaction::Comparison(line) if is_among(line.split(' ').next()?, "put get del") => {
             say!(
-                "`{line}` is a request, but etcdctl is still reading comparisons. End them with a blank line, even if there are none."
+                "`{line}` is a request, but etcdctl is still reading comparisons. End them with a blank line, even if \
+                 there are none."
             )
         }
         InvalidTransaction::Comparison(line) => {
             say!(
-                "`{line}` is not a valid comparison. Write it like `value(\"key\") = \"text\"`: both sides in double quotes, even numbers, and spaces around `=`, `!=`, `<` or `>`."
+                "`{line}` is not a valid comparison. Write it like `value(\"key\") = \"text\"`: both sides in double \
+                 quotes, even numbers, and spaces around `=`, `!=`, `<` or `>`."
             )
         }
         InvalidTransaction::Request(line) => say!(
-            "`{line}` is not a valid request. A request in a transaction begins with `put`, `get` or `del`, without `etcdctl`."
+            "`{line}` is not a valid request. A request in a transaction begins with `put`, `get` or `del`, without \
+             `etcdctl`."
         ),
     })
 }
@@ -201,7 +216,8 @@ fn general(call: &Call<'_>) -> Option<Finding> {
     }
     if is_refused(call, errors::no_space()) && call.search.is_open() {
         return Some(say!(
-            "The database has reached its quota, so etcd refuses writes. Compact, defragment, and then disarm the alarm."
+            "The database has reached its quota, so etcd refuses writes. Compact, defragment, and then disarm the \
+             alarm."
         ));
     }
     if call.flags.text("write-out") == "table"

@@ -42,29 +42,64 @@ fn operands(call: &Call<'_>) -> Option<Finding> {
 
     match operands[..] {
         [word, ..] if call.flags.changed("filename") && is_among(call.verb(), "apply create delete replace get") => {
-            call.offer_target(say!("The file already says what to work on, so leave out `{word}`.").at(word), call.with_operands(&[]))
+            call.offer_target(
+                say!("The file already says what to work on, so leave out `{word}`.").at(word),
+                call.with_operands(&[]),
+            )
         }
-        [first, second, ..] if first.ends_with(',') => {
-            call.offer(say!("A list has no spaces after its commas.").at(first), call.args.replace(second, &[]).replace(first, &[&format!("{first}{second}")]))
+        [first, second, ..] if first.ends_with(',') => call.offer(
+            say!("A list has no spaces after its commas.").at(first),
+            call.args.replace(second, &[]).replace(first, &[&format!("{first}{second}")]),
+        ),
+        [kind, path, ..]
+            if path.split_once('/').is_some_and(|(own, _)| resource(call, own).is_some())
+                && !kind.contains('/')
+                && resource(call, kind).is_some() =>
+        {
+            call.offer(
+                say!("The type is in the line twice. Write `TYPE NAME` or `TYPE/NAME`.").at(kind),
+                call.args.replace(kind, &[]),
+            )
         }
-        [kind, path, ..] if path.split_once('/').is_some_and(|(own, _)| resource(call, own).is_some()) && !kind.contains('/') && resource(call, kind).is_some() => {
-            call.offer(say!("The type is in the line twice. Write `TYPE NAME` or `TYPE/NAME`.").at(kind), call.args.replace(kind, &[]))
-        }
-        [_, path] if is_among(call.verb(), "get describe delete edit") && !operands[0].contains('/') && path.contains('/') => {
+        [_, path]
+            if is_among(call.verb(), "get describe delete edit")
+                && !operands[0].contains('/')
+                && path.contains('/') =>
+        {
             let (namespace, name) = path.split_once('/')?;
-            call.confirm_target(say!("A namespace is not a part of the name. It needs `-n`.").at(path), call.args.replace(path, &[name, "-n", namespace]))
+            call.confirm_target(
+                say!("A namespace is not a part of the name. It needs `-n`.").at(path),
+                call.args.replace(path, &[name, "-n", namespace]),
+            )
         }
-        [_, label] if call.flags.changed("selector") && label.contains('=') && is_among(call.verb(), "get describe delete") => {
+        [_, label]
+            if call.flags.changed("selector")
+                && label.contains('=')
+                && is_among(call.verb(), "get describe delete") =>
+        {
             let selector = format!("{},{label}", call.flags.text("selector").trim_end_matches(','));
-            call.offer(say!("Join the labels of a selector with a comma, without spaces."), call.with_flag("selector", &selector).replace(label, &[]))
+            call.offer(
+                say!("Join the labels of a selector with a comma, without spaces."),
+                call.with_flag("selector", &selector).replace(label, &[]),
+            )
         }
-        [_, word, ..] if call.flags.changed("selector") && is_among(call.verb(), "get describe delete") => {
-            Some(say!("kubectl takes `{word}` as a name, which cannot be combined with `-l`. A selector is one argument, such as `app=web`.").at(word))
-        }
+        [_, word, ..] if call.flags.changed("selector") && is_among(call.verb(), "get describe delete") => Some(
+            say!(
+                "kubectl takes `{word}` as a name, which cannot be combined with `-l`. A selector is one argument, \
+                 such as `app=web`."
+            )
+            .at(word),
+        ),
         [kind, typed] if call.flags.bool("all-namespaces") && is_among(call.verb(), "get describe delete") => {
-            let finding = say!("A name is only unique within a namespace, so it does not work with `-A`. Name the namespace with `-n`.");
+            let finding = say!(
+                "A name is only unique within a namespace, so it does not work with `-A`. Name the namespace with \
+                 `-n`."
+            );
             match only(objects(call, kind)?.iter().filter(|object| name(object) == typed)) {
-                Some(object) => call.offer_target(finding, call.without(&["all-namespaces"]).add(&["-n", object["metadata"]["namespace"].text()])),
+                Some(object) => call.offer_target(
+                    finding,
+                    call.without(&["all-namespaces"]).add(&["-n", object["metadata"]["namespace"].text()]),
+                ),
                 None => Some(finding),
             }
         }
@@ -141,7 +176,8 @@ fn assignment(call: &Call<'_>) -> Option<Finding> {
         ),
         [pair] if call.verb() == "label" && pair.split_once('=')?.1.contains([' ', '/', ':', '@']) => Some(
             say!(
-                "The value of a label can only have letters, digits, `-`, `_` and `.`. An annotation can hold any text."
+                "The value of a label can only have letters, digits, `-`, `_` and `.`. An annotation can hold any \
+                 text."
             )
             .at(pair),
         ),
@@ -299,12 +335,27 @@ fn other_commands(call: &Call<'_>) -> Option<Finding> {
     let operands = call.operands();
     let account = call.flags.text("serviceaccount");
     match (&call.path[..], &operands[..]) {
-        (["scale" | "autoscale" | "rollout", ..], [kind, ..]) if is_among(kind.split('/').next()?, "pod pods po service services svc") => {
-            Some(say!("`{}` works on a controller of pods, such as a Deployment, not on a pod or a Service.", call.verb()).at(kind))
+        (["scale" | "autoscale" | "rollout", ..], [kind, ..])
+            if is_among(kind.split('/').next()?, "pod pods po service services svc") =>
+        {
+            Some(
+                say!(
+                    "`{}` works on a controller of pods, such as a Deployment, not on a pod or a Service.",
+                    call.verb()
+                )
+                .at(kind),
+            )
         }
-        (["scale"], [kind, ..]) if is_among(kind.split('/').next()?, "ds daemonset daemonsets") => Some(say!("A DaemonSet has no replicas to scale: it runs one pod on each node.")),
-        (["top", _], _) if call.search.is_open() && resource(call, "nodes.metrics.k8s.io").is_none() => Some(say!("`top` gets its numbers from the add-on metrics-server, which does not run in this cluster.")),
-        (["create", "cronjob"], _) if call.flags.text("schedule").split_whitespace().count() != 5 && !call.flags.text("schedule").starts_with('@') => {
+        (["scale"], [kind, ..]) if is_among(kind.split('/').next()?, "ds daemonset daemonsets") => {
+            Some(say!("A DaemonSet has no replicas to scale: it runs one pod on each node."))
+        }
+        (["top", _], _) if call.search.is_open() && resource(call, "nodes.metrics.k8s.io").is_none() => {
+            Some(say!("`top` gets its numbers from the add-on metrics-server, which does not run in this cluster."))
+        }
+        (["create", "cronjob"], _)
+            if call.flags.text("schedule").split_whitespace().count() != 5
+                && !call.flags.text("schedule").starts_with('@') =>
+        {
             Some(say!("A schedule has five fields, and needs quotes around them, as in `--schedule='*/5 * * * *'`."))
         }
         _ if status(call).is_some() => None,
@@ -312,35 +363,73 @@ fn other_commands(call: &Call<'_>) -> Option<Finding> {
             let finding = say!("The containers declare no port, so `expose` needs `--port`.");
             call.search.trial(&call.rewrite(&call.with_flag("port", "80")))?.works().then_some(finding)
         }
-        (["expose" | "run"], _) if call.flags.text("port").contains(':') => Some(say!("`--port` takes a single number. A Service maps it to the container's port with `--target-port`.")),
-        (["run"], _) if call.flags.bool("rm") && !call.flags.bool("stdin") && !call.flags.bool("attach") => Some(say!("`--rm` deletes the pod when you leave it, so it needs `-it`.")),
-        (["create", ..], [_, pair, ..]) if pair.contains('=') && call.flag("from-literal").is_some() => {
-            call.offer(say!("Each pair needs its own `--from-literal`.").at(pair), call.args.replace(pair, &[&format!("--from-literal={pair}")]))
+        (["expose" | "run"], _) if call.flags.text("port").contains(':') => Some(say!(
+            "`--port` takes a single number. A Service maps it to the container's port with `--target-port`."
+        )),
+        (["run"], _) if call.flags.bool("rm") && !call.flags.bool("stdin") && !call.flags.bool("attach") => {
+            Some(say!("`--rm` deletes the pod when you leave it, so it needs `-it`."))
         }
-        (["create", ..], [_, word, ..]) => Some(say!("`{}` takes one name, and reads `{word}` as a second one. A value with spaces needs quotes, and a list needs commas without spaces.", call.title()).at(word)),
-        (["create", ..] | ["run"], []) if call.usage.contains("NAME ") => Some(say!("`{}` needs a name for the new object.", call.title())),
-        (["create", _], _) if !account.is_empty() && account.matches(':').count() != 1 => {
-            call.offer(say!("`--serviceaccount` takes `NAMESPACE:NAME`.").at(account), call.with_flag("serviceaccount", &format!("{}:{account}", super::namespace(call))))
+        (["create", ..], [_, pair, ..]) if pair.contains('=') && call.flag("from-literal").is_some() => call.offer(
+            say!("Each pair needs its own `--from-literal`.").at(pair),
+            call.args.replace(pair, &[&format!("--from-literal={pair}")]),
+        ),
+        (["create", ..], [_, word, ..]) => Some(
+            say!(
+                "`{}` takes one name, and reads `{word}` as a second one. A value with spaces needs quotes, and a \
+                 list needs commas without spaces.",
+                call.title()
+            )
+            .at(word),
+        ),
+        (["create", ..] | ["run"], []) if call.usage.contains("NAME ") => {
+            Some(say!("`{}` needs a name for the new object.", call.title()))
         }
-        (["create", "rolebinding"], _) if call.flags.changed("role") == call.flags.changed("clusterrole") => Some(say!("A RoleBinding needs either `--role` or `--clusterrole`.")),
-        (["config", "set-context"], []) if !call.flags.bool("current") => call.offer(say!("`set-context` needs the name of a context, or `--current`."), call.args.add(&["--current"])),
-        (["exec"], [_]) if call.flags.args.len() == 1 => Some(say!("`exec` needs a command after `--`, such as `-- sh`.")),
+        (["create", _], _) if !account.is_empty() && account.matches(':').count() != 1 => call.offer(
+            say!("`--serviceaccount` takes `NAMESPACE:NAME`.").at(account),
+            call.with_flag("serviceaccount", &format!("{}:{account}", super::namespace(call))),
+        ),
+        (["create", "rolebinding"], _) if call.flags.changed("role") == call.flags.changed("clusterrole") => {
+            Some(say!("A RoleBinding needs either `--role` or `--clusterrole`."))
+        }
+        (["config", "set-context"], []) if !call.flags.bool("current") => call
+            .offer(say!("`set-context` needs the name of a context, or `--current`."), call.args.add(&["--current"])),
+        (["exec"], [_]) if call.flags.args.len() == 1 => {
+            Some(say!("`exec` needs a command after `--`, such as `-- sh`."))
+        }
         (["create", "ingress"], _) => Some(say!("A rule has the form `--rule='HOST/PATH=SERVICE:PORT'`.")),
-        (["create", "job"], _) if call.flags.changed("from") && !call.flags.text("from").contains('/') => {
-            call.offer(say!("`--from` takes the type and the name, as `cronjob/NAME`."), call.with_flag("from", &format!("cronjob/{}", call.flags.text("from"))))
+        (["create", "job"], _) if call.flags.changed("from") && !call.flags.text("from").contains('/') => call.offer(
+            say!("`--from` takes the type and the name, as `cronjob/NAME`."),
+            call.with_flag("from", &format!("cronjob/{}", call.flags.text("from"))),
+        ),
+        (["create", "service", _], _) if call.flag("tcp").is_some() && !call.flags.changed("tcp") => {
+            Some(say!("A Service needs its ports, as `--tcp=PORT:TARGET_PORT`."))
         }
-        (["create", "service", _], _) if call.flag("tcp").is_some() && !call.flags.changed("tcp") => Some(say!("A Service needs its ports, as `--tcp=PORT:TARGET_PORT`.")),
-        (["auth", "can-i"], [] | [_] | [_, _, _]) if !call.flags.bool("list") => Some(say!("`can-i` takes a verb and a type, such as `get pods`. You name a user with `--as`.")),
+        (["auth", "can-i"], [] | [_] | [_, _, _]) if !call.flags.bool("list") => {
+            Some(say!("`can-i` takes a verb and a type, such as `get pods`. You name a user with `--as`."))
+        }
         (["cp"], [from, _]) if !from.contains(':') && !call.exists(from) => crate::files::missing(call, from),
         (["port-forward"], [_]) => Some(say!("`port-forward` needs the ports after the name, as `LOCAL:REMOTE`.")),
-        (["cp"], [from, to]) if !from.contains(':') && !to.contains(':') => Some(say!("One side of `cp` has to be in a pod, written as `POD:PATH`.")),
-        (["explain"], [_, _, ..]) => call.offer(say!("`explain` takes one path, with dots between its parts."), call.with_operands(&[&operands.join(".")])),
-        (["apply" | "create" | "delete"], _) if has_extension(call.flags.text("kustomize")) => Some(say!("`-k` takes a directory with a kustomization. For a manifest, use `-f`.")),
+        (["cp"], [from, to]) if !from.contains(':') && !to.contains(':') => {
+            Some(say!("One side of `cp` has to be in a pod, written as `POD:PATH`."))
+        }
+        (["explain"], [_, _, ..]) => call.offer(
+            say!("`explain` takes one path, with dots between its parts."),
+            call.with_operands(&[&operands.join(".")]),
+        ),
+        (["apply" | "create" | "delete"], _) if has_extension(call.flags.text("kustomize")) => {
+            Some(say!("`-k` takes a directory with a kustomization. For a manifest, use `-f`."))
+        }
         (["rollout", "undo" | "history"], _) => {
             let object = target_object(call)?;
-            let revision: i64 = object["metadata"]["annotations"]["deployment.kubernetes.io/revision"].text().parse().ok()?;
+            let revision: i64 =
+                object["metadata"]["annotations"]["deployment.kubernetes.io/revision"].text().parse().ok()?;
             let asked = call.flags.int("to-revision").max(call.flags.int("revision"));
-            (revision == 1 || asked > revision).then(|| say!("This Deployment is only at revision {revision}, so the one that you ask for does not exist. `rollout history` lists the revisions."))
+            (revision == 1 || asked > revision).then(|| {
+                say!(
+                    "This Deployment is only at revision {revision}, so the one that you ask for does not exist. \
+                     `rollout history` lists the revisions."
+                )
+            })
         }
         _ => None,
     }
@@ -385,7 +474,13 @@ pub fn misunderstood(call: &Call<'_>) -> Option<Finding> {
                 .list("verb")
                 .into_iter()
                 .find(|verb| is_among(verb, "read write view edit describe apply logs exec all"))?;
-            Some(say!("`{verb}` is not a verb of the API, so it permits nothing. The usual ones are `get`, `list`, `watch`, `create`, `update`, `patch` and `delete`.").at(&verb))
+            Some(
+                say!(
+                    "`{verb}` is not a verb of the API, so it permits nothing. The usual ones are `get`, `list`, \
+                     `watch`, `create`, `update`, `patch` and `delete`."
+                )
+                .at(&verb),
+            )
         }
         (["set", "resources"], _) => {
             let mut amounts = ["requests", "limits"].into_iter().flat_map(|flag| call.flags.list(flag));
@@ -421,7 +516,13 @@ pub fn misunderstood(call: &Call<'_>) -> Option<Finding> {
             let value = call.flags.list("from-literal").into_iter().find(|value| {
                 value.contains(',') && value.split(',').all(|part| is_pair(part) && part.matches('=').count() == 1)
             })?;
-            Some(say!("This made one key, whose value includes the comma and the rest. Each pair needs its own `--from-literal`.").at(&value))
+            Some(
+                say!(
+                    "This made one key, whose value includes the comma and the rest. Each pair needs its own \
+                     `--from-literal`."
+                )
+                .at(&value),
+            )
         }
         (["run" | "create" | "expose", ..], _) if !call.flags.changed("output") && call.is_alone() => {
             let file = call.line.text[call.source.span.end..]

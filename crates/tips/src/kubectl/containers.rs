@@ -13,7 +13,7 @@ pub fn separator(call: &Call<'_>) -> Option<Finding> {
 
     let words = call.args.words();
     let Some(dash) = words.iter().position(|word| *word == "--") else {
-        return missing_separator(call).filter(|_| call.has_failed());
+        return missing_separator(call);
     };
 
     if let [_, "sh" | "bash" | "/bin/sh", "-c", first, second, ..] = words[dash..]
@@ -30,7 +30,13 @@ pub fn separator(call: &Call<'_>) -> Option<Finding> {
         && call.has_succeeded()
         && call.flags.text("image").starts_with("busybox")
     {
-        return Some(say!("In quotes, `{command}` is the name of one program, so the container cannot start. Leave out the quotes, or use `sh -c`.").at(command));
+        return Some(
+            say!(
+                "In quotes, `{command}` is the name of one program, so the container cannot start. Leave out the \
+                 quotes, or use `sh -c`."
+            )
+            .at(command),
+        );
     }
 
     let own = match call.verb() {
@@ -149,7 +155,8 @@ pub fn command(call: &Call<'_>) -> Option<Finding> {
     match call.args.words()[dash + 1..] {
         [command] if command.contains(' ') => {
             let finding = say!(
-                "In quotes, the whole text is the name of one program. Leave out the quotes, or pass the text to `sh -c`."
+                "In quotes, the whole text is the name of one program. Leave out the quotes, or pass the text to `sh \
+                 -c`."
             );
             call.offer(finding.at(command), call.args.splice(dash + 1..dash + 1, &["sh", "-c"]))
         }
@@ -170,12 +177,19 @@ pub fn command(call: &Call<'_>) -> Option<Finding> {
                 "wget" => " Try `curl`.",
                 _ => "",
             };
-            call.search.trial(&test.line())?.works().then(|| say!("`{program}` is not installed in this container. A container only has the programs of its image.{other}").at(program))
+            call.search.trial(&test.line())?.works().then(|| {
+                say!(
+                    "`{program}` is not installed in this container. A container only has the programs of its \
+                     image.{other}"
+                )
+                .at(program)
+            })
         }
         ["etcdctl", ..] if !call.typed().contains("--cacert") => {
             let flags = crate::etcd::CERTIFICATES.map(|(flag, path)| format!("--{flag}={path}"));
             let finding = say!(
-                "Inside its pod, too, etcd only accepts TLS with a client certificate. Add `--cacert`, `--cert` and `--key`."
+                "Inside its pod, too, etcd only accepts TLS with a client certificate. Add `--cacert`, `--cert` and \
+                 `--key`."
             );
             call.confirm(finding, call.args.splice(dash + 2..dash + 2, &flags.each_ref().map(String::as_str)))
         }

@@ -51,7 +51,8 @@ fn waiting(call: &Call<'_>) -> Option<Finding> {
         || ["KUBE_EDITOR", "EDITOR"].iter().any(|name| call.search.evidence.session.get(name).is_some());
     if call.verb() == "edit" && call.line.is_full_screen() && !has_editor {
         return Some(say!(
-            "This is the editor vi: press `i` to type. To leave, press Escape, type `:wq` to save or `:q!` to discard, and press Enter."
+            "This is the editor vi: press `i` to type. To leave, press Escape, type `:wq` to save or `:q!` to \
+             discard, and press Enter."
         ));
     }
     (call.waits_for_input() && call.flags.text("filename") == "-").then(|| {
@@ -138,7 +139,14 @@ pub fn configuration(call: &Call<'_>) -> Option<Finding> {
     let host = call.run.hostname()?;
     if call.run.fact::<Configuration>()?.has_clusters || call.flags.changed("server") {
         let is_refused = failure.cause == ConnectionCause::Refused && call.search.is_open();
-        return is_refused.then(|| say!("Nothing listens at `{}:{}`: the API server is down, or this is not its address. `why` looks for the cause.", failure.host, failure.port));
+        return is_refused.then(|| {
+            say!(
+                "Nothing listens at `{}:{}`: the API server is down, or this is not its address. `why` looks for the \
+                 cause.",
+                failure.host,
+                failure.port
+            )
+        });
     }
 
     match evidence.session.get("KUBECONFIG") {
@@ -159,7 +167,8 @@ pub fn configuration(call: &Call<'_>) -> Option<Finding> {
         }
         None => {
             let finding = say!(
-                "{} finds no kubeconfig, so it falls back to `localhost:8080`. It reads the file in `KUBECONFIG`, or else `~/.kube/config`.",
+                "{} finds no kubeconfig, so it falls back to `localhost:8080`. It reads the file in `KUBECONFIG`, or \
+                 else `~/.kube/config`.",
                 call.tool
             );
             call.offer(finding, call.with_flag("kubeconfig", "/etc/kubernetes/admin.conf"))

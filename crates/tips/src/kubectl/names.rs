@@ -58,8 +58,17 @@ pub fn unknown_type(call: &Call<'_>) -> Option<Finding> {
     }
 
     match close.first() {
-        Some(other) => call.offer_target(say!("There is no type `{word}`. You probably mean `{other}`.").at(word), call.args.replace_part(word, other)),
-        None => Some(say!("kubectl expects a type here, such as `pod`, and the cluster has none called `{word}`. `kubectl api-resources` lists the types.").at(word)),
+        Some(other) => call.offer_target(
+            say!("There is no type `{word}`. You probably mean `{other}`.").at(word),
+            call.args.replace_part(word, other),
+        ),
+        None => Some(
+            say!(
+                "kubectl expects a type here, such as `pod`, and the cluster has none called `{word}`. `kubectl \
+                 api-resources` lists the types."
+            )
+            .at(word),
+        ),
     }
 }
 
@@ -91,7 +100,12 @@ pub fn not_found(call: &Call<'_>) -> Option<Finding> {
     let elsewhere: Vec<&str> =
         of_type().filter(|object| name(object) == typed).map(|object| object["metadata"]["namespace"].text()).collect();
     if !elsewhere.is_empty() {
-        let finding = say!("The {noun} `{typed}` is in the namespace {}, but this command looks in `{here}`. Name the namespace with `-n`.", listed(&elsewhere, "and")).at(typed);
+        let finding = say!(
+            "The {noun} `{typed}` is in the namespace {}, but this command looks in `{here}`. Name the namespace with \
+             `-n`.",
+            listed(&elsewhere, "and")
+        )
+        .at(typed);
         return if let [other] = elsewhere[..] {
             call.offer_target(finding, call.with_flag("namespace", other))
         } else {
@@ -202,7 +216,8 @@ pub fn absent_namespace(call: &Call<'_>, typed: &str) -> Option<Finding> {
             call.without(&["namespace"]).add(&["-A"]),
         ),
         _ if !is_typed && !call.flags.changed("filename") => Some(say!(
-            "{lacks}, but your context has it as its default. Change that with `kubectl config set-context --current --namespace`."
+            "{lacks}, but your context has it as its default. Change that with `kubectl config set-context --current \
+             --namespace`."
         )),
         Some(other) => {
             call.offer_target(say!("{lacks}, but there is `{other}`."), call.args.replace_part(typed, other))

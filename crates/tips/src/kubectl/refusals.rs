@@ -31,19 +31,32 @@ pub fn explain(call: &Call<'_>) -> Option<Finding> {
     let status = status(call)?;
     let name = status["details"]["name"].text();
     match status["reason"].text() {
-"Forbidden" if call.search.is_open() => forbidden(call, &status),
-        "AlreadyExists" if call.flags.changed("filename") => Some(say!("`{name}` exists already, and `create` only makes new objects. `kubectl apply` also updates them.")),
-        "AlreadyExists" => Some(say!("The name `{name}` is taken by an existing object of this type. Choose another name, or change or delete that object.").at(name)),
-        "Conflict" if is_among(call.verb(), "replace apply") && !call.flags.bool("server-side") => {
-            Some(say!("The object has changed since you saved this manifest. Get it again, or remove `resourceVersion` and `uid` from the file."))
-        }
-        "BadRequest" if call.flags.changed("field-selector") => {
-            Some(say!("`--field-selector` only knows a few fields, by their full paths, such as `metadata.name` or a pod's `status.phase` and `spec.nodeName`. For labels, use `-l`."))
-        }
+        "Forbidden" if call.search.is_open() => forbidden(call, &status),
+        "AlreadyExists" if call.flags.changed("filename") => Some(say!(
+            "`{name}` exists already, and `create` only makes new objects. `kubectl apply` also updates them."
+        )),
+        "AlreadyExists" => Some(
+            say!(
+                "The name `{name}` is taken by an existing object of this type. Choose another name, or change or \
+                 delete that object."
+            )
+            .at(name),
+        ),
+        "Conflict" if is_among(call.verb(), "replace apply") && !call.flags.bool("server-side") => Some(say!(
+            "The object has changed since you saved this manifest. Get it again, or remove `resourceVersion` and \
+             `uid` from the file."
+        )),
+        "BadRequest" if call.flags.changed("field-selector") => Some(say!(
+            "`--field-selector` only knows a few fields, by their full paths, such as `metadata.name` or a pod's \
+             `status.phase` and `spec.nodeName`. For labels, use `-l`."
+        )),
         "Invalid" if !call.flags.changed("filename") => {
             let (field, text) = invalid_field(&status, &json::Value::Null)?;
             match field.as_str() {
-                "metadata.name" => call.offer(say!("{text}").at(name), call.args.replace_part(name, &name.to_lowercase().replace(['_', ' ', ':', '.'], "-"))),
+                "metadata.name" => call.offer(
+                    say!("{text}").at(name),
+                    call.args.replace_part(name, &name.to_lowercase().replace(['_', ' ', ':', '.'], "-")),
+                ),
                 _ => Some(say!("{text}")),
             }
         }
@@ -69,7 +82,8 @@ fn forbidden(call: &Call<'_>, status: &json::Value) -> Option<Finding> {
     let applies = |binding: &&json::Value| binding["metadata"]["namespace"].as_str().is_none_or(|own| own == here);
     let Some(binding) = bindings().find(applies).or_else(|| bindings().next()) else {
         return Some(say!(
-            "No binding names `{user}`. A role only grants its permissions through a RoleBinding or a ClusterRoleBinding."
+            "No binding names `{user}`. A role only grants its permissions through a RoleBinding or a \
+             ClusterRoleBinding."
         ));
     };
 
@@ -87,7 +101,8 @@ fn forbidden(call: &Call<'_>, status: &json::Value) -> Option<Finding> {
         && bindings().all(|binding| binding["kind"] == "RoleBinding")
     {
         say!(
-            "A RoleBinding only applies inside its namespace. For {plural} of the whole cluster, `{user}` needs a ClusterRole and a ClusterRoleBinding."
+            "A RoleBinding only applies inside its namespace. For {plural} of the whole cluster, `{user}` needs a \
+             ClusterRole and a ClusterRoleBinding."
         )
     } else if !applies(&binding) {
         say!(
@@ -96,7 +111,8 @@ fn forbidden(call: &Call<'_>, status: &json::Value) -> Option<Finding> {
         )
     } else if binding["roleRef"]["kind"] == "Role" && !has_role {
         say!(
-            "The binding refers to the Role `{role}`, which this namespace does not have. A ClusterRole needs `--clusterrole`."
+            "The binding refers to the Role `{role}`, which this namespace does not have. A ClusterRole needs \
+             `--clusterrole`."
         )
     } else {
         let needed = match call.verb() {

@@ -60,7 +60,8 @@ fn pod(call: &Call<'_>, pod: &Value) -> Option<Finding> {
     Some(match (waiting["reason"].text(), ended) {
         ("ErrImagePull" | "ImagePullBackOff" | "InvalidImageName", _) => {
             say!(
-                "`{title}` has not started, because its image `{}` cannot be pulled. Check the spelling of the name and the tag.",
+                "`{title}` has not started, because its image `{}` cannot be pulled. Check the spelling of the name \
+                 and the tag.",
                 status["image"].text()
             )
         }
@@ -73,10 +74,12 @@ fn pod(call: &Call<'_>, pod: &Value) -> Option<Finding> {
             say!("The container of `{title}` was killed, because it needs more memory than its limit.")
         }
         (_, Some(ended)) if ended["reason"] == "StartError" => say!(
-            "The command of `{title}` cannot start. Its first word has to be a program in the image, and each argument a separate item."
+            "The command of `{title}` cannot start. Its first word has to be a program in the image, and each \
+             argument a separate item."
         ),
         (_, Some(ended)) if ended["exitCode"].as_i64() == Some(0) => say!(
-            "The container of `{title}` has exited, because its command has completed. To keep it running, give it one that lasts, such as `sleep 3600`."
+            "The container of `{title}` has exited, because its command has completed. To keep it running, give it \
+             one that lasts, such as `sleep 3600`."
         ),
         (_, Some(ended)) => say!(
             "The container of `{title}` has crashed with the exit code {}. `kubectl logs {title}` shows why.",

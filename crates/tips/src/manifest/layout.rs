@@ -142,7 +142,8 @@ fn edits(lines: &[&str], index: usize) -> Vec<(usize, String, String)> {
         add(
             format!("{}{content}", " ".repeat(other)),
             format!(
-                "`{key}` has an indentation of {own}, but needs {other} spaces to align with the fields that it belongs to."
+                "`{key}` has an indentation of {own}, but needs {other} spaces to align with the fields that it \
+                 belongs to."
             ),
         );
     }

@@ -34,7 +34,7 @@ pub fn explain(call: &Call<'_>) -> Option<Finding> {
 fn examine(call: &Call<'_>, manifest: &Manifest) -> Option<Finding> {
     let title = manifest.path.as_ref().map_or_else(|| "the manifest".to_owned(), |path| format!("`{path}`"));
     if manifest.text.trim().is_empty() {
-        return Some(say!("There is nothing in {title}: it is empty."));
+        return Some(say!("kubectl finds no objects, because {title} is empty."));
     }
 
     let lines: Vec<&str> = manifest.text.lines().collect();
@@ -157,13 +157,28 @@ pub fn invalid_field(status: &Value, object: &Value) -> Option<Problem> {
             ("Required", "selector") => {
                 format!("A {kind} needs `spec.selector.matchLabels`, with the labels of its pod template.")
             }
-            ("Required", _) if is_split_item(object, field) => format!("This item has no `{last}`, but its neighbor has. Each hyphen begins a new item, so only the first field of an item gets one."),
-            ("Required", "name") if field.contains("ports") => "With more than one port, each needs a `name`.".to_owned(),
-            ("Invalid", "roleRef") => "The role of an existing binding cannot change. Delete the binding, and create it again.".to_owned(),
-            ("Invalid", "template") if kind == "Job" => "The template of an existing Job cannot change. Delete the Job, and create it again.".to_owned(),
-            ("Forbidden", "spec" | "data") if kind != "Pod" => format!("This part of the existing {kind} is immutable. To change it, you have to recreate the {kind}."),
-            ("Invalid", "port" | "containerPort") => format!("`{last}` is required, and has to be between 1 and 65535."),
-            ("Invalid", "labels") if field == "metadata.labels" => "A label can only have letters, digits, `-`, `_` and `.`, without spaces.".to_owned(),
+            ("Required", _) if is_split_item(object, field) => format!(
+                "This item has no `{last}`, but its neighbor has. Each hyphen begins a new item, so only the first \
+                 field of an item gets one."
+            ),
+            ("Required", "name") if field.contains("ports") => {
+                "With more than one port, each needs a `name`.".to_owned()
+            }
+            ("Invalid", "roleRef") => {
+                "The role of an existing binding cannot change. Delete the binding, and create it again.".to_owned()
+            }
+            ("Invalid", "template") if kind == "Job" => {
+                "The template of an existing Job cannot change. Delete the Job, and create it again.".to_owned()
+            }
+            ("Forbidden", "spec" | "data") if kind != "Pod" => {
+                format!("This part of the existing {kind} is immutable. To change it, you have to recreate the {kind}.")
+            }
+            ("Invalid", "port" | "containerPort") => {
+                format!("`{last}` is required, and has to be between 1 and 65535.")
+            }
+            ("Invalid", "labels") if field == "metadata.labels" => {
+                "A label can only have letters, digits, `-`, `_` and `.`, without spaces.".to_owned()
+            }
             ("Required", _) => format!("The required field `{field}` is missing."),
             ("Invalid", "name")
                 if name.contains(|c: char| !c.is_ascii_lowercase() && !c.is_ascii_digit() && c != '-')
@@ -177,10 +192,9 @@ pub fn invalid_field(status: &Value, object: &Value) -> Option<Problem> {
             ("Invalid", "selector") if !value["matchLabels"].is_null() => format!(
                 "The selector of an existing {kind} cannot change. Keep the old one, or delete the {kind} first."
             ),
-            ("Invalid", "nodePort") => {
-                "A node port has to be between 30000 and 32767, and not in use. Leave it out to get a free one."
-                    .to_owned()
-            }
+            ("Invalid", "nodePort") => "A node port has to be between 30000 and 32767, and not in use. Leave it out \
+                                        to get a free one."
+                .to_owned(),
             ("Invalid", "requests") => "A request cannot be higher than its limit.".to_owned(),
             ("Invalid", "schedule") => {
                 "A schedule has five fields: minute, hour, day of the month, month, and day of the week.".to_owned()
@@ -188,16 +202,14 @@ pub fn invalid_field(status: &Value, object: &Value) -> Option<Problem> {
             ("NotFound", "name") if field.contains("volumeMounts") => {
                 "A volume mount needs an entry with the same name under the pod's `volumes`.".to_owned()
             }
-            ("Forbidden", "spec") if kind == "Pod" => {
-                "Most fields of an existing pod cannot change. Delete the pod and create it again, or use a Deployment."
-                    .to_owned()
-            }
+            ("Forbidden", "spec") if kind == "Pod" => "Most fields of an existing pod cannot change. Delete the pod \
+                                                       and create it again, or use a Deployment."
+                .to_owned(),
             ("Forbidden", "nodePort") => "`nodePort` needs `type: NodePort` in the Service.".to_owned(),
             ("Duplicate", _) => format!("Each item of this list needs its own `{last}`."),
-            ("NotSupported", "accessModes") => {
-                "The access modes are spelled `ReadWriteOnce`, `ReadOnlyMany`, `ReadWriteMany` and `ReadWriteOncePod`."
-                    .to_owned()
-            }
+            ("NotSupported", "accessModes") => "The access modes are spelled `ReadWriteOnce`, `ReadOnlyMany`, \
+                                                `ReadWriteMany` and `ReadWriteOncePod`."
+                .to_owned(),
             _ => return None,
         };
         Some((field.to_owned(), text))

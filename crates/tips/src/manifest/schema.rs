@@ -137,7 +137,7 @@ fn check_field(
             None => check_value(field.kind(), value, &own_path, &[outer, &[(path, owner)]].concat()),
         };
     }
-    // Directives of a strategic merge patch, and fields that a patch removes.
+    // Directives of a strategic merge patch.
     if key.starts_with('$') {
         return None;
     }
