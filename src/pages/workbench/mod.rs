@@ -78,7 +78,7 @@ fn panes(layout: Layout) -> AnyView {
             class:teach=live_flag(teaches)
             class:practice=live_flag(move || layout.is_for(Purpose::Practice))
             class:more-below=live_flag(move || layout.has_more_below())
-            class:folded=live_flag(move || layout.has_sidebar() && layout.room().is_sidebar_folded())
+            class:sidebar-folded=live_flag(move || layout.has_sidebar() && layout.room().is_sidebar_folded())
             class:width-chosen=live_flag(move || layout.room().sizes().notes_width.is_some())
             data-room=live_text(move || room::name(layout.room().emphasis()))
             style:--across=live_text(move || format!("{}%", Axis::Across.share(layout)))
