@@ -228,7 +228,13 @@ impl Sheet {
                 self.mark_ended(id);
                 self.hold_answer(id);
             }
-            self.additions.drain(..).for_each(|add| add(&self.root));
+            for add in self.additions.drain(..) {
+                add(&self.root);
+                // An unfinished line stays at the end, such as the prompt inside `ssh`.
+                if let Some((line, _)) = &self.open {
+                    let _ = self.root.append_child(line);
+                }
+            }
         }
         for _ in SCROLL_BACK..self.root.child_element_count() as usize {
             self.root.first_element_child().iter().for_each(Element::remove);
@@ -311,6 +317,10 @@ impl Sheet {
         let wraps = stream == Stream::Echo || is_prose(shown);
         if wraps {
             dom::set(line, "data-prose", "");
+        }
+        // Inside `ssh`, the prompt is output, so a line with typed text need not have the class `echo`.
+        if stream == Stream::Echo {
+            dom::set(line, "data-typed", "");
         }
         *length += shown.chars().count();
         if stream == Stream::Echo

@@ -81,8 +81,9 @@ impl Explanations {
         let Some((log, prompt)) = self.output.of(terminal).zip(prompt) else { return };
 
         let controls = el("p", "gloss-controls").kid(tips::switch()).kid(button("gloss-close", CLOSE, "Close"));
-        let card = card().kid(el("div", "")).kid(controls).add_to(&log.root());
-        let Some(host) = card.and_then(|card| card.first_element_child()) else { return };
+        let Some(card) = card().kid(el("div", "")).kid(controls).build() else { return };
+        let Some(host) = card.first_element_child() else { return };
+        log.after_output(Box::new(move |root| drop(root.append_child(&card))));
 
         match page::help::line_to_explain(prompt.value(), self.world.past_lines(terminal)) {
             Some(line) => self.explain(line, host),

@@ -62,7 +62,7 @@ impl Tips {
     /// Fills the prompt with the correction of the last line, if it has one.
     pub fn take_command(self) {
         let Some(log) = self.output.of(self.world.terminals.active.get_untracked()) else { return };
-        let last = dom::all(&log.root(), ".echo, .tip-command").into_iter().rfind(|row| typed_text(row) != "^C");
+        let last = dom::all(&log.root(), "[data-typed], .tip-command").into_iter().rfind(|row| typed_text(row) != "^C");
 
         if let Some(correction) = last.filter(|last| last.class_list().contains("tip-command")) {
             self.world.draft.set(correction.text_content());
@@ -76,7 +76,7 @@ impl Tips {
     }
 
     fn insert(self, root: &Element, found: &LineTips) {
-        let rows = dom::all(root, ".echo");
+        let rows = dom::all(root, "[data-typed]");
         let texts: Vec<String> = rows.iter().map(typed_text).collect();
         let Some(placement) = place(&texts, found) else { return };
         let next_row = rows.get(placement.next_row);
