@@ -27,7 +27,7 @@ pub fn record_unknown(process: &Process, noun: &'static str, word: &str, names: 
 /// Like [`unknown`], but without a notice if the word is a misspelling of one of these options or subcommands.
 pub fn unknown_among(process: &Process, word: &str, names: &[&str]) {
     let mut names = names.iter().map(|name| name.trim_start_matches('-')).filter(|name| name.len() > 1);
-    if word.is_ascii() && crate::spelling::all_closest(word.trim_start_matches('-'), &mut names).is_empty() {
+    if crate::spelling::all_closest(word.trim_start_matches('-'), &mut names).is_empty() {
         unknown(process, word);
     }
 }
