@@ -75,7 +75,6 @@ test.describe('under a path', () => {
     await expect(page).toHaveURL(`${elsewhere}tour`);
     await page.reload();
     await site.answers();
-    await site.leader();
-    expect(await site.outputOf('etcdctl put under path')).toEqual(['OK']);
+    expect(await site.outputOf('kubectl get deployments -o name')).toEqual(['deployment.apps/web']);
   });
 });
