@@ -12,7 +12,7 @@ test('a tip marks the word, fills the prompt, folds, and can be turned off', asy
   await site.ready();
   await site.run(TYPO);
   await expect(tips).toContainText('--prev-kv', { timeout: 30_000 });
-  await expect(site.log.getByRole('mark')).toHaveText('--prev-vk');
+  await expect(site.log.locator('mark')).toHaveText('--prev-vk');
   expect(await violations(page, '.console, .run')).toEqual([]);
 
   await tips.getByRole('button', { name: CORRECTION }).click();
