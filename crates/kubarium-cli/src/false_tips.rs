@@ -1,4 +1,4 @@
-//! With `KUBARIUM_TIPS=1`, the provers also check that no successful command of a solution or a note gets a tip.
+//! With `KUBARIUM_PROVE_TIPS=1`, the provers also check that no successful command of a solution or a note gets a tip.
 
 use machine_api::tips::LineState;
 use world::{Tact, World};
@@ -16,7 +16,7 @@ pub struct FalseTips {
 impl FalseTips {
     /// Begins after the lines that a world has run so far; `None` unless the check is turned on.
     pub fn watch(world: &World, tact: Tact) -> Option<Self> {
-        std::env::var_os("KUBARIUM_TIPS")?;
+        std::env::var_os("KUBARIUM_PROVE_TIPS")?;
         let examined = world.typed_lines(0).iter().map(|line| line.id).collect();
         Some(Self { tact, examined, problems: Vec::new() })
     }

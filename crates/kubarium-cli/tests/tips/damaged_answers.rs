@@ -1,6 +1,6 @@
 //! Damages the right answers of drills, and counts how often the offered command solves the drill.
 //!
-//! `KUBARIUM_TIPS=SEED` tries every drill with that seed, in place of a sample. `--nocapture` shows the figures.
+//! `KUBARIUM_PROVE_TIPS=SEED` tries every drill with that seed, in place of a sample. `--nocapture` shows the figures.
 
 use crate::{enter, tip};
 use kubarium_cli::labs::bench::{act, bench, finish};
@@ -95,7 +95,7 @@ fn solves(bench: &mut Bench, question: &Question, line: &str) -> bool {
 
 #[test]
 fn right_answers_get_no_tip_and_corrections_solve_damaged_ones() {
-    let chosen_seed = std::env::var("KUBARIUM_TIPS").ok().map(|seed| seed.parse().expect("a seed"));
+    let chosen_seed = std::env::var("KUBARIUM_PROVE_TIPS").ok().map(|seed| seed.parse().expect("a seed"));
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../content");
     let drills = kubarium_cli::content::of(folder.as_ref()).expect("the content is valid").drills;
     let mut bench = bench();
