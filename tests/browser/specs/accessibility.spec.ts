@@ -1,7 +1,7 @@
 // Runs axe on every kind of page and its dialogs, in the light and the dark theme.
 import { readdirSync } from 'node:fs';
 import { isSampled } from '../support/sample';
-import { button, door, expect, test, violations } from '../support/site';
+import { button, door, expect, hold, test, violations } from '../support/site';
 
 const notes = readdirSync(new URL('../../../content/notes', import.meta.url)).filter((name) => name.endsWith('.md'));
 
@@ -51,7 +51,7 @@ function markNewStyles(): string {
 }
 
 /** The notes are divided into several tests, which can run in parallel. */
-const SHARES = 2;
+const SHARES = 4;
 /** Of the notes that have only markup which was checked before, one in this many is checked. */
 const SAMPLE = 5;
 
@@ -60,9 +60,10 @@ for (let share = 0; share < SHARES; share += 1) {
     test.setTimeout(300_000);
     // axe only checks visible elements, so the window is as high as a long note.
     await page.setViewportSize({ width: 1280, height: 9_000 });
-    await site.ready();
-    // A running cluster makes the browser paint the whole high window again and again.
-    await button(page, 'Pause time').click();
+    // Notes start their clusters, which would make the browser paint the whole high window again and again.
+    await hold(page, '**/worker-*/start-worker.js');
+    await site.open();
+    await expect(site.input).toBeVisible();
     const links = (await site.sidebar()).locator('a[href*="/notes/"]');
     await expect(links).toHaveCount(notes.length);
     for (const [at, link] of (await links.all()).filter((_, at) => at % SHARES === share).entries()) {
