@@ -108,6 +108,7 @@ facets! {
 
     /// The stories of the front page.
     BreakageFacet {
+        has_prompt: ReadSignal<bool>,
         phase: ReadSignal<Phase>,
         clock: ReadSignal<Clock>,
         members: ReadSignal<Vec<MemberView>>,

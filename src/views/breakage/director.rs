@@ -199,19 +199,24 @@ impl Director {
         world.look_at(None);
         self.card.ending.set(Ending::Busy("Starting the cluster…"));
         self.until(&|_| {
-            (world.phase.get_untracked() == Phase::Ready && world.can_answer.get_untracked()).then_some(())
+            let is_ready = world.phase.get_untracked() == Phase::Ready && world.can_answer.get_untracked();
+            // The tasks of an exam stay open until they are scored.
+            (is_ready && world.has_prompt.get_untracked()).then_some(())
         })
         .await?;
         self.card.has_world.set(true);
-        if world.kubernetes.with_untracked(|known| known.components.is_empty()) || self.members().is_empty() {
-            return Err(Halt::Refused(Obstacle::lasting("This cluster does not run Kubernetes.")));
-        }
         self.card.ending.set(Ending::Busy("Looking at the cluster…"));
         world.prefetch();
         world.clock(ClockControl::Speed(1_000));
         world.clock(ClockControl::Play);
         world.timeline(TimelineRequest::Survey(true));
-        self.skip(SECOND / 4).await
+        self.skip(SECOND / 4).await?;
+
+        // A world is ready before it has reported its components. By now, it has.
+        if world.kubernetes.with_untracked(|known| known.components.is_empty()) || self.members().is_empty() {
+            return Err(Halt::Refused(Obstacle::lasting("This cluster does not run Kubernetes.")));
+        }
+        Ok(())
     }
 
     /// Takes the way back of the last story, if that is still to do, and hurries until the cluster has recovered.
