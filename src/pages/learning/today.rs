@@ -20,6 +20,7 @@ pub(super) async fn build_card(page: &Page) -> Option<()> {
     let (syllabus, tracks) = load(page).await?;
     let today = Today::new(store::get(), &syllabus, &tracks, dom::today());
 
+    let offers_tour = dom::query(&place, "a[href$=tour]").is_some();
     place.set_text_content(None);
     // The first screen of the front page ends with its heading, so Today goes before that.
     if page.route == Route::Front {
@@ -37,7 +38,12 @@ pub(super) async fn build_card(page: &Page) -> Option<()> {
         let title = format!("Review {}", count(today.questions, "question"));
         add_item(page, &list, "today", "From the quizzes that you got wrong", &title)?;
     }
-    today.next.iter().try_for_each(|suggestion| add_suggestion(page, &list, suggestion))
+    today.next.iter().try_for_each(|suggestion| add_suggestion(page, &list, suggestion))?;
+
+    if offers_tour {
+        page.link(&el("p", "").add_to(&card)?, "", "tour", "Take the tour")?;
+    }
+    Some(())
 }
 
 pub(super) async fn build_page(page: &Page) -> Option<()> {
