@@ -151,7 +151,7 @@ test('a block of a note that needs Kubernetes offers to begin such a cluster, an
 test('a lab leaves the learner their own cluster, and a reload leaves them the lab', async ({ site, page }) => {
   await site.ready();
   await site.outputOf('etcdctl put mine yes');
-  await openLab(page, 'First steps');
+  await openLab(page, 'First steps with etcd');
   await expect(site.input).toBeHidden();
   await start(page);
   expect(await site.outputOf('etcdctl get mine')).toEqual([]);
@@ -164,7 +164,7 @@ test('a lab leaves the learner their own cluster, and a reload leaves them the l
 
   await site.ready();
   expect(await site.outputOf('etcdctl get mine')).toEqual(['mine', 'yes']);
-  await openLab(page, 'First steps');
+  await openLab(page, 'First steps with etcd');
   await expect(site.cluster).toContainText('Lab: First steps');
   await expect(site.log).toContainText('/pay/currency EUR');
   await button(page, 'Leave the lab').click();
