@@ -65,7 +65,7 @@ pub type Advise = fn(&Evidence<'_>) -> Verdict;
 pub fn may_have_tips(line: &Line) -> bool {
     let is_suspect = |run: &std::rc::Rc<shell::record::Run>| {
         run.code() != Some(0)
-            || run.has_facts()
+            || run.has_facts() && !is_plain_listing(line, run)
             || matches!(
                 run.args[0].as_str(),
                 "alias" | "awk" | "base64" | "ctr" | "docker" | "export" | "journalctl" | "scp" | "set"
@@ -73,6 +73,15 @@ pub fn may_have_tips(line: &Line) -> bool {
             || line.text.contains('>')
     };
     !line.text.is_empty() && (line.stage() != Stage::Ended(0) || line.runs().iter().any(is_suspect))
+}
+
+/// Whether a line is only a `kubectl get` without long flags, templates or shell syntax, and has found something. Most
+/// visits begin with one.
+fn is_plain_listing(line: &Line, run: &shell::record::Run) -> bool {
+    matches!(&run.args[..], [program, verb, ..] if program == "kubectl" && verb == "get")
+        && line.text.bytes().all(|byte| byte.is_ascii_alphanumeric() || b" -".contains(&byte))
+        && !line.text.contains("--")
+        && run.fact::<kube_client::facts::NothingFound>().is_none()
 }
 
 /// The last error that a server has sent to a failed program of the line. This does not need the rules either.
