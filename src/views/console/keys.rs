@@ -146,7 +146,7 @@ impl Keys {
 
         let is_handled = match key.chord() {
             Chord::Copy => {
-                selected().inspect(|text| selection::copy(text));
+                selection::copy();
                 true
             }
             Chord::Control('c') if !key.alt && selected().is_some() => false,

@@ -12,11 +12,12 @@ pub fn in_page() -> Option<String> {
     (!selection.is_collapsed()).then(|| selection.to_string().into())
 }
 
-pub fn copy(text: &str) {
-    // Only a secure page has a clipboard. Ctrl-C works on any.
-    if let Some(window) = dom::window().filter(web_sys::Window::is_secure_context) {
-        let _ = window.navigator().clipboard().write_text(text);
-    }
+/// Copies the selection. Unlike the Clipboard API, this needs no permission, and is done before the next key pastes.
+pub fn copy() -> Option<()> {
+    let document = dom::document()?;
+    let exec_command: js_sys::Function =
+        js_sys::Reflect::get(&document, &"execCommand".into()).ok()?.dyn_into().ok()?;
+    exec_command.call1(&document, &"copy".into()).ok().map(drop)
 }
 
 /// Extends the word that a double click has selected, which ends at a hyphen, to the whole name.

@@ -105,6 +105,13 @@ impl Stage {
         self.packets.clear();
         self.marked.replace(None);
         self.drawing.replace(Drawing::build(root, packets, picture));
+
+        // A pod that has the focus, or gets it back from its panel, cannot wait for a later frame.
+        let is_in_use = focused.is_some() || self.world.selected.with_untracked(Option::is_some);
+        if let Some(drawing) = self.drawing.borrow().as_ref().filter(|_| is_in_use) {
+            while !drawing.show(&self.shown.borrow(), self.flow().as_ref(), &self.unfolded.get_untracked()) {}
+        }
+
         self.draw();
         if let Some(does) = focused {
             paint::focus_again(&does);
