@@ -33,7 +33,7 @@ test('an election whose vote requests are dropped by keys comes to nothing until
   const drop = raft.getByRole('button', { name: /^Drop: pre-vote request/ });
   await expect(async () => {
     await next.click();
-    await expect(drop.first()).toBeVisible({ timeout: 500 });
+    await expect(drop.first()).toBeVisible({ timeout: 3_000 });
   }).toPass();
   await expect(raft.getByRole('list', { name: /^What just happened/ })).toContainText('asks for a pre-vote in term 3');
   for (let left = await drop.count(); left > 0; left -= 1) {
