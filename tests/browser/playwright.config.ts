@@ -10,8 +10,8 @@ export default defineConfig({
   testDir: 'specs',
   outputDir: '../../test-results',
   // These limits only delay failures, so they are long enough for a machine that compiles at the same time.
-  timeout: 240_000,
-  expect: { timeout: 30_000 },
+  timeout: 360_000,
+  expect: { timeout: 60_000 },
   // Clusters run in real time, so a test is idle half of the time, and two can run in parallel.
   workers: 2,
   fullyParallel: true,

@@ -35,9 +35,9 @@ export class Site {
 
   /** Waits until the console runs a command. The quotes distinguish the command from its output. */
   async answers(mark = `ready-${Math.random().toString(36).slice(2, 8)}`) {
-    await expect(this.input).toBeEditable({ timeout: 30_000 });
+    await expect(this.input).toBeEditable({ timeout: 120_000 });
     await this.run(`echo ${mark.slice(0, 3)}''${mark.slice(3)}`);
-    await expect(this.log).toContainText(mark, { timeout: 30_000 });
+    await expect(this.log).toContainText(mark);
   }
 
   /** Types and submits a command, without waiting for its end. */
