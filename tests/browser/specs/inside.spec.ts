@@ -27,6 +27,7 @@ test('an election whose vote requests are dropped by keys comes to nothing until
   await site.ready();
   const leader = await site.leader();
   const raft = await view(page);
+  await page.getByRole('button', { name: 'Pause time' }).click();
   await site.act(leader, 'Kill');
   await page.getByRole('button', { name: 'Close the details' }).click();
   const next = raft.getByRole('button', { name: 'Stop at the next message' });
