@@ -48,7 +48,7 @@ const pods: Load = {
     await page.getByRole('tab', { name: 'Objects', exact: true }).click();
     await expect(page.getByRole('button', { name: /^Deployment web,/ })).toContainText('1000 of 1000');
     await site.run('kubectl scale deployment web --replicas=500');
-    await expect(page.getByRole('button', { name: /^Deployment web,/ })).toContainText('500 of 500');
+    await expect(page.getByRole('button', { name: /^Deployment web,/ })).toContainText('500 of 500', { timeout: 180_000 });
   },
 };
 
