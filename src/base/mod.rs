@@ -4,6 +4,7 @@ pub mod component;
 pub mod dom;
 pub mod fetch;
 pub mod inbox;
+pub mod inside;
 pub mod layout;
 pub mod paint;
 pub mod parts;

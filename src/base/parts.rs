@@ -6,11 +6,12 @@
 
 use crate::base::{
     layout::ClusterView,
-    reactive::{Effect, RwSignal, live_view, on},
+    reactive::{Effect, Memo, RwSignal, live_view, on},
     screen_output::ScreenOutput,
 };
 use leptos::prelude::*;
 use protocol::{KeysQuery, Story, Waterfall};
+use protocol::{decisions::Report, objects::Packed};
 use std::future::Future;
 use std::pin::Pin;
 
@@ -31,6 +32,7 @@ pub enum View {
     Help,
     /// The panel of a component.
     Panel(protocol::Part),
+    Inside(InsideInputs),
     Trace(Waterfall),
     Replay(Story),
     /// The content of the timeline, and what its clock opens.
@@ -54,6 +56,20 @@ pub enum View {
     Author(Author),
 }
 
+/// All that the inside of a component knows of the world, and can do to it.
+#[derive(Clone, Copy)]
+pub struct InsideInputs {
+    pub report: RwSignal<Option<Packed<Report>>>,
+    /// The part whose panel is open.
+    pub selected: RwSignal<Option<protocol::Part>>,
+    /// Whether the cluster belongs to a lab, which suggested commands would disturb.
+    pub is_exercise: Memo<bool>,
+    /// Whether the Deployment of the first cluster has pods.
+    pub has_web: Memo<bool>,
+    pub run: Callback<String>,
+    pub fault: Callback<(protocol::Part, protocol::Fault)>,
+}
+
 /// The views that need the parser of the content format.
 #[derive(Clone, Copy)]
 pub enum Author {
@@ -74,6 +90,7 @@ pub enum Dialog {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Part {
     Author,
+    Insides,
     Picture,
     Timeline,
     Views,
@@ -101,6 +118,7 @@ enum State {
 pub struct Parts {
     linker: &'static Linker,
     author: RwSignal<State>,
+    insides: RwSignal<State>,
     picture: RwSignal<State>,
     timeline: RwSignal<State>,
     views: RwSignal<State>,
@@ -111,12 +129,21 @@ pub struct Parts {
 impl Parts {
     pub fn new(linker: &'static Linker) -> Self {
         let away = || RwSignal::new(State::Away);
-        Self { linker, author: away(), picture: away(), timeline: away(), views: away(), dialog: RwSignal::new(None) }
+        Self {
+            linker,
+            author: away(),
+            insides: away(),
+            picture: away(),
+            timeline: away(),
+            views: away(),
+            dialog: RwSignal::new(None),
+        }
     }
 
     fn state(self, part: Part) -> RwSignal<State> {
         match part {
             Part::Author => self.author,
+            Part::Insides => self.insides,
             Part::Picture => self.picture,
             Part::Timeline => self.timeline,
             Part::Views => self.views,
@@ -158,6 +185,7 @@ pub fn late(view: View) -> AnyView {
     let part = match view {
         View::Author(_) => Part::Author,
         View::Diagram(_) => Part::Picture,
+        View::Inside(_) => Part::Insides,
         View::Timeline => Part::Timeline,
         _ => Part::Views,
     };

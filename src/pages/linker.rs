@@ -4,13 +4,13 @@
 //! (`xtask/src/split.rs`). The views may only be referenced here: any other reference would add their code to the first
 //! load.
 
-use crate::base::parts::{Author, Dialog, Linker, Part, View};
+use crate::base::parts::{Author, Dialog, InsideInputs, Linker, Part, View};
 use crate::pages::{author, notes::search, practice, shelf};
 use crate::views::{
     console::{FullScreen, waterfall},
     diagram,
     etcd_view::EtcdView,
-    files, new_cluster,
+    files, insides, new_cluster,
     objects::{Figures, Objects},
     panel, share, story, timeline,
 };
@@ -25,6 +25,7 @@ pub const LINKER: Linker = Linker { fetch: |part| Box::pin(fetch(part)), build }
 async fn fetch(part: Part) -> bool {
     let fetched = match part {
         Part::Author => fetch_author().await,
+        Part::Insides => fetch_insides().await,
         Part::Picture => fetch_picture().await,
         Part::Timeline => fetch_timeline().await,
         Part::Views => fetch_views().await,
@@ -36,6 +37,7 @@ fn build(view: View) -> Option<AnyView> {
     let built = match view {
         View::Author(view) => at_once(build_author(view)),
         View::Diagram(shown) => at_once(build_picture(shown)),
+        View::Inside(inputs) => at_once(build_inside(inputs)),
         View::Timeline => at_once(build_timeline()),
         other => at_once(build_view(other)),
     };
@@ -45,6 +47,11 @@ fn build(view: View) -> Option<AnyView> {
 #[wasm_split(picture, preload(fetch_picture), fallible)]
 fn build_picture(shown: Signal<bool>) -> Result<AnyView, SplitLoaderError> {
     Ok(view! { <diagram::Diagram shown=shown /> }.into_any())
+}
+
+#[wasm_split(insides, preload(fetch_insides), fallible)]
+fn build_inside(inputs: InsideInputs) -> Result<AnyView, SplitLoaderError> {
+    Ok(view! { <insides::Insides inputs /> }.into_any())
 }
 
 #[wasm_split(timeline, preload(fetch_timeline), fallible)]
@@ -64,7 +71,7 @@ fn build_author(view: Author) -> Result<AnyView, SplitLoaderError> {
 fn build_view(view: View) -> Result<AnyView, SplitLoaderError> {
     Ok(match view {
         // These have parts of their own.
-        View::Diagram(_) | View::Author(_) | View::Timeline => ().into_any(),
+        View::Diagram(_) | View::Author(_) | View::Inside(_) | View::Timeline => ().into_any(),
         View::Remote => view! { <author::Remote /> }.into_any(),
         View::Objects(shown) => view! { <Objects shown=shown only=Vec::new() /> }.into_any(),
         View::Figures(body) => view! { <Figures body=body /> }.into_any(),

@@ -6,6 +6,7 @@ pub mod diagram;
 pub mod etcd_view;
 pub mod files;
 pub mod help;
+pub mod insides;
 pub mod new_cluster;
 pub mod objects;
 pub mod panel;

@@ -169,6 +169,8 @@ async function tour(browser) {
   await browser.run(inPage.press, 'Back to now');
 
   await browser.run(inPage.press, 'kubelet worker1');
+  await until('its inside opens', () => browser.run(inPage.count, '^Its decision$'));
+  await browser.run(inPage.press, 'Log and faults');
   await until('the panel opens', () => browser.run(inPage.count, '^kubelet worker1 details$'));
   await browser.run(inPage.press, 'Stop');
   await browser.run(inPage.runBlock, 'etcdctl');

@@ -8,11 +8,15 @@ use sim::{Actor, Input, NodeId, Out, Time};
 use sorted::SortedMap;
 
 use crate::config::Config;
+use crate::decisions::RequestLog;
 use crate::options;
 use crate::server::state::Server;
 use kube_runtime::connection::{ConnectError, Listener, Network, Target};
+use kube_runtime::decisions::Inquiry;
 use kube_runtime::flags::{ETCD_PATIENCE, NO_ETCD};
 use kube_runtime::{Daemon, Invocation, Log, Msg, Note, Summary};
+use protocol::Part;
+use protocol::decisions::Decisions;
 
 /// The API server of a machine: its flags, and the process while it is running. It stores nothing on disk.
 #[derive(Clone, Debug)]
@@ -27,6 +31,8 @@ pub struct ApiServer {
     log: Log,
     /// The number of requests since the start, by verb.
     requests: SortedMap<String, u64>,
+    /// The record of the last process, while none is running.
+    request_log: RequestLog,
 }
 
 impl ApiServer {
@@ -41,6 +47,7 @@ impl ApiServer {
             server: None,
             log,
             requests: SortedMap::new(),
+            request_log: RequestLog::default(),
         }
     }
 
@@ -115,6 +122,10 @@ impl ApiServer {
         }
     }
 
+    fn request_log(&self) -> &RequestLog {
+        self.server.as_ref().map_or(&self.request_log, |server| &server.request_log)
+    }
+
     /// The number of open watches.
     pub fn watches(&self) -> usize {
         self.server.as_ref().map_or(0, |server| server.watches())
@@ -132,6 +143,7 @@ impl Actor for ApiServer {
                 self.log.info(now, "server.go:150", &text);
                 let mut server = Box::new(Server::new(Arc::clone(&self.config)));
                 server.network = self.network.clone();
+                server.request_log = std::mem::take(&mut self.request_log);
                 self.etcd_error = server.dial_etcd(now);
                 server.start(now, out);
                 self.server = Some(server);
@@ -170,7 +182,9 @@ impl Actor for ApiServer {
     }
 
     fn crash(&mut self, _lose_unsynced: bool) {
-        self.server = None;
+        if let Some(server) = self.server.take() {
+            self.request_log = server.request_log;
+        }
         self.requests.clear();
     }
 
@@ -197,6 +211,15 @@ impl Daemon for ApiServer {
         if folder == machine_api::firewall::PATH {
             files.iter().for_each(|(address, rules)| self.set_firewall(address, rules));
         }
+    }
+
+    fn decisions(&self, inquiry: &Inquiry) -> Option<Decisions> {
+        let in_flight = self.server.iter().flat_map(|server| server.tasks.values()).map(|task| &**task);
+        Some(Decisions::ApiServer(self.request_log().report(in_flight, inquiry)))
+    }
+
+    fn writer(&self, revision: i64, key: &str) -> Option<Part> {
+        self.request_log().writer(revision, key)
     }
 
     fn summary(&self) -> Summary {

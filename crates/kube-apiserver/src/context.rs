@@ -6,9 +6,11 @@ use sim::Time;
 use crate::cache::Cache;
 use crate::config::Config;
 use crate::conversion::Conversions;
-use kube_api::Resource;
+use crate::progress::Progress;
 use kube_api::validate::Faults;
+use kube_api::{Resource, Status};
 use kube_runtime::Clock;
+use protocol::decisions::ApiStage;
 
 /// The input for computing a change.
 pub(super) struct Context<'a> {
@@ -24,9 +26,29 @@ pub(super) struct Context<'a> {
     pub(super) warnings: Vec<String>,
     /// Whether a webhook has changed the requested object.
     pub(super) is_changed: bool,
+    pub(super) progress: Progress,
+    /// Whether to record what admission changes, which takes a copy of the object.
+    pub(super) records_mutations: bool,
 }
 
 impl Context<'_> {
+    /// Runs mutating admission, and records its effect.
+    pub(super) fn mutate(
+        &mut self,
+        object: &mut Value,
+        admit: impl FnOnce(&mut Self, &mut Value) -> Result<(), Status>,
+    ) -> Result<(), Status> {
+        let before = self.records_mutations.then(|| object.clone());
+        self.progress.stage = ApiStage::Mutation;
+        admit(self, object)?;
+
+        if let Some(before) = before {
+            self.progress.record_mutation(&before, object);
+        }
+        self.progress.stage = ApiStage::Validation;
+        Ok(())
+    }
+
     /// Refuses privileged containers without `--allow-privileged` (`ValidateSecurityContext`).
     pub(super) fn check_privileged(&self, resource: &Resource, object: &Value, faults: &mut Faults) {
         if self.config.allows_privileged || resource.custom {

@@ -6,6 +6,7 @@ use sim::{Cause, Micros, NodeId, Random, Time};
 
 use crate::change::ChangeResponse;
 use crate::conversion::Conversions;
+use crate::progress::Progress;
 use crate::webhook::Webhook;
 use kube_api::{Object, Request};
 
@@ -63,6 +64,7 @@ pub(super) struct Task {
     /// The state of the random number generator for the created object, and its generated name ([`sim::Out::make_up`]).
     /// They are the same for every attempt.
     pub(super) made_up: Option<(Random, Option<String>)>,
+    pub(super) progress: Progress,
 }
 
 impl Task {
@@ -83,7 +85,13 @@ impl Task {
             creates: false,
             warnings: Vec::new(),
             made_up: None,
+            progress: Progress::default(),
         }
+    }
+
+    /// Whether one of your commands has sent it. Only such requests are recorded in detail.
+    pub(super) fn is_from_command(&self) -> bool {
+        matches!(self.caller, Caller::Http { .. }) && self.cause.root != 0
     }
 
     /// The time at which the request arrived.

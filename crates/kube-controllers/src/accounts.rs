@@ -49,7 +49,12 @@ fn is_active(view: &View, namespace: &str) -> bool {
 
 fn accounts(view: &mut View, namespace: &str) -> Plan {
     let mut plan = Plan::default();
-    if is_active(view, namespace) && view.client.cache(&kinds::SERVICE_ACCOUNTS).get(namespace, "default").is_none() {
+    if !is_active(view, namespace) {
+        return plan;
+    }
+    let exists = view.client.cache(&kinds::SERVICE_ACCOUNTS).get(namespace, "default").is_some();
+    plan.compared(1, exists.into());
+    if !exists {
         plan.then(kinds::SERVICE_ACCOUNTS.create(json!({ "kind": "ServiceAccount", "apiVersion": "v1",
             "metadata": { "name": "default", "namespace": namespace } })));
     }

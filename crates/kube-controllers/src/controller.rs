@@ -5,6 +5,7 @@ use kube_api::{Object, Request, Status};
 use kube_runtime::Clock;
 use kube_runtime::client::{Change, Client, EventSpec, Key, join};
 use kube_types::OwnerReference;
+use protocol::decisions::Comparison;
 use sim::{Micros, Time};
 use std::collections::BTreeMap;
 
@@ -75,6 +76,8 @@ pub(super) struct Plan {
     pub(super) failed: bool,
     /// How long the worker is busy. Changes during this time are handled together.
     pub(super) takes: Micros,
+    /// The numbers that the plan follows from. They are only shown.
+    pub(super) comparison: Option<Comparison>,
 }
 
 /// The number of objects that a worker processes in a millisecond.
@@ -125,6 +128,11 @@ fn is_gone(status: &Status) -> bool {
 }
 
 impl Plan {
+    /// Records the desired and the current number of what the controller manages.
+    pub(super) fn compared(&mut self, desired: usize, current: usize) {
+        self.comparison = Some(Comparison { desired, current });
+    }
+
     /// Adds a step with one request.
     pub(super) fn then(&mut self, request: Request) {
         self.step(vec![Call::new(request)]);

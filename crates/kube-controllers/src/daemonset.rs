@@ -303,6 +303,7 @@ fn update_status(
         }
         updated += i64::from(pod.label(history::HASH) == Some(hash));
     }
+    plan.compared(wanted as usize, current as usize);
     let mut status = json!({ "currentNumberScheduled": current, "numberMisscheduled": misplaced,
         "desiredNumberScheduled": wanted, "numberReady": ready,
         "observedGeneration": set.object_meta().generation() });

@@ -38,6 +38,10 @@ fn sync(view: &mut View, key: &str) -> Plan {
     let is_ours = |slice: &&Object| slice.label(SERVICE) == Some(name) && slice.label(MANAGED_BY) == Some(MANAGER);
     let slices: Vec<&Object> =
         view.client.cache(&kinds::ENDPOINT_SLICES).in_namespace(namespace).filter(is_ours).collect();
+    let is_ready = |endpoint: &&Value| endpoint["conditions"]["ready"] == true;
+    let desired = wanted.values().flat_map(|(_, group)| &group.0).map(|(_, endpoint)| endpoint);
+    let current = slices.iter().flat_map(|slice| slice.as_endpoint_slice().endpoints().as_slice());
+    plan.compared(desired.filter(is_ready).count(), current.filter(is_ready).count());
     let labels = labels(service);
     let trigger = services::trigger_time(view, &Key::from(key));
     let mut calls = Vec::new();

@@ -251,6 +251,7 @@ fn manage_pods(
         None if succeeded > 0 => active,
         None => parallelism,
     };
+    plan.compared(wanted.max(0) as usize, pods_by_state.active.len());
     if active > wanted {
         let mut extra = pods_by_state.active.clone();
         extra.sort_by_key(|pod| (pods::is_ready(pod), pod.object_meta().creation_timestamp().to_owned()));

@@ -14,6 +14,7 @@ mod bootstrap;
 mod controller;
 mod cronjob;
 mod daemonset;
+mod decisions;
 mod deployment;
 mod disruption;
 mod endpoints;

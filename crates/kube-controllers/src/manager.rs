@@ -1,6 +1,7 @@
 //! The process: takes part in leader election, watches objects, and runs the plans of the controllers.
 
 use crate::controller::{Call, Controller, Memory, Plan, Step, View};
+use crate::decisions::LastPass;
 use crate::{
     accounts, aggregation, attachments, autoscaler, bootstrap, cronjob, daemonset, deployment, disruption, endpoints,
     endpointslice, endpointslicemirroring, eviction, garbage, job, namespace, nodes, options, pod_gc, quota,
@@ -17,10 +18,12 @@ use kube_runtime::client::{
     Change, Client, Election, Elector, EventSpec, Key, Kind, Notification, Out, Queue, Rate, Settings, kinds,
 };
 use kube_runtime::connection::Listener;
+use kube_runtime::decisions::Inquiry;
 use kube_runtime::files::{AUTHORITY, authority};
 use kube_runtime::{Daemon, Summary};
 use kube_runtime::{Msg, Note};
 use kube_types::{ObjectReference, Typed};
+use protocol::decisions::{ControlLoop, ControlLoops, Decisions};
 use sim::{Actor, Input, Micros, NodeId, Time};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
@@ -137,6 +140,8 @@ pub struct ControllerManager {
     client: Client,
     elector: Elector,
     states: Vec<ControllerState>,
+    /// For each controller. Like the log, they outlive the process.
+    passes: Vec<LastPass>,
     /// The calls in progress: the controller, the key, and how to report the result.
     calls: BTreeMap<u64, (usize, Key, Call)>,
     /// The service account of each controller, with its own rate limit.
@@ -172,6 +177,7 @@ impl ControllerManager {
             client: client.indexed(),
             elector,
             states: vec![ControllerState::default(); CONTROLLERS.len()],
+            passes: vec![LastPass::default(); CONTROLLERS.len()],
             calls: BTreeMap::new(),
             accounts,
             uses_accounts: true,
@@ -321,6 +327,7 @@ impl ControllerManager {
         if let Some(work) = self.states[index].items.get_mut(&key) {
             work.open -= 1;
             if let Some(Err(status)) = result {
+                self.passes[index].record_error(&key, &call.request, &status.message);
                 work.has_failed = true;
                 work.error = status.message;
             }
@@ -394,7 +401,9 @@ impl ControllerManager {
                 let error = state.errors.get(&key).map_or("", String::as_str);
                 let (memory, ranges, monitoring) = (&mut state.memory, self.ranges, self.monitoring);
                 let mut view = View { client: &self.client, now, memory, error, trust, ranges, monitoring };
-                let Plan { steps, requeue_after, events, failed, takes } = (controller.sync)(&mut view, &key);
+                let plan = (controller.sync)(&mut view, &key);
+                self.passes[index].record(now, &key, &plan);
+                let Plan { steps, requeue_after, events, failed, takes, .. } = plan;
                 state.items.insert(
                     key.clone(),
                     WorkItem {
@@ -498,6 +507,16 @@ impl Daemon for ControllerManager {
 
     fn log(&mut self) -> Option<&mut Log> {
         Some(&mut self.log)
+    }
+
+    fn decisions(&self, _inquiry: &Inquiry) -> Option<Decisions> {
+        let loops = options::controller_names().zip(&self.is_on).zip(&self.passes);
+        let loops = loops.map(|((name, is_on), pass)| ControlLoop {
+            name: name.into(),
+            is_enabled: *is_on,
+            pass: pass.0.clone(),
+        });
+        Some(Decisions::Controllers(ControlLoops { is_leader: self.is_leader(), loops: loops.collect() }))
     }
 
     fn summary(&self) -> Summary {

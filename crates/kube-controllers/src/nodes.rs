@@ -88,6 +88,7 @@ fn monitor_node_health(view: &mut View) -> Plan {
         plan.events.push(node_event(name, "", "RemovingNode", format!("Removing Node {name} from Controller")));
     }
     view.memory.retain(|name, _| known.by_key(name).is_some());
+    let mut alive = 0;
     for node in &nodes {
         if !view.memory.contains_key(node.name()) {
             let message = format!("Registered Node {} in Controller", node.name());
@@ -105,10 +106,12 @@ fn monitor_node_health(view: &mut View) -> Plan {
             (memory.text, memory.at) = (heartbeat, now);
         }
         let is_known = pods::condition(node, "Ready").is_some_and(|ready| ready.status() != "Unknown");
+        alive += usize::from(is_known && memory.at + view.monitoring.grace > now);
         if memory.at + view.monitoring.grace <= now && is_known {
             mark_unreachable(view, node, &mut plan);
         }
     }
+    plan.compared(nodes.len(), alive);
     plan
 }
 

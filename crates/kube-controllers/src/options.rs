@@ -57,6 +57,11 @@ const OTHERS: &str = "persistentvolume-expander csrapproving csrcleaner \
     selinux-warning storage-version-migrator podcertificaterequest-cleaner \
     kube-apiserver-serving-clustertrustbundle-publisher";
 
+/// The main name of each controller, in the order in which they run.
+pub(super) fn controller_names() -> impl Iterator<Item = &'static str> {
+    NAMES.iter().filter_map(|names| names.split(' ').next())
+}
+
 fn is_called(names: &str, word: &str) -> bool {
     names.split(' ').any(|name| name == word || name.strip_suffix("-controller") == Some(word))
 }

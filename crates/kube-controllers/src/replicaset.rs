@@ -182,6 +182,7 @@ impl Counts {
 
 fn manage_replicas(view: &View, kind: &Kind, set: &Object, active: usize, wanted: usize, plan: &mut Plan) {
     let voice = if *kind == kinds::REPLICA_SETS { "replicaset-controller" } else { "replication-controller" };
+    plan.compared(wanted, active);
     if active < wanted {
         let pod = pods::from_template(pods::workload_spec(set).template().json(), kind, set);
         let call = Call::new(kinds::PODS.create(pod)).with_events(

@@ -65,6 +65,7 @@ fn sync(view: &mut View, place: &str) -> Plan {
         }
     }
     let counts = counts(&all, &current, &update, &is_available);
+    plan.compared(wanted as usize, all.len());
     manage_pods(view, set, &all, (first, wanted), (&current, &update), &is_available, &mut plan);
     manage_claims(view, set, &all, (first, wanted), &mut plan);
     update_status(set, counts, (&current, &update), wanted, &mut plan);

@@ -42,6 +42,7 @@ fn sync(view: &mut View, place: &str) -> Plan {
         return plan;
     };
     let has = |field: &str| secret.as_secret().data().get(field).is_some();
+    plan.compared(1, has("token").into());
     if has("token") && has("ca.crt") && has("namespace") && secret.annotation(UID).is_some() {
         return plan;
     }

@@ -2,9 +2,12 @@
 
 use crate::Invocation;
 use crate::connection::Listener;
+use crate::decisions::Inquiry;
 use crate::journal::{Journal, Load};
 use crate::{Log, Msg, Note};
 use machine_api::node::{Request, Response, RuntimeVerb};
+use protocol::Part;
+use protocol::decisions::Decisions;
 use sim::{Actor, Input, NodeId, Out, Time};
 use std::sync::Arc;
 
@@ -33,6 +36,16 @@ impl Summary {
 pub trait Daemon {
     /// The contents of its panel.
     fn summary(&self) -> Summary;
+
+    /// What it has decided recently, for the picture of its inside.
+    fn decisions(&self, _inquiry: &Inquiry) -> Option<Decisions> {
+        None
+    }
+
+    /// The client for which it has written a key to etcd, if it is an API server and still remembers that.
+    fn writer(&self, _revision: i64, _key: &str) -> Option<Part> {
+        None
+    }
 
     /// The packets that it has routed and the loads that it sends, if it is a node's host.
     fn traffic(&self) -> Option<(&Journal, Vec<&Load>)> {

@@ -12,6 +12,7 @@ pub mod client;
 pub mod clock;
 mod component;
 pub mod connection;
+pub mod decisions;
 pub mod etcd_ports;
 pub mod feature_gates;
 pub mod files;

@@ -4,10 +4,13 @@
 use crate::Invocation;
 use crate::Log;
 use crate::connection::{Listener, Port, Service};
+use crate::decisions::Inquiry;
 use crate::flags::{self, Program};
 use crate::secure_port::{self, Guard};
 use crate::{Component, Daemon, Summary};
 use crate::{Msg, Note};
+use protocol::Part;
+use protocol::decisions::Decisions;
 use sim::{Input, NodeId, Out, Time};
 use std::sync::Arc;
 
@@ -159,6 +162,14 @@ impl Component for Process {
 impl Daemon for Process {
     fn summary(&self) -> Summary {
         self.component.summary()
+    }
+
+    fn decisions(&self, inquiry: &Inquiry) -> Option<Decisions> {
+        self.component.decisions(inquiry)
+    }
+
+    fn writer(&self, revision: i64, key: &str) -> Option<Part> {
+        self.component.writer(revision, key)
     }
 
     fn configure(&mut self, invocation: &Invocation) -> Result<(), String> {

@@ -1,6 +1,7 @@
 //! The process: watches pods and nodes, schedules one pod after another, and binds them.
 
 use crate::cycle::{Outcome, find};
+use crate::decisions::{Cycles, begin_cycle, name_of};
 use crate::devices::Allocating;
 use crate::filters::{Hint, Plugin, UnboundClaim, Volumes};
 use crate::nodes::Nodes;
@@ -20,12 +21,13 @@ use kube_runtime::client::{
     Change, Client, Election, Elector, EventSpec, Key, Notification, Out, Rate, Settings, key, kinds,
 };
 use kube_runtime::connection::Listener;
+use kube_runtime::decisions::Inquiry;
 use kube_runtime::{Daemon, Summary};
 use kube_runtime::{Msg, Note};
 use kube_types::{Typed, non_empty};
+use protocol::decisions::{Decisions, Placement, Scheduling};
 use sim::{Actor, Input, NodeId, Time};
 use sorted::{SortedMap, SortedSet};
-use std::collections::VecDeque;
 use std::sync::Arc;
 
 /// The configuration of the scheduler.
@@ -82,12 +84,8 @@ pub struct Scheduler {
     version: String,
     serving: String,
     log: Log,
-    /// The last decisions, newest last: the pod, and the result for each node.
-    decisions: VecDeque<(String, String)>,
+    pub(super) cycles: Cycles,
 }
-
-/// The number of decisions shown in the panel.
-const DECISIONS: usize = 5;
 
 /// The port on which it serves (`--secure-port`).
 const PORT: u16 = 10_259;
@@ -117,7 +115,7 @@ impl Scheduler {
             version: kube_api::RELEASE.into(),
             serving: Invocation::default().serving(PORT),
             log: Log::new(Clock { epoch: config.epoch }),
-            decisions: VecDeque::new(),
+            cycles: Cycles::default(),
         }
     }
 
@@ -257,6 +255,7 @@ impl Scheduler {
         let mut volumes = match self.volumes(pod) {
             Ok(volumes) => volumes,
             Err(message) => {
+                self.cycles.add_blocked(now, pod, &message);
                 return self.handle_failure(now, pod, message, SortedSet::from([Plugin::VolumeBinding]), None, out);
             }
         };
@@ -266,13 +265,11 @@ impl Scheduler {
         }
         let profiles = Arc::clone(&self.profiles);
         let Some(profile) = profiles.find(pod.as_pod().spec().scheduler_name()) else { return };
-        let (outcome, why) = find(pod, &self.nodes, &volumes, profile, &mut self.first, out.random());
+        let mut cycle = begin_cycle(now, pod);
+        let (outcome, why) = find(pod, &self.nodes, &volumes, profile, &mut self.first, out.random(), &mut cycle);
         let name = format!("{}/{}", pod.namespace(), pod.name());
         out.note(Note::Decision(format!("{name}: {why}")));
-        self.decisions.push_back((name, why));
-        if self.decisions.len() > DECISIONS {
-            self.decisions.pop_front();
-        }
+        self.cycles.add(cycle);
         match outcome {
             Outcome::Fits { node } if !volumes.waiting.is_empty() => self.bind_volumes(now, pod, &node, &volumes, out),
             Outcome::Fits { node } => match &volumes.devices {
@@ -286,6 +283,8 @@ impl Scheduler {
                 let budgets: Vec<&Object> = self.client.cache(&kinds::DISRUPTION_BUDGETS).all().collect();
                 match preempt_pods(pod, &self.nodes, &volumes, profile, &may_preempt, &budgets) {
                     Preemption::Made { node, victims } => {
+                        let names = victims.iter().map(name_of).collect();
+                        self.cycles.conclude(pod, Placement::Preempts { node: node.clone(), victims: names });
                         self.evict(now, pod, &node, victims, out);
                         self.nodes.nominate(pod, &node);
                         self.handle_failure(now, pod, message, by, Some(node), out);
@@ -461,6 +460,7 @@ impl Scheduler {
         }
         match (then, result) {
             (Some(Call::Bind(pod, node)), Ok(_)) => {
+                self.cycles.conclude(&pod, Placement::Bound);
                 self.queue.remove(&key(&pod));
                 let message = format!("Successfully assigned {}/{} to {node}", pod.namespace(), pod.name());
                 let text = format!("\"Successfully bound pod to node\" pod=\"{}\" node={node:?}", key(&pod));
@@ -468,6 +468,7 @@ impl Scheduler {
                 self.record_event(now, EventSpec::normal(&pod, "", "Scheduled", message), &pod, "Binding", out);
             }
             (Some(Call::Bind(pod, _)), Err(status)) => {
+                self.cycles.conclude(&pod, Placement::BindingFailed(status.message.clone()));
                 let place: Key = key(&pod);
                 let is_known = self.client.cache(&kinds::PODS).by_key(&place).is_some_and(|one| one.uid() == pod.uid());
                 self.nodes.remove(&place);
@@ -552,14 +553,17 @@ impl Daemon for Scheduler {
     fn summary(&self) -> Summary {
         let leadership = if self.is_leader() { "leader, active" } else { "standby" };
         let [active, backoff, unschedulable] = self.queue.lengths();
-        let summary = Summary::of(&self.log)
+        Summary::of(&self.log)
             .with("Election", leadership)
             .with("Known nodes", self.nodes.len())
             .with("Pods in the active queue", active)
             .with("Pods in backoff", backoff)
-            .with("Unschedulable pods", unschedulable);
-        // The results of the last decisions for each node, or its scores by plugin, newest first.
-        self.decisions.iter().rev().fold(summary, |summary, (pod, why)| summary.with(pod, why))
+            .with("Unschedulable pods", unschedulable)
+    }
+
+    fn decisions(&self, _inquiry: &Inquiry) -> Option<Decisions> {
+        let cycles = self.cycles.0.clone().into();
+        Some(Decisions::Scheduler(Scheduling { is_leader: self.is_leader(), queue: self.queue.lengths(), cycles }))
     }
 
     fn log(&mut self) -> Option<&mut Log> {

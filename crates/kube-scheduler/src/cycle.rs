@@ -4,12 +4,14 @@ use std::fmt::Write;
 
 use sorted::{SortedMap, SortedSet};
 
+use crate::decisions::{record_choice, record_rejections};
 use crate::filters::{Plugin, PreFilterState, Rejection, Volumes, node_names, run_filters};
 use crate::nodes::{Node, Nodes};
 use crate::profiles::Profile;
-use crate::scores;
+use crate::scores::{self, Scores};
 use crate::words::unavailable;
 use kube_api::Object;
+use protocol::decisions::SchedulingCycle;
 
 /// The result of a cycle.
 pub(super) enum Outcome {
@@ -39,6 +41,7 @@ pub(super) fn find(
     profile: &Profile,
     first: &mut usize,
     chance: u64,
+    record: &mut SchedulingCycle,
 ) -> (Outcome, String) {
     let pre_filter = PreFilterState::of(pod, nodes, volumes, profile);
     let count = nodes.len();
@@ -65,6 +68,7 @@ pub(super) fn find(
         }
     }
     *first = (start + checked) % count.max(1);
+    record_rejections(record, &rejected, nodes);
     let mut explained: Vec<String> = rejected
         .iter()
         .take(MAX_EXPLAINED_NODES)
@@ -81,8 +85,9 @@ pub(super) fn find(
             rejected.iter().filter(|(_, no)| no.may_preempt).map(|(name, _)| (*name).to_owned()).collect();
         return (Outcome::Unschedulable { message, by, may_preempt }, explained.join("; "));
     }
-    let best =
-        if feasible.len() == 1 { 0 } else { select_host(pod, &feasible, nodes, profile, chance, &mut explained) };
+    let scores = if feasible.len() == 1 { Vec::new() } else { scores::all(pod, &feasible, nodes, profile) };
+    let best = if feasible.len() == 1 { 0 } else { select_host(&feasible, &scores, chance, &mut explained) };
+    record_choice(record, &feasible, &scores, best);
     let node = feasible[best].name().to_owned();
     explained.push(format!("chosen: {node}"));
     (Outcome::Fits { node }, explained.join("; "))
@@ -97,15 +102,7 @@ fn fits(pod: &Object, node: &Node, nodes: &Nodes, pre_filter: &PreFilterState) -
     run_filters(pod, node, pre_filter)
 }
 
-fn select_host(
-    pod: &Object,
-    feasible: &[&Node],
-    nodes: &Nodes,
-    profile: &Profile,
-    chance: u64,
-    explained: &mut Vec<String>,
-) -> usize {
-    let scores = scores::all(pod, feasible, nodes, profile);
+fn select_host(feasible: &[&Node], scores: &[Scores], chance: u64, explained: &mut Vec<String>) -> usize {
     let total = |index: usize| scores.iter().map(|scores| scores.of_nodes[index]).sum::<i64>();
     let totals: Vec<i64> = (0..feasible.len()).map(total).collect();
     for (index, node) in feasible.iter().enumerate().take(MAX_EXPLAINED_NODES) {
@@ -148,12 +145,14 @@ mod tests {
         }
         let pod: Object = json!({ "kind": "Pod", "metadata": { "name": "web", "namespace": "default" } }).into();
         let mut first = 0;
-        assert!(matches!(
-            find(&pod, &nodes, &Volumes::default(), &Profile::default(), &mut first, 0).0,
-            Outcome::Fits { .. }
-        ));
+        assert!(matches!(run_cycle(&pod, &nodes, &mut first).0, Outcome::Fits { .. }));
         // The next search starts where this one ended.
         assert_eq!(first, expected % count, "{count} nodes");
+    }
+
+    fn run_cycle(pod: &Object, nodes: &Nodes, first: &mut usize) -> (Outcome, String) {
+        let mut record = crate::decisions::begin_cycle(sim::Time::ZERO, pod);
+        find(pod, nodes, &Volumes::default(), &Profile::default(), first, 0, &mut record)
     }
 
     #[test]
@@ -180,14 +179,10 @@ mod tests {
                 .into()
         };
         let mut first = 0;
-        assert!(
-            matches!(find(&pod("n150"), &nodes, &Volumes::default(), &Profile::default(), &mut first, 0).0, Outcome::Fits { node } if node == "n150")
-        );
+        assert!(matches!(run_cycle(&pod("n150"), &nodes, &mut first).0, Outcome::Fits { node } if node == "n150"));
         assert_eq!(first, 1);
         // If the pod fits on none of them, the message covers all nodes.
-        let Outcome::Unschedulable { message, .. } =
-            find(&pod("gone"), &nodes, &Volumes::default(), &Profile::default(), &mut first, 0).0
-        else {
+        let Outcome::Unschedulable { message, .. } = run_cycle(&pod("gone"), &nodes, &mut first).0 else {
             panic!("no such node")
         };
         assert!(message.contains("200 node(s) didn't match Pod's node affinity/selector"), "{message}");

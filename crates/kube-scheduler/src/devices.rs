@@ -55,7 +55,8 @@ impl Scheduler {
         let (classes, slices) = (self.client.cache(&kinds::DEVICE_CLASSES), self.client.cache(&kinds::RESOURCE_SLICES));
         let found = Devices::new(claims, classes, slices, cache.all().chain(in_progress()));
         let message = |why| format!("0/{} nodes are available: {why}. not found", self.nodes.len());
-        found.map_err(message).map_err(|message| self.handle_failure(now, pod, message, by, None, out)).ok()
+        let found = found.map_err(message).inspect_err(|message| self.cycles.add_blocked(now, pod, message));
+        found.map_err(|message| self.handle_failure(now, pod, message, by, None, out)).ok()
     }
 
     /// Gives the claims of a pod their devices on a node, and reserves them for the pod, which is bound afterwards.

@@ -5,6 +5,7 @@
 mod actor;
 mod allocator;
 mod cycle;
+mod decisions;
 mod devices;
 mod filters;
 mod nodes;

@@ -6,6 +6,7 @@
 #![forbid(unsafe_code)]
 
 mod debrief;
+pub mod decisions;
 pub mod files;
 pub mod help;
 mod input;

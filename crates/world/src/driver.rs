@@ -514,11 +514,8 @@ impl Driver {
         let slow = !self.playing || self.speed <= protocol::SLOW;
         self.observer.report_changes(&self.world.cluster, slow, out);
         let members = self.world.members();
-        let changes = self
-            .reporter
-            .as_mut()
-            .and_then(|reporter| reporter.changes(&self.world.cluster))
-            .map(FromWorld::Kubernetes);
+        let changes =
+            self.reporter.as_mut().and_then(|reporter| reporter.changes(&self.world)).map(FromWorld::Kubernetes);
         let details = self.inspected.as_ref().and_then(|component| self.details(component));
         let (wire, wire_skipped) = self.world.wire_since(&mut self.last_sent.wire, WIRE_MAX);
         let console = self.console();

@@ -131,6 +131,8 @@ pub struct Layout {
     pub purpose: RwSignal<Purpose>,
     /// The selected view in the cluster's pane.
     pub view: RwSignal<ClusterView>,
+    /// The component whose inside has the place of the diagram.
+    pub inside: RwSignal<Option<protocol::decisions::Target>>,
     /// The button of the front page whose story is being told. Each `set` is a press.
     pub pressed: RwSignal<Option<Breakage>>,
     room: RwSignal<Room>,
@@ -153,6 +155,7 @@ impl Layout {
             with_console: router.embedded && router.asks_for("console"),
             purpose: RwSignal::new(Purpose::Read),
             view: RwSignal::new(ClusterView::Diagram),
+            inside: crate::base::inside::follow_address(router),
             pressed: RwSignal::new(None),
             room: RwSignal::default(),
             router,

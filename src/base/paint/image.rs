@@ -12,6 +12,9 @@ const FOOTER: f64 = 60.0;
 /// A taller picture is scaled down: Safari refuses a canvas of more than 16 million pixels.
 const HEIGHT_MAX: f64 = 6_400.0;
 
+/// The path of the icon for saving, in a square of 20.
+pub const ICON: &str = "M10 3v10M6 9l4 4 4-4M3.5 14v3h13v-3";
+
 /// Offers an SVG element with a `viewBox` of this size as a download. It has to contain its styles.
 pub fn save(svg: &Element, (width, height): (f64, f64)) -> Option<()> {
     let scale = ((WIDTH - 2.0 * MARGIN) / width).min(HEIGHT_MAX / height);

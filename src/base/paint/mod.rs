@@ -2,6 +2,7 @@
 //! change with every frame and have hundreds of cells. They are functions from the known state to such values, and only
 //! the differences touch the document.
 
+pub mod html_image;
 pub mod image;
 
 use crate::base::dom;

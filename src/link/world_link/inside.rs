@@ -13,6 +13,7 @@ pub struct InsideSignals {
     pub is_page_hidden: RwSignal<bool>,
     pub raft: RwSignal<RaftView>,
     pub keys: RwSignal<KeysView>,
+    pub decisions: RwSignal<Option<Packed<protocol::decisions::Report>>>,
     pub objects: RwSignal<Packed<ObjectsView>>,
     /// What the tab Objects and the live figures ask for.
     pub objects_query: RwSignal<ObjectsQuery>,
@@ -40,6 +41,7 @@ impl InsideSignals {
             subscription: RwSignal::default(),
             raft: RwSignal::default(),
             keys: RwSignal::default(),
+            decisions: RwSignal::default(),
             objects: RwSignal::default(),
             objects_query: RwSignal::default(),
             figures: RwSignal::default(),
@@ -55,6 +57,7 @@ impl InsideSignals {
         match inside {
             Inside::Raft(view) => self.raft.set(view),
             Inside::Keys(view) => self.keys.set(view),
+            Inside::Decisions(report) => self.decisions.set(Some(report)),
             Inside::Objects(view) => self.objects.set(view),
             Inside::Watches(watches) => self.watches.set(watches),
             Inside::Outcome(words) => self.outcome.set(words),
@@ -65,6 +68,7 @@ impl InsideSignals {
     pub fn forget(self) {
         self.raft.set(RaftView::default());
         self.keys.set(KeysView::default());
+        self.decisions.set(None);
         self.objects.set(Packed::default());
         self.objects_query.set(ObjectsQuery::default());
         self.why.set(None);

@@ -33,8 +33,13 @@ pub fn ClusterPane() -> impl IntoView {
     let half = figure.filter(|_| router.asked("view=").as_deref() != Some("etcd"));
     let shows =
         move |view: ClusterView| Signal::derive(move || chosen.get().tab() == view && layout.shows(Pane::Cluster));
+    let target = super::inside::visible_target(world, layout);
+    let is_inside = Memo::new(move |_| target.with(Option::is_some));
     // The world only reports on the visible view.
     let look = Memo::new(move |_| match chosen.get() {
+        _ if is_inside.get() && layout.shows(Pane::Cluster) => {
+            target.get().map_or(Subscription::Nothing, Subscription::Decisions)
+        }
         ClusterView::Objects if layout.shows(Pane::Cluster) => Subscription::Objects(world.inside.objects_query.get()),
         ClusterView::Raft | ClusterView::Keys if layout.shows(Pane::Cluster) => match half {
             Some(ClusterView::Keys) => Subscription::Keys(query.get()),
@@ -76,9 +81,10 @@ pub fn ClusterPane() -> impl IntoView {
                 {router.embedded.then(|| view! { <NewCluster /><ShareButton /> })}
             </div>
             <div class="stage">
-                <div class="stage-picture" id="view-diagram" translate="no" role="tabpanel" aria-labelledby="tab-view-diagram" hidden=live_flag(move || chosen.get() != ClusterView::Diagram)>
+                <div class="stage-picture" id="view-diagram" translate="no" role="tabpanel" aria-labelledby="tab-view-diagram" hidden=live_flag(move || chosen.get() != ClusterView::Diagram || is_inside.get())>
                     {once_opened(Signal::derive(move || layout.shows(Pane::Cluster)), View::Diagram(shows(ClusterView::Diagram)))}
                 </div>
+                {super::inside::view(world, is_inside)}
                 <div class="object-pane" id="view-objects" translate="no" role="tabpanel" aria-labelledby="tab-view-objects" hidden=live_flag(move || chosen.get() != ClusterView::Objects)>
                     {once_opened(shows(ClusterView::Objects), View::Objects(shows(ClusterView::Objects)))}
                 </div>

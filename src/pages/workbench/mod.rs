@@ -4,6 +4,7 @@ mod banner;
 mod cluster;
 mod editor;
 mod front;
+mod inside;
 mod room;
 mod separator;
 

@@ -20,8 +20,9 @@ use calendar::micros::SECOND;
 use director::{Director, Halt};
 use leptos::prelude::*;
 use plan::{Obstacle, Repair};
-use protocol::Subject;
+use protocol::decisions::{Component, Target};
 use protocol::timeline::{Timeline, TimelineRequest};
+use protocol::{Program, Subject};
 use std::sync::{Arc, Weak};
 use web_sys::MouseEvent;
 
@@ -96,6 +97,15 @@ async fn perform(director: &Director, breakage: Option<Breakage>) -> Result<Opti
     director.tell(plan).await.map(Some)
 }
 
+/// The component whose inside shows the decision that a story is about.
+fn main_actor(breakage: Breakage) -> Target {
+    let program = match breakage {
+        Breakage::KillPod | Breakage::BadImage | Breakage::PullPlug => Program::ControllerManager,
+        Breakage::StopEtcd => Program::ApiServer,
+    };
+    Target { component: Component::Program(program), instance: None }
+}
+
 /// Ends what a story has asked of the world.
 fn release(world: BreakageFacet) {
     world.timeline(TimelineRequest::Survey(false));
@@ -153,6 +163,7 @@ pub fn Captions() -> impl IntoView {
         (Some("story-why"), Ending::Told(subject)) => asked.set(Some(subject)),
         (Some("story-back"), _) => card.start(world, layout, None),
         (Some("story-close"), _) => close(layout),
+        (Some("story-inside"), _) => layout.inside.set(layout.pressed.get_untracked().map(main_actor)),
         (Some("story-repair"), Ending::Refused(obstacle)) => {
             card.repair.set(obstacle.repair);
             layout.pressed.update(|_| {});
@@ -193,7 +204,7 @@ fn draw(card: Card, looked_at: Option<u64>) -> Vec<Node> {
                 does,
                 text,
             ));
-            vec![steps(&captions, looked_at), actions]
+            vec![steps(&captions, looked_at), actions.kid(button("button small", "story-inside", "Look inside"))]
         }
         Ending::Refused(Obstacle { reason, repair, .. }) => {
             let promise = " If you use a new cluster, your work in this one is kept.";

@@ -14,7 +14,8 @@ use super::{
     tools::Tools,
 };
 use crate::base::{
-    dom,
+    dom, inside,
+    layout::Layout,
     reactive::{Effect, Memo, RwSignal, on},
 };
 use crate::link::world_link::{DiagramFacet, Known};
@@ -32,6 +33,7 @@ type Root = NodeRef<leptos::svg::Svg>;
 #[component]
 pub fn Diagram(shown: Signal<bool>) -> impl IntoView {
     let world = DiagramFacet::from_context();
+    let layout: Layout = expect_context();
     let (root, motion) = (Root::new(), Root::new());
     let size = RwSignal::new(None);
     let unfolded = RwSignal::new(Vec::<String>::new());
@@ -84,7 +86,7 @@ pub fn Diagram(shown: Signal<bool>) -> impl IntoView {
     let click = move |event: MouseEvent| {
         // The learner now wants to see the whole cluster react.
         point_at(None);
-        choose(world, unfolded, &event);
+        choose(world, layout, unfolded, &event);
     };
     let key = move |event: KeyboardEvent| {
         let key = event.key();
@@ -94,7 +96,7 @@ pub fn Diagram(shown: Signal<bool>) -> impl IntoView {
             world.selected.set(None);
         } else if key == "Enter" || key == " " {
             event.prevent_default();
-            choose(world, unfolded, &event);
+            choose(world, layout, unfolded, &event);
         } else if let (Some(root), Some(button)) = (root.get_untracked(), closest(&event, "[role=button]"))
             && is_free
             && keys::step(&root, &button, &key)
@@ -298,8 +300,8 @@ fn keep_selection_in_sight(world: DiagramFacet, root: Root) {
     });
 }
 
-/// Opens or closes the panel of the component that an event is for, or its line of system pods.
-fn choose(world: DiagramFacet, unfolded: RwSignal<Vec<String>>, event: &Event) {
+/// Opens the inside or the panel of the part that an event is for, or its line of system pods.
+fn choose(world: DiagramFacet, layout: Layout, unfolded: RwSignal<Vec<String>>, event: &Event) {
     let Some(group) = closest(event, "[data-part],[data-fold]") else { return };
     if let Some(node) = group.get_attribute("data-fold") {
         return unfolded.update(|all| match all.iter().position(|known| *known == node) {
@@ -308,6 +310,18 @@ fn choose(world: DiagramFacet, unfolded: RwSignal<Vec<String>>, event: &Event) {
         });
     }
     let name = part_of(&group);
+    // The panel of a component that has never run says why. A replay needs the diagram.
+    let has_run = |part: &&Part| {
+        world
+            .kubernetes
+            .with_untracked(|known| known.knows(part) || part.member().is_some() && !known.components.is_empty())
+    };
+    if let Some(target) = name.as_ref().filter(has_run).and_then(inside::target_of)
+        && world.has_kubernetes()
+        && world.playback.story.with_untracked(Option::is_none)
+    {
+        return layout.inside.set(Some(target));
+    }
     world.selected.update(|selected| *selected = if *selected == name { None } else { name });
 }
 

@@ -16,6 +16,7 @@ pub fn Tools(save: impl Fn() + 'static) -> impl IntoView {
     };
     view! {
         <div class="diagram-tools">
+            <span class="diagram-hint">"Click a part to look inside"</span>
             <button
                 type="button"
                 aria-label="Legend"
@@ -28,7 +29,7 @@ pub fn Tools(save: impl Fn() + 'static) -> impl IntoView {
             </button>
             {live_view(move || is_open.get().then(legend))}
             <button type="button" aria-label="Save as image" title="Save as image" on:click=on(move |_| save())>
-                {icon("M10 3v10M6 9l4 4 4-4M3.5 14v3h13v-3")}
+                {icon(crate::base::paint::image::ICON)}
             </button>
         </div>
     }

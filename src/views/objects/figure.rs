@@ -35,12 +35,14 @@ pub fn Figures(body: NodeRef<leptos::html::Div>) -> impl IntoView {
 fn figure(world: ObjectsFacet, only: Vec<Name>) -> impl IntoView {
     // The world reports on one view at a time.
     let is_live = Memo::new(move |_| world.inside.subscription.with(|now| matches!(now, Subscription::Objects(_))));
-    live_view(move || match is_live.get() {
+    live_view(move || {
+        match is_live.get() {
         true => view! { <Objects shown=Signal::derive(|| true) only=only.clone() /> }.into_any(),
         false => view! {
-            <div class="object-sheet"><p class="object-note">"This figure pauses while the tab etcd is open."</p></div>
+            <div class="object-sheet"><p class="object-note">"This figure pauses while the tab etcd or the inside of a component is open."</p></div>
         }
         .into_any(),
+    }
     })
 }
 

@@ -5,7 +5,6 @@ mod command;
 mod figure;
 mod focus;
 mod geometry;
-mod image;
 mod lines;
 mod rollout;
 mod sheet;
@@ -79,7 +78,10 @@ pub fn Objects(shown: Signal<bool>, only: Vec<figure::Name>) -> impl IntoView {
             }
             let (links, flights) = view.as_ref().map(|view| (&view.links[..], &view.flights[..])).unwrap_or_default();
             if std::mem::replace(&mut saved, controls.saves.get()) != saved {
-                image::save(&host, || lines.draw(&host, &layer, links, &[]));
+                let pane = host.closest(".object-pane").ok().flatten();
+                pane.and_then(|pane| {
+                    crate::base::paint::html_image::save(&pane, || lines.draw(&host, &layer, links, &[]))
+                });
             }
             // The requests of a view start only once, however often it is drawn.
             let packed = world.inside.objects.get_untracked();

@@ -80,6 +80,11 @@ pub fn Open(name: Part) -> impl IntoView {
     let section = RwSignal::new(if world.inside.asks_why.get_untracked() { Section::Why } else { Section::Status });
     world.inside.asks_why.set(false);
     let (acting, opened, is_object) = (name.clone(), name.clone(), subject.is_some());
+    let layout: Layout = expect_context();
+    let way_in = crate::base::inside::target_of(&name).filter(|_| untrack(|| world.has_kubernetes())).map(|target| {
+        let enter = move |_| layout.inside.set(Some(target.clone()));
+        view! { <button type="button" class="button small look-inside" on:click=on(enter)>"Look inside"</button> }
+    });
     let class = format!("panel {}", Family::of(&name).class());
     let label = format!("{shown} details");
     dom::after(0, move || {
@@ -100,6 +105,7 @@ pub fn Open(name: Part) -> impl IntoView {
         >
             <div class="panel-head">
                 <h3>{shown}</h3>
+                {way_in}
                 <button type="button" class="icon-button" aria-label="Close the details" on:click=on(move |_| close())>
                     <svg viewBox="0 0 20 20" width="16" height="16" aria-hidden="true">
                         <path d="M4 4l12 12M16 4L4 16" fill="none" stroke="currentColor" stroke-width="1.8" />

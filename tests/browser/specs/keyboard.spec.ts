@@ -40,6 +40,8 @@ test('the diagram is one tab stop, and a panel that a key opens gets the focus',
   await expect(page.locator('.diagram [tabindex="0"]')).toBeFocused();
   await tabTo(page, 'kubelet worker1', 'ArrowRight');
   await page.keyboard.press('Enter');
+  await expect(site.inside).toBeFocused();
+  await site.inside.getByRole('button', { name: 'Log and faults' }).press('Enter');
   await expect(page.getByRole('region', { name: 'kubelet worker1 details' }).locator(':focus')).toHaveCount(1);
   await page.keyboard.press('Escape');
   await expect(site.component('kubelet worker1')).toBeFocused();

@@ -93,6 +93,7 @@ test('a component is cut off and connected again by keys alone', async ({ site, 
   await page.getByRole('tab', { name: 'Diagram', exact: true }).focus();
   await arrowTo(page, 'kube-scheduler');
   await page.keyboard.press('Enter');
+  await button(page, 'Log and faults').press('Enter');
   const panel = page.getByRole('region', { name: 'kube-scheduler details' });
   await expect(panel.getByRole('button', { name: 'Cut off', exact: true })).toBeVisible();
   for (const [action, state] of [

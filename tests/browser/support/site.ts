@@ -14,12 +14,15 @@ export class Site {
   readonly cluster: Locator;
   /** The screen of a full-screen program. */
   readonly screen: Locator;
+  /** The inside of a component, which has the place of the diagram. */
+  readonly inside: Locator;
 
   constructor(readonly page: Page) {
     this.input = page.getByRole('textbox', { name: 'Console input' });
     this.log = page.getByRole('log', { name: 'Console output' });
     this.cluster = page.locator('.cluster-name');
     this.screen = page.getByRole('region', { name: 'Console screen' });
+    this.inside = page.getByRole('region', { name: 'Inside the component' });
   }
 
   /** Opens a route, by default a page about etcd. The path is relative to the site's base address. */
@@ -75,7 +78,13 @@ export class Site {
   /** Opens the panel of a component. */
   async inspect(name: string): Promise<Locator> {
     const panel = this.page.getByRole('region', { name: `${name} details` });
-    if (!(await panel.isVisible())) await this.component(name).click();
+    if (await panel.isVisible()) return panel;
+
+    // In Kubernetes, a click leads inside first.
+    const way = this.inside.getByRole('button', { name: 'Log and faults' });
+    await this.component(name).click();
+    await expect(panel.or(way)).toBeVisible({ timeout: 30_000 });
+    if (await way.isVisible()) await way.click();
     await expect(panel).toBeVisible();
     return panel;
   }

@@ -47,7 +47,7 @@ pub fn page(content: &Content, base: &str) -> String {
     ];
     format!(
         "<div class=\"front-head\"><h1>{}</h1><p>{}</p></div><div class=\"front-buttons\" role=\"group\" aria-label=\"Break the \
-         cluster\">{}</div><p class=\"front-hint\"><span>Press a button, and watch what Kubernetes does about it. Or type \
+         cluster\">{}</div><p class=\"front-hint\"><span>Press a button, <strong>click any component</strong> to look inside, or type \
          <code>kubectl get pods</code> below.</span><span>The cluster is starting. Your choice runs as soon as it is \
          ready.</span></p>{CONTROLS}<div class=\"front-more\"><h2>There is more to do below</h2><div \
          class=\"resume-place\"></div><ul class=\"tiles\">{}</ul>{}</div>",

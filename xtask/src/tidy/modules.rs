@@ -7,9 +7,9 @@ use super::{read, short_path, sources};
 type Floors = [(&'static str, &'static str)];
 
 const SITE: &Floors = &[
-    ("base", "reactive dom inbox paint fetch route router component layout screen_output parts"),
+    ("base", "reactive dom inbox paint fetch route router component inside layout screen_output parts"),
     ("link", "session store theme progress catalog world_link opening embed"),
-    ("views", "help console diagram objects etcd_view files story panel timeline breakage new_cluster share"),
+    ("views", "help console diagram objects etcd_view files story panel timeline insides breakage new_cluster share"),
     ("pages", "learning drills experiments notes header practice shelf author workbench linker app"),
 ];
 
@@ -19,7 +19,7 @@ const API_SERVER: &Floors = &[
         "meta page backend encryption modes cache counts tokens authz impersonation custom naming cleanup aggregation",
     ),
     ("", "gates serving offered audit clients pod_security plugins config options"),
-    ("", "scale change webhook conversion task view watchers read context admission write bootstrap"),
+    ("", "scale change webhook conversion progress task decisions view watchers read context admission write bootstrap"),
     ("server", "state audit authn components compaction reload http reply"),
     ("server", "watch store kubelets connections logs exec forward webhook admission conversion process"),
     ("server", "responses controllers bootstrap heartbeat feed input"),

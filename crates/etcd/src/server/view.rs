@@ -10,6 +10,7 @@ use super::membership::membership_words;
 use super::process::Process;
 use super::{LogView, Server};
 use crate::apply::{Command, Op};
+use crate::rpc::RequestOp;
 use crate::rpc::{AlarmMember, AlarmType, Member};
 
 /// The number of entries from the end of the log in a view.
@@ -143,7 +144,11 @@ fn op_words(op: &Op) -> String {
         Op::Put(r) => format!("put {}", r.key.to_lossy()),
         Op::DeleteRange(r) if r.range_end.is_empty() => format!("delete {}", r.key.to_lossy()),
         Op::DeleteRange(r) => format!("delete from {} to {}", r.key.to_lossy(), r.range_end.to_lossy()),
-        Op::Txn(r) => format!("transaction of {} compares", r.compare.len()),
+        Op::Txn(r) => match r.success.first() {
+            Some(RequestOp::Put(put)) => format!("transaction to put {}", put.key.to_lossy()),
+            Some(RequestOp::DeleteRange(range)) => format!("transaction to delete {}", range.key.to_lossy()),
+            _ => "transaction".to_owned(),
+        },
         Op::Compact(r) => format!("compact up to revision {}", r.revision),
         Op::LeaseGrant(r) => format!("grant lease {:x} for {} s", r.id, r.ttl),
         Op::LeaseRevoke(r) => format!("revoke lease {:x}", r.id),

@@ -3,6 +3,11 @@
 use super::{Record, Store};
 
 impl Store {
+    /// All kept versions of all keys, oldest first.
+    pub fn records(&self) -> impl Iterator<Item = &Record> {
+        self.log.iter()
+    }
+
     /// The kept versions of a key, including deletions, newest first. Returns at most `limit`, and the number of older
     /// ones.
     pub fn history(&self, key: &[u8], limit: usize) -> (Vec<Record>, usize) {

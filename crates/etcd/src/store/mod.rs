@@ -155,7 +155,7 @@ impl Store {
     }
 
     /// Combines a record with the previous version.
-    fn change_of<'a>(&'a self, record: &'a Record) -> Change<'a> {
+    pub fn change_of<'a>(&'a self, record: &'a Record) -> Change<'a> {
         Change { record, prev: self.before(record) }
     }
 

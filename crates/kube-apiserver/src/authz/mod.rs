@@ -6,6 +6,7 @@ mod rbac;
 
 use crate::cache::Cache;
 use kube_api::{Reason, Request, Resource, Status, User};
+use protocol::decisions::Grant;
 use rbac::covers;
 
 pub(super) use escalation::check as check_escalation;
@@ -55,8 +56,21 @@ impl<'a> Attributes<'a> {
 
 /// Why a request is allowed. Only RBAC gives a reason, if no earlier authorizer has decided.
 pub(super) fn reason(cache: &Cache, attributes: &Attributes) -> Option<String> {
-    let by_node = cache.modes.node && node::decide(cache, attributes) == Some(Ok(()));
-    if is_always_allowed(cache, attributes.user) || by_node { None } else { rbac::reason(cache, attributes) }
+    if is_allowed_before_rbac(cache, attributes) { None } else { rbac::reason(cache, attributes) }
+}
+
+/// What allows a request that is authorized.
+pub(super) fn grant(cache: &Cache, attributes: &Attributes) -> Grant {
+    match rbac::granting_binding(cache, attributes).filter(|_| !is_allowed_before_rbac(cache, attributes)) {
+        Some((binding, _)) => {
+            Grant::Role { kind: binding.text("/roleRef/kind").into(), name: binding.text("/roleRef/name").into() }
+        }
+        None => Grant::Other,
+    }
+}
+
+fn is_allowed_before_rbac(cache: &Cache, attributes: &Attributes) -> bool {
+    is_always_allowed(cache, attributes.user) || cache.modes.node && node::decide(cache, attributes) == Some(Ok(()))
 }
 
 fn is_always_allowed(cache: &Cache, user: &User) -> bool {

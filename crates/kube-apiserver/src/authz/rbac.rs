@@ -25,9 +25,7 @@ pub(super) fn allows(cache: &Cache, attributes: &Attributes) -> Result<(), Strin
 
 /// The binding that allows a request, in the words of a review.
 pub(super) fn reason(cache: &Cache, attributes: &Attributes) -> Option<String> {
-    let allows = |role: &Object| role.list("/rules").iter().any(|rule| rule_allows(rule, attributes));
-    let (binding, subject) = bindings(cache, attributes.user, attributes.namespace)
-        .find(|(binding, _)| role_of(cache, binding).is_some_and(allows))?;
+    let (binding, subject) = granting_binding(cache, attributes)?;
     let qualified = |name: &str, namespace: &str| [name, namespace].join(if namespace.is_empty() { "" } else { "/" });
     let text = |field: &str| subject[field].text();
     let home = if text("kind") == "ServiceAccount" { home(subject, binding) } else { "" };
@@ -40,6 +38,13 @@ pub(super) fn reason(cache: &Cache, attributes: &Attributes) -> Option<String> {
         text("kind"),
         qualified(text("name"), home),
     ))
+}
+
+/// The first binding that allows a request, with its subject for the user.
+pub(super) fn granting_binding<'a>(cache: &'a Cache, attributes: &Attributes<'a>) -> Option<(&'a Object, &'a Value)> {
+    let allows = |role: &Object| role.list("/rules").iter().any(|rule| rule_allows(rule, attributes));
+    bindings(cache, attributes.user, attributes.namespace)
+        .find(|(binding, _)| role_of(cache, binding).is_some_and(allows))
 }
 
 /// The rules that apply to a user in a namespace.

@@ -211,6 +211,9 @@ impl Server {
         let sent = self.tasks.get_mut(&number).and_then(|task| task.webhooks.reviewed.take());
         let mut object = sent.as_ref().map(|sent| (**sent).clone()).unwrap_or_default();
         patch::json(&mut object, &patch)?;
+        if let (Some(task), Some(sent)) = (self.tasks.get_mut(&number), &sent) {
+            task.progress.record_mutation(sent, &object);
+        }
         let is_same = sent.is_some_and(|sent| *sent == object);
         let verb = if request.verb == Verb::Create { Verb::Create } else { Verb::Update };
         let changed = Request { verb, body: Some(object.into()), ..(*request).clone() };

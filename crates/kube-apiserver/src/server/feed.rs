@@ -103,6 +103,10 @@ impl Server {
                     scale_of(&self.cache.written_object(&pending.key, number, revision), &paths)
                 }
             };
+            if let Some(task) = self.tasks.get_mut(&number) {
+                task.progress.revision = Some(revision);
+                self.request_log.record_write(revision, pending.key, task);
+            }
             return self.finish(number, Ok(object), out);
         }
         self.cache.remove_pending(&pending.key, number);
@@ -157,8 +161,10 @@ impl Server {
                 self.update_resources();
             }
             let mut interrupted = Vec::new();
+            let mut notified = Vec::new();
             for watcher in self.watchers.affected_by(&change) {
                 if let Some((kind, object)) = watcher.event_for(&change) {
+                    notified.extend(watcher.caller.address().map(|(node, _)| node));
                     let unix = self.clock.seconds(self.now);
                     match watcher.caller {
                         Caller::Component { node, id } => out.send(node, Msg::Event { id, kind, object }),
@@ -170,6 +176,7 @@ impl Server {
                     }
                 }
             }
+            self.request_log.record_watchers(change.revision, notified);
             let removed = interrupted.into_iter().filter_map(|(node, id)| self.watchers.remove(node, id));
             to_resume.extend(removed.map(|watcher| Watcher { since: change.revision - 1, ..watcher }));
         }

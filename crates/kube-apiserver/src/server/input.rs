@@ -74,7 +74,9 @@ impl Server {
         self.watchers.remove(node, id);
         if let Some(number) = self.by_caller.get(&(node, id)).copied() {
             self.cancel_kubelet_request(number, out);
-            self.remove_task(number);
+            if let Some(task) = self.remove_task(number) {
+                self.request_log.abandon(&task);
+            }
         }
     }
 

@@ -9,6 +9,7 @@ use crate::aggregation::METRICS;
 use crate::audit::Stage;
 use crate::context::Context;
 use crate::conversion::Conversions;
+use crate::progress::Progress;
 use crate::server::admission::NextWebhook;
 use crate::server::state::{Out, Server, find};
 use crate::task::{self, Caller, Task};
@@ -16,6 +17,7 @@ use crate::write::{self, Plan};
 use crate::{authz, meta, read};
 use kube_api::{Object, Request, Resource, Status, User, Verb};
 use kube_runtime::client::Kind;
+use protocol::decisions::{ApiStage, Grant};
 
 /// The number of attempts to create one of the server's own objects.
 const MAX_EARLY_RETRIES: u32 = 20;
@@ -95,7 +97,7 @@ impl Server {
         let resources = Arc::clone(&self.resources);
         out.with_cause(cause, |out| {
             let found = find(&resources, &request).and_then(|resource| {
-                authz::authorize(&self.cache, &request, resource)?;
+                self.authorize_task(number, &request, resource)?;
                 too_new.map_or(Ok(resource), Err)
             });
             match (&request.verb, found) {
@@ -134,9 +136,36 @@ impl Server {
         });
     }
 
+    /// Authorizes a request, and records the result.
+    fn authorize_task(&mut self, number: u64, request: &Request, resource: &Resource) -> Result<(), Status> {
+        let result = authz::authorize(&self.cache, request, resource);
+        let Some(task) = self.tasks.get_mut(&number) else { return result };
+        task.progress.stage = ApiStage::Authorization;
+        result?;
+
+        let is_forwarded = task::is_log(request)
+            || task::is_exec(request)
+            || request.subresource == "proxy"
+            || resource.group == METRICS;
+        task.progress.stage = if is_forwarded { ApiStage::Forwarding } else { ApiStage::Storage };
+        task.progress.grant = Some(match task.is_from_command() {
+            true => authz::grant(&self.cache, &authz::Attributes::of(request)),
+            false => Grant::Other,
+        });
+        Ok(())
+    }
+
     /// Carries out a plan once all admission webhooks have seen it.
     fn admit(&mut self, number: u64, plan: Plan, resource: &Resource, out: &mut Out) {
-        match (self.call_next_webhook(number, &plan, resource, out), plan) {
+        let next = self.call_next_webhook(number, &plan, resource, out);
+        if let Some(task) = self.tasks.get_mut(&number) {
+            task.progress.stage = match next {
+                Ok(NextWebhook::None) => ApiStage::Storage,
+                _ if task.webhooks.phase <= task::REINVOCATION => ApiStage::Mutation,
+                _ => ApiStage::Validation,
+            };
+        }
+        match (next, plan) {
             (Err(status), _) => self.finish(number, Err(status), out),
             (Ok(NextWebhook::Called), _) => {}
             (Ok(NextWebhook::Skipped), _) => self.process(number, out),
@@ -176,7 +205,9 @@ impl Server {
     }
 
     fn plan(&mut self, number: u64, request: &Request, resource: &Resource, out: &mut Out) -> Result<Plan, Status> {
-        let task = self.tasks.get_mut(&number);
+        let mut task = self.tasks.get_mut(&number);
+        let progress = task.as_mut().map(|task| std::mem::take(&mut task.progress)).unwrap_or_default();
+        let records_mutations = task.as_ref().is_some_and(|task| task.is_from_command());
         let is_changed = task.as_ref().is_some_and(|task| task.webhooks.has_changed);
         let is_new = request.verb == Verb::Create;
         // Generated names, ids and addresses only depend on the created object, not on other events.
@@ -201,10 +232,16 @@ impl Server {
             name,
             warnings: Vec::new(),
             is_changed,
+            progress: Progress { stage: ApiStage::Decoding, ..progress },
+            records_mutations,
         };
         let plan = write::plan(&mut context, request, resource);
-        let warnings = context.warnings;
+        let Context { warnings, mut progress, .. } = context;
+        if let Err(status) = &plan {
+            progress.record_error(status);
+        }
         if let Some(task) = self.tasks.get_mut(&number) {
+            task.progress = progress;
             // Warnings from webhooks come after these.
             task.warnings.retain(|warning| !warnings.contains(warning));
             task.warnings.splice(0..0, warnings);

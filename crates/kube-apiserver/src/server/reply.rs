@@ -14,6 +14,7 @@ impl Server {
                 return fail_watch(task.caller, status, out);
             }
             self.counts.add(&task.request, &result);
+            self.request_log.finish(&task, result.as_ref().err());
             self.audit(number, &task, Stage::ResponseComplete, Some(&result), out);
             // An update or apply that has created its object gets the answer of a creation.
             let created = task.creates.then(|| Request { verb: Verb::Create, ..(*task.request).clone() });

@@ -9,6 +9,7 @@ use crate::backend::Backend;
 use crate::cache::Cache;
 use crate::config::Config;
 use crate::counts::Counts;
+use crate::decisions::RequestLog;
 use crate::task::Task;
 use crate::watchers::Watchers;
 use kube_api::{Reason, Request, Resource, Status, served};
@@ -63,6 +64,7 @@ pub(crate) struct Server {
     /// The number of finished requests, and the start time.
     pub(super) counts: Counts,
     pub(crate) started: Time,
+    pub(crate) request_log: RequestLog,
 }
 
 /// The identity of a server process.
@@ -133,6 +135,7 @@ impl Server {
             next_encryption: None,
             counts: Counts::default(),
             started: Time::ZERO,
+            request_log: RequestLog::default(),
         }
     }
 

@@ -8,6 +8,7 @@ use crate::context::Context;
 use crate::{admission, authz, custom, meta, naming};
 use kube_api::validate::{self, Faults};
 use kube_api::{Object, Reason, Request, Resource, Status, defaults, schema, strategy};
+use protocol::decisions::ApiStage;
 
 pub(super) fn plan(context: &mut Context, request: &Request, resource: &Resource) -> Result<Plan, Status> {
     let value = prepared(context, request, resource)?;
@@ -50,7 +51,7 @@ fn finish(context: &mut Context, request: &Request, resource: &Resource, mut val
         fields.remove("status");
     }
     authz::check_escalation(context.cache, request, resource, &value)?;
-    admission::create(context, request, resource, &mut value)?;
+    context.mutate(&mut value, |context, value| admission::create(context, request, resource, value))?;
     let mut faults = Faults::about(request.body.as_ref());
     let mut allocated = admission::Allocation::default();
     if resource.is("", "services") {
@@ -118,7 +119,8 @@ fn prepared(context: &mut Context, request: &Request, resource: &Resource) -> Re
             return Err(Status::new(Reason::BadRequest, message));
         }
         metadata.insert("namespace", request.namespace.as_ref().into());
-        namespace_is_open(context, request, resource, text(metadata.get("name")))?;
+        namespace_is_open(context, request, resource, text(metadata.get("name")))
+            .inspect_err(|_| context.progress.stage = ApiStage::Mutation)?;
     } else {
         metadata.remove("namespace");
     }

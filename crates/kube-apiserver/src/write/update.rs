@@ -200,7 +200,7 @@ pub(super) fn replace(
         }));
     }
     authz::check_escalation(context.cache, request, resource, &new)?;
-    admission::update(context, request, resource, old, &mut new)?;
+    context.mutate(&mut new, |context, new| admission::update(context, request, resource, old, new))?;
     if resource.is("", "persistentvolumes") && new["status"]["phase"] != old["status"]["phase"] {
         new["status"]["lastPhaseTransitionTime"] = context.clock.stamp(context.now).into();
     }

@@ -1,10 +1,12 @@
 //! Packets for the ports of the kubelet and of kube-proxy, and for the name servers in containers.
 
+use super::decisions::{QUERIES_MAX, describe_query};
 use super::dns::Reply;
 use super::traffic::Origin;
 use super::{Host, Running};
 use container_api::{Answer, Packet, PacketAnswer, PacketRequest, Query, short};
 use kube_runtime::client::Out;
+use kube_runtime::decisions::remember;
 use kube_runtime::host::HostMsg;
 use kube_runtime::netfilter::HealthCheck;
 use net::HttpResponse;
@@ -57,6 +59,9 @@ impl Host {
             return Some(PacketAnswer::Refused);
         }
         let reply = dns.answer(query, packet.port);
+        if let Some(record) = describe_query(self.now, &packet.source, query, &reply) {
+            remember(&mut self.queries, QUERIES_MAX, record);
+        }
         let is_known = !matches!(reply, Reply::Now(Answer::NoSuchName));
         let line = dns.logs(query, packet.port).then(|| dns.log(query, &packet.source, out.random(), is_known));
         self.print(id, line, out);

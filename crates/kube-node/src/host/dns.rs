@@ -9,6 +9,7 @@ use kube_api::Object;
 use kube_runtime::Msg;
 use kube_runtime::client::{Client, Out, kinds};
 use kube_runtime::host::Container;
+use protocol::decisions::ObjectName;
 use sha2::{Digest, Sha512};
 use sim::{Input, Micros, Time};
 use sorted::SortedMap;
@@ -168,6 +169,19 @@ impl Dns {
             (source == "127.0.0.1" || source == self.address)
                 .then(|| format!("[FATAL] plugin/loop: {found}, {help}. Query: {query:?}"))
         })
+    }
+
+    /// The Services in its cache that have a cluster IP.
+    pub(super) fn cluster_ips(&self) -> Vec<(ObjectName, String)> {
+        if !self.client.watches(&kinds::SERVICES) {
+            return Vec::new();
+        }
+
+        let record = |service: &Object| match service.text("/spec/clusterIP") {
+            "" | "None" => None,
+            address => Some((ObjectName::new(service.namespace(), service.name()), address.to_owned())),
+        };
+        self.client.cache(&kinds::SERVICES).all().filter_map(record).collect()
     }
 
     /// Whether a query is logged.

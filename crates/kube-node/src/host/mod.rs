@@ -8,6 +8,7 @@
 mod connections;
 mod corefile;
 mod daemons;
+mod decisions;
 mod dns;
 mod inspection;
 mod journal;
@@ -27,6 +28,7 @@ use dns::Dns;
 use kernel_log::KernelLog;
 use kube_runtime::addresses::SHIMS;
 use kube_runtime::client::Out;
+use kube_runtime::decisions::Inquiry;
 use kube_runtime::files;
 use kube_runtime::host::{Container, HostMsg};
 use kube_runtime::journal::{Journal, Load};
@@ -37,6 +39,7 @@ use metrics::Metrics;
 use net::HttpResponse;
 use policy::Plugin;
 use process::StartOptions;
+use protocol::decisions::{Component, Decisions, DnsQuery};
 use sim::{Actor, Input, NodeId, Time};
 use sorted::SortedMap;
 use std::collections::VecDeque;
@@ -164,6 +167,8 @@ pub struct Host {
     recent: SortedMap<(String, String), Time>,
     connections: connections::Connections,
     journal: Journal,
+    /// The latest queries to the name servers on this node.
+    queries: VecDeque<DnsQuery>,
     loads: Vec<load::Sending>,
     firewall: machine_api::firewall::Firewall,
     flows: SortedMap<u64, Flow>,
@@ -191,6 +196,7 @@ impl Host {
             recent: SortedMap::new(),
             connections: Default::default(),
             journal: Journal::default(),
+            queries: VecDeque::new(),
             loads: Vec::new(),
             firewall: Default::default(),
             flows: SortedMap::new(),
@@ -516,6 +522,13 @@ impl Daemon for Host {
             .with("Rules in the kernel", self.rules.count())
             .with("Waiting connections", self.flows.len())
             .with("Waiting programs", self.sessions.len())
+    }
+
+    fn decisions(&self, inquiry: &Inquiry) -> Option<Decisions> {
+        Some(match inquiry.component {
+            Component::Dns => Decisions::Dns(self.report_names(inquiry.now)),
+            _ => Decisions::Proxy(self.report_rules()),
+        })
     }
 
     fn traffic(&self) -> Option<(&Journal, Vec<&Load>)> {

@@ -3,27 +3,25 @@
 use super::BOOT_ID;
 use super::actor::Kubelet;
 use super::host::Tokens;
-use super::runtime::Container;
 use super::startup::Disk;
-use super::statics::{MANIFESTS, place};
-use super::worker::{Lifecycle, PodWorker, Stage};
+use super::statics::MANIFESTS;
 use certificate::{Certificate, ServerTls};
 use kube_runtime::Log;
 use kube_runtime::Msg;
 use kube_runtime::connection::{self, Listener, Port};
+use kube_runtime::decisions::Inquiry;
 use kube_runtime::process::number;
 use kube_runtime::{Daemon, Summary};
 use machine_api::node::{Process, Request, Response, RuntimeVerb, Service, Socket};
+use protocol::Program;
+use protocol::decisions::{Component, Decisions};
 use sim::{NodeId, Time};
 use std::sync::Arc;
-
-/// The maximum number of rows in a panel.
-const ROWS: usize = 30;
 
 impl Daemon for Kubelet {
     fn summary(&self) -> Summary {
         let runtime = if self.runtime.down.is_some() { "not reached" } else { "connected" };
-        let summary = Summary::of(&self.log)
+        Summary::of(&self.log)
             .with("Node", &self.config.name)
             .with("Address", &self.config.ip)
             .with(
@@ -31,8 +29,14 @@ impl Daemon for Kubelet {
                 self.runtime.announced.clone().unwrap_or_else(|| format!("{}0/24", self.config.network)),
             )
             .with("Container runtime", runtime)
-            .with("Pods on this node", self.workers.len());
-        self.workers.values().take(ROWS).fold(summary, |summary, worker| summary.with(&place(&worker.pod), at(worker)))
+            .with("Pods on this node", self.workers.len())
+    }
+
+    fn decisions(&self, inquiry: &Inquiry) -> Option<Decisions> {
+        Some(match inquiry.component {
+            Component::Program(Program::Runtime) => Decisions::Runtime(self.report_runtime(inquiry.now)),
+            _ => Decisions::Kubelet(self.report_workers(inquiry.now)),
+        })
     }
 
     fn log(&mut self) -> Option<&mut Log> {
@@ -123,52 +127,9 @@ impl Kubelet {
     fn runtime_look(&self, now: Time) -> Summary {
         let all = || self.runtime.sandboxes.values().flat_map(|sandbox| &sandbox.containers);
         let running = all().filter(|one| one.is_running(now)).count();
-        let summary = Summary::default()
+        Summary::default()
             .with("Pod sandboxes", self.runtime.sandboxes.values().filter(|sandbox| sandbox.is_ready).count())
             .with("Containers", format!("{running} running, {} exited", all().count() - running))
-            .with("Images", self.runtime.images().count());
-        let summary = self.runtime.images().take(ROWS).fold(summary, |summary, image| summary.with("Image", image));
-        let mut containers: Vec<&Container> = all().collect();
-        containers.sort_by_key(|container| std::cmp::Reverse(container.started));
-        containers
-            .into_iter()
-            .take(ROWS)
-            .fold(summary, |summary, one| summary.with(&format!("{} {}", one.name, short(&one.id)), state(one, now)))
-    }
-}
-
-/// The state of a pod's worker.
-fn at(worker: &PodWorker) -> String {
-    let stage = match &worker.stage {
-        Stage::Reading(_) => "reads the objects for its volumes and variables",
-        Stage::CheckingPaths => "checks the paths of its volumes",
-        Stage::Volumes(_) => "waits for its volumes",
-        Stage::Pulling(name, _) => return format!("pulls the image of {name}"),
-        Stage::Stopping => "waits until its containers have ended",
-        Stage::Idle => match worker.lifecycle {
-            Lifecycle::Active => "is looked after",
-            Lifecycle::Terminating => "is about to end",
-            Lifecycle::Terminated | Lifecycle::Removed => "has ended",
-        },
-    };
-    match worker.reasons.iter().next() {
-        Some((name, (reason, _))) => format!("{stage}; {name}: {reason}"),
-        None => stage.to_owned(),
-    }
-}
-
-/// The first digits of an id, as in `crictl`.
-fn short(id: &str) -> &str {
-    id.get(..13).unwrap_or(id)
-}
-
-fn state(container: &Container, now: Time) -> String {
-    let attempt = match container.attempt {
-        0 => String::new(),
-        attempt => format!(", attempt {attempt}"),
-    };
-    match container.exit(now) {
-        None => format!("running{attempt}"),
-        Some((_, code)) => format!("exited with {code}{attempt}"),
+            .with("Images", self.runtime.images().count())
     }
 }

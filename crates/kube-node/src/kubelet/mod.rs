@@ -11,6 +11,7 @@ mod cni;
 mod config;
 mod cri;
 mod daemon;
+mod decisions;
 mod env_files;
 mod environment;
 mod eviction;

@@ -38,6 +38,8 @@ enum Step {
 pub(super) struct NodeAgent {
     node: Option<Object>,
     lease: Option<Object>,
+    /// When the API server has last answered with the lease.
+    pub(super) lease_confirmed: Option<Time>,
     calls: Vec<(u64, Step)>,
     register_at: Option<Time>,
     tries: u32,
@@ -138,7 +140,10 @@ impl NodeAgent {
             (Step::Read, Err(status)) if status.reason.code() == 404 => (self.node, self.complete) = (None, None),
             (Step::Report, Ok(node)) => self.node = Some(node.clone()),
             (Step::Report, Err(_)) => self.reported = None,
-            (Step::Lease | Step::CreateLease, Ok(lease)) => self.lease = Some(lease.clone()),
+            (Step::Lease | Step::CreateLease, Ok(lease)) => {
+                self.lease = Some(lease.clone());
+                self.lease_confirmed = Some(now);
+            }
             (Step::Lease, Err(status)) if status.reason.code() == 404 => {
                 self.lease = None;
                 let id = client.call(now, kinds::NODES.request(Verb::Get, "", &config.name), out);

@@ -219,6 +219,7 @@ impl Kubelet {
             }
             Err(why) => {
                 (probe.passed, probe.failed) = (0, probe.failed + 1);
+                probe.last_failure.clone_from(&why);
                 let sort = title(which);
                 let is_over = probe.failed >= setting("failureThreshold", 3);
                 if is_over {
@@ -254,7 +255,7 @@ impl Kubelet {
 }
 
 /// The name of a probe in events.
-fn title(which: &str) -> &'static str {
+pub(super) fn title(which: &str) -> &'static str {
     match which {
         "readinessProbe" => "Readiness",
         "livenessProbe" => "Liveness",

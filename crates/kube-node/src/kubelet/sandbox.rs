@@ -11,6 +11,7 @@ use super::worker::Stage;
 use calendar::micros::SECOND;
 use kube_api::Object;
 use kube_runtime::client::{EventSpec, Out};
+use protocol::decisions::{Obstacle, PodStep};
 use sim::{Micros, Time};
 
 /// The interval at which the kubelet checks whether the volumes are mounted.
@@ -47,6 +48,7 @@ impl Kubelet {
         errors.extend(volumes::path_errors(worker, &wrong));
         if errors.is_empty() && !is_attaching {
             (worker.stage, worker.mount_failures) = (Stage::Volumes(now + VOLUMES), 0);
+            worker.setback = None;
             return;
         }
         let pod = worker.pod.clone();
@@ -54,6 +56,9 @@ impl Kubelet {
         worker.retry_at = Some(now + Micros((MOUNT_AGAIN << worker.mount_failures.min(8)).min(MOUNT_LONGEST)));
         // The controller reports why a volume is not attached.
         worker.mount_failures = if is_attaching { ATTACHING } else { worker.mount_failures + 1 };
+        let obstacle =
+            errors.first().map(|message| Obstacle { reason: "FailedMount".into(), message: message.clone() });
+        worker.setback = obstacle.map(|obstacle| Box::new((PodStep::Volumes, obstacle)));
         for message in errors {
             self.client.record_event(now, EventSpec::warning(&pod, "", "FailedMount", message), out);
         }
@@ -124,6 +129,8 @@ impl Kubelet {
     fn retry_sandbox(&mut self, now: Time, uid: &str, pause: Micros, event: EventSpec, out: &mut Out) {
         if let Some(worker) = self.workers.get_mut(uid) {
             (worker.synced, worker.retry_at) = (Some(now), Some(now + pause));
+            let obstacle = Obstacle { reason: event.reason.to_string(), message: event.message.clone() };
+            worker.setback = Some(Box::new((PodStep::Sandbox, obstacle)));
         }
         self.client.record_event(now, event, out);
     }

@@ -9,6 +9,7 @@ use super::runtime::{Pull, Sandbox};
 use calendar::micros::SECOND;
 use json::Value;
 use kube_api::Object;
+use protocol::decisions::{Obstacle, PodStep};
 use sim::{Cause, Micros, Time};
 use sorted::SortedMap;
 
@@ -50,6 +51,7 @@ pub(super) struct Probe {
     pub(super) failed: i64,
     /// The last result, if there is one.
     pub(super) verdict: Option<bool>,
+    pub(super) last_failure: String,
 }
 
 #[derive(Clone, Debug)]
@@ -98,6 +100,8 @@ pub(super) struct PodWorker {
     pub(super) waiting: SortedMap<String, Option<Micros>>,
     /// The number of consecutive failed mounts.
     pub(super) mount_failures: u32,
+    /// Why the last attempt has not led to a sandbox. It is only shown.
+    pub(super) setback: Option<Box<(PodStep, Obstacle)>>,
     /// Why more resources were not allocated: reason and message.
     pub(super) resize: Option<Pending>,
     /// Whether its containers do not have their new resources yet.
@@ -134,6 +138,7 @@ impl PodWorker {
             refresh_at: None,
             waiting: SortedMap::new(),
             mount_failures: 0,
+            setback: None,
             resize: None,
             is_resizing: false,
             failure: None,

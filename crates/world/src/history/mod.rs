@@ -89,6 +89,11 @@ impl History {
         Arc::clone(&self.moments[self.moments.partition_point(|moment| moment.at <= at).saturating_sub(1)])
     }
 
+    /// The store of the last member that was running.
+    pub fn last_store(&self) -> Option<&etcd::store::Store> {
+        self.moments.back()?.store.as_ref()
+    }
+
     /// Takes the sample that is due. Nothing happens in the world from then until `next`.
     pub fn sample(&mut self, cluster: &Cluster, next: u64) {
         let at = std::mem::replace(&mut self.due, next.next_multiple_of(SAMPLE));

@@ -4,6 +4,7 @@
 //! for worlds with only etcd is linked without it.
 
 mod completion;
+mod decisions;
 mod flows;
 mod graph;
 mod names;
@@ -90,7 +91,7 @@ fn place(world: &mut World, layout: kube_cluster::Layout) {
 /// An observer that remembers what it has reported, so that only changes are sent.
 pub(crate) trait Reporter {
     /// Changes since the last call; `None` if there are none.
-    fn changes(&mut self, cluster: &Cluster) -> Option<KubernetesNews>;
+    fn changes(&mut self, world: &World) -> Option<KubernetesNews>;
 
     /// The panel of a component, a node or a pod; `None` if it does not exist.
     fn details(&self, cluster: &Cluster, part: &Part) -> Option<Details>;
@@ -101,7 +102,8 @@ pub(crate) trait Reporter {
     /// Notes which view the page shows.
     fn subscribe(&mut self, view: &protocol::Subscription);
 
-    /// The view of the objects, if the page shows it and it has changed. `wall` is the wall time since the last call.
+    /// The view of the objects or of an inside, if the page shows it and it has changed. `wall` is the wall time since
+    /// the last call.
     fn objects(&mut self, world: &World, wall: u64) -> Option<protocol::Inside>;
 }
 
@@ -110,6 +112,7 @@ struct Observer {
     components: SortedMap<Part, ComponentView>,
     registry: Registry,
     viewer: graph::Viewer,
+    inspector: decisions::Inspector,
     flows: flows::Flows,
     unpowered: Vec<String>,
 }
@@ -117,19 +120,25 @@ struct Observer {
 impl Reporter for Observer {
     fn subscribe(&mut self, view: &protocol::Subscription) {
         self.viewer.subscribe(view);
+        self.inspector.subscribe(view);
         self.flows.refresh();
     }
 
     fn objects(&mut self, world: &World, wall: u64) -> Option<protocol::Inside> {
-        self.viewer.report(world, wall).map(protocol::Inside::Objects)
+        let objects = self.viewer.report(world, wall).map(protocol::Inside::Objects);
+        objects.or_else(|| self.inspector.report(world, &self.registry, wall).map(protocol::Inside::Decisions))
     }
 
     fn flows(&mut self, world: &World, wall: u64) -> Option<Vec<Flow>> {
         self.flows.report(world, &self.registry, wall)
     }
 
-    fn changes(&mut self, cluster: &Cluster) -> Option<KubernetesNews> {
-        let stored = self.registry.changes(cluster);
+    fn changes(&mut self, world: &World) -> Option<KubernetesNews> {
+        let cluster = &world.cluster;
+        // Pods keep running without etcd. A page that opens during the outage gets the last stored state.
+        let store =
+            store(cluster).or_else(|| world.history.as_ref().filter(|_| self.registry.is_unread())?.last_store());
+        let stored = store.and_then(|store| self.registry.changes(cluster, store));
         let was_silent = stored.is_none();
         let mut changes = stored.unwrap_or(KubernetesNews { more: self.registry.more, ..KubernetesNews::default() });
         for component in cluster.components() {

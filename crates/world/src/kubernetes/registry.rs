@@ -142,9 +142,13 @@ pub(super) fn is_ready(cluster: &Cluster) -> bool {
 }
 
 impl Registry {
-    /// Changes since the last call; `None` if there are none or no member is available.
-    pub fn changes(&mut self, cluster: &Cluster) -> Option<KubernetesNews> {
-        let store = store(cluster)?;
+    /// Whether it has not seen a store yet.
+    pub fn is_unread(&self) -> bool {
+        self.revision == 0
+    }
+
+    /// Changes since the last call; `None` if there are none.
+    pub fn changes(&mut self, cluster: &Cluster, store: &Store) -> Option<KubernetesNews> {
         if store.revision() == self.revision {
             return None;
         }

@@ -1,8 +1,9 @@
-//! The panels of the scheduler and the controller manager show their decisions and their work.
+//! The scheduler and the controller manager report their decisions and their work.
 
 use crate::stored::Page;
 use calendar::micros::SECOND;
-use protocol::{FromWorld, Nodes, Session, Setup, ToWorld};
+use protocol::decisions::{Component, Decisions, Placement, SchedulingCycle};
+use protocol::{FromWorld, Nodes, Program, Session, Setup, ToWorld};
 
 const SCHEDULER: &str = "kube-scheduler";
 const MANAGER: &str = "kube-controller-manager";
@@ -49,15 +50,25 @@ fn panel(page: &mut Page, component: &str) -> Vec<String> {
     facts.iter().skip(1).map(|fact| format!("{}: {}", fact.name, fact.value)).collect()
 }
 
-/// The scheduler's decisions about pods in the namespace `default`, newest first.
-fn decisions(page: &mut Page) -> Vec<String> {
-    panel(page, SCHEDULER).iter().filter_map(|line| Some(line.strip_prefix("default/")?.to_owned())).collect()
+/// The scheduler's decisions, newest first.
+fn decisions(page: &mut Page) -> Vec<SchedulingCycle> {
+    let Decisions::Scheduler(scheduling) = crate::insides::look(page, Component::Program(Program::Scheduler), None)
+    else {
+        panic!()
+    };
+    scheduling.cycles.into_iter().rev().collect()
 }
 
 /// The scores of `PodTopologySpread` for each node in the latest decision.
 fn spread_scores(page: &mut Page) -> Vec<i64> {
-    let decision = decisions(page).remove(0);
-    decision.split("PodTopologySpread ").skip(1).filter_map(|rest| rest.split(',').next()?.parse().ok()).collect()
+    let mut nodes = decisions(page).remove(0).feasible;
+    nodes.sort_by_key(|it| it.node.name.clone());
+    nodes
+        .into_iter()
+        .flat_map(|it| it.scores)
+        .filter(|(plugin, _)| plugin == "PodTopologySpread")
+        .map(|(_, score)| score)
+        .collect()
 }
 
 #[test]
@@ -65,22 +76,27 @@ fn scheduler_explains_each_rejection_and_each_score() {
     let mut page = cluster();
     let container = "{name: c, image: nginx, resources: {requests: {cpu: 1, memory: 1000Mi}}}";
     create_pod(&mut page, "name: web", &format!("nodeSelector: {{pool: test}}, containers: [{container}]"));
-    let scores = |node: &str, total: i64, fit: i64, balance: i64| {
-        format!(
-            "{node}: {total} (TaintToleration 300, NodeAffinity 0, NodeResourcesFit {fit}, PodTopologySpread 0, \
-             InterPodAffinity 0, NodeResourcesBalancedAllocation {balance})"
-        )
-    };
-    let expected = [
-        "web: controlplane: TaintToleration: node(s) had untolerated taint(s)".to_owned(),
-        "worker1: NodeAffinity: node(s) didn't match Pod's node affinity/selector".to_owned(),
-        "worker2: NodeAffinity: node(s) didn't match Pod's node affinity/selector".to_owned(),
-        scores("n1", 450, 75, 75),
-        scores("n2", 430, 62, 68),
-        scores("n3", 430, 62, 68),
-        "chosen: n1".to_owned(),
-    ];
-    assert_eq!(decisions(&mut page)[0], expected.join("; "));
+    let cycle = decisions(&mut page).remove(0);
+
+    let rejected =
+        cycle.rejected.iter().map(|it| format!("{}: {}: {}", it.node.name, it.plugin, it.reasons.join(", ")));
+    assert_eq!(
+        rejected.collect::<Vec<_>>(),
+        [
+            "controlplane: TaintToleration: node(s) had untolerated taint(s)",
+            "worker1: NodeAffinity: node(s) didn't match Pod's node affinity/selector",
+            "worker2: NodeAffinity: node(s) didn't match Pod's node affinity/selector"
+        ]
+    );
+
+    let scored =
+        cycle.feasible.iter().map(|it| (it.node.name.as_str(), it.scores.iter().map(|(_, score)| *score).collect()));
+    let scores = |fit: i64, balance: i64| vec![300, 0, fit, 0, 0, balance];
+    assert_eq!(
+        scored.collect::<Vec<(_, Vec<_>)>>(),
+        [("n1", scores(75, 75)), ("n2", scores(62, 68)), ("n3", scores(62, 68))]
+    );
+    assert_eq!(cycle.outcome, Placement::Bound);
 }
 
 #[test]
@@ -91,9 +107,12 @@ fn scheduler_keeps_five_decisions_and_counts_the_waiting_pods() {
         create_pod(&mut page, &format!("name: {name}"), &on(host));
     }
     let decisions = decisions(&mut page);
-    let names: Vec<&str> = decisions.iter().filter_map(|decision| decision.split(':').next()).collect();
+    let names: Vec<&str> = decisions.iter().map(|decision| decision.pod.name.as_str()).collect();
     assert_eq!(names, ["f", "e", "d", "c", "b"]);
-    assert!(decisions[0].ends_with("affinity/selector; chosen: n2"), "one feasible node needs no scores");
+    assert!(
+        matches!(&decisions[0].feasible[..], [only] if only.node.name == "n2" && only.scores.is_empty()),
+        "one feasible node needs no scores"
+    );
     let counts = [
         "Election: leader, active",
         "Known nodes: 6",

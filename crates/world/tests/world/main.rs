@@ -16,6 +16,7 @@ mod files;
 mod help;
 mod high_availability;
 mod inside;
+mod insides;
 mod kubernetes;
 mod lab;
 mod nodes;

@@ -37,6 +37,9 @@ impl Server {
                 if let Some(why) = self.certificate_error(request) {
                     self.log_refusal(&why);
                 }
+                if let command @ 1.. = out.cause().root {
+                    self.request_log.reject(self.now, command, request, &status);
+                }
                 reply(node, id, indented(status_response(&status), agent), out);
                 return None;
             }

@@ -1,6 +1,5 @@
-//! Saves the view as an image. Its cards are HTML, which an SVG image can contain together with the page's styles.
+//! Saves a view that is made of HTML as an image. An SVG image can contain it together with the page's styles.
 
-use super::geometry::Rect;
 use crate::base::{
     dom,
     paint::{el, image},
@@ -12,16 +11,16 @@ use web_sys::Element;
 /// The class with which the pane has the width of an image, and no controls.
 const POSING: &str = "is-posing";
 
-/// Offers the view around `host` as a download. `draw_lines` fits the lines to the places of the cards.
-pub(super) fn save(host: &Element, draw_lines: impl FnOnce()) -> Option<()> {
-    let pane = host.closest(".object-pane").ok()??;
+/// Offers a pane as a download. `draw_lines` fits the lines to the places of the cards.
+pub fn save(pane: &Element, draw_lines: impl FnOnce()) -> Option<()> {
     let scrolled = pane.scroll_top();
     pane.class_list().add_1(POSING).ok()?;
     draw_lines();
-    let (Rect { left, top, right, bottom }, copy) = (Rect::of(&pane), pane.clone_node_with_deep(true));
+    let bounds = pane.get_bounding_client_rect();
+    let copy = pane.clone_node_with_deep(true);
     pane.class_list().remove_1(POSING).ok()?;
     pane.set_scroll_top(scrolled);
-    let (page, size) = (dom::document()?, ((right - left).ceil(), (bottom - top).ceil()));
+    let (page, size) = (dom::document()?, (bounds.width().ceil(), bounds.height().ceil()));
     let theme = page.document_element()?.get_attribute("data-theme");
     let preferred = if dom::matches_media("(prefers-color-scheme: dark)") { "dark" } else { "light" };
     let svg = el("svg", "")

@@ -1,0 +1,172 @@
+//! The record of the latest requests: how far each has come, who wrote which revision, and which watchers were told.
+
+use crate::task::Task;
+use kube_api::{Request, Status, Verb};
+use kube_runtime::decisions::{Inquiry, is_routine_key, remember};
+use net::HttpRequest;
+use protocol::decisions::{ApiOutcome, ApiRequest, ApiRequests, ApiStage, ObjectName};
+use protocol::{Part, Program};
+use sim::{NodeId, Time};
+use std::collections::VecDeque;
+
+const REQUESTS_MAX: usize = 12;
+const WRITERS_MAX: usize = 128;
+const NOTIFICATIONS_MAX: usize = 32;
+/// The most characters of an error message or a path.
+const TEXT_MAX: usize = 400;
+
+/// A request whose watchers are still addresses, which only the world can name.
+#[derive(Clone, Debug)]
+struct Record {
+    request: ApiRequest,
+    watchers: Vec<NodeId>,
+}
+
+/// The record of an API server, which outlives its process.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct RequestLog {
+    records: VecDeque<Record>,
+    /// Whether the records are of your commands. From then on, those of components are only counted.
+    has_commands: bool,
+    others: u64,
+    /// The revision, the key and the client of the latest writes.
+    writers: VecDeque<(i64, String, Part)>,
+    /// The watchers of the latest revisions, because etcd's event can arrive before its response.
+    notifications: VecDeque<(i64, Vec<NodeId>)>,
+}
+
+impl RequestLog {
+    /// Records the end of a task, with the error that its client gets.
+    pub(crate) fn finish(&mut self, task: &Task, error: Option<&Status>) {
+        if !task.is_from_command() {
+            self.others += 1;
+            if self.has_commands
+                || task.progress.revision.is_none()
+                || matches!(&*task.request.resource, "leases" | "events")
+            {
+                return;
+            }
+        }
+
+        let outcome = match (error, task.progress.revision) {
+            (Some(status), _) => refusal(status),
+            (None, Some(revision)) => ApiOutcome::Stored { revision },
+            (None, None) => ApiOutcome::Answered,
+        };
+        let Some(mut record) = describe(task, outcome) else { return };
+
+        let notified = self.notifications.iter().filter(|(revision, _)| Some(*revision) == task.progress.revision);
+        record.watchers.extend(notified.flat_map(|(_, watchers)| watchers));
+        self.add(record, task.is_from_command());
+    }
+
+    /// Records that a client has stopped waiting.
+    pub(crate) fn abandon(&mut self, task: &Task) {
+        if task.is_from_command()
+            && let Some(record) = describe(task, ApiOutcome::Abandoned)
+        {
+            self.add(record, true);
+        }
+    }
+
+    /// Records a request of a command whose credentials are not valid.
+    pub(crate) fn reject(&mut self, now: Time, command: u64, http: &HttpRequest, status: &Status) {
+        let request = ApiRequest {
+            at: now.as_micros(),
+            command,
+            client: Part::Learner,
+            verb: http.method.chars().take(TEXT_MAX).collect(),
+            resource: http.target.chars().take_while(|letter| *letter != '?').take(TEXT_MAX).collect(),
+            object: ObjectName::new("", ""),
+            is_write: http.method != "GET",
+            user: None,
+            grant: None,
+            mutations: None,
+            stage: ApiStage::Authentication,
+            outcome: refusal(status),
+            watchers: Vec::new(),
+        };
+        self.add(Record { request, watchers: Vec::new() }, true);
+    }
+
+    fn add(&mut self, record: Record, is_from_command: bool) {
+        if is_from_command && !self.has_commands {
+            self.has_commands = true;
+            self.records.clear();
+        }
+        remember(&mut self.records, REQUESTS_MAX, record);
+    }
+
+    pub(crate) fn record_write(&mut self, revision: i64, key: String, task: &Task) {
+        if !is_routine_key(key.as_bytes()) {
+            remember(&mut self.writers, WRITERS_MAX, (revision, key, client(task)));
+        }
+    }
+
+    pub(crate) fn record_watchers(&mut self, revision: i64, watchers: Vec<NodeId>) {
+        match self.records.iter_mut().rfind(|record| record.request.outcome == ApiOutcome::Stored { revision }) {
+            Some(record) => record.watchers.extend(watchers),
+            None => remember(&mut self.notifications, NOTIFICATIONS_MAX, (revision, watchers)),
+        }
+    }
+
+    /// The key has to match too, because a restored etcd uses revisions again.
+    pub(crate) fn writer(&self, revision: i64, key: &str) -> Option<Part> {
+        self.writers.iter().rfind(|write| write.0 == revision && write.1 == key).map(|(.., client)| client.clone())
+    }
+
+    /// The recorded requests, followed by those of your commands that are still `in_flight`.
+    pub(crate) fn report<'a>(&self, in_flight: impl Iterator<Item = &'a Task>, inquiry: &Inquiry) -> ApiRequests {
+        let waiting = in_flight.filter(|task| task.is_from_command()).take(REQUESTS_MAX);
+        let waiting = waiting.filter_map(|task| describe(task, ApiOutcome::Waiting));
+
+        let with_names = |record: Record| ApiRequest {
+            watchers: record.watchers.into_iter().map(inquiry.part_at).collect(),
+            ..record.request
+        };
+        ApiRequests {
+            requests: self.records.iter().cloned().chain(waiting).map(with_names).collect(),
+            others: self.others,
+        }
+    }
+}
+
+/// The sender according to its user agent, because its address may be that of a load balancer.
+fn client(task: &Task) -> Part {
+    if task.is_from_command() {
+        return Part::Learner;
+    }
+
+    let agent = &task.request.agent;
+    let program =
+        Program::CONTROL_PLANE.into_iter().chain(Program::ON_EVERY_NODE).find(|program| agent == program.name());
+    program.map_or_else(|| Part::Other(agent.to_string()), Program::all)
+}
+
+fn refusal(status: &Status) -> ApiOutcome {
+    ApiOutcome::Refused { code: status.reason.code(), message: status.message.chars().take(TEXT_MAX).collect() }
+}
+
+/// `None` for the server's own tasks.
+fn describe(task: &Task, outcome: ApiOutcome) -> Option<Record> {
+    task.caller.address()?;
+    let Request { verb, namespace, name, body, user, .. } = &*task.request;
+    let name = body.as_ref().filter(|_| name.is_empty()).map_or(&**name, |body| body.name());
+
+    let request = ApiRequest {
+        at: task.received().as_micros(),
+        command: task.cause.root,
+        client: client(task),
+        verb: verb.name().to_owned(),
+        resource: crate::authz::Attributes::of(&task.request).full_resource(),
+        object: ObjectName::new(namespace, name),
+        is_write: !matches!(verb, Verb::Get | Verb::List | Verb::Watch),
+        user: Some(user.name.clone()),
+        grant: task.progress.grant.clone(),
+        mutations: task.progress.mutations.clone(),
+        stage: task.progress.stage,
+        outcome,
+        watchers: Vec::new(),
+    };
+    Some(Record { request, watchers: Vec::new() })
+}

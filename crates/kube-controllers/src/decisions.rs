@@ -1,0 +1,71 @@
+//! The record of what a controller has last compared and done.
+
+use crate::controller::Plan;
+use kube_api::{Request, Verb};
+use kube_runtime::client::split;
+use protocol::decisions::{Action, ObjectName, Reconciliation};
+use sim::Time;
+
+/// The last pass of a controller that is worth showing.
+#[derive(Clone, Debug, Default)]
+pub(super) struct LastPass(pub(super) Option<Reconciliation>);
+
+impl LastPass {
+    pub(super) fn record(&mut self, now: Time, key: &str, plan: &Plan) {
+        if let Some(pass) = self.about(key) {
+            pass.latest = plan.comparison;
+        }
+
+        let actions = actions(plan);
+        let has_acted = self.0.as_ref().is_some_and(|pass| !pass.actions.is_empty());
+        let has_compared = self.0.as_ref().is_some_and(|pass| pass.comparison.is_some());
+        let replaces_last = match plan.comparison {
+            Some(_) => !actions.is_empty() || !has_acted,
+            // Housekeeping, such as removing a finalizer, must not hide the controller's main work.
+            None => !actions.is_empty() && !has_compared,
+        };
+        if !replaces_last {
+            return;
+        }
+
+        let (namespace, name) = split(key);
+        self.0 = Some(Reconciliation {
+            at: now.as_micros(),
+            object: ObjectName::new(namespace, name),
+            comparison: plan.comparison,
+            latest: plan.comparison,
+            actions,
+            error: None,
+        });
+    }
+
+    /// Records that the API server has refused a request of a pass.
+    pub(super) fn record_error(&mut self, key: &str, request: &Request, message: &str) {
+        if let Some(pass) = self.about(key).filter(|_| is_action(request)) {
+            pass.error = Some(message.to_owned());
+        }
+    }
+
+    fn about(&mut self, key: &str) -> Option<&mut Reconciliation> {
+        self.0.as_mut().filter(|pass| split(key) == (&pass.object.namespace, &pass.object.name))
+    }
+}
+
+/// Writing a status only reports, except for that of a node, which declares the node lost.
+fn is_action(request: &Request) -> bool {
+    !matches!(request.verb, Verb::Get | Verb::List) && (request.subresource != "status" || request.resource == "nodes")
+}
+
+fn actions(plan: &Plan) -> Vec<Action> {
+    let requests = plan.steps.iter().flat_map(|step| &step.calls).map(|call| &call.request);
+    let mut actions: Vec<Action> = Vec::new();
+
+    for request in requests.filter(|request| is_action(request)) {
+        let verb = request.verb.name();
+        match actions.iter_mut().find(|action| action.verb == verb && action.resource == request.resource) {
+            Some(action) => action.count += 1,
+            None => actions.push(Action { verb: verb.into(), resource: request.resource.clone(), count: 1 }),
+        }
+    }
+    actions
+}

@@ -1,0 +1,115 @@
+//! The record of the latest scheduling cycles.
+
+use crate::filters::Rejection;
+use crate::nodes::{Node, Nodes};
+use crate::resources::{Amounts, requests};
+use crate::scores::Scores;
+use kube_api::Object;
+use kube_runtime::decisions::remember;
+use protocol::decisions::{FeasibleNode, NodeLoad, ObjectName, Placement, RejectedNode, Resources, SchedulingCycle};
+use sim::Time;
+use sorted::SortedMap;
+use std::cmp::Reverse;
+use std::collections::VecDeque;
+
+const CYCLES_MAX: usize = 5;
+/// The most feasible nodes in a record, and the most rejected ones.
+const NODES_MAX: usize = 3;
+
+/// The latest cycles, oldest first.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Cycles(pub(super) VecDeque<SchedulingCycle>);
+
+impl Cycles {
+    /// Adds a cycle. It replaces a fruitless one for the same pod, so that retries do not push out other pods.
+    pub(super) fn add(&mut self, cycle: SchedulingCycle) {
+        let is_fruitless =
+            |old: &SchedulingCycle| matches!(old.outcome, Placement::Unschedulable | Placement::Blocked(_));
+        self.0.retain(|old| old.pod != cycle.pod || !is_fruitless(old));
+        remember(&mut self.0, CYCLES_MAX, cycle);
+    }
+
+    /// Adds a cycle that has ended before any node was checked.
+    pub(super) fn add_blocked(&mut self, now: Time, pod: &Object, message: &str) {
+        self.add(SchedulingCycle { outcome: Placement::Blocked(message.to_owned()), ..begin_cycle(now, pod) });
+    }
+
+    /// Sets the outcome of the latest cycle for a pod.
+    pub(super) fn conclude(&mut self, pod: &Object, outcome: Placement) {
+        let mut cycles = self.0.iter_mut();
+        if let Some(cycle) =
+            cycles.rfind(|cycle| cycle.pod.name == pod.name() && cycle.pod.namespace == pod.namespace())
+        {
+            cycle.outcome = outcome;
+        }
+    }
+}
+
+pub(super) fn name_of(pod: &Object) -> ObjectName {
+    ObjectName::new(pod.namespace(), pod.name())
+}
+
+/// The record of a cycle that has not found a node yet.
+pub(super) fn begin_cycle(now: Time, pod: &Object) -> SchedulingCycle {
+    SchedulingCycle {
+        at: now.as_micros(),
+        pod: name_of(pod),
+        requests: resources(&requests(pod)),
+        feasible: Vec::new(),
+        feasible_count: 0,
+        rejected: Vec::new(),
+        rejected_count: 0,
+        outcome: Placement::Unschedulable,
+    }
+}
+
+pub(super) fn record_rejections(cycle: &mut SchedulingCycle, rejected: &SortedMap<&str, Rejection>, nodes: &Nodes) {
+    let mut examples: SortedMap<&str, &Rejection> = SortedMap::new();
+    for allows_repeats in [false, true] {
+        for (name, rejection) in rejected.iter() {
+            if examples.len() == NODES_MAX {
+                break;
+            }
+            if allows_repeats || examples.values().all(|example| example.plugin != rejection.plugin) {
+                examples.insert(*name, rejection);
+            }
+        }
+    }
+
+    let describe = |(name, rejection): (&str, &Rejection)| {
+        let plugin = format!("{:?}", rejection.plugin);
+        Some(RejectedNode { node: load(nodes.get(name)?), plugin, reasons: rejection.reasons.clone() })
+    };
+    cycle.rejected = examples.into_iter().filter_map(describe).collect();
+    cycle.rejected_count = rejected.len();
+}
+
+/// `chosen` is an index into `feasible`.
+pub(super) fn record_choice(cycle: &mut SchedulingCycle, feasible: &[&Node], scores: &[Scores], chosen: usize) {
+    let total = |index: usize| scores.iter().map(|scores| scores.of_nodes[index]).sum::<i64>();
+    let mut ranking = vec![chosen];
+    for _ in 1..NODES_MAX {
+        let others = (0..feasible.len()).filter(|index| !ranking.contains(index));
+        ranking.extend(others.min_by_key(|index| Reverse(total(*index))));
+    }
+
+    let describe = |index: usize| FeasibleNode {
+        node: load(feasible[index]),
+        scores: scores.iter().map(|scores| (scores.plugin.into(), scores.of_nodes[index])).collect(),
+    };
+    cycle.feasible = ranking.into_iter().map(describe).collect();
+    cycle.feasible_count = feasible.len();
+    cycle.outcome = Placement::Chosen;
+}
+
+fn load(node: &Node) -> NodeLoad {
+    NodeLoad {
+        name: node.name().to_owned(),
+        requested: resources(&node.requested),
+        allocatable: resources(&node.allocatable),
+    }
+}
+
+fn resources(amounts: &Amounts) -> Resources {
+    Resources { millicores: amounts.of("cpu"), memory_bytes: amounts.of("memory") }
+}

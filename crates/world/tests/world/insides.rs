@@ -1,0 +1,200 @@
+//! The inside of each component reports what the component has done, and agrees with the tools.
+
+use crate::stored::Page;
+use calendar::micros::SECOND;
+use protocol::decisions::*;
+use protocol::{Fault, FromWorld, Input, Inside, Nodes, Part, Program, Session, Setup, Subscription, ToWorld};
+
+fn cluster() -> Page {
+    Page::open(Session::fresh(5, Setup::Serving(Nodes::FEW)))
+}
+
+/// Opens an inside, and returns its first report.
+pub fn look(page: &mut Page, component: Component, node: Option<&str>) -> Decisions {
+    let target = Target { component, instance: node.map(str::to_owned) };
+    let mut messages = Vec::new();
+    page.driver.handle(ToWorld::Subscribe(Subscription::Decisions(target)), &mut messages);
+    page.driver.pump(0, &mut || true, &mut messages);
+
+    let report = messages.into_iter().find_map(|message| match message {
+        FromWorld::Inside(Inside::Decisions(report)) => report.open(),
+        _ => None,
+    });
+    report.expect("a subscription is answered at once").decisions.expect("the component exists")
+}
+
+fn stop(page: &mut Page, component: &str) {
+    page.give(Input::Fault { component: component.into(), fault: Fault::Stop });
+}
+
+fn last_request(page: &mut Page, line: &str) -> ApiRequest {
+    page.run(line);
+    let Decisions::ApiServer(mut log) = look(page, Component::Program(Program::ApiServer), None) else { panic!() };
+    log.requests.pop().expect("the request is recorded")
+}
+
+#[test]
+fn a_request_records_its_role_its_mutations_its_revision_and_its_watchers() {
+    let mut page = cluster();
+    let request =
+        last_request(&mut page, "kubectl run cart --image=nginx -o jsonpath={.metadata.resourceVersion} > rv");
+    let revision = page.lines_of(0, "cat rv; echo")[0].parse().expect("a number");
+
+    assert_eq!(request.outcome, ApiOutcome::Stored { revision });
+    assert_eq!(request.grant, Some(Grant::Role { kind: "ClusterRole".into(), name: "cluster-admin".into() }));
+    assert!(request.mutations.iter().flatten().any(|change| change.path == ["spec", "tolerations"]), "{request:?}");
+    assert!(request.watchers.contains(&Program::Scheduler.all()), "{request:?}");
+    assert!(request.watchers.iter().all(|part| part.program() != Some(Program::Kubelet)), "it has no node yet");
+
+    let Decisions::Etcd(store) = look(&mut page, Component::Etcd, None) else { panic!() };
+    let writes: Vec<_> = store.writes.iter().filter(|write| write.key == "/registry/pods/default/cart").collect();
+    let writers: Vec<_> = writes.iter().take(3).flat_map(|write| write.writer.clone()).collect();
+    assert_eq!(writers, [Part::Learner, Program::Scheduler.all(), Program::Kubelet.all()]);
+    assert_eq!(writes[0].revision, revision);
+    assert_eq!(writes[1].changes[0].path, ["spec", "nodeName"]);
+}
+
+#[test]
+fn a_refused_request_ends_at_the_stage_that_refused_it() {
+    let mut page = cluster();
+    page.run("kubectl create quota few --hard=pods=3");
+
+    for (line, stage, expected) in [
+        ("curl -k -H 'Authorization: Bearer no' https://127.0.0.1:6443/api/v1/pods", ApiStage::Authentication, 401),
+        ("kubectl get secrets --as=stranger", ApiStage::Authorization, 403),
+        (
+            "kubectl create -f - <<< '{apiVersion: v1, kind: Pod, metadata: {name: a}, typo: 1}'",
+            ApiStage::Decoding,
+            400,
+        ),
+        ("kubectl run a --image=nginx -n missing", ApiStage::Mutation, 404),
+        ("kubectl run Bad_Name --image=nginx", ApiStage::Validation, 422),
+        ("kubectl run fourth --image=nginx", ApiStage::Validation, 403),
+        ("kubectl create namespace default", ApiStage::Storage, 409),
+    ] {
+        let request = last_request(&mut page, line);
+        assert_eq!(request.stage, stage, "{line}");
+        assert!(matches!(request.outcome, ApiOutcome::Refused { code, .. } if code == expected), "{request:?}");
+    }
+
+    stop(&mut page, "controlplane");
+    let request = last_request(&mut page, "kubectl get pods --request-timeout=2s");
+    assert_eq!((request.stage, request.outcome), (ApiStage::Storage, ApiOutcome::Abandoned));
+}
+
+#[test]
+fn a_controller_keeps_the_pass_in_which_it_acted() {
+    let mut page = cluster();
+    let mut pass_after = |line: &str| {
+        page.run(line);
+        page.wait(5 * SECOND);
+        let manager = look(&mut page, Component::Program(Program::ControllerManager), None);
+        let Decisions::Controllers(manager) = manager else { panic!() };
+        manager.loops.into_iter().find(|it| it.name == "replicaset-controller").and_then(|it| it.pass).expect("a pass")
+    };
+
+    let pass = pass_after("kubectl scale deployment web --replicas=5");
+    assert_eq!(pass.comparison, Some(Comparison { desired: 5, current: 3 }));
+    assert_eq!(pass.actions, [Action { verb: "create".into(), resource: "pods".into(), count: 2 }]);
+    assert_eq!(pass.latest, Some(Comparison { desired: 5, current: 5 }));
+
+    let pass = pass_after("kubectl create quota few --hard=pods=5; sleep 1; kubectl scale deployment web --replicas=6");
+    assert!(pass.error.is_some_and(|error| error.contains("exceeded quota")));
+}
+
+#[test]
+fn a_pod_is_stuck_at_the_step_that_fails_and_the_runtime_agrees_with_crictl() {
+    let mut page = cluster();
+    let pods = [
+        (
+            "mount",
+            "image: nginx, volumeMounts: [{name: v, mountPath: /v}]}], volumes: [{name: v, secret: {secretName: x}",
+            PodStep::Volumes,
+        ),
+        ("typo", "image: \"nginx:no-such-tag\"", PodStep::Image),
+        ("crash", "image: busybox, command: [\"false\"]", PodStep::Start),
+        ("probe", "image: nginx, readinessProbe: {httpGet: {path: /missing, port: 80}}", PodStep::Readiness),
+        ("fine", "image: nginx", PodStep::Ready),
+    ];
+    for (name, fields, _) in pods {
+        let spec = format!("{{nodeName: worker1, containers: [{{name: c, {fields}}}]}}");
+        page.run(&format!(
+            "kubectl create -f - <<< '{{apiVersion: v1, kind: Pod, metadata: {{name: {name}}}, spec: {spec}}}'"
+        ));
+    }
+    page.wait(70 * SECOND);
+
+    let Decisions::Kubelet(kubelet) = look(&mut page, Component::Program(Program::Kubelet), Some("worker1")) else {
+        panic!()
+    };
+    for (name, _, step) in pods {
+        let pod = kubelet.pods.iter().find(|pod| pod.pod.name == name).expect(name);
+        assert_eq!((pod.step, pod.obstacle.is_some()), (step, step < PodStep::Readiness), "{pod:?}");
+        assert_eq!(pod.probes.iter().any(|probe| probe.failure.is_some()), step == PodStep::Readiness);
+    }
+
+    let mut listed = page.lines_of(0, "ssh worker1 sudo crictl ps -q");
+    let Decisions::Runtime(runtime) = look(&mut page, Component::Program(Program::Runtime), Some("worker1")) else {
+        panic!()
+    };
+    let containers = runtime.sandboxes.into_iter().flat_map(|sandbox| sandbox.containers);
+    let mut running: Vec<String> = containers.filter(|it| it.exit_code.is_none()).map(|it| it.id).collect();
+    listed.sort();
+    running.sort();
+    assert_eq!(running, listed);
+}
+
+#[test]
+fn the_rules_of_a_stopped_proxy_are_those_in_the_kernel() {
+    let mut page = cluster();
+    page.wait(2 * SECOND);
+    stop(&mut page, "kube-proxy controlplane");
+    page.run("kubectl scale deployment web --replicas=4; sleep 5");
+
+    let mut saved = page.lines_of(0, "sudo iptables-save | grep 'default/website.*DNAT' | awk '{print $NF}'");
+    saved.sort();
+    let Decisions::Proxy(rules) = look(&mut page, Component::Program(Program::KubeProxy), Some("controlplane")) else {
+        panic!()
+    };
+    let port = rules.ports.iter().find(|port| port.service.name == "website").expect("the Service has rules");
+
+    assert_eq!(port.backends.iter().map(|it| format!("{}:{}", it.address, it.port)).collect::<Vec<_>>(), saved);
+    assert_eq!(saved.len(), 3);
+    assert!(matches!(port.omitted[..], [(_, true)]), "the fourth pod is ready, and has no rule: {port:?}");
+}
+
+#[test]
+fn coredns_sees_a_name_with_each_search_domain() {
+    let mut page = cluster();
+    page.run("sleep 2; kubectl exec deploy/web -- getent hosts kube-dns.kube-system");
+
+    let Decisions::Dns(names) = look(&mut page, Component::Dns, None) else { panic!() };
+    let queries: Vec<_> = names.queries.iter().map(|query| (query.name.as_str(), query.answer.clone())).collect();
+    assert_eq!(
+        queries,
+        [
+            ("kube-dns.kube-system.default.svc.cluster.local", DnsAnswer::NoSuchName),
+            ("kube-dns.kube-system.svc.cluster.local", DnsAnswer::Records(vec!["10.96.0.10".into()])),
+        ]
+    );
+}
+
+#[test]
+fn a_page_that_opens_without_etcd_gets_the_pods() {
+    let mut page = cluster();
+    stop(&mut page, "controlplane");
+    page.wait(SECOND);
+
+    let mut messages = Vec::new();
+    let session = Session { now: page.driver.world().now(), ..page.session.clone() };
+    page.driver.handle(ToWorld::Start(session), &mut messages);
+    while !messages.contains(&FromWorld::Ready) {
+        page.driver.pump(0, &mut || true, &mut messages);
+    }
+
+    let pods = messages.into_iter().flat_map(|message| match message {
+        FromWorld::Kubernetes(news) => news.pods,
+        _ => Vec::new(),
+    });
+    assert_eq!(pods.filter(|pod| pod.workload == "web").count(), 3);
+}

@@ -1,0 +1,98 @@
+//! The shapes and phrases that the pictures share.
+
+use crate::base::paint::{Node, button, el};
+use crate::views::{insides::profile::profile, timeline::words};
+use calendar::micros::SECOND;
+use protocol::Part;
+use protocol::decisions::{Component, FieldChange, ObjectName};
+
+pub fn span(class: &str, text: &str) -> Node {
+    el("span", class).text(text)
+}
+
+pub fn div(class: &str, kids: Vec<Node>) -> Node {
+    el("div", class).kids(kids)
+}
+
+/// A box with a name and a line below it.
+pub fn card(class: &str, name: &str, detail: &str) -> Node {
+    el("div", &format!("in-card {class}")).kid(el("strong", "").text(name)).kid(span("", detail))
+}
+
+/// The heading of a column.
+pub fn heading(text: &str) -> Node {
+    span("in-heading", text)
+}
+
+pub fn arrow() -> Node {
+    span("in-arrow", "")
+}
+
+/// A button that shows another decision.
+pub fn selector(class: &str, id: &str, text: &str, is_shown: bool) -> Node {
+    button(class, &format!("select {id}"), text).with("aria-pressed", &is_shown.to_string())
+}
+
+/// A stacked bar of segments, each with its class and its amount. What exceeds `total` is cut off.
+pub fn bar(segments: &[(&str, i64)], total: i64) -> Node {
+    let mut bar =
+        el("svg", "").with("viewBox", "0 0 1000 1").with("preserveAspectRatio", "none").with("aria-hidden", "true");
+    let mut left = 0;
+
+    for (class, amount) in segments {
+        let width = (amount.saturating_mul(1000) / total.max(1)).clamp(0, 1000 - left);
+        bar = bar
+            .kid(el("rect", class).with("x", &left.to_string()).with("width", &width.to_string()).with("height", "1"));
+        left += width;
+    }
+    bar
+}
+
+/// `1 pod`, `2 pods`
+pub fn count(number: usize, noun: &str) -> String {
+    words::count(u32::try_from(number).unwrap_or(u32::MAX), noun)
+}
+
+pub fn duration(micros: u64) -> String {
+    match micros / SECOND {
+        seconds @ ..120 => format!("{seconds} s"),
+        seconds @ ..7_200 => format!("{} min", seconds / 60),
+        seconds => format!("{} h", seconds / 3_600),
+    }
+}
+
+pub fn ago(now: u64, then: u64) -> String {
+    match now.saturating_sub(then) {
+        age if age < 2 * SECOND => "just now".into(),
+        age => format!("{} ago", duration(age)),
+    }
+}
+
+pub fn qualified(object: &ObjectName) -> String {
+    format!("{}/{}", object.namespace, object.name)
+}
+
+/// Whether an object belongs to the cluster itself, and so matters less than yours.
+pub fn is_system(object: &ObjectName) -> bool {
+    object.namespace.starts_with("kube-")
+}
+
+/// The short name of a client of the API server.
+pub fn client_name(client: &Part) -> String {
+    match client {
+        Part::Learner => "you".into(),
+        Part::Process(program, _) => profile(Component::Program(*program)).short_name.into(),
+        Part::Pods(_) => "add-ons".into(),
+        other => other.to_string(),
+    }
+}
+
+/// `spec.replicas: 3 → 5`, with the last `depth` names of the path.
+pub fn field_change(change: &FieldChange, depth: usize) -> String {
+    let path = change.path[change.path.len().saturating_sub(depth)..].join(".");
+    match (&change.before, &change.after) {
+        (Some(before), Some(after)) => format!("{path}: {before} → {after}"),
+        (None, Some(after)) => format!("+ {path}: {after}"),
+        (_, None) => format!("− {path}"),
+    }
+}

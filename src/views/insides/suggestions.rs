@@ -1,0 +1,83 @@
+//! Commands that make a component act.
+
+use calendar::micros::SECOND;
+use protocol::Program;
+use protocol::decisions::{Component, Decisions, Report};
+
+/// The label of a button, and its command.
+pub type Suggestion = (&'static str, String);
+
+const CREATE_WEB: &str =
+    "kubectl create deployment web --image=nginx --replicas=3; kubectl expose deployment web --name=website --port=80";
+
+/// `has_web` says whether the Deployment of the first cluster has pods here.
+pub fn commands(report: &Report, has_web: bool) -> Vec<Suggestion> {
+    // The time makes names unique, so that you can press a button again.
+    let second = report.now / SECOND;
+    let run = |name: &str, image: &str| format!("kubectl run {name}-{second} --image={image}");
+    let spec = |fields: &str| format!(r#" --overrides='{{"spec":{{{fields}}}}}'"#);
+    let container =
+        |name: &str, fields: &str| format!(r#""containers":[{{"name":"{name}","image":"nginx",{fields}}}]"#);
+    let here = format!(r#""nodeName":"{}""#, report.process.as_ref().map_or("", |process| &process.instance));
+    let scale = |replicas: u32| format!("kubectl scale deployment web --replicas={replicas}");
+    let crash = || ("One that crashes", run("crash", "busybox") + &spec(&here) + " -- sh -c 'sleep 2; exit 1'");
+    let look_up = |name: &str| format!("kubectl exec deploy/web -- getent hosts {name}");
+
+    match report.target.component {
+        Component::Program(Program::ApiServer) => vec![
+            ("Create a pod", run("demo", "nginx")),
+            ("Ask as a stranger", "kubectl get secrets --as=stranger".into()),
+            ("Send a bad name", "kubectl run Bad_Name --image=nginx".into()),
+        ],
+        Component::Etcd => vec![
+            ("Create a pod", run("demo", "nginx")),
+            ("Change a label", format!("kubectl label namespace default demo={second} --overwrite")),
+        ],
+        Component::Program(Program::Scheduler) => {
+            let cpu =
+                |amount: &str| spec(&container("app", &format!(r#""resources":{{"requests":{{"cpu":"{amount}"}}}}"#)));
+            vec![
+                ("Add a pod", run("demo", "nginx") + &cpu("500m")),
+                ("One that is too big", run("big", "nginx") + &cpu("64")),
+                ("One that needs an SSD", run("picky", "nginx") + &spec(r#""nodeSelector":{"disk":"ssd"}"#)),
+            ]
+        }
+        Component::Program(Program::Kubelet) => {
+            let probed =
+                container("app", r#""readinessProbe":{"httpGet":{"path":"/missing","port":80},"periodSeconds":2}"#);
+            vec![
+                ("A pod with a bad image", run("typo", "nginx:no-such-tag") + &spec(&here)),
+                crash(),
+                ("A failing probe", run("unready", "nginx") + &spec(&format!("{here},{probed}"))),
+            ]
+        }
+        Component::Program(Program::Runtime) => {
+            let pair = r#""containers":[{"name":"app","image":"nginx"},{"name":"cache","image":"redis"}]"#;
+            vec![("A pod with two containers", run("pair", "nginx") + &spec(&format!("{here},{pair}"))), crash()]
+        }
+        _ if !has_web => vec![("Deploy a website", CREATE_WEB.into())],
+        Component::Program(Program::ControllerManager) => vec![
+            ("Scale to 5", scale(5)),
+            ("Scale to 2", scale(2)),
+            ("Run a Job", format!("kubectl create job demo-{second} --image=busybox -- sleep 5")),
+        ],
+        Component::Program(Program::KubeProxy) => {
+            connect(report).into_iter().chain([("Scale to 4", scale(4)), ("Scale to 1", scale(1))]).collect()
+        }
+        Component::Dns => vec![
+            ("Look up a Service", look_up("kubernetes")),
+            ("In another namespace", look_up("kube-dns.kube-system")),
+            ("With a typo", look_up("websiet")),
+        ],
+    }
+}
+
+/// A request to the website from the node whose rules are shown.
+fn connect(report: &Report) -> Option<Suggestion> {
+    let Some(Decisions::Proxy(rules)) = &report.decisions else { return None };
+    let port = rules.ports.iter().find(|port| port.service.name == "website")?;
+    let curl = format!("curl -sSI -m 3 {}:{}", port.address, port.port);
+
+    let node = &report.process.as_ref()?.instance;
+    Some(("Send a request", if node == protocol::Nodes::FIRST { curl } else { format!("ssh {node} {curl}") }))
+}

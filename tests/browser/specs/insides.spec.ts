@@ -1,0 +1,72 @@
+// The inside of each component: the ways in and out, its commands, and what it says about them.
+import { button, excess, expect, test, violations } from '../support/site';
+
+const SLOW = { timeout: 60_000 };
+
+test('a click opens an inside with an address, and Escape and Back return', async ({ site, page }) => {
+  const fetched: string[] = [];
+  page.on('request', (request) => fetched.push(request.url()));
+  const hasCode = () => fetched.some((url) => url.endsWith('_insides.wasm'));
+  await site.ready('./');
+  expect(hasCode()).toBe(false);
+
+  await site.component('kubelet worker2').click();
+  await expect(site.inside.getByRole('combobox', { name: 'Node' })).toHaveValue('worker2', SLOW);
+  await expect(page).toHaveURL(/\?inside=kubelet\/worker2$/);
+  expect(hasCode()).toBe(true);
+  await page.keyboard.press('Escape');
+  await expect(site.component('kubelet worker2')).toBeFocused();
+
+  await site.component('kube-scheduler').click();
+  await button(page, 'Stop').click();
+  await expect(site.inside.getByRole('status')).toContainText('new pods stay Pending');
+  await page.goBack();
+  await expect(site.inside).toBeHidden();
+  await expect.poll(() => site.saysOf('kube-scheduler')).toContain('stopped');
+});
+
+test('each inside tells what its component does about a command, without scrolling', async ({ site, page }) => {
+  test.slow();
+  await page.setViewportSize({ width: 1366, height: 650 });
+  await site.ready('./?inside=apiserver');
+
+  for (const [component, command, sentence] of [
+    ['API server', 'Ask as a stranger', 'No rule allows stranger to list secrets'],
+    ['etcd', 'Change a label', 'you changed /registry/namespaces/default'],
+    ['controllers', 'Scale to 5', /wanted 5 pods for web-\w+ and saw 3, so it created 2 pods/],
+    ['scheduler', 'One that is too big', 'No node passes the filters'],
+    ['kubelet', 'A failing probe', /fails its readiness probe.*404/],
+    ['runtime', 'A pod with two containers', 'runs 2 containers'],
+    ['CoreDNS', 'In another namespace', 'tried kube-dns.kube-system with one search domain after another'],
+    ['kube-proxy', 'Scale to 4', 'one of 4 endpoints'],
+  ] as const) {
+    await button(page, component).click();
+    await button(page, command).click();
+    await expect(site.inside.getByRole('status')).toContainText(sentence, SLOW);
+
+    const picture = site.inside.getByRole('group', { name: 'Its decision' });
+    expect(await picture.evaluate((it) => it.scrollHeight - it.clientHeight), component).toBe(0);
+    expect(await violations(page, '.insides'), component).toEqual([]);
+  }
+
+  const download = page.waitForEvent('download');
+  await button(page, 'Save as image').click();
+  expect((await download).suggestedFilename()).toBe('kubarium.png');
+});
+
+test.describe('on a phone with the bars of its browser', () => {
+  test.use({ viewport: { width: 390, height: 664 }, hasTouch: true, isMobile: true });
+
+  test('a caption is in view with the picture, and the story leads inside', async ({ site, page }) => {
+    await site.open('./');
+    await page.getByRole('button', { name: /^Kill a pod/ }).tap();
+    const caption = page.getByRole('region', { name: 'What happens' }).getByText(/^The scheduler chose/);
+    await expect(caption).toBeInViewport({ ratio: 1, ...SLOW });
+    await expect(site.component('kube-apiserver')).toBeInViewport();
+
+    await button(page, 'Look inside').tap();
+    await expect(site.inside.getByRole('status')).toContainText('saw 2, so it created 1 pod');
+    await expect(site.inside.getByRole('status')).toBeInViewport();
+    expect(await excess(page)).toBeLessThanOrEqual(0);
+  });
+});
