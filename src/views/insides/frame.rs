@@ -10,8 +10,8 @@ use crate::base::{
     inside::COMPONENTS,
     paint::{Node, button, el},
 };
-use protocol::Power;
 use protocol::decisions::{Decisions, Report, Target};
+use protocol::{Power, Program};
 
 /// `report` is `None` until the world has answered.
 pub fn draw(
@@ -122,7 +122,12 @@ fn actions(report: &Report, suggestions: &[Suggestion]) -> Vec<Node> {
 
     actions.extend(report.process.as_ref().map(|process| match process.power {
         Power::Stopped => button("button small primary", "restart", "Restart"),
-        _ => button("button small danger", "stop", "Stop").with("title", "See what happens without it"),
+        Power::Paused => button("button small primary", "resume", "Resume"),
+        // It has neither a unit nor a manifest to disable, so it would soon be started again.
+        Power::Running if process.part.program() == Some(Program::KubeProxy) => {
+            button("button small danger", "pause", "Pause")
+        }
+        Power::Running => button("button small danger", "stop", "Stop").with("title", "See what happens without it"),
     }));
     actions.extend(super::part_of(report).map(|_| button("button small", "details", "Log and faults")));
 

@@ -66,7 +66,12 @@ pub fn Insides(inputs: InsideInputs) -> impl IntoView {
             button.iter().for_each(|button| dom::focus_first(button));
         });
     };
-    let impose = move |fault| part().into_iter().for_each(|part| inputs.fault.run((part, fault)));
+    let impose = move |fault| {
+        let Some(Report { target, process: Some(process), .. }) = report.get_untracked() else { return };
+        // Left to itself, the world would turn to a process that still runs.
+        layout.inside.set(Some(Target { instance: Some(process.instance), ..target }));
+        inputs.fault.run((process.part, fault));
+    };
 
     let click = move |event: MouseEvent| {
         let Some(action) = paint::pressed(event.target()) else { return };
@@ -81,6 +86,8 @@ pub fn Insides(inputs: InsideInputs) -> impl IntoView {
             }
             ("stop", _) => impose(Fault::Stop),
             ("restart", _) => impose(Fault::Restart),
+            ("pause", _) => impose(Fault::Pause),
+            ("resume", _) => impose(Fault::Resume),
             ("details", _) => inputs.selected.set(part()),
             ("save", _) => {
                 if let Some(slide) = host.get_untracked().and_then(|host| dom::query(&host, ".in-slide")) {

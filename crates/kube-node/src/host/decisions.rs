@@ -75,14 +75,8 @@ impl Host {
         let backend = |rule: &Rule| {
             let Some(Target::Dnat(address, port)) = &rule.target else { return None };
             let destination = SocketAddrV4::new(address.parse().ok()?, *port);
-            let mut received = passages.iter().filter(|passage| passage.to == destination);
-            Some(Backend {
-                address: address.clone(),
-                port: *port,
-                pod: None,
-                connections: received.clone().count(),
-                used_at: received.next_back().map(|passage| passage.at.as_micros()),
-            })
+            let received = passages.iter().filter(|passage| passage.to == destination);
+            Some(Backend { address: address.clone(), port: *port, pod: None, connections: received.count() })
         };
         let choices = self.rules_behind(rule);
         let random_choices = choices.iter().filter(|choice| choice.recent.is_none());

@@ -117,9 +117,8 @@ pub struct Backend {
     pub port: u16,
     /// The pod that has this address according to the API.
     pub pod: Option<String>,
-    /// How many of the connections that the node remembers went there, and when the last one did.
+    /// How many of the connections that the node remembers went there.
     pub connections: usize,
-    pub used_at: Option<u64>,
 }
 
 /// The state of the pods of CoreDNS.

@@ -145,10 +145,10 @@ fn a_pod_is_stuck_at_the_step_that_fails_and_the_runtime_agrees_with_crictl() {
 }
 
 #[test]
-fn the_rules_of_a_stopped_proxy_are_those_in_the_kernel() {
+fn the_rules_of_a_paused_proxy_are_those_in_the_kernel() {
     let mut page = cluster();
     page.wait(2 * SECOND);
-    stop(&mut page, "kube-proxy controlplane");
+    page.give(Input::Fault { component: "kube-proxy controlplane".into(), fault: Fault::Pause });
     page.run("kubectl scale deployment web --replicas=4; sleep 5");
 
     let mut saved = page.lines_of(0, "sudo iptables-save | grep 'default/website.*DNAT' | awk '{print $NF}'");

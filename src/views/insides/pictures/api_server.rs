@@ -86,7 +86,7 @@ fn station(request: &ApiRequest, stage: ApiStage) -> Node {
         (_, ApiOutcome::Abandoned) if is_last => line("in-bad", "✕ no answer"),
         (_, ApiOutcome::Waiting) if is_last => line("", "waiting…"),
         (ApiStage::Authentication, _) => {
-            ("in-good", request.user.iter().map(|user| span("", &format!("✓ {user}"))).collect())
+            ("in-good", request.user.iter().map(|user| span("", &format!("✓ {}", account(user)))).collect())
         }
         (ApiStage::Authorization, _) => match &request.grant {
             Some(Grant::Role { kind, name }) => ("in-good", vec![span("", &format!("✓ by {kind}")), span("", name)]),
@@ -105,6 +105,11 @@ fn station(request: &ApiRequest, stage: ApiStage) -> Node {
         (ApiStage::Decoding | ApiStage::Validation, _) => line("in-good", "✓ passed"),
     };
     station_card(tone, name, question, findings)
+}
+
+/// The name of a user, without the long prefix of a ServiceAccount.
+fn account(user: &str) -> &str {
+    user.strip_prefix("system:serviceaccount:").unwrap_or(user)
 }
 
 fn station_card(tone: &str, name: &str, question: &str, findings: Vec<Node>) -> Node {

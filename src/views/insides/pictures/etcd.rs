@@ -52,7 +52,7 @@ pub fn draw(store: &Revisions, selection: Option<&str>) -> Picture {
         div("in-lane", vec![name, div("in-track", store.writes.iter().enumerate().map(cell).collect())])
     };
 
-    let title = format!("{} of {}, without Leases and Events", keys.len(), count(store.key_count as usize, "key"));
+    let title = format!("{} of {}; Leases and Events hidden", keys.len(), count(store.key_count as usize, "key"));
     let mut rows = vec![div("in-lane", vec![heading(&title), div("in-legend", legend)])];
     rows.extend(keys.into_iter().map(lane));
     rows.push(details(shown));

@@ -71,8 +71,7 @@ pub fn draw(rules: &ServiceRules, selection: Option<&str>) -> Picture {
 
 fn backend_row(port: &ServicePort, backend: &Backend) -> Node {
     let busiest = port.backends.iter().map(|backend| backend.connections).max().unwrap_or(0);
-    let is_latest = backend.used_at.is_some() && port.backends.iter().all(|other| other.used_at <= backend.used_at);
-    let share = bar(&[(if is_latest { "" } else { "in-equal" }, backend.connections as i64)], busiest as i64);
+    let share = bar(&[("", backend.connections as i64)], busiest as i64);
 
     div(
         "in-branch",
