@@ -6,12 +6,11 @@
 
 use crate::base::{
     layout::ClusterView,
-    reactive::{Effect, Memo, RwSignal, live_view, on},
+    reactive::{Effect, RwSignal, live_view, on},
     screen_output::ScreenOutput,
 };
 use leptos::prelude::*;
 use protocol::{KeysQuery, Story, Waterfall};
-use protocol::{decisions::Report, objects::Packed};
 use std::future::Future;
 use std::pin::Pin;
 
@@ -32,7 +31,7 @@ pub enum View {
     Help,
     /// The panel of a component.
     Panel(protocol::Part),
-    Inside(InsideInputs),
+    Inside,
     Trace(Waterfall),
     Replay(Story),
     /// The content of the timeline, and what its clock opens.
@@ -54,20 +53,6 @@ pub enum View {
     /// What lets the page around an embedded one run commands.
     Remote,
     Author(Author),
-}
-
-/// All that the inside of a component knows of the world, and can do to it.
-#[derive(Clone, Copy)]
-pub struct InsideInputs {
-    pub report: RwSignal<Option<Packed<Report>>>,
-    /// The part whose panel is open.
-    pub selected: RwSignal<Option<protocol::Part>>,
-    /// Whether the cluster belongs to a lab, which suggested commands would disturb.
-    pub is_exercise: Memo<bool>,
-    /// Whether the Deployment of the first cluster has pods.
-    pub has_web: Memo<bool>,
-    pub run: Callback<String>,
-    pub fault: Callback<(protocol::Part, protocol::Fault)>,
 }
 
 /// The views that need the parser of the content format.
@@ -185,7 +170,7 @@ pub fn late(view: View) -> AnyView {
     let part = match view {
         View::Author(_) => Part::Author,
         View::Diagram(_) => Part::Picture,
-        View::Inside(_) => Part::Insides,
+        View::Inside => Part::Insides,
         View::Timeline => Part::Timeline,
         _ => Part::Views,
     };

@@ -175,6 +175,14 @@ facets! {
         file_news: RwSignal<Vec<Packed<FileNews>>>,
     }
 
+    /// The insides of components.
+    InsidesFacet {
+        kubernetes: ReadSignal<Known>,
+        selected: RwSignal<Option<Part>>,
+        inside: InsideSignals,
+        lab: ReadSignal<Option<String>>,
+    }
+
     /// The dialog for a new cluster.
     NewClusterFacet {
         lab: ReadSignal<Option<String>>,

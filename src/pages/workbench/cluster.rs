@@ -84,7 +84,7 @@ pub fn ClusterPane() -> impl IntoView {
                 <div class="stage-picture" id="view-diagram" translate="no" role="tabpanel" aria-labelledby="tab-view-diagram" hidden=live_flag(move || chosen.get() != ClusterView::Diagram || is_inside.get())>
                     {once_opened(Signal::derive(move || layout.shows(Pane::Cluster)), View::Diagram(shows(ClusterView::Diagram)))}
                 </div>
-                {super::inside::view(world, is_inside)}
+                {live_view(move || is_inside.get().then(|| late(View::Inside)))}
                 <div class="object-pane" id="view-objects" translate="no" role="tabpanel" aria-labelledby="tab-view-objects" hidden=live_flag(move || chosen.get() != ClusterView::Objects)>
                     {once_opened(shows(ClusterView::Objects), View::Objects(shows(ClusterView::Objects)))}
                 </div>

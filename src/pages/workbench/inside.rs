@@ -1,17 +1,14 @@
-//! Puts the inside of a component in the place of the diagram, and connects it to the world.
+//! Puts the inside of a component in the place of the diagram.
 
 use crate::base::{
     layout::{ClusterView, Layout, Pane},
-    parts::{InsideInputs, View, late},
-    reactive::{Effect, Memo, live_view},
+    reactive::{Effect, Memo},
 };
-use crate::link::world_link::WorldLink;
-use leptos::prelude::*;
+use crate::link::world_link::WorkbenchFacet;
 use protocol::decisions::Target;
-use protocol::timeline::{DEPLOYMENT, NAMESPACE};
 
 /// The inside that has the place of the diagram now.
-pub fn visible_target(world: WorldLink, layout: Layout) -> Memo<Option<Target>> {
+pub fn visible_target(world: WorkbenchFacet, layout: Layout) -> Memo<Option<Target>> {
     // A panel and a story are about the diagram.
     Effect::new(move |_| {
         if world.selected.with(Option::is_some) || world.playback.story.with(Option::is_some) {
@@ -36,20 +33,4 @@ pub fn visible_target(world: WorldLink, layout: Layout) -> Memo<Option<Target>> 
         world.phase.track();
         layout.inside.get().filter(|_| layout.view.get() == ClusterView::Diagram && world.has_kubernetes())
     })
-}
-
-pub fn view(world: WorldLink, is_open: Memo<bool>) -> impl IntoView {
-    let inputs = InsideInputs {
-        report: world.inside.decisions,
-        selected: world.selected,
-        is_exercise: Memo::new(move |_| world.lab.with(Option::is_some)),
-        has_web: Memo::new(move |_| {
-            world
-                .kubernetes
-                .with(|known| known.pods.iter().any(|pod| pod.namespace == NAMESPACE && pod.workload == DEPLOYMENT))
-        }),
-        run: Callback::new(move |command| world.run(command)),
-        fault: Callback::new(move |(part, fault)| world.fault(&part, fault)),
-    };
-    live_view(move || is_open.get().then(|| late(View::Inside(inputs))))
 }

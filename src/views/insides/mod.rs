@@ -9,23 +9,30 @@ use crate::base::{
     dom, inside,
     layout::{Layout, Pane, mark_page},
     paint::{self, Painter},
-    parts::InsideInputs,
     reactive::{Effect, Memo, RwSignal, on},
 };
+use crate::link::world_link::InsidesFacet;
 use leptos::prelude::*;
 use protocol::decisions::{Decisions, Report, Target};
+use protocol::timeline::{DEPLOYMENT, NAMESPACE};
 use protocol::{Fault, Part};
 use wasm_bindgen::JsValue;
 use web_sys::{Event, KeyboardEvent, MouseEvent};
 
 #[component]
-pub fn Insides(inputs: InsideInputs) -> impl IntoView {
+pub fn Insides() -> impl IntoView {
+    let world = InsidesFacet::from_context();
+    let has_web = Memo::new(move |_| {
+        world
+            .kubernetes
+            .with(|known| known.pods.iter().any(|pod| pod.namespace == NAMESPACE && pod.workload == DEPLOYMENT))
+    });
     let layout: Layout = expect_context();
     mark_page("shows-inside");
     let host = NodeRef::<leptos::html::Section>::new();
     let report = Memo::new(move |_| {
         let target = layout.inside.get()?;
-        inputs.report.with(|packed| packed.as_ref()?.open()).filter(|report| report.target == target)
+        world.inside.decisions.with(|packed| packed.as_ref()?.open()).filter(|report| report.target == target)
     });
 
     // The decision that you have selected, until the component makes another.
@@ -36,11 +43,10 @@ pub fn Insides(inputs: InsideInputs) -> impl IntoView {
     let painter = Painter::default();
     Effect::new(move |_| {
         if let (Some(host), Some(target)) = (host.get(), layout.inside.get()) {
-            let suggestions = match inputs.is_exercise.get() {
+            let suggestions = match world.lab.with(Option::is_some) {
                 true => Vec::new(),
-                false => report.with(|report| {
-                    report.iter().flat_map(|it| suggestions::commands(it, inputs.has_web.get())).collect()
-                }),
+                false => report
+                    .with(|report| report.iter().flat_map(|it| suggestions::commands(it, has_web.get())).collect()),
             };
             let selection = selection.get();
             let nodes = report.with(|report| frame::draw(&target, report.as_ref(), selection.as_deref(), &suggestions));
@@ -70,7 +76,7 @@ pub fn Insides(inputs: InsideInputs) -> impl IntoView {
         let Some(Report { target, process: Some(process), .. }) = report.get_untracked() else { return };
         // Left to itself, the world would turn to a process that still runs.
         layout.inside.set(Some(Target { instance: Some(process.instance), ..target }));
-        inputs.fault.run((process.part, fault));
+        world.fault(&process.part, fault);
     };
 
     let click = move |event: MouseEvent| {
@@ -79,16 +85,16 @@ pub fn Insides(inputs: InsideInputs) -> impl IntoView {
             ("leave", _) => close(),
             ("enter", name) => layout.inside.set(inside::parse(name)),
             ("select", id) => selection.set(Some(id.to_owned())),
-            ("try", command) => inputs.run.run(command.to_owned()),
+            ("try", command) => world.run(command.to_owned()),
             ("read", command) => {
                 layout.reveal(Pane::Console);
-                inputs.run.run(command.to_owned());
+                world.run(command.to_owned());
             }
             ("stop", _) => impose(Fault::Stop),
             ("restart", _) => impose(Fault::Restart),
             ("pause", _) => impose(Fault::Pause),
             ("resume", _) => impose(Fault::Resume),
-            ("details", _) => inputs.selected.set(part()),
+            ("details", _) => world.selected.set(part()),
             ("save", _) => {
                 if let Some(slide) = host.get_untracked().and_then(|host| dom::query(&host, ".in-slide")) {
                     paint::html_image::save(&slide, || {});
