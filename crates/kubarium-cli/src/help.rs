@@ -58,7 +58,7 @@ Commands for authors; `labs`, `incidents` and `drills` also take a single file i
   drills DIR [NAME...]             prove the drills of these tools, decks or ids
        [--seeds N] [--from SEED]   prove them with the values of N seeds
        [--sample N] [--verbose]    prove only N of them for each seed; also print what each answer does
-  runs DIR [NAME...]               prove the run blocks of a content folder
+  runs DIR [NAME...]               prove the run blocks and steps of a content folder, or of the file of a note
   conformance DIR [--answers OUT]  replay a folder of recorded cases and compare
   bench [NAME]                     time the simulation
 ";

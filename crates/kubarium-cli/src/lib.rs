@@ -21,6 +21,7 @@ mod reader;
 mod run;
 mod runs;
 mod serve;
+mod steps;
 mod up;
 
 pub use conformance::check_recorded_case;

@@ -34,24 +34,43 @@ const COMPLAINTS: [&str; 8] = [
 ];
 
 /// `runs DIR [NAME…]`: proves the run blocks of a content folder, and prints one line for each. A name is that of a
-/// note, or `tour`.
+/// note, or `tour`. The file of a note can take the place of the folder.
 pub fn run(words: &[String]) -> Result<(), String> {
-    let [folder, names @ ..] = words else { return Err("runs: which content folder?".into()) };
-    let content = content::of(folder.as_ref())?;
-    let runs: Vec<(&str, &Run)> = content
-        .runs()
-        .into_iter()
-        .filter(|(path, _)| names.is_empty() || names.contains(&lesson::slug_from_path(path)))
-        .collect();
+    let (flags, operands): (Vec<_>, Vec<_>) = words.iter().cloned().partition(|word| word == "--verbose");
+    let [source, names @ ..] = &operands[..] else { return Err("runs: which content folder?".into()) };
+
+    if std::path::Path::new(source).is_file() {
+        let text = std::fs::read_to_string(source).map_err(|error| format!("{source}: {error}"))?;
+        let note = lesson::parse_note(source, &text).map_err(|error| format!("{source}: {error}"))?;
+        let runs: Vec<_> = note.runs().into_iter().map(|run| (source.as_str(), run)).collect();
+        return report(&runs, &[(source.clone(), note.clone())], !flags.is_empty());
+    }
+
+    let content = content::of(source.as_ref())?;
+    let is_named = |path: &str| names.is_empty() || names.contains(&lesson::slug_from_path(path));
+    let runs: Vec<_> = content.runs().into_iter().filter(|(path, _)| is_named(path)).collect();
+    let notes: Vec<_> = content.notes.iter().filter(|(path, _)| is_named(path)).cloned().collect();
+    report(&runs, &notes, !flags.is_empty())
+}
+
+/// Proves run blocks and the steps of notes, and prints the results.
+fn report(runs: &[(&str, &Run)], notes: &[(String, lesson::Note)], is_verbose: bool) -> Result<(), String> {
     let mut failed = 0;
-    prove_each_alone(&runs, |path, run, outcome| match outcome {
+    crate::steps::prove_all(notes, |path, outcome| match outcome {
+        Ok(transcript) => println!("{}ok      {path}", if is_verbose { transcript.as_str() } else { "" }),
+        Err(problem) => {
+            failed += 1;
+            println!("FAILED  {path}:{problem}");
+        }
+    });
+    prove_each_alone(runs, |path, run, outcome| match outcome {
         Ok(()) => println!("ok      {path}:{}", run.line),
         Err(problem) => {
             failed += 1;
             println!("FAILED  {path}:{}: {problem}", run.line);
         }
     });
-    for problem in prove_together(&runs) {
+    for problem in prove_together(runs) {
         failed += 1;
         println!("FAILED  {problem}");
     }

@@ -6,6 +6,7 @@ use serde::{Deserialize, Serialize};
 use crate::experiment::Experiment;
 use crate::figure::Figure;
 use crate::output;
+use crate::step::Step;
 
 /// One block of a page.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -47,6 +48,7 @@ pub enum Block {
         subject: Experiment,
         caption: Vec<Inline>,
     },
+    Step(Box<Step>),
 }
 
 /// A span inside a paragraph, heading or table cell.
@@ -155,6 +157,8 @@ pub struct Live {
 /// A question with choices. If several choices are right, all of them have to be selected.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Quiz {
+    /// Identifies it within its note, in the progress of readers.
+    pub id: u32,
     pub question: Vec<Inline>,
     pub choices: Vec<Choice>,
     /// The explanation, shown after an answer.
@@ -165,6 +169,8 @@ pub struct Quiz {
 pub struct Choice {
     pub text: Vec<Inline>,
     pub right: bool,
+    /// Why it is wrong; may be empty.
+    pub feedback: Vec<Inline>,
 }
 
 impl Run {

@@ -3,6 +3,7 @@
 use crate::block::{Block, Choice, Inline, Live, Prediction, Quiz, Run};
 use crate::error::ParseError;
 use crate::experiment::Experiment;
+use fnv1a::Fnv32;
 use protocol::{Nodes, Subject};
 
 /// Parses the text of a `run` fence, which begins at line `line` of the file: commands, then a line `---` and their
@@ -102,14 +103,39 @@ pub(crate) fn experiment(
 pub(crate) fn quiz(
     text: &str,
     line: u32,
+    inlines: impl FnMut(&str, u32) -> Result<Vec<Inline>, ParseError>,
+) -> Result<Quiz, ParseError> {
+    let first_line = text.strip_prefix("id: ").and_then(|rest| rest.split_once('\n'));
+    let quiz = match first_line.filter(|(id, _)| crate::slugify(id) == *id) {
+        Some((id, text)) => {
+            let id = id.parse().unwrap_or_else(|_| Fnv32::of(id.as_bytes()));
+            Quiz { id, ..question(text, line + 1, inlines)? }
+        }
+        None => question(text, line, inlines)?,
+    };
+
+    if quiz.explanation.is_empty() {
+        return Err(ParseError::new(line, "a quiz needs an explanation after its choices"));
+    }
+    Ok(quiz)
+}
+
+/// Like [`quiz`], without a line `id:`, and where the explanation is optional.
+pub(crate) fn question(
+    text: &str,
+    line: u32,
     mut inlines: impl FnMut(&str, u32) -> Result<Vec<Inline>, ParseError>,
 ) -> Result<Quiz, ParseError> {
     let mut question = (line, String::new());
-    let mut choices: Vec<(u32, bool, String)> = Vec::new();
+    let mut choices: Vec<(u32, bool, String, String)> = Vec::new();
     let mut explanation = (line, String::new());
     for (no, l) in (line..).zip(text.lines()) {
         let l = l.trim();
         if l.is_empty() {
+            continue;
+        }
+        if let Some((more, (.., feedback))) = l.strip_prefix("> ").zip(choices.last_mut()) {
+            push_line(feedback, more);
             continue;
         }
         let marked = [("- [x]", true), ("- [X]", true), ("- [ ]", false)];
@@ -119,7 +145,7 @@ pub(crate) fn quiz(
                 return Err(ParseError::new(no, "a choice after the explanation: put the choices together"));
             }
             Some((_, "")) => return Err(ParseError::new(no, "an empty choice")),
-            Some((right, words)) => choices.push((no, right, words.to_string())),
+            Some((right, words)) => choices.push((no, right, words.to_string(), String::new())),
             None => {
                 let part = if choices.is_empty() { &mut question } else { &mut explanation };
                 if part.1.is_empty() {
@@ -135,18 +161,17 @@ pub(crate) fn quiz(
     if choices.len() < 2 {
         return Err(ParseError::new(line, "a quiz needs at least two choices (`- [ ]` and `- [x]`)"));
     }
-    if !choices.iter().any(|(_, right, _)| *right) {
+    if !choices.iter().any(|(_, right, ..)| *right) {
         return Err(ParseError::new(line, "no choice is right: mark one with `- [x]`"));
     }
-    if explanation.1.is_empty() {
-        return Err(ParseError::new(line, "a quiz needs an explanation after its choices"));
-    }
+    let mut inlines = |text: &str, line| if text.is_empty() { Ok(Vec::new()) } else { inlines(text, line) };
     let mut out = Vec::new();
     let question = inlines(&question.1, question.0)?;
-    for (no, right, words) in choices {
-        out.push(Choice { text: inlines(&words, no)?, right });
+    for (no, right, words, feedback) in choices {
+        out.push(Choice { text: inlines(&words, no)?, right, feedback: inlines(&feedback, no + 1)? });
     }
-    Ok(Quiz { question, choices: out, explanation: inlines(&explanation.1, explanation.0)? })
+    let id = Fnv32::of(crate::inline_text(&question).as_bytes());
+    Ok(Quiz { id, question, choices: out, explanation: inlines(&explanation.1, explanation.0)? })
 }
 
 fn push_line(out: &mut String, line: &str) {

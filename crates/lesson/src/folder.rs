@@ -217,6 +217,12 @@ impl Content {
         checker.references("components.md", None, &self.components.references);
         for (path, track) in &self.tracks {
             checker.references(path, None, &track.references());
+            for (line, page) in track.stages.iter().flat_map(|stage| &stage.steps) {
+                let names = page.drills().into_iter().flat_map(|names| names.split(','));
+                for name in names.filter(|name| self.drills.named(name).is_empty()) {
+                    checker.problem(path, *line, format!("there is no tool, deck or drill `{name}`"));
+                }
+            }
         }
         checker.components();
         checker.problems

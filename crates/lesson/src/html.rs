@@ -7,6 +7,7 @@ use crate::glossary::Glossary;
 use crate::hints::HintGroup;
 use crate::lab::Move;
 use crate::note::Note;
+use crate::step;
 
 /// The parts of the site's configuration that the renderer needs.
 pub struct Context<'a> {
@@ -30,7 +31,8 @@ pub fn body(context: &Context<'_>, note: &Note) -> String {
         let ids = note.former_ids.iter().filter(|former| former.heading.as_ref() == heading);
         ids.map(|former| format!("<span id=\"{}\"></span>", escape(&former.id))).collect()
     };
-    let mut out = former(None) + "<div class=\"prose\">";
+    let setup = note.setup.as_ref().map(|setup| format!(" data-setup=\"{}\"", step::to_attribute(setup)));
+    let mut out = format!("{}<div class=\"prose\"{}>", former(None), setup.unwrap_or_default());
     for block in &note.body {
         match block {
             Block::Heading { level, id, text } => {
@@ -147,6 +149,7 @@ fn write_block(context: &Context<'_>, out: &mut String, block: &Block) {
             out.push_str("</code></pre>\n");
         }
         Block::Run(run) => write_run(out, run),
+        Block::Step(step) => out.push_str(&step::html::render(context, step)),
         Block::Quiz(quiz) => write_quiz(context, out, quiz),
         Block::Callout { kind, body } => {
             let label = kind.label();
@@ -183,7 +186,7 @@ fn write_heading(out: &mut String, level: u8, id: &str, html: &str) {
 }
 
 /// Each line is an element, so that a long one can wrap with an indent.
-fn commands(script: &str) -> String {
+pub(crate) fn commands(script: &str) -> String {
     // Browsers break a line after a hyphen, and a reader would type a space there.
     let word = |piece: &str| match piece.split_at(piece.trim_end().len()) {
         (word, space) if word.len() > 1 && word.contains('-') => format!("<span>{}</span>{space}", escape(word)),
@@ -275,12 +278,10 @@ fn write_run(out: &mut String, run: &Run) {
 }
 
 fn write_quiz(context: &Context<'_>, out: &mut String, quiz: &Quiz) {
-    out.push_str("<section class=\"quiz\">");
+    out.push_str(&format!("<section class=\"quiz\" data-question=\"{}\">", quiz.id));
     wrap(out, "p", |out| write_inlines(context, out, &quiz.question));
     out.push_str("<ul>");
-    for Choice { text, .. } in &quiz.choices {
-        wrap(out, "li", |out| write_inlines(context, out, text));
-    }
+    out.extend(quiz.choices.iter().map(|choice| choice_item(context, choice, false)));
     out.push_str("</ul><details><summary>Answer</summary><ul>");
     for Choice { text, .. } in quiz.choices.iter().filter(|c| c.right) {
         wrap(out, "li", |out| write_inlines(context, out, text));
@@ -288,6 +289,15 @@ fn write_quiz(context: &Context<'_>, out: &mut String, quiz: &Quiz) {
     out.push_str("</ul>");
     wrap(out, "p", |out| write_inlines(context, out, &quiz.explanation));
     out.push_str("</details></section>\n");
+}
+
+/// A choice as an item of a list. Its feedback is HTML in an attribute, until the reader has chosen it.
+pub(crate) fn choice_item(context: &Context<'_>, choice: &Choice, is_marked_right: bool) -> String {
+    let mut attributes = String::from(if is_marked_right { " data-right" } else { "" });
+    if !choice.feedback.is_empty() {
+        attributes += &format!(" data-feedback=\"{}\"", escape(&inlines(context, &choice.feedback)));
+    }
+    format!("<li{attributes}>{}</li>\n", inlines(context, &choice.text))
 }
 
 fn write_inlines(context: &Context<'_>, out: &mut String, spans: &[Inline]) {

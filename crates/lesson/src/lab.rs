@@ -326,12 +326,16 @@ fn lines(text: &str) -> impl Iterator<Item = &str> {
     text.lines().map(str::trim).filter(|line| !line.is_empty())
 }
 
+pub(crate) fn server_instructions(text: &str) -> impl Iterator<Item = Preparation> {
+    lines(text).map(|line| Preparation::Servers(line.to_string()))
+}
+
 fn preparation(blocks: &[Block]) -> Result<Vec<Preparation>, String> {
     let mut steps = Vec::new();
     for (kind, text) in fences(blocks) {
         match kind {
             "sh" => steps.push(Preparation::Script(text.to_string())),
-            "servers" => steps.extend(lines(text).map(|line| Preparation::Servers(line.to_string()))),
+            "servers" => steps.extend(server_instructions(text)),
             other => return Err(format!("Setup has `sh` and `servers` fences, not `{other}`")),
         }
     }

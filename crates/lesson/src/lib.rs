@@ -39,6 +39,7 @@ pub mod search;
 mod sections;
 pub mod shared;
 pub mod site;
+pub mod step;
 pub mod syllabus;
 mod text;
 mod tour;

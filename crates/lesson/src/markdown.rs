@@ -11,7 +11,7 @@ use protocol::Nodes;
 
 use crate::block::{Align, Block, Callout, Inline, Reference, Run, Target};
 use crate::error::ParseError;
-use crate::{fence, figure, text};
+use crate::{fence, figure, step, text};
 
 /// The maximum nesting depth of quotes, lists and styles. Limits the recursion here and in all code that traverses the
 /// result.
@@ -175,7 +175,15 @@ impl<'a, 'i> Reader<'a, 'i> {
             CodeBlockKind::Fenced(info) => (info.as_ref(), line + 1),
             CodeBlockKind::Indented => ("", line),
         };
+        if let Some(id) = info.trim().strip_prefix("step ") {
+            if self.depth > 0 {
+                return Err(ParseError::new(line, "a step stands on its own, outside lists, callouts and steps"));
+            }
+            let step = step::parse::step(id, &code, line, &mut |text, line| self.inner_blocks(text, line))?;
+            return Ok(Block::Step(Box::new(step)));
+        }
         match info.trim() {
+            "setup servers" => Ok(Block::Code { language: "setup servers".to_owned(), text: code }),
             "run" => Ok(Block::Run(fence::run(&code, line, None)?)),
             "run kubernetes" => Ok(Block::Run(fence::run(&code, line, Some(Nodes::FEW))?)),
             "run web" => {
@@ -203,16 +211,20 @@ impl<'a, 'i> Reader<'a, 'i> {
 
     /// Parses a piece of Markdown from inside a fence, which must be a single paragraph.
     fn fragment(&mut self, words: &str, line: u32) -> Result<Vec<Inline>, ParseError> {
+        only_paragraph(self.inner_blocks(words, line)?, line)
+    }
+
+    /// Parses Markdown from inside a fence.
+    fn inner_blocks(&mut self, words: &str, line: u32) -> Result<Vec<Block>, ParseError> {
         let mut ids = BTreeSet::new();
         let mut inner = Reader::new(words, line, &mut ids);
+        inner.depth = self.depth;
+        inner.deeper()?;
         let mut blocks = Vec::new();
         inner.blocks(&mut blocks)?;
         self.references.append(&mut inner.references);
         self.warnings.append(&mut inner.warnings);
-        match <[Block; 1]>::try_from(blocks) {
-            Ok([Block::Paragraph(spans)]) => Ok(spans),
-            _ => Err(ParseError::new(line, "only words, code spans and links can stand here")),
-        }
+        Ok(blocks)
     }
 
     fn table(&mut self, align: Vec<Align>) -> Result<Block, ParseError> {
@@ -291,6 +303,14 @@ impl<'a, 'i> Reader<'a, 'i> {
             id = format!("{base}-{n}");
         }
         id
+    }
+}
+
+/// The spans of blocks that have to be a single paragraph.
+pub(crate) fn only_paragraph(blocks: Vec<Block>, line: u32) -> Result<Vec<Inline>, ParseError> {
+    match <[Block; 1]>::try_from(blocks) {
+        Ok([Block::Paragraph(spans)]) => Ok(spans),
+        _ => Err(ParseError::new(line, "only words, code spans and links can stand here")),
     }
 }
 

@@ -1,9 +1,11 @@
 //! A note: one page of the course.
 
+use protocol::LabSetup;
 use serde::{Deserialize, Serialize};
 
 use crate::block::{Block, Reference, Run};
 use crate::error::ParseError;
+use crate::step::{self, Step};
 use crate::{MAX_FILE_BYTES, front, markdown};
 
 const KEYS: [&str; 7] = ["title", "summary", "order", "section", "focus", "view", "since"];
@@ -29,6 +31,8 @@ pub struct Note {
     /// The versions with which the page was tested, as text.
     pub since: String,
     pub body: Vec<Block>,
+    /// The cluster in which its steps begin; `None` without steps.
+    pub setup: Option<LabSetup>,
     /// All links of the body, with their lines.
     pub references: Vec<Reference>,
     /// Mistakes for the author to fix that do not prevent the page from being read.
@@ -49,6 +53,11 @@ impl Note {
     /// The run blocks of the page in order, including those in lists and callouts.
     pub fn runs(&self) -> Vec<&Run> {
         runs(&self.body)
+    }
+
+    /// Its steps in order.
+    pub fn steps(&self) -> Vec<&Step> {
+        self.body.iter().filter_map(|block| if let Block::Step(step) = block { Some(&**step) } else { None }).collect()
     }
 
     /// The ids and texts of the page's headings, for links to them and for the table of contents.
@@ -92,7 +101,7 @@ pub fn slug_from_path(path: &str) -> String {
 /// The first mistake, with its line.
 pub fn parse_note(path: &str, text: &str) -> Result<Note, ParseError> {
     let text = normalize(text)?;
-    let (front, body, first_line) = front::split(&text, &KEYS)?;
+    let (front, body, first_line) = front::split(&text, &[&KEYS[..], &step::parse::CLUSTER_KEYS].concat())?;
     let (number, slug) = number_and_name(path);
     if slug.is_empty() || crate::slugify(slug) != slug {
         return Err(ParseError::new(1, format!("`{path}`: name the file NN-words-with-hyphens.md")));
@@ -108,7 +117,7 @@ pub fn parse_note(path: &str, text: &str) -> Result<Note, ParseError> {
             format!("there is no view `{view}`; use one of {}", VIEWS.join(", ")),
         ));
     }
-    let body = markdown::parse(body, first_line)?;
+    let mut body = markdown::parse(body, first_line)?;
     Ok(Note {
         slug: slug.to_string(),
         title,
@@ -118,6 +127,7 @@ pub fn parse_note(path: &str, text: &str) -> Result<Note, ParseError> {
         focus: front.list("focus"),
         view: view.to_owned(),
         since: front.get("since").unwrap_or("").to_string(),
+        setup: step::parse::setup(slug, &front, &mut body.blocks)?,
         body: body.blocks,
         references: body.references,
         warnings: body.warnings,

@@ -1,4 +1,4 @@
-//! The prover of labs, exam tasks, incidents and drills, for the program and for `/write`.
+//! The prover of labs, steps, exam tasks, incidents and drills, for the program and for `/write`.
 //!
 //! An exercise states its [`Claim`]s as data. A [`Prover`] tests them by sending actions to a bench (`world::Bench`),
 //! which is in the same process or in a worker.
@@ -6,6 +6,7 @@
 mod drill;
 mod incident;
 mod lab;
+mod step;
 mod task;
 
 pub use lab::SEEDS;

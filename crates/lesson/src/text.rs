@@ -88,6 +88,13 @@ fn push_block(out: &mut String, block: &Block) {
         }
         Block::Live(live) => push_inlines(out, &live.caption),
         Block::Experiment { caption, .. } => push_inlines(out, caption),
+        Block::Step(step) => {
+            push_inlines(out, &step.title);
+            out.push('\n');
+            push_blocks(out, &step.text);
+            out.extend(step.task.scripts().flat_map(|script| [script, "\n"]));
+            push_blocks(out, &step.result);
+        }
         Block::Rule => {}
     }
 }

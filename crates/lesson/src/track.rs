@@ -9,6 +9,9 @@ use crate::index::{Index, IndexEntry};
 use crate::note::{normalize, number_and_name};
 use crate::{front, slugify};
 
+/// The address of a round of drills, before their names.
+pub const ROUND: &str = "drills#";
+
 /// A track as in its file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Track {
@@ -40,6 +43,14 @@ pub enum Page {
         path: String,
         title: String,
     },
+}
+
+impl Page {
+    /// The tools, decks or drills of a round, with commas between them; `None` for any other page.
+    pub fn drills(&self) -> Option<&str> {
+        let Self::Link { path, .. } = self else { return None };
+        path.strip_prefix(ROUND)
+    }
 }
 
 /// What the site needs to know about a track on other pages.
@@ -164,9 +175,12 @@ fn page(item: &str) -> Result<Page, &'static str> {
         Some(("note", slug)) => Some(Page::Note(slug.to_owned())),
         Some(("lab", slug)) => Some(Page::Lab(slug.to_owned())),
         Some(("page", rest)) => link(rest),
+        Some(("drills", rest)) => rest
+            .split_once(' ')
+            .map(|(names, title)| Page::Link { path: format!("{ROUND}{names}"), title: title.trim().to_owned() }),
         _ => None,
     };
-    page.ok_or("a step is `note:NAME`, `lab:NAME` or `page:ADDRESS A title`")
+    page.ok_or("a step is `note:NAME`, `lab:NAME`, `drills:NAMES A title` or `page:ADDRESS A title`")
 }
 
 #[cfg(test)]

@@ -52,7 +52,7 @@ fn the_course_covers_its_subjects() {
 
 #[test]
 fn every_note_can_be_tried_asks_a_question_and_says_what_breaks() {
-    check_notes("a run block", |note| !note.runs().is_empty());
+    check_notes("a run block or a step", |note| !note.runs().is_empty() || !note.steps().is_empty());
     check_notes("a quiz", |note| note.body.iter().any(|b| matches!(b, Block::Quiz(_))));
     check_notes("a heading about what breaks", |note| {
         note.headings().iter().any(|(id, _)| id.starts_with("what-breaks"))
@@ -90,6 +90,7 @@ fn words_of_blocks(blocks: &[Block], out: &mut String) {
             Block::Figure(figure) => figure.captions.iter().for_each(|spans| words(spans, out)),
             Block::Live(live) => words(&live.caption, out),
             Block::Experiment { caption, .. } => words(caption, out),
+            Block::Step(step) => words_of_blocks(&[&step.text[..], &step.hint, &step.result].concat(), out),
             Block::Code { .. } | Block::Run(_) | Block::Rule => {}
         }
         out.push('\n');

@@ -24,7 +24,10 @@ pub(crate) fn of_note(note: &Note) -> Vec<Passage> {
             last.text.push_str(&block_text(block));
             last.text.push('\n');
 
-            // People paste the messages that they get. The output of a prediction is its answer.
+            // People paste the messages that they get. In a run block, the output of a prediction is its answer.
+            if let Block::Step(step) = block {
+                last.text.extend(step.task.expected.iter().flat_map(|piece| [piece, "\n"]));
+            }
             if let Block::Run(Run { expect: Some(output), prediction: None, .. }) = block {
                 last.text.push_str(output);
                 last.text.push('\n');

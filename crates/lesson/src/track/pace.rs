@@ -6,6 +6,7 @@ use crate::{Block, block_text};
 
 /// For technical text and commands that are new to the reader.
 const WORDS_PER_MINUTE: usize = 150;
+const ROUND_MINUTES: usize = 5;
 const INCIDENT_MINUTES: usize = 10;
 
 /// The minutes for all steps of a track.
@@ -21,6 +22,7 @@ pub fn of_step(content: &Content, page: &Page) -> Option<usize> {
             Some(note.body.iter().map(seconds).sum::<usize>().div_ceil(60))
         }
         Page::Lab(slug) => content.labs.iter().find(|(_, lab)| lab.slug == *slug).map(|(_, lab)| lab.minutes as usize),
+        Page::Link { .. } if page.drills().is_some() => Some(ROUND_MINUTES),
         Page::Link { path, .. } => path.starts_with("incidents").then_some(INCIDENT_MINUTES),
     }
 }
@@ -30,6 +32,8 @@ fn seconds(block: &Block) -> usize {
     let doing = match block {
         Block::Run(run) if run.prediction.is_some() => 60,
         Block::Run(_) | Block::Quiz(_) | Block::Live(_) => 30,
+        Block::Step(step) if step.prediction.is_some() => 45,
+        Block::Step(_) => 15,
         Block::Figure(figure) => 10 * figure.captions.len(),
         Block::Experiment { .. } => 180,
         _ => 0,

@@ -93,6 +93,15 @@ impl Wording {
                     self.run.extend(commands(&run.script));
                     self.named.extend(run.script.lines().filter(|line| line.contains(" # ")).flat_map(commands));
                 }
+                // A step presents its commands, unless it leaves them to the reader.
+                Block::Step(step) => {
+                    self.add(&step.title);
+                    self.add_blocks(&[&step.text[..], &step.hint, &step.result].concat());
+                    self.add_blocks(step.prediction.clone().map(Block::Quiz).as_slice());
+
+                    let list = if step.is_solution_folded { &mut self.run } else { &mut self.named };
+                    list.extend(step.task.scripts().flat_map(commands));
+                }
                 // Such a block has no other purpose than to present its commands.
                 Block::Code { language, text } if language == "sh" => self.named.extend(commands(text)),
                 Block::Code { .. } | Block::Rule => {}

@@ -1,0 +1,78 @@
+//! Renders a step so that it can be read without scripts. The site adds its buttons and its state.
+
+use super::{Step, Task, to_attribute};
+use crate::block::Quiz;
+use crate::html::{Context, blocks, choice_item, commands, escape, inlines};
+use crate::lab::Move;
+
+pub(crate) fn render(context: &Context<'_>, step: &Step) -> String {
+    let id = escape(&step.task.id);
+    let mut out = format!(
+        "<section class=\"note-step\" id=\"step-{id}\" role=\"group\" aria-labelledby=\"title-of-{id}\" data-task=\"{}\">\
+         <p class=\"step-title\" id=\"title-of-{id}\">{}</p>{}",
+        to_attribute(&step.task),
+        inlines(context, &step.title),
+        blocks(context, &step.text)
+    );
+    out.extend(step.prediction.iter().map(|quiz| question(context, quiz)));
+
+    let hint = folded("step-hint", "Hint", &blocks(context, &step.hint));
+    let solution: String = step.task.solution.iter().map(instruction).collect();
+    if step.is_solution_folded {
+        out.extend([hint, folded("step-solution", "Solution", &solution)]);
+    } else {
+        out.extend([solution, hint]);
+    }
+    out += "<div class=\"step-controls\"></div>";
+
+    let result = sample_output(&step.task) + &blocks(context, &step.result);
+    match step.prediction.iter().flat_map(|quiz| &quiz.choices).find(|choice| choice.right) {
+        Some(choice) => {
+            let answer = format!("<p class=\"step-answer\">The answer: {}</p>", inlines(context, &choice.text));
+            out += &folded("outcome", "What happens", &(answer + &result));
+        }
+        None => out += &result,
+    }
+    out + "</section>\n"
+}
+
+fn question(context: &Context<'_>, quiz: &Quiz) -> String {
+    let choices: String = quiz.choices.iter().map(|choice| choice_item(context, choice, choice.right)).collect();
+    format!("<div class=\"predict\"><p>{}</p><ul>{choices}</ul></div>", inlines(context, &quiz.question))
+}
+
+fn instruction(action: &Move) -> String {
+    match action {
+        Move::Commands(script) => format!("<div class=\"commands\">{}</div>", commands(script)),
+        Move::Press { component, fault } => {
+            let target = match component.as_str() {
+                "leader" => "the leader",
+                "follower" => "a follower",
+                "all" => "each member that needs it",
+                name => name,
+            };
+            let button = Move::press_words("", *fault);
+            format!(
+                "<p class=\"pressed\">In the diagram, select {}, and then <strong>{}</strong>.</p>",
+                escape(target),
+                button.trim_end()
+            )
+        }
+    }
+}
+
+/// Patterns are for the page, and would only puzzle a reader.
+fn sample_output(task: &Task) -> String {
+    let text = task.expected.join("\n");
+    if text.is_empty() || text.contains('…') || !task.forbidden.is_empty() {
+        return String::new();
+    }
+    format!("<p class=\"step-sample\">Look for: <samp>{}</samp></p>", escape(&text))
+}
+
+fn folded(class: &str, summary: &str, html: &str) -> String {
+    if html.is_empty() {
+        return String::new();
+    }
+    format!("<details class=\"{class}\"><summary>{summary}</summary>{html}</details>")
+}

@@ -1,0 +1,171 @@
+//! Parses the fence `step`, and the starting state of a note that has steps.
+
+use calendar::micros::SECOND;
+use protocol::LabSetup;
+
+use super::{Step, Task};
+use crate::block::{Block, Quiz};
+use crate::error::ParseError;
+use crate::front::Front;
+use crate::lab::{self, Move};
+use crate::markdown::only_paragraph;
+use crate::{fence, goals, note, slugify};
+
+/// The keys of a note's header that describe its cluster.
+pub(crate) const CLUSTER_KEYS: [&str; 6] = ["world", "machines", "members", "tls", "mirror", "flags"];
+/// What the name of a note's session has before the note's slug.
+pub const SESSION_PREFIX: &str = "notes/";
+
+const CHECK_TIMEOUT: u64 = 60 * SECOND;
+/// A program in the background may print after the prompt is back.
+const OUTPUT_TIMEOUT: u64 = 2 * SECOND;
+
+/// Parses Markdown that begins at a line of the file.
+type Markdown<'a> = dyn FnMut(&str, u32) -> Result<Vec<Block>, ParseError> + 'a;
+
+/// The lines from one `--- name` to the next.
+struct Section<'a> {
+    name: &'a str,
+    /// The line of the name.
+    line: u32,
+    text: String,
+}
+
+/// Parses the text of a `step` fence, which begins at `line`.
+pub(crate) fn step(id: &str, text: &str, line: u32, markdown: &mut Markdown<'_>) -> Result<Step, ParseError> {
+    if slugify(id) != id {
+        return Err(ParseError::new(line, "the ID of a step consists of words-with-hyphens"));
+    }
+
+    let (title, rest) = text.split_once('\n').unwrap_or((text, ""));
+    let mut step = Step {
+        line,
+        title: only_paragraph(markdown(title, line)?, line)?,
+        text: Vec::new(),
+        prediction: None,
+        hint: Vec::new(),
+        result: Vec::new(),
+        is_solution_folded: false,
+        task: Task { id: id.to_owned(), ..Task::default() },
+    };
+
+    let mut timeout = None;
+    for section in sections(rest, line) {
+        if let Some(seconds) = section.name.strip_prefix("within ") {
+            let seconds = seconds.parse::<u16>().ok().filter(|_| section.text.trim().is_empty());
+            let seconds = seconds.ok_or_else(|| ParseError::new(section.line, "write only `--- within SECONDS`"))?;
+            timeout = Some(u64::from(seconds) * SECOND);
+        } else {
+            add_section(&mut step, &section, markdown)?;
+        }
+    }
+
+    let task = &mut step.task;
+    task.timeout = timeout.unwrap_or(if task.check.is_some() { CHECK_TIMEOUT } else { OUTPUT_TIMEOUT });
+    match (&task.check, task.solution.len()) {
+        (None, 0) => Err(ParseError::new(line, "a step needs something to do, or a check")),
+        (None, moves) if moves > task.scripts().count() => {
+            Err(ParseError::new(line, "a step that presses a button needs a check"))
+        }
+        _ => Ok(step),
+    }
+}
+
+/// The first section is the text below the title, and has no name.
+fn sections(text: &str, title_line: u32) -> Vec<Section<'_>> {
+    let mut finished = Vec::new();
+    let mut open = Section { name: "", line: title_line, text: String::new() };
+
+    for (line, content) in (title_line + 1..).zip(text.lines()) {
+        match content.trim_end().strip_prefix("--- ") {
+            Some(name) => finished.push(std::mem::replace(&mut open, Section { name, line, text: String::new() })),
+            None => open.text.extend([content, "\n"]),
+        }
+    }
+
+    finished.push(open);
+    finished
+}
+
+fn add_section(step: &mut Step, section: &Section<'_>, markdown: &mut Markdown<'_>) -> Result<(), ParseError> {
+    let error = |what: String| ParseError::new(section.line, what);
+    let text = section.text.trim_end();
+    let first_line = section.line + 1;
+
+    match section.name {
+        "" => step.text = markdown(text, first_line)?,
+        name if text.is_empty() => return Err(error(format!("the section `{name}` is empty"))),
+        "hint" => step.hint.extend(markdown(text, first_line)?),
+        "result" => step.result.extend(markdown(text, first_line)?),
+        "predict" if step.prediction.is_none() => step.prediction = Some(prediction(text, first_line, markdown)?),
+        "check" if step.task.check.is_none() => step.task.check = Some(goals::script(text).0),
+        "predict" | "check" => return Err(error(format!("the step already has a section `{}`", section.name))),
+        "press" => step.task.solution.extend(lab::moves([("press", text)].into_iter()).map_err(error)?),
+        "do" | "solution" => {
+            step.is_solution_folded |= section.name == "solution";
+            step.task.solution.push(Move::Commands(text.to_owned()));
+        }
+        "output" => {
+            for piece in text.lines().filter(|piece| !piece.trim().is_empty()) {
+                match piece.strip_prefix("! ") {
+                    Some(piece) => step.task.forbidden.push(piece.to_owned()),
+                    None => step.task.expected.push(piece.to_owned()),
+                }
+            }
+        }
+        name => {
+            let names = "do, solution, press, check, output, predict, hint, result or within";
+            return Err(error(format!("a step has no section `{name}`; use {names}")));
+        }
+    }
+    Ok(())
+}
+
+fn prediction(text: &str, line: u32, markdown: &mut Markdown<'_>) -> Result<Quiz, ParseError> {
+    let quiz = fence::question(text, line, |text, line| only_paragraph(markdown(text, line)?, line))?;
+
+    if quiz.choices.iter().filter(|choice| choice.right).count() > 1 || !quiz.explanation.is_empty() {
+        return Err(ParseError::new(line, "a prediction has one right choice, and its explanation is the `result`"));
+    }
+    Ok(quiz)
+}
+
+/// The cluster in which the steps of a note begin; `None` without steps. Takes the `setup` blocks out of the body.
+pub(crate) fn setup(slug: &str, front: &Front, body: &mut Vec<Block>) -> Result<Option<LabSetup>, ParseError> {
+    if !body.iter().any(|block| matches!(block, Block::Step(_))) {
+        return match CLUSTER_KEYS.into_iter().find(|key| front.get(key).is_some()) {
+            Some(key) => Err(ParseError::new(front.line(key), format!("`{key}` is for notes with steps"))),
+            None => Ok(None),
+        };
+    }
+    if let Some(run) = note::runs(body).first() {
+        return Err(ParseError::new(run.line, "a note with steps has no run blocks: use a step, or an `sh` block"));
+    }
+
+    let mut setup = lab::lab_setup(&format!("{SESSION_PREFIX}{slug}"), front)?;
+    body.retain(|block| {
+        let Block::Code { language, text } = block else { return true };
+        match language.as_str() {
+            "setup" => setup.steps.push(protocol::Preparation::Script(text.clone())),
+            "setup servers" => setup.steps.extend(lab::server_instructions(text)),
+            _ => return true,
+        }
+        false
+    });
+    setup.check().map_err(|what| ParseError::new(1, what))?;
+
+    let has_kubeadm = setup.kubernetes.is_some_and(|nodes| !nodes.is_plain());
+    let mut ids = Vec::new();
+    for block in body {
+        let Block::Step(step) = block else { continue };
+        if ids.contains(&step.task.id) {
+            return Err(ParseError::new(step.line, "another step has the same ID"));
+        }
+        ids.push(step.task.id.clone());
+
+        if let Some(check) = step.task.check.as_mut().filter(|_| has_kubeadm) {
+            check.insert_str(0, lab::AS_ADMINISTRATOR);
+        }
+    }
+    Ok(Some(setup))
+}
