@@ -19,12 +19,12 @@ const file = (name, options) => {
   return fetched[name];
 };
 
-// Fetches a part and calls back. If the rest of the cluster's code is on its way, the program probably needs it, and waits
+// Fetches a part and calls back. If the rest of the cluster's code is on its way, a program that probably needs it waits
 // for it here, where the worker stays responsive (start-worker.js). From a worker, the page only receives errors outside
 // of promises.
 const loader = (part) => (callback, data) => {
   const tell = (came) => start().then((module) => shared(module).__indirect_function_table.get(callback)(data, came));
-  Promise.all([globalThis.comingRest, ...parts[part].map((name) => file(name))])
+  Promise.all([globalThis.restFor?.(part), ...parts[part].map((name) => file(name))])
     .then(() => tell(1))
     .catch((error) => {
       if (globalThis.document) return tell(0);

@@ -105,10 +105,11 @@ const clusterLoaded = load(`kubarium-cluster-${self.name}`);
 let comingRest;
 const restLoaded = mayPrefetch.then(() => {
   comingRest = clusterLoaded.then(({ fetchRest }) => fetchRest?.()).catch(() => {});
-  Object.assign(globalThis, { comingRest });
   claimLine(comingRest);
   return comingRest;
 });
+// The first commands do not need the rest, so their parts do not wait for it (fetch-parts.js).
+Object.assign(globalThis, { restFor: (/** @type {string} */ part) => (FIRST.includes(part) ? undefined : comingRest) });
 const machineLoaded = clusterLoaded.then(async () => {
   const loaded = await load('kubarium-machine');
   // A replay begins when the machine is there, and would then stop the worker to fetch the rest.

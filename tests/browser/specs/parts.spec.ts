@@ -73,8 +73,6 @@ for (const [path, command, answer, part] of [
     // Nothing else arrives, not even by a request that stops the worker.
     const needed = `site_(bg|messages|picture|chunk_\\d+)|cluster-\\w+_bg|machine_(bg|interpreter|${part})`;
     await hold(page, new RegExp(`kubarium-(?!(${needed})\\.wasm)[\\w-]+\\.wasm`));
-    // A program waits for a download of the rest that has begun. It fails here, so that the test may type at any time.
-    await page.route(REST, (route) => (stopsWorker(route.request()) ? route.fallback() : route.fulfill({ body: '' })));
     await site.open(path);
     await expect(page.getByText(/^root@\S+:~#/).first()).toBeVisible({ timeout: 60_000 });
     await site.run(command);
@@ -97,8 +95,8 @@ test('a session that is taken up again waits for the rest of the code without st
 });
 
 test('what needs the rest of the cluster\'s code before it is here fetches it at once', async ({ site, page }) => {
-  // The download in the background never ends.
-  await page.route(REST, (route) => (stopsWorker(route.request()) ? route.continue() : undefined));
+  // The download in the background fails.
+  await page.route(REST, (route) => (stopsWorker(route.request()) ? route.continue() : route.fulfill({ body: '' })));
   const request = page.waitForRequest(stopsWorker);
   await site.open();
   await site.leader();
