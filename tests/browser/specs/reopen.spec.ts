@@ -79,19 +79,24 @@ test('Ctrl-C ends a command even if the simulation hangs', async ({ site, page }
   await site.outputOf('etcdctl put before hang');
   await site.run('sleep 12345');
   await expect(site.log).toContainText('sleep 12345');
-  // The worker takes one more input, but never the Ctrl-C.
-  await page.evaluate(() => {
+  // From now on, this worker only gets what the test passes on.
+  const stuck = await page.evaluateHandle(() => {
     const { postMessage } = Worker.prototype;
-    const held: unknown[] = [];
+    const held: (() => void)[] = [];
+    const workers = new Set<Worker>();
     Worker.prototype.postMessage = function (message) {
-      if (!(message instanceof Uint8Array)) return postMessage.call(this, message);
-      if (held.push(message) < 2) return;
-      Worker.prototype.postMessage = postMessage;
-      this.postMessage(held[0]);
+      const send = () => postMessage.call(this, message);
+      const isHeld = message instanceof Uint8Array && workers.add(this).size === 1;
+      return isHeld ? void held.push(send) : send();
     };
+    return held;
   });
+
+  // It takes one more input, but never the Ctrl-C.
   await site.input.press('Control+d');
+  const early = await stuck.evaluateHandle((held) => held.splice(0));
   await site.input.press('Control+c');
+  await early.evaluate((messages) => messages.forEach((send) => send()));
   await expect(page.getByRole('status').filter({ hasText: '"sleep 12345" did not stop for Ctrl-C' })).toBeVisible();
   await site.answers();
   expect(await site.outputOf('etcdctl get before')).toEqual(['before', 'hang']);

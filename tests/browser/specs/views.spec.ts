@@ -34,12 +34,16 @@ test.describe('when the part does not come', () => {
   test.use({ expectedComplaints: [/ERR_FAILED|Failed to load resource/] });
 
   test('only who opens such a view hears of it, and can try again', async ({ site, page }) => {
-    await page.route(PART, (route) => route.abort());
+    // The page also fetches the part by itself, at any time. That has to fail until the button is pressed.
+    await page.route(PART, async (route) => ((await page.evaluate(() => 'hasRetried' in window)) ? route.continue() : route.abort()));
+    await page.addInitScript(() => {
+      const noteRetry = ({ target }: Event) => (target as Element).textContent === 'Try again' && Object.assign(window, { hasRetried: true });
+      addEventListener('click', noteRetry, { capture: true });
+    });
     await site.ready();
     await page.getByRole('tab', { name: 'etcd', exact: true }).click();
     const raft = page.getByRole('tabpanel', { name: 'etcd' });
     await expect(raft.getByRole('alert')).toContainText('could not be loaded');
-    await page.unroute(PART);
     await raft.getByRole('button', { name: 'Try again' }).click();
     await expect(raft.getByRole('group', { name: 'Members on a ring' })).toBeVisible();
     expect(await site.outputOf('echo all the same')).toEqual(['all the same']);
