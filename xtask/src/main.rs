@@ -9,6 +9,7 @@ use std::process::ExitCode;
 mod archive;
 mod args;
 mod bench;
+mod browser_sample;
 mod chaos;
 mod clients;
 mod codegen;

@@ -15,7 +15,10 @@ use crate::installer::CONDA;
 use crate::schedule::{self, Lane, Outcome, Step, Tally, step};
 use crate::scope::Scope;
 use crate::site::{self, Build};
-use crate::{clients, install, mutants, package, postbuild, real_etcd, scripts, setup, sh, size, storm, tidy, worker};
+use crate::{
+    browser_sample, clients, install, mutants, package, postbuild, real_etcd, scripts, setup, sh, size, storm, tidy,
+    worker,
+};
 use static_server::Server;
 
 /// The steps in the order of the table. Each one comes after those that it needs.
@@ -41,7 +44,7 @@ static STEPS: [Step; 25] = [
     step(Lane::Code, "install", &["build"], installs, "the program from an archive"),
     step(Lane::Code, "cargo-install", &[], cargo_installs, "the program by `cargo install`; runs only if you name it"),
     step(Lane::Site, "browser", &["build", "chromium"], browser, "the site in Chromium")
-        .sampling("labs, and notes for axe"),
+        .sampling("the tests of each file, labs, and notes for axe"),
     step(
         Lane::Site,
         "browsers",
@@ -265,7 +268,16 @@ fn chromium() -> Result<String, String> {
 
 fn browser() -> Result<Outcome, String> {
     let elsewhere = served(&elsewhere_dir(), ELSEWHERE)?;
-    playwright(&["--project=site"], |command| command.env("KUBARIUM_BASE_URL", elsewhere))
+    let sample = if Scope::get().is_all { Vec::new() } else { sampled_browser_tests()? };
+    playwright(&["--project=site"], |command| command.args(sample).env("KUBARIUM_BASE_URL", elsewhere))
+}
+
+fn sampled_browser_tests() -> Result<Vec<String>, String> {
+    let mut list = sh::command("npx");
+    list.args(["--no-install", "playwright", "test", "--project=site", "--list", "--reporter=json"]);
+
+    let listing = sh::output(list.current_dir(sh::root().join("tests/browser")))?;
+    browser_sample::select(&listing, Scope::get().seed)
 }
 
 /// The browser tests that count the work of the page.

@@ -19,7 +19,10 @@ const API_SERVER: &Floors = &[
         "meta page backend encryption modes cache counts tokens authz impersonation custom naming cleanup aggregation",
     ),
     ("", "gates serving offered audit clients pod_security plugins config options"),
-    ("", "scale change webhook conversion progress task decisions view watchers read context admission write bootstrap"),
+    (
+        "",
+        "scale change webhook conversion progress task decisions view watchers read context admission write bootstrap",
+    ),
     ("server", "state audit authn components compaction reload http reply"),
     ("server", "watch store kubelets connections logs exec forward webhook admission conversion process"),
     ("server", "responses controllers bootstrap heartbeat feed input"),
