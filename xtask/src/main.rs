@@ -23,6 +23,7 @@ mod glue;
 mod install;
 mod installer;
 mod labs;
+mod live_reload;
 mod modules;
 mod mutants;
 mod offline;

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use fnv1a::Fnv64;
 use static_server::{ELEMENTS, ancestors, policy};
 
-use crate::{content, file_scripts, offline, page, prerender, sh, site, worker};
+use crate::{content, file_scripts, live_reload, offline, page, prerender, sh, site, worker};
 
 /// Finishes the folder with the page and the modules, for a site under the path `base`. During development, browsers do
 /// not cache anything.
@@ -23,9 +23,11 @@ pub fn finish(out: &Path, base: &str, dev: bool) -> Result<(), String> {
         page = move_into_folder(out, kind, is_of, &page)?;
     }
     page = file_scripts::write_all(out, &page, dev)?;
-    write(&index, &page)?;
+    if dev {
+        page = live_reload::install(out, &page)?;
+    }
     let policy = headers(&page, base)?;
-    prerender::write_all(&content, out, base)?;
+    prerender::write_all(&content, &page, out, base)?;
     write(&out.join("robots.txt"), "User-agent: *\nAllow: /\n")?;
     // GitHub Pages would convert the Markdown files otherwise.
     write(&out.join(".nojekyll"), "")?;

@@ -18,6 +18,8 @@ use crate::site;
 
 /// The page below [`EMBED`] that shows any page, depending on its address (`crates/page/src/route.rs`).
 const FRAME: &str = "embed.htm";
+/// The page without the text of any route.
+pub const BLANK_PAGE: &str = "404.html";
 
 /// A route as a file.
 struct Route {
@@ -30,12 +32,11 @@ struct Route {
 }
 
 /// Writes a page for every route to `out`, which already contains the finished `index.html` and `content/pages`.
-pub fn write_all(content: &Content, out: &Path, base: &str) -> Result<(), String> {
-    let page = read(&out.join("index.html"))?;
+pub fn write_all(content: &Content, page: &str, out: &Path, base: &str) -> Result<(), String> {
     let index = content.index();
     let poster = read(&out.join("content/poster.html"))?;
     // Hosts answer unknown addresses with this page, and the router shows that there is nothing.
-    write(&out.join("404.html"), &page)?;
+    write(&out.join(BLANK_PAGE), page)?;
     for route in routes(content, &index) {
         let body = match &route.fragment {
             Some(name) => {
@@ -50,16 +51,16 @@ pub fn write_all(content: &Content, out: &Path, base: &str) -> Result<(), String
             None => format!("<div class=\"note\"><h1>{}</h1></div>", escape(&route.title)),
         };
         let shell = header(base) + &main(&index, base, &route, &body, &poster);
-        write_page(out, &route.file, base, &fill(&page, &route, &shell)?)?;
+        write_page(out, &route.file, base, &fill(page, &route, &shell)?)?;
         // Among the embeddable pages, an address without a name shows the cluster.
         let embedded = match route.file.as_str() {
             "cluster.html" => format!("{EMBED}.html"),
             file if file.contains('/') => format!("{EMBED}/{file}"),
             _ => continue,
         };
-        write_page(out, &embedded, base, &embedding(&fill(&page, &route, &embedded_shell(&body))?))?;
+        write_page(out, &embedded, base, &embedding(&fill(page, &route, &embedded_shell(&body))?))?;
         if route.file == "cluster.html" {
-            write_page(out, FRAME, base, &embedding(&fill(&page, &route, &embedded_shell(COMING))?))?;
+            write_page(out, FRAME, base, &embedding(&fill(page, &route, &embedded_shell(COMING))?))?;
         }
     }
     Ok(())

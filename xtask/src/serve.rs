@@ -2,7 +2,7 @@
 
 use crate::args::Args;
 use crate::site::Build;
-use crate::{setup, sh};
+use crate::{live_reload, setup, sh};
 use static_server::Server;
 
 pub fn main(words: Vec<String>) -> Result<(), String> {
@@ -24,7 +24,12 @@ pub fn main(words: Vec<String>) -> Result<(), String> {
             if dev { setup::for_build() } else { setup::for_release() }?;
             let build = Build { out: sh::target_dir().join("site"), base: base.clone(), dev };
             build.run()?;
-            build.out
+
+            let out = build.out.clone();
+            if dev {
+                std::thread::spawn(move || live_reload::watch(&build.out, &build.base));
+            }
+            out
         }
     };
     let server = Server::new(listener, &dir, &base)?;
