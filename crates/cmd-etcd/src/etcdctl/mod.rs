@@ -53,6 +53,12 @@ pub fn run(process: Process, environment: Rc<Environment>) -> LocalBoxFuture<'st
                 fits_version_3: matches!(etcdctl(release).resolve(&process.args[1..]), flags::Resolution::Run { .. }),
             });
         }
+        if release.minor() < 4 && matches!(api, None | Some("")) {
+            process.notice(
+                "Before release 3.4, the real etcdctl uses API version 2 by default, but in Kubarium it uses version 3; \
+                 choose one with ETCDCTL_API=2 or ETCDCTL_API=3.",
+            );
+        }
         let code = match api {
             None | Some("" | "3") if environment.node.is_some() && release.is_3_6() && is_moved(&process) => {
                 run_moved(process, release, transport.clone()).await

@@ -38,6 +38,11 @@ fn each_kind_of_gap_gives_one_notice_that_is_no_output() {
         ("HTTPS_PROXY=http://proxy:3128 kubectl get nodes", "the variable HTTPS_PROXY"),
         ("KUBECTL_APPLYSET=true kubectl apply --prune --applyset=a -f -", "no ApplySets"),
         (r"printf 'k8s\0' | jq .", "is Protobuf"),
+        (
+            "curl -sL https://github.com/etcd-io/etcd/releases/download/v3.3.11/etcd-v3.3.11-linux-amd64.tar.gz | tar xz; \
+             etcd-v3.3.11-linux-amd64/etcdctl version",
+            "API version 2 by default",
+        ),
         ("du /var/lib/etcd", "two files of 64 MB"),
         ("crictl runp pod.json", "no command runp"),
         ("podman compose up", "no command compose"),
