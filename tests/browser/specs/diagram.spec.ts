@@ -8,12 +8,12 @@ test('a Service with the wrong selector is seen to lead nowhere, and its panel s
   await site.ready(WORLD);
   await site.outputOf('kubectl create service clusterip shop --tcp=80; kubectl expose deployment web --port=80');
   const shop = button(page, 'service default/shop');
-  await expect(shop).toContainText('no pod matches the selector');
+  await expect(shop).toContainText('no running pod is selected');
   await expect(button(page, 'service default/web')).toContainText('leads to 3 pods');
   await shop.press('Enter');
   const panel = page.getByRole('region', { name: 'service default/shop details' });
   await expect(panel).toContainText('app=shop');
-  await expect(panel).toContainText(/Why no traffic arrives\s*no pod matches the selector/);
+  await expect(panel).toContainText(/Why no traffic arrives\s*no running pod is selected/);
   expect(await violations(page, '.cluster')).toEqual([]);
   await site.outputOf(`kubectl patch service shop -p '{"spec":{"selector":{"app":"web"}}}'`);
   await expect(shop).toContainText('leads to 3 pods');

@@ -93,7 +93,7 @@ pub(super) fn view<'a>(
     let trouble = match stray {
         _ if spec.is_external || !spec.selects => String::new(),
         _ if slices.is_empty() => "no endpoints yet".into(),
-        _ if all().next().is_none() => "no pod matches the selector".into(),
+        _ if all().next().is_none() => "no running pod is selected".into(),
         _ if pods.is_empty() => "no pod is ready".into(),
         _ if !slices.iter().any(|slice| slice.has_ports) => "no pod has a port of this name".into(),
         Some(target) => format!("port {target} is not open: the pods use {}", ports[0]),
