@@ -120,6 +120,9 @@ fn change(process: &Process, table: &str) -> i32 {
             Err(why) => return unsupported(process, &why),
         },
     };
+    if path == ADDED && rest.iter().any(|word| ["DNAT", "REDIRECT"].contains(word)) {
+        process.notice("Kubarium lists your DNAT and REDIRECT rules, but packets do not follow them; use a Service.");
+    }
     let (prefix, rule) = (format!("-A {chain} "), format!("-A {chain} {rule}"));
     let mut rules: Vec<String> = text(process, path).lines().map(str::to_owned).collect();
     let of_chain = rules.iter().enumerate().filter(|(_, known)| known.starts_with(&prefix));
