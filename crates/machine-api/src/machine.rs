@@ -57,6 +57,8 @@ pub struct Turn {
     pub requests: Vec<MachineRequest>,
     /// Reports of programs in containers for the container runtimes of these nodes.
     pub container_events: Vec<(NodeId, Vec<u8>)>,
+    /// Podman's containers; `None` if Podman has not run in this turn.
+    pub podman_containers: Option<Vec<protocol::ContainerView>>,
 }
 
 /// A machine with files, programs and terminals. It has no clock: the world passes the time. Its behavior does not depend

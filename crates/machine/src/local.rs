@@ -231,7 +231,8 @@ impl Machine for Local {
         let mut requests = if self.setup.kubernetes { self.changed_files() } else { Vec::new() };
         requests.extend(self.hosting.take_requests());
         let container_events = self.containers.as_mut().map_or(Vec::new(), |containers| containers.take_events());
-        Turn { next_timer, sendings, requests, container_events, ..Turn::default() }
+        let podman_containers = self.podman.get().map(|podman| podman.containers());
+        Turn { next_timer, sendings, requests, container_events, podman_containers, ..Turn::default() }
     }
 
     fn deliver(&mut self, arrival: Arrival) {

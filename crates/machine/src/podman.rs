@@ -21,6 +21,9 @@ pub trait Podman {
     /// Runs the containers at this time. Returns the progress, and the time of the next event.
     fn run(&self, now: u64, polls: u32) -> (Progress, Option<u64>);
 
+    /// The containers, also the stopped ones, the oldest first.
+    fn containers(&self) -> Vec<protocol::ContainerView>;
+
     /// A copy with the same images and containers for a fork of the machine. `disk` is the machine's original disk with
     /// its copy.
     fn fork(&self, environment: ContainerEnvironment, disk: (Files, Files)) -> Rc<dyn Podman>;

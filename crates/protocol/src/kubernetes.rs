@@ -16,6 +16,15 @@ pub struct KubernetesNews {
     pub unpowered: Vec<String>,
     /// The number of further pods, which are not sent.
     pub more: u64,
+    /// All containers that Podman has on the learner's machine.
+    pub containers: Vec<ContainerView>,
+}
+
+/// A container that belongs to no pod.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ContainerView {
+    pub name: String,
+    pub is_running: bool,
 }
 
 /// A summary of a Kubernetes process.

@@ -33,8 +33,8 @@ pub use inside::{
     Subscription, VersionView, WatchView,
 };
 pub use kubernetes::{
-    ComponentView, Election, FLOW_SECONDS, Flow, KubernetesNews, NodeState, NodeView, PodPhase, PodState, PodView,
-    ServiceView, Visit,
+    ComponentView, ContainerView, Election, FLOW_SECONDS, Flow, KubernetesNews, NodeState, NodeView, PodPhase,
+    PodState, PodView, ServiceView, Visit,
 };
 pub use lab::{LabSetup, Preparation, Verdict};
 pub use machines::MachineNames;

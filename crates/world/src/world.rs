@@ -30,6 +30,8 @@ pub struct World {
     /// The units that run in the shells, each with its node. The one that has changed last is at the end.
     pub(crate) units: Vec<(String, machine_api::by_hand::OwnUnit)>,
     pub(crate) open_files: crate::data_dirs::OpenFiles,
+    /// Podman's containers, as the machine last reported them.
+    pub(crate) podman_containers: Vec<protocol::ContainerView>,
     /// When the machine's next timer expires.
     next_timer: Option<u64>,
     /// Whether time is stopped because the code of a program on the learner's machine is loading.
@@ -68,6 +70,7 @@ impl World {
             cluster,
             machine,
             links: Links::new(),
+            podman_containers: Vec::new(),
             next_timer: None,
             fetching: false,
             tasks: Vec::new(),
@@ -222,6 +225,9 @@ impl World {
         }
         self.fetching = false;
         self.next_timer = turn.next_timer;
+        if let Some(containers) = turn.podman_containers {
+            self.podman_containers = containers;
+        }
         self.send(turn.sendings);
         if !turn.container_events.is_empty() {
             self.cluster.run_until(self.now);
@@ -419,6 +425,7 @@ impl World {
             cluster: self.cluster.clone(),
             machine,
             links: Links::new(),
+            podman_containers: Vec::new(),
             next_timer: None,
             fetching: false,
             tasks: self.tasks.clone(),

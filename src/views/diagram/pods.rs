@@ -154,8 +154,15 @@ pub fn draw(room: &Room, pods: &[Arc<PodView>], known: &Known, latest: &Latest, 
     if let Some(line) = room.fold.filter(|_| !own.is_empty()) {
         canvas.fold(line, &room.node, &own, is_unfolded);
     }
+    let containers = known.containers_on(&room.node);
     if room.pods.h <= DOTS {
         canvas.dots(room.pods, &pods);
+    } else if !containers.is_empty()
+        && let Some((look, places)) = grid(room.pods, pods.len() + containers.len())
+    {
+        let (for_pods, for_containers) = places.split_at(pods.len());
+        pods.iter().zip(for_pods).for_each(|(pod, at)| canvas.pod(pod, *at, look));
+        containers.iter().zip(for_containers).for_each(|(container, at)| canvas.container(container, *at, look));
     } else if pods.is_empty() && room.fold.is_some() {
         let (x, y) = room.pods.center();
         canvas.drawn.push(text("caption middle", (x, y + 4.0), "none of your pods"));
@@ -276,6 +283,23 @@ impl Canvas<'_> {
                 self.pod(pod, Rect::new(x, y, CELL, CELL), Look::Mark);
             }
         }
+    }
+
+    /// Draws a container of Podman. Kubernetes does not know it, so it has no panel.
+    fn container(&mut self, container: &protocol::ContainerView, at: Rect, look: Look) {
+        let (class, shape, state) =
+            if container.is_running { ("runs", DISC, "container, up") } else { ("fails", CROSS, "container, down") };
+        let y = at.center().1 - if look == Look::Tile { 6.5 } else { 0.0 };
+        let name = fit(&container.name, SMALL * BOLD, at.w - MARK - 4.0);
+
+        let mut group = el("g", &format!("pod tile container w0 {class}"))
+            .kid(rect("body", at, 0.0))
+            .kid(path_at("mark", shape, (at.x + 10.0, y)))
+            .kid(text("pod-name", (at.x + MARK, y + 4.0), &name));
+        if look == Look::Tile {
+            group = group.kid(text("caption", (at.x + 6.0, y + 17.5), state));
+        }
+        self.drawn.push(group);
     }
 
     /// Draws the button of a pod.

@@ -40,6 +40,7 @@ struct Room {
 #[derive(PartialEq)]
 struct Content {
     pods: Vec<Arc<PodView>>,
+    containers: Vec<protocol::ContainerView>,
     /// The latest revision of each pod's workload.
     latest: Vec<u32>,
     is_unfolded: bool,
@@ -82,6 +83,7 @@ impl Rooms {
             let (room, at, pods) = (&self.rooms[index], &picture.rooms[index], std::mem::take(&mut sorted[index]));
             let content = Content {
                 latest: pods.iter().map(|pod| latest.revision(pod)).collect(),
+                containers: known.containers_on(&at.node).to_vec(),
                 is_unfolded: unfolded.contains(&at.node),
                 is_off: known.unpowered.contains(&at.node),
                 workloads: known.workloads.len(),

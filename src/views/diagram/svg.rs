@@ -200,8 +200,12 @@ fn open_nodes(known: &Known, unfolded: Vec<String>) -> Vec<String> {
             open.push(pod.node.clone());
         }
     }
+    if !known.containers.is_empty() {
+        open.push(Nodes::FIRST.to_owned());
+    }
     open.retain(|node| Nodes::is_control_plane(node));
     open.sort_unstable();
+    open.dedup();
     open
 }
 

@@ -17,6 +17,8 @@ pub struct Known {
     pub unpowered: Vec<String>,
     /// The number of pods that are not listed individually.
     pub more: u64,
+    /// Podman's containers on the learner's machine.
+    pub containers: Vec<protocol::ContainerView>,
 }
 
 /// The number of colors for workloads.
@@ -44,6 +46,7 @@ impl Known {
             }
         }
         (self.unpowered, self.more) = (news.unpowered, news.more);
+        self.containers = news.containers;
     }
 
     /// Gives a new workload the color that its name suggests, so that it looks the same in every session, unless that
@@ -76,6 +79,11 @@ impl Known {
     pub fn pod(&self, namespace: &str, name: &str) -> Option<&PodView> {
         let at = self.pods.binary_search_by(|pod| (&*pod.namespace, &*pod.name).cmp(&(namespace, name)));
         at.ok().map(|at| &*self.pods[at])
+    }
+
+    /// Podman's containers on a node. Only the learner's machine, the first node, has Podman.
+    pub fn containers_on(&self, node: &str) -> &[protocol::ContainerView] {
+        if node == protocol::Nodes::FIRST { &self.containers } else { &[] }
     }
 
     pub fn component(&self, part: &Part) -> Option<&ComponentView> {

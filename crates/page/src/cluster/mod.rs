@@ -5,6 +5,7 @@
 //! [the effects](Cluster::next_effect) in order.
 
 mod branch;
+pub mod growth;
 mod handover;
 mod input;
 mod keeper;

@@ -115,6 +115,7 @@ struct Observer {
     inspector: decisions::Inspector,
     flows: flows::Flows,
     unpowered: Vec<String>,
+    containers: Vec<protocol::ContainerView>,
 }
 
 impl Reporter for Observer {
@@ -161,8 +162,16 @@ impl Reporter for Observer {
                 changes.components.push(view);
             }
         }
+
+        // The history does not record Podman's containers.
+        if cluster.past.is_none() {
+            changes.containers.clone_from(&world.podman_containers);
+        }
+        let containers_changed = self.containers != changes.containers;
+        self.containers.clone_from(&changes.containers);
+
         let has_switched = std::mem::replace(&mut self.unpowered, changes.unpowered.clone()) != self.unpowered;
-        (!was_silent || has_switched || !changes.components.is_empty()).then_some(changes)
+        (!was_silent || has_switched || containers_changed || !changes.components.is_empty()).then_some(changes)
     }
 
     fn details(&self, cluster: &Cluster, part: &Part) -> Option<Details> {

@@ -478,3 +478,24 @@ fn a_rejected_edit_reopens_with_the_reason() {
     }
     assert_eq!(again.driver.world().trace_hash(), page.driver.world().trace_hash());
 }
+
+#[test]
+fn the_page_learns_what_becomes_of_a_container_of_podman() {
+    let mut page = Page::open(fresh());
+    page.pass(60 * SECOND, 100_000);
+
+    for (line, expected) in
+        [("docker run -d --name web nginx", &[true][..]), ("docker kill web", &[false]), ("docker rm web", &[])]
+    {
+        let input = Input::Submit { terminal: TerminalId(0), text: line.to_owned() };
+        page.say(ToWorld::Input(input));
+        page.pass(5 * SECOND, 100_000);
+
+        let latest = page.said.iter().rev().find_map(|message| match message {
+            FromWorld::Kubernetes(news) => Some(&news.containers),
+            _ => None,
+        });
+        let running: Vec<bool> = latest.unwrap().iter().map(|container| container.is_running).collect();
+        assert_eq!(running, expected, "{line}");
+    }
+}

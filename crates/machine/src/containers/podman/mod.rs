@@ -54,6 +54,14 @@ impl Podman for Engine {
         Engine::run(self, now, polls)
     }
 
+    fn containers(&self) -> Vec<protocol::ContainerView> {
+        let state = self.state.borrow();
+        let records = state.records.iter();
+        records
+            .map(|record| protocol::ContainerView { name: record.name.clone(), is_running: record.is_running() })
+            .collect()
+    }
+
     fn fork(
         &self,
         ContainerEnvironment(setup, parts, net, _): ContainerEnvironment,
