@@ -29,7 +29,8 @@ pub fn write(content: &Content, base: &str, folder: &Path) -> Result<(), String>
     let context = Context { base, glossary: &content.glossary };
     let index = content.index();
     for (_, note) in &content.notes {
-        let page = self::note(&context, note, &content.drills.of_note(&note.slug), &index);
+        let drills = content.drills.of_note(&note.slug, &lesson::plain_text(&note.body));
+        let page = self::note(&context, note, &drills, &index);
         std::fs::write(folder.join(format!("{}.html", note.slug)), page).map_err(say)?;
     }
     lab::write(&context, content, &index, &folder.join("labs"))?;

@@ -60,6 +60,21 @@ pub struct Drill {
     seconds: u32,
 }
 
+impl Drill {
+    /// What the model answer needs and a text never mentions: its options, and its words that are in [`Drill::command`].
+    pub fn untaught_words(&self, text: &str) -> Vec<&str> {
+        let mentions = |text: &str, word: &str| split_words(text).any(|other| other == word);
+        let model = self.right.iter().take(1).flat_map(|line| split_words(line));
+
+        model.filter(|word| (word.starts_with('-') || mentions(&self.command, word)) && !mentions(text, word)).collect()
+    }
+}
+
+/// The words and options in prose or in a command line.
+fn split_words(text: &str) -> impl Iterator<Item = &str> {
+    text.split(|letter: char| !letter.is_alphanumeric() && letter != '-').filter(|word| !word.is_empty())
+}
+
 /// A typical wrong answer.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Mistake {
@@ -102,10 +117,10 @@ impl Drills {
         self.all().map(entry).collect()
     }
 
-    /// The drills with which a note ends.
-    pub fn of_note(&self, slug: &str) -> Vec<&Drill> {
-        let drills = self.all().map(|(_, drill)| drill);
-        drills.filter(|drill| drill.notes.iter().any(|note| note == slug)).take(PER_NOTE).collect()
+    /// The drills with which a note ends. They need nothing that its `text` has not taught.
+    pub fn of_note(&self, slug: &str, text: &str) -> Vec<&Drill> {
+        let drills = self.all().map(|(_, drill)| drill).filter(|drill| drill.notes.iter().any(|note| note == slug));
+        drills.filter(|drill| drill.untaught_words(text).is_empty()).take(PER_NOTE).collect()
     }
 
     /// The file for the site.
@@ -138,7 +153,18 @@ mod tests {
         let drill = |(id, note): (&str, &str)| Drill { id: id.into(), notes: vec![note.into()], ..Drill::default() };
         let drills = [("a", "pods"), ("b", "jobs"), ("c", "pods"), ("d", "pods"), ("e", "pods")].map(drill).into();
         let all = Drills { decks: vec![Deck { drills, ..Deck::default() }], ..Drills::default() };
-        let ids = |note| all.of_note(note).iter().map(|drill| drill.id.as_str()).collect::<String>();
+        let ids = |note| all.of_note(note, "").iter().map(|drill| drill.id.as_str()).collect::<String>();
         assert_eq!(["pods", "jobs", "pod"].map(ids), ["acd", "b", ""]);
+    }
+
+    #[test]
+    fn a_note_offers_a_drill_only_if_it_has_taught_the_command_and_its_options() {
+        let right = vec!["etcdctl del /shop/ --prefix".into()];
+        let drill = Drill { command: "del".into(), right, notes: vec!["keys".into()], ..Drill::default() };
+        let all = Drills { decks: vec![Deck { drills: vec![drill], ..Deck::default() }], ..Drills::default() };
+
+        for (text, count) in [("Use del, with --prefix.", 1), ("del takes a prefix", 0), ("delete --prefix", 0)] {
+            assert_eq!(all.of_note("keys", text).len(), count, "{text}");
+        }
     }
 }
