@@ -10,7 +10,7 @@ use crate::{MAX_FILE_BYTES, front, markdown};
 
 const KEYS: [&str; 7] = ["title", "summary", "order", "section", "focus", "view", "since"];
 /// The views that a note can open. The first is the default.
-const VIEWS: [&str; 6] = ["diagram", "growing", "objects", "raft", "keys", "files"];
+const VIEWS: [&str; 5] = ["diagram", "objects", "raft", "keys", "files"];
 
 /// One page of the course, parsed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -5,7 +5,6 @@
 //! [the effects](Cluster::next_effect) in order.
 
 mod branch;
-pub mod growth;
 mod handover;
 mod input;
 mod keeper;
