@@ -3,9 +3,7 @@
 use std::sync::Arc;
 
 use machine_api::firewall::Firewall;
-use net::Message;
 use sim::{Actor, Input, NodeId, Out, Time};
-use sorted::SortedMap;
 
 use crate::config::Config;
 use crate::decisions::RequestLog;
@@ -29,8 +27,6 @@ pub struct ApiServer {
     serving: String,
     server: Option<Box<Server>>,
     log: Log,
-    /// The number of requests since the start, by verb.
-    requests: SortedMap<String, u64>,
     /// The record of the last process, while none is running.
     request_log: RequestLog,
 }
@@ -46,7 +42,6 @@ impl ApiServer {
             serving: String::new(),
             server: None,
             log,
-            requests: SortedMap::new(),
             request_log: RequestLog::default(),
         }
     }
@@ -59,21 +54,6 @@ impl ApiServer {
     /// Whether it accepts requests: it has read the contents of etcd.
     pub fn is_ready(&self) -> bool {
         self.server.as_ref().is_some_and(|server| server.is_ready())
-    }
-
-    /// Counts a request.
-    fn count(&mut self, input: &Input<Msg>) {
-        let verb = match input {
-            Input::Message { msg: Msg::Call { request, .. }, .. } => request.verb.name(),
-            Input::Message { msg: Msg::Net(Message::Call { request: net::Request::Http(request), .. }), .. } => {
-                &request.method
-            }
-            _ => return,
-        };
-        match self.requests.get_mut(verb) {
-            Some(count) => *count += 1,
-            None => drop(self.requests.insert(verb.to_owned(), 1)),
-        }
     }
 
     /// Logs the start of serving, and changes of the connection to etcd.
@@ -150,7 +130,6 @@ impl Actor for ApiServer {
             }
             Input::Stop => out.exit(0),
             input => {
-                self.count(&input);
                 let Some(server) = &mut self.server else { return };
                 let (before, lacked_etcd) = ((server.is_ready(), server.has_watch()), server.lacks_etcd);
                 if !server.has_watch() && matches!(input, Input::Wakeup) {
@@ -185,7 +164,6 @@ impl Actor for ApiServer {
         if let Some(server) = self.server.take() {
             self.request_log = server.request_log;
         }
-        self.requests.clear();
     }
 
     fn wipe(&mut self) {}
@@ -223,18 +201,7 @@ impl Daemon for ApiServer {
     }
 
     fn summary(&self) -> Summary {
-        let summary = Summary::of(&self.log).with("Address", format!("https://{}:6443", self.config.address));
-        let Some(server) = &self.server else { return summary };
-        let requests: Vec<String> = self.requests.iter().map(|(verb, count)| format!("{verb} {count}")).collect();
-        let state = if server.is_ready() { "ready" } else { "starting: it is reading the objects from etcd" };
-        summary
-            .with("State", state)
-            .with("Cached objects", server.cache.len())
-            .with("As of revision", server.cache.revision())
-            .with("Client watches", server.watches())
-            .with("Requests in flight", server.tasks.len())
-            .with("Requests by verb", requests.join(", "))
-            .with("etcd", if server.has_watch() { "connected" } else { "not reached" })
+        Summary::of(&self.log)
     }
 
     fn log(&mut self) -> Option<&mut Log> {

@@ -1,25 +1,27 @@
 //! The record of the latest requests: how far each has come, who wrote which revision, and which watchers were told.
 
 use crate::task::Task;
-use kube_api::{Request, Status, Verb};
+use kube_api::{Request, Status, Verb, Words};
 use kube_runtime::decisions::{Inquiry, is_routine_key, remember};
 use net::HttpRequest;
 use protocol::decisions::{ApiOutcome, ApiRequest, ApiRequests, ApiStage, ObjectName};
 use protocol::{Part, Program};
-use sim::{NodeId, Time};
+use sim::Time;
 use std::collections::VecDeque;
 
-const REQUESTS_MAX: usize = 12;
+/// The most requests that are kept, and the most in a report.
+const REQUESTS_MAX: usize = 96;
+const REPORTED_MAX: usize = 12;
 const WRITERS_MAX: usize = 128;
 const NOTIFICATIONS_MAX: usize = 32;
 /// The most characters of an error message or a path.
 const TEXT_MAX: usize = 400;
 
-/// A request whose watchers are still addresses, which only the world can name.
+/// A request with the user agents of its watchers.
 #[derive(Clone, Debug)]
 struct Record {
     request: ApiRequest,
-    watchers: Vec<NodeId>,
+    watchers: Vec<Words>,
 }
 
 /// The record of an API server, which outlives its process.
@@ -32,7 +34,7 @@ pub(crate) struct RequestLog {
     /// The revision, the key and the client of the latest writes.
     writers: VecDeque<(i64, String, Part)>,
     /// The watchers of the latest revisions, because etcd's event can arrive before its response.
-    notifications: VecDeque<(i64, Vec<NodeId>)>,
+    notifications: VecDeque<(i64, Vec<Words>)>,
 }
 
 impl RequestLog {
@@ -56,7 +58,7 @@ impl RequestLog {
         let Some(mut record) = describe(task, outcome) else { return };
 
         let notified = self.notifications.iter().filter(|(revision, _)| Some(*revision) == task.progress.revision);
-        record.watchers.extend(notified.flat_map(|(_, watchers)| watchers));
+        record.watchers.extend(notified.flat_map(|(_, watchers)| watchers).cloned());
         self.add(record, task.is_from_command());
     }
 
@@ -90,10 +92,7 @@ impl RequestLog {
     }
 
     fn add(&mut self, record: Record, is_from_command: bool) {
-        if is_from_command && !self.has_commands {
-            self.has_commands = true;
-            self.records.clear();
-        }
+        self.has_commands |= is_from_command;
         remember(&mut self.records, REQUESTS_MAX, record);
     }
 
@@ -103,7 +102,7 @@ impl RequestLog {
         }
     }
 
-    pub(crate) fn record_watchers(&mut self, revision: i64, watchers: Vec<NodeId>) {
+    pub(crate) fn record_watchers(&mut self, revision: i64, watchers: Vec<Words>) {
         match self.records.iter_mut().rfind(|record| record.request.outcome == ApiOutcome::Stored { revision }) {
             Some(record) => record.watchers.extend(watchers),
             None => remember(&mut self.notifications, NOTIFICATIONS_MAX, (revision, watchers)),
@@ -117,27 +116,29 @@ impl RequestLog {
 
     /// The recorded requests, followed by those of your commands that are still `in_flight`.
     pub(crate) fn report<'a>(&self, in_flight: impl Iterator<Item = &'a Task>, inquiry: &Inquiry) -> ApiRequests {
-        let waiting = in_flight.filter(|task| task.is_from_command()).take(REQUESTS_MAX);
+        let waiting = in_flight.filter(|task| task.is_from_command()).take(REPORTED_MAX);
         let waiting = waiting.filter_map(|task| describe(task, ApiOutcome::Waiting));
 
         let with_names = |record: Record| ApiRequest {
-            watchers: record.watchers.into_iter().map(inquiry.part_at).collect(),
+            watchers: record.watchers.iter().map(|agent| part_of(agent)).collect(),
             ..record.request
         };
-        ApiRequests {
-            requests: self.records.iter().cloned().chain(waiting).map(with_names).collect(),
-            others: self.others,
-        }
+        let mut requests: Vec<ApiRequest> = self.records.iter().cloned().chain(waiting).map(with_names).collect();
+        requests.retain(|request| request.at <= inquiry.now.as_micros());
+
+        let first_of_yours = requests.iter().position(|request| request.client == Part::Learner).unwrap_or(0);
+        requests.drain(..first_of_yours.max(requests.len().saturating_sub(REPORTED_MAX)));
+        ApiRequests { requests, others: self.others }
     }
 }
 
 /// The sender according to its user agent, because its address may be that of a load balancer.
 fn client(task: &Task) -> Part {
-    if task.is_from_command() {
-        return Part::Learner;
-    }
+    if task.is_from_command() { Part::Learner } else { part_of(&task.request.agent) }
+}
 
-    let agent = &task.request.agent;
+fn part_of(agent: &str) -> Part {
+    let agent = agent.split_once('/').map_or(agent, |(program, _version)| program);
     let program =
         Program::CONTROL_PLANE.into_iter().chain(Program::ON_EVERY_NODE).find(|program| agent == program.name());
     program.map_or_else(|| Part::Other(agent.to_string()), Program::all)

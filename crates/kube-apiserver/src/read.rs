@@ -276,6 +276,7 @@ pub(super) fn open(cache: &Cache, request: &Request, resource: &Resource) -> Res
         let changes = cache.changes_since(since, &prefix).ok_or_else(too_old)?;
         let watcher = crate::watchers::Watcher {
             caller: crate::task::Caller::Inside,
+            agent: request.agent.clone(),
             prefix: prefix.clone(),
             selector: selector.clone(),
             since,

@@ -20,6 +20,7 @@ const TRIGGERS: [(&str, &str); 2] = [("metadata.name", "/metadata/name"), ("spec
 #[derive(Clone, Debug)]
 pub(super) struct Watcher {
     pub(super) caller: Caller,
+    pub(super) agent: kube_api::Words,
     /// The prefix of the watched keys.
     pub(super) prefix: String,
     pub(super) selector: Selector,

@@ -3,22 +3,35 @@
 use crate::controller::Plan;
 use kube_api::{Request, Verb};
 use kube_runtime::client::split;
+use kube_runtime::decisions::remember;
 use protocol::decisions::{Action, ObjectName, Reconciliation};
 use sim::Time;
+use std::collections::VecDeque;
 
-/// The last pass of a controller that is worth showing.
+const PASSES_MAX: usize = 48;
+
+/// The passes of a controller that are worth showing, oldest first, each with the time at which its
+/// [`Reconciliation::latest`] has changed.
 #[derive(Clone, Debug, Default)]
-pub(super) struct LastPass(pub(super) Option<Reconciliation>);
+pub(super) struct Passes(VecDeque<(Reconciliation, Time)>);
 
-impl LastPass {
+impl Passes {
+    /// The last pass up to a time, without what the controller has seen later.
+    pub(super) fn last_until(&self, time: Time) -> Option<Reconciliation> {
+        let (pass, seen_at) = self.0.iter().rfind(|(pass, _)| pass.at <= time.as_micros())?;
+        let latest = if *seen_at <= time { pass.latest } else { pass.comparison };
+        Some(Reconciliation { latest, ..pass.clone() })
+    }
+
     pub(super) fn record(&mut self, now: Time, key: &str, plan: &Plan) {
-        if let Some(pass) = self.about(key) {
+        if let Some((pass, seen_at)) = self.about(key).filter(|(pass, _)| pass.latest != plan.comparison) {
             pass.latest = plan.comparison;
+            *seen_at = now;
         }
 
         let actions = actions(plan);
-        let has_acted = self.0.as_ref().is_some_and(|pass| !pass.actions.is_empty());
-        let has_compared = self.0.as_ref().is_some_and(|pass| pass.comparison.is_some());
+        let has_acted = self.0.back().is_some_and(|(pass, _)| !pass.actions.is_empty());
+        let has_compared = self.0.back().is_some_and(|(pass, _)| pass.comparison.is_some());
         let replaces_last = match plan.comparison {
             Some(_) => !actions.is_empty() || !has_acted,
             // Housekeeping, such as removing a finalizer, must not hide the controller's main work.
@@ -29,25 +42,26 @@ impl LastPass {
         }
 
         let (namespace, name) = split(key);
-        self.0 = Some(Reconciliation {
+        let pass = Reconciliation {
             at: now.as_micros(),
             object: ObjectName::new(namespace, name),
             comparison: plan.comparison,
             latest: plan.comparison,
             actions,
             error: None,
-        });
+        };
+        remember(&mut self.0, PASSES_MAX, (pass, now));
     }
 
     /// Records that the API server has refused a request of a pass.
     pub(super) fn record_error(&mut self, key: &str, request: &Request, message: &str) {
-        if let Some(pass) = self.about(key).filter(|_| is_action(request)) {
+        if let Some((pass, _)) = self.about(key).filter(|_| is_action(request)) {
             pass.error = Some(message.to_owned());
         }
     }
 
-    fn about(&mut self, key: &str) -> Option<&mut Reconciliation> {
-        self.0.as_mut().filter(|pass| split(key) == (&pass.object.namespace, &pass.object.name))
+    fn about(&mut self, key: &str) -> Option<&mut (Reconciliation, Time)> {
+        self.0.back_mut().filter(|(pass, _)| split(key) == (&pass.object.namespace, &pass.object.name))
     }
 }
 

@@ -1,7 +1,7 @@
 //! The process: takes part in leader election, watches objects, and runs the plans of the controllers.
 
 use crate::controller::{Call, Controller, Memory, Plan, Step, View};
-use crate::decisions::LastPass;
+use crate::decisions::Passes;
 use crate::{
     accounts, aggregation, attachments, autoscaler, bootstrap, cronjob, daemonset, deployment, disruption, endpoints,
     endpointslice, endpointslicemirroring, eviction, garbage, job, namespace, nodes, options, pod_gc, quota,
@@ -141,7 +141,7 @@ pub struct ControllerManager {
     elector: Elector,
     states: Vec<ControllerState>,
     /// For each controller. Like the log, they outlive the process.
-    passes: Vec<LastPass>,
+    passes: Vec<Passes>,
     /// The calls in progress: the controller, the key, and how to report the result.
     calls: BTreeMap<u64, (usize, Key, Call)>,
     /// The service account of each controller, with its own rate limit.
@@ -177,7 +177,7 @@ impl ControllerManager {
             client: client.indexed(),
             elector,
             states: vec![ControllerState::default(); CONTROLLERS.len()],
-            passes: vec![LastPass::default(); CONTROLLERS.len()],
+            passes: vec![Passes::default(); CONTROLLERS.len()],
             calls: BTreeMap::new(),
             accounts,
             uses_accounts: true,
@@ -509,35 +509,17 @@ impl Daemon for ControllerManager {
         Some(&mut self.log)
     }
 
-    fn decisions(&self, _inquiry: &Inquiry) -> Option<Decisions> {
+    fn decisions(&self, inquiry: &Inquiry) -> Option<Decisions> {
         let loops = options::controller_names().zip(&self.is_on).zip(&self.passes);
         let loops = loops.map(|((name, is_on), pass)| ControlLoop {
             name: name.into(),
             is_enabled: *is_on,
-            pass: pass.0.clone(),
+            pass: pass.last_until(inquiry.now),
         });
         Some(Decisions::Controllers(ControlLoops { is_leader: self.is_leader(), loops: loops.collect() }))
     }
 
     fn summary(&self) -> Summary {
-        let waiting: usize = self.states.iter().map(|state| state.queue.len()).sum();
-        let working: usize = self.states.iter().map(|state| state.items.len()).sum();
-        let leadership = if self.elector.is_leader() { "leader, active" } else { "standby" };
-        let mut summary = Summary::of(&self.log)
-            .with("Election", leadership)
-            .with("Controllers", CONTROLLERS.len())
-            .with("Objects in the queues", waiting)
-            .with("Objects being processed", working)
-            .with("Requests in flight", self.calls.len());
-        for (state, controller) in self.states.iter().zip(CONTROLLERS) {
-            let failing = state.errors.len();
-            if state.queue.len() + state.items.len() + failing > 0 {
-                let names: Vec<&str> = state.items.keys().take(3).map(|key| &**key).collect();
-                let at = if names.is_empty() { String::new() } else { format!(", at {}", names.join(", ")) };
-                summary =
-                    summary.with(controller.account, format!("{} waiting, {failing} failed{at}", state.queue.len()));
-            }
-        }
-        summary
+        Summary::of(&self.log)
     }
 }

@@ -114,7 +114,7 @@ impl Actor for Containerd {
 
 impl Daemon for Containerd {
     fn summary(&self) -> Summary {
-        Summary::default()
+        Summary::of(&self.log)
     }
 
     fn log(&mut self) -> Option<&mut Log> {

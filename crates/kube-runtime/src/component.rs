@@ -11,17 +11,19 @@ use protocol::decisions::Decisions;
 use sim::{Actor, Input, NodeId, Out, Time};
 use std::sync::Arc;
 
-/// The contents of a component's panel: its state as pairs of name and value, and the end of its log.
+/// The contents of a component's panel: its command line and the end of its log.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Summary {
+    /// The state of a component that has no inside, as pairs of name and value.
     pub facts: Vec<(String, String)>,
+    pub command_line: Vec<String>,
     pub log: Vec<String>,
 }
 
 impl Summary {
     /// Creates a panel with the end of a log.
     pub fn of(log: &Log) -> Self {
-        Self { facts: Vec::new(), log: log.lines().cloned().collect() }
+        Self { log: log.lines().cloned().collect(), ..Self::default() }
     }
 
     /// Adds a line.
@@ -94,12 +96,6 @@ pub trait Daemon {
     /// messages to other components, and the processes to kill.
     fn control(&mut self, _verb: RuntimeVerb, _name: &str, _now: Time) -> (Vec<(NodeId, Msg)>, Vec<NodeId>) {
         Default::default()
-    }
-
-    /// The panel of another process whose state it manages. For example, a kubelet's actor also manages the container
-    /// runtime of its node.
-    fn managed_summary(&self, _process: NodeId, _now: Time) -> Option<Summary> {
-        None
     }
 }
 

@@ -2,9 +2,8 @@
 //! cluster reads it.
 
 use json::Value;
-use protocol::Part;
 use protocol::decisions::{Component, FieldChange};
-use sim::{NodeId, Time};
+use sim::Time;
 use std::collections::VecDeque;
 
 /// The most changes of an object that are listed, and the most characters of a value.
@@ -24,11 +23,11 @@ const BOOKKEEPING: [&str; 8] = [
 ];
 
 /// A request for the decisions of a component.
-pub struct Inquiry<'a> {
+pub struct Inquiry {
     /// Some actors hold the state of two components.
     pub component: Component,
+    /// A component that keeps a record leaves out what it has decided after this time.
     pub now: Time,
-    pub part_at: &'a dyn Fn(NodeId) -> Part,
 }
 
 /// Appends a record, and drops the oldest beyond `limit`.

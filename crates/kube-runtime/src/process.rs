@@ -161,7 +161,7 @@ impl Component for Process {
 
 impl Daemon for Process {
     fn summary(&self) -> Summary {
-        self.component.summary()
+        Summary { command_line: self.invocation.arguments.clone(), ..self.component.summary() }
     }
 
     fn decisions(&self, inquiry: &Inquiry) -> Option<Decisions> {

@@ -551,18 +551,11 @@ impl Daemon for Scheduler {
     }
 
     fn summary(&self) -> Summary {
-        let leadership = if self.is_leader() { "leader, active" } else { "standby" };
-        let [active, backoff, unschedulable] = self.queue.lengths();
         Summary::of(&self.log)
-            .with("Election", leadership)
-            .with("Known nodes", self.nodes.len())
-            .with("Pods in the active queue", active)
-            .with("Pods in backoff", backoff)
-            .with("Unschedulable pods", unschedulable)
     }
 
-    fn decisions(&self, _inquiry: &Inquiry) -> Option<Decisions> {
-        let cycles = self.cycles.0.clone().into();
+    fn decisions(&self, inquiry: &Inquiry) -> Option<Decisions> {
+        let cycles = self.cycles.until(inquiry.now);
         Some(Decisions::Scheduler(Scheduling { is_leader: self.is_leader(), queue: self.queue.lengths(), cycles }))
     }
 

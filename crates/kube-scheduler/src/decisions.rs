@@ -12,21 +12,32 @@ use sorted::SortedMap;
 use std::cmp::Reverse;
 use std::collections::VecDeque;
 
-const CYCLES_MAX: usize = 5;
+/// The most cycles that are kept, and the most in a report.
+const CYCLES_MAX: usize = 64;
+const REPORTED_MAX: usize = 5;
 /// The most feasible nodes in a record, and the most rejected ones.
 const NODES_MAX: usize = 3;
 
 /// The latest cycles, oldest first.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Cycles(pub(super) VecDeque<SchedulingCycle>);
+pub(super) struct Cycles(VecDeque<SchedulingCycle>);
 
 impl Cycles {
-    /// Adds a cycle. It replaces a fruitless one for the same pod, so that retries do not push out other pods.
     pub(super) fn add(&mut self, cycle: SchedulingCycle) {
-        let is_fruitless =
-            |old: &SchedulingCycle| matches!(old.outcome, Placement::Unschedulable | Placement::Blocked(_));
-        self.0.retain(|old| old.pod != cycle.pod || !is_fruitless(old));
         remember(&mut self.0, CYCLES_MAX, cycle);
+    }
+
+    /// The last cycles up to a time. A retry replaces a fruitless cycle, so that it does not push out other pods.
+    pub(super) fn until(&self, time: Time) -> Vec<SchedulingCycle> {
+        let mut cycles: Vec<SchedulingCycle> = Vec::new();
+        for cycle in self.0.iter().rev().filter(|cycle| cycle.at <= time.as_micros()) {
+            let is_fruitless = matches!(cycle.outcome, Placement::Unschedulable | Placement::Blocked(_));
+            let is_replaced = is_fruitless && cycles.iter().any(|later| later.pod == cycle.pod);
+            if !is_replaced && cycles.len() < REPORTED_MAX {
+                cycles.insert(0, cycle.clone());
+            }
+        }
+        cycles
     }
 
     /// Adds a cycle that has ended before any node was checked.

@@ -146,11 +146,13 @@ pub struct Prediction {
     pub choices: Vec<(String, bool)>,
 }
 
-/// A figure that shows objects of the reader's cluster as they are now.
+/// A figure that shows objects or a component of the reader's cluster as they are now.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Live {
     /// Each is shown with what belongs to it. Their namespace is empty, which stands for any.
     pub objects: Vec<Subject>,
+    /// The inside that it shows instead of objects.
+    pub inside: Option<protocol::decisions::Target>,
     pub caption: Vec<Inline>,
 }
 

@@ -68,6 +68,14 @@ pub(crate) fn live(
     inlines: impl FnOnce(&str, u32) -> Result<Vec<Inline>, ParseError>,
 ) -> Result<Live, ParseError> {
     let (names, caption) = text.split_once('\n').unwrap_or((text, ""));
+    if let Some(address) = names.strip_prefix("inside ").filter(|_| !caption.trim().is_empty()) {
+        let inside = protocol::decisions::Target::parse(address.trim()).ok_or_else(|| {
+            let names = protocol::decisions::COMPONENTS.map(|(_, name)| name).join(", ");
+            ParseError::new(line, format!("`{address}` has no inside: choose one of {names}"))
+        })?;
+        return Ok(Live { objects: Vec::new(), inside: Some(inside), caption: inlines(caption.trim(), line + 1)? });
+    }
+
     let object = |word: &str| match word.split_once('/') {
         Some((kind, name)) if kind.starts_with(|first: char| first.is_ascii_uppercase()) && !name.is_empty() => {
             Ok(Subject { kind: kind.to_owned(), namespace: String::new(), name: name.to_owned() })
@@ -78,7 +86,7 @@ pub(crate) fn live(
     if objects.is_empty() || caption.trim().is_empty() {
         return Err(ParseError::new(line, "a `live` block needs a line of objects, and a caption below it"));
     }
-    Ok(Live { objects, caption: inlines(caption.trim(), line + 1)? })
+    Ok(Live { objects, inside: None, caption: inlines(caption.trim(), line + 1)? })
 }
 
 /// Parses the text of an `experiment` fence: a line with its name, then the caption.

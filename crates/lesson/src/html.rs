@@ -168,6 +168,12 @@ fn write_block(context: &Context<'_>, out: &mut String, block: &Block) {
             subject.name(),
             inlines(context, caption)
         )),
+        Block::Live(crate::Live { inside: Some(target), caption, .. }) => out.push_str(&format!(
+            "<figure class=\"live live-inside\"><div data-inside=\"{}\"></div>\
+             <figcaption><b>Live.</b> {}</figcaption></figure>\n",
+            escape(&target.address()),
+            inlines(context, caption)
+        )),
         Block::Live(live) => {
             let objects: Vec<String> = live.objects.iter().map(|one| format!("{}/{}", one.kind, one.name)).collect();
             out.push_str(&format!(

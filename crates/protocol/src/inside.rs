@@ -1,7 +1,7 @@
 //! Views of the cluster's internals: the Raft members with the messages between them, a member's store key by key, and
 //! the open watches. Sent only while the page shows them, and only when they change.
 
-use crate::decisions::{Report, Target};
+use crate::decisions::Report;
 use crate::objects::{ObjectsQuery, ObjectsView, Packed};
 use crate::{LogEntry, Part, PeerView, WireMessage};
 use serde::{Deserialize, Serialize};
@@ -19,8 +19,6 @@ pub enum Subscription {
     Objects(ObjectsQuery),
     /// Both [`Self::Raft`] and [`Self::Keys`].
     Etcd(KeysQuery),
-    /// The inside of a component of Kubernetes.
-    Decisions(Target),
 }
 
 /// The contents of a view.
@@ -36,8 +34,8 @@ pub enum Inside {
     Outcome(String),
     /// The answer to [`Subscription::Objects`].
     Objects(Packed<ObjectsView>),
-    /// The answer to [`Subscription::Decisions`].
-    Decisions(Packed<Report>),
+    /// The answer to [`crate::ToWorld::Insides`].
+    Decisions(Packed<Vec<Report>>),
 }
 
 /// The cluster in the Raft view.

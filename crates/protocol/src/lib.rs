@@ -94,6 +94,8 @@ pub enum ToWorld {
     Proof(objects::Packed<proof::Action>),
     /// Asks for tips, or for the meaning of a line; answered by [`FromWorld::Help`].
     Help(objects::Packed<help::Request>),
+    /// Selects the insides that the page shows, so that [`Inside::Decisions`] is sent when one changes.
+    Insides(objects::Packed<Vec<decisions::Target>>),
 }
 
 impl ToWorld {

@@ -229,12 +229,10 @@ pub enum CommandState {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Details {
     pub component: Part,
-    /// Short facts in display order: `Role: leader`, `Term: 2`.
+    /// Short facts in display order: `Process: stopped`, `Node: worker1`.
     pub facts: Vec<Fact>,
-    /// The latest entries of the Raft log, newest last; at most 50.
-    pub log: Vec<LogEntry>,
-    /// The leader's view of its peers; empty on other members.
-    pub peers: Vec<PeerView>,
+    /// The arguments of its process.
+    pub flags: Vec<String>,
     /// The latest lines of the component's own log, newest last; at most 100.
     pub lines: Vec<String>,
 }

@@ -493,13 +493,6 @@ impl Cluster {
         running.find_map(|component| component.restart_plan(node, now))
     }
 
-    /// The status of a process that another component manages.
-    pub fn managed_summary(&self, node: NodeId) -> Option<kube_runtime::Summary> {
-        let now = self.sim.now();
-        let mut all = self.components.iter().filter_map(|one| self.sim.actor(one.node).and_then(Node::component));
-        all.find_map(|component| component.managed_summary(node, now))
-    }
-
     /// A component's answer to a tool on its own node.
     pub fn answer(&self, name: &str, request: &Request) -> Option<Response> {
         let component = self.node(name).and_then(|node| self.sim.actor(node)).and_then(Node::component)?;

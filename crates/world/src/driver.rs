@@ -92,6 +92,7 @@ pub struct Driver {
     /// The state last sent to the page, so that only changes are sent.
     last_sent: SentState,
     observer: Observer,
+    inspector: crate::decisions::Inspector,
     time: timeline::Timekeeping,
     /// Reports on Kubernetes, in worlds that have it.
     reporter: Option<Box<dyn Reporter>>,
@@ -213,6 +214,7 @@ impl Driver {
             frame_interval: 0,
             last_sent: SentState::default(),
             observer: Observer::default(),
+            inspector: Default::default(),
             time: timeline::Timekeeping::default(),
             reporter,
         }
@@ -254,6 +256,7 @@ impl Driver {
                 self.time.view = look.clone();
                 self.observer.set_view(look);
             }
+            ToWorld::Insides(targets) => self.inspector.subscribe(&targets),
             ToWorld::Debrief(lab) => out.push(FromWorld::Debrief(self.world.debrief(&lab))),
             ToWorld::Follow(command) => out.push(FromWorld::Waterfall(self.world.waterfall(command))),
             ToWorld::Replay(command) => out.push(FromWorld::Story(self.story(command))),
@@ -401,6 +404,10 @@ impl Driver {
             out.extend(reporter.objects(&self.world, wall).map(FromWorld::Inside));
             let flows = reporter.flows(&self.world, wall);
             out.extend(flows.map(|flows| FromWorld::Flows(self.flows_as_shown(flows))));
+        }
+        if self.inspector.is_active() && self.hidden.is_none() {
+            let objects = self.reporter.as_ref().map(|reporter| reporter.stored_objects());
+            out.extend(self.inspector.report(&self.world, objects, self.time.past, wall));
         }
         present.into_iter().for_each(|present| self.world.cluster.show_present(present));
         if with_frame {

@@ -13,6 +13,7 @@ mod clock_step;
 mod cluster;
 mod condition;
 mod data_dirs;
+mod decisions;
 mod deferred;
 mod driver;
 mod etcd_flags;

@@ -8,7 +8,7 @@ use machine_api::node::{Cri, Process, Request, Response, RuntimeVerb, Service, S
 use sim::NodeId;
 
 /// The kubelet's command line in the kubeadm package.
-const KUBELET_LINE: &str = "/usr/bin/kubelet --bootstrap-kubeconfig=/etc/kubernetes/bootstrap-kubelet.conf \
+pub(crate) const KUBELET_LINE: &str = "/usr/bin/kubelet --bootstrap-kubeconfig=/etc/kubernetes/bootstrap-kubelet.conf \
     --kubeconfig=/etc/kubernetes/kubelet.conf --config=/var/lib/kubelet/config.yaml";
 
 /// The ports of the programs on a node that do not depend on their flags.

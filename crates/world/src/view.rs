@@ -78,15 +78,18 @@ pub(crate) fn name_of(view: &View, id: u64) -> Option<String> {
 }
 
 /// The panel of a member; `None` if the simulation has no such component.
-pub(crate) fn details(cluster: &Cluster, component: &str) -> Option<Details> {
+pub(crate) fn details(world: &crate::World, component: &str) -> Option<Details> {
+    let cluster = &world.cluster;
     let member = cluster.find(component)?;
     let view = server_view(cluster, member);
     let lines = view.log.iter().rev().take(LINES_MAX).rev();
     Some(Details {
         component: Part::Member(member.name.clone()),
         facts: facts(cluster, member, &view),
-        log: entries(&view),
-        peers: peers(&view),
+        flags: match world.etcd_pods.get(&member.node) {
+            Some(invocation) => invocation.arguments.iter().skip(1).cloned().collect(),
+            None => main_flags(member, cluster.server(member.node)?.config()),
+        },
         lines: lines.map(|line| format!("{} {} {}", clock(line.at), line.level, line.text)).collect(),
     })
 }
@@ -137,34 +140,20 @@ fn facts(cluster: &Cluster, member: &Member, view: &View) -> Vec<Fact> {
     if let Some(failure) = &view.failure {
         fact("Ended by itself", failure.clone());
     }
-    fact("Member id", format!("{:x}", view.id));
-    fact("Client URL", cluster.url(&member.host, member.client_port));
-    fact("Peer URL", cluster.url(&member.host, member.peer_port));
-    if !view.running {
-        fact("Data directory", member.data_dir.clone());
-        return facts;
-    }
-    fact("Role", view.role.clone());
-    fact("Term", view.term.to_string());
-    fact("Leader", name_of(view, view.leader).unwrap_or_else(|| "none known".into()));
-    fact("Voted for", name_of(view, view.vote).unwrap_or_else(|| "nobody in this term".into()));
-    fact("Log", format!("entries {} to {}", view.first_index, view.last_index));
-    fact("Committed", view.commit.to_string());
-    fact("Applied", view.applied.to_string());
-    fact("Revision", view.revision.to_string());
-    if view.compact_revision > 0 {
-        fact("Compacted up to", view.compact_revision.to_string());
-    }
-    fact("Keys", view.keys.to_string());
-    fact("Database", format!("{} kB, {} kB in use", view.db_size / 1000, view.db_size_in_use / 1000));
-    fact("Leases", view.leases.to_string());
-    fact("Watchers", view.watchers.to_string());
-    fact("Data directory", member.data_dir.clone());
-    if !view.alarms.is_empty() {
-        let alarms: Vec<String> = view.alarms.iter().map(|alarm| format!("{:?}", alarm.alarm)).collect();
-        fact("Alarms", alarms.join(", "));
-    }
     facts
+}
+
+/// The main settings of a member that does not run in a pod, as flags.
+fn main_flags(member: &Member, config: &etcd::server::Config) -> Vec<String> {
+    vec![
+        format!("--name={}", config.name),
+        format!("--data-dir={}", member.data_dir),
+        format!("--advertise-client-urls={}", config.advertise_client_urls.join(",")),
+        format!("--initial-advertise-peer-urls={}", config.advertise_peer_urls.join(",")),
+        format!("--heartbeat-interval={}", config.heartbeat.0 / 1000),
+        format!("--election-timeout={}", config.election.0 / 1000),
+        format!("--quota-backend-bytes={}", config.quota_backend_bytes),
+    ]
 }
 
 /// Describes the state of a process: whether it runs, and the conditions imposed on it.

@@ -468,7 +468,7 @@ impl World {
 
     /// The panel of a component; `None` if the simulation has no such component.
     pub fn details(&self, component: &str) -> Option<Details> {
-        view::details(&self.cluster, component)
+        view::details(self, component)
     }
 
     /// The latest `limit` messages sent after the record `cursor`, and the number of further ones. Advances the cursor.

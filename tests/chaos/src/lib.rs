@@ -7,6 +7,7 @@
 #![forbid(unsafe_code)]
 
 pub mod always;
+mod insides;
 pub mod plan;
 pub mod rest;
 mod stored;
@@ -38,7 +39,12 @@ pub struct Outcome {
 /// Runs a plan.
 pub fn run(plan: &Plan) -> Outcome {
     let mut play = Play::new(plan.seed);
-    let broken = play.acts(&plan.acts).and_then(|()| play.mend(plan)).and_then(|()| play.rest());
+    let broken = play
+        .acts(&plan.acts)
+        .and_then(|()| insides::agree_with_tools(&mut play.world, play.session))
+        .and_then(|()| play.mend(plan))
+        .and_then(|()| play.rest());
+    let broken = broken.and_then(|seconds| insides::agree_at_rest(&mut play.world, play.session).map(|()| seconds));
     let (rested_after, broken) = match broken {
         Ok(seconds) => (seconds, None),
         Err(what) => {
@@ -74,6 +80,7 @@ impl Play {
     fn acts(&mut self, acts: &[(u64, Act)]) -> Result<(), String> {
         for (pause, act) in acts {
             self.pass(*pause)?;
+            insides::agree_with_store(&self.world)?;
             self.act(act);
         }
         Ok(())

@@ -71,7 +71,7 @@ impl Server {
                     let response = HttpResponse::new(404, "text/plain; charset=utf-8", &why);
                     let reply = Message::Reply { id, result: Ok(Response::Http(response)) };
                     out.with_cause(task.cause, |out| out.send(node, reply.into()));
-                    self.remove_task(number);
+                    self.end_forwarded_task(number);
                     return;
                 }
                 self.finish(number, Err(Status::new(Reason::NotFound, why)), out);
@@ -135,7 +135,7 @@ impl Server {
     fn end_stream(&mut self, number: u64, out: &mut Out) {
         self.audit_stream(number, Stage::ResponseComplete, out);
         self.kubelet_requests.remove(&number);
-        let Some(task) = self.remove_task(number) else { return };
+        let Some(task) = self.end_forwarded_task(number) else { return };
         match task.caller {
             Caller::Http { node, id } => http::end(node, id, out),
             Caller::Component { node, id } => {

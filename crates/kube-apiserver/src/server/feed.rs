@@ -164,7 +164,7 @@ impl Server {
             let mut notified = Vec::new();
             for watcher in self.watchers.affected_by(&change) {
                 if let Some((kind, object)) = watcher.event_for(&change) {
-                    notified.extend(watcher.caller.address().map(|(node, _)| node));
+                    notified.extend(watcher.caller.address().map(|_| watcher.agent.clone()));
                     let unix = self.clock.seconds(self.now);
                     match watcher.caller {
                         Caller::Component { node, id } => out.send(node, Msg::Event { id, kind, object }),

@@ -162,7 +162,7 @@ impl Server {
             let headers = headers.map(|(name, value)| (name.to_owned(), value.to_owned())).collect();
             let response = HttpResponse { headers, ..response };
             out.send(node, Message::Reply { id, result: Ok(Response::Http(response)) }.into());
-            self.remove_task(number);
+            self.end_forwarded_task(number);
             return;
         }
         let result = match (code, json::from_str(body)) {

@@ -46,7 +46,7 @@ impl Server {
             }
             _ => {
                 self.kubelet_requests.remove(&id);
-                let Some(task) = self.remove_task(id) else { return };
+                let Some(task) = self.end_forwarded_task(id) else { return };
                 if let Caller::Http { node, id } = task.caller {
                     if !has_started {
                         http::begin_text(node, id, "", out);

@@ -157,6 +157,13 @@ impl Server {
         self.watchers.len()
     }
 
+    /// Removes a task whose answer has come from a node, and records it.
+    pub(super) fn end_forwarded_task(&mut self, number: u64) -> Option<Task> {
+        let task = self.remove_task(number)?;
+        self.request_log.finish(&task, None);
+        Some(task)
+    }
+
     pub(super) fn remove_task(&mut self, number: u64) -> Option<Task> {
         let task = *self.tasks.remove(&number)?;
         self.deadlines.remove(&(task.deadline, number));

@@ -22,6 +22,7 @@ impl Server {
         let result = opened.as_ref().map(|_| Value::Null.into()).map_err(Clone::clone);
         let stage = if result.is_ok() { Stage::ResponseStarted } else { Stage::ResponseComplete };
         self.audit(number, &task, stage, Some(&result), out);
+        self.request_log.finish(&task, result.as_ref().err());
         let (caller, cause) = (task.caller, task.cause);
         match opened {
             Err(status) if task.is_resumed => fail_watch(caller, &status, out),
@@ -61,7 +62,9 @@ impl Server {
                 let bookmark = read::bookmark(&self.cache, resource);
                 let converted =
                     conversion::definition(&self.cache, resource).map(|_| (task.request, resource.api_version()));
-                let watcher = Watcher { caller, prefix, selector, since, cause, view, bookmark, until, converted };
+                let agent = request.agent.clone();
+                let watcher =
+                    Watcher { caller, agent, prefix, selector, since, cause, view, bookmark, until, converted };
                 // Components of the simulation do not need bookmarks.
                 if let Caller::Http { node, id } = caller
                     && request.options.allow_bookmarks

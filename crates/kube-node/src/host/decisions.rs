@@ -10,7 +10,7 @@ use sim::Time;
 use std::net::SocketAddrV4;
 
 /// The most queries that a node remembers.
-pub(super) const QUERIES_MAX: usize = 24;
+pub(super) const QUERIES_MAX: usize = 64;
 
 /// The record of a query; `None` for the one for IPv6 that accompanies most lookups.
 pub(super) fn describe_query(now: Time, source: &str, query: &Query, reply: &Reply) -> Option<DnsQuery> {

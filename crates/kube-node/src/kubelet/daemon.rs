@@ -20,16 +20,8 @@ use std::sync::Arc;
 
 impl Daemon for Kubelet {
     fn summary(&self) -> Summary {
-        let runtime = if self.runtime.down.is_some() { "not reached" } else { "connected" };
-        Summary::of(&self.log)
-            .with("Node", &self.config.name)
-            .with("Address", &self.config.ip)
-            .with(
-                "Pod network",
-                self.runtime.announced.clone().unwrap_or_else(|| format!("{}0/24", self.config.network)),
-            )
-            .with("Container runtime", runtime)
-            .with("Pods on this node", self.workers.len())
+        let command_line = self.setup.by_hand.iter().flat_map(|invocation| invocation.arguments.clone()).collect();
+        Summary { command_line, ..Summary::of(&self.log) }
     }
 
     fn decisions(&self, inquiry: &Inquiry) -> Option<Decisions> {
@@ -103,10 +95,6 @@ impl Daemon for Kubelet {
     fn control(&mut self, verb: RuntimeVerb, name: &str, now: Time) -> (Vec<(NodeId, Msg)>, Vec<NodeId>) {
         self.control_runtime(now, verb, name)
     }
-
-    fn managed_summary(&self, process: NodeId, now: Time) -> Option<Summary> {
-        (self.config.containerd == Some(process)).then(|| self.runtime_look(now))
-    }
 }
 
 impl Kubelet {
@@ -122,14 +110,5 @@ impl Kubelet {
             }
         }
         processes
-    }
-
-    fn runtime_look(&self, now: Time) -> Summary {
-        let all = || self.runtime.sandboxes.values().flat_map(|sandbox| &sandbox.containers);
-        let running = all().filter(|one| one.is_running(now)).count();
-        Summary::default()
-            .with("Pod sandboxes", self.runtime.sandboxes.values().filter(|sandbox| sandbox.is_ready).count())
-            .with("Containers", format!("{running} running, {} exited", all().count() - running))
-            .with("Images", self.runtime.images().count())
     }
 }

@@ -19,8 +19,6 @@ const SHORTEST: Micros = Micros::secs(1);
 /// How long to wait for related changes. A Service's endpoints follow immediately, and pods start faster here than in
 /// reality. Without this delay, they would find a Service without endpoints until the next update.
 const GATHERING: Micros = Micros::millis(20);
-/// The maximum number of rules in a panel.
-const SHOWN: usize = 200;
 
 /// The configuration of kube-proxy.
 #[derive(Clone, Debug)]
@@ -50,8 +48,6 @@ pub struct Proxy {
     changed: Option<(Time, Cause)>,
     synced: Option<Time>,
     rules: Arc<Ruleset>,
-    /// The number of updates.
-    syncs: u64,
     /// `mode` of its configuration. Here, all modes have the same rules.
     mode: String,
     /// `clusterCIDR`
@@ -84,7 +80,6 @@ impl Proxy {
             changed,
             synced,
             rules,
-            syncs: 0,
             mode,
             pods: PODS.to_owned(),
             version,
@@ -147,7 +142,6 @@ impl Proxy {
         let client = &self.client;
         let (services, slices) = (client.cache(&kinds::SERVICES), client.cache(&kinds::ENDPOINT_SLICES));
         let rules = Ruleset { mode: self.mode.clone(), ..build(&self.config.node, &self.pods, services, slices) };
-        self.syncs += 1;
         if rules == *self.rules {
             return;
         }
@@ -248,19 +242,6 @@ impl Daemon for Proxy {
     }
 
     fn summary(&self) -> Summary {
-        let summary = Summary::default().with("Node", &self.config.node);
-        if !self.runs {
-            return summary.with("State", "stopped: the container of its pod is not running on this node");
-        }
-        let count = |kind| self.client.cache(kind).len();
-        let mut summary = summary
-            .with("Mode", &self.mode)
-            .with("Known Services", count(&kinds::SERVICES))
-            .with("Known EndpointSlices", count(&kinds::ENDPOINT_SLICES))
-            .with("Rules", self.rules.count())
-            .with("Syncs", self.syncs);
-        let text = self.rules.to_iptables_save(Some("nat"));
-        summary.log = text.lines().filter(|line| line.starts_with("-A KUBE-")).take(SHOWN).map(str::to_owned).collect();
-        summary
+        Summary::of(&self.log)
     }
 }

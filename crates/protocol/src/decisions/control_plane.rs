@@ -84,7 +84,24 @@ pub struct Revisions {
     pub revision: i64,
     pub key_count: u64,
     pub writes: Vec<KeyWrite>,
+    /// The members of its cluster that have been started, and the number of all that vote.
     pub members: Vec<MemberView>,
+    pub voters: usize,
+    pub pending: Option<PendingWrite>,
+    /// The raised alarms, as `etcdctl alarm list` names them.
+    pub alarms: Vec<String>,
+    /// The URL for clients, and whether it takes the certificates that kubeadm creates.
+    pub endpoint: String,
+    pub has_kubeadm_certificates: bool,
+}
+
+/// The first entry in a member's Raft log that is not committed.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PendingWrite {
+    /// `put greeting`
+    pub description: String,
+    /// The members that have it in their logs.
+    pub holders: Vec<String>,
 }
 
 /// One version of a key.
@@ -96,7 +113,7 @@ pub struct KeyWrite {
     pub version: i64,
     /// Who has asked an API server for it, if one remembers that.
     pub writer: Option<Part>,
-    /// Empty if the previous version is compacted, or the values are not objects.
+    /// Empty if the previous version is compacted. A plain value is the field `value`.
     pub changes: Vec<FieldChange>,
     pub is_compacted: bool,
 }

@@ -18,21 +18,71 @@ pub enum Component {
     Dns,
 }
 
-/// The inside that the page asks for.
+/// The components in the order in which a new pod meets them, with their names in addresses and notes.
+pub const COMPONENTS: [(Component, &str); 8] = [
+    (Component::Program(Program::ApiServer), "apiserver"),
+    (Component::Etcd, "etcd"),
+    (Component::Program(Program::ControllerManager), "controllers"),
+    (Component::Program(Program::Scheduler), "scheduler"),
+    (Component::Program(Program::Kubelet), "kubelet"),
+    (Component::Program(Program::Runtime), "runtime"),
+    (Component::Program(Program::KubeProxy), "kube-proxy"),
+    (Component::Dns, "coredns"),
+];
+
+/// The past of kubelets, runtimes and kube-proxies is only recorded in clusters with at most this many pods.
+pub const RECORDED_PODS_MAX: usize = 80;
+
+/// An inside that the page asks for.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Target {
     pub component: Component,
     /// The node of the process, or the name of the etcd member. Without one, the world chooses.
     pub instance: Option<String>,
+    /// An earlier decision to show instead of the latest.
+    pub focus: Option<Focus>,
 }
 
-/// The answer to [`crate::Subscription::Decisions`].
+impl Target {
+    /// The latest decision of whichever process has most to show.
+    pub fn new(component: Component) -> Self {
+        Self { component, instance: None, focus: None }
+    }
+
+    /// Reads `scheduler` or `kubelet/worker1`; `None` for an unknown component.
+    pub fn parse(address: &str) -> Option<Self> {
+        let mut segments = address.split('/');
+        let name = segments.next()?;
+        let (component, _) = COMPONENTS.into_iter().find(|(_, known)| *known == name)?;
+        let instance = segments.find(|instance| !instance.is_empty()).map(str::to_owned);
+        Some(Self { component, instance, focus: None })
+    }
+
+    /// The text that [`Self::parse`] reads. It leaves out the focus.
+    pub fn address(&self) -> String {
+        let name = COMPONENTS.iter().find(|(component, _)| *component == self.component).map(|(_, name)| *name);
+        name.into_iter().chain(self.instance.as_deref()).collect::<Vec<_>>().join("/")
+    }
+}
+
+/// Selects one decision of a component.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Focus {
+    /// The time of the decision, or a little later.
+    pub at: u64,
+    /// The pod or, for kube-proxy, the Service that it was about.
+    pub object: Option<ObjectName>,
+    /// The revision that it has led to.
+    pub revision: Option<i64>,
+}
+
+/// The state of an inside, in answer to [`crate::ToWorld::Insides`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Report {
     pub target: Target,
     /// Rounded up to a second, so that an idle report rarely changes.
     pub now: u64,
-    /// Whether the timeline shows an earlier time.
+    /// Whether the timeline or the focus selects an earlier time.
     pub is_past: bool,
     /// The possible values of [`Target::instance`].
     pub instances: Vec<String>,

@@ -2,6 +2,7 @@
 //! however it is pumped. Nothing in the world depends on the record.
 
 mod moment;
+mod nodes;
 
 pub(crate) use moment::Moment;
 
@@ -28,6 +29,9 @@ pub(crate) trait Witness {
     /// Adds the events since the last call. Returns whether anything but a Lease has been stored.
     fn events(&mut self, cluster: &Cluster, events: &mut Vec<Event>) -> bool;
 
+    /// The number of pods at the last call of [`Self::events`].
+    fn pods(&self) -> usize;
+
     /// Updates the counts of the latest requests.
     fn count(&mut self, cluster: &Cluster, now: u64, requests: &mut VecDeque<Requests>);
 }
@@ -41,6 +45,7 @@ pub(crate) struct History {
     pub consequences: u64,
     /// The time of the next sample.
     pub due: u64,
+    pub nodes: nodes::NodeRecord,
     /// Oldest first, and never empty.
     moments: VecDeque<Arc<Moment>>,
     witness: Option<Box<dyn Witness>>,
@@ -68,6 +73,7 @@ impl History {
             marks: VecDeque::new(),
             requests: VecDeque::new(),
             consequences: 0,
+            nodes: nodes::NodeRecord::default(),
             due: (world.now() / SAMPLE + 1) * SAMPLE,
             leader: leader(&first),
             moments: [Arc::new(first)].into(),
@@ -94,6 +100,16 @@ impl History {
         self.moments.back()?.store.as_ref()
     }
 
+    /// The last store that a member has had up to a time.
+    pub fn store_until(&self, member: sim::NodeId, time: u64) -> Option<&etcd::store::Store> {
+        self.moments.iter().rev().filter(|moment| moment.at <= time).find_map(|moment| moment.stores.get(&member))
+    }
+
+    /// Whether a member was the leader at the last sample.
+    pub fn is_leader(&self, member: &str) -> bool {
+        self.leader.as_deref() == Some(member)
+    }
+
     /// Takes the sample that is due. Nothing happens in the world from then until `next`.
     pub fn sample(&mut self, cluster: &Cluster, next: u64) {
         let at = std::mem::replace(&mut self.due, next.next_multiple_of(SAMPLE));
@@ -102,6 +118,11 @@ impl History {
         if let Some(witness) = &mut self.witness {
             has_changed |= witness.events(cluster, &mut events);
             witness.count(cluster, at, &mut self.requests);
+
+            let may_differ = !events.is_empty() || has_changed && self.nodes.has_begun();
+            if may_differ || self.nodes.is_follow_up_due(at) {
+                self.nodes.record(cluster, at, witness.pods(), may_differ);
+            }
         }
         let pulse = pulse(cluster, self.witness.is_none());
         if !has_changed && events.is_empty() && pulse == self.pulse {
@@ -132,6 +153,9 @@ impl History {
         };
         if self.moment(at).at < at {
             self.keep(cluster, at);
+        }
+        if let Some(witness) = self.witness.as_ref().filter(|_| self.nodes.has_begun() || nodes::begins_record(input)) {
+            self.nodes.record(cluster, at, witness.pods(), self.nodes.has_begun());
         }
         self.input_at = at;
         if let Some(event) = event {

@@ -102,8 +102,10 @@ pub(crate) trait Reporter {
     /// Notes which view the page shows.
     fn subscribe(&mut self, view: &protocol::Subscription);
 
-    /// The view of the objects or of an inside, if the page shows it and it has changed. `wall` is the wall time since
-    /// the last call.
+    /// The objects as of the last call of [`Self::changes`].
+    fn stored_objects(&self) -> &dyn crate::decisions::Objects;
+
+    /// The view of the objects, if the page shows it and it has changed. `wall` is the wall time since the last call.
     fn objects(&mut self, world: &World, wall: u64) -> Option<protocol::Inside>;
 }
 
@@ -112,7 +114,6 @@ struct Observer {
     components: SortedMap<Part, ComponentView>,
     registry: Registry,
     viewer: graph::Viewer,
-    inspector: decisions::Inspector,
     flows: flows::Flows,
     unpowered: Vec<String>,
     containers: Vec<protocol::ContainerView>,
@@ -121,13 +122,15 @@ struct Observer {
 impl Reporter for Observer {
     fn subscribe(&mut self, view: &protocol::Subscription) {
         self.viewer.subscribe(view);
-        self.inspector.subscribe(view);
         self.flows.refresh();
     }
 
     fn objects(&mut self, world: &World, wall: u64) -> Option<protocol::Inside> {
-        let objects = self.viewer.report(world, wall).map(protocol::Inside::Objects);
-        objects.or_else(|| self.inspector.report(world, &self.registry, wall).map(protocol::Inside::Decisions))
+        self.viewer.report(world, wall).map(protocol::Inside::Objects)
+    }
+
+    fn stored_objects(&self) -> &dyn crate::decisions::Objects {
+        &self.registry
     }
 
     fn flows(&mut self, world: &World, wall: u64) -> Option<Vec<Flow>> {
@@ -208,8 +211,13 @@ fn component(cluster: &Cluster, part: &Part) -> Option<Details> {
     } else {
         facts.extend(summary.facts.into_iter().map(fact));
     }
-    facts.extend(cluster.managed_summary(component.node).into_iter().flat_map(|summary| summary.facts).map(fact));
+    let flags = match part.program() {
+        Some(protocol::Program::Kubelet) if summary.command_line.is_empty() => {
+            crate::node_requests::KUBELET_LINE.split(' ').skip(1).map(str::to_owned).collect()
+        }
+        _ => summary.command_line.into_iter().skip(1).collect(),
+    };
     let earlier = summary.log.len().saturating_sub(view::LINES_MAX);
     let lines = summary.log.into_iter().skip(earlier).collect();
-    Some(Details { component: part.clone(), facts, lines, ..Details::default() })
+    Some(Details { component: part.clone(), facts, flags, lines })
 }

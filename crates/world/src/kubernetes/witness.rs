@@ -53,6 +53,10 @@ impl Witness for Sample {
         std::mem::replace(&mut self.is_writing, is_writing)
     }
 
+    fn pods(&self) -> usize {
+        self.pods.len()
+    }
+
     fn count(&mut self, cluster: &Cluster, now: u64, seconds: &mut VecDeque<Requests>) {
         if std::mem::replace(&mut self.counted, now / SECOND) == now / SECOND {
             return;

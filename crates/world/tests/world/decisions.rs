@@ -3,10 +3,8 @@
 use crate::stored::Page;
 use calendar::micros::SECOND;
 use protocol::decisions::{Component, Decisions, Placement, SchedulingCycle};
-use protocol::{FromWorld, Nodes, Program, Session, Setup, ToWorld};
+use protocol::{Nodes, Program, Session, Setup};
 
-const SCHEDULER: &str = "kube-scheduler";
-const MANAGER: &str = "kube-controller-manager";
 /// The part of a pod's spec that selects the nodes of [`cluster`].
 const ON_TEST_NODES: &str = "nodeSelector: {pool: test}, containers: [{name: c, image: nginx}]";
 
@@ -32,22 +30,6 @@ fn create(page: &mut Page, kind: &str, metadata: &str, rest: &str) {
 
 fn create_pod(page: &mut Page, metadata: &str, spec: &str) {
     create(page, "v1, kind: Pod", metadata, &format!("spec: {{{spec}}}"));
-}
-
-/// The lines of a component's panel, without the first one, which is about its process.
-fn panel(page: &mut Page, component: &str) -> Vec<String> {
-    let mut said = Vec::new();
-    page.driver.handle(ToWorld::Inspect(Some(component.into())), &mut said);
-    for _ in 0..3 {
-        page.driver.pump(SECOND / 50, &mut || true, &mut said);
-    }
-    page.driver.handle(ToWorld::Inspect(None), &mut Vec::new());
-    let details = said.into_iter().rev().find_map(|message| match message {
-        FromWorld::Frame(frame) => frame.details,
-        _ => None,
-    });
-    let facts = details.expect("the component has a panel").facts;
-    facts.iter().skip(1).map(|fact| format!("{}: {}", fact.name, fact.value)).collect()
 }
 
 /// The scheduler's decisions, newest first.
@@ -113,14 +95,8 @@ fn scheduler_keeps_five_decisions_and_counts_the_waiting_pods() {
         matches!(&decisions[0].feasible[..], [only] if only.node.name == "n2" && only.scores.is_empty()),
         "one feasible node needs no scores"
     );
-    let counts = [
-        "Election: leader, active",
-        "Known nodes: 6",
-        "Pods in the active queue: 0",
-        "Pods in backoff: 0",
-        "Unschedulable pods: 2",
-    ];
-    assert_eq!(panel(&mut page, SCHEDULER)[..5], counts);
+    let scheduler = crate::insides::look(&mut page, Component::Program(Program::Scheduler), None);
+    assert!(matches!(scheduler, Decisions::Scheduler(state) if state.is_leader && state.queue == [0, 0, 2]));
 }
 
 #[test]
@@ -166,25 +142,17 @@ fn only_pods_of_a_controller_without_constraints_are_spread_by_default() {
 }
 
 #[test]
-fn controller_manager_lists_a_controller_only_while_it_has_work() {
+fn a_controller_reports_an_error_until_its_retry_succeeds() {
     let mut page = cluster();
-    let idle = [
-        "Election: leader, active",
-        "Controllers: 35",
-        "Objects in the queues: 0",
-        "Objects being processed: 0",
-        "Requests in flight: 0",
-    ];
-    page.wait(SECOND);
-    assert_eq!(panel(&mut page, MANAGER), idle);
+    let error = |page: &mut Page| crate::insides::last_pass(page, "replicationcontroller-controller").error;
 
     let template =
         format!("{{metadata: {{labels: {{app: web}}}}, spec: {{serviceAccountName: late, {ON_TEST_NODES}}}}}");
     create(&mut page, "v1, kind: ReplicationController", "name: web", &format!("spec: {{template: {template}}}"));
     page.wait(3 * SECOND);
-    assert_eq!(panel(&mut page, MANAGER)[5..], ["replication-controller: 0 waiting, 1 failed"]);
+    assert!(error(&mut page).is_some_and(|error| error.contains("late")));
 
     create(&mut page, "v1, kind: ServiceAccount", "name: late", "");
     page.wait(15 * SECOND);
-    assert_eq!(panel(&mut page, MANAGER), idle);
+    assert_eq!(error(&mut page), None);
 }

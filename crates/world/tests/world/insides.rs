@@ -3,7 +3,9 @@
 use crate::stored::Page;
 use calendar::micros::SECOND;
 use protocol::decisions::*;
-use protocol::{Fault, FromWorld, Input, Inside, Nodes, Part, Program, Session, Setup, Subscription, ToWorld};
+use protocol::objects::Packed;
+use protocol::timeline::TimelineRequest;
+use protocol::{Fault, FromWorld, Input, Inside, Nodes, Part, Program, Session, Setup, ToWorld};
 
 fn cluster() -> Page {
     Page::open(Session::fresh(5, Setup::Serving(Nodes::FEW)))
@@ -11,16 +13,26 @@ fn cluster() -> Page {
 
 /// Opens an inside, and returns its first report.
 pub fn look(page: &mut Page, component: Component, node: Option<&str>) -> Decisions {
-    let target = Target { component, instance: node.map(str::to_owned) };
+    open(page, Target { component, instance: node.map(str::to_owned), focus: None })
+}
+
+fn open(page: &mut Page, target: Target) -> Decisions {
     let mut messages = Vec::new();
-    page.driver.handle(ToWorld::Subscribe(Subscription::Decisions(target)), &mut messages);
+    page.driver.handle(ToWorld::Insides(Packed::of(&vec![target])), &mut messages);
     page.driver.pump(0, &mut || true, &mut messages);
+    page.driver.handle(ToWorld::Insides(Packed::of(&Vec::new())), &mut messages);
 
     let report = messages.into_iter().find_map(|message| match message {
-        FromWorld::Inside(Inside::Decisions(report)) => report.open(),
+        FromWorld::Inside(Inside::Decisions(reports)) => reports.open()?.pop(),
         _ => None,
     });
     report.expect("a subscription is answered at once").decisions.expect("the component exists")
+}
+
+pub fn last_pass(page: &mut Page, controller: &str) -> Reconciliation {
+    let manager = look(page, Component::Program(Program::ControllerManager), None);
+    let Decisions::Controllers(manager) = manager else { panic!() };
+    manager.loops.into_iter().find(|it| it.name == controller).and_then(|it| it.pass).expect("a pass")
 }
 
 fn stop(page: &mut Page, component: &str) {
@@ -88,9 +100,7 @@ fn a_controller_keeps_the_pass_in_which_it_acted() {
     let mut pass_after = |line: &str| {
         page.run(line);
         page.wait(5 * SECOND);
-        let manager = look(&mut page, Component::Program(Program::ControllerManager), None);
-        let Decisions::Controllers(manager) = manager else { panic!() };
-        manager.loops.into_iter().find(|it| it.name == "replicaset-controller").and_then(|it| it.pass).expect("a pass")
+        last_pass(&mut page, "replicaset-controller")
     };
 
     let pass = pass_after("kubectl scale deployment web --replicas=5");
@@ -161,6 +171,77 @@ fn the_rules_of_a_paused_proxy_are_those_in_the_kernel() {
     assert_eq!(port.backends.iter().map(|it| format!("{}:{}", it.address, it.port)).collect::<Vec<_>>(), saved);
     assert_eq!(saved.len(), 3);
     assert!(matches!(port.omitted[..], [(_, true)]), "the fourth pod is ready, and has no rule: {port:?}");
+}
+
+#[test]
+fn a_stream_is_recorded_as_forwarded() {
+    let mut page = cluster();
+    for (line, resource) in [("kubectl exec deploy/web -- true", "pods/exec"), ("kubectl logs deploy/web", "pods/log")]
+    {
+        let request = last_request(&mut page, line);
+        assert_eq!((request.resource.as_str(), request.stage), (resource, ApiStage::Forwarding));
+    }
+}
+
+#[test]
+fn the_timeline_and_a_focus_show_each_inside_as_it_was() {
+    // Without the counters and timers that keep running.
+    let content = |decisions| match decisions {
+        Decisions::ApiServer(log) => format!("{:?}", log.requests),
+        Decisions::Etcd(store) => format!("{:?}", store.writes),
+        Decisions::Kubelet(workers) => format!("{:?}", workers.pods),
+        Decisions::Dns(names) => format!("{:?}", names.queries),
+        other => format!("{other:?}"),
+    };
+    let look_at_all = |page: &mut Page, focus: Option<Focus>| {
+        COMPONENTS.map(|(component, _)| content(open(page, Target { focus: focus.clone(), ..Target::new(component) })))
+    };
+
+    let mut page = cluster();
+    page.run("kubectl scale deployment web --replicas=4; sleep 9");
+    let at = page.driver.world().now();
+    let before = look_at_all(&mut page, None);
+
+    page.run(
+        "sleep 1; kubectl scale deployment web --replicas=7; sleep 5; kubectl exec deploy/web -- getent hosts website",
+    );
+    let after = look_at_all(&mut page, None);
+    let focused = look_at_all(&mut page, Some(Focus { at, object: None, revision: None }));
+    page.driver.handle(ToWorld::Timeline(TimelineRequest::LookAt(Some(at))), &mut Vec::new());
+    let rewound = look_at_all(&mut page, None);
+
+    for (index, (_, name)) in COMPONENTS.into_iter().enumerate() {
+        assert_ne!(before[index], after[index], "{name}");
+        assert_eq!(before[index], focused[index], "{name}");
+        assert_eq!(before[index], rewound[index], "{name}");
+    }
+}
+
+#[test]
+fn a_stopped_kubelet_and_a_stopped_etcd_show_their_last_state() {
+    let mut page = cluster();
+    stop(&mut page, "kubelet worker1");
+    stop(&mut page, "controlplane");
+    page.wait(2 * SECOND);
+
+    let kubelet = look(&mut page, Component::Program(Program::Kubelet), Some("worker1"));
+    assert!(matches!(kubelet, Decisions::Kubelet(workers) if !workers.pods.is_empty()));
+    assert!(matches!(look(&mut page, Component::Etcd, None), Decisions::Etcd(store) if !store.writes.is_empty()));
+}
+
+#[test]
+fn a_write_without_a_majority_stays_in_the_log_of_the_leader() {
+    let mut page = Page::open(Session::fresh(5, Setup::Etcd { members: 3 }));
+    page.run("etcdctl put color red; etcdctl put color blue");
+    stop(&mut page, "etcd-1");
+    stop(&mut page, "etcd-2");
+    page.run("etcdctl put color green");
+
+    let Decisions::Etcd(store) = look(&mut page, Component::Etcd, None) else { panic!() };
+    let change = &store.writes.last().expect("a write").changes[0];
+    assert_eq!((change.before.as_deref(), change.after.as_deref()), (Some("red"), Some("blue")));
+    assert_eq!(store.voters, 3);
+    assert_eq!(store.pending, Some(PendingWrite { description: "put color".into(), holders: vec!["etcd-0".into()] }));
 }
 
 #[test]

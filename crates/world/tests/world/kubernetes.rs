@@ -332,12 +332,11 @@ fn a_panel_has_the_decisions_and_the_log_of_a_process() {
     page.pass(20 * SECOND, 100_000);
     output(&mut page, "kubectl create deployment web --image=nginx");
     page.pass(5 * SECOND, 100_000);
-    for (part, fact, line) in [
-        ("kube-scheduler", "default/web-", "successfully acquired lease"),
-        ("kube-controller-manager", "Election", "ScalingReplicaSet"),
-        ("kube-apiserver", "Requests by verb", "Serving securely on [::]:6443"),
-        ("kubelet worker1", "Pods on this node", "Successfully registered node"),
-        ("container runtime controlplane", "Containers", ""),
+    for (part, flag, line) in [
+        ("kube-scheduler", "--leader-elect=true", "successfully acquired lease"),
+        ("kube-controller-manager", "--controllers=", "ScalingReplicaSet"),
+        ("kube-apiserver", "--etcd-servers=", "Serving securely on [::]:6443"),
+        ("kubelet worker1", "--config=", "Successfully registered node"),
     ] {
         page.say(ToWorld::Inspect(Some(part.into())));
         page.pass(50_000, 20_000);
@@ -347,8 +346,8 @@ fn a_panel_has_the_decisions_and_the_log_of_a_process() {
         });
         let details = told.unwrap_or_else(|| panic!("{part} tells nothing"));
         assert_eq!(details.component, Part::from(part));
-        assert!(details.facts.iter().any(|of| of.name.starts_with(fact)), "{fact} of {details:?}");
-        assert!(details.lines.iter().any(|of| of.contains(line)) || line.is_empty(), "{line} of {details:?}");
+        assert!(details.flags.iter().any(|given| given.starts_with(flag)), "{flag} of {details:?}");
+        assert!(details.lines.iter().any(|of| of.contains(line)), "{line} of {details:?}");
     }
 }
 

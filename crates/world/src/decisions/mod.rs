@@ -1,0 +1,213 @@
+//! Asks a component for its decisions while the page shows its inside.
+
+mod network;
+mod revisions;
+
+use crate::history::{History, SAMPLE};
+use crate::{Kubernetes, World, cluster::Cluster, view};
+use calendar::micros::SECOND;
+use kube_runtime::decisions::Inquiry;
+use protocol::decisions::{Component, Decisions, FieldChange, Process, Report, ServiceRules, Target};
+use protocol::objects::Packed;
+use protocol::{FromWorld, Inside, Nodes, Part, Power, Program};
+use sim::{NodeId, Time};
+
+/// The shortest interval between two reports, in microseconds of wall time.
+const INTERVAL: u64 = 200_000;
+
+/// What the insides need to know about the objects of Kubernetes. Worlds with only etcd are linked without it.
+pub(crate) trait Objects {
+    /// The name of the pod with an address.
+    fn pod_with_address(&self, address: &str) -> Option<String>;
+
+    /// Whether a process holds the Lease of its component.
+    fn is_elected(&self, process: &Part) -> bool;
+
+    /// The differences between two values in etcd; `None` if they are not objects.
+    fn compare(&self, before: &[u8], after: &[u8]) -> Option<Vec<FieldChange>>;
+
+    /// Adds the endpoints of each Service that have no rule.
+    fn add_omitted(&self, cluster: &Cluster, rules: &mut ServiceRules);
+}
+
+/// Reports the insides that the page shows when one of them changes.
+#[derive(Default)]
+pub(crate) struct Inspector {
+    targets: Vec<Target>,
+    /// The wall time since the last look.
+    waited: u64,
+    past: Option<u64>,
+    sent: Option<Packed<Vec<Report>>>,
+}
+
+impl Inspector {
+    #[inline(never)] // It stays out of the first download.
+    pub fn subscribe(&mut self, targets: &Packed<Vec<Target>>) {
+        *self = Self { targets: targets.open().unwrap_or_default(), waited: INTERVAL, past: None, sent: None };
+    }
+
+    pub fn is_active(&self) -> bool {
+        !self.targets.is_empty()
+    }
+
+    /// `past` is the time that the timeline shows, and `wall` the wall time since the last call.
+    #[inline(never)]
+    pub fn report(
+        &mut self,
+        world: &World,
+        objects: Option<&dyn Objects>,
+        past: Option<u64>,
+        wall: u64,
+    ) -> Option<FromWorld> {
+        self.waited = self.waited.saturating_add(wall);
+        if self.waited < INTERVAL && self.past == past {
+            return None;
+        }
+        self.waited = 0;
+        self.past = past;
+
+        let reports = self.targets.iter().map(|target| Reader::new(world, objects, target, past).report());
+        let packed = Packed::of(&reports.collect::<Vec<_>>());
+        let previous = self.sent.replace(packed.clone());
+        (previous != self.sent).then_some(FromWorld::Inside(Inside::Decisions(packed)))
+    }
+}
+
+impl World {
+    /// What a page would show inside a component of a Kubernetes cluster now.
+    pub fn inside(&self, target: &Target) -> Report {
+        let mut reporter = Kubernetes::kubeadm().observer();
+        reporter.changes(self);
+        Reader::new(self, Some(reporter.stored_objects()), target, None).report()
+    }
+}
+
+/// The answer of an actor, which may hold the state of two components.
+pub(crate) fn ask(cluster: &Cluster, actor: NodeId, component: Component, now: u64) -> Option<Decisions> {
+    cluster.sim.actor(actor)?.component()?.decisions(&Inquiry { component, now: Time(now) })
+}
+
+/// The actor that holds the state of one of the programs on every node.
+pub(crate) fn state_holder(cluster: &Cluster, program: Program, node: &str) -> Option<NodeId> {
+    match program {
+        Program::KubeProxy => cluster.node(&format!("{}{node}", kube_cluster::MACHINE)),
+        _ => cluster.node(&Program::Kubelet.on(node).to_string()),
+    }
+}
+
+/// Reads the state of one component, and cannot change it.
+struct Reader<'a> {
+    cluster: &'a Cluster,
+    history: Option<&'a History>,
+    objects: Option<&'a dyn Objects>,
+    target: &'a Target,
+    now: u64,
+    is_past: bool,
+}
+
+impl<'a> Reader<'a> {
+    fn new(world: &'a World, objects: Option<&'a dyn Objects>, target: &'a Target, past: Option<u64>) -> Self {
+        let past = target.focus.as_ref().map(|focus| focus.at).or(past);
+        let now = past.map_or(world.now(), |past| past.min(world.now()));
+        Self { cluster: &world.cluster, history: world.history.as_ref(), objects, target, now, is_past: past.is_some() }
+    }
+
+    fn report(&self) -> Report {
+        let processes = self.processes();
+        let chosen = match &self.target.instance {
+            Some(instance) => processes.iter().find(|(_, process)| process.instance == *instance),
+            None => processes.iter().rev().max_by_key(|(actor, process)| self.relevance(*actor, process)),
+        };
+
+        let decisions = match self.target.component {
+            Component::Dns => self.objects.map(|_| Decisions::Dns(self.name_service())),
+            _ => chosen.and_then(|(actor, process)| self.decisions(*actor, process)),
+        };
+
+        Report {
+            target: self.target.clone(),
+            now: self.now.next_multiple_of(SECOND),
+            is_past: self.is_past,
+            instances: processes.iter().map(|(_, process)| process.instance.clone()).collect(),
+            process: chosen.map(|(_, process)| process.clone()),
+            decisions,
+        }
+    }
+
+    /// The time of the sample to show. The effect of a decision is only in the one after it.
+    fn sample_time(&self) -> u64 {
+        if self.target.focus.is_some() { self.now.next_multiple_of(SAMPLE) } else { self.now }
+    }
+
+    fn power(&self, actor: NodeId) -> Power {
+        match self.history.filter(|_| self.target.focus.is_some()) {
+            Some(history) => history.moment(self.sample_time()).power(actor),
+            None => view::power(self.cluster, actor),
+        }
+    }
+
+    fn processes(&self) -> Vec<(NodeId, Process)> {
+        let members = self.cluster.members().iter().map(|it| (it.node, Part::Member(it.name.clone()), it.condition));
+        let others = self.cluster.components().iter().map(|it| (it.node, Part::from(it.name.as_str()), it.condition));
+        let candidates: Vec<_> = match self.target.component {
+            Component::Etcd => members.collect(),
+            Component::Program(program) => others.filter(|(_, part, _)| part.program() == Some(program)).collect(),
+            Component::Dns => Vec::new(),
+        };
+
+        let processes = candidates.into_iter().filter_map(|(actor, part, condition)| {
+            let instance = part.member().or(part.node())?.to_owned();
+            let is_cut_off = condition.cut_incoming || condition.cut_outgoing;
+            Some((actor, Process { part, instance, power: self.power(actor), is_cut_off }))
+        });
+        processes.collect()
+    }
+
+    /// Ranks the processes of a component by how much they have to show.
+    fn relevance(&self, actor: NodeId, process: &Process) -> (bool, u64) {
+        let rank = match process.part.program() {
+            Some(Program::Kubelet | Program::Runtime) => u64::from(!Nodes::is_control_plane(&process.instance)),
+            Some(Program::ApiServer) => match self.ask(actor) {
+                Some(Decisions::ApiServer(log)) => {
+                    log.requests.last().filter(|last| last.client == Part::Learner).map_or(0, |last| last.at)
+                }
+                _ => 0,
+            },
+            Some(_) => u64::from(self.objects.is_some_and(|objects| objects.is_elected(&process.part))),
+            None => u64::from(self.history.is_some_and(|history| history.is_leader(&process.instance))),
+        };
+        (process.power == Power::Running, rank)
+    }
+
+    fn decisions(&self, actor: NodeId, process: &Process) -> Option<Decisions> {
+        match process.part.program() {
+            None => self.revisions(&process.instance).map(Decisions::Etcd),
+            Some(program) if Program::ON_EVERY_NODE.contains(&program) => {
+                let mut state = self.node_state(program, process)?;
+                if let Decisions::Proxy(rules) = &mut state {
+                    self.name_backends(rules);
+                }
+                Some(state)
+            }
+            Some(_) => self.ask(actor),
+        }
+    }
+
+    fn node_state(&self, program: Program, process: &Process) -> Option<Decisions> {
+        let actor = state_holder(self.cluster, program, &process.instance)?;
+        let record = self.history.map(|history| &history.nodes).filter(|record| record.has_begun());
+
+        // A kubelet loses its state with its process.
+        if program == Program::Kubelet && process.power == Power::Stopped {
+            return record?.last_known(actor, program, self.now);
+        }
+        match record.filter(|_| self.is_past) {
+            Some(record) => record.state_at(actor, program, self.sample_time()),
+            None => ask(self.cluster, actor, self.target.component, self.cluster.sim.now().as_micros()),
+        }
+    }
+
+    fn ask(&self, actor: NodeId) -> Option<Decisions> {
+        ask(self.cluster, actor, self.target.component, self.now)
+    }
+}

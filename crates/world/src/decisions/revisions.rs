@@ -1,0 +1,119 @@
+//! The latest writes in the store of an etcd member. Only the API servers know who has asked for them.
+
+use super::Reader;
+use crate::{cluster::MIRROR, inside::still_raft, view};
+use etcd::store::{Record, Store};
+use kube_runtime::decisions::is_routine_key;
+use protocol::decisions::{FieldChange, KeyWrite, PendingWrite, Revisions};
+use protocol::{MemberView, RaftMember, Role};
+
+/// Enough for all that scaling a Deployment by two pods writes.
+const WRITES_MAX: usize = 28;
+const KEYS_MAX: usize = 6;
+/// The most bytes of a plain value that are shown.
+const VALUE_MAX: usize = 40;
+
+impl Reader<'_> {
+    pub(super) fn revisions(&self, name: &str) -> Option<Revisions> {
+        let member = self.cluster.find(name)?;
+        let server = self.cluster.server(member.node)?;
+        let revision = self.target.focus.as_ref().and_then(|focus| focus.revision);
+
+        let present = server.inside().map(|inside| inside.store);
+        let present =
+            present.filter(|store| revision.map_or(!self.is_past, |wanted| wanted > store.compact_revision()));
+        let store = present.or_else(|| self.history?.store_until(member.node, self.sample_time()))?;
+        let revision = revision.unwrap_or(store.revision());
+
+        let state = server.view();
+        let mut members = view::members(self.cluster);
+        // A stopped member cannot say who belongs to its cluster.
+        let knows_members = state.running && !self.is_past && state.members.iter().all(|peer| !peer.name.is_empty());
+        members.retain(|other| match knows_members {
+            true => state.members.iter().any(|peer| peer.name == other.name),
+            false => (other.name == MIRROR) == (name == MIRROR),
+        });
+        let voters = match state.running && !self.is_past {
+            true => state.members.iter().filter(|peer| !peer.is_learner).count(),
+            false => members.iter().filter(|other| other.role != Role::Learner).count(),
+        };
+
+        let alarms = state.alarms.iter().filter(|_| !self.is_past);
+        let advertised = server.config().advertise_client_urls.first().cloned();
+        Some(Revisions {
+            revision,
+            key_count: store.key_count(),
+            writes: self.writes(store, revision),
+            pending: self.pending_write(name, &members).filter(|_| self.target.focus.is_none()),
+            members,
+            voters,
+            alarms: alarms.map(|alarm| format!("{:?}", alarm.alarm).to_ascii_uppercase()).collect(),
+            endpoint: advertised.unwrap_or_else(|| self.cluster.url(&member.host, member.client_port)),
+            has_kubeadm_certificates: self.cluster.setup().tls && !self.cluster.setup().nodes.is_plain(),
+        })
+    }
+
+    fn pending_write(&self, name: &str, members: &[MemberView]) -> Option<PendingWrite> {
+        members.iter().find(|member| member.name == name && member.last_index > member.commit)?;
+        let logs = still_raft(self.cluster).members;
+        let entry = logs.iter().find(|member| member.name == name)?.log.iter().find(|entry| !entry.committed)?;
+
+        let has_entry = |member: &&RaftMember| {
+            member.log.iter().any(|other| other.index == entry.index && other.term == entry.term)
+        };
+        let holders = logs.iter().filter(has_entry).map(|member| member.name.clone()).collect();
+        Some(PendingWrite { description: entry.text.clone(), holders })
+    }
+
+    /// The last writes up to a revision.
+    fn writes(&self, store: &Store, revision: i64) -> Vec<KeyWrite> {
+        let records = store.records().take_while(|record| record.kv.mod_revision <= revision);
+        let records: Vec<&Record> =
+            records.filter(|record| self.objects.is_none() || !is_routine_key(&record.kv.key)).collect();
+
+        let mut keys = Vec::new();
+        let mut writes = Vec::new();
+        for record in records.into_iter().rev().take(WRITES_MAX) {
+            if keys.len() < KEYS_MAX && !keys.contains(&&record.kv.key) {
+                keys.push(&record.kv.key);
+            }
+            if keys.contains(&&record.kv.key) {
+                writes.push(self.describe_write(store, record));
+            }
+        }
+        writes.reverse();
+        writes
+    }
+
+    fn describe_write(&self, store: &Store, record: &Record) -> KeyWrite {
+        let key = String::from_utf8_lossy(&record.kv.key).into_owned();
+        let revision = record.kv.mod_revision;
+
+        let mut components = self.cluster.components().iter();
+        let writer = components.find_map(|it| self.cluster.sim.actor(it.node)?.component()?.writer(revision, &key));
+
+        let before = store.change_of(record).prev.map(|previous| &*previous.kv.value);
+        let changes = match self.objects.filter(|_| key.starts_with("/registry/")) {
+            _ if record.tombstone => Vec::new(),
+            Some(objects) => before.and_then(|before| objects.compare(before, &record.kv.value)).unwrap_or_default(),
+            None => {
+                let after = Some(excerpt(&record.kv.value));
+                vec![FieldChange { path: vec!["value".into()], before: before.map(excerpt), after }]
+            }
+        };
+
+        KeyWrite {
+            key,
+            revision,
+            version: record.kv.version,
+            writer,
+            changes,
+            is_compacted: revision < store.compact_revision(),
+        }
+    }
+}
+
+fn excerpt(value: &[u8]) -> String {
+    let text = String::from_utf8_lossy(&value[..value.len().min(VALUE_MAX)]);
+    if value.len() > VALUE_MAX { format!("{text}…") } else { text.into_owned() }
+}

@@ -1,0 +1,49 @@
+//! What the insides of the components need to know about the stored objects.
+
+use super::objects::object;
+use super::registry::{Registry, stored};
+use crate::{cluster::Cluster, decisions::Objects};
+use kube_api::Object;
+use kube_runtime::decisions::field_changes;
+use protocol::decisions::{FieldChange, ServicePort, ServiceRules};
+use protocol::{Election, Part};
+
+impl Objects for Registry {
+    fn pod_with_address(&self, address: &str) -> Option<String> {
+        self.pod_at(address.parse().ok()?).map(str::to_owned)
+    }
+
+    fn is_elected(&self, process: &Part) -> bool {
+        self.election(process) == Some(Election::Active)
+    }
+
+    fn compare(&self, before: &[u8], after: &[u8]) -> Option<Vec<FieldChange>> {
+        let before = object(before)?;
+        let after = object(after)?;
+        Some(field_changes(&before, &after))
+    }
+
+    fn add_omitted(&self, cluster: &Cluster, rules: &mut ServiceRules) {
+        let slices = stored(cluster, "/registry/endpointslices/");
+        let slices: Vec<Object> = slices.iter().filter_map(|slice| object(&slice.value)).collect();
+
+        for port in &mut rules.ports {
+            port.omitted = omitted_pods(port, &slices);
+        }
+    }
+}
+
+fn omitted_pods(port: &ServicePort, slices: &[Object]) -> Vec<(String, bool)> {
+    let belongs = |slice: &&Object| {
+        slice.namespace() == port.service.namespace
+            && slice.label("kubernetes.io/service-name") == Some(&port.service.name)
+    };
+
+    let endpoints = slices.iter().filter(belongs).flat_map(|slice| slice.list("/endpoints"));
+    endpoints
+        .filter(|endpoint| port.backends.iter().all(|backend| endpoint["addresses"][0] != backend.address.as_str()))
+        .filter_map(|endpoint| {
+            Some((endpoint["targetRef"]["name"].as_str()?.to_owned(), endpoint["conditions"]["ready"] != false))
+        })
+        .collect()
+}
