@@ -12,6 +12,8 @@ import { Dock } from './elements/dock.js';
 const [LAB_MAX, FILE_MAX] = [256, 1000];
 /** The views that can be shown alone, each with the world that has something to show in it. */
 const VIEWS = new Map([['diagram', 'at-work'], ['objects', 'at-work'], ['etcd', 'etcd'], ['raft', 'etcd'], ['keys', 'etcd']]);
+/** The components that have an inside. */
+const INSIDES = ['apiserver', 'etcd', 'controllers', 'scheduler', 'kubelet', 'runtime', 'kube-proxy', 'coredns'];
 const HERE = import.meta.url;
 
 const SHEET = `
@@ -40,7 +42,7 @@ const base64url = (text) => btoa(Array.from(new TextEncoder().encode(text), (byt
 class Embedded extends (globalThis.HTMLElement ?? Object) {
   static observedAttributes = [
     'assets', 'console', 'dock', 'drills', 'files', 'height', 'loading', 'manifest', 'name', 'note', 'run-blocks', 'session',
-    'setup', 'site', 'src', 'theme', 'title', 'view', 'width', 'workers', 'world',
+    'inside', 'setup', 'site', 'src', 'theme', 'title', 'view', 'width', 'workers', 'world',
   ];
 
   #root = this.attachShadow({ mode: 'open' });
@@ -259,7 +261,9 @@ class Embedded extends (globalThis.HTMLElement ?? Object) {
     if (this.file?.()) asked.push('folder');
     const view = this.getAttribute('view');
     if (view !== null && !VIEWS.has(view)) throw new Error(`There is no view “${view}”. Choose one of: ${[...VIEWS.keys()].join(', ')}.`);
-    for (const name of ['world', 'workers', 'view']) {
+    const inside = this.getAttribute('inside')?.split('/')[0];
+    if (inside !== undefined && !INSIDES.includes(inside)) throw new Error(`There is no inside “${inside}”. Choose one of: ${INSIDES.join(', ')}.`);
+    for (const name of ['world', 'workers', 'view', 'inside']) {
       const value = this.getAttribute(name) || (name === 'world' && this.defaultWorld?.());
       if (value) asked.push(`${name}=${encodeURIComponent(value)}`);
     }
@@ -380,7 +384,7 @@ class Cluster extends Embedded {
   defaultWorld() {
     if (this.hasAttribute('session')) return undefined;
     if (['manifest', 'files', 'run-blocks'].some((name) => this.hasAttribute(name))) return 'kubernetes';
-    return VIEWS.get(this.getAttribute('view'));
+    return this.hasAttribute('inside') ? 'at-work' : VIEWS.get(this.getAttribute('view'));
   }
 
   what() {

@@ -5,23 +5,11 @@ use crate::base::{
     reactive::{Effect, RwSignal},
     router::{self, Router},
 };
+use protocol::Part;
 use protocol::decisions::{Component, Target};
-use protocol::{Part, Program};
 use wasm_bindgen::JsValue;
 
-const PARAMETER: &str = "inside=";
-
-/// The components in the order in which a new pod meets them, with their names in addresses.
-pub const COMPONENTS: [(Component, &str); 8] = [
-    (Component::Program(Program::ApiServer), "apiserver"),
-    (Component::Etcd, "etcd"),
-    (Component::Program(Program::ControllerManager), "controllers"),
-    (Component::Program(Program::Scheduler), "scheduler"),
-    (Component::Program(Program::Kubelet), "kubelet"),
-    (Component::Program(Program::Runtime), "runtime"),
-    (Component::Program(Program::KubeProxy), "kube-proxy"),
-    (Component::Dns, "coredns"),
-];
+pub const PARAMETER: &str = "inside=";
 
 /// The inside of a part of the diagram, if it has one.
 pub fn target_of(part: &Part) -> Option<Target> {
@@ -35,24 +23,12 @@ pub fn target_of(part: &Part) -> Option<Target> {
         Part::Other(name) if name == "coredns" => (Component::Dns, None),
         _ => return None,
     };
-    Some(Target { component, instance })
-}
-
-/// Reads the value of the parameter; `None` for an unknown component.
-pub fn parse(value: &str) -> Option<Target> {
-    let mut segments = value.split('/');
-    let name = segments.next()?;
-    let (component, _) = COMPONENTS.into_iter().find(|(_, known)| *known == name)?;
-    Some(Target { component, instance: segments.find(|instance| !instance.is_empty()).map(str::to_owned) })
+    Some(Target { component, instance, focus: None })
 }
 
 /// A query, with its `?`, that names another inside or none.
 fn replace_in_query(query: &str, target: Option<&Target>) -> String {
-    let own = target.and_then(|target| {
-        let (_, name) = COMPONENTS.into_iter().find(|(component, _)| *component == target.component)?;
-        let instance = target.instance.as_ref().map_or(String::new(), |instance| format!("/{instance}"));
-        Some(format!("{PARAMETER}{name}{instance}"))
-    });
+    let own = target.map(|target| format!("{PARAMETER}{}", target.address()));
 
     let others = query.split('&').filter(|pair| !pair.is_empty() && !pair.starts_with(PARAMETER));
     let pairs: Vec<&str> = others.chain(own.as_deref()).collect();
@@ -61,7 +37,7 @@ fn replace_in_query(query: &str, target: Option<&Target>) -> String {
 
 /// The open inside, kept in step with the address, so that links and the browser's Back work.
 pub fn follow_address(router: Router) -> RwSignal<Option<Target>> {
-    let addressed = move || parse(&router.asked(PARAMETER)?);
+    let addressed = move || Target::parse(&js_sys::decode_uri_component(&router.asked(PARAMETER)?).ok()?.as_string()?);
     let open = RwSignal::new(addressed());
     // A frame must not add to the history of the page around it.
     if router.embedded {
@@ -71,12 +47,13 @@ pub fn follow_address(router: Router) -> RwSignal<Option<Target>> {
     Effect::new(move |_| {
         router.visits.track();
         router.has_returned.track();
-        if open.get_untracked() != addressed() {
+        if open.get_untracked().filter(|target| target.focus.is_none()) != addressed() {
             open.set(addressed());
         }
     });
     Effect::new(move |_| {
-        let target = open.get();
+        // A focus belongs to the replay of a command, which has an address of its own.
+        let target = open.get().filter(|target| target.focus.is_none());
         if target != addressed() {
             write_address(target.as_ref(), addressed().is_none());
         }

@@ -32,6 +32,8 @@ pub enum View {
     /// The panel of a component.
     Panel(protocol::Part),
     Inside,
+    /// The figures of insides in the body of a page.
+    InsideFigures(NodeRef<leptos::html::Div>),
     Trace(Waterfall),
     Replay(Story),
     /// The content of the timeline, and what its clock opens.
@@ -170,7 +172,7 @@ pub fn late(view: View) -> AnyView {
     let part = match view {
         View::Author(_) => Part::Author,
         View::Diagram(_) => Part::Picture,
-        View::Inside => Part::Insides,
+        View::Inside | View::InsideFigures(_) => Part::Insides,
         View::Timeline => Part::Timeline,
         _ => Part::Views,
     };

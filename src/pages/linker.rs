@@ -37,7 +37,7 @@ fn build(view: View) -> Option<AnyView> {
     let built = match view {
         View::Author(view) => at_once(build_author(view)),
         View::Diagram(shown) => at_once(build_picture(shown)),
-        View::Inside => at_once(build_inside()),
+        View::Inside | View::InsideFigures(_) => at_once(build_inside(view)),
         View::Timeline => at_once(build_timeline()),
         other => at_once(build_view(other)),
     };
@@ -50,8 +50,11 @@ fn build_picture(shown: Signal<bool>) -> Result<AnyView, SplitLoaderError> {
 }
 
 #[wasm_split(insides, preload(fetch_insides), fallible)]
-fn build_inside() -> Result<AnyView, SplitLoaderError> {
-    Ok(view! { <insides::Insides /> }.into_any())
+fn build_inside(view: View) -> Result<AnyView, SplitLoaderError> {
+    Ok(match view {
+        View::InsideFigures(body) => view! { <insides::InsideFigures body /> }.into_any(),
+        _ => view! { <insides::Insides /> }.into_any(),
+    })
 }
 
 #[wasm_split(timeline, preload(fetch_timeline), fallible)]
@@ -71,7 +74,7 @@ fn build_author(view: Author) -> Result<AnyView, SplitLoaderError> {
 fn build_view(view: View) -> Result<AnyView, SplitLoaderError> {
     Ok(match view {
         // These have parts of their own.
-        View::Diagram(_) | View::Author(_) | View::Inside | View::Timeline => ().into_any(),
+        View::Diagram(_) | View::Author(_) | View::Inside | View::InsideFigures(_) | View::Timeline => ().into_any(),
         View::Remote => view! { <author::Remote /> }.into_any(),
         View::Objects(shown) => view! { <Objects shown=shown only=Vec::new() /> }.into_any(),
         View::Figures(body) => view! { <Figures body=body /> }.into_any(),

@@ -1,4 +1,4 @@
-// Prints the share of a core that the site uses in Chromium without a GPU. Usage: node load.mjs [idle] [etcd] [front] [pods]
+// Prints the share of a core that the site uses in Chromium without a GPU. Usage: node load.mjs [idle] [etcd] [front] [pods] [inside-NAME]
 // It is the processor time of all of the browser's processes, so it includes the simulation and the compositor.
 import { chromium, expect as base } from '@playwright/test';
 import { CHROMIUM } from './support/chromium.mjs';
@@ -58,6 +58,10 @@ const SCENES = {
   },
 };
 
+for (const name of ['apiserver', 'etcd', 'controllers', 'scheduler', 'kubelet', 'runtime', 'kube-proxy', 'coredns']) {
+  SCENES[`inside-${name}`] = { ...SCENES.idle, about: `the inside ${name} of an idle cluster`, goal: 8, path: `tour?inside=${name}` };
+}
+
 /** @param {Scene} scene */
 async function measure({ about, goal, path, prepare, act }) {
   const browser = await chromium.launch(CHROMIUM);
@@ -73,7 +77,7 @@ async function measure({ about, goal, path, prepare, act }) {
     };
     await page.goto(new URL(path, process.env.KUBARIUM_URL ?? 'http://127.0.0.1:8080/').href);
     await prepare(page);
-    await expect(page.getByRole('group', { name: 'Cluster diagram' })).toBeVisible();
+    await expect(page.getByRole('group', { name: /^(Cluster diagram|Its decision)/ }).first()).toBeVisible();
     await page.waitForTimeout(SETTLING);
     const before = await seconds();
     await act(page);

@@ -73,6 +73,9 @@ impl WorldLink {
                 self.timeline(TimelineRequest::Watch);
                 self.post(&ToWorld::Inspect(self.selected.get_untracked()));
                 self.post(&ToWorld::Subscribe(self.inside.subscription.get_untracked()));
+                if let Some(targets) = self.inside.targets.get_untracked() {
+                    self.post(&ToWorld::Insides(targets));
+                }
             }
             Effect::ResetViews => self.reset_views(),
             Effect::ClosePanel => self.selected.set(None),

@@ -177,6 +177,7 @@ facets! {
 
     /// The insides of components.
     InsidesFacet {
+        phase: ReadSignal<Phase>,
         kubernetes: ReadSignal<Known>,
         selected: RwSignal<Option<Part>>,
         inside: InsideSignals,

@@ -1,6 +1,7 @@
 //! The cluster's internals as known to the page; updated while a view shows them.
 
 use crate::base::{dom, reactive::RwSignal};
+use protocol::decisions::{Report, Target};
 use protocol::objects::{ObjectsQuery, ObjectsView, Packed};
 use protocol::{Debrief, Inside, KeysView, RaftView, Subscription, WatchView, Why};
 
@@ -13,7 +14,11 @@ pub struct InsideSignals {
     pub is_page_hidden: RwSignal<bool>,
     pub raft: RwSignal<RaftView>,
     pub keys: RwSignal<KeysView>,
-    pub decisions: RwSignal<Option<Packed<protocol::decisions::Report>>>,
+    /// The insides on the page, once for each view that shows one; `None` until the first opens.
+    pub targets: RwSignal<Option<Packed<Vec<Target>>>>,
+    pub decisions: RwSignal<Option<Packed<Vec<Report>>>>,
+    /// Whether the next panel of a component opens with its log.
+    pub asks_log: RwSignal<bool>,
     pub objects: RwSignal<Packed<ObjectsView>>,
     /// What the tab Objects and the live figures ask for.
     pub objects_query: RwSignal<ObjectsQuery>,
@@ -41,6 +46,8 @@ impl InsideSignals {
             subscription: RwSignal::default(),
             raft: RwSignal::default(),
             keys: RwSignal::default(),
+            targets: RwSignal::default(),
+            asks_log: RwSignal::default(),
             decisions: RwSignal::default(),
             objects: RwSignal::default(),
             objects_query: RwSignal::default(),

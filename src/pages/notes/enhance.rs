@@ -44,6 +44,7 @@ pub fn Body(html: String, class: &'static str) -> impl IntoView {
             world.require(need);
         }
     });
+    let has_insides = html.contains("<div data-inside=");
     let has_figures = html.contains("<figure class=\"live\">");
     Effect::new(move |_| {
         // The reader sees the prerendered elements where they are until the page is built.
@@ -129,9 +130,11 @@ pub fn Body(html: String, class: &'static str) -> impl IntoView {
         }
     };
     // Their code waits until the console can answer, which matters more.
+    let shows_insides = Memo::new(move |_| has_insides && stage.is_built() && world.can_answer.get());
     let shows_figures = Memo::new(move |_| has_figures && stage.is_built() && world.can_answer.get());
     view! {
         <div class=class node_ref=body on:click=on(click) on:keydown=on(key)></div>
+        {live_view(move || shows_insides.get().then(|| late(View::InsideFigures(body))))}
         {live_view(move || shows_figures.get().then(|| late(View::Figures(body))))}
     }
 }

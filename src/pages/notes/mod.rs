@@ -154,6 +154,7 @@ fn follow_route(router: Router, catalog: Catalog, page: RwSignal<Page>) {
             // An embedded page may have been asked for a view, and a replay needs the diagram.
             let may_choose = page.with_untracked(|page| *page != shown)
                 && router.route.with_untracked(|route| matches!(route, Route::Tour | Route::Note(_)))
+                && router.asked(crate::base::inside::PARAMETER).is_none()
                 && router.asked("view=").or(router.asked(REPLAY_PARAMETER)).is_none();
             if let Some(view) = ClusterView::named(in_head(html, "data-view=\"")).filter(|_| may_choose) {
                 layout.view.set(view);

@@ -10,6 +10,7 @@ use crate::base::{
 use crate::link::world_link::{Known, Phase, WorkbenchFacet};
 use crate::views::{etcd_view, new_cluster::NewCluster, panel::Panel, share::ShareButton, timeline::Timeline};
 use leptos::prelude::*;
+use protocol::decisions::{Component, Target};
 use protocol::{MemberView, Power, Role, Subscription};
 
 /// The tabs for [`ClusterView::ALL`].
@@ -25,21 +26,32 @@ pub fn ClusterPane() -> impl IntoView {
     let router: Router = expect_context();
     let figure = router.asked("view=").filter(|_| router.embedded);
     let figure = figure.and_then(|name| ClusterView::named(&name));
+    let figure = figure.or(layout.inside.get_untracked().filter(|_| router.embedded).map(|_| ClusterView::Diagram));
     let chosen = layout.view;
     // Without this pane, the timeline is below the console.
     let has_timeline = Memo::new(move |_| !layout.is_practice());
     figure.into_iter().for_each(|view| chosen.set(view));
     let query = RwSignal::new(etcd_view::first_query());
-    let half = figure.filter(|_| router.asked("view=").as_deref() != Some("etcd"));
+    let half =
+        figure.filter(|view| view.tab() == ClusterView::Raft && router.asked("view=").as_deref() != Some("etcd"));
     let shows =
         move |view: ClusterView| Signal::derive(move || chosen.get().tab() == view && layout.shows(Pane::Cluster));
     let target = super::inside::visible_target(world, layout);
     let is_inside = Memo::new(move |_| target.with(Option::is_some));
+    let shows_diagram =
+        Signal::derive(move || chosen.get() == ClusterView::Diagram && layout.shows(Pane::Cluster) && !is_inside.get());
+    // The inside of etcd is the first section of its view.
+    let tab = move || match target.get() {
+        Some(Target { component: Component::Etcd, focus: None, .. }) => ClusterView::Raft,
+        _ => chosen.get().tab(),
+    };
+    let choose_tab = move |view: ClusterView| {
+        let opens_writes = view == ClusterView::Raft && world.has_kubernetes();
+        layout.inside.set(opens_writes.then(|| Target::new(Component::Etcd)));
+        chosen.set(if opens_writes { ClusterView::Diagram } else { view });
+    };
     // The world only reports on the visible view.
     let look = Memo::new(move |_| match chosen.get() {
-        _ if is_inside.get() && layout.shows(Pane::Cluster) => {
-            target.get().map_or(Subscription::Nothing, Subscription::Decisions)
-        }
         ClusterView::Objects if layout.shows(Pane::Cluster) => Subscription::Objects(world.inside.objects_query.get()),
         ClusterView::Raft | ClusterView::Keys if layout.shows(Pane::Cluster) => match half {
             Some(ClusterView::Keys) => Subscription::Keys(query.get()),
@@ -75,14 +87,14 @@ pub fn ClusterPane() -> impl IntoView {
                     {live_view(move || {
                         // The Playground has the files in a pane of their own.
                         let tabs: &[Tab] = if layout.is_playground() { &VIEWS[..VIEWS.len() - 1] } else { &VIEWS };
-                        view! { <TabList label="Cluster views" tabs chosen=Signal::derive(move || chosen.get().tab() as usize) choose=Callback::new(move |at: usize| chosen.set(ClusterView::ALL[at])) /> }.into_any()
+                        view! { <TabList label="Cluster views" tabs chosen=Signal::derive(move || tab() as usize) choose=Callback::new(move |at: usize| choose_tab(ClusterView::ALL[at])) /> }.into_any()
                     })}
                 </div>
                 {router.embedded.then(|| view! { <NewCluster /><ShareButton /> })}
             </div>
             <div class="stage">
                 <div class="stage-picture" id="view-diagram" translate="no" role="tabpanel" aria-labelledby="tab-view-diagram" hidden=live_flag(move || chosen.get() != ClusterView::Diagram || is_inside.get())>
-                    {once_opened(Signal::derive(move || layout.shows(Pane::Cluster)), View::Diagram(shows(ClusterView::Diagram)))}
+                    {once_opened(Signal::derive(move || layout.shows(Pane::Cluster)), View::Diagram(shows_diagram))}
                 </div>
                 {live_view(move || is_inside.get().then(|| late(View::Inside)))}
                 <div class="object-pane" id="view-objects" translate="no" role="tabpanel" aria-labelledby="tab-view-objects" hidden=live_flag(move || chosen.get() != ClusterView::Objects)>

@@ -17,6 +17,7 @@ pub fn visible_target(world: WorkbenchFacet, layout: Layout) -> Memo<Option<Targ
     });
     Effect::new(move |_| {
         if layout.pressed.with(Option::is_some) {
+            layout.view.set(ClusterView::Diagram);
             layout.inside.set(None);
         }
     });
@@ -28,9 +29,5 @@ pub fn visible_target(world: WorkbenchFacet, layout: Layout) -> Memo<Option<Targ
         }
     });
 
-    Memo::new(move |_| {
-        // A new world begins with a new phase.
-        world.phase.track();
-        layout.inside.get().filter(|_| layout.view.get() == ClusterView::Diagram && world.has_kubernetes())
-    })
+    Memo::new(move |_| layout.inside.get().filter(|_| layout.view.get() == ClusterView::Diagram))
 }

@@ -103,7 +103,7 @@ fn main_actor(breakage: Breakage) -> Target {
         Breakage::KillPod | Breakage::BadImage | Breakage::PullPlug => Program::ControllerManager,
         Breakage::StopEtcd => Program::ApiServer,
     };
-    Target { component: Component::Program(program), instance: None }
+    Target::new(Component::Program(program))
 }
 
 /// Ends what a story has asked of the world.

@@ -316,12 +316,10 @@ fn choose(world: DiagramFacet, layout: Layout, unfolded: RwSignal<Vec<String>>, 
     let name = part_of(&group);
     // The panel of a component that has never run says why. A replay needs the diagram.
     let has_run = |part: &&Part| {
-        world
-            .kubernetes
-            .with_untracked(|known| known.knows(part) || part.member().is_some() && !known.components.is_empty())
+        world.kubernetes.with_untracked(|known| known.knows(part))
+            || world.members.with_untracked(|members| members.iter().any(|member| member.part() == **part))
     };
     if let Some(target) = name.as_ref().filter(has_run).and_then(inside::target_of)
-        && world.has_kubernetes()
         && world.playback.story.with_untracked(Option::is_none)
     {
         return layout.inside.set(Some(target));

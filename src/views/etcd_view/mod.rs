@@ -1,4 +1,5 @@
-//! The view of etcd: its members, their keys, and their Raft logs.
+//! The view of etcd: its members, their keys, and their Raft logs. Its first section, the latest writes, is the inside of
+//! etcd.
 
 mod keys;
 mod raft;
@@ -14,6 +15,7 @@ use crate::link::world_link::EtcdFacet;
 use keys::KeyView;
 use leptos::prelude::*;
 use protocol::KeysQuery;
+use protocol::decisions::{Component, Target};
 use raft::RaftView;
 
 /// The sections: their ids and their names.
@@ -51,6 +53,7 @@ pub fn EtcdView(shown: Signal<bool>, query: RwSignal<KeysQuery>, only: Option<Cl
     };
     view! {
         <div class="etcd-sections" role="group" aria-label="Go to" hidden=live_flag(move || world.members.with(Vec::is_empty))>
+            <button type="button" on:click=on(move |_| layout.inside.set(Some(Target::new(Component::Etcd))))>"Writes"</button>
             {each([MEMBERS, KEYS, LOG].map(jump))}
         </div>
         <RaftView shown=shown between=keys() />

@@ -5,37 +5,31 @@ use super::pictures::{
     elements::{ago, span},
 };
 use super::profile::{Profile, profile};
-use super::suggestions::Suggestion;
-use crate::base::{
-    inside::COMPONENTS,
-    paint::{Node, button, el},
-};
-use protocol::decisions::{Decisions, Report, Target};
+use super::suggestions::{self, Situation};
+use crate::base::paint::{Node, button, el};
+use protocol::decisions::{COMPONENTS, Component, Decisions, RECORDED_PODS_MAX, Report, Target};
 use protocol::{Power, Program};
 
-/// `report` is `None` until the world has answered.
-pub fn draw(
-    target: &Target,
-    report: Option<&Report>,
-    selection: Option<&str>,
-    suggestions: &[Suggestion],
-) -> Vec<Node> {
-    let profile = profile(target.component);
-    let title = el("h3", "").kid(el("strong", "").text(profile.name)).kid(span("", &format!(" {}", profile.job)));
-
-    let content = match report {
-        Some(report) => slide(report, &profile, title, selection),
-        None => vec![el("div", "in-head").kid(title), el("p", "in-empty").text("Waiting for data from the cluster…")],
-    };
-    vec![
-        map(target),
-        el("div", &format!("in-slide {}", profile.family.class())).kids(content),
-        el("div", "in-actions").kids(report.map_or_else(Vec::new, |report| actions(report, suggestions))),
-    ]
+/// Where a slide is shown.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Place {
+    Pane,
+    Note,
 }
 
-fn map(target: &Target) -> Node {
-    let stops = COMPONENTS.map(|(component, address)| {
+/// The slide with its map and its buttons. `report` is `None` until the world has answered.
+pub fn draw(target: &Target, report: Option<&Report>, selection: Option<&str>, situation: Situation) -> Vec<Node> {
+    let mut nodes = vec![map(target, situation), slide(target, report, selection, Place::Pane)];
+    if target.focus.is_none() {
+        nodes.push(el("div", "in-actions").kids(report.map_or_else(Vec::new, |report| actions(report, situation))));
+    }
+    nodes
+}
+
+fn map(target: &Target, situation: Situation) -> Node {
+    let present =
+        COMPONENTS.into_iter().filter(|(component, _)| situation.has_kubernetes || *component == Component::Etcd);
+    let stops = present.map(|(component, address)| {
         let Profile { family, short_name, .. } = profile(component);
         button(family.class(), &format!("enter {address}"), short_name)
             .with("aria-current", &(component == target.component).to_string())
@@ -45,33 +39,83 @@ fn map(target: &Target) -> Node {
     el("nav", "in-map").with("aria-label", "Components").kids([back].into_iter().chain(stops).collect())
 }
 
-fn slide(report: &Report, profile: &Profile, title: Node, selection: Option<&str>) -> Vec<Node> {
-    let head = el("div", "in-head").kid(title).kids_after(instances(report));
-    let outage = outage(report).map(|state| format!("{state} {}", profile.outage));
+/// The title, the picture and the sentence.
+pub fn slide(target: &Target, report: Option<&Report>, selection: Option<&str>, place: Place) -> Node {
+    let profile = profile(target.component);
+    let slide = el("div", &format!("in-slide {}", profile.family.class()));
+    // A figure is no section of its note.
+    let title = el(if place == Place::Pane { "h3" } else { "p" }, "in-title");
+    let title = title
+        .kid(el("strong", "").with("translate", "no").text(profile.name))
+        .kid(span("", &format!(" {}", profile.job)));
+    let head = el("div", "in-head").kid(title);
+    let Some(report) = report else {
+        return slide.kid(head).kid(el("p", "in-empty").text("Waiting for data from the cluster…"));
+    };
+
+    let has_sections = place == Place::Pane && target.component == Component::Etcd && target.focus.is_none();
+    let head = head.kids_after(has_sections.then(etcd_sections)).kids_after(instances(report));
+    let outage = outage(report).map(|state| format!("{state} {}", consequence(report, &profile)));
     let sentence = |text: &str, is_trouble| {
-        el("p", if is_trouble { "in-sentence in-bad" } else { "in-sentence" }).key(1).with("role", "status").text(text)
+        let sentence = el("p", if is_trouble { "in-sentence in-bad" } else { "in-sentence" }).key(1).text(text);
+        if place == Place::Pane { sentence.with("role", "status") } else { sentence }
     };
 
     let Some(picture) = pictures::draw(report, selection) else {
-        let reason = match &report.process {
-            _ if report.is_past => "It has no record of that moment. Go back to now to see it at work.",
-            Some(_) => "There is nothing to see until it runs.",
-            None => "This cluster does not have it on this node.",
-        };
-        return [head, el("p", "in-empty").text(reason)]
-            .into_iter()
-            .chain(outage.map(|text| sentence(&text, true)))
-            .collect();
+        let absence = el("p", "in-empty").text(&absence(report));
+        return slide.kid(head).kid(absence).kids_after(outage.map(|text| sentence(&text, true)));
     };
 
-    let age = picture.decided_at.map(|at| span("in-age", &ago(report.now, at)));
-    let head = head.kids_after(age).kids_after(pager(&picture));
-    let body = el("div", if outage.is_some() { "in-body in-down" } else { "in-body" });
-    vec![
+    let age = picture.decided_at.filter(|_| !report.is_past).map(|at| span("in-age", &ago(report.now, at)));
+    let head = head.kids_after(age).kids_after(pager(&picture)).kid(save_button());
+    let body = el("div", if outage.is_some() { "in-body in-down" } else { "in-body" }).with("translate", "no");
+    slide.kids(vec![
         head,
         body.with("tabindex", "0").with("role", "group").with("aria-label", "Its decision").kid(picture.body),
         sentence(outage.as_ref().unwrap_or(&picture.sentence), outage.is_some() || picture.is_trouble),
-    ]
+    ])
+}
+
+/// Why a report has no picture.
+fn absence(report: &Report) -> String {
+    match &report.process {
+        None => "This cluster does not have this process.".into(),
+        Some(process) if report.is_past && process.power != Power::Stopped => format!(
+            "There is no record of that moment. Kubarium keeps the recent past of nodes, in clusters of up to {RECORDED_PODS_MAX} pods."
+        ),
+        Some(_) => "There is nothing to see until it runs.".into(),
+    }
+}
+
+/// What the outage of a process means for the cluster.
+fn consequence(report: &Report, profile: &Profile) -> &'static str {
+    let is_replicated = report.instances.len() > 1
+        && matches!(report.target.component, Component::Program(program) if Program::CONTROL_PLANE.contains(&program));
+
+    match &report.decisions {
+        Some(Decisions::Etcd(store)) if pictures::has_majority(store) => {
+            "The other members are a majority, so they carry on without it."
+        }
+        _ if is_replicated => "If one runs on another control plane node, that one does its work.",
+        _ => profile.outage,
+    }
+}
+
+/// The other sections of the view of etcd.
+fn etcd_sections() -> Node {
+    el("div", "in-sections")
+        .key(2)
+        .kids(vec![button("", "members", "Members and Raft"), button("", "keys", "All keys")])
+}
+
+fn save_button() -> Node {
+    let path = el("path", "").with("d", crate::base::paint::image::ICON);
+    let icon = el("svg", "").with("viewBox", "0 0 20 20").with("aria-hidden", "true").kid(path);
+    button("icon-button in-save", "save", "")
+        .key(3)
+        .with("aria-label", "Save as image")
+        .with("title", "Save as image")
+        .kid(icon)
 }
 
 fn outage(report: &Report) -> Option<&'static str> {
@@ -91,9 +135,10 @@ fn instances(report: &Report) -> Option<Node> {
     let current = &report.process.as_ref().filter(|_| report.instances.len() > 1)?.instance;
     let option = |name: &String| {
         let option = el("option", "").text(name);
-        if name == current { option.with("selected", "") } else { option }
+        if name == current { option.key(1).with("selected", "") } else { option }
     };
-    Some(el("select", "").with("aria-label", "Node").kids(report.instances.iter().map(option).collect()))
+    let label = if report.target.component == Component::Etcd { "Member" } else { "Node" };
+    Some(el("select", "").key(4).with("aria-label", label).kids(report.instances.iter().map(option).collect()))
 }
 
 fn pager(picture: &Picture) -> Option<Node> {
@@ -105,38 +150,42 @@ fn pager(picture: &Picture) -> Option<Node> {
             .with("aria-disabled", &(to == index).to_string())
     };
 
-    Some(el("div", "in-pager").kids(vec![
+    Some(el("div", "in-pager").key(5).kids(vec![
         step(index.saturating_sub(1), "‹", "Previous"),
         span("", &format!("{} of {}", index + 1, last + 1)),
         step(last.min(index + 1), "›", "Next"),
     ]))
 }
 
-fn actions(report: &Report, suggestions: &[Suggestion]) -> Vec<Node> {
+fn actions(report: &Report, situation: Situation) -> Vec<Node> {
+    let suggestions = suggestions::commands(report, situation);
     let mut actions = Vec::new();
     actions.extend((!suggestions.is_empty()).then(|| el("strong", "").text("Try")));
-    for (label, command) in suggestions {
+    for (label, command) in &suggestions {
         actions.push(button("button small in-try", &format!("try {command}"), label).with("title", command));
     }
     actions.push(span("grow", ""));
 
-    actions.extend(report.process.as_ref().map(|process| match process.power {
-        Power::Stopped => button("button small primary", "restart", "Restart"),
-        Power::Paused => button("button small primary", "resume", "Resume"),
-        // It has neither a unit nor a manifest to disable, so it would soon be started again.
-        Power::Running if process.part.program() == Some(Program::KubeProxy) => {
-            button("button small danger", "pause", "Pause")
-        }
-        Power::Running => button("button small danger", "stop", "Stop").with("title", "See what happens without it"),
-    }));
-    actions.extend(super::part_of(report).map(|_| button("button small", "details", "Log and faults")));
-
-    let icon = el("svg", "")
-        .with("viewBox", "0 0 20 20")
-        .with("aria-hidden", "true")
-        .kid(el("path", "").with("d", crate::base::paint::image::ICON));
-    actions.push(
-        button("icon-button", "save", "").with("aria-label", "Save as image").with("title", "Save as image").kid(icon),
+    actions.extend(
+        report
+            .process
+            .as_ref()
+            .map(|process| match process.power {
+                Power::Stopped => button("button small primary", "restart", "Restart"),
+                Power::Paused => button("button small primary", "resume", "Resume"),
+                Power::Running if process.is_cut_off => button("button small primary", "reconnect", "Reconnect"),
+                // Nothing would start it again.
+                Power::Running if !situation.has_kubernetes => button("button small danger", "kill", "Kill"),
+                // It has neither a unit nor a manifest to disable, so it would soon be started again.
+                Power::Running if process.part.program() == Some(Program::KubeProxy) => {
+                    button("button small danger", "pause", "Pause")
+                }
+                Power::Running => {
+                    button("button small danger", "stop", "Stop").with("title", "Keep it down until you restart it")
+                }
+            })
+            .map(|switch| switch.key(1)),
     );
+    actions.extend(super::part_of(report).map(|_| button("button small", "details", "Log and faults").key(2)));
     actions
 }

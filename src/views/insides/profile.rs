@@ -24,8 +24,8 @@ pub fn profile(component: Component) -> Profile {
     let [short_name, job, outage] = match component {
         Component::Etcd => [
             "etcd",
-            "stores each object under a key",
-            "Without a majority of members, nobody can read or change objects. Pods keep running.",
+            "stores values under keys",
+            "Without a majority of members, etcd takes no writes and answers no consistent reads. The data stays on disk.",
         ],
         Component::Dns => {
             ["CoreDNS", "turns the name of a Service into its address", "Pods can only reach Services by address."]

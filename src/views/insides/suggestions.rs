@@ -1,8 +1,10 @@
 //! Commands that make a component act.
 
+use crate::link::world_link::InsidesFacet;
 use calendar::micros::SECOND;
 use protocol::Program;
 use protocol::decisions::{Component, Decisions, Report};
+use protocol::timeline::{DEPLOYMENT, NAMESPACE};
 
 /// The label of a button, and its command.
 pub type Suggestion = (&'static str, String);
@@ -10,56 +12,116 @@ pub type Suggestion = (&'static str, String);
 const CREATE_WEB: &str =
     "kubectl create deployment web --image=nginx --replicas=3; kubectl expose deployment web --name=website --port=80";
 
-/// `has_web` says whether the Deployment of the first cluster has pods here.
-pub fn commands(report: &Report, has_web: bool) -> Vec<Suggestion> {
+/// The label of what the commands create, and the beginning of its name.
+const LABEL: &str = "demo=inside";
+const PREFIX: &str = "demo-";
+
+/// What decides which commands make sense in a cluster.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub struct Situation {
+    pub has_kubernetes: bool,
+    /// Whether the cluster belongs to a lab, which the commands would disturb.
+    pub is_exercise: bool,
+    /// Whether the Deployment of the first cluster has pods.
+    has_web: bool,
+    /// Whether earlier commands have left pods.
+    has_leftovers: bool,
+}
+
+impl Situation {
+    /// Reactive.
+    pub fn read(world: InsidesFacet) -> Self {
+        // A new world begins with a new phase.
+        world.phase.track();
+        world.kubernetes.with(|known| Self {
+            has_kubernetes: world.has_kubernetes(),
+            is_exercise: world.lab.with(Option::is_some),
+            has_web: known.pods.iter().any(|pod| pod.namespace == NAMESPACE && pod.workload == DEPLOYMENT),
+            has_leftovers: known.pods.iter().any(|pod| pod.name.starts_with(PREFIX)),
+        })
+    }
+}
+
+pub fn commands(report: &Report, situation: Situation) -> Vec<Suggestion> {
+    if situation.is_exercise {
+        return Vec::new();
+    }
+    if !situation.has_kubernetes {
+        return for_etcd_alone(report);
+    }
+
+    let mut commands = for_kubernetes(report, situation.has_web);
+    commands.extend(
+        situation.has_leftovers.then(|| ("Clean up", format!("kubectl delete pods,jobs -l {LABEL} --wait=false"))),
+    );
+    commands
+}
+
+fn for_etcd_alone(report: &Report) -> Vec<Suggestion> {
+    let Some(Decisions::Etcd(store)) = &report.decisions else { return Vec::new() };
+    let flags = super::pictures::connection_flags(store);
+
+    vec![
+        ("Put a key", format!("etcdctl put demo/color red{flags}")),
+        ("Change it", format!("etcdctl put demo/color blue{flags}")),
+        ("Delete it", format!("etcdctl del demo/color{flags}")),
+    ]
+}
+
+fn for_kubernetes(report: &Report, has_web: bool) -> Vec<Suggestion> {
     // The time makes names unique, so that you can press a button again.
     let second = report.now / SECOND;
-    let run = |name: &str, image: &str| format!("kubectl run {name}-{second} --image={image}");
+    let run = |name: &str, image: &str| format!("kubectl run {PREFIX}{name}-{second} --image={image} -l {LABEL}");
     let spec = |fields: &str| format!(r#" --overrides='{{"spec":{{{fields}}}}}'"#);
     let container =
         |name: &str, fields: &str| format!(r#""containers":[{{"name":"{name}","image":"nginx",{fields}}}]"#);
     let here = format!(r#""nodeName":"{}""#, report.process.as_ref().map_or("", |process| &process.instance));
     let scale = |replicas: u32| format!("kubectl scale deployment web --replicas={replicas}");
-    let crash = || ("One that crashes", run("crash", "busybox") + &spec(&here) + " -- sh -c 'sleep 2; exit 1'");
+    let crash = || ("Crash a pod", run("crash", "busybox") + &spec(&here) + " -- sh -c 'sleep 2; exit 1'");
     let look_up = |name: &str| format!("kubectl exec deploy/web -- getent hosts {name}");
 
     match report.target.component {
         Component::Program(Program::ApiServer) => vec![
-            ("Create a pod", run("demo", "nginx")),
+            ("Create a pod", run("pod", "nginx")),
             ("Ask as a stranger", "kubectl get secrets --as=stranger".into()),
             ("Send a bad name", "kubectl run Bad_Name --image=nginx".into()),
         ],
         Component::Etcd => vec![
-            ("Create a pod", run("demo", "nginx")),
+            ("Create a pod", run("pod", "nginx")),
             ("Change a label", format!("kubectl label namespace default demo={second} --overwrite")),
         ],
         Component::Program(Program::Scheduler) => {
             let cpu =
                 |amount: &str| spec(&container("app", &format!(r#""resources":{{"requests":{{"cpu":"{amount}"}}}}"#)));
             vec![
-                ("Add a pod", run("demo", "nginx") + &cpu("500m")),
-                ("One that is too big", run("big", "nginx") + &cpu("64")),
-                ("One that needs an SSD", run("picky", "nginx") + &spec(r#""nodeSelector":{"disk":"ssd"}"#)),
+                ("Add a pod", run("pod", "nginx") + &cpu("500m")),
+                ("Ask for 64 CPUs", run("big", "nginx") + &cpu("64")),
+                ("Ask for an SSD", run("picky", "nginx") + &spec(r#""nodeSelector":{"disk":"ssd"}"#)),
             ]
         }
         Component::Program(Program::Kubelet) => {
             let probed =
                 container("app", r#""readinessProbe":{"httpGet":{"path":"/missing","port":80},"periodSeconds":2}"#);
             vec![
-                ("A pod with a bad image", run("typo", "nginx:no-such-tag") + &spec(&here)),
+                ("Use a bad image", run("typo", "nginx:no-such-tag") + &spec(&here)),
                 crash(),
-                ("A failing probe", run("unready", "nginx") + &spec(&format!("{here},{probed}"))),
+                ("Fail a probe", run("unready", "nginx") + &spec(&format!("{here},{probed}"))),
             ]
         }
         Component::Program(Program::Runtime) => {
             let pair = r#""containers":[{"name":"app","image":"nginx"},{"name":"cache","image":"redis"}]"#;
-            vec![("A pod with two containers", run("pair", "nginx") + &spec(&format!("{here},{pair}"))), crash()]
+            vec![("Run two containers", run("pair", "nginx") + &spec(&format!("{here},{pair}"))), crash()]
         }
         _ if !has_web => vec![("Deploy a website", CREATE_WEB.into())],
         Component::Program(Program::ControllerManager) => vec![
             ("Scale to 5", scale(5)),
             ("Scale to 2", scale(2)),
-            ("Run a Job", format!("kubectl create job demo-{second} --image=busybox -- sleep 5")),
+            (
+                "Run a Job",
+                format!(
+                    "kubectl create job {PREFIX}{second} --image=busybox -- sleep 5; kubectl label job {PREFIX}{second} {LABEL}"
+                ),
+            ),
         ],
         Component::Program(Program::KubeProxy) => {
             connect(report).into_iter().chain([("Scale to 4", scale(4)), ("Scale to 1", scale(1))]).collect()

@@ -39,7 +39,7 @@ fn figure(world: ObjectsFacet, only: Vec<Name>) -> impl IntoView {
         match is_live.get() {
         true => view! { <Objects shown=Signal::derive(|| true) only=only.clone() /> }.into_any(),
         false => view! {
-            <div class="object-sheet"><p class="object-note">"This figure pauses while the tab etcd or the inside of a component is open."</p></div>
+            <div class="object-sheet"><p class="object-note">"This figure pauses while the members or the keys of etcd are shown."</p></div>
         }
         .into_any(),
     }

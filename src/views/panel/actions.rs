@@ -89,7 +89,12 @@ pub fn Actions(name: Part) -> impl IntoView {
             let member = world.members.with(|members| members.iter().find(|member| member.part() == part).cloned());
             match (member, known.component(&part)) {
                 (Some(member), _) => of_member(&member, !known.components.is_empty()),
-                (None, Some(component)) => of_process(component.power, component.cut_off, true),
+                (None, Some(component)) => {
+                    // The pod of kube-proxy has neither a unit nor a manifest that Stop could disable.
+                    let is_in_pod = part.program() == Some(protocol::Program::KubeProxy)
+                        && world.nodes().is_some_and(|nodes| !nodes.is_plain());
+                    of_process(component.power, component.cut_off, !is_in_pod)
+                }
                 (None, None) if is_worker(world, &part) => {
                     vec![switch(Fault::Stop, known.is_off(&part), Fault::Restart)]
                 }

@@ -81,7 +81,7 @@ pub fn Open(name: Part) -> impl IntoView {
     world.inside.asks_why.set(false);
     let (acting, opened, is_object) = (name.clone(), name.clone(), subject.is_some());
     let layout: Layout = expect_context();
-    let way_in = crate::base::inside::target_of(&name).filter(|_| untrack(|| world.has_kubernetes())).map(|target| {
+    let way_in = crate::base::inside::target_of(&name).filter(|_| live.get_untracked().1).map(|target| {
         let enter = move |_| layout.inside.set(Some(target.clone()));
         view! { <button type="button" class="button small look-inside" on:click=on(enter)>"Look inside"</button> }
     });
@@ -131,9 +131,11 @@ pub fn Open(name: Part) -> impl IntoView {
 fn Status(name: Part, is_known: Signal<bool>) -> impl IntoView {
     let world = PanelFacet::from_context();
     let (told, is_object) = (name.clone(), matches!(name, Part::Pod { .. } | Part::Service { .. }));
+    let is_log_first = world.inside.asks_log.get_untracked();
+    world.inside.asks_log.set(false);
     view! {
         <Commands name=name.clone() />
-        {(!is_object).then(|| view! { <About name=name.clone() /><Partners name=name.clone() /> })}
+        {(!is_object && !is_log_first).then(|| view! { <About name=name.clone() /><Partners name=name.clone() /> })}
         {live_view(move || {
             if is_known.get() {
                 view! { <Now name=told.clone() /> }.into_any()
@@ -146,6 +148,7 @@ fn Status(name: Part, is_known: Signal<bool>) -> impl IntoView {
                 .into_any()
             }
         })}
+        {(!is_object && is_log_first).then(|| view! { <About name=name.clone() /><Partners name=name.clone() /> })}
         <Watches name=name.clone() />
         <Pods name=name.clone() />
         {is_object.then(|| view! { <About name=name /> })}

@@ -34,9 +34,9 @@ test('each inside tells what its component does about a command, without scrolli
     ['API server', 'Ask as a stranger', 'No rule allows stranger to list secrets'],
     ['etcd', 'Change a label', 'you changed /registry/namespaces/default'],
     ['controllers', 'Scale to 5', /wanted 5 pods for web-\w+ and saw 3, so it created 2 pods/],
-    ['scheduler', 'One that is too big', 'No node passes the filters'],
-    ['kubelet', 'A failing probe', /fails its readiness probe.*404/],
-    ['runtime', 'A pod with two containers', 'runs 2 containers'],
+    ['scheduler', 'Ask for 64 CPUs', 'No node passes the filters'],
+    ['kubelet', 'Fail a probe', /fails its readiness probe.*404/],
+    ['runtime', 'Run two containers', 'runs 2 containers'],
     ['CoreDNS', 'In another namespace', 'tried kube-dns.kube-system with one search domain after another'],
     ['kube-proxy', 'Scale to 4', 'one of 4 endpoints'],
   ] as const) {

@@ -19,6 +19,7 @@ test('a member is killed and restarted by keys alone', async ({ site, page }) =>
   await page.keyboard.press('Shift+Tab');
   await arrowTo(page, member, 'Shift+Tab');
   await page.keyboard.press('Enter');
+  await site.inside.getByRole('button', { name: 'Log and faults' }).press('Enter');
   const panel = page.getByRole('region', { name: `${member} details` });
   await expect(panel).toBeVisible();
   for (const action of ['Kill', 'Restart']) {

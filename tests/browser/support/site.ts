@@ -80,7 +80,7 @@ export class Site {
     const panel = this.page.getByRole('region', { name: `${name} details` });
     if (await panel.isVisible()) return panel;
 
-    // In Kubernetes, a click leads inside first.
+    // A click on a running component leads inside first.
     const way = this.inside.getByRole('button', { name: 'Log and faults' });
     await this.component(name).click();
     await expect(panel.or(way)).toBeVisible({ timeout: 30_000 });

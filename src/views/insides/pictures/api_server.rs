@@ -16,8 +16,7 @@ pub fn draw(log: &ApiRequests, selection: Option<&str>) -> Picture {
     let Some(last) = log.requests.last() else {
         return Picture::idle("No request yet", "Run a kubectl command, and watch its request pass the stages.");
     };
-    let pages: Vec<String> =
-        log.requests.iter().map(|it| format!("{} {} {}", it.at, it.resource, it.object.name)).collect();
+    let pages: Vec<String> = log.requests.iter().map(id).collect();
 
     // kubectl often reads before and after the write that you have asked for.
     let write = log.requests.iter().rposition(|request| request.command == last.command && request.is_write);
@@ -46,6 +45,7 @@ pub fn draw(log: &ApiRequests, selection: Option<&str>) -> Picture {
 
     let (tone, response) = match &request.outcome {
         ApiOutcome::Refused { code, message } => ("in-bad", format!("{code} {}", cut(message, 200))),
+        _ if request.stage == ApiStage::Forwarding => ("in-good", "The node's answer is passed back".to_owned()),
         ApiOutcome::Abandoned => ("in-bad", "No response".to_owned()),
         ApiOutcome::Waiting => ("in-off", "No response yet".to_owned()),
         ApiOutcome::Answered | ApiOutcome::Stored { .. } => ("in-good", "Success".to_owned()),
@@ -63,6 +63,10 @@ pub fn draw(log: &ApiRequests, selection: Option<&str>) -> Picture {
         shown: Some(pages[index].clone()),
         pages,
     }
+}
+
+pub fn id(request: &ApiRequest) -> String {
+    format!("{} {} {}", request.at, request.resource, request.object.name)
 }
 
 fn station(request: &ApiRequest, stage: ApiStage) -> Node {
@@ -194,6 +198,9 @@ fn sentence(request: &ApiRequest) -> String {
         (ApiOutcome::Abandoned, _) => format!("The client gave up while the API server was waiting for {awaited}."),
         (ApiOutcome::Answered, _) if request.is_write => {
             "The request passed every check, and needed no write of its own.".into()
+        }
+        (ApiOutcome::Answered, _) if verb == "watch" => {
+            format!("{user} may watch {resource}. The API server keeps the connection open, and sends each change.")
         }
         (ApiOutcome::Answered, _) => {
             format!("{user} may {verb} {resource}. A read skips admission, and changes nothing.")

@@ -4,7 +4,7 @@ use super::Picture;
 use super::elements::{ago, count, div, heading, selector, span};
 use crate::base::paint::Node;
 use calendar::micros::SECOND;
-use protocol::decisions::{Action, Comparison, ControlLoop, ControlLoops, Reconciliation};
+use protocol::decisions::{Action, Comparison, ControlLoop, ControlLoops, ObjectName, Reconciliation};
 
 /// The loops that compare numbers: the name in `--controllers`, the title, and what the loop counts.
 const COUNTING: [(&str, &str, &str); 10] = [
@@ -39,7 +39,7 @@ pub fn draw(manager: &ControlLoops, now: u64, selection: Option<&str>) -> Pictur
     let mut loops: Vec<&ControlLoop> = COUNTING[..FIXED_ROWS].iter().filter_map(|(name, ..)| named(name)).collect();
     let others =
         manager.loops.iter().filter(|it| acted_at(it).is_some() && loops.iter().all(|fixed| fixed.name != it.name));
-    loops.extend(others.max_by_key(importance));
+    loops.extend(others.max_by_key(|it| (Some(id(it).as_str()) == selection, importance(it))));
 
     let chosen = loops.iter().copied().find(|it| Some(id(it).as_str()) == selection);
     let Some(shown) = chosen.or(loops.iter().copied().max_by_key(importance)) else { return Picture::standby() };
@@ -55,6 +55,18 @@ pub fn draw(manager: &ControlLoops, now: u64, selection: Option<&str>) -> Pictur
         shown: Some(id(shown)),
         ..Picture::default()
     }
+}
+
+/// The id of the loop that has acted last, preferably on an object or on the owner that it is named after.
+pub fn last_actor(manager: &ControlLoops, object: Option<&ObjectName>) -> Option<String> {
+    let is_about_object = |it: &ControlLoop| {
+        let pass = it.pass.as_ref().filter(|pass| pass.comparison.is_some() && !pass.object.name.is_empty());
+        pass.zip(object).is_some_and(|(pass, object)| object.name.starts_with(&pass.object.name))
+    };
+
+    let latest = manager.loops.iter().filter_map(acted_at).max()?;
+    let recent = manager.loops.iter().filter(|it| acted_at(it).is_some_and(|at| at + CHAIN >= latest));
+    recent.max_by_key(|it| (is_about_object(it), acted_at(it))).map(id)
 }
 
 fn id(control_loop: &ControlLoop) -> String {
@@ -83,7 +95,7 @@ fn row(control_loop: &ControlLoop, now: u64, is_recent: bool, is_shown: bool) ->
 
     match &control_loop.pass {
         _ if !control_loop.is_enabled => cells.push(span("in-rest", "is disabled")),
-        None => cells.push(span("in-rest", "has had nothing to do")),
+        None => cells.push(span("in-rest", "no work on record")),
         Some(pass) => {
             cells.push(span("in-clipped", object(pass)));
             cells.extend(match pass.comparison {
@@ -133,7 +145,7 @@ fn sentence(control_loop: &ControlLoop) -> String {
     let subject = format!("The {} controller", title(control_loop));
     let pass = match &control_loop.pass {
         _ if !control_loop.is_enabled => return format!("{subject} is disabled by the flags of this process."),
-        None => return format!("{subject} has had nothing to do yet."),
+        None => return format!("{subject} has no work on record."),
         Some(pass) => pass,
     };
 

@@ -82,7 +82,6 @@ pub fn client_name(client: &Part) -> String {
     match client {
         Part::Learner => "you".into(),
         Part::Process(program, _) => profile(Component::Program(*program)).short_name.into(),
-        Part::Pods(_) => "add-ons".into(),
         other => other.to_string(),
     }
 }

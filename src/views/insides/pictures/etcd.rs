@@ -1,6 +1,6 @@
 //! The latest keys of etcd, with a dot for each revision in the color of its writer.
 
-use super::elements::{client_name, count, div, field_change, heading, selector, span};
+use super::elements::{arrow, card, client_name, count, div, field_change, heading, selector, span};
 use super::{Picture, selected};
 use crate::base::{
     component::Family,
@@ -13,10 +13,14 @@ use protocol::{MemberView, Part, Power, Role};
 /// Where kubeadm puts the certificates of etcd.
 const PKI: &str = "/etc/kubernetes/pki/etcd";
 const CHANGES_MAX: usize = 2;
+/// The most keys above a row of members.
+const KEYS_ABOVE_MEMBERS: usize = 3;
 
 pub fn draw(store: &Revisions, selection: Option<&str>) -> Picture {
     if store.writes.is_empty() {
-        return Picture::idle("No keys yet", "Each object that an API server stores becomes a key here.");
+        let body = div("in-etcd", vec![el("p", "in-empty").text("No keys yet")]).kids_after(replication(store, None));
+        let sentence = trouble(store).unwrap_or("Each write gets the next revision, and appears here as a dot.".into());
+        return Picture { body, sentence, is_trouble: trouble(store).is_some(), ..Picture::default() };
     }
     let pages: Vec<String> = store.writes.iter().map(|write| format!("{} {}", write.revision, write.key)).collect();
     let index = selected(&pages, selection).unwrap_or(pages.len() - 1);
@@ -29,7 +33,7 @@ pub fn draw(store: &Revisions, selection: Option<&str>) -> Picture {
             keys.push(&write.key);
         }
         let entry =
-            span(&format!("in-swatch {}", color(write)), &write.writer.as_ref().map_or("other".into(), client_name));
+            span(&format!("in-swatch {}", color(write)), &write.writer.as_ref().map_or("a client".into(), client_name));
         if !legend.contains(&entry) {
             legend.push(entry);
         }
@@ -52,24 +56,23 @@ pub fn draw(store: &Revisions, selection: Option<&str>) -> Picture {
         div("in-lane", vec![name, div("in-track", store.writes.iter().enumerate().map(cell).collect())])
     };
 
-    let title = format!("{} of {}; Leases and Events hidden", keys.len(), count(store.key_count as usize, "key"));
+    if store.voters > 1 {
+        let position = keys.iter().position(|key| *key == shown.key).unwrap_or(0);
+        keys.drain(..position.min(keys.len().saturating_sub(KEYS_ABOVE_MEMBERS)));
+        keys.truncate(KEYS_ABOVE_MEMBERS);
+    }
+
+    let folded = if is_object(shown) { "; Leases and Events hidden" } else { "" };
+    let title = format!("{} in all{folded}", count(store.key_count as usize, "key"));
     let mut rows = vec![div("in-lane", vec![heading(&title), div("in-legend", legend)])];
     rows.extend(keys.into_iter().map(lane));
-    rows.push(details(shown));
-    rows.extend((store.members.len() > 1).then(|| replication(&store.members, shown.revision)));
-
-    let voters = store.members.iter().filter(|member| member.role != Role::Learner);
-    let reachable = voters.clone().filter(|member| member.power == Power::Running && !member.cut_off).count();
-    let lacks_majority = reachable * 2 <= voters.count();
-    let sentence = match lacks_majority {
-        true => "No majority of the members is reachable, so etcd accepts no more writes.".into(),
-        false => sentence(shown),
-    };
+    rows.push(details(store, shown));
+    rows.extend(replication(store, Some(shown.revision)));
 
     Picture {
         body: div("in-etcd", rows),
-        sentence,
-        is_trouble: lacks_majority,
+        sentence: trouble(store).unwrap_or_else(|| sentence(store, shown)),
+        is_trouble: trouble(store).is_some(),
         decided_at: None,
         shown: Some(pages[index].clone()),
         pages,
@@ -77,16 +80,16 @@ pub fn draw(store: &Revisions, selection: Option<&str>) -> Picture {
 }
 
 fn color(write: &KeyWrite) -> &'static str {
-    write.writer.as_ref().map_or(Family::Node, Family::of).class()
+    write.writer.as_ref().map_or(Family::Etcd, Family::of).class()
 }
 
-fn details(write: &KeyWrite) -> Node {
+fn details(store: &Revisions, write: &KeyWrite) -> Node {
     let mut changes: Vec<String> =
         write.changes.iter().take(CHANGES_MAX).map(|change| field_change(change, 3)).collect();
     changes.extend((write.changes.len() > CHANGES_MAX).then(|| "…".to_owned()));
     let summary = match write.version {
         0 => "deleted".to_owned(),
-        1 => "created".to_owned(),
+        1 if changes.is_empty() => "created".to_owned(),
         version if changes.is_empty() => format!("version {version}"),
         _ => changes.join(", "),
     };
@@ -98,9 +101,8 @@ fn details(write: &KeyWrite) -> Node {
         format!(" --rev={}", write.revision - i64::from(write.version == 0))
     };
     let get = format!("etcdctl get {}{revision}", quoted(&write.key));
-    let command = format!(
-        "{get} --endpoints=https://127.0.0.1:2379 --cacert={PKI}/ca.crt --cert={PKI}/server.crt --key={PKI}/server.key"
-    );
+    let filter = if is_object(write) { " | strings | head -n 20  # the text in the stored bytes" } else { "" };
+    let command = format!("{get}{}{filter}", connection_flags(store));
 
     div(
         &format!("in-card in-revision {}", color(write)),
@@ -112,23 +114,81 @@ fn details(write: &KeyWrite) -> Node {
     )
 }
 
-fn replication(members: &[MemberView], revision: i64) -> Node {
-    let member = |member: &MemberView| {
-        let (tone, state) = match member.power {
-            Power::Stopped => ("in-bad", "is stopped"),
-            _ if member.revision < revision => ("in-bad", "lacks it"),
-            _ if member.role == Role::Leader => ("in-good", "leads, has it"),
-            _ => ("in-good", "has it"),
-        };
-        span(&format!("in-chip {tone}"), &format!("{} {state}", member.name))
-    };
-
-    let voters = members.iter().filter(|member| member.role != Role::Learner).count();
-    let rule = heading(&format!("A write needs {} of {voters}", voters / 2 + 1));
-    div("in-members", [rule].into_iter().chain(members.iter().map(member)).collect())
+fn is_object(write: &KeyWrite) -> bool {
+    write.key.starts_with("/registry/")
 }
 
-fn sentence(write: &KeyWrite) -> String {
+/// The flags with which `etcdctl` reaches the member, each after a space.
+pub fn connection_flags(store: &Revisions) -> String {
+    let endpoint = format!(" --endpoints={}", quoted(&store.endpoint));
+    match store.has_kubeadm_certificates {
+        true => format!("{endpoint} --cacert={PKI}/ca.crt --cert={PKI}/server.crt --key={PKI}/server.key"),
+        false => endpoint,
+    }
+}
+
+fn quorum(store: &Revisions) -> usize {
+    store.voters / 2 + 1
+}
+
+fn is_reachable(member: &MemberView) -> bool {
+    member.power == Power::Running && !member.cut_incoming && !member.cut_outgoing
+}
+
+pub fn has_majority(store: &Revisions) -> bool {
+    store.members.iter().filter(|member| member.role != Role::Learner && is_reachable(member)).count() >= quorum(store)
+}
+
+/// Why etcd accepts no writes.
+fn trouble(store: &Revisions) -> Option<String> {
+    if !has_majority(store) {
+        return Some("No majority of the members is reachable, so etcd commits no more writes.".into());
+    }
+    let alarm = store.alarms.first()?;
+    Some(format!("The alarm {alarm} is raised, so etcd refuses new values until you remove its cause and disarm it."))
+}
+
+/// The way to a majority of the write that is pending or, without one, of a revision; `None` for a single member.
+fn replication(store: &Revisions, revision: Option<i64>) -> Option<Node> {
+    if store.voters < 2 {
+        return None;
+    }
+
+    let has_write = |member: &MemberView| match &store.pending {
+        Some(pending) => pending.holders.contains(&member.name),
+        None => revision.is_some_and(|revision| member.revision >= revision),
+    };
+    let member_card = |member: &MemberView| {
+        let state = match (member.power, member.role) {
+            (Power::Stopped, _) => "stopped",
+            (Power::Paused, _) => "paused",
+            _ if !is_reachable(member) => "cut off",
+            (_, Role::Leader) => "leader",
+            (_, Role::Follower) => "follower",
+            (_, Role::Learner) => "learner",
+            (_, Role::Candidate | Role::PreCandidate) => "seeks votes",
+        };
+        match has_write(member) {
+            true => card("in-good", &format!("✓ {}", member.name), state),
+            false => card(if is_reachable(member) { "in-off" } else { "in-bad" }, &member.name, state),
+        }
+    };
+
+    let rule = format!("needs {} of {}", quorum(store), store.voters);
+    let (subject, result) = match (&store.pending, revision) {
+        (Some(pending), _) => {
+            let tone = if has_majority(store) { "in-off" } else { "in-bad" };
+            (format!("Who has the next write: {}", pending.description), card(tone, "Not committed", &rule))
+        }
+        (None, Some(revision)) => (format!("Who has revision {revision}"), card("in-solid", "Committed", &rule)),
+        (None, None) => ("Members".into(), card("in-off", "A write", &rule)),
+    };
+
+    let members = store.members.iter().map(member_card).chain([arrow(), result]).collect();
+    Some(div("in-majority", vec![span("in-heading in-clipped", &subject), div("in-members", members)]))
+}
+
+fn sentence(store: &Revisions, write: &KeyWrite) -> String {
     let writer = match &write.writer {
         Some(Part::Learner) => "Through the API server, you".to_owned(),
         Some(writer @ Part::Process(..)) => format!("Through the API server, the {}", client_name(writer)),
@@ -140,5 +200,6 @@ fn sentence(write: &KeyWrite) -> String {
         1 => "created",
         _ => "changed",
     };
-    format!("{writer} {verb} {}. Each dot is one write.", write.key)
+    let lesson = if store.voters > 1 { "It counted once a majority had it." } else { "Each dot is one write." };
+    format!("{writer} {verb} {}. {lesson}", crate::views::diagram::cut(&write.key, 100))
 }

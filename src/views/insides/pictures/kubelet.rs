@@ -15,7 +15,7 @@ const STEPS: [(PodStep, &str); 5] = [
 ];
 const ROWS_MAX: usize = 5;
 
-pub fn draw(kubelet: &PodWorkers, now: u64, selection: Option<&str>) -> Picture {
+pub fn draw(kubelet: &PodWorkers, now: u64, is_past: bool, selection: Option<&str>) -> Picture {
     if kubelet.pods.is_empty() {
         return Picture::idle(
             "No pods on this node",
@@ -38,6 +38,7 @@ pub fn draw(kubelet: &PodWorkers, now: u64, selection: Option<&str>) -> Picture 
     rows.push(span(
         "in-note in-foot",
         &match kubelet.heartbeat_at {
+            _ if is_past => "Past heartbeats are not recorded.".into(),
             Some(at) => format!("♥ Heartbeat: it renewed the node's Lease {}.", ago(now, at)),
             None => "No heartbeat has reached an API server yet.".into(),
         },

@@ -10,9 +10,11 @@ mod proxy;
 mod runtime;
 mod scheduler;
 
+pub use etcd::{connection_flags, has_majority};
+
 use crate::base::paint::{Node, el};
 use protocol::Power;
-use protocol::decisions::{Decisions, Report};
+use protocol::decisions::{ApiOutcome, Decisions, Focus, Report};
 
 /// One decision, drawn and told.
 #[derive(Default)]
@@ -32,6 +34,10 @@ impl Picture {
         Self { body: el("p", "in-empty").text(state), sentence: sentence.into(), ..Self::default() }
     }
 
+    fn forgotten() -> Self {
+        Self::idle("No decision is recorded up to that moment", "Go forward in time to see its latest decisions.")
+    }
+
     fn standby() -> Self {
         Self::idle(
             "Standing by",
@@ -44,20 +50,41 @@ impl Picture {
 pub fn draw(report: &Report, selection: Option<&str>) -> Option<Picture> {
     let is_running = report.process.as_ref().is_some_and(|process| process.power != Power::Stopped);
     let is_live = is_running && !report.is_past;
+    let focused = report.target.focus.as_ref().and_then(|focus| focused_id(report.decisions.as_ref()?, focus));
+    let selection = selection.or(focused.as_deref());
 
     Some(match report.decisions.as_ref()? {
         Decisions::Scheduler(scheduling) if is_live && !scheduling.is_leader => Picture::standby(),
         Decisions::Controllers(loops) if is_live && !loops.is_leader => Picture::standby(),
-        Decisions::Kubelet(_) if !is_running => return None,
+        Decisions::ApiServer(log) if report.is_past && log.requests.is_empty() => Picture::forgotten(),
+        Decisions::Scheduler(scheduling) if report.is_past && scheduling.cycles.is_empty() => Picture::forgotten(),
+        Decisions::Dns(names) if report.is_past && names.queries.is_empty() => Picture::forgotten(),
         Decisions::ApiServer(requests) => api_server::draw(requests, selection),
         Decisions::Etcd(revisions) => etcd::draw(revisions, selection),
         Decisions::Scheduler(scheduling) => scheduler::draw(scheduling, is_live, selection),
         Decisions::Controllers(loops) => controllers::draw(loops, report.now, selection),
-        Decisions::Kubelet(workers) => kubelet::draw(workers, report.now, selection),
+        Decisions::Kubelet(workers) => kubelet::draw(workers, report.now, report.is_past, selection),
         Decisions::Runtime(state) => runtime::draw(state, selection),
         Decisions::Proxy(rules) => proxy::draw(rules, selection),
         Decisions::Dns(names) => dns::draw(names, selection),
     })
+}
+
+/// The id of the decision that a focus selects.
+fn focused_id(decisions: &Decisions, focus: &Focus) -> Option<String> {
+    let object = focus.object.as_ref();
+    match decisions {
+        Decisions::ApiServer(log) => {
+            let outcome = ApiOutcome::Stored { revision: focus.revision? };
+            log.requests.iter().rfind(|request| request.outcome == outcome).map(api_server::id)
+        }
+        Decisions::Scheduler(state) => state.cycles.iter().rfind(|cycle| Some(&cycle.pod) == object).map(scheduler::id),
+        Decisions::Controllers(manager) => controllers::last_actor(manager, object),
+        Decisions::Kubelet(_) | Decisions::Runtime(_) => object.map(elements::qualified),
+        Decisions::Proxy(rules) => rules.ports.iter().find(|port| Some(&port.service) == object).map(proxy::id),
+        // Their reports end with it.
+        Decisions::Etcd(_) | Decisions::Dns(_) => None,
+    }
 }
 
 /// The index of the selected id, if it is still there.

@@ -8,8 +8,7 @@ use protocol::decisions::{Backend, ServicePort, ServiceRules};
 const ROWS_MAX: usize = 4;
 
 pub fn draw(rules: &ServiceRules, selection: Option<&str>) -> Picture {
-    let pages: Vec<String> =
-        rules.ports.iter().map(|port| format!("{}:{}/{}", port.address, port.port, port.protocol)).collect();
+    let pages: Vec<String> = rules.ports.iter().map(id).collect();
     let relevance = |index: &usize| {
         let ServicePort { service, used_at, .. } = &rules.ports[*index];
         (!is_system(service) && service.name != "kubernetes", *used_at)
@@ -67,6 +66,10 @@ pub fn draw(rules: &ServiceRules, selection: Option<&str>) -> Picture {
         shown: Some(pages[index].clone()),
         pages,
     }
+}
+
+pub fn id(port: &ServicePort) -> String {
+    format!("{}:{}/{}", port.address, port.port, port.protocol)
 }
 
 fn backend_row(port: &ServicePort, backend: &Backend) -> Node {

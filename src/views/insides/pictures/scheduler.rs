@@ -6,6 +6,8 @@ use crate::base::paint::Node;
 use protocol::decisions::{FeasibleNode, NodeLoad, Placement, RejectedNode, Resources, Scheduling, SchedulingCycle};
 
 const ROWS_MAX: usize = 4;
+/// Pods that arrive within this many microseconds belong together.
+const BURST: u64 = 250_000;
 /// The classes of the plugins whose scores differ.
 const SHADES: [&str; 6] = ["c-scheduler", "c-proxy", "c-kcm", "c-kubelet", "c-runtime", "c-apiserver"];
 
@@ -14,9 +16,8 @@ pub fn draw(scheduling: &Scheduling, is_live: bool, selection: Option<&str>) -> 
     if scheduling.cycles.is_empty() {
         return Picture::idle("No pod has needed a node yet", "Create a pod, and watch the scheduler choose.");
     }
-    let pages: Vec<String> =
-        scheduling.cycles.iter().map(|cycle| format!("{} {}", cycle.at, qualified(&cycle.pod))).collect();
-    let index = selected(&pages, selection).unwrap_or(pages.len() - 1);
+    let pages: Vec<String> = scheduling.cycles.iter().map(id).collect();
+    let index = selected(&pages, selection).or(last_without_tie(&scheduling.cycles)).unwrap_or(pages.len() - 1);
     let cycle = &scheduling.cycles[index];
 
     let [active, backoff, unschedulable] = scheduling.queue;
@@ -63,6 +64,18 @@ pub fn draw(scheduling: &Scheduling, is_live: bool, selection: Option<&str>) -> 
         shown: Some(pages[index].clone()),
         pages,
     }
+}
+
+pub fn id(cycle: &SchedulingCycle) -> String {
+    format!("{} {}", cycle.at, qualified(&cycle.pod))
+}
+
+/// Among the pods that have arrived together with the last one, the latest whose node was not picked at random.
+fn last_without_tie(cycles: &[SchedulingCycle]) -> Option<usize> {
+    let latest = cycles.last()?.at;
+    let is_tie =
+        |cycle: &SchedulingCycle| matches!(&cycle.feasible[..], [first, second, ..] if total(first) == total(second));
+    cycles.iter().rposition(|cycle| cycle.at + BURST >= latest && !is_tie(cycle))
 }
 
 fn cpu(millicores: i64) -> String {
