@@ -42,7 +42,7 @@ pub fn run(words: &[String]) -> Result<(), String> {
     if std::path::Path::new(source).is_file() {
         let text = std::fs::read_to_string(source).map_err(|error| format!("{source}: {error}"))?;
         let note = lesson::parse_note(source, &text).map_err(|error| format!("{source}: {error}"))?;
-        let runs: Vec<_> = note.runs().into_iter().map(|run| (source.as_str(), run)).collect();
+        let runs: Vec<_> = note.runs_and_proofs().into_iter().map(|run| (source.as_str(), run)).collect();
         return report(&runs, &[(source.clone(), note.clone())], !flags.is_empty());
     }
 

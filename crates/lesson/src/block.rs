@@ -49,6 +49,8 @@ pub enum Block {
         caption: Vec<Inline>,
     },
     Step(Box<Step>),
+    /// A run block that only the prover sees, for a claim in a table or a quiz.
+    Proof(Run),
 }
 
 /// A span inside a paragraph, heading or table cell.

@@ -150,8 +150,12 @@ impl Content {
         let mut notes: Vec<&(String, Note)> = self.notes.iter().collect();
         notes.sort_by_key(|(_, note)| note.order);
         let tour = self.tour.runs().into_iter().map(|run| ("tour.md", run));
-        tour.chain(notes.into_iter().flat_map(|(path, note)| note.runs().into_iter().map(|run| (path.as_str(), run))))
-            .collect()
+        tour.chain(
+            notes
+                .into_iter()
+                .flat_map(|(path, note)| note.runs_and_proofs().into_iter().map(|run| (path.as_str(), run))),
+        )
+        .collect()
     }
 
     /// The text of all pages in reading order and of the glossary, for search.

@@ -150,6 +150,7 @@ fn write_block(context: &Context<'_>, out: &mut String, block: &Block) {
         }
         Block::Run(run) => write_run(out, run),
         Block::Step(step) => out.push_str(&step::html::render(context, step)),
+        Block::Proof(_) => {}
         Block::Quiz(quiz) => write_quiz(context, out, quiz),
         Block::Callout { kind, body } => {
             let label = kind.label();

@@ -182,15 +182,16 @@ impl<'a, 'i> Reader<'a, 'i> {
             let step = step::parse::step(id, &code, line, &mut |text, line| self.inner_blocks(text, line))?;
             return Ok(Block::Step(Box::new(step)));
         }
+
+        let run = || {
+            let world = info.split_whitespace().nth(1);
+            let nodes = world.map(|world| if world == "ha" { Nodes::HIGHLY_AVAILABLE } else { Nodes::FEW });
+            fence::run(&code, line, nodes).map(|run| Run { with_pods: world == Some("web"), ..run })
+        };
         match info.trim() {
             "setup servers" => Ok(Block::Code { language: "setup servers".to_owned(), text: code }),
-            "run" => Ok(Block::Run(fence::run(&code, line, None)?)),
-            "run kubernetes" => Ok(Block::Run(fence::run(&code, line, Some(Nodes::FEW))?)),
-            "run web" => {
-                let run = fence::run(&code, line, Some(Nodes::FEW))?;
-                Ok(Block::Run(Run { with_pods: true, ..run }))
-            }
-            "run ha" => Ok(Block::Run(fence::run(&code, line, Some(Nodes::HIGHLY_AVAILABLE))?)),
+            "run" | "run kubernetes" | "run web" | "run ha" => run().map(Block::Run),
+            "proof" | "proof kubernetes" | "proof web" | "proof ha" => run().map(Block::Proof),
             "quiz" => {
                 let quiz = fence::quiz(&code, line, |words, line| self.fragment(words, line))?;
                 Ok(Block::Quiz(quiz))

@@ -55,6 +55,12 @@ impl Note {
         runs(&self.body)
     }
 
+    /// Its run blocks, followed by its hidden `proof` blocks.
+    pub fn runs_and_proofs(&self) -> Vec<&Run> {
+        let proofs = self.body.iter().filter_map(|block| if let Block::Proof(run) = block { Some(run) } else { None });
+        self.runs().into_iter().chain(proofs).collect()
+    }
+
     /// Its steps in order.
     pub fn steps(&self) -> Vec<&Step> {
         self.body.iter().filter_map(|block| if let Block::Step(step) = block { Some(&**step) } else { None }).collect()

@@ -95,6 +95,6 @@ fn push_block(out: &mut String, block: &Block) {
             out.extend(step.task.scripts().flat_map(|script| [script, "\n"]));
             push_blocks(out, &step.result);
         }
-        Block::Rule => {}
+        Block::Rule | Block::Proof(_) => {}
     }
 }

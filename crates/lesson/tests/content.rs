@@ -91,7 +91,7 @@ fn words_of_blocks(blocks: &[Block], out: &mut String) {
             Block::Live(live) => words(&live.caption, out),
             Block::Experiment { caption, .. } => words(caption, out),
             Block::Step(step) => words_of_blocks(&[&step.text[..], &step.hint, &step.result].concat(), out),
-            Block::Code { .. } | Block::Run(_) | Block::Rule => {}
+            Block::Code { .. } | Block::Run(_) | Block::Rule | Block::Proof(_) => {}
         }
         out.push('\n');
     }

@@ -29,7 +29,7 @@ pub(crate) fn render(context: &Context<'_>, step: &Step) -> String {
     match step.prediction.iter().flat_map(|quiz| &quiz.choices).find(|choice| choice.right) {
         Some(choice) => {
             let answer = format!("<p class=\"step-answer\">The answer: {}</p>", inlines(context, &choice.text));
-            out += &folded("outcome", "What happens", &(answer + &result));
+            out += &folded("step-outcome", "What happens", &(answer + &result));
         }
         None => out += &result,
     }
