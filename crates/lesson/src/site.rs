@@ -23,6 +23,9 @@ pub const DOORS: [(&str, &str); 6] = [
     ("playground", "Playground"),
 ];
 
+/// The path of the note that assembles a cluster part by part, which is also the name of its session.
+pub const ESSAY: &str = "notes/how-kubernetes-works";
+
 pub const FRONT: Page = page(
     "",
     "A Kubernetes cluster you can break",

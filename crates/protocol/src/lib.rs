@@ -41,7 +41,7 @@ pub use machines::MachineNames;
 pub use nodes::{Nodes, WORKERS_MAX};
 pub use part::{Part, Program};
 pub use session::{Digest, Ended, Logged, MadeUp, SESSION_LIMITS, SESSION_VERSION, Session, SessionLimits, Setup};
-pub use story::{STEPS_MAX, Story, StoryStep};
+pub use story::{STEPS_MAX, StepWrite, Story, StoryStep};
 pub use view::{
     CommandState, CommandView, ConsoleChunk, Details, Fact, Frame, Gist, LogEntry, MemberView, PeerView, Power,
     PromptState, PromptView, Role, Stream, WireFate, WireKind, WireMessage,

@@ -1,5 +1,6 @@
 //! The effects of a command, step by step, for replay on the diagram.
 
+use crate::decisions::ObjectName;
 use crate::{KubernetesNews, MemberView, Part, WireMessage};
 use serde::{Deserialize, Serialize};
 
@@ -23,7 +24,11 @@ pub struct Story {
 pub struct StoryStep {
     /// Describes what happens, in a sentence without a full stop.
     pub caption: String,
-    /// The components involved.
+    /// The world time at which its last message or write has arrived, in microseconds.
+    pub at: u64,
+    /// The first of the writes to etcd that the caption describes.
+    pub write: Option<StepWrite>,
+    /// The components involved. The one that acts comes first.
     pub about: Vec<Part>,
     /// The messages that caused it, oldest first.
     pub wire: Vec<WireMessage>,
@@ -31,4 +36,14 @@ pub struct StoryStep {
     pub news: KubernetesNews,
     /// The etcd members after this step.
     pub members: Vec<MemberView>,
+}
+
+/// An object of Kubernetes that was stored or deleted.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct StepWrite {
+    /// The world time of etcd's answer, in microseconds.
+    pub at: u64,
+    pub revision: i64,
+    /// `None` for a deletion.
+    pub object: Option<ObjectName>,
 }

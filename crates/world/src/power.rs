@@ -1,7 +1,7 @@
-//! The power of a worker node. Without it, all its processes end at once, and nobody is told.
+//! The power of a node. Without it, all its processes end at once, and nobody is told.
 
 use crate::{World, cluster::Cluster};
-use protocol::{Fault, Part};
+use protocol::{Fault, Nodes, Part, Program};
 
 /// The processes of a node besides its control plane, each named after the node. Their supervisor comes first.
 pub(crate) const SERVICES: [&str; 5] =
@@ -13,31 +13,37 @@ impl Cluster {
         self.node(&format!("machine {node}")).is_none_or(|machine| self.sim.power(machine) != Some(sim::Power::Off))
     }
 
-    /// The worker that a button switches on or off: Stop and Restart of the node, and Restart of a process that cannot run
+    /// The node that a button switches on or off: Stop and Restart of the node, and Restart of a process that cannot run
     /// without it.
     pub fn switched_node(&self, component: &str, fault: Fault) -> Option<String> {
         let part = Part::from(component);
         let node = part.node()?;
-        let nodes = self.setup().nodes;
-        let is_worker =
-            self.setup().kubernetes && !nodes.is_plain() && nodes.index(node)? >= u32::from(nodes.control_planes);
+        let has_switch = self.setup().kubernetes && self.setup().nodes.has_power_switch(node);
         let switches = if self.has_power(node) {
             matches!((&part, fault), (Part::Node(_), Fault::Stop))
         } else {
             fault == Fault::Restart
         };
-        (is_worker && switches).then(|| node.to_owned())
+        (has_switch && switches).then(|| node.to_owned())
     }
 }
 
 impl World {
-    /// Switches a worker off, or boots one that is off.
+    /// Switches a node off, or boots one that is off.
     pub(crate) fn switch(&mut self, node: &str, fault: Fault) {
         let (machine, is_on) = (format!("machine {node}"), fault == Fault::Restart);
         self.journal.press(self.now(), &machine, fault);
         self.cluster.run_until(self.now());
+
+        let mut processes = SERVICES.map(|service| format!("{service} {node}")).to_vec();
+        if Nodes::is_control_plane(node) {
+            processes.extend(Program::CONTROL_PLANE.map(|program| program.on(node).to_string()));
+            // Its etcd member has its name.
+            processes.push(node.to_owned());
+        }
+
         // The services are cut off, because the network would refuse a message to a process that has merely ended.
-        for name in SERVICES.map(|service| format!("{service} {node}")) {
+        for name in processes {
             let Some(node) = self.cluster.node(&name) else { continue };
             if !is_on {
                 self.cluster.fault(&sim::Fault::CutOff { node });

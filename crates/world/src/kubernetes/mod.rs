@@ -14,15 +14,17 @@ mod services;
 mod story;
 mod survey;
 mod traffic;
+mod unreported;
 mod visitors;
 mod witness;
 
 use crate::{World, cluster::Cluster, quiet::written, view};
-use protocol::{ComponentView, Details, Fact, Flow, KubernetesNews, MadeUp, Nodes, Part, Power, Session};
+use protocol::{ComponentView, Details, Fact, Flow, KubernetesNews, MadeUp, Nodes, Part, Power, Program, Session};
 use registry::Registry;
 pub(crate) use registry::{store, stored, stored_revision};
 use sorted::SortedMap;
 pub(crate) use traffic::send_traffic;
+use unreported::Corrections;
 pub(crate) use visitors::{Visiting, Visitors};
 
 /// Adds the components of a cluster with these nodes to a world that already has their etcd members.
@@ -117,6 +119,31 @@ struct Observer {
     flows: flows::Flows,
     unpowered: Vec<String>,
     containers: Vec<protocol::ContainerView>,
+    corrections: Corrections,
+}
+
+impl Observer {
+    /// Takes the pods of nodes that cannot report from those nodes. The history only has what was stored.
+    fn correct_pods(&mut self, world: &World, news: &mut KubernetesNews) {
+        let cluster = &world.cluster;
+        let works = |view: &ComponentView| view.power == Power::Running && !view.cut_off;
+        let members = cluster.members().iter().filter(|member| view::power(cluster, member.node) == Power::Running);
+        let has_api = 2 * members.count() > cluster.members().len()
+            && self.components.values().any(|view| view.part.program() == Some(Program::ApiServer) && works(view));
+
+        let is_silent = |node: &&str| {
+            let has_kubelet = self.components.get(&Program::Kubelet.on(node)).is_some_and(works);
+            !(has_api && has_kubelet && self.registry.is_node_ready(node)) && cluster.has_power(node)
+        };
+        let is_present = cluster.past.is_none() && world.history.is_some();
+        let machines = cluster.components().iter().filter_map(|actor| actor.name.strip_prefix(kube_cluster::MACHINE));
+        let silent: Vec<&str> = machines.filter(|node| is_present && is_silent(node)).collect();
+
+        if !silent.is_empty() || !self.corrections.is_empty() {
+            let next = Corrections::find(cluster, sim::Time(world.now()), &self.registry, &silent);
+            self.corrections.replace(next, &self.registry, news);
+        }
+    }
 }
 
 impl Reporter for Observer {
@@ -174,7 +201,10 @@ impl Reporter for Observer {
         self.containers.clone_from(&changes.containers);
 
         let has_switched = std::mem::replace(&mut self.unpowered, changes.unpowered.clone()) != self.unpowered;
-        (!was_silent || has_switched || containers_changed || !changes.components.is_empty()).then_some(changes)
+        self.correct_pods(world, &mut changes);
+        let has_pods = !changes.pods.is_empty() || !changes.gone.is_empty();
+        (!was_silent || has_pods || has_switched || containers_changed || !changes.components.is_empty())
+            .then_some(changes)
     }
 
     fn details(&self, cluster: &Cluster, part: &Part) -> Option<Details> {

@@ -199,6 +199,24 @@ impl Registry {
         self.pods.values().find(|(_, pod)| pod.ip == Some(ip)).map(|(_, pod)| pod.view.name.as_str())
     }
 
+    /// Finds a pod.
+    pub fn pod(&self, part: &Part) -> Option<PodView> {
+        let Part::Pod { namespace, name } = part else { return None };
+        let (_, pod) = self.pods.get(format!("/registry/pods/{namespace}/{name}").as_bytes())?;
+        Some(self.with_revision(pod.clone()))
+    }
+
+    /// The pods that are bound to a node.
+    pub fn pods_on(&self, node: &str) -> Vec<PodView> {
+        let bound = self.pods.values().filter(|(_, pod)| pod.view.node == node);
+        bound.map(|(_, pod)| self.with_revision(pod.clone())).collect()
+    }
+
+    /// Whether a node is registered and ready.
+    pub fn is_node_ready(&self, name: &str) -> bool {
+        self.nodes.values().any(|(_, node)| node.name == name && node.is_ready())
+    }
+
     /// Finds a Service.
     pub fn service(&self, part: &Part) -> Option<&ServiceView> {
         self.services.iter().find(|service| service.part() == *part)

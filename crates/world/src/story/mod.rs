@@ -8,7 +8,7 @@ use crate::{
     wire,
 };
 use kube_runtime::{Msg, Note};
-use protocol::{CommandView, STEPS_MAX, Story, StoryStep, WireKind, WireMessage};
+use protocol::{CommandView, STEPS_MAX, StepWrite, Story, StoryStep, WireKind, WireMessage};
 use sim::Record;
 
 /// The most messages in a step; more at once cannot be followed.
@@ -22,6 +22,7 @@ pub(crate) struct Step {
     pub wire: Vec<WireMessage>,
     /// The time up to which the members' logs are shown, in microseconds.
     pub until: u64,
+    pub write: Option<StepWrite>,
 }
 
 impl Step {
@@ -71,6 +72,8 @@ pub(crate) fn finish(
     let members = members::at(cluster, &steps.iter().map(|step| step.until).collect::<Vec<_>>());
     let story_steps = steps.into_iter().zip(news).zip(members).map(|((step, news), members)| StoryStep {
         caption: step.caption,
+        at: step.until,
+        write: step.write,
         about: step.about.iter().map(|actor| actor.as_str().into()).collect(),
         wire: step.wire,
         news,

@@ -40,6 +40,8 @@ struct Counter<'a> {
     meters: BTreeMap<u64, Meter>,
     /// The outcome of the last recent request on each line.
     states: BTreeMap<(u64, u64), LinkState>,
+    /// The cards whose last failure was for lack of a ready pod.
+    unserved: BTreeSet<u64>,
     calls: &'a mut Calls,
     now: u64,
     span: usize,
@@ -67,7 +69,8 @@ pub(super) fn add(view: &mut ObjectsView, graph: &Graph, stock: &Stock, world: &
     let pods = pods.filter(|pod| !matches!(pod.object.text("/status/phase"), "Succeeded" | "Failed"));
     let addresses = pods.map(|pod| (pod.object.text("/status/podIP"), cards::id(&pod.subject))).collect();
     let (meters, states) = Default::default();
-    let mut counter = Counter { view, graph, stock, homes, addresses, meters, states, calls, now, span };
+    let mut counter =
+        Counter { unserved: BTreeSet::new(), view, graph, stock, homes, addresses, meters, states, calls, now, span };
     for (at, request) in requests.iter().enumerate() {
         counter.count(request, &requests[at.saturating_sub(LOOK_BACK)..at], since);
     }
@@ -147,6 +150,10 @@ impl<'a> Counter<'a> {
             // Without a Service, the client says why.
             if let Some(failure) = failure.filter(|_| service.map_or(at == 0, |service| service == *id)) {
                 meter.failure.clone_from(failure);
+                self.unserved.remove(id);
+                self.unserved.extend(matches!(fate, Fate::NoEndpoint).then_some(*id));
+            } else if result.is_ok() && self.unserved.remove(id) {
+                meter.failure.clear();
             }
         }
         path.truncate(if is_held { 2 } else { path.len() });

@@ -58,7 +58,7 @@ pub(super) fn of(cluster: &Cluster, command: &CommandView) -> Option<Story> {
     for draft in &drafts {
         let by_learner = draft.actor.0 == LEARNER_NAME;
         let own = || draft.writes.iter().filter(|(_, told)| *told).filter_map(|(write, _)| writes.get(*write));
-        let mut step = Step::default();
+        let mut step = Step { write: own().next().map(EtcdWrite::summary), ..Step::default() };
         if by_learner {
             let agent = if draft.actor.1.is_empty() { program(&command.text) } else { &draft.actor.1 };
             step.caption = format!("{agent} asks the API server to {}", words::request_phrase(&draft.changes));
@@ -110,6 +110,7 @@ fn storage_step<'a>(cluster: &Cluster, command: &CommandView, writes: impl Itera
     let (mut first, mut last) = (u64::MAX, 0);
     for write in writes {
         let Some(record) = cluster.sim.trace().get(write.written) else { continue };
+        step.write.get_or_insert_with(|| write.summary());
         (first, last) = (first.min(record.id.0), last.max(write.until));
         if let Kind::Sent { to, .. } = record.kind {
             step.add_component(cluster.name_of(to));

@@ -76,7 +76,7 @@ struct Teller {
 impl Teller {
     fn add(&mut self, caption: String, about: impl IntoIterator<Item = String>, request: &Request) {
         let about = about.into_iter().collect();
-        self.steps.push(Step { caption, about, wire: Vec::new(), until: request.at() });
+        self.steps.push(Step { caption, about, until: request.at(), ..Step::default() });
     }
 
     fn service(&self, request: &Request) -> Option<(String, String)> {

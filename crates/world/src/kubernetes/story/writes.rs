@@ -9,7 +9,7 @@ use etcd::{
 };
 use kube_api::Object;
 use kube_runtime::{Msg, Note};
-use protocol::CommandView;
+use protocol::{CommandView, StepWrite, decisions::ObjectName};
 use sim::{EventId, Kind, NodeId, Record};
 use sorted::SortedMap;
 
@@ -30,12 +30,20 @@ pub(super) struct EtcdWrite {
     pub value: Option<Bytes>,
     pub object: Option<Object>,
     pub until: u64,
+    pub revision: i64,
     /// The write that triggered it, by index.
     pub after: Option<usize>,
     /// The records of the messages between the two writes.
     pub path: Vec<EventId>,
     /// The record of the request to etcd.
     pub written: EventId,
+}
+
+impl EtcdWrite {
+    pub fn summary(&self) -> StepWrite {
+        let object = self.object.as_ref().map(|object| ObjectName::new(object.namespace(), object.name()));
+        StepWrite { at: self.until, revision: self.revision, object }
+    }
 }
 
 /// The revision before the first write, and all writes in order.
@@ -67,6 +75,7 @@ pub(super) fn of(cluster: &Cluster, command: &CommandView) -> (i64, Vec<EtcdWrit
                     key,
                     value,
                     until: record.at.as_micros(),
+                    revision: done.header.revision,
                     after: origin.after,
                     path: origin.path,
                     written: request.id,

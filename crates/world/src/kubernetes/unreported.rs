@@ -1,0 +1,114 @@
+//! The pods of nodes that cannot report to the API. What etcd has of them may be out of date, so the page gets what
+//! their container runtimes hold, as `crictl` does.
+
+use super::registry::Registry;
+use crate::cluster::Cluster;
+use kube_runtime::decisions::Inquiry;
+use protocol::decisions::{Component, Decisions, SandboxState};
+use protocol::{KubernetesNews, Part, PodPhase, PodState, PodView, Program};
+use sim::Time;
+use sorted::SortedMap;
+
+/// The pods that the page has differently from etcd. `None` stands for a pod that is not on its node.
+#[derive(Default)]
+pub(super) struct Corrections(SortedMap<Part, Option<PodView>>);
+
+impl Corrections {
+    pub fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    /// Compares the stored pods of some nodes with their sandboxes.
+    pub fn find(cluster: &Cluster, now: Time, registry: &Registry, nodes: &[&str]) -> Self {
+        let mut corrections = SortedMap::default();
+
+        for node in nodes {
+            let Some(mut sandboxes) = sandboxes(cluster, now, node) else { continue };
+            for stored in registry.pods_on(node) {
+                let is_own = |sandbox: &SandboxState| {
+                    sandbox.pod.name == stored.name && sandbox.pod.namespace == stored.namespace
+                };
+                let actual = match sandboxes.iter().rfind(|sandbox| is_own(sandbox)) {
+                    Some(sandbox) => Some(corrected(stored.clone(), sandbox)),
+                    None => (stored.phase != PodPhase::Running).then(|| stored.clone()),
+                };
+                sandboxes.retain(|sandbox| !is_own(sandbox));
+                if actual.as_ref() != Some(&stored) {
+                    corrections.insert(stored.part(), actual);
+                }
+            }
+
+            // In a cluster with more pods than are listed, the others may well be stored.
+            for sandbox in sandboxes.iter().filter(|sandbox| sandbox.is_ready && registry.more == 0) {
+                let pod = corrected(unstored(sandbox, node), sandbox);
+                if registry.pod(&pod.part()).is_none() {
+                    corrections.insert(pod.part(), Some(pod));
+                }
+            }
+        }
+        Self(corrections)
+    }
+
+    /// Changes the news from etcd so that the page ends up with the `next` corrections instead of these.
+    pub fn replace(&mut self, next: Self, registry: &Registry, news: &mut KubernetesNews) {
+        let is_affected = |part: &Part| self.0.contains_key(part) || next.0.contains_key(part);
+        news.pods.retain(|pod| !is_affected(&pod.part()));
+        news.gone.retain(|part| !is_affected(part));
+
+        let ended = self.0.keys().filter(|part| !next.0.contains_key(*part)).map(|part| (part, registry.pod(part)));
+        let changed = next.0.iter().filter(|(part, pod)| self.0.get(*part) != Some(*pod));
+        for (part, pod) in ended.chain(changed.map(|(part, pod)| (part, pod.clone()))) {
+            match pod {
+                Some(pod) => news.pods.push(pod),
+                None => news.gone.push(part.clone()),
+            }
+        }
+        *self = next;
+    }
+}
+
+fn sandboxes(cluster: &Cluster, now: Time, node: &str) -> Option<Vec<SandboxState>> {
+    let kubelet = cluster.node(&Program::Kubelet.on(node).to_string())?;
+    let inquiry = Inquiry { component: Component::Program(Program::Runtime), now };
+
+    match cluster.sim.actor(kubelet)?.component()?.decisions(&inquiry)? {
+        Decisions::Runtime(state) => Some(state.sandboxes),
+        _ => None,
+    }
+}
+
+/// A pod that only its node knows, such as a static pod, before its containers have started.
+fn unstored(sandbox: &SandboxState, node: &str) -> PodView {
+    PodView {
+        namespace: sandbox.pod.namespace.clone(),
+        name: sandbox.pod.name.clone(),
+        node: node.to_owned(),
+        phase: PodPhase::Pending,
+        status: "ContainerCreating".into(),
+        ready: (0, 1),
+        workload: sandbox.pod.name.clone(),
+        ..PodView::default()
+    }
+}
+
+/// A runtime knows nothing of probes, so the stored state counts unless the containers contradict it.
+fn corrected(mut pod: PodView, sandbox: &SandboxState) -> PodView {
+    let running = sandbox.containers.iter().filter(|container| container.exit_code.is_none()).count();
+    let running = u16::try_from(running).unwrap_or(u16::MAX);
+    let attempts = sandbox.containers.iter().filter_map(|container| u32::try_from(container.attempt).ok());
+    let Some(restarts) = attempts.max() else { return pod };
+    pod.restarts = pod.restarts.max(restarts);
+
+    let is_being_created = pod.status == "ContainerCreating";
+    if running == 0 && (is_being_created || matches!(pod.state, PodState::Ready | PodState::NotReady)) {
+        pod.status = "Exited".into();
+        pod.state = PodState::Failing;
+        pod.ready.0 = 0;
+    } else if is_being_created {
+        pod.status = "Running".into();
+        pod.state = PodState::Ready;
+        pod.phase = PodPhase::Running;
+        pod.ready = (running, running.max(pod.ready.1));
+    }
+    pod
+}
