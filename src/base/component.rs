@@ -75,6 +75,23 @@ pub fn title(part: &Part) -> String {
     }
 }
 
+/// The name of a part's kind, for a label with little room.
+pub fn short_title(part: &Part) -> String {
+    let name = match part {
+        Part::Process(Program::ApiServer, _) => "API server",
+        Part::Process(Program::Scheduler, _) => "scheduler",
+        Part::Process(Program::ControllerManager, _) => "controllers",
+        Part::Process(Program::Runtime, _) => "runtime",
+        Part::Process(program, _) => program.name(),
+        Part::Member(name) if Nodes::is_name(name) => ETCD,
+        Part::Other(name) if name == "coredns" => "CoreDNS",
+        Part::Learner => "you",
+        Part::Pods(_) => "pods",
+        _ => return title(part),
+    };
+    name.to_owned()
+}
+
 /// Whether `said` is `part`, or stands for it among others: `kubelet` for every kubelet, `etcd` for every member.
 pub fn is_meant(said: &Part, part: &Part) -> bool {
     match (said, part) {

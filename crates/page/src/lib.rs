@@ -4,6 +4,7 @@
 
 #![forbid(unsafe_code)]
 
+pub mod breakage;
 pub mod cluster;
 pub mod console;
 pub mod drills;
@@ -17,3 +18,4 @@ pub mod route;
 pub mod session;
 pub mod store;
 pub mod today;
+pub mod words;

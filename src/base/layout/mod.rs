@@ -4,6 +4,7 @@ pub mod prerendered;
 mod stage;
 mod tabs;
 
+pub use page::breakage::Breakage;
 pub use stage::{Stage, once_built, piece};
 pub use tabs::{Tab, TabList, Tabs};
 
@@ -95,15 +96,6 @@ impl ClusterView {
     }
 }
 
-/// A button of the front page.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Breakage {
-    KillPod,
-    BadImage,
-    PullPlug,
-    StopEtcd,
-}
-
 /// Says that the cluster beside a page is not the one that the page is about, with a button that starts the right one.
 #[derive(Clone)]
 pub struct Invitation {
@@ -133,7 +125,7 @@ pub struct Layout {
     pub view: RwSignal<ClusterView>,
     /// The component whose inside has the place of the diagram.
     pub inside: RwSignal<Option<protocol::decisions::Target>>,
-    /// The button of the front page whose story is being told. Each `set` is a press.
+    /// The button whose story is being told. Each `set` is a press.
     pub pressed: RwSignal<Option<Breakage>>,
     room: RwSignal<Room>,
     router: Router,

@@ -73,6 +73,8 @@ pub fn ClusterPane() -> impl IntoView {
             layout.reveal(Pane::Cluster);
         }
     });
+    // The front page has a place of its own for the captions.
+    let is_telling = Memo::new(move |_| layout.pressed.with(Option::is_some) && !untrack(|| layout.is_front()));
     // The browser's own key has ended full-screen mode.
     let leave = move |_: web_sys::Event| {
         if dom::document().is_some_and(|page| page.fullscreen_element().is_none()) {
@@ -107,6 +109,7 @@ pub fn ClusterPane() -> impl IntoView {
                 {piece(move || view! { <Panel beside=Pane::Cluster /> }.into_any())}
             </div>
             {live_view(move || world.playback.story.get().map(|story| late(View::Replay(story))))}
+            {live_view(move || is_telling.get().then(|| late(View::Captions)))}
             {live_view(move || has_timeline.get().then(|| view! { <Timeline /> }))}
         </section>
     }

@@ -28,7 +28,7 @@ fn breakage(element: &Element) -> Option<Breakage> {
         "pod" => Breakage::KillPod,
         "image" => Breakage::BadImage,
         "plug" => Breakage::PullPlug,
-        "etcd" => Breakage::StopEtcd,
+        "etcd" => Breakage::Without(protocol::decisions::Component::Etcd),
         _ => return None,
     })
 }
@@ -51,7 +51,7 @@ pub fn views(layout: Layout) -> (AnyView, AnyView) {
             layout.pressed.set(Some(pressed));
         }
     };
-    let is_telling = Memo::new(move |_| layout.pressed.with(Option::is_some));
+    let is_telling = Memo::new(move |_| layout.pressed.with(Option::is_some) && is_front.get_untracked());
     let above = view! {
         <div class="front-part" class:telling=live_flag(move || is_telling.get()) on:click=on(press)>
             {part(0)}

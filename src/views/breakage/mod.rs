@@ -1,13 +1,12 @@
-//! What the four buttons of the front page do, and the card that tells it.
+//! The card that tells a story of `page::breakage`, and its caption on the diagram.
 
-mod director;
-mod plan;
-mod stories;
+mod theater;
 mod why;
 
 use crate::base::{
-    dom,
-    layout::{Breakage, Layout},
+    component::short_title,
+    dom, inside,
+    layout::{Breakage, ClusterView, Layout},
     paint::{self, Node, Painter, button, el},
     reactive::{Effect, Memo, RwSignal, live_text, live_view, on},
 };
@@ -15,106 +14,50 @@ use crate::link::{
     session::TOUR,
     world_link::{BreakageFacet, Phase},
 };
-use crate::views::timeline;
+use crate::views::{
+    diagram::callout::{self, Anchor},
+    timeline,
+};
 use calendar::micros::SECOND;
-use director::{Director, Halt};
 use leptos::prelude::*;
-use plan::{Obstacle, Repair};
-use protocol::decisions::{Component, Target};
-use protocol::timeline::{Timeline, TimelineRequest};
-use protocol::{Program, Subject};
+use page::breakage::{Caption, Card, Conclusion, Director, Ending, Obstacle};
+use protocol::decisions::Target;
 use std::sync::{Arc, Weak};
+use theater::PageTheater;
 use web_sys::MouseEvent;
 
-/// A step of a story.
-#[derive(Clone, PartialEq)]
-struct Caption {
-    /// Its world time, and the time since the story began.
-    at: u64,
-    after: u64,
-    title: String,
-    text: String,
+/// The inside that shows the point of a story.
+fn way_in(conclusion: &Conclusion) -> Option<Target> {
+    inside::target_of(conclusion.actor.as_ref()?)
 }
 
-/// What stands below the captions.
-#[derive(Clone, PartialEq)]
-enum Ending {
-    /// What the story waits for before its first caption.
-    Busy(&'static str),
-    /// With what "Why?" asks about.
-    Told(Subject),
-    Refused(Obstacle),
+/// The index of the caption for the time that the views show.
+fn open_index(captions: &[Caption], looked_at: Option<u64>) -> usize {
+    captions.iter().rposition(|caption| looked_at.is_none_or(|at| caption.at <= at)).unwrap_or(0)
 }
 
-/// The state of the card; a handle that can be copied.
-#[derive(Clone, Copy)]
-struct Card {
-    report: Memo<Timeline>,
-    captions: RwSignal<Vec<Caption>>,
-    ending: RwSignal<Ending>,
-    /// What the last story has left broken.
-    repair: RwSignal<Option<Repair>>,
-    /// The commands that stories have given.
-    typed: RwSignal<Vec<String>>,
-    /// Whether the card is about the current world, and so ends with it.
-    has_world: RwSignal<bool>,
-    /// Keeps the running story alive.
-    running: RwSignal<Arc<()>>,
-}
+/// Puts the open caption beside the parts that it names, and highlights them.
+fn show_on_diagram(world: BreakageFacet, card: RwSignal<Card>) {
+    let open = Memo::new(move |_| {
+        card.with(|card| card.captions.get(open_index(&card.captions, world.history.looked_at.get())).cloned())
+    });
+    Effect::new(move |_| world.highlighted.set(open.get().map_or_else(Vec::new, |caption| caption.about)));
 
-impl Card {
-    /// Cancels the running story and repairs what it has broken. Then tells another one, or closes.
-    fn start(self, world: BreakageFacet, layout: Layout, breakage: Option<Breakage>) {
-        self.running.set(Arc::default());
-        self.captions.update(Vec::clear);
-        world.highlighted.set(Vec::new());
-        let director = Director::new(world, self, self.running.with_untracked(Arc::downgrade));
-        wasm_bindgen_futures::spawn_local(async move {
-            let ending = match perform(&director, breakage).await {
-                Ok(Some(subject)) => Ending::Told(subject),
-                Ok(None) => return close(layout),
-                Err(Halt::Cancelled) => return,
-                Err(Halt::Refused(obstacle)) => Ending::Refused(obstacle),
-                Err(Halt::Strayed(text)) => {
-                    director.say(director.now(), "This cluster takes another turn", text, Vec::new());
-                    Ending::Told(Subject::default())
-                }
-            };
-            release(world);
-            self.ending.set(ending);
-        });
-    }
-}
-
-async fn perform(director: &Director, breakage: Option<Breakage>) -> Result<Option<Subject>, Halt> {
-    director.wake().await?;
-    director.repair().await?;
-    let Some(breakage) = breakage else { return Ok(None) };
-    let plan = director.plan(breakage).await?;
-    // Traffic ends by itself after a while. The timeline gets a little of it from before the fault.
-    director.world.send_visitors(true);
-    director.skip(SECOND).await?;
-    director.tell(plan).await.map(Some)
-}
-
-/// The component whose inside shows the decision that a story is about.
-fn main_actor(breakage: Breakage) -> Target {
-    let program = match breakage {
-        Breakage::KillPod | Breakage::BadImage | Breakage::PullPlug => Program::ControllerManager,
-        Breakage::StopEtcd => Program::ApiServer,
-    };
-    Target::new(Component::Program(program))
-}
-
-/// Ends what a story has asked of the world.
-fn release(world: BreakageFacet) {
-    world.timeline(TimelineRequest::Survey(false));
-    world.timeline(TimelineRequest::Linger(0));
+    callout::show(move || {
+        let caption = open.get()?;
+        // The card has the same words for screen readers.
+        let bubble = el("div", "callout is-caption").with("aria-hidden", "true");
+        Some((
+            Anchor::Parts(caption.about),
+            bubble.kid(el("strong", "").text(&caption.title)).kid(el("p", "").text(&caption.text)),
+        ))
+    });
 }
 
 fn close(layout: Layout) {
     let focused = dom::document().and_then(|page| page.active_element());
     if focused.is_some_and(|focused| matches!(focused.closest(".captions"), Ok(Some(_)))) {
+        dom::focus_first(".diagram [tabindex='0']");
         dom::focus_first("[data-break][aria-current='true']");
     }
     layout.pressed.set(None);
@@ -124,60 +67,85 @@ fn close(layout: Layout) {
 pub fn Captions() -> impl IntoView {
     let world = BreakageFacet::from_context();
     let layout: Layout = expect_context();
-    let card = Card {
-        report: timeline::report(world.history),
-        captions: RwSignal::default(),
-        ending: RwSignal::new(Ending::Busy("")),
-        repair: RwSignal::default(),
-        typed: world.history.told,
-        has_world: RwSignal::default(),
-        running: RwSignal::default(),
+    let card = RwSignal::new(Card::default());
+    let report = timeline::report(world.history);
+    let director = move |alive| Director::new(PageTheater { world, report, card, alive });
+
+    // Replacing it cancels the running story.
+    let running = RwSignal::new(Arc::new(()));
+    let start = move |breakage: Option<Breakage>| {
+        running.set(Arc::default());
+        world.look_at(None);
+        layout.view.set(ClusterView::Diagram);
+        let alive = running.with_untracked(Arc::downgrade);
+        wasm_bindgen_futures::spawn_local(async move {
+            if alive.strong_count() > 0 {
+                director(alive).run(breakage).await;
+            }
+        });
     };
-    let (host, asked) = (NodeRef::<leptos::html::Section>::new(), RwSignal::new(None));
     Effect::new(move |_| {
         if let Some(breakage) = layout.pressed.get() {
-            card.start(world, layout, Some(breakage));
+            start(Some(breakage));
         }
     });
     Effect::new(move |_| {
-        if world.phase.get() != Phase::Ready && card.has_world.get_untracked() {
-            layout.pressed.set(None);
+        let is_ready = world.phase.get() == Phase::Ready;
+        if card.with(|card| card.ending == Ending::Closed || card.has_world && !is_ready) {
+            close(layout);
         }
     });
+
+    let began_on_front = untrack(|| layout.is_front());
     on_cleanup(move || {
-        if !untrack(|| layout.is_front()) && world.phase.get_untracked() == Phase::Ready {
-            Director::new(world, card, Weak::new()).leave();
+        let is_front = untrack(|| layout.is_front());
+        if world.phase.get_untracked() == Phase::Ready {
+            if is_front != began_on_front {
+                director(Weak::new()).leave();
+            } else if !is_front {
+                world.send_visitors(false);
+            }
         }
-        card.running.set(Arc::default());
+        running.set(Arc::default());
         world.highlighted.set(Vec::new());
-        release(world);
+        director(Weak::new()).release();
     });
+
+    let host = NodeRef::<leptos::html::Section>::new();
     let painter = Painter::default();
     Effect::new(move |_| {
         if let Some(host) = host.get() {
-            painter.paint(&host, draw(card, world.history.looked_at.get()));
+            painter.paint(&host, draw(card.get(), world.history.looked_at.get()));
         }
     });
-    let press = move |event: MouseEvent| match (paint::pressed(event.target()).as_deref(), card.ending.get_untracked())
+    show_on_diagram(world, card);
+    // The button of an inside is gone once its story begins.
+    dom::after(0, || {
+        if dom::nobody_has_focus() {
+            dom::focus_first(".captions");
+        }
+    });
+
+    let asked = RwSignal::new(None);
+    let press = move |event: MouseEvent| match (paint::pressed(event.target()).as_deref(), card.get_untracked().ending)
     {
-        (Some("story-why"), Ending::Told(subject)) => asked.set(Some(subject)),
-        (Some("story-back"), _) => card.start(world, layout, None),
+        (Some("story-why"), Ending::Told(conclusion)) => asked.set(Some(conclusion.subject)),
+        (Some("story-back"), _) => start(None),
         (Some("story-close"), _) => close(layout),
-        (Some("story-inside"), _) => layout.inside.set(layout.pressed.get_untracked().map(main_actor)),
+        (Some("story-inside"), Ending::Told(conclusion)) => layout.inside.set(way_in(&conclusion)),
         (Some("story-repair"), Ending::Refused(obstacle)) => {
-            card.repair.set(obstacle.repair);
+            card.update(|card| card.repair = obstacle.repair);
             layout.pressed.update(|_| {});
         }
         (Some("story-elsewhere"), _) => {
-            card.has_world.set(false);
-            card.repair.set(None);
+            card.set(Card::default());
             world.start_fresh(TOUR);
             layout.pressed.update(|_| {});
         }
         (Some(does), _) => world.look_at(does.strip_prefix("caption ").and_then(|at| at.parse().ok())),
         (None, _) => {}
     };
-    let spoken = Memo::new(move |_| match (card.ending.get(), card.captions.get().pop()) {
+    let spoken = Memo::new(move |_| match card.with(|card| (card.ending.clone(), card.captions.last().cloned())) {
         (Ending::Refused(obstacle), _) => obstacle.reason,
         (_, Some(last)) => format!("{}. {}", last.title, last.text),
         (_, None) => String::new(),
@@ -190,21 +158,21 @@ pub fn Captions() -> impl IntoView {
 }
 
 fn draw(card: Card, looked_at: Option<u64>) -> Vec<Node> {
-    let (captions, actions) = (card.captions.get(), el("div", "captions-actions"));
-    match card.ending.get() {
+    let captions = card.captions;
+    let actions = el("div", "captions-actions");
+    match card.ending {
         Ending::Busy(words) if captions.is_empty() => {
             vec![el("p", "captions-busy").kid(el("span", "spinner")).kid(el("span", "").text(words))]
         }
         Ending::Busy(_) => vec![steps(&captions, looked_at), el("div", "captions-progress").key(captions.len() as u64)],
-        Ending::Told(_) => {
-            let (does, text) =
-                card.repair.get().map_or(("story-close", "Done"), |repair| ("story-back", repair.label()));
-            let actions = actions.kid(button("button small primary", "story-why", "Why?")).kid(button(
-                "button small",
-                does,
-                text,
-            ));
-            vec![steps(&captions, looked_at), actions.kid(button("button small", "story-inside", "Look inside"))]
+        Ending::Closed => Vec::new(),
+        Ending::Told(conclusion) => {
+            let (does, text) = card.repair.map_or(("story-close", "Done"), |repair| ("story-back", repair.label()));
+            let enter = conclusion.actor.map(|actor| {
+                button("button small primary", "story-inside", &format!("Look inside: {}", short_title(&actor)))
+            });
+            let actions = actions.kids_after(enter).kid(button("button small", "story-why", "Why?"));
+            vec![steps(&captions, looked_at), actions.kid(button("button small", does, text))]
         }
         Ending::Refused(Obstacle { reason, repair, .. }) => {
             let promise = " If you use a new cluster, your work in this one is kept.";
@@ -220,7 +188,7 @@ fn draw(card: Card, looked_at: Option<u64>) -> Vec<Node> {
 
 /// The titles so far, with the text of the one that the diagram shows. Each title leads to its moment.
 fn steps(captions: &[Caption], looked_at: Option<u64>) -> Node {
-    let open = captions.iter().rposition(|caption| looked_at.is_none_or(|at| caption.at <= at)).unwrap_or(0);
+    let open = open_index(captions, looked_at);
     let step = |(index, caption): (usize, &Caption)| {
         let time = match caption.after / SECOND {
             _ if index == 0 => String::new(),

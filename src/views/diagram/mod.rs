@@ -3,6 +3,7 @@
 mod announce;
 mod arrows;
 mod beats;
+pub mod callout;
 mod draw;
 mod etcd;
 mod image;

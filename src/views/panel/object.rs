@@ -8,6 +8,7 @@ use crate::base::{
 use crate::link::world_link::PanelFacet;
 use crate::views::objects::{command, place};
 use leptos::prelude::*;
+use page::words::quoted;
 use protocol::objects::{ObjectDetails, ObjectEvent};
 use protocol::{Step, Subject, Subscription, ToWorld, Why};
 
@@ -37,12 +38,6 @@ impl Section {
             Self::Why => "Why?",
         }
     }
-}
-
-/// A word for the shell. The name of a role can contain almost anything.
-pub fn quoted(word: &str) -> String {
-    let is_plain = word.chars().all(|letter| letter.is_ascii_alphanumeric() || "-_.:/".contains(letter));
-    if is_plain { word.to_owned() } else { format!("'{}'", word.replace('\'', "'\\''")) }
 }
 
 fn quiet(words: &str) -> Node {

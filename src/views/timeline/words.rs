@@ -1,6 +1,7 @@
 //! Events and inputs in words.
 
 use crate::base::component::title;
+pub use page::words::count;
 use protocol::timeline::{Event, Mark, PodChange, Pods};
 use protocol::{CommandView, Fault, Input, Part};
 
@@ -10,11 +11,6 @@ pub fn followed(event: &Event) -> Option<&CommandView> {
         Event::Command(command) if command.has_messages => Some(command),
         _ => None,
     }
-}
-
-/// `1 pod`, `2 pods`.
-pub fn count(number: u32, noun: &str) -> String {
-    format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
 }
 
 /// The label of a mark, and a shorter one.

@@ -1,5 +1,6 @@
 //! Tests of the core.
 
+mod breakage;
 mod console;
 mod drills;
 mod flows;

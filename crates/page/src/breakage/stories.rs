@@ -1,62 +1,85 @@
-//! The four stories. A caption waits for the mark that proves it, and takes its names, numbers and times from there.
+//! The stories about pods and nodes. A caption waits for the mark that proves it, and takes its names, numbers and times from there.
 
 use super::director::{Director, Halt};
 use super::plan::{BAD_IMAGE, Plan, Repair};
-use crate::views::timeline::words::count;
+use super::{Conclusion, Theater};
+use crate::words::{count, quoted};
 use calendar::micros::SECOND;
-use protocol::timeline::{DEPLOYMENT, Event, NAMESPACE, PodChange, Pods, SKIP_LIMIT, TimelineRequest};
+use protocol::timeline::{DEPLOYMENT, Event, NAMESPACE, PodChange, Pods, SERVICE, SKIP_LIMIT, TimelineRequest};
 use protocol::{Fault, Part, Program, Subject};
 
 /// How long a story waits for something that usually takes seconds.
-const SOON: u64 = 90 * SECOND;
+pub(super) const SOON: u64 = 90 * SECOND;
 /// The wall time of the slow motion that keeps the diagram beside the captions.
 const SLOW_MOTION: u64 = 6 * SECOND;
 
-fn subject(kind: &str, name: &str) -> Subject {
+pub(super) fn subject(kind: &str, name: &str) -> Subject {
     Subject { kind: kind.into(), namespace: NAMESPACE.into(), name: name.into() }
 }
 
 /// `50 seconds`, `5 minutes`.
-fn span(micros: u64) -> String {
+pub(super) fn span(micros: u64) -> String {
     match (micros / SECOND) as u32 {
         seconds @ ..120 => count(seconds, "second"),
         seconds => count((seconds + 30) / 60, "minute"),
     }
 }
 
-impl Director {
-    /// Tells a story, and returns what its "Why?" asks about.
-    pub async fn tell(&self, plan: Plan) -> Result<Subject, Halt> {
+/// The Service to which the visitors go.
+pub(super) fn website() -> Vec<Part> {
+    vec![Part::service(NAMESPACE, SERVICE)]
+}
+
+impl<T: Theater> Director<T> {
+    /// Tells a story.
+    pub(super) async fn tell(&self, plan: Plan) -> Result<Conclusion, Halt> {
         match plan {
             Plan::Delete { pod, replicas } => self.delete(&pod, replicas).await,
             Plan::Ship { container, image } => self.ship(&container, &image).await,
             Plan::Unplug { node, pods } => self.unplug(&node, pods).await,
-            Plan::StopEtcd => self.stop_etcd().await,
+            Plan::StopEtcd => self.without_etcd().await,
+            Plan::StopApiServer => self.without_api_server().await,
+            Plan::StopScheduler { pod } => self.without_scheduler(&pod).await,
+            Plan::StopControllers { pod } => self.without_controllers(&pod).await,
+            Plan::StopKubelet { node } => self.without_kubelet(&node).await,
+            Plan::StopRuntime { node, pod } => self.without_runtime(&node, &pod).await,
+            Plan::PauseProxies { pod } => self.without_proxies(&pod).await,
+            Plan::RemoveDns => self.without_dns().await,
         }
     }
 
-    async fn delete(&self, pod: &str, replicas: u32) -> Result<Subject, Halt> {
+    async fn delete(&self, pod: &str, replicas: u32) -> Result<Conclusion, Halt> {
         let began = self.begin_with(&format!("delete pod {pod}")).await?;
         let text = format!("kubectl asks the API server to remove {pod}.");
         self.say(began, "You delete a pod", text, vec![Part::pod(NAMESPACE, pod)]);
         let (at, new) =
             self.pods(began, SOON, &|change| *change == PodChange::Created, "No new pod was created.").await?;
-        let text =
-            format!("It should have {} and counts {}, so it creates a new one.", count(replicas, "pod"), replicas - 1);
+        let text = format!(
+            "It should have {} and has {}, so the controller manager creates a new one.",
+            count(replicas, "pod"),
+            replicas - 1
+        );
         self.say(at, "The ReplicaSet notices", text, vec![Program::ControllerManager.all()]);
         self.replacement(at).await?;
-        Ok(subject("Pod", &new.first.pod))
+        Ok(Conclusion {
+            subject: subject("Pod", &new.first.pod),
+            actor: Some(Program::ControllerManager.all()),
+            decided_at: Some(at),
+        })
     }
 
-    async fn ship(&self, container: &str, image: &str) -> Result<Subject, Halt> {
-        self.card
-            .repair
-            .set(Some(Repair::RollBack(Some(format!("{container}={}", crate::views::panel::quoted(image))))));
+    async fn ship(&self, container: &str, image: &str) -> Result<Conclusion, Halt> {
+        self.set_repair(Some(Repair::RollBack(Some(format!("{container}={}", quoted(image))))));
         let began = self.begin_with(&format!("set image deployment/{DEPLOYMENT} {container}={BAD_IMAGE}")).await?;
         let text = format!("There is no {BAD_IMAGE}, but the API server does not check that.");
         self.say(began, "You ship a bad image", text, vec![Program::ApiServer.all()]);
-        let (at, new) =
-            self.pods(began, SOON, &|change| *change == PodChange::Created, "No rollout has begun.").await?;
+        let is_created = |change: &PodChange| *change == PodChange::Created;
+        let (at, mut new) = self.pods(began, SOON, &is_created, "No rollout has begun.").await?;
+        if new.count > 1 {
+            // A ReplicaSet creates its pods in batches, and the last one may still be on its way.
+            self.skip(SECOND).await?;
+            new = self.pods(began, SOON, &is_created, "No rollout has begun.").await?.1;
+        }
         let text = format!("The Deployment tries the new image on {}.", count(new.count, "new pod"));
         self.say(at, "A rollout begins", text, vec![Program::ControllerManager.all()]);
         let fails = |change: &PodChange| matches!(change, PodChange::Failing(_) | PodChange::Unschedulable);
@@ -71,21 +94,20 @@ impl Director {
                 ("The old version keeps serving", format!("The rollout waits, and keeps {}.", count(old, "old pod")))
             }
         };
-        self.say(self.now(), title, text + &self.requests(), Vec::new());
-        Ok(subject("Deployment", DEPLOYMENT))
+        self.say(self.now(), title, text + &self.requests(), website());
+        let actor = new.first.node.map_or(Program::Scheduler.all(), |node| Program::Kubelet.on(&node));
+        Ok(Conclusion { subject: subject("Deployment", DEPLOYMENT), actor: Some(actor), decided_at: None })
     }
 
-    async fn unplug(&self, node: &str, pods: u32) -> Result<Subject, Halt> {
+    async fn unplug(&self, node: &str, pods: u32) -> Result<Conclusion, Halt> {
         let part = vec![Part::Node(node.into())];
-        self.card.repair.set(Some(Repair::PlugIn(node.into())));
+        self.set_repair(Some(Repair::PlugIn(node.into())));
         let began = self.press(&part, Fault::Stop).await?;
         self.began.set(began);
         let text =
             format!("It takes {} of {DEPLOYMENT} with it, and Kubernetes does not know yet.", count(pods, "pod"));
         self.say(began, format!("{node} loses power"), text, part.clone());
-        let lost = Event::Node { name: node.into(), is_ready: false };
-        let found = self.next(began, 3 * SOON, &|event| (*event == lost).then_some(())).await?;
-        let (lost_at, ()) = found.ok_or_else(|| Halt::Strayed(format!("{node} still counts as ready.")))?;
+        let lost_at = self.not_ready(node).await?;
         let text = format!("After {} of silence, its pods get no more requests.", span(lost_at - began));
         self.say(lost_at, format!("{node} is NotReady"), text, part);
         let missing = format!("The pods on {node} have not been evicted.");
@@ -93,53 +115,29 @@ impl Director {
         let text = format!("Kubernetes gave the node {} to come back. Now it gives up.", span(at - lost_at));
         self.say(at, "Its pods are evicted", text, vec![Program::ControllerManager.all()]);
         self.replacement(at).await?;
-        Ok(subject("Node", node))
+        Ok(Conclusion {
+            subject: subject("Node", node),
+            actor: Some(Program::ControllerManager.all()),
+            decided_at: Some(at),
+        })
     }
 
-    async fn stop_etcd(&self) -> Result<Subject, Halt> {
-        let members = self.members();
-        self.card.repair.set(Some(Repair::StartEtcd));
-        let began = self.press(&members, Fault::Stop).await?;
-        self.began.set(began);
-        let title = if members.len() == 1 {
-            "You stop etcd".into()
-        } else {
-            format!("You stop all {} etcd members", members.len())
-        };
-        self.say(began, title, "It stores every object of the cluster. What works without it?", members);
-        let asked = self.kubectl("get pods --request-timeout=2s").await?;
-        self.read().await?;
-        if self.succeeds(asked).await? {
-            return Err(Halt::Strayed("kubectl still gets an answer.".into()));
-        }
-        let text = "The API server has nowhere to read from or write to.";
-        self.say(self.now(), "kubectl gets no answer", text, vec![Program::ApiServer.all()]);
-        let exits = |event: &Event| match event {
-            Event::Process { process, runs: false } if process.program() == Some(Program::ControllerManager) => {
-                Some(process.clone())
-            }
-            _ => None,
-        };
-        if let Some((at, process)) = self.next(began, SOON, &exits).await? {
-            let text = "The controller manager loses its Lease and has to restart. Nobody would replace a lost pod.";
-            self.say(at, "The controllers give up", text, vec![process]);
-            self.read().await?;
-        }
-        let is_up = matches!(self.tally(), (1.., 0));
-        let title = if is_up { "The website is still up" } else { "The nodes carry on alone" };
-        self.say(self.now(), title, format!("Running containers do not need etcd.{}", self.requests()), Vec::new());
-        Ok(Subject::default())
+    /// Hurries to the time at which a node becomes NotReady.
+    pub(super) async fn not_ready(&self, node: &str) -> Result<u64, Halt> {
+        let lost = Event::Node { name: node.into(), is_ready: false };
+        let found = self.next(self.began.get(), 3 * SOON, &|event| (*event == lost).then_some(())).await?;
+        found.map(|(at, ())| at).ok_or_else(|| Halt::Strayed(format!("{node} still counts as ready.")))
     }
 
     /// Begins a story with a command, in slow motion.
     async fn begin_with(&self, arguments: &str) -> Result<u64, Halt> {
         self.began.set(self.kubectl(arguments).await?);
-        self.world.timeline(TimelineRequest::Linger(SLOW_MOTION));
+        self.request(TimelineRequest::Linger(SLOW_MOTION));
         Ok(self.began.get())
     }
 
     /// The next change of the Deployment's pods that passes a test.
-    async fn pods(
+    pub(super) async fn pods(
         &self,
         since: u64,
         limit: u64,
@@ -186,12 +184,12 @@ impl Director {
         self.say(at, title, text + more, vec![Part::pod(NAMESPACE, &new.first.pod)]);
     }
 
-    fn tally(&self) -> (u32, u32) {
-        self.card.report.with_untracked(|report| report.requests_between(self.began.get(), report.now))
+    pub(super) fn tally(&self) -> (u32, u32) {
+        self.theater.with_report(|report| report.requests_between(self.began.get(), report.now))
     }
 
     /// A further sentence on the requests since the story has begun; empty if there were none.
-    fn requests(&self) -> String {
+    pub(super) fn requests(&self) -> String {
         match self.tally() {
             (0, 0) => String::new(),
             (..10, 0) => " No request failed.".into(),

@@ -1,7 +1,10 @@
 //! Decides what a button breaks in the cluster as it is now, or why it cannot.
 
-use crate::base::layout::Breakage;
-use protocol::timeline::{DEPLOYMENT, Survey, Web};
+use super::Breakage;
+use crate::cluster::Known;
+use protocol::decisions::Component;
+use protocol::timeline::{DEPLOYMENT, Survey, Web, Worker};
+use protocol::{Fault, Part, Power, Program};
 
 /// A tag that no registry has.
 pub const BAD_IMAGE: &str = "nginx:no-such-tag";
@@ -13,6 +16,13 @@ pub enum Plan {
     Ship { container: String, image: String },
     Unplug { node: String, pods: u32 },
     StopEtcd,
+    StopApiServer,
+    StopScheduler { pod: String },
+    StopControllers { pod: String },
+    StopKubelet { node: String },
+    StopRuntime { node: String, pod: String },
+    PauseProxies { pod: String },
+    RemoveDns,
 }
 
 /// A way back.
@@ -22,6 +32,10 @@ pub enum Repair {
     RollBack(Option<String>),
     PlugIn(String),
     StartEtcd,
+    /// With the button that restarts or resumes these processes.
+    Revive(Vec<Part>, Fault),
+    /// With the number of replicas.
+    ScaleDns(usize),
 }
 
 /// Why a story cannot be told.
@@ -42,7 +56,7 @@ impl Obstacle {
         Self { may_pass: true, ..Self::lasting(reason) }
     }
 
-    fn with(self, repair: Repair) -> Self {
+    pub(super) fn with(self, repair: Repair) -> Self {
         Self { repair: Some(repair), ..self }
     }
 }
@@ -54,8 +68,30 @@ impl Repair {
             Self::RollBack(_) => "Roll back",
             Self::PlugIn(_) => "Plug it back in",
             Self::StartEtcd => "Start etcd again",
+            Self::Revive(_, Fault::Resume) => "Resume it",
+            Self::Revive(..) => "Start it again",
+            Self::ScaleDns(_) => "Start CoreDNS again",
         }
     }
+}
+
+/// The command that sets the number of pods of CoreDNS.
+pub fn scale_dns(replicas: usize) -> String {
+    format!("kubectl scale deployment coredns -n kube-system --replicas={replicas}")
+}
+
+/// A program that is stopped or paused on a node with power.
+pub fn outage(cluster: &Known) -> Option<Obstacle> {
+    let down = || cluster.components.iter().filter(|view| view.power != Power::Running && !cluster.is_off(&view.part));
+    let first = down().next()?;
+    let alike = down().filter(|view| view.power == first.power && view.part.program() == first.part.program());
+
+    let (state, cure) = match first.power {
+        Power::Paused => ("paused", Fault::Resume),
+        _ => ("stopped", Fault::Restart),
+    };
+    let repair = Repair::Revive(alike.map(|view| view.part.clone()).collect(), cure);
+    Some(Obstacle::lasting(format!("{} is {state}.", first.part)).with(repair))
 }
 
 /// Checks that the control plane works and all machines are on. `has_etcd` says whether all members run.
@@ -88,7 +124,22 @@ pub fn healthy(survey: &Survey, has_etcd: bool) -> Result<&Web, Obstacle> {
 pub fn plan(breakage: Breakage, survey: &Survey, has_etcd: bool) -> Result<Plan, Obstacle> {
     let web = healthy(survey, has_etcd);
     match breakage {
-        Breakage::StopEtcd => foundation(survey, has_etcd).map(|()| Plan::StopEtcd),
+        Breakage::Without(Component::Etcd) => foundation(survey, has_etcd).map(|()| Plan::StopEtcd),
+        Breakage::Without(Component::Dns) => web.map(|_| Plan::RemoveDns),
+        Breakage::Without(Component::Program(program)) => {
+            let pod = || web.clone().map(|web| web.ready[0].pod.clone());
+            Ok(match program {
+                Program::ApiServer => foundation(survey, has_etcd).map(|()| Plan::StopApiServer)?,
+                Program::Scheduler => Plan::StopScheduler { pod: pod()? },
+                Program::ControllerManager => Plan::StopControllers { pod: pod()? },
+                Program::KubeProxy => Plan::PauseProxies { pod: pod()? },
+                Program::Kubelet => Plan::StopKubelet { node: busiest(survey, web?)?.0.name.clone() },
+                Program::Runtime => {
+                    let (worker, pods) = busiest(survey, web?)?;
+                    Plan::StopRuntime { node: worker.name.clone(), pod: pods[0].to_owned() }
+                }
+            })
+        }
         Breakage::KillPod => web.map(|web| Plan::Delete { pod: web.ready[0].pod.clone(), replicas: web.replicas }),
         Breakage::BadImage => match web? {
             Web { is_paused: true, .. } => Err(Obstacle::lasting(format!("The rollouts of {DEPLOYMENT} are paused."))),
@@ -98,26 +149,33 @@ pub fn plan(breakage: Breakage, survey: &Survey, has_etcd: bool) -> Result<Plan,
     }
 }
 
-/// Chooses the worker with the most pods of the Deployment, among those on which nothing would be lost for good.
+/// The worker with the most pods of the Deployment, and those pods. It prefers one on which nothing would be lost for good.
+fn busiest<'a>(survey: &'a Survey, web: &'a Web) -> Result<(&'a Worker, Vec<&'a str>), Obstacle> {
+    let hosts = survey.workers.iter().rev().filter(|worker| worker.is_ready).map(|worker| {
+        let pods = web.ready.iter().filter(|pod| pod.node.as_ref() == Some(&worker.name));
+        (worker, pods.map(|pod| pod.pod.as_str()).collect::<Vec<_>>())
+    });
+
+    let chosen =
+        hosts.filter(|(_, pods)| !pods.is_empty()).max_by_key(|(worker, pods)| (worker.lone_pod.is_none(), pods.len()));
+    chosen.ok_or_else(|| Obstacle::lasting(format!("No pod of {DEPLOYMENT} runs on a worker.")))
+}
+
 fn unplug(survey: &Survey, web: &Web) -> Result<Plan, Obstacle> {
-    let pods = |node: &String| web.ready.iter().filter(|pod| pod.node.as_ref() == Some(node)).count() as u32;
-    let hosts = survey.workers.iter().rev().filter(|worker| worker.is_ready && pods(&worker.name) > 0);
-    let Some(worker) = hosts.max_by_key(|worker| (worker.lone_pod.is_none(), pods(&worker.name))) else {
-        return Err(Obstacle::lasting(format!("No pod of {DEPLOYMENT} runs on a worker.")));
-    };
+    let (worker, pods) = busiest(survey, web)?;
     match &worker.lone_pod {
         Some(pod) => Err(Obstacle::lasting(format!(
             "Your pod {pod} on {} would be lost: no controller replaces it.",
             worker.name
         ))),
-        None => Ok(Plan::Unplug { node: worker.name.clone(), pods: pods(&worker.name) }),
+        None => Ok(Plan::Unplug { node: worker.name.clone(), pods: pods.len() as u32 }),
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use protocol::timeline::{Placement, Worker};
+    use protocol::timeline::Placement;
 
     fn survey() -> Survey {
         let ready = ["a", "b", "b"].map(|node| Placement { pod: "web-1".into(), node: Some(node.into()) }).into();
@@ -139,9 +197,9 @@ mod tests {
     }
 
     #[test]
-    fn only_etcd_can_be_stopped_without_the_deployment() {
+    fn etcd_can_be_stopped_without_the_deployment() {
         let survey = Survey { web: None, ..survey() };
-        assert_eq!(plan(Breakage::StopEtcd, &survey, true), Ok(Plan::StopEtcd));
+        assert_eq!(plan(Breakage::Without(Component::Etcd), &survey, true), Ok(Plan::StopEtcd));
         assert!(plan(Breakage::KillPod, &survey, true).is_err());
     }
 }

@@ -1,0 +1,327 @@
+//! What a story is made with: it gives commands, waits for marks, skips the waiting, and shows captions at a pace at
+//! which you can read them.
+
+use super::plan::{self, Obstacle, Plan, Repair};
+use super::{Breakage, Caption, Conclusion, Effect, Ending, Theater};
+use calendar::micros::SECOND;
+use protocol::timeline::{DEPLOYMENT, Event, NAMESPACE, SKIP_LIMIT, Survey, Timeline, TimelineRequest};
+use protocol::{CommandState, Fault, Part, Power, TERMINALS_MAX};
+use std::cell::Cell;
+
+/// How long a caption stands before the next one, in milliseconds.
+const READING: f64 = 3_000.0;
+/// A story that has taken this many milliseconds, as on a slow device, hurries to its end.
+const LATE: f64 = 10_000.0;
+/// How long a cluster gets to settle by itself, and after a repair, when its processes may be in a back-off.
+const SETTLING: u64 = 30 * SECOND;
+const RECOVERY: u64 = 400 * SECOND;
+/// How far to skip at a time while waiting for something that has no mark.
+const STRIDE: u64 = 4 * SECOND;
+
+/// Why a story ends early.
+pub(super) enum Halt {
+    /// Another story has begun, or the card is gone.
+    Cancelled,
+    Refused(Obstacle),
+    /// The cluster has not done what the story waits for.
+    Strayed(String),
+}
+
+/// Tells one story.
+pub struct Director<T> {
+    pub(super) theater: T,
+    /// The world time of the story's first input, and the page's times of its last caption and of the press.
+    pub(super) began: Cell<u64>,
+    said_at: Cell<f64>,
+    pressed_at: f64,
+}
+
+impl<T: Theater> Director<T> {
+    pub fn new(theater: T) -> Self {
+        Self { began: Cell::new(0), said_at: Cell::new(f64::MIN), pressed_at: theater.wall_time(), theater }
+    }
+
+    /// Repairs what the last story has broken. Then tells another one, or closes the card.
+    pub async fn run(&self, breakage: Option<Breakage>) {
+        let ending = match self.perform(breakage).await {
+            Ok(ending) => ending,
+            Err(Halt::Cancelled) => return,
+            Err(Halt::Refused(obstacle)) => Ending::Refused(obstacle),
+            Err(Halt::Strayed(text)) => {
+                self.say(self.now(), "This cluster takes another turn", text, Vec::new());
+                Ending::Told(Conclusion::default())
+            }
+        };
+
+        self.release();
+        self.set_ending(ending);
+    }
+
+    async fn perform(&self, breakage: Option<Breakage>) -> Result<Ending, Halt> {
+        self.wake().await?;
+        self.repair().await?;
+        let Some(breakage) = breakage else { return Ok(Ending::Closed) };
+        let plan = self.plan(breakage).await?;
+
+        // Traffic ends by itself after a while. The timeline gets a little of it from before the fault.
+        self.theater.carry_out(Effect::SendVisitors);
+        self.skip(SECOND).await?;
+        self.tell(plan).await.map(Ending::Told)
+    }
+
+    /// Ends what a story has asked of the world.
+    pub fn release(&self) {
+        self.request(TimelineRequest::Survey(false));
+        self.request(TimelineRequest::Linger(0));
+    }
+
+    pub(super) fn request(&self, request: TimelineRequest) {
+        self.theater.carry_out(Effect::Timeline(request));
+    }
+
+    fn set_ending(&self, ending: Ending) {
+        self.theater.update_card(|card| card.ending = ending);
+    }
+
+    pub(super) fn set_repair(&self, repair: Option<Repair>) {
+        self.theater.update_card(|card| card.repair = repair);
+    }
+
+    /// Waits until something is found in the world's report.
+    async fn until<R>(&self, find: &dyn Fn(&Timeline) -> Option<R>) -> Result<R, Halt> {
+        loop {
+            // The story waits while you look at the past.
+            if let Some(found) = self.theater.with_report(find).filter(|_| self.theater.status().is_present) {
+                return Ok(found);
+            }
+            if !self.theater.wait().await {
+                return Err(Halt::Cancelled);
+            }
+        }
+    }
+
+    pub(super) fn now(&self) -> u64 {
+        self.theater.with_report(|report| report.now)
+    }
+
+    /// Hurries to the next event, by at most this much world time. Afterwards, the report is up to date.
+    pub(super) async fn skip(&self, limit: u64) -> Result<(), Halt> {
+        let skips = self.theater.with_report(|report| report.skips);
+        self.request(TimelineRequest::Skip(limit));
+        self.until(&|report| (report.skips > skips).then_some(())).await
+    }
+
+    /// Hurries until a condition holds, for at most `limit` of world time, and by at most `stride` at a time.
+    async fn hurry(&self, (limit, stride): (u64, u64), holds: &dyn Fn(&Timeline) -> bool) -> Result<(), Halt> {
+        let end = self.now() + limit;
+        while self.now() < end && !self.theater.with_report(holds) {
+            self.skip(stride.min(end - self.now())).await?;
+        }
+        Ok(())
+    }
+
+    /// Leaves time to read the last caption.
+    pub(super) async fn read(&self) -> Result<(), Halt> {
+        let is_late = self.theater.card().captions.len() > 2 && self.said_at.get() > self.pressed_at + LATE;
+        self.linger(if is_late { READING / 2.0 } else { READING }).await
+    }
+
+    /// Waits until the last caption has stood for some milliseconds, and while you have paused the time.
+    async fn linger(&self, time: f64) -> Result<(), Halt> {
+        let is_over = || self.theater.wall_time() >= self.said_at.get() + time && self.theater.status().is_playing;
+        self.until(&|_| is_over().then_some(())).await
+    }
+
+    /// Hurries to the first event since a time that `pick` accepts, and returns once the last caption is read.
+    pub(super) async fn next<R>(
+        &self,
+        since: u64,
+        limit: u64,
+        pick: &dyn Fn(&Event) -> Option<R>,
+    ) -> Result<Option<(u64, R)>, Halt> {
+        // Minutes take a while to pass, so they begin while you still read.
+        if limit < SKIP_LIMIT {
+            self.read().await?
+        } else {
+            self.linger(READING / 3.0).await?
+        }
+        let find = |report: &Timeline| {
+            report.marks.iter().filter(|mark| mark.at >= since).find_map(|mark| Some((mark.at, pick(&mark.event)?)))
+        };
+        self.hurry((limit, limit), &|report| find(report).is_some()).await?;
+        self.read().await?;
+        Ok(self.theater.with_report(find))
+    }
+
+    /// Adds a caption.
+    pub(super) fn say(&self, at: u64, title: impl Into<String>, text: impl Into<String>, about: Vec<Part>) {
+        let after = at.saturating_sub(self.began.get());
+        let caption = Caption { at, after, title: title.into(), text: text.into(), about };
+        self.said_at.set(self.theater.wall_time());
+        self.theater.update_card(|card| card.captions.push(caption));
+    }
+
+    /// Leaves time to read the last caption, and then lets some world time pass.
+    pub(super) async fn pass(&self, time: u64) -> Result<(), Halt> {
+        self.read().await?;
+        self.hurry((time, time), &|_| false).await
+    }
+
+    /// Runs `kubectl` in the application's namespace, and returns the time at which it has started.
+    pub(super) async fn kubectl(&self, arguments: &str) -> Result<u64, Halt> {
+        // You may have chosen another namespace.
+        let scope = if self.has_typed(usize::MAX) { format!(" -n {NAMESPACE}") } else { String::new() };
+        let (own, command) = arguments.split_at(arguments.find(" -- ").unwrap_or(arguments.len()));
+        self.enter(format!("kubectl {own}{scope}{command}")).await
+    }
+
+    /// Runs a line in a free terminal, and returns the time at which it has started.
+    pub(super) async fn enter(&self, line: String) -> Result<u64, Halt> {
+        let is_free = || self.theater.status().is_terminal_free;
+        // The previous story's command is about to end; a program of yours keeps its terminal.
+        if !is_free() && !self.has_typed(usize::MAX) {
+            self.hurry((SETTLING, STRIDE), &|_| is_free()).await?;
+        }
+        if !is_free() {
+            if self.theater.status().open_terminals == TERMINALS_MAX as usize {
+                return Err(Halt::Refused(Obstacle::lasting("The terminal is busy, and no other can be opened.")));
+            }
+            self.theater.carry_out(Effect::OpenTerminal);
+        }
+
+        let since = self.now();
+        self.theater.carry_out(Effect::Submit(line));
+        let terminal = self.theater.status().terminal;
+        self.marked(since, &|event| matches!(event, Event::Command(command) if command.terminal == terminal)).await
+    }
+
+    fn has_typed(&self, latest: usize) -> bool {
+        self.theater.has_typed(latest)
+    }
+
+    /// Hurries to the end of the command that has started at a time. Returns whether it has succeeded.
+    pub(super) async fn succeeds(&self, started: u64) -> Result<bool, Halt> {
+        let code = |report: &Timeline| {
+            report.marks.iter().filter(|mark| mark.at == started).find_map(|mark| match &mark.event {
+                Event::Command(protocol::CommandView { state: CommandState::Ended { code, .. }, .. }) => Some(*code),
+                _ => None,
+            })
+        };
+        self.hurry((90 * SECOND, STRIDE), &|report| code(report).is_some()).await?;
+        Ok(self.theater.with_report(code) == Some(0))
+    }
+
+    /// Presses a button of some parts, and returns the time of that.
+    pub(super) async fn press(&self, parts: &[Part], fault: Fault) -> Result<u64, Halt> {
+        let since = self.now();
+        self.impose(parts, fault);
+        self.marked(since, &|event| matches!(event, Event::Fault { .. } | Event::Power { .. })).await
+    }
+
+    async fn marked(&self, since: u64, is_it: &dyn Fn(&Event) -> bool) -> Result<u64, Halt> {
+        self.until(&|report| Some(report.marks.iter().find(|mark| mark.at >= since && is_it(&mark.event))?.at)).await
+    }
+
+    pub(super) fn members(&self) -> Vec<Part> {
+        self.theater.members().iter().map(protocol::MemberView::part).collect()
+    }
+
+    fn has_etcd(&self) -> bool {
+        self.theater.members().iter().all(|member| member.power != Power::Stopped)
+    }
+
+    pub(super) async fn survey(&self) -> Result<Survey, Halt> {
+        self.until(&|report| report.survey.clone()).await
+    }
+
+    /// Waits for the cluster, and lets its clock run in real time.
+    pub(super) async fn wake(&self) -> Result<(), Halt> {
+        self.theater.update_card(|card| card.captions.clear());
+        self.set_ending(Ending::Busy("Starting the cluster…"));
+        self.until(&|_| self.theater.status().is_ready.then_some(())).await?;
+
+        self.theater.update_card(|card| card.has_world = true);
+        self.set_ending(Ending::Busy("Looking at the cluster…"));
+        self.theater.carry_out(Effect::Play);
+        self.request(TimelineRequest::Survey(true));
+        self.skip(SECOND / 4).await?;
+
+        // A world is ready before it has reported its components. By now, it has.
+        if self.theater.kubernetes().components.is_empty() || self.members().is_empty() {
+            return Err(Halt::Refused(Obstacle::lasting("This cluster does not run Kubernetes.")));
+        }
+        Ok(())
+    }
+
+    /// Takes the way back of the last story, if that is still to do, and hurries until the cluster has recovered.
+    pub(super) async fn repair(&self) -> Result<(), Halt> {
+        let Some(repair) = self.theater.card().repair else { return Ok(()) };
+        let web = self.survey().await?.web;
+        self.set_repair(None);
+        self.set_ending(Ending::Busy(match repair {
+            Repair::RollBack(_) => "Rolling back…",
+            Repair::PlugIn(_) => "Plugging the node back in…",
+            Repair::StartEtcd => "Starting etcd again…",
+            Repair::Revive(..) | Repair::ScaleDns(_) => "Bringing it back…",
+        }));
+        match &repair {
+            // You have replaced the image yourself.
+            Repair::RollBack(_) if web.is_none_or(|web| web.image != plan::BAD_IMAGE) => {}
+            Repair::RollBack(image) => {
+                // After a change of yours, the previous revision has the bad image as well.
+                let arguments = match image.as_ref().filter(|_| self.has_typed(1)) {
+                    Some(image) => format!("set image deployment/{DEPLOYMENT} {image}"),
+                    None => format!("rollout undo deployment/{DEPLOYMENT}"),
+                };
+                self.succeeds(self.kubectl(&arguments).await?).await?;
+            }
+            Repair::PlugIn(node) => _ = self.press(&[Part::Node(node.clone())], Fault::Restart).await?,
+            Repair::StartEtcd => _ = self.press(&self.members(), Fault::Restart).await?,
+            Repair::Revive(parts, fault) => _ = self.press(parts, *fault).await?,
+            Repair::ScaleDns(replicas) => _ = self.enter(plan::scale_dns(*replicas)).await?,
+        }
+        // Clients have to connect again, and leaders have to be elected.
+        self.hurry((SETTLING, SETTLING), &|_| matches!(repair, Repair::RollBack(_))).await?;
+        self.settle(RECOVERY).await
+    }
+
+    /// Begins the way back without waiting for it, because the next page expects a cluster that works.
+    pub fn leave(&self) {
+        let Some(repair) = self.theater.card().repair else { return };
+        match repair {
+            Repair::RollBack(_) if !self.has_typed(1) => {
+                let line = format!("kubectl rollout undo deployment/{DEPLOYMENT} -n {NAMESPACE}");
+                self.theater.carry_out(Effect::Enqueue(line));
+            }
+            Repair::RollBack(_) => {}
+            Repair::PlugIn(node) => self.theater.carry_out(Effect::Fault(Part::Node(node), Fault::Restart)),
+            Repair::StartEtcd if self.has_etcd() => {}
+            Repair::StartEtcd => self.impose(&self.members(), Fault::Restart),
+            Repair::Revive(parts, fault) => self.impose(&parts, fault),
+            Repair::ScaleDns(replicas) => self.theater.carry_out(Effect::Enqueue(plan::scale_dns(replicas))),
+        }
+    }
+
+    fn impose(&self, parts: &[Part], fault: Fault) {
+        parts.iter().for_each(|part| self.theater.carry_out(Effect::Fault(part.clone(), fault)));
+    }
+
+    async fn settle(&self, limit: u64) -> Result<(), Halt> {
+        let is_unsettled =
+            |survey: &Survey| plan::healthy(survey, self.has_etcd()).is_err_and(|obstacle| obstacle.may_pass);
+        self.hurry((limit, STRIDE), &|report| !report.survey.as_ref().is_some_and(is_unsettled)).await
+    }
+
+    /// What a button does in this cluster.
+    pub(super) async fn plan(&self, breakage: Breakage) -> Result<Plan, Halt> {
+        self.settle(SETTLING).await?;
+        let survey = self.survey().await?;
+
+        // The story of an outage would blame its component for the effects of another one.
+        let is_in_the_way = survey.missing.is_some() || matches!(breakage, Breakage::Without(_));
+        if let Some(obstacle) = plan::outage(&self.theater.kubernetes()).filter(|_| is_in_the_way && self.has_etcd()) {
+            return Err(Halt::Refused(obstacle));
+        }
+        plan::plan(breakage, &survey, self.has_etcd()).map_err(Halt::Refused)
+    }
+}

@@ -1,0 +1,117 @@
+//! Stories that break the cluster and tell what follows: those of the front page, and "What happens without it?"
+
+mod director;
+mod outages;
+mod plan;
+mod stories;
+
+pub use director::Director;
+pub use plan::{Obstacle, Repair};
+
+use crate::cluster::Known;
+use protocol::decisions::Component;
+use protocol::timeline::{Timeline, TimelineRequest};
+use protocol::{Fault, MemberView, Part, Subject, TerminalId};
+
+/// What a button breaks.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Breakage {
+    KillPod,
+    BadImage,
+    PullPlug,
+    Without(Component),
+}
+
+/// A step of a story.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Caption {
+    /// Its world time, and the time since the story began, in microseconds.
+    pub at: u64,
+    pub after: u64,
+    pub title: String,
+    pub text: String,
+    /// The parts that it names.
+    pub about: Vec<Part>,
+}
+
+/// Where you can go on from the end of a story.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Conclusion {
+    /// What "Why?" asks about.
+    pub subject: Subject,
+    /// The component whose inside shows the story's point; `None` if the cluster has taken another turn.
+    pub actor: Option<Part>,
+    /// The world time of its decision; `None` if its present state shows the point.
+    pub decided_at: Option<u64>,
+}
+
+/// What follows the captions.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Ending {
+    /// With what the story waits for before its first caption.
+    Busy(&'static str),
+    Told(Conclusion),
+    Refused(Obstacle),
+    /// The cluster is repaired, and no story follows.
+    Closed,
+}
+
+/// What the page shows of a story.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Card {
+    pub captions: Vec<Caption>,
+    pub ending: Ending,
+    /// What the last story has left broken.
+    pub repair: Option<Repair>,
+    /// Whether the card is about the current world, and so ends with it.
+    pub has_world: bool,
+}
+
+impl Default for Card {
+    fn default() -> Self {
+        Self { captions: Vec::new(), ending: Ending::Busy(""), repair: None, has_world: false }
+    }
+}
+
+/// What a story has to know about the page.
+pub struct Status {
+    /// Whether the world runs and takes commands.
+    pub is_ready: bool,
+    /// Whether the views show the present.
+    pub is_present: bool,
+    pub is_playing: bool,
+    /// The visible terminal, and whether it waits for a command.
+    pub terminal: TerminalId,
+    pub is_terminal_free: bool,
+    pub open_terminals: usize,
+}
+
+/// What a story asks the page to do.
+pub enum Effect {
+    /// Runs the clock in real time.
+    Play,
+    Timeline(TimelineRequest),
+    Fault(Part, Fault),
+    SendVisitors,
+    OpenTerminal,
+    Submit(String),
+    /// Runs a line once the terminal is free, whichever page is shown.
+    Enqueue(String),
+}
+
+/// The page on which a story is told.
+pub trait Theater {
+    /// Waits for a moment. Returns `false` if the story is canceled; no other method is called after that.
+    fn wait(&self) -> impl Future<Output = bool>;
+    /// The page's time, in milliseconds.
+    fn wall_time(&self) -> f64;
+    fn status(&self) -> Status;
+    fn with_report<R>(&self, read: impl FnOnce(&Timeline) -> R) -> R;
+    fn members(&self) -> Vec<MemberView>;
+    fn kubernetes(&self) -> Known;
+    /// Whether any of so many of the latest lines in the console is not from a story.
+    fn has_typed(&self, latest: usize) -> bool;
+    fn card(&self) -> Card;
+    fn update_card(&self, change: impl FnOnce(&mut Card));
+    fn carry_out(&self, effect: Effect);
+}

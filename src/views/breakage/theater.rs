@@ -1,0 +1,98 @@
+//! Connects a story to the page's world.
+
+use crate::base::{
+    dom,
+    reactive::{Memo, RwSignal},
+};
+use crate::link::world_link::{BreakageFacet, Known, Phase};
+use gloo_timers::future::TimeoutFuture;
+use page::breakage::{Card, Effect, Status, Theater};
+use protocol::timeline::Timeline;
+use protocol::{ClockControl, Input, MemberView, PromptState};
+use std::sync::Weak;
+
+/// How often a story checks what it waits for, in milliseconds.
+const POLL_INTERVAL: u32 = 40;
+
+pub struct PageTheater {
+    pub world: BreakageFacet,
+    pub report: Memo<Timeline>,
+    pub card: RwSignal<Card>,
+    /// Gone when the story is canceled. The signals may then be gone, too.
+    pub alive: Weak<()>,
+}
+
+impl Theater for PageTheater {
+    async fn wait(&self) -> bool {
+        TimeoutFuture::new(POLL_INTERVAL).await;
+        self.alive.strong_count() > 0
+    }
+
+    fn wall_time(&self) -> f64 {
+        dom::now()
+    }
+
+    fn status(&self) -> Status {
+        let world = self.world;
+        let prompt = world.prompt.with_untracked(|prompt| prompt.as_ref().map(|prompt| prompt.state));
+        Status {
+            // The tasks of an exam stay open until they are scored.
+            is_ready: world.phase.get_untracked() == Phase::Ready
+                && world.can_answer.get_untracked()
+                && world.has_prompt.get_untracked(),
+            is_present: world.history.looked_at.get_untracked().is_none(),
+            is_playing: world.clock.get_untracked().playing,
+            terminal: world.terminals.active.get_untracked(),
+            is_terminal_free: matches!(prompt, Some(PromptState::Ready | PromptState::Closed))
+                && world.queued.get_untracked() == 0,
+            open_terminals: world.terminals.open.with_untracked(Vec::len),
+        }
+    }
+
+    fn with_report<R>(&self, read: impl FnOnce(&Timeline) -> R) -> R {
+        self.report.with_untracked(read)
+    }
+
+    fn members(&self) -> Vec<MemberView> {
+        self.world.members.get_untracked()
+    }
+
+    fn kubernetes(&self) -> Known {
+        self.world.kubernetes.get_untracked()
+    }
+
+    fn has_typed(&self, latest: usize) -> bool {
+        let inputs = self.world.inputs().into_iter().rev();
+        let lines =
+            inputs.filter_map(|logged| if let Input::Submit { text, .. } = logged.input { Some(text) } else { None });
+        self.world.history.told.with_untracked(|told| lines.take(latest).any(|line| !told.contains(&line)))
+    }
+
+    fn card(&self) -> Card {
+        self.card.get_untracked()
+    }
+
+    fn update_card(&self, change: impl FnOnce(&mut Card)) {
+        self.card.update(change);
+    }
+
+    fn carry_out(&self, effect: Effect) {
+        let world = self.world;
+        match effect {
+            Effect::Play => {
+                world.prefetch();
+                world.clock(ClockControl::Speed(1_000));
+                world.clock(ClockControl::Play);
+            }
+            Effect::Timeline(request) => world.timeline(request),
+            Effect::Fault(part, fault) => world.fault(&part, fault),
+            Effect::SendVisitors => world.send_visitors(true),
+            Effect::OpenTerminal => world.open_terminal(),
+            Effect::Submit(line) => {
+                world.history.told.update(|told| told.push(line.clone()));
+                world.submit(line);
+            }
+            Effect::Enqueue(line) => world.enqueue(line),
+        }
+    }
+}
