@@ -115,6 +115,7 @@ pub fn content_ids(part: &Part) -> [&str; 2] {
         Part::Process(program, _) => program.name(),
         Part::Pods(_) | Part::Pod { .. } => "pods",
         Part::Service { .. } => "services",
+        Part::Node(name) if Nodes::is_control_plane(name) => return [name, Nodes::FIRST],
         Part::Node(name) | Part::Other(name) => name,
         Part::Object(subject) => &subject.kind,
     };

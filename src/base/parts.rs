@@ -19,6 +19,8 @@ use std::pin::Pin;
 pub enum View {
     /// The diagram, and whether it is visible.
     Diagram(Signal<bool>),
+    /// The explanation of the diagram's arrow with this index.
+    Arrow(RwSignal<Option<usize>>),
     Objects(Signal<bool>),
     /// The live figures in the body of a page.
     Figures(NodeRef<leptos::html::Div>),

@@ -79,7 +79,8 @@ impl Node {
         let escaped = |text: &str| text.replace('&', "&amp;").replace('<', "&lt;").replace('"', "&quot;");
         let attributes = self.attributes.iter().filter(|(name, _)| kept.contains(name));
         let attributes: String = attributes.map(|(name, value)| format!(" {name}=\"{}\"", escaped(value))).collect();
-        let kids: String = self.kids.iter().filter(|kid| kid.tag != "desc").map(|kid| kid.markup(kept)).collect();
+        let kids: String =
+            self.kids.iter().filter(|kid| !matches!(kid.tag, "desc" | "title")).map(|kid| kid.markup(kept)).collect();
         format!("<{0}{attributes}>{1}{kids}</{0}>", self.tag, escaped(&self.text))
     }
 

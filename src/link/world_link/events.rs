@@ -123,6 +123,11 @@ impl WorldLink {
         self.core().session().log.clone()
     }
 
+    /// The name of the exercise or the note that the cluster was prepared for.
+    pub fn prepared_for(self) -> Option<String> {
+        self.core().session().lab.as_ref().map(|lab| lab.name.clone())
+    }
+
     pub fn entry(self) -> Entry {
         self.core().entry().clone()
     }

@@ -146,6 +146,7 @@ facets! {
 
     /// The diagram.
     DiagramFacet {
+        history: History,
         phase: ReadSignal<Phase>,
         clock: ReadSignal<Clock>,
         members: ReadSignal<Vec<MemberView>>,

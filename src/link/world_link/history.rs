@@ -9,6 +9,8 @@ use protocol::{Frame, Input, Setup, ToWorld, WireKind, WireMessage};
 
 /// The number of messages that are kept.
 const MESSAGES: usize = 40;
+/// The number of messages that are kept for the arrows of the diagram.
+const CARRIED: usize = 120;
 
 /// The signals for the timeline; a handle that can be copied.
 #[derive(Clone, Copy, Default)]
@@ -18,6 +20,10 @@ pub struct History {
     pub looked_at: RwSignal<Option<u64>>,
     /// The latest messages other than heartbeats, oldest first.
     pub messages: RwSignal<Vec<WireMessage>>,
+    /// The latest change and the latest other message from each sender to each receiver, oldest first.
+    pub carried: RwSignal<Vec<WireMessage>>,
+    /// The world time of the oldest change that the diagram holds back until its messages have arrived.
+    pub undrawn_since: RwSignal<Option<u64>>,
     /// The commands that the stories of the front page have given.
     pub told: RwSignal<Vec<String>>,
     /// Whether the worker has the code with which pods answer requests.
@@ -31,10 +37,23 @@ impl History {
         self.report.set(Packed::default());
         self.looked_at.set(None);
         self.messages.update(Vec::clear);
+        self.carried.update(Vec::clear);
         self.has_visitors.set(false);
     }
 
     pub(super) fn observe(self, frame: &Frame) {
+        self.carried.update(|carried| {
+            // Of the other requests and replies, most only open or close a connection.
+            let says_enough =
+                |message: &&WireMessage| !message.gist.words.is_empty() || message.from.member().is_some();
+            for new in frame.wire.iter().filter(says_enough) {
+                carried
+                    .retain(|old| old.gist.is_change != new.gist.is_change || old.from != new.from || old.to != new.to);
+                carried.drain(..carried.len().saturating_sub(CARRIED));
+                carried.push(new.clone());
+            }
+        });
+
         let is_news = |message: &&WireMessage| !matches!(message.kind, WireKind::Heartbeat | WireKind::HeartbeatAnswer);
         let news: Vec<_> = frame.wire.iter().rev().filter(is_news).take(MESSAGES).collect();
         if !news.is_empty() {

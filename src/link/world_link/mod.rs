@@ -29,8 +29,8 @@ use leptos::prelude::*;
 use page::cluster::{Arrival, Cluster};
 pub use page::cluster::{CheckState, Known, Notice, Offer, Phase};
 use protocol::{
-    Candidate, ClockControl, CommandView, Details, Fault, Flow, Frame, Input, MemberView, Nodes, Part, PromptView,
-    TerminalId, ToWorld, Verdict, Waterfall,
+    Candidate, ClockControl, Details, Fault, Flow, Frame, Input, MemberView, Nodes, Part, PromptView, TerminalId,
+    ToWorld, Verdict, Waterfall,
 };
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -52,7 +52,8 @@ pub struct Clock {
 #[derive(Clone, Debug, PartialEq)]
 pub enum Followed {
     Nothing,
-    Asked(CommandView),
+    /// With the text of the command.
+    Asked(String),
     Found(Waterfall),
     /// The trace no longer contains the command.
     Forgotten,
@@ -312,9 +313,8 @@ impl WorldLink {
     }
 
     /// Requests the causal tree of a finished command.
-    pub fn follow(self, command: CommandView) {
-        let id = command.id;
-        self.followed.set(Followed::Asked(command));
+    pub fn follow(self, id: u64, text: String) {
+        self.followed.set(Followed::Asked(text));
         self.send(&ToWorld::Follow(id));
     }
 

@@ -37,6 +37,8 @@ pub struct Playback {
     pub is_presented: RwSignal<bool>,
     /// The step that the diagram shows instead of the current state.
     pub shot: RwSignal<Option<Shot>>,
+    /// The command whose trace is shown if it has no story.
+    fallback: RwSignal<Option<(u64, String)>>,
     /// Whether that command has changed something.
     has_changed: RwSignal<bool>,
     /// The latest commands, even if they did not reach the cluster.
@@ -52,6 +54,7 @@ impl Playback {
             linked: RwSignal::new(None),
             is_presented: RwSignal::new(false),
             shot: RwSignal::new(None),
+            fallback: RwSignal::new(None),
             has_changed: RwSignal::new(false),
             given: RwSignal::default(),
         }
@@ -113,6 +116,12 @@ impl WorldLink {
         self.send(&ToWorld::Replay(command));
     }
 
+    /// Requests the story of a command or, if it has none, the list of its messages.
+    pub fn replay_or_trace(self, command: u64, text: String) {
+        self.playback.fallback.set(Some((command, text)));
+        self.replay(command);
+    }
+
     /// Ends the story that is shown, if there is one.
     pub fn end_story(self) {
         if self.playback.story.with_untracked(Option::is_some) {
@@ -143,7 +152,11 @@ impl WorldLink {
     }
 
     pub(super) fn show_story(self, story: Option<Story>) {
-        if story.is_none() {
+        let fallback = self.playback.fallback.get_untracked();
+        self.playback.fallback.set(None);
+        if let Some((command, text)) = fallback.filter(|_| story.is_none()) {
+            self.follow(command, text);
+        } else if story.is_none() {
             let text = "Only the latest commands that reached the cluster can be followed. Run the command again to follow it.";
             self.notify(Some(Notice::plain(text)));
         }

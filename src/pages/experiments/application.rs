@@ -10,8 +10,8 @@ const NAMESPACE: &str = "default";
 const NAME: &str = "shop";
 /// How often the traffic is ordered again, because it ends by itself after some minutes.
 const RENEWAL: u64 = 60 * SECOND;
-/// The classes for the colors that revisions take in turn.
-pub const COLORS: [&str; 3] = ["c-kcm", "c-pod", "c-etcd"];
+/// The classes for the colors that revisions take in turn. Purple is left out, because it means "new" in Objects.
+pub const COLORS: [&str; 3] = ["c-kcm", "c-apiserver", "c-etcd"];
 
 #[derive(Default)]
 pub struct Application {

@@ -11,7 +11,7 @@ use protocol::decisions::Target;
 pub fn visible_target(world: WorkbenchFacet, layout: Layout) -> Memo<Option<Target>> {
     // A panel and a story are about the diagram.
     Effect::new(move |_| {
-        if world.selected.with(Option::is_some) || world.playback.story.with(Option::is_some) {
+        if world.selected.with(Option::is_some) {
             layout.inside.set(None);
         }
     });

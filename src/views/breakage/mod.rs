@@ -21,14 +21,15 @@ use crate::views::{
 use calendar::micros::SECOND;
 use leptos::prelude::*;
 use page::breakage::{Caption, Card, Conclusion, Director, Ending, Obstacle};
-use protocol::decisions::Target;
+use protocol::decisions::{Focus, Target};
 use std::sync::{Arc, Weak};
 use theater::PageTheater;
 use web_sys::MouseEvent;
 
 /// The inside that shows the point of a story.
 fn way_in(conclusion: &Conclusion) -> Option<Target> {
-    inside::target_of(conclusion.actor.as_ref()?)
+    let focus = conclusion.decided_at.map(|at| Focus { at, object: None, revision: None });
+    Some(Target { focus, ..inside::target_of(conclusion.actor.as_ref()?)? })
 }
 
 /// The index of the caption for the time that the views show.

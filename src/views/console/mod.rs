@@ -196,7 +196,11 @@ pub fn Console() -> impl IntoView {
         let id = button.get_attribute("data-command").and_then(|id| id.parse().ok());
         let log = output.of(world.terminals.active.get_untracked());
         if let Some(command) = log.zip(id).and_then(|(log, id)| log.command(id)) {
-            world.follow(command);
+            if untrack(|| layout.filled()) == Some(crate::base::layout::Pane::Console) {
+                world.follow(command.id, command.text);
+            } else {
+                world.replay_or_trace(command.id, command.text);
+            }
         }
     };
     let running = Memo::new(move |_| {

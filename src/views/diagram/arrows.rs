@@ -13,6 +13,9 @@ use crate::base::{
 use crate::link::world_link::Scene;
 use protocol::{Part, Power, Role};
 
+/// What explains itself when you click it (`arrow_card.rs`).
+pub const EXPLAINED: &str = ".edge, .visitors";
+
 /// The length of an arrowhead, and the radius of a bend.
 const HEAD: f32 = 7.5;
 const BEND: f32 = 6.0;
@@ -48,6 +51,8 @@ pub fn draw(edge: &Edge, scene: &Scene) -> Node {
         None => {}
     }
     let mut group = el("g", &format!("edge {}{mood}", Family::of(&edge.a).class()));
+    group = group.with("data-from", &edge.a.to_string()).with("data-to", &edge.b.to_string());
+    group = group.kid(el("path", "reach").with("d", &line(&points)));
     let mut head = None;
     if let ([.., before, tip], true) = (&mut points[..], has_head) {
         let base = towards(*tip, *before, HEAD);

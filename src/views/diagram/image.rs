@@ -31,5 +31,7 @@ pub fn save(root: &Element, (width, height): (f32, f32)) -> Option<()> {
             dom::set(&copy, property, &style.get_property_value(property).ok()?);
         }
     }
+    // A slide cannot be clicked.
+    dom::all(&copy, ".invitation, .lens").iter().for_each(Element::remove);
     image::save(&copy, (width.into(), height.into()))
 }

@@ -5,7 +5,7 @@ use super::{
     labels::{BOLD, first_fitting},
     layout::{EDGE, Look, Picture, Point, Rect, Room, TITLE, TWO_LINES, WIDE},
     services::ABOVE,
-    workers,
+    switches, workers,
 };
 use protocol::{Nodes, Part, Program};
 
@@ -61,6 +61,7 @@ pub fn picture(members: &[String], nodes: Nodes, wants: &Wants) -> Picture {
     let within = Rect::new(EDGE, top, width - 2.0 * EDGE, height - EDGE - strip - top);
     let bottom = workers::place(&mut picture, nodes, within, (&name, hub));
     picture.strip = Some(Rect::new(EDGE, bottom + ABOVE, within.w, STRIP));
+    switches::place(&mut picture, nodes);
     picture.finish(bottom + strip + EDGE)
 }
 

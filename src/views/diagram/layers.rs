@@ -3,7 +3,9 @@
 use super::{
     arrows,
     layout::{Look, Picture, tenths},
+    outline,
     shapes::{self, rect, text},
+    switches,
 };
 use crate::base::paint::{Node, el};
 use crate::link::world_link::Scene;
@@ -19,6 +21,7 @@ pub fn structure(picture: &Picture, scene: &Scene) -> Vec<Node> {
     };
     let mut fixed = frames(true);
     fixed.extend(picture.captions.iter().map(|(class, at, words)| text(class, *at, words)));
+    fixed.extend(picture.outlines.iter().map(outline::draw));
     if let Some((x, y)) = picture.empty {
         let line = |(line, words): (u8, &str)| {
             el("text", "nobody").with("x", &tenths(x)).with("y", &tenths(y + 18.0 * f32::from(line))).text(words)
@@ -31,6 +34,7 @@ pub fn structure(picture: &Picture, scene: &Scene) -> Vec<Node> {
         el("g", "backdrop").kids(fixed),
         el("g", "edges").kids(picture.edges.iter().map(|edge| arrows::draw(edge, scene)).collect()),
         el("g", "components").kids(parts(picture, scene, |look| matches!(look, Look::Chip | Look::Minor | Look::Hub))),
+        el("g", "").kids(picture.switches.iter().map(|switch| switches::draw(switch, &scene.known)).collect()),
     ]
 }
 

@@ -13,7 +13,7 @@ pub const TITLE: f32 = 22.0;
 /// The least height of a box with two lines.
 pub const TWO_LINES: f32 = 30.0;
 /// The width of the buttons in the bottom right corner.
-pub const TOOLS: f32 = 56.0;
+pub const TOOLS: f32 = 82.0;
 /// Below this width, the layouts are tall.
 pub const WIDE: f32 = 620.0;
 
@@ -151,6 +151,10 @@ pub struct Picture {
     pub frames: Vec<(&'static str, Rect)>,
     /// Texts that belong to no component, each with its CSS class and the left end of its baseline.
     pub captions: Vec<(&'static str, Point, &'static str)>,
+    /// The places of components and nodes that do not exist yet.
+    pub outlines: Vec<Placed>,
+    /// The power switches, each with the name of its node.
+    pub switches: Vec<(String, Rect)>,
     /// Where the members would be if there were any.
     pub empty: Option<Point>,
     /// Empty in a world with only etcd.

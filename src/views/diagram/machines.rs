@@ -1,9 +1,10 @@
-//! The layout of plain machines, which only has the components that you have started. Empty machines are at the top,
-//! followed by those with parts of a control plane, and by the workers.
+//! The layout of plain machines, on which you start the components. Those that you have not started are outlines, so the
+//! machines keep their places. Empty ones are at the top, followed by those with parts of a control plane, and by the workers.
 
 use super::{
     kubernetes::{ASKS, CONTROLS, FOLD, GAP, OWN, SCHEDULES, STORES, STRIP, put_process},
     layout::{EDGE, Look, Picture, Point, Rect, Room, TITLE},
+    outline,
     services::ABOVE,
     workers,
 };
@@ -14,6 +15,9 @@ const LEFT: f32 = 16.0;
 /// The height of a component, and the length of an arrow with a label.
 const HIGH: f32 = 34.0;
 const REACH: f32 = 28.0;
+
+/// How the names of machines for a control plane usually begin.
+const SERVER_NAMES: [&str; 3] = ["server", "control", "master"];
 
 /// What a machine has become. The highest role of its components counts.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -33,10 +37,37 @@ fn role(part: &Part) -> Role {
     }
 }
 
+/// The started components, and the others where the names of the machines suggest them.
+fn planned(nodes: Nodes, started: &[(u32, Part)]) -> Vec<(u32, Part)> {
+    let is_called = |index: u32, prefixes: &[&str]| prefixes.iter().any(|prefix| nodes.name(index).starts_with(prefix));
+    let has_control_plane =
+        |index: &u32| started.iter().any(|(machine, part)| machine == index && role(part) > Role::Worker);
+    let hosts = || (0..nodes.count()).filter(|index| !is_called(*index, &["jump", "bastion"]));
+    let server = hosts().find(has_control_plane).or_else(|| hosts().find(|index| is_called(*index, &SERVER_NAMES)));
+    let server = server.or_else(|| hosts().next()).unwrap_or(0);
+
+    // In the order of the usual diagram. etcd is no program.
+    let mut all = Vec::new();
+    for program in [Some(Program::ControllerManager), Some(Program::Scheduler), None, Some(Program::ApiServer)] {
+        let before = all.len();
+        all.extend(started.iter().filter(|(_, part)| part.program() == program).cloned());
+        if all.len() == before {
+            all.push((server, program.map_or(Part::Member("etcd".into()), |program| program.on(&nodes.name(server)))));
+        }
+    }
+
+    let workers =
+        hosts().filter(|index| *index != server && !has_control_plane(index) && !is_called(*index, &SERVER_NAMES));
+    all.extend(workers.map(|index| (index, Program::Kubelet.on(&nodes.name(index)))));
+    all.extend(started.iter().filter(|(_, part)| role(part) == Role::Worker).cloned());
+    all
+}
+
 /// Lays out the machines. `started` has each component that has run, with the index of its machine.
 pub fn picture(nodes: Nodes, started: &[(u32, Part)], size: Point) -> Picture {
     let mut picture = Picture::for_room(size);
-    let parts = |machine: u32| started.iter().filter(move |(of, _)| *of == machine).map(|(_, part)| part);
+    let planned = &planned(nodes, started);
+    let parts = |machine: u32| planned.iter().filter(move |(of, _)| *of == machine).map(|(_, part)| part);
     let with = |wanted: Role| -> Vec<u32> {
         (0..nodes.count()).filter(|machine| parts(*machine).map(role).max().unwrap_or(Role::Empty) == wanted).collect()
     };
@@ -78,12 +109,13 @@ pub fn picture(nodes: Nodes, started: &[(u32, Part)], size: Point) -> Picture {
     }
     let exists = |part: &Part| match part {
         Part::Process(Program::ApiServer, None) => false,
-        Part::Process(..) => started.iter().any(|(_, known)| crate::base::component::is_meant(part, known)),
+        Part::Process(..) | Part::Member(_) => {
+            started.iter().any(|(_, known)| crate::base::component::is_meant(part, known))
+        }
         _ => true,
     };
-    picture.placed.retain(|placed| exists(&placed.part));
-    picture.edges.retain(|edge| exists(&edge.a) && exists(&edge.b));
     picture.strip = Some(Rect { y: y + ABOVE, h: STRIP, ..within });
+    outline::apply(&mut picture, &exists);
     picture.finish(y + ABOVE + STRIP + EDGE)
 }
 
@@ -151,6 +183,20 @@ mod tests {
         super::layout::tests::{ROOMS, check},
         *,
     };
+
+    #[test]
+    fn a_component_starts_where_its_outline_was() {
+        let nodes = Nodes::plain("control,node-a,node-b").expect("the names are valid");
+        let mut all = vec![(0, Part::Member("store".into()))];
+        all.extend(Program::CONTROL_PLANE.map(|program| (0, program.on("control"))));
+        all.extend(Program::ON_EVERY_NODE.map(|program| (2, program.on("node-b"))));
+
+        let empty = picture(nodes, &[], ROOMS[0]);
+        for placed in (1..=all.len()).flat_map(|count| picture(nodes, &all[..count], ROOMS[0]).placed) {
+            let mut before = empty.outlines.iter().chain(&empty.placed);
+            assert!(before.any(|outline| outline.rect == placed.rect && outline.label == placed.label), "{placed:?}");
+        }
+    }
 
     #[test]
     fn each_started_component_appears_inside_its_machine() {

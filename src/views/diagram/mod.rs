@@ -1,6 +1,7 @@
 //! The diagram of the cluster: its components, the state of the etcd members, and the messages between them.
 
 mod announce;
+mod arrow_card;
 mod arrows;
 mod beats;
 pub mod callout;
@@ -14,6 +15,7 @@ mod labels;
 mod layers;
 mod layout;
 mod machines;
+mod outline;
 mod packets;
 mod pods;
 mod pointing;
@@ -28,10 +30,12 @@ mod services;
 mod shapes;
 mod state;
 mod svg;
+mod switches;
 mod tools;
 mod watches;
 mod workers;
 
+pub use arrow_card::ArrowCard;
 pub use draw::{cut, letters};
 pub use kinds::mark;
 pub use layers::NOBODY;

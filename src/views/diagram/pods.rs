@@ -173,7 +173,7 @@ pub fn draw(room: &Room, pods: &[Arc<PodView>], known: &Known, latest: &Latest, 
 }
 
 impl Canvas<'_> {
-    /// Draws the pods without a node, and the number of omitted ones. Without any, the place explains the arrows.
+    /// Draws the pods without a node, and the number of omitted ones. Without any, the place explains the diagram.
     fn elsewhere(&mut self, room: Rect, pods: &[&PodView]) {
         if !pods.is_empty() || self.known.more > 0 {
             let words =
@@ -189,6 +189,15 @@ impl Canvas<'_> {
             for (y, words) in [(16.0, "Each arrow starts"), (29.0, "at the caller.")] {
                 self.drawn.push(text("caption", (room.x + 2.0, room.y + y), words));
             }
+            for (y, words) in [(47.0, "Click any part"), (60.0, "or arrow.")] {
+                self.drawn.push(text("invitation", (room.x + 2.0, room.y + y), words));
+            }
+        } else if room.w > 190.0 {
+            self.drawn.push(text(
+                "invitation end",
+                (room.right() - 2.0, room.y + 16.0),
+                "Select a part to look inside",
+            ));
         }
     }
 

@@ -22,6 +22,14 @@ const CROWDED: (usize, i32) = (60, 400);
 /// For how many microseconds after a change a command may read without counting as a look at the result.
 const SAME_BREATH: u64 = 250_000;
 
+/// A scene whose messages are still on their way.
+struct Waiting {
+    /// In milliseconds since the page was opened.
+    due: f64,
+    world_time: u64,
+    scene: Scene,
+}
+
 /// The diagram, with the scenes that wait for their messages; a handle.
 #[derive(Clone)]
 pub struct Stage {
@@ -35,8 +43,7 @@ pub struct Stage {
     shown: Rc<RefCell<Scene>>,
     /// The marks in the document, and the pods and Services for which they were set.
     marked: Rc<RefCell<Option<(Marks, Known)>>>,
-    /// Each with the time at which it is due, in milliseconds since the page was opened.
-    waiting: Rc<RefCell<VecDeque<(f64, Scene)>>>,
+    waiting: Rc<RefCell<VecDeque<Waiting>>>,
     is_timed: Rc<Cell<bool>>,
     /// Whether a crowded scene waits to be drawn.
     is_resting: Rc<Cell<bool>>,
@@ -129,7 +136,7 @@ impl Stage {
         if waiting.len() == WAITING {
             waiting.pop_front();
         }
-        waiting.push_back((dom::now() + lag, scene));
+        waiting.push_back(Waiting { due: dom::now() + lag, world_time: self.world.clock.get_untracked().now, scene });
         drop(waiting);
         self.wait();
     }
@@ -137,6 +144,7 @@ impl Stage {
     /// Shows a scene in the next frame, and drops all waiting scenes and messages.
     pub fn cut_to(&self, scene: Scene) {
         self.waiting.borrow_mut().clear();
+        self.report_delay();
         *self.shown.borrow_mut() = scene;
         self.redraw();
     }
@@ -178,6 +186,7 @@ impl Stage {
         if is_busy && has_told && !self.waiting.borrow().is_empty() {
             self.packets.release();
             self.waiting.borrow_mut().clear();
+            self.report_delay();
             self.advance(self.live());
         }
     }
@@ -199,11 +208,12 @@ impl Stage {
         let now = dom::now();
         let mut due = None;
         let mut waiting = self.waiting.borrow_mut();
-        while waiting.front().is_some_and(|(at, _)| *at <= now) {
-            due = waiting.pop_front().map(|(_, scene)| scene);
+        while waiting.front().is_some_and(|next| next.due <= now) {
+            due = waiting.pop_front().map(|next| next.scene);
         }
-        let next = waiting.front().map(|(at, _)| at - now);
+        let next = waiting.front().map(|next| next.due - now);
         drop(waiting);
+        self.report_delay();
         if let Some(scene) = due {
             self.advance(scene);
         }
@@ -215,6 +225,14 @@ impl Stage {
                 stage.is_timed.set(false);
                 stage.wait();
             });
+        }
+    }
+
+    /// Keeps the timeline from running ahead of the picture.
+    fn report_delay(&self) {
+        let since = self.waiting.borrow().front().map(|next| next.world_time);
+        if self.world.history.undrawn_since.get_untracked() != since {
+            self.world.history.undrawn_since.set(since);
         }
     }
 

@@ -6,7 +6,7 @@
 use super::{
     labels::{BOLD, SMALL, first_fitting, fit, width},
     layout::{Look, Placed, Point, Rect, TWO_LINES, tenths},
-    state::{State, role_word},
+    state::{State, hindrance, role_word},
 };
 use crate::base::{
     component::{Family, title},
@@ -18,6 +18,8 @@ use protocol::{Election, MemberView, Part, Power, Program};
 
 /// The number of log entries shown for each member.
 const CELLS: u64 = 12;
+
+const LENS: &str = "M-3 0a3 3 0 1 0 6 0a3 3 0 1 0-6 0M2.2 2.2 5 5";
 
 pub fn rect(class: &str, at: Rect, radius: f32) -> Node {
     let [x, y, w, h, radius] = [at.x, at.y, at.w.max(0.0), at.h.max(0.0), radius].map(tenths);
@@ -133,6 +135,13 @@ fn lines(group: Node, (x, y): Point, label: &str, second: (&str, &str)) -> Node 
     group.kid(text("label", (x, y - 2.0), label)).kid(text(second.0, (x, y + 11.0), second.1))
 }
 
+/// The magnifying glass that invites you to look inside a component, if there is room beside its name.
+fn lens(Placed { label, rect, look, .. }: &Placed, state: State) -> Option<Node> {
+    let has_room = *look != Look::Minor && rect.w - width(label, SMALL * BOLD) >= 30.0;
+    let y = if rect.h > TWO_LINES { 12.0 } else { 7.0 };
+    (has_room && state == State::Running).then(|| path_at("lens", LENS, (rect.right() - 9.0, rect.y + y)))
+}
+
 fn chip(placed: &Placed, scene: &Scene) -> Node {
     let Placed { part: name, rect: at, .. } = placed;
     let state = State::of(name, scene);
@@ -150,17 +159,23 @@ fn chip(placed: &Placed, scene: &Scene) -> Node {
         None if *name == Part::Learner => ("where kubectl and etcdctl run", placed.job),
         None => (state.word(), placed.job),
     };
+    let hindrance = hindrance(name, scene);
+    let about = &hindrance.map_or_else(|| about.to_owned(), |[reason, _]| format!("{about}, {reason}"));
     let second = match state.is_broken() {
         _ if at.h < TWO_LINES => ("", ""),
         true if scene.known.is_off(name) => ("", ""),
         true => ("word", state.word()),
-        false => ("job", first_fitting(&[job, ""], SMALL, at.w - 6.0)),
+        false => match hindrance {
+            Some(wordings) => ("word", first_fitting(&wordings, SMALL * BOLD, at.w - 6.0)),
+            None => ("job", first_fitting(&[job, ""], SMALL, at.w - 6.0)),
+        },
     };
     // A node without power has one sign of trouble for everything on it.
     let is_off = scene.known.is_off(name);
-    let class = if is_off { State::Absent.class() } else { state.class() };
+    let class = if is_off { State::Absent.class() } else { hindrance.map_or(state.class(), |_| "is-stalled") };
     let group = part(&format!("{look}{size} {} {class}", Family::of(name).class()), name);
     let group = group.kid(button(rect("body", *at, 7.0), name, &title(name), about));
+    let group = group.kids_after(lens(placed, state).filter(|_| name.program().is_some()));
     lines(group, at.center(), &placed.label, second)
         .kids_after((state.is_broken() && !is_off).then(|| sign(state, (at.right() - 3.0, at.y + 1.0))))
 }
@@ -195,6 +210,7 @@ fn member(placed: &Placed, scene: &Scene) -> Node {
         let (x, y) = at.center();
         let [radius, wide] = [at.w / 2.0, at.w].map(tenths);
         group = group.kid(path_at("lid", &format!("M0 0a{radius} 3 0 0 0 {wide} 0"), (at.x, at.y + 3.0)));
+        group = group.kids_after(lens(placed, state).filter(|_| is_alone));
         group = lines(group, (x, y + 2.0), &fit(&placed.label, 12.0 * BOLD, at.w - 8.0), second);
     } else {
         let is_full = at.w >= 130.0 && at.h >= 60.0;

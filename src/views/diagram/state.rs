@@ -1,7 +1,7 @@
 //! The state of a component, as the diagram shows it.
 
 use crate::link::world_link::Scene;
-use protocol::{MemberView, Part, Power, Role};
+use protocol::{MemberView, Part, Power, Program, Role};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum State {
@@ -56,6 +56,23 @@ impl State {
     /// Whether it should work, but does not.
     pub fn is_broken(self) -> bool {
         !matches!(self, Self::Running | Self::Absent)
+    }
+}
+
+/// What a running process of the control plane lacks to do its job, in a long and a short wording.
+pub fn hindrance(part: &Part, scene: &Scene) -> Option<[&'static str; 2]> {
+    let leads = |member: &MemberView| member.power == Power::Running && member.role == Role::Leader;
+    // The members arrive with the first frame.
+    let has_etcd = scene.members.is_empty() || scene.members.iter().any(leads);
+    let has_api = || {
+        let mut servers = scene.known.components.iter().filter(|view| view.part.program() == Some(Program::ApiServer));
+        has_etcd && servers.any(|view| view.power == Power::Running && !view.cut_off)
+    };
+
+    match part.program().filter(|_| State::of(part, scene) == State::Running)? {
+        Program::ApiServer if !has_etcd => Some(["cannot read or store objects without etcd", "no etcd"]),
+        Program::Scheduler | Program::ControllerManager if !has_api() => Some(["waits for the API", "no API"]),
+        _ => None,
     }
 }
 

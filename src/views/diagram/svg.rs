@@ -2,25 +2,28 @@
 
 use super::{
     announce::Workloads,
-    etcd, image, keys,
+    arrows, etcd, image, keys,
     kubernetes::{self, Wants},
     layout::Point,
-    machines, pods,
+    machines, outline, pods,
     pointing::part_of,
     presenter,
     scene::Stage,
     services,
     state::role_word,
+    switches,
     tools::Tools,
 };
 use crate::base::{
+    component::is_meant,
     dom, inside,
     layout::Layout,
-    reactive::{Effect, Memo, RwSignal, on},
+    parts::{View, late},
+    reactive::{Effect, Memo, RwSignal, live_view, on},
 };
 use crate::link::world_link::{DiagramFacet, Known};
 use leptos::prelude::*;
-use protocol::{Flow, Frame, MemberView, Nodes, Part, PodView};
+use protocol::{Fault, Flow, Frame, MemberView, Nodes, Part, PodView, Power, Program};
 use std::sync::Arc;
 use wasm_bindgen::{JsCast, prelude::Closure};
 use web_sys::{Element, Event, KeyboardEvent, MouseEvent, PointerEvent, ResizeObserver};
@@ -83,11 +86,19 @@ pub fn Diagram(shown: Signal<bool>) -> impl IntoView {
             }
         }
     };
-    let click = move |event: MouseEvent| {
-        // The learner now wants to see the whole cluster react.
-        point_at(None);
-        choose(world, layout, unfolded, &event);
-    };
+    // The index of the arrow that is explained.
+    let arrow = RwSignal::new(None);
+    let explains = Memo::new(move |_| arrow.with(Option::is_some));
+    let click =
+        move |event: MouseEvent| {
+            let clicked = closest(&event, arrows::EXPLAINED).zip(root.get_untracked());
+            arrow.set(clicked.and_then(|(clicked, root)| {
+                dom::all(&root, arrows::EXPLAINED).iter().position(|other| *other == clicked)
+            }));
+            // The learner now wants to see the whole cluster react.
+            point_at(None);
+            choose(world, layout, unfolded, &event);
+        };
     let key = move |event: KeyboardEvent| {
         let key = event.key();
         // In a presentation, the arrow keys change the step.
@@ -123,7 +134,8 @@ pub fn Diagram(shown: Signal<bool>) -> impl IntoView {
                 on:focusout=on(move |_| point_at(None))
             ></svg>
             <svg class="packets scene" aria-hidden="true" node_ref=motion></svg>
-            <Tools save=save />
+            <Tools save arrow />
+            <div class="arrow-loading">{live_view(move || explains.get().then(|| late(View::Arrow(arrow))))}</div>
         </div>
         <p id="diagram-keys" hidden>"Arrow keys move between the parts, and Enter opens one."</p>
         <Workloads />
@@ -143,14 +155,14 @@ fn lay_out(world: DiagramFacet, (root, motion): (Root, Root), size: RwSignal<Opt
     let parts = Memo::new(move |_| {
         // A new world begins with a new phase.
         world.phase.track();
-        (member_names(world), world.nodes(), started(world))
+        (member_names(world), world.nodes(), started(world), assembled(world))
     });
     let unfolded = stage.unfolded;
     let open = Memo::new(move |_| world.kubernetes.with(|known| open_nodes(known, unfolded.get())));
     Effect::new(move |_| {
         let (Some(root), Some(motion), Some(size)) = (root.get(), motion.get(), size.get()) else { return };
-        let (members, nodes, started) = parts.get();
-        let picture = match nodes {
+        let (members, nodes, started, assembled) = parts.get();
+        let mut picture = match nodes {
             Some(nodes) if nodes.is_plain() => machines::picture(nodes, &started, size),
             Some(nodes) => {
                 let wants = Wants { size, open: open.get() };
@@ -158,6 +170,13 @@ fn lay_out(world: DiagramFacet, (root, motion): (Root, Root), size: RwSignal<Opt
             }
             None => etcd::picture(size, &members),
         };
+        if let Some(parts) = assembled {
+            outline::apply(&mut picture, &|part| match part {
+                Part::Node(node) => node == Nodes::FIRST || parts.contains(&Program::Kubelet.on(node)),
+                Part::Process(..) | Part::Member(_) => parts.iter().any(|started| is_meant(part, started)),
+                _ => true,
+            });
+        }
         // Collapsing a line changes nothing else.
         if stage.drawing.borrow().as_ref().is_some_and(|drawing| drawing.picture == picture) {
             return stage.redraw();
@@ -175,6 +194,21 @@ fn started(world: DiagramFacet) -> Vec<(u32, Part)> {
         all.extend(known.components.iter().filter_map(|of| Some((nodes.index(of.part.node()?)?, of.part.clone()))))
     });
     all
+}
+
+/// The components that the reader of the essay has started; `None` in any other cluster, where a missing one is a fault.
+fn assembled(world: DiagramFacet) -> Option<Vec<Part>> {
+    world.prepared_for().filter(|name| name == lesson::site::ESSAY)?;
+    let mut parts: Vec<Part> =
+        world.kubernetes.with(|known| known.components.iter().map(|view| view.part.clone()).collect());
+
+    // Unlike other processes, a member is reported before it has run.
+    let has_client = parts.contains(&Program::ApiServer.all());
+    world.members.with(|members| {
+        parts
+            .extend(members.iter().filter(|member| has_client || member.power != Power::Stopped).map(MemberView::part));
+    });
+    Some(parts)
 }
 
 /// The names of the members. Before the world has reported any, they follow from the expected number.
@@ -304,9 +338,14 @@ fn keep_selection_in_sight(world: DiagramFacet, root: Root) {
     });
 }
 
-/// Opens the inside or the panel of the part that an event is for, or its line of system pods.
+/// Opens the inside or the panel of the part that an event is for, or its line of system pods; or switches a node.
 fn choose(world: DiagramFacet, layout: Layout, unfolded: RwSignal<Vec<String>>, event: &Event) {
-    let Some(group) = closest(event, "[data-part],[data-fold]") else { return };
+    let Some(group) = closest(event, "[data-part],[data-fold],[data-power]") else { return };
+    if let Some(node) = group.get_attribute(switches::ATTRIBUTE).map(Part::Node) {
+        let is_off = world.kubernetes.with_untracked(|known| known.is_off(&node));
+        world.end_story();
+        return world.fault(&node, if is_off { Fault::Restart } else { Fault::Stop });
+    }
     if let Some(node) = group.get_attribute("data-fold") {
         return unfolded.update(|all| match all.iter().position(|known| *known == node) {
             Some(at) => drop(all.remove(at)),

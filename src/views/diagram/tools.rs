@@ -1,4 +1,4 @@
-//! The two buttons in the corner of the diagram: its legend, and saving it as an image.
+//! The buttons in the corner of the diagram: its arrows, its legend, and saving it as an image.
 
 use super::kinds;
 use crate::base::reactive::{Memo, RwSignal, each, live_text, live_view, on};
@@ -6,8 +6,11 @@ use crate::link::world_link::DiagramFacet;
 use leptos::prelude::*;
 use protocol::WireKind;
 
+/// The id of the button that explains the arrows.
+pub const ARROWS: &str = "diagram-arrows";
+
 #[component]
-pub fn Tools(save: impl Fn() + 'static) -> impl IntoView {
+pub fn Tools(save: impl Fn() + 'static, arrow: RwSignal<Option<usize>>) -> impl IntoView {
     let is_open = RwSignal::new(false);
     let close_by_key = move |event: web_sys::KeyboardEvent| {
         if event.key() == "Escape" {
@@ -16,7 +19,9 @@ pub fn Tools(save: impl Fn() + 'static) -> impl IntoView {
     };
     view! {
         <div class="diagram-tools">
-            <span class="diagram-hint">"Click a part to look inside"</span>
+            <button type="button" id=ARROWS aria-label="Explain the arrows" title="Explain the arrows" on:click=on(move |_| arrow.update(|arrow| *arrow = arrow.xor(Some(0))))>
+                {icon("M3 6.5h13M13 3.5l3 3-3 3M17 13.5H4M7 10.5l-3 3 3 3")}
+            </button>
             <button
                 type="button"
                 aria-label="Legend"

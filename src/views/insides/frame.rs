@@ -166,6 +166,9 @@ fn actions(report: &Report, situation: Situation) -> Vec<Node> {
     }
     actions.push(span("grow", ""));
 
+    let story = button("button small", "without", "Without it?").with("aria-label", "What happens without it?");
+    actions.extend(situation.allows_stories.then(|| story.with("title", "What happens without it?").key(3)));
+
     actions.extend(
         report
             .process

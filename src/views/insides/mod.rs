@@ -9,7 +9,7 @@ mod suggestions;
 
 use crate::base::{
     dom,
-    layout::{ClusterView, Layout, Pane, mark_page},
+    layout::{Breakage, ClusterView, Layout, Pane, mark_page},
     paint::{self, Painter},
     reactive::{Effect, Memo, RwSignal, on},
 };
@@ -81,6 +81,9 @@ pub fn Insides() -> impl IntoView {
             ("members", _) => open_section(ClusterView::Raft),
             ("keys", _) => open_section(ClusterView::Keys),
             ("try", command) => world.run(command.to_owned()),
+            ("without", _) => {
+                layout.pressed.set(layout.inside.get_untracked().map(|target| Breakage::Without(target.component)))
+            }
             ("kill", _) => impose(Fault::Kill),
             ("stop", _) => impose(Fault::Stop),
             ("restart", _) => impose(Fault::Restart),

@@ -22,6 +22,8 @@ pub struct Situation {
     pub has_kubernetes: bool,
     /// Whether the cluster belongs to a lab, which the commands would disturb.
     pub is_exercise: bool,
+    /// Whether a story may break the cluster: no lab and no note depends on its state.
+    pub allows_stories: bool,
     /// Whether the Deployment of the first cluster has pods.
     has_web: bool,
     /// Whether earlier commands have left pods.
@@ -36,6 +38,7 @@ impl Situation {
         world.kubernetes.with(|known| Self {
             has_kubernetes: world.has_kubernetes(),
             is_exercise: world.lab.with(Option::is_some),
+            allows_stories: world.nodes().is_some_and(|nodes| !nodes.is_plain()) && world.prepared_for().is_none(),
             has_web: known.pods.iter().any(|pod| pod.namespace == NAMESPACE && pod.workload == DEPLOYMENT),
             has_leftovers: known.pods.iter().any(|pod| pod.name.starts_with(PREFIX)),
         })

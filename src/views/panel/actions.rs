@@ -37,10 +37,10 @@ fn of_member(member: &MemberView, is_supervised: bool) -> Vec<Switch> {
     all
 }
 
-/// Whether a part is a worker node, whose power can be switched.
-pub fn is_worker(world: PanelFacet, part: &Part) -> bool {
+/// Whether a part is a node whose power can be switched.
+pub fn has_power_switch(world: PanelFacet, part: &Part) -> bool {
     let (Part::Node(name), Some(nodes)) = (part, world.nodes()) else { return false };
-    !nodes.is_plain() && nodes.index(name) >= Some(nodes.control_planes.into())
+    nodes.has_power_switch(name)
 }
 
 /// The label of a button, and its explanation.
@@ -95,7 +95,7 @@ pub fn Actions(name: Part) -> impl IntoView {
                         && world.nodes().is_some_and(|nodes| !nodes.is_plain());
                     of_process(component.power, component.cut_off, !is_in_pod)
                 }
-                (None, None) if is_worker(world, &part) => {
+                (None, None) if has_power_switch(world, &part) => {
                     vec![switch(Fault::Stop, known.is_off(&part), Fault::Restart)]
                 }
                 (None, None) => Vec::new(),

@@ -26,7 +26,6 @@ use commands::Commands;
 use leptos::prelude::*;
 use now::Now;
 use object::{Details, Section, Sections};
-pub use page::words::quoted;
 use partners::Partners;
 use pods::Pods;
 use protocol::{Part, Setup};
@@ -73,7 +72,7 @@ pub fn Open(name: Part) -> impl IntoView {
         Memo::new(move |_| {
             let is_member = world.members.with(|members| members.iter().any(|member| member.part() == name));
             let [acts, tells] = world.kubernetes.with(|known| [known.component(&name).is_some(), known.knows(&name)]);
-            (is_member || acts || actions::is_worker(world, &name), is_member || tells)
+            (is_member || acts || actions::has_power_switch(world, &name), is_member || tells)
         })
     };
     let subject = name.subject().filter(|_| untrack(|| world.has_kubernetes()));

@@ -1,13 +1,15 @@
-//! The story of a command, step by step, with captions below the diagram, which shows the state at each step.
+//! The story of a command, step by step, with captions below the inside of the component that acts, or below the diagram.
 
 use crate::base::{
-    dom,
-    layout::{ClusterView, Layout, Pane},
-    reactive::{Effect, each, live_option, live_text, on},
+    component::{Family, short_title},
+    dom, inside,
+    layout::{ClusterView, Layout, Pane, mark_page},
+    reactive::{Effect, RwSignal, each, live_flag, live_option, live_text, on},
 };
 use crate::link::world_link::{Known, Scene, Shot, StoryFacet};
 use leptos::prelude::*;
-use protocol::Story;
+use page::follow::{self, Hop};
+use protocol::{Story, decisions::Target};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, KeyboardEvent};
 
@@ -29,6 +31,31 @@ fn scenes(story: &Story, now: &Known) -> Vec<Scene> {
     scenes
 }
 
+/// Opens the inside of each step's component, and returns the button that switches between that and the diagram.
+fn open_insides(world: StoryFacet, layout: Layout, hops: &[Option<Hop>]) -> AnyView {
+    let target = |hop: &Hop| Some(Target { focus: Some(hop.focus.clone()), ..inside::target_of(&hop.actor)? });
+    let targets: Vec<_> = hops.iter().map(|hop| target(hop.as_ref()?)).collect();
+    let targets = StoredValue::new(targets);
+    let current = move || targets.with_value(|targets| targets.get(world.playback.at.get()).cloned().flatten());
+
+    // A link leads to a presentation of the diagram.
+    let wants_inside = RwSignal::new(!world.playback.is_presented.get_untracked());
+    Effect::new(move |_| layout.inside.set(current().filter(|_| wants_inside.get())));
+    on_cleanup(move || {
+        if world.playback.story.with_untracked(Option::is_none) {
+            layout.inside.set(None);
+        }
+    });
+
+    let switch = move |_| wants_inside.set(layout.inside.with_untracked(Option::is_none));
+    view! {
+        <button type="button" class="button" disabled=live_flag(move || current().is_none()) on:click=on(switch)>
+            {live_text(move || if layout.inside.with(Option::is_some) { "Show the diagram" } else { "Look inside" })}
+        </button>
+    }
+    .into_any()
+}
+
 #[component]
 pub fn Replay(story: Story) -> impl IntoView {
     let world = StoryFacet::from_context();
@@ -48,6 +75,16 @@ pub fn Replay(story: Story) -> impl IntoView {
     let scenes = world.kubernetes.with_untracked(|now| scenes(&story, now));
     let label = format!("Replay of {}", story.text);
     let captions: Vec<String> = story.steps.iter().map(|step| step.caption.clone()).collect();
+    // In a cluster with only etcd, the story is about the messages between the members.
+    let hops = if untrack(|| world.has_kubernetes()) { follow::hops(&story) } else { Vec::new() };
+    layout.inside.set(None);
+    let switch = (!hops.is_empty()).then(|| open_insides(world, layout, &hops));
+    mark_page("follows");
+    let trace = move |_| {
+        world.end_story();
+        layout.reveal(Pane::Console);
+        world.follow(story.command, story.text.clone());
+    };
     let steps = StoredValue::new(story.steps);
     Effect::new(move |_| {
         let now = at.get();
@@ -88,11 +125,13 @@ pub fn Replay(story: Story) -> impl IntoView {
     let shown = captions.clone();
     let dots = captions.into_iter().enumerate().map(|(index, caption)| {
         let label = format!("Step {}: {caption}", index + 1);
+        let actor = hops.get(index).and_then(|hop| Some(&hop.as_ref()?.actor));
         view! {
-            <li>
+            <li class=actor.map(|actor| Family::of(actor).class())>
                 <button
                     type="button"
                     aria-label=label
+                    data-hop=actor.map(short_title)
                     aria-current=live_option(move || (at.get() == index).then_some("step"))
                     on:click=on(move |_| at.set(index))
                 >
@@ -116,7 +155,11 @@ pub fn Replay(story: Story) -> impl IntoView {
                 <button type="button" class="button primary" aria-label="Next step" disabled=move || at.get() == last on:click=on(move |_| at.update(|at| *at = (*at + 1).min(last)))>
                     "→"
                 </button>
-                <button type="button" class="button" title="Diagram and captions on the full screen (F)" on:click=on(move |_| present(world))>
+            </div>
+            <div class="replay-actions">
+                {switch}
+                <button type="button" class="button replay-trace" title="Every message of this command, with its times" on:click=on(trace)>"Trace"</button>
+                <button type="button" class="button" title="Picture and captions on the full screen (F)" on:click=on(move |_| present(world))>
                     {live_text(move || if world.playback.is_presented.get() { "Leave the presentation" } else { "Present" })}
                 </button>
                 <button type="button" class="button" on:click=on(move |_| close())>"Back to now"</button>

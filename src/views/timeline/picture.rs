@@ -2,6 +2,7 @@
 
 use super::{axis::Axis, words};
 use crate::base::paint::{Node, el};
+use calendar::micros::SECOND;
 use protocol::timeline::{Event, Mark, Timeline};
 use std::fmt::Write;
 
@@ -36,8 +37,14 @@ fn path(class: &str, outline: &str) -> Node {
 pub fn line(timeline: &Timeline, axis: &Axis, cursor: Option<u64>, width: f64) -> Vec<Node> {
     let end = axis.x(u64::MAX) as usize;
     let (mut good, mut bad) = (String::new(), String::new());
+    // The axis stretches a second over many bars. Each failure makes at most one of them red.
+    let mut stretched = (u64::MAX, 0);
     for x in (0..end).step_by(PITCH) {
-        let (answered, failed) = timeline.requests_between(axis.time(x as f64), axis.time((x + PITCH) as f64));
+        let until = axis.time((x + PITCH) as f64);
+        let (answered, failed) = timeline.requests_between(axis.time(x as f64), until);
+        let earlier_bars = if stretched.0 == until / SECOND { stretched.1 } else { 0 };
+        stretched = (until / SECOND, earlier_bars + 1);
+        let failed = if earlier_bars < failed { failed } else { 0 };
         if let Some(share) = (BAR * failed).checked_div(answered + failed) {
             // A single failure among many requests stays visible.
             let red = share.max(3 * failed.min(1));

@@ -52,6 +52,7 @@ fn width_of(element: NodeRef<leptos::html::Div>) -> RwSignal<f64> {
 pub fn Track(report: Memo<Timeline>) -> impl IntoView {
     let world = TimelineFacet::from_context();
     let cursor = world.history.looked_at;
+    let report = Memo::new(move |_| page::timeline::for_track(report.get(), world.history.undrawn_since.get()));
     let (slider, line, labels) =
         (NodeRef::new(), NodeRef::<leptos::svg::Svg>::new(), NodeRef::<leptos::svg::Svg>::new());
     let width = width_of(slider);

@@ -1,6 +1,6 @@
 //! Events and inputs in words.
 
-use crate::base::component::title;
+use crate::base::component::{short_title, title};
 pub use page::words::count;
 use protocol::timeline::{Event, Mark, PodChange, Pods};
 use protocol::{CommandView, Fault, Input, Part};
@@ -26,7 +26,9 @@ pub fn labels(event: &Event) -> [String; 2] {
             let end = words.len().min(program + 2);
             return [cut(&words[..end], 26), cut(&words[program..end], 17)];
         }
-        Event::Fault { component, fault } => (format!("{}: {}", title(component), verbs(*fault).1), verbs(*fault).1),
+        Event::Fault { component, fault } => {
+            return [title, short_title].map(|name| format!("{}: {}", name(component), verbs(*fault).1));
+        }
         Event::Power { node, is_on: true } => (format!("{node} plugged in"), "power on"),
         Event::Power { node, is_on: false } => (format!("{node} unplugged"), "power off"),
         Event::Message { is_dropped: true } => ("message dropped".into(), "dropped"),
@@ -35,8 +37,12 @@ pub fn labels(event: &Event) -> [String; 2] {
         Event::Pods(pods) => (format!("{} {}", count(pods.count, "pod"), state(&pods.change)), state(&pods.change)),
         Event::Node { name, is_ready: true } => (format!("{name} Ready"), "Ready"),
         Event::Node { name, is_ready: false } => (format!("{name} NotReady"), "NotReady"),
-        Event::Process { process, runs: true } => (format!("{} starts", title(process)), "start"),
-        Event::Process { process, runs: false } => (format!("{} exits", title(process)), "exit"),
+        Event::Process { process, runs: true } => {
+            return [format!("{} starts", title(process)), format!("{} up", short_title(process))];
+        }
+        Event::Process { process, runs: false } => {
+            return [format!("{} exits", title(process)), format!("{} down", short_title(process))];
+        }
         Event::Leader(Some(name)) => (format!("{name} leads"), "leader"),
         Event::Leader(None) => ("no leader".into(), "no leader"),
     };

@@ -1,7 +1,7 @@
 //! The text and the buttons of the front page. The cluster and the console take the place of [`CONTROLS`].
 
 use lesson::folder::Content;
-use lesson::site::FRONT;
+use lesson::site::{ESSAY, FRONT};
 
 use super::{CONTROLS, card, footer};
 
@@ -29,8 +29,13 @@ pub fn page(content: &Content, base: &str) -> String {
         format!("{} notes beside a live cluster, from your first command to the inside of etcd.", content.notes.len());
     let labs = format!("{} tasks with a goal that the site checks, however you reach it.", content.labs.len());
     let doors = [
+        (
+            ESSAY,
+            "How Kubernetes works",
+            "Do the job of each component by hand, then start the real one. About half an hour.",
+        ),
         ("tour", "Take the tour", "Six steps with this cluster, in which you type the commands yourself."),
-        ("learn", "Learn how it works", &notes),
+        ("learn", "Learn by topic", &notes),
         (
             "drills",
             "Practice etcdctl and kubectl",
@@ -47,8 +52,8 @@ pub fn page(content: &Content, base: &str) -> String {
     ];
     format!(
         "<div class=\"front-head\"><h1>{}</h1><p>{}</p></div><div class=\"front-buttons\" role=\"group\" aria-label=\"Break the \
-         cluster\">{}</div><p class=\"front-hint\"><span>Press a button, <strong>click any component</strong> to look inside, or type \
-         <code>kubectl get pods</code> below.</span><span>The cluster is starting. Your choice runs as soon as it is \
+         cluster\">{}</div><p class=\"front-hint\"><span>New here? Start with <a href=\"{base}{ESSAY}\">How Kubernetes \
+         works</a>. Or press a button, click any component, or type <code>kubectl get pods</code> below.</span><span>The cluster is starting. Your choice runs as soon as it is \
          ready.</span></p>{CONTROLS}<div class=\"front-more\"><h2>There is more to do below</h2><div \
          class=\"resume-place\"></div><ul class=\"tiles\">{}</ul>{}</div>",
         FRONT.title,

@@ -37,7 +37,7 @@ pub fn WaterfallPane() -> impl IntoView {
         let followed = world.followed.get();
         let command = match &followed {
             Followed::Nothing => return ().into_any(),
-            Followed::Asked(command) => command.text.clone(),
+            Followed::Asked(text) => text.clone(),
             Followed::Found(waterfall) => waterfall.text.clone(),
             Followed::Forgotten => "a command".to_owned(),
         };
@@ -125,7 +125,7 @@ pub fn Tree(waterfall: Waterfall) -> impl IntoView {
     };
     view! {
         <div class="waterfall-scroll" tabindex="0" role="group" aria-label="Steps">
-            <button type="button" class="button small" on:click=on(replay)>"▶ Follow it on the diagram"</button>
+            <button type="button" class="button small" on:click=on(replay)>"▶ Follow it step by step"</button>
             <table>
                 <caption>
                     {summary}

@@ -6,7 +6,7 @@ use crate::base::{
     component::Family,
     paint::{Node, button, el},
 };
-use crate::views::panel::quoted;
+use page::words::quoted;
 use protocol::decisions::{KeyWrite, Revisions};
 use protocol::{MemberView, Part, Power, Role};
 
