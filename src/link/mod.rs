@@ -3,6 +3,7 @@
 
 pub mod catalog;
 pub mod embed;
+pub mod note;
 pub mod opening;
 pub mod progress;
 pub mod store;

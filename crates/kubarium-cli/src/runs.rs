@@ -5,6 +5,7 @@ use crate::reader::Reader;
 use crate::{content, parallel};
 use calendar::micros::SECOND;
 use lesson::Run;
+use lesson::output::{AFTERMATH, BLOCK_LIMIT};
 use protocol::{Nodes, Session, Setup, TerminalId};
 use tutorial::compare::{Tolerance, difference};
 use tutorial::runner::{End, Order};
@@ -16,10 +17,6 @@ const SEEDS: [u64; 2] = [1, 20_260_101];
 const BOOT_LIMIT: u64 = 30 * SECOND;
 /// A Kubernetes cluster is idle when only leases were written for this long.
 const QUIET: u64 = 3 * SECOND;
-/// How long a block may run before a reader would think that it hangs.
-const BLOCK_LIMIT: u64 = 60 * SECOND;
-/// How long to collect output after the prompt has returned, because background programs may still print.
-const AFTERMATH: u64 = SECOND;
 const TERMINAL: TerminalId = TerminalId(0);
 /// Error messages of the shell and its programs that no page should cause.
 const COMPLAINTS: [&str; 8] = [

@@ -1,5 +1,12 @@
 //! Compares the output that a page shows with the one that its commands print.
 
+use calendar::micros::SECOND;
+
+/// How long a block may run before a reader would think that it hangs.
+pub const BLOCK_LIMIT: u64 = 60 * SECOND;
+/// How long to collect output after the prompt has returned, because background programs may still print.
+pub const AFTERMATH: u64 = SECOND;
+
 /// Compares line by line with `same`. A line with only `…` stands for any number of lines. Trailing spaces are ignored.
 pub fn fits(shown: &str, printed: &str, same: &dyn Fn(&str, &str) -> bool) -> bool {
     let [shown, printed] = [shown, printed].map(|text| text.trim_end().lines().map(str::trim_end).collect::<Vec<_>>());

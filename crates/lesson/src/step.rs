@@ -3,8 +3,6 @@
 pub(crate) mod html;
 pub(crate) mod parse;
 
-pub use parse::SESSION_PREFIX;
-
 use base64::{Engine, engine::general_purpose::STANDARD};
 use calendar::micros::SECOND;
 use protocol::{Fault, MemberView, Power, Role};
@@ -82,6 +80,11 @@ pub fn single_spaced(text: &str) -> String {
 /// The pause before the next check of a goal that has not been reached for this long, both in microseconds.
 pub fn check_interval(waited: u64) -> u64 {
     (waited / 4).clamp(SECOND, 10 * SECOND)
+}
+
+/// Whether the target of a button chooses among the members, instead of naming a component.
+pub fn is_role(target: &str) -> bool {
+    matches!(target, "leader" | "follower" | "all")
 }
 
 /// The components that the target of a button stands for: `leader`, `follower` and `all` choose among the members.

@@ -214,6 +214,11 @@ impl Record {
         }
     }
 
+    /// Records that a step of its note is done.
+    pub fn finish_step(&mut self, id: &str) {
+        Arc::make_mut(&mut self.course).session.finish_step(id);
+    }
+
     /// Updates the world time. A full record is not updated, because later inputs are missing.
     pub fn advance(&mut self, now: u64) {
         if !self.full {

@@ -44,6 +44,14 @@ pub enum Preparation {
 }
 
 impl LabSetup {
+    /// What the name has before the slug, if the world is that of a note with steps.
+    pub const NOTE_PREFIX: &str = "notes/";
+
+    /// The slug of the note to which the world belongs; `None` for an exercise.
+    pub fn note(&self) -> Option<&str> {
+        self.name.strip_prefix(Self::NOTE_PREFIX)
+    }
+
     /// Whether the lab is an incident, whose address ends with its ticket.
     pub fn is_incident(&self) -> bool {
         self.name.starts_with("incidents#")

@@ -20,6 +20,8 @@ const OLDEST_VERSION: u32 = 5;
 const EPOCH: u32 = 1;
 /// The tag of the empty section for [`Session::has_alias_k`].
 const ALIAS_K: u32 = 2;
+/// The tag of a section for each of [`Session::finished_steps`]: eight bytes of time, and the ID.
+const FINISHED_STEP: u32 = 16;
 /// The latest epoch: the year 2200.
 const EPOCH_MAX: u64 = 7_258_118_400;
 
@@ -189,6 +191,21 @@ impl Session {
         self
     }
 
+    /// The lab, incident or exam task to which it belongs.
+    pub fn exercise(&self) -> Option<&LabSetup> {
+        self.lab.as_ref().filter(|lab| lab.note().is_none())
+    }
+
+    /// The world time and the ID of each step of its note that is done.
+    pub fn finished_steps(&self) -> impl Iterator<Item = (u64, &str)> {
+        self.more.iter().filter_map(finished_step).filter(|(at, _)| *at <= self.now)
+    }
+
+    /// Records that a step is done now.
+    pub fn finish_step(&mut self, id: &str) {
+        self.more.push((FINISHED_STEP, [&self.now.to_le_bytes()[..], id.as_bytes()].concat()));
+    }
+
     /// A world without any inputs.
     pub fn fresh(seed: u64, setup: Setup) -> Self {
         Self {
@@ -222,6 +239,7 @@ impl Session {
     pub fn cut(&mut self, inputs: usize, now: u64) {
         self.log.truncate(inputs);
         self.ended.retain(|ended| ended.at <= now);
+        self.more.retain(|section| finished_step(section).is_none_or(|(at, _)| at <= now));
         self.now = now;
     }
 
@@ -277,6 +295,11 @@ impl Session {
         }
         self.lab.as_ref().map_or(Ok(()), LabSetup::check)
     }
+}
+
+fn finished_step((tag, bytes): &(u32, Vec<u8>)) -> Option<(u64, &str)> {
+    let (at, id) = bytes.split_first_chunk().filter(|_| *tag == FINISHED_STEP)?;
+    Some((u64::from_le_bytes(*at), std::str::from_utf8(id).ok()?))
 }
 
 pub(crate) fn check_members(members: u8) -> Result<(), String> {

@@ -150,7 +150,7 @@ impl Replay {
         }
         if world.history.is_none() {
             let witness = self.witness.map(|witness| witness());
-            world.history = Some(History::begin(world, witness, self.stored.lab.is_some()));
+            world.history = Some(History::begin(world, witness, self.stored.exercise().is_some()));
         }
         loop {
             let Some(next) = self.stored.log.last() else {

@@ -1,10 +1,22 @@
 //! What views can tell and ask the core. [`page::cluster::Cluster`] documents the methods of the same name.
 
-use super::{Core, Notice, WorldLink};
+use super::{Core, Notice, ReadingFacet, WorldLink};
 use crate::link::session;
 use crate::link::store::{Draft, Entry};
 use page::cluster::Need;
 use protocol::{Input, LabSetup, Logged, Session, Setup, TerminalId};
+
+impl ReadingFacet {
+    /// Lets a flow of [`page::reading`] act on the core.
+    pub fn drive(self, flow: impl FnOnce(&mut Core)) {
+        self.act(flow);
+    }
+
+    /// Lets it look at the core.
+    pub fn inspect<T>(self, flow: impl FnOnce(&Core) -> T) -> T {
+        flow(&self.core())
+    }
+}
 
 impl WorldLink {
     /// Tells the core about the route. Effects run in no fixed order, so events that depend on the page do so first.
@@ -48,6 +60,10 @@ impl WorldLink {
 
     pub fn run(self, script: String) {
         self.act(|core| core.run(script));
+    }
+
+    pub fn run_block(self, script: String, clean_up: Option<String>) {
+        self.act(|core| core.run_block(script, clean_up));
     }
 
     pub fn enqueue(self, script: String) {

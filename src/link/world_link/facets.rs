@@ -73,6 +73,12 @@ facets! {
         draft: RwSignal<Option<String>>,
     }
 
+    /// The steps of a note, and the verdicts on its run blocks.
+    ReadingFacet {
+        kubernetes: ReadSignal<Known>,
+        last_verdict: RwSignal<Option<Verdict>>,
+    }
+
     /// Labs, incidents and exams.
     PracticeFacet {
         phase: ReadSignal<Phase>,

@@ -1,17 +1,17 @@
-//! The learner's path: Today, tracks, the next step, quizzes with their review, and predictions.
+//! The learner's path: Today, tracks, the next step, quizzes with their review, and the steps of notes.
 //!
 //! All of it is a part of its own, which works on the elements of a page. Without it, the page stays as the build has
 //! written it, and answers are folded away.
 
-mod predict;
 mod quiz;
+mod reading;
 mod review;
 mod steps;
 mod today;
 mod tracks;
 
-use crate::base::{dom, paint::el, parts, route::Route, router::Router};
-use crate::link::{progress::Progress, store};
+use crate::base::{dom, layout::Layout, paint::el, parts, route::Route, router::Router};
+use crate::link::{progress::Progress, store, world_link::ReadingFacet};
 use leptos::prelude::*;
 use page::today::is_returning;
 use wasm_bindgen_futures::spawn_local;
@@ -24,6 +24,8 @@ struct Page {
     route: Route,
     router: Router,
     progress: Progress,
+    world: ReadingFacet,
+    layout: Layout,
 }
 
 /// Adds the learner's path to a page, or to a piece of it.
@@ -38,7 +40,14 @@ pub fn add_to(body: &Element) {
         _ => dom::query(body, ".note-footer, .quiz, .predict, .learning, .step-place").is_some(),
     };
     if is_needed {
-        let page = Page { body: body.clone(), route, router, progress };
+        let page = Page {
+            body: body.clone(),
+            route,
+            router,
+            progress,
+            world: ReadingFacet::from_context(),
+            layout: expect_context(),
+        };
         parts::use_styles();
         // The next page tries again if the part cannot be fetched.
         spawn_local(async move { _ = build(page).await });
@@ -51,8 +60,8 @@ fn build(page: Page) -> Result<(), SplitLoaderError> {
     for section in dom::all(&page.body, ".quiz") {
         quiz::build(&section, note.filter(|_| !page.router.embedded));
     }
-    for run in dom::all(&page.body, ".run") {
-        predict::build(&run);
+    if page.body.is_connected() {
+        reading::build(&page.body, page.world, page.layout);
     }
     if !page.router.embedded && page.body.is_connected() {
         spawn_local(async move {

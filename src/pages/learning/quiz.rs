@@ -9,7 +9,6 @@ use crate::base::{
 };
 use crate::link::store;
 use crate::link::store::kinds::learning::Record;
-use fnv1a::Fnv32;
 use std::cell::Cell;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, Event, HtmlInputElement};
@@ -19,23 +18,35 @@ thread_local! {
     static NEXT: Cell<u32> = const { Cell::new(0) };
 }
 
-/// The inputs of a question, each with whether it has to be selected.
-pub struct Choices(Vec<(HtmlInputElement, bool)>);
+/// The inputs of a question.
+pub struct Choices(Vec<Choice>);
+
+struct Choice {
+    input: HtmlInputElement,
+    is_right: bool,
+    /// Why it is wrong, as HTML.
+    feedback: Option<String>,
+}
 
 impl Choices {
     /// Replaces the content of `parent` with a question and its choices in random order. All texts are HTML from the
     /// site's build.
-    pub fn ask(parent: &Element, question: &str, mut choices: Vec<(String, bool)>) -> Option<Self> {
+    pub fn ask(
+        parent: &Element,
+        question: &str,
+        mut choices: Vec<Element>,
+        is_right: &dyn Fn(&Element) -> bool,
+    ) -> Option<Self> {
         for last in (1..choices.len()).rev() {
             choices.swap(last, ((js_sys::Math::random() * (last + 1) as f64) as usize).min(last));
         }
         // Such a choice refers to those above it.
-        if let Some(at) = choices.iter().position(|(text, _)| text.ends_with("one of these")) {
+        if let Some(at) = choices.iter().position(|item| item.inner_html().ends_with("one of these")) {
             choices[at..].rotate_left(1);
         }
         parent.set_text_content(None);
         let number = NEXT.replace(NEXT.get() + 1);
-        let several = choices.iter().filter(|(_, is_right)| *is_right).count() > 1;
+        let several = choices.iter().filter(|item| is_right(item)).count() > 1;
         // A fieldset, so that screen readers announce the question with its choices.
         let set = el("fieldset", "").add_to(parent)?;
         el("legend", "").add_to(&set)?.set_inner_html(question);
@@ -43,36 +54,43 @@ impl Choices {
             add(&set, "p", "quiz-hint", "More than one answer is correct.")?;
         }
         let mut inputs = Vec::new();
-        for (text, is_right) in choices {
+        for item in choices {
             let label = el("label", "").add_to(&set)?;
             let input: HtmlInputElement = el("input", "").add_to(&label)?.dyn_into().ok()?;
             input.set_type(if several { "checkbox" } else { "radio" });
             input.set_name(&format!("quiz-{number}"));
-            el("span", "").add_to(&label)?.set_inner_html(&text);
-            inputs.push((input, is_right));
+            el("span", "").add_to(&label)?.set_inner_html(&item.inner_html());
+            inputs.push(Choice { input, is_right: is_right(&item), feedback: item.get_attribute("data-feedback") });
         }
         Some(Self(inputs))
     }
 
     /// Whether exactly the right choices are selected; `None` if nothing is.
     pub fn are_right(&self) -> Option<bool> {
-        let is_answered = self.0.iter().any(|(input, _)| input.checked());
-        is_answered.then(|| self.0.iter().all(|(input, is_right)| input.checked() == *is_right))
+        let is_answered = self.0.iter().any(|choice| choice.input.checked());
+        is_answered.then(|| self.0.iter().all(|choice| choice.input.checked() == choice.is_right))
+    }
+
+    /// Adds to a verdict why the selected choices are wrong.
+    pub fn add_feedback(&self, verdict: &Element) {
+        let mistakes = self.0.iter().filter(|choice| choice.input.checked() && !choice.is_right);
+        for feedback in mistakes.filter_map(|choice| choice.feedback.as_ref()) {
+            el("span", "why").add_to(verdict).iter().for_each(|why| why.set_inner_html(feedback));
+        }
     }
 }
 
-/// Identifies a static quiz within its note by the FNV-1a hash of its question, so that quizzes can be added and moved.
-pub fn id(section: &Element) -> u32 {
-    let question = dom::query(section, "p").and_then(|question| question.text_content()).unwrap_or_default();
-    Fnv32::of(question.as_bytes())
+/// Identifies a static quiz within its note: see [`lesson::Quiz::id`].
+pub fn id(section: &Element) -> Option<u32> {
+    section.get_attribute("data-question")?.parse().ok()
 }
 
 /// Replaces the static elements with a form. The answers are recorded if the quiz belongs to a note.
 pub fn build(section: &Element, note: Option<&str>) -> Option<()> {
     let html = |selector: &str| -> Vec<String> { all(section, selector).iter().map(Element::inner_html).collect() };
-    let (id, right, explanation) = (id(section), html("details li"), html("details p").join(" "));
-    let choices = html(":scope > ul > li").into_iter().map(|text| (text.clone(), right.contains(&text))).collect();
-    let choices = Choices::ask(section, &html(":scope > p").join(" "), choices)?;
+    let (id, right, explanation) = (id(section)?, html("details li"), html("details p").join(" "));
+    let is_right = |item: &Element| right.contains(&item.inner_html());
+    let choices = Choices::ask(section, &html(":scope > p").join(" "), all(section, ":scope > ul > li"), &is_right)?;
     let button = add(section, "button", "button", "Check the answer")?;
     dom::set(&button, "type", "button");
     let verdict = el("p", "verdict").with("role", "status").add_to(section)?;
@@ -86,6 +104,7 @@ pub fn build(section: &Element, note: Option<&str>) -> Option<()> {
         };
         verdict.set_class_name(class);
         verdict.set_text_content(Some(text));
+        choices.add_feedback(&verdict);
         let Some(is_right) = are_right else { return };
         if is_right && let Some(why) = el("span", "why").add_to(&verdict) {
             why.set_inner_html(&explanation);

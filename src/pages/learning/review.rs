@@ -23,7 +23,7 @@ pub(super) async fn ask(page: &Page, place: &Element) -> Option<()> {
                 break;
             }
         }
-        let Some(section) = dom::all(&note, ".quiz").into_iter().find(|it| quiz::id(it) == card.question) else {
+        let Some(section) = dom::all(&note, ".quiz").into_iter().find(|it| quiz::id(it) == Some(card.question)) else {
             // A new release has reworded or removed the question.
             Record::change(store::get(), |record| record.cards.retain(|other| other != card));
             continue;

@@ -15,6 +15,7 @@ use crate::base::{
     route::Route,
     router::Router,
 };
+use crate::link::note::{CLEAN_UP, setup_of_block};
 use crate::link::world_link::{NoteFacet, Phase};
 use leptos::prelude::*;
 use protocol::Setup;
@@ -98,7 +99,6 @@ pub fn Body(html: String, class: &'static str) -> impl IntoView {
             }
         } else if let Ok(Some(button)) = target.closest(".clean-button") {
             let Some(run) = button.closest(".run").ok().flatten() else { return };
-            let _ = run.class_list().remove_1(USED);
             run_in_console(world, layout, text(&run, CLEAN_UP));
         } else if let Ok(Some(button)) = target.closest(".copy-button") {
             copy(button);
@@ -149,11 +149,6 @@ const SETTLED: i32 = 200;
 /// The hints below waiting blocks.
 const WAITING: &str = ".run-hint.waits";
 
-/// The commands that remove what a block has created.
-const CLEAN_UP: &str = ".clean-up code";
-/// The class of a block that has run and has not been cleaned up since.
-const USED: &str = "used";
-
 fn text(block: &Element, selector: &str) -> String {
     dom::query(block, selector).and_then(|code| code.text_content()).unwrap_or_default()
 }
@@ -173,19 +168,13 @@ fn copy(button: Element) {
 
 /// Runs a block as soon as the cluster is ready for it.
 fn start(world: NoteFacet, layout: Layout, run: &Element) {
-    let mut script = text(run, "code");
-    // The objects of the previous run would be in the way.
-    let clean_up = text(run, CLEAN_UP);
-    if run.class_list().contains(USED) && !clean_up.is_empty() {
-        script = [&clean_up, "\n", &script].concat();
-    }
-    let _ = run.class_list().add_1(USED);
-    if worlds::of_block(run).nodes().is_some()
+    if setup_of_block(run).nodes().is_some()
         && let Some(hint) = dom::query(run, ".run-hint")
     {
         let _ = hint.class_list().add_1("waits");
     }
-    run_in_console(world, layout, script);
+    layout.reveal_result();
+    world.run_block(text(run, "code"), dom::query(run, CLEAN_UP).and_then(|code| code.text_content()));
     // The result may have taken some of the space.
     let run = run.clone();
     dom::on_next_frame(move |_| dom::keep_in_sight(&run));
@@ -235,7 +224,7 @@ fn make_wide_blocks_focusable(body: &Element) {
 
 /// Whether a block can run in the current cluster. If not, a hint below the block says so.
 fn suits(world: NoteFacet, layout: Layout, run: &Element) -> bool {
-    let (needed, lack) = (worlds::of_block(run), worlds::lack(world, run));
+    let (needed, lack) = (setup_of_block(run), worlds::lack(world, run));
     let called = worlds::called(needed);
     let is_own = world.lab.with_untracked(Option::is_none);
     let words = match (lack, is_own) {

@@ -6,7 +6,6 @@ use crate::base::{
     layout::{once_built, piece},
     parts::{View, late},
 };
-use base64::{Engine, engine::general_purpose::STANDARD};
 use leptos::prelude::*;
 use protocol::LabSetup;
 
@@ -36,5 +35,5 @@ pub fn attribute(name: &str) -> String {
 
 /// The initial world of this page's lab.
 pub fn setup() -> Option<LabSetup> {
-    STANDARD.decode(attribute("data-world")).ok().and_then(|bytes| protocol::decode(&bytes).ok())
+    lesson::step::from_attribute(&attribute("data-world"))
 }

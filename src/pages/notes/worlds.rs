@@ -2,6 +2,7 @@
 
 use crate::base::{dom, route::Route, router::Router};
 use crate::link::{
+    note::{own_cluster, setup_of_block},
     session::TOUR,
     world_link::{Known, NoteFacet},
 };
@@ -23,22 +24,16 @@ pub fn arrival(router: Router) -> Arrival {
 
 /// The cluster that a note is about.
 pub fn need(note: &Element) -> Need {
-    typical_block(note).map_or(Need::Own, |run| Need::of_setup(of_block(&run)))
+    if let Some(cluster) = own_cluster(note) {
+        return Need::Note(cluster);
+    }
+    typical_block(note).map_or(Need::Own, |run| Need::of_setup(setup_of_block(&run)))
 }
 
 /// The block whose world a page is about: the first, unless most blocks need Kubernetes and that one does not.
 fn typical_block(page: &Element) -> Option<Element> {
     let (blocks, with_kubernetes) = (dom::all(page, ".run"), dom::all(page, ".run[data-world]"));
     (if with_kubernetes.len() * 2 > blocks.len() { with_kubernetes } else { blocks }).into_iter().next()
-}
-
-/// The world that a block needs.
-pub fn of_block(run: &Element) -> Setup {
-    match run.get_attribute("data-world").as_deref() {
-        None => Setup::default(),
-        Some("ha") => Setup::AtWork(Nodes::HIGHLY_AVAILABLE),
-        Some(_) => TOUR,
-    }
 }
 
 /// The name of a world that blocks need.
@@ -71,7 +66,7 @@ pub fn has_web(known: &Known) -> bool {
 /// What a block requires and the current cluster lacks. In a lab, the cluster can differ from the one in the note.
 pub fn lack(world: NoteFacet, run: &Element) -> Option<Lack> {
     let own = world.setup();
-    let suits = match (of_block(run), own.nodes()) {
+    let suits = match (setup_of_block(run), own.nodes()) {
         (Setup::Etcd { .. }, nodes) => nodes.is_none() || world.lab.with_untracked(Option::is_some),
         (_, Some(_)) if run.get_attribute("data-world").as_deref() == Some("web") => {
             let (has_web, has_nodes) =

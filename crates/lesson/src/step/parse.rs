@@ -13,8 +13,6 @@ use crate::{fence, goals, note, slugify};
 
 /// The keys of a note's header that describe its cluster.
 pub(crate) const CLUSTER_KEYS: [&str; 6] = ["world", "machines", "members", "tls", "mirror", "flags"];
-/// What the name of a note's session has before the note's slug.
-pub const SESSION_PREFIX: &str = "notes/";
 
 const CHECK_TIMEOUT: u64 = 60 * SECOND;
 /// A program in the background may print after the prompt is back.
@@ -142,7 +140,7 @@ pub(crate) fn setup(slug: &str, front: &Front, body: &mut Vec<Block>) -> Result<
         return Err(ParseError::new(run.line, "a note with steps has no run blocks: use a step, or an `sh` block"));
     }
 
-    let mut setup = lab::lab_setup(&format!("{SESSION_PREFIX}{slug}"), front)?;
+    let mut setup = lab::lab_setup(&[LabSetup::NOTE_PREFIX, slug].concat(), front)?;
     body.retain(|block| {
         let Block::Code { language, text } = block else { return true };
         match language.as_str() {

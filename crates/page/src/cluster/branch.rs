@@ -58,7 +58,7 @@ impl<B: Browser> Cluster<'_, B> {
 
     /// Starts another session with a new seed and this world, or starts the lab over.
     pub fn start_fresh(&mut self, setup: Setup) {
-        if let Some(lab) = self.session().lab.clone() {
+        if let Some(lab) = self.session().exercise().cloned() {
             self.start_over(lab);
         } else if self.choose(Keeper::fresh(self.store, setup)) {
             self.state.notice = Some(wording::started_fresh());

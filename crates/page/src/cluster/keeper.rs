@@ -136,7 +136,7 @@ impl Keeper {
     }
 
     pub fn lab(&self) -> Option<&str> {
-        self.record.session().lab.as_ref().map(|lab| lab.name.as_str())
+        self.record.session().exercise().map(|lab| lab.name.as_str())
     }
 
     pub fn setup(&self) -> Setup {

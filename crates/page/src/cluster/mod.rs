@@ -12,6 +12,7 @@ mod kubernetes;
 mod messages;
 mod navigation;
 mod need;
+mod note;
 mod queue;
 mod recovery;
 pub mod saving;
@@ -20,8 +21,10 @@ mod terminals;
 pub mod wording;
 mod worker;
 
+pub(crate) use handover::is_automatic;
 pub use kubernetes::Known;
 pub use need::Need;
+pub use note::NoteCluster;
 pub use recovery::InterruptWatch;
 pub use state::{CheckState, Claim, Module, Notice, Offer, Phase, Stage, State};
 pub use terminals::Terminals;
@@ -165,7 +168,8 @@ impl<'store, B: Browser> Cluster<'store, B> {
         wording::cluster_name(self.entry(), self.lab())
     }
 
-    /// The name of the lab, incident or exam task to which the cluster belongs; `None` in the learner's own.
+    /// The name of the lab, incident or exam task to which the cluster belongs; `None` in the learner's own, and in
+    /// that of a note.
     pub fn lab(&self) -> Option<&str> {
         self.keeper.lab()
     }

@@ -47,7 +47,7 @@ impl Page {
 fn remember(store: &Store<impl Browser>, entry: &Entry, session: &Session, replaces: &dyn Fn(Slot) -> bool) {
     let needs = Need::OF_OWN_CLUSTERS;
     let own_slots = needs.iter().filter(|need| need.is_met_by(session)).filter_map(Need::slot);
-    let exercise_slot = session.lab.as_ref().map(|lab| slot_of_exercise(&lab.name));
+    let exercise_slot = session.exercise().map(|lab| slot_of_exercise(&lab.name));
 
     for slot in own_slots.chain(exercise_slot) {
         if replaces(slot) || heads::read(store, slot).is_none_or(|(other, _)| other.id == entry.id) {
@@ -124,6 +124,9 @@ impl<B: Browser> Cluster<'_, B> {
         let is_chosen = self.keeper.chosen_on.is_some() && self.has_prompt();
         if self.keeper.is_in_exam || is_chosen {
             return None;
+        }
+        if let Need::Note(note) = need {
+            return (!suits).then(|| note.keeper(self.store));
         }
         if *need == Need::Own && !suits {
             return Some(self.own_cluster());

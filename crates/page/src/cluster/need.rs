@@ -1,5 +1,6 @@
 //! Which clusters suit a page.
 
+use super::NoteCluster;
 use crate::route::{INCIDENT, Route};
 use crate::session::{EMPTY, TOUR};
 use crate::store::{heads::Slot, kinds::exams};
@@ -22,6 +23,8 @@ pub enum Need {
     /// One that has begun with the Deployment `web`.
     Website,
     HighlyAvailable,
+    /// That of a note with steps.
+    Note(NoteCluster),
     /// That of the lab or incident with this name.
     Exercise(String),
     /// That of any task of an exam.
@@ -56,6 +59,7 @@ impl Need {
         let nodes = session.setup.nodes();
         match (self, &session.lab) {
             (Self::Any, _) => true,
+            (Self::Note(note), _) => note.owns(session),
             (Self::Exercise(name), Some(lab)) => lab.name == *name,
             (Self::ExamTask, Some(lab)) => slot_of_exercise(&lab.name) == Slot::ExamTask,
             (Self::Exercise(_) | Self::ExamTask, None) | (_, Some(_)) => false,
@@ -72,7 +76,7 @@ impl Need {
     /// Where the cluster is remembered that such pages return to.
     pub(super) fn slot(&self) -> Option<Slot> {
         match self {
-            Self::Any | Self::Undecided | Self::Own => None,
+            Self::Any | Self::Undecided | Self::Own | Self::Note(_) => None,
             Self::Etcd => Some(Slot::Etcd),
             Self::Kubernetes | Self::Playground => Some(Slot::Kubernetes),
             Self::Website => Some(Slot::Website),
@@ -89,7 +93,7 @@ impl Need {
             Self::Kubernetes | Self::Website => Some(TOUR),
             Self::Playground => Some(EMPTY),
             Self::HighlyAvailable => Some(Setup::AtWork(Nodes::HIGHLY_AVAILABLE)),
-            Self::Any | Self::Undecided | Self::Own | Self::Exercise(_) | Self::ExamTask => None,
+            Self::Any | Self::Undecided | Self::Own | Self::Note(_) | Self::Exercise(_) | Self::ExamTask => None,
         }
     }
 }

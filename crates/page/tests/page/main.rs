@@ -6,6 +6,7 @@ mod drills;
 mod flows;
 mod inputs;
 mod navigation;
+mod reading;
 mod readline;
 mod recovery;
 mod room;

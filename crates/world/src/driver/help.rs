@@ -44,7 +44,7 @@ impl Help {
     pub fn new(session: &Session) -> Self {
         Self {
             requests: Vec::new(),
-            tact: if session.lab.is_some() { Tact::Exercise } else { Tact::Open },
+            tact: if session.exercise().is_some() { Tact::Exercise } else { Tact::Open },
             ready_at: 0,
             is_output_pending: false,
             is_deferred: false,

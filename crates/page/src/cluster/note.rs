@@ -1,0 +1,84 @@
+//! What notes need of the cluster: one of their own for steps, the steps that are done in it, and the blocks that have run.
+
+use super::keeper::{Keeper, Standing};
+use super::{Cluster, Phase, wording};
+use crate::session::Record;
+use crate::store::{Browser, Entry, Origin, Store};
+use protocol::{Input, LabSetup, Session};
+
+/// The cluster of a note with steps. It is prepared like that of a lab, but is no exercise.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct NoteCluster {
+    /// The title of the note.
+    pub title: String,
+    pub setup: LabSetup,
+}
+
+impl NoteCluster {
+    /// Whether a session has begun for this note, even in a release with another setup.
+    pub fn owns(&self, session: &Session) -> bool {
+        session.lab.as_ref().is_some_and(|lab| lab.name == self.setup.name)
+    }
+
+    /// The stored session of the note, or a new one if the store has none.
+    pub(super) fn keeper(&self, store: &Store<impl Browser>) -> Keeper {
+        let entry = Entry::new(self.setup.name.clone(), self.title.clone(), Origin::Own);
+        let session = Session::of_lab(store.browser().random(), self.setup.clone()).with_alias_k();
+        Keeper::new(entry, Record::of(session), Standing::Awaited)
+    }
+}
+
+impl<B: Browser> Cluster<'_, B> {
+    /// The slug of the note to which the cluster belongs.
+    pub fn note(&self) -> Option<&str> {
+        self.session().lab.as_ref()?.note()
+    }
+
+    /// A number that differs for each world on this page; `None` unless it is ready.
+    pub(crate) fn ready_world(&self) -> Option<u64> {
+        (self.state.phase == Phase::Ready).then_some(self.runs)
+    }
+
+    /// Turns to the cluster of a note, unless an exam is running.
+    pub(crate) fn open_note(&mut self, note: &NoteCluster) {
+        if !self.keeper.is_in_exam {
+            self.switch(note.keeper(self.store));
+            self.wake();
+        }
+    }
+
+    /// Returns the open cluster of a note to its starting state, and keeps a copy of the work in it.
+    pub(crate) fn restart_note(&mut self, note: &NoteCluster) {
+        let has_work = self.is_touched();
+        self.start_over(note.setup.clone());
+        self.state.notice = has_work.then(wording::started_fresh);
+    }
+
+    /// Stores with the session that a step is done.
+    pub(crate) fn finish_step(&mut self, id: &str) {
+        self.keeper.record.finish_step(id);
+        self.store_soon();
+    }
+
+    /// Runs the script of a block. If an earlier run has not been cleaned up, its objects would be in the way.
+    pub fn run_block(&mut self, script: String, clean_up: Option<String>) {
+        if let Some(clean_up) = clean_up.filter(|clean_up| self.has_leftovers(&script, clean_up)) {
+            self.run(clean_up);
+        }
+        self.run(script);
+    }
+
+    /// Whether a script waits for the prompt.
+    pub(crate) fn is_queued(&self, script: &str) -> bool {
+        self.queue.iter().any(|queued| queued == script)
+    }
+
+    fn has_leftovers(&self, script: &str, clean_up: &str) -> bool {
+        let inputs = self.session().log.iter().map(|logged| &logged.input).chain(&self.run.unconfirmed);
+        let typed = inputs.filter_map(|input| if let Input::Submit { text, .. } = input { Some(text) } else { None });
+
+        // Earlier releases have submitted a clean-up together with the script.
+        let latest = typed.chain(&self.queue).rfind(|text| text.ends_with(script) || *text == clean_up);
+        latest.is_some_and(|text| text != clean_up)
+    }
+}

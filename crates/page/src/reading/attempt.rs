@@ -1,0 +1,252 @@
+//! The work on one step: plays its solution on request, and decides when to check it and when to give up.
+
+use super::transcript::{Entry, News, Transcript, is_prompt_free};
+use super::trouble::{Cause, quoted};
+use crate::cluster::Cluster;
+use crate::store::Browser;
+use calendar::micros::SECOND;
+use lesson::step::{Task, check_interval, press_targets, single_spaced};
+use lesson::{Move, goals};
+use protocol::{Frame, Input, Verdict};
+
+/// How long a move waits for the prompt or for a leader, and a step for a cluster with a known defect.
+const SHORT_TIMEOUT: u64 = 8 * SECOND;
+/// How long the commands of a solution may run.
+const COMMAND_TIMEOUT: u64 = 300 * SECOND;
+/// The pause after a button, as in the prover.
+const PRESS_PAUSE: u64 = SECOND;
+
+/// How far the current step is.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Progress {
+    /// It is the reader's turn. With a sentence about what is missing, which may be empty.
+    Open(String),
+    /// Its solution is running.
+    Running,
+    /// The solution has run, and the cluster needs time. With what is missing.
+    Waiting(String),
+}
+
+/// How far the step's own solution is, whether the page or the reader has typed it. All times are world times.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+enum Solution {
+    #[default]
+    Untried,
+    /// The move with this index is due at this time.
+    Due {
+        index: usize,
+        at: u64,
+    },
+    /// Commands have been running since this time, and the move with this index follows.
+    Running {
+        next: usize,
+        since: u64,
+    },
+    Ended {
+        at: u64,
+    },
+}
+
+#[derive(Default)]
+pub(super) struct Attempt {
+    solution: Solution,
+    /// When the reader or the solution has last done something.
+    active_at: Option<u64>,
+    /// When the latest check began; `None` if one is due.
+    checked_at: Option<u64>,
+    is_checking: bool,
+    is_reached: bool,
+    /// What the check has found missing.
+    objection: String,
+    /// Whether the console has shown all that the step asks of it, and what it lacks if it has been compared.
+    is_output_accepted: bool,
+    mismatch: Option<String>,
+}
+
+impl Attempt {
+    /// One that plays the solution from this time on.
+    pub fn playing(at: u64) -> Self {
+        Self { solution: Solution::Due { index: 0, at }, ..Self::default() }
+    }
+
+    pub fn is_untried(&self) -> bool {
+        self.solution == Solution::Untried
+    }
+
+    pub fn is_output_accepted(&self) -> bool {
+        self.is_output_accepted
+    }
+
+    pub fn progress(&self) -> Progress {
+        match self.solution {
+            Solution::Untried => Progress::Open(self.objection.clone()),
+            Solution::Due { .. } | Solution::Running { .. } => Progress::Running,
+            Solution::Ended { .. } => Progress::Waiting(self.objection.clone()),
+        }
+    }
+
+    pub fn take_verdict(&mut self, verdict: &Verdict) {
+        if std::mem::take(&mut self.is_checking) {
+            self.is_reached = verdict.reached;
+            self.objection = if verdict.reached { "" } else { goals::read(&verdict.says).0 }.to_owned();
+        }
+    }
+
+    /// Takes a frame. Returns whether the step is done.
+    pub fn advance(
+        &mut self,
+        task: &Task,
+        cluster: &mut Cluster<impl Browser>,
+        frame: &Frame,
+        transcript: &Transcript,
+        news: News,
+    ) -> bool {
+        if news.has_activity {
+            self.active_at = Some(frame.now);
+            self.checked_at = None;
+        }
+        if self.is_untried() && (task.solution.is_empty() || news.has_activity && has_typed(task, transcript)) {
+            self.solution = Solution::Running { next: task.solution.len(), since: frame.now };
+        }
+
+        let was_running = self.progress() == Progress::Running;
+        self.play(task, cluster, frame, transcript);
+        if self.progress() == Progress::Running {
+            return false;
+        }
+
+        let needs_output = task.reads_output() || task.check.is_none();
+        if needs_output && !self.is_output_accepted {
+            if was_running || news.has_activity || news.has_output {
+                self.compare_output(task, transcript);
+            }
+            if !self.is_output_accepted {
+                return false;
+            }
+        }
+
+        let Some(script) = task.check.as_ref().filter(|_| !self.is_reached) else { return true };
+        if !self.is_checking && self.next_check(task).is_some_and(|due_at| frame.now >= due_at) {
+            self.is_checking = true;
+            self.checked_at = Some(frame.now);
+            cluster.check(script.clone());
+        }
+        false
+    }
+
+    /// A check forks the world, so it is repeated less and less often, and only for a while after each activity.
+    fn next_check(&self, task: &Task) -> Option<u64> {
+        let Some(checked_at) = self.checked_at else { return Some(0) };
+        let waited = checked_at.saturating_sub(self.active_at?);
+        (waited < task.timeout).then(|| checked_at + check_interval(waited))
+    }
+
+    fn play(&mut self, task: &Task, cluster: &mut Cluster<impl Browser>, frame: &Frame, transcript: &Transcript) {
+        let now = frame.now;
+        if let Solution::Running { next, .. } = self.solution
+            && !cluster.is_submitting(cluster.state().terminals.active)
+            && !cluster.is_catching_up()
+            && transcript.entries.iter().all(|entry| entry.has_ended(now) || !is_part_of(task, entry))
+        {
+            let is_interrupted = transcript.entries.iter().any(|entry| entry.is_interrupted);
+            self.solution = Solution::Due { index: if is_interrupted { task.solution.len() } else { next }, at: now };
+        }
+
+        let Solution::Due { index, at } = self.solution else { return };
+        match task.solution.get(index) {
+            _ if now < at => {}
+            None => *self = Self { solution: Solution::Ended { at: now }, active_at: Some(now), ..Self::default() },
+            Some(Move::Commands(script)) if is_prompt_free(cluster) => {
+                cluster.submit(script.clone());
+                self.solution = Solution::Running { next: index + 1, since: now };
+            }
+            Some(Move::Commands(_)) => {}
+            Some(Move::Press { component, fault }) => {
+                let targets = press_targets(component, *fault, &frame.members);
+                // An election may be under way.
+                if !targets.is_empty() || now > at + SHORT_TIMEOUT {
+                    self.solution = Solution::Due { index: index + 1, at: now + PRESS_PAUSE };
+                }
+                targets.into_iter().for_each(|component| cluster.input(Input::Fault { component, fault: *fault }));
+            }
+        }
+    }
+
+    fn compare_output(&mut self, task: &Task, transcript: &Transcript) {
+        let entries = &transcript.entries[..];
+        let mismatch = |entries: &[Entry]| {
+            let output: String = entries.iter().flat_map(|entry| [&*entry.output, &*entry.other_output]).collect();
+            task.mismatch(&output)
+        };
+
+        // What an earlier try has printed must not spoil the latest one.
+        let latest = &entries[entries.len().saturating_sub(1)..];
+        self.mismatch = mismatch(entries).filter(|_| mismatch(latest).is_some());
+        if task.expected.is_empty() && task.check.is_none() {
+            let failure = entries.iter().rfind(|entry| is_part_of(task, entry)).and_then(|entry| entry.last_failure());
+            self.mismatch = failure.map(|command| format!("{} has failed.", quoted(command))).or(self.mismatch.take());
+        }
+
+        // Only the right commands, once they have ended, show that something is absent.
+        let has_ended = latest.iter().all(|entry| entry.has_ended(transcript.now));
+        let is_conclusive = if task.expected.is_empty() {
+            has_ended && !self.is_untried() && latest.iter().all(|entry| is_part_of(task, entry))
+        } else {
+            has_ended || task.forbidden.is_empty()
+        };
+        self.is_output_accepted = is_conclusive && self.mismatch.is_none();
+    }
+
+    /// The symptom and the cause, if the solution has not led to the goal in time. With `has_defect`, waiting is
+    /// unlikely to help.
+    pub fn failure(&self, task: &Task, transcript: &Transcript, has_defect: bool) -> Option<(String, Cause)> {
+        let is_late = |since: u64, timeout: u64| {
+            transcript.now > since + if has_defect { timeout.min(SHORT_TIMEOUT) } else { timeout }
+        };
+
+        match self.solution {
+            Solution::Untried => None,
+            Solution::Due { at, .. } => is_late(at, SHORT_TIMEOUT).then(|| (String::new(), Cause::Busy)),
+            Solution::Running { since, .. } => {
+                is_late(since, COMMAND_TIMEOUT).then(|| ("The commands have not ended yet.".into(), Cause::OtherState))
+            }
+            Solution::Ended { at } => {
+                let is_interrupted = transcript.entries.iter().any(|entry| entry.is_interrupted);
+                // The last check has the last word.
+                let awaits_check = self.checked_at.is_some_and(|checked_at| checked_at < at + task.timeout)
+                    || self.is_checking && self.active_at == Some(at);
+                let has_failed = if is_interrupted {
+                    is_late(at, SECOND)
+                } else {
+                    is_late(at, task.timeout) && (has_defect || !awaits_check)
+                };
+
+                let symptom = self.mismatch.as_ref().unwrap_or(&self.objection);
+                let cause = if is_interrupted { Cause::Interrupted } else { Cause::OtherState };
+                has_failed.then(|| (symptom.clone(), cause))
+            }
+        }
+    }
+}
+
+/// Whether an entry begins with a line of a step's solution.
+pub(super) fn is_part_of(task: &Task, entry: &Entry) -> bool {
+    let Some(first_line) = entry.script.lines().find(|line| !line.trim().is_empty()) else { return false };
+    let first_line = without_comments(first_line);
+    task.scripts().flat_map(str::lines).any(|line| without_comments(line) == first_line)
+}
+
+/// Whether the latest input is the whole solution of a step, at once or line by line.
+pub(super) fn has_typed(task: &Task, transcript: &Transcript) -> bool {
+    let scripts: Vec<&str> = task.scripts().collect();
+    let inputs: Vec<String> = transcript.entries.iter().map(Entry::input).collect();
+
+    let is_only_commands = !scripts.is_empty() && scripts.len() == task.solution.len();
+    is_only_commands && without_comments(&inputs.join("\n")).ends_with(&without_comments(&scripts.join("\n")))
+}
+
+/// Commands as a reader would copy them by hand. This is only for comparisons, so a `#` in quotes does no harm.
+fn without_comments(script: &str) -> String {
+    let lines = script.lines().map(|line| line.split_once(" # ").map_or(line, |(command, _)| command));
+    single_spaced(&lines.map(|line| line.trim_end_matches('\\')).collect::<Vec<_>>().join(" "))
+}

@@ -1,0 +1,168 @@
+//! What has recently been entered in the console, with its output, whether a button or the reader has typed it.
+
+use crate::cluster::{Cluster, is_automatic};
+use crate::store::Browser;
+use protocol::{CommandState, Frame, Input, PromptState, TerminalId};
+
+const ENTRIES_MAX: usize = 16;
+/// How much of the input and of the output of an entry is kept, in bytes.
+const TEXT_MAX: usize = 64 << 10;
+
+/// Everything from one free prompt to the next.
+pub(super) struct Entry {
+    terminal: TerminalId,
+    /// The text that began it.
+    pub script: String,
+    /// The lines that followed, such as those of a here-document.
+    more_input: String,
+    pub started_at: u64,
+    pub output: String,
+    /// What other terminals have printed meanwhile.
+    pub other_output: String,
+    /// The latest command that has failed.
+    pub failure: Option<String>,
+    exit_code: i32,
+    pub is_interrupted: bool,
+    /// Since when the prompt has been free again.
+    pub ended_at: Option<u64>,
+}
+
+impl Entry {
+    /// All its lines of input.
+    pub fn input(&self) -> String {
+        format!("{}\n{}", self.script, self.more_input)
+    }
+
+    /// Its last command, if that has failed.
+    pub fn last_failure(&self) -> Option<&str> {
+        self.failure.as_deref().filter(|_| self.exit_code != 0)
+    }
+
+    /// A prompt also looks free while the code of a program loads, but no time passes then.
+    pub fn has_ended(&self, now: u64) -> bool {
+        self.ended_at.is_some_and(|ended_at| now > ended_at)
+    }
+}
+
+/// What a frame has brought.
+#[derive(Clone, Copy, Default)]
+pub(super) struct News {
+    /// There was an input, or a command has ended, so the cluster may have changed.
+    pub has_activity: bool,
+    pub has_output: bool,
+}
+
+/// The entries of one world, oldest first.
+#[derive(Default)]
+pub(super) struct Transcript {
+    /// See [`Cluster::ready_world`].
+    pub world: Option<u64>,
+    pub entries: Vec<Entry>,
+    pub now: u64,
+    inputs_seen: usize,
+}
+
+impl Transcript {
+    /// One that begins at the present.
+    pub fn new(cluster: &Cluster<impl Browser>) -> Self {
+        let session = cluster.session();
+        Self { world: cluster.ready_world(), entries: Vec::new(), now: session.now, inputs_seen: session.log.len() }
+    }
+
+    pub fn observe(&mut self, cluster: &Cluster<impl Browser>, frame: &Frame) -> News {
+        let mut news = News::default();
+
+        for logged in cluster.session().log.iter().skip(self.inputs_seen) {
+            self.inputs_seen += 1;
+            self.take_input(&logged.input, logged.at);
+            news.has_activity |= !is_automatic(&logged.input) && !matches!(logged.input, Input::Keys { .. });
+        }
+
+        for chunk in frame.console.iter().filter(|chunk| chunk.stream.is_output()) {
+            if let Some(entry) = self.latest_at(chunk.terminal) {
+                news.has_output |= append(&mut entry.output, &chunk.text);
+            } else if let Some(entry) = self.entries.last_mut() {
+                news.has_output |= append(&mut entry.other_output, &chunk.text);
+            }
+        }
+
+        for command in &frame.commands {
+            if let (CommandState::Ended { code, .. }, Some(entry)) = (command.state, self.latest_at(command.terminal)) {
+                entry.exit_code = code;
+                if code != 0 {
+                    entry.failure = Some(command.text.clone());
+                }
+            }
+        }
+
+        for prompt in &frame.prompts {
+            if let Some(entry) = self.latest_at(prompt.terminal) {
+                entry.ended_at = is_free(prompt.state).then_some(frame.now);
+            }
+        }
+
+        news.has_activity |= self.entries.iter().any(|entry| entry.has_ended(frame.now) && !entry.has_ended(self.now));
+        self.now = frame.now;
+        news
+    }
+
+    fn take_input(&mut self, input: &Input, at: u64) {
+        let (Input::Submit { terminal, .. } | Input::Interrupt { terminal } | Input::CloseTerminal { terminal }) =
+            input
+        else {
+            return;
+        };
+
+        match (input, self.latest_at(*terminal).filter(|entry| entry.ended_at.is_none())) {
+            (Input::Submit { text, .. }, Some(running)) => _ = append(&mut running.more_input, &format!("{text}\n")),
+            (Input::Submit { text, .. }, None) => self.begin_entry(*terminal, text.clone(), at),
+            (_, Some(running)) => {
+                running.is_interrupted = true;
+                running.ended_at = matches!(input, Input::CloseTerminal { .. }).then_some(at);
+            }
+            (_, None) => {}
+        }
+    }
+
+    fn begin_entry(&mut self, terminal: TerminalId, script: String, started_at: u64) {
+        if self.entries.len() == ENTRIES_MAX {
+            self.entries.remove(0);
+        }
+
+        self.entries.push(Entry {
+            terminal,
+            script,
+            more_input: String::new(),
+            started_at,
+            output: String::new(),
+            other_output: String::new(),
+            failure: None,
+            exit_code: 0,
+            is_interrupted: false,
+            ended_at: None,
+        });
+    }
+
+    fn latest_at(&mut self, terminal: TerminalId) -> Option<&mut Entry> {
+        self.entries.iter_mut().rfind(|entry| entry.terminal == terminal)
+    }
+}
+
+/// Returns whether there was room.
+fn append(text: &mut String, more: &str) -> bool {
+    let has_room = text.len() < TEXT_MAX;
+    if has_room {
+        text.push_str(more);
+    }
+    has_room
+}
+
+fn is_free(state: PromptState) -> bool {
+    matches!(state, PromptState::Ready | PromptState::Closed)
+}
+
+/// Whether the visible terminal takes a command.
+pub(super) fn is_prompt_free(cluster: &Cluster<impl Browser>) -> bool {
+    let terminals = &cluster.state().terminals;
+    terminals.prompt.as_ref().is_some_and(|prompt| is_free(prompt.state)) && !cluster.is_submitting(terminals.active)
+}

@@ -1,0 +1,56 @@
+//! Run blocks compare their output.
+
+use super::*;
+use page::reading::{Cause, Repair};
+
+const NOTE: &str = "```run
+mkdir made && etcdctl put k 1
+---
+OK
+--- clean up
+rm -r made
+```";
+
+fn reader() -> Reader {
+    Reader::arrive(Browser::start(), &parse(NOTE))
+}
+
+#[test]
+fn a_block_cleans_up_after_a_reload_and_after_a_double_click() {
+    let mut reader = reader();
+    reader.start_block(0);
+    assert_eq!(reader.run_block(0), BlockState::Fits);
+
+    reader.reload();
+    assert_eq!(reader.run_block(0), BlockState::Fits);
+}
+
+#[test]
+fn a_block_names_a_stopped_member_and_repairs_it_in_place() {
+    let mut reader = reader();
+    reader.press("etcd-0", Fault::Kill);
+
+    let BlockState::Differs(trouble) = reader.run_block(0) else { panic!("{}", reader.situation()) };
+    assert_eq!(trouble.explanation(), "etcd-0 is stopped.");
+    assert_eq!(reader.repair_block(0), BlockState::Fits);
+    assert_eq!(reader.browser.stored().len(), 1);
+}
+
+#[test]
+fn a_block_that_waits_behind_an_endless_command_says_so() {
+    let mut reader = reader();
+    reader.enter("etcdctl watch k");
+
+    assert!(matches!(reader.run_block(0), BlockState::Differs(trouble) if trouble.cause == Cause::Busy));
+    assert_eq!(reader.repair_block(0), BlockState::Fits);
+}
+
+#[test]
+fn a_repair_in_a_new_cluster_keeps_the_old_one() {
+    let mut reader = reader();
+    reader.enter("touch made");
+
+    assert!(matches!(reader.run_block(0), BlockState::Differs(trouble) if trouble.repair == Repair::NewCluster));
+    assert_eq!(reader.repair_block(0), BlockState::Fits);
+    assert!(reader.browser.stored_lines().concat().contains(&"touch made".to_owned()));
+}

@@ -1,0 +1,116 @@
+//! Steps tick themselves, and the page brings the cluster to any of them.
+
+use super::*;
+use StepState::{Current, Done, Later, OtherCluster, Skipped, TooEarly, Troubled};
+
+const NOTE: &str = "```step put
+Store a key
+--- do
+etcdctl put color blue
+--- check
+key_is color blue || { echo No key.; exit 1; }
+```
+```step get
+Read it
+--- do
+etcdctl get color
+--- output
+blue
+```
+```step copy
+Copy it
+--- do
+etcdctl put copy \"$(etcdctl get color --print-value-only)\"
+--- check
+key_is copy blue || { echo No copy.; exit 1; }
+```";
+const COPY: &str = "etcdctl put copy \"$(etcdctl get color --print-value-only)\"";
+
+fn reader() -> Reader {
+    Reader::arrive(Browser::start(), &parse(NOTE))
+}
+
+#[test]
+fn any_command_that_reaches_the_goal_ticks_a_step() {
+    let mut reader = reader();
+    reader.enter("etcdctl put color red");
+    assert_eq!(reader.states(), [Current(Progress::Open("No key.".into())), Later, Later]);
+
+    reader.enter("printf blue | etcdctl put color");
+    reader.enter("etcdctl get blue");
+    assert!(matches!(reader.states()[..], [Done, Current(_), Later]), "the echo of a command is no output");
+
+    reader.enter("etcdctl get --prefix c");
+    assert!(matches!(reader.states()[..], [Done, Done, Current(_)]));
+}
+
+#[test]
+fn an_idle_page_runs_no_checks() {
+    let mut reader = reader();
+    reader.pause(100);
+    assert_eq!(reader.checks, 1);
+
+    reader.enter("ls");
+    reader.pause(80);
+    let checks = reader.checks;
+    reader.pause(200);
+    assert!(checks < 25 && reader.checks == checks, "{checks}, then {}", reader.checks);
+}
+
+#[test]
+fn progress_belongs_to_the_cluster() {
+    let mut reader = reader();
+    reader.request(Request::GoTo(2));
+    reader.reload();
+    reader.visit(&parse("```run\nls\n```"));
+    assert!(reader.tab.lines().is_empty(), "other notes do not get this cluster");
+
+    reader.visit(&parse(NOTE));
+    assert!(matches!(reader.states()[..], [Done, Done, Current(_)]));
+
+    reader.tab.act(|core| core.rewind(1));
+    reader.pause(1);
+    assert!(matches!(reader.states()[..], [Done, Current(_), Later]));
+
+    reader.tab.act(|core| core.start_fresh(Setup::default()));
+    reader.pause(1);
+    assert_eq!(reader.states(), [OtherCluster, Later, Later]);
+    reader.request(Request::OpenCluster);
+    assert_eq!(reader.states()[0], Done);
+}
+
+#[test]
+fn you_can_type_past_a_look_but_not_past_a_change() {
+    let mut reader = reader();
+    reader.enter(COPY);
+    assert!(matches!(reader.states()[..], [Current(_), Later, TooEarly]));
+
+    reader.request(Request::Solve);
+    reader.enter(COPY);
+    assert_eq!(reader.states(), [Done, Skipped, Done]);
+}
+
+#[test]
+fn a_step_names_a_stopped_member_and_repairs_it_in_place() {
+    let mut reader = reader();
+    reader.press("etcd-0", Fault::Kill);
+    reader.request(Request::Solve);
+    assert!(matches!(&reader.states()[0], Troubled(trouble) if trouble.explanation() == "etcd-0 is stopped."));
+
+    reader.request(Request::Repair);
+    assert_eq!(reader.states()[0], Done);
+    assert_eq!(reader.browser.stored().len(), 1);
+}
+
+#[test]
+fn a_step_whose_ground_is_gone_is_redone_without_losing_work() {
+    let mut reader = reader();
+    reader.request(Request::Solve);
+    reader.enter("etcdctl del color");
+    reader.request(Request::Solve);
+    assert!(matches!(&reader.states()[1], Troubled(trouble) if trouble.symptom == "The output lacks “blue”."));
+
+    reader.request(Request::Repair);
+    assert!(matches!(reader.states()[..], [Done, Done, Current(_)]));
+    assert!(reader.browser.stored_lines().concat().contains(&"etcdctl del color".to_owned()));
+}
