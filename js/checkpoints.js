@@ -30,6 +30,16 @@ const result = (request) =>
   });
 
 /**
+ * A transaction can still abort after its last request has succeeded.
+ * @param {IDBTransaction} transaction
+ */
+const committed = (transaction) =>
+  new Promise((resolve, reject) => {
+    transaction.oncomplete = resolve;
+    transaction.onabort = () => reject(transaction.error);
+  });
+
+/**
  * @template T
  * @param {IDBTransactionMode} mode
  * @param {(store: IDBObjectStore) => Promise<T>} work
@@ -83,7 +93,8 @@ export const store = async (label, memories) => {
   const put = (value) =>
     withStore('readwrite', async (store) => {
       for (const key of (await keysOf(store)).slice(0, 1 - KEPT)) store.delete(key);
-      await result(store.put(value, [Date.now(), BUILD, label]));
+      store.put(value, [Date.now(), BUILD, label]);
+      await committed(store.transaction);
     });
   // In a private window, Safari stores no Blobs.
   await put(images).catch(async () => put(await Promise.all(images.map(async (image) => ({ ...image, data: await image.data.arrayBuffer() })))));
