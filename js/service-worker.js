@@ -42,22 +42,29 @@ self.addEventListener('activate', (event) => {
   event.waitUntil(cleaned.then(() => self.clients.claim()));
 });
 
-const fetched = async (cache, request) => {
+const fetched = async (cache, event) => {
+  const { request } = event;
   const response = await fetch(request);
   // A redirected response must not be shown under the original address.
-  if (response.ok && !response.redirected) await cache.put(request, response.clone()).catch(() => {});
+  if (!response.ok || response.redirected) return response;
+
+  // A large file streams to the page, which watches its progress. A page that stalls gives way to its cached copy.
+  const stored = cache.put(request, response.clone()).catch(() => {});
+  if (isHashed(request.url.slice(scope.length))) event.waitUntil(stored);
+  else await stored;
   return response;
 };
 
 // How long a host may take before the cached copy is shown, in milliseconds.
 const PATIENCE = 4000;
 
-const answer = async (request) => {
+const answer = async (event) => {
+  const { request } = event;
   const cache = await caches.open(name);
   const loosely = { ignoreSearch: true, ignoreVary: true };
   // After an update, the new page runs under this worker, and its files are in the cache of the next one.
-  if (isHashed(request.url.slice(scope.length))) return (await caches.match(request, loosely)) ?? fetched(cache, request);
-  const fresh = fetched(cache, request);
+  if (isHashed(request.url.slice(scope.length))) return (await caches.match(request, loosely)) ?? fetched(cache, event);
+  const fresh = fetched(cache, event);
   const late = new Promise((resolve) => setTimeout(resolve, PATIENCE));
   const response = await Promise.race([fresh.catch(() => undefined), late]);
   if (response && response.status < 500) return response;
@@ -67,5 +74,5 @@ const answer = async (request) => {
 };
 
 self.addEventListener('fetch', (event) => {
-  if (event.request.method === 'GET' && event.request.url.startsWith(scope)) event.respondWith(answer(event.request));
+  if (event.request.method === 'GET' && event.request.url.startsWith(scope)) event.respondWith(answer(event));
 });

@@ -1,5 +1,6 @@
 // Runs the wasm modules of the Web Worker: it loads first the cluster's, then the one with the learner's machine. The
 // worker's name selects the cluster: `etcd` or `kubernetes`.
+import { transfer } from './transfer.js';
 
 /**
  * The exports of crates/wasm-cluster, and of fetch-rest.js, which builds for development do not have.
@@ -61,9 +62,9 @@ const claimLine = (download) => {
 
 /** @type {typeof fetch} */
 const fetchFirst = (address, options) => {
-  const answered = fetchOrCached(address, options);
-  claimLine(answered.then((response) => response.clone().arrayBuffer()));
-  return answered;
+  const arrival = transfer((signal) => fetchOrCached(address, { ...options, signal }));
+  claimLine(arrival);
+  return arrival;
 };
 Object.assign(globalThis, { fetch: fetchFirst });
 

@@ -34,7 +34,15 @@ for (const button of document.querySelectorAll('#shell [data-break]')) {
 // Wasm cannot import a script itself (src/views/files/scripts.rs).
 globalThis.loadScript = (path) => import(new URL(path, document.baseURI).href);
 
-const { default: start } = await import(new URL(site.content, document.baseURI).href);
+// The prerendered page looks complete, so it has to say that its buttons will not work.
+const notLoaded = (error) => {
+  const banner = document.querySelector('#not-loaded').content.firstElementChild;
+  banner.querySelector('button').addEventListener('click', () => location.reload());
+  document.querySelector('#shell')?.prepend(banner);
+  throw error;
+};
+
+const { default: start } = await import(new URL(site.content, document.baseURI).href).catch(notLoaded);
 await shown;
 // The first access to the storage waits for another process of the browser. Here, it does so while the code is loading.
 // An embedded page stores nothing.
@@ -47,7 +55,7 @@ if (!document.body.classList.contains('embedded')) {
     }
   });
 }
-await start({ module_or_path: new URL(site.dataset.wasm, document.baseURI).href });
+await start({ module_or_path: new URL(site.dataset.wasm, document.baseURI).href }).catch(notLoaded);
 
 // After everything has loaded, the browser can store the site for offline use. If that fails, nothing else is affected.
 const offline = document.querySelector('meta[name="kubarium-offline"]');

@@ -186,6 +186,7 @@ pub fn late(view: View) -> AnyView {
             <div class="late" role="alert">
                 <p>"This part of the page could not be loaded."</p>
                 <button type="button" class="button" on:click=on(move |_| parts.fetch(part))>"Try again"</button>
+                {reload_button()}
             </div>
         }
         .into_any(),
@@ -197,6 +198,12 @@ pub fn late(view: View) -> AnyView {
         .into_any(),
     })
     .into_any()
+}
+
+/// After a deployment, the files of this page's build may be gone, and only a reload finds the new ones.
+pub fn reload_button() -> AnyView {
+    let reload = |_| drop(crate::base::dom::window().map(|window| window.location().reload()));
+    view! { <button type="button" class="button" on:click=on(reload)>"Reload the page"</button> }.into_any()
 }
 
 /// A view that nobody waits for. It appears when something else has loaded its part.

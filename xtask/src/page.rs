@@ -4,7 +4,7 @@
 use fnv1a::Fnv64;
 use std::path::Path;
 
-use crate::postbuild::{read, write};
+use crate::postbuild::{read, with_imports, write};
 use crate::{sh, styles};
 
 /// The page's first script. Its name in the finished folder contains a hash, so that browsers can cache it.
@@ -14,8 +14,9 @@ const START: &str = "start.js";
 const ORIGIN: &str = "KUBARIUM_ORIGIN";
 
 /// Files that keep their names, by their paths in the project.
-const COPIED: [&str; 5] =
-    ["style/favicon.svg", "style/manifest.webmanifest", "js/start-worker.js", "js/checkpoints.js", "js/download.js"];
+const COPIED: [&str; 3] = ["style/favicon.svg", "style/manifest.webmanifest", "js/checkpoints.js"];
+/// The scripts in `js` that start a worker.
+const WORKERS: [&str; 2] = ["start-worker.js", "download.js"];
 
 /// Writes the page for a site under the path `base` to `out`.
 pub fn lay_out(out: &Path, base: &str) -> Result<(), String> {
@@ -24,6 +25,9 @@ pub fn lay_out(out: &Path, base: &str) -> Result<(), String> {
         let from = root.join(file);
         let name = from.file_name().unwrap_or_default();
         std::fs::copy(&from, out.join(name)).map_err(|error| format!("{}: {error}", from.display()))?;
+    }
+    for name in WORKERS {
+        write(&out.join(name), &with_imports(&root.join("js"), name)?)?;
     }
     // This link only prevents Trunk from building anything itself.
     let page = without(&read(&root.join("index.html"))?, "data-trunk-skip");

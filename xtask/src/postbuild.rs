@@ -32,19 +32,17 @@ pub fn finish(out: &Path, base: &str, dev: bool) -> Result<(), String> {
     // GitHub Pages would convert the Markdown files otherwise.
     write(&out.join(".nojekyll"), "")?;
     write(&out.join("_headers"), &policy)?;
-    write(&out.join(ELEMENTS), &elements()?)?;
+    write(&out.join(ELEMENTS), &with_imports(&sh::root().join("npm"), ELEMENTS)?)?;
     if keeps {
         offline::write_script(out)?;
     }
     if dev { Ok(()) } else { compress(out) }
 }
 
-/// The script of the elements, with each module that it imports in the place of its `import`. Pages copy this one file, or
-/// load it from another origin.
-fn elements() -> Result<String, String> {
-    let folder = sh::root().join("npm");
+/// A script with each module that it imports in the place of its `import`. One file loads sooner, and pages can copy it.
+pub fn with_imports(folder: &Path, name: &str) -> Result<String, String> {
     let mut script = String::new();
-    for line in read(&folder.join(ELEMENTS))?.split_inclusive('\n') {
+    for line in read(&folder.join(name))?.split_inclusive('\n') {
         let Some(path) = line.strip_prefix("import ").and_then(|rest| rest.split('\'').nth(1)) else {
             script += line;
             continue;

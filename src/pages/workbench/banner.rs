@@ -28,6 +28,7 @@ pub fn Banner() -> impl IntoView {
                                 <button type="button" class="button primary" on:click=on(move |_| world.load())>
                                     "Start again"
                                 </button>
+                                {crate::base::parts::reload_button()}
                                 <button type="button" class="button" on:click=on(move |_| world.start_fresh(world.setup()))>
                                     "Start fresh"
                                 </button>

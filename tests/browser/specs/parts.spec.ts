@@ -1,5 +1,5 @@
 // The machine's module has several parts. A part is fetched when it is first needed, and the world waits for it.
-import { expect, hold, test } from '../support/site';
+import { button, expect, hold, test } from '../support/site';
 import type { Request } from '@playwright/test';
 
 const PART = '**/kubarium-machine_utilities.wasm';
@@ -110,6 +110,35 @@ test('what needs the rest of the cluster\'s code before it is here fetches it at
 test.describe('when a part does not come', () => {
   // The browser reports the aborted request.
   test.use({ expectedComplaints: [/ERR_FAILED|Failed to load resource/, /uncaught: /] });
+
+  test('a download that stalls and then breaks is repeated', async ({ site, page }) => {
+    let attempts = 0;
+    await page.route(PART, (route) => [() => {}, () => route.abort(), () => route.continue()][Math.min(attempts++, 2)]());
+
+    await site.ready();
+    expect(await site.outputOf('echo third | grep -c third', 120_000)).toEqual(['1']);
+    expect(attempts).toBe(3);
+  });
+
+  test('after a deployment, the page offers a reload, which loses nothing', async ({ site, page }) => {
+    const gone = /kubarium-(machine_utilities|site_bg)\.wasm$/;
+    await page.route(gone, (route) => route.fulfill({ status: 404 }));
+    await site.open();
+    await expect(page.getByRole('alert')).toContainText('You can still read the text');
+
+    await page.unroute(gone);
+    await page.route(PART, (route) => route.fulfill({ status: 404 }));
+    await button(page, 'Reload the page').click();
+    await site.answers();
+    expect(await site.outputOf('etcdctl put kept yes')).toEqual(['OK']);
+    await site.run('echo | grep .');
+    await expect(page.getByRole('alert', { name: 'The cluster stopped' })).toContainText('has probably been updated');
+
+    await page.unroute(PART);
+    await button(page, 'Reload the page').click();
+    await site.answers();
+    expect(await site.outputOf('etcdctl get kept | grep -c yes')).toEqual(['1']);
+  });
 
   test('only who calls its programs hears of it, and starts again with nothing lost', async ({ site, page }) => {
     await page.route(PART, (route) => route.abort());
