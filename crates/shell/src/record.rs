@@ -6,7 +6,7 @@ use crate::interp::session::{Session, SessionHandle};
 use crate::io::{Tty, WeakTty};
 use crate::os::kernel::Kernel;
 use crate::os::process::Process;
-use crate::vfs::Files;
+use crate::vfs::{Files, User};
 use std::any::Any;
 use std::cell::{Cell, RefCell};
 use std::collections::VecDeque;
@@ -45,8 +45,8 @@ pub struct Line {
     pub started: u64,
     /// The working directory before it ran.
     pub cwd: String,
-    /// Whether root typed it.
-    pub is_root: bool,
+    /// Who typed it.
+    pub user: Rc<User>,
     pub(crate) stage: Cell<Stage>,
     pub(crate) tty: Option<WeakTty>,
     kernel: Weak<Kernel>,
@@ -184,7 +184,7 @@ impl Process {
             text: if text.len() > TEXT_MAX { "" } else { text.trim_end_matches('\n') }.to_owned(),
             started: self.now(),
             cwd: session.borrow().cwd().to_owned(),
-            is_root: self.user().uid == 0,
+            user: self.user(),
             stage: Cell::new(stage),
             tty: self.stdin.terminal().map(|tty| tty.downgrade()),
             kernel: Rc::downgrade(&self.kernel),

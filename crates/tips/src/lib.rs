@@ -14,6 +14,7 @@ mod helm;
 mod kubectl;
 mod linux;
 mod manifest;
+mod privileges;
 mod programs;
 mod runtimes;
 mod search;
@@ -38,7 +39,7 @@ pub struct Evidence<'a> {
     pub nodes: Vec<String>,
     /// The files of the machines before the learner's first command.
     pub prepared_files: &'a [Vfs],
-    /// Whether a fork can run a line in that shell. It cannot in a container, or for another user than root.
+    /// Whether a fork can run a line in that shell. It cannot in a container.
     pub can_try: bool,
     pub trials: &'a [Trial],
 }

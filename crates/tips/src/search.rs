@@ -29,6 +29,7 @@ const RULES: &[fn(&Case<'_>) -> Option<Finding>] = &[
     variables::not_exported,
     syntax::missing_pipe,
     etcd::other_api,
+    crate::privileges::explain,
     declared::explain,
     linux::explain,
     crate::runtimes::explain,

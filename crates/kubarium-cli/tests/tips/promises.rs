@@ -99,3 +99,20 @@ fn mangled_lines_never_cause_a_panic() {
         }
     }
 }
+
+#[test]
+fn a_correction_is_tried_with_the_permissions_of_your_user() {
+    let mut world = kubernetes();
+    prepare(&mut world, "useradd -m -s /bin/bash ann; echo 'ann ALL=(ALL) NOPASSWD:ALL' >> /etc/sudoers");
+    enter(&mut world, "su - ann");
+
+    for (line, correction) in [
+        ("ecoh hello", "echo hello"),
+        ("crictl ps", "sudo crictl ps"),
+        ("cta /etc/kubernetes/admin.conf", "sudo cat /etc/kubernetes/admin.conf"),
+        ("sudo echo hello > /etc/motd", "sudo bash -c 'echo hello > /etc/motd'"),
+    ] {
+        let tip = tip(&mut world, line, Tact::Exercise).expect(line);
+        assert_eq!(tip.command.as_deref(), Some(correction), "{}", tip.text);
+    }
+}

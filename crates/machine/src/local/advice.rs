@@ -3,7 +3,7 @@
 use super::Local;
 use machine_api::tips::{Advice, FailedConnection, FailedLine, Inquiry, LineState, TypedLine};
 use shell::record::{Line, Stage};
-use shell::{JobHandle, Reader, Session};
+use shell::{JobHandle, Reader, Session, User};
 use tips::{Evidence, Trial, Verdict};
 
 /// The trials for the latest inquiry. A machine shares them with its forks, which run them.
@@ -16,6 +16,7 @@ pub(super) struct Trials {
 struct Wanted {
     text: String,
     session: Session,
+    user: User,
     /// The node to run on; `None` for the learner's machine.
     node: Option<String>,
 }
@@ -69,14 +70,14 @@ impl Local {
             inquiry,
             nodes: (0..node_count).map(|number| self.setup.nodes.name(number)).collect(),
             prepared_files: &self.prepared_files,
-            can_try: line.is_root && (node.is_some() || line.is_on(&self.os)),
+            can_try: node.is_some() || line.is_on(&self.os),
             trials: &trials.started,
         });
         match verdict {
             Verdict::Try(text) => {
                 // A trial has no terminal for the editor of `kubectl edit`.
                 session.set_env("KUBE_EDITOR", "true");
-                trials.wanted = Some(Wanted { text, session, node });
+                trials.wanted = Some(Wanted { text, session, user: User::clone(&line.user), node });
                 Advice::NeedsTrial
             }
             Verdict::Tip(tip) => {
@@ -88,10 +89,11 @@ impl Local {
 
     pub(super) fn run_wanted_trial(&self) -> JobHandle {
         let mut trials = self.trials.borrow_mut();
-        let Wanted { text, session, node } = trials.wanted.take().expect("the rules have asked for a trial");
+        let Wanted { text, session, user, node } = trials.wanted.take().expect("the rules have asked for a trial");
         let os = node.and_then(|name| self.guests.os(&name)).unwrap_or_else(|| self.os.clone());
 
         let job = os.exec_script(&text, &session.into_handle(), Reader::null());
+        job.run_as(user);
         trials.started.push(Trial { text, job: job.clone(), recorder: self.net.notices().recorder() });
         job
     }

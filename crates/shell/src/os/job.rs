@@ -43,6 +43,13 @@ pub(super) fn start(os: &Os, script: &str, session: &SessionHandle, stdin: Reade
 }
 
 impl JobHandle {
+    /// Sets the user, before the line has started to run.
+    pub fn run_as(&self, user: crate::User) {
+        if let Some(child) = &self.child {
+            child.run_as(user);
+        }
+    }
+
     /// The standard output so far.
     pub fn stdout(&self) -> Vec<u8> {
         self.stdout.bytes()
