@@ -34,6 +34,7 @@ use shell::{Candidate, LocalBoxFuture, Process};
 use kube_client::GLOBAL_FLAGS;
 use kube_client::cli::Cli;
 use kube_client::cmdline::{Command, Found, find};
+use kube_client::facts::Omissions;
 use kube_client::failure::Failure;
 use program::Environment;
 use program::Tool;
@@ -75,6 +76,24 @@ static ROOT: Command = Command::group(
     ],
 )
 .persistent(&GLOBAL_FLAGS);
+
+/// From the help texts of Helm 3.14 and 4.2.
+static OMISSIONS: Omissions = Omissions {
+    commands: &[
+        "helm completion",
+        "helm plugin",
+        "helm push",
+        "helm registry",
+        "helm repo index",
+        "helm search hub",
+        "helm verify",
+    ],
+    flags: "allow-deprecated-repos burst-limit ca-file cert-file color colour content-cache debug \
+            fail-on-no-result fail-on-repo-update-fail force-conflicts force-replace jsonpath key key-file \
+            keyring max-col-width no-headers no-update pass-credentials passphrase-file password-stdin \
+            plain-http prov qps registry-config release-name repository-cache repository-config \
+            rollback-on-failure server-side sign template timeout verify",
+};
 
 const INTRODUCTION: &str = "The Kubernetes package manager
 
@@ -119,10 +138,7 @@ async fn run_line(process: Rc<Process>, environment: &Environment) -> i32 {
     let flags = match found.flags() {
         Ok(flags) => flags,
         Err(why) => {
-            found
-                .unknown_flag()
-                .into_iter()
-                .for_each(|flag| kube_client::facts::report_unknown(&process, &found, flag));
+            OMISSIONS.report(&process, &found);
             return conclude(&process, Err(Failure::plain(why)));
         }
     };
@@ -145,7 +161,7 @@ async fn run_line(process: Rc<Process>, environment: &Environment) -> i32 {
 }
 
 fn unknown(process: &Process, found: &Found, word: &str) -> i32 {
-    kube_client::facts::report_unknown(process, found, word);
+    OMISSIONS.report(process, found);
     let (message, path) = (found.unknown_command(word), found.path());
     process.eprint(format!("Error: {}\nRun '{path} --help' for usage.\n", message.trim_end()));
     1

@@ -35,6 +35,7 @@ use shell::{Candidate, LocalBoxFuture, Process};
 
 use kube_client::cli::Cli;
 use kube_client::cmdline::{Command, Flag, Found, find};
+use kube_client::facts::Omissions;
 use kube_client::failure::Failure;
 use program::Environment;
 use program::Tool;
@@ -70,6 +71,25 @@ static ROOT: Command = Command::group(
 .persistent(&GLOBAL_FLAGS)
 .long(help::BANNER);
 
+/// From the help texts of kubeadm 1.34.
+static OMISSIONS: Omissions = Omissions {
+    commands: &[
+        "kubeadm certificates",
+        "kubeadm completion",
+        "kubeadm config print reset-defaults",
+        "kubeadm config print upgrade-defaults",
+        "kubeadm join phase",
+        "kubeadm reset phase",
+        "kubeadm upgrade apply phase",
+        "kubeadm upgrade node phase",
+    ],
+    flags: "allow-experimental-api allow-experimental-upgrades allow-missing-template-keys \
+            allow-release-candidate-upgrades apiserver-advertise-address apiserver-bind-port cert-dir \
+            cleanup-tmp-dir component-configs config cri-socket dry-run etcd-upgrade feature-gates \
+            ignore-preflight-errors image-repository kubeconfig node-name output patches print-config rootfs \
+            service-dns-domain show-managed-fields skip-phases vmodule",
+};
+
 /// The tools of this crate.
 pub static TOOLS: &[Tool] = &[Tool::new(&["kubeadm"], run)
     .completing(|words, _| complete(words))
@@ -96,10 +116,7 @@ async fn run_line(process: Rc<Process>, environment: &Environment) -> i32 {
     let flags = match found.flags() {
         Ok(flags) => flags,
         Err(why) => {
-            found
-                .unknown_flag()
-                .into_iter()
-                .for_each(|flag| kube_client::facts::report_unknown(&process, &found, flag));
+            OMISSIONS.report(&process, &found);
             return conclude(&process, Err(Failure::plain(why)));
         }
     };
@@ -119,7 +136,7 @@ async fn run_line(process: Rc<Process>, environment: &Environment) -> i32 {
 fn unrunnable(process: &Process, found: &Found) -> i32 {
     let (word, name) = (found.word(), found.command().name);
     let is_root = found.chain.len() == 1;
-    word.into_iter().for_each(|word| kube_client::facts::report_unknown(process, found, word));
+    OMISSIONS.report(process, found);
     let words = match word {
         None if is_root => {
             process.stdout.put(help::help(found));

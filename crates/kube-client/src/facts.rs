@@ -35,11 +35,34 @@ pub struct Manifest {
     pub text: String,
 }
 
-/// Gives the notice for a flag or a subcommand that the real tool may have, unless it is a misspelling.
-pub fn report_unknown(process: &Process, found: &Found, word: &str) {
-    let names: Vec<&str> = match word.starts_with('-') {
-        true => found.unparsed().known().iter().map(|flag| flag.name).collect(),
-        false => found.command().children.iter().map(|child| child.name).collect(),
-    };
-    shell::options::unknown_among(process, word, &names);
+/// The line has a subcommand or a flag that only the real tool may have.
+pub struct Unsimulated;
+
+/// What the real tool has beyond its declarations here. Any other unknown word is a mistake.
+pub struct Omissions {
+    /// Subcommands with their whole path, such as `helm repo index`.
+    pub commands: &'static [&'static str],
+    /// The flags that at least one subcommand lacks, without hyphens and separated by spaces.
+    pub flags: &'static str,
+}
+
+impl Omissions {
+    /// Gives the notice for a rejected line, if the real tool may accept it.
+    pub fn report(&self, process: &Process, found: &Found) {
+        // The phases of kubeadm change with each release, so they are not listed.
+        let is_phase = found.chain.iter().any(|command| command.name == "phase");
+
+        let command = found.word().filter(|word| {
+            is_phase && found.command().run.is_none()
+                || self.commands.contains(&format!("{} {word}", found.path()).as_str())
+        });
+        let flag = found
+            .unknown_flag()
+            .filter(|flag| is_phase || self.flags.split(' ').any(|name| flag.strip_prefix("--") == Some(name)));
+
+        if let Some(word) = command.or(flag) {
+            process.record_fact(|| Unsimulated);
+            shell::options::unknown(process, word);
+        }
+    }
 }

@@ -62,6 +62,10 @@ const LOOKALIKES: &str = "ack ag ash at atop bat bc btop bzip2 cal chsh cmake co
 const NO_PROGRAMS: &str = "apply cls copy create del delete describe endpoint expose get ipconfig k kube kubernetes label \
     lease list ll logs member move put q quit rollout run scale snapshot wq";
 
+/// Builtins that no machine has a program for, so `sudo` and `xargs` cannot run them.
+const BUILTINS: &str = "alias bg cd declare eval exec exit export fg history jobs logout popd pushd read set shopt \
+    source type ulimit umask unalias unset";
+
 /// Whether a name is a real program's, although it resembles another.
 pub fn is_lookalike(name: &str) -> bool {
     LOOKALIKES.split(' ').any(|real| real == name)
@@ -77,7 +81,7 @@ pub(crate) fn is_mistaken_program(name: &str, programs: &[&str]) -> bool {
     !is_lookalike(name)
         && (!is_plain
             || name.ends_with('.')
-            || NO_PROGRAMS.split(' ').any(|word| word == name)
+            || NO_PROGRAMS.split(' ').chain(BUILTINS.split(' ')).any(|word| word == name)
             || programs.iter().any(lacks_space)
             || !all_closest(name, &mut programs.iter().copied().chain(builtins)).is_empty())
 }

@@ -321,7 +321,7 @@ impl Shell {
             Ok(program) => program,
             Err(error) => {
                 self.process.record_fact_of(&argv, || error.clone());
-                return Ok(self.not_started(&argv, error, io));
+                return Ok(self.not_started(&argv, &env, error, io));
             }
         };
         if last && self.script.exit_trap.borrow().is_none() {
@@ -372,12 +372,23 @@ impl Shell {
         }
     }
 
-    fn not_started(&self, argv: &[String], error: SpawnError, io: &Io) -> i32 {
+    /// Whether an assignment before a command looks like the beginning of a longer one, as in `name= blue` or
+    /// `name=light blue`. Variables that are meant for programs are in capitals, except for those of proxies.
+    fn has_split_assignment(&self, env: &SortedMap<String, String>) -> bool {
+        let exported = self.session.borrow().env();
+        let mut assigned = env.iter().filter(|(name, value)| exported.get(name.as_str()) != Some(*value));
+        assigned.any(|(name, value)| {
+            value.is_empty() || name.starts_with(|c: char| c.is_ascii_lowercase()) && !name.ends_with("_proxy")
+        })
+    }
+
+    fn not_started(&self, argv: &[String], env: &SortedMap<String, String>, error: SpawnError, io: &Io) -> i32 {
         let name = argv[0].as_str();
         // A file in the working directory lacks `./`, and a variable lacks `$` or has spaces around `=`.
         let file = crate::path::resolve(self.session.borrow().cwd(), name);
         let is_own = self.kernel().files.borrow().metadata(&file).is_ok() || self.session.borrow().get(name).is_some();
-        if error != SpawnError::NotFound || !is_own && argv.get(1).is_none_or(|next| !next.starts_with('=')) {
+        let is_assignment = argv.get(1).is_some_and(|next| next.starts_with('=')) || self.has_split_assignment(env);
+        if error != SpawnError::NotFound || !is_own && !is_assignment {
             crate::os::loader::explain(self.kernel(), self.process.command_id(), name, &error);
         }
         let is_known = self.dialect() == Dialect::Bash || error != SpawnError::NotFound;

@@ -120,8 +120,6 @@ pub fn unknown(call: &Call<'_>) -> Option<Finding> {
             )
             .at(word),
         ),
-        // Kubarium's Helm and kubeadm lack some commands of the real ones.
-        _ if is_among(call.tool, "helm kubeadm") => None,
         (_, []) => Some(say!("{lacks} `{title} --help` lists the commands.").at(word)),
         _ => Some(say!("{lacks} It needs {} here.", listed(&children, "or")).at(word)),
     }

@@ -212,8 +212,8 @@ fn unknown(call: &Call<'_>, index: usize, name: &str, value: Option<&str>) -> Op
         return Some(finding);
     }
 
-    // Kubarium's Helm and kubeadm lack some flags of the real ones.
-    if is_among(call.tool, "helm kubeadm") {
+    // Kubarium's Helm and kubeadm lack some short flags of the real ones, which no list names.
+    if is_among(call.tool, "helm kubeadm") && !name.starts_with("--") {
         return None;
     }
     let is_it = |flag: &&Flag| flag.name == bare || flag.short.is_some_and(|short| bare.chars().eq([short]));

@@ -45,6 +45,10 @@ impl<'a> std::ops::Deref for Call<'a> {
 }
 
 pub fn explain(case: &Case<'_>) -> Option<Finding> {
+    if case.run.fact::<kube_client::facts::Unsimulated>().is_some() {
+        return None;
+    }
+
     let call = Call::new(case).filter(|call| !call.flags.wants_help() && call.verb() != "help")?;
     let in_line = habits::command(&call)
         .or_else(|| commands::unknown(&call))
