@@ -31,6 +31,16 @@ pub async fn show_status(invocation: &Invocation) -> Result<(), Exit> {
     let format = format(invocation)?;
     let (file, snapshot) = read(invocation, &name).await?;
     let store = snapshot.store();
+
+    // Only a bump leaves a revision without a row. Stored sessions depend on the number that is printed.
+    if store.revision() > store.last_row_revision().max(1) && store.revision() == store.compact_revision() {
+        invocation.process.notice(format!(
+            "Kubarium's snapshot status shows the revision from before --bump-revision. The real one shows {}, and so \
+             does a member that you start with this data.",
+            store.revision()
+        ));
+    }
+
     let is_3_6 = invocation.release.is_3_6();
     let status = FileStatus {
         hash: store.hash_all(),
