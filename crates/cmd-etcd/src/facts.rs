@@ -3,6 +3,8 @@
 
 use etcd::rpc::{Member, Response};
 
+pub use crate::v2::failure::Failure as V2Failure;
+
 /// The most keys of a [`Reply`], and the most bytes of each.
 const KEYS_MAX: usize = 1_000;
 const KEY_LENGTH_MAX: usize = 256;
@@ -20,6 +22,19 @@ pub struct OtherApi {
     pub value: String,
     /// Whether the line names a command of version 3, with valid flags.
     pub fits_version_3: bool,
+}
+
+/// The declaration of a command of version 2 that a line has named. A failed request is recorded as a [`V2Failure`].
+pub struct V2Command {
+    /// Such as `etcdctl member add`.
+    pub title: String,
+    /// Such as `<key> <value>`.
+    pub arguments: &'static str,
+    /// The names of flags, without hyphens.
+    pub flags: Vec<&'static str>,
+    pub global_flags: Vec<&'static str>,
+    /// What follows the command in the line.
+    pub words: Vec<String>,
 }
 
 /// An environment variable sets a flag that the line also has.

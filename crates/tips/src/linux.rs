@@ -78,7 +78,7 @@ fn unknown_name(case: &Case<'_>, noun: &str) -> Option<std::rc::Rc<UnknownName>>
     case.run.facts::<UnknownName>().into_iter().find(|unknown| unknown.noun == noun)
 }
 
-fn misspelled_command(case: &Case<'_>, unknown: &UnknownName) -> Option<Finding> {
+pub fn misspelled_command(case: &Case<'_>, unknown: &UnknownName) -> Option<Finding> {
     let word = &unknown.word;
     let name = closest(word, &unknown.names)?;
     case.offer(

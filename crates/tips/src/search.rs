@@ -28,7 +28,7 @@ const RULES: &[fn(&Case<'_>) -> Option<Finding>] = &[
     variables::single_quoted,
     variables::not_exported,
     syntax::missing_pipe,
-    etcd::other_api,
+    etcd::other_api::explain,
     crate::privileges::explain,
     declared::explain,
     linux::explain,

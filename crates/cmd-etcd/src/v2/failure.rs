@@ -36,7 +36,8 @@ impl Failure {
     }
 
     /// Prints the error and returns the exit code.
-    pub fn report(&self, context: &Context, code: i32) -> i32 {
+    pub(super) fn report(&self, context: &Context, code: i32) -> i32 {
+        context.process.record_fact(|| self.clone());
         context.eprintln(format_args!("Error:  {self}"));
         if let Failure::Cluster { errors, .. } = self {
             let detail: String = errors.iter().enumerate().map(|(n, error)| format!("error #{n}: {error}\n")).collect();

@@ -5,7 +5,7 @@ mod backup;
 mod client;
 mod cluster_health;
 mod exec_watch;
-mod failure;
+pub(crate) mod failure;
 mod get;
 mod help;
 mod keys;
@@ -133,6 +133,7 @@ pub async fn run(process: Process, transport: Rc<dyn Transport>, release: &str) 
     let parsed = match parse(&GLOBAL_FLAGS, Common::HelpAndVersion, words) {
         Ok(parsed) => parsed,
         Err(error) => {
+            declare(&process, "etcdctl", "", &GLOBAL_FLAGS, words);
             process.stdout.put(format!("Incorrect Usage. {error}\n\n{}", program_help()));
             process.eprint(format!("{error}\n"));
             return code::BAD_ARGS;
@@ -147,7 +148,7 @@ pub async fn run(process: Process, transport: Rc<dyn Transport>, release: &str) 
         Some((name, rest)) if !parsed.help && !matches!(name.as_str(), "help" | "h") => {
             match COMMANDS.iter().find(|command| command.name == name) {
                 Some(command) => run_command(process.clone(), transport, globals, command, rest).await,
-                None => no_topic(&process, name),
+                None => unknown_command(&process, name, &COMMANDS),
             }
         }
         Some((_, [topic, ..])) if !parsed.help => show_topic(&process, topic),
@@ -179,7 +180,7 @@ async fn run_command(
                 let path = format!("{path} {name}");
                 run_leaf(process, transport, globals, command, &path, rest).await
             }
-            None => no_topic(&process, name),
+            None => unknown_command(&process, name, command.subcommands),
         },
         _ => {
             process.stdout.put(help::group(&path, command));
@@ -196,6 +197,7 @@ async fn run_leaf(
     path: &str,
     words: &[String],
 ) -> i32 {
+    declare(&process, path, command.arguments, command.flags, words);
     let parsed = parse(command.flags, Common::Help, &reorder(command.flags, words));
     let Parsed { values: flags, args, help, .. } = match parsed {
         Ok(parsed) => parsed,
@@ -207,6 +209,22 @@ async fn run_leaf(
     }
     let Some(run) = command.run else { return 0 };
     run(Context { process, transport, globals, flags, args }).await.err().unwrap_or_default()
+}
+
+fn declare(process: &Process, title: &str, arguments: &'static str, flags: &[FlagSpec], words: &[String]) {
+    let names = |flags: &[FlagSpec]| flags.iter().flat_map(|flag| flag.names).copied().collect();
+    process.record_fact(|| crate::facts::V2Command {
+        title: title.to_owned(),
+        arguments,
+        flags: names(flags),
+        global_flags: names(&GLOBAL_FLAGS),
+        words: words.to_vec(),
+    });
+}
+
+fn unknown_command(process: &Process, name: &str, commands: &[&Command]) -> i32 {
+    shell::options::record_unknown(process, "command", name, &mut commands.iter().map(|command| command.name));
+    no_topic(process, name)
 }
 
 fn incorrect(process: &Process, error: &str, help: &str) -> i32 {

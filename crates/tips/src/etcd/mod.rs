@@ -5,6 +5,7 @@ mod connection;
 mod keys;
 mod leases;
 mod members;
+pub mod other_api;
 
 pub use connection::CERTIFICATES;
 
@@ -12,7 +13,7 @@ use crate::case::Case;
 use crate::declared::Call;
 use crate::files;
 use crate::finding::{Finding, is_among, is_number, say};
-use cmd_etcd::facts::{ConflictingVariable, InvalidTransaction, OtherApi, Reply};
+use cmd_etcd::facts::{ConflictingVariable, InvalidTransaction, Reply};
 use etcd_api::rpc::{Status, errors};
 use std::rc::Rc;
 
@@ -55,32 +56,6 @@ fn is_refused(call: &Call<'_>, error: Status) -> bool {
 fn query(call: &Call<'_>, words: &[&str]) -> Option<Rc<Reply>> {
     let args = call.sibling(words, &["endpoints", "cacert", "cert", "key", "user", "password"]);
     call.search.trial(&args.line())?.runs().last()?.fact()
-}
-
-pub fn other_api(case: &Case<'_>) -> Option<Finding> {
-    let api = case.run.fact::<OtherApi>().filter(|_| case.has_failed())?;
-    let value = &api.value;
-    let text = &case.line.text;
-    let assignment = format!("ETCDCTL_API={value}");
-    let corrected = if text.contains(&assignment) {
-        text.replace(&assignment, "ETCDCTL_API=3")
-    } else {
-        format!("export ETCDCTL_API=3; {text}")
-    };
-
-    if value != "2" {
-        return Some(
-            case.search.offer(say!("`ETCDCTL_API` is `{value}`, but it has to be just the number `3`."), corrected),
-        );
-    }
-
-    // Both versions have `get`, which succeeds in version 3 even if it finds nothing.
-    let finding = say!(
-        "`ETCDCTL_API=2` selects version 2 of etcd's API, which has other commands, flags and keys. This line works \
-         with version 3."
-    );
-    (api.fits_version_3 && !case.search.trial(&corrected)?.job.stdout().is_empty())
-        .then(|| case.search.confirm(finding, corrected))?
 }
 
 pub fn server_for_client(case: &Case<'_>) -> Option<Finding> {
