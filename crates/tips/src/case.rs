@@ -43,6 +43,16 @@ impl<'a> Case<'a> {
         Some(Self { search, line, run, args, source })
     }
 
+    /// The command after `--`, which this program has started.
+    pub fn after_separator(&self) -> Option<Self> {
+        let separator = self.args.0.iter().position(|arg| arg == "--")?;
+        let args = self.args.splice(0..separator + 1, &[]);
+        args.0.first()?;
+
+        let source = Source::find(&self.line.text, &args, &[self.program()])?;
+        Some(Self { search: self.search, line: self.line, run: self.run.clone(), args, source })
+    }
+
     pub fn program(&self) -> &str {
         shell::path::file_name(&self.args.0[0])
     }

@@ -37,6 +37,8 @@ pub fn explain(case: &Case<'_>) -> Option<Finding> {
         }),
         "systemctl" | "service" => systemctl(case),
         "crictl" => crictl(case),
+        "apt" | "apt-get" => apt(case),
+        "cat" | "head" | "less" | "more" | "tail" => log_file(case),
         "ssh" | "scp" => ssh(case),
         "curl" | "wget" => connection(case),
         "grep" => grep(case),
@@ -168,6 +170,36 @@ fn journalctl(case: &Case<'_>) -> Option<Finding> {
             )
         }
     }
+}
+
+/// A file in `/var/log` for a service, which logs to the journal.
+fn log_file(case: &Case<'_>) -> Option<Finding> {
+    let path = case.args.0.last().filter(|path| case.path(path).starts_with("/var/log/") && !case.exists(path))?;
+    let name = shell::path::file_name(path).trim_end_matches(".log");
+    if !units(case).iter().any(|unit| unit == name) {
+        return None;
+    }
+
+    case.offer(
+        say!("The service `{name}` logs to the journal of systemd, not to a file of its own.").at(path),
+        Args::new(&["journalctl", "-u", name]),
+    )
+}
+
+fn apt(case: &Case<'_>) -> Option<Finding> {
+    let unknown = unknown_name(case, "version").filter(|unknown| !unknown.names.is_empty())?;
+    let typed = &unknown.word;
+    let release = typed.trim_start_matches('v').split('-').next();
+    let finding = match unknown.names.iter().find(|version| version.split('-').next() == release) {
+        Some(version) => {
+            let finding = say!("apt needs the exact version of the package, which is `{version}`.");
+            return case.offer(finding.at(typed), case.args.replace_part(typed, version));
+        }
+        None => say!(
+            "Your package sources have no version `{typed}`. `apt-cache madison PACKAGE` lists those that they have."
+        ),
+    };
+    Some(finding.at(typed))
 }
 
 fn crictl(case: &Case<'_>) -> Option<Finding> {

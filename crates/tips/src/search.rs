@@ -31,6 +31,7 @@ const RULES: &[fn(&Case<'_>) -> Option<Finding>] = &[
     etcd::other_api::explain,
     crate::privileges::explain,
     declared::explain,
+    declared::in_container,
     linux::explain,
     crate::runtimes::explain,
     crate::services::explain,

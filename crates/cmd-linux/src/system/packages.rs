@@ -296,6 +296,9 @@ fn install(process: &Process, wanted: &[&str], options: &Options) -> i32 {
             if offered.is_empty() && describe(name).is_empty() {
                 super::missing_package(process, name);
             }
+            if let Some(pattern) = pattern {
+                options::record_unknown(process, "version", pattern, &mut offered.iter().map(String::as_str));
+            }
             process.eprint(match pattern {
                 Some(pattern) if !offered.is_empty() => format!("E: Version '{pattern}' for '{name}' was not found\n"),
                 _ => format!("E: Unable to locate package {name}\n"),

@@ -97,6 +97,13 @@ const COMMANDS: &[(&str, &str, &str, &str)] = &[
         "config set-context --current --namespace",
         "is not a command. Your default namespace is a setting of the context.",
     ),
+    ("kubeadm", "alpha certs", "certs", "belongs to older releases. `certs` is now a command of its own."),
+    (
+        "kubeadm",
+        "alpha kubeconfig",
+        "kubeconfig",
+        "belongs to older releases. `kubeconfig` is now a command of its own.",
+    ),
     ("helm", "init", "", "belongs to Helm 2. Later versions need no setup in the cluster."),
 ];
 

@@ -66,6 +66,22 @@ pub fn explain(case: &Case<'_>) -> Option<Finding> {
     }
 }
 
+/// One of etcd's tools after `kubectl exec POD --`. The files of the container are unknown, so only the words of the
+/// command and its connection are examined.
+pub fn in_container(case: &Case<'_>) -> Option<Finding> {
+    if case.program() != "kubectl" || case.has_succeeded() {
+        return None;
+    }
+
+    case.run.fact::<cmd_etcd::facts::Declaration>()?;
+    let inner = case.after_separator()?;
+    let call = Call::new(&inner)?;
+    habits::command(&call)
+        .or_else(|| commands::unknown(&call))
+        .or_else(|| flags::explain(&call))
+        .or_else(|| crate::etcd::connection::explain(&call).filter(|finding| finding.command.is_some()))
+}
+
 /// The full names of the subcommands of a run; none if its tool declares none.
 pub fn command_path(case: &Case<'_>) -> Vec<&'static str> {
     Call::new(case).map_or_else(Vec::new, |call| call.path)

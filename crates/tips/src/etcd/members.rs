@@ -28,7 +28,7 @@ pub fn explain(call: &Call<'_>) -> Option<Finding> {
         _ if !urls.is_empty() && !urls.contains("://") => {
             Some(say!("A peer URL begins with `http://` or `https://`.").at(urls))
         }
-        _ if is_refused(call, errors::peer_url_exist()) => Some(
+        _ if is_refused(call, errors::peer_url_exist()) || is_taken(call, urls) => Some(
             say!("Another member already has this peer URL. `etcdctl member list` shows the URLs in use.").at(urls),
         ),
         _ if is_refused(call, errors::member_not_learner()) => {
@@ -56,6 +56,17 @@ pub fn explain(call: &Call<'_>) -> Option<Finding> {
         }
         _ => None,
     }
+}
+
+/// Whether a new member has the URL of another. etcd only tests this while the cluster is healthy.
+fn is_taken(call: &Call<'_>, url: &str) -> bool {
+    if call.path != ["member", "add"] || !is_refused(call, errors::unhealthy()) {
+        return false;
+    }
+
+    let reply = query(call, &["member", "list"]);
+    let Some(Reply::Members(members)) = reply.as_deref() else { return false };
+    members.iter().flat_map(|member| &member.peer_urls).any(|taken| taken == url)
 }
 
 /// Something else in place of a member's ID.

@@ -1,7 +1,7 @@
 //! `etcdctl` and `etcdutl`.
 
 mod auth;
-mod connection;
+pub mod connection;
 mod keys;
 mod leases;
 mod members;
