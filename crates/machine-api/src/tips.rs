@@ -47,6 +47,8 @@ pub struct FailedLine {
     pub connection: Option<FailedConnection>,
     /// The last request that a server has refused.
     pub refusal: Option<Refusal>,
+    /// The text of its tip, as far as that needs no trial. Only the line that has ended last has one.
+    pub mistake: Option<String>,
 }
 
 /// An error from a server, with its message.

@@ -1,6 +1,6 @@
 //! A record of the latest command lines: which programs they ran, and what those reported about their failures.
 //!
-//! Recording takes no virtual time, and nothing that runs can read the record.
+//! Recording takes no virtual time, and only `why` depends on the record.
 
 use crate::interp::session::{Session, SessionHandle};
 use crate::io::{Tty, WeakTty};
@@ -71,6 +71,12 @@ impl Recorder {
     /// The lines, the oldest first.
     pub fn lines(&self) -> Vec<Rc<Line>> {
         self.0.borrow().iter().cloned().collect()
+    }
+
+    /// The latest of the lines that have ended, if it has failed.
+    pub fn fresh_failure(&self) -> Option<Rc<Line>> {
+        let line = self.0.borrow().iter().rfind(|line| matches!(line.stage(), Stage::Ended(_))).cloned();
+        line.filter(|line| line.stage() != Stage::Ended(0))
     }
 
     /// Adds a fact to the latest unfinished run of a command, for a part of the machine that knows no process.
@@ -219,7 +225,8 @@ impl Process {
         runs.last().cloned()
     }
 
-    fn recorder(&self) -> Recorder {
+    /// The record of its machine.
+    pub fn recorder(&self) -> Recorder {
         self.kernel.notices.borrow().recorder()
     }
 }

@@ -26,19 +26,27 @@ pub enum Cause {
         error: String,
     },
     OtherKubeconfigWorks,
+    /// The text of a tip.
+    Mistake(String),
 }
 
 pub fn explain(case: &mut Case) -> Fault {
-    let FailedLine { line, connection, refusal } = case.scene.last_failure().filter(|it| is_news(case, &it.line))?;
+    let FailedLine { line, connection, refusal, mistake } =
+        case.scene.last_failure().filter(|it| is_news(case, &it.line))?;
     let at = line.started_at;
 
     // A client that has got an answer has also got a connection, perhaps to another endpoint.
     if let Some(refusal) = refusal {
         case.add(Cause::Refused { at, refusal });
-    } else {
-        let connection = connection?;
+    } else if let Some(connection) = connection {
         case.add(Cause::NoConnection { at, connection: connection.clone() });
         server_side(case, at, &connection);
+    } else if mistake.is_none() {
+        return None;
+    }
+
+    if let Some(text) = mistake {
+        case.add(Cause::Mistake(text));
     }
     Some(Verdict::CommandFailed(line.text))
 }

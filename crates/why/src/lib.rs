@@ -91,7 +91,7 @@ pub fn of_etcd(scene: &dyn Scene, question: &Question) -> Result<Vec<Why>, Strin
     Ok(vec![wording::answer(answer)])
 }
 
-/// Explains your last failed command, if it is recent and a connection or a server has caused its failure.
+/// Explains your last failed command, if it is recent and its cause is known.
 pub fn of_last_command(scene: &dyn Scene) -> Option<Why> {
     let case = &mut Case::new(scene);
     let verdict = last_command::explain(case)?;

@@ -312,9 +312,11 @@ impl Replay {
         for prompt in world.prompts() {
             let of = |ended: &&Ended| ended.terminal == prompt.terminal;
             let pairs = self.stored.ended.iter().filter(of).zip(self.recorded.ended.iter().filter(of));
-            for (_, here) in pairs.filter(|(then, here)| (then.code, then.digest) != (here.code, here.digest)) {
+            for (then, here) in pairs.filter(|(then, here)| (then.code, then.digest) != (here.code, here.digest)) {
                 let same = |command: &&CommandView| end_of(command, prompt.terminal) == Some(*here);
-                differ.extend(commands.iter().find(same).cloned());
+                // `why` only comments on the world, so a better explanation is not another result.
+                let is_result = |command: &&CommandView| command.text.trim() != "why" || then.code != here.code;
+                differ.extend(commands.iter().find(same).filter(is_result).cloned());
             }
         }
         (self.has_diverged || !differ.is_empty()).then(|| (self.recorded.clone(), differ))

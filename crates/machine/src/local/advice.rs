@@ -1,7 +1,7 @@
 //! The machine's part in tips: it gives the record of a line to the rules, and starts the trials that they ask for.
 
 use super::Local;
-use machine_api::tips::{Advice, FailedConnection, FailedLine, Inquiry, LineState, TypedLine};
+use machine_api::tips::{Advice, FailedConnection, FailedLine, Inquiry, LineState, Tact, TypedLine};
 use shell::record::{Line, Stage};
 use shell::{JobHandle, Reader, Session, User};
 use tips::{Evidence, Trial, Verdict};
@@ -46,7 +46,34 @@ impl Local {
             line: self.describe(line),
             connection: connection.as_deref().cloned(),
             refusal: tips::last_refusal(line),
+            mistake: if connection.is_none() { self.fresh_mistake() } else { None },
         })
+    }
+
+    /// This becomes output, so it has no trials: their results would depend on which code has arrived.
+    fn fresh_mistake(&self) -> Option<String> {
+        let line = self.net.notices().recorder().fresh_failure()?;
+        let session = line.session()?.borrow().clone();
+
+        let verdict = self.code.tips.get()?(&Evidence {
+            line: &line,
+            session: &session,
+            // The state of the cluster is left to the rules of "Why?".
+            inquiry: &Inquiry { line: line.id, tact: Tact::Exercise, members: Vec::new(), trials: 0 },
+            nodes: self.kubernetes_nodes(),
+            prepared_files: &[],
+            can_try: false,
+            trials: &[],
+        });
+        match verdict {
+            Verdict::Tip(tip) => Some(tip?.text),
+            Verdict::Try(_) => None,
+        }
+    }
+
+    fn kubernetes_nodes(&self) -> Vec<String> {
+        let count = if self.setup.kubernetes { self.setup.nodes.count() } else { 0 };
+        (0..count).map(|number| self.setup.nodes.name(number)).collect()
     }
 
     pub(super) fn advice(&self, inquiry: &Inquiry) -> Advice {
@@ -60,7 +87,6 @@ impl Local {
         let mut session = session.borrow().clone();
         session.set_cwd(&line.cwd);
         let node = self.guests.nodes().find(|(_, os)| line.is_on(os)).map(|(name, _)| name.to_owned());
-        let node_count = if self.setup.kubernetes { self.setup.nodes.count() } else { 0 };
         let mut trials = self.trials.borrow_mut();
         trials.started.truncate(inquiry.trials as usize);
 
@@ -68,7 +94,7 @@ impl Local {
             line,
             session: &session,
             inquiry,
-            nodes: (0..node_count).map(|number| self.setup.nodes.name(number)).collect(),
+            nodes: self.kubernetes_nodes(),
             prepared_files: &self.prepared_files,
             can_try: node.is_some() || line.is_on(&self.os),
             trials: &trials.started,

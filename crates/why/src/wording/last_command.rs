@@ -16,6 +16,7 @@ impl Link for Cause {
             }
             Self::Refused { at, refusal } => say(format!("At {}, {}", clock(*at), answer(refusal))),
             Self::Rejection { member, error } => say(format!("The log of the member {member} says: {}", quote(error))),
+            Self::Mistake(text) => say(text.clone()),
             Self::OtherKubeconfigWorks => show(
                 "With the CA in admin.conf, a client does connect. kubeadm init creates a new CA, so a kubeconfig from \
                  before a reset has to be copied again.",

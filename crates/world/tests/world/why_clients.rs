@@ -149,3 +149,12 @@ fn the_repair_of_one_line_is_not_the_cause_of_another_fault() {
     let answer = check(world, &edit("s/--leader=/--leader-elect=/"), "scheduler|with `--bind=");
     assert!(!answer.contains("--leader"));
 }
+
+#[test]
+fn it_begins_with_a_mistake_in_the_line_before_it() {
+    let world = &mut etcd();
+    check(world, "etcdctl get a --prefx", "Why did `etcdctl get a --prefx` fail?|`--prefix`|finds no fault");
+    check(world, "cat /etc", "Why did|is a directory");
+
+    assert!(!check(world, "true", "finds no fault").contains("Why did"));
+}
