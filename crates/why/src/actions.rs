@@ -40,7 +40,7 @@ pub enum Action {
 }
 
 /// What has happened to a file.
-#[derive(PartialEq)]
+#[derive(Clone, PartialEq)]
 pub enum FileEdit {
     Created,
     Removed,

@@ -7,6 +7,7 @@ use crate::fields::{controller, field};
 use crate::journal::{By, Deed, What};
 use crate::objects::{Named, parse};
 use crate::processes::Component;
+use crate::repairs::Suspect;
 use crate::{repairs, workloads};
 use etcd::Bytes;
 use kube_api::Object;
@@ -255,10 +256,16 @@ impl<'a> Case<'a> {
 
     /// Names the changes in these files of a node that are still in effect. Returns whether there are any.
     pub fn blame_files(&mut self, node: &str, matters: &dyn Fn(&str) -> bool) -> bool {
-        let (journal, mut named) = (self.scene.journal(), 0);
+        self.blame_files_for(node, "", matters)
+    }
+
+    /// Like [`Case::blame_files`], for a program that has logged an error.
+    pub fn blame_files_for(&mut self, node: &str, error: &str, matters: &dyn Fn(&str) -> bool) -> bool {
+        let journal = self.scene.journal();
+        let mut suspects = Vec::new();
         for (index, deed) in journal.latest() {
             let What::File { node: of, path, before, after } = &deed.what else { continue };
-            if of != node || !matters(path) || named == FILES_MAX {
+            if of != node || !matters(path) {
                 continue;
             }
             let now = journal.file(node, path);
@@ -281,10 +288,17 @@ impl<'a> Case<'a> {
                 _ => None,
             };
             let Some(edit) = edit else { continue };
-            self.attribute((index, deed), Action::File { node: node.into(), path: path.clone(), edit }, None);
-            named += 1;
+            let is_correction = deed.by != By::Setup
+                && before.is_some_and(|before| repairs::corrects_file(self, node, path, before, &edit));
+            suspects.push(Suspect { index, deed, path, edit, is_correction });
         }
-        named > 0
+
+        repairs::clear_corrections(&mut suspects, error);
+        let has_suspects = !suspects.is_empty();
+        for Suspect { index, deed, path, edit, .. } in suspects.into_iter().take(FILES_MAX) {
+            self.attribute((index, deed), Action::File { node: node.into(), path: path.into(), edit }, None);
+        }
+        has_suspects
     }
 }
 

@@ -276,7 +276,7 @@ fn settings(case: &Case, role: Role, node: &str) -> String {
 /// Names the changes in a manifest, and in the files that its flags or an error name. Returns whether there are any.
 fn blame_settings(case: &mut Case, role: Role, node: &str, error: Option<&str>) -> bool {
     let settings = settings(case, role, node);
-    case.blame_files(node, &|path| {
+    case.blame_files_for(node, error.unwrap_or_default(), &|path| {
         path == manifest(role)
             || settings.lines().any(|line| line.split_once('=').is_some_and(|(_, value)| value.trim() == path))
             || error.is_some_and(|error| error.contains(path))

@@ -230,7 +230,7 @@ fn complaint(case: &mut Case, node: &str, service: Service) -> bool {
     case.about(&Source::unit(node, name), logs::Cause::Error(error.clone()));
     let matters =
         |path: &str| path.contains(name) || error.contains(path) || path == "/etc/hosts" && error.contains("lookup");
-    if !case.blame_files(node, &matters) {
+    if !case.blame_files_for(node, &error, &matters) {
         control_plane::server(case, API_SERVER, &error);
     }
     true

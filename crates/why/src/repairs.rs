@@ -1,10 +1,11 @@
 //! Tells repairs from causes. A symptom can outlast its repair, which is then the latest change in the journal.
 
-use crate::actions::at;
+use crate::actions::{FileEdit, at};
 use crate::blame::in_template;
 use crate::case::Case;
-use crate::journal::{By, What};
+use crate::journal::{By, Deed, What};
 use crate::objects::parse;
+use etcd::Bytes;
 use json::Value;
 use kube_api::Object;
 use kube_runtime::client::pods::is;
@@ -71,15 +72,20 @@ fn restores(original: &Value, before: &Value, after: &Value) -> bool {
     }
 }
 
-/// Whether an edit of a file has only brought back lines of its first version, and removed lines that it did not have.
-pub fn restores_file(case: &Case, node: &str, path: &str, before: &[u8], after: &[u8]) -> bool {
+/// A file before its first change in the journal.
+fn original_file<'a>(case: &Case<'a>, node: &str, path: &str) -> Option<&'a Bytes> {
     let versions = case.scene.journal().latest().filter_map(|(_, deed)| match &deed.what {
         What::File { node: own_node, path: own_path, before, .. } if own_node == node && own_path == path => {
             Some(before)
         }
         _ => None,
     });
-    let Some(Some(original)) = versions.last() else { return false };
+    versions.last()?.as_ref()
+}
+
+/// Whether an edit of a file has only brought back lines of its first version, and removed lines that it did not have.
+pub fn restores_file(case: &Case, node: &str, path: &str, before: &[u8], after: &[u8]) -> bool {
+    let Some(original) = original_file(case, node, path) else { return false };
 
     let [original, before, after] = [&original[..], before, after].map(|text| {
         let mut lines: Vec<&[u8]> = text.split(|byte| *byte == b'\n').collect();
@@ -90,6 +96,81 @@ pub fn restores_file(case: &Case, node: &str, path: &str, before: &[u8], after: 
 
     let mut changed = before.iter().chain(&after).filter(|line| has(&before, line) != has(&after, line)).peekable();
     changed.peek().is_some() && changed.all(|line| has(&after, line) == has(&original, line))
+}
+
+/// A change of a file that is still in effect, with its deed in the journal.
+#[derive(Clone)]
+pub struct Suspect<'a> {
+    pub index: usize,
+    pub deed: &'a Deed,
+    pub path: &'a str,
+    pub edit: FileEdit,
+    /// See [`corrects_file`].
+    pub is_correction: bool,
+}
+
+/// The name and the value of the flag or setting in a line.
+fn setting(line: &str) -> (&str, &str) {
+    let line = line.trim_start_matches([' ', '-']);
+    let (name, value) = line.split_once(['=', ':']).unwrap_or((line, ""));
+    (name.trim(), value.trim())
+}
+
+/// Whether an edit has only touched settings that earlier edits had changed. Its values can be right or wrong.
+pub fn corrects_file(case: &Case, node: &str, path: &str, before: &[u8], edit: &FileEdit) -> bool {
+    let FileEdit::Lines { added, removed } = edit else { return false };
+    let Some(original) = original_file(case, node, path) else { return false };
+    let original = String::from_utf8_lossy(original);
+    let before = String::from_utf8_lossy(before);
+
+    let original_settings: Vec<_> = original.lines().map(setting).collect();
+    let earlier_settings: Vec<_> = before.lines().map(setting).collect();
+    let was_changed = |name: &str| {
+        let is_named = |setting: &&(&str, &str)| setting.0 == name;
+        original_settings.iter().filter(is_named).ne(earlier_settings.iter().filter(is_named))
+    };
+    added.iter().chain(removed).all(|line| was_changed(setting(line).0))
+}
+
+/// Whether an error contains the name or the value of a setting in these lines.
+fn mentions(error: &str, lines: &[String]) -> bool {
+    let mut parts = lines.iter().map(|line| setting(line)).flat_map(|(name, value)| {
+        // Errors name an address without its scheme.
+        [name, value.split_once("://").map_or(value, |(_, address)| address)]
+    });
+    parts.any(|part| part.len() > 2 && error.contains(part))
+}
+
+/// Drops the corrections that an error does not mention, and the faults that they have replaced. Another fault has to
+/// remain: one that the error mentions, or one of the setup.
+pub fn clear_corrections(suspects: &mut Vec<Suspect<'_>>, error: &str) {
+    let mut corrected = Vec::new();
+    let mut remaining = Vec::new();
+    let mut has_other_fault = false;
+
+    // The latest edit comes first.
+    for mut suspect in suspects.iter().cloned() {
+        let path = suspect.path;
+        if let FileEdit::Lines { added, removed } = &mut suspect.edit {
+            if suspect.is_correction && !mentions(error, added) {
+                corrected.extend(added.iter().map(|line| (path, setting(line).0.to_owned())));
+                continue;
+            }
+
+            removed.retain(|line| !corrected.contains(&(path, setting(line).0.to_owned())));
+            if added.is_empty() && removed.is_empty() {
+                continue;
+            }
+            has_other_fault |= mentions(error, added) || mentions(error, removed);
+        }
+
+        has_other_fault |= suspect.deed.by == By::Setup || error.contains(path);
+        remaining.push(suspect);
+    }
+
+    if has_other_fault {
+        *suspects = remaining;
+    }
 }
 
 #[cfg(test)]

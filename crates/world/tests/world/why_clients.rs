@@ -158,3 +158,15 @@ fn it_begins_with_a_mistake_in_the_line_before_it() {
 
     assert!(!check(world, "true", "finds no fault").contains("Why did"));
 }
+
+#[test]
+fn a_new_value_for_a_damaged_setting_is_only_blamed_if_it_is_wrong() {
+    let world = &mut kubernetes();
+    let edit = |script: &str| format!("sed -i '{script}' /etc/kubernetes/manifests/kube-scheduler.yaml; sleep 25");
+    ask(world, &edit("s/--leader-elect=true/--leader-elect=yes/"));
+    check(world, &edit("s/--leader-elect=yes/--leader-elect=on/"), "scheduler|with `--leader-elect=on");
+
+    ask(world, &edit("s/--bind-address/--bind/"));
+    let answer = check(world, &edit("s/=on$/=false/"), "scheduler|with `--bind=");
+    assert!(!answer.contains("--leader"));
+}
