@@ -37,6 +37,10 @@ test('cluster and console stand in a frame, and what was done there goes along',
   await input.fill('etcdctl put from afar');
   await input.press('Enter');
   await expect(frame.getByRole('log')).toContainText('OK');
+  await input.fill('etcdctl gte from');
+  await input.press('Enter');
+  await frame.getByRole('note', { name: 'Tip' }).getByRole('button', { name: 'etcdctl get from' }).click({ timeout: 30_000 });
+  await expect(input).toHaveValue('etcdctl get from');
 
   const opened = context.waitForEvent('page');
   await frame.getByRole('link', { name: 'Open in Kubarium' }).click();

@@ -37,6 +37,17 @@ test('a tip marks the word, fills the prompt, folds, and can be turned off', asy
   await expect(tips).toHaveText([/--prefix/], { timeout: 30_000 });
 });
 
+test('the tip for a line that hangs moves below its error', async ({ site }) => {
+  const tips = site.log.getByRole('note', { name: 'Tip' });
+  await site.ready();
+  await site.run('etcdctl --endpoints=127.0.0.1:2397 get a');
+
+  await expect(site.log).toContainText(/Error: context deadline exceeded.*Tip /s, { timeout: 30_000 });
+  await expect(tips).toHaveCount(1);
+  await expect(tips).toBeInViewport();
+  await expect(site.log).not.toContainText('The same tip again');
+});
+
 test('the prompt does not wait for a tip, which then goes below its own line', async ({ page, site }) => {
   const release = await hold(page, TIPS_CODE);
   await site.ready();

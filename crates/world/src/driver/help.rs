@@ -27,17 +27,12 @@ pub(super) struct Help {
     is_deferred: bool,
     /// `None` until the page has said so.
     wants_tips: Option<bool>,
-    /// By the id of the line.
-    examined: SortedMap<u64, Examined>,
+    /// The state in which each line was last examined, by its id.
+    examined: SortedMap<u64, LineState>,
     /// Tips that wait for the output of their lines to be sent, each with the id of the latest line in its `repeats`.
     found: Vec<(u64, LineTips)>,
     /// How long code has been loading, in microseconds of wall time.
     loading_time: Option<u64>,
-}
-
-struct Examined {
-    state: LineState,
-    tips: Vec<Tip>,
 }
 
 impl Help {
@@ -89,17 +84,14 @@ impl Help {
             line.may_have_tips
                 && line.started_at >= self.ready_at
                 && (line.state != LineState::Running || world.now() >= line.started_at + HANG_DELAY)
-                && self.examined.get(&line.id).is_none_or(|examined| examined.state != line.state)
+                && self.examined.get(&line.id) != Some(&line.state)
         };
         let Some((line, terminal)) = lines.iter().filter(is_due).find_map(|line| Some((line, line.terminal?))) else {
             self.loading_time.take_if(|_| self.requests.is_empty());
             return false;
         };
-        let Some(mut tips) = self.tips(world, line, self.tact) else { return false };
-
-        // A line that hangs and then fails does so for one reason.
-        let earlier = self.examined.insert(line.id, Examined { state: line.state, tips: tips.clone() });
-        tips.retain(|tip| earlier.iter().flat_map(|it| &it.tips).all(|given| given.text != tip.text));
+        let Some(tips) = self.tips(world, line, self.tact) else { return false };
+        self.examined.insert(line.id, line.state);
 
         if !tips.is_empty() {
             self.found.push((line.id, LineTips { terminal, repeats: 0, line: line.text.clone(), tips }));

@@ -94,7 +94,12 @@ impl Tips {
             if let Some(hint) = &screen_hint {
                 dom::set(hint, "aria-live", "polite");
                 help::tip(&Tip { command: None, ..tip.clone() }).add_to(hint);
+            } else if let Some(card) = earlier_card(root, next_row, tip) {
+                // The line has hung and then failed, and its error has pushed the tip out of sight.
+                dom::set(&card, "aria-live", "off");
+                let _ = root.insert_before(&card, next_row.map(|row| &**row));
             } else if let Some(card) = self.card(tip).build() {
+                dom::set(&card, "data-tip", &tip.text);
                 let _ = root.insert_before(&card, next_row.map(|row| &**row));
             }
         }
@@ -109,6 +114,15 @@ impl Tips {
             _ => card,
         }
     }
+}
+
+/// The card with this tip in the output above `next_row`, or at the end of the log.
+fn earlier_card(root: &Element, next_row: Option<&Element>, tip: &Tip) -> Option<Element> {
+    let last = next_row.map_or_else(|| root.last_element_child(), Element::previous_element_sibling);
+
+    std::iter::successors(last, Element::previous_element_sibling)
+        .take_while(|row| !row.has_attribute("data-typed") || typed_text(row) == "^C")
+        .find(|row| row.get_attribute("data-tip").as_ref() == Some(&tip.text))
 }
 
 /// The button that turns tips off or on.
