@@ -86,7 +86,7 @@ pub fn explain(gloss: &mut Gloss, program: &Argument, arguments: &[Argument]) {
         } else if let Some(summary) = summaries.next() {
             word.explain(gloss, Role::Subcommand, &summary);
         } else if std::mem::take(&mut lacks_subcommand) {
-            word.explain(gloss, Role::Unknown, "Kubarium has no description of such a subcommand");
+            word.explain(gloss, Role::Unknown, "an unknown subcommand; --help lists the known ones");
         } else if operands.is_at_command() && !word.value.starts_with('-') {
             return gloss.nested(&|gloss| inner_command(gloss, rest));
         } else {
