@@ -1,4 +1,5 @@
-//! Follows the hints of all labs and faults. `KUBARIUM_ONLY=a,b` narrows them to these names.
+//! Follows the hints of a sample of labs and faults, which the seed of `cargo xtask test` selects. Its option `--all` takes
+//! all of them, and `KUBARIUM_ONLY=a,b` those with these names.
 
 use super::played::CONTENT;
 use calendar::micros::SECOND;
@@ -6,8 +7,17 @@ use lesson::incident::{Fault, Incident, Ticket};
 use lesson::{Lab, goals, proof::Action};
 use world::{Bench, Kubernetes};
 
-fn is_chosen(slug: &str) -> bool {
-    std::env::var("KUBARIUM_ONLY").ok().is_none_or(|names| names.split(',').any(|name| name == slug))
+/// Selects `count` neighbors among the candidates, unless the environment asks for others.
+fn sample<T>(mut candidates: Vec<&T>, count: usize, slug: fn(&T) -> &str) -> Vec<&T> {
+    if let Ok(names) = std::env::var("KUBARIUM_ONLY") {
+        candidates.retain(|candidate| names.split(',').any(|name| name == slug(candidate)));
+    } else if std::env::var_os("KUBARIUM_ALL").is_none() {
+        let seed: usize = std::env::var("KUBARIUM_SEED").map_or(0, |seed| seed.parse().expect("a seed is a number"));
+        let first = seed % candidates.len();
+        candidates.rotate_left(first);
+        candidates.truncate(count);
+    }
+    candidates
 }
 
 fn act(bench: &mut Bench, action: Action) -> Result<(), String> {
@@ -61,27 +71,27 @@ fn follow_incident(bench: &mut Bench, incident: &Incident) -> Result<(), String>
 }
 
 #[test]
-#[ignore = "plays every lab"]
 fn the_last_hint_for_an_item_reaches_it() {
     let mut bench = Bench::new(machine::maker(), Some(Kubernetes::kubeadm()));
     let mut failures = 0;
-    for (_, lab) in CONTENT.labs.iter().filter(|(_, lab)| is_chosen(&lab.slug)) {
-        // The prover covers a hint that is the whole solution.
-        if lab.hints[0].commands != lab.solution || lab.check.contains("dead_end") {
-            let result = follow_lab(&mut bench, &lab.drawn(None));
-            println!("{}: {result:?}", lab.slug);
-            failures += usize::from(result.is_err());
-        }
+
+    // The prover covers a hint that is the whole solution.
+    let labs = CONTENT.labs.iter().map(|(_, lab)| lab);
+    let labs = labs.filter(|lab| lab.hints[0].commands != lab.solution || lab.check.contains("dead_end"));
+    for lab in sample(labs.collect(), 2, |lab: &Lab| &lab.slug) {
+        let result = follow_lab(&mut bench, &lab.drawn(None));
+        println!("{}: {result:?}", lab.slug);
+        failures += usize::from(result.is_err());
     }
     assert_eq!(failures, 0);
 }
 
 #[test]
-#[ignore = "plays every fault"]
 fn a_fault_has_hints_until_it_is_repaired() {
     let stock = &CONTENT.incidents;
     let mut bench = Bench::new(machine::maker(), Some(Kubernetes::kubeadm()));
-    let mut unplayed: Vec<&Fault> = stock.faults.iter().filter(|fault| is_chosen(&fault.slug)).collect();
+    let mut unplayed: Vec<&Fault> = stock.faults.iter().collect();
+    let mut incidents = Vec::new();
     let mut failures = 0;
 
     // Three faults at a time also show that the check of a part does not depend on the earlier parts.
@@ -92,8 +102,14 @@ fn a_fault_has_hints_until_it_is_repaired() {
         assert!(gain(&ticket) > 0, "no incident has {}", fault.slug);
         let incident = stock.draw(ticket).unwrap();
         unplayed.retain(|fault| !incident.faults.contains(fault));
+        incidents.push(incident);
+    }
 
-        let result = follow_incident(&mut bench, &incident);
+    let chosen = sample(stock.faults.iter().collect(), 1, |fault: &Fault| &fault.slug);
+    let first_with = |fault: &Fault| incidents.iter().position(|incident| incident.faults.contains(fault)).unwrap();
+    for index in chosen.into_iter().map(first_with).collect::<std::collections::BTreeSet<_>>() {
+        let incident = &incidents[index];
+        let result = follow_incident(&mut bench, incident);
         println!("{} {:?}: {result:?}", incident.ticket, Vec::from_iter(incident.deepest_first().map(|it| &it.slug)));
         failures += usize::from(result.is_err());
     }
