@@ -10,6 +10,8 @@ store() { while [ $# -gt 0 ]; do etcdctl put "$1" "$2"; shift 2; done; }
 # grant SECONDS: prints the ID of a new lease.
 grant() { etcdctl lease grant $1 | cut -d' ' -f2; }
 revision() { etcdctl get / -w json | jq .header.revision; }
+# Leaves unused pages in the database.
+bloat() { head -c 200000 /dev/zero | etcdctl put big; etcdctl del big; store /$app/host $ns; etcdctl compaction --physical $(revision); }
 id_of() { etcdctl member list | grep $1 | cut -d, -f1; }
 v2() { ETCDCTL_API=2 etcdctl "$@"; }
 PKI=/etc/kubernetes/pki/etcd
@@ -83,6 +85,12 @@ restored() {
   etcd --data-dir $1 --listen-peer-urls http://127.0.0.1:17380 --{listen,advertise}-client-urls=http://127.0.0.1:17379 &> /dev/null &
   sleep 2; printf 'Restored data\trevision %s\n' $(ETCDCTL_ENDPOINTS=127.0.0.1:17379 revision)
 }
+downgrade() {
+  etcdctl $TLS endpoint status -w json |
+    jq -r '.[].Status.downgradeInfo | "Downgrade\t\(if .enabled then "to " + .targetVersion else "none" end)"'
+}
+# database FOLDER FILTER: what the filter for jq says about the database in a data directory.
+database() { etcdutl snapshot status $1/member/snap/db -w json | jq -r '"Database in '$1'\t" + ('"$2"')'; }
 contexts() {
   kubectl --kubeconfig ~/.kube/config config view -o json | jq -r '.["current-context"] as $now | .contexts[] | ["Context " + .name,
     (.context | "cluster: \(.cluster)", "user: \(.user)", "namespace: \(.namespace // "default")"), (select(.name == $now) | "current")] | @tsv'
