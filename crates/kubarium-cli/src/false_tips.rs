@@ -14,11 +14,19 @@ pub struct FalseTips {
 }
 
 impl FalseTips {
-    /// Begins after the lines that a world has run so far; `None` unless the check is turned on.
+    pub fn is_turned_on() -> bool {
+        std::env::var_os("KUBARIUM_PROVE_TIPS").is_some()
+    }
+
+    /// Like [`FalseTips::new`]; `None` unless the check is turned on.
     pub fn watch(world: &World, tact: Tact) -> Option<Self> {
-        std::env::var_os("KUBARIUM_PROVE_TIPS")?;
+        Self::is_turned_on().then(|| Self::new(world, tact))
+    }
+
+    /// Begins after the lines that a world has run so far.
+    pub fn new(world: &World, tact: Tact) -> Self {
         let examined = world.typed_lines(0).iter().map(|line| line.id).collect();
-        Some(Self { tact, examined, problems: Vec::new() })
+        Self { tact, examined, problems: Vec::new() }
     }
 
     pub fn examine(&mut self, world: &World) {

@@ -14,20 +14,29 @@ pub fn bench() -> Bench {
 
 /// Carries out an action.
 pub fn act(bench: &mut Bench, action: Action) -> Report {
-    let world = matches!(action, Action::Type(_)).then(|| bench.world()).flatten();
-    let false_tips = world.and_then(|world| FalseTips::watch(world, world::Tact::Exercise));
-    bench.start(action);
+    if FalseTips::is_turned_on() { act_and_check_tips(bench, action) } else { act_at_once(bench, action) }
+}
 
-    if let Some(mut false_tips) = false_tips {
-        loop {
-            let report = bench.advance(&mut || false);
-            bench.world().into_iter().for_each(|world| false_tips.examine(world));
-            if let Some(report) = report {
-                false_tips.check()?;
-                return report;
-            }
+/// Like [`act`], but also fails if a typed line succeeds and gets a tip.
+pub fn act_and_check_tips(bench: &mut Bench, action: Action) -> Report {
+    let world = bench.world().filter(|_| matches!(action, Action::Type(_)));
+    let Some(mut false_tips) = world.map(|world| FalseTips::new(world, world::Tact::Exercise)) else {
+        return act_at_once(bench, action);
+    };
+
+    bench.start(action);
+    loop {
+        let report = bench.advance(&mut || false);
+        bench.world().into_iter().for_each(|world| false_tips.examine(world));
+        if let Some(report) = report {
+            false_tips.check()?;
+            return report;
         }
     }
+}
+
+fn act_at_once(bench: &mut Bench, action: Action) -> Report {
+    bench.start(action);
     bench.advance(&mut || true).ok_or_else(|| "The code of a program is missing.".to_owned())?
 }
 

@@ -3,6 +3,7 @@
 mod damaged_answers;
 mod examples;
 mod promises;
+mod solutions;
 
 use calendar::micros::SECOND;
 use machine_api::tips::{LineState, TypedLine};

@@ -3,7 +3,7 @@
 use calendar::micros::SECOND;
 
 use super::{Action, Check, Claim, Expected};
-use crate::incident::Incident;
+use crate::incident::{Incident, Stock, Ticket};
 
 /// The pauses between the checks after a repair. A container that has crashed often waits for five minutes.
 const PAUSES: [u64; 4] = [20 * SECOND, 40 * SECOND, 90 * SECOND, 200 * SECOND];
@@ -39,5 +39,26 @@ impl Incident {
             Claim::judged(&fault.attempts, at, actions, &Check::Goal(self.check()))
         };
         (0..fault.attempts.len()).map(claim).collect()
+    }
+}
+
+impl Stock {
+    /// A few hard incidents that together have every fault; `None` if one cannot be drawn.
+    pub fn covering(&self) -> Option<Vec<Incident>> {
+        const HARD: usize = 2;
+        const SEEDS_TRIED: u32 = 500;
+
+        let mut missing = Vec::from_iter(&self.faults);
+        let mut incidents = Vec::new();
+        while let Some(fault) = missing.first() {
+            let gain =
+                |ticket: &Ticket| self.faults_of(ticket).iter().flatten().filter(|it| missing.contains(it)).count();
+            let tickets = (0..SEEDS_TRIED).map(|seed| Ticket::new(HARD, seed).of_shape(&fault.shape));
+            let incident = self.draw(tickets.max_by_key(gain).filter(|ticket| gain(ticket) > 0)?)?;
+
+            missing.retain(|fault| !incident.faults.contains(fault));
+            incidents.push(incident);
+        }
+        Some(incidents)
     }
 }

@@ -3,7 +3,7 @@
 
 use super::played::CONTENT;
 use calendar::micros::SECOND;
-use lesson::incident::{Fault, Incident, Ticket};
+use lesson::incident::{Fault, Incident};
 use lesson::{Lab, goals, proof::Action};
 use world::{Bench, Kubernetes};
 
@@ -90,21 +90,10 @@ fn the_last_hint_for_an_item_reaches_it() {
 fn a_fault_has_hints_until_it_is_repaired() {
     let stock = &CONTENT.incidents;
     let mut bench = Bench::new(machine::maker(), Some(Kubernetes::kubeadm()));
-    let mut unplayed: Vec<&Fault> = stock.faults.iter().collect();
-    let mut incidents = Vec::new();
     let mut failures = 0;
 
     // Three faults at a time also show that the check of a part does not depend on the earlier parts.
-    while let Some(fault) = unplayed.first() {
-        let gain =
-            |ticket: &Ticket| stock.faults_of(ticket).iter().flatten().filter(|it| unplayed.contains(it)).count();
-        let ticket = (0..500).map(|seed| Ticket::new(2, seed).of_shape(&fault.shape)).max_by_key(gain).unwrap();
-        assert!(gain(&ticket) > 0, "no incident has {}", fault.slug);
-        let incident = stock.draw(ticket).unwrap();
-        unplayed.retain(|fault| !incident.faults.contains(fault));
-        incidents.push(incident);
-    }
-
+    let incidents = stock.covering().expect("every fault can be drawn");
     let chosen = sample(stock.faults.iter().collect(), 1, |fault: &Fault| &fault.slug);
     let first_with = |fault: &Fault| incidents.iter().position(|incident| incident.faults.contains(fault)).unwrap();
     for index in chosen.into_iter().map(first_with).collect::<std::collections::BTreeSet<_>>() {
