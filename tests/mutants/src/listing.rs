@@ -1,6 +1,6 @@
 //! The mutants of each source file, as `cargo-mutants` lists them. A cache keeps them for unchanged files.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::ops::Range;
 use std::process::Command;
@@ -88,18 +88,22 @@ impl Listing {
         let cached = fs::read(out.join(CACHE)).ok().and_then(|json| serde_json::from_slice(&json).ok());
         let mut cached: Listing = cached.unwrap_or_default();
         let (mut listing, mut patterns) = (Listing::default(), Vec::new());
+        let mut packages = BTreeSet::new();
         let is_chosen = |file: &str| paths.iter().any(|path| file.starts_with(path));
         for file in files.iter().filter(|file| parts::of(file).is_some() && is_chosen(file)) {
             let text = fs::read_to_string(root.join(file))?;
             let source = cached.sources.remove(file).filter(|source| source.text == text);
             if source.is_none() {
                 patterns.push(format!("--file={file}"));
+                packages.extend(parts::package(file));
             }
             listing.sources.insert(file.clone(), source.unwrap_or(Source { text, mutants: Vec::new() }));
         }
         if !patterns.is_empty() {
             let mut list = Command::new(lister::ensure(&out.join("tools"))?);
-            list.current_dir(root).args(["mutants", "--workspace", "--list", "--json"]).args(patterns);
+            list.current_dir(root).args(["mutants", "--list", "--json"]).args(patterns);
+            // It reads every file of a package before it filters, which takes minutes for the whole workspace.
+            list.args(packages.iter().map(|package| format!("--package={package}")));
             listing.add(serde_json::from_str(&process::output(&mut list)?)?)?;
         }
         fs::write(out.join(CACHE), serde_json::to_vec(&listing)?)?;

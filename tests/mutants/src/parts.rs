@@ -13,6 +13,11 @@ pub fn of(file: &str) -> Option<&str> {
     }
 }
 
+/// The package that contains a source file of a part.
+pub(crate) fn package(file: &str) -> Option<String> {
+    of(file).map(|part| format!("kubarium-{}", part.trim_start_matches("kubarium-")))
+}
+
 /// The root file of the crate that contains a source file of a part.
 pub(crate) fn crate_root(file: &str) -> String {
     file.split_once("/src/").map_or_else(|| "src/main.rs".to_owned(), |(folder, _)| format!("{folder}/src/lib.rs"))
