@@ -57,8 +57,8 @@ pub fn read(store: &Store<impl Browser>, slot: Slot) -> Option<(Entry, Session)>
     let written = store.heads.borrow()[slot as usize].clone();
     let value = written.or_else(|| store.browser.get_for_tab(KEYS[slot as usize].1))?;
 
-    let (entry, _, text) = outbox::from_value(&value)?;
-    Some((entry, session::from_text(text).ok()?))
+    let (header, text) = outbox::from_value(&value)?;
+    Some((header.entry, session::from_text(text).ok()?))
 }
 
 /// Puts the head of a session into a slot, or empties that.
@@ -69,7 +69,8 @@ pub fn write(store: &Store<impl Browser>, slot: Slot, head: Option<(&Entry, &Ses
             more: session.more.clone(),
             ..Session::fresh(session.seed, session.setup)
         };
-        outbox::to_value(entry, None, &session::to_text(&head))
+        let header = outbox::Header { entry: entry.clone(), base: None, unacknowledged: None };
+        outbox::to_value(&header, &session::to_text(&head))
     });
 
     store.browser.set_for_tab(KEYS[slot as usize].1, value.as_deref());

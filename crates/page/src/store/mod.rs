@@ -22,6 +22,7 @@ pub use records::Records;
 pub use tables::{Table, Transaction, Trouble};
 
 use std::cell::RefCell;
+use std::rc::Rc;
 
 /// What the tabs of a browser share: values that a page can also write while it closes, and a database.
 #[expect(async_fn_in_trait, reason = "a page has one thread")]
@@ -62,6 +63,8 @@ pub struct Store<B> {
     browser: B,
     heads: RefCell<heads::Values>,
     outbox: RefCell<Vec<outbox::Posted>>,
+    /// The draft of this page whose write the database has not acknowledged yet.
+    writing: RefCell<Option<Rc<Draft>>>,
     unwritten: RefCell<Vec<records::Unwritten>>,
 }
 
@@ -73,7 +76,13 @@ impl<B: Browser> Store<B> {
 
     /// The store of a page that has just loaded.
     pub fn new(browser: B) -> Self {
-        Self { browser, heads: RefCell::default(), outbox: RefCell::default(), unwritten: RefCell::default() }
+        Self {
+            browser,
+            heads: RefCell::default(),
+            outbox: RefCell::default(),
+            writing: RefCell::default(),
+            unwritten: RefCell::default(),
+        }
     }
 
     /// The entry of a session that begins now, with a random id.

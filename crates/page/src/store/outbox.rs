@@ -5,6 +5,7 @@ use super::{Browser, Draft, Entry, Store};
 use crate::session;
 use base64::{Engine, engine::general_purpose::STANDARD};
 use protocol::Digest;
+use serde::{Deserialize, Serialize};
 use std::rc::Rc;
 
 /// The prefixes of the keys: for a whole session, and for one without the inputs up to its base. The value of such a key
@@ -40,15 +41,28 @@ impl Posted {
     }
 }
 
-/// The value of a key with a session: a line with its place, and its file.
-pub(super) fn to_value(entry: &Entry, base: Option<Digest>, text: &str) -> String {
-    format!("{}\n{text}", STANDARD.encode(session::encode(&(entry, base))))
+/// Where a session in `localStorage` belongs. Stored: earlier releases have only the first two fields.
+#[derive(Serialize, Deserialize)]
+pub(super) struct Header {
+    pub entry: Entry,
+    /// See [`Draft::base`].
+    pub base: Option<Digest>,
+    /// The digest of a write that was under way. If the database has committed it, this is the true base.
+    pub unacknowledged: Option<Digest>,
 }
 
-pub(super) fn from_value(value: &str) -> Option<(Entry, Option<Digest>, &str)> {
+/// The value of a key with a session: a line with its header, and its file.
+pub(super) fn to_value(header: &Header, text: &str) -> String {
+    format!("{}\n{text}", STANDARD.encode(session::encode(header)))
+}
+
+pub(super) fn from_value(value: &str) -> Option<(Header, &str)> {
     let (first, text) = value.split_once('\n')?;
-    let (entry, base) = protocol::decode(&STANDARD.decode(first).ok()?).ok()?;
-    Some((entry, base, text))
+    let mut bytes = STANDARD.decode(first).ok()?;
+
+    // `None` is encoded as a zero, which completes the header of an earlier release.
+    bytes.push(0);
+    Some((protocol::decode(&bytes).ok()?, text))
 }
 
 impl<B: Browser> Store<B> {
@@ -110,7 +124,13 @@ impl<B: Browser> Store<B> {
         let mut tail = course.session().clone();
         tail.log = tail.log.split_off(stored.unwrap_or(0));
         let key = format!("{}{}", if stored.is_some() { TAIL } else { WHOLE }, self.browser.new_id());
-        if self.browser.set(&key, &to_value(entry, *base, &session::to_text(&tail))) {
+
+        let writing = self.writing.borrow();
+        let unacknowledged =
+            writing.as_ref().filter(|draft| draft.entry.id == entry.id).map(|draft| draft.entry.digest);
+        let header = Header { entry: entry.clone(), base: *base, unacknowledged };
+
+        if self.browser.set(&key, &to_value(&header, &session::to_text(&tail))) {
             std::mem::replace(&mut posted.keys, vec![key]).iter().for_each(|key| self.browser.remove(key));
             posted.left = Some(entry.digest);
         }

@@ -58,17 +58,30 @@ impl<B: Browser> Store<B> {
         for key in [outbox::WHOLE, outbox::TAIL].into_iter().flat_map(|prefix| self.browser.keys(prefix)) {
             let is_known = self.outbox.borrow().iter().any(|one| one.keys.contains(&key));
             let value = self.browser.get(&key).filter(|_| !is_known);
-            let Some((entry, base, text)) = value.as_deref().and_then(outbox::from_value) else { continue };
-            match base.filter(|_| key.starts_with(outbox::TAIL)) {
-                None => self.adopt(Draft::of_text(entry, text, base), key),
-                Some(base) => match self.complete(entry, base, text).await {
-                    Ok(Some(draft)) => self.adopt(draft, key),
-                    // The learner has deleted the session.
-                    Ok(None) => self.browser.remove(&key),
-                    Err(_) => {}
-                },
+            let Some((header, text)) = value.as_deref().and_then(outbox::from_value) else { continue };
+
+            let left = match header.base.filter(|_| key.starts_with(outbox::TAIL)) {
+                None => Ok(Some(Draft::of_text(header.entry, text, header.base))),
+                Some(base) => self.complete(header.entry, base, text).await,
+            };
+            match left {
+                Ok(Some(draft)) => self.adopt(self.rebase(draft, header.unacknowledged).await, key),
+                // The learner has deleted the session.
+                Ok(None) => self.browser.remove(&key),
+                Err(_) => {}
             }
         }
+    }
+
+    /// Bases a draft on the last write of its page, if that was committed. It would otherwise look like another tab's.
+    async fn rebase(&self, mut draft: Draft, unacknowledged: Option<Digest>) -> Draft {
+        if let Some(digest) = unacknowledged
+            && let Ok(entries) = self.stored_entries().await
+            && entries.iter().any(|stored| stored.id == draft.entry.id && stored.digest == digest)
+        {
+            draft.base = Some(digest);
+        }
+        draft
     }
 
     /// Puts the inputs up to `base` before the tail of a session. If a tab has gone back meanwhile, a copy has them.
@@ -94,7 +107,11 @@ impl<B: Browser> Store<B> {
         for goes_back in [false, true] {
             let mut result = Ok(());
             for one in posted.iter().filter(|one| one.goes_back == goes_back) {
-                result = result.and(self.write(&one.draft).await.map(|written| self.settle(one, &written, note)));
+                self.writing.replace(one.is_own.then(|| Rc::clone(&one.draft)));
+                let written = self.write(&one.draft).await;
+                self.writing.take();
+
+                result = result.and(written.map(|written| self.settle(one, &written, note)));
             }
             result?;
         }

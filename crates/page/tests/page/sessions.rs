@@ -43,7 +43,7 @@ fn going_back_pauses_and_keeps_one_copy_with_the_later_inputs() {
 }
 
 #[test]
-fn closing_at_any_moment_of_a_write_keeps_both_branches() {
+fn closing_at_any_moment_of_a_write_reopens_the_new_branch_and_keeps_the_old() {
     for steps in 0..4 {
         let (browser, tab) = after(&["echo a"]);
         let run_worker = || (0..100).for_each(|_| tab.step_worker());
@@ -56,8 +56,8 @@ fn closing_at_any_moment_of_a_write_keeps_both_branches() {
         run_worker();
         tab.close();
 
-        let mut stored = browser.stored_lines();
-        stored.dedup();
+        assert_eq!(browser.ready_tab().lines(), ["echo a", "echo c"], "after {steps} steps");
+        let stored = browser.stored_lines();
         assert_eq!(stored, [["echo a", "echo b"], ["echo a", "echo c"]], "after {steps} steps");
     }
 }

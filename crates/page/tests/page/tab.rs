@@ -47,7 +47,6 @@ impl Browser {
             task: RefCell::default(),
             lock: RefCell::default(),
             is_lock_wanted: Cell::default(),
-            awaits_commit: Cell::default(),
         });
         self.tabs.borrow_mut().push(Rc::downgrade(&tab));
         tab.act(|_| {});
@@ -124,8 +123,6 @@ pub struct Tab {
     task: RefCell<Option<Pin<Box<dyn Future<Output = ()>>>>>,
     lock: RefCell<Option<String>>,
     is_lock_wanted: Cell<bool>,
-    /// Whether the database has committed a write, and has not told the page yet.
-    pub awaits_commit: Cell<bool>,
 }
 
 impl Tab {
@@ -170,13 +167,11 @@ impl Tab {
     /// Lets the saving task run until it next waits.
     pub fn step_store(&self) {
         self.browser.profile.now.update(|now| now + 1);
-        let rows = self.browser.profile.rows.clone();
         if let Some(mut task) = self.task.take()
             && task.as_mut().poll(&mut Context::from_waker(Waker::noop())).is_pending()
         {
             assert!(self.task.replace(Some(task)).is_none(), "only one task saves");
         }
-        self.awaits_commit.set(rows != self.browser.profile.rows);
     }
 
     /// Lets the worker run for a moment, and read one message. An old world therefore still reports after a switch.

@@ -92,8 +92,6 @@ struct Visitor {
     browser: &'static Browser,
     tab: Rc<Tab>,
     page: Page,
-    /// Whether the visitor has gone back or started over since the last reload.
-    has_branched: bool,
     /// The exercises that are started and not left: at most one of each kind.
     started: Vec<Page>,
     /// For each line that the prompt has taken, the id of the cluster that the console named.
@@ -119,7 +117,6 @@ impl Visitor {
             browser,
             tab: browser.load(route, need),
             page,
-            has_branched: false,
             started: Vec::new(),
             typed: BTreeMap::new(),
             clusters: BTreeMap::new(),
@@ -194,7 +191,6 @@ impl Visitor {
         let is_open = self.reach_prompt();
         if let Some(name) = self.page.exercise() {
             if is_open {
-                self.has_branched = true;
                 self.expected.remove(&self.id());
             }
             self.started.retain(|other| std::mem::discriminant(other) != std::mem::discriminant(&self.page));
@@ -216,17 +212,11 @@ impl Visitor {
         if self.reach_prompt() && !self.tab.lines().is_empty() {
             let input = self.random.below(self.tab.lines().len() as u64) as usize;
             self.expected.entry(self.id()).or_default().truncate(input);
-            self.has_branched = true;
             self.tab.act(|core| core.rewind(input));
         }
     }
 
     fn reload(&mut self) {
-        // In this instant, the new branch would become a copy: see `closing_at_any_moment_of_a_write_keeps_both_branches`.
-        if std::mem::take(&mut self.has_branched) && self.tab.awaits_commit.get() {
-            self.tab.step_store();
-        }
-
         let used = Some(self.id()).filter(|_| self.tab.core().is_touched());
         self.tab.close();
 
