@@ -103,6 +103,7 @@ facets! {
 
     /// The panes.
     WorkbenchFacet {
+        is_decided: ReadSignal<bool>,
         phase: ReadSignal<Phase>,
         members: ReadSignal<Vec<MemberView>>,
         kubernetes: ReadSignal<Known>,
@@ -136,6 +137,7 @@ facets! {
 
     /// The console.
     ConsoleFacet {
+        has_prompt: ReadSignal<bool>,
         phase: ReadSignal<Phase>,
         restored: ReadSignal<u32>,
         clock: ReadSignal<Clock>,

@@ -63,6 +63,8 @@ fn panes(layout: Layout) -> AnyView {
             .then(|| if layout.shows(Pane::Cluster) { Pane::Cluster } else { Pane::Console })
     };
     let both = move || layout.shows(Pane::Cluster) && layout.shows(Pane::Console);
+    // The panes stay in place while a note is loading.
+    let is_about_another_cluster = move || world.is_decided.get() && !world.has_prompt.get();
     let (above, below) = front::views(layout);
     view! {
         {piece(|| view! { <Banner /> }.into_any())}
@@ -73,7 +75,7 @@ fn panes(layout: Layout) -> AnyView {
             class:front=live_flag(move || layout.is_front())
             class:wide=live_flag(move || layout.is_wide())
             class:playground=live_flag(move || layout.is_playground())
-            class:without-cluster=live_flag(move || !world.has_prompt.get() || layout.invitation().is_some())
+            class:without-cluster=live_flag(move || is_about_another_cluster() || layout.invitation().is_some())
             class:inspects=live_flag(move || world.selected.with(Option::is_some))
             class:split=live_flag(split)
             class:teach=live_flag(teaches)

@@ -15,7 +15,7 @@ pub fn InputLine() -> impl IntoView {
     let keys: Keys = expect_context();
     let output: super::Output = expect_context();
     keys.follow_world();
-    let ready = Memo::new(move |_| world.phase.get() == Phase::Ready);
+    let ready = Memo::new(move |_| world.phase.get() == Phase::Ready && world.has_prompt.get());
     let prompt = Memo::new(move |_| match (keys.search_result.get(), world.prompt.get()) {
         (Some(_), _) => "search: ".to_owned(),
         // The program's last output may be a question.
@@ -34,6 +34,7 @@ pub fn InputLine() -> impl IntoView {
     let failed = Memo::new(move |_| matches!(world.phase.get(), Phase::Failed { .. }));
     let placeholder = move || match (ready.get(), world.prompt.get().map(|prompt| prompt.state)) {
         (false, _) if failed.get() => "The cluster is not running",
+        (false, _) if !world.has_prompt.get() => "The page is loading…",
         (false, _) => "The cluster is being started…",
         // A shell on another node has shown its own prompt.
         (true, Some(PromptState::Running))

@@ -323,7 +323,7 @@ impl Keys {
     }
 
     fn enter(self, text: String) {
-        if self.world.phase.get_untracked() != Phase::Ready {
+        if self.world.phase.get_untracked() != Phase::Ready || !self.world.has_prompt.get_untracked() {
             return;
         }
 

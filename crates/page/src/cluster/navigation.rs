@@ -81,6 +81,11 @@ impl<B: Browser> Cluster<'_, B> {
 
     /// Whether the open cluster is the one that the page is about. If not, nothing that the learner enters reaches it.
     pub fn has_prompt(&self) -> bool {
+        self.may_suit_page() && (self.is_decided() || self.keeper.is_in_exam)
+    }
+
+    /// Whether nothing that is known of the page rules the open cluster out.
+    fn may_suit_page(&self) -> bool {
         if self.page.need.is_met_by(self.session()) {
             return true;
         }
@@ -152,7 +157,7 @@ impl<B: Browser> Cluster<'_, B> {
             // The address has to name the incident.
             Route::Incidents => false,
             Route::Exam => self.is_in_exam() || self.lab().is_some_and(|name| name.starts_with(exams::RETRIES)),
-            _ => self.has_prompt(),
+            _ => self.may_suit_page(),
         }
     }
 

@@ -191,6 +191,8 @@ fn only_a_running_exam_keeps_its_task_beside_the_notes() {
 
         let tab = browser.load(Route::Exam, None);
         tab.start_lab(&task);
+        tab.visit(note("etcd"));
+        assert_eq!(tab.core().has_prompt(), !is_over);
         tab.read("etcd", Need::Etcd);
         assert_eq!(tab.core().lab().is_none(), is_over);
         assert!(tab.core().has_prompt());

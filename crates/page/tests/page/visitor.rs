@@ -169,7 +169,11 @@ impl Visitor {
     fn open_page(&mut self) {
         self.page = PAGES[self.random.below(PAGES.len() as u64) as usize];
         let (route, need) = self.page.address();
+        let is_other_note = matches!(route, Route::Note(_)) && route != *self.tab.route.borrow();
         self.tab.visit(route);
+        if is_other_note {
+            self.tab.act(|core| core.submit("echo before-the-note-has-loaded".into()));
+        }
         if let Some(need) = need {
             self.tab.act(|core| core.require(need));
         }
