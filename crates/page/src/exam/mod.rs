@@ -2,6 +2,7 @@
 //! final state. The stored exams are the truth, which all tabs share, so each event begins by reading them.
 
 mod clock;
+pub mod of_labs;
 mod paper;
 mod review;
 mod scoring;

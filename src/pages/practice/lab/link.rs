@@ -14,7 +14,7 @@ use crate::link::{
     store::{Entry, Origin},
     world_link::PracticeFacet,
 };
-use crate::pages::practice::{cluster, exam::of_labs::Sitting, hints, ticks};
+use crate::pages::practice::{cluster, exam::of_labs::SittingLink, hints, ticks};
 use crate::views::console::type_on_after_click;
 use leptos::prelude::{GetValue, StoredValue, expect_context};
 use page::lab::{Effect, Event, Lab};
@@ -25,7 +25,7 @@ use protocol::{Debrief, ToWorld};
 pub struct LabLink {
     lab: RwSignal<Lab>,
     slug: StoredValue<String>,
-    sitting: Option<Sitting>,
+    sitting: Option<SittingLink>,
     world: PracticeFacet,
     router: Router,
     layout: Layout,
@@ -34,10 +34,10 @@ pub struct LabLink {
 }
 
 impl LabLink {
-    pub fn new(slug: String, sitting: Option<Sitting>) -> Self {
+    pub fn new(slug: String, sitting: Option<SittingLink>) -> Self {
         let world = PracticeFacet::from_context();
         let link = Self {
-            lab: RwSignal::new(Lab::new(slug.clone(), sitting.map(Sitting::id), &cluster::snapshot(world))),
+            lab: RwSignal::new(Lab::new(slug.clone(), sitting.map(SittingLink::id), &cluster::snapshot(world))),
             slug: StoredValue::new(slug),
             sitting,
             world,

@@ -4,7 +4,7 @@ mod debrief;
 mod link;
 mod values;
 
-use super::exam::of_labs::{Bar, Sitting};
+use super::exam::of_labs::{Bar, SittingLink};
 use super::hints::{self, HintsView};
 use super::ticks;
 use crate::base::{
@@ -70,7 +70,7 @@ pub fn LabControls() -> impl IntoView {
     let layout: Layout = expect_context();
     let Route::Lab(slug) = router.route.get_untracked() else { return ().into_any() };
 
-    let sitting = Sitting::of(&slug);
+    let sitting = SittingLink::at_lab(&slug);
     let link = LabLink::new(slug.clone(), sitting);
     let status = link.select(Lab::status);
     let feedback = link.select(Lab::feedback);
@@ -108,7 +108,7 @@ pub fn LabControls() -> impl IntoView {
 
     // Disabling a button while the world is prepared would lose the focus.
     view! {
-        {sitting.map(|sitting| view! { <Bar sitting before_end=Box::new(move || link.send(Event::Check)) /> })}
+        {sitting.map(|sitting| view! { <Bar link=sitting check_lab=Box::new(move || link.send(Event::Check)) /> })}
         <section class="lab-controls" aria-label="Your work">
             <p class="lab-controls-state">{live_text(move || status_text(status.get()))}</p>
             <div role="alert">{live_view(question)}</div>

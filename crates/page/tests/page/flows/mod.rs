@@ -3,6 +3,7 @@
 mod exam;
 mod incident;
 mod lab;
+mod lab_exam;
 mod played;
 mod scoring;
 mod sweep;

@@ -10,35 +10,33 @@ use crate::link::catalog::Catalog;
 use crate::link::store;
 use crate::pages::practice::exam::{PASS, now};
 use leptos::prelude::*;
+use page::exam::of_labs::Summary;
 
 /// `is_kept` becomes false when the learner gives up the result.
 #[component]
 pub fn Offer(is_kept: RwSignal<bool>) -> impl IntoView {
-    Exam::restore(store::get()).map(|exam| match exam.left(now()) {
-        Some(_) => view! { <Running exam=exam /> }.into_any(),
-        None => view! { <Outcome ended=exam is_kept=is_kept /> }.into_any(),
+    Exam::restore(store::get()).map(|exam| match Summary::new(&exam, now()) {
+        Summary::Running { next_lab, minutes_left } => view! { <Running exam next_lab minutes_left /> }.into_any(),
+        Summary::Ended { percent, is_passed } => view! { <Outcome ended=exam percent is_passed is_kept /> }.into_any(),
     })
 }
 
 #[component]
-fn Running(exam: Exam) -> impl IntoView {
+fn Running(exam: Exam, next_lab: String, minutes_left: u64) -> impl IntoView {
     let router: Router = expect_context();
-    let next = exam.tasks.iter().find(|task| task.goals == 0 || task.reached < task.goals).or(exam.tasks.first());
-    let href = router.href(&next.map_or(Route::Labs, |task| Route::Lab(task.lab.clone())));
-    let left = exam.left(now()).unwrap_or(0).div_ceil(60);
+    let href = router.href(&Route::Lab(next_lab));
     view! {
         <h2>{format!("Mock {} exam", exam.name)}</h2>
-        <p>{format!("Your exam is running. Minutes left: {left}.")}</p>
+        <p>{format!("Your exam is running. Minutes left: {minutes_left}.")}</p>
         <div class="actions"><a class="button primary" href=href>"Continue"</a></div>
     }
 }
 
 #[component]
-fn Outcome(ended: Exam, is_kept: RwSignal<bool>) -> impl IntoView {
+fn Outcome(ended: Exam, percent: u32, is_passed: bool, is_kept: RwSignal<bool>) -> impl IntoView {
     let router: Router = expect_context();
     let catalog: Catalog = expect_context();
-    let score = ended.score();
-    let words = if score >= PASS { "You passed." } else { "You did not pass this time." };
+    let words = if is_passed { "You passed." } else { "You did not pass this time." };
     let task = |task: &Task| {
         let (lab, (reached, all)) = (task.lab.clone(), task.points());
         let href = router.href(&Route::Lab(lab.clone()));
@@ -52,7 +50,7 @@ fn Outcome(ended: Exam, is_kept: RwSignal<bool>) -> impl IntoView {
         is_kept.set(false);
     };
     view! {
-        <h2>{format!("Mock {} exam: {score} %", ended.name)}</h2>
+        <h2>{format!("Mock {} exam: {percent} %", ended.name)}</h2>
         <p>{format!("{words} The real exam requires {PASS} %. Each lab now shows its hints and its solution.")}</p>
         <ol>{tasks}</ol>
         <div class="actions">
