@@ -7,6 +7,32 @@ use crate::store::kinds::exams::Exam;
 
 /// How often the time of the open task is stored, in milliseconds.
 const BOOKING_INTERVAL: u64 = 5_000;
+/// How far the device's clock can run away from the monotonic one without having jumped, in milliseconds.
+const DRIFT_MAX: u64 = 2_000;
+/// How long a jump has to last before it counts, in milliseconds.
+const JUMP_GRACE: u64 = 30_000;
+
+/// The device's clock without its brief jumps, which would end an exam for good. A jump that lasts does count, because
+/// the monotonic clock stops while a device sleeps.
+#[derive(Debug, Default)]
+pub(super) struct SteadyClock {
+    /// The moment at which the monotonic clock was at zero.
+    origin: Option<u64>,
+    /// The monotonic time at which the current jump was noticed.
+    jumped_at: Option<u64>,
+}
+
+impl SteadyClock {
+    pub fn read(&mut self, now: u64, monotonic: u64) -> u64 {
+        let expected = self.origin.map_or(now, |origin| origin.saturating_add(monotonic));
+        if expected.abs_diff(now) > DRIFT_MAX && monotonic < *self.jumped_at.get_or_insert(monotonic) + JUMP_GRACE {
+            return expected;
+        }
+
+        *self = Self { origin: now.checked_sub(monotonic), jumped_at: None };
+        now
+    }
+}
 
 impl Exam {
     /// Whether its clock has yet to start.

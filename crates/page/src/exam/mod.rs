@@ -27,6 +27,8 @@ pub struct Context<'a> {
     pub store: &'a dyn Records,
     /// Milliseconds since 1970.
     pub now: u64,
+    /// Milliseconds on a clock that nobody can set.
+    pub monotonic: u64,
     /// Whether the browser shows something else.
     pub is_hidden: bool,
 }
@@ -137,6 +139,7 @@ pub struct Desk {
     postponed: Option<Event>,
     trouble: Option<Trouble>,
     now: u64,
+    steady_clock: clock::SteadyClock,
     /// The name of the open session, if it belongs to a task.
     open_session: Option<String>,
     scorer: Scorer,
@@ -226,6 +229,12 @@ impl Desk {
     }
 
     pub fn handle(&mut self, event: Event, context: &Context<'_>) -> Vec<Effect> {
+        // An exam must start at the device's time, or the end of a jump would cut it short.
+        if self.running().is_none_or(Exam::is_waiting) {
+            self.steady_clock = clock::SteadyClock::default();
+        }
+        let context = &Context { now: self.steady_clock.read(context.now, context.monotonic), ..*context };
+
         let was_sitting = self.is_sitting();
         self.observe(context);
 

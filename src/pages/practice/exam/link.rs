@@ -34,7 +34,13 @@ pub struct DeskLink {
 }
 
 fn context(cluster: &Snapshot) -> Context<'_> {
-    Context { cluster, store: store::get(), now: now(), is_hidden: dom::document().is_some_and(|page| page.hidden()) }
+    Context {
+        cluster,
+        store: store::get(),
+        now: now(),
+        monotonic: dom::now() as u64,
+        is_hidden: dom::document().is_some_and(|page| page.hidden()),
+    }
 }
 
 impl DeskLink {

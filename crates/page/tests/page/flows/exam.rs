@@ -35,6 +35,8 @@ pub struct Tab<'a> {
     store: Store<&'a Profile>,
     pub cluster: Snapshot,
     pub now: u64,
+    /// How far the device's clock is ahead.
+    clock_error: u64,
     pub is_hidden: bool,
 }
 
@@ -42,8 +44,14 @@ impl<'a> Tab<'a> {
     fn without_pool(profile: &'a Profile) -> Self {
         let store = Store::new(profile);
         let cluster = own_cluster();
-        let desk = Desk::new(&Context { cluster: &cluster, store: &store, now: BEGAN_AT, is_hidden: false });
-        Self { desk, store, cluster, now: BEGAN_AT, is_hidden: false }
+        let desk = Desk::new(&Context {
+            cluster: &cluster,
+            store: &store,
+            now: BEGAN_AT,
+            monotonic: BEGAN_AT,
+            is_hidden: false,
+        });
+        Self { desk, store, cluster, now: BEGAN_AT, clock_error: 0, is_hidden: false }
     }
 
     pub fn new(profile: &'a Profile) -> Self {
@@ -62,7 +70,13 @@ impl<'a> Tab<'a> {
     }
 
     pub fn send(&mut self, event: Event) -> Vec<Effect> {
-        let context = Context { cluster: &self.cluster, store: &self.store, now: self.now, is_hidden: self.is_hidden };
+        let context = Context {
+            cluster: &self.cluster,
+            store: &self.store,
+            now: self.now + self.clock_error,
+            monotonic: self.now,
+            is_hidden: self.is_hidden,
+        };
         self.desk.handle(event, &context)
     }
 
@@ -269,4 +283,38 @@ fn advice_adds_up_the_points_lost_on_each_subject() {
 
     let expected = [Advice { note: "note-1", percent_to_gain: 23 }, Advice { note: "note-0", percent_to_gain: 17 }];
     assert_eq!(advice(&pool(), &Exam { sheets, ..Exam::default() }), expected);
+}
+
+#[test]
+fn a_jump_of_the_device_clock_only_counts_if_it_lasts() {
+    let profile = Profile::default();
+    let mut tab = Tab::sitting(&profile);
+
+    for (clock_error, seconds, expected) in [
+        (3_600_000, 1, 1_799),
+        (3_600_000, 2, 1_797),
+        (0, 97, 1_700),
+        // The device has slept for ten minutes.
+        (600_000, 1, 1_699),
+        (600_000, 29, 1_670),
+        (600_000, 1, 1_069),
+        (602_000, 1, 1_066),
+    ] {
+        tab.clock_error = clock_error;
+        tab.wait(seconds * 1_000);
+        assert_eq!(tab.desk.seconds_left(), Some(expected));
+    }
+}
+
+#[test]
+fn sleep_before_the_first_prompt_costs_no_time() {
+    let profile = Profile::default();
+    let mut tab = Tab::new(&profile);
+    tab.send(start(false));
+
+    tab.clock_error = 3_600_000;
+    tab.now += 1_000;
+    tab.switch_to(ready("exam/9000/1"));
+    tab.wait(60_000);
+    assert_eq!(tab.desk.seconds_left(), Some(1_740));
 }
