@@ -4,10 +4,11 @@
 use super::handover::Held;
 use super::keeper::{Keeper, Role, Standing};
 use super::{Cluster, wording};
-use crate::session::{self, Record};
+use crate::session::{self, Course, Record};
 use crate::store::heads::{self, Slot};
 use crate::store::{Browser, Draft, Entry, Origin};
 use protocol::{ClockControl, LabSetup, Session, Setup};
+use std::sync::Arc;
 
 impl<B: Browser> Cluster<'_, B> {
     /// The session that this page has put aside last.
@@ -146,9 +147,17 @@ impl<B: Browser> Cluster<'_, B> {
         let has_it = |aside: &Draft| aside.entry.id != entry.id && aside.continues(course.digest());
 
         if self.is_touched() && !self.aside.as_ref().is_some_and(has_it) {
-            let copy = self.store.new_entry(format!("{} ({remark})", entry.name), entry.origin);
-            self.store.post(self.aside.insert(Draft::of(copy, course, None)).clone());
+            self.aside = Some(self.store_copy(course, remark));
         }
+    }
+
+    /// Stores a course of the current session under its name with a remark.
+    pub(super) fn store_copy(&self, course: Arc<Course>, remark: &str) -> Draft {
+        let entry = self.store.new_entry(format!("{} ({remark})", self.entry().name), self.entry().origin);
+        let copy = Draft::of(entry, course, None);
+
+        self.store.post(copy.clone());
+        copy
     }
 
     /// Opens a session from a link or a file.

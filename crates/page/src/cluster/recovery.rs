@@ -1,13 +1,13 @@
 //! Opens a session again after the simulation has failed or hung, without the command that caused it.
 //!
 //! To find that command, the session is replayed without one suspect at a time, the most likely first, until the world
-//! continues to work.
+//! continues to work. If none is the cause, the session opens paused before the failure. A copy keeps the whole log.
 
 use super::{Cluster, Effect, Notice, Phase, wording};
 use crate::session::Record;
 use crate::store::Browser;
 use calendar::micros::SECOND;
-use protocol::{Input, Logged, REPLAY_REPORT_INTERVAL, Session, TerminalId};
+use protocol::{ClockControl, Input, Logged, REPLAY_REPORT_INTERVAL, Session, TerminalId};
 
 /// The most sessions to try before the page asks the learner.
 const SUSPECTS_MAX: usize = 8;
@@ -58,6 +58,10 @@ pub struct Recovery {
     suspects: Vec<usize>,
     /// What to say once the world has lasted without the current suspect.
     finding: Option<Notice>,
+    /// The last world time that was reported before the first failure.
+    last_alive_at: u64,
+    /// Whether the search has failed, and the session is being opened at that time instead.
+    is_going_back: bool,
 }
 
 impl Recovery {
@@ -71,7 +75,7 @@ impl Recovery {
         let mut suspects: Vec<usize> = (0..known).filter(|place| whole.log[*place].at <= reached).collect();
         suspects.sort_by_key(|place| (is_under_way(&whole, *place), *place));
         suspects.drain(..suspects.len().saturating_sub(SUSPECTS_MAX));
-        Self { whole, suspects, finding: None }
+        Self { whole, suspects, finding: None, last_alive_at: replayed.unwrap_or(at), is_going_back: false }
     }
 
     /// Whether a session is the one that was opened last, without further inputs.
@@ -81,6 +85,9 @@ impl Recovery {
 
     /// Whether a session has failed again although the current suspect is missing. What was typed since then is kept.
     fn goes_on(&mut self, session: &Session, sent: &[Input]) -> bool {
+        if self.is_going_back {
+            return true;
+        }
         if self.finding.is_none() {
             return sent.is_empty() && self.is_about(session);
         }
@@ -103,6 +110,25 @@ impl Recovery {
             session.ended.retain(|ended| ended.terminal != *terminal || !(at..until).contains(&ended.at));
         }
         Some((session, input))
+    }
+
+    /// The next session to open; `None` if all have failed.
+    fn next_trial(&mut self, failure: Failure) -> Option<Session> {
+        if let Some((session, omitted)) = self.next() {
+            self.finding = Some(wording::recovered(&omitted, failure));
+            return Some(session);
+        }
+
+        let earlier_inputs = self.whole.log.partition_point(|logged| logged.at < self.last_alive_at);
+        if self.is_going_back || earlier_inputs == 0 {
+            return None;
+        }
+        self.is_going_back = true;
+        self.finding = Some(wording::paused_before(failure));
+
+        let mut session = self.whole.clone();
+        session.cut(earlier_inputs, self.last_alive_at);
+        Some(session)
     }
 }
 
@@ -151,17 +177,25 @@ impl<B: Browser> Cluster<'_, B> {
         self.recover(Failure::Hang);
     }
 
-    /// Names the omitted input, and stores the session without it, once the world has got past its failure.
+    /// Says what was omitted, and stores the trial, once its world has got past the failure or has paused before it.
     pub(super) fn confirm_recovery(&mut self) {
-        let proven = self.recovery.as_mut().filter(|recovery| self.run.now >= recovery.whole.now + PROOF);
-        if let Some(finding) = proven.and_then(|recovery| recovery.finding.take()) {
-            self.state.notice = Some(finding);
-            self.keeper.before_recovery = None;
-            self.store_soon();
+        let proven = self
+            .recovery
+            .as_mut()
+            .filter(|recovery| recovery.is_going_back || self.run.now >= recovery.whole.now + PROOF);
+        let Some(finding) = proven.and_then(|recovery| recovery.finding.take()) else { return };
+        self.recovery.take_if(|recovery| recovery.is_going_back);
+        self.state.notice = Some(finding);
+
+        if let Some(whole) = self.keeper.before_recovery.take().map(|record| record.course())
+            && self.keeper.record.course().inputs_at(whole.digest()).is_none()
+        {
+            self.store_copy(whole, wording::BEFORE_RECOVERY);
         }
+        self.store_soon();
     }
 
-    /// Opens the session again without the next suspect; `false` if there is none.
+    /// Opens the next trial of the session; `false` if there is none.
     fn recover(&mut self, failure: Failure) -> bool {
         let session = self.session().clone();
         let sent = Vec::from(std::mem::take(&mut self.run.unconfirmed));
@@ -169,7 +203,7 @@ impl<B: Browser> Cluster<'_, B> {
         let earlier = self.recovery.take_if(|recovery| recovery.goes_on(&session, &sent));
         let mut recovery = earlier.unwrap_or_else(|| Recovery::of(session, sent, replayed));
 
-        let Some((trial, omitted)) = recovery.next() else {
+        let Some(trial) = recovery.next_trial(failure) else {
             self.keeper.replace(recovery.whole);
             self.keeper.before_recovery = None;
             self.recovery = None;
@@ -179,11 +213,14 @@ impl<B: Browser> Cluster<'_, B> {
 
         self.keeper.before_recovery.get_or_insert_with(|| Record::continuing(self.keeper.record.course()));
         self.keeper.replace(trial);
-        recovery.finding = Some(wording::recovered(&omitted, failure));
+        let is_going_back = recovery.is_going_back;
         self.recovery = Some(recovery);
 
         self.state.notice = Some(wording::recovering(failure));
         self.load();
+        if is_going_back {
+            self.control_clock(ClockControl::Pause);
+        }
         true
     }
 }

@@ -12,6 +12,7 @@ const QUOTED_MAX: usize = 80;
 /// What the name of a copy says about it.
 pub(super) const EARLIER_ATTEMPT: &str = "earlier attempt";
 pub(super) const BEFORE_GOING_BACK: &str = "before you went back";
+pub(super) const BEFORE_RECOVERY: &str = "as it failed";
 
 pub(super) const STORE_NOT_LOADED: &str = "the code for storing it could not be loaded";
 
@@ -141,6 +142,13 @@ pub(super) fn recovered(omitted: &Input, failure: Failure) -> Notice {
     Notice::plain(format!(
         "{} {}. Your session was opened again without it.",
         input_name(omitted),
+        consequence(failure)
+    ))
+}
+
+pub(super) fn paused_before(failure: Failure) -> Notice {
+    Notice::plain(format!(
+        "Something in this cluster {}, so its clock is paused just before that. To avoid it, go back on the timeline.",
         consequence(failure)
     ))
 }

@@ -32,15 +32,39 @@ fn a_suspect_stays_stored_until_the_world_has_lasted_without_it() {
     tab.act(|core| core.worker_died("RangeError: out of memory"));
     wait_for_finding(&tab);
     assert!(tab.notice().starts_with("The command \"echo cause\" needed more than"), "{}", tab.notice());
-    assert_eq!(browser.stored_lines(), [["echo harmless", "echo meanwhile"]]);
+    assert_eq!(
+        browser.stored_lines(),
+        [&["echo cause", "echo harmless", "echo meanwhile"][..], &["echo harmless", "echo meanwhile"]]
+    );
 }
 
 #[test]
-fn if_no_input_is_the_cause_all_are_kept() {
+fn if_no_input_is_the_cause_the_session_opens_paused_before_the_failure() {
+    let browser = Browser::start();
+    let tab = browser.ready_tab();
+    tab.enter("echo early");
+    tab.idle();
+    tab.enter("echo late");
+
+    let at = tab.core().session().log[1].at;
+    tab.act(Core::load);
+    tab.act(|core| core.receive(&FromWorld::Replaying { at, until: 2 * at }));
+    // It fails with both inputs, and without each.
+    (0..3).for_each(|_| tab.act(|core| core.worker_died(PANIC)));
+    tab.settle();
+
+    assert!(tab.notice().contains("paused just before"), "{}", tab.notice());
+    assert!(!tab.is_playing());
+    assert_eq!(tab.lines(), ["echo early"]);
+    assert_eq!(browser.stored_lines(), [&["echo early"][..], &["echo early", "echo late"]]);
+}
+
+#[test]
+fn if_no_trial_opens_all_inputs_are_kept() {
     let tab = Browser::start().ready_tab();
     tab.enter("echo a");
-    tab.act(|core| core.worker_died(PANIC));
-    tab.act(|core| core.worker_died(PANIC));
+    tab.idle();
+    (0..3).for_each(|_| tab.act(|core| core.worker_died(PANIC)));
 
     assert_eq!(tab.phase(), Phase::Failed { reason: PANIC.into(), during: Stage::Loading });
     assert_eq!(tab.notice(), "");
