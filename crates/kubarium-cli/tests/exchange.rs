@@ -72,6 +72,25 @@ fn files_are_copied_in_and_out() {
 }
 
 #[test]
+fn copying_out_deletes_nothing() {
+    let here = folder("kept");
+    let own_files = ["app/mine", "folder/mine", "file"];
+    for path in own_files {
+        std::fs::create_dir_all(here.join(path).parent().unwrap()).unwrap();
+        std::fs::write(here.join(path), "mine").unwrap();
+    }
+
+    // A file never takes the place of a folder, or the other way around.
+    for (name, expected) in [("app", 0), ("folder", 2), ("file", 2)] {
+        let (code, _, errors) = run(&here, &format!("--copy-out {name}=."), "mkdir app file; touch app/new folder", "");
+        assert_eq!(code, Some(expected), "{name}: {errors}");
+    }
+
+    assert!(here.join("app/new").exists());
+    assert_eq!(own_files.map(|path| std::fs::read_to_string(here.join(path)).unwrap()), ["mine"; 3]);
+}
+
+#[test]
 fn a_copy_that_fails_names_its_cause() {
     let here = folder("refused");
     std::fs::File::create(here.join("large")).unwrap().set_len((64 << 20) + 1).unwrap();
