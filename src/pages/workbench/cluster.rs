@@ -75,6 +75,11 @@ pub fn ClusterPane() -> impl IntoView {
     });
     // The front page has a place of its own for the captions.
     let is_telling = Memo::new(move |_| layout.pressed.with(Option::is_some) && !untrack(|| layout.is_front()));
+    let has_nodes = move || {
+        // A new world begins with a new phase.
+        world.phase.track();
+        world.nodes().is_some()
+    };
     // The browser's own key has ended full-screen mode.
     let leave = move |_: web_sys::Event| {
         if dom::document().is_some_and(|page| page.fullscreen_element().is_none()) {
@@ -82,7 +87,7 @@ pub fn ClusterPane() -> impl IntoView {
         }
     };
     view! {
-        <section class=if figure.is_some() { "cluster single-view" } else { "cluster" } class:presented=live_flag(move || world.playback.is_presented.get()) aria-label="Cluster" on:fullscreenchange=on(leave)>
+        <section class=if figure.is_some() { "cluster single-view" } else { "cluster" } class:shows-diagram=live_flag(move || chosen.get() == ClusterView::Diagram) class:has-nodes=live_flag(has_nodes) class:presented=live_flag(move || world.playback.is_presented.get()) aria-label="Cluster" on:fullscreenchange=on(leave)>
             <div class="pane-bar">
                 <h2 class="pane-title">"Cluster"</h2>
                 <div class="views">
