@@ -22,6 +22,9 @@ pub struct Profile {
     pub has_no_database: Cell<bool>,
     /// The bytes of all writes.
     pub written: Cell<usize>,
+    /// How often the page has asked to keep its data, and to delete caches.
+    pub persist_requests: Cell<usize>,
+    pub room_requests: Cell<usize>,
     pub last_id: Cell<u64>,
     /// Milliseconds since 1970.
     pub now: Cell<u64>,
@@ -95,9 +98,13 @@ impl Browser for &Profile {
         }
     }
 
-    async fn make_room(&self) {}
+    async fn make_room(&self) {
+        self.room_requests.update(|count| count + 1);
+    }
 
-    fn persist(&self) {}
+    fn persist(&self) {
+        self.persist_requests.update(|count| count + 1);
+    }
 }
 
 struct Open<'a> {

@@ -5,6 +5,7 @@ mod console;
 mod drills;
 mod flows;
 mod inputs;
+mod limits;
 mod navigation;
 mod reading;
 mod readline;

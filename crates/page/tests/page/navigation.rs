@@ -2,7 +2,7 @@
 
 use crate::tab::{Browser, Core, Tab, lab, note};
 use page::cluster::{Arrival, Module, Need, Phase};
-use page::route::Route;
+use page::route::{Route, asks_for_tour};
 use page::session::{EMPTY, TOUR};
 use page::store::kinds::exams::{self, Exam, Sheet};
 use page::store::{Kind, Records, Store};
@@ -149,6 +149,29 @@ fn a_lab_has_no_prompt_until_it_is_started() {
 }
 
 #[test]
+fn another_cluster_keeps_the_download_of_its_module() {
+    let tab = Browser::start().load(Route::Console, None);
+    tab.act(|core| core.start_fresh(Setup::Bare));
+    assert_eq!(tab.seen.borrow().workers, []);
+
+    tab.act(Core::wake);
+    for setup in [Setup::default(), TOUR, EMPTY] {
+        tab.act(|core| core.start_fresh(setup));
+    }
+    assert_eq!(tab.seen.borrow().workers, [Module::Etcd, Module::Kubernetes]);
+}
+
+#[test]
+fn lists_have_no_cluster_and_old_links_lead_to_the_tour() {
+    let has_cluster = ["notes", "notes/pods", "labs", "labs/one"].map(|path| Route::parse(path).has_cluster());
+    assert_eq!(has_cluster, [false, true, false, true]);
+
+    assert!(asks_for_tour("", "step-2"));
+    assert!(asks_for_tour("layout=teach", ""));
+    assert!(!asks_for_tour("break=pod", "s=AAAA"));
+}
+
+#[test]
 fn an_incident_is_remembered_until_it_is_left() {
     let name = "incidents#easy-1";
     let tab = Browser::start().load(Route::Incidents, None);
@@ -194,6 +217,12 @@ fn only_a_running_exam_keeps_its_task_beside_the_notes() {
         tab.visit(note("etcd"));
         assert_eq!(tab.core().has_prompt(), !is_over);
         tab.read("etcd", Need::Etcd);
+        assert_eq!(tab.core().lab().is_none(), is_over);
+        assert!(tab.core().has_prompt());
+
+        tab.enter("echo a");
+        tab.close();
+        let tab = browser.ready_tab();
         assert_eq!(tab.core().lab().is_none(), is_over);
         assert!(tab.core().has_prompt());
 

@@ -1,6 +1,8 @@
 //! The rules of the store at their edges: refused writes, old keys, limits and reports.
 
 use crate::tab::lab;
+use base64::{Engine, engine::general_purpose::STANDARD};
+use page::help;
 use page::session::{self, Course, Record};
 use page::store::backup::Report;
 use page::store::heads::{self, Slot};
@@ -138,4 +140,47 @@ fn each_kind_of_world_has_its_own_name() {
     let others = [Setup::Bare, Setup::ControlPlane, plain, Setup::BareNodes(Nodes::FEW), session::TOUR, session::EMPTY];
     let setups = [1, 3, 5].map(|members| Setup::Etcd { members }).into_iter().chain(others);
     assert_eq!(std::collections::BTreeSet::from_iter(setups.map(session::kind)).len(), 9);
+}
+
+#[test]
+fn the_browser_is_asked_once_to_keep_work_and_for_room_only_after_a_failure() {
+    let profile = Profile::default();
+    let store = Store::new(&profile);
+    let write = |inputs| {
+        store.post(draft("a", 0, &vec!["ls"; inputs]));
+        run(store.flush(&|_, _| {}))
+    };
+
+    for (inputs, requests) in [(19, 0), (20, 1), (21, 1)] {
+        write(inputs).expect("there is room");
+        assert_eq!(profile.persist_requests.get(), requests, "{inputs}");
+    }
+    assert_eq!(profile.room_requests.get(), 0);
+
+    profile.row_limit.set(Some(0));
+    assert!(write(22).is_err());
+    assert_eq!(profile.room_requests.get(), 1);
+}
+
+#[test]
+fn a_session_that_an_earlier_release_has_left_is_found() {
+    let left = draft("a", 1, &["one"]);
+    let header = STANDARD.encode(session::encode(&(&left.entry, left.base)));
+    let profile = Profile::default();
+    let store = Store::new(&profile);
+    store.browser().set("kubarium.unsaved.1", &format!("{header}\n{}", left.to_text()));
+
+    run(store.collect());
+    assert_eq!(run(store.session("a")).unwrap().unwrap().to_text(), left.to_text());
+}
+
+#[test]
+fn tips_are_on_until_they_are_turned_off() {
+    let profile = Profile::default();
+    assert!(help::tips_are_on(&Store::new(&profile)));
+
+    for are_on in [false, true] {
+        help::set_tips(&Store::new(&profile), are_on);
+        assert_eq!(help::tips_are_on(&Store::new(&profile)), are_on);
+    }
 }
