@@ -47,7 +47,7 @@ fn show_on_diagram(world: BreakageFacet, card: RwSignal<Card>) {
     callout::show(move || {
         let caption = open.get()?;
         // The card has the same words for screen readers.
-        let bubble = el("div", "callout is-caption").with("aria-hidden", "true");
+        let bubble = el("div", "bubble is-caption").with("aria-hidden", "true");
         Some((
             Anchor::Parts(caption.about),
             bubble.kid(el("strong", "").text(&caption.title)).kid(el("p", "").text(&caption.text)),

@@ -35,7 +35,7 @@ pub fn ArrowCard(index: RwSignal<Option<usize>>) -> impl IntoView {
         };
         Some((Anchor::Selector(format!("[{MARK}]")), card))
     });
-    dom::on_next_frame(|_| dom::focus_first(".callout.is-arrow"));
+    dom::on_next_frame(|_| dom::focus_first(".bubble.is-arrow"));
 
     let act = move |event: web_sys::Event| {
         let is_escape = event.dyn_ref::<KeyboardEvent>().is_some_and(|event| event.key() == "Escape");
@@ -76,11 +76,11 @@ fn card(family: Family, title: &str, meaning: &str, traffic: Node) -> Node {
     let words =
         el("div", "").with("aria-live", "polite").kid(el("strong", "").text(title)).kid(el("p", "").text(meaning));
 
-    el("section", &format!("callout is-arrow {}", family.class()))
+    el("section", &format!("bubble is-arrow {}", family.class()))
         .with("aria-label", "Arrow")
         .with("tabindex", "-1")
         .does("arrow-card")
-        .kids(vec![words, traffic, el("div", "callout-buttons").kid(next).kid(close)])
+        .kids(vec![words, traffic, el("div", "bubble-buttons").kid(next).kid(close)])
 }
 
 fn of_arrow(from: &Part, to: &Part, carried: &[WireMessage], now: u64) -> Node {
@@ -105,12 +105,12 @@ fn of_arrow(from: &Part, to: &Part, carried: &[WireMessage], now: u64) -> Node {
     let rows: Vec<Node> = rows.collect();
 
     let traffic = if !rows.is_empty() {
-        el("ul", "callout-traffic").with("aria-label", "Latest messages").kids(rows)
+        el("ul", "bubble-traffic").with("aria-label", "Latest messages").kids(rows)
     } else if [from, to].map(Family::of).contains(&Family::Runtime) {
-        el("p", "callout-traffic")
+        el("p", "bubble-traffic")
             .text("Kubarium does not record these calls. Look inside the runtime for their results.")
     } else {
-        el("p", "callout-traffic").text("No recent message. Change something, and watch this place.")
+        el("p", "bubble-traffic").text("No recent message. Change something, and watch this place.")
     };
     card(Family::of(from), &format!("{} → {}", short_title(from), short_title(to)), meaning(from, to), traffic)
 }
@@ -156,5 +156,5 @@ fn of_visitors(flow: Option<&Flow>) -> Node {
     let traffic = flow.map_or("No requests are being sent.".into(), |flow| {
         format!("In the last {FLOW_SECONDS} seconds: {} answered, {} failed.", flow.answered, flow.failed)
     });
-    card(Family::KubeProxy, "Visitors → Service", meaning, el("p", "callout-traffic").text(&traffic))
+    card(Family::KubeProxy, "Visitors → Service", meaning, el("p", "bubble-traffic").text(&traffic))
 }

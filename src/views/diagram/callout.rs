@@ -52,7 +52,7 @@ impl Drop for Overlay {
     }
 }
 
-/// Shows the bubble that `content` returns, while the calling view exists. Its class has to include `callout`.
+/// Shows the bubble that `content` returns, while the calling view exists. Its class has to include `bubble`.
 pub fn show(content: impl Fn() -> Option<(Anchor, Node)> + 'static) {
     let tick = RwSignal::new(());
     if let Ok(timer) = set_interval_with_handle(move || tick.set(()), FOLLOW_INTERVAL) {
@@ -65,7 +65,7 @@ pub fn show(content: impl Fn() -> Option<(Anchor, Node)> + 'static) {
         let Some((anchor, bubble)) = content() else { return drop(overlay.take()) };
         overlay = overlay.take().or_else(Overlay::new);
         if let Some(overlay) = &mut overlay {
-            let leader = el("svg", "callout-leader").with("aria-hidden", "true").kid(el("path", ""));
+            let leader = el("svg", "bubble-leader").with("aria-hidden", "true").kid(el("path", ""));
             overlay.painter.paint(&overlay.host, vec![leader, bubble]);
             overlay.place(&anchor);
         }
@@ -75,7 +75,7 @@ pub fn show(content: impl Fn() -> Option<(Anchor, Node)> + 'static) {
 impl Overlay {
     fn new() -> Option<Self> {
         let diagram = dom::document()?.query_selector(".diagram-box").ok()??;
-        Some(Self { host: el("div", "callouts").add_to(&diagram)?, painter: Painter::default(), placed_for: None })
+        Some(Self { host: el("div", "bubbles").add_to(&diagram)?, painter: Painter::default(), placed_for: None })
     }
 
     fn place(&mut self, anchor: &Anchor) -> Option<()> {

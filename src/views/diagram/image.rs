@@ -32,6 +32,6 @@ pub fn save(root: &Element, (width, height): (f32, f32)) -> Option<()> {
         }
     }
     // A slide cannot be clicked.
-    dom::all(&copy, ".invitation, .lens").iter().for_each(Element::remove);
+    dom::all(&copy, ".click-hint, .lens").iter().for_each(Element::remove);
     image::save(&copy, (width.into(), height.into()))
 }

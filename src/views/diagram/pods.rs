@@ -190,11 +190,11 @@ impl Canvas<'_> {
                 self.drawn.push(text("caption", (room.x + 2.0, room.y + y), words));
             }
             for (y, words) in [(47.0, "Click any part"), (60.0, "or arrow.")] {
-                self.drawn.push(text("invitation", (room.x + 2.0, room.y + y), words));
+                self.drawn.push(text("click-hint", (room.x + 2.0, room.y + y), words));
             }
         } else if room.w > 190.0 {
             self.drawn.push(text(
-                "invitation end",
+                "click-hint end",
                 (room.right() - 2.0, room.y + 16.0),
                 "Select a part to look inside",
             ));

@@ -62,3 +62,13 @@ test('the next page gets a cluster that works', async ({ site, page }) => {
   await page.getByRole('navigation', { name: 'Site' }).getByRole('link', { name: 'Playground' }).click();
   expect(await site.outputOf('kubectl get deployments -o name')).toEqual(['deployment.apps/web']);
 });
+
+test('on a phone, an inside tells what happens without it, with caption and picture in view', async ({ site, page }) => {
+  await page.setViewportSize({ width: 390, height: 664 });
+  await site.open('./?inside=scheduler');
+  await button(page, 'What happens without it?').click(SLOW);
+  await expect(page.locator('.bubble')).toContainText('The new pod stays Pending', SLOW);
+  for (const shown of [card(page), page.locator('.bubble'), page.locator('.diagram')]) await expect(shown).toBeInViewport({ ratio: 0.95 });
+  await button(page, 'Look inside: scheduler').click();
+  await expect(page.getByRole('region', { name: 'Inside the component' })).toContainText('stopped');
+});

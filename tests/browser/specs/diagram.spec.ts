@@ -27,6 +27,8 @@ test('a command is replayed as a story, and the diagram shows each moment', asyn
   await page.getByRole('button', { name: 'Follow kubectl create deployment api' }).click();
   const story = page.getByRole('region', { name: /^Replay of kubectl create deployment api/ });
   await expect(story).toContainText('kubectl asks the API server to create the Deployment api');
+  await expect(page.getByRole('region', { name: 'Inside the component' })).toContainText(/kube-apiserver.*deployments/s);
+  await button(page, 'Show the diagram').click();
   await expect(pods).toHaveCount(0);
   for (const caption of ['etcd stores it', 'creates a ReplicaSet', 'creates two pods']) {
     await page.keyboard.press('ArrowRight');
@@ -120,4 +122,21 @@ test('a link leads to a step of a replay, with the whole page for diagram and ca
   await expect(button(room, 'Present')).toBeVisible();
   await expect(room.getByRole('heading', { level: 1 })).toBeInViewport();
   await room.close();
+});
+
+test('an arrow says what it carried, and a switch cuts the power of a node', async ({ site, page }) => {
+  await site.ready(WORLD);
+  await site.outputOf('kubectl run solo --image=nginx');
+  await button(page, 'Explain the arrows').press('Enter');
+  await button(page, 'Next arrow').press('Enter');
+  const card = page.getByRole('region', { name: 'Arrow', exact: true });
+  await expect(card).toContainText(/scheduler → API server.*bind pod to worker/);
+  expect(await violations(page, '.cluster')).toEqual([]);
+  await page.keyboard.press('Escape');
+  await expect(card).toBeHidden();
+
+  await button(page, 'Switch worker2 off').click();
+  await expect(site.component('worker2')).toContainText('no power');
+  await button(page, 'Switch worker2 on').click();
+  await expect(site.component('worker2')).not.toContainText('no power');
 });
