@@ -156,7 +156,7 @@ impl Trial {
         };
 
         let runs = self.runs();
-        runs.iter().all(|run| matches!(run.code(), None | Some(0 | SIGPIPE)))
+        runs.iter().all(|run| matches!(run.code(), None | Some(0 | SIGPIPE)) && !declared::lacks_subcommand(run))
             && self.job.code().map_or_else(|| runs.iter().any(is_lasting), |code| code == 0)
     }
 }

@@ -109,7 +109,7 @@ fn a_correction_is_tried_with_the_permissions_of_your_user() {
     for (line, correction) in [
         ("ecoh hello", "echo hello"),
         ("crictl ps", "sudo crictl ps"),
-        ("cta /etc/kubernetes/admin.conf", "sudo cat /etc/kubernetes/admin.conf"),
+        ("crcitl ps", "sudo crictl ps"),
         ("sudo echo hello > /etc/motd", "sudo bash -c 'echo hello > /etc/motd'"),
     ] {
         let tip = tip(&mut world, line, Tact::Exercise).expect(line);

@@ -1,7 +1,7 @@
 //! Subcommands that a tool does not have.
 
 use super::{Call, Command};
-use crate::finding::{Finding, closest, is_among, listed, only, say};
+use crate::finding::{Finding, closest, is_among, is_number, listed, only, say};
 
 /// Verbs that mean the same in different tools.
 const SYNONYMS: &[&str] = &[
@@ -243,6 +243,13 @@ fn misplaced(call: &Call<'_>, word: &str, rest: &[&str], children: &[&str]) -> O
         ),
         Some(_) if !word.starts_with(char::is_alphabetic) => super::flags::explain(call),
         _ if call.tool == "kubectl" && depth == 0 => None,
+        _ if call.tool == "etcdctl"
+            && next.is_some()
+            && word.rsplit_once(':').is_some_and(|(_, port)| is_number(port)) =>
+        {
+            let finding = say!("The address of a member needs the flag `--endpoints`.");
+            call.offer(finding, call.args.replace(word, &[&format!("--endpoints={word}")]))
+        }
         _ => call.confirm(
             say!("The subcommand `{}` comes before its arguments.", next?),
             call.with_positionals(depth..depth + 2, &[next?, word]),

@@ -262,7 +262,7 @@ fn as_operand(call: &Call<'_>, index: usize, name: &str, value: Option<&str>) ->
 
 /// `replicas=3` in place of `--replicas=3`.
 fn without_hyphens(call: &Call<'_>) -> Option<Finding> {
-    let takes_pairs = call.usage.contains("_1=");
+    let takes_pairs = call.usage.contains("_1=") || call.flag("from-literal").is_some();
     call.operands().into_iter().skip(1).filter(|_| !takes_pairs).find_map(|word| {
         let flag = call.flag(word.split('=').next()?).filter(|flag| !call.flags.changed(flag.name))?;
         let finding = say!("`{}` is a flag, so it needs two hyphens: `--{word}`.", flag.name).at(word);

@@ -66,20 +66,30 @@ pub fn explain(case: &Case<'_>) -> Option<Finding> {
     }
 }
 
-/// One of etcd's tools after `kubectl exec POD --`. The files of the container are unknown, so only the words of the
-/// command and its connection are examined.
+/// The commands and flags of one of etcd's tools after `kubectl exec POD --`. A container records no facts, so the tool of
+/// the node supplies the declarations.
 pub fn in_container(case: &Case<'_>) -> Option<Finding> {
-    if case.program() != "kubectl" || case.has_succeeded() {
+    if command_path(case) != ["exec"] {
         return None;
     }
 
-    case.run.fact::<cmd_etcd::facts::Declaration>()?;
-    let inner = case.after_separator()?;
-    let call = Call::new(&inner)?;
-    habits::command(&call)
-        .or_else(|| commands::unknown(&call))
-        .or_else(|| flags::explain(&call))
-        .or_else(|| crate::etcd::connection::explain(&call).filter(|finding| finding.command.is_some()))
+    let inner = case.after_separator().filter(|inner| matches!(inner.program(), "etcdctl" | "etcdutl"))?;
+    let runs = case.search.trial(&format!("{} --help", inner.program()))?.runs();
+    let tool = runs.first()?.fact::<cmd_etcd::facts::Declaration>()?;
+
+    let call = Call::read(&inner, tool.root, Lookup { version: tool.version, prefixes: true });
+    if call.flags.wants_help() || call.word.as_deref() == Some("help") || !case.has_failed() && !call.is_group {
+        return None;
+    }
+    habits::command(&call).or_else(|| commands::unknown(&call)).or_else(|| flags::explain(&call))
+}
+
+/// Whether one of etcd's tools has only printed the help of a group, for which its exit code is 0.
+pub fn lacks_subcommand(run: &Run) -> bool {
+    run.fact::<cmd_etcd::facts::Declaration>().is_some_and(|tool| {
+        let found = Lookup { version: tool.version, prefixes: true }.find(tool.root, &run.args[1..]);
+        found.chain.len() > 1 && found.command().run.is_none() && !found.flags().is_ok_and(|flags| flags.wants_help())
+    })
 }
 
 /// The full names of the subcommands of a run; none if its tool declares none.

@@ -1,7 +1,7 @@
 //! `etcdctl` and `etcdutl`.
 
 mod auth;
-pub mod connection;
+mod connection;
 mod keys;
 mod leases;
 mod members;

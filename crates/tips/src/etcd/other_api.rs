@@ -84,7 +84,7 @@ fn flag(case: &Case<'_>) -> Option<Finding> {
 
     let lacks = format!("With `ETCDCTL_API=2`, `{title}` has no flag `{typed}`.");
     match closest(name, &command.flags) {
-        Some(meant) => case.offer_target(
+        Some(meant) => case.offer(
             say!("{lacks} You probably mean `--{meant}`.").at(&typed),
             case.args.replace_part(&typed, &format!("--{meant}")),
         ),

@@ -175,6 +175,13 @@ fn not_a_name(call: &Call<'_>, typed: &str, singular: &str) -> Option<Finding> {
         [kind, _, ..] if kind == typed && typed.trim_end_matches('s') == singular => {
             call.offer(say!("`{}` takes only the name, without `{kind}` before it.", call.verb()), instead(&[]))
         }
+        _ if typed.contains('=')
+            && is_among(typed.split('.').next()?, "metadata spec status")
+            && call.flag("field-selector").is_some() =>
+        {
+            let finding = say!("A condition on a field needs `--field-selector` before it.");
+            call.offer_target(finding, instead(&["--field-selector", typed]))
+        }
         _ if typed.contains(['=', '!', '(']) && call.flag("selector").is_some() => {
             call.offer_target(say!("A label selector needs `-l` before it."), instead(&["-l", typed]))
         }
