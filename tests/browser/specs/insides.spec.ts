@@ -54,6 +54,24 @@ test('each inside tells what its component does about a command, without scrolli
   expect((await download).suggestedFilename()).toBe('kubarium.png');
 });
 
+test('etcd has one view, in which a write reaches a majority', async ({ site, page }) => {
+  await site.ready();
+  await site.component(await site.leader()).click();
+  await expect(page.getByRole('tab', { name: 'etcd', selected: true })).toBeVisible();
+  await button(page, 'Put a key').click();
+  await expect(site.inside).toContainText(/✓ etcd-0.*✓ etcd-1.*✓ etcd-2.*Committed/);
+
+  await button(page, 'Kill').press('Enter');
+  await expect(site.inside.getByRole('status')).toContainText('The other members are a majority');
+  await expect(button(page, 'Restart')).toBeFocused();
+  expect(await violations(page, '.insides')).toEqual([]);
+
+  await button(page, 'Members and Raft').press('Enter');
+  await expect(page.getByRole('group', { name: 'Members on a ring' })).toBeVisible();
+  await button(page, 'Writes').press('Enter');
+  await expect(site.inside).toBeFocused();
+});
+
 test.describe('on a phone with the bars of its browser', () => {
   test.use({ viewport: { width: 390, height: 664 }, hasTouch: true, isMobile: true });
 
