@@ -13,11 +13,11 @@ use crate::link::{
     store::{Entry, Origin},
     world_link::{AuthorFacet, CheckState},
 };
-use crate::pages::notes::{CONTROLS, PageWithControls};
+use crate::pages::notes::{Body, CONTROLS, PageWithControls};
 use base64::{Engine, engine::general_purpose::STANDARD};
 use leptos::prelude::*;
 use lesson::html::{Context, blocks, escape, hints, solution};
-use lesson::{Glossary, Lab, exam::Values};
+use lesson::{Glossary, Lab, Note, exam::Values};
 use protocol::LabSetup;
 use std::sync::Arc;
 use tutorial::scenario::{Format, Scenario};
@@ -26,11 +26,16 @@ use tutorial::scenario::{Format, Scenario};
 enum Foreign {
     Task(Arc<Lab>),
     Steps(Arc<Scenario>),
+    Note(Arc<Note>),
 }
 
 async fn read(router: Router, fragment: &str) -> Result<Foreign, String> {
     let text = source::from_fragment(fragment)?;
     match Format::of(&text) {
+        Format::Page if source::is_note(&text) => {
+            let note = source::read_note(&text).map_err(|error| format!("Line {}: {}", error.line, error.what))?;
+            Ok(Foreign::Note(Arc::new(note)))
+        }
         Format::Page => {
             source::read(&text).map(Arc::new).map(Foreign::Task).map_err(|it| format!("Line {}: {}", it.line, it.what))
         }
@@ -84,6 +89,10 @@ pub fn ForeignLab() -> impl IntoView {
             let html = page(&Context { base: &base, glossary: &glossary.get()? }, &lab).ok()?;
             Some(view! { <PageWithControls html /> }.into_any())
         }
+        Ok(Foreign::Note(note)) => {
+            let html = note_page(&Context { base: &router.asset(""), glossary: &glossary.get()? }, &note);
+            Some(view! { <Body html class="note" /> }.into_any())
+        }
         Err(reason) => Some(
             view! {
                 <div class="note lab-refused">
@@ -127,6 +136,7 @@ fn start(router: Router, world: AuthorFacet, lab: &Foreign, fragment: String) {
                 world.session().lab.is_none_or(|open| open != with(Values::of_session(&lab.placeholders, &open)));
             (&lab.title, is_new.then(|| with(Values::of_lab(&lab.placeholders, Some(dom::random_seed())))))
         }
+        Foreign::Note(note) => (&note.title, note.setup.clone().filter(|_| world.session().lab != note.setup)),
         Foreign::Steps(lab) => (&lab.title, lab.world.clone().filter(|_| world.session().lab != lab.world)),
     };
     if let Some(setup) = new {
@@ -170,8 +180,21 @@ fn page(context: &Context<'_>, lab: &Lab) -> Result<String, String> {
         solution(&lab.solution),
         blocks(context, &lab.explanation),
     );
-    // Another site would replace the cluster, which is not stored. Escaped text cannot contain this pattern.
-    Ok(lab.with_marked_values(&html).replace("<a href=\"https://", "<a target=\"_blank\" href=\"https://"))
+    Ok(with_links_to_new_tabs(&lab.with_marked_values(&html)))
+}
+
+fn note_page(context: &Context<'_>, note: &Note) -> String {
+    with_links_to_new_tabs(&format!(
+        "<header><h1>{}</h1><p class=\"summary\">{}</p></header>{}",
+        escape(&note.title),
+        escape(&note.summary),
+        lesson::html::body(context, note)
+    ))
+}
+
+/// Another site would replace the cluster, which is not stored. Escaped text cannot contain this pattern.
+fn with_links_to_new_tabs(html: &str) -> String {
+    html.replace("<a href=\"https://", "<a target=\"_blank\" href=\"https://")
 }
 
 #[cfg(test)]

@@ -2,7 +2,7 @@
 
 use crate::base::{fetch, route::FOREIGN, router::Router};
 use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
-use lesson::{Glossary, Index, Lab, MAX_FILE_BYTES, ParseError, Target};
+use lesson::{Glossary, Index, Lab, MAX_FILE_BYTES, Note, ParseError, Target};
 use tutorial::scenario::Format;
 
 /// The prefix of the part after `#` in an address with a lab.
@@ -51,6 +51,22 @@ pub fn read(text: &str) -> Result<Lab, ParseError> {
     Ok(lab)
 }
 
+/// Whether a text is a note with `step` blocks, in contrast to the formats with fixed sections.
+pub fn is_note(text: &str) -> bool {
+    let has_line = |beginning: &str| text.lines().any(|line| line.starts_with(beginning));
+    Format::of(text) == Format::Page && has_line("```step ") && !has_line("## Situation")
+}
+
+/// Parses such a note. Its cluster has the same name as that of any foreign lab.
+///
+/// # Errors
+/// The first mistake that keeps it from running.
+pub fn read_note(text: &str) -> Result<Note, ParseError> {
+    let mut note = lesson::parse_note(FOREIGN, text)?;
+    note.setup.iter_mut().for_each(|setup| FOREIGN.clone_into(&mut setup.name));
+    Ok(note)
+}
+
 /// A lab in the editor.
 #[derive(Clone, PartialEq)]
 pub struct Written {
@@ -64,6 +80,9 @@ pub struct Written {
 /// # Errors
 /// The first mistake that keeps it from running.
 pub fn written(text: &str) -> Result<Written, ParseError> {
+    if is_note(text) {
+        return read_note(text).map(|note| Written { title: note.title, task: None });
+    }
     if Format::of(text) != Format::Steps {
         return read(text).map(|lab| Written { title: lab.title.clone(), task: Some(lab) });
     }

@@ -168,11 +168,13 @@ fn Tools(draft: Draft, lab: Parsed, proof: RwSignal<Option<Proof>>, is_sharing: 
     let is_proving = move || proof.with(|proof| proof.as_ref().is_some_and(Proof::is_running));
     // With a mistake, the buttons lead to it.
     let with_lab = move |act: &dyn Fn(Written)| lab.get_untracked().map_or_else(|mistake| go_to(mistake.line), act);
-    let start = move |lab: Written| match lab.task {
+    let start = move |lab: Written| {
+        match lab.task {
         Some(lab) => proof::start(router, lab, proof),
         None => draft
             .imported
-            .set("To prove a lab in steps, download it and run “kubarium check” with its file.".to_owned()),
+            .set("To prove a lab in steps, download it and run “kubarium check” with its file. For step blocks, run “kubarium runs”.".to_owned()),
+    }
     };
     let prove = move |_| if untrack(is_proving) { proof.set(None) } else { with_lab(&start) };
     let open = move |event: Event| {

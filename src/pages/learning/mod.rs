@@ -37,7 +37,7 @@ pub fn add_to(body: &Element) {
         Route::Front | Route::Notes => is_returning(store::get()) && dom::query(body, ".resume-place").is_some(),
         // The tour is also shown behind the cluster and the console.
         Route::Tour | Route::Cluster | Route::Console => false,
-        _ => dom::query(body, ".note-footer, .quiz, .predict, .learning, .step-place").is_some(),
+        _ => dom::query(body, ".note-footer, .note-step, .quiz, .predict, .learning, .step-place").is_some(),
     };
     if is_needed {
         let page = Page {
@@ -61,7 +61,7 @@ fn build(page: Page) -> Result<(), SplitLoaderError> {
         quiz::build(&section, note.filter(|_| !page.router.embedded));
     }
     if page.body.is_connected() {
-        reading::build(&page.body, page.world, page.layout);
+        reading::build(&page);
     }
     if !page.router.embedded && page.body.is_connected() {
         spawn_local(async move {

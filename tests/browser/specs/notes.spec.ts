@@ -21,6 +21,7 @@ test('what a block creates stays until it is cleaned up, and its commands can be
   await expect.poll(() => page.evaluate(() => navigator.clipboard.readText())).toMatch(/^kubectl create secret.*\n.*\n.*; echo$/);
   await block.getByRole('button', { name: 'Run in console' }).click();
   await expect(site.log).toContainText('NDcxMQ==', { timeout: 60_000 });
+  await expect(block).toContainText('Your output matches.');
   expect(await site.outputOf('kubectl get secrets -o name')).toEqual(['secret/safe']);
   await block.getByRole('button', { name: 'Run in console' }).click();
   await expect(site.log).toContainText(/"safe" deleted.*secret\/safe created/s);

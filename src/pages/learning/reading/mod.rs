@@ -4,9 +4,9 @@ mod blocks;
 mod predict;
 mod steps;
 
+use super::Page;
+use crate::base::dom;
 use crate::base::paint::{self, Node, Painter, el};
-use crate::base::{dom, layout::Layout};
-use crate::link::world_link::ReadingFacet;
 use page::reading::{Outage, Repair, Trouble, outages};
 use predict::Prediction;
 use protocol::Frame;
@@ -32,8 +32,9 @@ thread_local! {
 }
 
 /// Starts to follow the reader through a text, if it has steps or run blocks.
-pub fn build(body: &Element, world: ReadingFacet, layout: Layout) -> Option<()> {
-    let view: Box<dyn View> = match steps::StepsView::build(body, world, layout) {
+pub(super) fn build(page: &Page) -> Option<()> {
+    let Page { ref body, world, layout, router, .. } = *page;
+    let view: Box<dyn View> = match steps::StepsView::build(body, world, layout, router) {
         Some(steps) => Box::new(steps),
         None => Box::new(blocks::BlocksView::build(body, world, layout)?),
     };
@@ -108,7 +109,7 @@ fn sentence(text: &str) -> Vec<Node> {
 /// What has gone wrong, and what the repair does to the reader's work.
 fn explanation(trouble: &Trouble) -> Vec<Node> {
     let promise = match trouble.repair {
-        Repair::NewCluster => " If you redo this, your current cluster stays in the menu Clusters.",
+        Repair::NewCluster => " If you redo this, you can bring your current cluster back.",
         Repair::InPlace => "",
     };
     vec![el("strong", "").text(&trouble.explanation()), el("span", "").text(&format!(" {}{promise}", trouble.symptom))]

@@ -2,8 +2,8 @@
 
 use super::{Card, View, explanation, sentence};
 use crate::base::paint::{button, el};
-use crate::base::{dom, layout::Layout};
-use crate::link::{note, world_link::ReadingFacet};
+use crate::base::{dom, layout::Layout, route::Route, router::Router};
+use crate::link::{embed, note, world_link::ReadingFacet};
 use lesson::step::from_attribute;
 use page::reading::{Outage, Progress, Request, StepState, Steps};
 use protocol::Frame;
@@ -12,13 +12,14 @@ use web_sys::Element;
 pub struct StepsView {
     world: ReadingFacet,
     layout: Layout,
+    router: Router,
     flow: Steps,
     cards: Vec<Card<StepState>>,
 }
 
 impl StepsView {
     /// `None` without steps.
-    pub fn build(body: &Element, world: ReadingFacet, layout: Layout) -> Option<Self> {
+    pub fn build(body: &Element, world: ReadingFacet, layout: Layout, router: Router) -> Option<Self> {
         let note = note::own_cluster(body)?;
         let mut tasks = Vec::new();
         let mut cards = Vec::new();
@@ -31,7 +32,7 @@ impl StepsView {
         }
 
         let flow = world.inspect(|cluster| Steps::new(note, tasks, cluster));
-        Some(Self { world, layout, flow, cards })
+        Some(Self { world, layout, router, flow, cards })
     }
 
     fn show_open_step(&self) {
@@ -78,6 +79,12 @@ impl View for StepsView {
             self.flow.follow_world(cluster);
             self.flow.states(cluster)
         });
+
+        let was_solved = self.cards.last().is_some_and(|card| card.shown == Some(StepState::Done));
+        let is_lab = self.router.route.with_untracked(|route| matches!(route, Route::Lab(_)));
+        if is_lab && !was_solved && states.last() == Some(&StepState::Done) {
+            embed::tell(self.router, embed::Event::Solved);
+        }
 
         for (index, (card, state)) in self.cards.iter_mut().zip(states).enumerate() {
             if card.shown.as_ref() != Some(&state) {

@@ -161,7 +161,7 @@ impl SloppyReader<'_> {
 
 #[test]
 fn a_sloppy_reader_gets_the_result_or_a_repair_that_works() {
-    let content = lesson::folder::read(concat!(env!("CARGO_MANIFEST_DIR"), "/../../content").as_ref()).unwrap();
+    let content = lesson::folder::read("../../content".as_ref()).unwrap();
     let pages: Vec<&Page> = content.tracks.iter().flat_map(|(_, track)| track.pages()).collect();
     let notes = content.notes.iter().map(|(_, note)| note);
     let notes: Vec<&Note> = notes.filter(|note| pages.contains(&&Page::Note(note.slug.clone()))).collect();
@@ -179,7 +179,11 @@ fn a_sloppy_reader_gets_the_result_or_a_repair_that_works() {
     for &seed in &seeds {
         let note = notes[seed % notes.len()];
         let read = || {
-            let reader = Reader::arrive(Browser::start(), note);
+            // This gives the worlds other seeds, too.
+            let browser = Browser::start();
+            (0..seed).for_each(|_| _ = page::store::Browser::random(&&browser.profile));
+
+            let reader = Reader::arrive(browser, note);
             let mut sloppy = SloppyReader { reader, random: Random::new(seed as u64), tally: &mut tally };
             sloppy.read_steps();
             sloppy.read_blocks();
