@@ -124,11 +124,10 @@ test('a claim, an autoscaler and broken references are legible', async ({ site, 
 test('a live figure shows what its block has created, and nothing else', async ({ site, page }) => {
   await site.ready('notes/services');
   const figure = page.locator('.live').first();
-  await expect(figure).toContainText('does not have the Service florist');
-  await site.run('kubectl run other --image=nginx');
-  await page.locator('.run').filter({ hasText: 'deployment florist' }).getByRole('button', { name: 'Run in console' }).click();
-  await figure.getByRole('button', { name: 'Send traffic to florist' }).click();
-  await expect(figure.getByRole('button', { name: /^Service florist,/ })).toContainText(/\d+ answered/);
+  await expect(figure).toContainText('does not have the Service web');
+  await site.run('kubectl expose deployment web --port=80 --target-port=8080');
+  await figure.getByRole('button', { name: 'Send traffic to web' }).click();
+  await expect(figure.getByRole('button', { name: /^Service web,/ })).toContainText(/\d+ answered/);
   await expect(figure.getByRole('button', { name: /^Pod / })).toHaveCount(2);
   expect(await violations(page, '.live')).toEqual([]);
   await page.getByRole('tab', { name: 'etcd', exact: true }).click();
