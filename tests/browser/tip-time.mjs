@@ -13,7 +13,7 @@ const SETTLING = 12_000;
 
 const SCENES = [
   {
-    path: 'notes/etcd-tour',
+    path: 'notes/etcd-quick-start',
     setup: 'etcdctl put /shop/host db',
     mistakes: ['etcdctl get /shop', 'etcdctl put /shop/motto open all night', 'etcdctl get /shop --prefx'],
   },

@@ -199,7 +199,7 @@ test('a Killercoda folder is solved in the element', async ({ page, baseURL, sit
 });
 
 test('a dropped Killercoda folder opens as a foreign lab', async ({ page, site: _ }) => {
-  await page.goto('notes/etcd-tour');
+  await page.goto('notes/etcd-quick-start');
   const archive = [...tar(...SCENARIO.map(([name, text]) => tarEntry(`doors/${name}`, Buffer.from(text))))];
   // The page takes a drop once its script has loaded.
   await page.waitForFunction((bytes) => {

@@ -50,12 +50,12 @@ test('a note opens its view and its cluster, and your work is there when you ret
   await expect(page.getByRole('tab', { name: 'etcd', selected: true })).toBeVisible();
   await site.answers();
   expect(await site.outputOf('etcdctl member list | wc -l')).toEqual(['3']);
-  await (await site.sidebar()).getByRole('link', { name: 'Deployments', exact: true }).click();
+  await (await site.sidebar()).getByRole('link', { name: 'Jobs and CronJobs', exact: true }).click();
   await expect(page.getByRole('tab', { name: 'Objects', selected: true })).toBeVisible();
   await expect(page.getByRole('tabpanel', { name: 'Objects' })).toContainText('website');
   await expect(site.cluster).toContainText('Yours: Kubernetes with web');
   await page.goBack();
-  await expect(site.cluster).toContainText('Yours: Three etcd members');
+  await expect(site.cluster).toContainText('Quorum and Raft');
   await expect(site.log).toContainText('member list');
 });
 

@@ -43,7 +43,7 @@ test('a shell in a container shows what is typed there', async ({ site, page }) 
 });
 
 test('a block runs in the cluster of its page, wherever you came from', async ({ site, page }) => {
-  await site.ready('notes/quorum-and-raft');
+  await site.ready();
   expect(await site.outputOf('etcdctl member list | wc -l')).toEqual(['3']);
   await (await site.sidebar()).getByRole('link', { name: 'Tour', exact: true }).click();
   await page.locator('.run').filter({ hasText: 'kubectl get' }).first().getByRole('button', { name: 'Run in console' }).click();

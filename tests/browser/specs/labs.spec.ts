@@ -132,7 +132,7 @@ for (const share of shares(2)) {
 }
 
 test('a block of a note that needs Kubernetes offers to begin such a cluster, and runs there once its nodes are ready', async ({ site, page }) => {
-  await site.open('notes/cluster-architecture');
+  await site.open('notes/node-not-ready');
   await newCluster(page, /^Three etcd/);
   await site.answers();
   const block = page.locator('.run').filter({ hasText: 'kubectl get nodes' });

@@ -21,16 +21,7 @@ test('a track continues where you were, and a wrong answer comes back', async ({
   await expect(quiz).toContainText('comes back in your review tomorrow');
   await page.getByRole('link', { name: /^Next step/ }).click();
 
-  const block = page.locator('.run').filter({ hasText: 'letter/a' });
-  await expect(block.getByRole('group', { name: /Which keys/ })).toBeVisible();
-  await expect(block.getByText('It prints')).toBeHidden();
-  await block.getByRole('button', { name: 'Run in console' }).click();
-  await expect(block.getByText(/^Choose what you expect/)).toBeVisible();
-  await expect(site.log).not.toContainText('letter/');
-  await block.getByRole('radio', { name: 'all three' }).check();
-  await block.getByRole('button', { name: 'Run in console' }).click();
-  await expect(block).toContainText('The answer: letter/a and letter/b');
-  await expect(site.log).toContainText(/letter\/a\s*letter\/b/);
+  await expect(page.getByRole('heading', { level: 1 })).toContainText('key-value store');
   // The lab after this note is already solved.
   await expect(page.getByRole('link', { name: /^Next step/ })).toContainText('Search etcd for a value');
 
@@ -45,6 +36,20 @@ test('a track continues where you were, and a wrong answer comes back', async ({
   await page.getByRole('radio', { name: /^keep its data/ }).check();
   await button(page, 'Check the answer').click();
   await expect(quiz).toContainText('comes back in your review in 3 days');
+});
+
+test('a block asks for a prediction before it runs', async ({ site, page }) => {
+  await site.ready();
+  const block = page.locator('.run').filter({ hasText: 'put meeting' });
+  await expect(block.getByRole('group', { name: /the other member/ })).toBeVisible();
+  await expect(block.getByText('It prints')).toBeHidden();
+  await block.getByRole('button', { name: 'Run in console' }).click();
+  await expect(block.getByText(/^Choose what you expect/)).toBeVisible();
+  await expect(site.log).not.toContainText('meeting');
+  await block.getByRole('radio', { name: 'nothing yet' }).check();
+  await block.getByRole('button', { name: 'Run in console' }).click();
+  await expect(block).toContainText('The answer: the new value');
+  await expect(site.log).toContainText(/OK.*meeting\s*at noon/s);
 });
 
 test('the right answer to its quiz finishes a note', async ({ site, page }) => {

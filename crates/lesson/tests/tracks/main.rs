@@ -51,7 +51,9 @@ impl Learner {
             let (name, lacks) = match page {
                 Page::Note(slug) => (slug, self.read(slug)),
                 Page::Lab(slug) => (slug, self.solve(slug)),
-                Page::Link { path, .. } => (path, self.repair(path)),
+                Page::Link { path, .. } => {
+                    (path, page.drills().map_or_else(|| self.repair(path), |names| self.practice(names)))
+                }
             };
             (!lacks.is_empty()).then(|| format!("{}, {name}: {}", followed.slug, lacks.join(", ")))
         };
@@ -102,6 +104,14 @@ impl Learner {
         lacks
     }
 
+    /// A round of drills needs notes that mention their commands and options.
+    fn practice(&self, names: &str) -> Vec<String> {
+        let taught: String = self.notes.iter().map(|slug| lesson::plain_text(&note(slug).body) + "\n").collect();
+        let drills = CONTENT.drills.named(names).into_iter().map(|(_, drill)| drill);
+
+        drills.flat_map(|drill| drill.untaught_words(&taught)).map(|word| format!("drill with {word}")).collect()
+    }
+
     /// An incident needs the note of each fault that its address can lead to.
     fn repair(&self, path: &str) -> Vec<String> {
         let Some(choice) = path.strip_prefix("incidents") else { return Vec::new() };
@@ -126,6 +136,7 @@ fn a_step_that_comes_too_early_is_found() {
         ("the-shell", "note:labels-and-selectors", "term pod"),
         ("the-shell", "note:labels-and-selectors", "command kubectl run"),
         ("the-shell", "note:kube-apiserver", "too many new terms"),
+        ("etcd-tour", "drills:leases/put-lease Leases", "drill with --lease"),
         ("from-zero", "lab:nobody-moves-in", "lesson on taint"),
         ("from-zero", "page:incidents Any incident", "faults of the note storage"),
     ] {
@@ -149,10 +160,20 @@ fn every_term_of_the_glossary_has_a_note_that_teaches_it() {
 }
 
 #[test]
-fn the_architecture_takes_an_hour() {
-    let track = track("architecture").unwrap();
-    let steps: Vec<usize> = track.pages().map(|page| pace::of_step(&CONTENT, page).unwrap()).collect();
-    assert!((55..=62).contains(&pace::of_track(&CONTENT, track)), "its steps take {steps:?} minutes");
+fn every_teaching_note_is_in_a_track() {
+    let pages: Vec<&Page> = CONTENT.tracks.iter().flat_map(|(_, track)| track.pages()).collect();
+    let slugs = CONTENT.notes.iter().map(|(_, note)| note.slug.clone());
+    let outside: Vec<String> = slugs.filter(|slug| !pages.contains(&&Page::Note(slug.clone()))).collect();
+
+    assert_eq!(outside, ["what-is-simulated"], "only this reference belongs to no track");
+}
+
+#[test]
+fn the_time_of_a_track_adds_up_its_steps() {
+    let text = "---\ntitle: T\nsummary: S.\n---\n## One\n- note:etcd-tour\n- page:incidents Repair\n- page:exam Exam\n";
+    let minutes = pace::of_track(&CONTENT, &parse_track("tracks/1-t.md", text).unwrap());
+
+    assert!((14..=20).contains(&minutes), "a short note and an incident take {minutes} minutes");
 }
 
 #[test]
