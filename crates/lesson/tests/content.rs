@@ -68,6 +68,13 @@ fn every_note_can_be_tried_asks_a_question_and_says_what_breaks() {
     });
 }
 
+#[test]
+fn every_note_links_to_upstream_documentation() {
+    check_notes("a link to another site", |note| {
+        note.references.iter().any(|link| matches!(link.target, Target::External(_)))
+    });
+}
+
 /// The plain text of spans without code.
 fn words(spans: &[Inline], out: &mut String) {
     for span in spans {
