@@ -24,11 +24,6 @@ impl Passes {
     }
 
     pub(super) fn record(&mut self, now: Time, key: &str, plan: &Plan) {
-        if let Some((pass, seen_at)) = self.about(key).filter(|(pass, _)| pass.latest != plan.comparison) {
-            pass.latest = plan.comparison;
-            *seen_at = now;
-        }
-
         let actions = actions(plan);
         let has_acted = self.0.back().is_some_and(|(pass, _)| !pass.actions.is_empty());
         let has_compared = self.0.back().is_some_and(|(pass, _)| pass.comparison.is_some());
@@ -38,6 +33,10 @@ impl Passes {
             None => !actions.is_empty() && !has_compared,
         };
         if !replaces_last {
+            if let Some((pass, seen_at)) = self.about(key).filter(|(pass, _)| pass.latest != plan.comparison) {
+                pass.latest = plan.comparison;
+                *seen_at = now;
+            }
             return;
         }
 

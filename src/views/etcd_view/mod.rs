@@ -44,6 +44,11 @@ pub fn EtcdView(shown: Signal<bool>, query: RwSignal<KeysQuery>, only: Option<Cl
             scroll_to(id);
         });
     });
+    // The front page has no tabs.
+    let leave = move |_| {
+        layout.view.set(ClusterView::Diagram);
+        dom::on_next_frame(|_| dom::focus_first(".diagram [tabindex='0']"));
+    };
     let jump = |(id, name): (&'static str, &'static str)| {
         let go = move |_| {
             dom::focus(id);
@@ -53,6 +58,7 @@ pub fn EtcdView(shown: Signal<bool>, query: RwSignal<KeysQuery>, only: Option<Cl
     };
     view! {
         <div class="etcd-sections" role="group" aria-label="Go to" hidden=live_flag(move || world.members.with(Vec::is_empty))>
+            <button type="button" class="etcd-back" on:click=on(leave)>"← Diagram"</button>
             <button type="button" on:click=on(move |_| layout.inside.set(Some(Target::new(Component::Etcd))))>"Writes"</button>
             {each([MEMBERS, KEYS, LOG].map(jump))}
         </div>

@@ -97,6 +97,9 @@ fn consequence(report: &Report, profile: &Profile) -> &'static str {
             "The other members are a majority, so they carry on without it."
         }
         _ if is_replicated => "If one runs on another control plane node, that one does its work.",
+        _ if report.process.as_ref().is_some_and(|process| process.is_node_off) => {
+            "Nothing runs there until you switch it on in the diagram."
+        }
         _ => profile.outage,
     }
 }
@@ -125,6 +128,7 @@ fn outage(report: &Report) -> Option<&'static str> {
 
     let process = report.process.as_ref()?;
     match process.power {
+        Power::Stopped if process.is_node_off => Some("Its node has no power."),
         Power::Stopped => Some("It is stopped."),
         Power::Paused => Some("It is paused."),
         Power::Running => process.is_cut_off.then_some("It is cut off from the network."),
@@ -173,6 +177,7 @@ fn actions(report: &Report, situation: Situation) -> Vec<Node> {
         report
             .process
             .as_ref()
+            .filter(|process| !process.is_node_off)
             .map(|process| match process.power {
                 Power::Stopped => button("button small primary", "restart", "Restart"),
                 Power::Paused => button("button small primary", "resume", "Resume"),

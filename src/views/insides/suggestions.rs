@@ -9,8 +9,8 @@ use protocol::timeline::{DEPLOYMENT, NAMESPACE};
 /// The label of a button, and its command.
 pub type Suggestion = (&'static str, String);
 
-const CREATE_WEB: &str =
-    "kubectl create deployment web --image=nginx --replicas=3; kubectl expose deployment web --name=website --port=80";
+const CREATE_WEB: &str = "kubectl create deployment web --image=nginx --replicas=3";
+const EXPOSE_WEB: &str = "kubectl expose deployment web --name=website --port=80";
 
 /// The label of what the commands create, and the beginning of its name.
 const LABEL: &str = "demo=inside";
@@ -115,7 +115,7 @@ fn for_kubernetes(report: &Report, has_web: bool) -> Vec<Suggestion> {
             let pair = r#""containers":[{"name":"app","image":"nginx"},{"name":"cache","image":"redis"}]"#;
             vec![("Run two containers", run("pair", "nginx") + &spec(&format!("{here},{pair}"))), crash()]
         }
-        _ if !has_web => vec![("Deploy a website", CREATE_WEB.into())],
+        _ if !has_web => vec![("Deploy a website", format!("{CREATE_WEB}; {EXPOSE_WEB}"))],
         Component::Program(Program::ControllerManager) => vec![
             ("Scale to 5", scale(5)),
             ("Scale to 2", scale(2)),
@@ -137,10 +137,12 @@ fn for_kubernetes(report: &Report, has_web: bool) -> Vec<Suggestion> {
     }
 }
 
-/// A request to the website from the node whose rules are shown.
+/// A request to the website from the node whose rules are shown, or the Service that it needs first.
 fn connect(report: &Report) -> Option<Suggestion> {
     let Some(Decisions::Proxy(rules)) = &report.decisions else { return None };
-    let port = rules.ports.iter().find(|port| port.service.name == "website")?;
+    let Some(port) = rules.ports.iter().find(|port| port.service.name == "website") else {
+        return Some(("Create a Service", EXPOSE_WEB.into()));
+    };
     let curl = format!("curl -sSI -m 3 {}:{}", port.address, port.port);
 
     let node = &report.process.as_ref()?.instance;

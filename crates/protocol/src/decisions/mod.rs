@@ -99,6 +99,8 @@ pub struct Process {
     pub instance: String,
     pub power: Power,
     pub is_cut_off: bool,
+    /// Whether its whole machine has no power.
+    pub is_node_off: bool,
 }
 
 /// The decisions of one component.

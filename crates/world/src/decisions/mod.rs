@@ -43,7 +43,7 @@ pub(crate) struct Inspector {
 impl Inspector {
     #[inline(never)] // It stays out of the first download.
     pub fn subscribe(&mut self, targets: &Packed<Vec<Target>>) {
-        *self = Self { targets: targets.open().unwrap_or_default(), waited: INTERVAL, past: None, sent: None };
+        *self = Self { targets: targets.open().unwrap_or_default(), waited: u64::MAX, past: None, sent: None };
     }
 
     pub fn is_active(&self) -> bool {
@@ -60,7 +60,9 @@ impl Inspector {
         wall: u64,
     ) -> Option<FromWorld> {
         self.waited = self.waited.saturating_add(wall);
-        if self.waited < INTERVAL && self.past == past {
+        // A note with many figures must not cost many times as much.
+        let interval = INTERVAL * self.targets.len().div_ceil(2) as u64;
+        if self.waited < interval && self.past == past {
             return None;
         }
         self.waited = 0;
@@ -158,7 +160,11 @@ impl<'a> Reader<'a> {
         let processes = candidates.into_iter().filter_map(|(actor, part, condition)| {
             let instance = part.member().or(part.node())?.to_owned();
             let is_cut_off = condition.cut_incoming || condition.cut_outgoing;
-            Some((actor, Process { part, instance, power: self.power(actor), is_cut_off }))
+            let power = self.power(actor);
+            let machine = || self.cluster.node(&format!("{}{instance}", kube_cluster::MACHINE));
+            let is_node_off =
+                power == Power::Stopped && machine().is_some_and(|host| self.power(host) == Power::Stopped);
+            Some((actor, Process { part, instance, power, is_cut_off, is_node_off }))
         });
         processes.collect()
     }

@@ -191,6 +191,9 @@ fn the_timeline_and_a_focus_show_each_inside_as_it_was() {
         Decisions::Etcd(store) => format!("{:?}", store.writes),
         Decisions::Kubelet(workers) => format!("{:?}", workers.pods),
         Decisions::Dns(names) => format!("{:?}", names.queries),
+        Decisions::Controllers(manager) => {
+            format!("{:?}", manager.loops.iter().find(|it| it.name == "replicaset-controller"))
+        }
         other => format!("{other:?}"),
     };
     let look_at_all = |page: &mut Page, focus: Option<Focus>| {

@@ -113,7 +113,8 @@ fn station(request: &ApiRequest, stage: ApiStage) -> Node {
 
 /// The name of a user, without the long prefix of a ServiceAccount.
 fn account(user: &str) -> &str {
-    user.strip_prefix("system:serviceaccount:").unwrap_or(user)
+    let account = user.strip_prefix("system:serviceaccount:").and_then(|account| account.split_once(':'));
+    account.map_or(user, |(_namespace, name)| name)
 }
 
 fn station_card(tone: &str, name: &str, question: &str, findings: Vec<Node>) -> Node {

@@ -156,7 +156,7 @@ fn sentence(control_loop: &ControlLoop) -> String {
         _ => format!("checked {} and", object(pass)),
     };
     let result = match (&pass.error, pass.latest) {
-        (Some(error), _) => format!(" That failed: {}", crate::views::diagram::cut(error, 160)),
+        (Some(error), _) => format!(" That failed: {}", crate::views::diagram::cut(error, 100)),
         (None, Some(latest)) if pass.latest != pass.comparison => {
             format!(" Now it sees {} of {}.", latest.current, latest.desired)
         }

@@ -65,6 +65,10 @@ fn row(stem: &str, domain: &str, answer: Node) -> Node {
 
 /// What it knows, before anybody has asked.
 fn records(service: &NameService) -> Picture {
+    if service.servers.is_empty() {
+        return Picture::idle("No name server answers", "CoreDNS runs in the pods of a Deployment in kube-system.");
+    }
+
     let records = service.records.iter().take(RECORDS_MAX);
     let rows =
         records.map(|(it, address)| row(&it.name, &format!(".{}.svc", it.namespace), card("in-good", address, "")));

@@ -13,8 +13,8 @@ use protocol::{MemberView, Part, Power, Role};
 /// Where kubeadm puts the certificates of etcd.
 const PKI: &str = "/etc/kubernetes/pki/etcd";
 const CHANGES_MAX: usize = 2;
-/// The most keys above a row of members.
-const KEYS_ABOVE_MEMBERS: usize = 3;
+/// The keys that are left above a row of members, or in a low pane.
+const MAIN_KEYS: usize = 3;
 
 pub fn draw(store: &Revisions, selection: Option<&str>) -> Picture {
     if store.writes.is_empty() {
@@ -40,6 +40,11 @@ pub fn draw(store: &Revisions, selection: Option<&str>) -> Picture {
     }
     legend.push(span("", "revisions →"));
 
+    let position = keys.iter().position(|key| *key == shown.key).unwrap_or(0);
+    let first_main = position.min(keys.len().saturating_sub(MAIN_KEYS));
+    let main_keys = &keys[first_main..keys.len().min(first_main + MAIN_KEYS)];
+    let keys = if store.voters > 1 { main_keys } else { &keys[..] };
+
     let lane = |key: &str| {
         let cell = |(at, write): (usize, &KeyWrite)| match write.key == key {
             // The pager reaches the same revisions with the keyboard, and with larger targets.
@@ -53,19 +58,14 @@ pub fn draw(store: &Revisions, selection: Option<&str>) -> Picture {
         };
         let newest = store.writes.iter().rposition(|write| write.key == key).unwrap_or(index);
         let name = selector("in-name", &pages[newest], key.strip_prefix("/registry/").unwrap_or(key), key == shown.key);
-        div("in-lane", vec![name, div("in-track", store.writes.iter().enumerate().map(cell).collect())])
+        let class = if main_keys.contains(&key) { "in-lane" } else { "in-lane in-minor" };
+        div(class, vec![name, div("in-track", store.writes.iter().enumerate().map(cell).collect())])
     };
-
-    if store.voters > 1 {
-        let position = keys.iter().position(|key| *key == shown.key).unwrap_or(0);
-        keys.drain(..position.min(keys.len().saturating_sub(KEYS_ABOVE_MEMBERS)));
-        keys.truncate(KEYS_ABOVE_MEMBERS);
-    }
 
     let folded = if is_object(shown) { "; Leases and Events hidden" } else { "" };
     let title = format!("{} in all{folded}", count(store.key_count as usize, "key"));
     let mut rows = vec![div("in-lane", vec![heading(&title), div("in-legend", legend)])];
-    rows.extend(keys.into_iter().map(lane));
+    rows.extend(keys.iter().copied().map(lane));
     rows.push(details(store, shown));
     rows.extend(replication(store, Some(shown.revision)));
 
@@ -101,14 +101,14 @@ fn details(store: &Revisions, write: &KeyWrite) -> Node {
         format!(" --rev={}", write.revision - i64::from(write.version == 0))
     };
     let get = format!("etcdctl get {}{revision}", quoted(&write.key));
-    let filter = if is_object(write) { " | strings | head -n 20  # the text in the stored bytes" } else { "" };
+    let filter = if is_object(write) { " | strings | head -n 6  # most objects are stored as Protobuf" } else { "" };
     let command = format!("{get}{}{filter}", connection_flags(store));
 
     div(
         &format!("in-card in-revision {}", color(write)),
         vec![
             el("strong", "").text(&format!("Revision {}", write.revision)),
-            el("code", "").text(&summary),
+            el("code", "").text(&summary).with("title", &summary),
             button("in-command", &format!("read {command}"), &format!("▶ {get} …")).with("title", &command),
         ],
     )
@@ -180,7 +180,7 @@ fn replication(store: &Revisions, revision: Option<i64>) -> Option<Node> {
             let tone = if has_majority(store) { "in-off" } else { "in-bad" };
             (format!("Who has the next write: {}", pending.description), card(tone, "Not committed", &rule))
         }
-        (None, Some(revision)) => (format!("Who has revision {revision}"), card("in-solid", "Committed", &rule)),
+        (None, Some(revision)) => (format!("Who serves revision {revision}"), card("in-solid", "Committed", &rule)),
         (None, None) => ("Members".into(), card("in-off", "A write", &rule)),
     };
 
@@ -200,6 +200,7 @@ fn sentence(store: &Revisions, write: &KeyWrite) -> String {
         1 => "created",
         _ => "changed",
     };
-    let lesson = if store.voters > 1 { "It counted once a majority had it." } else { "Each dot is one write." };
+    let lesson =
+        if store.voters > 1 { "etcd committed the write once a majority had it." } else { "Each dot is one write." };
     format!("{writer} {verb} {}. {lesson}", crate::views::diagram::cut(&write.key, 100))
 }

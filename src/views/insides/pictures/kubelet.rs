@@ -24,7 +24,11 @@ pub fn draw(kubelet: &PodWorkers, now: u64, is_past: bool, selection: Option<&st
     }
     let mut pods: Vec<&PodProgress> = kubelet.pods.iter().rev().collect();
     pods.sort_by_key(|pod| {
-        (matches!(pod.step, PodStep::Ready | PodStep::Ended) && !is_in_trouble(pod), is_system(&pod.pod))
+        (
+            matches!(pod.step, PodStep::Ready | PodStep::Ended) && !is_in_trouble(pod),
+            is_system(&pod.pod),
+            !pod.is_static,
+        )
     });
 
     let pages: Vec<String> = pods.iter().map(|pod| qualified(&pod.pod)).collect();
@@ -125,6 +129,9 @@ fn sentence(pod: &PodProgress) -> String {
         }
         (Some(obstacle), _, PodStep::Stopping | PodStep::Ended) => {
             format!("The kubelet gave up on {name}: {}", cut(&obstacle.message, 170))
+        }
+        (Some(obstacle), _, PodStep::Image) => {
+            format!("The kubelet cannot get an image for {name}: {}", cut(&obstacle.message, 110))
         }
         (Some(obstacle), ..) => {
             format!("{name} is not running, and the kubelet keeps trying: {}", cut(&obstacle.message, 170))

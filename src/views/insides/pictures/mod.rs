@@ -54,6 +54,9 @@ pub fn draw(report: &Report, selection: Option<&str>) -> Option<Picture> {
     let selection = selection.or(focused.as_deref());
 
     Some(match report.decisions.as_ref()? {
+        Decisions::Kubelet(_) | Decisions::Runtime(_) | Decisions::Proxy(_) if report.process.as_ref()?.is_node_off => {
+            return None;
+        }
         Decisions::Scheduler(scheduling) if is_live && !scheduling.is_leader => Picture::standby(),
         Decisions::Controllers(loops) if is_live && !loops.is_leader => Picture::standby(),
         Decisions::ApiServer(log) if report.is_past && log.requests.is_empty() => Picture::forgotten(),

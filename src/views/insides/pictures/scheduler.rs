@@ -17,7 +17,10 @@ pub fn draw(scheduling: &Scheduling, is_live: bool, selection: Option<&str>) -> 
         return Picture::idle("No pod has needed a node yet", "Create a pod, and watch the scheduler choose.");
     }
     let pages: Vec<String> = scheduling.cycles.iter().map(id).collect();
-    let index = selected(&pages, selection).or(last_without_tie(&scheduling.cycles)).unwrap_or(pages.len() - 1);
+    let index = selected(&pages, selection)
+        .or(last_preemption(&scheduling.cycles))
+        .or(last_without_tie(&scheduling.cycles))
+        .unwrap_or(pages.len() - 1);
     let cycle = &scheduling.cycles[index];
 
     let [active, backoff, unschedulable] = scheduling.queue;
@@ -68,6 +71,12 @@ pub fn draw(scheduling: &Scheduling, is_live: bool, selection: Option<&str>) -> 
 
 pub fn id(cycle: &SchedulingCycle) -> String {
     format!("{} {}", cycle.at, qualified(&cycle.pod))
+}
+
+/// The cycle in which the last pod has made room for itself, which says more than its binding.
+fn last_preemption(cycles: &[SchedulingCycle]) -> Option<usize> {
+    let pod = &cycles.last()?.pod;
+    cycles.iter().rposition(|cycle| cycle.pod == *pod && matches!(cycle.outcome, Placement::Preempts { .. }))
 }
 
 /// Among the pods that have arrived together with the last one, the latest whose node was not picked at random.
