@@ -134,7 +134,7 @@ fn no_track_uses_what_it_has_not_taught() {
 fn a_step_that_comes_too_early_is_found() {
     for (after, step, expected) in [
         ("the-shell", "note:labels-and-selectors", "term pod"),
-        ("the-shell", "note:labels-and-selectors", "command kubectl run"),
+        ("the-shell", "lab:node-labels", "command kubectl rollout"),
         ("the-shell", "note:kube-apiserver", "too many new terms"),
         ("etcd-tour", "drills:leases/put-lease Leases", "drill with --lease"),
         ("from-zero", "lab:nobody-moves-in", "lesson on taint"),
