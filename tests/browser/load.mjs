@@ -1,6 +1,8 @@
 // Prints the share of a core that the site uses in Chromium without a GPU. Usage: node load.mjs [idle] [etcd] [front] [pods] [inside-NAME]
+// With `--against URL`, it compares the processor time with that of another build, in alternating runs.
 // It is the processor time of all of the browser's processes, so it includes the simulation and the compositor.
 import { chromium, expect as base } from '@playwright/test';
+import { parseArgs } from 'node:util';
 import { CHROMIUM } from './support/chromium.mjs';
 
 /** @typedef {import('@playwright/test').Page} Page */
@@ -9,6 +11,8 @@ import { CHROMIUM } from './support/chromium.mjs';
 /** How long the late parts get to load and compile, and how long a steady scene is measured, in milliseconds. */
 const SETTLING = 12_000;
 const STEADY = 20_000;
+/** The pairs of runs in a comparison. */
+const ROUNDS = 3;
 const expect = base.configure({ timeout: 300_000 });
 
 /**
@@ -62,8 +66,11 @@ for (const name of ['apiserver', 'etcd', 'controllers', 'scheduler', 'kubelet', 
   SCENES[`inside-${name}`] = { ...SCENES.idle, about: `the inside ${name} of an idle cluster`, goal: 8, path: `tour?inside=${name}` };
 }
 
-/** @param {Scene} scene */
-async function measure({ about, goal, path, prepare, act }) {
+/**
+ * Returns the processor time in seconds.
+ * @param {Scene} scene
+ */
+async function measure({ about, goal, path, prepare, act }, site = process.env.KUBARIUM_URL ?? 'http://127.0.0.1:8080/') {
   const browser = await chromium.launch(CHROMIUM);
   try {
     const page = await browser.newPage({ viewport: { width: 1366, height: 650 }, serviceWorkers: 'block' });
@@ -75,7 +82,7 @@ async function measure({ about, goal, path, prepare, act }) {
       if (!main) throw new Error('Chromium does not report the time of the main thread');
       return { wall: performance.now() / 1000, all: processInfo.reduce((sum, { cpuTime }) => sum + cpuTime, 0), main: main.value };
     };
-    await page.goto(new URL(path, process.env.KUBARIUM_URL ?? 'http://127.0.0.1:8080/').href);
+    await page.goto(new URL(path, site).href);
     await prepare(page);
     await expect(page.getByRole('group', { name: /^(Cluster diagram|Its decision)/ }).first()).toBeVisible();
     await page.waitForTimeout(SETTLING);
@@ -85,12 +92,28 @@ async function measure({ about, goal, path, prepare, act }) {
     const wall = after.wall - before.wall;
     const [all, main] = [after.all - before.all, after.main - before.main].map((used) => ((100 * used) / wall).toFixed(1));
     console.log(`${about}: ${all} % of a core (goal: ${goal} %), ${main} % on the main thread, over ${wall.toFixed(0)} s`);
+    return after.all - before.all;
   } finally {
     await browser.close();
   }
 }
 
-for (const name of process.argv.length > 2 ? process.argv.slice(2) : Object.keys(SCENES)) {
+/**
+ * @param {Scene} scene
+ * @param {string} otherSite
+ */
+async function compare(scene, otherSite) {
+  const changes = [];
+  for (let round = 0; round < ROUNDS; round += 1) {
+    const other = await measure(scene, otherSite);
+    const own = await measure(scene);
+    changes.push(`${(100 * (own / other - 1)).toFixed(1)} %`);
+  }
+  console.log(`more processor time than ${otherSite}: ${changes.join(', ')}`);
+}
+
+const { values, positionals } = parseArgs({ options: { against: { type: 'string' } }, allowPositionals: true });
+for (const name of positionals.length > 0 ? positionals : Object.keys(SCENES)) {
   if (!Object.hasOwn(SCENES, name)) throw new Error(`there is no scene ${name}, only ${Object.keys(SCENES).join(', ')}`);
-  await measure(SCENES[name]);
+  await (values.against ? compare(SCENES[name], values.against) : measure(SCENES[name]));
 }

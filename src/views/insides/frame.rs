@@ -137,12 +137,13 @@ fn outage(report: &Report) -> Option<&'static str> {
 
 fn instances(report: &Report) -> Option<Node> {
     let current = &report.process.as_ref().filter(|_| report.instances.len() > 1)?.instance;
-    let option = |name: &String| {
+    let option = |(key, name): (u64, &String)| {
         let option = el("option", "").text(name);
-        if name == current { option.key(1).with("selected", "") } else { option }
+        // Once you have used the menu, only a new element changes its choice.
+        if name == current { option.key(key).with("selected", "") } else { option }
     };
     let label = if report.target.component == Component::Etcd { "Member" } else { "Node" };
-    Some(el("select", "").key(4).with("aria-label", label).kids(report.instances.iter().map(option).collect()))
+    Some(el("select", "").key(4).with("aria-label", label).kids((1..).zip(&report.instances).map(option).collect()))
 }
 
 fn pager(picture: &Picture) -> Option<Node> {

@@ -12,7 +12,7 @@ use protocol::decisions::{ApiOutcome, ApiRequest, ApiRequests, ApiStage, FieldCh
 
 const MUTATIONS_MAX: usize = 4;
 
-pub fn draw(log: &ApiRequests, selection: Option<&str>) -> Picture {
+pub fn draw(log: &ApiRequests, has_peers: bool, selection: Option<&str>) -> Picture {
     let Some(last) = log.requests.last() else {
         return Picture::idle("No request yet", "Run a kubectl command, and watch its request pass the stages.");
     };
@@ -55,9 +55,12 @@ pub fn draw(log: &ApiRequests, selection: Option<&str>) -> Picture {
         vec![span("in-return", "").with("data-from", &reached.to_string()), span("", &response)],
     );
 
+    let is_shared = has_peers && matches!(request.outcome, ApiOutcome::Stored { .. });
+    let peers = if is_shared { " The other API servers hear of it from etcd, and tell theirs." } else { "" };
+
     Picture {
         body: div("in-api", vec![asked, el("ol", "in-stations").kids(stations.collect()), response]),
-        sentence: sentence(request),
+        sentence: sentence(request) + peers,
         is_trouble: tone == "in-bad",
         decided_at: Some(request.at),
         shown: Some(pages[index].clone()),

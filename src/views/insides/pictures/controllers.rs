@@ -44,7 +44,7 @@ pub fn draw(manager: &ControlLoops, now: u64, selection: Option<&str>) -> Pictur
     let chosen = loops.iter().copied().find(|it| Some(id(it).as_str()) == selection);
     let Some(shown) = chosen.or(loops.iter().copied().max_by_key(importance)) else { return Picture::standby() };
 
-    let first = format!("{} of {}", loops.len(), count(manager.loops.len(), "loop"));
+    let first = format!("{} in all", count(manager.loops.len(), "loop"));
     let mut rows = vec![div("in-row", [&first, "Object", "Wanted", "Saw", "So it", "When"].map(heading).into())];
     rows.extend(loops.iter().map(|it| row(it, now, is_recent(it), it.name == shown.name)));
 

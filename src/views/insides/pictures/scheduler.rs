@@ -44,11 +44,8 @@ pub fn draw(scheduling: &Scheduling, is_live: bool, selection: Option<&str>) -> 
         legend.insert(0, span("in-swatch in-equal", "equal points"));
     }
 
-    let filter = format!(
-        "2 Filter: {} of {} left",
-        cycle.feasible_count,
-        count(cycle.feasible_count + cycle.rejected_count, "node")
-    );
+    let filter =
+        format!("2 Filter: {} of {}", cycle.feasible_count, count(cycle.feasible_count + cycle.rejected_count, "node"));
     Picture {
         body: div(
             "in-scheduler",
