@@ -231,7 +231,9 @@ impl Layout {
 
     /// Whether the page has a list of pages beside its text.
     pub fn has_sidebar(self) -> bool {
-        self.router.route.with(|route| matches!(route, Route::Tour | Route::Note(_) | Route::Lab(_)))
+        self.router.route.with(|route| {
+            matches!(route, Route::Tour | Route::Note(_) | Route::Lab(_)) && route.path() != lesson::site::ESSAY
+        })
     }
 
     /// Whether the panes are tabs.

@@ -42,6 +42,8 @@ pub fn NotesNav() -> impl IntoView {
         let route = router.route.get();
         let trail = progress.trail.get().filter(|trail| trail.steps.iter().any(|(step, ..)| *step == route.path()));
         match (route, trail) {
+            // The essay stands alone, and its figures need the room.
+            (route, _) if route.path() == lesson::site::ESSAY => Listed::Nothing,
             (Route::Note(_) | Route::Lab(_), Some(trail)) => Listed::Track(trail),
             (Route::Lab(slug), _) => Listed::Labs(catalog.look(|index| Some(index.lab(&slug)?.subject().to_owned()))),
             (Route::Tour | Route::Note(_) | Route::Cluster | Route::Console, _) => Listed::Notes,
