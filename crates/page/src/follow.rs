@@ -1,7 +1,7 @@
 //! Following a command through the insides: which component decides at each step of its story, and when.
 
 use protocol::decisions::{Focus, ObjectName};
-use protocol::{Part, Story, StoryStep};
+use protocol::{Part, PodState, Program, Story, StoryStep};
 
 /// A decision on the way of a command.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -16,11 +16,20 @@ pub fn hops(story: &Story) -> Vec<Option<Hop>> {
     let end = story.steps.last().map_or(0, |step| step.at);
 
     let hop = |step: &StoryStep| {
+        let actor = actor(step)?;
+        let is_kubelet = actor.program() == Some(Program::Kubelet);
+        let has_started = step.news.pods.iter().any(|pod| matches!(pod.state, PodState::Ready | PodState::NotReady));
+
         let focus = match &step.write {
+            // A kubelet has nothing to show of a pod that it has removed, and first reports on a new one before it starts it.
+            Some(write) if is_kubelet => {
+                let at = if has_started { step.at } else { write.at };
+                Focus { at, object: Some(write.object.clone()?), revision: None }
+            }
             Some(write) => Focus { at: write.at, object: write.object.clone(), revision: Some(write.revision) },
             None => Focus { at: end, object: service(step), revision: None },
         };
-        Some(Hop { actor: actor(step)?, focus })
+        Some(Hop { actor, focus })
     };
     story.steps.iter().map(hop).collect()
 }

@@ -110,7 +110,7 @@ fn of_arrow(from: &Part, to: &Part, carried: &[WireMessage], now: u64) -> Node {
         el("p", "bubble-traffic")
             .text("Kubarium does not record these calls. Look inside the runtime for their results.")
     } else {
-        el("p", "bubble-traffic").text("No recent message. Change something, and watch this place.")
+        el("p", "bubble-traffic").text("No recent message. The next one appears here.")
     };
     card(Family::of(from), &format!("{} → {}", short_title(from), short_title(to)), meaning(from, to), traffic)
 }

@@ -21,10 +21,11 @@ const GRID: usize = 6;
 const CLEARANCE: f32 = 8.0;
 /// What a bubble should not cover, with the cost of a square pixel. A pixel of distance from the anchor costs
 /// [`DISTANCE_COST`].
-const OBSTACLES: [(&str, f32); 4] = [
+const OBSTACLES: [(&str, f32); 5] = [
     (".part:not(.node), .visitors, .diagram-tools", 1.0),
     (".pod, .service, .node .title", 2.0),
     (".is-stopped, .is-paused, .is-stalled, [data-forward]:not(.node), .visitors.failing", 4.0),
+    (".hub .label", 12.0),
     (".says", 0.4),
 ];
 const DISTANCE_COST: f32 = 45.0;

@@ -171,8 +171,9 @@ fn actions(report: &Report, situation: Situation) -> Vec<Node> {
     }
     actions.push(span("grow", ""));
 
-    let story = button("button small", "without", "Without it?").with("aria-label", "What happens without it?");
-    actions.extend(situation.allows_stories.then(|| story.with("title", "What happens without it?").key(3)));
+    let story = button("button small in-story", "without", "What happens without it?");
+    actions
+        .extend(situation.allows_stories.then(|| story.with("title", "Take it down, and watch what follows").key(3)));
 
     actions.extend(
         report

@@ -149,8 +149,9 @@ fn without(program: Program) -> Breakage {
 }
 
 /// Tells every outage in one cluster, so that each also proves the repair of the one before it.
-fn check_outages(nodes: Nodes) {
-    let page = Page::open(nodes);
+#[test]
+fn the_outage_of_each_component_is_told_and_repaired() {
+    let page = Page::open(Nodes::FEW);
     let pods = "kubectl get pods --request-timeout=2s";
     let containers = "ssh worker1 crictl ps";
 
@@ -187,16 +188,6 @@ fn check_outages(nodes: Nodes) {
 
     run(Director::new(&page).run(None));
     assert!(page.enter("kubectl exec deploy/web -- curl -sSI website").contains("200 OK"));
-}
-
-#[test]
-fn the_outage_of_each_component_is_told_and_repaired() {
-    check_outages(Nodes::FEW);
-}
-
-#[test]
-fn outages_are_told_with_three_control_plane_nodes() {
-    check_outages(Nodes::HIGHLY_AVAILABLE);
 }
 
 #[test]

@@ -4,6 +4,7 @@ mod breakage;
 mod console;
 mod drills;
 mod flows;
+mod follow;
 mod inputs;
 mod limits;
 mod navigation;

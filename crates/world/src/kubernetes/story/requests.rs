@@ -127,7 +127,11 @@ impl Teller {
         }
         let server = request.server().map_or_else(|| format!("the node {to}"), |pod| format!("the pod {}", pod.pod));
         let passes_on = |next: &&Request| {
-            matches!(next.first.passage.question, Question::Http { .. }) && proxies > 0 && request.has_caused(next)
+            // A pod that reaches itself through a Service is both the client and the server of one request.
+            !std::ptr::eq(*next, request)
+                && matches!(next.first.passage.question, Question::Http { .. })
+                && proxies > 0
+                && request.has_caused(next)
         };
         if let Some(next) = all.iter().find(passes_on) {
             self.request(&server, next, all, proxies - 1);

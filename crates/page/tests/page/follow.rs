@@ -1,0 +1,30 @@
+//! The hops of commands in a real world.
+
+use crate::worker::Worker;
+use protocol::{FromWorld, Nodes, Session, Setup, ToWorld};
+
+/// Enters the session's command with this number, and returns the first word of each component on its way.
+fn actors(worker: &mut Worker, number: u64, line: &str) -> String {
+    worker.enter(line);
+    worker.send(ToWorld::Replay(number));
+    let story =
+        worker.tick().into_iter().find_map(|message| if let FromWorld::Story(story) = message { story } else { None });
+
+    let hops = page::follow::hops(&story.expect("it has reached the cluster"));
+    let names: Vec<String> = hops.iter().flatten().map(|hop| hop.actor.to_string()).collect();
+    names.iter().filter_map(|name| name.split(' ').next()).collect::<Vec<_>>().join(" ")
+}
+
+#[test]
+fn a_command_passes_the_components_that_decide() {
+    let mut worker = Worker::open(Session::fresh(3, Setup::Serving(Nodes::FEW)));
+    worker.until(|message| matches!(message, FromWorld::Ready));
+    worker.tick();
+
+    let of_pod = actors(&mut worker, 1, "kubectl run solo --image=nginx; sleep 5");
+    assert_eq!(of_pod, "kube-apiserver controlplane kube-scheduler kubelet");
+
+    worker.enter("kubectl expose pod solo --port=80; sleep 3");
+    let of_request = actors(&mut worker, 3, "kubectl exec solo -- curl -sI solo");
+    assert!(of_request.ends_with("coredns kube-proxy"), "{of_request}");
+}
