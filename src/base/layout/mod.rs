@@ -231,9 +231,13 @@ impl Layout {
 
     /// Whether the page has a list of pages beside its text.
     pub fn has_sidebar(self) -> bool {
-        self.router.route.with(|route| {
-            matches!(route, Route::Tour | Route::Note(_) | Route::Lab(_)) && route.path() != lesson::site::ESSAY
-        })
+        self.router.route.with(|route| matches!(route, Route::Tour | Route::Note(_) | Route::Lab(_)))
+            && !self.is_essay()
+    }
+
+    /// Whether the page is "How Kubernetes works".
+    pub fn is_essay(self) -> bool {
+        self.router.route.with(|route| route.path() == lesson::site::ESSAY)
     }
 
     /// Whether the panes are tabs.

@@ -80,6 +80,7 @@ fn panes(layout: Layout) -> AnyView {
             class:split=live_flag(split)
             class:teach=live_flag(teaches)
             class:practice=live_flag(move || layout.is_for(Purpose::Practice))
+            class:essay=live_flag(move || layout.is_essay())
             class:more-below=live_flag(move || layout.has_more_below())
             class:sidebar-folded=live_flag(move || layout.has_sidebar() && layout.room().is_sidebar_folded())
             class:width-chosen=live_flag(move || layout.room().sizes().notes_width.is_some())

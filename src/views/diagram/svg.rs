@@ -19,7 +19,7 @@ use crate::base::{
     dom, inside,
     layout::Layout,
     parts::{View, late},
-    reactive::{Effect, Memo, RwSignal, live_view, on},
+    reactive::{Effect, Memo, RwSignal, live_flag, live_view, on},
 };
 use crate::link::world_link::{DiagramFacet, Known};
 use leptos::prelude::*;
@@ -117,7 +117,7 @@ pub fn Diagram(shown: Signal<bool>) -> impl IntoView {
     };
     // Without a tabindex, Chromium makes an SVG element with listeners for the focus a tab stop of its own.
     view! {
-        <div class="diagram-box">
+        <div class="diagram-box" class:without-workers=live_flag(move || lacks_workers(world))>
             <svg
                 class="diagram scene"
                 tabindex="-1"
@@ -209,6 +209,13 @@ fn assembled(world: DiagramFacet) -> Option<Vec<Part>> {
             .extend(members.iter().filter(|member| has_client || member.power != Power::Stopped).map(MemberView::part));
     });
     Some(parts)
+}
+
+/// Whether the reader of the essay has yet to start the kubelet of a worker.
+fn lacks_workers(world: DiagramFacet) -> bool {
+    let is_worker = |part: &Part| matches!(part, Part::Process(Program::Kubelet, Some(node)) if node != Nodes::FIRST);
+    world.phase.track();
+    assembled(world).is_some_and(|parts| !parts.iter().any(is_worker))
 }
 
 /// The names of the members. Before the world has reported any, they follow from the expected number.
