@@ -42,7 +42,7 @@ test('a block asks for a prediction before it runs', async ({ site, page }) => {
   await site.ready();
   const block = page.locator('.run').filter({ hasText: 'put meeting' });
   await expect(block.getByRole('group', { name: /the other member/ })).toBeVisible();
-  await expect(block.getByText('It prints')).toBeHidden();
+  await expect(block.locator('.outcome')).toHaveJSProperty('open', false);
   await block.getByRole('button', { name: 'Run in console' }).click();
   await expect(block.getByText(/^Choose what you expect/)).toBeVisible();
   await expect(site.log).not.toContainText('meeting');
