@@ -44,7 +44,7 @@ pub fn slide(target: &Target, report: Option<&Report>, selection: Option<&str>, 
     let profile = profile(target.component);
     let slide = el("div", &format!("in-slide {}", profile.family.class()));
     // A figure is no section of its note.
-    let title = el(if place == Place::Pane { "h3" } else { "p" }, "in-title");
+    let title = el(if place == Place::Pane { "h2" } else { "p" }, "in-title");
     let title = title
         .kid(el("strong", "").with("translate", "no").text(profile.name))
         .kid(span("", &format!(" {}", profile.job)));

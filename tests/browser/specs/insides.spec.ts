@@ -82,7 +82,7 @@ test.describe('on a phone with the bars of its browser', () => {
     await expect(caption).toBeInViewport({ ratio: 1, ...SLOW });
     await expect(site.component('kube-apiserver')).toBeInViewport();
 
-    await button(page, 'Look inside').tap();
+    await page.getByRole('button', { name: /^Look inside/ }).tap();
     await expect(site.inside.getByRole('status')).toContainText('saw 2, so it created 1 pod');
     await expect(site.inside.getByRole('status')).toBeInViewport();
     expect(await excess(page)).toBeLessThanOrEqual(0);
