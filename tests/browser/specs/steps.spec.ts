@@ -47,7 +47,7 @@ test('an author’s step ticks itself, and its prediction is only judged after a
 });
 
 test('a note skips to a step, and is still there after a reload', async ({ site, page }) => {
-  await site.ready('notes/transactions');
+  await site.ready('notes/pods');
   const third = page.locator('.note-step').nth(2);
   await third.getByRole('button', { name: 'Skip to here' }).click();
   await expect(third).toHaveAttribute('aria-current', 'step', { timeout: 60_000 });

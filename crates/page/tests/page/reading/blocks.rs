@@ -54,3 +54,16 @@ fn a_repair_in_a_new_cluster_keeps_the_old_one() {
     assert_eq!(reader.repair_block(0), BlockState::Fits);
     assert!(reader.browser.stored_lines().concat().contains(&"touch made".to_owned()));
 }
+
+#[test]
+fn a_block_that_hangs_names_a_component_that_a_command_has_stopped() {
+    let note = parse("```run kubernetes\nuntil kubectl get nodes; do sleep 1; done\n```");
+    let mut reader = Reader::arrive(Browser::start(), &note);
+    reader.enter("mv /etc/kubernetes/manifests/kube-apiserver.yaml /root; sleep 6");
+    reader.start_block(0);
+    reader.pause(20);
+
+    let BlockState::Differs(trouble) = &reader.blocks.states()[0] else { panic!("{:?}", reader.kubernetes.components) };
+    assert!(trouble.explanation().contains("kube-apiserver is stopped."), "{trouble:?}");
+    assert_eq!(reader.repair_block(0), BlockState::Fits);
+}
