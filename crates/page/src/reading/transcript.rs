@@ -2,7 +2,7 @@
 
 use crate::cluster::{Cluster, is_automatic};
 use crate::store::Browser;
-use protocol::{CommandState, Frame, Input, PromptState, TerminalId};
+use protocol::{CommandState, Frame, Input, PromptState, Stream, TerminalId};
 
 const ENTRIES_MAX: usize = 16;
 /// How much of the input and of the output of an entry is kept, in bytes.
@@ -60,13 +60,16 @@ pub(super) struct Transcript {
     pub entries: Vec<Entry>,
     pub now: u64,
     inputs_seen: usize,
+    /// Scripts that were submitted in the same instant as the one before them, as happens while the code of a program
+    /// loads. Each begins when the shell echoes it.
+    typed_ahead: Vec<(TerminalId, String)>,
 }
 
 impl Transcript {
     /// One that begins at the present.
     pub fn new(cluster: &Cluster<impl Browser>) -> Self {
         let session = cluster.session();
-        Self { world: cluster.ready_world(), entries: Vec::new(), now: session.now, inputs_seen: session.log.len() }
+        Self { world: cluster.ready_world(), now: session.now, inputs_seen: session.log.len(), ..Self::default() }
     }
 
     pub fn observe(&mut self, cluster: &Cluster<impl Browser>, frame: &Frame) -> News {
@@ -78,8 +81,10 @@ impl Transcript {
             news.has_activity |= !is_automatic(&logged.input) && !matches!(logged.input, Input::Keys { .. });
         }
 
-        for chunk in frame.console.iter().filter(|chunk| chunk.stream.is_output()) {
-            if let Some(entry) = self.latest_at(chunk.terminal) {
+        for chunk in frame.console.iter().filter(|chunk| chunk.stream != Stream::Notice) {
+            if chunk.stream == Stream::Echo {
+                self.take_echo(chunk.terminal, &chunk.text, frame.now);
+            } else if let Some(entry) = self.latest_at(chunk.terminal) {
                 news.has_output |= append(&mut entry.output, &chunk.text);
             } else if let Some(entry) = self.entries.last_mut() {
                 news.has_output |= append(&mut entry.other_output, &chunk.text);
@@ -113,6 +118,12 @@ impl Transcript {
             return;
         };
 
+        let is_same_instant = self.latest_at(*terminal).is_some_and(|entry| entry.started_at == at);
+        match input {
+            Input::Submit { text, .. } if is_same_instant => return self.typed_ahead.push((*terminal, text.clone())),
+            _ => self.typed_ahead.retain(|(other, _)| other != terminal),
+        }
+
         match (input, self.latest_at(*terminal).filter(|entry| entry.ended_at.is_none())) {
             (Input::Submit { text, .. }, Some(running)) => _ = append(&mut running.more_input, &format!("{text}\n")),
             (Input::Submit { text, .. }, None) => self.begin_entry(*terminal, text.clone(), at),
@@ -122,6 +133,18 @@ impl Transcript {
             }
             (_, None) => {}
         }
+    }
+
+    fn take_echo(&mut self, terminal: TerminalId, echo: &str, now: u64) {
+        let is_echoed = |script: &str| script.lines().next().is_some_and(|line| echo.contains(line));
+        let next = self.typed_ahead.iter().position(|(other, _)| *other == terminal);
+        let Some(position) = next.filter(|position| is_echoed(&self.typed_ahead[*position].1)) else { return };
+
+        if let Some(previous) = self.latest_at(terminal) {
+            previous.ended_at = Some(now);
+        }
+        let (_, script) = self.typed_ahead.remove(position);
+        self.begin_entry(terminal, script, now);
     }
 
     fn begin_entry(&mut self, terminal: TerminalId, script: String, started_at: u64) {

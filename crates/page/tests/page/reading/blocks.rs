@@ -67,3 +67,14 @@ fn a_block_that_hangs_names_a_component_that_a_command_has_stopped() {
     assert!(trouble.explanation().contains("kube-apiserver is stopped."), "{trouble:?}");
     assert_eq!(reader.repair_block(0), BlockState::Fits);
 }
+
+#[test]
+fn a_block_that_is_typed_ahead_does_not_get_the_output_of_the_command_before_it() {
+    let mut reader = reader();
+    reader.tab.act(|core| core.control_clock(protocol::ClockControl::Step));
+    reader.enter("sleep 2; echo earlier");
+    reader.enter("mkdir made && etcdctl put k 1");
+
+    reader.tab.act(|core| core.control_clock(protocol::ClockControl::Play));
+    assert_eq!(reader.verdict_on_block(0), BlockState::Fits);
+}
