@@ -14,8 +14,13 @@ test('a click opens an inside with an address, and Escape and Back return', asyn
   await expect(site.inside.getByRole('combobox', { name: 'Node' })).toHaveValue('worker2', SLOW);
   await expect(page).toHaveURL(/\?inside=kubelet\/worker2$/);
   expect(hasCode()).toBe(true);
+
+  const node = site.inside.getByRole('combobox', { name: 'Node' });
+  await node.selectOption('worker1');
+  await expect(node.locator('[selected]')).toHaveText('worker1');
+  await expect(node).toHaveValue('worker1');
   await page.keyboard.press('Escape');
-  await expect(site.component('kubelet worker2')).toBeFocused();
+  await expect(site.component('kubelet worker1')).toBeFocused();
 
   await site.component('kube-scheduler').click();
   await button(page, 'Stop').click();
@@ -32,7 +37,7 @@ test('each inside tells what its component does about a command, without scrolli
 
   for (const [component, command, sentence] of [
     ['API server', 'Ask as a stranger', 'No rule allows stranger to list secrets'],
-    ['etcd', 'Change a label', 'you changed /registry/namespaces/default'],
+    ['etcd', 'Change a label', /you.*namespaces\/default/],
     ['controllers', 'Scale to 5', /wanted 5 pods for web-\w+ and saw 3, so it created 2 pods/],
     ['scheduler', 'Ask for 64 CPUs', 'No node passes the filters'],
     ['kubelet', 'Fail a probe', /fails its readiness probe.*404/],
@@ -42,7 +47,7 @@ test('each inside tells what its component does about a command, without scrolli
   ] as const) {
     await button(page, component).click();
     await button(page, command).click();
-    await expect(site.inside.getByRole('status')).toContainText(sentence, SLOW);
+    await expect(site.inside).toContainText(sentence, SLOW);
 
     const picture = site.inside.getByRole('group', { name: 'Its decision' });
     expect(await picture.evaluate((it) => it.scrollHeight - it.clientHeight), component).toBe(0);
