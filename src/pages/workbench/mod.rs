@@ -116,7 +116,7 @@ fn panes(layout: Layout) -> AnyView {
                         </section>
                     }
                 }))}
-                <div class="pane pane-cluster" class:replaying=live_flag(move || world.playback.story.with(Option::is_some)) class:alone=live_flag(move || !both()) id=Pane::Cluster.id() role=live_option(role) aria-labelledby=labelled(Pane::Cluster) hidden=hidden(Pane::Cluster)>
+                <div class="pane pane-cluster" class:replaying=live_flag(move || world.playback.story.with(Option::is_some) || layout.pressed.with(Option::is_some)) class:alone=live_flag(move || !both()) id=Pane::Cluster.id() role=live_option(role) aria-labelledby=labelled(Pane::Cluster) hidden=hidden(Pane::Cluster)>
                     {piece(|| view! { <ClusterPane /> }.into_any())}
                 </div>
                 <div class="separator-slot" hidden=live_flag(move || !both() || teaches())>

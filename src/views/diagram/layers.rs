@@ -30,7 +30,11 @@ pub fn structure(picture: &Picture, scene: &Scene) -> Vec<Node> {
     }
     vec![
         el("g", "backdrop").kids(frames(false)),
-        el("g", "nodes").kids(parts(picture, scene, |look| matches!(look, Look::Node(_) | Look::Tile))),
+        el("g", if picture.outlines.is_empty() { "nodes" } else { "nodes among-outlines" }).kids(parts(
+            picture,
+            scene,
+            |look| matches!(look, Look::Node(_) | Look::Tile),
+        )),
         el("g", "backdrop").kids(fixed),
         el("g", "edges").kids(picture.edges.iter().map(|edge| arrows::draw(edge, scene)).collect()),
         el("g", "components").kids(parts(picture, scene, |look| matches!(look, Look::Chip | Look::Minor | Look::Hub))),

@@ -207,6 +207,9 @@ impl Picture {
 
     /// Finds a component, or the node it runs on if that is in a crowd.
     pub fn stands(&self, part: &Part) -> Option<&Placed> {
+        if self.outlines.iter().any(|outline| outline.part == *part) {
+            return None;
+        }
         self.find(part).or_else(|| self.find(&Part::Node(part.node()?.into())))
     }
 

@@ -21,6 +21,8 @@ const WAITING: usize = 60;
 const CROWDED: (usize, i32) = (60, 400);
 /// For how many microseconds after a change a command may read without counting as a look at the result.
 const SAME_BREATH: u64 = 250_000;
+/// The most world time by which the diagram trails the cluster, in microseconds. A skip exceeds it.
+const DELAY_MAX: u64 = 10_000_000;
 
 /// A scene whose messages are still on their way.
 struct Waiting {
@@ -183,7 +185,8 @@ impl Stage {
         let is_late = frame.now > at + SAME_BREATH;
         let has_told =
             frame.console.iter().any(|chunk| chunk.stream.is_output() && (is_late || chunk.command != command));
-        if is_busy && has_told && !self.waiting.borrow().is_empty() {
+        let is_far_behind = self.waiting.borrow().front().is_some_and(|next| frame.now > next.world_time + DELAY_MAX);
+        if is_busy && (has_told || is_far_behind) && !self.waiting.borrow().is_empty() {
             self.packets.release();
             self.waiting.borrow_mut().clear();
             self.report_delay();

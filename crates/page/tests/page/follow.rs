@@ -24,7 +24,7 @@ fn a_command_passes_the_components_that_decide() {
     let of_pod = actors(&mut worker, 1, "kubectl run solo --image=nginx; sleep 5");
     assert_eq!(of_pod, "kube-apiserver controlplane kube-scheduler kubelet");
 
-    worker.enter("kubectl expose pod solo --port=80; sleep 3");
-    let of_request = actors(&mut worker, 3, "kubectl exec solo -- curl -sI solo");
+    worker.enter("kubectl expose pod solo --name=mirror --port=80; sleep 3");
+    let of_request = actors(&mut worker, 3, "kubectl exec solo -- curl -sI mirror");
     assert!(of_request.ends_with("coredns kube-proxy"), "{of_request}");
 }
