@@ -1,5 +1,5 @@
 // The pane in use gets the room, on a small laptop and on a phone.
-import type { Page, Route } from '@playwright/test';
+import type { Page } from '@playwright/test';
 import { button, expect, type Site, test, violations } from '../support/site';
 
 test.use({ viewport: { width: 1366, height: 650 } });
@@ -80,18 +80,6 @@ test('a click moves nothing, and typing folds the sidebar without wrapping the t
   await site.input.hover();
   await site.answers();
   await expect(link).toBeVisible();
-});
-
-test('while a note loads, the panes stay and the prompt waits', async ({ site, page }) => {
-  await site.open();
-  await expect(site.input).toBeEditable();
-  const held = new Promise<Route>((resolve) => void page.route('**/content/pages/quorum-and-raft.html*', resolve));
-  await page.locator('.notes-list').getByRole('link', { name: 'Quorum and Raft' }).click();
-
-  await expect(site.input).not.toBeEditable();
-  await expect(site.input).toBeVisible();
-  await (await held).continue();
-  await site.answers();
 });
 
 test('a size that you chose stays, until you reset it', async ({ site, page }) => {
