@@ -82,6 +82,8 @@ fn focused_id(decisions: &Decisions, focus: &Focus) -> Option<String> {
             log.requests.iter().rfind(|request| request.outcome == outcome).map(api_server::id)
         }
         Decisions::Scheduler(state) => state.cycles.iter().rfind(|cycle| Some(&cycle.pod) == object).map(scheduler::id),
+        // A time alone selects the main decision of that time, not the last reaction to it.
+        Decisions::Controllers(_) if object.is_none() && focus.revision.is_none() => None,
         Decisions::Controllers(manager) => controllers::last_actor(manager, object),
         Decisions::Kubelet(_) | Decisions::Runtime(_) => object.map(elements::qualified),
         Decisions::Proxy(rules) => rules.ports.iter().find(|port| Some(&port.service) == object).map(proxy::id),
