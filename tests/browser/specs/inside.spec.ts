@@ -109,6 +109,7 @@ test('the views have no violations and fit, also on a phone', async ({ site, pag
 test('the only member of a cluster has no ring, and keeps its log when it is stopped', async ({ site, page }) => {
   await site.ready('tour');
   const etcd = await view(page);
+  await site.inside.getByRole('button', { name: 'Members and Raft' }).click();
   await expect(etcd.getByRole('button', { name: /^apiregistration|^clusterroles\// }).first()).toBeInViewport();
   await etcd.getByRole('button', { name: 'controlplane', exact: true }).click();
   await site.act('etcd controlplane', 'Stop');
