@@ -185,6 +185,9 @@ fn sentence(request: &ApiRequest) -> String {
         (ApiOutcome::Refused { .. }, ApiStage::Decoding) => {
             "The request does not fit the schema of this resource. Nothing reaches etcd.".into()
         }
+        (ApiOutcome::Refused { code: 500.., .. }, ApiStage::Mutation | ApiStage::Validation) => {
+            "The request may be fine, but a check of admission could not be completed. Nothing reaches etcd.".into()
+        }
         (ApiOutcome::Refused { .. }, ApiStage::Mutation | ApiStage::Validation) => {
             format!("{user} may {verb} {resource}, but the API server refuses this one. Nothing reaches etcd.")
         }

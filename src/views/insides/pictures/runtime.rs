@@ -33,7 +33,8 @@ pub fn draw(runtime: &RuntimeState, selection: Option<&str>) -> Picture {
 
     let visible = sandboxes.iter().enumerate().skip(index / SANDBOXES_MAX * SANDBOXES_MAX).take(SANDBOXES_MAX);
     let boxes = div("in-sandboxes", visible.map(|(at, it)| sandbox(it, at == index)).collect());
-    let title = heading(&format!("{}, each a sandbox around its containers", count(sandboxes.len(), "pod")));
+    let part = if sandboxes.len() > SANDBOXES_MAX { "Some of " } else { "" };
+    let title = heading(&format!("{part}{}, each a sandbox around its containers", count(sandboxes.len(), "pod")));
     let newest = shown.containers.last();
 
     Picture {
@@ -61,13 +62,14 @@ fn sandbox(sandbox: &SandboxState, is_shown: bool) -> Node {
             .with("title", &format!("{} {:.13}", container.image, container.id))
     };
     let network = if sandbox.is_ready { sandbox.address.as_deref().unwrap_or("node's network") } else { "stopped" };
+    let placeholder = sandbox.containers.is_empty().then(|| span("in-note", "no container yet"));
 
     div(
         if is_shown { "in-sandbox in-shown" } else { "in-sandbox c-node" },
         vec![
             selector("in-name", &qualified(&sandbox.pod), &sandbox.pod.name, is_shown),
             span("in-note", network),
-            div("in-containers", sandbox.containers.iter().map(container).collect()),
+            div("in-containers", sandbox.containers.iter().map(container).chain(placeholder).collect()),
         ],
     )
 }
