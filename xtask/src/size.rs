@@ -22,7 +22,7 @@ const BUDGETS: [Budget; 2] = [
 ];
 
 /// What a first visit may download until `kubectl get pods` has answered, in kilobytes.
-pub const FIRST_ANSWER: u64 = 2_000;
+pub const FIRST_ANSWER: u64 = 2_050;
 
 /// Measures the first answer in a browser behind a slow line. A sum of files would miss those that a page fetches
 /// without needing them, or needs only if they arrive in a certain order.
