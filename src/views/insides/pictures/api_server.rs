@@ -155,7 +155,7 @@ fn watchers(request: &ApiRequest) -> Node {
         }
     }
     if groups.is_empty() {
-        return station_card("in-off", "Notify", "Who watches?", vec![span("", "nobody is told")]);
+        return station_card("in-off", "Notify", "Who watches?", vec![span("", "nobody on this server")]);
     }
 
     let chip = |(name, part, watches): (String, &Part, usize)| {

@@ -15,7 +15,7 @@ const STEPS: [(PodStep, &str); 5] = [
 ];
 const ROWS_MAX: usize = 5;
 
-pub fn draw(kubelet: &PodWorkers, now: u64, is_past: bool, selection: Option<&str>) -> Picture {
+pub fn draw(kubelet: &PodWorkers, now: u64, is_past: bool, is_live: bool, selection: Option<&str>) -> Picture {
     if kubelet.pods.is_empty() {
         return Picture::idle(
             "No pods on this node",
@@ -37,7 +37,7 @@ pub fn draw(kubelet: &PodWorkers, now: u64, is_past: bool, selection: Option<&st
     let steps = div("in-rail", STEPS.map(|(_, name)| heading(name)).into());
     let mut rows = vec![div("in-row", vec![heading(&count(pods.len(), "pod")), steps, heading("State and probes")])];
     let visible = pods.iter().enumerate().skip(index / ROWS_MAX * ROWS_MAX).take(ROWS_MAX);
-    rows.extend(visible.map(|(at, pod)| row(pod, now, at == index)));
+    rows.extend(visible.map(|(at, pod)| row(pod, now, is_live, at == index)));
 
     rows.push(span(
         "in-note in-foot",
@@ -83,7 +83,7 @@ fn activity(step: PodStep) -> &'static str {
     }
 }
 
-fn row(pod: &PodProgress, now: u64, is_shown: bool) -> Node {
+fn row(pod: &PodProgress, now: u64, is_live: bool, is_shown: bool) -> Node {
     let stop = |(step, _): (PodStep, &str)| {
         let (class, sign) = match pod.step {
             PodStep::Stopping | PodStep::Ended => ("in-ahead", ""),
@@ -102,7 +102,9 @@ fn row(pod: &PodProgress, now: u64, is_shown: bool) -> Node {
     state.extend(pod.is_static.then(|| span("in-chip", "static pod")));
     state.extend((pod.restarts > 0).then(|| span("", &count(pod.restarts as usize, "restart"))));
     state.extend(
-        pod.retry_at.filter(|at| *at > now).map(|at| span("", &format!("next check in {}", duration(at - now)))),
+        pod.retry_at
+            .filter(|at| is_live && *at > now)
+            .map(|at| span("", &format!("next check in {}", duration(at - now)))),
     );
     for probe in pod.probes.iter().filter(|probe| probe.streak > 0) {
         let (class, sign) = if probe.failure.is_some() { ("of in-bad", "✕") } else { ("of in-good", "✓") };

@@ -66,7 +66,7 @@ pub fn draw(report: &Report, selection: Option<&str>) -> Option<Picture> {
         Decisions::Etcd(revisions) => etcd::draw(revisions, selection),
         Decisions::Scheduler(scheduling) => scheduler::draw(scheduling, is_live, selection),
         Decisions::Controllers(loops) => controllers::draw(loops, report.now, selection),
-        Decisions::Kubelet(workers) => kubelet::draw(workers, report.now, report.is_past, selection),
+        Decisions::Kubelet(workers) => kubelet::draw(workers, report.now, report.is_past, is_live, selection),
         Decisions::Runtime(state) => runtime::draw(state, selection),
         Decisions::Proxy(rules) => proxy::draw(rules, selection),
         Decisions::Dns(names) => dns::draw(names, selection),
