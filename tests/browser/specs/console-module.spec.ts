@@ -17,7 +17,7 @@ test('the members elect a leader before the console is there, and what was enter
 
 test.describe('when the console does not come', () => {
   // The browser reports the aborted request.
-  test.use({ expectedComplaints: [/ERR_FAILED|Failed to load resource/, /uncaught: /] });
+  test.use({ expectedComplaints: [/ERR_FAILED|Failed to load resource|uncaught: /] });
 
   test('the page says so and offers to start again with nothing lost', async ({ site, page }) => {
     await page.route(MODULE, (route) => route.abort());

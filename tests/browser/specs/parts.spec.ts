@@ -109,7 +109,7 @@ test('what needs the rest of the cluster\'s code before it is here fetches it at
 
 test.describe('when a part does not come', () => {
   // The browser reports the aborted request.
-  test.use({ expectedComplaints: [/ERR_FAILED|Failed to load resource/, /uncaught: /] });
+  test.use({ expectedComplaints: [/ERR_FAILED|Failed to load resource|uncaught: /] });
 
   test('a download that stalls and then breaks is repeated', async ({ site, page }) => {
     let attempts = 0;

@@ -13,6 +13,8 @@ for (const name of NAMES) {
     const { fragment, see, seen } = JSON.parse(readFileSync(join(FOLDER, name), 'utf8'));
     await site.open(fragment);
     await expect(page.getByRole('status', { name: 'About your session' })).toContainText('Another session was opened');
+    // A long session takes minutes to replay on a busy machine.
+    await expect(site.input).toBeEditable({ timeout: 240_000 });
     await site.answers();
     expect(await site.outputOf(see, 60_000)).toEqual(seen.filter((line: string) => line !== ''));
   });
