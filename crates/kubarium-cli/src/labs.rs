@@ -124,6 +124,19 @@ mod tests {
     }
 
     #[test]
+    fn the_pause_between_two_checks_does_not_count_as_a_disturbance() {
+        let mut claims = lab("test -e done || { echo not yet; exit 1; }", "(sleep 3; touch done) &", "").claims_in(1);
+
+        // The last claim only types, and a further one only waits for the goal.
+        let solved = claims.last_mut().unwrap();
+        let waiting = Claim { actions: Vec::new(), ..solved.clone() };
+        solved.test = None;
+        claims.push(waiting);
+
+        prove(&claims).unwrap();
+    }
+
+    #[test]
     fn other_solutions_must_be_judged_as_their_section_says() {
         let both = "```sh\n> a\n```\n```sh\n> b\n```";
         let claims = lab("test -e a", "touch a", &format!("## Also right\n{both}\n## Wrong\n{both}")).other_claims(1);

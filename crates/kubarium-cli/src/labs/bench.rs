@@ -35,6 +35,20 @@ pub fn act_and_check_tips(bench: &mut Bench, action: Action) -> Report {
     }
 }
 
+/// Like [`act`], but also fails if a check changes the world. The prover's pause between two checks may change it.
+fn act_and_watch_checks(bench: &mut Bench, action: Action) -> Report {
+    let is_check = matches!(action, Action::Check(_));
+    let look = |bench: &mut Bench| bench.world().filter(|_| is_check).map(|world| Look::at(world));
+
+    let before = look(bench);
+    let outcome = act(bench, action)?;
+    if look(bench) != before {
+        return Err("The check disturbs the world that it is asked about.".to_owned().into());
+    }
+
+    Ok(outcome)
+}
+
 fn act_at_once(bench: &mut Bench, action: Action) -> Report {
     bench.start(action);
     bench.advance(&mut || true).ok_or_else(|| "The code of a program is missing.".to_owned())?
@@ -52,15 +66,12 @@ pub fn finish<T>(proof: impl Future<Output = Result<T, Failure>>) -> Result<T, S
 pub fn prove(bench: &mut Bench, claims: &[Claim]) -> Result<Vec<String>, String> {
     let mut reasons = Vec::new();
     for (at, claim) in claims.iter().enumerate() {
-        let look = |bench: &mut Bench| bench.world().filter(|_| claim.actions.is_empty()).map(|world| Look::at(world));
-        let before = look(bench);
-        let reason = finish(Prover(async |action| act(bench, action)).prove(claim));
+        // Comparing all files is slow, and each exercise has a claim without actions.
+        let carry_out = if claim.actions.is_empty() { act_and_watch_checks } else { act };
+        let reason = finish(Prover(async |action| carry_out(bench, action)).prove(claim));
         let reason = reason.map_err(|problem| format!("{} {problem}", claim.denial()))?;
         let line = reason.and_then(|reason| reason.lines().next().map(str::to_owned));
         reasons.extend(line.filter(|line| reasons.last() != Some(line)));
-        if look(bench) != before {
-            return Err("The check disturbs the world that it is asked about.".to_owned());
-        }
         // Testing the invariants can take time in the world, so it comes after the last claim about it.
         let is_done = claims.get(at + 1).is_none_or(|next| matches!(next.actions[..], [Action::Open { .. }, ..]));
         if let Some(world) = bench.world().filter(|_| is_done) {
