@@ -9,8 +9,8 @@
 // ones; without it, all names are kept.
 //
 // With --names, the names of functions stay in the module, which is then cut in two (xtask/src/rest).
-import { execFileSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
+import { wasmOpt } from "./wasm-opt.mjs";
 
 const hasNames = process.argv[2] === "--names";
 const [script, wasm, ...rest] = process.argv.slice(hasNames ? 3 : 2);
@@ -33,12 +33,10 @@ const options = [
   ...(hasNames ? ["--debuginfo"] : ["--strip-debug"]),
   "--strip-producers",
 ];
-// Its other output only concerns names that it strips. Errors contain the output anyway.
-const how = { encoding: "utf8", stdio: "pipe" };
-const shrink = (module, ...more) => execFileSync("wasm-opt", [...options, ...more, module, "-o", module], how);
-parts.forEach((part) => shrink(part));
+const shrink = (module, ...more) => wasmOpt([...options, ...more, module, "-o", module]);
+for (const part of parts) await shrink(part);
 const keep = parts.length > 0 && !fetches;
-const named = keep ? void shrink(wasm) : JSON.parse(shrink(wasm, "--minify-imports-and-exports-and-modules"));
+const named = keep ? void (await shrink(wasm)) : JSON.parse(await shrink(wasm, "--minify-imports-and-exports-and-modules"));
 
 // The script has the layout of wasm-bindgen: declarations begin at the margin, imports after eight spaces.
 const unused = (called) => called.toLowerCase().includes(UNUSED);
