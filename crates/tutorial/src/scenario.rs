@@ -69,6 +69,14 @@ pub struct Step {
     pub check: Option<Script>,
 }
 
+impl Step {
+    /// The blocks that do the step, in order, each with the index of its action.
+    pub fn solution(&self) -> impl Iterator<Item = (usize, &Block)> {
+        let actions = self.actions.iter().enumerate();
+        actions.filter(|(_, action)| !action.is_link).map(|(index, action)| (index, &action.block))
+    }
+}
+
 /// What a button does.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Action {

@@ -1,6 +1,6 @@
 //! Gives events to the [`Core`], copies its state into the signals, and carries out its effects.
 
-use super::{CheckState, Core, Followed, Known, Report, WorldLink, WorldWorker, messages};
+use super::{Core, Followed, Known, Report, WorldLink, WorldWorker, messages};
 use crate::base::{dom, reactive::RwSignal};
 use crate::link::store;
 use leptos::prelude::{SetValue, UpdateValue, WithValue};
@@ -140,7 +140,6 @@ impl WorldLink {
         self.kubernetes.set(Known::default());
         self.flows.set(Vec::new());
         self.followed.set(Followed::Nothing);
-        self.verdict.set(CheckState::Nothing);
         self.last_verdict.set(None);
         self.file_news.update(Vec::clear);
         self.help.update(Vec::clear);

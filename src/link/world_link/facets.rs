@@ -2,9 +2,7 @@
 //! documents the fields. A facet also takes the requests of [`WorldLink`].
 
 use super::history::History;
-use super::{
-    CheckState, Clock, Completion, Followed, InsideSignals, Known, Notice, Phase, Playback, Terminals, WorldLink,
-};
+use super::{Clock, Completion, Followed, InsideSignals, Known, Notice, Phase, Playback, Terminals, WorldLink};
 use crate::base::reactive::{ReadSignal, RwSignal};
 use leptos::prelude::expect_context;
 use protocol::{Details, Flow, MemberView, Part, PromptView, Verdict, files::FileNews, help::Answer, objects::Packed};
@@ -56,7 +54,6 @@ facets! {
         clock: ReadSignal<Clock>,
         highlighted: RwSignal<Vec<Part>>,
         terminals: Terminals,
-        verdict: RwSignal<CheckState>,
         last_verdict: RwSignal<Option<Verdict>>,
     }
 

@@ -1,9 +1,9 @@
 //! Handles the messages from the worker. This code is a part, which loads while the worker does.
 
 use super::worker::NOT_LOADED;
-use super::{CheckState, Clock, Completion, Followed, WorldLink};
+use super::{Clock, Completion, Followed, WorldLink};
 use leptos::prelude::{UpdateValue, WithValue};
-use protocol::{Frame, FromWorld, Verdict};
+use protocol::{Frame, FromWorld};
 use std::task::{Context, Poll, Waker};
 use wasm_bindgen_futures::spawn_local;
 use wasm_split_helpers::{SplitLoaderError, wasm_split};
@@ -72,19 +72,11 @@ impl WorldLink {
             FromWorld::Debrief(debrief) => self.inside.debrief.set(Some(debrief)),
             FromWorld::Timeline(report) => self.history.report.set(report),
             FromWorld::Story(story) => self.show_story(story),
-            FromWorld::Verdict { verdict, .. } => self.show_verdict(verdict),
+            FromWorld::Verdict { verdict, .. } => self.last_verdict.set(Some(verdict)),
             FromWorld::Waterfall(found) => {
                 self.followed.set(found.map_or(Followed::Forgotten, Followed::Found));
             }
         }
-    }
-
-    fn show_verdict(self, verdict: Verdict) {
-        // A result that was shown to the learner stays valid, and success is shown even without a request.
-        if verdict.reached || self.verdict.with_untracked(|state| *state != CheckState::Nothing) {
-            self.verdict.set(CheckState::Found(verdict.clone()));
-        }
-        self.last_verdict.set(Some(verdict));
     }
 
     fn show(self, frame: &Frame) {

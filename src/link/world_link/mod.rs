@@ -27,7 +27,7 @@ pub use history::History;
 use inside::InsideSignals;
 use leptos::prelude::*;
 use page::cluster::{Arrival, Cluster};
-pub use page::cluster::{CheckState, Known, Notice, Offer, Phase};
+pub use page::cluster::{Known, Notice, Offer, Phase};
 use protocol::{
     Candidate, ClockControl, Details, Fault, Flow, Frame, Input, MemberView, Nodes, Part, PromptView, TerminalId,
     ToWorld, Verdict, Waterfall,
@@ -67,7 +67,7 @@ pub struct Completion {
     pub candidates: Vec<Candidate>,
 }
 
-type Core = Cluster<'static, Web>;
+pub type Core = Cluster<'static, Web>;
 type FrameListener = Rc<dyn Fn(&Frame)>;
 type ResetListener = Rc<dyn Fn()>;
 
@@ -138,7 +138,6 @@ pub struct Shared {
     has_prompt: RwSignal<bool>,
     /// Whether the page has said which cluster it needs.
     is_decided: RwSignal<bool>,
-    verdict: RwSignal<CheckState>,
     /// The last verdict, even if the learner did not request it.
     last_verdict: RwSignal<Option<Verdict>>,
     /// Whether the world waits for the code of a program to load.
@@ -186,7 +185,6 @@ impl WorldLink {
             name: RwSignal::default(),
             has_prompt: RwSignal::default(),
             is_decided: RwSignal::default(),
-            verdict: RwSignal::new(CheckState::Nothing),
             last_verdict: RwSignal::default(),
             fetching: RwSignal::new(false),
             can_answer: RwSignal::new(false),
@@ -245,13 +243,8 @@ impl WorldLink {
         self.send(&ToWorld::Hidden(dom::document().is_some_and(|page| page.hidden())));
     }
 
-    /// Checks whether the lab's goal is reached. `aloud` shows the result to the learner.
-    pub fn check(self, script: String, aloud: bool) {
-        if aloud {
-            self.verdict.set(CheckState::Asked);
-        } else if self.verdict.with_untracked(|judged| *judged == CheckState::Asked) {
-            return;
-        }
+    /// Checks whether the lab's goal is reached.
+    pub fn check(self, script: String) {
         self.act(|core| core.check(script));
     }
 

@@ -11,7 +11,7 @@ use crate::base::{
 };
 use crate::link::{
     store::{Entry, Origin},
-    world_link::{AuthorFacet, CheckState},
+    world_link::AuthorFacet,
 };
 use crate::pages::notes::{Body, CONTROLS, PageWithControls};
 use base64::{Engine, engine::general_purpose::STANDARD};
@@ -121,7 +121,6 @@ fn start(router: Router, world: AuthorFacet, lab: &Foreign, fragment: String) {
     let is_first = router.carried.with_untracked(String::is_empty);
     if router.carried.get_untracked() != fragment {
         // The check may have changed.
-        world.verdict.set(CheckState::Nothing);
         world.last_verdict.set(None);
     }
     router.carried.set(fragment);

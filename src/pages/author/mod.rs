@@ -12,6 +12,7 @@ mod remote;
 mod source;
 mod steps;
 mod typist;
+mod walk;
 mod write;
 
 pub use foreign::ForeignLab;

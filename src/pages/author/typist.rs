@@ -53,9 +53,14 @@ impl Typist {
     /// Runs something after all earlier orders.
     pub fn order(self: &Rc<Self>, order: Order, listener: impl Fn(&News) + 'static) -> Ticket {
         let ticket = self.runner.borrow_mut().order(order);
-        self.listeners.borrow_mut().push((ticket, Rc::new(listener)));
+        self.listen(ticket, listener);
         self.advance_soon();
         ticket
+    }
+
+    /// Adds a listener to an order that has not ended.
+    pub fn listen(&self, ticket: Ticket, listener: impl Fn(&News) + 'static) {
+        self.listeners.borrow_mut().push((ticket, Rc::new(listener)));
     }
 
     pub fn stop(self: &Rc<Self>, ticket: Ticket) {
@@ -116,11 +121,12 @@ impl Typist {
             }
             Effect::Show(_) => {}
             Effect::Tell(ticket, news) => {
-                let listener = self.listeners.borrow().iter().find(|(of, _)| *of == ticket).map(|(_, it)| it.clone());
+                let listeners: Vec<_> =
+                    self.listeners.borrow().iter().filter(|(of, _)| *of == ticket).cloned().collect();
                 if matches!(news, News::Ended(_)) {
                     self.listeners.borrow_mut().retain(|(of, _)| *of != ticket);
                 }
-                listener.iter().for_each(|listener| listener(&news));
+                listeners.iter().for_each(|(_, listener)| listener(&news));
             }
         }
     }

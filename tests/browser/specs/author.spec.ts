@@ -192,10 +192,13 @@ test('a Killercoda folder is solved in the element', async ({ page, baseURL, sit
   await frame.getByText('Solution').click();
   await frame.getByRole('button', { name: 'Run', exact: true }).click();
   await expect(frame.getByText('Done', { exact: true })).toBeVisible();
-  await bar.getByRole('button', { name: 'Check' }).click();
   await expect(page).toHaveTitle('A course | solved doors');
   await bar.getByRole('button', { name: 'Start again' }).click();
   await expect(frame.getByRole('heading', { level: 1 })).toHaveText('Doors');
+
+  await bar.getByRole('button', { name: 'Next' }).click();
+  await bar.getByRole('button', { name: 'Do it for me' }).click();
+  await expect(bar.getByRole('status')).toHaveText('You have finished this lab.');
 });
 
 test('a dropped Killercoda folder opens as a foreign lab', async ({ page, site: _ }) => {

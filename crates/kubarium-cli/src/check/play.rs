@@ -143,8 +143,7 @@ impl<'a> Play<'a> {
         if let Some(check) = step.check.as_ref().filter(|check| self.reader.world.check(&check.text).reached) {
             self.object((&check.file, check.line), "the check passes before the reader has done anything", "");
         }
-        let blocks: Vec<&Block> =
-            step.actions.iter().filter(|action| !action.is_link).map(|action| &action.block).collect();
+        let blocks: Vec<&Block> = step.solution().map(|(_, block)| block).collect();
         for (at, block) in blocks.iter().enumerate() {
             self.block(&step.file, block, blocks.get(at + 1).is_some_and(|next| next.interrupts));
         }

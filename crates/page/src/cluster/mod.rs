@@ -26,7 +26,7 @@ pub use kubernetes::Known;
 pub use need::Need;
 pub use note::NoteCluster;
 pub use recovery::InterruptWatch;
-pub use state::{CheckState, Claim, Module, Notice, Offer, Phase, Stage, State};
+pub use state::{Claim, Module, Notice, Offer, Phase, Stage, State};
 pub use terminals::Terminals;
 
 use crate::route::Route;

@@ -47,10 +47,10 @@ impl<B: Browser> Cluster<'_, B> {
         }
     }
 
-    /// Returns the open cluster of a note to its starting state, and keeps a copy of the work in it.
-    pub(crate) fn restart_note(&mut self, note: &NoteCluster) {
+    /// Returns the open cluster of a note or a lab to its starting state, and keeps a copy of the work in it.
+    pub(crate) fn restart_steps(&mut self, setup: LabSetup) {
         let has_work = self.is_touched();
-        self.start_over(note.setup.clone());
+        self.start_over(setup);
         self.state.notice = has_work.then(wording::started_fresh);
     }
 

@@ -1,7 +1,6 @@
 //! The state of the open cluster that views show.
 
 use super::Terminals;
-use protocol::Verdict;
 use std::sync::Arc;
 
 /// What a [`Cluster`](super::Cluster) shows besides its session.
@@ -85,12 +84,4 @@ pub enum Offer {
     Aside,
     /// One that cannot be opened, to download.
     File(Arc<str>),
-}
-
-/// The result of checking a lab's goal.
-#[derive(Clone, Debug, PartialEq)]
-pub enum CheckState {
-    Nothing,
-    Asked,
-    Found(Verdict),
 }

@@ -69,6 +69,15 @@ impl Attempt {
         Self { solution: Solution::Due { index: 0, at }, ..Self::default() }
     }
 
+    /// One whose solution has ended at this time.
+    pub fn played(at: u64) -> Self {
+        Self { solution: Solution::Ended { at }, active_at: Some(at), ..Self::default() }
+    }
+
+    pub fn is_reached(&self) -> bool {
+        self.is_reached
+    }
+
     pub fn is_untried(&self) -> bool {
         self.solution == Solution::Untried
     }
@@ -102,8 +111,7 @@ impl Attempt {
         news: News,
     ) -> bool {
         if news.has_activity {
-            self.active_at = Some(frame.now);
-            self.checked_at = None;
+            self.notice_activity(frame.now);
         }
         if self.is_untried() && (task.solution.is_empty() || news.has_activity && has_typed(task, transcript)) {
             self.solution = Solution::Running { next: task.solution.len(), since: frame.now };
@@ -125,13 +133,23 @@ impl Attempt {
             }
         }
 
-        let Some(script) = task.check.as_ref().filter(|_| !self.is_reached) else { return true };
-        if !self.is_checking && self.next_check(task).is_some_and(|due_at| frame.now >= due_at) {
+        self.check_if_due(task, cluster, frame.now);
+        task.check.is_none() || self.is_reached
+    }
+
+    /// The cluster may have changed, so a check is due.
+    pub fn notice_activity(&mut self, now: u64) {
+        self.active_at = Some(now);
+        self.checked_at = None;
+    }
+
+    pub fn check_if_due(&mut self, task: &Task, cluster: &mut Cluster<impl Browser>, now: u64) {
+        let Some(script) = task.check.as_ref().filter(|_| !self.is_reached) else { return };
+        if !self.is_checking && self.next_check(task).is_some_and(|due_at| now >= due_at) {
             self.is_checking = true;
-            self.checked_at = Some(frame.now);
+            self.checked_at = Some(now);
             cluster.check(script.clone());
         }
-        false
     }
 
     /// A check forks the world, so it is repeated less and less often, and only for a while after each activity.
@@ -155,7 +173,7 @@ impl Attempt {
         let Solution::Due { index, at } = self.solution else { return };
         match task.solution.get(index) {
             _ if now < at => {}
-            None => *self = Self { solution: Solution::Ended { at: now }, active_at: Some(now), ..Self::default() },
+            None => *self = Self::played(now),
             Some(Move::Commands(script)) if is_prompt_free(cluster) => {
                 cluster.submit(script.clone());
                 self.solution = Solution::Running { next: index + 1, since: now };

@@ -197,7 +197,7 @@ impl Steps {
         self.plan = Some(Plan { may_restart: false, ..plan });
         self.replaced_seed = Some(cluster.session().seed);
 
-        cluster.restart_note(&self.note);
+        cluster.restart_steps(self.note.setup.clone());
         self.follow_world(cluster);
     }
 

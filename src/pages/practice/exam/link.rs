@@ -125,7 +125,7 @@ impl DeskLink {
             }),
             Effect::Leave => world.leave_lab(),
             Effect::Clock(control) => world.clock(control),
-            Effect::Check(script) => world.check(script, false),
+            Effect::Check(script) => world.check(script),
             Effect::Lock { takes_over } => {
                 spawn_local(self.lock(if takes_over { Claim::TakeOver } else { Claim::IfFree }))
             }

@@ -81,7 +81,7 @@ impl CaseLink {
                 type_on_after_click();
             }
             Effect::Leave => world.leave_lab(),
-            Effect::Check(script) => world.check(script, false),
+            Effect::Check(script) => world.check(script),
             Effect::AskForPostmortem => world.send(&ToWorld::Debrief(String::new())),
             Effect::Run(command) => {
                 self.layout.reveal_result();

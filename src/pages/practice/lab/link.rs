@@ -84,7 +84,7 @@ impl LabLink {
                 // An empty script would succeed. It means that the text of the lab has just left the page.
                 let script = values::check(world);
                 if !script.is_empty() {
-                    world.check(script, false);
+                    world.check(script);
                 }
             }
             Effect::SetTimer(milliseconds) => dom::after(milliseconds as i32, move || self.send(Event::Timer)),

@@ -1,13 +1,14 @@
 //! A reader with a note open, against a real world. It connects the flows as `src/pages/learning/reading` does.
 
 mod blocks;
+mod lab_steps;
 mod sloppy;
 mod steps;
 
 use crate::tab::{Browser, Core, Tab, note};
 use lesson::Note;
 use page::cluster::{Known, Need, NoteCluster, Phase};
-use page::reading::{Block, BlockState, Blocks, Progress, Request, StepState, Steps, outages};
+use page::reading::{Block, BlockState, Blocks, LabSteps, Progress, Request, StepState, Steps, outages};
 use page::session::TOUR;
 use protocol::{Fault, FromWorld, Input, MemberView, Setup};
 use std::rc::Rc;
@@ -21,6 +22,7 @@ struct Reader {
     tab: Rc<Tab>,
     note: Note,
     steps: Option<Steps>,
+    lab: Option<LabSteps>,
     blocks: Blocks,
     members: Vec<MemberView>,
     kubernetes: Known,
@@ -66,6 +68,7 @@ impl Reader {
             tab,
             note: text.clone(),
             steps: None,
+            lab: None,
             blocks,
             members: Vec::new(),
             kubernetes: Known::default(),
@@ -106,12 +109,16 @@ impl Reader {
                 FromWorld::Verdict { verdict, .. } => {
                     self.checks += 1;
                     self.steps.iter_mut().for_each(|steps| steps.take_verdict(&verdict));
+                    if let Some(lab) = &mut self.lab {
+                        self.tab.act(|core| lab.take_verdict(core, &verdict));
+                    }
                 }
                 FromWorld::Frame(frame) => {
                     let outages = outages(&frame.members, &self.kubernetes);
-                    self.tab.act(|core| match &mut self.steps {
-                        Some(steps) => steps.observe(core, &frame, &outages),
-                        None => self.blocks.observe(core, &frame, &outages),
+                    self.tab.act(|core| match (&mut self.steps, &mut self.lab) {
+                        (Some(steps), _) => steps.observe(core, &frame, &outages),
+                        (_, Some(lab)) => lab.observe(core, &frame, &outages),
+                        _ => self.blocks.observe(core, &frame, &outages),
                     });
                     self.console.extend(frame.console.into_iter().map(|chunk| chunk.text));
                     self.members = frame.members;
