@@ -283,7 +283,7 @@ impl Scheduler {
                 let budgets: Vec<&Object> = self.client.cache(&kinds::DISRUPTION_BUDGETS).all().collect();
                 match preempt_pods(pod, &self.nodes, &volumes, profile, &may_preempt, &budgets) {
                     Preemption::Made { node, victims } => {
-                        let names = victims.iter().map(name_of).collect();
+                        let names = victims.iter().map(|pod| (name_of(pod), crate::preempt::priority(pod))).collect();
                         self.cycles.conclude(pod, Placement::Preempts { node: node.clone(), victims: names });
                         self.evict(now, pod, &node, victims, out);
                         self.nodes.nominate(pod, &node);

@@ -62,10 +62,18 @@ pub(super) fn name_of(pod: &Object) -> ObjectName {
 
 /// The record of a cycle that has not found a node yet.
 pub(super) fn begin_cycle(now: Time, pod: &Object) -> SchedulingCycle {
+    let selector = pod.map("/spec/nodeSelector").into_iter().flatten();
+    let affinity = pod.map("/spec/affinity/nodeAffinity/requiredDuringSchedulingIgnoredDuringExecution");
+
     SchedulingCycle {
         at: now.as_micros(),
         pod: name_of(pod),
         requests: resources(&requests(pod)),
+        priority: crate::preempt::priority(pod),
+        node_selector: selector
+            .filter_map(|(label, value)| Some((label.to_string(), value.as_str()?.to_owned())))
+            .collect(),
+        has_node_affinity: affinity.is_some(),
         feasible: Vec::new(),
         feasible_count: 0,
         rejected: Vec::new(),

@@ -133,6 +133,11 @@ pub struct SchedulingCycle {
     pub at: u64,
     pub pod: ObjectName,
     pub requests: Resources,
+    pub priority: i64,
+    /// The labels in the pod's `nodeSelector`, with their values.
+    pub node_selector: Vec<(String, String)>,
+    /// Whether the pod has a required node affinity.
+    pub has_node_affinity: bool,
     /// The best feasible nodes, with the chosen one first, and the number of all.
     pub feasible: Vec<FeasibleNode>,
     pub feasible_count: usize,
@@ -183,7 +188,8 @@ pub enum Placement {
     BindingFailed(String),
     Preempts {
         node: String,
-        victims: Vec<ObjectName>,
+        /// Each with its priority.
+        victims: Vec<(ObjectName, i64)>,
     },
     Unschedulable,
     /// No node was checked, because a volume or a device is missing.

@@ -181,7 +181,7 @@ fn sentence(cycle: &SchedulingCycle) -> String {
         (Placement::Blocked(message), _) => return format!("{pod} stays Pending: {message}"),
         (Placement::BindingFailed(message), _) => return format!("The binding of {pod} has failed: {message}"),
         (Placement::Preempts { node, victims }, _) => {
-            let names: Vec<&str> = victims.iter().take(3).map(|victim| victim.name.as_str()).collect();
+            let names: Vec<&str> = victims.iter().take(3).map(|(victim, _)| victim.name.as_str()).collect();
             let victims = count(victims.len(), "pod");
             return format!(
                 "No node fits {pod}, so the scheduler evicts {victims} of lower priority from {node}: {}.",
