@@ -303,6 +303,10 @@ impl Machine for MachineClient {
         self.0.tell(Tell::Append { path: path.to_owned(), content: content.to_vec() });
     }
 
+    fn set_power(&mut self, node: &str, is_on: bool) {
+        self.0.tell(Tell::SetPower { node: node.to_owned(), is_on });
+    }
+
     fn notice(&mut self, text: String) {
         self.0.tell(Tell::Notice(text));
     }

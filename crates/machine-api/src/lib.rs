@@ -33,4 +33,4 @@ pub use messages::{Arrival, Event, Launch, MachineRequest, Message, Network, Sen
 pub use names::{HOME, LEARNER, Listener, MANIFESTS, Names, OWN_ADDRESSES, is_own, resolves};
 pub use outside::Outside;
 pub use server::MachineServer;
-pub use unit::{Disk, LOADED_UNITS, Unit};
+pub use unit::{Disk, LOADED_UNITS, UNIT_STATES, Unit};

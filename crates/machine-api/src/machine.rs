@@ -94,6 +94,9 @@ pub trait Machine {
     /// Gives a notice about the cluster, once. [`Machine::output`] contains it.
     fn notice(&mut self, text: String);
 
+    /// Ends all programs on a node, including its shells, or boots it with its enabled units.
+    fn set_power(&mut self, node: &str, is_on: bool);
+
     /// The prompts of the terminals.
     fn prompts(&self) -> Vec<PromptView>;
 

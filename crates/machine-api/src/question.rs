@@ -42,6 +42,7 @@ pub(crate) enum Tell {
     DropJob { job: u32 },
     PerformTask { node: NodeId, task: Vec<u8> },
     Notice(String),
+    SetPower { node: String, is_on: bool },
     StartTrial { job: u32 },
 }
 

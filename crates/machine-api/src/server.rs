@@ -64,6 +64,7 @@ impl Hosted {
             Tell::PerformTask { node, task } => machine.perform_task(node, &task),
             Tell::Append { path, content } => machine.append(&path, &content),
             Tell::Notice(text) => machine.notice(text),
+            Tell::SetPower { node, is_on } => machine.set_power(&node, is_on),
             Tell::Remove(path) => machine.remove(&path),
             Tell::Exec { job, script, session } => {
                 let started = machine.exec(&script, session);

@@ -4,6 +4,8 @@
 const DIRECTORIES: [&str; 3] = ["/etc/systemd/system", "/run/systemd/system", "/lib/systemd/system"];
 /// What systemd has in memory: a folder for each unit, with copies of its files under their whole paths.
 pub const LOADED_UNITS: &str = "/run/systemd/loaded";
+/// The folder with the state of each unit that runs in the shell.
+pub const UNIT_STATES: &str = "/run/systemd/units";
 /// The sections of a service.
 const SECTIONS: [&str; 3] = ["Unit", "Service", "Install"];
 

@@ -28,6 +28,7 @@ struct Cluster {
     net: Net,
     /// The learner's machine, which is the first node.
     first: Os,
+    is_first_off: Cell<bool>,
     others: Vec<Guest>,
 }
 
@@ -55,7 +56,7 @@ impl Guests {
 
     fn build(setup: &Setup, code: Code, net: &Net, first: &Os, others: Vec<Guest>) -> Self {
         let (setup, net, first) = (setup.clone(), net.clone(), first.clone());
-        let guests = Self(Rc::new(Cluster { setup, code, net, first, others }));
+        let guests = Self(Rc::new(Cluster { setup, code, net, first, is_first_off: Cell::new(false), others }));
         if guests.0.setup.kubernetes {
             ssh::install(&guests.0.first, &guests.reach(), guests.0.code.containers);
         }
@@ -75,6 +76,15 @@ impl Guests {
             guest.os.get().into_iter().for_each(|os| fork.install(guest, os));
         }
         fork
+    }
+
+    /// Whether the learner's machine has no power.
+    pub fn is_first_off(&self) -> bool {
+        self.0.is_first_off.get()
+    }
+
+    pub fn set_first_off(&self, is_off: bool) {
+        self.0.is_first_off.set(is_off);
     }
 
     pub fn reach(&self) -> MachinesHandle {
@@ -155,6 +165,11 @@ impl MachinesHandle {
 
     /// Whether a host is a node without power.
     pub async fn is_off(&self, host: &str) -> bool {
+        let is_first = |cluster: &Rc<Cluster>| host == cluster.setup.nodes.name(0) || host == Nodes::address(0);
+        if let Some(cluster) = self.0.upgrade().filter(is_first) {
+            return cluster.is_first_off.get();
+        }
+
         let services = self.0.upgrade().and_then(|cluster| {
             let guest = cluster.others.iter().find(|guest| guest.node.name == host || guest.node.address == host)?;
             Some(guest.node.hosting.services())

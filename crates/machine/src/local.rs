@@ -1,6 +1,7 @@
 //! The machine in this program: handles the world's requests with the shell's [`Os`].
 
 mod advice;
+mod power;
 
 use crate::{
     Code, base,
@@ -261,7 +262,11 @@ impl Machine for Local {
                     self.net.notices().clear();
                     self.prepared_files = self.machines().map(|os| os.files().snapshot()).collect();
                 }
-                self.with_terminal(*terminal, |terminal| terminal.submit(text));
+                let unpowered = self.unpowered_console();
+                self.with_terminal(*terminal, |terminal| match &unpowered {
+                    Some(node) => terminal.refuse(text, node),
+                    None => terminal.submit(text),
+                });
             }
             Input::Interrupt { terminal } => self.with_terminal(*terminal, ConsoleTerminal::interrupt),
             Input::EndOfInput { terminal } => self.with_terminal(*terminal, ConsoleTerminal::end_of_input),
@@ -298,6 +303,10 @@ impl Machine for Local {
 
     fn notice(&mut self, text: String) {
         self.os.notice(text);
+    }
+
+    fn set_power(&mut self, node: &str, is_on: bool) {
+        self.switch_power(node, is_on);
     }
 
     fn prompts(&self) -> Vec<PromptView> {

@@ -10,6 +10,8 @@ const COMMANDS_MAX: usize = 200;
 const TEXT_MAX: usize = 200;
 /// The maximum number of completion candidates.
 const CANDIDATES_MAX: usize = 200;
+/// The exit code of `ssh` without a connection.
+const NO_CONNECTION: i32 = 255;
 
 /// A terminal and its recent commands.
 pub(crate) struct ConsoleTerminal {
@@ -33,12 +35,28 @@ impl ConsoleTerminal {
 
     /// Types a line. If the shell has ended, this starts a new one.
     pub fn submit(&mut self, text: &str) {
-        if self.terminal.state() == State::Closed {
-            self.terminal.start_again((self.login)());
-        }
+        self.reconnect();
         if !self.terminal.submit(text) {
             self.terminal.announce("kubarium: too much typed ahead; this input was not taken\n");
         }
+    }
+
+    /// Starts a new shell if the last one has ended.
+    pub fn reconnect(&mut self) {
+        if self.terminal.state() == State::Closed {
+            self.terminal.start_again((self.login)());
+        }
+    }
+
+    /// Reports that the shell has ended with the power of its machine.
+    pub fn disconnect(&mut self, node: &str) {
+        let message = format!("Connection to {node} closed.\n{}", power_hint(node));
+        self.terminal.abort(&message, NO_CONNECTION);
+    }
+
+    /// Answers a line that is typed while the machine has no power.
+    pub fn refuse(&mut self, text: &str, node: &str) {
+        self.terminal.refuse(text, &power_hint(node), NO_CONNECTION);
     }
 
     pub fn press(&mut self, keys: &str) {
@@ -139,6 +157,10 @@ impl ConsoleTerminal {
         });
         Some((u32::try_from(start).unwrap_or(cursor), shown.collect()))
     }
+}
+
+fn power_hint(node: &str) -> String {
+    format!("kubarium: this console runs on {node}, which has no power. Switch it on in the diagram.\n")
 }
 
 /// Shortens a command for the list.

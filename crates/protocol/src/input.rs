@@ -77,6 +77,6 @@ pub enum Fault {
     CutOutgoing,
     /// Blocks its incoming traffic; it can still send messages.
     CutIncoming,
-    /// The process ends and is not restarted by any supervisor. A worker node loses its power until it is restarted.
+    /// The process ends and is not restarted by any supervisor. A node loses its power until it is restarted.
     Stop,
 }

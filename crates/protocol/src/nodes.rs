@@ -51,11 +51,6 @@ impl Nodes {
         self.control_planes > 1
     }
 
-    /// Whether a node can be switched off. The first one runs your console, and plain machines run your own programs.
-    pub fn has_power_switch(self, name: &str) -> bool {
-        !self.is_plain() && self.index(name).is_some_and(|index| index > 0)
-    }
-
     /// A node's name: `controlplane`, `controlplane2`, `worker1`.
     pub fn name(self, index: u32) -> String {
         let control_planes = u32::from(self.control_planes);

@@ -17,29 +17,42 @@ impl Cluster {
     /// without it.
     pub fn switched_node(&self, component: &str, fault: Fault) -> Option<String> {
         let part = Part::from(component);
-        let node = part.node()?;
-        let has_switch = self.setup().kubernetes && self.setup().nodes.has_power_switch(node);
-        let switches = if self.has_power(node) {
+        let nodes = self.setup().nodes;
+        let node = match self.find(component).filter(|_| nodes.is_plain()) {
+            Some(member) => nodes.name(self.machine_of(member)),
+            None => part.node()?.to_owned(),
+        };
+
+        let has_switch = self.setup().kubernetes && nodes.index(&node).is_some();
+        let switches = if self.has_power(&node) {
             matches!((&part, fault), (Part::Node(_), Fault::Stop))
         } else {
             fault == Fault::Restart
         };
-        (has_switch && switches).then(|| node.to_owned())
+        (has_switch && switches).then_some(node)
     }
 }
 
 impl World {
     /// Switches a node off, or boots one that is off.
     pub(crate) fn switch(&mut self, node: &str, fault: Fault) {
+        crate::kubernetes::keep_traffic(self, &|world| world.switch_processes(node, fault));
+    }
+
+    fn switch_processes(&mut self, node: &str, fault: Fault) {
         let (machine, is_on) = (format!("machine {node}"), fault == Fault::Restart);
         self.journal.press(self.now(), &machine, fault);
         self.cluster.run_until(self.now());
 
         let mut processes = SERVICES.map(|service| format!("{service} {node}")).to_vec();
-        if Nodes::is_control_plane(node) {
-            processes.extend(Program::CONTROL_PLANE.map(|program| program.on(node).to_string()));
-            // Its etcd member has its name.
-            processes.push(node.to_owned());
+        let nodes = self.cluster.setup().nodes;
+        // The shells on kubeadm's workers outlive the power, because stored sessions may go on typing in them.
+        if nodes.is_plain() || Nodes::is_control_plane(node) {
+            let members = self.cluster.members().iter();
+            let members = members.filter(|member| nodes.name(self.cluster.machine_of(member)) == node);
+            processes.extend(Program::CONTROL_PLANE.map(|program| self.process_of(program, node)));
+            processes.extend(members.map(|member| member.name.clone()));
+            self.machine.set_power(node, is_on);
         }
 
         // The services are cut off, because the network would refuse a message to a process that has merely ended.

@@ -61,7 +61,7 @@ pub fn picture(members: &[String], nodes: Nodes, wants: &Wants) -> Picture {
     let within = Rect::new(EDGE, top, width - 2.0 * EDGE, height - EDGE - strip - top);
     let bottom = workers::place(&mut picture, nodes, within, (&name, hub));
     picture.strip = Some(Rect::new(EDGE, bottom + ABOVE, within.w, STRIP));
-    switches::place(&mut picture, nodes);
+    switches::place(&mut picture);
     picture.finish(bottom + strip + EDGE)
 }
 

@@ -116,6 +116,7 @@ pub fn picture(nodes: Nodes, started: &[(u32, Part)], size: Point) -> Picture {
     };
     picture.strip = Some(Rect { y: y + ABOVE, h: STRIP, ..within });
     outline::apply(&mut picture, &exists);
+    super::switches::place(&mut picture);
     picture.finish(y + ABOVE + STRIP + EDGE)
 }
 

@@ -4,7 +4,7 @@ use super::layout::{Look, Picture, Rect};
 use super::shapes::{path_at, rect};
 use crate::base::paint::{Node, el};
 use crate::link::world_link::Known;
-use protocol::{Nodes, Part};
+use protocol::Part;
 
 /// The attribute with the name of a switch's node.
 pub const ATTRIBUTE: &str = "data-power";
@@ -14,11 +14,10 @@ const WIDTH: f32 = 24.0;
 const TITLE_MIN: f32 = 150.0;
 const ICON: &str = "M0-6v5.5M3.3-3.6a5 5 0 1 1-6.6 0";
 
-pub fn place(picture: &mut Picture, nodes: Nodes) {
+pub fn place(picture: &mut Picture) {
     for placed in &mut picture.placed {
         if let (Part::Node(name), Look::Node(title)) = (&placed.part, &mut placed.look)
             && title.w >= TITLE_MIN
-            && nodes.has_power_switch(name)
         {
             picture.switches.push((name.clone(), Rect { w: WIDTH, ..*title }));
             title.x += WIDTH;

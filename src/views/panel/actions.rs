@@ -40,7 +40,7 @@ fn of_member(member: &MemberView, is_supervised: bool) -> Vec<Switch> {
 /// Whether a part is a node whose power can be switched.
 pub fn has_power_switch(world: PanelFacet, part: &Part) -> bool {
     let (Part::Node(name), Some(nodes)) = (part, world.nodes()) else { return false };
-    nodes.has_power_switch(name)
+    nodes.index(name).is_some()
 }
 
 /// The label of a button, and its explanation.

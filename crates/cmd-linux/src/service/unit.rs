@@ -98,7 +98,7 @@ pub struct State {
 }
 
 fn state_path(name: &str) -> String {
-    format!("/run/systemd/units/{name}")
+    format!("{}/{name}", machine_api::UNIT_STATES)
 }
 
 impl State {
@@ -147,7 +147,7 @@ impl State {
         let stopping = if self.stopping { "stopping" } else { "-" };
         let text = format!("{active} {pid} {since} {code} {stopping} {waits} {executor} {has_forked}");
         // If the disk is full, the state is lost.
-        let _ = process.fs().mkdir_all("/run/systemd/units");
+        let _ = process.fs().mkdir_all(machine_api::UNIT_STATES);
         let _ = process.fs().write(&state_path(name), text);
     }
 

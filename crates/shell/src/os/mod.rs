@@ -398,6 +398,15 @@ impl Os {
         self.0.kernel.next_timer()
     }
 
+    /// Ends every process at once, as a power cut does.
+    pub fn kill_all(&self) {
+        let processes: Vec<_> = self.kernel().processes.borrow().values().cloned().collect();
+        for process in &processes {
+            self.kernel().signal(process, Signal::Kill);
+        }
+        self.0.settle();
+    }
+
     /// Whether there are processes.
     pub fn is_busy(&self) -> bool {
         !self.0.tasks.borrow().is_empty() || !self.0.kernel.spawned.borrow().is_empty()

@@ -248,6 +248,28 @@ impl Terminal {
         line.tty.as_ref().is_some_and(|tty| tty.is(&self.tty))
     }
 
+    /// After the shell was killed, prints a message and ends the command that it was running with `code`.
+    pub fn abort(&mut self, message: &str, code: i32) {
+        self.tty.leave_screen();
+        self.announce(message);
+
+        let digest = self.tty.take_digest();
+        if let Some(Running { command, text, started }) = self.view.running.take() {
+            self.view.finish(Finished { command, text, code, started, ended: self.os.now(), digest });
+        }
+    }
+
+    /// While there is no shell, lets a typed line fail with a message and `code`.
+    pub fn refuse(&mut self, text: &str, message: &str, code: i32) {
+        let command = self.os.kernel().commands.get() + 1;
+        self.os.kernel().commands.set(command);
+        self.view.command.set(command);
+        self.view.running.replace(Some(Running { command, text: text.to_owned(), started: self.os.now() }));
+
+        self.tty.write(Stream::Echo, format!("{}\n", text.trim_end()).as_bytes());
+        self.abort(message, code);
+    }
+
     /// Prints a message of the owner.
     pub fn announce(&mut self, text: &str) {
         self.tty.write(Stream::Stderr, text.as_bytes());

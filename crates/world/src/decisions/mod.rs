@@ -161,7 +161,10 @@ impl<'a> Reader<'a> {
             let instance = part.member().or(part.node())?.to_owned();
             let is_cut_off = condition.cut_incoming || condition.cut_outgoing;
             let power = self.power(actor);
-            let machine = || self.cluster.node(&format!("{}{instance}", kube_cluster::MACHINE));
+            let member = part.member().and_then(|name| self.cluster.find(name));
+            let node =
+                member.map_or(instance.clone(), |it| self.cluster.setup().nodes.name(self.cluster.machine_of(it)));
+            let machine = || self.cluster.node(&format!("{}{node}", kube_cluster::MACHINE));
             let is_node_off =
                 power == Power::Stopped && machine().is_some_and(|host| self.power(host) == Power::Stopped);
             Some((actor, Process { part, instance, power, is_cut_off, is_node_off }))

@@ -23,7 +23,7 @@ use protocol::{ComponentView, Details, Fact, Flow, KubernetesNews, MadeUp, Nodes
 use registry::Registry;
 pub(crate) use registry::{store, stored, stored_revision};
 use sorted::SortedMap;
-pub(crate) use traffic::send_traffic;
+pub(crate) use traffic::{keep_traffic, send_traffic};
 use unreported::Corrections;
 pub(crate) use visitors::{Visiting, Visitors};
 

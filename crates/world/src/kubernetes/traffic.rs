@@ -32,19 +32,35 @@ pub(super) fn address_of(cluster: &Cluster, namespace: &str, service: &str) -> O
     found.and_then(|kv| address(&object(&kv.value)?))
 }
 
-/// Passes a load to the console's node, or to the first plain machine on which you have started kube-proxy.
-pub(super) fn send_load(world: &mut World, load: Load) {
-    let (cluster, nodes) = (&world.cluster, world.cluster.setup().nodes);
-    let has_proxy = |index: &u32| {
-        cluster
-            .node(&format!("kube-proxy {}", nodes.name(*index)))
-            .is_some_and(|proxy| cluster.by_hand.contains(&proxy))
+/// The machine that sends the loads: the first with power, and among plain machines one with kube-proxy.
+fn load_sender(cluster: &Cluster) -> Option<NodeId> {
+    let nodes = cluster.setup().nodes;
+    let powered = || (0..nodes.count()).map(|index| nodes.name(index)).filter(|node| cluster.has_power(node));
+    let has_proxy = |node: &String| {
+        cluster.node(&format!("kube-proxy {node}")).is_some_and(|proxy| cluster.by_hand.contains(&proxy))
     };
-    let index = if nodes.is_plain() { (0..nodes.count()).find(has_proxy).unwrap_or(0) } else { 0 };
-    let name = format!("{}{}", kube_cluster::MACHINE, nodes.name(index));
-    let Some(host) = world.cluster.node(&name) else { return };
+
+    let node = powered().find(|node| !nodes.is_plain() || has_proxy(node)).or_else(|| powered().next())?;
+    cluster.node(&format!("{}{node}", kube_cluster::MACHINE))
+}
+
+pub(super) fn send_load(world: &mut World, load: Load) {
+    let Some(host) = load_sender(&world.cluster) else { return };
     world.cluster.run_until(world.now());
     world.cluster.send_to(host, Msg::from(HostMsg::Load(load)));
+}
+
+/// Switches a node, and moves the loads if their sender changes. Visitors do not depend on the node that plays them.
+pub(crate) fn keep_traffic(world: &mut World, switch: &dyn Fn(&mut World)) {
+    let sender = load_sender(&world.cluster);
+    let running: Vec<Load> = loads(&world.cluster).into_iter().cloned().collect();
+    switch(world);
+
+    let Some(previous) = sender.filter(|_| sender != load_sender(&world.cluster)) else { return };
+    for load in running {
+        world.cluster.send_to(previous, Msg::from(HostMsg::Load(Load { to: None, ..load.clone() })));
+        send_load(world, load);
+    }
 }
 
 /// The cluster IP of a Service with its first TCP port.
@@ -55,7 +71,7 @@ pub(super) fn address(service: &Object) -> Option<SocketAddrV4> {
 
 /// The loads of all nodes.
 pub(super) fn loads(cluster: &Cluster) -> Vec<&Load> {
-    let of = |node: NodeId| cluster.sim.actor(node)?.component()?.traffic();
+    let of = |node: NodeId| cluster.sim.actor(node)?.component()?.traffic().filter(|_| cluster.is_running(node));
     cluster.components().iter().filter_map(|component| of(component.node)).flat_map(|(_, loads)| loads).collect()
 }
 

@@ -25,6 +25,7 @@ mod objects;
 mod options;
 mod outside;
 mod plain_machines;
+mod power;
 mod programs;
 mod proofs;
 mod remote_machine;

@@ -1,0 +1,65 @@
+//! The power switches of the machines that run your shells and your own programs.
+
+use crate::stored::Page;
+use calendar::micros::SECOND;
+use protocol::{CommandState, Fault, FromWorld, Input, Nodes, Part, Power, Session, Setup};
+
+fn switch(page: &mut Page, node: &str, fault: Fault) {
+    page.give(Input::Fault { component: Part::Node(node.into()).to_string(), fault });
+    page.wait(SECOND);
+}
+
+/// The numbers of answered and failed requests of each steady traffic.
+fn visits(page: &mut Page) -> Vec<(u32, u32)> {
+    let mut messages = Vec::new();
+    (0..10).for_each(|_| page.driver.pump(100_000, &mut || true, &mut messages));
+
+    let flows = messages.into_iter().rev().find_map(|message| match message {
+        FromWorld::Flows(flows) => Some(flows),
+        _ => None,
+    });
+    flows.expect("the traffic is reported").iter().map(|flow| (flow.answered, flow.failed)).collect()
+}
+
+#[test]
+fn the_first_node_takes_the_console_with_it_and_the_website_stays_up() {
+    let mut page = Page::open(Session::fresh(5, Setup::Serving(Nodes::FEW)));
+    page.run("echo kept > file; variable=lost");
+    page.give(Input::Traffic { namespace: "default".into(), service: "website".into(), is_on: true });
+    page.submit(0, "vi file");
+    page.wait(SECOND);
+
+    switch(&mut page, Nodes::FIRST, Fault::Stop);
+    assert!(page.run("rm file").concat().contains("controlplane, which has no power"));
+    let commands = page.driver.world().commands();
+    assert!(commands[1..3].iter().all(|it| matches!(it.state, CommandState::Ended { code: 255, .. })), "{commands:?}");
+    assert_eq!(page.driver.world().members()[0].power, Power::Stopped);
+    page.wait(70 * SECOND);
+    assert!(matches!(visits(&mut page)[..], [(1.., 0)]));
+
+    switch(&mut page, Nodes::FIRST, Fault::Restart);
+    page.wait(60 * SECOND);
+    assert_eq!(page.lines_of(0, "cat file $variable"), ["kept"]);
+    page.run("kubectl run after --image=nginx");
+    assert_eq!(page.lines_of(0, "kubectl wait pod/after --for=condition=Ready"), ["pod/after condition met"]);
+    assert!(matches!(visits(&mut page)[..], [(1.., 0)]));
+}
+
+#[test]
+fn a_plain_machine_boots_with_its_enabled_units_only() {
+    let mut page = Page::open(Session::fresh(1, Setup::BareNodes(Nodes::plain("a,b").expect("the names are valid"))));
+    page.run("ssh b apt-get install -y containerd");
+    for (name, program) in [("enabled", "/usr/bin/containerd"), ("started", "/usr/bin/sleep 999")] {
+        let unit = format!(r"printf '[Service]\nExecStart={program}\n[Install]\nWantedBy=multi-user.target\n'");
+        page.run(&format!("{unit} | ssh b 'cat > /etc/systemd/system/{name}.service; systemctl start {name}'"));
+    }
+    page.run("ssh b systemctl enable enabled");
+    let states = "ssh b systemctl is-active enabled started";
+    assert_eq!(page.lines_of(0, states), ["active", "active"]);
+
+    switch(&mut page, "b", Fault::Stop);
+    assert_eq!(page.lines_of(0, states), ["ssh: connect to host b port 22: No route to host"]);
+
+    switch(&mut page, "b", Fault::Restart);
+    assert_eq!(page.lines_of(0, states), ["active", "inactive"]);
+}
