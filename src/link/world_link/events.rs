@@ -4,7 +4,7 @@ use super::{Core, Notice, ReadingFacet, WorldLink};
 use crate::link::session;
 use crate::link::store::{Draft, Entry};
 use page::cluster::Need;
-use protocol::{Input, LabSetup, Logged, Session, Setup, TerminalId};
+use protocol::{Fault, Input, LabSetup, Logged, Part, Session, Setup, TerminalId};
 
 impl ReadingFacet {
     /// Lets a flow of [`page::reading`] act on the core.
@@ -60,6 +60,15 @@ impl WorldLink {
 
     pub fn run(self, script: String) {
         self.act(|core| core.run(script));
+    }
+
+    /// Does what the button for a fault says, with a command if the fault alone would not.
+    pub fn press_fault(self, part: &Part, fault: Fault) {
+        let nodes = self.nodes();
+        match self.kubernetes.with_untracked(|known| page::breakage::command_for(fault, part, nodes?, known)) {
+            Some(command) => self.run(command.to_owned()),
+            None => self.fault(part, fault),
+        }
     }
 
     pub fn run_block(self, script: String, clean_up: Option<String>) {

@@ -70,7 +70,7 @@ pub fn Insides() -> impl IntoView {
         let Some(Report { target, process: Some(process), .. }) = slide.report.get_untracked() else { return };
         // Left to itself, the world would turn to a process that still runs.
         layout.inside.set(Some(Target { instance: Some(process.instance), ..target }));
-        world.fault(&process.part, fault);
+        world.press_fault(&process.part, fault);
     };
 
     let click = move |event: MouseEvent| {
@@ -87,7 +87,6 @@ pub fn Insides() -> impl IntoView {
             ("kill", _) => impose(Fault::Kill),
             ("stop", _) => impose(Fault::Stop),
             ("restart", _) => impose(Fault::Restart),
-            ("pause", _) => impose(Fault::Pause),
             ("resume", _) => impose(Fault::Resume),
             ("reconnect", _) => impose(Fault::Reconnect),
             ("details", _) => {

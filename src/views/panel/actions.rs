@@ -89,12 +89,7 @@ pub fn Actions(name: Part) -> impl IntoView {
             let member = world.members.with(|members| members.iter().find(|member| member.part() == part).cloned());
             match (member, known.component(&part)) {
                 (Some(member), _) => of_member(&member, !known.components.is_empty()),
-                (None, Some(component)) => {
-                    // The pod of kube-proxy has neither a unit nor a manifest that Stop could disable.
-                    let is_in_pod = part.program() == Some(protocol::Program::KubeProxy)
-                        && world.nodes().is_some_and(|nodes| !nodes.is_plain());
-                    of_process(component.power, component.cut_off, !is_in_pod)
-                }
+                (None, Some(component)) => of_process(component.power, component.cut_off, true),
                 (None, None) if has_power_switch(world, &part) => {
                     vec![switch(Fault::Stop, known.is_off(&part), Fault::Restart)]
                 }
@@ -111,7 +106,7 @@ pub fn Actions(name: Part) -> impl IntoView {
             .into_iter()
             .flat_map(|(fault, is_possible, end)| [is_possible.then_some(fault), end]);
         if let Some(fault) = possible.flatten().find(|fault| Some(words(*fault).0) == label.as_deref()) {
-            world.fault(&name, fault);
+            world.press_fault(&name, fault);
         }
     };
     view! { <div class="panel-faults" role="group" aria-label="What to do to it" tabindex="-1" node_ref=host on:click=on(click)></div> }

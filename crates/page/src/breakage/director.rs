@@ -262,7 +262,7 @@ impl<T: Theater> Director<T> {
             Repair::RollBack(_) => "Rolling back…",
             Repair::PlugIn(_) => "Plugging the node back in…",
             Repair::StartEtcd => "Starting etcd again…",
-            Repair::Revive(..) | Repair::ScaleDns(_) => "Bringing it back…",
+            Repair::Revive(..) | Repair::ScaleDns(_) | Repair::StartProxies => "Bringing it back…",
         }));
         match &repair {
             // You have replaced the image yourself.
@@ -278,6 +278,7 @@ impl<T: Theater> Director<T> {
             Repair::PlugIn(node) => _ = self.press(&[Part::Node(node.clone())], Fault::Restart).await?,
             Repair::StartEtcd => _ = self.press(&self.members(), Fault::Restart).await?,
             Repair::Revive(parts, fault) => _ = self.press(parts, *fault).await?,
+            Repair::StartProxies => _ = self.enter(super::proxies::START.to_owned()).await?,
             Repair::ScaleDns(replicas) => _ = self.enter(plan::scale_dns(*replicas)).await?,
         }
         // Clients have to connect again, and leaders have to be elected.
@@ -298,6 +299,7 @@ impl<T: Theater> Director<T> {
             Repair::StartEtcd if self.has_etcd() => {}
             Repair::StartEtcd => self.impose(&self.members(), Fault::Restart),
             Repair::Revive(parts, fault) => self.impose(&parts, fault),
+            Repair::StartProxies => self.theater.carry_out(Effect::Enqueue(super::proxies::START.to_owned())),
             Repair::ScaleDns(replicas) => self.theater.carry_out(Effect::Enqueue(plan::scale_dns(replicas))),
         }
     }

@@ -3,10 +3,12 @@
 mod director;
 mod outages;
 mod plan;
+mod proxies;
 mod stories;
 
 pub use director::Director;
 pub use plan::{Obstacle, Repair};
+pub use proxies::command_for;
 
 use crate::cluster::Known;
 use protocol::decisions::Component;

@@ -36,6 +36,8 @@ pub enum Repair {
     Revive(Vec<Part>, Fault),
     /// With the number of replicas.
     ScaleDns(usize),
+    /// Lets the DaemonSet of kube-proxy have pods again.
+    StartProxies,
 }
 
 /// Why a story cannot be told.
@@ -69,7 +71,7 @@ impl Repair {
             Self::PlugIn(_) => "Plug it back in",
             Self::StartEtcd => "Start etcd again",
             Self::Revive(_, Fault::Resume) => "Resume it",
-            Self::Revive(..) => "Start it again",
+            Self::Revive(..) | Self::StartProxies => "Start it again",
             Self::ScaleDns(_) => "Start CoreDNS again",
         }
     }
@@ -90,7 +92,10 @@ pub fn outage(cluster: &Known) -> Option<Obstacle> {
         Power::Paused => ("paused", Fault::Resume),
         _ => ("stopped", Fault::Restart),
     };
-    let repair = Repair::Revive(alike.map(|view| view.part.clone()).collect(), cure);
+    let repair = match super::proxies::lacks_pod(cluster, &first.part) {
+        true => Repair::StartProxies,
+        false => Repair::Revive(alike.map(|view| view.part.clone()).collect(), cure),
+    };
     Some(Obstacle::lasting(format!("{} is {state}.", first.part)).with(repair))
 }
 

@@ -202,6 +202,22 @@ fn a_story_offers_to_end_an_earlier_outage() {
 }
 
 #[test]
+fn stop_keeps_kube_proxy_down_until_a_story_brings_it_back() {
+    let page = &Page::open(Nodes::FEW);
+    let proxy = Program::KubeProxy.on("worker1");
+    let stop = page::breakage::command_for(Fault::Stop, &proxy, Nodes::FEW, &Default::default());
+    page.enter(stop.expect("its pod needs a command"));
+    page.enter("sleep 60");
+    assert!(page.statuses("kube-proxy").is_empty());
+
+    run(Director::new(page).run(Some(Breakage::Without(Component::Etcd))));
+    let Ending::Refused(obstacle) = page.card().ending else { panic!("{:?}", page.card()) };
+    page.update_card(|card| card.repair = obstacle.repair);
+    run(Director::new(page).run(None));
+    assert_eq!(page.statuses("kube-proxy"), ["Running"; 3]);
+}
+
+#[test]
 fn a_rollout_counts_all_of_its_new_pods() {
     let page = Page::open(Nodes::FEW);
     page.enter(r#"kubectl patch deployment web -p '{"spec":{"replicas":8,"strategy":{"type":"Recreate","rollingUpdate":null}}}'"#);
