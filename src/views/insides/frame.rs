@@ -2,7 +2,7 @@
 
 use super::pictures::{
     self, Picture,
-    elements::{ago, span},
+    elements::{ago, prose, span},
 };
 use super::profile::{Profile, profile};
 use super::suggestions::{self, Situation};
@@ -57,7 +57,7 @@ pub fn slide(target: &Target, report: Option<&Report>, selection: Option<&str>, 
     let head = head.kids_after(has_sections.then(etcd_sections)).kids_after(instances(report));
     let outage = outage(report).map(|state| format!("{state} {}", consequence(report, &profile)));
     let sentence = |text: &str, is_trouble| {
-        let sentence = el("p", if is_trouble { "in-sentence in-bad" } else { "in-sentence" }).key(1).text(text);
+        let sentence = el("p", if is_trouble { "in-sentence in-bad" } else { "in-sentence" }).key(1).kids(prose(text));
         if place == Place::Pane { sentence.with("role", "status") } else { sentence }
     };
 
@@ -67,7 +67,7 @@ pub fn slide(target: &Target, report: Option<&Report>, selection: Option<&str>, 
     };
 
     let age = picture.decided_at.filter(|_| !report.is_past).map(|at| span("in-age", &ago(report.now, at)));
-    let head = head.kids_after(age).kids_after(pager(&picture)).kid(save_button());
+    let head = head.kids_after(age).kids_after(pager(&picture, target.component)).kid(save_button());
     let body = el("div", if outage.is_some() { "in-body in-down" } else { "in-body" }).with("translate", "no");
     slide.kids(vec![
         head,
@@ -146,18 +146,27 @@ fn instances(report: &Report) -> Option<Node> {
     Some(el("select", "").key(4).with("aria-label", label).kids((1..).zip(&report.instances).map(option).collect()))
 }
 
-fn pager(picture: &Picture) -> Option<Node> {
+fn pager(picture: &Picture, component: Component) -> Option<Node> {
+    let noun = match component {
+        Component::Etcd => "write",
+        Component::Dns => "lookup",
+        Component::Program(Program::ApiServer) => "request",
+        Component::Program(Program::Scheduler | Program::ControllerManager) => "decision",
+        Component::Program(Program::Kubelet | Program::Runtime) => "pod",
+        Component::Program(Program::KubeProxy) => "Service port",
+    };
+
     let last = picture.pages.len().checked_sub(1).filter(|last| *last > 0)?;
     let index = picture.pages.iter().position(|id| Some(id) == picture.shown.as_ref())?;
     let step = |to: usize, sign: &str, label: &str| {
         button("icon-button", &format!("select {}", picture.pages[to]), sign)
-            .with("aria-label", label)
+            .with("aria-label", &format!("{label} {noun}"))
             .with("aria-disabled", &(to == index).to_string())
     };
 
     Some(el("div", "in-pager").key(5).kids(vec![
         step(index.saturating_sub(1), "‹", "Previous"),
-        span("", &format!("{} of {}", index + 1, last + 1)),
+        span("", &format!("{noun} {} of {}", index + 1, last + 1)),
         step(last.min(index + 1), "›", "Next"),
     ]))
 }
@@ -186,10 +195,6 @@ fn actions(report: &Report, situation: Situation) -> Vec<Node> {
                 Power::Running if process.is_cut_off => button("button small primary", "reconnect", "Reconnect"),
                 // Nothing would start it again.
                 Power::Running if !situation.has_kubernetes => button("button small danger", "kill", "Kill"),
-                // It has neither a unit nor a manifest to disable, so it would soon be started again.
-                Power::Running if process.part.program() == Some(Program::KubeProxy) => {
-                    button("button small danger", "pause", "Pause")
-                }
                 Power::Running => {
                     button("button small danger", "stop", "Stop").with("title", "Keep it down until you restart it")
                 }

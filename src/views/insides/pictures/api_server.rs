@@ -1,6 +1,6 @@
 //! A request passing the stages of the API server.
 
-use super::elements::{client_name, count, div, span};
+use super::elements::{client_name, count, div, prose, span};
 use super::{Picture, selected};
 use crate::base::{
     component::Family,
@@ -8,11 +8,11 @@ use crate::base::{
 };
 use crate::views::diagram::cut;
 use protocol::Part;
-use protocol::decisions::{ApiOutcome, ApiRequest, ApiRequests, ApiStage, FieldChange, Grant};
+use protocol::decisions::{ApiOutcome, ApiRequest, ApiRequests, ApiStage, FieldChange, Grant, Report};
 
 const MUTATIONS_MAX: usize = 4;
 
-pub fn draw(log: &ApiRequests, has_peers: bool, selection: Option<&str>) -> Picture {
+pub fn draw(log: &ApiRequests, report: &Report, selection: Option<&str>) -> Picture {
     let Some(last) = log.requests.last() else {
         return Picture::idle("No request yet", "Run a kubectl command, and watch its request pass the stages.");
     };
@@ -23,12 +23,14 @@ pub fn draw(log: &ApiRequests, has_peers: bool, selection: Option<&str>) -> Pict
     let index = selected(&pages, selection).or(write).unwrap_or(pages.len() - 1);
     let request = &log.requests[index];
 
+    // Their number is only known for the present.
+    let others = if report.is_past { "requests".into() } else { count(log.others as usize, "request") };
     let asked = div(
         "in-request",
         vec![
             span(&format!("in-chip {}", Family::of(&request.client).class()), &client_name(&request.client)),
             el("code", "").text(&format!("{} {} {}", request.verb, request.resource, request.object.name)),
-            span("in-note", &format!("Not shown: {} of components", count(log.others as usize, "request"))),
+            span("in-note", &format!("Not shown: {others} of components")),
         ],
     );
 
@@ -52,10 +54,10 @@ pub fn draw(log: &ApiRequests, has_peers: bool, selection: Option<&str>) -> Pict
     };
     let response = div(
         &format!("in-response {tone}"),
-        vec![span("in-return", "").with("data-from", &reached.to_string()), span("", &response)],
+        vec![span("in-return", "").with("data-from", &reached.to_string()), span("", "").kids(prose(&response))],
     );
 
-    let is_shared = has_peers && matches!(request.outcome, ApiOutcome::Stored { .. });
+    let is_shared = report.instances.len() > 1 && matches!(request.outcome, ApiOutcome::Stored { .. });
     let peers = if is_shared { " The other API servers hear of it from etcd, and tell theirs." } else { "" };
 
     Picture {
@@ -92,9 +94,10 @@ fn station(request: &ApiRequest, stage: ApiStage) -> Node {
         (ApiStage::Forwarding, ApiOutcome::Waiting | ApiOutcome::Abandoned) => line("", "passed on"),
         (_, ApiOutcome::Abandoned) if is_last => line("in-bad", "✕ no answer"),
         (_, ApiOutcome::Waiting) if is_last => line("", "waiting…"),
-        (ApiStage::Authentication, _) => {
-            ("in-good", request.user.iter().map(|user| span("", &format!("✓ {}", account(user)))).collect())
-        }
+        (ApiStage::Authentication, _) => (
+            "in-good",
+            request.user.iter().flat_map(|user| [span("", "✓ known as"), span("", account(user))]).collect(),
+        ),
         (ApiStage::Authorization, _) => match &request.grant {
             Some(Grant::Role { kind, name }) => ("in-good", vec![span("", &format!("✓ by {kind}")), span("", name)]),
             Some(Grant::Other) => line("in-good", "✓ allowed"),

@@ -1,6 +1,6 @@
 //! A name passing the search domains of its client, as CoreDNS sees it: one query after another.
 
-use super::elements::{arrow, card, count, div, heading, span};
+use super::elements::{arrow, card, count, div, heading, not_shown, span};
 use super::{Picture, selected};
 use crate::base::paint::{Node, el};
 use calendar::micros::SECOND;
@@ -59,7 +59,8 @@ fn body(headings: [&str; 3], source: Node, rows: Vec<Node>) -> Node {
 }
 
 fn row(stem: &str, domain: &str, answer: Node) -> Node {
-    let name = el("code", "in-card").kid(el("b", "").text(stem)).kid(span("", domain));
+    let labels = |name: &str| name.split_inclusive('.').map(|label| span("in-word", label)).collect();
+    let name = el("code", "in-card").kid(el("b", "").kids(labels(stem))).kid(span("", "").kids(labels(domain)));
     div("in-branch", vec![name, div("in-binding", vec![arrow(), answer])])
 }
 
@@ -75,7 +76,8 @@ fn records(service: &NameService) -> Picture {
     let source = card("in-solid", "CoreDNS", &format!("runs in {}", count(service.servers.len(), "pod")));
 
     Picture {
-        body: body(["It watches Services", "Name in the cluster's domain", "Cluster IP"], source, rows.collect()),
+        body: body(["It watches Services", "Name in the cluster's domain", "Cluster IP"], source, rows.collect())
+            .kids_after(not_shown(service.records.len().saturating_sub(RECORDS_MAX), "Service")),
         sentence: format!(
             "Nobody has asked yet. From the API server, CoreDNS knows the addresses of {}.",
             count(service.records.len(), "Service")

@@ -6,12 +6,39 @@ use calendar::micros::SECOND;
 use protocol::Part;
 use protocol::decisions::{Component, FieldChange, ObjectName};
 
+/// A name of more characters may have to be shortened. It keeps its tail, in which generated names differ.
+const SHORT_NAME_MAX: usize = 18;
+const TAIL_LENGTH: usize = 6;
+
 pub fn span(class: &str, text: &str) -> Node {
     el("span", class).text(text)
 }
 
 pub fn div(class: &str, kids: Vec<Node>) -> Node {
     el("div", class).kids(kids)
+}
+
+/// A text whose lines do not break inside a name such as `web-1`, unless the name is longer than a line.
+pub fn prose(text: &str) -> Vec<Node> {
+    let mut spans = Vec::new();
+    let mut plain = String::new();
+
+    for word in text.split_inclusive(' ') {
+        let name = word.trim_end();
+        if name.contains('-') {
+            spans.extend([span("", &plain), span("in-word", name)]);
+            plain = word[name.len()..].to_owned();
+        } else {
+            plain.push_str(word);
+        }
+    }
+    spans.push(span("", &plain));
+    spans
+}
+
+/// The label for what a picture has no room for; `None` if that is nothing.
+pub fn not_shown(number: usize, noun: &str) -> Option<Node> {
+    (number > 0).then(|| span("in-note", &format!("Not shown: {}", count(number, &format!("more {noun}")))))
 }
 
 /// A box with a name and a line below it.
@@ -30,7 +57,13 @@ pub fn arrow() -> Node {
 
 /// A button that shows another decision.
 pub fn selector(class: &str, id: &str, text: &str, is_shown: bool) -> Node {
-    button(class, &format!("select {id}"), text).with("aria-pressed", &is_shown.to_string())
+    let tail = text.char_indices().nth_back(TAIL_LENGTH - 1).filter(|_| text.chars().count() > SHORT_NAME_MAX);
+    let (head, tail) = text.split_at(tail.map_or(text.len(), |(at, _)| at));
+
+    button(class, &format!("select {id}"), "")
+        .with("aria-label", text)
+        .with("aria-pressed", &is_shown.to_string())
+        .kids(vec![span("in-clipped", head), span("", tail)])
 }
 
 /// A stacked bar of segments, each with its class and its amount. What exceeds `total` is cut off.

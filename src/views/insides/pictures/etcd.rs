@@ -7,7 +7,7 @@ use crate::base::{
     paint::{Node, button, el},
 };
 use page::words::quoted;
-use protocol::decisions::{KeyWrite, Revisions};
+use protocol::decisions::{KeyWrite, PendingWrite, Revisions};
 use protocol::{MemberView, Part, Power, Role};
 
 /// Where kubeadm puts the certificates of etcd.
@@ -18,13 +18,20 @@ const MAIN_KEYS: usize = 3;
 
 pub fn draw(store: &Revisions, selection: Option<&str>) -> Picture {
     if store.writes.is_empty() {
-        let body = div("in-etcd", vec![el("p", "in-empty").text("No keys yet")]).kids_after(replication(store, None));
+        let body = div("in-etcd", vec![el("p", "in-empty").text("No keys yet")]).kids_after(replication(
+            store,
+            store.pending.as_ref(),
+            None,
+        ));
         let sentence = trouble(store).unwrap_or("Each write gets the next revision, and appears here as a dot.".into());
         return Picture { body, sentence, is_trouble: trouble(store).is_some(), ..Picture::default() };
     }
     let pages: Vec<String> = store.writes.iter().map(|write| format!("{} {}", write.revision, write.key)).collect();
     let index = selected(&pages, selection).unwrap_or(pages.len() - 1);
     let shown = &store.writes[index];
+    // The picture is about one write: the one that you select, else the one on its way, else the latest.
+    let pending = pending_write(store).filter(|_| selection.is_none());
+    let marked = pending.is_none().then_some(index);
 
     let mut keys: Vec<&str> = Vec::new();
     let mut legend: Vec<Node> = Vec::new();
@@ -49,7 +56,7 @@ pub fn draw(store: &Revisions, selection: Option<&str>) -> Picture {
         let cell = |(at, write): (usize, &KeyWrite)| match write.key == key {
             // The pager reaches the same revisions with the keyboard, and with larger targets.
             true => span(
-                &format!("in-write {} {}", color(write), if at == index { "in-shown" } else { "" }),
+                &format!("in-write {} {}", color(write), if Some(at) == marked { "in-shown" } else { "" }),
                 if write.version == 0 { "✕" } else { "" },
             )
             .does(&format!("select {}", pages[at]))
@@ -57,26 +64,45 @@ pub fn draw(store: &Revisions, selection: Option<&str>) -> Picture {
             false => span("", ""),
         };
         let newest = store.writes.iter().rposition(|write| write.key == key).unwrap_or(index);
-        let name = selector("in-name", &pages[newest], key.strip_prefix("/registry/").unwrap_or(key), key == shown.key);
+        let name = selector(
+            "in-name",
+            &pages[newest],
+            key.strip_prefix("/registry/").unwrap_or(key),
+            marked.is_some() && key == shown.key,
+        );
         let class = if main_keys.contains(&key) { "in-lane" } else { "in-lane in-minor" };
         div(class, vec![name, div("in-track", store.writes.iter().enumerate().map(cell).collect())])
     };
 
-    let folded = if is_object(shown) { "; Leases and Events hidden" } else { "" };
-    let title = format!("{} in all{folded}", count(store.key_count as usize, "key"));
-    let mut rows = vec![div("in-lane", vec![heading(&title), div("in-legend", legend)])];
+    let folded = if is_object(shown) { ", without Leases and Events" } else { "" };
+    let title = format!("Latest of {}{folded}", count(store.key_count as usize, "key"));
+    let mut rows = vec![div("in-foot", vec![heading(&title), div("in-legend", legend)])];
     rows.extend(keys.iter().copied().map(lane));
-    rows.push(details(store, shown));
-    rows.extend(replication(store, Some(shown.revision)));
+    rows.push(match pending {
+        Some(pending) => card("in-off in-pending", "Next write, no revision yet", &pending.description),
+        None => details(store, shown),
+    });
+    rows.extend(replication(store, pending, Some(shown.revision)));
+
+    let sentence = match pending {
+        Some(_) => "A write is on its way. It gets a revision once a majority of the members has it.".into(),
+        None => sentence(store, shown),
+    };
 
     Picture {
         body: div("in-etcd", rows),
-        sentence: trouble(store).unwrap_or_else(|| sentence(store, shown)),
+        sentence: trouble(store).unwrap_or(sentence),
         is_trouble: trouble(store).is_some(),
         decided_at: None,
         shown: Some(pages[index].clone()),
         pages,
     }
+}
+
+/// The write that waits for a majority. The renewal of a Lease only counts if it is stuck.
+fn pending_write(store: &Revisions) -> Option<&PendingWrite> {
+    let pending = store.pending.as_ref().filter(|_| store.voters > 1)?;
+    (!pending.description.contains("leases/") || !has_majority(store)).then_some(pending)
 }
 
 fn color(write: &KeyWrite) -> &'static str {
@@ -149,12 +175,12 @@ fn trouble(store: &Revisions) -> Option<String> {
 }
 
 /// The way to a majority of the write that is pending or, without one, of a revision; `None` for a single member.
-fn replication(store: &Revisions, revision: Option<i64>) -> Option<Node> {
+fn replication(store: &Revisions, pending: Option<&PendingWrite>, revision: Option<i64>) -> Option<Node> {
     if store.voters < 2 {
         return None;
     }
 
-    let has_write = |member: &MemberView| match &store.pending {
+    let has_write = |member: &MemberView| match pending {
         Some(pending) => pending.holders.contains(&member.name),
         None => revision.is_some_and(|revision| member.revision >= revision),
     };
@@ -175,10 +201,10 @@ fn replication(store: &Revisions, revision: Option<i64>) -> Option<Node> {
     };
 
     let rule = format!("needs {} of {}", quorum(store), store.voters);
-    let (subject, result) = match (&store.pending, revision) {
-        (Some(pending), _) => {
+    let (subject, result) = match (pending, revision) {
+        (Some(_), _) => {
             let tone = if has_majority(store) { "in-off" } else { "in-bad" };
-            (format!("Who has the next write: {}", pending.description), card(tone, "Not committed", &rule))
+            ("Who has the next write".into(), card(tone, "Not committed", &rule))
         }
         (None, Some(revision)) => (format!("Who serves revision {revision}"), card("in-solid", "Committed", &rule)),
         (None, None) => ("Members".into(), card("in-off", "A write", &rule)),

@@ -1,6 +1,6 @@
 //! The pods of a kubelet on their way from volumes to readiness.
 
-use super::elements::{ago, count, div, duration, heading, is_system, qualified, selector, span};
+use super::elements::{ago, count, div, duration, heading, is_system, not_shown, qualified, selector, span};
 use super::{Picture, selected};
 use crate::base::paint::Node;
 use crate::views::diagram::cut;
@@ -35,18 +35,20 @@ pub fn draw(kubelet: &PodWorkers, now: u64, is_past: bool, is_live: bool, select
     let index = selected(&pages, selection).unwrap_or(0);
 
     let steps = div("in-rail", STEPS.map(|(_, name)| heading(name)).into());
-    let mut rows = vec![div("in-row", vec![heading(&count(pods.len(), "pod")), steps, heading("State and probes")])];
+    let mut rows = vec![div("in-row", vec![heading("Pod"), steps, heading("State and probes")])];
     let visible = pods.iter().enumerate().skip(index / ROWS_MAX * ROWS_MAX).take(ROWS_MAX);
+    let omitted = not_shown(pods.len() - visible.len(), "pod");
     rows.extend(visible.map(|(at, pod)| row(pod, now, is_live, at == index)));
 
-    rows.push(span(
-        "in-note in-foot",
+    let heartbeat = span(
+        "in-note grow",
         &match kubelet.heartbeat_at {
             _ if is_past => "Past heartbeats are not recorded.".into(),
             Some(at) => format!("♥ Heartbeat: it renewed the node's Lease {}.", ago(now, at)),
             None => "No heartbeat has reached an API server yet.".into(),
         },
-    ));
+    );
+    rows.push(div("in-foot", vec![heartbeat]).kids_after(omitted));
 
     Picture {
         body: div("in-kubelet", rows),

@@ -62,7 +62,7 @@ pub fn draw(report: &Report, selection: Option<&str>) -> Option<Picture> {
         Decisions::ApiServer(log) if report.is_past && log.requests.is_empty() => Picture::forgotten(),
         Decisions::Scheduler(scheduling) if report.is_past && scheduling.cycles.is_empty() => Picture::forgotten(),
         Decisions::Dns(names) if report.is_past && names.queries.is_empty() => Picture::forgotten(),
-        Decisions::ApiServer(requests) => api_server::draw(requests, report.instances.len() > 1, selection),
+        Decisions::ApiServer(requests) => api_server::draw(requests, report, selection),
         Decisions::Etcd(revisions) => etcd::draw(revisions, selection),
         Decisions::Scheduler(scheduling) => scheduler::draw(scheduling, is_live, selection),
         Decisions::Controllers(loops) => controllers::draw(loops, report.now, selection),

@@ -1,6 +1,6 @@
 //! The address of a Service becoming that of a pod.
 
-use super::elements::{arrow, bar, card, count, div, heading, is_system, span};
+use super::elements::{arrow, bar, card, div, heading, is_system, not_shown, span};
 use super::{Picture, selected};
 use crate::base::paint::Node;
 use protocol::decisions::{Backend, ServicePort, ServiceRules};
@@ -49,17 +49,14 @@ pub fn draw(rules: &ServiceRules, selection: Option<&str>) -> Picture {
     let body = div(
         "in-proxy",
         vec![
-            div(
-                "in-headings",
-                ["1 Call a Service", "2 Translate", "3 Reach a pod", "Recent connections"].map(heading).into(),
-            ),
+            div("in-headings", ["1 Call a Service", "2 Translate", "3 Reach a pod"].map(heading).into()),
             div("in-fork", vec![source, div("in-branches", rows)]),
         ],
     );
+    let legend = (!port.backends.is_empty()).then(|| div("in-legend", vec![span("in-swatch", "recent connections")]));
+
     Picture {
-        body: body.kids_after(
-            (hidden > 0).then(|| span("in-note in-foot", &format!("Not shown: {}", count(hidden, "more pod")))),
-        ),
+        body: body.kid(div("in-foot", not_shown(hidden, "pod").into_iter().chain(legend).collect())),
         sentence: sentence(port),
         is_trouble: port.backends.is_empty(),
         decided_at: None,

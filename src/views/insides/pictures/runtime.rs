@@ -1,11 +1,11 @@
 //! The images of a node, and its sandboxes with their containers.
 
-use super::elements::{arrow, card, count, div, heading, is_system, qualified, selector, span};
+use super::elements::{arrow, card, count, div, heading, is_system, not_shown, qualified, selector, span};
 use super::{Picture, selected};
 use crate::base::paint::Node;
 use protocol::decisions::{ContainerState, RuntimeState, SandboxState};
 
-const IMAGES_MAX: usize = 6;
+const IMAGES_MAX: usize = 5;
 const SANDBOXES_MAX: usize = 4;
 
 pub fn draw(runtime: &RuntimeState, selection: Option<&str>) -> Picture {
@@ -29,11 +29,13 @@ pub fn draw(runtime: &RuntimeState, selection: Option<&str>) -> Picture {
     images.extend(runtime.pulling.first().map(|name| image("in-off", &format!("pulling {}…", short_image(name)))));
     images.extend(used.into_iter().map(|name| image("in-solid", short_image(name))));
     images.extend(unused.into_iter().map(|name| image("c-node", short_image(name))));
+    let omitted = not_shown(images.len().saturating_sub(1 + IMAGES_MAX), "image");
     images.truncate(1 + IMAGES_MAX);
+    images.extend(omitted);
 
     let visible = sandboxes.iter().enumerate().skip(index / SANDBOXES_MAX * SANDBOXES_MAX).take(SANDBOXES_MAX);
+    let part = if sandboxes.len() > visible.len() { format!("{} of ", visible.len()) } else { String::new() };
     let boxes = div("in-sandboxes", visible.map(|(at, it)| sandbox(it, at == index)).collect());
-    let part = if sandboxes.len() > SANDBOXES_MAX { "Some of " } else { "" };
     let title = heading(&format!("{part}{}, each a sandbox around its containers", count(sandboxes.len(), "pod")));
     let newest = shown.containers.last();
 
@@ -57,10 +59,19 @@ fn sandbox(sandbox: &SandboxState, is_shown: bool) -> Node {
             None => ("", "running".to_owned()),
             Some(code) => (if code == 0 { "in-off" } else { "in-bad" }, format!("exited with {code}")),
         };
-        let attempt = if container.attempt > 0 { format!(", restart {}", container.attempt) } else { String::new() };
+        let attempt = if container.attempt > 0 {
+            format!(", after {}", count(container.attempt as usize, "restart"))
+        } else {
+            String::new()
+        };
         card(tone, &container.name, &(state + &attempt))
             .with("title", &format!("{} {:.13}", container.image, container.id))
     };
+    // The runtime keeps the previous attempt for its log, but to a reader that is the same container.
+    let is_latest = |container: &&ContainerState| {
+        !sandbox.containers.iter().any(|other| other.name == container.name && other.attempt > container.attempt)
+    };
+
     let network = if sandbox.is_ready { sandbox.address.as_deref().unwrap_or("node's network") } else { "stopped" };
     let placeholder = sandbox.containers.is_empty().then(|| span("in-note", "no container yet"));
 
@@ -69,7 +80,10 @@ fn sandbox(sandbox: &SandboxState, is_shown: bool) -> Node {
         vec![
             selector("in-name", &qualified(&sandbox.pod), &sandbox.pod.name, is_shown),
             span("in-note", network),
-            div("in-containers", sandbox.containers.iter().map(container).chain(placeholder).collect()),
+            div(
+                "in-containers",
+                sandbox.containers.iter().filter(is_latest).map(container).chain(placeholder).collect(),
+            ),
         ],
     )
 }

@@ -1,11 +1,13 @@
 //! A scheduling cycle: the pod, the filters, the scores and the binding.
 
-use super::elements::{arrow, bar, card, count, div, heading, qualified, span};
+use super::elements::{arrow, bar, card, count, div, heading, not_shown, qualified, span};
 use super::{Picture, selected};
 use crate::base::paint::Node;
 use protocol::decisions::{FeasibleNode, NodeLoad, Placement, RejectedNode, Resources, Scheduling, SchedulingCycle};
 
 const ROWS_MAX: usize = 4;
+/// The most characters of a node selector.
+const SELECTOR_MAX: usize = 60;
 /// Pods that arrive within this many microseconds belong together.
 const BURST: u64 = 250_000;
 /// The classes of the plugins whose scores differ.
@@ -26,12 +28,13 @@ pub fn draw(scheduling: &Scheduling, is_live: bool, selection: Option<&str>) -> 
     let [active, backoff, unschedulable] = scheduling.queue;
     let queue = is_live
         .then(|| span("in-note", &format!("Queue: {} waiting, {unschedulable} unschedulable", active + backoff)));
-    let pod = div("in-source", vec![card("in-solid", &cycle.pod.name, &requests(cycle.requests))]);
+    let pod = div("in-source", vec![pod_card(cycle)]);
 
     let deciding = deciding_plugins(cycle);
     let rejected = &cycle.rejected[..cycle.rejected.len().min(ROWS_MAX.saturating_sub(cycle.feasible.len()))];
     let mut rows: Vec<Node> = cycle.feasible.iter().map(|node| feasible_row(cycle, node, &deciding)).collect();
     rows.extend(rejected.iter().map(|node| rejected_row(cycle, node)));
+    let omitted = not_shown(cycle.feasible_count + cycle.rejected_count - rows.len(), "node");
     if rows.is_empty() {
         rows.push(div("in-branch", vec![card("in-bad", "✕ No node is checked", "")]));
     }
@@ -41,18 +44,27 @@ pub fn draw(scheduling: &Scheduling, is_live: bool, selection: Option<&str>) -> 
         .map(|(plugin, shade)| span(&format!("in-swatch {shade}"), merit(&cycle.feasible[0].scores[*plugin].0)))
         .collect();
     if cycle.feasible.len() > 1 {
-        legend.insert(0, span("in-swatch in-equal", "equal points"));
+        legend.insert(0, span("in-swatch in-equal", "points that all get"));
     }
 
-    let filter =
-        format!("2 Filter: {} of {}", cycle.feasible_count, count(cycle.feasible_count + cycle.rejected_count, "node"));
+    let filter = format!(
+        "2 Filter: {} of {} left",
+        cycle.feasible_count,
+        count(cycle.feasible_count + cycle.rejected_count, "node")
+    );
+    let [third, fourth] = match cycle.outcome {
+        Placement::Preempts { .. } => ["3 Preempt", ""],
+        _ if cycle.feasible.is_empty() => ["Nothing to score", ""],
+        _ => ["3 Score", "4 Bind"],
+    };
+
     Picture {
         body: div(
             "in-scheduler",
             vec![
-                div("in-headings", ["1 Take a pod", &filter, "3 Score", "4 Bind"].map(heading).into()),
+                div("in-headings", ["1 Take a pod", &filter, third, fourth].map(heading).into()),
                 div("in-fork", vec![pod, div("in-branches", rows)]),
-                div("in-foot", queue.into_iter().chain([div("in-legend", legend)]).collect()),
+                div("in-foot", queue.into_iter().chain(omitted).chain([div("in-legend", legend)]).collect()),
             ],
         ),
         sentence: sentence(cycle),
@@ -82,6 +94,22 @@ fn last_without_tie(cycles: &[SchedulingCycle]) -> Option<usize> {
     let is_tie =
         |cycle: &SchedulingCycle| matches!(&cycle.feasible[..], [first, second, ..] if total(first) == total(second));
     cycles.iter().rposition(|cycle| cycle.at + BURST >= latest && !is_tie(cycle))
+}
+
+/// The pod with what it asks of a node.
+fn pod_card(cycle: &SchedulingCycle) -> Node {
+    let has_priority = cycle.priority != 0 || matches!(cycle.outcome, Placement::Preempts { .. });
+
+    card("in-solid", &cycle.pod.name, &requests(cycle.requests))
+        .kids_after(node_selector(cycle).map(|labels| span("", &format!("selects {labels}"))))
+        .kids_after(cycle.has_node_affinity.then(|| span("", "has a node affinity")))
+        .kids_after(has_priority.then(|| span("", &format!("priority {}", cycle.priority))))
+}
+
+/// `disk=ssd, zone=a`
+fn node_selector(cycle: &SchedulingCycle) -> Option<String> {
+    let labels: Vec<String> = cycle.node_selector.iter().map(|(label, value)| format!("{label}={value}")).collect();
+    (!labels.is_empty()).then(|| crate::views::diagram::cut(&labels.join(", "), SELECTOR_MAX))
 }
 
 fn cpu(millicores: i64) -> String {
@@ -139,7 +167,7 @@ fn feasible_row(cycle: &SchedulingCycle, node: &FeasibleNode, deciding: &[usize]
 
     let all_scores: Vec<String> = node.scores.iter().map(|(plugin, score)| format!("{plugin}: {score}")).collect();
     let score = match node.scores.is_empty() {
-        true => span("in-reason", "The only node needs no score."),
+        true => span("in-reason", "no score needed"),
         false => div("in-score", vec![bar(&segments, total(winner)), span("", &total(node).to_string())])
             .with("title", &all_scores.join("\n")),
     };
@@ -159,20 +187,29 @@ fn rejected_row(cycle: &SchedulingCycle, rejected: &RejectedNode) -> Node {
     let reason = match rejected.plugin.as_str() {
         "TaintToleration" => "The pod does not tolerate its taint.".into(),
         "NodeUnschedulable" => "It is cordoned.".into(),
-        "NodeAffinity" => "It does not match the pod's node selector or affinity.".into(),
+        "NodeAffinity" => match (node_selector(cycle), cycle.has_node_affinity) {
+            (Some(labels), false) => format!("Its labels do not match {labels}."),
+            (Some(_), true) => "It fails the node selector or affinity.".into(),
+            (None, _) => "It does not match the node affinity.".into(),
+        },
         "NodeResourcesFit" => format!("{}: {}.", rejected.reasons.join(", "), free(&rejected.node)),
         _ => rejected.reasons.join(", "),
     };
     let preemption = match &cycle.outcome {
         Placement::Preempts { node, victims } if *node == rejected.node.name => {
-            Some(div("in-binding", vec![arrow(), card("", "Preempt", &count(victims.len(), "pod"))]))
+            let highest = victims.iter().map(|(_, priority)| priority).max();
+            let bound = if victims.len() > 1 { "≤ " } else { "" };
+            let title = format!("Evict {}", count(victims.len(), "pod"));
+            highest.map(|priority| {
+                div("in-binding in-eviction", vec![arrow(), card("", &title, &format!("priority {bound}{priority}"))])
+            })
         }
         _ => None,
     };
 
     let name = format!("✕ {}", rejected.node.name);
-    div("in-branch", vec![card("in-bad", &name, &rejected.plugin), span("in-reason in-bad", &reason)])
-        .kids_after(preemption)
+    let node = card("in-bad in-rejected", &name, &reason).kid(span("in-plugin in-clipped", &rejected.plugin));
+    div("in-branch", vec![node]).kids_after(preemption)
 }
 
 fn sentence(cycle: &SchedulingCycle) -> String {
