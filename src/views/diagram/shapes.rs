@@ -83,11 +83,12 @@ fn node(placed: &Placed, scene: &Scene) -> Node {
         (true, false) => format!("no power, {}", view.status()),
         (false, _) => view.status(),
     });
-    let status = status.as_deref();
+    let status = status.as_deref().or(is_off.then_some("no power"));
     let about = format!("node, {}", status.unwrap_or("not part of a cluster"));
     let health = match view {
+        _ if is_off => "is-not-ready",
         None => "absent",
-        Some(view) if is_off || !view.is_ready() => "is-not-ready",
+        Some(view) if !view.is_ready() => "is-not-ready",
         Some(view) if view.is_cordoned => "is-cordoned",
         Some(_) => "is-ready",
     };
@@ -114,7 +115,7 @@ fn node(placed: &Placed, scene: &Scene) -> Node {
         let short: [&str; 2] = match health {
             "is-ready" => ["✓", ""],
             "is-cordoned" => ["cordoned", "⊘"],
-            _ if view.is_some_and(|view| view.is_ready()) => ["no power", "off"],
+            _ if view.is_none_or(|view| view.is_ready()) => ["no power", "off"],
             _ => ["NotReady", "✕"],
         };
         let status = first_fitting(&[status, short[0], short[1], ""], SMALL * BOLD, room - used + 3.0);

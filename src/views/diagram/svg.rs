@@ -176,6 +176,8 @@ fn lay_out(world: DiagramFacet, (root, motion): (Root, Root), size: RwSignal<Opt
                 Part::Process(..) | Part::Member(_) => parts.iter().any(|started| is_meant(part, started)),
                 _ => true,
             });
+            // The essay introduces each part when you need it.
+            picture.outlines.clear();
         }
         // Collapsing a line changes nothing else.
         if stage.drawing.borrow().as_ref().is_some_and(|drawing| drawing.picture == picture) {

@@ -1,10 +1,11 @@
-//! The buttons in the corner of the diagram: its arrows, its legend, and saving it as an image.
+//! The buttons in the corner of the diagram: its arrows, its legend, saving it as an image, and starting etcd.
 
 use super::kinds;
+use crate::base::layout::Layout;
 use crate::base::reactive::{Memo, RwSignal, each, live_text, live_view, on};
-use crate::link::world_link::DiagramFacet;
+use crate::link::world_link::{DiagramFacet, Phase};
 use leptos::prelude::*;
-use protocol::WireKind;
+use protocol::{Fault, Power, WireKind};
 
 /// The id of the button that explains the arrows.
 pub const ARROWS: &str = "diagram-arrows";
@@ -19,6 +20,7 @@ pub fn Tools(save: impl Fn() + 'static, arrow: RwSignal<Option<usize>>) -> impl 
     };
     view! {
         <div class="diagram-tools">
+            {etcd_starter()}
             <button type="button" id=ARROWS aria-label="Explain the arrows" title="Explain the arrows" on:click=on(move |_| arrow.update(|arrow| *arrow = arrow.xor(Some(0))))>
                 {icon("M3 6.5h13M13 3.5l3 3-3 3M17 13.5H4M7 10.5l-3 3 3 3")}
             </button>
@@ -38,6 +40,32 @@ pub fn Tools(save: impl Fn() + 'static, arrow: RwSignal<Option<usize>>) -> impl 
             </button>
         </div>
     }
+}
+
+/// The way back from the front page's "Stop etcd" when its story is gone, as after a reload.
+fn etcd_starter() -> impl IntoView {
+    let world = DiagramFacet::from_context();
+    let layout: Layout = expect_context();
+    let is_offered = Memo::new(move |_| {
+        layout.is_front()
+            && layout.pressed.with(Option::is_none)
+            && world.phase.get() == Phase::Ready
+            && world.prepared_for().is_none()
+            && world.history.looked_at.get().is_none()
+            && world.members.with(|all| !all.is_empty() && all.iter().all(|member| member.power == Power::Stopped))
+            && world.kubernetes.with(|known| !known.nodes.is_empty() && known.unpowered.is_empty())
+    });
+
+    let start = move |_| {
+        crate::base::dom::focus_first(".diagram [tabindex='0']");
+        world.members.get_untracked().iter().for_each(|member| world.fault(&member.part(), Fault::Restart));
+    };
+    let label = page::breakage::Repair::StartEtcd.label();
+    live_view(move || {
+        is_offered
+            .get()
+            .then(|| view! { <button type="button" class="button small primary" on:click=on(start)>{label}</button> })
+    })
 }
 
 fn icon(shape: &'static str) -> impl IntoView {

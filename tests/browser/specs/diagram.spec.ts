@@ -140,3 +140,14 @@ test('an arrow says what it carried, and a switch cuts the power of a node', asy
   await button(page, 'Switch worker2 on').click();
   await expect(site.component('worker2')).not.toContainText('no power');
 });
+
+test('the console ends with the power of the first node, and returns with it', async ({ site, page }) => {
+  await site.ready(WORLD);
+  await site.outputOf('echo kept > file');
+  await button(page, 'Switch controlplane off').click();
+  await expect(site.log).toContainText('this console runs on controlplane, which has no power');
+
+  await button(page, 'Switch controlplane on').click();
+  await expect(button(page, 'Switch controlplane off')).toBeVisible();
+  expect(await site.outputOf('cat file')).toEqual(['kept']);
+});
