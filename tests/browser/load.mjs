@@ -42,7 +42,7 @@ const SCENES = {
   etcd: {
     about: 'a note beside three idle etcd members',
     goal: 4,
-    path: 'notes/etcd-quick-start',
+    path: 'notes/etcd-playground',
     prepare: (page) => page.getByRole('tab', { name: 'Diagram' }).click().then(() => run(page, 'etcdctl member list')),
     act: (page) => page.waitForTimeout(STEADY),
   },

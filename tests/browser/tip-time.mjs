@@ -13,7 +13,7 @@ const SETTLING = 12_000;
 
 const SCENES = [
   {
-    path: 'notes/etcd-quick-start',
+    path: 'notes/etcd-playground',
     setup: 'etcdctl put /shop/host db',
     mistakes: ['etcdctl get /shop', 'etcdctl put /shop/motto open all night', 'etcdctl get /shop --prefx'],
   },

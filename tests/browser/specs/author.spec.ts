@@ -202,7 +202,7 @@ test('a Killercoda folder is solved in the element', async ({ page, baseURL, sit
 });
 
 test('a dropped Killercoda folder opens as a foreign lab', async ({ page, site: _ }) => {
-  await page.goto('notes/etcd-quick-start');
+  await page.goto('notes/etcd-playground');
   const archive = [...tar(...SCENARIO.map(([name, text]) => tarEntry(`doors/${name}`, Buffer.from(text))))];
   // The page takes a drop once its script has loaded.
   await page.waitForFunction((bytes) => {
@@ -226,6 +226,15 @@ test('a lab in steps runs from a link, and keeps its step in a session', async (
   const [opened] = await Promise.all([page.context().waitForEvent('page'), page.getByRole('link', { name: 'Open in Kubarium' }).click()]);
   await button(opened, 'Run').click();
   await expect(opened.getByRole('log')).toContainText('1 doors');
+});
+
+test('a note with steps is solved in the element', async ({ page, baseURL, site: _ }) => {
+  const step = '```step open\nOpen the door\n--- do\netcdctl put door open\n--- check\nkey_is door open\n```';
+  files.set('/door.md', `---\ntitle: A door\nsummary: Open it.\nsection: Sample\nmembers: 1\n---\n${step}`);
+  await publish(page, `${script(baseURL)}<kubarium-lab src="door.md"></kubarium-lab>`);
+
+  await page.frameLocator('iframe').getByRole('button', { name: 'Do it for me' }).click({ timeout: 90_000 });
+  await expect(page).toHaveTitle('A course | solved door', { timeout: 90_000 });
 });
 
 test('mistakes in the files of a page are named', async ({ page, baseURL, site: _ }) => {

@@ -33,8 +33,8 @@ test('a command is followed as a waterfall, code of a note runs, and every compo
   await page.keyboard.press('Escape');
   await expect(waterfall).toBeHidden();
 
-  await (await site.sidebar()).getByRole('link', { name: /quick start/i }).click();
-  await expect(page.getByRole('heading', { level: 1 })).toContainText(/quick start/i);
+  await (await site.sidebar()).getByRole('link', { name: 'Experiment with etcd' }).click();
+  await expect(page.getByRole('heading', { level: 1 })).toContainText('Experiment with etcd');
   await page.getByRole('button', { name: 'Run in console' }).first().click();
   await expect(site.log).toContainText('etcd-v3.5');
 

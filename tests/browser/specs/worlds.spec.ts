@@ -43,8 +43,8 @@ test('another cluster is begun by keys alone, and the old one can be downloaded'
   expect((await download).suggestedFilename()).toBe('kubarium-session.txt');
 });
 
-test('on a bare machine the quick start brings the first member', async ({ site, page }) => {
-  await site.ready('notes/etcd-quick-start');
+test('on a bare machine a downloaded etcd brings the first member', async ({ site, page }) => {
+  await site.ready();
   await begin(site, page, /^A bare machine/);
   await expect(nobody(page)).toBeVisible();
   await expect(site.component('etcd-0')).toHaveCount(0);

@@ -3,7 +3,7 @@ import AxeBuilder from '@axe-core/playwright';
 import { test as base, expect, type Locator, type Page } from '@playwright/test';
 
 /** A page about etcd without steps, so it shows your own cluster. If it is opened first, that has three members. */
-export const ETCD = 'notes/etcd-quick-start';
+export const ETCD = 'notes/etcd-playground';
 export const MEMBERS = ['etcd-0', 'etcd-1', 'etcd-2'];
 export const ALL_ENDPOINTS = '--endpoints=127.0.0.1:2379,127.0.0.1:22379,127.0.0.1:32379';
 

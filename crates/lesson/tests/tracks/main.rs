@@ -165,7 +165,7 @@ fn every_teaching_note_is_in_a_track() {
     let slugs = CONTENT.notes.iter().map(|(_, note)| note.slug.clone());
     let outside: Vec<String> = slugs.filter(|slug| !pages.contains(&&Page::Note(slug.clone()))).collect();
 
-    assert_eq!(outside, ["what-is-simulated"], "only this reference belongs to no track");
+    assert_eq!(outside, ["what-is-simulated", "etcd-playground"], "only these references belong to no track");
 }
 
 #[test]
