@@ -69,6 +69,11 @@ fn every_note_can_be_tried_asks_a_question_and_says_what_breaks() {
 }
 
 #[test]
+fn every_step_has_a_hint() {
+    check_notes("a hint in each step", |note| note.steps().iter().all(|step| !step.hint.is_empty()));
+}
+
+#[test]
 fn every_note_links_to_upstream_documentation() {
     check_notes("a link to another site", |note| {
         note.references.iter().any(|link| matches!(link.target, Target::External(_)))
