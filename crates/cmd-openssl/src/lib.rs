@@ -188,6 +188,9 @@ impl Tool<'_> {
     fn random(&self, options: &Options) -> Result<(), String> {
         let count: usize =
             options.operands.last().and_then(|count| count.parse().ok()).ok_or("rand: name a number of bytes")?;
+        if count > INPUT_MAX {
+            self.process.notice("Kubarium's openssl rand stops after 16 MiB; for more, use head -c SIZE /dev/urandom.");
+        }
         let bytes: Vec<u8> = (0..count.min(INPUT_MAX)).map(|_| (self.process.random() >> 32) as u8).collect();
         let text = match () {
             () if options.has("--hex") => bytes.iter().map(|byte| format!("{byte:02x}")).collect::<String>() + "\n",

@@ -13,7 +13,9 @@ impl<A: Actor> Sim<A> {
     pub(crate) fn send(&mut self, from: NodeId, to: NodeId, msg: Arc<A::Msg>, cause: Cause) -> EventId {
         let reliable = msg.reliable();
         let outside = self.outside.contains(&from) || self.outside.contains(&to);
-        let fate = self.network.route(self.now, (from, to), outside, msg.size(), reliable, &mut self.random);
+        let size = msg.size();
+        self.trace.count_message(size);
+        let fate = self.network.route(self.now, (from, to), outside, size, reliable, &mut self.random);
         let incarnation = self.nodes.get(&to).and_then(|node| node.life());
         if let Some(node) = self.nodes.get_mut(&from) {
             node.peers.insert(to);

@@ -196,6 +196,8 @@ impl<M: Payload, N: Payload> Record<M, N> {
 
 /// Records are stored in blocks that clones of a world share.
 const BLOCK: usize = 512;
+/// The most bytes of messages after the oldest block. A record keeps its message in memory.
+const MESSAGE_BYTES_MAX: u64 = 128 << 20;
 
 type Block<A> = Vec<Record<<A as Actor>::Msg, <A as Actor>::Note>>;
 
@@ -207,14 +209,28 @@ pub struct Trace<A: Actor> {
     hashes: bool,
     blocks: VecDeque<Arc<Block<A>>>,
     open: Block<A>,
+    /// The size of all messages so far.
+    sent_bytes: u64,
+    /// The value of `sent_bytes` at the end of each of `blocks`.
+    block_ends: VecDeque<u64>,
     capacity: usize,
 }
 
 impl<A: Actor> Trace<A> {
     /// Creates an empty trace that keeps at least the last `capacity` records, and at most a block of 512 more. With 0
-    /// it keeps none. Numbering and hash do not depend on the capacity.
+    /// it keeps none. Numbering and hash do not depend on the capacity. A block is dropped earlier once 128 MiB of
+    /// messages have followed it.
     pub fn new(capacity: usize) -> Trace<A> {
-        Trace { last: 0, hash: Digest::new(), hashes: true, blocks: VecDeque::new(), open: Vec::new(), capacity }
+        Trace {
+            last: 0,
+            hash: Digest::new(),
+            hashes: true,
+            blocks: VecDeque::new(),
+            open: Vec::new(),
+            sent_bytes: 0,
+            block_ends: VecDeque::new(),
+            capacity,
+        }
     }
 
     /// The hash over every record so far, kept or not, unless [`Trace::set_hashing`] has switched it off.
@@ -257,6 +273,7 @@ impl<A: Actor> Trace<A> {
     pub fn set_capacity(&mut self, capacity: usize) {
         if self.capacity == 0 || capacity == 0 {
             self.blocks.clear();
+            self.block_ends.clear();
             self.open = Vec::new();
         }
         self.capacity = capacity;
@@ -274,14 +291,23 @@ impl<A: Actor> Trace<A> {
             if self.open.len() == BLOCK {
                 let full = core::mem::replace(&mut self.open, Vec::with_capacity(BLOCK));
                 self.blocks.push_back(Arc::new(full));
+                self.block_ends.push_back(self.sent_bytes);
                 self.trim();
             }
         }
         EventId(self.last)
     }
 
+    /// Counts a message of this many bytes.
+    pub(crate) const fn count_message(&mut self, bytes: u64) {
+        self.sent_bytes = self.sent_bytes.saturating_add(bytes);
+    }
+
     fn trim(&mut self) {
-        while self.blocks.len() * BLOCK + self.open.len() >= self.capacity.saturating_add(BLOCK) {
+        while self.blocks.len() * BLOCK + self.open.len() >= self.capacity.saturating_add(BLOCK)
+            || self.block_ends.front().is_some_and(|end| self.sent_bytes - end > MESSAGE_BYTES_MAX)
+        {
+            self.block_ends.pop_front();
             if self.blocks.pop_front().is_none() {
                 break;
             }

@@ -5,7 +5,7 @@ use super::gzip_format::{MAGIC, decompress, gzip};
 use crate::interp::pattern::Pattern;
 use crate::os::future::LocalBoxFuture;
 use crate::os::process::Process;
-use crate::vfs::{Kind, mode, path};
+use crate::vfs::{FsError, Kind, mode, path};
 
 use tar::{Entry, pack, unpack};
 
@@ -185,8 +185,9 @@ async fn create(process: &Process, request: &Request) -> i32 {
     let bytes = if request.gzip { gzip(&bytes) } else { bytes };
     match &request.file {
         Some(file) if file != "-" => {
-            if process.fs().write(&process.path(file), bytes).is_err() {
-                return fail(process, &format!("{file}: Cannot open: No such file or directory"), false).await;
+            if let Err(error) = process.fs().write(&process.path(file), bytes) {
+                let action = if matches!(error, FsError::NoSpace | FsError::TooLarge) { "write" } else { "open" };
+                return fail(process, &format!("{file}: Cannot {action}: {error}"), false).await;
             }
         }
         _ => process.print(bytes).await,
@@ -239,7 +240,7 @@ async fn read(process: &Process, request: &Request) -> i32 {
     let bytes = match &request.file {
         Some(file) if file != "-" => match process.fs().read(&process.path(file)) {
             Ok(bytes) => bytes.to_vec(),
-            Err(_) => return fail(process, &format!("{file}: Cannot open: No such file or directory"), false).await,
+            Err(error) => return fail(process, &format!("{file}: Cannot open: {error}"), false).await,
         },
         _ => process.stdin.read_to_end(64 << 20).await.unwrap_or_default(),
     };

@@ -198,3 +198,15 @@ fn a_check_of_etcd_says_that_it_cuts_a_large_load_short() {
         assert!(notices.contains(&format!("the {writes} writes of this load, so the check ends after")), "{notices}");
     }
 }
+
+#[test]
+fn jq_subtracts_long_arrays_without_comparing_all_pairs() {
+    let script = "jq -nc '[range(50000)] - [range(1; 49999)], [3, [1], null, 3, {a: 1}, 2] - [{a: 1}, 2, [1]]'";
+    assert_eq!(run(&mut etcd(), script).text, "[0,49999]\n[3,null,3]\n");
+}
+
+#[test]
+fn tar_says_why_it_cannot_write_an_archive() {
+    let text = run(&mut etcd(), "mkdir folder; touch file; tar cf folder file").text;
+    assert!(text.starts_with("tar: folder: Cannot open: Is a directory"), "{text}");
+}

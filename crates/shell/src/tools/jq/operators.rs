@@ -2,6 +2,7 @@
 
 use super::eval::{Stop, error};
 use super::value::Value::{self, Array, Bool, Null, Number, Object, Text};
+use crate::os::meter::{self, Work};
 use std::rc::Rc;
 
 /// The maximum length of a string or array that an operator returns.
@@ -29,9 +30,7 @@ pub fn apply(operator: &str, left: &Value, right: &Value) -> Result<Value, Stop>
         ("+", Object(a), Object(b)) => Ok(merge(a, b, false)),
         ("+", ..) => both("added"),
         ("-", Number(a), Number(b)) => Ok(Number(a - b)),
-        ("-", Array(a), Array(b)) => {
-            Ok(Value::array(a.iter().filter(|x| !b.iter().any(|y| x.order(y).is_eq())).cloned().collect()))
-        }
+        ("-", Array(a), Array(b)) => Ok(difference(a, b)),
         ("-", ..) => both("subtracted"),
         ("*", Number(a), Number(b)) => Ok(Number(a * b)),
         ("*", Text(text), Number(count)) | ("*", Number(count), Text(text)) => {
@@ -62,6 +61,17 @@ pub fn apply(operator: &str, left: &Value, right: &Value) -> Result<Value, Stop>
     }
 }
 
+fn difference(items: &[Value], removed: &[Value]) -> Value {
+    meter::count(Work::Step, items.len() + removed.len());
+
+    // NaN equals nothing, and has no place in an order.
+    let mut removed: Vec<&Value> = removed.iter().filter(|value| value.order(value).is_eq()).collect();
+    crate::order::sort_by(&mut removed, |a, b| a.order(b));
+
+    let remains = |item: &&Value| removed.binary_search_by(|value| value.order(item)).is_err();
+    Value::array(items.iter().filter(remains).cloned().collect())
+}
+
 pub fn split(text: &str, separator: &str) -> Value {
     if text.is_empty() {
         return Value::array(Vec::new());
@@ -75,6 +85,10 @@ pub fn split(text: &str, separator: &str) -> Value {
 fn merge(a: &[(Rc<str>, Value)], b: &[(Rc<str>, Value)], deep: bool) -> Value {
     let mut out = a.to_vec();
     for (key, value) in b {
+        meter::count(Work::Transfer, out.len());
+        if meter::is_exceeded() {
+            break;
+        }
         match out.iter_mut().find(|(own, _)| own == key) {
             Some((_, old)) => {
                 *old = match (&*old, value) {

@@ -6,6 +6,7 @@ use super::operators;
 use super::text;
 use super::value::Value::{self, Array, Bool, Null, Number, Object, Text};
 use super::value::{Reader, number_text};
+use crate::os::meter::{self, Work};
 use std::rc::Rc;
 
 type Result1 = Result<Value, Stop>;
@@ -107,6 +108,11 @@ pub fn has(place: &Value, key: &Value) -> Result1 {
 }
 
 pub fn contains(value: &Value, part: &Value) -> Result1 {
+    meter::count(Work::Scan, 1);
+    if meter::is_exceeded() {
+        return error("the filter takes too long");
+    }
+
     Ok(Bool(match (value, part) {
         (Object(_), Object(wanted)) => {
             let mut all = true;

@@ -128,11 +128,14 @@ impl Value {
         match (self, other) {
             (Number(a), Number(b)) => a.partial_cmp(b).unwrap_or(Ordering::Less),
             (Text(a), Text(b)) => a.cmp(b),
+            (Array(_) | Object(_), _) if meter::is_exceeded() => Ordering::Equal,
             (Array(a), Array(b)) => {
+                meter::count(Work::Scan, a.len().min(b.len()));
                 let pairs = a.iter().zip(b.iter()).map(|(a, b)| a.order(b));
                 pairs.fold(Ordering::Equal, Ordering::then).then(a.len().cmp(&b.len()))
             }
             (Object(a), Object(b)) => {
+                meter::count(Work::Scan, a.len() + b.len());
                 let (a, b) = (Self::sorted(a), Self::sorted(b));
                 let keys = a.iter().map(|x| &x.0).cmp(b.iter().map(|x| &x.0));
                 let values = a.iter().zip(&b).map(|(a, b)| a.1.order(&b.1));
