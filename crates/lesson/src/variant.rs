@@ -16,7 +16,9 @@ impl Values {
     /// The values with which a session of such a lab began. A placeholder that is newer than the session has its first value.
     pub fn of_session(declared: &str, setup: &LabSetup) -> Self {
         let mut values = Self::of_lab(declared, None);
-        if let Some(Preparation::Values(stored)) = setup.steps.last() {
+        if let Some(Preparation::Values(stored)) =
+            setup.steps.iter().find(|step| matches!(step, Preparation::Values(_)))
+        {
             for (name, value) in &mut values.0 {
                 // A session can come from a link.
                 let found = stored.iter().find(|(of, value)| of == name && is_plain(value));

@@ -41,6 +41,10 @@ pub enum Preparation {
     /// From the beginning, the terminals are on a machine `base` outside the cluster, as in the exams. Scripts and
     /// checks still run on the first node.
     Base,
+    /// The goal of a lab when the session began: its items as plain text, and its check. The world skips this step.
+    Goal { items: Vec<String>, check: String },
+    /// The content from which an incident was drawn, in the format of the site's `incidents.txt`. The world skips this step.
+    Stock(String),
 }
 
 impl LabSetup {
@@ -68,7 +72,8 @@ impl LabSetup {
             return Err("its lab has no proper name".into());
         }
         let text = |step: &Preparation| match step {
-            Preparation::Script(text) | Preparation::Servers(text) => text.len(),
+            Preparation::Script(text) | Preparation::Servers(text) | Preparation::Stock(text) => text.len(),
+            Preparation::Goal { items, check } => items.iter().fold(check.len(), |sum, item| sum + item.len() + 1),
             Preparation::Values(values) => values.iter().map(|(name, value)| name.len() + value.len() + 1).sum(),
             Preparation::Base => 0,
         };

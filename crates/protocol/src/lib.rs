@@ -14,6 +14,7 @@ mod inside;
 mod kubernetes;
 mod lab;
 mod machines;
+mod migration;
 mod nodes;
 pub mod objects;
 mod part;

@@ -1,19 +1,23 @@
 //! Encodes the objects in a response of etcd as Protobuf when it reaches one of your programs; see
 //! [`kube_api::stored`].
 
+use crate::WorldSetup;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use etcd::rpc::{KeyValue, Response, ResponseOp, TxnResponse};
-use kube_api::stored::encoded;
+use kube_api::stored::{deferred, encoded};
 use machine_api::Arrival;
 
 /// What precedes a value in a response of the JSON gateway.
 const VALUE: &str = "\"value\":\"";
 
 /// Encodes the deferred values in a message from a member.
-pub(crate) fn encode(arrival: &mut Arrival) {
+pub(crate) fn encode(arrival: &mut Arrival, setup: &WorldSetup) {
     let (Arrival::Answer { result: Ok(response), .. } | Arrival::Item { response, .. }) = arrival else { return };
     match response {
+        net::Response::Etcd(Response::Range(range)) if setup.reads_objects_as_json => {
+            range.kvs.iter_mut().for_each(pair_as_json)
+        }
         net::Response::Etcd(Response::Range(range)) => range.kvs.iter_mut().for_each(pair),
         net::Response::Etcd(Response::Put(put)) => put.prev_kv.iter_mut().for_each(pair),
         net::Response::Etcd(Response::DeleteRange(deletion)) => deletion.prev_kvs.iter_mut().for_each(pair),
@@ -33,6 +37,13 @@ pub(crate) fn encode(arrival: &mut Arrival) {
 
 fn pair(kv: &mut KeyValue) {
     if let Some(value) = encoded(&kv.value) {
+        kv.value = value.into();
+    }
+}
+
+fn pair_as_json(kv: &mut KeyValue) {
+    let decoded = || kube_api::protobuf::read(&kv.value).map(|object| object.to_text().into_bytes());
+    if let Some(value) = deferred(&kv.value).map(<[u8]>::to_vec).or_else(decoded) {
         kv.value = value.into();
     }
 }

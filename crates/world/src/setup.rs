@@ -36,6 +36,8 @@ pub struct WorldSetup {
     pub has_base: bool,
     /// See [`protocol::Session::has_alias_k`].
     pub has_alias_k: bool,
+    /// See [`protocol::Session::reads_objects_as_json`].
+    pub reads_objects_as_json: bool,
     /// Additional flags of every server: names without dashes, and values.
     pub flags: Vec<(String, String)>,
     /// The calendar time when the world begins, in seconds since 1970.
@@ -60,6 +62,7 @@ impl WorldSetup {
             bare: false,
             has_base: false,
             has_alias_k: false,
+            reads_objects_as_json: false,
             flags: Vec::new(),
             epoch: EPOCH,
             serves_outside: false,
@@ -82,6 +85,7 @@ impl WorldSetup {
             epoch: epoch.unwrap_or(EPOCH),
             serves_outside: epoch.is_some(),
             has_alias_k: session.has_alias_k(),
+            reads_objects_as_json: session.reads_objects_as_json(),
             ..setup
         }
     }

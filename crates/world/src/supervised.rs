@@ -29,7 +29,7 @@ pub(crate) struct Supervision {
     /// Gives the notices for an object that a program has stored.
     pub review: fn(&mut World, &machine_api::Arrival),
     /// Encodes the objects in a response of etcd.
-    pub encode: fn(&mut machine_api::Arrival),
+    pub encode: fn(&mut machine_api::Arrival, &crate::WorldSetup),
     /// Makes the ports of a process known that has started.
     pub publish_ports: fn(&mut World, NodeId),
     /// Why `admin.conf` gets no connection.

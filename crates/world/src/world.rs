@@ -263,7 +263,7 @@ impl World {
                     let Some(mut arrival) = messages::arrival(mail) else { continue };
                     if let Some(supervision) = self.supervision {
                         if is_of_member {
-                            (supervision.encode)(&mut arrival);
+                            (supervision.encode)(&mut arrival, self.cluster.setup());
                         }
                         (supervision.review)(self, &arrival);
                     }
