@@ -48,6 +48,8 @@ pub enum Input {
     TrafficRate { namespace: String, service: String, rate: u64 },
     /// Cuts the network between two components in both directions, or repairs it.
     Link { one: String, other: String, is_cut: bool },
+    /// The machines start from these disks: an encoded [`crate::disks::Archive`]. Only counts as the first input.
+    Disks(Bytes),
 }
 
 /// A fault that can be injected into a component, or the end of one.

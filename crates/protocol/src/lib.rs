@@ -7,6 +7,7 @@
 
 mod debrief;
 pub mod decisions;
+pub mod disks;
 pub mod files;
 pub mod help;
 mod input;
