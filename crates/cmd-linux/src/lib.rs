@@ -20,6 +20,7 @@ use system::{
 };
 
 pub use busybox::OLD_NSLOOKUP;
+pub use service::unit::take_running_units;
 
 /// The tools of this crate. To add one, give it a file and a row here.
 pub static TOOLS: &[Tool] = &[

@@ -51,6 +51,7 @@ Commands for authors; `labs`, `incidents` and `drills` also take a single file i
   labs DIR [NAME...]               prove the labs and exam tasks of a content folder; `exam/` names all tasks
        [--sample N] [--from SEED]  prove the labs with only N tasks, N other solutions and N incidents, which the seed
                                    chooses, as it does the values; --seed is the same as --from
+       [--disks]                   instead, solve each, start its machines from their disks alone, and check again
   incidents DIR [NAME...]          prove incidents with these faults; `faults/` names all, `hard-7` one incident
        [--seeds N] [--from SEED]   prove the incidents of N seeds, with the levels and shapes in turn
        [--verbose]                 also print their chains of causes

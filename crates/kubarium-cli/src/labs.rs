@@ -1,6 +1,7 @@
 //! The commands that prove exercises with `lesson::proof`. This file has the one for labs and exam tasks.
 
 pub mod bench;
+mod disks;
 pub mod drills;
 pub mod incidents;
 mod source;
@@ -19,14 +20,16 @@ struct Proof {
     claims: Vec<Claim>,
 }
 
-/// `labs PATH [--sample N] [--from SEED] [NAME…]`: prints one line for each lab, for each of its other solutions, and for
+/// `labs PATH [--sample N] [--from SEED] [--disks] [NAME…]`: prints one line for each lab, for each of its other solutions, and for
 /// each exam task. A sample of everything also has incidents.
 pub fn run(words: &[String]) -> Result<(), String> {
     let (mut sample, mut seed, mut operands) = (None, SEEDS[0], Vec::new());
+    let mut from_disks = false;
     let mut parser = Parser::from_args(words);
     while let Some(word) = parser.next().map_err(|error| error.to_string())? {
         match word {
             Arg::Long("sample") => sample = options::number("sample", &mut parser)?.try_into().ok(),
+            Arg::Long("disks") => from_disks = true,
             Arg::Long("from") => seed = options::number("from", &mut parser)?,
             Arg::Long("seed") => seed = options::number("seed", &mut parser)?,
             Arg::Value(name) => operands.push(name.to_string_lossy().into_owned()),
@@ -34,13 +37,18 @@ pub fn run(words: &[String]) -> Result<(), String> {
         }
     }
     let source = Source::read("labs", &operands)?;
+    let mut proofs = proofs(&source, sample.unwrap_or(usize::MAX), seed)?;
+    // The other solutions of a lab have one claim each.
+    proofs.retain(|proof| !from_disks || proof.claims.len() > 1);
+    let prove = if from_disks { disks::prove } else { prove };
+
     let mut failed = 0;
     parallel::each(
-        &proofs(&source, sample.unwrap_or(usize::MAX), seed)?,
+        &proofs,
         || |proof: &Proof| prove(&proof.claims).map_err(|problem| format!("{}: {problem}", proof.file)),
         |proof, result| failed += source.report("labs", &proof.name, Some(seed), result),
     );
-    if let Some(count) = sample.filter(|_| source.names.is_empty()) {
+    if let Some(count) = sample.filter(|_| source.names.is_empty() && !from_disks) {
         failed += incidents::prove_sample(&source, count, seed);
     }
     if failed == 0 { Ok(()) } else { Err(format!("{failed} labs do not hold")) }

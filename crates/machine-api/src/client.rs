@@ -1,9 +1,11 @@
 //! The near end of the border: a proxy for a machine in a wasm module of its own.
 
+use crate::disks::{CaptureRequest, CaptureResponse, RestoreStep};
 use crate::question::{Answer, Ask, Question, Tell, What};
 use crate::tips::{Advice, FailedLine, Inquiry, TypedLine};
 use crate::{Arrival, Event, Job, Machine, Maker, Network, SessionId, Setup, Turn};
 use protocol::files::{FileEntry, FileNews};
+use protocol::objects::Packed;
 use protocol::{Candidate, CommandView, ConsoleChunk, Input, PromptView, TerminalId};
 use sim::NodeId;
 use std::cell::{Cell, RefCell};
@@ -334,6 +336,17 @@ impl Machine for MachineClient {
             Some(Answer::FileNews(news)) => news,
             _ => Vec::new(),
         }
+    }
+
+    fn capture_disks(&self, request: Packed<CaptureRequest>) -> Option<CaptureResponse> {
+        match self.0.ask(Ask::CaptureDisks(request))? {
+            Answer::Disks(response) => Some(response),
+            _ => None,
+        }
+    }
+
+    fn restore_disks(&mut self, step: Packed<RestoreStep>) -> bool {
+        self.is_here() && matches!(self.0.change(What::Ask(Ask::RestoreDisks(step))), Some(Answer::Is(true)))
     }
 
     fn log_in(&mut self) -> SessionId {

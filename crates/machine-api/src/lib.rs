@@ -11,6 +11,7 @@ pub mod by_hand;
 mod candidate;
 mod client;
 mod disk;
+pub mod disks;
 pub mod firewall;
 mod machine;
 mod messages;

@@ -1,8 +1,10 @@
 //! The learner's machine from the world's point of view.
 
+use crate::disks::{CaptureRequest, CaptureResponse, RestoreStep};
 use crate::tips::{Advice, FailedLine, Inquiry, TypedLine};
 use crate::{Arrival, Event, MachineRequest, Network, Sending};
 use protocol::files::{FileEntry, FileNews};
+use protocol::objects::Packed;
 use protocol::{Candidate, CommandView, ConsoleChunk, Input, Nodes, PromptView, TerminalId};
 use serde::{Deserialize, Serialize};
 use sim::NodeId;
@@ -144,6 +146,13 @@ pub trait Machine {
 
     /// Takes the results of inputs with files, and the addresses that commands have asked for.
     fn take_file_news(&mut self) -> Vec<FileNews>;
+
+    /// Takes the files of all machines, volumes and images. Programs cannot notice this. `None` while the required code
+    /// is loading; the call starts loading it.
+    fn capture_disks(&self, request: Packed<CaptureRequest>) -> Option<CaptureResponse>;
+
+    /// Performs a step of the start from disks; `false` while the required code is loading.
+    fn restore_disks(&mut self, step: Packed<RestoreStep>) -> bool;
 
     /// Opens a session without a terminal.
     fn log_in(&mut self) -> SessionId;

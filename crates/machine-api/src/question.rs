@@ -1,8 +1,10 @@
 //! The calls of [`Machine`](crate::Machine) and [`Job`](crate::Job) as data.
 
+use crate::disks::{CaptureRequest, CaptureResponse, RestoreStep};
 use crate::tips::{Advice, FailedLine, Inquiry, TypedLine};
 use crate::{Arrival, Event, Network, SessionId, Setup, Turn};
 use protocol::files::{FileEntry, FileNews};
+use protocol::objects::Packed;
 use protocol::{Candidate, CommandView, ConsoleChunk, Input, PromptView, TerminalId};
 use serde::{Deserialize, Serialize};
 use sim::NodeId;
@@ -70,6 +72,8 @@ pub(crate) enum Ask {
     TypedLines { after: u64 },
     LastFailure,
     Advise(Inquiry),
+    CaptureDisks(Packed<CaptureRequest>),
+    RestoreDisks(Packed<RestoreStep>),
 }
 
 /// The result of a call. A call to a machine or job that does not exist returns `Nothing`.
@@ -93,4 +97,5 @@ pub(crate) enum Answer {
     TypedLines(Vec<TypedLine>),
     LastFailure(Option<FailedLine>),
     Advice(Advice),
+    Disks(CaptureResponse),
 }

@@ -98,6 +98,8 @@ impl Hosted {
             Ask::TypedLines { after } => Answer::TypedLines(machine.typed_lines(after)),
             Ask::LastFailure => Answer::LastFailure(machine.last_failure()),
             Ask::Advise(inquiry) => Answer::Advice(machine.advise(&inquiry)),
+            Ask::CaptureDisks(request) => Answer::Disks(machine.capture_disks(request)?),
+            Ask::RestoreDisks(step) => Answer::Is(machine.restore_disks(step)),
             Ask::Paths => Answer::Paths(machine.paths()),
             Ask::List(folder) => Answer::Entries(machine.list(&folder)),
             Ask::FileNews => Answer::FileNews(machine.take_file_news()),

@@ -9,6 +9,7 @@ use std::rc::Rc;
 
 use crate::containers::{CONTAINERS, ContainerCode};
 use crate::files::{Receive, receive};
+use crate::local::disks::{DISKS, DiskCode};
 
 /// The code of a machine's programs.
 #[derive(Clone, Copy)]
@@ -23,6 +24,8 @@ pub struct Code {
     pub web: Web,
     /// What expands and writes the files of an input.
     pub files: Lazy<Receive>,
+    /// What takes the disks, and starts from them.
+    pub disks: Lazy<&'static DiskCode>,
     /// The rules of tips.
     pub tips: Lazy<tips::Advise>,
     /// What explains a line word by word.
@@ -50,6 +53,7 @@ impl Code {
         containers: Lazy::new(|| Some(&CONTAINERS)),
         web: Lazy::new(|| Some(internet::answer)),
         files: Lazy::new(|| Some(receive)),
+        disks: Lazy::new(|| Some(&DISKS)),
         tips: Lazy::new(|| Some(tips::advise)),
         gloss: Lazy::new(|| Some(gloss::explain)),
         kinds: Lazy::new(|| Some(gloss::find_kind)),

@@ -38,6 +38,8 @@ struct Guest {
     os: OnceCell<Os>,
     /// Whether the operating system's initial files have been created.
     has_disk: Cell<bool>,
+    /// The files with which its machine was created.
+    initial_files: OnceCell<Vfs>,
 }
 
 impl Guests {
@@ -49,7 +51,7 @@ impl Guests {
             let can_control = number < u32::from(setup.nodes.control_planes);
             let hosting = hosting.at(&name, &Nodes::address(number));
             let node = Node { name, address: Nodes::address(number), can_control, hosting };
-            Guest { node, os: OnceCell::new(), has_disk: Cell::new(false) }
+            Guest { node, os: OnceCell::new(), has_disk: Cell::new(false), initial_files: OnceCell::new() }
         };
         Self::build(setup, code, net, first, (1..count).map(guest).collect())
     }
@@ -69,7 +71,7 @@ impl Guests {
         let guest = |guest: &Guest| {
             let node = Node { hosting: hosting.at(&guest.node.name, &guest.node.address), ..guest.node.clone() };
             let os = guest.os.get().map(Os::fork_idle).map_or_else(OnceCell::new, OnceCell::from);
-            Guest { node, os, has_disk: guest.has_disk.clone() }
+            Guest { node, os, has_disk: guest.has_disk.clone(), initial_files: OnceCell::new() }
         };
         let fork = Self::build(setup, *code, net, first, others.iter().map(guest).collect());
         for guest in &fork.0.others {
@@ -120,6 +122,7 @@ impl Guests {
                 provision::set_up(&files, setup, name, address);
             }
             self.install(guest, &os);
+            guest.initial_files.get_or_init(|| files.snapshot());
             // Sets its clock to the time of the other machines.
             os.run(first.now(), 0);
             os
@@ -135,6 +138,18 @@ impl Guests {
     pub fn os(&self, name: &str) -> Option<Os> {
         let guest = self.0.others.iter().find(|guest| guest.node.name == name)?;
         Some(self.machine(guest).clone())
+    }
+
+    /// The files with which the machine of such a node was created.
+    pub fn initial_files(&self, name: &str) -> Option<&Vfs> {
+        self.0.others.iter().find(|guest| guest.node.name == name)?.initial_files.get()
+    }
+
+    /// Keeps the first login to a restored machine from bringing back files that were removed.
+    pub fn keep_disk(&self, name: &str) {
+        if let Some(guest) = self.0.others.iter().find(|guest| guest.node.name == name) {
+            guest.has_disk.set(self.machine(guest).files().exists("/etc/machine-id"));
+        }
     }
 
     /// The files of such a node.

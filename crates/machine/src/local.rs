@@ -1,6 +1,7 @@
 //! The machine in this program: handles the world's requests with the shell's [`Os`].
 
 mod advice;
+pub(crate) mod disks;
 mod power;
 
 use crate::{
@@ -15,10 +16,13 @@ use crate::{
     terminal::ConsoleTerminal,
     watch::Watched,
 };
+use machine_api::disks::{CaptureRequest, CaptureResponse, RestoreStep};
 use machine_api::tips::{Advice, FailedLine, Inquiry, TypedLine};
 use machine_api::{Arrival, Event, Job, Machine, MachineRequest, Maker, Network, SessionId, Setup, Turn};
 use program::{downloads::Downloads, transport::Transport};
+use protocol::disks::{FileRecord, PageCache};
 use protocol::files::{FileEntry, FileNews};
+use protocol::objects::Packed;
 use protocol::{Candidate, CommandView, ConsoleChunk, Input, PromptView, Stream, TERMINALS_MAX, TerminalId};
 use shell::{Files, JobHandle, Os, Progress, Reader, SessionHandle, Signal};
 use sim::NodeId;
@@ -60,6 +64,10 @@ struct Local {
     /// The files of all machines before the first command. Those of a lab may contain its fault.
     prepared_files: Vec<shell::Vfs>,
     trials: Rc<RefCell<advice::Trials>>,
+    /// The files with which `os` and `base` were created. A fork has none.
+    initial_files: Option<shell::Vfs>,
+    initial_base_files: Option<shell::Vfs>,
+    file_pages: RefCell<PageCache<FileRecord>>,
 }
 
 impl Local {
@@ -69,6 +77,8 @@ impl Local {
         let guests = Guests::of(setup, code, &net, &hosting, &os);
         let mut machine = Self::on(setup.clone(), code, os, net, hosting, guests);
         machine.base = setup.has_base.then(|| base::build(setup, code, &machine.net, &machine.guests));
+        machine.initial_files = Some(machine.os.files().snapshot());
+        machine.initial_base_files = machine.base.as_ref().map(|base| base.files().snapshot());
         if setup.kubelet {
             let session = machine.log_in();
             // It runs as long as the machine, so nothing waits for its end.
@@ -108,6 +118,9 @@ impl Local {
             inbox: Inbox::default(),
             prepared_files: Vec::new(),
             trials: Rc::default(),
+            initial_files: None,
+            initial_base_files: None,
+            file_pages: RefCell::default(),
         }
     }
 
@@ -279,7 +292,7 @@ impl Machine for Local {
                 self.with_terminal(*terminal, |terminal| terminal.resize(*rows, *columns));
             }
             Input::Files(_) | Input::Fetched { .. } => self.inbox.add(input),
-            Input::Outside(_) => {}
+            Input::Outside(_) | Input::Disks(_) => {}
             Input::Fault { .. }
             | Input::Link { .. }
             | Input::Drop { .. }
@@ -402,6 +415,14 @@ impl Machine for Local {
 
     fn take_file_news(&mut self) -> Vec<FileNews> {
         self.inbox.take_news(&self.net.downloads().unwrap_or_default())
+    }
+
+    fn capture_disks(&self, request: Packed<CaptureRequest>) -> Option<CaptureResponse> {
+        Some((self.code.disks.get()?.capture)(self, &request))
+    }
+
+    fn restore_disks(&mut self, step: Packed<RestoreStep>) -> bool {
+        self.code.disks.get().and_then(|code| (code.restore)(self, &step)).is_some()
     }
 
     fn log_in(&mut self) -> SessionId {

@@ -6,6 +6,7 @@ use crate::containers::ContainerEnvironment;
 use crate::net::Net;
 use machine_api::Setup;
 use program::transport::LocalBoxFuture;
+use protocol::disks::{FileRecord, Owner};
 use shell::{Files, Os, Process, Program, Progress};
 use std::cell::OnceCell;
 use std::rc::Rc;
@@ -27,6 +28,12 @@ pub trait Podman {
     /// A copy with the same images and containers for a fork of the machine. `disk` is the machine's original disk with
     /// its copy.
     fn fork(&self, environment: ContainerEnvironment, disk: (Files, Files)) -> Rc<dyn Podman>;
+
+    /// The files of its images and named volumes.
+    fn capture(&self) -> Vec<(Owner, Vec<FileRecord>)>;
+
+    /// Creates an image or a named volume with these files.
+    fn restore(&self, owner: Owner, files: Vec<FileRecord>);
 
     /// The image that was pushed to a public registry with this name.
     fn published(&self, image: &str) -> Option<Published>;

@@ -66,6 +66,11 @@ pub(crate) fn put_on_node_disk(files: &mut Vfs) {
     files.set_disk(NODE_DISK, NODE_DISK / 10);
 }
 
+/// Whether a volume is on a node's disk, and not in its memory.
+pub(crate) fn is_on_node_disk(files: &Files) -> bool {
+    files.with(|files| files.disk().0 == NODE_DISK)
+}
+
 /// Connects the shell of a node to the processes and connections of its services.
 pub(crate) fn follow(os: &Os, hosting: &Hosting) {
     let (files, services) = (os.files(), hosting.services());

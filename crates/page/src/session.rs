@@ -242,6 +242,7 @@ fn cost(logged: &Logged) -> usize {
         Input::Fetched { address, gzip } => address.len() + gzip.0.len(),
         Input::Link { one, other, .. } => one.len() + other.len(),
         Input::Outside(message) => message.len(),
+        Input::Disks(archive) => archive.0.len(),
         Input::Interrupt { .. }
         | Input::EndOfInput { .. }
         | Input::Drop { .. }

@@ -4,7 +4,7 @@
 //! (xtask/src/split.rs). A part shares memory and function table with the module, so no code is duplicated.
 
 use cmd_kubectl::extras::{Extras, Loader};
-use machine::{Code, ContainerCode, Receive};
+use machine::{Code, ContainerCode, DiskCode, Receive};
 use program::web::Serve;
 use program::{Tool, package};
 use shell::{Interpreter, Lazy, LocalBoxFuture, Toolbox, Utilities};
@@ -32,6 +32,7 @@ pub const CODE: Code = Code {
     containers: Lazy::new(containers::get),
     web: Lazy::new(|| Some(web::get()?.1)),
     files: Lazy::new(|| Some(utilities::get()?.1)),
+    disks: Lazy::new(|| Some(utilities::get()?.2)),
     tips: Lazy::new(tips::get),
     gloss: Lazy::new(gloss::get),
     kinds: Lazy::new(|| Some(extras::get()?.1)),
@@ -63,7 +64,7 @@ macro_rules! part {
 }
 
 part!(interpreter: &'static Interpreter = &shell::INTERPRETER);
-part!(utilities: (&'static Utilities, Receive) = (&shell::UTILITIES, machine::receive));
+part!(utilities: (&'static Utilities, Receive, &'static DiskCode) = (&shell::UTILITIES, machine::receive, &machine::DISKS));
 part!(editors: Toolbox = shell::EDITORS);
 part!(etcd: Tools = cmd_etcd::TOOLS);
 part!(kubectl: Tools = &const { cmd_kubectl::tools::<Kubectl>() });

@@ -73,6 +73,17 @@ impl World {
         }
     }
 
+    /// The files that show the data of a member, and that nobody has changed.
+    pub(crate) fn files_in_use(&self) -> Vec<String> {
+        let is_unchanged =
+            |path: &str, shown: &Digest| self.machine.read(path).is_some_and(|now| digest(&now) == *shown);
+        self.open_files
+            .iter()
+            .filter(|(_, path, shown)| is_unchanged(path, shown))
+            .map(|(_, path, _)| path.clone())
+            .collect()
+    }
+
     /// Whether a file with this content only stands for the data that a member has in memory.
     fn is_open(&self, member: &Member, path: &str, content: &[u8]) -> bool {
         content == IN_USE || self.open_files.contains(&(member.node, path.to_owned(), digest(content)))

@@ -147,8 +147,7 @@ impl Driver {
             }
         };
         let setup = WorldSetup { drift, ..WorldSetup::of_session(&session) };
-        let mut world = World::new(session.seed, &setup, machines);
-        world.open_terminal(protocol::TerminalId(0));
+        let mut world = Preparation::create_world(preparation.as_ref(), session.seed, &setup, machines);
         if let Some(kubernetes) = kubernetes.filter(|_| setup.kubernetes) {
             (kubernetes.give_names)(&mut world, &mut session);
         }
@@ -574,6 +573,9 @@ impl Driver {
 /// # Errors
 /// Describes what is not supported here.
 fn prepare(session: &Session, kubernetes: Option<Kubernetes>) -> Result<Option<Preparation>, String> {
+    if let Some(archive) = session.first_disks() {
+        return Preparation::from_disks(session, &archive.0, kubernetes).map(Some);
+    }
     match (&session.lab, session.setup) {
         (Some(lab), _) => Preparation::of(lab, kubernetes).map(Some),
         (None, Setup::Kubernetes(_)) => Preparation::of_kubernetes(kubernetes).map(Some),

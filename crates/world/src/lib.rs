@@ -15,6 +15,7 @@ mod condition;
 mod data_dirs;
 mod decisions;
 mod deferred;
+mod disks;
 mod driver;
 mod etcd_flags;
 mod files;

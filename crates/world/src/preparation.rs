@@ -1,13 +1,14 @@
 //! Prepares a world before the learner starts.
 
 use crate::{
-    Operation, World,
+    Operation, World, WorldSetup,
+    disks::Boot,
     kubernetes::{Components, Kubernetes},
     operations::TERMINATE_LIMIT,
 };
 use calendar::micros::SECOND;
-use machine_api::{Job, SessionId};
-use protocol::{Fault, LabSetup, Preparation as Step};
+use machine_api::{Job, Maker, SessionId};
+use protocol::{Fault, LabSetup, Preparation as Step, Session};
 use std::collections::VecDeque;
 
 /// How long members may take to agree on a leader.
@@ -26,6 +27,8 @@ const NO_KUBERNETES: &str = "it needs a cluster with Kubernetes, which this prog
 
 /// A preparation in progress. Its result does not depend on where it is interrupted.
 pub(crate) struct Preparation {
+    /// The start from disks, which comes before the tasks.
+    pub boot: Option<Box<Boot>>,
     remaining: VecDeque<Task>,
     /// The session that runs the scripts; created for the first one.
     session: Option<SessionId>,
@@ -126,8 +129,36 @@ impl Preparation {
         Ok(Self::with_tasks([Task::Settle, cluster, rest(), workload, rest()].into(), false))
     }
 
+    /// Starts the world of a session from an encoded archive. Of a lab's steps, only its traffic is not on the disks.
+    ///
+    /// # Errors
+    /// If the disks are damaged, or Kubernetes is not supported here.
+    #[inline(never)] // It stays out of the first download.
+    pub fn from_disks(session: &Session, archive: &[u8], kubernetes: Option<Kubernetes>) -> Result<Self, String> {
+        let kubernetes = session.nodes().map(|_| kubernetes.ok_or(NO_KUBERNETES)).transpose()?;
+        let boot = Boot::new(archive, kubernetes).map_err(|error| error.to_string())?;
+
+        let traffic = session.lab.iter().flat_map(|lab| &lab.steps).filter_map(|step| match step {
+            Step::Servers(line) => task(line).ok().filter(|task| matches!(task, Task::Traffic(..))),
+            _ => None,
+        });
+        Ok(Self { boot: Some(Box::new(boot)), ..Self::with_tasks(traffic.collect(), true) })
+    }
+
+    /// Creates the world that it prepares, with the first terminal. After a start from disks, that opens later.
+    pub fn create_world(preparation: Option<&Self>, seed: u64, setup: &WorldSetup, machines: &Maker) -> World {
+        if let Some(boot) = preparation.and_then(|preparation| preparation.boot.as_ref()) {
+            return boot.create_world(seed, setup, machines);
+        }
+
+        let mut world = World::new(seed, setup, machines);
+        world.open_terminal(protocol::TerminalId(0));
+        world
+    }
+
     fn with_tasks(remaining: VecDeque<Task>, needs_machine: bool) -> Self {
         Self {
+            boot: None,
             remaining,
             session: None,
             wait: Wait::Nothing,
@@ -148,6 +179,14 @@ impl Preparation {
 
     /// Continues as long as `in_time` returns true. Returns whether everything is done.
     pub fn advance(&mut self, world: &mut World, in_time: &mut dyn FnMut() -> bool) -> bool {
+        if let Some(boot) = &mut self.boot {
+            if !boot.advance(world, in_time) {
+                return false;
+            }
+            self.boot = None;
+            self.at = world.now();
+        }
+
         loop {
             if !world.advance(self.at, in_time) {
                 return false;

@@ -7,7 +7,8 @@ use kube_runtime::Msg;
 use sim::{EventId, Kind};
 
 /// The prefixes of keys that are renewed forever.
-const RENEWED: [&[u8]; 3] = [b"/registry/leases/", b"/registry/masterleases/", b"/registry/peerserverleases/"];
+pub(crate) const RENEWED: [&[u8]; 3] =
+    [b"/registry/leases/", b"/registry/masterleases/", b"/registry/peerserverleases/"];
 
 impl World {
     /// Lets time pass until only leases were written for `quiet` microseconds; `false` if that does not happen within

@@ -90,6 +90,14 @@ impl Replay {
         recorded.log.reserve(stored.log.len());
         let mut stored = stored;
         stored.log.reverse();
+
+        let mut printed = Scrollback::default();
+        if let Some(boot) = preparation.as_ref().and_then(|preparation| preparation.boot.as_ref()) {
+            // The preparation carries out the first input. The commands of the old text do not exist in this world.
+            recorded.log.extend(stored.log.pop());
+            printed.extend(boot.console().iter().map(|chunk| protocol::ConsoleChunk { command: 0, ..chunk.clone() }));
+        }
+
         let ends_in = |at| stored.ended.iter().filter(|ended| ended.terminal.0 as usize == at).copied().collect();
         Self {
             is_exact: false,
@@ -110,7 +118,7 @@ impl Replay {
             witness: of.map(|of| of.witness),
             record: 0,
             last_write_at: 0,
-            printed: Scrollback::default(),
+            printed,
         }
     }
 

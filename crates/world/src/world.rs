@@ -35,7 +35,7 @@ pub struct World {
     /// When the machine's next timer expires.
     next_timer: Option<u64>,
     /// Whether time is stopped because the code of a program on the learner's machine is loading.
-    fetching: bool,
+    pub(crate) fetching: bool,
     /// Tasks from the nodes' container runtimes for the machine.
     tasks: Vec<(NodeId, Arc<[u8]>)>,
     cause: Cause,
@@ -57,6 +57,7 @@ pub struct World {
     pub(crate) history: Option<crate::history::History>,
     /// The latest commands that have sent a message, in ascending order.
     senders: Vec<u64>,
+    pub(crate) key_pages: std::cell::RefCell<crate::disks::KeyPages>,
     now: u64,
 }
 
@@ -86,6 +87,7 @@ impl World {
             visitors: None,
             history: None,
             senders: Vec::new(),
+            key_pages: Default::default(),
             now: 0,
         };
         world.create_data_dirs();
@@ -441,6 +443,7 @@ impl World {
             visitors: self.visitors.clone(),
             history: None,
             senders: Vec::new(),
+            key_pages: Default::default(),
             now: self.now,
         }
     }

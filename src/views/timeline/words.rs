@@ -104,7 +104,7 @@ fn pressing(component: &Part, fault: Fault) -> String {
 /// Describes an input, so that it can follow "before". `None` for keys in a program, which belong to its command.
 pub fn input(input: &Input) -> Option<String> {
     Some(match input {
-        Input::Keys { .. } | Input::Resize { .. } => return None,
+        Input::Keys { .. } | Input::Resize { .. } | Input::Disks(_) => return None,
         Input::Submit { text, .. } => first_line(text),
         Input::Interrupt { .. } => "Ctrl-C".to_owned(),
         Input::EndOfInput { .. } => "Ctrl-D".to_owned(),

@@ -11,7 +11,7 @@ pub(crate) mod executor;
 pub(crate) mod journalctl;
 pub(crate) mod kubelet;
 pub(crate) mod systemctl;
-mod unit;
+pub(crate) mod unit;
 
 use shell::options::{self, Options, Spec};
 

@@ -15,7 +15,7 @@ pub struct Snapshot {
     pub index: u64,
     /// The term of that entry.
     pub term: u64,
-    store: Store,
+    pub(crate) store: Store,
     /// Id, time to live, and remaining time at the last checkpoint.
     leases: Vec<(i64, i64, i64)>,
     auth: Auth,

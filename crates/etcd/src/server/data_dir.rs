@@ -10,7 +10,8 @@ use super::image::Image;
 use super::members::{MemberId, Members};
 use super::wal::Wal;
 use crate::apply;
-use crate::store::crc32c;
+use crate::rpc::KeyValue;
+use crate::store::{Store, crc32c};
 
 /// The member's identity, as recorded in its write-ahead log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -137,6 +138,37 @@ impl DataDir {
             disk.backend.iter_mut().for_each(|image| Arc::make_mut(image).members.is_downgrading = true);
         }
         Ok(disk)
+    }
+
+    /// Separates the keys from the rest, which is encoded like [`DataDir::to_bytes`]. Applied entries are dropped, so
+    /// the rest is small.
+    pub fn split(mut self) -> (Vec<u8>, Store) {
+        let Some(mut image) = self.take_image() else { return (self.to_bytes(), Store::default()) };
+        let store = image.state.store.clone();
+
+        image.state.store = store.without_rows();
+        self.wal.checkpoint(Arc::new(image), 0);
+        (self.to_bytes(), store)
+    }
+
+    /// Reverses [`DataDir::split`], with the [rows](Store::rows) of its store.
+    ///
+    /// # Errors
+    /// If either is damaged.
+    pub fn join(rest: &[u8], rows: Vec<(KeyValue, u32)>) -> Result<DataDir, RestoreError> {
+        let mut disk = DataDir::from_bytes(rest)?;
+        if let Some(mut image) = disk.take_image() {
+            if image.state.store.version_count() > 0 || !image.state.store.fill(rows) {
+                return Err(RestoreError::NotADataDir);
+            }
+            disk.wal.checkpoint(Arc::new(image), 0);
+        }
+        Ok(disk)
+    }
+
+    /// Takes the database, or else copies the log's image.
+    fn take_image(&mut self) -> Option<Image> {
+        self.backend.take().or_else(|| self.wal.image().cloned()).map(Arc::unwrap_or_clone)
     }
 
     /// The names and contents of the snapshot files. As in etcd, they contain the members but no keys.

@@ -56,18 +56,9 @@ impl<'de> Deserialize<'de> for Store {
             compact_revision: image.compact_revision,
             ..Store::default()
         };
-        let mut last = (0, 0);
-        for Row { kv, sub } in image.rows {
-            let revision = (kv.mod_revision, sub);
-            if kv.key.is_empty() || (last != (0, 0) && revision <= last) || kv.mod_revision > store.current_revision {
-                return Err(D::Error::custom("the rows of the snapshot are not in the order of their revisions"));
-            }
-            last = revision;
-            let tombstone = kv.version == 0;
-            store.index.write(&mut store.log, &kv.key, &mut |prev| {
-                let key = prev.map_or(&kv.key, |prev| &prev.kv.key).clone();
-                Record { kv: KeyValue { key, ..kv.clone() }, sub, tombstone }
-            });
+        let rows = image.rows.into_iter().map(|Row { kv, sub }| (kv, sub)).collect();
+        if !store.fill(rows) {
+            return Err(D::Error::custom("the rows of the snapshot are not in the order of their revisions"));
         }
         store.size = image.size;
         store.compaction_hashes = image
@@ -76,5 +67,35 @@ impl<'de> Deserialize<'de> for Store {
             .map(|(hash, compact_revision, revision)| KvHash { hash, compact_revision, revision })
             .collect();
         Ok(store)
+    }
+}
+
+impl Store {
+    /// All kept versions, in the order of their revisions.
+    pub fn rows(&self) -> impl Iterator<Item = &Record> {
+        self.log.iter()
+    }
+
+    /// A store with the same revisions and size, but no rows.
+    pub(crate) fn without_rows(&self) -> Store {
+        Store { index: Default::default(), log: Default::default(), ..self.clone() }
+    }
+
+    /// Adds rows, each with its position in its revision, to a store that has none; `false` if they are invalid.
+    pub(crate) fn fill(&mut self, rows: Vec<(KeyValue, u32)>) -> bool {
+        let mut last = (0, 0);
+        for (kv, sub) in rows {
+            let revision = (kv.mod_revision, sub);
+            if kv.key.is_empty() || (last != (0, 0) && revision <= last) || kv.mod_revision > self.current_revision {
+                return false;
+            }
+            last = revision;
+            let tombstone = kv.version == 0;
+            self.index.write(&mut self.log, &kv.key, &mut |prev| {
+                let key = prev.map_or(&kv.key, |prev| &prev.kv.key).clone();
+                Record { kv: KeyValue { key, ..kv.clone() }, sub, tombstone }
+            });
+        }
+        true
     }
 }

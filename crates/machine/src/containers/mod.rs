@@ -22,6 +22,7 @@ use container_api::{Channel, Event, Neighbour, Spec, Task, Volume};
 use images::net::PodNet;
 use images::{Context, Server};
 use machine_api::Setup;
+use protocol::disks::{FileRecord, Owner};
 use shell::{
     Child, ExitStatus, Files, Limits, LocalBoxFuture, Os, Pool, Progress, Pty, Session, Signal, SpawnError, Stdio,
     Stream, Used, Vfs,
@@ -80,6 +81,12 @@ pub trait Runtime {
 
     /// The events since the last call, with their nodes.
     fn take_events(&mut self) -> Vec<(NodeId, Vec<u8>)>;
+
+    /// The files of the volumes that survive a power cut.
+    fn capture_volumes(&self) -> Vec<(Owner, Vec<FileRecord>)>;
+
+    /// Creates a volume with these files.
+    fn restore_volume(&mut self, name: &str, files: Vec<FileRecord>);
 
     /// Copies the containers with their files. First processes continue in the copy, but programs started by `kubectl
     /// exec` do not. `nodes` contains the names of the nodes, and their original machines, each with its copy.
@@ -268,6 +275,15 @@ impl Runtime for Containers {
 
     fn take_events(&mut self) -> Vec<(NodeId, Vec<u8>)> {
         std::mem::take(&mut self.events)
+    }
+
+    fn capture_volumes(&self) -> Vec<(Owner, Vec<FileRecord>)> {
+        let durable = self.volumes.iter().filter(|(_, files)| crate::system::is_on_node_disk(files));
+        durable.map(|(name, files)| (Owner::Volume(name.clone()), crate::records::capture(files, None))).collect()
+    }
+
+    fn restore_volume(&mut self, name: &str, files: Vec<FileRecord>) {
+        crate::records::restore(&volumes::named(&mut self.volumes, name, None, None, &self.pool), None, files);
     }
 
     fn fork(

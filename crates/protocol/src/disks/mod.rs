@@ -78,8 +78,48 @@ pub enum Owner {
     Volume(String),
     /// A named volume of Podman.
     PodmanVolume(String),
-    /// An image of Podman, with its settings as JSON. One in a registry has the name under which it was pushed.
-    Image { pushed_as: Option<String>, settings: String },
+    /// An image of Podman.
+    Image(Box<ImageSettings>),
+}
+
+/// An image without its files. The last seven fields are the defaults of its containers.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ImageSettings {
+    /// Its name in a registry; `None` for a local image.
+    pub pushed_as: Option<String>,
+    pub id: String,
+    pub names: Vec<String>,
+    /// The public image on which it is based.
+    pub base: String,
+    /// In seconds since 1970.
+    pub created: i64,
+    pub layers: Vec<ImageLayer>,
+    pub entry: Vec<String>,
+    pub command: Vec<String>,
+    pub env: Vec<(String, String)>,
+    pub cwd: String,
+    pub user: String,
+    pub ports: Vec<u16>,
+    pub labels: Vec<(String, String)>,
+}
+
+/// A row of `podman history`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ImageLayer {
+    pub id: String,
+    pub size: u64,
+    pub by: String,
+    pub created: i64,
+}
+
+/// How a member of etcd was running.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum MemberProcess {
+    Stopped,
+    /// A kubelet, a unit or a shell has started it, and has to do so again.
+    Child,
+    /// The world has started it.
+    Standalone,
 }
 
 /// A member of etcd.
@@ -89,8 +129,7 @@ pub struct Member {
     pub name: String,
     /// Its flags, directories and ports as JSON.
     pub settings: String,
-    /// Whether it runs without a kubelet, a unit or a shell that has started it.
-    pub starts_by_itself: bool,
+    pub process: MemberProcess,
     /// The bytes of its file in `member/wal`, without keys and applied entries: members, leases, users and alarms.
     pub state: Table,
     /// [`KeyRecord`]s, sorted by revision.

@@ -187,6 +187,11 @@ impl Os {
         self.0.kernel.first_epoch.set(seconds);
     }
 
+    /// Moves the calendar time by this many seconds, as `date --set` does.
+    pub fn move_clock(&self, seconds: i64) {
+        self.0.kernel.epoch.set(self.0.kernel.epoch.get().saturating_add(seconds));
+    }
+
     /// A function that returns the machine's time in seconds since 1970. It does not keep the machine alive.
     pub fn clock(&self) -> Rc<dyn Fn() -> i64> {
         let kernel = Rc::downgrade(&self.0.kernel);

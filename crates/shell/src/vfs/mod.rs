@@ -3,6 +3,7 @@
 
 mod access;
 mod disk;
+mod entries;
 mod error;
 mod files;
 mod links;
@@ -14,6 +15,7 @@ mod pool;
 mod tree;
 
 pub use access::{Guard, User};
+pub use entries::{Entry, EntryBody};
 pub use error::FsError;
 pub use files::Files;
 pub use pool::Pool;

@@ -109,7 +109,7 @@ impl Vfs {
         id
     }
 
-    fn take(&mut self, name: &str) {
+    pub(super) fn take(&mut self, name: &str) {
         self.changes += 1;
         if let Some(old) = Rc::make_mut(&mut self.nodes).remove(name) {
             self.used -= NODE_COST + size_of(&old.body);

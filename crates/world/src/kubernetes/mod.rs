@@ -36,6 +36,8 @@ pub struct Kubernetes {
     pub(crate) components: Components,
     /// The components on nodes that are not set up yet.
     pub(crate) bare: Components,
+    /// Adds the components without starting them. Returns the names and addresses of those that would have started.
+    pub(crate) stopped_components: fn(&mut World) -> Vec<(String, sim::NodeId)>,
     /// Creates the initial workload of a cluster.
     pub(crate) workload: Components,
     /// The same with a Service.
@@ -66,6 +68,7 @@ impl Kubernetes {
             bare: |world, nodes| {
                 place(world, kube_cluster::Layout { set_up: false, ..kube_cluster::Layout::of(nodes) })
             },
+            stopped_components: place_stopped,
             workload: |world, nodes| world.place(kube_cluster::workload(world.cluster.epoch(), nodes, false)),
             exposed_workload: |world, nodes| world.place(kube_cluster::workload(world.cluster.epoch(), nodes, true)),
             is_ready: |world| registry::is_ready(&world.cluster),
@@ -88,6 +91,17 @@ impl Kubernetes {
 
 fn place(world: &mut World, layout: kube_cluster::Layout) {
     world.place(kube_cluster::placed(&world.etcd(), world.cluster.epoch(), layout));
+}
+
+fn place_stopped(world: &mut World) -> Vec<(String, sim::NodeId)> {
+    let setup = world.cluster.setup();
+    let layout = kube_cluster::Layout { set_up: !setup.bare, ..kube_cluster::Layout::of(setup.nodes) };
+    let mut placed = kube_cluster::placed(&world.etcd(), setup.epoch, layout);
+
+    let starting = placed.iter().filter(|one| one.starts).map(|one| (one.name.clone(), one.node)).collect();
+    placed.iter_mut().for_each(|one| one.starts = false);
+    world.place(placed);
+    starting
 }
 
 /// An observer that remembers what it has reported, so that only changes are sent.

@@ -3,6 +3,7 @@
 mod archive;
 mod build;
 mod config;
+mod disks;
 mod engine;
 mod format;
 mod image;
@@ -20,6 +21,7 @@ use crate::podman::{Podman, Published};
 use engine::Engine;
 use format::formatted;
 use program::transport::LocalBoxFuture;
+use protocol::disks::{FileRecord, Owner};
 use shell::options::Options;
 use shell::{Files, Process, Progress};
 use std::rc::Rc;
@@ -68,6 +70,14 @@ impl Podman for Engine {
         disk: (Files, Files),
     ) -> Rc<dyn Podman> {
         Rc::new(Engine::fork(self, setup, parts, net, disk))
+    }
+
+    fn capture(&self) -> Vec<(Owner, Vec<FileRecord>)> {
+        disks::capture(self)
+    }
+
+    fn restore(&self, owner: Owner, files: Vec<FileRecord>) {
+        disks::restore(self, owner, files);
     }
 
     fn published(&self, image: &str) -> Option<Published> {
