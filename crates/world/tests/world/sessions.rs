@@ -93,6 +93,23 @@ fn commands_with_different_results_are_reported() {
 }
 
 #[test]
+fn a_replay_ignores_the_text_of_a_plain_why_but_not_its_exit_code() {
+    let mut page = Page::open(Session::fresh(1, Setup::Etcd { members: 1 }));
+    page.wait(1_000_000);
+    page.run("why");
+    page.run("why | cat");
+    let differing = |session: &Session| -> Vec<String> {
+        Page::open(session.clone()).differ.into_iter().map(|command| command.text).collect()
+    };
+
+    page.session.ended.iter_mut().for_each(|ended| ended.digest ^= 1);
+    assert_eq!(differing(&page.session), ["why | cat"]);
+
+    page.session.ended[0].code += 1;
+    assert_eq!(differing(&page.session), ["why", "why | cat"]);
+}
+
+#[test]
 fn a_line_after_exit_starts_a_new_shell_except_in_old_sessions() {
     let mut page = Page::open(Session::fresh(1, Setup::Etcd { members: 1 }));
     page.run("etcdctl put a before");
