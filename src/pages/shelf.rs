@@ -41,7 +41,7 @@ impl Shelf {
     }
 
     async fn open(self, id: String) -> Result<String, String> {
-        let draft = store::get().session(&id).await?.ok_or("another tab has deleted it")?;
+        let draft = store::get().open(&id).await?.ok_or("another tab has deleted it")?;
         self.world.open_stored(draft)?;
         self.parts.dialog.set(None);
         Ok(String::new())
@@ -78,6 +78,23 @@ impl Shelf {
         self.world.renamed(&id, name);
         Ok("The cluster is renamed.".to_owned())
     }
+}
+
+/// Offers the files on the stored disks of a session, which needs no running world.
+async fn download_files(id: String) -> Result<String, String> {
+    let Some(disks) = store::get().disks(&id).await? else {
+        return Ok(
+            "No files are stored for this cluster yet. They are stored while it is open, up to 48 MB.".to_owned()
+        );
+    };
+
+    let archive = disks.to_tar().ok_or("its stored files are damaged")?;
+    paint::download_parts("kubarium-files.tar", &js_sys::Array::of1(&js_sys::Uint8Array::from(archive.as_slice())));
+
+    let course = store::get().session(&id).await.ok().flatten().and_then(|draft| draft.course.ok());
+    let is_complete = course.is_some_and(|course| disks.header.is_complete(&course));
+    let gap = if is_complete { "" } else { " The work of the latest commands may be missing." };
+    Ok(format!("The archive has the files of each machine and volume.{gap}"))
 }
 
 fn counted(count: usize, noun: &str) -> String {
@@ -124,6 +141,7 @@ fn row(shelf: Shelf, at: usize, entry: Entry) -> AnyView {
     let is_open = shelf.world.entry().id == entry.id;
     let (mode, name, facts) = (RwSignal::new(Mode::Showing), entry.name.clone(), facts(&entry));
     let (can_open, title) = (!is_open && entry.origin != Origin::Damaged, name.clone());
+    let has_files = entry.origin != Origin::Damaged;
     let last = Some(entry.last_command).filter(|line| !line.is_empty());
     let last = last.map(|line| view! { <span class="last-command">"Last command: "<code>{line}</code></span> });
     let id = StoredValue::new(entry.id);
@@ -147,6 +165,7 @@ fn row(shelf: Shelf, at: usize, entry: Entry) -> AnyView {
             can_open.then(|| button("Open", &name, move || shelf.act(false, shelf.open(id.get_value())))),
             Some(button("Rename", &name, move || change(Mode::Renaming))),
             Some(button("Download", &name, download)),
+            has_files.then(|| button("Save files", &name, move || shelf.act(false, download_files(id.get_value())))),
             (!is_open).then(|| button("Delete", &name, move || change(Mode::Deleting))),
         ]
         .into_iter()

@@ -14,6 +14,7 @@ pub mod follow;
 pub mod help;
 pub mod incident;
 pub mod lab;
+pub mod provenance;
 pub mod reading;
 pub mod room;
 pub mod route;

@@ -1,5 +1,6 @@
 //! The session as the browser stores it: a seed and an input log, as text with a limited size.
 
+use crate::provenance::Section;
 use base64::{
     Engine,
     engine::general_purpose::{STANDARD, URL_SAFE_NO_PAD},
@@ -74,6 +75,11 @@ pub fn from_text(text: &str) -> Result<Session, String> {
     let bytes = STANDARD.decode(&text).or_else(|_| URL_SAFE_NO_PAD.decode(&text));
     let bytes = bytes.map_err(|_| NO_SESSION)?;
     Session::read(&bytes)
+}
+
+/// A session without what has happened in it.
+pub fn head(session: &Session) -> Session {
+    Session { lab: session.lab.clone(), more: session.more.clone(), ..Session::fresh(session.seed, session.setup) }
 }
 
 /// The initial number of members in a session's world.
@@ -217,6 +223,14 @@ impl Record {
     /// Records that a step of its note is done.
     pub fn finish_step(&mut self, id: &str) {
         Arc::make_mut(&mut self.course).session.finish_step(id);
+    }
+
+    pub fn write_section(&mut self, section: &impl Section) {
+        section.write(&mut Arc::make_mut(&mut self.course).session);
+    }
+
+    pub fn remove_section<S: Section>(&mut self) {
+        S::remove(&mut Arc::make_mut(&mut self.course).session);
     }
 
     /// Updates the world time. A full record is not updated, because later inputs are missing.

@@ -5,6 +5,7 @@
 
 #![forbid(unsafe_code)]
 
+pub mod capture;
 mod debrief;
 pub mod decisions;
 pub mod disks;
@@ -98,6 +99,8 @@ pub enum ToWorld {
     Help(objects::Packed<help::Request>),
     /// Selects the insides that the page shows, so that [`Inside::Decisions`] is sent when one changes.
     Insides(objects::Packed<Vec<decisions::Target>>),
+    /// Asks for the disks; answered by [`FromWorld::Capture`].
+    Capture(capture::Request),
 }
 
 impl ToWorld {
@@ -181,6 +184,8 @@ pub enum FromWorld {
     Proof(objects::Packed<proof::Report>),
     /// An answer to [`ToWorld::Help`].
     Help(objects::Packed<help::Answer>),
+    /// An answer to [`ToWorld::Capture`].
+    Capture(capture::Report),
 }
 
 /// A completion candidate.

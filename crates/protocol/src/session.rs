@@ -20,6 +20,7 @@ const OLDEST_VERSION: u32 = 5;
 const EPOCH: u32 = 1;
 /// The tag of the empty section for [`Session::has_alias_k`].
 const ALIAS_K: u32 = 2;
+// The tags 3 and 4 belong to `page::provenance`.
 /// The tag of a section for each of [`Session::finished_steps`]: eight bytes of time, and the ID.
 const FINISHED_STEP: u32 = 16;
 /// The latest epoch: the year 2200.

@@ -72,6 +72,10 @@ impl Progress {
         self.inputs
     }
 
+    pub fn digest(&self) -> Digest {
+        self.digest
+    }
+
     /// Continues after a replay of this session.
     pub fn replayed(&mut self, session: &Session) {
         *self = Self { work: self.work, stored_at: self.stored_at, ..Self::of(session) };

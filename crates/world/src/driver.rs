@@ -1,6 +1,7 @@
 //! The driver: a world with clock controls, driven by the page. It converts wall time to world time, records the inputs,
 //! and reports what changed. The events in the world never depend on how it is pumped.
 
+mod capture;
 mod help;
 mod proof;
 mod serving;
@@ -80,6 +81,7 @@ pub struct Driver {
     queries: Queries,
     trials: Trials,
     help: help::Help,
+    captures: capture::Captures,
     bench: Option<Box<Bench>>,
     behind: bool,
     /// How long code has been loading, in microseconds of wall time, and whether the page was informed.
@@ -205,6 +207,7 @@ impl Driver {
             pending_completion: None,
             queries: Queries::default(),
             trials: Trials::default(),
+            captures: capture::Captures::default(),
             bench: None,
             behind: false,
             fetching: 0,
@@ -266,6 +269,7 @@ impl Driver {
             ToWorld::Trial(trial) => self.start_trial(&trial),
             ToWorld::Proof(action) => self.start_action(&action),
             ToWorld::Help(request) => self.help.requests.push(request),
+            ToWorld::Capture(request) => self.captures.request = Some(request),
             ToWorld::Complete { id, terminal, line, cursor } => {
                 self.pending_completion = Some(PendingCompletion { id, terminal, line, cursor });
                 self.complete(out);
@@ -366,6 +370,9 @@ impl Driver {
         }
         if self.bench.is_some() {
             return self.continue_action(in_time, out);
+        }
+        if self.captures.request.is_some() && !self.help.is_deferred && self.continue_captures(wall, out) {
+            return;
         }
         self.complete(out);
         self.continue_check(out);
@@ -468,7 +475,9 @@ impl Driver {
             return;
         };
         self.behind = true;
-        if replay.advance(&mut self.world, in_time, &mut |world| self.help.lets_replay_continue(world)) {
+        if replay.advance(&mut self.world, in_time, &mut |world| self.help.lets_replay_continue(world))
+            && (!self.captures.wants_replayed_work() || self.report_replayed_work(out))
+        {
             self.help.ready_at = self.world.now();
             self.printed = std::mem::take(&mut replay.printed);
             out.extend(

@@ -22,6 +22,26 @@ impl Scrollback {
         while self.bytes > BYTES_MAX && self.pop().is_some() {}
     }
 
+    /// The latest output that can be encoded in about this many bytes. It begins with a whole line.
+    pub fn latest(&self, mut budget: usize) -> Vec<ConsoleChunk> {
+        const CHUNK_OVERHEAD: usize = 8;
+        let mut latest = Vec::new();
+
+        for chunk in self.chunks.iter().rev() {
+            let excess = chunk.text.len().saturating_sub(budget);
+            if excess > 0 {
+                let line_end = chunk.text.match_indices('\n').find(|(at, _)| *at >= excess);
+                latest.extend(line_end.map(|(at, _)| ConsoleChunk { text: chunk.text[at + 1..].to_owned(), ..*chunk }));
+                break;
+            }
+            budget = budget.saturating_sub(chunk.text.len() + CHUNK_OVERHEAD);
+            latest.push(chunk.clone());
+        }
+
+        latest.reverse();
+        latest
+    }
+
     /// Takes the oldest chunk.
     pub fn pop(&mut self) -> Option<ConsoleChunk> {
         self.chunks.pop_front().inspect(|oldest| self.bytes -= oldest.text.len())

@@ -47,6 +47,12 @@ impl Browser for Web {
         js_sys::Date::now() as u64
     }
 
+    fn build(&self) -> String {
+        // The worker's folder has a hash of its files in its name.
+        let script = crate::base::dom::meta("kubarium-worker").unwrap_or_default();
+        script.trim_end_matches("/start-worker.js").to_owned()
+    }
+
     fn random(&self) -> u64 {
         crate::base::dom::random_seed()
     }

@@ -53,6 +53,7 @@ impl WorldLink {
             | FromWorld::Ready
             | FromWorld::SessionRefused { .. }
             | FromWorld::Retold { .. }
+            | FromWorld::Capture(_)
             | FromWorld::MadeUp(_)
             | FromWorld::Logged(_)
             | FromWorld::Fetching(_) => {}

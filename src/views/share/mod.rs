@@ -143,7 +143,7 @@ pub fn Share() -> impl IntoView {
         <dialog class="search share" aria-labelledby="share" node_ref=dialog on:close=on(move |_: Event| parts.dialog.set(None))>
             <h2 id="share">"Share this session"</h2>
             <p class="quiet">
-                "A session contains a random seed and everything that you typed and did. Anyone who opens it gets exactly this cluster, down to the last message."
+                "A session contains a random seed and everything that you typed and did. Anyone who opens it replays your inputs, and gets exactly this cluster. After an update of the site, the results can differ: to keep your files and objects, export them in Your clusters."
             </p>
             {world.is_cut().then(|| view! { <p role="alert">"This session has reached its limit, so your latest inputs are missing from the link and the file."</p> })}
             {link}

@@ -129,6 +129,10 @@ impl<B: Browser> Cluster<'_, B> {
             return self.hold(Held::GoBack { input, at });
         }
 
+        // Nothing comes before the start from disks.
+        let boot = self.session().log.first().filter(|_| self.session().first_disks().is_some());
+        let (input, at) = boot.map_or((input, at), |boot| (input.max(1), at.max(boot.at)));
+
         let mut earlier = self.session().clone();
         let has_later_inputs = input < earlier.log.len() && self.is_touched();
         earlier.cut(input, at);
@@ -142,7 +146,7 @@ impl<B: Browser> Cluster<'_, B> {
 
     /// Keeps the current session as an entry of its own, unless the one that was put aside continues it.
     fn put_copy_aside(&mut self, remark: &str) {
-        let course = self.keeper.record.course();
+        let course = self.keeper.record_to_store().course();
         let entry = &self.keeper.entry;
         let has_it = |aside: &Draft| aside.entry.id != entry.id && aside.continues(course.digest());
 
@@ -152,7 +156,7 @@ impl<B: Browser> Cluster<'_, B> {
     }
 
     /// Stores a course of the current session under its name with a remark.
-    pub(super) fn store_copy(&self, course: Arc<Course>, remark: &str) -> Draft {
+    fn store_copy(&self, course: Arc<Course>, remark: &str) -> Draft {
         let entry = self.store.new_entry(format!("{} ({remark})", self.entry().name), self.entry().origin);
         let copy = Draft::of(entry, course, None);
 

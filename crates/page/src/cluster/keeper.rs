@@ -1,11 +1,13 @@
 //! The current session, with its place in the store.
 
 use super::Claim;
+use super::disks::Boot;
 use crate::route::Route;
 use crate::session::{self, Record};
 use crate::store::heads::{self, Slot};
-use crate::store::{Browser, Draft, Entry, Origin, Store};
+use crate::store::{Browser, Draft, Entry, Origin, Snapshot, Store};
 use protocol::{Digest, Frame, Input, Session, Setup, TerminalId};
+use std::sync::Arc;
 
 /// How far a session is from being stored.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -31,8 +33,13 @@ pub enum Role {
 
 pub struct Keeper {
     pub record: Record,
-    /// While a recovery tries the session without a suspect: all confirmed inputs, which are stored instead.
+    /// While a recovery or a start from disks tries another log: all confirmed inputs, which are stored instead.
     pub before_recovery: Option<Record>,
+    /// The latest disks, which may be of a course that the session has left.
+    pub disks: Option<Arc<Snapshot>>,
+    pub(super) boot: Boot,
+    /// Whether a worker has died while it captured the disks.
+    pub has_capture_failed: bool,
     pub entry: Entry,
     /// See [`Draft::base`].
     pub base: Option<Digest>,
@@ -53,6 +60,9 @@ impl Keeper {
         Self {
             record,
             before_recovery: None,
+            disks: None,
+            boot: Boot::Untried,
+            has_capture_failed: false,
             entry,
             base: None,
             standing,
@@ -83,9 +93,9 @@ impl Keeper {
 
     /// # Errors
     /// If the draft has no valid session.
-    pub fn of_draft(Draft { entry, course, base }: Draft) -> Result<Self, String> {
+    pub fn of_draft(Draft { entry, course, base, disks }: Draft) -> Result<Self, String> {
         let record = Record::continuing(course.map_err(|unreadable| unreadable.reason)?);
-        Ok(Self { base, is_pinned: true, ..Self::new(entry, record, Standing::Current) })
+        Ok(Self { base, disks, is_pinned: true, ..Self::new(entry, record, Standing::Current) })
     }
 
     /// Takes the stored session if it has something new. Returns whether it has.
@@ -114,14 +124,17 @@ impl Keeper {
         self.is_pinned || self.base.is_some() || self.is_touched()
     }
 
-    fn record_to_store(&self) -> &Record {
+    pub fn record_to_store(&self) -> &Record {
         self.before_recovery.as_ref().unwrap_or(&self.record)
     }
 
     /// What to write for it at a time, in milliseconds since 1970.
     pub fn draft(&self, now: u64) -> Option<Draft> {
         let is_due = self.standing == Standing::Current && self.is_worth_storing();
-        is_due.then(|| Draft::of(self.entry.touched(now), self.record_to_store().course(), self.base))
+        is_due.then(|| Draft {
+            disks: self.disks.clone(),
+            ..Draft::of(self.entry.touched(now), self.record_to_store().course(), self.base)
+        })
     }
 
     /// Whether a page has started it, and it has never had an input.

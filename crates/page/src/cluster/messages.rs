@@ -1,11 +1,13 @@
 //! Handles the messages from the worker.
 
+use super::disks::Event;
 use super::handover::is_automatic;
 use super::keeper::Standing;
 use super::{Cluster, Phase, wording};
+use crate::provenance::Provenance;
 use crate::session;
 use crate::store::{Browser, heads};
-use protocol::{CommandState, CommandView, Frame, FromWorld, Logged, SESSION_VERSION, Session, Setup};
+use protocol::{CommandState, Frame, FromWorld, Logged, Setup};
 
 impl<B: Browser> Cluster<'_, B> {
     /// Takes a message. Returns `false` if it is outdated, so that the views must not see it.
@@ -19,6 +21,7 @@ impl<B: Browser> Cluster<'_, B> {
             FromWorld::Retold { session, differ } => self.retold(session, differ),
             FromWorld::SessionRefused { reason } => self.session_refused(reason),
             FromWorld::Ready => self.ready(),
+            FromWorld::Capture(report) => _ = self.tell_disks(Event::Reported(report)),
 
             // A world first reports that it is ready; earlier messages are from the previous world.
             _ if self.state.phase != Phase::Ready => return false,
@@ -43,6 +46,8 @@ impl<B: Browser> Cluster<'_, B> {
             self.write_heads();
             self.store_soon();
         }
+        self.tell_disks(Event::Opened);
+        self.show_caveat();
         self.release_held();
     }
 
@@ -51,6 +56,9 @@ impl<B: Browser> Cluster<'_, B> {
         self.run.unconfirmed.pop_front();
         self.run.confirmed += 1;
 
+        if self.session().log.is_empty() {
+            self.keeper.record.write_section(&Provenance::current(self.store.browser().build()));
+        }
         if let Some(record) = &mut self.keeper.before_recovery {
             record.add(logged.clone());
         }
@@ -81,19 +89,12 @@ impl<B: Browser> Cluster<'_, B> {
         self.run_queued();
     }
 
-    /// Continues with the replayed session, which differs from the stored one because another release wrote that.
-    fn retold(&mut self, session: &Session, differ: &[CommandView]) {
-        let has_results = self.session().version == SESSION_VERSION;
-        self.keeper.replace(session.clone());
-        self.store_soon();
-
-        if !has_results || !differ.is_empty() {
-            self.state.notice = Some(wording::retold(self.state.notice.take(), differ));
-        }
-    }
-
     /// Explains why the simulation does not accept a session, and continues with another one.
     fn session_refused(&mut self, reason: &str) {
+        if self.tell_disks(Event::Failed) {
+            return;
+        }
+
         let file = session::to_text(self.session());
         if self.lab().is_some() {
             self.leave_lab();

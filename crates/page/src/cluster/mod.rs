@@ -5,6 +5,7 @@
 //! [the effects](Cluster::next_effect) in order.
 
 mod branch;
+mod disks;
 mod handover;
 mod input;
 mod keeper;
@@ -13,6 +14,7 @@ mod messages;
 mod navigation;
 mod need;
 mod note;
+mod original;
 mod queue;
 mod recovery;
 pub mod saving;
@@ -90,6 +92,7 @@ pub struct Cluster<'store, B> {
     parked: Vec<navigation::Parked>,
     saving: saving::Saving,
     recovery: Option<recovery::Recovery>,
+    disk_handler: Option<disks::Handler<Self>>,
 }
 
 #[derive(Default)]
@@ -103,6 +106,9 @@ struct Run {
     clock: input::ClockMode,
     /// What is known of a Kubernetes cluster until it is set up.
     starting: Option<Known>,
+    captures: disks::Captures,
+    /// The notice with the session's caveat.
+    caveat: Option<Notice>,
 }
 
 impl<'store, B: Browser> Cluster<'store, B> {
@@ -127,6 +133,7 @@ impl<'store, B: Browser> Cluster<'store, B> {
             parked: Vec::new(),
             saving: saving::Saving::default(),
             recovery: None,
+            disk_handler: None,
         };
         cluster.meet_need();
 
@@ -146,6 +153,9 @@ impl<'store, B: Browser> Cluster<'store, B> {
 
     /// Shows a notice in place of the current one, or dismisses that.
     pub fn notify(&mut self, notice: Option<Notice>) {
+        if notice.is_none() {
+            self.dismiss_caveat();
+        }
         self.state.notice = notice;
     }
 

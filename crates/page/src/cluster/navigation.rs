@@ -189,7 +189,9 @@ impl<B: Browser> Cluster<'_, B> {
         }
 
         let session = self.session();
-        let entry = Entry { inputs: self.entry().inputs.max(session.log.len() as u32), ..self.entry().clone() };
+        // A head only says whether there are inputs, so that the browser need not write it again after each.
+        let inputs = self.entry().inputs.max(u32::from(!session.log.is_empty()));
+        let entry = Entry { inputs, ..self.entry().clone() };
         heads::write_current(self.store, &entry, session);
         heads::write_choice(self.store, &entry.id, self.keeper.chosen_on.as_ref());
 

@@ -3,6 +3,7 @@
 //! To find that command, the session is replayed without one suspect at a time, the most likely first, until the world
 //! continues to work. If none is the cause, the session opens paused before the failure. A copy keeps the whole log.
 
+use super::disks::Event;
 use super::{Cluster, Effect, Notice, Phase, wording};
 use crate::session::Record;
 use crate::store::Browser;
@@ -72,7 +73,9 @@ impl Recovery {
         whole.log.extend(sent.into_iter().map(|input| Logged { at, input }));
         let reached = replayed.map_or(u64::MAX, |at| at.saturating_add(AHEAD));
         let known = if replayed.is_some() { logged } else { whole.log.len() };
-        let mut suspects: Vec<usize> = (0..known).filter(|place| whole.log[*place].at <= reached).collect();
+        let mut suspects: Vec<usize> = (usize::from(whole.first_disks().is_some())..known)
+            .filter(|place| whole.log[*place].at <= reached)
+            .collect();
         suspects.sort_by_key(|place| (is_under_way(&whole, *place), *place));
         suspects.drain(..suspects.len().saturating_sub(SUSPECTS_MAX));
         Self { whole, suspects, finding: None, last_alive_at: replayed.unwrap_or(at), is_going_back: false }
@@ -145,7 +148,7 @@ fn is_under_way(session: &Session, place: usize) -> bool {
 impl<B: Browser> Cluster<'_, B> {
     /// The worker has ended with an error, or did not load.
     pub fn worker_died(&mut self, reason: &str) {
-        let is_recovering = is_panic(reason) && self.recover(Failure::of(reason));
+        let is_recovering = is_panic(reason) && (self.tell_disks(Event::Failed) || self.recover(Failure::of(reason)));
         if !is_recovering {
             self.fail(reason);
         }
@@ -174,7 +177,9 @@ impl<B: Browser> Cluster<'_, B> {
         }
 
         self.run.unconfirmed.retain(|input| !is_interrupt(input));
-        self.recover(Failure::Hang);
+        if !self.tell_disks(Event::Failed) {
+            self.recover(Failure::Hang);
+        }
     }
 
     /// Says what was omitted, and stores the trial, once its world has got past the failure or has paused before it.
@@ -190,8 +195,9 @@ impl<B: Browser> Cluster<'_, B> {
         if let Some(whole) = self.keeper.before_recovery.take().map(|record| record.course())
             && self.keeper.record.course().inputs_at(whole.digest()).is_none()
         {
-            self.store_copy(whole, wording::BEFORE_RECOVERY);
+            self.keep_original(whole, wording::BEFORE_RECOVERY);
         }
+        self.tell_disks(Event::Opened);
         self.store_soon();
     }
 
@@ -208,7 +214,7 @@ impl<B: Browser> Cluster<'_, B> {
             self.keeper.before_recovery = None;
             self.recovery = None;
             self.state.notice = None;
-            return false;
+            return self.tell_disks(Event::RecoveryFailed);
         };
 
         self.keeper.before_recovery.get_or_insert_with(|| Record::continuing(self.keeper.record.course()));

@@ -65,6 +65,7 @@ pub trait Tab<'store, B> {
 /// The part of a round that needs locks and the database.
 pub async fn exchange<'store, B: Browser + 'store>(tab: &impl Tab<'store, B>, round: &mut Round) {
     let store = tab.with(|cluster| cluster.store);
+    tab.with(Cluster::keep_disks);
     let flush = async || {
         let result = store.flush(&|entry, written| tab.with(|cluster| cluster.note_write(entry, written))).await;
         tab.with(|cluster| cluster.state.unsaved = result.err().map(String::from));
@@ -93,7 +94,7 @@ pub async fn exchange<'store, B: Browser + 'store>(tab: &impl Tab<'store, B>, ro
         Role::Claiming(_) if round.is_writer => true,
         _ => cluster.keeper.standing == Standing::Awaited,
     });
-    round.stored = if is_awaited { store.session(&round.id).await.map_err(String::from) } else { Ok(None) };
+    round.stored = if is_awaited { store.open(&round.id).await.map_err(String::from) } else { Ok(None) };
 }
 
 impl<B: Browser> Cluster<'_, B> {

@@ -3,8 +3,9 @@
 use super::need::slot_of_exercise;
 use super::recovery::Failure;
 use super::{Notice, Offer, Stage};
+use crate::provenance::{BootReason, Caveat};
 use crate::store::{Entry, Origin, Unreadable, heads::Slot};
-use protocol::{CommandView, Input};
+use protocol::Input;
 
 /// The most characters of a command that a notice quotes.
 const QUOTED_MAX: usize = 80;
@@ -13,6 +14,8 @@ const QUOTED_MAX: usize = 80;
 pub(super) const EARLIER_ATTEMPT: &str = "earlier attempt";
 pub(super) const BEFORE_GOING_BACK: &str = "before you went back";
 pub(super) const BEFORE_RECOVERY: &str = "as it failed";
+pub(super) const BEFORE_UPDATE: &str = "before the update";
+pub(super) const BEFORE_BOOT: &str = "before the restart";
 
 pub(super) const STORE_NOT_LOADED: &str = "the code for storing it could not be loaded";
 
@@ -108,21 +111,48 @@ pub(super) fn limit_reached() -> Notice {
     Notice::plain("This session has reached its limit. You can go on, but later inputs are not stored or shared.")
 }
 
-/// Adds to the notice that is shown which commands of a replay have a different result.
-pub(super) fn retold(shown: Option<Notice>, differ: &[CommandView]) -> Notice {
-    let first = |command: &CommandView| {
-        format!("In this version of the site, the command \"{}\" has a different result.", command.text)
+fn from_disks(reason: BootReason, is_complete: bool) -> String {
+    let cause = match reason {
+        BootReason::ReplayFailed => "The replay of this session failed",
+        BootReason::OtherWork => "The site was updated, and a replay no longer gives the same files and objects",
+        BootReason::LongReplay => "The site was updated, and replaying this session would take too long",
+        BootReason::OtherRelease => "The site now simulates another release",
+        BootReason::DamagedLog => "The stored inputs of this session are damaged",
     };
-    let text = match differ {
-        [] => "It comes from the first version of the site, which stored no results, so the cluster may differ in \
-            details."
-            .to_owned(),
-        [one] => first(one),
-        [one, _] => format!("{} Another command also differs.", first(one)),
-        [one, others @ ..] => format!("{} {} other commands also differ.", first(one), others.len()),
+    let gap = if is_complete { "" } else { " The work of the latest commands may be missing." };
+
+    format!(
+        "{cause}, so the machines started from their disks, as after a power cut. Files and objects are kept, but \
+        running commands and shell variables are gone.{gap} The earlier session is in Your clusters."
+    )
+}
+
+/// Adds a caveat to the notice that is shown.
+pub(super) fn caveat(shown: Option<Notice>, caveat: &Caveat) -> Notice {
+    let text = match caveat {
+        Caveat::NoResults => {
+            "It comes from the first version of the site, which stored no results, so the cluster may \
+            differ in details."
+                .to_owned()
+        }
+        Caveat::OtherResults { first_command, others } => {
+            let first = format!("In this version of the site, the command \"{first_command}\" has a different result.");
+            match others {
+                0 => first,
+                1 => format!("{first} Another command also differs."),
+                _ => format!("{first} {others} other commands also differ."),
+            }
+        }
+        // A session that the learner has just opened or rewound has a more urgent notice.
+        Caveat::FromDisks { reason, is_complete } => {
+            return shown.unwrap_or_else(|| Notice::plain(from_disks(*reason, *is_complete)));
+        }
     };
 
     let shown = shown.unwrap_or_else(|| Notice::plain("Your session was replayed."));
+    if shown.text.ends_with(&text) {
+        return shown;
+    }
     Notice { text: format!("{} {text}", shown.text), ..shown }
 }
 

@@ -1,5 +1,6 @@
 //! Starts worlds, and decides when they need a new worker.
 
+use super::disks::{Boot, Event};
 use super::input::ClockMode;
 use super::keeper::Standing;
 use super::{Cluster, Effect, Known, Module, Phase, Run, Stage, Terminals};
@@ -80,6 +81,7 @@ impl<B: Browser> Cluster<'_, B> {
     pub(super) fn restart(&mut self) {
         self.recovery = None;
         self.keeper.before_recovery = None;
+        self.keeper.boot = Boot::Untried;
         self.write_heads();
         self.store_soon();
 
@@ -107,6 +109,7 @@ impl<B: Browser> Cluster<'_, B> {
             return;
         }
         self.worker = Worker::Started(self.module());
+        self.tell_disks(Event::Starting);
 
         // Only a new world runs without the rest of the code.
         let session = self.session().clone();
@@ -115,6 +118,7 @@ impl<B: Browser> Cluster<'_, B> {
         }
 
         self.send(ToWorld::Start(session));
+        self.tell_disks(Event::Started);
         if self.run.clock != ClockMode::Playing {
             self.send(ToWorld::Clock(ClockControl::Pause));
         }

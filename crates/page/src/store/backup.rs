@@ -1,9 +1,11 @@
 //! The whole store as one file. It is text with a line for each thing: `session ENTRY TEXT` or `value KEY TEXT`, where
-//! all but the key is in base64. It is written and read line by line, so its size has no limit.
+//! all but the key is in base64. It is written and read line by line, so its size has no limit. A line
+//! `disks HEADER BLOB…` belongs to the session in the next line.
 
-use super::{Browser, Draft, Entry, Kind, Origin, Records, Store, Written};
+use super::{Browser, Draft, Entry, Kind, Origin, Records, Snapshot, Store, Written};
 use crate::session::{self, FILE_BYTES};
 use base64::{Engine, engine::general_purpose::STANDARD};
+use std::sync::Arc;
 
 pub const FILE: &str = "kubarium-backup.txt";
 /// The first line.
@@ -47,7 +49,20 @@ fn session_line(draft: &Draft) -> String {
     format!("session {} {text}\n", STANDARD.encode(session::encode(&draft.entry)))
 }
 
+fn disks_line(disks: &Snapshot) -> String {
+    let blobs: Vec<String> = disks.blobs.values().map(|blob| STANDARD.encode(&blob.0)).collect();
+    format!("disks {} {}\n", STANDARD.encode(disks.header.to_bytes()), blobs.join(" "))
+}
+
 impl<B: Browser> Store<B> {
+    async fn export_session(&self, draft: &Draft, put: &mut dyn FnMut(&str)) {
+        // Without disks, the log makes them again.
+        if let Ok(Some(disks)) = self.disks(&draft.entry.id).await {
+            put(&disks_line(&disks));
+        }
+        put(&session_line(draft));
+    }
+
     /// Gives the lines of the file to `put`. They include what the browser has refused to store.
     pub async fn export(&self, put: &mut dyn FnMut(&str)) -> Report {
         self.collect().await;
@@ -55,7 +70,9 @@ impl<B: Browser> Store<B> {
         let unwritten = self.unwritten();
         let mut report = Report { sessions: unwritten.len(), ..Report::default() };
         put(&format!("{HEAD}\n"));
-        unwritten.iter().for_each(|draft| put(&session_line(draft)));
+        for draft in &unwritten {
+            self.export_session(draft, put).await;
+        }
         let entries = self.stored_entries().await.unwrap_or_else(|_| {
             report
                 .troubles
@@ -68,7 +85,7 @@ impl<B: Browser> Store<B> {
             }
             match self.stored_session(&entry.id).await {
                 Ok(Some(draft)) => {
-                    put(&session_line(&draft));
+                    self.export_session(&draft, put).await;
                     report.sessions += 1;
                 }
                 Ok(None) => {}
@@ -90,7 +107,7 @@ impl<B: Browser> Store<B> {
     /// Begins an import.
     pub fn import(&self) -> Import<'_, B> {
         self.flush_records();
-        Import { store: self, line: String::new(), lines: 0, report: Report::default() }
+        Import { store: self, line: String::new(), lines: 0, disks: None, report: Report::default() }
     }
 }
 
@@ -100,6 +117,8 @@ pub struct Import<'a, B> {
     /// The line of a backup that has begun, and the number of those before it.
     line: String,
     lines: usize,
+    /// Those in the previous line.
+    disks: Option<Arc<Snapshot>>,
     report: Report,
 }
 
@@ -131,17 +150,22 @@ impl<B: Browser> Import<'_, B> {
 
     async fn add_line(&mut self, line: &str) -> Option<()> {
         let decoded = |text: &str| String::from_utf8(STANDARD.decode(text).ok()?).ok();
+        let disks = self.disks.take();
         let (word, rest) = line.split_once(' ')?;
         let (name, text) = rest.split_once(' ')?;
         match (word, Kind::ALL.iter().find(|kind| kind.key() == name)) {
             ("value", Some(&kind)) => self.add_record(kind, &decoded(text)?).ok()?,
+            ("disks", _) => {
+                let values = rest.split(' ').map(|value| STANDARD.decode(value).ok()).collect::<Option<_>>()?;
+                self.disks = Some(Arc::new(Snapshot::from_values(values)?));
+            }
             ("session", _) => {
                 let entry: Entry = protocol::decode(&STANDARD.decode(name).ok()?).ok()?;
                 let draft = match entry.origin {
                     Origin::Damaged => Draft::of_text(entry, &decoded(text)?, None),
                     _ => Some(Draft::of_text(entry, text, None)).filter(|draft| draft.course.is_ok())?,
                 };
-                self.add_session(&draft).await;
+                self.add_session(&Draft { disks, ..draft }).await;
             }
             _ => self.report.troubles.push(format!("Line {} needs a later version of this site.", self.lines)),
         }

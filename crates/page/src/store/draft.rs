@@ -1,5 +1,6 @@
 //! A session with its place in the store.
 
+use super::Snapshot;
 use crate::session::{self, Course};
 use protocol::{Digest, Input};
 use serde::{Deserialize, Serialize};
@@ -63,6 +64,8 @@ pub struct Draft {
     pub course: Result<Arc<Course>, Unreadable>,
     /// The digest of the stored session when this tab last read or wrote it.
     pub base: Option<Digest>,
+    /// Without any that fit the course, a write keeps the stored disks if those do.
+    pub disks: Option<Arc<Snapshot>>,
 }
 
 impl Draft {
@@ -76,7 +79,7 @@ impl Draft {
         entry.last_command = last.unwrap_or_default().chars().take(COMMAND_MAX).collect();
         (entry.inputs, entry.digest) = (log.len() as u32, course.digest());
         entry.size = course.bytes() as u64 / 3 * 4;
-        Self { entry, course: Ok(course), base }
+        Self { entry, course: Ok(course), base, disks: None }
     }
 
     /// Reads the file of a session, which is kept as it is if it is invalid.
@@ -85,7 +88,7 @@ impl Draft {
             Ok(session) => Self::of(entry, Course::of(session), base),
             Err(reason) => {
                 let entry = Entry { size: text.len() as u64, origin: Origin::Damaged, ..entry };
-                Self { entry, course: Err(Unreadable { text: text.into(), reason }), base }
+                Self { entry, course: Err(Unreadable { text: text.into(), reason }), base, disks: None }
             }
         }
     }

@@ -64,13 +64,8 @@ pub fn read(store: &Store<impl Browser>, slot: Slot) -> Option<(Entry, Session)>
 /// Puts the head of a session into a slot, or empties that.
 pub fn write(store: &Store<impl Browser>, slot: Slot, head: Option<(&Entry, &Session)>) {
     let value = head.map(|(entry, session)| {
-        let head = Session {
-            lab: session.lab.clone(),
-            more: session.more.clone(),
-            ..Session::fresh(session.seed, session.setup)
-        };
         let header = outbox::Header { entry: entry.clone(), base: None, unacknowledged: None };
-        outbox::to_value(&header, &session::to_text(&head))
+        outbox::to_value(&header, &session::to_text(&session::head(session)))
     });
 
     store.browser.set_for_tab(KEYS[slot as usize].1, value.as_deref());

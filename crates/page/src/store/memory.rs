@@ -28,6 +28,8 @@ pub struct Profile {
     pub last_id: Cell<u64>,
     /// Milliseconds since 1970.
     pub now: Cell<u64>,
+    /// The number of deployments so far.
+    pub build: Cell<u32>,
 }
 
 impl Profile {
@@ -81,6 +83,10 @@ impl Browser for &Profile {
 
     fn now(&self) -> u64 {
         self.now.get()
+    }
+
+    fn build(&self) -> String {
+        self.build.get().to_string()
     }
 
     fn random(&self) -> u64 {

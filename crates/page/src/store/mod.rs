@@ -4,6 +4,7 @@
 //! [`Store`] only knows a [`Browser`], so its tests run natively. Its `async` functions belong into a part of the site.
 
 pub mod backup;
+mod disk_tables;
 mod draft;
 pub mod heads;
 pub mod kinds;
@@ -12,6 +13,7 @@ mod merge;
 mod outbox;
 mod records;
 mod sessions;
+mod snapshot;
 mod tables;
 #[cfg(test)]
 mod tests;
@@ -19,6 +21,7 @@ mod tests;
 pub use draft::{Draft, Entry, Origin, Unreadable, Written};
 pub use kinds::Kind;
 pub use records::Records;
+pub use snapshot::Snapshot;
 pub use tables::{Table, Transaction, Trouble};
 
 use std::cell::RefCell;
@@ -46,6 +49,8 @@ pub trait Browser {
     }
     /// Milliseconds since 1970.
     fn now(&self) -> u64;
+    /// Identifies the code of the simulator.
+    fn build(&self) -> String;
     fn random(&self) -> u64;
     /// A word that no tab has used before.
     fn new_id(&self) -> String {

@@ -82,6 +82,13 @@ impl<B: Browser> Store<B> {
         outbox.push(new);
     }
 
+    /// Holds the draft of a session back until the others are stored, because one of them has what it replaces.
+    pub fn write_last(&self, id: &str) {
+        for posted in self.outbox.borrow_mut().iter_mut().filter(|one| one.draft.entry.id == id) {
+            posted.goes_back = true;
+        }
+    }
+
     /// Adds a draft that another page has left under a key.
     pub(super) fn adopt(&self, draft: Draft, key: String) {
         let left = Some(draft.entry.digest);
@@ -119,7 +126,7 @@ impl<B: Browser> Store<B> {
     }
 
     fn leave_one(&self, posted: &mut Posted) {
-        let Draft { entry, course: Ok(course), base } = &*posted.draft else { return };
+        let Draft { entry, course: Ok(course), base, .. } = &*posted.draft else { return };
         let stored = base.filter(|_| entry.size > WHOLE_MAX).and_then(|base| course.inputs_at(base));
         let mut tail = course.session().clone();
         tail.log = tail.log.split_off(stored.unwrap_or(0));

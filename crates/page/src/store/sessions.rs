@@ -144,7 +144,11 @@ impl<B: Browser> Store<B> {
             return Ok(written);
         }
         self.browser.make_room().await;
-        self.try_write(draft.clone()).await
+        match self.try_write(draft.clone()).await {
+            // The log alone may still have room.
+            Err(_) if draft.disks.is_some() => self.try_write(Draft { disks: None, ..draft.clone() }).await,
+            result => result,
+        }
     }
 
     async fn try_write(&self, mut draft: Draft) -> Result<Written, Trouble> {
@@ -170,6 +174,7 @@ impl<B: Browser> Store<B> {
         }
         let was_worth_keeping = replaced.as_ref().is_some_and(|row| row.entry.inputs >= WORTH_KEEPING);
         tables.write(&draft, replaced).await?;
+        tables.write_disks(&draft).await?;
         tables.0.commit().await?;
         if draft.entry.inputs >= WORTH_KEEPING && !was_worth_keeping {
             self.browser.persist();

@@ -20,7 +20,7 @@ pub enum Table {
     Texts,
     /// A [`Piece`] for each [`piece_key`].
     Pieces,
-    /// The content for each hash.
+    /// The content for each hash, and the disks of each session (`disk_tables.rs`).
     Files,
     /// For each hash, the ids of the sessions with that file.
     Users,
@@ -120,11 +120,11 @@ fn decode_row(mut bytes: Vec<u8>) -> Option<Row> {
 pub struct Tables<T>(pub T);
 
 impl<T: Transaction> Tables<T> {
-    async fn get(&self, table: Table, key: &str) -> Result<Option<Vec<u8>>, Trouble> {
+    pub async fn get(&self, table: Table, key: &str) -> Result<Option<Vec<u8>>, Trouble> {
         Ok(self.0.values(table, Some([key; 2])).await?.pop())
     }
 
-    async fn pieces(&self, id: &str) -> Result<Vec<Vec<u8>>, Trouble> {
+    pub async fn pieces(&self, id: &str) -> Result<Vec<Vec<u8>>, Trouble> {
         self.0.values(Table::Pieces, Some([&piece_key(id, 0), &piece_key(id, u32::MAX)])).await
     }
 
@@ -206,6 +206,7 @@ impl<T: Transaction> Tables<T> {
 
     pub async fn delete(&self, id: &str) -> Result<(), Trouble> {
         self.release_files(id, self.remove_pieces(id).await?).await?;
+        self.delete_disks(id).await?;
         self.0.delete(Table::Entries, [id; 2]).await
     }
 

@@ -2,6 +2,7 @@
 
 mod breakage;
 mod console;
+mod disks;
 mod drills;
 mod flows;
 mod follow;

@@ -94,7 +94,8 @@ fn any_other_failure_waits_for_the_learner() {
 fn a_worker_is_replaced_only_if_it_had_time_to_take_ctrl_c() {
     let tab = Browser::start().ready_tab();
     tab.act(Core::interrupt);
-    tab.idle();
+    // Until the disks are captured, which would shift the steps below.
+    (0..3).for_each(|_| tab.idle());
     time_out(&tab);
     assert!(tab.seen.borrow().watches.is_empty());
 

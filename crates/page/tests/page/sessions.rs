@@ -157,6 +157,7 @@ fn a_replay_names_the_commands_with_other_results() {
         let retold =
             FromWorld::Retold { session: Session::fresh(7, Setup::Bare), differ: vec![command.clone(); count] };
         tab.act(|core| core.receive(&retold));
+        tab.act(|core| core.receive(&FromWorld::Ready));
         assert_eq!(tab.notice(), expected);
         assert_eq!(tab.core().session().seed, 7);
     }

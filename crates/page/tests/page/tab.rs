@@ -198,6 +198,13 @@ impl Tab {
             (Some(message), WorkerState::Running(worker, _)) => worker.send(message),
             (message, _) => assert!(message.is_none(), "{message:?} has no world"),
         }
+        // A real replay waits for code, and so cannot end before the request that follows its session.
+        if let WorkerState::Running(worker, _) = &mut *state {
+            let mut unread = self.to_worker.borrow_mut();
+            if matches!(unread.front(), Some(ToWorld::Capture(_))) {
+                unread.pop_front().into_iter().for_each(|request| worker.send(request));
+            }
+        }
         drop(state);
 
         let workers = self.seen.borrow().workers.len();
@@ -280,7 +287,11 @@ impl Tab {
     pub fn close(&self) {
         self.core().post();
         assert!(self.store.leave());
+        self.kill();
+    }
 
+    /// Ends the tab without any event.
+    pub fn kill(&self) {
         self.task.take();
         self.lock.take();
         self.worker.take();

@@ -261,7 +261,7 @@ impl Visitor {
     }
 }
 
-fn seeds() -> Range<u64> {
+pub fn seeds() -> Range<u64> {
     let Ok(range) = std::env::var("KUBARIUM_SEEDS") else { return SEEDS };
     let parsed = range.split_once("..").and_then(|(first, end)| Some(first.parse().ok()?..end.parse().ok()?));
     parsed.expect("KUBARIUM_SEEDS is a range such as 0..2000")

@@ -75,6 +75,8 @@ async fn relay(mut socket: Socket, cluster: Cluster) -> Result<(), Failure> {
             }
             // Real clients go on while the page is hidden, and their ids are not the page's to use.
             ToWorld::Hidden(_) | ToWorld::Input(Input::Outside(_)) => {}
+            // The page does not store this cluster.
+            ToWorld::Capture(_) => {}
             other => cluster.ask(move |simulation| simulation.tell(other)).await?,
         }
     }

@@ -24,7 +24,7 @@ pub(super) struct Help {
     pub ready_at: u64,
     /// Whether the last frame has left output for the next one.
     pub is_output_pending: bool,
-    is_deferred: bool,
+    pub is_deferred: bool,
     /// `None` until the page has said so.
     wants_tips: Option<bool>,
     /// The state in which each line was last examined, by its id.

@@ -58,7 +58,7 @@ impl<'a> Tab<'a> {
     }
 
     fn change(&mut self, now: u64, change: impl FnOnce(&mut Record)) {
-        let Draft { entry, course, base } = self.open.borrow().clone();
+        let Draft { entry, course, base, .. } = self.open.borrow().clone();
         let mut record = Record::continuing(course.expect("it is a session"));
         change(&mut record);
         let draft = Draft::of(Entry { changed_at: now, ..entry }, record.course(), base);

@@ -1,0 +1,29 @@
+//! How the page gets the [disks](crate::disks) of a running world.
+
+use crate::{Digest, disks::Work, files::Bytes};
+use serde::{Deserialize, Serialize};
+
+/// Asks for the disks whenever they have changed, until the next world starts.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Request {
+    Plain,
+    /// Also asks for [`Report::ReplayedWork`], unless the replay has already ended.
+    WithReplayedWork,
+}
+
+/// An answer to a [`Request`].
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Report {
+    /// What the replay has made. It comes before the replayed session, and before the world is ready.
+    ReplayedWork(Work),
+    /// A capture follows. If the worker dies before the next report, no input is to blame.
+    Began,
+    /// The work is unchanged or too large, or code is still loading.
+    Nothing,
+    Captured {
+        /// Identifies the inputs so far.
+        digest: Digest,
+        /// An encoded [`crate::disks::Capture`], without the blobs of the previous one.
+        capture: Bytes,
+    },
+}
