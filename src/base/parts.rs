@@ -43,6 +43,8 @@ pub enum View {
     Drawer(RwSignal<bool>),
     /// The story of a button on the front page.
     Captions,
+    /// The choice of the cluster on `/etcd`.
+    EtcdChoices,
     Incidents,
     /// The controls of a lab.
     LabControls,

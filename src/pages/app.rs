@@ -183,12 +183,12 @@ fn title(router: Router, catalog: Catalog) {
                 return;
             }
             Route::Track(slug) => Some(catalog.track_title(&slug).unwrap_or(slug)),
-            Route::Note(slug) => Some(catalog.title(&slug).unwrap_or(slug)),
-            Route::Lab(slug) => Some(catalog.lab_title(&slug).unwrap_or(slug)),
+            Route::Note(slug) => Some(catalog.look(|index| Some(index.note(&slug)?.document_title())).unwrap_or(slug)),
+            Route::Lab(slug) => Some(catalog.look(|index| Some(index.lab(&slug)?.document_title())).unwrap_or(slug)),
             Route::Tour => Some("Tour".to_owned()),
             route => {
-                let page = lesson::site::at(&route.path()).filter(|_| route != Route::NotFound);
-                Some(page.map_or("Not found", |page| page.title).to_owned())
+                let title = lesson::site::document_title(&route.path()).filter(|_| route != Route::NotFound);
+                Some(title.unwrap_or("Not found").to_owned())
             }
         };
         let title = match place {

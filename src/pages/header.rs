@@ -51,6 +51,7 @@ pub fn Doors() -> impl IntoView {
 fn door_of(route: Route) -> Route {
     match route {
         Route::Tour | Route::Tracks | Route::Track(_) | Route::Today | Route::Notes | Route::Note(_) => Route::Learn,
+        Route::Etcd => Route::Playground,
         Route::Lab(_) => Route::Labs,
         route => route,
     }

@@ -87,6 +87,7 @@ fn build_view(view: View) -> Result<AnyView, SplitLoaderError> {
         View::Drawer(is_open) => view! { <timeline::Drawer is_open /> }.into_any(),
         View::Arrow(index) => view! { <diagram::ArrowCard index /> }.into_any(),
         View::Captions => view! { <crate::views::breakage::Captions /> }.into_any(),
+        View::EtcdChoices => view! { <crate::views::etcd_page::Choices /> }.into_any(),
         View::Incidents => view! { <practice::incidents::Page /> }.into_any(),
         View::Replay(story) => view! { <story::Replay story=story /> }.into_any(),
         View::LabControls => view! { <practice::LabControls /> }.into_any(),

@@ -3,6 +3,7 @@
 pub mod breakage;
 pub mod console;
 pub mod diagram;
+pub mod etcd_page;
 pub mod etcd_view;
 pub mod files;
 pub mod help;

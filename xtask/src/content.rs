@@ -19,10 +19,9 @@ pub fn write(out: &Path, base: &str) -> Result<Content, String> {
         format!("the content has mistakes:\n{}", lines.join("\n"))
     })?;
     // The site only needs the tasks as one file, without their other solutions.
-    for file in site::files(&source)?
-        .into_iter()
-        .filter(|file| !["exam", "incidents", "drills", "images"].iter().any(|folder| file.starts_with(folder)))
-    {
+    for file in site::files(&source)?.into_iter().filter(|file| {
+        !["exam", "incidents", "drills", "images", "sheets"].iter().any(|folder| file.starts_with(folder))
+    }) {
         let to = out.join(&file);
         if let Some(folder) = to.parent() {
             std::fs::create_dir_all(folder).map_err(say)?;

@@ -1,8 +1,10 @@
 //! Renders the notes as HTML fragments. Parsing Markdown in the browser would require every visitor to download a
 //! parser of about 45 kB. A page without its script uses the same fragments.
 
+mod cheat_sheet;
 mod docs;
 mod drills;
+mod etcd;
 mod front;
 mod lab;
 mod lists;
@@ -39,6 +41,8 @@ pub fn write(content: &Content, base: &str, folder: &Path) -> Result<(), String>
     std::fs::write(folder.join("tour.html"), tour(&context, &content.tour)).map_err(say)?;
     std::fs::write(folder.join("front.html"), front::page(content, base)).map_err(say)?;
     std::fs::create_dir_all(folder.join("docs")).map_err(say)?;
+    std::fs::write(folder.join("lists/etcd.html"), etcd::page(base)).map_err(say)?;
+    cheat_sheet::write(&content.drills, base, folder)?;
     for page in docs::all() {
         std::fs::write(folder.join(format!("{}.html", page.path)), docs::page(base, page)?).map_err(say)?;
     }
@@ -116,6 +120,8 @@ fn footer(base: &str) -> String {
     let links = [
         ("docs/manual", "Manual"),
         ("notes/what-is-simulated", "What is simulated"),
+        ("docs/kubectl-cheat-sheet", "kubectl cheat sheet"),
+        ("docs/etcdctl-cheat-sheet", "etcdctl cheat sheet"),
         ("docs/embed", "Embed it in your page"),
         ("write", "Write a lab"),
         ("docs/program", "The program for your terminal"),

@@ -42,7 +42,7 @@ pub fn write_all(content: &Content, page: &str, out: &Path, base: &str) -> Resul
             Some(name) => {
                 let fragment = read(&out.join("content/pages").join(format!("{name}.html")))?;
                 let class = match name.as_str() {
-                    "front" => "front-part",
+                    "front" | "lists/etcd" => "front-part",
                     name if name.starts_with("labs/") => "note lab-page",
                     _ => "note",
                 };
@@ -116,7 +116,7 @@ fn routes(content: &Content, index: &Index) -> Vec<Route> {
     routes.extend(PAGES.iter().map(|page| {
         let fragment = match page.path {
             "" => Some("front".to_owned()),
-            "learn" | "tracks" | "today" | "notes" | "drills" | "labs" => Some(format!("lists/{}", page.path)),
+            "learn" | "tracks" | "today" | "notes" | "drills" | "labs" | "etcd" => Some(format!("lists/{}", page.path)),
             path => path.starts_with("docs/").then(|| path.to_owned()),
         };
         let name = if page.path.is_empty() { "index" } else { page.path };
@@ -171,10 +171,14 @@ fn header(base: &str) -> String {
 /// The page itself with the site's classes, so that the layout does not shift when the site takes over.
 fn main(index: &Index, base: &str, route: &Route, body: &str, poster: &str) -> String {
     let path = route.file.trim_end_matches(".html");
-    if path == "index" {
+    if path == "index" || path == "etcd" {
+        let (class, picture) = match path {
+            "etcd" => (" etcd-page", "<div class=\"starting\"><p>Starting the cluster…</p></div>".to_owned()),
+            _ => ("", format!("<div class=\"poster\">{poster}</div>")),
+        };
         return format!(
-            "<main class=\"workbench front\">{body}<div class=\"pane pane-cluster\"><div class=\"cluster\"><div \
-             class=\"stage\"><div class=\"poster\">{poster}</div></div><div class=\"timeline-place\"></div></div></div><div \
+            "<main class=\"workbench front{class}\">{body}<div class=\"pane pane-cluster\"><div class=\"cluster\"><div \
+             class=\"stage\">{picture}</div><div class=\"timeline-place\"></div></div></div><div \
              class=\"pane pane-console\"></div></main>"
         );
     }

@@ -59,6 +59,7 @@ Commands for authors; `labs`, `incidents` and `drills` also take a single file i
   drills DIR [NAME...]             prove the drills of these tools, decks or ids
        [--seeds N] [--from SEED]   prove them with the values of N seeds
        [--sample N] [--verbose]    prove only N of them for each seed; also print what each answer does
+       [--examples]                instead, print each model answer with its output as JSON, for a cheat sheet
   runs DIR [NAME...]               prove the run blocks and steps of a content folder, or of the file of a note
   conformance DIR [--answers OUT]  replay a folder of recorded cases and compare
   bench [NAME]                     time the simulation

@@ -3,6 +3,7 @@
 pub mod bench;
 mod disks;
 pub mod drills;
+mod examples;
 pub mod incidents;
 mod source;
 

@@ -1,10 +1,12 @@
 //! Drills: one line of task, answered with one command. The site and `kubarium drills` judge answers with this code.
 
+mod example;
 mod file;
 mod judgment;
 mod question;
 mod state;
 
+pub use example::{EXAMPLES_FILE, Example};
 pub use file::parse_deck;
 pub use judgment::{AnswerKind, Judgment};
 pub(crate) use question::IDLE;

@@ -39,6 +39,14 @@ impl IndexEntry {
     pub fn subject(&self) -> &str {
         self.section.split_once(':').map_or(&self.section, |(subject, _)| subject)
     }
+
+    /// Its title in a browser's tab and in a search engine, which always names etcd or Kubernetes.
+    pub fn document_title(&self) -> String {
+        if self.title.contains("etcd") || self.title.contains("Kubernetes") {
+            return self.title.clone();
+        }
+        [self.title.as_str(), if self.subject() == "etcd" { " · etcd" } else { " · Kubernetes" }].concat()
+    }
 }
 
 impl Index {

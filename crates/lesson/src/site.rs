@@ -7,10 +7,18 @@ pub struct Page {
     pub title: &'static str,
     /// One or two sentences, for its introduction and for previews of links.
     pub summary: &'static str,
+    /// Its title in a browser's tab and in a search engine, where nothing else says what the site is about.
+    pub document_title: &'static str,
 }
 
 const fn page(path: &'static str, title: &'static str, summary: &'static str) -> Page {
-    Page { path, title, summary }
+    Page { path, title, summary, document_title: title }
+}
+
+impl Page {
+    const fn found_as(self, document_title: &'static str) -> Self {
+        Self { document_title, ..self }
+    }
 }
 
 /// The paths and the labels of the links in the header.
@@ -32,22 +40,44 @@ pub const FRONT: Page = page(
     "It is simulated in this tab, from etcd to the kubelet. No account, no server.",
 );
 pub const LEARN: Page =
-    page("learn", "Learn", "Short notes beside a live cluster, from your first command to the CKA.");
+    page("learn", "Learn", "Short notes beside a live cluster, from your first command to the CKA.")
+        .found_as("Learn Kubernetes and etcd");
 pub const TRACKS: Page =
-    page("tracks", "Tracks", "A track leads you through notes and labs in small steps, and remembers where you are.");
+    page("tracks", "Tracks", "A track leads you through notes and labs in small steps, and remembers where you are.")
+        .found_as("Tracks for Kubernetes, etcd, CKA and CKAD");
 pub const TODAY: Page =
     page("today", "Today", "Review the drills and questions that are due, and take your next step.");
-pub const NOTES: Page = page("notes", "Notes", "How a Kubernetes cluster works, one component at a time.");
+pub const NOTES: Page = page("notes", "Notes", "How a Kubernetes cluster works, one component at a time.")
+    .found_as("Notes on Kubernetes and etcd");
 pub const DRILLS: Page = page(
     "drills",
     "Drills",
     "One task, one command. Practice for five minutes a day, until you type etcdctl and kubectl from memory.",
-);
+)
+.found_as("Drills: practice kubectl and etcdctl");
 pub const LABS: Page =
-    page("labs", "Labs", "Each lab gives you a cluster and a goal. How you reach the goal is up to you.");
+    page("labs", "Labs", "Each lab gives you a cluster and a goal. How you reach the goal is up to you.")
+        .found_as("Hands-on labs for Kubernetes and etcd");
+pub const ETCD: Page = page(
+    "etcd",
+    "etcd playground",
+    "Try etcdctl on a simulated etcd cluster in your browser. Kill the leader, watch a Raft election, restore a snapshot.",
+);
+/// One for each of the [tools with drills](crate::drill::TOOLS), in their order.
+pub const CHEAT_SHEETS: [Page; 2] = [ETCDCTL_SHEET, KUBECTL_SHEET];
+const ETCDCTL_SHEET: Page = page(
+    "docs/etcdctl-cheat-sheet",
+    "etcdctl cheat sheet",
+    "Examples with their output: keys, watches, leases, members, backup and restore, users, and etcd in Kubernetes.",
+);
+const KUBECTL_SHEET: Page = page(
+    "docs/kubectl-cheat-sheet",
+    "kubectl cheat sheet",
+    "Examples with their output, for daily work and for the CKA and CKAD: pods, rollouts, logs, JSONPath and RBAC.",
+);
 
 /// All of them but the tour, whose title is in its file.
-pub static PAGES: [Page; 23] = [
+pub static PAGES: [Page; 26] = [
     FRONT,
     LEARN,
     DRILLS,
@@ -56,14 +86,22 @@ pub static PAGES: [Page; 23] = [
         "incidents",
         "Incidents",
         "You are on call: find and repair the faults in the incident of the day, or in a new one.",
-    ),
-    page("exam", "Mock exam", "A mock CKA or CKAD exam in a simulated cluster, with a score by domain."),
-    page("playground", "Playground", "Paste your own YAML into the editor, or drop a chart, and see your application."),
+    )
+    .found_as("Incidents: practice Kubernetes troubleshooting"),
+    page("exam", "Mock exam", "A mock CKA or CKAD exam in a simulated cluster, with a score by domain.")
+        .found_as("CKA and CKAD mock exam"),
+    page("playground", "Playground", "Paste your own YAML into the editor, or drop a chart, and see your application.")
+        .found_as("Kubernetes playground"),
+    ETCD,
+    ETCDCTL_SHEET,
+    KUBECTL_SHEET,
     TRACKS,
     NOTES,
     TODAY,
-    page("cluster", "Cluster", "The architecture diagram of a simulated cluster: click, break and follow it."),
-    page("console", "Console", "A terminal in which kubectl and etcdctl answer as the real ones do."),
+    page("cluster", "Cluster", "The architecture diagram of a simulated cluster: click, break and follow it.")
+        .found_as("Interactive Kubernetes architecture diagram"),
+    page("console", "Console", "A terminal in which kubectl and etcdctl answer as the real ones do.")
+        .found_as("Online console for kubectl and etcdctl"),
     page("write", "Write a lab", "Write a Kubernetes lab in Markdown, prove it, and put it into your page."),
     page(
         "docs/manual",
@@ -85,7 +123,18 @@ pub static PAGES: [Page; 23] = [
     page("docs/hosting", "Host the site", "Hosting Kubarium as a folder of static files."),
 ];
 
-/// The page with this address.
-pub fn at(path: &str) -> Option<&'static Page> {
-    PAGES.iter().find(|page| page.path == path)
+/// The [`Page::document_title`] of the page with this address; `None` if there is no such page.
+pub fn document_title(path: &str) -> Option<&'static str> {
+    // A table of its own keeps the summaries out of the site's first download.
+    static TITLES: [(&str, &str); PAGES.len()] = {
+        let mut titles = [("", ""); PAGES.len()];
+        let mut index = 0;
+        while index < titles.len() {
+            titles[index] = (PAGES[index].path, PAGES[index].document_title);
+            index += 1;
+        }
+        titles
+    };
+
+    TITLES.iter().find(|(own_path, _)| *own_path == path).map(|(_, title)| *title)
 }

@@ -5,6 +5,8 @@
 pub enum Route {
     /// `/`: a cluster to break, and the ways to everything else.
     Front,
+    /// `/etcd`: the same for etcd alone.
+    Etcd,
     /// `/tour`: the first steps.
     Tour,
     /// `/learn`: the tour, the tracks and the notes.
@@ -57,6 +59,7 @@ impl Route {
         let mut parts = path.split('/').filter(|part| !part.is_empty() && *part != "index");
         match (parts.next(), parts.next(), parts.next()) {
             (None, ..) => Self::Front,
+            (Some("etcd"), None, _) => Self::Etcd,
             (Some("learn"), None, _) => Self::Learn,
             (Some("playground"), None, _) => Self::Playground,
             (Some("docs"), Some(slug), None) if is_slug(slug) => Self::Document(slug.to_owned()),
@@ -82,7 +85,14 @@ impl Route {
     pub fn has_cluster(&self) -> bool {
         matches!(
             self,
-            Self::Front | Self::Tour | Self::Note(_) | Self::Lab(_) | Self::Playground | Self::Cluster | Self::Console
+            Self::Front
+                | Self::Etcd
+                | Self::Tour
+                | Self::Note(_)
+                | Self::Lab(_)
+                | Self::Playground
+                | Self::Cluster
+                | Self::Console
         )
     }
 
@@ -90,6 +100,7 @@ impl Route {
     pub fn path(&self) -> String {
         match self {
             Self::Front | Self::NotFound => String::new(),
+            Self::Etcd => "etcd".to_owned(),
             Self::Tour => "tour".to_owned(),
             Self::Learn => "learn".to_owned(),
             Self::Playground => "playground".to_owned(),
@@ -145,6 +156,7 @@ pub fn of_page(path: &str, query: &str) -> Route {
             // The editor stores a draft, so other sites cannot show it.
             Route::Write => Route::NotFound,
             Route::Front => Route::Tour,
+            Route::Etcd => Route::Cluster,
             route => route,
         },
         None => Route::parse(path),

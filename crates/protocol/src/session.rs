@@ -108,6 +108,17 @@ pub enum Setup {
 }
 
 impl Setup {
+    /// The client port and the peer port of a member of [`Setup::Etcd`], by its index from 0 to 6. All share one machine.
+    pub fn etcd_ports(member: usize) -> (u16, u16) {
+        let offset = match member {
+            0 => 0,
+            1..6 => (member as u16 + 1) * 10_000,
+            // There is no port 72379. Stored sessions know the seventh member at 6843.
+            _ => 4_464,
+        };
+        (offset + 2379, offset + 2380)
+    }
+
     /// The nodes of the world, if it has any.
     pub fn nodes(self) -> Option<Nodes> {
         match self {

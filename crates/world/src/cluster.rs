@@ -123,15 +123,9 @@ impl Cluster {
             (n, _) => (0..n).map(|member| format!("etcd-{member}")).collect(),
         };
         // Members on the same machine need different ports.
-        let apart = |member: usize| match member {
-            _ if member == 0 || setup.kubernetes => 0,
-            // There is no port 72379. Stored sessions know the seventh member at 6843.
-            6 => 4_464,
-            _ => (member as u16 + 1) * 10_000,
-        };
-        let port = |member: usize, last: u16| apart(member) + last;
         for (index, name) in names.iter().enumerate() {
-            cluster.add(name, port(index, 2379), port(index, 2380));
+            let (client_port, peer_port) = protocol::Setup::etcd_ports(if setup.kubernetes { 0 } else { index });
+            cluster.add(name, client_port, peer_port);
         }
         let token = if names.len() > 1 { "etcd-cluster-1" } else { "etcd-cluster" };
         let initial = cluster.initial_cluster(names.iter().map(String::as_str));

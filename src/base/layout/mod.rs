@@ -166,7 +166,7 @@ impl Layout {
             layout.working.update(|working| _ = working.take_if(|page| *page != route));
             layout.invitation.update(|invitation| _ = invitation.take_if(|(page, _)| *page != route));
             match route {
-                Route::Front => layout.view.set(ClusterView::Diagram),
+                Route::Front | Route::Etcd => layout.show_picture(),
                 Route::Playground => layout.view.set(ClusterView::Objects),
                 _ => {}
             }
@@ -209,9 +209,19 @@ impl Layout {
         }
     }
 
-    /// Whether this is the front page, which has the diagram and the console in a grid of its own on any screen.
+    /// Whether this is the front page or `/etcd`, which have the cluster and the console in a grid of their own on any screen.
     pub fn is_front(self) -> bool {
-        self.router.route.with(|route| *route == Route::Front)
+        self.router.route.with(|route| matches!(route, Route::Front | Route::Etcd))
+    }
+
+    /// Whether this is `/etcd`, whose picture is the view of etcd.
+    pub fn is_etcd(self) -> bool {
+        self.router.route.with(|route| *route == Route::Etcd)
+    }
+
+    /// Chooses the view in which stories play.
+    pub fn show_picture(self) {
+        self.view.set(if untrack(|| self.is_etcd()) { ClusterView::Raft } else { ClusterView::Diagram });
     }
 
     /// Whether the editor has the place of the notes.
@@ -264,7 +274,7 @@ impl Layout {
         match self.router.route.get() {
             _ if self.is_wide() => Some(Pane::Notes),
             _ if self.is_for(Purpose::Teach) => None,
-            Route::Front => None,
+            Route::Front | Route::Etcd => None,
             Route::Cluster => Some(Pane::Cluster),
             Route::Console => Some(Pane::Console),
             _ => self.notes_fill.get().then_some(Pane::Notes),

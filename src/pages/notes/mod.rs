@@ -171,12 +171,12 @@ fn follow_route(router: Router, catalog: Catalog, page: RwSignal<Page>) {
             // The notes are unchanged behind a pane that fills the screen; on the first visit, they show the tour.
             Route::Cluster | Route::Console if page.with_untracked(|page| *page != Page::Loading) => return,
             Route::Tour | Route::Cluster | Route::Console => "tour".to_owned(),
-            Route::Front | Route::Playground => {
+            Route::Front | Route::Etcd | Route::Playground => {
                 world.highlighted.set(Vec::new());
                 return show(Page::Loading);
             }
-            route @ Route::Document(_) => match lesson::site::at(&route.path()) {
-                Some(page) => page.path.to_owned(),
+            route @ Route::Document(_) => match lesson::site::document_title(&route.path()) {
+                Some(_) => route.path(),
                 None => return show(Page::Missing),
             },
             Route::Learn => "lists/learn".to_owned(),

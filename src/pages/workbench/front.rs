@@ -1,16 +1,17 @@
-//! The front page: its text and its four buttons around the cluster and the console. The build writes its HTML
+//! The front page and `/etcd`: text and four buttons around the cluster and the console. The build writes their HTML
 //! (`xtask/src/pages/front.rs`).
 
 use crate::base::{
     dom, fetch,
     layout::{Breakage, Layout, Stage, prerendered::Prerendered},
-    parts::{Part, Parts, View, late},
+    parts::{Part, Parts, View, late, once_loaded},
     reactive::{Effect, Memo, RwSignal, live_flag, live_view, on},
     router::Router,
 };
 use crate::link::world_link::{Phase, WorkbenchFacet};
 use crate::pages::notes::{Body, CONTROLS};
 use leptos::prelude::*;
+use page::breakage::EtcdStory;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, MouseEvent};
 
@@ -29,6 +30,10 @@ fn breakage(element: &Element) -> Option<Breakage> {
         "image" => Breakage::BadImage,
         "plug" => Breakage::PullPlug,
         "etcd" => Breakage::Without(protocol::decisions::Component::Etcd),
+        "write" => Breakage::Etcd(EtcdStory::Write),
+        "leader" => Breakage::Etcd(EtcdStory::KillLeader),
+        "split" => Breakage::Etcd(EtcdStory::Split),
+        "restore" => Breakage::Etcd(EtcdStory::Restore),
         _ => return None,
     })
 }
@@ -36,11 +41,15 @@ fn breakage(element: &Element) -> Option<Breakage> {
 /// What comes before the cluster and the console, and what comes after them.
 pub fn views(layout: Layout) -> (AnyView, AnyView) {
     let is_front = Memo::new(move |_| layout.is_front());
-    let html = text(is_front);
-    follow_presses(layout, is_front);
-    WorkbenchFacet::from_context().welcome_visitors(is_front);
+    let is_etcd = Memo::new(move |_| layout.is_etcd());
+    let is_kubernetes = Memo::new(move |_| layout.is_front() && !layout.is_etcd());
+    let kubernetes_html = text("front", is_kubernetes);
+    let etcd_html = text("lists/etcd", is_etcd);
+    follow_presses(layout, is_kubernetes, is_etcd);
+    WorkbenchFacet::from_context().welcome_visitors(is_kubernetes);
     let part = move |at: usize| {
         live_view(move || {
+            let html = if is_etcd.get() { etcd_html } else { kubernetes_html };
             let html = html.get().filter(|_| is_front.get())?.split(CONTROLS).nth(at)?.to_owned();
             Some(view! { <Body html class="front-part" /> })
         })
@@ -55,6 +64,7 @@ pub fn views(layout: Layout) -> (AnyView, AnyView) {
     let above = view! {
         <div class="front-part" class:telling=live_flag(move || is_telling.get()) on:click=on(press)>
             {part(0)}
+            {live_view(move || is_etcd.get().then(|| once_loaded(View::EtcdChoices)))}
             {live_view(move || is_telling.get().then(|| view! { <div class="front-story">{late(View::Captions)}</div> }))}
         </div>
     };
@@ -62,12 +72,12 @@ pub fn views(layout: Layout) -> (AnyView, AnyView) {
 }
 
 /// The page's HTML, which is fetched unless the visit has begun here.
-fn text(is_front: Memo<bool>) -> RwSignal<Option<String>> {
+fn text(name: &'static str, is_shown: Memo<bool>) -> RwSignal<Option<String>> {
     let (router, prerendered, stage): (Router, Prerendered, Stage) =
         (expect_context(), expect_context(), expect_context());
-    let html = RwSignal::new(prerendered.html("front"));
+    let html = RwSignal::new(prerendered.html(name));
     Effect::new(move |_| match html.get_untracked() {
-        _ if !is_front.get() || !stage.is_built() => {}
+        _ if !is_shown.get() || !stage.is_built() => {}
         Some(html) => {
             let top = prerendered.take_scrolled(&html);
             if let Some(main) = dom::document().filter(|_| top > 0).and_then(|page| page.get_element_by_id("main")) {
@@ -75,7 +85,7 @@ fn text(is_front: Memo<bool>) -> RwSignal<Option<String>> {
             }
         }
         None => wasm_bindgen_futures::spawn_local(async move {
-            let found = fetch::text(&router.asset("content/pages/front.html")).await;
+            let found = fetch::text(&router.asset(&format!("content/pages/{name}.html"))).await;
             html.set(Some(found.unwrap_or_else(|_| UNAVAILABLE.to_owned())));
         }),
     });
@@ -83,13 +93,13 @@ fn text(is_front: Memo<bool>) -> RwSignal<Option<String>> {
 }
 
 /// Takes up an early press, marks the pressed button, and ends its story when the visitor leaves.
-fn follow_presses(layout: Layout, is_front: Memo<bool>) {
+fn follow_presses(layout: Layout, is_kubernetes: Memo<bool>, is_etcd: Memo<bool>) {
     let stage: Stage = expect_context();
     let root = || dom::document().and_then(|page| page.document_element());
     Effect::new(move |_| {
         let Some(root) = root().filter(|_| stage.is_built()) else { return };
         let early = breakage(&root);
-        layout.pressed.set(if is_front.get() { early } else { None });
+        layout.pressed.set(if is_kubernetes.get() || is_etcd.get() { early } else { None });
         let _ = root.remove_attribute(NAME);
     });
     Effect::new(move |_| {
@@ -115,7 +125,7 @@ pub fn poster() -> AnyView {
             Phase::Ready => parts.is_coming(Part::Picture),
             _ => true,
         };
-        if html.with_untracked(Option::is_some) && !(layout.is_front() && is_starting()) {
+        if html.with_untracked(Option::is_some) && !(layout.is_front() && !layout.is_etcd() && is_starting()) {
             // The diagram is measured in one frame, and drawn in the next.
             dom::on_next_frame(move |_| dom::on_next_frame(move |_| html.set(None)));
         }

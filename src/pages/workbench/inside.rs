@@ -17,7 +17,7 @@ pub fn visible_target(world: WorkbenchFacet, layout: Layout) -> Memo<Option<Targ
     });
     Effect::new(move |_| {
         if layout.pressed.with(Option::is_some) {
-            layout.view.set(ClusterView::Diagram);
+            layout.show_picture();
             layout.inside.set(None);
         }
     });

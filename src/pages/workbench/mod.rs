@@ -73,6 +73,7 @@ fn panes(layout: Layout) -> AnyView {
             class="workbench"
             tabindex="-1"
             class:front=live_flag(move || layout.is_front())
+            class:etcd-page=live_flag(move || layout.is_etcd())
             class:wide=live_flag(move || layout.is_wide())
             class:playground=live_flag(move || layout.is_playground())
             class:without-cluster=live_flag(move || is_about_another_cluster() || layout.invitation().is_some())

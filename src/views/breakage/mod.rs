@@ -6,9 +6,10 @@ mod why;
 use crate::base::{
     component::short_title,
     dom, inside,
-    layout::{Breakage, ClusterView, Layout},
+    layout::{Breakage, Layout},
     paint::{self, Node, Painter, button, el},
     reactive::{Effect, Memo, RwSignal, live_text, live_view, on},
+    route::Route,
 };
 use crate::link::{
     session::TOUR,
@@ -77,7 +78,7 @@ pub fn Captions() -> impl IntoView {
     let start = move |breakage: Option<Breakage>| {
         running.set(Arc::default());
         world.look_at(None);
-        layout.view.set(ClusterView::Diagram);
+        layout.show_picture();
         let alive = running.with_untracked(Arc::downgrade);
         wasm_bindgen_futures::spawn_local(async move {
             if alive.strong_count() > 0 {
@@ -116,7 +117,7 @@ pub fn Captions() -> impl IntoView {
     let painter = Painter::default();
     Effect::new(move |_| {
         if let Some(host) = host.get() {
-            painter.paint(&host, draw(card.get(), world.history.looked_at.get()));
+            painter.paint(&host, draw(card.get(), layout.pressed.get_untracked(), world.history.looked_at.get()));
         }
     });
     show_on_diagram(world, card);
@@ -140,7 +141,7 @@ pub fn Captions() -> impl IntoView {
         }
         (Some("story-elsewhere"), _) => {
             card.set(Card::default());
-            world.start_fresh(TOUR);
+            world.start_fresh(if untrack(|| layout.is_etcd()) { protocol::Setup::default() } else { TOUR });
             layout.pressed.update(|_| {});
         }
         (Some(does), _) => world.look_at(does.strip_prefix("caption ").and_then(|at| at.parse().ok())),
@@ -158,7 +159,7 @@ pub fn Captions() -> impl IntoView {
     }
 }
 
-fn draw(card: Card, looked_at: Option<u64>) -> Vec<Node> {
+fn draw(card: Card, pressed: Option<Breakage>, looked_at: Option<u64>) -> Vec<Node> {
     let captions = card.captions;
     let actions = el("div", "captions-actions");
     match card.ending {
@@ -172,7 +173,13 @@ fn draw(card: Card, looked_at: Option<u64>) -> Vec<Node> {
             let enter = conclusion.actor.map(|actor| {
                 button("button small primary", "story-inside", &format!("Look inside: {}", short_title(&actor)))
             });
-            let actions = actions.kids_after(enter).kid(button("button small", "story-why", "Why?"));
+            let actions = match pressed {
+                Some(Breakage::Etcd(story)) => {
+                    let address = Route::Note(story.note().into()).path();
+                    actions.kid(el("a", "button small primary").with("href", &address).text("Read how it works"))
+                }
+                _ => actions.kids_after(enter).kid(button("button small", "story-why", "Why?")),
+            };
             vec![steps(&captions, looked_at), actions.kid(button("button small", does, text))]
         }
         Ending::Refused(Obstacle { reason, repair, .. }) => {

@@ -3,14 +3,16 @@
 use std::fmt::Write as _;
 
 use lesson::html::escape;
-use lesson::site::{PAGES, Page};
+use lesson::site::{CHEAT_SHEETS, PAGES, Page};
 use pulldown_cmark::{Event, HeadingLevel, Options, Parser, Tag, TagEnd};
 
 use crate::{postbuild::read, sh};
 
 /// The pages that show a document.
 pub fn all() -> impl Iterator<Item = &'static Page> {
-    PAGES.iter().filter(|page| page.path.starts_with("docs/"))
+    PAGES
+        .iter()
+        .filter(|page| page.path.starts_with("docs/") && CHEAT_SHEETS.iter().all(|sheet| sheet.path != page.path))
 }
 
 /// The file of a page in the project.
@@ -34,7 +36,7 @@ pub fn page(base: &str, shown: &Page) -> Result<String, String> {
 }
 
 /// Returns the HTML of a file, and the items of its table of contents.
-fn render(base: &str, file: &str, markdown: &str) -> (String, String) {
+pub fn render(base: &str, file: &str, markdown: &str) -> (String, String) {
     let events: Vec<Event> = Parser::new_ext(markdown, Options::ENABLE_TABLES).collect();
     let (mut html, mut contents, mut is_linked) = (String::new(), String::new(), false);
     let changed = events.iter().cloned().enumerate().flat_map(|(at, event)| match event {

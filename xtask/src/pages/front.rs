@@ -6,7 +6,9 @@ use lesson::site::{ESSAY, FRONT};
 use super::{CONTROLS, card, footer};
 
 /// For each button: its name for the site's code, its label, the line below it, and the path of its icon.
-const BUTTONS: [(&str, &str, &str, &str); 4] = [
+pub type Buttons = [(&'static str, &'static str, &'static str, &'static str); 4];
+
+const BUTTONS: Buttons = [
     ("pod", "Kill a pod", "Who brings it back?", "M10 2l7 4v8l-7 4-7-4V6zM7.5 7.5l5 5m0-5-5 5"),
     ("image", "Ship a bad image", "Do visitors notice?", "M10 3l8 14H2zM10 8v4m0 2v.5"),
     ("plug", "Pull a node's plug", "Where do its pods go?", "M7 2v4m6-4v4M4 6h12v2a6 6 0 0 1-12 0zM10 14v4"),
@@ -18,13 +20,17 @@ const BUTTONS: [(&str, &str, &str, &str); 4] = [
     ),
 ];
 
-pub fn page(content: &Content, base: &str) -> String {
-    let buttons = BUTTONS.map(|(name, label, question, icon)| {
+pub fn buttons(buttons: Buttons) -> String {
+    let buttons = buttons.map(|(name, label, question, icon)| {
         format!(
             "<button type=\"button\" data-break=\"{name}\"><svg viewBox=\"0 0 20 20\" aria-hidden=\"true\"><path \
              d=\"{icon}\"/></svg><strong>{label}</strong> <span>{question}</span></button>"
         )
     });
+    buttons.concat()
+}
+
+pub fn page(content: &Content, base: &str) -> String {
     let notes =
         format!("{} notes beside a live cluster, from your first command to the inside of etcd.", content.notes.len());
     let labs = format!("{} tasks with a goal that the site checks, however you reach it.", content.labs.len());
@@ -49,6 +55,7 @@ pub fn page(content: &Content, base: &str) -> String {
         ),
         ("exam", "Take a mock exam", "CKA or CKAD, against the clock, with a score for each domain."),
         ("playground", "Bring your own YAML", "Paste a manifest or drop a chart, and see your application."),
+        ("etcd", "etcd playground", "etcd on its own: write a key, kill the leader, and split the network."),
     ];
     format!(
         "<div class=\"front-head\"><h1>{}</h1><p>{}</p></div><div class=\"front-buttons\" role=\"group\" aria-label=\"Break the \
@@ -58,7 +65,7 @@ pub fn page(content: &Content, base: &str) -> String {
          class=\"resume-place\"></div><ul class=\"tiles\">{}</ul>{}</div>",
         FRONT.title,
         FRONT.summary,
-        buttons.concat(),
+        buttons(BUTTONS),
         doors.map(|(path, title, about)| card("", &format!("{base}{path}"), title, about, "")).concat(),
         footer(base),
     )

@@ -11,6 +11,7 @@ use lexopt::{Arg, Parser};
 /// name is a tool, a deck or the id of a drill.
 pub fn run(words: &[String]) -> Result<(), String> {
     let (mut from, mut seeds, mut sample, mut is_verbose, mut names) = (1, 1, usize::MAX, false, Vec::new());
+    let mut prints_examples = false;
     let mut parser = Parser::from_args(words);
     while let Some(word) = parser.next().map_err(|error| error.to_string())? {
         match word {
@@ -18,6 +19,7 @@ pub fn run(words: &[String]) -> Result<(), String> {
             Arg::Long("seeds") => seeds = options::number("seeds", &mut parser)?,
             Arg::Long("sample") => sample = options::number("sample", &mut parser)?.try_into().unwrap_or(usize::MAX),
             Arg::Long("verbose") => is_verbose = true,
+            Arg::Long("examples") => prints_examples = true,
             Arg::Value(name) => names.push(name.to_string_lossy().into_owned()),
             other => return Err(format!("drills: {}", other.unexpected())),
         }
@@ -28,6 +30,10 @@ pub fn run(words: &[String]) -> Result<(), String> {
         return Err(format!("drills: there is no tool, deck or drill {name:?}"));
     }
     let chosen = if names.is_empty() { drills.all().collect() } else { drills.named(&names.join(",")) };
+    if prints_examples {
+        return super::examples::print(drills, &chosen);
+    }
+
     let mut failed = 0;
     for seed in (0..seeds).map(|more| from.wrapping_add(more)) {
         parallel::each(

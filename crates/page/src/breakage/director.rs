@@ -59,6 +59,12 @@ impl<T: Theater> Director<T> {
 
     async fn perform(&self, breakage: Option<Breakage>) -> Result<Ending, Halt> {
         self.wake().await?;
+
+        // A world is ready before it has reported its components. By now, it has.
+        if self.theater.kubernetes().components.is_empty() || self.members().is_empty() {
+            return self.perform_on_etcd(breakage).await;
+        }
+
         self.repair().await?;
         let Some(breakage) = breakage else { return Ok(Ending::Closed) };
         let plan = self.plan(breakage).await?;
@@ -112,7 +118,11 @@ impl<T: Theater> Director<T> {
     }
 
     /// Hurries until a condition holds, for at most `limit` of world time, and by at most `stride` at a time.
-    async fn hurry(&self, (limit, stride): (u64, u64), holds: &dyn Fn(&Timeline) -> bool) -> Result<(), Halt> {
+    pub(super) async fn hurry(
+        &self,
+        (limit, stride): (u64, u64),
+        holds: &dyn Fn(&Timeline) -> bool,
+    ) -> Result<(), Halt> {
         let end = self.now() + limit;
         while self.now() < end && !self.theater.with_report(holds) {
             self.skip(stride.min(end - self.now())).await?;
@@ -244,13 +254,7 @@ impl<T: Theater> Director<T> {
         self.set_ending(Ending::Busy("Looking at the cluster…"));
         self.theater.carry_out(Effect::Play);
         self.request(TimelineRequest::Survey(true));
-        self.skip(SECOND / 4).await?;
-
-        // A world is ready before it has reported its components. By now, it has.
-        if self.theater.kubernetes().components.is_empty() || self.members().is_empty() {
-            return Err(Halt::Refused(Obstacle::lasting("This cluster does not run Kubernetes.")));
-        }
-        Ok(())
+        self.skip(SECOND / 4).await
     }
 
     /// Takes the way back of the last story, if that is still to do, and hurries until the cluster has recovered.

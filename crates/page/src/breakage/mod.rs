@@ -1,12 +1,14 @@
-//! Stories that break the cluster and tell what follows: those of the front page, and "What happens without it?"
+//! Stories that break the cluster and tell what follows: those of the front page and of `/etcd`, and "What happens without it?"
 
 mod director;
+mod etcd;
 mod outages;
 mod plan;
 mod proxies;
 mod stories;
 
 pub use director::Director;
+pub use etcd::{EtcdStory, STORY_KEY, leader};
 pub use plan::{Obstacle, Repair};
 pub use proxies::command_for;
 
@@ -22,6 +24,7 @@ pub enum Breakage {
     BadImage,
     PullPlug,
     Without(Component),
+    Etcd(EtcdStory),
 }
 
 /// A step of a story.

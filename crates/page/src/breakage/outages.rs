@@ -16,7 +16,7 @@ const WAITING_TIME: u64 = 40 * SECOND;
 const DNS_REPLICAS: usize = 2;
 
 /// Ends the story with `otherwise` unless the cluster supports its next claim.
-fn ensure(holds: bool, otherwise: &str) -> Result<(), Halt> {
+pub(super) fn ensure(holds: bool, otherwise: &str) -> Result<(), Halt> {
     if holds { Ok(()) } else { Err(Halt::Strayed(otherwise.into())) }
 }
 

@@ -129,6 +129,7 @@ pub fn healthy(survey: &Survey, has_etcd: bool) -> Result<&Web, Obstacle> {
 pub fn plan(breakage: Breakage, survey: &Survey, has_etcd: bool) -> Result<Plan, Obstacle> {
     let web = healthy(survey, has_etcd);
     match breakage {
+        Breakage::Etcd(_) => Err(Obstacle::lasting("This story is for etcd without Kubernetes.")),
         Breakage::Without(Component::Etcd) => foundation(survey, has_etcd).map(|()| Plan::StopEtcd),
         Breakage::Without(Component::Dns) => web.map(|_| Plan::RemoveDns),
         Breakage::Without(Component::Program(program)) => {

@@ -38,6 +38,7 @@ impl Need {
     pub(super) fn of_route(route: &Route) -> Self {
         match route {
             Route::Front | Route::Tour => Self::Website,
+            Route::Etcd => Self::Etcd,
             Route::Playground => Self::Playground,
             Route::Note(_) => Self::Undecided,
             Route::Lab(name) => Self::Exercise(name.clone()),

@@ -1,7 +1,7 @@
 //! The stories, told in a real world, and what the diagram knows of a broken cluster.
 
 use crate::worker::{Worker, output};
-use page::breakage::{Breakage, Card, Director, Effect, Ending, Status, Theater};
+use page::breakage::{Breakage, Card, Director, Effect, Ending, EtcdStory, Status, Theater};
 use page::cluster::Known;
 use page::store::memory::run;
 use protocol::decisions::Component;
@@ -33,7 +33,11 @@ struct Seen {
 
 impl Page {
     fn open(nodes: Nodes) -> Self {
-        let mut worker = Worker::open(Session::fresh(3, Setup::Serving(nodes)));
+        Self::with_session(Session::fresh(3, Setup::Serving(nodes)))
+    }
+
+    fn with_session(session: Session) -> Self {
+        let mut worker = Worker::open(session);
         let messages = worker.until(|message| matches!(message, FromWorld::Ready));
         worker.send(ToWorld::Timeline(TimelineRequest::Watch));
 
@@ -264,4 +268,54 @@ fn a_cluster_survives_a_control_plane_node_without_power() {
     let nodes = page.enter("sleep 60; kubectl get nodes");
     assert_eq!(nodes.matches(" Ready").count(), 5, "{nodes}");
     assert_eq!(connected(), 3);
+}
+
+/// Each story also proves the repair of the one before it, and the second pass begins in a restored cluster.
+#[test]
+fn the_stories_of_etcd_are_told_and_keep_your_keys() {
+    let stories = [
+        (EtcdStory::Write, "The old value is still there", "goodbye"),
+        (EtcdStory::KillLeader, "wins the election", "new-leader"),
+        (EtcdStory::Split, "The network heals", "majority"),
+        (EtcdStory::Restore, "The write after the snapshot is lost", "saved"),
+    ];
+
+    for (seed, members) in [(1, 3), (2, 3), (3, 5), (4, 7)] {
+        let page = Page::with_session(Session::fresh(seed, Setup::Etcd { members }));
+        page.enter("etcdctl put mine precious");
+
+        for (story, claim, value) in stories.repeat(2) {
+            let told = page.tell(Breakage::Etcd(story));
+            assert!(told.contains(claim), "{told}");
+            let keys = page.enter("etcdctl get '' --prefix --endpoints 127.0.0.1:2379,127.0.0.1:22379");
+            assert!(keys.contains(&format!("mine\nprecious\nstory\n{value}\n")), "{told}{keys}");
+        }
+        assert_eq!(
+            page.enter("etcdctl endpoint health --cluster 2>&1").matches("is healthy").count(),
+            usize::from(members)
+        );
+    }
+}
+
+#[test]
+fn a_story_of_etcd_says_what_is_in_its_way() {
+    let refusal = |page: &Page| {
+        run(Director::new(page).run(Some(Breakage::Etcd(EtcdStory::KillLeader))));
+        let Ending::Refused(obstacle) = page.card().ending else { panic!("{:?}", page.card()) };
+        obstacle
+    };
+
+    let single = &Page::with_session(Session::fresh(1, Setup::Etcd { members: 1 }));
+    assert!(refusal(single).reason.contains("three members"));
+    assert!(single.tell(Breakage::Etcd(EtcdStory::Write)).contains("no second copy"));
+
+    let page = &Page::with_session(Session::fresh(1, Setup::default()));
+    for fault in [Fault::Kill, Fault::Pause, Fault::CutIncoming, Fault::SlowDisk, Fault::StopClock] {
+        page.carry_out(Effect::Fault(Part::Member("etcd-2".into()), fault));
+        let obstacle = refusal(page);
+        assert!(obstacle.reason.starts_with("etcd-2"), "{obstacle:?}");
+
+        page.update_card(|card| card.repair = obstacle.repair);
+        page.tell(Breakage::Etcd(EtcdStory::Write));
+    }
 }

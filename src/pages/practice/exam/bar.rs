@@ -59,7 +59,7 @@ fn keep_to_the_console(link: DeskLink) {
         if selected.with(Option::is_some) {
             selected.set(None);
         }
-        if matches!(link.router.route.get(), Route::Front | Route::Playground | Route::Cluster) {
+        if matches!(link.router.route.get(), Route::Front | Route::Etcd | Route::Playground | Route::Cluster) {
             link.router.go(&Route::Exam);
         }
     });

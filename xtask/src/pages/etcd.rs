@@ -1,0 +1,35 @@
+//! The text and the buttons of `/etcd`, which is laid out like the front page.
+
+use lesson::site::{CHEAT_SHEETS, ETCD};
+
+use super::front::{Buttons, buttons};
+use super::{CONTROLS, card, footer};
+
+const BUTTONS: Buttons = [
+    ("write", "Write a key", "When is it safe?", "M3 17l1-4L14 3l3 3L7 16zM12 5l3 3"),
+    ("leader", "Kill the leader", "Who takes over?", "M4 16 2 6l5 4 3-6 3 6 5-4-2 10z"),
+    ("split", "Split the network", "Can two members lead?", "M1 10h4m10 0h4M12 2 8 9l4 2-4 7"),
+    ("restore", "Lose the majority", "How do you restore it?", "M4.5 12a6 6 0 1 0 1-6.5L4 7M4 3v4h4"),
+];
+
+pub fn page(base: &str) -> String {
+    let [sheet, _] = CHEAT_SHEETS;
+    let doors = [
+        ("tracks/etcd", "Learn etcd step by step", "Notes and labs, from your first key to Raft, backups and TLS."),
+        ("drills#etcdctl", "Practice etcdctl", "See each everyday command once, then type it from memory."),
+        (sheet.path, sheet.title, "The commands with their output, to look up or to print."),
+    ];
+    let doors = doors.map(|(path, title, about)| card("", &format!("{base}{path}"), title, about, "")).concat();
+
+    format!(
+        "<div class=\"front-head\"><h1>{title}</h1><p>etcd 3.5, simulated in this tab. <a href=\"{base}{sheet}#releases\">What \
+         differs in 3.6 and 3.7?</a></p></div><div class=\"front-buttons\" role=\"group\" aria-label=\"Stories\">{buttons}</div><p \
+         class=\"front-hint\"><span>Press a button, click a member to break it yourself, or type <code>etcdctl put color \
+         blue</code> below.</span><span>The cluster is starting. Your choice runs as soon as it is ready.</span></p>{CONTROLS}<div \
+         class=\"front-more\"><h2>Go on with etcd</h2><ul class=\"tiles\">{doors}</ul>{footer}</div>",
+        title = ETCD.title,
+        sheet = sheet.path,
+        buttons = buttons(BUTTONS),
+        footer = footer(base),
+    )
+}
