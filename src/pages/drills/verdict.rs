@@ -5,7 +5,7 @@ use crate::base::paint::{Node, el};
 use crate::views::help;
 use page::drills::{Comeback, Feedback, Purpose, Turn};
 
-pub const NOT_STORED: &str = "Your progress could not be saved, because this browser’s storage is full or turned off. It lasts until you close this tab.";
+pub use page::words::NOT_STORED;
 
 /// What the latest answer has done, and its tips.
 pub fn feedback(turn: &Turn<'_>) -> Vec<Node> {

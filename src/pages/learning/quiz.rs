@@ -123,8 +123,12 @@ pub fn build(section: &Element, note: Option<&str>) -> Option<()> {
 /// Records an answer, and says when the question comes back.
 fn schedule(section: &Element, note: &str, id: u32, is_right: bool) {
     let mut days = None;
-    Record::change(store::get(), |record| days = record.answer(note, id, is_right, today()));
+    let is_stored = Record::change(store::get(), |record| days = record.answer(note, id, is_right, today()));
     let Some(days) = days else { return };
+    if !is_stored {
+        add(section, "p", "quiz-hint comes-back", page::words::NOT_STORED);
+        return;
+    }
     let when = if days == 1 { "tomorrow".to_owned() } else { format!("in {days} days") };
     add(section, "p", "quiz-hint comes-back", &format!("This question comes back in your review {when}."));
 }

@@ -24,7 +24,12 @@ pub(super) async fn ask(page: &Page, place: &Element) -> Option<()> {
             }
         }
         let Some(section) = dom::all(&note, ".quiz").into_iter().find(|it| quiz::id(it) == Some(card.question)) else {
-            // A new release has reworded or removed the question.
+            add(
+                place,
+                "p",
+                "quiz-source",
+                "One of your questions is no longer in the notes, so it has left your review.",
+            )?;
             Record::change(store::get(), |record| record.cards.retain(|other| other != card));
             continue;
         };

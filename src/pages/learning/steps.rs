@@ -44,7 +44,7 @@ pub(super) fn follow(way: &TrackProgress, link: &Element, step: &Step) {
 fn on_follow(link: &Element, change: impl Fn(&mut Record) + Clone + 'static) {
     for name in ["click", "auxclick"] {
         let change = change.clone();
-        dom::listen(link, name, move |_: Event| Record::change(store::get(), &change));
+        dom::listen(link, name, move |_: Event| _ = Record::change(store::get(), &change));
     }
 }
 

@@ -9,6 +9,8 @@ pub const HEAD: &str = "kubarium-learning 1";
 const INTERVALS: [u32; 4] = [1, 3, 7, 21];
 /// The most items of a list. The site has far fewer steps and questions.
 const ITEMS_MAX: usize = 1_000;
+/// The former and the current ID of a question that was released in two wordings before questions had IDs of their own.
+const REWORDED: (u32, u32) = (2_481_863_082, 3_282_190_849);
 
 /// The whole record.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -26,12 +28,19 @@ pub struct Record {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Card {
     pub note: String,
-    /// The hash of the question's text.
+    /// See [`lesson::Quiz::id`].
     pub question: u32,
     /// How often it has been answered correctly since.
     streak: usize,
     /// The local day since 1970 on which it comes back.
     pub due: u32,
+}
+
+impl Card {
+    /// A day beyond the longest interval comes from a wrong clock. One more day allows for a change of the time zone.
+    fn is_due(&self, today: u32) -> bool {
+        self.due <= today || self.due - today > INTERVALS[INTERVALS.len() - 1] + 1
+    }
 }
 
 pub(super) fn merge(ours: &str, theirs: &str) -> String {
@@ -54,11 +63,11 @@ impl Record {
         record
     }
 
-    /// Changes the stored record. It is read anew each time, because other tabs also write it.
-    pub fn change(store: &dyn Records, change: impl FnOnce(&mut Self)) {
+    /// Changes the stored record. It is read anew each time, because other tabs also write it. Returns whether it is stored.
+    pub fn change(store: &dyn Records, change: impl FnOnce(&mut Self)) -> bool {
         let mut record = Self::read(store);
         change(&mut record);
-        store.set_record(Kind::Learning, record.to_text());
+        store.set_record(Kind::Learning, record.to_text())
     }
 
     /// Marks a step as finished.
@@ -74,7 +83,7 @@ impl Record {
         let streak = match known {
             _ if !is_right => 0,
             // An early answer does not show that it is remembered.
-            Some(at) if self.cards[at].due <= today => self.cards[at].streak + 1,
+            Some(at) if self.cards[at].is_due(today) => self.cards[at].streak + 1,
             _ => return None,
         };
         if let Some(at) = known {
@@ -87,7 +96,7 @@ impl Record {
 
     /// The questions that are due.
     pub fn due(&self, today: u32) -> impl Iterator<Item = &Card> {
-        self.cards.iter().filter(move |card| card.due <= today)
+        self.cards.iter().filter(move |card| card.is_due(today))
     }
 
     /// The record as it is stored and exported.
@@ -122,6 +131,7 @@ impl Record {
                 let note = words.next().filter(|note| is_slug(note))?.to_owned();
                 let mut number = || words.next()?.parse::<u32>().ok();
                 let (question, streak, due) = (number()?, (number()? as usize).min(INTERVALS.len()), number()?);
+                let question = if question == REWORDED.0 { REWORDED.1 } else { question };
                 if !self.cards.iter().any(|card| card.note == note && card.question == question) {
                     self.cards.push(Card { note, question, streak, due });
                 }
@@ -135,6 +145,15 @@ impl Record {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_question_answered_with_the_date_a_year_ahead_is_due_once_the_clock_is_right() {
+        let mut record = Record::default();
+        record.answer("pods", 7, false, 465);
+        assert_eq!(record.due(100).count(), 1);
+        assert_eq!(record.answer("pods", 7, true, 100), Some(3));
+        assert_eq!(record.due(100).count(), 0);
+    }
 
     #[test]
     fn a_wrong_answer_comes_back_after_growing_intervals() {
