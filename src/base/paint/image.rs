@@ -22,13 +22,24 @@ pub fn save(svg: &Element, (width, height): (f64, f64)) -> Option<()> {
     dom::set(svg, "width", &(size.0 as u32).to_string());
     dom::set(svg, "height", &(size.1 as u32).to_string());
     let text = XmlSerializer::new().ok()?.serialize_to_string(svg).ok()?;
+    // The serializer passes on characters that XML forbids.
+    let is_forbidden =
+        |letter| matches!(letter, '\0'..='\x08' | '\x0b' | '\x0c' | '\x0e'..='\x1f' | '\u{fffe}' | '\u{ffff}');
+    let text = text.replace(is_forbidden, "\u{fffd}");
     let image = HtmlImageElement::new().ok()?;
     image.set_src(&format!("data:image/svg+xml,{}", String::from(js_sys::encode_uri_component(&text))));
     let loaded = image.clone();
     dom::listen(&image, "load", move |_: web_sys::Event| {
-        download(&loaded, size);
+        download(&loaded, size).or_else(report_failure);
+    });
+    dom::listen(&image, "error", |_: web_sys::Event| {
+        report_failure();
     });
     Some(())
+}
+
+fn report_failure() -> Option<()> {
+    dom::window()?.alert_with_message("This browser could not draw the image. Take a screenshot instead.").ok()
 }
 
 fn download(image: &HtmlImageElement, (width, height): (f64, f64)) -> Option<()> {

@@ -119,7 +119,7 @@ pub fn Search() -> impl IntoView {
     view! {
         <dialog
             class="search"
-            aria-label="Search the site"
+            aria-label="Search the site: search notes and labs"
             node_ref=dialog
             on:close=on(move |_: Event| parts.dialog.set(None))
             on:keydown=on(walk)

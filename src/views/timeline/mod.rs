@@ -72,7 +72,7 @@ pub fn Bar() -> impl IntoView {
         }
     };
     view! {
-        <div class="timeline-bar" on:keydown=on(key)>
+        <div class="timeline-bar" role="group" aria-label="Clock of the cluster" on:keydown=on(key)>
             <button
                 type="button"
                 class="icon-button timeline-play"
@@ -108,6 +108,8 @@ pub fn Bar() -> impl IntoView {
                 <span class="clock">{live_text(move || time.get())}</span>
                 <span class="timeline-pace">{live_text(move || pace.get())}</span>
             </button>
+            // The children of a button cannot have roles.
+            <span class="visually-hidden" role="timer" aria-label="Time in the cluster">{live_text(move || time.get())}</span>
         </div>
         {live_view(move || is_open.get().then(|| view! { <div class="timeline-drawer">{late(View::Drawer(is_open))}</div> }))}
     }

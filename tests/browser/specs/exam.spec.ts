@@ -80,7 +80,7 @@ test('an exam keeps the work on each task, and scores the final state, whatever 
   expect(again).not.toBe(wording);
   await page.reload();
   await expect(text).toHaveText(again, { useInnerText: true, timeout: 30_000 });
-  await expect(page.getByRole('timer')).toBeHidden();
+  await expect(page.locator('.exam-clock')).toBeHidden();
   await button(page, 'Check it as it is now').click();
   await expect(page.getByRole('status').getByRole('img', { name: 'Missed' })).toHaveCount(2, { timeout: 90_000 });
   expect(await violations(page, '.exam-page')).toEqual([]);
@@ -98,7 +98,7 @@ test.describe('on a phone', () => {
     await page.evaluate((exam) => localStorage.setItem('kubarium.exam', exam), exam);
     await page.reload();
     await page.getByRole('link', { name: 'Continue' }).tap();
-    await expect(page.getByRole('timer')).toHaveText(/^9:\d\d$/);
+    await expect(page.locator('.exam-clock')).toHaveText(/^9:\d\d$/);
     expect(await excess(page)).toBeLessThanOrEqual(0);
     await expect(button(page, 'Start over')).toBeVisible({ timeout: 60_000 });
     // Of the three goals, one is reached from the start and does not count.
