@@ -42,7 +42,7 @@ const base64url = (text) => btoa(Array.from(new TextEncoder().encode(text), (byt
 class Embedded extends (globalThis.HTMLElement ?? Object) {
   static observedAttributes = [
     'assets', 'console', 'dock', 'drills', 'files', 'height', 'loading', 'manifest', 'name', 'note', 'run-blocks', 'session',
-    'inside', 'setup', 'site', 'src', 'theme', 'title', 'view', 'width', 'workers', 'world',
+    'inside', 'setup', 'site', 'src', 'theme', 'title', 'values', 'view', 'width', 'workers', 'world',
   ];
 
   #root = this.attachShadow({ mode: 'open' });
@@ -263,7 +263,9 @@ class Embedded extends (globalThis.HTMLElement ?? Object) {
     if (view !== null && !VIEWS.has(view)) throw new Error(`There is no view “${view}”. Choose one of: ${[...VIEWS.keys()].join(', ')}.`);
     const inside = this.getAttribute('inside')?.split('/')[0];
     if (inside !== undefined && !INSIDES.includes(inside)) throw new Error(`There is no inside “${inside}”. Choose one of: ${INSIDES.join(', ')}.`);
-    for (const name of ['world', 'workers', 'view', 'inside']) {
+    const values = this.getAttribute('values') ?? 'first';
+    if (!['first', 'drawn'].includes(values)) throw new Error(`There are no values “${values}”. Choose first or drawn.`);
+    for (const name of ['world', 'workers', 'view', 'inside', 'values']) {
       const value = this.getAttribute(name) || (name === 'world' && this.defaultWorld?.());
       if (value) asked.push(`${name}=${encodeURIComponent(value)}`);
     }

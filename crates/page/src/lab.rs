@@ -122,6 +122,11 @@ impl Lab {
         Self { status: cluster.status(&name), name, exam_session, ..Self::default() }
     }
 
+    /// Sets the number of the goal's items, which differs from the page's if the session has kept an earlier goal.
+    pub fn set_item_count(&mut self, item_count: usize) {
+        self.item_count = item_count;
+    }
+
     pub fn status(&self) -> Status {
         self.status
     }

@@ -13,6 +13,7 @@ pub mod exercise;
 pub mod follow;
 pub mod help;
 pub mod incident;
+pub mod kept;
 pub mod lab;
 pub mod provenance;
 pub mod reading;

@@ -34,7 +34,7 @@ pub fn encode(value: &impl serde::Serialize) -> Vec<u8> {
 /// # Errors
 /// If it is too large for a link.
 pub fn to_link(session: &Session) -> Result<String, String> {
-    let text = URL_SAFE_NO_PAD.encode(encode(session));
+    let text = URL_SAFE_NO_PAD.encode(encode(&crate::kept::without_content(session.clone())));
     if text.len() > LINK_BYTES {
         return Err(format!("this session is too long for one ({} kB)", text.len() / 1000));
     }

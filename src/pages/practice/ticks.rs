@@ -3,13 +3,21 @@
 use crate::base::{dom, paint::el};
 use web_sys::Element;
 
-/// The items of the goal on the page. A goal without a list is a single item.
+/// The section of the page with the goal.
+pub fn section() -> Option<Element> {
+    dom::document()?.query_selector(".goal").ok()?
+}
+
+/// The items of the goal that the page shows.
 pub fn items() -> Vec<Element> {
-    let Some(goal) = dom::document().and_then(|page| page.query_selector(".goal").ok().flatten()) else {
-        return Vec::new();
-    };
-    let items = dom::all(&goal, ".prose > :is(ul, ol) > li");
-    if items.is_empty() { dom::all(&goal, ".prose > p") } else { items }
+    items_in(".prose:not([hidden])")
+}
+
+/// The items in the goal's text with this selector. A goal without a list is a single item.
+pub fn items_in(text: &str) -> Vec<Element> {
+    let Some(goal) = section() else { return Vec::new() };
+    let items = dom::all(&goal, &format!("{text} > :is(ul, ol) > li"));
+    if items.is_empty() { dom::all(&goal, &format!("{text} > p")) } else { items }
 }
 
 /// An item without a mark is not reached.

@@ -351,3 +351,30 @@ test.describe('on a phone', () => {
     await check(page, /^Solved/);
   });
 });
+
+test.describe('when the page of a lab changes', () => {
+  test.use({ serviceWorkers: 'block' });
+
+  test('a running attempt keeps its goal and its check, and a new one gets the new ones', async ({ site, page }) => {
+    await page.goto('labs/first-steps');
+    await start(page);
+    await site.run('echo begun');
+    const items = page.locator('.goal').getByRole('listitem');
+    const count = await items.count();
+
+    await page.route(/labs\/first-steps/, async (route) => {
+      const response = await route.fetch();
+      const body = (await response.text()).replace(/data-check="[^"]*"(.*?<ul>)/s, 'data-check="true"$1<li>A new item.</li>');
+      await route.fulfill({ body, contentType: 'text/html; charset=utf-8' });
+    });
+    await page.reload();
+    await expect(page.locator('.goal').getByRole('note')).toContainText('This lab has changed');
+    await expect(items).toHaveCount(count);
+    await check(page, /^Not yet/);
+
+    await button(page, 'Start over').click();
+    await button(page, 'Yes, give it up').click();
+    await expect(verdict(page)).toHaveText(/^Solved/);
+    await expect(items).toHaveCount(count + 1);
+  });
+});

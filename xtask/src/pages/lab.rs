@@ -26,7 +26,8 @@ fn page(context: &Context<'_>, lab: &Lab, note: Option<&Note>, index: &Index) ->
     let mut page = head(&lab.section, &lab.title, &lab.summary, &lab.focus, "");
     let facts = lists::facts(lab);
     if !facts.is_empty() {
-        let drawn = if lab.placeholders.is_empty() { "" } else { " · new values at each start" };
+        let drawn =
+            if lab.placeholders.is_empty() { "" } else { "<span data-drawn> · new values at each start</span>" };
         let _ = write!(page, "<p class=\"lab-facts\">{facts}{drawn}</p>");
     }
     let _ = write!(page, "<div class=\"prose\">{}</div>", blocks(context, &lab.situation));

@@ -12,6 +12,7 @@ pub use review::{Advice, PASS, advice};
 pub use scoring::Scorer;
 
 use crate::exercise::{Snapshot, Status};
+use crate::kept;
 use crate::store::kinds::exams::{self, Exam};
 use crate::store::{Kind, Records};
 use lesson::exam::Pool;
@@ -135,6 +136,8 @@ pub struct Desk {
     /// Oldest first. Only the last one can be running.
     exams: Vec<Exam>,
     pool: Option<Arc<Pool>>,
+    /// When the last exam began, and its tasks as they were then.
+    kept_tasks: Option<(u64, Arc<Pool>)>,
     /// The event that waits for the pool.
     postponed: Option<Event>,
     trouble: Option<Trouble>,
@@ -191,6 +194,26 @@ impl Desk {
 
     pub fn pool(&self) -> Option<&Arc<Pool>> {
         self.pool.as_ref()
+    }
+
+    /// The tasks of the exam that began at this time: those that it has kept, or else the site's.
+    pub fn pool_of_exam(&self, began_at: u64) -> Option<&Arc<Pool>> {
+        match &self.kept_tasks {
+            Some((exam, tasks)) if *exam == began_at => Some(tasks),
+            _ => self.pool(),
+        }
+    }
+
+    fn pool_of_session(&self, session: &str) -> Option<&Arc<Pool>> {
+        let exam = self.exams.last().filter(|exam| exam.task_of(session).is_some());
+        exam.map_or(self.pool(), |exam| self.pool_of_exam(exam.began_at))
+    }
+
+    fn read_kept_tasks(&mut self, store: &dyn Records) {
+        let Some((exam, pool)) = self.exams.last().zip(self.pool.as_ref()) else { return };
+        if self.kept_tasks.as_ref().is_none_or(|(began_at, _)| *began_at != exam.began_at) {
+            self.kept_tasks = kept::exam::read(store, exam, pool).map(|tasks| (exam.began_at, Arc::new(tasks)));
+        }
     }
 
     pub fn trouble(&self) -> Option<&Trouble> {
@@ -254,6 +277,7 @@ impl Desk {
 
     fn observe(&mut self, context: &Context<'_>) {
         self.exams = stored_exams(context.store);
+        self.read_kept_tasks(context.store);
         self.now = context.now;
         self.open_session = context.cluster.exercise.clone().filter(|name| name.starts_with(exams::SESSIONS));
         if self.unscored().is_none() && self.scorer != Scorer::ThisTab {
@@ -274,6 +298,8 @@ impl Desk {
             }
             Event::PoolLoaded(Ok(pool)) => {
                 self.pool = Some(pool);
+                self.kept_tasks = None;
+                self.read_kept_tasks(context.store);
                 if let Some(event) = self.postponed.take() {
                     self.react(event, context);
                 }
@@ -326,7 +352,8 @@ impl Desk {
         // A second click or another tab may already have started one.
         if let Some(pool) = self.pool.as_ref().filter(|_| self.running().is_none()) {
             let mut all = self.exams.clone();
-            all.push(choice.draw(pool, &self.exams, random, context.now));
+            let exam = choice.draw(pool, &self.exams, random, context.now);
+            all.push(exam.clone());
             all.drain(..all.len().saturating_sub(exams::KEPT));
 
             let before = context.store.record(Kind::Exams);
@@ -335,6 +362,7 @@ impl Desk {
                 self.trouble = Some(Trouble::NotStored);
                 return;
             }
+            kept::exam::keep(context.store, &exam, pool);
             self.exams = all;
         }
         self.effects.push(Effect::ShowPage);
@@ -344,7 +372,10 @@ impl Desk {
     fn open(&mut self, began_at: u64, at: usize, context: &Context<'_>) {
         let Some(exam) = self.exams.iter().find(|exam| exam.began_at == began_at) else { return };
         match context.cluster.status(&exam.session(at)) {
-            Status::Closed => self.effects.extend(self.pool.as_ref().and_then(|pool| paper::open_task(pool, exam, at))),
+            Status::Closed => {
+                let open = self.pool_of_exam(began_at).and_then(|pool| paper::open_task(pool, exam, at));
+                self.effects.extend(open);
+            }
             Status::Failed => self.effects.push(Effect::Reload),
             // Opening the session that is open would start it over.
             Status::Preparing | Status::Ready => {}

@@ -91,7 +91,8 @@ impl Desk {
     }
 
     fn score_next(&mut self, context: &Context<'_>) {
-        let Some(pool) = self.pool.clone() else { return self.stop_scoring(Scorer::Nobody) };
+        let pool = self.exams.last().and_then(|exam| self.pool_of_exam(exam.began_at));
+        let Some(pool) = pool.cloned() else { return self.stop_scoring(Scorer::Nobody) };
 
         while let Some((exam, at)) = self.unscored() {
             let can_have_work = |task: &Assignment| exam.sheets[at].was_opened && pool.task(&task.task).is_some();
@@ -150,7 +151,8 @@ impl Desk {
             }
             (Step::Settling(until), _) if cluster.now >= until => {
                 *step = Step::Checking;
-                let pool = self.pool.as_ref();
+                let assignment = assignment.clone();
+                let pool = self.pool_of_session(&assignment.session);
                 let script = pool.and_then(|pool| Some(pool.check(pool.task(&assignment.task)?, assignment.seed)));
                 self.effects.push(Effect::Clock(ClockControl::Speed(REAL_TIME)));
                 self.effects.extend(script.map(Effect::Check));
@@ -161,7 +163,7 @@ impl Desk {
 
     pub(super) fn take_verdict(&mut self, verdict: &Verdict, context: &Context<'_>) {
         let Some(Judgment { assignment, step: Step::Checking }) = &self.judgment else { return };
-        if let Some(task) = self.pool.as_ref().and_then(|pool| pool.task(&assignment.task)) {
+        if let Some(task) = self.pool_of_session(&assignment.session).and_then(|pool| pool.task(&assignment.task)) {
             self.conclude(task.misses(&verdict.says), context);
         }
     }

@@ -7,7 +7,10 @@ pub use record::{Record, Repair};
 use crate::exercise::{HintOffer, Hints, Ladder, Snapshot, Status};
 use crate::store::kinds::incidents::Outcome;
 use calendar::micros::SECOND;
-use lesson::{goals, incident::Incident};
+use lesson::{
+    goals,
+    incident::{Incident, Stock},
+};
 use protocol::{Input, LabSetup, Logged, Verdict};
 use std::collections::VecDeque;
 
@@ -91,6 +94,8 @@ struct Attempt {
 #[derive(Clone, Debug)]
 pub struct Case {
     incident: Incident,
+    /// The world of a new attempt, which has the current content even if the running one has kept another.
+    new_world: LabSetup,
     status: Status,
     has_given_up: bool,
     hints: Hints,
@@ -107,7 +112,7 @@ pub fn typed_commands(log: &[Logged]) -> Vec<&str> {
 }
 
 impl Case {
-    pub fn new(incident: Incident, cluster: &Snapshot) -> Self {
+    pub fn new(incident: Incident, stock: &Stock, cluster: &Snapshot) -> Self {
         let ladder = |(item, fault)| Ladder {
             items: vec![item],
             length: incident.hints(fault).len() + 1,
@@ -116,7 +121,9 @@ impl Case {
         let hints = Hints::new((1..).zip(incident.deepest_first()).map(ladder).collect());
 
         let status = cluster.status(&incident.ticket.address());
-        Self { incident, status, has_given_up: false, hints, attempt: Attempt::default() }
+        let new_world =
+            crate::kept::incident::new_world(stock, incident.ticket.clone()).unwrap_or_else(|| incident.world());
+        Self { incident, new_world, status, has_given_up: false, hints, attempt: Attempt::default() }
     }
 
     pub fn incident(&self) -> &Incident {
@@ -195,7 +202,7 @@ impl Case {
             Event::Start if self.status != Status::Preparing => {
                 self.has_given_up = false;
                 self.hints.hide_all();
-                effects.push(Effect::Open(self.incident.world()));
+                effects.push(Effect::Open(self.new_world.clone()));
             }
             _ if self.status == Status::Closed => {}
             Event::Leave => effects.push(Effect::Leave),

@@ -98,6 +98,11 @@ impl DeskLink {
         self.desk.with_untracked(part)
     }
 
+    /// See [`Desk::pool_of_exam`].
+    pub fn pool_of_exam(self, began_at: u64) -> Option<Arc<Pool>> {
+        self.peek(|desk| desk.pool_of_exam(began_at).cloned())
+    }
+
     pub fn send(self, event: Event) {
         let cluster = cluster::snapshot(self.world);
         let mut effects = Vec::new();

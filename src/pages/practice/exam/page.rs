@@ -53,7 +53,7 @@ pub fn Page() -> impl IntoView {
             <p><button type="button" class="button" on:click=on(move |_| link.send(Event::Shown))>"Try again"</button></p>
         }
         .into_any(),
-        (Stage::Task { began_at, at }, Loaded::Here(pool)) => untrack(|| task(link, &pool, began_at, at)),
+        (Stage::Task { began_at, at }, Loaded::Here(pool)) => untrack(|| task(link, &link.pool_of_exam(began_at).unwrap_or(pool), began_at, at)),
         (Stage::Retry(assignment), Loaded::Here(pool)) => untrack(|| retry::view(link, &pool, assignment)),
         (Stage::Scoring, Loaded::Here(_)) => view! { <Scoring /> }.into_any(),
         (Stage::Results, Loaded::Here(pool)) => view! { <Results pool=pool /> }.into_any(),

@@ -40,7 +40,7 @@ pub fn Results(pool: Arc<Pool>) -> impl IntoView {
     let rows = each(exams.iter().enumerate().rev().map(row));
     let earlier = (exams.len() > 1).then(|| view! { <h2>"All your results"</h2> <ul class="exam-bars">{rows}</ul> });
     view! {
-        {live_view(move || exams.get(shown.get()).map(|exam| untrack(|| outcome(link, &pool, exam))))}
+        {live_view(move || exams.get(shown.get()).map(|exam| untrack(|| outcome(link, link.pool_of_exam(exam.began_at).as_ref().unwrap_or(&pool), exam))))}
         {earlier}
         <h2>"Another exam"</h2>
         <Start />
@@ -145,6 +145,7 @@ fn sheet(link: DeskLink, pool: &Pool, exam: &Exam, at: usize) -> Option<AnyView>
     let flagged = if sheet.is_flagged { " · flagged" } else { "" };
     let facts = format!("{points} · weight {} % · {}{flagged}", exam.share(sheet), duration(sheet.spent / 1000));
     let assignment = Assignment::in_exam(exam, at)?;
+    let can_retry = link.peek(|desk| desk.pool().is_some_and(|current| current.task(&sheet.task).is_some()));
     let began_at = exam.began_at;
     let open = move |_| {
         link.send(Event::OpenTask { began_at, at });
@@ -163,7 +164,7 @@ fn sheet(link: DeskLink, pool: &Pool, exam: &Exam, at: usize) -> Option<AnyView>
                 <ul class="exam-goals">{goals(task, sheet.seed, sheet.misses.as_deref().unwrap_or_default())}</ul>
                 <div class="actions">
                     <button type="button" class="button small" on:click=on(open)>{words}</button>
-                    {retry::button(link, assignment.clone())}
+                    {can_retry.then(|| retry::button(link, assignment.clone()))}
                 </div>
                 {check_again(link, task.clone(), assignment)}
                 {solution(task, sheet.seed)}

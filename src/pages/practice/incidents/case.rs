@@ -22,7 +22,7 @@ use std::sync::Arc;
 
 pub fn view(incident: Incident, stock: Arc<Stock>) -> AnyView {
     let router: Router = expect_context();
-    let link = CaseLink::new(incident.clone());
+    let link = CaseLink::new(incident.clone(), &stock);
     let is_open = link.select(|case| case.status() != Status::Closed);
     arrange(is_open);
 

@@ -12,7 +12,7 @@ use crate::link::{
 use crate::pages::practice::cluster;
 use crate::views::console::type_on_after_click;
 use leptos::prelude::{expect_context, untrack};
-use lesson::incident::Incident;
+use lesson::incident::{Incident, Stock};
 use page::cluster::Need;
 use page::incident::{Case, Effect, Event, Record, typed_commands};
 use protocol::{Postmortem, ToWorld};
@@ -28,11 +28,11 @@ pub struct CaseLink {
 }
 
 impl CaseLink {
-    pub fn new(incident: Incident) -> Self {
+    pub fn new(incident: Incident, stock: &Stock) -> Self {
         let world = PracticeFacet::from_context();
         world.require(Need::Exercise(incident.ticket.address()));
 
-        let case = RwSignal::new(Case::new(incident, &cluster::snapshot(world)));
+        let case = RwSignal::new(Case::new(incident, stock, &cluster::snapshot(world)));
         let postmortem = Memo::new(move |_| world.inside.debrief.get()?.incident.open());
         let link = Self { case, postmortem, world, layout: expect_context() };
 

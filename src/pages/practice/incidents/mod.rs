@@ -11,10 +11,10 @@ mod record;
 use crate::base::{
     fetch,
     layout::Layout,
-    reactive::{Effect, RwSignal, live_view, on},
+    reactive::{Effect, Memo, RwSignal, live_view, on},
     router::Router,
 };
-use crate::link::catalog::Loaded;
+use crate::link::{catalog::Loaded, world_link::PracticeFacet};
 use leptos::prelude::*;
 use lesson::incident::{Stock, Ticket};
 use std::sync::Arc;
@@ -50,7 +50,7 @@ pub fn Page() -> impl IntoView {
             crate::base::dom::on_next_frame(|_| crate::base::dom::focus("incident-title"));
         }
     });
-    let stock = RwSignal::new(Loaded::Loading);
+    let stock = RwSignal::new(Loaded::<Arc<Stock>>::Loading);
     let load = move || {
         wasm_bindgen_futures::spawn_local(async move {
             let text = fetch::text(&router.asset("content/incidents.txt")).await;
@@ -59,26 +59,34 @@ pub fn Page() -> impl IntoView {
         });
     };
     load();
-    let shown = move || {
-        let name = ticket.get();
-        match stock.get() {
-            Loaded::Loading => {
-                view! { <h1>"Incidents"</h1><p role="status">"The incidents are loading."</p> }.into_any()
-            }
-            Loaded::Failed(reason) => view! {
-                <h1>"Incidents"</h1>
-                <p role="alert">{format!("The incidents could not be loaded: {reason}.")}</p>
-                <p><button type="button" class="button" on:click=on(move |_| load())>"Try again"</button></p>
-            }
-            .into_any(),
-            Loaded::Here(stock) => {
-                let ticket = name.map(|name| Ticket::parse(&name).unwrap_or_else(|| stock.of_day(record::date(0))));
-                untrack(|| match ticket.map(|ticket| stock.draw(ticket)) {
-                    Some(Some(incident)) => case::view(incident, stock),
-                    unknown => offer::view(stock, unknown.is_some()),
-                })
-            }
+
+    // Midnight must not replace the open incident.
+    let today = Memo::new(move |_| ticket.with(|_| record::date(0)));
+    let world = PracticeFacet::from_context();
+    let incident = Memo::new(move |_| {
+        world.lab.track();
+        world.phase.track();
+        let name = ticket.get()?;
+        let Loaded::Here(stock) = stock.get() else { return None };
+        let ticket = Ticket::parse(&name).unwrap_or_else(|| stock.of_day(today.get()));
+        page::kept::incident::draw(&stock, ticket, world.session().lab.as_ref())
+    });
+
+    let shown = move || match stock.get() {
+        Loaded::Loading => view! { <h1>"Incidents"</h1><p role="status">"The incidents are loading."</p> }.into_any(),
+        Loaded::Failed(reason) => view! {
+            <h1>"Incidents"</h1>
+            <p role="alert">{format!("The incidents could not be loaded: {reason}.")}</p>
+            <p><button type="button" class="button" on:click=on(move |_| load())>"Try again"</button></p>
         }
+        .into_any(),
+        Loaded::Here(stock) => match incident.get() {
+            Some(incident) => untrack(|| case::view(incident, stock)),
+            None => {
+                let is_unknown = ticket.with(Option::is_some);
+                untrack(|| offer::view(stock, is_unknown))
+            }
+        },
     };
     view! { <div class="note lab-page incidents">{live_view(shown)}</div> }
 }

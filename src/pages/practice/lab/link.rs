@@ -50,7 +50,10 @@ impl LabLink {
         let changed = move || link.send(Event::ClusterChanged);
         cluster::follow(world, changed, move |verdict| link.send(Event::Judged { verdict, log: world.inputs() }));
         cluster::follow_work(world, changed);
-        values::follow(world);
+        values::follow(world, move || link.lab.update(|lab| lab.set_item_count(ticks::items().len())));
+        if !values::are_drawn(link.router) {
+            dom::after(0, values::hide_drawing_note);
+        }
         // On a page that has just been opened, the text is added after the controls.
         dom::after(0, move || link.send(Event::Loaded { item_count: ticks::items().len(), ladders: hints::ladders() }));
         link
@@ -101,7 +104,7 @@ impl LabLink {
     }
 
     fn open(self) {
-        let Some(setup) = values::new_setup() else { return };
+        let Some(setup) = values::new_setup(self.router) else { return };
         let title = self.catalog.lab_title(&setup.name).unwrap_or_else(|| setup.name.clone());
         let entry = match self.sitting {
             Some(sitting) => Entry::new(sitting.id(), title, Origin::Exam),

@@ -1,6 +1,7 @@
 //! The controls on the page of a lab. They draw the state of [`page::lab::Lab`].
 
 mod debrief;
+mod kept_goal;
 mod link;
 mod values;
 

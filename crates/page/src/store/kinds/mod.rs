@@ -51,6 +51,8 @@ kinds! {
     IncidentResults: "kubarium.incident-results", "results of incidents";
     /// See [`exams`].
     Exams: "kubarium.exams", "exams";
+    /// See [`crate::kept::exam`].
+    ExamTasks: "kubarium.exam-tasks", "exams";
     /// [`texts`] in the format of [`lab_exam`].
     LabExam: "kubarium.exam", "exams";
     /// The [`texts`] of `/write`.
@@ -80,7 +82,7 @@ impl Kind {
             Self::Drills => Ok(drills::merge(ours, theirs)),
             Self::Incidents | Self::IncidentResults => Ok(texts::union(ours, theirs, "\n") + "\n"),
             Self::Exams => exams::merge(ours, theirs),
-            Self::LabExam | Self::LabDrafts | Self::Edits => Ok(texts::merge(ours, theirs)),
+            Self::ExamTasks | Self::LabExam | Self::LabDrafts | Self::Edits => Ok(texts::merge(ours, theirs)),
             Self::Panes | Self::Filters | Self::Theme | Self::Tips => {
                 Ok(if ours.is_empty() { theirs } else { ours }.to_owned())
             }

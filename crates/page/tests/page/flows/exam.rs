@@ -32,7 +32,7 @@ fn start(is_hard: bool) -> Event {
 /// A tab of the browser.
 pub struct Tab<'a> {
     pub desk: Desk,
-    store: Store<&'a Profile>,
+    pub store: Store<&'a Profile>,
     pub cluster: Snapshot,
     pub now: u64,
     /// How far the device's clock is ahead.
@@ -41,7 +41,7 @@ pub struct Tab<'a> {
 }
 
 impl<'a> Tab<'a> {
-    fn without_pool(profile: &'a Profile) -> Self {
+    pub fn without_pool(profile: &'a Profile) -> Self {
         let store = Store::new(profile);
         let cluster = own_cluster();
         let desk = Desk::new(&Context {

@@ -32,7 +32,7 @@ struct Page {
 impl Page {
     fn closed(level: usize) -> Self {
         let cluster = own_cluster();
-        Self { case: Case::new(stock().draw(Ticket::new(level, 7)).unwrap(), &cluster), cluster }
+        Self { case: Case::new(stock().draw(Ticket::new(level, 7)).unwrap(), &stock(), &cluster), cluster }
     }
 
     /// An incident that shows its symptom, 30 seconds into the outage.
@@ -84,7 +84,8 @@ fn an_incident_checks_its_own_cluster_once_for_the_symptom() {
     for event in [Event::Check, Event::Hint, Event::GiveUp, Event::Leave, Event::Judged(reached())] {
         assert_eq!(page.send(event), []);
     }
-    assert_eq!(page.send(Event::Start), [Effect::Open(page.case.incident().world())]);
+    let world = page::kept::incident::new_world(&stock(), page.case.incident().ticket.clone()).unwrap();
+    assert_eq!(page.send(Event::Start), [Effect::Open(world)]);
 
     page.switch_to(preparing);
     assert_eq!(page.case.status(), Status::Preparing);

@@ -2,6 +2,7 @@
 
 mod exam;
 mod incident;
+mod kept;
 mod lab;
 mod lab_exam;
 mod played;

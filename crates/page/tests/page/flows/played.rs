@@ -13,13 +13,13 @@ pub static CONTENT: LazyLock<Content> = LazyLock::new(|| {
 });
 
 /// A world, and the session that leads to it.
-struct Cluster {
+pub struct Cluster {
     worker: Worker,
     session: Session,
 }
 
 impl Cluster {
-    fn open(session: Session) -> Self {
+    pub fn open(session: Session) -> Self {
         let mut worker = Worker::open(session.clone());
         worker.until(|message| matches!(message, FromWorld::Ready));
         worker.send(ToWorld::Clock(ClockControl::Speed(10_000)));
@@ -36,7 +36,7 @@ impl Cluster {
         output(&messages)
     }
 
-    fn check(&mut self, script: String) -> Verdict {
+    pub fn check(&mut self, script: String) -> Verdict {
         self.worker.send(ToWorld::Check { id: 1, script });
         let verdict = |message| if let FromWorld::Verdict { verdict, .. } = message { Some(verdict) } else { None };
         self.worker.tick().into_iter().find_map(verdict).expect("all code is loaded, so a check ends at once")
@@ -143,7 +143,7 @@ fn the_hints_of_an_incident_follow_its_repair() {
     let drawn = CONTENT.incidents.draw(Ticket::new(2, 1).of_shape("etcd")).unwrap();
     let snapshot = ready(&drawn.ticket.address());
     let mut cluster = Cluster::open(Session::of_lab(1, drawn.world()));
-    let mut case = incident::Case::new(drawn.clone(), &snapshot);
+    let mut case = incident::Case::new(drawn.clone(), &CONTENT.incidents, &snapshot);
 
     for (fault, shown) in drawn.deepest_first().zip([[1, 0, 0], [0, 1, 0], [0, 0, 1]]) {
         let mut effects = case.handle(incident::Event::Hint, &snapshot, &[]);

@@ -3,7 +3,7 @@ use super::{failed, own_cluster, preparing, ready};
 use lesson::exam::{Pool, SETTLE};
 use page::exam::{Assignment, Effect, Event, Misses, Practice, Scorer, Stage};
 use page::exercise::Snapshot;
-use page::store::memory::Profile;
+use page::store::{Kind, Records, memory::Profile};
 use protocol::{ClockControl, Verdict};
 
 const HURRIES: [Effect; 2] = [Effect::Clock(ClockControl::Play), Effect::Clock(ClockControl::Speed(100_000))];
@@ -151,6 +151,8 @@ fn tasks_that_the_pool_has_lost_count_as_not_attempted() {
     waiting.send(Event::LockRefused);
 
     let mut tab = Tab::new(&profile);
+    // An exam of an earlier release has kept no tasks.
+    tab.store.set_record(Kind::ExamTasks, String::new());
     tab.send(Event::PoolLoaded(Ok(Pool::default().into())));
     assert_eq!(tab.send(Event::Locked), [Effect::Unlock]);
     assert_eq!(waiting.send(Event::Tick), []);
