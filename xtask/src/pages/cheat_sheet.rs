@@ -64,8 +64,9 @@ impl Sheets<'_> {
         }
 
         format!(
-            "<div class=\"cheat-sheet\">{}<p>The output comes from Kubarium's simulated cluster. <b>Try it</b> prepares a \
-             cluster for the task, with other names, and checks your command. A ★ marks the everyday commands.</p><nav \
+            "<div class=\"cheat-sheet\">{}<p>The output comes from Kubarium's simulated cluster. A ★ marks the everyday \
+             commands. <span class=\"on-screen\"><b>Try it</b> prepares a cluster for the task, with other names, and checks \
+             your command.</span></p><nav \
              aria-label=\"Subjects\"><ul>{contents}{appendix_contents}</ul></nav>{sections}<div \
              class=\"prose\">{appendix}</div></div>{}",
             index_head(page),
@@ -87,8 +88,7 @@ impl Sheets<'_> {
     }
 
     fn row(&self, example: &Example) -> String {
-        let mut output: String =
-            example.output.iter().flat_map(|line| ["<samp>".into(), escape(line), "\n</samp>".into()]).collect();
+        let mut output: String = example.output.iter().map(|line| escape(line) + "\n").collect();
         match example.omitted_lines {
             0 if example.keeps_running => output.push_str("<i>… runs until you press Ctrl-C</i>"),
             0 => {}
@@ -103,7 +103,7 @@ impl Sheets<'_> {
 
         format!(
             "<div id=\"{id}\"><dt>{star}{task} <a href=\"{base}drills#{id}\">Try it</a>{remarks}</dt><dd><pre \
-             translate=\"no\"><code>{command}</code>\n{output}</pre></dd></div>",
+             translate=\"no\"><code>{command}</code>\n<samp>{output}</samp></pre></dd></div>",
             id = escape(&example.id),
             star = if self.drills.core.contains(&example.id) { "★ " } else { "" },
             task = with_code(&example.task),

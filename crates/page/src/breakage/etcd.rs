@@ -27,7 +27,7 @@ impl EtcdStory {
     pub fn note(self) -> &'static str {
         match self {
             Self::Write => "key-value-store",
-            Self::KillLeader => "quorum",
+            Self::KillLeader => "quorum-and-raft",
             Self::Split => "reading-consistently",
             Self::Restore => "backup-and-restore",
         }

@@ -71,6 +71,8 @@ impl Repair {
             Self::PlugIn(_) => "Plug it back in",
             Self::StartEtcd => "Start etcd again",
             Self::Revive(_, Fault::Resume) => "Resume it",
+            Self::Revive(_, Fault::Reconnect) => "Reconnect it",
+            Self::Revive(_, Fault::NormalDisk) => "Repair the disk",
             Self::Revive(..) | Self::StartProxies => "Start it again",
             Self::ScaleDns(_) => "Start CoreDNS again",
         }
