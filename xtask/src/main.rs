@@ -47,6 +47,7 @@ mod serve;
 mod setup;
 mod sh;
 mod site;
+mod sitemap;
 mod size;
 mod split;
 mod storm;

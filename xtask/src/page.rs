@@ -10,7 +10,7 @@ use crate::{sh, styles};
 /// The page's first script. Its name in the finished folder contains a hash, so that browsers can cache it.
 const START: &str = "start.js";
 
-/// The variable with the scheme and host of the site. The image of a preview needs an absolute address.
+/// The variable with the scheme and host of the site. Previews and search engines need absolute addresses.
 const ORIGIN: &str = "KUBARIUM_ORIGIN";
 
 /// Files that keep their names, by their paths in the project.
@@ -32,17 +32,21 @@ pub fn lay_out(out: &Path, base: &str) -> Result<(), String> {
     // This link only prevents Trunk from building anything itself.
     let page = without(&read(&root.join("index.html"))?, "data-trunk-skip");
     let page = replace(&page, "<base href=\"/\">", &format!("<base href=\"{base}\">"))?;
-    let page = match std::env::var(ORIGIN) {
-        Ok(origin) if base.starts_with('/') => {
-            with_image(&page, out, &format!("{}{base}", origin.trim_end_matches('/')))?
-        }
-        _ => page,
+    let page = match public_address(base) {
+        Some(address) => with_image(&page, out, &address)?,
+        None => page,
     };
     let start = read(&root.join("js").join(START))?;
     let name = format!("start-{:016x}.js", Fnv64::of(start.as_bytes()));
     write(&out.join(&name), &start)?;
     let page = replace(&page, &format!("src=\"{START}\""), &format!("src=\"{name}\""))?;
     write(&out.join("index.html"), &styles::join(&root, out, &page)?)
+}
+
+/// The absolute address of a site under the path `base`, with a slash at its end; `None` if it is not known.
+pub fn public_address(base: &str) -> Option<String> {
+    let origin = std::env::var(ORIGIN).ok().filter(|origin| !origin.is_empty() && base.starts_with('/'))?;
+    Some(format!("{}{base}", origin.trim_end_matches('/')))
 }
 
 /// Adds the README's screenshot as the preview of links to a site with this address.

@@ -6,9 +6,12 @@ mod docs;
 mod drills;
 mod etcd;
 mod front;
+mod introductions;
 mod lab;
 mod lists;
 mod tracks;
+
+pub use introductions::introduction;
 
 use std::fmt::Write as _;
 use std::path::Path;

@@ -28,7 +28,6 @@ pub fn finish(out: &Path, base: &str, dev: bool) -> Result<(), String> {
     }
     let policy = headers(&page, base)?;
     prerender::write_all(&content, &page, out, base)?;
-    write(&out.join("robots.txt"), "User-agent: *\nAllow: /\n")?;
     // GitHub Pages would convert the Markdown files otherwise.
     write(&out.join(".nojekyll"), "")?;
     write(&out.join("_headers"), &policy)?;
@@ -87,6 +86,7 @@ fn headers(page: &str, base: &str) -> Result<String, String> {
     // Hosts combine the headers of all rules that match an address, so a rule for every address could not be relaxed
     // for one of them. Therefore, each route has its own rule for embedding.
     let mut folders: Vec<&str> = lesson::site::PAGES.iter().filter_map(|page| page.path.split('/').next()).collect();
+    folders.sort_unstable();
     folders.dedup();
     for folder in folders.into_iter().chain(["tour", "review", "index", "404"]) {
         let route = if folder.is_empty() { String::new() } else { format!("{folder}*") };

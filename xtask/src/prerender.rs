@@ -15,11 +15,16 @@ use static_server::EMBED;
 
 use crate::postbuild::{read, write};
 use crate::site;
+use crate::sitemap::Sitemap;
 
 /// The page below [`EMBED`] that shows any page, depending on its address (`crates/page/src/route.rs`).
 const FRAME: &str = "embed.htm";
 /// The page without the text of any route.
 pub const BLANK_PAGE: &str = "404.html";
+
+/// The summary of the front page only makes sense below its heading.
+const SITE_DESCRIPTION: &str = "Learn Kubernetes and etcd on a simulated cluster in your browser. Practice kubectl and \
+    etcdctl with labs, drills and mock CKA and CKAD exams. No account needed.";
 
 /// A route as a file.
 struct Route {
@@ -37,6 +42,7 @@ pub fn write_all(content: &Content, page: &str, out: &Path, base: &str) -> Resul
     let poster = read(&out.join("content/poster.html"))?;
     // Hosts answer unknown addresses with this page, and the router shows that there is nothing.
     write(&out.join(BLANK_PAGE), page)?;
+    let mut sitemap = Sitemap::new(crate::page::public_address(base));
     for route in routes(content, &index) {
         let body = match &route.fragment {
             Some(name) => {
@@ -48,22 +54,27 @@ pub fn write_all(content: &Content, page: &str, out: &Path, base: &str) -> Resul
                 };
                 format!("<div class=\"{class}\" data-page=\"{name}\">{fragment}</div>")
             }
-            None => format!("<div class=\"note\"><h1>{}</h1></div>", escape(&route.title)),
+            None => crate::pages::introduction(content, route.file.trim_end_matches(".html"))?,
         };
         let shell = header(base) + &main(&index, base, &route, &body, &poster);
-        write_page(out, &route.file, base, &fill(page, &route, &shell)?)?;
+        write_page(out, &route.file, base, &sitemap.add(&route.file, fill(page, &route, &shell)?))?;
         // Among the embeddable pages, an address without a name shows the cluster.
         let embedded = match route.file.as_str() {
             "cluster.html" => format!("{EMBED}.html"),
             file if file.contains('/') => format!("{EMBED}/{file}"),
             _ => continue,
         };
-        write_page(out, &embedded, base, &embedding(&fill(page, &route, &embedded_shell(&body))?))?;
+        write_page(
+            out,
+            &embedded,
+            base,
+            &embedding(&fill(page, &route, &embedded_shell(if route.fragment.is_some() { &body } else { COMING }))?),
+        )?;
         if route.file == "cluster.html" {
             write_page(out, FRAME, base, &embedding(&fill(page, &route, &embedded_shell(COMING))?))?;
         }
     }
-    Ok(())
+    sitemap.write(out)
 }
 
 /// Shown until the page's script knows the requested content.
@@ -120,17 +131,15 @@ fn routes(content: &Content, index: &Index) -> Vec<Route> {
             path => path.starts_with("docs/").then(|| path.to_owned()),
         };
         let name = if page.path.is_empty() { "index" } else { page.path };
-        route(&format!("{name}.html"), fragment.as_deref(), page.title, page.summary)
+        let description = if page.path.is_empty() { SITE_DESCRIPTION } else { page.summary };
+        route(&format!("{name}.html"), fragment.as_deref(), page.document_title, description)
     }));
-    routes.extend(
-        index
-            .notes
-            .iter()
-            .map(|note| route(&format!("notes/{}.html", note.slug), Some(&note.slug), &note.title, &note.summary)),
-    );
+    routes.extend(index.notes.iter().map(|note| {
+        route(&format!("notes/{}.html", note.slug), Some(&note.slug), &note.document_title(), &note.summary)
+    }));
     routes.extend(index.labs.iter().map(|lab| {
         let name = format!("labs/{}", lab.slug);
-        route(&format!("{name}.html"), Some(&name), &lab.title, &lab.summary)
+        route(&format!("{name}.html"), Some(&name), &lab.document_title(), &lab.summary)
     }));
     routes.extend(index.tracks.iter().map(|track| {
         let name = format!("tracks/{}", track.slug);

@@ -6,7 +6,7 @@ use crate::base::paint::{Node, el};
 use crate::link::store;
 use crate::link::store::kinds::drills::Record;
 use lesson::drill::{Deck, Drill, Drills, TOOLS};
-use lesson::site::DRILLS;
+use lesson::site::{CHEAT_SHEETS, DRILLS};
 use page::drills::{Mastery, ToolProgress};
 
 /// The states of a drill, for the styles and in words.
@@ -42,6 +42,9 @@ pub fn page(screen: &Screen, drills: &Drills, unknown: &str) -> Vec<Node> {
                 .kids(drills.decks.iter().filter(|deck| deck.tool == tool).map(|deck| map.deck(deck)).collect()),
         );
     }
+
+    let sheets = CHEAT_SHEETS.map(|sheet| el("a", "").with("href", sheet.path).text(sheet.title));
+    page.push(el("p", "site-footer").kids(sheets.into()));
     page
 }
 

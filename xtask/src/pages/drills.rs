@@ -1,14 +1,20 @@
 //! The places in which the site draws drills (`src/pages/drills`).
 
-use lesson::drill::Drill;
+use lesson::drill::{Deck, Drill, Drills};
 use lesson::html::escape;
 use lesson::site::DRILLS;
 
 /// The page `/drills`, until its code has loaded.
-pub fn page() -> String {
+pub fn page(drills: &Drills) -> String {
+    let subject = |deck: &Deck| {
+        let commands: Vec<&str> = deck.drills.iter().map(|drill| drill.command.as_str()).collect();
+        format!("<li><b>{}: {}</b><p>{}</p></li>", deck.tool, escape(&deck.title), escape(&commands.join(", ")))
+    };
+
     format!(
-        "<div class=\"drills\">{}<p class=\"late\" role=\"status\">Loading the drills…</p></div>",
-        super::index_head(&DRILLS)
+        "<div class=\"drills\">{}<p class=\"late\" role=\"status\">Loading the drills…</p><ul class=\"tiles\">{}</ul></div>",
+        super::index_head(&DRILLS),
+        drills.decks.iter().map(subject).collect::<String>(),
     )
 }
 

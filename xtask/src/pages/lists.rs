@@ -33,7 +33,7 @@ pub fn write(content: &Content, index: &Index, base: &str, folder: &Path) -> Res
     let notes = index_head(&NOTES) + &tracks::resume(base) + &notes(index, base);
     std::fs::write(folder.join("learn.html"), learn + &footer(base)).map_err(say)?;
     std::fs::write(folder.join("notes.html"), notes + &footer(base)).map_err(say)?;
-    std::fs::write(folder.join("drills.html"), super::drills::page()).map_err(say)?;
+    std::fs::write(folder.join("drills.html"), super::drills::page(&content.drills)).map_err(say)?;
     std::fs::write(folder.join("labs.html"), labs(content, index, base)).map_err(say)
 }
 
