@@ -36,6 +36,7 @@ jobs:
           # /REPOSITORY for the site of a project; empty for the site of an account, and with a custom domain.
           BASE_PATH: ${{ steps.pages.outputs.base_path }}
           KUBARIUM_ORIGIN: ${{ steps.pages.outputs.origin }}
+          KUBARIUM_REPOSITORY: ${{ github.server_url }}/${{ github.repository }}
         run: |
           cargo xtask dist --base "$BASE_PATH/"
       - uses: actions/upload-pages-artifact@v5.0.0

@@ -29,6 +29,8 @@ jobs:
           persist-credentials: false
       - uses: ./.github/actions/prepare
       - run: cargo xtask release --tag "$GITHUB_REF_NAME" ${{ matrix.options }}
+        env:
+          KUBARIUM_REPOSITORY: ${{ github.server_url }}/${{ github.repository }}
       - uses: actions/upload-artifact@v7.0.1
         with:
           name: files-${{ matrix.system }}

@@ -6,6 +6,7 @@
 
 use crate::base::{
     layout::ClusterView,
+    paint::{Node, el},
     reactive::{Effect, RwSignal, live_view, on},
     screen_output::ScreenOutput,
 };
@@ -13,6 +14,7 @@ use leptos::prelude::*;
 use protocol::{KeysQuery, Story, Waterfall};
 use std::future::Future;
 use std::pin::Pin;
+use wasm_bindgen::JsCast;
 
 /// A view in a part, with its parameters.
 #[derive(Clone)]
@@ -75,6 +77,7 @@ pub enum Dialog {
     NewCluster,
     Share,
     Clusters,
+    Report,
 }
 
 /// A part in a file of its own.
@@ -115,6 +118,8 @@ pub struct Parts {
     views: RwSignal<State>,
     /// The dialog that is open, or will open once its part has loaded.
     pub dialog: RwSignal<Option<Dialog>>,
+    /// The tip or notice that [`Dialog::Report`] quotes; empty for a report about the page.
+    pub reported: RwSignal<String>,
 }
 
 impl Parts {
@@ -128,6 +133,7 @@ impl Parts {
             timeline: away(),
             views: away(),
             dialog: RwSignal::new(None),
+            reported: RwSignal::new(String::new()),
         }
     }
 
@@ -226,10 +232,27 @@ pub fn opened_dialog() -> NodeRef<leptos::html::Dialog> {
     dialog
 }
 
+/// The small button that reports a message in the console. Its text is in the styles, so that it is not copied with the log.
+pub fn report_button(message: &str) -> Node {
+    el("button", "report").with("type", "button").with("aria-label", "Report this message").with("data-report", message)
+}
+
 /// The container for dialogs.
 #[component]
 pub fn Dialogs() -> impl IntoView {
     let parts: Parts = expect_context();
+    if let Some(page) = crate::base::dom::document() {
+        crate::base::dom::listen(&page, "click", move |event: web_sys::Event| {
+            let target = event.target().and_then(|target| target.dyn_into::<web_sys::Element>().ok());
+            if let Some(quote) =
+                target.and_then(|target| target.closest("[data-report]").ok()??.get_attribute("data-report"))
+            {
+                parts.reported.set(quote);
+                parts.dialog.set(Some(Dialog::Report));
+            }
+        });
+    }
+
     let dialog = move |dialog| view! { <div class="late-dialog">{late(View::Dialog(dialog))}</div> };
     live_view(move || parts.dialog.get().map(dialog))
 }

@@ -92,6 +92,7 @@ fn cluster_menu() -> AnyView {
         <div class="header-menu" id="cluster-menu" popover="auto" on:click=on(close)>
             <p>"Open now: "<strong class="world-name">{live_text(name)}</strong></p>
             {each(items.map(item))}
+            <button type="button" data-report="">"Report a mistake"</button>
         </div>
     }
     .into_any()

@@ -95,6 +95,7 @@ fn build_view(view: View) -> Result<AnyView, SplitLoaderError> {
         View::Exam => view! { <practice::exam::Page /> }.into_any(),
         View::ExamBar => view! { <practice::exam::Bar /> }.into_any(),
         View::Dialog(Dialog::Search) => view! { <search::Search /> }.into_any(),
+        View::Dialog(Dialog::Report) => view! { <crate::views::report::ReportDialog /> }.into_any(),
         View::Dialog(Dialog::Share) => view! { <share::Share /> }.into_any(),
         View::Dialog(Dialog::Clusters) => view! { <shelf::Clusters /> }.into_any(),
         View::Dialog(Dialog::NewCluster) => {

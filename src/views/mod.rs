@@ -11,6 +11,7 @@ pub mod insides;
 pub mod new_cluster;
 pub mod objects;
 pub mod panel;
+pub mod report;
 pub mod share;
 pub mod story;
 pub mod timeline;

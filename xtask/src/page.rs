@@ -13,6 +13,9 @@ const START: &str = "start.js";
 /// The variable with the scheme and host of the site. Previews and search engines need absolute addresses.
 const ORIGIN: &str = "KUBARIUM_ORIGIN";
 
+/// The variable with the address of the repository whose issues take reports of mistakes.
+const REPOSITORY: &str = "KUBARIUM_REPOSITORY";
+
 /// Files that keep their names, by their paths in the project.
 const COPIED: [&str; 3] = ["style/favicon.svg", "style/manifest.webmanifest", "js/checkpoints.js"];
 /// The scripts in `js` that start a worker.
@@ -35,6 +38,14 @@ pub fn lay_out(out: &Path, base: &str) -> Result<(), String> {
     let page = match public_address(base) {
         Some(address) => with_image(&page, out, &address)?,
         None => page,
+    };
+    let page = match std::env::var(REPOSITORY) {
+        Ok(address) if address.starts_with("https://") => {
+            let meta = format!("<meta name=\"kubarium-repository\" content=\"{}\">", lesson::html::escape(&address));
+            replace(&page, "</head>", &(meta + "</head>"))?
+        }
+        Ok(address) if !address.is_empty() => return Err(format!("{REPOSITORY} has to begin with https://")),
+        _ => page,
     };
     let start = read(&root.join("js").join(START))?;
     let name = format!("start-{:016x}.js", Fnv64::of(start.as_bytes()));

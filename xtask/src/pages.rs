@@ -23,6 +23,8 @@ use lesson::{Component, Glossary, Index, IndexEntry, Note, Target, Tour};
 
 /// The placeholder for the parts of a page that need its script (`src/pages/practice`).
 const CONTROLS: &str = "<!--controls-->";
+/// Opens the dialog of `src/views/report.rs`.
+const REPORT: &str = "<button type=\"button\" class=\"report\" data-report>Report a mistake</button>";
 /// Pages with fewer headings have no table of contents.
 const CONTENTS_FROM: usize = 3;
 
@@ -74,7 +76,7 @@ fn note(context: &Context<'_>, note: &Note, drills: &[&Drill], index: &Index) ->
     }
     let address = |entry: &IndexEntry| Target::Note { slug: entry.slug.clone(), heading: None };
     page.push_str(&neighbours(context.base, index.neighbours(&note.slug), address));
-    page.push_str("</footer>");
+    page.extend([REPORT, "</footer>"]);
     page
 }
 
@@ -130,7 +132,7 @@ fn footer(base: &str) -> String {
         ("docs/program", "The program for your terminal"),
     ];
     let links = links.map(|(path, title)| format!("<a href=\"{base}{path}\">{title}</a>")).concat();
-    format!("<nav class=\"site-footer\" aria-label=\"About Kubarium\">{links}</nav>")
+    format!("<nav class=\"site-footer\" aria-label=\"About Kubarium\">{links}{REPORT}</nav>")
 }
 
 fn neighbour(base: &str, target: &Target, title: &str, class: &str, direction: &str) -> String {

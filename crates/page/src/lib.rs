@@ -17,6 +17,7 @@ pub mod kept;
 pub mod lab;
 pub mod provenance;
 pub mod reading;
+pub mod report;
 pub mod room;
 pub mod route;
 pub mod session;

@@ -46,7 +46,7 @@ fn page(context: &Context<'_>, lab: &Lab, note: Option<&Note>, index: &Index) ->
     page.push_str("</details><footer class=\"note-footer\">");
     let address = |entry: &IndexEntry| Target::Lab(entry.slug.clone());
     page.push_str(&neighbours(context.base, index.lab_neighbours(&lab.slug), address));
-    page.push_str("</footer>");
+    page.extend([super::REPORT, "</footer>"]);
     Ok(lab.with_marked_values(&page))
 }
 

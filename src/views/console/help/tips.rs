@@ -4,6 +4,7 @@ use super::{ask, is_exam_running, on_page};
 use crate::base::{
     dom,
     paint::{Node, button, el},
+    parts::report_button,
     reactive::{Effect, RwSignal},
 };
 use crate::link::{store, world_link::ConsoleFacet};
@@ -107,7 +108,7 @@ impl Tips {
 
     fn card(self, tip: &Tip) -> Node {
         let key = tip.command.is_some().then(|| el("span", "tip-key").text("Alt-Enter"));
-        let card = help::tip(tip).kids_after(key).kid(switch());
+        let card = help::tip(tip).kids_after(key).kid(switch()).kid(report_button(&tip.text));
 
         match self.shown.try_update_value(|shown| shown.repeats(tip)) {
             Some(true) => el("details", "tip-repeat").kid(el("summary", "").text("The same tip again")).kid(card),

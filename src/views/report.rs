@@ -1,0 +1,90 @@
+//! The dialog "Report a mistake". Any element with the attribute `data-report` opens it.
+
+use super::share::CopyField;
+use crate::base::{
+    dom,
+    parts::{Parts, opened_dialog},
+    reactive::{Memo, RwSignal, live_text, live_view, on},
+    router::Router,
+};
+use crate::link::{session, world_link::ShareFacet};
+use leptos::prelude::*;
+use page::report::{Report, issue_address};
+use web_sys::Event;
+
+/// The release, and the hashed folders that identify its build.
+fn version() -> String {
+    let folder = |name: &str| Some(dom::meta(name)?.split_once('/')?.0.to_owned());
+    let folders: Vec<String> = ["kubarium-site", "kubarium-worker"].into_iter().filter_map(folder).collect();
+    format!("{} ({})", env!("CARGO_PKG_VERSION"), folders.join(", "))
+}
+
+/// The page with its heading, drill or incident. The fragment of an embedded page can contain a session.
+fn current_page(router: Router) -> String {
+    let path = router.route.get_untracked().path();
+    let fragment = router.fragment.get_untracked();
+    let is_private = router.embedded || fragment.starts_with(session::LINK);
+    if is_private || fragment.is_empty() { path } else { format!("{path}#{fragment}") }
+}
+
+/// The link to the repository that the build names, if it names one.
+fn destination(text: &str) -> AnyView {
+    let Some(repository) = dom::meta("kubarium-repository") else {
+        return view! { <span class="quiet">"Send it to the people who run this site."</span> }.into_any();
+    };
+
+    let (address, has_text) = issue_address(&repository, &String::from(js_sys::encode_uri_component(text)));
+    let label = if has_text { "Open it as a new issue" } else { "Paste it into a new issue" };
+    view! { <a class="button" href=address target="_blank" rel="noopener">{label}</a> }.into_any()
+}
+
+#[component]
+pub fn ReportDialog() -> impl IntoView {
+    let world = ShareFacet::from_context();
+    let router: Router = expect_context();
+    let parts: Parts = expect_context();
+    let dialog = opened_dialog();
+    let description = RwSignal::new(String::new());
+    let session_link = RwSignal::new(None::<String>);
+    let status = RwSignal::new(String::new());
+
+    let text = Memo::new(move |_| {
+        let report = Report {
+            description: description.get(),
+            version: version(),
+            page: current_page(router),
+            quote: Some(parts.reported.get_untracked()).filter(|quote| !quote.is_empty()),
+            session_link: session_link.get(),
+        };
+        report.text()
+    });
+
+    let choose_session = move |event: Event| {
+        status.set(String::new());
+        match event_target_checked(&event).then(|| session::to_link(&world.session())) {
+            None => session_link.set(None),
+            Some(Ok(link)) => session_link.set(Some(router.with_fragment("", &link))),
+            Some(Err(reason)) => status.set(format!("There is no link: {reason}. Attach the file from Share instead.")),
+        }
+    };
+    let describe = move |event: Event| description.set(event_target_value(&event));
+    let close = move |_| dialog.get_untracked().iter().for_each(web_sys::HtmlDialogElement::close);
+
+    view! {
+        <dialog class="search share report-form" aria-labelledby="report-title" node_ref=dialog on:close=on(move |_: Event| parts.dialog.set(None))>
+            <h2 id="report-title">"Report a mistake"</h2>
+            <label>"What is wrong, and what did you expect?"<textarea rows="3" on:input=on(describe)></textarea></label>
+            <label>
+                <input type="checkbox" on:change=on(choose_session) />
+                " Add a link to my session, with everything that I typed or uploaded in it"
+            </label>
+            <p class="quiet">"This is the whole report. Nothing is sent unless you send it."</p>
+            {live_view(move || view! { <CopyField text=text.get() what="report" label="The report" said=status /> }.into_any())}
+            <p role="status">{live_text(move || status.get())}</p>
+            <div class="actions">
+                {live_view(move || destination(&text.get()))}
+                <button type="button" class="button" on:click=on(close)>"Close"</button>
+            </div>
+        </dialog>
+    }
+}
