@@ -42,9 +42,13 @@ pub(super) fn apt(words: &[&str]) -> Result<(), String> {
     sh::run(as_root("apt-get").args(patience).args(words).env("DEBIAN_FRONTEND", "noninteractive"))
 }
 
+pub(super) fn is_root() -> bool {
+    sh::output(sh::command("id").arg("-u")).is_ok_and(|id| id.trim() == "0")
+}
+
 /// A command that runs as root, with sudo if necessary.
 pub(super) fn as_root(program: &str) -> Command {
-    if sh::output(sh::command("id").arg("-u")).is_ok_and(|id| id.trim() == "0") {
+    if is_root() {
         return sh::command(program);
     }
     let mut command = sh::command("sudo");

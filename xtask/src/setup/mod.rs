@@ -27,6 +27,7 @@ pub enum Outcome {
 
 pub fn main(words: Vec<String>) -> Result<(), String> {
     Args::new(words).finish()?;
+    part("wasm32 target", || wasm_target::ensure(wasm_target::Sudo::Allowed))?;
     for_release()?;
     for_code()?;
     for_browsers()
@@ -34,7 +35,7 @@ pub fn main(words: Vec<String>) -> Result<(), String> {
 
 /// Installs the tools for the local site.
 pub fn for_build() -> Result<(), String> {
-    part("wasm32 target", wasm_target::ensure)
+    part("wasm32 target", || wasm_target::ensure(wasm_target::Sudo::Never))
 }
 
 /// Installs the tools for the shipped site, which is optimized for size.

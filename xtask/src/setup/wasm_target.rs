@@ -14,7 +14,14 @@ const TARGET: &str = "wasm32-unknown-unknown";
 /// The name of the fallback's toolchain in rustup.
 const FALLBACK: &str = "kubarium-wasm";
 
-pub fn ensure() -> Result<Outcome, String> {
+/// Whether an installation may ask for the permissions of root. Only `cargo xtask setup` may.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Sudo {
+    Allowed,
+    Never,
+}
+
+pub fn ensure(sudo: Sudo) -> Result<Outcome, String> {
     if has_std(&sysroot(None)?) {
         return Ok(Outcome::Found(TARGET.to_string()));
     }
@@ -25,6 +32,10 @@ pub fn ensure() -> Result<Outcome, String> {
     let rustup = sh::run(sh::command("rustup").args(["target", "add", TARGET]));
     match rustup {
         Ok(()) => Ok(Outcome::Installed(TARGET.to_string())),
+        Err(error) if sudo == Sudo::Never && !chromium::is_root() => Err(format!(
+            "{error}. Check your connection, and try again. On Debian, `cargo xtask setup` can build the target from \
+             system packages instead, which it installs with sudo"
+        )),
         Err(error) => {
             println!("setup: {error}; trying the standard library of Debian's packages instead");
             from_debian().map_err(|second| {
