@@ -8,7 +8,7 @@ use tar::{EXECUTABLE, Entry, PLAIN};
 
 use crate::args::Args;
 use crate::site::{self, Build};
-use crate::{setup, sh};
+use crate::{setup, sh, third_party};
 
 pub fn main(words: Vec<String>) -> Result<(), String> {
     let mut args = Args::new(words);
@@ -93,6 +93,7 @@ fn pack(out: &Path, name: &str, mut entries: Vec<Entry>) -> Result<(), String> {
     for file in ["LICENSE", "NOTICE"] {
         entries.push(Entry::new(format!("{name}/{file}"), PLAIN, read(&sh::root().join(file))?));
     }
+    entries.push(Entry::new(format!("{name}/{}", third_party::FILE), PLAIN, third_party::licenses()?.into_bytes()));
     let say = |error: std::io::Error| format!("{}: {error}", out.display());
     if let Some(folder) = out.parent() {
         std::fs::create_dir_all(folder).map_err(say)?;
@@ -131,7 +132,10 @@ mod tests {
         let site = |file: &str| format!("kubarium-1/share/kubarium/site/{file}");
         let (index, note, list) = (site("index.html"), site("notes/a.html"), site("_files"));
         assert_eq!(told[..4], [("kubarium-1/bin/kubarium", true), (&index, false), (&note, false), (&list, false)]);
-        assert_eq!(told[4..], [("kubarium-1/LICENSE", false), ("kubarium-1/NOTICE", false)]);
+        assert_eq!(
+            told[4..],
+            [("kubarium-1/LICENSE", false), ("kubarium-1/NOTICE", false), ("kubarium-1/THIRD-PARTY-LICENSES", false)]
+        );
         assert_eq!(entries[3].content, b"3 index.html\n1 notes/a.html\n");
     }
 }

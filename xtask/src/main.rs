@@ -54,6 +54,7 @@ mod storm;
 mod styles;
 mod symbols;
 mod test;
+mod third_party;
 mod tidy;
 mod trial;
 mod trunk;
@@ -74,6 +75,7 @@ usage: cargo xtask COMMAND
   package [--dev] [--out DIR]            build the npm package; with --dev quickly, for trying it
   release [--dev] [--only-program]       build and try what a tag publishes, in target/publish;
                                          with --tag vVERSION, fail unless Cargo.toml has that version
+  licenses                               print the licenses of the shipped crates, as releases contain them
   screenshot                             record the pictures in docs/ from dist/, which is built if it is missing
   size [--dir DIR]                       compare the built site with the budgets for downloads
   tidy                                   check the rules of the project: floors, file sizes, wording, licenses
@@ -119,6 +121,7 @@ fn main() -> ExitCode {
         "tidy" => tidy::main(rest),
         "codegen" => codegen::main(rest),
         "trunk" => trunk::main(rest),
+        "licenses" => third_party::main(rest),
         "setup" => setup::main(rest),
         "bench" => bench::main(rest),
         "labs" => labs::main(rest),

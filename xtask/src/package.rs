@@ -1,5 +1,5 @@
 //! `cargo xtask package`: builds the npm package, with the site, the command that serves it, and the elements that
-//! embed it in other pages. Its sources are in `npm/`; `docs/embed.md` is its README.
+//! embed it in other pages. Its sources are in `npm/`.
 
 use std::path::{Path, PathBuf};
 
@@ -8,15 +8,16 @@ use serde_json::{Value, json};
 use crate::args::Args;
 use crate::postbuild::{read, write};
 use crate::site::{self, Build};
-use crate::{output, setup, sh};
+use crate::{output, setup, sh, third_party};
 
 /// The files in the package besides the site, by their paths in the project.
-const SOURCES: [(&str, &str); 7] = [
+const SOURCES: [(&str, &str); 8] = [
     ("npm/bin/kubarium.js", "bin/kubarium.js"),
     ("npm/lib/copy.js", "lib/copy.js"),
     ("npm/lib/main.js", "lib/main.js"),
     ("npm/lib/server.js", "lib/server.js"),
-    ("docs/embed.md", "README.md"),
+    ("npm/README.md", "README.md"),
+    ("docs/embed.md", "embed.md"),
     ("LICENSE", "LICENSE"),
     ("NOTICE", "NOTICE"),
 ];
@@ -41,6 +42,7 @@ pub fn pack(folder: &Path, out: &Path) -> Result<PathBuf, String> {
     for (from, to) in SOURCES {
         copy(&sh::root().join(from), &folder.join(to))?;
     }
+    write(&folder.join(third_party::FILE), &third_party::licenses()?)?;
     let manifest = manifest(&read(&sh::root().join("npm/package.json"))?)?;
     write(&folder.join("package.json"), &manifest)?;
     let mut npm = sh::command("npm");

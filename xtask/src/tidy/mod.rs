@@ -13,7 +13,7 @@ mod flags;
 mod floors;
 mod licences;
 mod locks;
-mod manifests;
+pub mod manifests;
 mod modules;
 mod styles;
 mod wording;
