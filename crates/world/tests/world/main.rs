@@ -9,6 +9,7 @@ mod completion;
 mod debrief;
 mod decisions;
 mod deployment;
+mod disks;
 mod drills;
 mod etcd_program;
 mod exam;

@@ -56,6 +56,7 @@ fn in_parts() -> Maker {
     let mut code = machine::Code { packages: PACKAGES, ..machine::Code::LINKED };
     code.shell.interpreter = Lazy::new(|| part_is_here().then_some(&shell::INTERPRETER));
     code.shell.utilities = Lazy::new(|| part_is_here().then_some(&shell::UTILITIES));
+    code.disks = Lazy::new(|| part_is_here().then_some(&machine::DISKS));
     module(machine::maker_with(code), &Rc::new(Cell::new(true)))
 }
 
@@ -309,4 +310,26 @@ fn a_clock_step_waits_for_the_code_of_a_program() {
         stood_at.iter().filter(|now| **now == first).count() + stood_at.iter().filter(|now| **now == last).count(),
         99
     );
+}
+
+#[test]
+fn a_start_from_disks_waits_for_its_code_and_does_not_depend_on_it() {
+    let mut world = world::World::new(7, &world::WorldSetup::control_plane(), &machine::maker());
+    world.run_until(30 * SECOND);
+    let session = Session::from_disks(&Session::fresh(7, Setup::ControlPlane), &world.archive().unwrap());
+
+    let start = |machines: Maker| {
+        let mut driver = Driver::open(session.clone(), &machines, None, &mut Vec::new());
+        driver.pump(0, &mut || true, &mut Vec::new());
+        let has_waited = !driver.is_ready();
+
+        PARTS.set((true, true));
+        while !driver.is_ready() {
+            driver.pump(0, &mut || false, &mut Vec::new());
+        }
+        (has_waited, driver.world().trace_hash(), driver.world().archive().unwrap().disks)
+    };
+
+    let (_, trace, disks) = start(machine::maker());
+    assert_eq!(start(in_parts()), (true, trace, disks));
 }
