@@ -1,7 +1,7 @@
 // Writes sessions in format 6 (crates/protocol/src/session.rs), for tests that need one without typing it.
 
-/** The encoded worlds: three etcd members, and a cluster at work with two workers. */
-export const WORLDS = { etcd: [0, 3], atWork: [5, 1, 2] };
+/** The encoded worlds: three etcd members, a bare machine, and a cluster at work with two workers. */
+export const WORLDS = { etcd: [0, 3], bare: [1], atWork: [5, 1, 2] };
 export const HOUR = 3_600_000_000;
 
 /** A number as postcard writes it: seven bits at a time, the lowest first. */
