@@ -75,7 +75,10 @@ fn note(context: &Context<'_>, note: &Note, drills: &[&Drill], index: &Index) ->
         let _ = write!(page, "<p class=\"since\">Checked against {}</p>", escape(&note.since));
     }
     let address = |entry: &IndexEntry| Target::Note { slug: entry.slug.clone(), heading: None };
-    page.push_str(&neighbours(context.base, index.neighbours(&note.slug), address));
+    let (before, after) = index.neighbours(&note.slug);
+    // The front page tells people to begin with the essay.
+    let before = before.filter(|_| lesson::site::ESSAY.strip_prefix("notes/") != Some(&note.slug));
+    page.push_str(&neighbours(context.base, (before, after), address));
     page.extend([REPORT, "</footer>"]);
     page
 }

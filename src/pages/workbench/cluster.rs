@@ -185,10 +185,11 @@ fn Starting() -> impl IntoView {
                         .into_any()
                 }
                 Phase::Replaying(_) => {
+                    let is_new = world.inputs().is_empty() && world.prepared_for().is_some();
                     view! {
                         <p>
                             <span class="spinner" aria-hidden="true"></span>
-                            "Restoring your session… "
+                            {if is_new { "Preparing the cluster… " } else { "Restoring your session… " }}
                             <span aria-hidden="true">{live_text(move || format!("{} %", percent.get()))}</span>
                             <button type="button" class="button small" on:click=on(move |_| world.cancel())>"Cancel"</button>
                         </p>

@@ -86,9 +86,10 @@ impl View for StepsView {
             embed::tell(self.router, embed::Event::Solved);
         }
 
+        let count = states.len();
         for (index, (card, state)) in self.cards.iter_mut().zip(states).enumerate() {
             if card.shown.as_ref() != Some(&state) {
-                draw_step(card, index, &state);
+                draw_step(card, index, count, &state);
                 card.shown = Some(state);
             }
         }
@@ -99,13 +100,14 @@ impl View for StepsView {
     }
 }
 
-fn draw_step(card: &Card<StepState>, index: usize, state: &StepState) {
+fn draw_step(card: &Card<StepState>, index: usize, count: usize, state: &StepState) {
     let had_focus = card.has_focus();
     let go_back = button("button step-jump", "go", if index == 0 { "Start again" } else { "Go back to here" }).key(1);
     let skip = button("button step-jump", "go", "Skip to here").key(2);
 
     let (name, status, actions) = match state {
-        StepState::Done => ("done", sentence("Done"), vec![go_back]),
+        StepState::Done if index + 1 == count => ("done", sentence("Done. That was the last step."), vec![go_back]),
+        StepState::Done => ("done", sentence(&format!("Done: {} of {count}", index + 1)), vec![go_back]),
         StepState::Skipped => ("skipped", sentence("Skipped"), vec![go_back]),
         StepState::Current(Progress::Open(missing)) => {
             ("current", sentence(missing), vec![button("button primary", "solve", "Do it for me")])
