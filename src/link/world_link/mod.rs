@@ -296,6 +296,11 @@ impl WorldLink {
         self.send(&ToWorld::Input(Input::Fault { component: component.to_string(), fault }));
     }
 
+    /// Whether the node of the console has no power. Reactive.
+    pub fn is_console_off(self) -> bool {
+        self.nodes().is_some_and(|nodes| self.kubernetes.with(|known| known.unpowered.contains(&nodes.name(0))))
+    }
+
     /// Drops or delays a message in flight.
     pub fn affect_message(self, input: Input) {
         self.send(&ToWorld::Input(input));

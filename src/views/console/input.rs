@@ -43,6 +43,7 @@ pub fn InputLine() -> impl IntoView {
             ""
         }
         (true, Some(PromptState::Running)) => "Input for the running program; Ctrl-C stops it",
+        (true, Some(PromptState::Closed)) if world.is_console_off() => "This machine has no power",
         (true, Some(PromptState::Closed)) => "The shell has ended; Enter starts a new one",
         (true, None) => "The console is loading; what you enter runs when it is ready",
         (true, Some(_)) => "",

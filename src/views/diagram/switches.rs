@@ -12,12 +12,14 @@ pub const ATTRIBUTE: &str = "data-power";
 const WIDTH: f32 = 24.0;
 /// The width of the shortest line that has room for a switch, a name and a status.
 const TITLE_MIN: f32 = 150.0;
+/// On a phone, a short name and a short status are enough.
+const STATUS_MIN: f32 = 48.0;
 const ICON: &str = "M0-6v5.5M3.3-3.6a5 5 0 1 1-6.6 0";
 
 pub fn place(picture: &mut Picture) {
     for placed in &mut picture.placed {
         if let (Part::Node(name), Look::Node(title)) = (&placed.part, &mut placed.look)
-            && title.w >= TITLE_MIN
+            && (title.w >= TITLE_MIN || super::draw::letters(title.w - WIDTH - STATUS_MIN) >= placed.label.len())
         {
             picture.switches.push((name.clone(), Rect { w: WIDTH, ..*title }));
             title.x += WIDTH;

@@ -5,7 +5,7 @@ use crate::base::layout::Layout;
 use crate::base::reactive::{Memo, RwSignal, each, live_text, live_view, on};
 use crate::link::world_link::{DiagramFacet, Phase};
 use leptos::prelude::*;
-use protocol::{Fault, Power, WireKind};
+use protocol::{Fault, Nodes, Power, Program, WireKind};
 
 /// The id of the button that explains the arrows.
 pub const ARROWS: &str = "diagram-arrows";
@@ -53,7 +53,9 @@ fn etcd_starter() -> impl IntoView {
             && world.prepared_for().is_none()
             && world.history.looked_at.get().is_none()
             && world.members.with(|all| !all.is_empty() && all.iter().all(|member| member.power == Power::Stopped))
-            && world.kubernetes.with(|known| !known.nodes.is_empty() && known.unpowered.is_empty())
+            && world.kubernetes.with(|known| {
+                known.component(&Program::Kubelet.on(Nodes::FIRST)).is_some_and(|it| it.power == Power::Running)
+            })
     });
 
     let start = move |_| {

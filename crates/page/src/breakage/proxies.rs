@@ -1,7 +1,7 @@
 //! Stop and Restart for kube-proxy. A kubelet restarts the process of a pod, so only its DaemonSet can keep it down.
 
 use crate::cluster::Known;
-use protocol::{Fault, Nodes, Part, Program};
+use protocol::{Fault, Nodes, Part, PodState, Program};
 
 const STOP: &str = concat!(
     r#"kubectl -n kube-system patch daemonset kube-proxy -p '{"spec":{"template":{"spec":{"nodeSelector":{"stopped":"yes"}}}}}'"#,
@@ -9,12 +9,15 @@ const STOP: &str = concat!(
 );
 pub(super) const START: &str = r#"kubectl -n kube-system patch daemonset kube-proxy -p '{"spec":{"template":{"spec":{"nodeSelector":{"stopped":null}}}}}'"#;
 
-/// Whether a part is a kube-proxy whose pod is gone from a node with power.
+/// Whether a part is a kube-proxy whose pod is gone or going from a node with power.
 pub(super) fn lacks_pod(cluster: &Known, part: &Part) -> bool {
     let mut pods = cluster.pods.iter().filter(|pod| part.node() == Some(pod.node.as_str()));
     part.program() == Some(Program::KubeProxy)
         && !cluster.is_off(part)
-        && !pods.any(|pod| pod.workload == Program::KubeProxy.name())
+        && !pods.any(|pod| {
+            pod.workload == Program::KubeProxy.name()
+                && !matches!(pod.state, PodState::Terminating | PodState::Completed)
+        })
 }
 
 /// The command that a button runs instead of imposing its fault, if it has one.

@@ -1,12 +1,11 @@
 //! A request passing the stages of the API server.
 
-use super::elements::{client_name, count, div, prose, span};
+use super::elements::{client_name, count, div, excerpt, prose, span};
 use super::{Picture, selected};
 use crate::base::{
     component::Family,
     paint::{Node, el},
 };
-use crate::views::diagram::cut;
 use protocol::Part;
 use protocol::decisions::{ApiOutcome, ApiRequest, ApiRequests, ApiStage, FieldChange, Grant, Report};
 
@@ -46,7 +45,7 @@ pub fn draw(log: &ApiRequests, report: &Report, selection: Option<&str>) -> Pict
     let reached = stages.iter().filter(|stage| **stage <= request.stage).count();
 
     let (tone, response) = match &request.outcome {
-        ApiOutcome::Refused { code, message } => ("in-bad", format!("{code} {}", cut(message, 200))),
+        ApiOutcome::Refused { code, message } => ("in-bad", format!("{code} {}", excerpt(message, 160))),
         _ if request.stage == ApiStage::Forwarding => ("in-good", "The node's answer is passed back".to_owned()),
         ApiOutcome::Abandoned => ("in-bad", "No response".to_owned()),
         ApiOutcome::Waiting => ("in-off", "No response yet".to_owned()),

@@ -1,7 +1,7 @@
 //! The control loops: what each wanted, what it saw, and what it did about the difference.
 
 use super::Picture;
-use super::elements::{ago, count, div, heading, selector, span};
+use super::elements::{ago, count, div, excerpt, heading, selector, span};
 use crate::base::paint::Node;
 use calendar::micros::SECOND;
 use protocol::decisions::{Action, Comparison, ControlLoop, ControlLoops, ObjectName, Reconciliation};
@@ -156,7 +156,7 @@ fn sentence(control_loop: &ControlLoop) -> String {
         _ => format!("checked {} and", object(pass)),
     };
     let result = match (&pass.error, pass.latest) {
-        (Some(error), _) => format!(" That failed: {}", crate::views::diagram::cut(error, 100)),
+        (Some(error), _) => format!(" That failed: {}", excerpt(error, 100)),
         (None, Some(latest)) if pass.latest != pass.comparison => {
             format!(" Now it sees {} of {}.", latest.current, latest.desired)
         }

@@ -36,6 +36,12 @@ pub fn prose(text: &str) -> Vec<Node> {
     spans
 }
 
+/// Shortens a message to about `length` characters, at the end of a word.
+pub fn excerpt(message: &str, length: usize) -> String {
+    let Some((end, _)) = message.char_indices().nth(length) else { return message.to_owned() };
+    format!("{} …", &message[..message[..end].rfind(' ').unwrap_or(end)])
+}
+
 /// The label for what a picture has no room for; `None` if that is nothing.
 pub fn not_shown(number: usize, noun: &str) -> Option<Node> {
     (number > 0).then(|| span("in-note", &format!("Not shown: {}", count(number, &format!("more {noun}")))))

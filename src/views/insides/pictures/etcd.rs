@@ -74,7 +74,7 @@ pub fn draw(store: &Revisions, selection: Option<&str>) -> Picture {
         div(class, vec![name, div("in-track", store.writes.iter().enumerate().map(cell).collect())])
     };
 
-    let folded = if is_object(shown) { ", without Leases and Events" } else { "" };
+    let folded = if is_object(shown) { "; Leases and Events hidden" } else { "" };
     let title = format!("Latest of {}{folded}", count(store.key_count as usize, "key"));
     let mut rows = vec![div("in-foot", vec![heading(&title), div("in-legend", legend)])];
     rows.extend(keys.iter().copied().map(lane));

@@ -1,9 +1,8 @@
 //! The pods of a kubelet on their way from volumes to readiness.
 
-use super::elements::{ago, count, div, duration, heading, is_system, not_shown, qualified, selector, span};
+use super::elements::{ago, count, div, duration, excerpt, heading, is_system, not_shown, qualified, selector, span};
 use super::{Picture, selected};
 use crate::base::paint::Node;
-use crate::views::diagram::cut;
 use protocol::decisions::{PodProgress, PodStep, PodWorkers, ProbeResults};
 
 const STEPS: [(PodStep, &str); 5] = [
@@ -132,13 +131,15 @@ fn sentence(pod: &PodProgress) -> String {
             format!("A container of {name} keeps {cause}, so the kubelet waits longer before each restart.")
         }
         (Some(obstacle), _, PodStep::Stopping | PodStep::Ended) => {
-            format!("The kubelet gave up on {name}: {}", cut(&obstacle.message, 170))
+            format!("The kubelet gave up on {name}: {}", excerpt(&obstacle.message, 170))
         }
         (Some(obstacle), _, PodStep::Image) => {
-            format!("The kubelet cannot get an image for {name}: {}", cut(&obstacle.message, 110))
+            // Each layer puts its words in front, so the image and the cause come last.
+            let start = obstacle.message.rmatch_indices(": ").nth(1).map_or(0, |(at, colon)| at + colon.len());
+            format!("The kubelet cannot get an image for {name}: {}", excerpt(&obstacle.message[start..], 110))
         }
         (Some(obstacle), ..) => {
-            format!("{name} is not running, and the kubelet keeps trying: {}", cut(&obstacle.message, 170))
+            format!("{name} is not running, and the kubelet keeps trying: {}", excerpt(&obstacle.message, 170))
         }
         (None, Some((probe, failure)), step) => {
             let consequence = match (probe.kind.as_str(), step) {
@@ -149,7 +150,7 @@ fn sentence(pod: &PodProgress) -> String {
             format!(
                 "{name} fails its {} probe ({}). {consequence}",
                 probe.kind.to_lowercase(),
-                cut(failure.trim(), 100)
+                excerpt(failure.trim(), 100)
             )
         }
         (None, None, PodStep::Ready) if pod.is_static => {

@@ -60,7 +60,7 @@ pub fn draw(scheduling: &Scheduling, is_live: bool, selection: Option<&str>) -> 
 
     Picture {
         body: div(
-            "in-scheduler",
+            if cycle.feasible.len() > 1 { "in-scheduler in-scored" } else { "in-scheduler" },
             vec![
                 div("in-headings", ["1 Take a pod", &filter, third, fourth].map(heading).into()),
                 div("in-fork", vec![pod, div("in-branches", rows)]),
