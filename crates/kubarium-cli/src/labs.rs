@@ -165,6 +165,14 @@ mod tests {
         assert_eq!(proofs.iter().map(|proof| &proof.name).collect::<Vec<_>>(), ["exam/canary"]);
     }
 
+    #[test]
+    fn solved_labs_stay_solved_after_a_start_from_their_disks() {
+        for file in ["labs/167-data-that-stays.md", "labs/203-scratch-api-server.md", "labs/262-restore.md"] {
+            let proofs = proofs(&content(file), 0, 1).unwrap();
+            disks::prove(&proofs[0].claims).unwrap_or_else(|problem| panic!("{file}: {problem}"));
+        }
+    }
+
     // `cargo xtask labs` proves all labs, each in several worlds, with an optimized build.
     #[test]
     fn every_seventh_lab_can_be_proved() {

@@ -11,7 +11,7 @@ const PAUSES: [u64; 3] = [0, 30_000_000, 120_000_000];
 /// Solves the exercise of these claims, starts a new world from its disks, and checks that one.
 pub fn prove(claims: &[Claim]) -> Result<String, String> {
     let is_solution = |claim: &Claim| matches!(claim.test, Some((_, Expected::Reached(_))));
-    let solved = claims.iter().position(is_solution).ok_or("It has no solution.")?;
+    let solved = claims.iter().rposition(is_solution).ok_or("It has no solution.")?;
     let opening = claims[..=solved].iter().enumerate().rev().find_map(|(at, claim)| match claim.actions.first()? {
         Action::Open { seed, setup } => Some((at, Session::of_lab(*seed, setup.clone()))),
         _ => None,

@@ -1,7 +1,7 @@
 //! The members of etcd on stored disks.
 
 use crate::{World, cluster::Member, condition::Condition};
-use etcd::server::DataDir;
+use etcd::server::{Config, DataDir};
 use etcd::store::{self, Store};
 use etcd::{Bytes, rpc::KeyValue};
 use machine_api::Launch;
@@ -29,7 +29,8 @@ pub(super) fn read_all(world: &World) -> Vec<CapturedMember> {
         let (state, store) = disk.split();
 
         let Member { name, data_dir, wal_dir, clients, tls, peers, peer_tls, metrics, .. } = member.clone();
-        let config = server.config().clone();
+        // The addresses in the simulation belong to this build, and a start finds them again.
+        let config = Config { addresses: Default::default(), refused_peers: Vec::new(), ..server.config().clone() };
         let launch = Launch { config, data_dir, wal_dir, clients, tls, peers, peer_tls, metrics };
         Some(CapturedMember { name, launch, process: process(world, member), cluster_id, state, store })
     };
@@ -68,13 +69,17 @@ impl CapturedMember {
         let records: Vec<_> = self.store.rows().map(to_record).collect();
         disks::Member {
             name: self.name.clone(),
-            // This cannot fail: all its maps have strings as keys.
-            settings: serde_json::to_string(&self.launch).unwrap_or_default(),
+            settings: to_json(&self.launch),
             process: self.process,
             state: writer.write_bytes(&self.state),
             keys: writer.write(&records).0,
         }
     }
+}
+
+fn to_json(launch: &Launch) -> String {
+    // This cannot fail: its only map is empty. A `SortedMap` is read from a list.
+    serde_json::to_string(launch).unwrap_or_default().replace(r#""addresses":{}"#, r#""addresses":[]"#)
 }
 
 fn to_record(row: &store::Record) -> KeyRecord<Bytes> {

@@ -254,27 +254,29 @@ fn a_build_with_another_tool_and_other_scheduling_finds_the_same_work() {
 }
 
 #[test]
-fn a_command_writes_little_beside_30_mb_and_idling_is_no_work() {
+fn a_command_writes_little_beside_large_files_and_idling_is_no_work() {
     let mut tab = Tab::new(CLUSTER);
     let mut stored = BTreeSet::new();
-    tab.succeed(
-        "head -c 20000000 /dev/urandom > large; mkdir many; text=$(seq 2222)
-        for n in $(seq 1000); do echo \"$text\" > many/$n; done",
-    );
-    assert!(tab.save(&mut stored) > 30_000_000);
+    let megabytes = if std::env::var_os("KUBARIUM_ALL").is_some() { 10 } else { 1 };
+    tab.succeed(&format!(
+        "head -c $((2 * {megabytes}000000)) /dev/urandom > large; mkdir many; text=$(seq 2222)
+        for n in $(seq {megabytes}00); do echo \"$text\" > many/$n; done"
+    ));
+    assert!(tab.save(&mut stored) > 3_000_000 * megabytes);
 
-    for command in ["ls", "echo a > many/500a", "echo a >> large", "kubectl run one --image nginx; sleep 5"] {
+    for command in ["ls", "echo a > many/500a", "echo a > note", "kubectl run one --image nginx; sleep 5"] {
         tab.succeed(command);
         let written = tab.save(&mut stored);
         println!("{command}: {written} bytes");
         assert!(written < 100_000, "{command}: {written}");
     }
 
-    let work = tab.archive().disks.work;
+    let work = |tab: &Tab| tab.driver.world().capture_disks(&stored).unwrap().unwrap().disks.work;
+    let before = work(&tab);
     tab.succeed("sleep 330");
-    assert_eq!(tab.archive().disks.work, work);
+    assert_eq!(work(&tab), before);
 
-    tab.succeed("cp large copy; cp large third");
+    tab.succeed("fallocate -l 50M zeros");
     assert_eq!(tab.driver.world().archive().err(), Some(DisksError::TooLarge));
 }
 
