@@ -84,6 +84,28 @@ impl World {
     }
 }
 
+/// The commands that prepare a note or a lab look like yours to an API server, but you have not typed them.
+fn credit_setup(decisions: &mut Decisions, history: &History) {
+    let credit = |client: &mut Part| {
+        if *client == Part::Learner {
+            *client = Part::Other("Kubarium's setup".into());
+        }
+    };
+
+    match decisions {
+        Decisions::ApiServer(log) => {
+            let early = log.requests.iter_mut().filter(|request| request.at < history.prepared_at);
+            early.map(|request| &mut request.client).for_each(credit);
+        }
+        Decisions::Etcd(store) => {
+            let is_early = |revision| history.prepared_revision.is_none_or(|last| revision <= last);
+            let early = store.writes.iter_mut().filter(|write| is_early(write.revision));
+            early.filter_map(|write| write.writer.as_mut()).for_each(credit);
+        }
+        _ => {}
+    }
+}
+
 /// The answer of an actor, which may hold the state of two components.
 pub(crate) fn ask(cluster: &Cluster, actor: NodeId, component: Component, now: u64) -> Option<Decisions> {
     cluster.sim.actor(actor)?.component()?.decisions(&Inquiry { component, now: Time(now) })
@@ -121,10 +143,13 @@ impl<'a> Reader<'a> {
             None => processes.iter().rev().max_by_key(|(actor, process)| self.relevance(*actor, process)),
         };
 
-        let decisions = match self.target.component {
+        let mut decisions = match self.target.component {
             Component::Dns => self.objects.map(|_| Decisions::Dns(self.name_service())),
             _ => chosen.and_then(|(actor, process)| self.decisions(*actor, process)),
         };
+        if let (Some(decisions), Some(history)) = (&mut decisions, self.history) {
+            credit_setup(decisions, history);
+        }
 
         Report {
             target: self.target.clone(),

@@ -46,6 +46,9 @@ pub(crate) struct History {
     /// The time of the next sample.
     pub due: u64,
     pub nodes: nodes::NodeRecord,
+    /// When the preparation ended, and the lowest revision since then. What came before is not your work.
+    pub prepared_at: u64,
+    pub prepared_revision: Option<i64>,
     /// Oldest first, and never empty.
     moments: VecDeque<Arc<Moment>>,
     witness: Option<Box<dyn Witness>>,
@@ -75,6 +78,8 @@ impl History {
             consequences: 0,
             nodes: nodes::NodeRecord::default(),
             due: (world.now() / SAMPLE + 1) * SAMPLE,
+            prepared_at: world.now(),
+            prepared_revision: first.store.as_ref().map(|store| store.revision()),
             leader: leader(&first),
             moments: [Arc::new(first)].into(),
             witness,
@@ -132,6 +137,9 @@ impl History {
         self.keep(cluster, at);
         let moment = self.moment(at);
         let leader = leader(&moment);
+        let revision = moment.store.as_ref().map(|store| store.revision());
+        self.prepared_revision = self.prepared_revision.into_iter().chain(revision).min();
+
         // A single member has no election worth a mark.
         if std::mem::replace(&mut self.leader, leader.clone()) != leader && moment.members.len() > 1 {
             events.push(Event::Leader(leader));
