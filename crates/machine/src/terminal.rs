@@ -35,14 +35,14 @@ impl ConsoleTerminal {
 
     /// Types a line. If the shell has ended, this starts a new one.
     pub fn submit(&mut self, text: &str) {
-        self.reconnect();
+        self.ensure_shell();
         if !self.terminal.submit(text) {
             self.terminal.announce("kubarium: too much typed ahead; this input was not taken\n");
         }
     }
 
     /// Starts a new shell if the last one has ended.
-    pub fn reconnect(&mut self) {
+    fn ensure_shell(&mut self) {
         if self.terminal.state() == State::Closed {
             self.terminal.start_again((self.login)());
         }
@@ -52,6 +52,13 @@ impl ConsoleTerminal {
     pub fn disconnect(&mut self, node: &str) {
         let message = format!("Connection to {node} closed.\n{}", power_hint(node));
         self.terminal.abort(&message, NO_CONNECTION);
+    }
+
+    /// Starts a shell on a machine whose power has returned.
+    pub fn reconnect(&mut self, node: &str) {
+        self.terminal
+            .announce(&format!("kubarium: {node} is booting. Its services can take half a minute to start.\n"));
+        self.ensure_shell();
     }
 
     /// Answers a line that is typed while the machine has no power.

@@ -34,7 +34,7 @@ impl Local {
 
         if self.base.is_none() {
             for terminal in self.terminals.values_mut() {
-                if is_on { terminal.reconnect() } else { terminal.disconnect(node) }
+                if is_on { terminal.reconnect(node) } else { terminal.disconnect(node) }
             }
         }
     }

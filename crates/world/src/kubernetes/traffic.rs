@@ -35,6 +35,13 @@ pub(super) fn address_of(cluster: &Cluster, namespace: &str, service: &str) -> O
 /// The machine that sends the loads: the first with power, and among plain machines one with kube-proxy.
 fn load_sender(cluster: &Cluster) -> Option<NodeId> {
     let nodes = cluster.setup().nodes;
+    let is_sending = |host: &NodeId| !loads_of(cluster, *host).is_empty();
+    let current = cluster.components().iter().map(|component| component.node).find(is_sending);
+    // The first node does not take them back when it boots, because it has no rules for Services yet.
+    if current.is_some() && !nodes.is_plain() {
+        return current;
+    }
+
     let powered = || (0..nodes.count()).map(|index| nodes.name(index)).filter(|node| cluster.has_power(node));
     let has_proxy = |node: &String| {
         cluster.node(&format!("kube-proxy {node}")).is_some_and(|proxy| cluster.by_hand.contains(&proxy))
@@ -71,8 +78,12 @@ pub(super) fn address(service: &Object) -> Option<SocketAddrV4> {
 
 /// The loads of all nodes.
 pub(super) fn loads(cluster: &Cluster) -> Vec<&Load> {
-    let of = |node: NodeId| cluster.sim.actor(node)?.component()?.traffic().filter(|_| cluster.is_running(node));
-    cluster.components().iter().filter_map(|component| of(component.node)).flat_map(|(_, loads)| loads).collect()
+    cluster.components().iter().flat_map(|component| loads_of(cluster, component.node)).collect()
+}
+
+fn loads_of(cluster: &Cluster, host: NodeId) -> Vec<&Load> {
+    let traffic = cluster.sim.actor(host).and_then(|actor| actor.component()?.traffic());
+    traffic.filter(|_| cluster.is_running(host)).map_or_else(Vec::new, |(_, loads)| loads)
 }
 
 /// The time before which a node may have forgotten requests.

@@ -38,11 +38,12 @@ fn the_first_node_takes_the_console_with_it_and_the_website_stays_up() {
     assert!(matches!(visits(&mut page)[..], [(1.., 0)]));
 
     switch(&mut page, Nodes::FIRST, Fault::Restart);
+    page.wait(6 * SECOND);
+    assert!(matches!(visits(&mut page)[..], [(1.., 0)]), "also while it boots");
     page.wait(60 * SECOND);
     assert_eq!(page.lines_of(0, "cat file $variable"), ["kept"]);
     page.run("kubectl run after --image=nginx");
     assert_eq!(page.lines_of(0, "kubectl wait pod/after --for=condition=Ready"), ["pod/after condition met"]);
-    assert!(matches!(visits(&mut page)[..], [(1.., 0)]));
 }
 
 #[test]
