@@ -28,7 +28,8 @@ fn is_panic(reason: &str) -> bool {
 pub struct InterruptWatch {
     run: u64,
     confirmed: u64,
-    has_its_code: bool,
+    can_answer: bool,
+    is_fetching: bool,
 }
 
 impl InterruptWatch {
@@ -43,6 +44,8 @@ pub enum Failure {
     /// It has exceeded its budget (`js/start-worker.js`).
     Memory,
     Hang,
+    /// Ctrl-C was pressed while the world stood still, waiting for the code of a command.
+    Download,
 }
 
 impl Failure {
@@ -155,8 +158,24 @@ impl<B: Browser> Cluster<'_, B> {
     }
 
     fn interrupt_watch(&self) -> InterruptWatch {
-        let has_its_code = self.state.can_answer && !self.state.is_fetching;
-        InterruptWatch { run: self.runs, confirmed: self.run.confirmed, has_its_code }
+        InterruptWatch {
+            run: self.runs,
+            confirmed: self.run.confirmed,
+            can_answer: self.state.can_answer,
+            is_fetching: self.state.is_fetching,
+        }
+    }
+
+    /// Whether Ctrl-C is meant for the latest input, a command that has only just begun. Omitting an older one would undo work.
+    fn interrupts_new_command(&self) -> bool {
+        let session = self.session();
+        let Some(Logged { at, input: Input::Submit { terminal, .. } }) = session.log.last() else { return false };
+        let interrupts_it =
+            |input: &Input| matches!(input, Input::Interrupt { terminal: target } if target == terminal);
+
+        self.run.now.saturating_sub(*at) < SECOND
+            && is_under_way(session, session.log.len() - 1)
+            && self.run.unconfirmed.iter().all(interrupts_it)
     }
 
     pub(super) fn watch_interrupt(&mut self) {
@@ -172,12 +191,17 @@ impl<B: Browser> Cluster<'_, B> {
         }
 
         // The worker may be busy with an earlier input, or wait for code, and hang afterward.
-        if self.interrupt_watch() != before || !before.has_its_code {
+        let must_wait = !before.can_answer || before.is_fetching && !self.interrupts_new_command();
+        if self.interrupt_watch() != before || must_wait {
             return self.watch_interrupt();
         }
 
         self.run.unconfirmed.retain(|input| !is_interrupt(input));
-        if !self.tell_disks(Event::Failed) {
+        if before.is_fetching {
+            // A log cannot say that code was missing, so the command has to leave it.
+            self.recovery = None;
+            self.recover(Failure::Download);
+        } else if !self.tell_disks(Event::Failed) {
             self.recover(Failure::Hang);
         }
     }

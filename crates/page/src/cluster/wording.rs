@@ -161,6 +161,7 @@ fn consequence(failure: Failure) -> &'static str {
         Failure::Panic => "made the simulation fail",
         Failure::Memory => "needed more than the 768 MiB of memory that a cluster may use",
         Failure::Hang => "did not stop for Ctrl-C",
+        Failure::Download => "was waiting for a download when you pressed Ctrl-C",
     }
 }
 

@@ -117,3 +117,20 @@ fn a_worker_is_replaced_only_if_it_had_time_to_take_ctrl_c() {
     assert!(tab.notice().starts_with(&format!("The command \"{}…\" did not stop for Ctrl-C.", &line[..80])));
     assert_eq!(tab.core().session().log.len(), 1);
 }
+
+#[test]
+fn ctrl_c_takes_back_a_command_that_waits_for_its_code() {
+    let tab = Browser::start().ready_tab();
+    tab.enter("echo kept");
+    tab.idle();
+
+    tab.act(|core| core.submit("sleep 1000".into()));
+    tab.until(|core| core.session().log.len() == 2);
+    tab.act(|core| core.receive(&FromWorld::Fetching(true)));
+    tab.act(Core::interrupt);
+    time_out(&tab);
+
+    wait_for_finding(&tab);
+    assert!(tab.notice().contains("was waiting for a download"), "{}", tab.notice());
+    assert_eq!(tab.lines(), ["echo kept"]);
+}
