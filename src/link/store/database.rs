@@ -1,10 +1,14 @@
 //! The real browser: IndexedDB, beside the values of [`local`].
 
 use super::{Browser, Table, Transaction, Trouble, local};
+use gloo_timers::future::TimeoutFuture;
 use idb::{
     DatabaseEvent, Factory, KeyRange, ObjectStore, ObjectStoreParams, Query, TransactionMode, TransactionResult,
 };
 use js_sys::Uint8Array;
+use std::future::{Future, IntoFuture, poll_fn};
+use std::pin::pin;
+use std::task::Poll;
 use wasm_bindgen::JsValue;
 
 const NAME: &str = "kubarium";
@@ -14,6 +18,8 @@ const VERSION: u32 = 2;
 const STORES: [&str; 5] = ["entries", "sessions", "pieces", "files", "users"];
 /// The cache of `js/checkpoints.js`.
 const CHECKPOINTS: &str = "kubarium-checkpoints";
+/// Safari sometimes never answers a request to open a database.
+const OPEN_TIMEOUT_SECONDS: u32 = 30;
 
 /// The browser in which the page runs.
 pub struct Web;
@@ -66,7 +72,7 @@ impl Browser for Web {
                     event.database().and_then(|database| database.create_object_store(name, ObjectStoreParams::new()));
             }
         });
-        let database = opening.await.map_err(refused)?;
+        let database = with_deadline(opening.into_future()).await?.map_err(refused)?;
         let mode = if writes { TransactionMode::ReadWrite } else { TransactionMode::ReadOnly };
         let transaction = database.transaction(&STORES, mode);
         // It closes after the transaction, so it never blocks the upgrade of a later release.
@@ -91,8 +97,28 @@ fn factory() -> Result<Factory, Trouble> {
     if local::is_lasting() { Factory::new().map_err(refused) } else { Err(Trouble::Refused) }
 }
 
-fn refused(_: idb::Error) -> Trouble {
-    Trouble::Refused
+fn refused(error: idb::Error) -> Trouble {
+    match error {
+        // WebKit bug 277615.
+        idb::Error::DomException(exception) if exception.name() == "UnknownError" => Trouble::Disconnected,
+        _ => Trouble::Refused,
+    }
+}
+
+async fn with_deadline<T>(opening: impl Future<Output = T>) -> Result<T, Trouble> {
+    let mut opening = pin!(opening);
+    // One long timer would also expire while the page is suspended.
+    let mut deadline = pin!(async {
+        for _ in 0..OPEN_TIMEOUT_SECONDS {
+            TimeoutFuture::new(1_000).await;
+        }
+    });
+
+    poll_fn(|context| match opening.as_mut().poll(context) {
+        Poll::Ready(answer) => Poll::Ready(Ok(answer)),
+        Poll::Pending => deadline.as_mut().poll(context).map(|()| Err(Trouble::Disconnected)),
+    })
+    .await
 }
 
 /// A transaction until its commit.

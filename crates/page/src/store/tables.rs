@@ -30,6 +30,8 @@ pub enum Table {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Trouble {
     Refused,
+    /// The page has lost its connection to the database.
+    Disconnected,
     Damaged,
 }
 
@@ -38,6 +40,7 @@ impl From<Trouble> for String {
     fn from(trouble: Trouble) -> Self {
         match trouble {
             Trouble::Refused => "the browser's storage is full or disabled".to_owned(),
+            Trouble::Disconnected => "the browser's storage does not answer, which a reload usually fixes".to_owned(),
             Trouble::Damaged => "a part of it is missing in the browser's storage".to_owned(),
         }
     }
