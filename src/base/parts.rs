@@ -244,6 +244,9 @@ pub fn Dialogs() -> impl IntoView {
     if let Some(page) = crate::base::dom::document() {
         crate::base::dom::listen(&page, "click", move |event: web_sys::Event| {
             let target = event.target().and_then(|target| target.dyn_into::<web_sys::Element>().ok());
+            if target.as_ref().is_some_and(|target| target.has_attribute("data-backup")) {
+                parts.dialog.set(Some(Dialog::Clusters));
+            }
             if let Some(quote) =
                 target.and_then(|target| target.closest("[data-report]").ok()??.get_attribute("data-report"))
             {

@@ -227,7 +227,7 @@ pub fn Clusters() -> impl IntoView {
             let has_edits = |entry: &Entry| !edits::of(&edited, &entry.id).is_empty();
             entries.retain(|entry| entry.inputs > 0 || entry.origin == Origin::Damaged || has_edits(entry));
             if entries.is_empty() {
-                return view! { <p class="nothing">"Nothing is stored yet. A cluster appears here after your first command in it."</p> }.into_any();
+                return view! { <p class="nothing">"A cluster appears here after your first command in it. An export also has your progress in drills, labs and tracks."</p> }.into_any();
             }
             view! { <ul>{each(entries.into_iter().enumerate().map(|(at, entry)| row(shelf, at, entry)))}</ul> }
                 .into_any()

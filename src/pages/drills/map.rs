@@ -28,6 +28,9 @@ pub fn page(screen: &Screen, drills: &Drills, unknown: &str) -> Vec<Node> {
         );
     }
     page.push(el("div", "drill-tools").kids(TOOLS.map(|tool| map.door(tool)).into()));
+    if store::is_lasting() {
+        page.push(super::backup::reminder());
+    }
     for tool in TOOLS {
         let legend = STATES.map(|(state, words)| el("span", "").with("data-state", state).text(words));
         let everyday = el("span", "is-core").with("data-state", "new").text("everyday");

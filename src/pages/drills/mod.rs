@@ -2,6 +2,7 @@
 //!
 //! All but this file is the part `drills`. A round has a worker of its own, so it never touches the learner's cluster.
 
+mod backup;
 mod map;
 mod prompt;
 mod round;

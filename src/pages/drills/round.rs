@@ -120,6 +120,11 @@ impl Player<'_> {
     }
 
     fn draw(&self) {
+        // Firefox asks the learner, so this waits for the end of a round.
+        if self.round.current().is_none() && crate::link::store::is_lasting() {
+            page::store::Browser::persist(&crate::link::store::Web);
+        }
+
         self.screen.paint(match self.round.current() {
             Some(turn) => view::turn(self.screen, &self.round, turn, &self.completion.candidates),
             None => summary::view(self.screen, self.drills, &self.round),

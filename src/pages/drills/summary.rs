@@ -37,7 +37,9 @@ pub fn view(screen: &Screen, drills: &Drills, round: &Round<'_>) -> Node {
 
     let rows = el("ol", "").kids(round.questions().filter_map(row).collect());
     let summary = el("div", "drill-summary").key(2).with("role", "group").with("aria-labelledby", "drill-score");
-    summary.kids(vec![top, title, el("div", "").kids(progress), buttons, rows])
+    summary
+        .kids(vec![top, title, el("div", "").kids(progress), buttons, rows])
+        .kids_after((!screen.router.embedded && !round.is_unsaved()).then(super::backup::reminder))
 }
 
 fn row(turn: &Turn<'_>) -> Option<Node> {
