@@ -1,10 +1,10 @@
 // A worker that downloads one file for the cluster's worker. It keeps reading while that one is blocked, so a synchronous
 // request for the same file can share the download through the browser's cache (fetch-rest.js).
-import { transfer } from './transfer.js';
+import { requireCode, transfer } from './transfer.js';
 
 addEventListener('message', async (/** @type {MessageEvent<string>} */ { data: address }) => {
   try {
-    const response = await transfer((signal) => fetch(address, { signal }));
+    const response = await transfer(address).then(requireCode);
     postMessage(await response.arrayBuffer());
   } catch {
     postMessage(null);

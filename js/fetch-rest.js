@@ -24,7 +24,10 @@ const fetchNow = () => {
   const request = new XMLHttpRequest();
   request.open('GET', place, false);
   request.responseType = 'arraybuffer';
+  // A synchronous request shows no progress, so this limits all of it. It is enough for 64 kbit/s.
+  request.timeout = 180_000;
   request.send();
+  if (request.status === 404) throw new Error('the site has probably been updated, so reload the page');
   if (request.status !== 200) throw new Error(`${place} could not be fetched (${request.status})`);
   link(new WebAssembly.Module(request.response));
 };

@@ -1,6 +1,6 @@
 // Runs the wasm modules of the Web Worker: it loads first the cluster's, then the one with the learner's machine. The
 // worker's name selects the cluster: `etcd` or `kubernetes`.
-import { transfer } from './transfer.js';
+import { requireCode, transfer } from './transfer.js';
 
 /**
  * The exports of crates/wasm-cluster, and of fetch-rest.js, which builds for development do not have.
@@ -62,7 +62,7 @@ const claimLine = (download) => {
 
 /** @type {typeof fetch} */
 const fetchFirst = (address, options) => {
-  const arrival = transfer((signal) => fetchOrCached(address, { ...options, signal }));
+  const arrival = transfer(String(address), options, fetchOrCached).then(requireCode);
   claimLine(arrival);
   return arrival;
 };

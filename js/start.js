@@ -1,6 +1,10 @@
 // Starts the site's wasm module. This is a separate file, because the Content-Security-Policy allows no inline scripts.
 // The build writes the folder of the two files into the page.
+import './transfer.js'; // The build only inserts the scripts that are named here.
+import { superviseDownloads } from './page-downloads.js';
+
 const site = document.querySelector('meta[name="kubarium-site"]');
+superviseDownloads(site.content);
 
 // The prerendered text is visible first: the site's code is only fetched once the browser has painted it, because on a slow
 // line it would delay the styles. A page in the background is not painted, and not every browser reports that.

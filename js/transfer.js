@@ -1,26 +1,48 @@
-// Downloads with a deadline and retries. The build puts this text into each worker that imports it (xtask/src/page.rs).
+// Downloads with progress, a deadline and retries. The build puts this text into each script that imports it (xtask/src/page.rs).
 
 /** A download may be slow, but it counts as broken after this many seconds without a byte. */
 const STALL_TIMEOUT = 20;
 /** The pause before each further attempt, in milliseconds. */
 const RETRY_DELAYS = [300, 1_500];
+/** From this many seconds on, a download reports its progress every second. */
+const SLOW_AFTER = 3;
 
-/** @typedef {(signal: AbortSignal) => Promise<Response>} Send */
+/** A channel reaches the page even from a worker whose parent is blocked (download.js). */
+export const PROGRESS_CHANNEL = 'kubarium downloads';
+/** @typedef {{ address: string, bytes: number, silentSeconds: number }} Progress */
 
-/** @param {Send} send */
-const attempt = async (send) => {
+/** @param {Progress} progress */
+const reportProgress = (progress) => {
+  const channel = new BroadcastChannel(PROGRESS_CHANNEL);
+  channel.postMessage(progress);
+  channel.close();
+};
+
+/**
+ * @param {string} address
+ * @param {RequestInit} options
+ * @param {typeof fetch} send
+ */
+const attempt = async (address, options, send) => {
   const deadline = new AbortController();
-  // One long timer would also expire while the worker is too busy to read.
-  let silentSeconds = 0;
-  const tick = () => ++silentSeconds >= STALL_TIMEOUT && deadline.abort(new Error('the download has stalled'));
-  const timer = setInterval(tick, 1_000);
+  const progress = { address, bytes: 0, silentSeconds: 0 };
+
+  // One long timer would also expire while the thread is too busy to read.
+  let seconds = 0;
+  const timer = setInterval(() => {
+    if (++progress.silentSeconds >= STALL_TIMEOUT) deadline.abort(new Error('the download has stalled'));
+    if (++seconds >= SLOW_AFTER) reportProgress(progress);
+  }, 1_000);
 
   try {
-    const response = await send(deadline.signal);
+    const response = await send(address, { ...options, signal: deadline.signal });
     if (response.status >= 500) throw new Error(`the server answered with status ${response.status}`);
 
     const reader = response.clone().body?.getReader();
-    while ((await reader?.read())?.value) silentSeconds = 0;
+    for (let chunk = await reader?.read(); chunk?.value; chunk = await reader?.read()) {
+      progress.bytes += chunk.value.length;
+      progress.silentSeconds = 0;
+    }
     return response;
   } finally {
     clearInterval(timer);
@@ -28,16 +50,26 @@ const attempt = async (send) => {
 };
 
 /**
- * Returns a response whose whole body has arrived, or fails with a reason for the learner.
- * @param {Send} send
+ * Returns a response below status 500 whose whole body has arrived, or fails with a reason for the learner.
+ * @param {string} address
+ * @param {RequestInit} options
+ * @param {typeof fetch} send
  */
-export const transfer = async (send) => {
-  let arrival = attempt(send);
-  for (const delay of RETRY_DELAYS) {
-    arrival = arrival.catch(() => new Promise((done) => setTimeout(done, delay)).then(() => attempt(send)));
-  }
+export const transfer = (address, options = {}, send = fetch) => {
+  const start = () => attempt(address, options, send);
 
-  const response = await arrival;
+  let arrival = start();
+  for (const delay of RETRY_DELAYS) {
+    arrival = arrival.catch(() => new Promise((done) => setTimeout(done, delay)).then(start));
+  }
+  return arrival;
+};
+
+/**
+ * Passes on a response with code, or fails with a reason for the learner.
+ * @param {Response} response
+ */
+export const requireCode = (response) => {
   // Each build has folders of its own, and a host may keep only the latest.
   if (response.status === 404) throw new Error('the site has probably been updated, so reload the page');
   if (!response.ok) throw new Error(`the server answered with status ${response.status}`);

@@ -47,7 +47,7 @@ pub fn lay_out(out: &Path, base: &str) -> Result<(), String> {
         Ok(address) if !address.is_empty() => return Err(format!("{REPOSITORY} has to begin with https://")),
         _ => page,
     };
-    let start = read(&root.join("js").join(START))?;
+    let start = without_comments(&with_imports(&root.join("js"), START)?);
     let name = format!("start-{:016x}.js", Fnv64::of(start.as_bytes()));
     write(&out.join(&name), &start)?;
     let page = replace(&page, &format!("src=\"{START}\""), &format!("src=\"{name}\""))?;
@@ -72,6 +72,21 @@ fn with_image(page: &str, out: &Path, address: &str) -> Result<String, String> {
 /// The page without the lines that contain this text.
 pub fn without(page: &str, words: &str) -> String {
     page.lines().filter(|line| !line.contains(words)).flat_map(|line| [line, "\n"]).collect()
+}
+
+/// A script without the lines that hold only a comment, for which the first paint would wait.
+fn without_comments(script: &str) -> String {
+    let mut code = String::new();
+    let mut rest = script.trim_start();
+    while !rest.is_empty() {
+        let end = if rest.starts_with("/*") { "*/" } else { "\n" };
+        let (piece, after) = rest.split_once(end).unwrap_or((rest, ""));
+        if !piece.starts_with("/*") && !piece.starts_with("//") {
+            code.extend([piece, "\n"]);
+        }
+        rest = after.trim_start();
+    }
+    code
 }
 
 fn replace(page: &str, from: &str, to: &str) -> Result<String, String> {

@@ -1,0 +1,53 @@
+// Gives the page's own downloads a deadline and retries, and shows the progress of all slow ones.
+import { PROGRESS_CHANNEL, transfer } from './transfer.js';
+
+/** A download that has not reported for this many milliseconds has ended, perhaps with its worker. */
+const REPORT_LIFETIME = 1_600;
+/** After this many seconds without a byte, the page says that it is waiting. */
+const NOTICEABLE_SILENCE = 5;
+
+/** @type {Map<string, import('./transfer.js').Progress>} */
+const slowDownloads = new Map();
+
+const drawProgress = () => {
+  const downloads = [...slowDownloads.values()];
+  if (downloads.length === 0) return document.body.removeAttribute('data-download');
+
+  // A total is not known: Content-Length counts compressed bytes.
+  const kilobytes = Math.round(downloads.reduce((sum, { bytes }) => sum + bytes, 0) / 1_000);
+  const isStalled = downloads.every(({ silentSeconds }) => silentSeconds >= NOTICEABLE_SILENCE);
+  const state = isStalled ? 'Waiting for the network' : 'Loading';
+  document.body.dataset.download = `${state}… ${kilobytes} kB`;
+};
+
+/** @param {MessageEvent<import('./transfer.js').Progress>} event */
+const noteProgress = ({ data: progress }) => {
+  slowDownloads.set(progress.address, progress);
+  drawProgress();
+
+  setTimeout(() => {
+    if (slowDownloads.get(progress.address) === progress) slowDownloads.delete(progress.address);
+    drawProgress();
+  }, REPORT_LIFETIME);
+};
+
+/**
+ * Replaces `fetch` for the site's code and content. A caller that passes options manages its request itself.
+ * @param {string} siteScript The path of the page's code, by which the service worker knows its build.
+ */
+export const superviseDownloads = (siteScript) => {
+  new BroadcastChannel(PROGRESS_CHANNEL).addEventListener('message', noteProgress);
+
+  const root = new URL('./', document.baseURI).href;
+  const fetchOnce = fetch;
+  /** @type {RequestInit} The browser's cache may hold the content of an earlier build. */
+  const contentOptions = { cache: 'no-cache', headers: { 'Kubarium-Site': siteScript } };
+
+  globalThis.fetch = async (resource, options) => {
+    if (options || resource instanceof Request) return fetchOnce(resource, options);
+
+    const address = new URL(resource, document.baseURI).href;
+    if (address.startsWith(`${root}content/`)) return transfer(address, contentOptions, fetchOnce);
+    return address.startsWith(`${root}site-`) ? transfer(address, {}, fetchOnce) : fetchOnce(resource);
+  };
+};
