@@ -1,5 +1,5 @@
 // Gives the page's own downloads a deadline and retries, and shows the progress of all slow ones.
-import { PROGRESS_CHANNEL, transfer } from './transfer.js';
+import { openProgressChannel, transfer } from './transfer.js';
 
 /** A download that has not reported for this many milliseconds has ended, perhaps with its worker. */
 const REPORT_LIFETIME = 1_600;
@@ -36,7 +36,7 @@ const noteProgress = ({ data: progress }) => {
  * @param {string} siteScript The path of the page's code, by which the service worker knows its build.
  */
 export const superviseDownloads = (siteScript) => {
-  new BroadcastChannel(PROGRESS_CHANNEL).addEventListener('message', noteProgress);
+  openProgressChannel()?.addEventListener('message', noteProgress);
 
   const root = new URL('./', document.baseURI).href;
   const fetchOnce = fetch;

@@ -7,15 +7,23 @@ const RETRY_DELAYS = [300, 1_500];
 /** From this many seconds on, a download reports its progress every second. */
 const SLOW_AFTER = 3;
 
-/** A channel reaches the page even from a worker whose parent is blocked (download.js). */
-export const PROGRESS_CHANNEL = 'kubarium downloads';
 /** @typedef {{ address: string, bytes: number, silentSeconds: number }} Progress */
+
+/** A channel reaches the page even from a worker whose parent is blocked (download.js). */
+export const openProgressChannel = () => {
+  try {
+    return new BroadcastChannel('kubarium downloads');
+  } catch {
+    // A browser that blocks storage may refuse it.
+    return undefined;
+  }
+};
 
 /** @param {Progress} progress */
 const reportProgress = (progress) => {
-  const channel = new BroadcastChannel(PROGRESS_CHANNEL);
-  channel.postMessage(progress);
-  channel.close();
+  const channel = openProgressChannel();
+  channel?.postMessage(progress);
+  channel?.close();
 };
 
 /**

@@ -121,8 +121,8 @@ impl Player<'_> {
 
     fn draw(&self) {
         // Firefox asks the learner, so this waits for the end of a round.
-        if self.round.current().is_none() && crate::link::store::is_lasting() {
-            page::store::Browser::persist(&crate::link::store::Web);
+        if self.round.current().is_none() && store::is_lasting() {
+            store::Browser::persist(&store::Web);
         }
 
         self.screen.paint(match self.round.current() {
