@@ -161,14 +161,17 @@ pub fn journal(name: &str) -> String {
     format!("/var/log/journal/{name}.log")
 }
 
-/// The folder with the [`State`] of each unit.
-const STATES: &str = "/run/systemd/units";
-
 /// On a machine whose processes are gone, forgets which units were running, and returns their names.
 pub fn take_running_units(files: &shell::Files) -> Vec<String> {
     let was_running = |name: &String| {
         let state = State::parse(&program::resolver::text(files, &state_path(name)));
         state.is_up() && files.remove_file(&state_path(name)).is_ok()
     };
-    files.list(STATES).unwrap_or_default().into_iter().map(|(name, _)| name).filter(was_running).collect()
+    files
+        .list(machine_api::UNIT_STATES)
+        .unwrap_or_default()
+        .into_iter()
+        .map(|(name, _)| name)
+        .filter(was_running)
+        .collect()
 }

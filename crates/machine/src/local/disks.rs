@@ -1,15 +1,15 @@
 //! Takes the disks of all machines, volumes and images, and starts new machines from them (`docs/internals/disks.md`).
 
-use super::Local;
+use super::{Local, power::run_detached};
 use crate::containers::ContainerEnvironment;
 use crate::podman::SharedPodman;
-use crate::{provision, records};
+use crate::records;
 use calendar::micros::SECOND;
 use machine_api::IN_USE;
 use machine_api::disks::{CaptureRequest, CaptureResponse, CapturedFiles, RestoreStep};
 use protocol::disks::{DisksError, FileBody, FileRecord, FileSystem, Owner, Record, TableWriter};
 use protocol::objects::Packed;
-use shell::{Os, Reader, Vfs};
+use shell::{Os, Vfs};
 use std::rc::Rc;
 
 /// The entry points of this module.
@@ -85,7 +85,7 @@ impl Local {
                 self.machines().for_each(restart_units);
                 if has_kubelet {
                     self.setup.kubelet = true;
-                    run_script(&self.os, "kubelet");
+                    run_detached(&self.os, "kubelet");
                 }
                 Some(())
             }
@@ -123,10 +123,6 @@ impl Local {
 
 fn restart_units(os: &Os) {
     for unit in cmd_linux::take_running_units(&os.files()) {
-        run_script(os, &format!("systemctl start '{}'", unit.replace('\'', r"'\''")));
+        run_detached(os, &format!("systemctl start '{}'", unit.replace('\'', r"'\''")));
     }
-}
-
-fn run_script(os: &Os, script: &str) {
-    os.exec_script(script, &provision::login_session().into_handle(), Reader::null());
 }

@@ -45,6 +45,6 @@ impl Local {
     }
 }
 
-fn run_detached(os: &Os, script: &str) {
+pub(super) fn run_detached(os: &Os, script: &str) {
     os.exec_script(script, &provision::login_session().into_handle(), Reader::null());
 }

@@ -146,7 +146,15 @@ fn a_unit_and_a_static_pod_start_their_members_again() {
          > /etc/systemd/system/own.service
         systemctl daemon-reload; systemctl start own; sleep 3; etcdctl --endpoints 127.0.0.1:3379 put k v",
     );
-    tab.keeps("systemctl is-active own; etcdctl --endpoints 127.0.0.1:3379 get k");
+    let mut tab = tab.keeps("systemctl is-active own; etcdctl --endpoints 127.0.0.1:3379 get k");
+
+    // A member from a shell stays down, but its button finds its data.
+    tab.run("systemctl stop own; $(sed -n s/ExecStart=//p /etc/systemd/system/own.service) &> log & sleep 3");
+    tab.succeed("etcdctl --endpoints 127.0.0.1:3379 put k newer");
+    let mut tab = Tab::open(tab.session_from_disks());
+    assert_eq!(tab.driver.world().members()[1].power, protocol::Power::Stopped);
+    tab.press("own", Fault::Restart);
+    assert_eq!(tab.succeed("sleep 3; etcdctl --endpoints 127.0.0.1:3379 get k"), "k\nnewer\n");
 
     let client = "cd /etc/kubernetes/pki/etcd; etcdctl --cacert ca.crt --cert server.crt --key server.key";
     let mut tab = Tab::new(Setup::ControlPlane);
@@ -259,7 +267,7 @@ fn a_command_writes_little_beside_large_files_and_idling_is_no_work() {
     let mut stored = BTreeSet::new();
     let megabytes = if std::env::var_os("KUBARIUM_ALL").is_some() { 10 } else { 1 };
     tab.succeed(&format!(
-        "head -c $((2 * {megabytes}000000)) /dev/urandom > large; mkdir many; text=$(seq 2222)
+        "for n in $(seq {megabytes}00); do printf %20000d $n; done > large; mkdir many; text=$(seq 2222)
         for n in $(seq {megabytes}00); do echo \"$text\" > many/$n; done"
     ));
     assert!(tab.save(&mut stored) > 3_000_000 * megabytes);
