@@ -1,8 +1,8 @@
 // Caches the site, so that it opens without a network. The build adds its name (`build`) and the files to cache
 // (`files`) before this text: what every visit needs, and all notes (xtask/src/offline.rs).
 //
-// With a network, pages and content are always requested, so they are never outdated. Files with a hash in their path
-// never change, so they are taken from the cache first.
+// With a network, pages and content are always requested, but a tab whose code has been replaced keeps its content.
+// Files with a hash in their path never change, so they are taken from the cache first.
 const scope = new URL('./', self.location).href;
 const ours = `kubarium ${scope} `;
 const name = ours + build;
@@ -42,35 +42,59 @@ self.addEventListener('activate', (event) => {
   event.waitUntil(cleaned.then(() => self.clients.claim()));
 });
 
-const fetched = async (cache, event) => {
-  const { request } = event;
-  const response = await fetch(request);
-  // A redirected response must not be shown under the original address.
-  if (!response.ok || response.redirected) return response;
+/** How long a host may take before the cached copy is used, in milliseconds. */
+const HOST_TIMEOUT = 4000;
+const LOOSELY = { ignoreSearch: true, ignoreVary: true };
 
-  // A large file streams to the page, which watches its progress. A page that stalls gives way to its cached copy.
-  const stored = cache.put(request, response.clone()).catch(() => {});
-  if (isHashed(request.url.slice(scope.length))) event.waitUntil(stored);
-  else await stored;
+/** Streams a file to the page, which watches its progress, and adds it to the cache. */
+const fetchAndStore = async (cache, event, path) => {
+  const { request } = event;
+  // The browser's own cache may hold a page whose code is gone.
+  const response = await (request.mode === 'navigate' ? fetch(request, { cache: 'no-cache' }) : fetch(request));
+
+  // A redirected response must not be shown under the original address, and this build keeps its own content.
+  const isOwnContent = path.startsWith('content/') && files.includes(path);
+  if (response.ok && !response.redirected && !isOwnContent) event.waitUntil(cache.put(request, response.clone()).catch(() => {}));
   return response;
 };
 
-// How long a host may take before the cached copy is shown, in milliseconds.
-const PATIENCE = 4000;
+/** Whether the host's front page now has other code than this script. */
+const isReplaced = async (siteScript) => {
+  const page = await fetch(scope, { cache: 'no-cache' });
+  return page.ok && !(await page.text()).includes(siteScript);
+};
+
+/** After an update, the new page runs under this worker, and its files are in the cache of the next one. */
+const newestCopy = async (request) => {
+  const cacheName = (await caches.keys()).findLast((key) => key.startsWith(ours));
+  return caches.match(request, { ...LOOSELY, cacheName });
+};
 
 const answer = async (event) => {
   const { request } = event;
+  const path = request.url.slice(scope.length);
   const cache = await caches.open(name);
-  const loosely = { ignoreSearch: true, ignoreVary: true };
-  // After an update, the new page runs under this worker, and its files are in the cache of the next one.
-  if (isHashed(request.url.slice(scope.length))) return (await caches.match(request, loosely)) ?? fetched(cache, event);
-  const fresh = fetched(cache, event);
-  const late = new Promise((resolve) => setTimeout(resolve, PATIENCE));
-  const response = await Promise.race([fresh.catch(() => undefined), late]);
-  if (response && response.status < 500) return response;
+  if (isHashed(path)) return (await caches.match(request, LOOSELY)) ?? fetchAndStore(cache, event, path);
+
+  // A request for content names the code that will read it (page-downloads.js).
+  const siteScript = request.headers.get('Kubarium-Site');
+  const isOwnTab = files.includes(siteScript);
+
+  let copy = siteScript && !isOwnTab ? await newestCopy(request) : undefined;
+  copy ??= await cache.match(request, LOOSELY);
   // The site's router can show the requested page from any page.
-  const page = request.mode === 'navigate' ? await cache.match(scope) : undefined;
-  return (await cache.match(request, loosely)) ?? page ?? fresh;
+  if (request.mode === 'navigate') copy ??= await cache.match(scope);
+
+  const fresh = fetchAndStore(cache, event, path);
+  if (!copy) return fresh;
+
+  // A response that stalls halfway gives way to the copy too.
+  const complete = fresh.then((response) => response.clone().arrayBuffer().then(() => response));
+  const usable = Promise.all([complete, isOwnTab && isReplaced(siteScript)]).then(
+    ([response, isOutdatedTab]) => (isOutdatedTab || response.status >= 500 ? copy : response),
+    () => copy,
+  );
+  return Promise.race([usable, new Promise((resolve) => setTimeout(resolve, HOST_TIMEOUT, copy))]);
 };
 
 self.addEventListener('fetch', (event) => {
