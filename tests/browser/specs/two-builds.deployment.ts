@@ -1,0 +1,138 @@
+// Deploys two release builds in turn. It is not part of the check: see "Deployments" in docs/internals/site.md.
+import { test as base, expect, type Page } from '@playwright/test';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { PagesHost } from '../support/pages-host';
+import { Site, button } from '../support/site';
+
+type Build = 'OLD' | 'NEW';
+
+/** Every release has this page. A note would change its cluster if it gained steps. */
+const START = 'playground';
+
+function folder(build: Build): string {
+  const path = process.env[`KUBARIUM_${build}`];
+  if (!path) throw new Error(`set KUBARIUM_${build} to the folder of a release build`);
+  return path;
+}
+
+const read = (build: Build, file: string) => readFileSync(join(folder(build), file), 'utf8');
+const workerScript = (build: Build) => /worker-\w+\/start-worker\.js/.exec(read(build, 'index.html'))![0];
+
+const test = base.extend<{ host: PagesHost; site: Site }>({
+  host: async ({ browserName: _ }, use) => {
+    expect(workerScript('OLD'), 'the builds differ').not.toBe(workerScript('NEW'));
+    const host = new PagesHost(folder('OLD'));
+    await use(host);
+    host.stop();
+  },
+  baseURL: async ({ host }, use) => use(await host.start()),
+  site: ({ page }, use) => use(new Site(page)),
+});
+
+const expectBuild = (page: Page, build: Build) => expect(page.locator('meta[name=kubarium-worker]')).toHaveAttribute('content', workerScript(build));
+const clearHttpCache = async (page: Page) => (await page.context().newCDPSession(page)).send('Network.clearBrowserCache');
+
+async function beginWork(site: Site) {
+  await site.ready(START);
+  await site.outputOf('echo my work > ~/essay');
+}
+
+async function expectWork(site: Site, build: Build) {
+  await expectBuild(site.page, build);
+  await site.answers();
+  expect(await site.outputOf('cat ~/essay')).toEqual(['my work']);
+}
+
+test('an open tab without a service worker offers a reload', async ({ site, page, host }) => {
+  await beginWork(site);
+  host.folder = folder('NEW');
+
+  await site.run('openssl version');
+  await button(page, 'Reload the page').first().click();
+  await expectWork(site, 'NEW');
+});
+
+test('a cached page whose code is gone offers a reload', async ({ site, page, host }) => {
+  host.stalled = /site_bg\.wasm/;
+  await Promise.all([page.waitForResponse(host.stalled), site.open(START)]);
+  await page.goto('about:blank');
+  host.stalled = undefined;
+  host.folder = folder('NEW');
+
+  await site.open(START);
+  await expectBuild(page, 'OLD');
+  await button(page, 'Reload the page').click();
+  await expectBuild(page, 'NEW');
+  await site.answers();
+});
+
+test('an embedded cluster offers a reload', async ({ page, host }) => {
+  const frame = page.frameLocator('iframe');
+  const run = async (line: string) => {
+    const input = frame.getByRole('textbox', { name: 'Console input' });
+    await input.fill(line);
+    await input.press('Enter');
+  };
+
+  await page.goto('/blog');
+  await run('etcdctl put a b');
+  await expect(frame.getByRole('log')).toContainText('OK');
+  host.folder = folder('NEW');
+
+  await run('openssl version');
+  await frame.getByRole('button', { name: 'Reload the page' }).first().click();
+  await expect(frame.locator('meta[name=kubarium-worker]')).toHaveAttribute('content', workerScript('NEW'));
+  await run('openssl version');
+  await expect(frame.getByRole('log')).toContainText('OpenSSL 3');
+});
+
+test('a stalled download of the page shows its progress and is repeated', async ({ site, page, host }) => {
+  host.folder = folder('NEW');
+  host.stalled = /site_bg\.wasm/;
+  await site.open(START);
+  await expect(page.locator('body')).toHaveAttribute('data-download', /^Waiting for the network… [1-9]\d* kB/);
+
+  host.stalled = undefined;
+  await site.answers();
+  await expect(page.locator('body')).not.toHaveAttribute('data-download');
+});
+
+test('Ctrl-C frees the console during a stalled download', async ({ site, page, host }) => {
+  host.folder = folder('NEW');
+  host.stalled = /machine_kubeadm\.wasm/;
+  await beginWork(site);
+
+  await site.run('openssl version');
+  await expect(page.getByText('Loading this program')).toBeVisible();
+  await site.input.press('Control+c');
+  await expect(page.getByText('The command "openssl version" was waiting for a download')).toBeVisible();
+  await expectWork(site, 'NEW');
+});
+
+test.describe('with a service worker', () => {
+  test.use({ serviceWorkers: 'allow' });
+
+  test('an open tab goes on, and the new build then works offline', async ({ site, page, host }) => {
+    await beginWork(site);
+    await page.waitForFunction(() => navigator.serviceWorker.controller);
+    host.folder = folder('NEW');
+    expect(await site.outputOf('openssl version')).toEqual([expect.stringContaining('OpenSSL 3')]);
+    const fetchText = () => page.evaluate(async () => (await fetch('content/search.txt')).text());
+    expect((await fetchText()) === read('OLD', 'content/search.txt'), 'the old tab has its own content').toBe(true);
+
+    await page.reload();
+    await expectWork(site, 'NEW');
+    expect((await fetchText()) === read('NEW', 'content/search.txt'), 'the new tab has new content').toBe(true);
+    await expect.poll(() => page.evaluate(async () => (await navigator.serviceWorker.ready).waiting?.state)).toBe('installed');
+
+    // The new service worker takes over when no tab is open, and deletes the old copy.
+    await page.goto('/elsewhere');
+    await expect.poll(() => page.evaluate(() => caches.keys())).toHaveLength(1);
+
+    await clearHttpCache(page);
+    host.isReachable = false;
+    await site.open(START);
+    await expectWork(site, 'NEW');
+  });
+});
