@@ -13,6 +13,9 @@ use crate::{postbuild, sh};
 /// Remarks on releases, under `content/`: in each line, the slug of a deck or the id of a drill, a colon, and the text.
 const REMARKS_FILE: &str = "drills/releases.txt";
 
+/// Enough for the widest table of etcdctl. Longer lines are mostly logs.
+const MAX_COLUMNS: usize = 150;
+
 /// What the sheets are made of.
 struct Sheets<'a> {
     base: &'a str,
@@ -53,6 +56,13 @@ fn with_code(text: &str) -> String {
     text.split('`').enumerate().map(piece).collect()
 }
 
+/// A line of output, shortened, and without the control characters that HTML does not allow.
+fn printable(line: &str) -> String {
+    let mut letters = line.chars().filter(|letter| *letter == '\t' || !letter.is_control());
+    let shown: String = letters.by_ref().take(MAX_COLUMNS).collect();
+    if letters.next().is_some() { shown + "…" } else { shown }
+}
+
 impl Sheets<'_> {
     fn page(&self, tool: &str, page: &Page, appendix: &str) -> String {
         let (appendix, appendix_contents) = docs::render(self.base, "content/sheets", appendix);
@@ -88,9 +98,9 @@ impl Sheets<'_> {
     }
 
     fn row(&self, example: &Example) -> String {
-        let mut output: String = example.output.iter().map(|line| escape(line) + "\n").collect();
+        let mut output: String = example.output.iter().map(|line| escape(&printable(line)) + "\n").collect();
         match example.omitted_lines {
-            0 if example.keeps_running => output.push_str("<i>… runs until you press Ctrl-C</i>"),
+            0 if example.keeps_running => output.push_str("<i>… keeps running</i>"),
             0 => {}
             1 => output.push_str("<i>… 1 more line</i>"),
             count => _ = write!(output, "<i>… {count} more lines</i>"),
