@@ -81,7 +81,8 @@ files() {
 }
 # restored FOLDER: the revision with which a member starts from this data directory.
 restored() {
-  test -d $1/member/wal || return 0
+  # The whole path would give each drill that has a `meanwhile` a notice about the size of the log.
+  (cd $1/member && test -d wal) 2> /dev/null || return 0
   etcd --data-dir $1 --listen-peer-urls http://127.0.0.1:17380 --{listen,advertise}-client-urls=http://127.0.0.1:17379 &> /dev/null &
   sleep 2; printf 'Restored data\trevision %s\n' $(ETCDCTL_ENDPOINTS=127.0.0.1:17379 revision)
 }
