@@ -1,4 +1,4 @@
-// The disks of a session outlast a deployment, and its files can be saved without a world.
+// The disks of a session outlast a deployment, and its files can be saved while another cluster is open.
 import { button, choose, ETCD, expect, test } from '../support/site';
 import { HOUR, sessionLink, WORLDS } from '../support/session';
 import { readFileSync } from 'node:fs';
@@ -36,7 +36,7 @@ test('after a deployment, a long session starts from its disks and says so', asy
 
   await deploy(page);
   for (let visit = 0; visit < 2; visit++) {
-    await site.open('console');
+    await site.open();
     await expect(page.getByRole('status', { name: 'About your session' })).toContainText('started from their disks');
     await expect(site.log).toContainText('> notes.txt');
   }
