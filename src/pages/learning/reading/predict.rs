@@ -55,7 +55,7 @@ impl Prediction {
         if needs_reminder {
             event.stop_propagation();
         }
-        let reminder = "Choose what you expect, or press again to skip it.";
+        let reminder = "Choose what you expect above, or press again.";
         self.verdict.set_text_content(needs_reminder.then_some(reminder));
     }
 

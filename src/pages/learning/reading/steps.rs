@@ -107,7 +107,7 @@ fn draw_step(card: &Card<StepState>, index: usize, count: usize, state: &StepSta
 
     let (name, status, actions) = match state {
         StepState::Done if index + 1 == count => ("done", sentence("Done. That was the last step."), vec![go_back]),
-        StepState::Done => ("done", sentence(&format!("Done: {} of {count}", index + 1)), vec![go_back]),
+        StepState::Done => ("done", sentence(&format!("Step {} of {count} is done.", index + 1)), vec![go_back]),
         StepState::Skipped => ("skipped", sentence("Skipped"), vec![go_back]),
         StepState::Current(Progress::Open(missing)) => {
             ("current", sentence(missing), vec![button("button primary", "solve", "Do it for me")])
