@@ -51,7 +51,7 @@ const FLOORS: &[&[(&[&str], May)]] = &[
     &[(&["kube-cluster"], CLUSTER)],
     // Only the native program uses `kube-wire`: on this floor, no crate of a wasm module can.
     &[(&["world"], CLUSTER), (&["kube-wire"], May::Only(&["calendar", "json", "kube-api", "protowire"]))],
-    &[(&["invariants", "up"], May::Any), (&["page"], May::Only(&["calendar", "fnv1a", "lesson", "protocol"]))],
+    &[(&["invariants", "up"], May::Any), (&["page"], May::Only(&["calendar", "fnv1a", "lesson", "protocol", "tar"]))],
     &[
         (&["wasm-cluster"], May::Only(&["machine-api", "protocol", "wasm-alloc", "world"])),
         (&["wasm-machine"], May::Only(&["cmd-", "internet", "machine", "machine-api", "program", "shell"])),
