@@ -1,6 +1,5 @@
 //! The dialog "Report a mistake". Any element with the attribute `data-report` opens it.
 
-use super::share::CopyField;
 use crate::base::{
     dom,
     parts::{Parts, opened_dialog},
@@ -8,6 +7,7 @@ use crate::base::{
     router::Router,
 };
 use crate::link::{session, world_link::ShareFacet};
+use crate::views::share::CopyField;
 use leptos::prelude::*;
 use page::report::{Report, issue_address};
 use web_sys::Event;

@@ -28,7 +28,7 @@ const LOG: (&str, &str) = ("etcd-log", "Raft log");
 pub fn EtcdView(shown: Signal<bool>, query: RwSignal<KeysQuery>, only: Option<ClusterView>) -> impl IntoView {
     let world = EtcdFacet::from_context();
     let layout: Layout = expect_context();
-    super::etcd_page::follow_story(query);
+    crate::views::etcd_page::follow_story(query);
     let is_visible = Memo::new(move |_| shown.get() && !world.inside.is_page_hidden.get());
     let shown = Signal::derive(move || is_visible.get());
     let keys = move || view! { <div id=KEYS.0 tabindex="-1"><KeyView shown=shown query=query /></div> }.into_any();
