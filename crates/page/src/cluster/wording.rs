@@ -123,7 +123,8 @@ fn from_disks(reason: BootReason, is_complete: bool) -> String {
 
     format!(
         "{cause}, so the machines started from their disks, as after a power cut. Files and objects are kept, but \
-        running commands and shell variables are gone.{gap} The earlier session is in Your clusters."
+        running commands and shell variables are gone. Unlike on real machines, so are the logs of containers.{gap} \
+        The earlier session is in Your clusters."
     )
 }
 
