@@ -358,7 +358,7 @@ test.describe('when the page of a lab changes', () => {
   test('a running attempt keeps its goal and its check, and a new one gets the new ones', async ({ site, page }) => {
     await page.goto('labs/first-steps');
     await start(page);
-    await site.run('echo begun');
+    await site.outputOf('echo begun');
     const items = page.locator('.goal').getByRole('listitem');
     const count = await items.count();
 
