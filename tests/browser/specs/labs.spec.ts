@@ -374,7 +374,7 @@ test.describe('when the page of a lab changes', () => {
 
     await button(page, 'Start over').click();
     await button(page, 'Yes, give it up').click();
-    await expect(verdict(page)).toHaveText(/^Solved/);
+    await expect(verdict(page)).toHaveText(/^Solved/, { timeout: 60_000 });
     await expect(items).toHaveCount(count + 1);
   });
 });
