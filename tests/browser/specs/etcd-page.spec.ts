@@ -1,0 +1,43 @@
+// The etcd playground, the cheat sheets, and reports of mistakes. Native tests tell all stories.
+import { button, expect, test, violations } from '../support/site';
+
+test('the etcd playground tells a story without loading Kubernetes', async ({ site, page }) => {
+  const requested: string[] = [];
+  page.context().on('request', (request) => requested.push(request.url()));
+  await site.ready('etcd');
+
+  await page.getByRole('button', { name: /^Kill the leader/ }).click();
+  await expect(button(page, 'Start it again')).toBeVisible({ timeout: 60_000 });
+  await expect(page.locator('#etcd-keys')).toContainText('new-leader');
+  expect(await violations(page)).toEqual([]);
+
+  await page.getByRole('group', { name: 'Number of members' }).getByRole('button', { name: '5' }).click();
+  await expect(page.getByRole('group', { name: 'Members on a ring' }).getByRole('button')).toHaveCount(5);
+  expect(requested.join()).toContain('cluster-etcd');
+  expect(requested.join()).not.toContain('cluster-kubernetes');
+});
+
+test('a line of a cheat sheet has its output, and leads to its drill', async ({ page }) => {
+  await page.goto('docs/etcdctl-cheat-sheet');
+  await expect(page.locator('#shell')).toHaveCount(0);
+  const line = page.locator('[id="leases/lease-grant"]');
+  await expect(line).toContainText('granted with TTL');
+
+  await line.getByRole('link', { name: 'Try it' }).click();
+  await expect(page.locator('.drills')).toContainText('Create a lease', { timeout: 60_000 });
+});
+
+test('a report quotes its tip, and has the session only if you agree', async ({ site, page }) => {
+  await site.ready('etcd');
+  await expect(button(page, 'Explain')).toBeAttached({ timeout: 30_000 });
+  await site.run('etcdctl get a --prefx');
+  await button(page, 'Report this message').click({ timeout: 30_000 });
+
+  const dialog = page.getByRole('dialog', { name: 'Report a mistake' });
+  const report = dialog.getByRole('textbox', { name: 'The report' });
+  await dialog.getByRole('textbox', { name: /^What is wrong/ }).fill('It is unclear.');
+  await expect(report).toHaveValue(/^It is unclear[^]*Page: \/etcd\n- Message: .*--prefix.*\n$/);
+  await dialog.getByRole('checkbox').check();
+  await expect(report).toHaveValue(/Session: http/);
+  expect(await violations(page, 'dialog')).toEqual([]);
+});
