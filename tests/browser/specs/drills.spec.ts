@@ -1,5 +1,6 @@
 // Drills: a round by keyboard, the map, the end of a note on a phone, and an embedded round.
 import type { Page } from '@playwright/test';
+import { readFileSync } from 'node:fs';
 import { button, door, excess, expect, test, violations } from '../support/site';
 
 const prompt = (page: Page) => page.getByRole('textbox', { name: 'Your command' });
@@ -42,6 +43,11 @@ test('a new command comes as an example, and then from memory', async ({ page })
   await expect(verdict(page)).toContainText('Right. This drill comes back in 3 days.');
   await enter(page);
   await expect(page.getByText('You know 1 of 40 everyday commands')).toBeVisible();
+
+  await expect(page.getByText('Safari deletes it after seven days')).toBeVisible();
+  await button(page, 'Export or import…').click();
+  const [download] = await Promise.all([page.waitForEvent('download'), button(page, 'Export everything').click()]);
+  expect(readFileSync(await download.path(), 'utf8')).toContain('value kubarium.drills ');
 });
 
 test('Today has the due drills, on the front page and at its former address', async ({ page }) => {
