@@ -10,6 +10,7 @@
 //
 // With --names, the names of functions stay in the module, which is then cut in two (xtask/src/rest).
 import { readFileSync, writeFileSync } from "node:fs";
+import { createRequire } from "node:module";
 import { wasmOpt } from "./wasm-opt.mjs";
 
 const hasNames = process.argv[2] === "--names";
@@ -48,8 +49,14 @@ text = text.replace(/^const (\w+)Finalization = [^]*?;\n/gm, (all, called) => (u
 text = text.replace(/^function initSync\(.*\n[^]*?^\}\n/m, "").replace("initSync, ", "");
 if (named) text = shortened(text, named);
 text = text.replace(/^\s+/gm, "");
-writeFileSync(script, text);
+writeFileSync(script, fetches ? minified(text) : text);
 if (fetches) writeFileSync(fetches, handing(readFileSync(fetches, "utf8"), named));
+
+// The site's script is part of the first paint. Every release build has the editor's bundler.
+function minified(text) {
+  const esbuild = createRequire(new URL("../js/editor/", import.meta.url))("esbuild");
+  return esbuild.transformSync(text, { minify: true, format: "esm", target: "es2022" }).code;
+}
 
 // Returns the script with the names that wasm-opt has assigned, and without the functions that it has removed.
 function shortened(text, { imports, exports }) {
