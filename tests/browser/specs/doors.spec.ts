@@ -9,10 +9,14 @@ test('the first screen has a picture before any code, and few controls', async (
   come();
   await expect(site.input).toBeEditable();
   await expect(page.locator('.poster')).toHaveCount(0);
+
+  // These controls arrive last. The diagram and the tools in its corner do not count.
+  await expect(button(page, 'Skip ahead')).toBeVisible();
+  await expect(button(page, 'Explain')).toBeVisible();
   const controls = await page.locator('a, button, input, textarea, select, summary, [role=slider]').evaluateAll((all) =>
     all.filter((one) => {
       const { top, bottom } = one.getBoundingClientRect();
-      return one.checkVisibility() && bottom > 0 && top < innerHeight && !one.closest('.diagram');
+      return one.checkVisibility() && bottom > 0 && top < innerHeight && !one.closest('.diagram, .diagram-tools');
     }).length,
   );
   expect(controls).toBeLessThanOrEqual(25);
