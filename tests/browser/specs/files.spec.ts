@@ -97,8 +97,12 @@ test('beside 30 MB of files, a command writes little, and a reload loses nothing
     IDBObjectStore.prototype.put = function (value, key) {
       // The last command only survives in what the page leaves behind.
       if (dataset.closing) throw new DOMException('closing', 'AbortError');
-      if (this.name === 'files') this.transaction.addEventListener('complete', () => Object.assign(dataset, { hasFile: 'yes', written: '0' }));
-      count(value.length);
+      // The header of the disks has the console's text.
+      const hasCommand = /^disks .* $/.test(String(key)) && new TextDecoder().decode(value).includes('echo one');
+      this.transaction.addEventListener('complete', () => {
+        count(value.length);
+        if (hasCommand) dataset.hasDisks = 'yes';
+      });
       return put.call(this, value, key);
     };
     Storage.prototype.setItem = function (key, value) {
@@ -110,16 +114,20 @@ test('beside 30 MB of files, a command writes little, and a reload loses nothing
   writeFileSync(path, randomBytes(30_000_000));
   await button(page, 'Add files').click();
   await (await chooser).setFiles(path);
-  await expect(root).toHaveAttribute('data-has-file', 'yes', { timeout: 120_000 });
-  await root.evaluate((root) => delete root.dataset.hasFile);
+
+  // The file is stored twice: in the log, and on the disks.
+  const written = async () => Number(await root.getAttribute('data-written'));
+  await expect.poll(written, { timeout: 180_000 }).toBeGreaterThan(60_000_000);
+  const before = await written();
   await site.outputOf('echo one >> k');
   // The list waits until the session is written.
   await button(page, 'Clusters').click();
   await button(page, 'Your clusters').click();
   await expect(page.getByRole('dialog')).toContainText('echo one >> k');
   await page.keyboard.press('Escape');
-  await expect(root).not.toHaveAttribute('data-has-file');
-  expect(Number(await root.getAttribute('data-written'))).toBeLessThan(100_000);
+  await expect(root).toHaveAttribute('data-has-disks');
+  expect((await written()) - before).toBeLessThan(100_000);
+
   await root.evaluate((root) => (root.dataset.closing = 'yes'));
   await site.outputOf('echo two >> k');
   await page.reload();
