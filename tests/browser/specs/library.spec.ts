@@ -85,10 +85,21 @@ test('without locks, an idle tab replaces nothing, and two tabs that type keep a
     await tab.open();
     await expect(tab.log).toContainText('put mine first');
   }
+
+  // A tab that stores its disks would notice the change and catch up, so this one has no database until it has typed.
+  const reconnect = await other.page.evaluateHandle(() => {
+    const { transaction } = IDBDatabase.prototype;
+    IDBDatabase.prototype.transaction = () => {
+      throw new DOMException('disconnected', 'UnknownError');
+    };
+    return () => void (IDBDatabase.prototype.transaction = transaction);
+  });
   await site.outputOf('etcdctl put mine second');
   await written(page);
   await idle.page.goto('about:blank');
   await other.outputOf('etcdctl put mine other');
+  await reconnect.evaluate((restore) => restore());
+  await other.answers();
   await expect(about(other.page)).toContainText('Both are kept');
   for (const [tab, value] of [[site, 'second'], [other, 'other']] as const) {
     await tab.page.reload();
