@@ -114,10 +114,24 @@ Object.assign(globalThis, { restFor: (/** @type {string} */ part) => (FIRST.incl
 const machineLoaded = clusterLoaded.then(async () => {
   const loaded = await load('kubarium-machine');
   // A replay begins when the machine is there, and would then stop the worker to fetch the rest.
-  await comingRest;
+  if (comingRest) await Promise.all([comingRest, fetchCaptureCode()]);
   machine = loaded;
   return script('kubarium-machine_parts');
 });
+
+/** @param {PromiseSettledResult<unknown>} result */
+const isFulfilled = ({ status }) => status === 'fulfilled';
+
+// A capture of the disks that failed to fetch its code would stop the cluster, so captures wait for it. Tips share their
+// switch, and the replay of an exam needs tips, so a replay waits for one attempt.
+let hasCaptureCode = false;
+const fetchCaptureCode = async () => {
+  const parts = await script('kubarium-machine_parts');
+  hasCaptureCode = (await parts.prefetch(['utilities'])).every(isFulfilled);
+};
+const awaitCaptureCode = () => {
+  fetchCaptureCode().then(() => hasCaptureCode || setTimeout(awaitCaptureCode, 30_000), failed);
+};
 
 // Tips wait for the rest, because the call that needs it would block the prompt.
 let hasRest = false;
@@ -131,6 +145,7 @@ const prefetch = async () => {
   await parts.prefetch(FIRST);
   postMessage('can answer');
   await restLoaded;
+  awaitCaptureCode();
   if (/** @type {{ connection?: { saveData: boolean } }} */ (navigator).connection?.saveData) return;
   for (const name of LATER) await parts.prefetch([name], { priority: 'low' });
 };
@@ -140,7 +155,7 @@ addEventListener('message', async ({ data }) => {
   if (data !== 'servers') return;
   await restLoaded;
   const results = await (await machineLoaded).prefetch(['containers']);
-  if (results.every((/** @type {{ status: string }} */ { status }) => status === 'fulfilled')) postMessage('servers');
+  if (results.every(isFulfilled)) postMessage('servers');
 });
 
 // Loading a part writes its data into the memory, so all of them are loaded before a checkpoint is stored or restored.
@@ -198,7 +213,7 @@ const run = (cluster) => {
       [hasRead, unread] = [false, 1];
       postMessage('read');
     }
-    const isBusy = !restoring && withinBudget(() => cluster.pump(hasRest));
+    const isBusy = !restoring && withinBudget(() => cluster.pump(hasRest && hasCaptureCode));
     if (hasCheckpoints && !restoring) store();
     timer = setTimeout(pump, isBusy ? 0 : isResting() ? RESTING : FRAME);
   };
@@ -211,7 +226,7 @@ const run = (cluster) => {
     }
     heardAt = performance.now();
     // The page has asked for the rest before the first world, which would otherwise stop the worker to fetch it.
-    if (!hasBegun) restoring = comingRest?.then(() => (restoring = undefined));
+    if (!hasBegun) restoring = comingRest?.then(() => machine && fetchCaptureCode()).then(() => (restoring = undefined));
     hasBegun = true;
     handle(data);
   });
