@@ -98,11 +98,13 @@ fn a_replay_ignores_the_text_of_a_plain_why_but_not_its_exit_code() {
     page.wait(1_000_000);
     page.run("why");
     page.run("why | cat");
+    // A known gap: a replay does not compare a command that ends after the last input.
+    page.run("true");
     let differing = |session: &Session| -> Vec<String> {
         Page::open(session.clone()).differ.into_iter().map(|command| command.text).collect()
     };
 
-    page.session.ended.iter_mut().for_each(|ended| ended.digest ^= 1);
+    page.session.ended[..2].iter_mut().for_each(|ended| ended.digest ^= 1);
     assert_eq!(differing(&page.session), ["why | cat"]);
 
     page.session.ended[0].code += 1;
