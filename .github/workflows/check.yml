@@ -52,3 +52,26 @@ jobs:
           path: |
             target/steps
             test-results
+
+  macos:
+    # On main, a failure here would keep the site from being published.
+    if: github.event_name == 'pull_request'
+    runs-on: macos-15
+    timeout-minutes: 45
+    defaults:
+      run:
+        # Sets pipefail.
+        shell: bash
+    steps:
+      - uses: actions/checkout@v6.0.2
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/prepare
+        with:
+          cache: macos
+      - run: cargo build --locked --package xtask --package kubarium-cli
+      - name: Run a script in each kind of cluster, and start a server
+        run: |
+          echo 'etcdctl put greeting hello; etcdctl get greeting' | target/debug/kubarium run - | grep hello
+          echo 'kubectl get nodes' | target/debug/kubarium run --kubernetes - | grep controlplane
+          target/debug/kubarium up -- true

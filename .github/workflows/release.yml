@@ -8,36 +8,62 @@ on:
 permissions:
   contents: read
 
+env:
+  KUBARIUM_REPOSITORY: ${{ github.server_url }}/${{ github.repository }}
+
 jobs:
   check:
     uses: ./.github/workflows/check.yml
 
-  build:
+  program:
     runs-on: ${{ matrix.system }}
+    # A program that is linked on the runner itself needs its glibc, which is newer than that of many users.
+    container: ${{ matrix.container }}
+    # A failure on macOS only leaves its archive out of the draft.
+    continue-on-error: ${{ !matrix.container }}
     timeout-minutes: 90
     strategy:
+      fail-fast: false
       matrix:
         include:
           - system: ubuntu-24.04
+            container: rust:1-bookworm
           - system: ubuntu-24.04-arm
-            options: --only-program
+            container: rust:1-bookworm
           - system: macos-15
-            options: --only-program
     steps:
       - uses: actions/checkout@v6.0.2
         with:
           persist-credentials: false
       - uses: ./.github/actions/prepare
-      - run: cargo xtask release --tag "$GITHUB_REF_NAME" ${{ matrix.options }}
-        env:
-          KUBARIUM_REPOSITORY: ${{ github.server_url }}/${{ github.repository }}
+      - run: cargo xtask release --tag "$GITHUB_REF_NAME" --only-program
+      - name: Check that the glibc of Ubuntu 22.04 is enough
+        if: runner.os == 'Linux'
+        run: .ci/check-glibc target/release/kubarium 2.35
       - uses: actions/upload-artifact@v7.0.1
         with:
           name: files-${{ matrix.system }}
           path: target/publish
 
+  site:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v6.0.2
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/prepare
+      - run: cargo xtask release --tag "$GITHUB_REF_NAME"
+      - name: Keep the site and the npm package, but not the program, which needs the runner's glibc
+        uses: actions/upload-artifact@v7.0.1
+        with:
+          name: files-site
+          path: |
+            target/publish/*-site.tar.gz*
+            target/publish/*.tgz*
+
   draft:
-    needs: [check, build]
+    needs: [check, program, site]
     runs-on: ubuntu-24.04
     timeout-minutes: 15
     permissions:
