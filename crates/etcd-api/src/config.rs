@@ -6,6 +6,8 @@ use sorted::SortedMap;
 use serde::{Deserialize, Serialize};
 use sim::{Micros, NodeId};
 
+use crate::release::{DEFAULT_VERSION, Feature, Release, Series};
+
 /// The default interval of progress notifications for idle watchers, in microseconds (etcd: `progressReportInterval`,
 /// to which it adds up to a tenth at random).
 const PROGRESS_INTERVAL: u64 = 600 * SECOND;
@@ -124,7 +126,7 @@ impl Default for Config {
             corrupt_check_time: 0,
             max_txn_ops: 128,
             strict_reconfig_check: true,
-            version: "3.5.30".into(),
+            version: DEFAULT_VERSION.into(),
             campaign_first: false,
             seed: 0,
             epoch: 1_767_225_600,
@@ -196,9 +198,14 @@ impl Config {
         Micros::secs(5) + self.election.times(2)
     }
 
-    /// Whether the release is 3.6 or newer.
-    pub fn is_3_6(&self) -> bool {
-        !["3.4.", "3.5."].iter().any(|older| self.version.starts_with(older))
+    /// The member's release.
+    pub fn release(&self) -> Release {
+        Release::new(&self.version)
+    }
+
+    /// Whether the member's release has a feature.
+    pub fn has(&self, feature: Feature) -> bool {
+        Series::new(&self.version).has(feature)
     }
 
     /// The effective quota (etcd: server/storage/quota.go, `DefaultQuotaBytes`).

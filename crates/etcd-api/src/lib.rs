@@ -6,8 +6,10 @@
 mod config;
 pub mod log;
 mod planted;
+pub mod release;
 pub mod rpc;
 
 pub use config::{AutoCompaction, Config};
 pub use planted::PlantedBug;
+pub use release::{Feature, Release, Series};
 pub use shared_bytes::Bytes;

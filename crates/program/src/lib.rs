@@ -13,7 +13,6 @@ pub mod host;
 pub mod http;
 pub mod installed;
 mod node;
-mod release;
 pub mod resolver;
 mod services;
 pub mod testing;
@@ -24,8 +23,8 @@ pub mod versions;
 pub mod web;
 
 pub use declaration::{Declaration, DeclaredFlag};
+pub use etcd_api::{Feature, Release, Series};
 pub use node::Node;
-pub use release::Release;
 pub use services::Services;
 pub use shell::Lazy;
 pub use tool::{Environment, Listing, Machines, Package, Tool, listings};

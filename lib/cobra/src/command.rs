@@ -98,6 +98,11 @@ impl<R: Copy> Command<R> {
         Self { children, ..self }
     }
 
+    /// Sets the versions that have the command.
+    pub const fn only_in(self, versions: Versions) -> Self {
+        Self { versions, ..self }
+    }
+
     /// Sets the first version that has the command.
     pub const fn since(mut self, major: u8, minor: u8) -> Self {
         self.versions.first = Version(major, minor);

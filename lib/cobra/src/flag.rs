@@ -145,6 +145,11 @@ impl Flag {
         self
     }
 
+    /// Sets the versions that have the flag.
+    pub const fn only_in(self, versions: Versions) -> Self {
+        Self { versions, ..self }
+    }
+
     /// Sets the first version that has the flag.
     pub const fn since(mut self, major: u8, minor: u8) -> Self {
         self.versions.first = Version(major, minor);

@@ -19,6 +19,11 @@ pub struct Versions {
 impl Versions {
     pub(crate) const ALL: Self = Self { first: Version(0, 0), last: Version::LATEST };
 
+    /// The versions from `first` to `last`, including both.
+    pub const fn new(first: Version, last: Version) -> Self {
+        Self { first, last }
+    }
+
     /// Whether `version` is in the range.
     pub fn contain(self, version: Version) -> bool {
         (self.first..=self.last).contains(&version)

@@ -228,3 +228,11 @@ pub struct DowngradeResponse {
     /// The current version of the cluster.
     pub version: String,
 }
+
+impl AlarmMember {
+    /// The alarm on one line, as the Protobuf library of a release formats it.
+    pub fn text(&self, series: crate::Series) -> String {
+        let space = if series.has(crate::Feature::SpaceAfterAlarm) { " " } else { "" };
+        format!("memberID:{} alarm:{}{space}", self.member_id, self.alarm.name())
+    }
+}

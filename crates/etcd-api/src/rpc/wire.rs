@@ -243,10 +243,15 @@ impl ToWire for Response {
     }
 }
 
-/// The approximate size of a request on the wire in bytes, for the client's limit. Requests without a value are small.
+/// The approximate size of a request on the wire in bytes, for the client's limit. Requests without a key count as empty.
 pub fn request_size(request: &Request) -> u64 {
     match request {
         Request::Put(put) => put.encode().len() as u64,
+        Request::Range(RangeRequest { key, range_end, .. })
+        | Request::DeleteRange(DeleteRangeRequest { key, range_end, .. }) => {
+            let sizes = [key, range_end].map(|bytes| bytes.len() as u64);
+            sizes.into_iter().filter(|size| *size > 0).map(|size| 1 + varint_len(size) + size).sum()
+        }
         Request::Txn(txn) => {
             let puts = txn.success.iter().chain(&txn.failure).filter_map(|op| match op {
                 RequestOp::Put(put) => Some(put.encode().len() as u64),
