@@ -10,5 +10,5 @@ pub mod server;
 pub mod store;
 pub mod v2;
 
-pub use etcd_api::rpc;
+pub use etcd_api::{Feature, Release, Series, rpc};
 pub use shared_bytes::Bytes;

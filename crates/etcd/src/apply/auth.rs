@@ -1,6 +1,8 @@
 //! Applies changes of users and roles. Most of them require administrator permissions (etcd:
 //! server/etcdserver/apply_auth.go, `needAdminPermission`).
 
+use etcd_api::Feature;
+
 use super::{Op, StateMachine};
 use crate::auth::AuthInfo;
 use crate::rpc::*;
@@ -27,6 +29,7 @@ impl StateMachine {
                 let perm = self.auth.role_permissions(&r.role)?;
                 Ok(AuthRoleGetResponse { perm, ..Default::default() }.into())
             }),
+            Op::AuthStatus(_) if self.series.has(Feature::OpenStatus) => self.administer(op),
             Op::AuthEnable(_)
             | Op::AuthDisable(_)
             | Op::AuthStatus(_)

@@ -53,6 +53,8 @@ pub struct StateMachine {
     pub auth: Auth,
     /// The keys of version 2.
     pub v2: v2::Store,
+    /// The release of the member, which decides who may do what.
+    pub series: etcd_api::Series,
     alarms: Alarms,
     quota: i64,
     index: u64,
@@ -69,6 +71,7 @@ impl StateMachine {
             lessor: Lessor::new(min_lease_ttl),
             auth: Auth::default(),
             v2: v2::Store::default(),
+            series: etcd_api::Series::default(),
             alarms: Alarms::default(),
             quota: if quota == 0 { DEFAULT_QUOTA } else { quota },
             index: 0,

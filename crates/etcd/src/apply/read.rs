@@ -1,5 +1,7 @@
 //! Reads that a member answers from its own state, once it is current enough, and the permissions for them.
 
+use etcd_api::Feature;
+
 use super::{StateMachine, kv};
 use crate::auth::{Access, AuthInfo};
 use crate::rpc::*;
@@ -11,7 +13,11 @@ impl StateMachine {
     /// `permission_denied`, `user_empty`, `auth_old_revision`; `compacted`, `future_rev`.
     pub fn range(&self, info: &AuthInfo, r: &RangeRequest) -> Result<RangeResponse, Status> {
         self.auth.check_range(info, &r.key, &r.range_end)?;
-        self.store.range_request(r)
+        let mut response = self.store.range_request(r)?;
+        if r.keys_only && r.sort_target != SortTarget::Value && self.series.has(Feature::KeysFromIndex) {
+            response.kvs.iter_mut().for_each(|pair| pair.lease = 0);
+        }
+        Ok(response)
     }
 
     /// Runs a read-only transaction.
@@ -43,6 +49,15 @@ impl StateMachine {
         match request {
             Request::Range(r) => auth.check_range(info, &r.key, &r.range_end),
             Request::Watch(WatchRequest::Create(r)) => auth.check_range(info, &r.key, &r.range_end),
+            Request::MemberAdd(_) | Request::MemberRemove(_) | Request::MemberUpdate(_) | Request::MemberPromote(_) => {
+                auth.check_admin(info)
+            }
+            Request::Defragment(_) | Request::Snapshot(_) | Request::Hash(_) | Request::HashKv(_) => {
+                let checked = auth.check_admin(info);
+                if self.series.has(Feature::MaintenanceErrorCodes) { checked } else { checked.map_err(unmapped) }
+            }
+            _ if !self.series.has(Feature::GuardedMaintenance) => Ok(()),
+            Request::Status(_) if self.series.has(Feature::OpenStatus) => auth.check_known(info),
             Request::Compact(_) => auth.check_admin(info),
             Request::LeaseGrant(_) | Request::LeaseRevoke(_) | Request::MemberList(_) => auth.check_known(info),
             Request::LeaseKeepAlive(r) => {
@@ -59,16 +74,8 @@ impl StateMachine {
                 leases.try_for_each(|l| auth.check_lease(info, &self.lessor, l.id, Access::Read))
             }
             Request::Alarm(r) if r.action == AlarmAction::Get => auth.check_known(info),
-            Request::Alarm(_)
-            | Request::Status(_)
-            | Request::MoveLeader(_)
-            | Request::Downgrade(_)
-            | Request::MemberAdd(_)
-            | Request::MemberRemove(_)
-            | Request::MemberUpdate(_)
-            | Request::MemberPromote(_) => auth.check_admin(info),
-            Request::Defragment(_) | Request::Snapshot(_) | Request::Hash(_) | Request::HashKv(_) => {
-                auth.check_admin(info).map_err(unmapped)
+            Request::Alarm(_) | Request::Status(_) | Request::MoveLeader(_) | Request::Downgrade(_) => {
+                auth.check_admin(info)
             }
             _ => Ok(()),
         }

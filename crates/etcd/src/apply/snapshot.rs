@@ -1,5 +1,6 @@
 //! Snapshots of the whole state at an index, for members that lag too far behind and for backups.
 
+use etcd_api::{Feature, Series};
 use serde::{Deserialize, Serialize};
 
 use super::StateMachine;
@@ -66,8 +67,12 @@ impl Snapshot {
 
     /// The version of the database's layout; empty before 3.6, the first release that stores it.
     pub fn storage_version(&self) -> &str {
-        let is_older = ["3.4", "3.5"].iter().any(|older| self.cluster_version.starts_with(older));
-        if is_older { "" } else { &self.cluster_version }
+        if self.series().has(Feature::StorageVersion) { &self.cluster_version } else { "" }
+    }
+
+    /// The release whose layout the database has.
+    fn series(&self) -> Series {
+        Series::new(&self.cluster_version)
     }
 
     /// The cluster version in the database, which all members support.
@@ -99,11 +104,11 @@ impl Snapshot {
     /// server/mvcc/buckets/bucket.go). `etcdutl snapshot status` counts all of them as keys.
     pub fn row_count(&self) -> u64 {
         // The index of the last entry; since 3.5, also its term and the voters.
-        let meta = if self.cluster_version.starts_with("3.4") { 1 } else { 3 };
+        let meta = if self.series().has(Feature::VotersInDatabase) { 3 } else { 1 };
         // The scheduled and the finished compaction.
         let compaction = if self.store.compact_revision() > 0 { 2 } else { 0 };
         let cluster_version = u64::from(!self.cluster_version.is_empty());
-        let keys = self.store.version_count() as u64;
+        let keys = self.store.version_count() as u64 + u64::from(self.store.is_bumped());
         let alarms = self.alarms.list(AlarmType::None).len() as u64;
         let leases = self.leases.len() as u64;
         meta + compaction + cluster_version + keys + alarms + leases + self.auth.row_count() + self.member_rows

@@ -101,7 +101,9 @@ fn raft_config(config: &Config, member: u64, applied: u64) -> raft::Config {
 
 fn empty_machine(config: &Config) -> StateMachine {
     let min_ttl = min_ttl(config.heartbeat.as_micros(), config.election.as_micros());
-    StateMachine::new(min_ttl, config.quota_backend_bytes)
+    let mut machine = StateMachine::new(min_ttl, config.quota_backend_bytes);
+    machine.series = etcd_api::Series::new(&config.version);
+    machine
 }
 
 fn new_raft(config: &Config, member: u64, applied: u64, wal: Wal) -> Result<RawNode<Wal>, String> {

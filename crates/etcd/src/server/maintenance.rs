@@ -1,5 +1,6 @@
 //! The Maintenance service: status, hashes, and leadership transfer (etcd: server/etcdserver/api/v3rpc/maintenance.go).
 
+use etcd_api::{Feature, Series};
 use sim::Time;
 
 use super::Effects;
@@ -29,32 +30,38 @@ impl Process {
             problems.push(errors::no_leader().message);
         }
         for alarm in self.machine.alarms().list(AlarmType::None) {
-            // The protobuf library's format of a message on one line.
-            problems.push(format!("memberID:{} alarm:{} ", alarm.member_id, alarm.alarm.name()));
+            problems.push(alarm.text(Series::new(&self.config.version)));
         }
-        let is_3_6 = self.config.is_3_6();
-        let downgrade = self.members.version.clone().filter(|_| is_3_6 && self.members.is_downgrading);
-        StatusResponse {
-            storage_version: if is_3_6 { self.members.version.clone().unwrap_or_default() } else { String::new() },
-            db_size_quota: if is_3_6 { self.config.quota() } else { 0 },
+        let has_storage = self.config.has(Feature::StorageVersion);
+        let downgrade = self.members.version.clone().filter(|_| has_storage && self.members.is_downgrading);
+        let status = StatusResponse {
+            storage_version: if has_storage { self.members.version.clone().unwrap_or_default() } else { String::new() },
+            db_size_quota: if has_storage { self.config.quota() } else { 0 },
             downgrade_target: downgrade.unwrap_or_default(),
             version: self.config.version.clone(),
             db_size: self.machine.store.db_size(),
             leader: self.lead(),
             raft_index: basic.hard_state.commit,
             raft_term: basic.hard_state.term,
+            ..StatusResponse::default()
+        };
+        if !self.config.has(Feature::StatusDetails) {
+            return status;
+        }
+
+        StatusResponse {
             raft_applied_index: self.applied.index,
             errors: problems,
             db_size_in_use: self.machine.store.db_size_in_use(),
             is_learner: self.is_learner(),
-            ..StatusResponse::default()
+            ..status
         }
     }
 
     pub(crate) fn hash_kv(&self, r: &HashKvRequest) -> Result<Response, Status> {
         let hash = self.machine.store.hash_kv(r.revision)?;
         let (compact_revision, revision) = (hash.compact_revision, hash.revision);
-        let hash_revision = if self.config.is_3_6() { revision } else { 0 };
+        let hash_revision = if self.config.has(Feature::HashRevision) { revision } else { 0 };
         let mut response = HashKvResponse { hash: hash.hash, compact_revision, hash_revision, ..Default::default() };
         response.header.revision = self.machine.store.revision();
         Ok(response.into())

@@ -76,8 +76,18 @@ impl Store {
         self.log.len()
     }
 
-    /// The revision of the last row: the newest kept version, including deletions; 0 if there is none.
+    /// The revision of the last row: the newest kept version, including deletions and a bump; 0 if there is none.
     pub fn last_row_revision(&self) -> i64 {
+        if self.is_bumped() { self.current_revision } else { self.last_record_revision() }
+    }
+
+    /// Whether the revision is that of [`Store::bump_revision`]. A real database has an empty row for it. Here it has
+    /// none, and nothing else leaves the current revision without a row.
+    pub fn is_bumped(&self) -> bool {
+        self.current_revision > self.last_record_revision().max(1) && self.current_revision == self.compact_revision
+    }
+
+    fn last_record_revision(&self) -> i64 {
         self.log.iter().last().map_or(0, |record| record.kv.mod_revision)
     }
 

@@ -1,5 +1,6 @@
 //! `/version`, `/health`, and since 3.5 `/livez` and `/readyz` (etcd: etcdserver/api/etcdhttp/health.go).
 
+use etcd_api::Feature;
 use sim::Micros;
 
 use super::pending::{Pending, object};
@@ -66,7 +67,7 @@ impl Process {
         let cluster = self.members.version.clone().unwrap_or_else(|| "not_decided".into());
         let storage = self.members.version.clone().unwrap_or_else(|| "unknown".into());
         let mut versions = vec![("etcdserver", self.config.version.as_str().into()), ("etcdcluster", cluster.into())];
-        versions.extend(self.config.is_3_6().then(|| ("storage", storage.into())));
+        versions.extend(self.config.has(Feature::StorageVersion).then(|| ("storage", storage.into())));
         let json = object(versions);
         HttpResponse::json(200, to_json_text(&json))
     }
@@ -75,7 +76,7 @@ impl Process {
         if let Some(refused) = check_method(asked, &["GET"]) {
             return Some(refused);
         }
-        let with_reason = !self.config.version.starts_with("3.4.");
+        let with_reason = self.config.has(Feature::HealthReasons);
         let form = Form::parse(asked.query).unwrap_or_default();
         let alarms = self.machine.alarms().list(AlarmType::None);
         if let Some(raised) = alarms.iter().find(|raised| !form.has("exclude", raised.alarm.name())) {

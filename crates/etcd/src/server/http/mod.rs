@@ -13,6 +13,7 @@ mod metrics;
 mod pending;
 mod stats;
 
+use etcd_api::Feature;
 use sorted::SortedMap;
 
 use sim::{Micros, NodeId, Time};
@@ -157,7 +158,6 @@ impl Process {
         if asked.request.at_metrics_port && !is_probe && !matches!(asked.path, "/metrics" | "/health") {
             return Some(not_found());
         }
-        let minor_4 = self.config.version.starts_with("3.4.");
         if asked.method == "OPTIONS" {
             return Some(HttpResponse { status: 200, ..HttpResponse::default() });
         }
@@ -165,8 +165,8 @@ impl Process {
             "/version" => Some(self.http_version(asked)),
             "/health" => self.http_health(caller, asked, out),
             "/metrics" => Some(self.http_metrics()),
-            _ if is_probe && !minor_4 => self.http_probe(caller, asked, out),
-            path if path.starts_with("/v3/") || path.starts_with("/v3beta/") => self.http_gateway(caller, asked, out),
+            _ if is_probe && self.config.has(Feature::HealthProbes) => self.http_probe(caller, asked, out),
+            path if self.is_gateway(path) => self.http_gateway(caller, asked, out),
             path if !path.starts_with("/v2/") || !self.config.enable_v2 => Some(not_found()),
             "/v2/machines" => Some(self.http_machines(asked)),
             "/v2/stats/self" => Some(self.http_stats_self(asked)),

@@ -8,6 +8,7 @@ mod answers;
 mod fields;
 mod requests;
 
+use etcd_api::Feature;
 use sim::NodeId;
 
 use super::pending::{Pending, object};
@@ -20,13 +21,20 @@ use crate::v2::to_json_text;
 use net::{HttpResponse, status_text};
 
 impl Process {
+    /// Whether the gateway of this release serves a path.
+    pub(super) fn is_gateway(&self, path: &str) -> bool {
+        path.starts_with("/v3beta/")
+            || path.starts_with("/v3/") && self.config.has(Feature::GatewayV3)
+            || path.starts_with("/v3alpha/") && self.config.has(Feature::GatewayV3Alpha)
+    }
+
     pub(super) fn http_gateway(
         &mut self,
         caller: Caller,
         asked: &Asked<'_>,
         out: &mut Effects,
     ) -> Option<HttpResponse> {
-        let old = self.config.version.starts_with("3.4.");
+        let old = !self.config.has(Feature::GatewayCodeFirst);
         let has_name = asked.request.header("X-Client-Certificate").is_some_and(|name| !name.starts_with("CN=,"));
         if has_name && self.machine.auth.is_enabled() {
             // The gateway calls the member with its own certificate (etcd: server/embed/serve.go, `accessController`).
@@ -34,7 +42,7 @@ impl Process {
                 "CommonName of client sending a request against gateway will be ignored and not used as expected";
             return Some(HttpResponse::error(400, words));
         }
-        let path = asked.path.trim_start_matches("/v3beta").trim_start_matches("/v3");
+        let path = asked.path.trim_start_matches("/v3alpha").trim_start_matches("/v3beta").trim_start_matches("/v3");
         let body: &[u8] = if asked.request.body.is_empty() { b"{}" } else { &asked.request.body };
         let Ok(body) = json::from_slice(body) else {
             return Some(failure(&Status::new(Code::InvalidArgument, not_json(body)), old));
