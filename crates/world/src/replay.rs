@@ -162,7 +162,19 @@ impl Replay {
         }
         loop {
             let Some(next) = self.stored.log.last() else {
-                return world.advance(self.until(), in_time) && may_continue(world);
+                if !world.advance(self.check_at.max(self.until()), in_time) || !may_continue(world) {
+                    return false;
+                }
+                if !self.is_exact && self.lacks_end(world) {
+                    self.has_diverged = true;
+                    self.check_at = world.now() + STRIDE;
+                    continue;
+                }
+                // A terminal lists a command as ended once its output is taken.
+                if !self.recorded.log.is_empty() {
+                    self.collect_output(world);
+                }
+                return true;
             };
             let at = next.at;
             if !world.advance(self.check_at.max(at + self.delay), in_time) || !may_continue(world) {
@@ -181,6 +193,17 @@ impl Replay {
                 self.apply_input(world, next);
             }
         }
+    }
+
+    /// Whether a command that ended after the last input of the stored session still runs here, and may yet end.
+    fn lacks_end(&self, world: &World) -> bool {
+        world.prompts().iter().filter(|prompt| prompt.state == PromptState::Running).any(|prompt| {
+            let index = prompt.terminal.0 as usize;
+            let Some(typed) = self.terminals.get(index) else { return false };
+
+            let has_ended = self.ends[index].get(prompt.ended as usize).is_some_and(|end| end.at <= self.stored.now);
+            has_ended && !typed.endless && world.now() < typed.at.1 + PATIENCE
+        })
     }
 
     /// Whether an event that preceded the next input has not happened here yet.

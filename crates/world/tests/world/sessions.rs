@@ -98,17 +98,34 @@ fn a_replay_ignores_the_text_of_a_plain_why_but_not_its_exit_code() {
     page.wait(1_000_000);
     page.run("why");
     page.run("why | cat");
-    // A known gap: a replay does not compare a command that ends after the last input.
-    page.run("true");
     let differing = |session: &Session| -> Vec<String> {
         Page::open(session.clone()).differ.into_iter().map(|command| command.text).collect()
     };
 
-    page.session.ended[..2].iter_mut().for_each(|ended| ended.digest ^= 1);
+    page.session.ended.iter_mut().for_each(|ended| ended.digest ^= 1);
     assert_eq!(differing(&page.session), ["why | cat"]);
 
     page.session.ended[0].code += 1;
     assert_eq!(differing(&page.session), ["why", "why | cat"]);
+}
+
+#[test]
+fn the_last_command_is_compared_even_if_it_takes_longer() {
+    let mut page = Page::open(Session::fresh(1, Setup::Etcd { members: 1 }));
+    page.wait(1_000_000);
+    page.run("echo first");
+    page.run("sleep 1; echo last");
+    let reopened = Page::open(page.session.clone());
+    assert_eq!((&reopened.session, &reopened.differ), (&page.session, &Vec::new()));
+
+    for text in ["sleep 1; echo other", "sleep 30; echo other"] {
+        let mut session = page.session.clone();
+        let last = session.log.last_mut().expect("it has inputs");
+        last.input = Input::Submit { terminal: protocol::TerminalId(0), text: text.into() };
+
+        let differing: Vec<String> = Page::open(session).differ.into_iter().map(|command| command.text).collect();
+        assert_eq!(differing, [text]);
+    }
 }
 
 #[test]
