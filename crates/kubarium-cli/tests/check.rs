@@ -54,6 +54,24 @@ fn each_failure_has_its_line_and_nothing_runs_on_this_machine() {
 }
 
 #[test]
+fn a_page_has_commands_with_any_line_ends_and_a_lab_with_a_space_after_its_dashes() {
+    let page = "A\n\n```sh\nfalse\n```\n".replace('\n', "\r");
+    let lab = "--- \ntitle: A\nsummary: B\n---\n## Step: C\n```sh\ntrue\n```\n";
+    let folder = folder("line-ends", &[("a.md", &page), ("b.md", lab)]);
+
+    check(&folder, "--bare-machine a.md b.md", 1, &["a.md:4: `false` ends with exit code 1", "ok      b.md: blocks 1"]);
+}
+
+#[test]
+fn a_block_without_a_language_gets_a_note() {
+    let page = "A\n\n    ls\n\n```\n$ kubectl get pods\n```\n```\nwords\n```\n<!-- kubarium: skip -->\n\n    ls\n";
+    assert_eq!(tutorial::unmarked_blocks(page), [3, 6]);
+
+    let parts = ["a.md:3: note: this block has no language", "no block is marked as commands"];
+    check(&folder("unmarked", &[("a.md", page)]), "a.md", 0, &parts);
+}
+
+#[test]
 fn update_rewrites_only_the_outputs_that_differ() {
     let page = |first: &str, second: &str| {
         format!("1. A\n   ```console\n   $ seq 2\n{first}   $ echo abc\n   a…\n   ```\n\n```sh\necho c\n```\n```\n{second}```\n")

@@ -123,7 +123,7 @@ pub fn roles(items: &[Item]) -> Vec<Role> {
         match item {
             Item::Heading => latest = None,
             Item::Prose(_) => {}
-            Item::Comment(text) => match text.trim().strip_prefix("kubarium:").map(first_word) {
+            Item::Comment(text) => match instruction(text) {
                 None => {}
                 Some(("setup", script)) => role = Role::Setup(scripts::setup(script)),
                 Some(("skip", _)) => skips = true,
@@ -147,6 +147,11 @@ pub fn roles(items: &[Item]) -> Vec<Role> {
         roles.push(role);
     }
     roles
+}
+
+/// The first word and the rest of a comment that is meant for Kubarium.
+pub(crate) fn instruction(comment: &str) -> Option<(&str, &str)> {
+    comment.trim().strip_prefix("kubarium:").map(first_word)
 }
 
 fn first_word(text: &str) -> (&str, &str) {

@@ -17,5 +17,7 @@ pub mod scenario;
 pub mod scripts;
 mod statement;
 mod tags;
+mod unmarked;
 
 pub use folder::{FILE_MAX, Folder, Mistake};
+pub use unmarked::unmarked_blocks;

@@ -3,6 +3,9 @@
 use crate::blocks::Item;
 use pulldown_cmark::{CodeBlockKind, Event, Options, Parser, Tag, TagEnd, TextMergeWithOffset};
 
+/// The info of a block of code without a fence.
+pub(crate) const INDENTED: &str = "indented";
+
 /// A part of a text.
 pub(crate) enum Piece {
     Code(Code),
@@ -86,8 +89,7 @@ pub(crate) fn pieces(text: &str, first_line: usize) -> Vec<(usize, Piece)> {
         let piece = match event {
             Event::Start(Tag::CodeBlock(kind)) => {
                 line += usize::from(kind.is_fenced());
-                let info =
-                    if let CodeBlockKind::Fenced(info) = kind { info.to_string() } else { "indented".to_owned() };
+                let info = if let CodeBlockKind::Fenced(info) = kind { info.to_string() } else { INDENTED.to_owned() };
                 let mark = source.lines[source.line(range.end.saturating_sub(1))].1.clone();
                 Piece::Code(Code { info: Some(info), text: content(), mark })
             }

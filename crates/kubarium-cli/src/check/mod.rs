@@ -94,6 +94,9 @@ fn check(given: &Path, options: &Options) -> Result<bool, String> {
         Ok(scenario) => scenario,
         Err(mistake) => return refuse(&mistake.file, mistake.line, &mistake.what),
     };
+    if scenario.format != scenario::Format::Killercoda {
+        report_unmarked(&path, &text)?;
+    }
     if scenario.world.is_none() && scenario.steps.iter().all(|step| step.actions.is_empty()) {
         return output::print(&format!("ok      {}: no block is marked as commands\n", given.display())).map(|_| true);
     }
@@ -110,6 +113,17 @@ fn check(given: &Path, options: &Options) -> Result<bool, String> {
     output::print(&format!("{}{result:8}{}: {}\n", play.report, given.display(), play.summary()))?;
     options.world.exchange.copy_out(play.reader.world.machine())?;
     Ok(play.failures == 0)
+}
+
+/// Prints a note for each block that may be meant as commands, but does not run.
+fn report_unmarked(path: &Path, text: &str) -> Result<(), String> {
+    const NOTE: &str = "this block has no language, so it is neither run nor compared; if it has commands, put it \
+        between ```sh and ```, or else put <!-- kubarium: skip --> above it";
+
+    for line in tutorial::unmarked_blocks(text) {
+        output::print(&tutorial::compare::plain(&format!("{}:{line}: note: {NOTE}\n", path.display())))?;
+    }
+    Ok(())
 }
 
 fn begin(scenario: &Scenario, options: &Options) -> Result<World, String> {

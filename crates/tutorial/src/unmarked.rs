@@ -1,0 +1,35 @@
+//! Finds the blocks of a page that may be meant as commands, but do not run because they have no language.
+
+use crate::blocks::{self, Item, Role};
+use crate::markdown::{self, INDENTED, Piece};
+use crate::statement::Statement;
+
+/// The first lines of such blocks: all indented ones, and the fenced ones that begin with a client of the cluster.
+pub fn unmarked_blocks(text: &str) -> Vec<usize> {
+    let pieces = markdown::pieces(&lesson::unix_text(text), 1);
+    let (places, items) = markdown::items(&pieces);
+
+    let mut lines = Vec::new();
+    let mut is_skipped = false;
+    for ((item, role), place) in items.iter().zip(blocks::roles(&items)).zip(places) {
+        match item {
+            Item::Comment(comment) => {
+                is_skipped |= blocks::instruction(comment).is_some_and(|(word, _)| word == "skip")
+            }
+            Item::Code { info, text, line } => {
+                let has_mark = matches!(&pieces[place].1, Piece::Code(code) if code.mark.is_some());
+                let is_ignored = !std::mem::take(&mut is_skipped) && role == Role::Nothing && !has_mark;
+                if is_ignored && (info == INDENTED || info.is_empty() && begins_with_client(text)) {
+                    lines.push(*line);
+                }
+            }
+            Item::Heading | Item::Prose(_) => {}
+        }
+    }
+    lines
+}
+
+fn begins_with_client(text: &str) -> bool {
+    let first = text.lines().find(|line| !line.trim().is_empty() && !line.starts_with('#'));
+    first.is_some_and(|line| Statement::of(line.trim_start_matches("$ ")).uses_client())
+}
