@@ -206,7 +206,18 @@ fn jq_subtracts_long_arrays_without_comparing_all_pairs() {
 }
 
 #[test]
+fn openssl_says_that_it_cuts_random_bytes_short() {
+    let outcome = run(&mut etcd(), "openssl rand -out random 16777217; stat -c %s random");
+    assert_eq!(outcome.text, "16777216\n");
+    assert!(outcome.notices.contains("stops after 16 MiB"), "{}", outcome.notices);
+}
+
+#[test]
 fn tar_says_why_it_cannot_write_an_archive() {
     let text = run(&mut etcd(), "mkdir folder; touch file; tar cf folder file").text;
     assert!(text.starts_with("tar: folder: Cannot open: Is a directory"), "{text}");
+
+    let full = "ssh worker1 'head -c 12M /dev/zero > a; for copy in b c; do cp a $copy; done; tar cf all.tar a b c'";
+    let text = run(&mut cluster(), full).text;
+    assert!(text.starts_with("tar: all.tar: Cannot write: No space left on device"), "{text}");
 }
