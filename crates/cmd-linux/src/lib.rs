@@ -78,7 +78,7 @@ pub static TOOLS: &[Tool] = &[
     Tool::instant(&["lsblk", "lscpu"], resources::disks),
     Tool::instant(&["lsmod"], kernel::modules),
     Tool::instant(&["modprobe", "rmmod"], kernel::modules).in_directory("/usr/sbin"),
-    Tool::new(&["lsof"], |process, env| Box::pin(lsof::run(process, Services::of(&env)))),
+    Tool::new(&["lsof"], |process, env| Box::pin(lsof::run(process, env))),
     Tool::instant(&["mkswap"], swap::mkswap),
     Tool::instant(&["mount", "nproc"], resources::disks).also_in_containers(),
     Tool::new(&["nc", "ncat", "telnet"], |process, env| Box::pin(async move { sockets::nc(&process, &env).await }))

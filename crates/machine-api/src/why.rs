@@ -38,6 +38,8 @@ pub struct Route {
     pub is_filtered: bool,
     /// Whether a program on this node listens at the destination.
     pub listens: bool,
+    /// Whether the destination is the node itself, and a pod has the port as a `hostPort`.
+    pub is_host_port: bool,
     /// The open ports at that address, and those of them that only accept connections from the same pod.
     pub ports: Vec<u16>,
     pub local_ports: Vec<u16>,

@@ -4,7 +4,7 @@
 use crate::{Code, hosting::Hosting, net::Net, node::Node, provision, ssh};
 use machine_api::{HOME, Setup};
 use net::Response;
-use program::transport::{Call, CallError, CallStream, Endpoint, LocalBoxFuture, Tls, Transport};
+use program::transport::{BindError, Binding, Call, CallError, CallStream, Endpoint, LocalBoxFuture, Port, Transport};
 use program::web::Web;
 use protocol::Nodes;
 use shell::{Files, Os, Vfs};
@@ -97,7 +97,8 @@ impl Guests {
         let Cluster { setup, code, net, .. } = &*self.0;
         os.set_notices(net.notices());
         crate::data_dirs::follow(os, &guest.node.hosting, net.notices());
-        let transport = Rc::new(FromNode { net: net.at(&guest.node.address), address: guest.node.address.clone() });
+        let net = net.at(&guest.node.address).with_kernel(&guest.node.hosting);
+        let transport = Rc::new(FromNode { net, address: guest.node.address.clone() });
         provision::install_programs(os, *code, transport, &guest.node, setup);
         ssh::install(os, &self.reach(), self.0.code.containers);
     }
@@ -211,29 +212,32 @@ struct FromNode {
 }
 
 impl FromNode {
-    fn is_own(to: &Endpoint) -> bool {
-        to.host == "localhost" || to.host.starts_with("127.")
+    /// Whether an endpoint is on this node, and belongs to a process in the world.
+    fn is_own(&self, to: &Endpoint) -> bool {
+        crate::net::is_loopback(to) && !self.net.has_socket(to)
     }
 
     fn resolve(&self, to: &Endpoint) -> Endpoint {
-        if !Self::is_own(to) {
-            return to.clone();
-        }
-        // The certificate has to be valid for the name that the client has used.
-        let tls = to.tls.clone().map(|tls| Tls { server_name: tls.server_name.or(Some(to.host.clone())), ..tls });
-        Endpoint { host: self.address.clone(), port: to.port, tls }
+        if self.is_own(to) { self.net.at_own_address(to) } else { to.clone() }
     }
 }
 
 impl Transport for FromNode {
     fn connect(&self, command: u64, to: &Endpoint) -> LocalBoxFuture<'static, Result<(), CallError>> {
-        if Self::is_own(to) && DAEMON_PORTS.contains(&to.port) && !self.net.listens(&self.address, to.port) {
+        if self.is_own(to) && DAEMON_PORTS.contains(&to.port) && !self.net.listens(&self.address, to.port) {
             return self.dial(command, to);
         }
         // Another node would forward the packet to the gateway. Node ports answer on every node.
-        if Self::is_own(to) && !self.net.listens(&self.address, to.port) && !self.net.is_beyond(to) {
-            self.net.record_failure(command, to, &CallError::Refused);
-            return Box::pin(std::future::ready(Err(CallError::Refused)));
+        if self.is_own(to) && !self.net.listens(&self.address, to.port) && !self.net.is_beyond(to) {
+            let net = self.net.clone();
+            let to = to.clone();
+            return Box::pin(async move {
+                if net.has_pod_at(&to).await {
+                    return Ok(());
+                }
+                net.record_failure(command, &to, &CallError::Refused);
+                Err(CallError::Refused)
+            });
         }
         Transport::connect(&self.net, command, &self.resolve(to))
     }
@@ -256,6 +260,14 @@ impl Transport for FromNode {
 
     fn downloads(&self) -> Option<program::downloads::Downloads> {
         self.net.downloads()
+    }
+
+    fn listen(&self, binding: Binding) -> Result<Box<dyn Port>, BindError> {
+        self.net.listen(binding)
+    }
+
+    fn sockets(&self) -> Vec<machine_api::node::Socket> {
+        self.net.sockets()
     }
 
     fn call(&self, call: Call) -> LocalBoxFuture<'static, Result<Response, CallError>> {

@@ -4,16 +4,21 @@
 //! messages. This module translates between the two.
 
 mod failure;
+mod loopback;
+mod ports;
+
+pub(crate) use loopback::is_loopback;
 
 use crate::presented::{API_PORT, Presented};
 use container_api::{CERTIFICATE, DESTINATION, TLS_ALERT};
 use etcd_api::rpc::{self, Member, MemberListResponse};
 use machine_api::{Arrival, Certificate, Listener, Message, Names, Sending, ServerTls, is_own, resolves};
-use net::{Code, HttpRequest, HttpResponse, Request, Response};
+use net::{Code, HttpRequest, Request, Response};
 use program::downloads::Downloads;
 use program::tls;
 use program::transport::{
-    Call as ClientCall, CallError, CallStream, Endpoint, Forward, LocalBoxFuture, Port, Tls, Transport,
+    BindError, Binding, Call as ClientCall, CallError, CallStream, Endpoint, Forward, LocalBoxFuture, Port, Tls,
+    Transport,
 };
 use program::web::Web;
 use shell::Files;
@@ -71,19 +76,12 @@ struct State {
     last_call: u64,
     calls: SortedMap<u64, Call>,
     outbox: Vec<Sending>,
-    /// The ports on which programs of this machine listen.
-    ports: SortedMap<u16, Waiting>,
+    /// The sockets of programs in the shells of all nodes, in the order of their ids.
+    sockets: Vec<ports::ListeningSocket>,
+    /// The loopback ports of the learner's machine at which the last connection has found a pod.
+    pod_ports: Vec<u16>,
     /// The forwarded ports of proxies.
     forwards: SortedMap<u16, Forward>,
-}
-
-/// The requests for a listening program, and the program that waits for them.
-#[derive(Default)]
-struct Waiting {
-    requests: VecDeque<(u64, HttpRequest)>,
-    waker: Option<Waker>,
-    /// Whether it listens on all interfaces instead of only the loopback interface.
-    is_public: bool,
 }
 
 impl State {
@@ -183,33 +181,14 @@ impl State {
         let (certificate, _) = to.tls.as_ref()?.identity.as_ref()?;
         Some(rpc::token_of_certificate(&Certificate::read(certificate)?.subject))
     }
-
-    /// The port of an endpoint if a program of this machine listens on it.
-    fn own_port(&self, to: &Endpoint) -> Option<u16> {
-        let is_local = matches!(to.host.as_str(), "localhost" | "127.0.0.1" | "0.0.0.0");
-        self.ports.get(&to.port).filter(|port| is_local || port.is_public && is_own(&to.host)).map(|_| to.port)
-    }
-
-    /// Passes a call to the program of this machine that listens on a port.
-    fn hand_over(&mut self, id: u64, port: u16, message: Message) -> Call {
-        let mut call = Call { to: OWN, ..Call::default() };
-        match (message, self.ports.get_mut(&port)) {
-            (Message::Call { request: Request::Http(request), .. }, Some(waiting)) => {
-                waiting.requests.push_back((id, request));
-                waiting.waker.take().into_iter().for_each(Waker::wake);
-            }
-            _ => call.push(Ok(None), true),
-        }
-        call
-    }
 }
 
 /// The address for calls to programs of this machine, which no process in the network has.
 const OWN: NodeId = NodeId(u32::MAX);
 
-/// The network stack of the learner's machine, and the address of another node that uses it.
+/// The network stack of the learner's machine, the address of another node that uses it, and the kernel of the node.
 #[derive(Clone, Default)]
-pub(crate) struct Net(Rc<RefCell<State>>, Option<Rc<str>>);
+pub(crate) struct Net(Rc<RefCell<State>>, Option<Rc<str>>, Option<crate::hosting::Hosting>);
 
 impl Net {
     /// The network stack for a copy of the machine on which nothing is running: with the same names, but without open
@@ -224,17 +203,17 @@ impl Net {
             last_call: state.last_call,
             ..State::default()
         };
-        Self(Rc::new(RefCell::new(fork)), None)
+        Self(Rc::new(RefCell::new(fork)), None, None)
     }
 
     /// Creates a network with access to these web servers.
     pub fn with_web(web: Web, downloads: Downloads) -> Self {
-        Self(Rc::new(RefCell::new(State { web: Some(web), downloads, ..State::default() })), None)
+        Self(Rc::new(RefCell::new(State { web: Some(web), downloads, ..State::default() })), None, None)
     }
 
     /// The same network for the node with this address.
     pub fn at(&self, address: &str) -> Self {
-        Self(Rc::clone(&self.0), Some(address.into()))
+        Self(Rc::clone(&self.0), Some(address.into()), None)
     }
 
     /// The notices of all machines and containers on this network.
@@ -259,26 +238,14 @@ impl Net {
         (state.names, state.tls) = (names, tls.into_iter().collect());
     }
 
-    /// Opens a program's port on all interfaces of the machine.
-    pub fn publish(&self, port: u16) {
-        self.0.borrow_mut().ports.get_mut(&port).into_iter().for_each(|port| port.is_public = true);
-    }
-
     /// Whether a process is known to listen at an address of the cluster.
     pub fn listens(&self, host: &str, port: u16) -> bool {
         self.0.borrow().names.is_taken(host, port)
     }
 
-    /// Whether a port of the loopback interface is free.
-    fn is_free(&self, port: u16) -> bool {
-        let state = self.0.borrow();
-        let is_own = state.ports.contains_key(&port) || state.forwards.contains_key(&port);
-        !is_own && !state.names.is_taken("127.0.0.1", port)
-    }
-
     /// Whether an endpoint is in the cluster's network, which is reached through the gateway.
     pub fn is_beyond(&self, to: &Endpoint) -> bool {
-        self.0.borrow().is_beyond(to)
+        self.0.borrow().is_beyond(to) && !self.has_socket(to)
     }
 
     /// The messages that programs have sent since the last call.
@@ -314,8 +281,8 @@ impl Net {
         state.last_call += 1;
         let id = state.last_call;
         let mut call = Call::default();
-        match (state.own_port(to), state.resolve(to)) {
-            (Some(port), _) => call = state.hand_over(id, port, message(id)),
+        match (state.find_socket(self.address(), to), state.resolve(to)) {
+            (Some(socket), _) => call = state.hand_over(id, socket, message(id)),
             (None, Ok(node)) => {
                 let kernel = self.1.as_ref().filter(|_| state.is_routed(to)).and_then(|own| state.names.kernel(own));
                 call.to = kernel.unwrap_or(node);
@@ -356,6 +323,9 @@ impl Net {
                 return self.end(command, Ok(Some(list.into())));
             }
             to = end;
+        }
+        if matches!(request, Request::Http(_)) {
+            to = self.toward_pod(&to);
         }
         let (at_peer_port, at_metrics_port) = self.0.borrow().kind_of_port(&to);
         let mut secured = None;
@@ -477,15 +447,19 @@ impl Transport for Net {
     fn connect(&self, command: u64, to: &Endpoint) -> LocalBoxFuture<'static, Result<(), CallError>> {
         let forwarded = self.0.borrow().forwarded(to);
         let to = forwarded.as_ref().map_or(to, |(end, _)| end);
+        self.forget_pod_at(to);
         let call = self.open(to, command, |id| Message::Dial { id });
         let to = to.clone();
         Box::pin(async move {
-            call.next().await.map(drop).inspect_err(|error| call.net.record_failure(command, &to, error))
+            match call.next().await {
+                Err(CallError::Refused) if call.net.has_pod_at(&to).await => Ok(()),
+                result => result.map(drop).inspect_err(|error| call.net.record_failure(command, &to, error)),
+            }
         })
     }
 
     fn dial(&self, command: u64, to: &Endpoint) -> LocalBoxFuture<'static, Result<(), CallError>> {
-        if !self.0.borrow().is_beyond(to) {
+        if !self.is_beyond(to) {
             return Transport::connect(self, command, to);
         }
         let said = self.talk(command, to, String::new());
@@ -493,7 +467,7 @@ impl Transport for Net {
     }
 
     fn talk(&self, command: u64, to: &Endpoint, text: String) -> LocalBoxFuture<'static, Result<String, CallError>> {
-        let to = Endpoint { tls: None, ..to.clone() };
+        let to = Endpoint { tls: None, ..self.toward_pod(to) };
         // Pods receive the text itself. All other servers expect HTTP.
         let is_raw = self.is_beyond(&to);
         let request = if is_raw {
@@ -519,61 +493,24 @@ impl Transport for Net {
         Box::pin(async move { call.next().await.and_then(|answer| answer.ok_or(CallError::Disconnected)) })
     }
 
-    fn listen(&self, port: u16) -> Option<Box<dyn Port>> {
-        if !self.is_free(port) {
-            return None;
-        }
-        self.0.borrow_mut().ports.insert(port, Waiting::default());
-        Some(Box::new(OpenPort { net: self.clone(), port }))
+    fn listen(&self, binding: Binding) -> Result<Box<dyn Port>, BindError> {
+        self.bind(binding)
+    }
+
+    fn sockets(&self) -> Vec<machine_api::node::Socket> {
+        self.list_sockets()
     }
 
     fn forward(&self, port: u16, to: Forward) -> Option<Box<dyn Any>> {
-        if !self.is_free(port) {
+        if self.is_in_use(std::net::Ipv4Addr::LOCALHOST.into(), port) {
             return None;
         }
         self.0.borrow_mut().forwards.insert(port, to);
-        Some(Box::new(OpenPort { net: self.clone(), port }))
+        Some(Box::new(ports::ForwardedPort { net: self.clone(), port }))
     }
 
     fn stream(&self, call: ClientCall) -> Box<dyn CallStream> {
         Box::new(OpenStream(self.open_call(call)))
-    }
-}
-
-/// A port on which a program listens.
-struct OpenPort {
-    net: Net,
-    port: u16,
-}
-
-impl Port for OpenPort {
-    fn next(&mut self) -> LocalBoxFuture<'_, (u64, HttpRequest)> {
-        Box::pin(poll_fn(|context| {
-            let mut state = self.net.0.borrow_mut();
-            let Some(waiting) = state.ports.get_mut(&self.port) else { return Poll::Pending };
-            match waiting.requests.pop_front() {
-                Some(request) => Poll::Ready(request),
-                None => {
-                    waiting.waker = Some(context.waker().clone());
-                    Poll::Pending
-                }
-            }
-        }))
-    }
-
-    fn answer(&mut self, id: u64, response: Option<HttpResponse>) {
-        if let Some(call) = self.net.0.borrow_mut().calls.get_mut(&id) {
-            let item = response.map(|response| Some(Response::Http(response))).ok_or(CallError::Disconnected);
-            call.push(item, true);
-        }
-    }
-}
-
-impl Drop for OpenPort {
-    fn drop(&mut self) {
-        let mut state = self.net.0.borrow_mut();
-        state.ports.remove(&self.port);
-        state.forwards.remove(&self.port);
     }
 }
 

@@ -100,7 +100,8 @@ pub(crate) fn set_up(files: &Files, setup: &Setup, name: &str, address: &str) {
 pub(crate) fn install_own_programs(os: &Os, code: Code, net: &Net, hosting: &Hosting, setup: &Setup) {
     let node =
         Node { name: hosting.node().into(), address: ADDRESS.into(), can_control: true, hosting: hosting.clone() };
-    install_programs(os, code, Rc::new(net.clone()), &node, setup);
+    let net = if setup.kubernetes { net.with_kernel(hosting) } else { net.clone() };
+    install_programs(os, code, Rc::new(net), &node, setup);
     // Otherwise, its file comes from an archive.
     if setup.etcd {
         let _ = os.files().write_executable("/usr/bin/etcd", &Os::executable_image("etcd"));

@@ -118,7 +118,8 @@ async fn visit_simulated(
     }
     let command = process.command_id();
     let Some(address) = listed(&process.fs(), &url.host).filter(|_| url.host != "localhost") else {
-        let done = exchange(transport, command, url, tls, request).await;
+        let done =
+            crate::web::expect_response(process, &url.host, exchange(transport, command, url, tls, request)).await;
         if let Err(HttpError::NoSuchHost) = done {
             crate::web::unresolved(process, &url.host);
         }

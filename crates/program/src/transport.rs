@@ -2,10 +2,13 @@
 //! connect it to a single store. Clients are responsible for balancing, retries and timeouts.
 
 use std::any::Any;
+use std::fmt;
+use std::net::IpAddr;
 use std::pin::Pin;
 
 use container_api::{Answer, QueryKind};
 use etcd_api::rpc::Member;
+use machine_api::node::Socket;
 use net::{HttpRequest, HttpResponse, Status};
 pub use net::{Request, Response};
 
@@ -135,10 +138,18 @@ pub trait Transport {
         None
     }
 
-    /// Listens on a loopback port of this machine; `None` if the port is in use.
-    fn listen(&self, port: u16) -> Option<Box<dyn Port>> {
-        let _ = port;
-        None
+    /// Listens on a port of this machine.
+    ///
+    /// # Errors
+    /// If the port is in use, or the machine does not have the address.
+    fn listen(&self, binding: Binding) -> Result<Box<dyn Port>, BindError> {
+        let _ = binding;
+        Err(BindError::ForeignAddress)
+    }
+
+    /// The sockets that are open because of [`Transport::listen`].
+    fn sockets(&self) -> Vec<Socket> {
+        Vec::new()
     }
 
     /// Forwards a port of the loopback interface to other endpoints until the returned value is dropped. `None` if the
@@ -153,6 +164,32 @@ pub trait Transport {
 
     /// A streaming call (watch, keep-alive, snapshot). Dropping the stream closes it.
     fn stream(&self, call: Call) -> Box<dyn CallStream>;
+}
+
+/// Where a process wants to listen.
+#[derive(Clone, Copy, Debug)]
+pub struct Binding {
+    /// The unspecified address stands for all addresses of the machine.
+    pub address: IpAddr,
+    pub port: u16,
+    pub program: &'static str,
+    pub pid: u32,
+}
+
+/// Why a process cannot listen. It is displayed in Go's words.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum BindError {
+    InUse,
+    ForeignAddress,
+}
+
+impl fmt::Display for BindError {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.write_str(match self {
+            Self::InUse => "bind: address already in use",
+            Self::ForeignAddress => "bind: cannot assign requested address",
+        })
+    }
 }
 
 /// The destination of a forwarded port.
@@ -172,7 +209,7 @@ pub struct Heard {
 
 /// A port on which a program of this machine listens. Dropping it closes the port.
 pub trait Port {
-    /// The next request, with an id for the response.
+    /// The next request, with an id for the response. Dropping the future loses no request.
     fn next(&mut self) -> LocalBoxFuture<'_, (u64, HttpRequest)>;
 
     /// Responds to a request; `None` closes the connection.

@@ -1,5 +1,7 @@
 //! How programs reach the web servers outside of the cluster, which the crate `internet` implements.
 
+use std::net::Ipv4Addr;
+
 use net::HttpResponse;
 use shell::{Lazy, Process};
 
@@ -79,19 +81,75 @@ pub fn ignore_proxy(process: &Process) {
     }
 }
 
-/// Gives a notice if a name that cannot be resolved may exist on the Internet.
+/// Gives a notice if the name of a web server cannot be resolved, but may exist on the Internet.
 pub fn unresolved(process: &Process, host: &str) {
-    if is_public(host) {
+    if is_public(host) && !may_be_service(process, host) {
         unreachable(process, host);
     }
 }
 
+/// Gives a notice if a lookup has not found a name that may exist on the Internet.
+pub fn unknown_name(process: &Process, host: &str) {
+    let host = host.trim_end_matches('.').to_ascii_lowercase();
+    if is_public(&host) && !may_be_service(process, &host) {
+        process.notice(format!(
+            "Kubarium has no Internet connection, so its name servers do not know {host}; to test DNS, look up \
+             kubernetes.default.svc.cluster.local in a pod."
+        ));
+    }
+}
+
+/// Gives a notice if an address that has not answered is one of the Internet.
+pub fn unanswered(process: &Process, address: &str) {
+    let is_global = |address: Ipv4Addr| {
+        // RFC 6598 reserves 100.64.0.0/10 for providers, and clusters use it, too.
+        let is_shared = matches!(address.octets(), [100, 64..128, ..]);
+        let is_local = address.is_private() || address.is_loopback() || address.is_link_local() || is_shared;
+        (1..224).contains(&address.octets()[0]) && !is_local && !address.is_documentation()
+    };
+
+    if address.parse().is_ok_and(is_global) {
+        process.notice(format!(
+            "Kubarium has no Internet connection, so no server outside of the cluster answers at {address}; to test the \
+             network, use the address of a pod or a node."
+        ));
+    }
+}
+
+/// Waits for the response of a host. Calls [`unanswered`] if the request fails, or if its client stops waiting.
+pub async fn expect_response<T, E>(
+    process: &Process,
+    host: &str,
+    response: impl Future<Output = Result<T, E>>,
+) -> Result<T, E> {
+    struct Waiting<'a>(&'a Process, Option<&'a str>);
+
+    impl Drop for Waiting<'_> {
+        fn drop(&mut self) {
+            self.1.into_iter().for_each(|host| unanswered(self.0, host));
+        }
+    }
+
+    let mut waiting = Waiting(process, Some(host));
+    let result = response.await;
+    waiting.1.take_if(|_| result.is_ok());
+    result
+}
+
 /// Whether a name may exist on the Internet.
-pub(crate) fn is_public(host: &str) -> bool {
-    const PUBLIC: [&str; 14] =
-        ["com", "org", "net", "io", "dev", "sh", "co", "ai", "app", "cloud", "ch", "de", "edu", "me"];
-    // The names under `example` are reserved for exercises (RFC 2606).
-    host.rsplit_once('.').is_some_and(|(name, top)| PUBLIC.contains(&top) && !name.ends_with(".example"))
+pub fn is_public(host: &str) -> bool {
+    const PUBLIC: &str = "com org net io dev sh co ai app cloud ch de edu me gov info uk cn fr jp ru nl br xyz";
+    let Some((name, top)) = host.rsplit_once('.') else { return false };
+
+    // The names under `example` are reserved for exercises (RFC 2606), and only `www` exists there.
+    let is_reserved = name.ends_with(".example") && name != "www.example";
+    PUBLIC.split(' ').any(|known| known == top) && !is_reserved
+}
+
+/// Whether a process in a pod more likely means a Service in a namespace, as in `web.dev`.
+fn may_be_service(process: &Process, host: &str) -> bool {
+    let has_namespace = host.split_once('.').is_some_and(|(_, rest)| matches!(rest, "dev" | "app"));
+    has_namespace && process.var("KUBERNETES_SERVICE_HOST").is_some()
 }
 
 fn unreachable(process: &Process, address: &str) {

@@ -1,11 +1,12 @@
-//! `kubectl port-forward` (`k8s.io/kubectl/pkg/cmd/portforward`): listens on a port of the learner's machine and
+//! `kubectl port-forward` (`k8s.io/kubectl/pkg/cmd/portforward`): listens on a port of its machine and
 //! forwards requests through the API server and the kubelet to a port of the pod.
 
-use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
+use std::future::poll_fn;
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
+use std::task::Poll;
 
 use json::Value;
 use net::{HttpRequest, HttpResponse};
-use shell::{Either, race};
 
 use crate::builder::Info;
 use crate::cli::Cli;
@@ -58,16 +59,12 @@ pub async fn forward(cli: &Cli) -> Result<(), Failure> {
     }
     let addresses = addresses(cli)?;
     let mut open = Vec::new();
-    for (local, remote) in pairs {
-        let (local, port) = match local {
-            0 => (FREE..=u16::MAX).find_map(|port| Some((port, cli.transport.listen(port)?))),
-            local => cli.transport.listen(local).map(|port| (local, port)),
-        }
-        .ok_or_else(|| taken(local, remote))?;
-        for address in &addresses {
-            cli.process.print(format!("Forwarding from {address}:{local} -> {remote}\n")).await;
-        }
-        open.push((local, remote, port));
+    for (local, remote) in &pairs {
+        listen(cli, &addresses, (*local, *remote), &mut open).await;
+    }
+    if open.is_empty() {
+        let pairs: Vec<String> = pairs.iter().map(|(local, remote)| format!("{{{local} {remote}}}")).collect();
+        return Err(Failure::plain(format!("unable to listen on any of the requested ports: [{}]", pairs.join(" "))));
     }
     if cli.process.stdout_is_terminal() {
         cli.process.notice(
@@ -75,42 +72,97 @@ pub async fn forward(cli: &Cli) -> Result<(), Failure> {
              xdg-open URL for a preview.",
         );
     }
-    let mut which = 0;
     loop {
-        // Polls the ports in turn.
-        let index = which % open.len();
-        which += 1;
-        let only = open.len() == 1;
-        let (local, remote, port) = &mut open[index];
-        let came = match only {
-            true => Either::First(port.next().await),
-            false => race(port.next(), cli.process.sleep(1_000)).await,
-        };
-        let Either::First((id, request)) = came else { continue };
+        let (index, (id, request)) = next_request(&mut open).await;
+        // The other ports come first next time.
+        open.rotate_left(index + 1);
+        let Some(Forwarding { local, remote, port }) = open.last_mut() else { return Ok(()) };
+
         cli.process.print(format!("Handling connection for {local}\n")).await;
         carry(cli, &pod, (*local, *remote), (id, &request), &mut **port).await?;
     }
 }
 
-fn taken(local: u16, remote: u16) -> Failure {
-    Failure::plain(format!(
-        "unable to listen on port {local}: Listeners failed to create with the following errors: [unable to create listener: Error listen tcp4 127.0.0.1:{local}: bind: address already in use unable to create listener: Error listen tcp6 [::1]:{local}: bind: address already in use]\nerror: unable to listen on any of the requested ports: [{{{local} {remote}}}]"
-    ))
+/// An open port at one address.
+struct Forwarding {
+    local: u16,
+    remote: u16,
+    port: Box<dyn Port>,
 }
 
-/// The addresses in `--address`, in the form for messages.
-fn addresses(cli: &Cli) -> Result<Vec<String>, Failure> {
-    let mut all: Vec<IpAddr> = Vec::new();
+/// An address of `--address`.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Address {
+    ip: IpAddr,
+    /// Whether it comes from `localhost`, of whose two addresses one is enough.
+    is_optional: bool,
+}
+
+/// Waits for a request at any port, and returns it with the index of that port.
+async fn next_request(open: &mut [Forwarding]) -> (usize, (u64, HttpRequest)) {
+    poll_fn(|context| {
+        for (index, forwarding) in open.iter_mut().enumerate() {
+            if let Poll::Ready(request) = forwarding.port.next().as_mut().poll(context) {
+                return Poll::Ready((index, request));
+            }
+        }
+        Poll::Pending
+    })
+    .await
+}
+
+/// Opens a port at all addresses, or prints why that fails (client-go: `tools/portforward`, `listenOnPort`).
+async fn listen(cli: &Cli, addresses: &[Address], (mut local, remote): (u16, u16), open: &mut Vec<Forwarding>) {
+    let mut opened = Vec::new();
+    let mut errors = Vec::new();
+    let mut lacks_required = false;
+    let mut has_localhost = false;
+
+    for address in addresses {
+        match super::proxy::bind(cli, address.ip, local, FREE) {
+            Ok((number, port)) => {
+                local = number;
+                has_localhost |= address.is_optional;
+                opened.push(Forwarding { local, remote, port });
+                cli.process
+                    .print(format!("Forwarding from {} -> {remote}\n", SocketAddr::new(address.ip, local)))
+                    .await;
+            }
+            Err(error) => {
+                let network = if address.ip.is_ipv4() { "tcp4" } else { "tcp6" };
+                let place = SocketAddr::new(address.ip, local);
+                errors.push(format!("unable to create listener: Error listen {network} {place}: {error}"));
+                lacks_required |= !address.is_optional;
+            }
+        }
+    }
+
+    if lacks_required || !has_localhost && addresses.iter().any(|address| address.is_optional) {
+        let errors = errors.join(" ");
+        cli.eprintln(format_args!(
+            "Unable to listen on port {local}: Listeners failed to create with the following errors: [{errors}]"
+        ));
+    } else {
+        open.extend(opened);
+    }
+}
+
+/// The addresses in `--address`, each once.
+fn addresses(cli: &Cli) -> Result<Vec<Address>, Failure> {
+    const LOCALHOST: [IpAddr; 2] = [IpAddr::V4(Ipv4Addr::LOCALHOST), IpAddr::V6(Ipv6Addr::LOCALHOST)];
+
+    let mut all = Vec::new();
     for text in cli.flags.list("address") {
         match text.parse() {
-            _ if text == "localhost" => all.extend([IpAddr::V4(Ipv4Addr::LOCALHOST), IpAddr::V6(Ipv6Addr::LOCALHOST)]),
-            Ok(address) => all.push(address),
+            _ if text == "localhost" => all.extend(LOCALHOST.map(|ip| Address { ip, is_optional: true })),
+            Ok(ip) => all.push(Address { ip, is_optional: false }),
             Err(_) => return Err(Failure::plain(format!("{text} is not a valid IP"))),
         }
     }
+
     all.sort_unstable();
-    all.dedup();
-    Ok(all.iter().map(|one| if one.is_ipv6() { format!("[{one}]") } else { one.to_string() }).collect())
+    all.dedup_by_key(|address| address.ip);
+    Ok(all)
 }
 
 /// The number of a port with this name in a list.

@@ -1,7 +1,11 @@
 //! `kubectl proxy`: a local port that forwards requests to the API server with the user's credentials
 //! (`k8s.io/kubectl/pkg/cmd/proxy`, `pkg/proxy/proxy_server.go`).
 
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
+
 use net::{HttpRequest, HttpResponse};
+use program::resolver::listed;
+use program::transport::{BindError, Binding, Port};
 use regex_lite::Regex;
 
 use crate::cli::Cli;
@@ -53,20 +57,42 @@ pub async fn proxy(cli: &Cli) -> Result<(), Failure> {
         cli.eprintln(format_args!("Failed to stat static file directory {www}: stat {www}: no such file or directory"));
     }
     cli.client().await?;
-    let address = flags.text("address").to_owned();
-    let found = match asked {
-        0 => (FREE..=u16::MAX).find_map(|port| Some((port, cli.transport.listen(port)?))),
-        port => cli.transport.listen(port).map(|open| (port, open)),
-    };
-    let Some((number, mut port)) = found else {
-        return Err(Failure::plain(format!("listen tcp {address}:{asked}: bind: address already in use")));
-    };
-    cli.process.print(format!("Starting to serve on {address}:{number}\n")).await;
+    let address = listening_address(cli)?;
+    let (number, mut port) = bind(cli, address, asked, FREE)
+        .map_err(|error| Failure::plain(format!("listen tcp {}: {error}", SocketAddr::new(address, asked))))?;
+    // Go opens one socket for both versions of IP.
+    let shown = if address.is_unspecified() { Ipv6Addr::UNSPECIFIED.into() } else { address };
+    cli.process.print(format!("Starting to serve on {}\n", SocketAddr::new(shown, number))).await;
     loop {
         let (id, request) = port.next().await;
         let response = answer(cli, &www, &request).await;
         port.answer(id, response);
     }
+}
+
+/// The address in `--address`, which can be a name.
+fn listening_address(cli: &Cli) -> Result<IpAddr, Failure> {
+    let host = cli.flags.text("address").trim_matches(['[', ']']);
+    match host {
+        "" | "::" => Ok(Ipv4Addr::UNSPECIFIED.into()),
+        "localhost" => Ok(Ipv4Addr::LOCALHOST.into()),
+        _ => {
+            let address = listed(&cli.process.fs(), host).unwrap_or_else(|| host.to_owned());
+            address.parse().map_err(|_| Failure::plain(format!("listen tcp: lookup {host}: no such host")))
+        }
+    }
+}
+
+/// Opens a port, and returns it with its number. Port 0 is the first free one from `first_free` on.
+pub(super) fn bind(cli: &Cli, address: IpAddr, port: u16, first_free: u16) -> Result<(u16, Box<dyn Port>), BindError> {
+    let candidates = if port == 0 { first_free..=u16::MAX } else { port..=port };
+    for port in candidates {
+        match cli.transport.listen(Binding { address, port, program: "kubectl", pid: cli.process.pid() }) {
+            Err(BindError::InUse) => {}
+            result => return result.map(|open| (port, open)),
+        }
+    }
+    Err(BindError::InUse)
 }
 
 /// Whether a request is allowed. Without this filter, any page in a browser could access containers.

@@ -105,6 +105,7 @@ pub struct Leave {
 pub fn build(process: &Process, directory: &str, leave: Leave) -> Result<Vec<Value>, Failure> {
     let at = process.path(directory);
     if !process.fs().is_dir(&at) {
+        report_remote(process, directory, &at);
         let words = format!(
             "must build at directory: not a valid directory: evalsymlink failure on '{directory}' : lstat {at}: no such \
              file or directory"
@@ -330,10 +331,7 @@ impl Directory<'_> {
             let added = own.items.into_iter().try_for_each(|item| built.add(item));
             return added.map_err(|why| Failure::plain(format!("{must}: recursed merging from path '{full}': {why}")));
         }
-        if name.contains("://") || name.starts_with("github.com/") {
-            self.process
-                .notice("Kubarium's kustomize fetches nothing: the build fails; download the files with curl or git.");
-        }
+        report_remote(self.process, name, &full);
         let documents = self.documents(name).map_err(|why| {
             let instead = match self.process.fs().exists(&full) {
                 true => format!("'{full}': file is not directory"),
@@ -394,5 +392,14 @@ fn check(kustomization: &Value, at: &str) -> Result<(), String> {
     match kustomization["kind"].text() {
         "" | "Kustomization" | "Component" => Ok(()),
         _ => Err(format!("Failed to read kustomization file under {at}:\nkind should be Kustomization or Component")),
+    }
+}
+
+/// Gives a notice if the name of a base or a resource is a URL or a repository, and no file has its `path`.
+fn report_remote(process: &Process, name: &str, path: &str) {
+    let has_host = name.split_once('/').is_some_and(|(host, _)| program::web::is_public(host));
+    let is_remote = has_host || name.contains("://") || name.starts_with("git@");
+    if is_remote && !process.fs().exists(path) {
+        process.notice("Kubarium's kustomize fetches nothing: the build fails; download the files with curl or git.");
     }
 }

@@ -8,13 +8,15 @@ use shell::options::{Spec, lenient, skipped};
 
 use program::resolver::{Found, Resolver, is_address, listed, resolve, text};
 use program::transport::Transport;
+use program::web::{unanswered, unknown_name};
 
 /// The name for a reverse lookup of an address.
 fn reverse(address: &str) -> String {
     format!("{}.in-addr.arpa", address.rsplit('.').collect::<Vec<_>>().join("."))
 }
 
-fn no_servers(process: &Process) -> i32 {
+fn no_servers(process: &Process, resolver: &Resolver) -> i32 {
+    unanswered(process, &resolver.server);
     process.stdout.put(";; connection timed out; no servers could be reached\n\n");
     1
 }
@@ -72,7 +74,7 @@ pub(crate) async fn nslookup(process: Process, transport: Rc<dyn Transport>) -> 
                 print(format!("** server can't find {asked}: NXDOMAIN\n\n"));
                 1
             }
-            None => no_servers(&process),
+            None => no_servers(&process, &resolver),
         };
     }
     if let Some(kind) =
@@ -80,10 +82,13 @@ pub(crate) async fn nslookup(process: Process, transport: Rc<dyn Transport>) -> 
     {
         return match resolver.find(&*transport, name, kind).await {
             Some((full, answer)) => {
+                if answer == Answer::NoSuchName {
+                    unknown_name(&process, name);
+                }
                 print(nslookup_text(&full, &answer));
                 i32::from(answer.status() != "NOERROR")
             }
-            None => no_servers(&process),
+            None => no_servers(&process, &resolver),
         };
     }
     match resolver.look_up(&*transport, name).await {
@@ -94,11 +99,14 @@ pub(crate) async fn nslookup(process: Process, transport: Rc<dyn Transport>) -> 
             0
         }
         found @ (Found::NoSuchName | Found::Failed) => {
+            if found == Found::NoSuchName {
+                unknown_name(&process, name);
+            }
             let why = if found == Found::Failed { "SERVFAIL" } else { "NXDOMAIN" };
             print(format!("** server can't find {name}: {why}\n\n"));
             1
         }
-        Found::NoAnswer => no_servers(&process),
+        Found::NoAnswer => no_servers(&process, &resolver),
     }
 }
 
@@ -119,6 +127,7 @@ pub(crate) async fn old_nslookup(process: Process, transport: Rc<dyn Transport>)
             None => resolver.look_up(&*transport, name).await,
         };
         let Found::Addresses(_, addresses) = found else {
+            unknown_name(&process, name);
             process.eprint(format!("nslookup: can't resolve '{name}'\n"));
             return 1;
         };
@@ -180,9 +189,12 @@ pub(crate) async fn dig(process: Process, transport: Rc<dyn Transport>) -> i32 {
     }
     let searched = if has("+search") { asked } else { format!("{asked}.") };
     let Some((full, answer)) = resolver.find(&*transport, &searched, kind).await else {
-        no_servers(&process);
+        no_servers(&process, &resolver);
         return 9;
     };
+    if answer == Answer::NoSuchName {
+        unknown_name(&process, name);
+    }
     let (answers, additional) = (answer.records(&full), answer.additional());
     if has("+short") {
         answers.iter().for_each(|(.., data)| process.stdout.put(format!("{data}\n")));
@@ -215,13 +227,15 @@ pub(crate) async fn host(process: Process, transport: Rc<dyn Transport>) -> i32 
         process.eprint("Usage: host [-aCdilrTvVw] [-c class] [-N ndots] [-t type] hostname [server]\n");
         return 1;
     };
-    match Resolver::of(&process.fs()).look_up(&*transport, name).await {
+    let resolver = Resolver::of(&process.fs());
+    match resolver.look_up(&*transport, name).await {
         Found::Addresses(full, addresses) => {
             addresses.iter().for_each(|address| process.stdout.put(format!("{full} has address {address}\n")));
             0
         }
-        Found::NoAnswer => no_servers(&process),
+        Found::NoAnswer => no_servers(&process, &resolver),
         _ => {
+            unknown_name(&process, name);
             process.stdout.put(format!("Host {name} not found: 3(NXDOMAIN)\n"));
             1
         }
@@ -238,7 +252,10 @@ pub(crate) async fn getent(process: Process, transport: Rc<dyn Transport>) -> i3
                 addresses.iter().for_each(|address| process.stdout.put(format!("{address:<15} {full}\n")));
                 0
             }
-            _ => 2,
+            _ => {
+                unknown_name(&process, name);
+                2
+            }
         },
         (Some(table @ ("passwd" | "group")), key) => {
             let all = text(&files, &format!("/etc/{table}"));

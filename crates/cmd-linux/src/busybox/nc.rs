@@ -28,6 +28,7 @@ pub(crate) async fn run(process: Process, transport: Rc<dyn Transport>) -> i32 {
         return 1;
     };
     let Found::Addresses(_, addresses) = resolve(&process.fs(), &*transport, host).await else {
+        program::web::unknown_name(&process, host);
         process.eprint(format!("nc: bad address '{host}'\n"));
         return 1;
     };
@@ -55,6 +56,9 @@ pub(crate) async fn run(process: Process, transport: Rc<dyn Transport>) -> i32 {
     match ended {
         Ok(()) | Err(CallError::Tls(_)) => 0,
         Err(error) => {
+            if error != CallError::Refused {
+                program::web::unanswered(&process, &address);
+            }
             let why = if error == CallError::Refused { "Connection refused" } else { "Connection timed out" };
             process.eprint(format!("nc: {host} ({address}:{port}): {why}\n"));
             1

@@ -89,6 +89,7 @@ async fn get(process: &Process, transport: &dyn Transport, options: &Options, ur
             let tls = (url.scheme == "https").then(|| Tls { skip_verify: true, ..Tls::default() });
             let to = Endpoint { host: address.clone(), port: url.port, tls };
             let answer = program::http::send(transport, process.command_id(), to, request);
+            let answer = Box::pin(program::web::expect_response(process, &address, answer));
             let answer = match options.limit {
                 Some(limit) => match race(answer, process.sleep(limit)).await {
                     Either::First(answer) => answer,

@@ -54,7 +54,18 @@ impl Question {
     }
 }
 
+/// Asks a name server, with a notice if the answer would need the Internet.
 async fn ask(process: &Process, found: &Rc<Environment>, question: &Question) -> Found {
+    let answer = query(process, found, question).await;
+    match answer.status.as_str() {
+        "" => program::web::unanswered(process, &answer.server),
+        "NXDOMAIN" => program::web::unknown_name(process, &question.name),
+        _ => {}
+    }
+    answer
+}
+
+async fn query(process: &Process, found: &Rc<Environment>, question: &Question) -> Found {
     let Question { server, name, kind } = question;
     let kind = *kind;
     let resolv = text(process, "/etc/resolv.conf");
@@ -119,6 +130,9 @@ fn getent(process: &Process) -> i32 {
                 .filter(|(address, name)| is_wanted(&address.to_string(), name))
                 .map(|(address, name)| format!("{:<15} {name}\n", address.to_string()))
                 .collect();
+            if let (Some(name), true) = (words.get(1), rows.is_empty()) {
+                program::web::unknown_name(process, name);
+            }
             process.stdout.put(rows.concat());
             return if rows.is_empty() { 2 } else { 0 };
         }

@@ -1,14 +1,14 @@
 //! `lsof`: the sockets of the machine's processes.
 
 use machine_api::node::Socket;
-use program::Services;
+use program::Environment;
 use shell::Process;
 use shell::options::{self, Spec};
 
 const OPTIONS: Spec =
     Spec::new("-i [ADDRESS], -s [STATE], -p PIDS, -c NAME, -t").inert("-n, -P, -w, -a").unsupported("-u USER");
 
-pub async fn run(process: Process, node: Services) -> i32 {
+pub async fn run(process: Process, environment: std::rc::Rc<Environment>) -> i32 {
     let options = match options::read(&process, &OPTIONS, 1) {
         Ok(options) if options.has('i') && options.operands.is_empty() => options,
         Ok(_) => {
@@ -34,7 +34,7 @@ pub async fn run(process: Process, node: Services) -> i32 {
             && options.value('p').is_none_or(|pids| pids.split(',').any(|pid| pid.parse() == Ok(socket.pid)))
             && options.value('c').is_none_or(|name| socket.program.starts_with(name))
     };
-    let mut sockets = node.sockets().await.unwrap_or_default();
+    let mut sockets = super::sockets::of_namespace("", &environment).await;
     sockets.retain(is_wanted);
     sockets.sort_by_key(|socket| socket.pid);
     if options.has('t') {
@@ -45,7 +45,8 @@ pub async fn run(process: Process, node: Services) -> i32 {
         for (file, socket) in (3..).zip(&sockets) {
             let Socket { address, port, program, pid, peer } = socket;
             let peer = peer.as_ref().map_or(String::new(), |(host, port)| format!("->{host}:{port}"));
-            let (family, inode) = (if address == "*" { "IPv6" } else { "IPv4" }, 20_000 + u32::from(*port));
+            let (family, inode) =
+                (if address.starts_with(['*', '[']) { "IPv6" } else { "IPv4" }, 20_000 + u32::from(*port));
             table.push_str(&format!(
                 "{program:<9.9} {pid:>5} root {file:>3}u  {family:>5} {inode:>6}      0t0  TCP {address}:{port}{peer} ({})\n",
                 state(socket)

@@ -58,6 +58,7 @@ pub async fn run(process: &Process, found: &Rc<Environment>) -> i32 {
         address = all.first().and_then(|first| first.parse().ok());
     }
     let Some(address) = address else {
+        program::web::unknown_name(process, host);
         process.eprint(format!("ping: {host}: Name or service not known\n"));
         return 2;
     };
@@ -93,7 +94,9 @@ pub async fn run(process: &Process, found: &Rc<Environment>) -> i32 {
                 }
                 _ => Reached::Silence,
             };
-            if reached != Reached::Silence {
+            if reached == Reached::Silence {
+                program::web::unanswered(process, &address.to_string());
+            } else {
                 let time = (process.now() - asked).max(40) as f64 / 1_000.0;
                 times.push(time);
                 let line = format!("64 bytes from {address}: icmp_seq={sent} ttl=64 time={time:.3} ms\n");

@@ -45,9 +45,10 @@ fn fits(socket: &Socket, filter: &[&str]) -> bool {
 }
 
 /// The sockets in a network namespace: those of the node, or the ports of a pod's containers.
-async fn of_namespace(space: &str, node: &Services) -> Vec<Socket> {
+pub(super) async fn of_namespace(space: &str, environment: &Environment) -> Vec<Socket> {
+    let node = Services::of(environment);
     if space.is_empty() {
-        return node.sockets().await.unwrap_or_default();
+        return [environment.transport.sockets(), node.sockets().await.unwrap_or_default()].concat();
     }
     let mut sockets = Vec::new();
     for task in node.tasks().await.unwrap_or_default().iter().filter(|task| task.pod.network_namespace() == space) {
@@ -80,7 +81,7 @@ pub async fn run(process: &Process, found: &Rc<Environment>) -> i32 {
         None => (options.has("-l --listening -a --all"), !options.has("-l --listening")),
     };
     let is_tcp = options.has("-t --tcp") || !options.has("-u --udp -x --unix");
-    let mut sockets = if is_tcp { of_namespace(&process.network(), &Services::of(found)).await } else { Vec::new() };
+    let mut sockets = if is_tcp { of_namespace(&process.network(), found).await } else { Vec::new() };
     sockets.retain(|socket| (if socket.peer.is_none() { wants.0 } else { wants.1 }) && fits(socket, &words));
     let with_program = options.has("-p --processes --program");
     if is_netstat {
@@ -98,6 +99,9 @@ pub async fn run(process: &Process, found: &Rc<Environment>) -> i32 {
             let (kind, local, remote) = match &peer {
                 Some((host, other)) => ("tcp ", format!("{address}:{port}"), format!("{host}:{other}")),
                 None if address == "*" => ("tcp6", format!(":::{port}"), ":::*".to_owned()),
+                None if address.starts_with('[') => {
+                    ("tcp6", format!("{}:{port}", address.trim_matches(['[', ']'])), ":::*".to_owned())
+                }
                 None => ("tcp ", format!("{address}:{port}"), "0.0.0.0:*".to_owned()),
             };
             let state = if peer.is_some() { "ESTABLISHED" } else { "LISTEN" };
@@ -108,6 +112,7 @@ pub async fn run(process: &Process, found: &Rc<Environment>) -> i32 {
             let kind = if options.has("-t --tcp") { "" } else { "tcp   " };
             let (queue, remote) = match &peer {
                 Some((host, other)) => (0, format!("{host}:{other}")),
+                None if address.starts_with('[') => (4096, "[::]:*".to_owned()),
                 None => (4096, if address == "*" { "*:*" } else { "0.0.0.0:*" }.to_owned()),
             };
             let column = match (state, &peer) {
@@ -139,6 +144,7 @@ pub async fn nc(process: &Process, found: &Rc<Environment>) -> i32 {
         return 1;
     };
     let Some(address) = address_of(process, host) else {
+        program::web::unknown_name(process, host);
         process.eprint(format!("{tool}: getaddrinfo for host \"{host}\" port {port}: Name or service not known\n"));
         return 1;
     };
@@ -164,6 +170,9 @@ pub async fn nc(process: &Process, found: &Rc<Environment>) -> i32 {
                 "{tool}: connect to {host} ({address}) port {port} (tcp) timed out: Operation now in progress\n"
             ),
         };
+        if reached == Reached::Silence {
+            program::web::unanswered(process, &address.to_string());
+        }
         if is_verbose {
             process.eprint(words);
         }

@@ -1,6 +1,7 @@
 //! The network for programs in containers: names are resolved as by the C library, and packets pass through the rules
 //! of the node.
 
+mod port;
 mod visits;
 
 use calendar::micros::SECOND;
@@ -9,7 +10,9 @@ use container_api::{
 };
 use net::{HttpRequest, HttpResponse};
 use program::resolver::{Found, resolve};
-use program::transport::{Call, CallError, CallStream, Endpoint, Heard, LocalBoxFuture, Transport};
+use program::transport::{
+    BindError, Binding, Call, CallError, CallStream, Endpoint, Heard, LocalBoxFuture, Port, Transport,
+};
 use program::transport::{Request, Response};
 use program::web::Web;
 use shell::Files;
@@ -78,6 +81,7 @@ pub struct PodNet {
     state: Rc<RefCell<State>>,
     files: Files,
     image: Rc<str>,
+    ip: Rc<str>,
     stand_in: Option<Rc<StandIn>>,
     /// The node's own network, if the container uses it.
     node: Option<Rc<dyn NodeNetwork>>,
@@ -92,7 +96,7 @@ impl PodNet {
         let stand_in = spec.stand_in.clone().map(Rc::<StandIn>::from);
         let wiring = stand_in.as_ref().map(|one| one.wiring.clone()).unwrap_or_default();
         let state = Rc::new(RefCell::new(State { wiring, ..State::default() }));
-        Self { state, files: files.clone(), image, stand_in, node, web }
+        Self { state, files: files.clone(), image, ip: spec.ip.as_str().into(), stand_in, node, web }
     }
 
     /// The network for a copy of the container. It ignores responses to requests of the original.
@@ -455,6 +459,10 @@ impl Transport for PodNet {
 
     fn hear(&self, port: u16) -> Option<LocalBoxFuture<'static, Heard>> {
         Some(Box::pin(self.clone().receive_at(port)))
+    }
+
+    fn listen(&self, binding: Binding) -> Result<Box<dyn Port>, BindError> {
+        self.open_port(binding)
     }
 
     fn query(&self, server: &str, name: &str, kind: QueryKind) -> LocalBoxFuture<'static, Option<Answer>> {

@@ -47,6 +47,7 @@ impl Host {
             blocks_ingress: self.is_for_pods(to) && !from_local && denies("Ingress"),
             is_filtered: to_local && self.firewall.decide(source, port, udp) != Target::Accept,
             listens: there().any(|one| one.listens_on(port) && !one.local.contains(&port)),
+            is_host_port: to_local && self.find_host_port(port).is_some(),
             ports,
             local_ports: there().flat_map(|one| &one.local).copied().collect(),
         }

@@ -109,6 +109,13 @@ impl Host {
 
     /// Applies the rules to a packet, and forwards it to its destination.
     fn route(&mut self, mut packet: Packet, out: &mut Out) {
+        // The plugin `portmap` also translates packets from the node to its loopback interface.
+        if packet.source == self.config.ip
+            && packet.to.starts_with("127.")
+            && self.find_host_port(packet.port).is_some()
+        {
+            packet.to.clone_from(&self.config.ip);
+        }
         // Rules apply to packets from a node to its own address, but not to those that stay in a pod.
         let stays = packet.to.starts_with("127.") || packet.to == packet.source && packet.to != self.config.ip;
         if stays {
@@ -174,7 +181,7 @@ impl Host {
     }
 
     /// The pod with a `hostPort` (the CNI plugin `portmap`).
-    fn find_host_port(&self, port: u16) -> Option<(String, u16)> {
+    pub(super) fn find_host_port(&self, port: u16) -> Option<(String, u16)> {
         let running = self.containers.values().filter(|container| container.is_running(self.now));
         let mut all =
             running.flat_map(|container| container.spec.host_ports.iter().map(move |ports| (container, ports)));

@@ -18,6 +18,8 @@ mod help;
 mod high_availability;
 mod inside;
 mod insides;
+mod internet;
+mod listening;
 mod kubernetes;
 mod lab;
 mod nodes;

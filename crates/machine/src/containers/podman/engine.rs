@@ -171,11 +171,10 @@ impl Engine {
             return Ok(());
         }
         for (outside, inside) in record.ports.clone() {
-            let Some(port) = self.net.listen(outside) else {
+            let Some(port) = self.net.publish(outside) else {
                 record.open.clear();
                 return Err(format!("rootlessport listen tcp 0.0.0.0:{outside}: bind: address already in use"));
             };
-            self.net.publish(outside);
             record.open.push((inside, port));
         }
         record.phase = Phase::Running { since: self.now() };
@@ -203,8 +202,7 @@ impl Engine {
     /// Opens a port of the machine for a container; `false` if another program has it.
     fn open_on_machine(&self, record: &mut Record, port: u16) -> bool {
         if record.open.iter().all(|(known, _)| *known != port) {
-            let Some(open) = self.net.listen(port) else { return false };
-            self.net.publish(port);
+            let Some(open) = self.net.publish(port) else { return false };
             record.open.push((port, open));
         }
         true
@@ -463,8 +461,7 @@ impl Engine {
         let mut copies = vec![disk];
         let copy = |record: &Record, copies: &mut Vec<(Files, Files)>| {
             let open = |&(outside, inside): &(u16, u16)| {
-                let port = fork.net.listen(outside)?;
-                fork.net.publish(outside);
+                let port = fork.net.publish(outside)?;
                 Some((inside, port))
             };
             Record {
