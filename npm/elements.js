@@ -41,7 +41,7 @@ const base64url = (text) => btoa(Array.from(new TextEncoder().encode(text), (byt
 // Static site generators import scripts outside of a browser. There, this file defines nothing.
 class Embedded extends (globalThis.HTMLElement ?? Object) {
   static observedAttributes = [
-    'assets', 'console', 'dock', 'drills', 'files', 'height', 'loading', 'manifest', 'name', 'note', 'run-blocks', 'session',
+    'assets', 'console', 'dock', 'drills', 'etcd', 'files', 'height', 'loading', 'manifest', 'name', 'note', 'run-blocks', 'session',
     'inside', 'setup', 'site', 'src', 'theme', 'title', 'values', 'view', 'width', 'workers', 'world',
   ];
 
@@ -265,7 +265,7 @@ class Embedded extends (globalThis.HTMLElement ?? Object) {
     if (inside !== undefined && !INSIDES.includes(inside)) throw new Error(`There is no inside “${inside}”. Choose one of: ${INSIDES.join(', ')}.`);
     const values = this.getAttribute('values') ?? 'first';
     if (!['first', 'drawn'].includes(values)) throw new Error(`There are no values “${values}”. Choose first or drawn.`);
-    for (const name of ['world', 'workers', 'view', 'inside', 'values']) {
+    for (const name of ['world', 'workers', 'etcd', 'view', 'inside', 'values']) {
       const value = this.getAttribute(name) || (name === 'world' && this.defaultWorld?.());
       if (value) asked.push(`${name}=${encodeURIComponent(value)}`);
     }

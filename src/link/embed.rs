@@ -12,7 +12,7 @@ use crate::link::{
     theme,
     world_link::{Notice, Phase, WorldLink},
 };
-use protocol::{ClockControl, Nodes, Session, Setup};
+use protocol::{ClockControl, EtcdRelease, Nodes, Session, Setup};
 use web_sys::MessageEvent;
 
 /// An event for the outer page.
@@ -72,9 +72,11 @@ pub fn start(router: Router, world: WorldLink) -> RwSignal<bool> {
             None => {}
         });
     }
-    if let Some(name) = parameter(&query, "world") {
+    let release = parameter(&query, "etcd");
+    if let Some(name) = parameter(&query, "world").or(release.map(|_| "etcd")) {
         let opened = setup_of(name, parameter(&query, "workers")).and_then(|setup| {
-            let session = Session::fresh(random_seed(), setup).with_alias_k();
+            let release = release.map(|name| EtcdRelease::requested(name, setup.has_fixed_etcd())).transpose()?;
+            let session = Session::fresh(random_seed(), setup).with_alias_k().with_etcd(release);
             session.check()?;
             world.open_session(session);
             Ok(())

@@ -40,7 +40,9 @@ pub fn run(folder: &Path, name: &str, machine: &Path) -> Result<BTreeSet<u32>, S
     let hex = |message: ToWorld| -> Result<String, String> {
         Ok(protocol::encode(&message)?.iter().map(|byte| format!("{byte:02x}")).collect())
     };
-    let starts = (1..=SEEDS).map(|seed| hex(ToWorld::Start(Session::fresh(seed, visit.setup).with_alias_k())));
+    let session =
+        |seed| Session::fresh(seed, visit.setup).with_alias_k().with_etcd(Some(protocol::EtcdRelease::CURRENT));
+    let starts = (1..=SEEDS).map(|seed| hex(ToWorld::Start(session(seed))));
     node.arg(starts.collect::<Result<Vec<_>, _>>()?.join(","));
     for message in visit.messages() {
         node.arg(hex(message)?);

@@ -32,6 +32,8 @@ CLUSTER is one of:
                         --control-planes 3 makes it highly available
   --bare-nodes          nodes without a cluster, which you set up with kubeadm; takes the same two options
   --machines A,B,C      1 to 8 plain Debian machines, where you download and start every component; you are on the first
+  --etcd RELEASE        with any of these, the release of etcd: 3.3 to 3.7, or current for that of kubeadm, which is the
+                        only one for nodes. Without it, etcd alone is 3.5
 
 FILES are any of:
   --copy PATH           copies a file or a folder into the home directory; repeat it for several

@@ -1,7 +1,7 @@
 //! The options that select a world.
 
 use lexopt::{Parser, ValueExt};
-use protocol::{Nodes, Session, Setup};
+use protocol::{EtcdRelease, Nodes, Session, Setup};
 
 /// The world selected on the command line.
 #[derive(Default)]
@@ -15,6 +15,8 @@ pub struct World {
     /// Whether the number of nodes was given, which selects a Kubernetes cluster if no other option selects a world.
     has_nodes: bool,
     seed: Option<u64>,
+    /// The release of etcd, as you typed it.
+    etcd: Option<String>,
     /// The budget in MiB.
     pub memory: Option<u64>,
     pub exchange: crate::exchange::Exchange,
@@ -37,6 +39,10 @@ impl World {
                 let list = parser.value().map_err(|_| "--machines takes names, as in: --machines server,node-0")?;
                 self.machines =
                     Some(Nodes::plain(&list.to_string_lossy()).map_err(|why| format!("--machines: {why}"))?);
+            }
+            "etcd" => {
+                let release = parser.value().map_err(|_| "--etcd takes a release, as in: --etcd 3.6")?;
+                self.etcd = Some(release.to_string_lossy().into_owned());
             }
             "control-plane-only" => self.control_plane_only = true,
             "control-planes" => {
@@ -80,7 +86,12 @@ impl World {
             None if self.has_nodes => Setup::Kubernetes(self.nodes),
             None => Setup::default(),
         };
-        let session = Session::fresh(self.seed.unwrap_or(1), self.machines.map_or(setup, Setup::BareNodes));
+        let setup = self.machines.map_or(setup, Setup::BareNodes);
+
+        let release = self.etcd.as_deref().map(|name| EtcdRelease::requested(name, setup.has_fixed_etcd()));
+        let release = release.transpose().map_err(|reason| format!("--etcd: {reason}"))?;
+
+        let session = Session::fresh(self.seed.unwrap_or(1), setup).with_etcd(release);
         session.check()?;
         Ok(session)
     }
@@ -147,6 +158,8 @@ mod tests {
             ("--workers 99999999", "1 to 100 workers"),
             ("--workers many", "--workers takes a number, not \"many\""),
             ("--seed", "--seed takes a number"),
+            ("--etcd 3.2", "from 3.3 to 3.7"),
+            ("--etcd 3.4 --kubernetes", "the etcd of its kubeadm"),
         ] {
             let error = setup(line).expect_err(line);
             assert!(error.contains(expected), "{line}: {error}");

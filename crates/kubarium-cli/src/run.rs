@@ -170,13 +170,13 @@ pub fn begin(session: &Session, machines: &Maker) -> Result<World, String> {
     let seed = session.seed;
     Ok(match session.setup {
         Setup::Kubernetes(nodes) => {
-            let mut world = kubernetes::of_nodes_on(seed, nodes, machines);
+            let mut world = kubernetes::of_nodes_on(seed, nodes, session.etcd_release(), machines);
             world.wait_until_quiet(QUIET, 4 * BOOT_LIMIT);
             world
         }
         Setup::AtWork(nodes) => kubernetes::at_work(seed, nodes)?,
         Setup::Serving(nodes) => kubernetes::serving(seed, nodes)?,
-        Setup::BareNodes(nodes) => kubernetes::bare_nodes(seed, nodes, machines),
+        Setup::BareNodes(nodes) => kubernetes::bare_nodes(seed, nodes, session.etcd_release(), machines),
         setup => {
             let mut world = World::new(seed, &WorldSetup::of_session(session), machines);
             if setup != Setup::Bare {

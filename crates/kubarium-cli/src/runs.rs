@@ -6,7 +6,7 @@ use crate::{content, parallel};
 use calendar::micros::SECOND;
 use lesson::Run;
 use lesson::output::{AFTERMATH, BLOCK_LIMIT};
-use protocol::{Nodes, Session, Setup, TerminalId};
+use protocol::{EtcdRelease, Nodes, Session, Setup, TerminalId};
 use tutorial::compare::{Tolerance, difference};
 use tutorial::runner::{End, Order};
 use world::{World, WorldSetup};
@@ -133,11 +133,16 @@ fn of_site(nodes: Nodes) -> Setup {
 }
 
 fn open(seed: u64, setup: Setup) -> Result<Reader, String> {
+    let release = Some(EtcdRelease::CURRENT);
     let mut world = match setup {
-        Setup::Kubernetes(nodes) => crate::kubernetes::of_nodes(seed, nodes),
+        Setup::Kubernetes(nodes) => crate::kubernetes::of_nodes_on(seed, nodes, release, &machine::maker()),
         Setup::AtWork(nodes) => crate::kubernetes::at_work(seed, nodes)?,
         Setup::Serving(nodes) => crate::kubernetes::serving(seed, nodes)?,
-        setup => World::new(seed, &WorldSetup::of_session(&Session::fresh(seed, setup)), &machine::maker()),
+        setup => World::new(
+            seed,
+            &WorldSetup::of_session(&Session::fresh(seed, setup).with_etcd(release)),
+            &machine::maker(),
+        ),
     };
     world.open_terminal(TERMINAL);
     match setup {

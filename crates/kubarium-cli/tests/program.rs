@@ -103,6 +103,8 @@ fn options_start_every_kind_of_cluster() {
     check(PROGRAM, "--control-plane-only", "ls /etc/kubernetes/manifests", (0, "etcd.yaml", ""));
     check(PROGRAM, "--workers 1", "kubectl get nodes --no-headers | wc -l", (0, "2", ""));
     check(PROGRAM, "--bare-nodes --workers 1", "ssh worker1 hostname", (0, "worker1", ""));
+    check(PROGRAM, "--members 1", "etcdctl version", (0, "API version: 3.5", ""));
+    check(PROGRAM, "--members 1 --etcd 3.7", "etcdctl version", (0, "API version: 3.7", ""));
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! Experiments: figures that the reader controls, each on a cluster of its own. The site has their drawings.
 
-use protocol::{LabSetup, Nodes, Preparation};
+use protocol::{EtcdRelease, LabSetup, Nodes, Preparation};
 use serde::{Deserialize, Serialize};
 
 use crate::lab::kubernetes_ready;
@@ -31,7 +31,8 @@ impl Experiment {
     /// Its cluster, as a script prepares it.
     pub fn world(self, script: String) -> LabSetup {
         let (members, kubernetes) = if self == Self::Raft { (3, None) } else { (1, Some(Nodes::FEW)) };
-        let steps = kubernetes.map(kubernetes_ready).into_iter().chain([Preparation::Script(script)]).collect();
+        let own_steps = [Preparation::Etcd(EtcdRelease::CURRENT), Preparation::Script(script)];
+        let steps = kubernetes.map(kubernetes_ready).into_iter().chain(own_steps).collect();
         LabSetup { name: self.name().to_owned(), members, kubernetes, steps, ..LabSetup::default() }
     }
 }

@@ -1,6 +1,6 @@
 //! A lab: a goal to reach in the cluster.
 
-use protocol::{Fault, LabSetup, Nodes, Preparation};
+use protocol::{EtcdRelease, Fault, LabSetup, Nodes, Preparation};
 use serde::{Deserialize, Serialize};
 
 use crate::attempt::{self, Attempt};
@@ -11,9 +11,9 @@ use crate::note::{normalize, number_and_name};
 use crate::text::plain_text;
 use crate::{exam, front, goals, markdown, sections};
 
-const KEYS: [&str; 19] = [
+const KEYS: [&str; 20] = [
     "title", "summary", "order", "section", "focus", "since", "world", "machines", "after", "members", "tls", "mirror",
-    "flags", "data", "exam", "minutes", "level", "note", "values",
+    "flags", "etcd", "data", "exam", "minutes", "level", "note", "values",
 ];
 
 /// The first step of a lab with Kubernetes: waits until the control plane responds, its nodes are ready, its own pods
@@ -127,6 +127,9 @@ impl Lab {
             self.placeholders = format!("{},{}", self.placeholders, earlier.placeholders);
         }
         let mut steps = earlier.lab_setup.steps.clone();
+        if self.lab_setup.etcd_release().is_some() {
+            steps.retain(|step| !matches!(step, Preparation::Etcd(_)));
+        }
         for step in &earlier.solution {
             let Move::Commands(text) = step else {
                 return Err("`after` names a lab whose solution presses a button".into());
@@ -289,6 +292,11 @@ pub(crate) fn lab_setup(name: &str, front: &front::Front) -> Result<LabSetup, Pa
     if let Some(key) = of_etcd.filter(|_| kubernetes.is_some()) {
         return Err(refused(key, format!("`{key}` is for worlds of etcd alone")));
     }
+
+    let release = front.get("etcd").map(|name| EtcdRelease::requested(name, kubernetes.is_some()));
+    let release = release.transpose().map_err(|what| refused("etcd", what))?;
+    let ready = kubernetes.filter(|nodes| !nodes.is_plain()).map(kubernetes_ready);
+
     let lab_setup = LabSetup {
         name: name.to_string(),
         members: if kubernetes.is_some() { 1 } else { u8::try_from(front.number("members", 3)?).unwrap_or(u8::MAX) },
@@ -296,7 +304,7 @@ pub(crate) fn lab_setup(name: &str, front: &front::Front) -> Result<LabSetup, Pa
         mirror: yes("mirror")?,
         kubernetes,
         flags,
-        steps: kubernetes.filter(|nodes| !nodes.is_plain()).map(kubernetes_ready).into_iter().collect(),
+        steps: ready.into_iter().chain(release.map(Preparation::Etcd)).collect(),
     };
     lab_setup.check().map_err(|what| refused("members", what))?;
     Ok(lab_setup)

@@ -35,6 +35,7 @@ mod markdown;
 mod note;
 pub mod output;
 pub mod proof;
+pub mod releases;
 pub mod search;
 mod sections;
 pub mod shared;

@@ -150,10 +150,10 @@ pub(crate) fn number_and_name(path: &str) -> (u32, &str) {
     }
 }
 
-/// Normalizes line endings and checks the maximum size.
+/// Normalizes line endings, fills the placeholders for releases, and checks the maximum size.
 pub(crate) fn normalize(text: &str) -> Result<String, ParseError> {
     if text.len() > MAX_FILE_BYTES {
         return Err(ParseError::new(1, format!("the file is longer than {MAX_FILE_BYTES} bytes")));
     }
-    Ok(crate::unix_text(text))
+    Ok(crate::releases::fill(crate::unix_text(text)))
 }

@@ -3,7 +3,7 @@
 use crate::{Glossary, ParseError, front, html, lab, markdown};
 use protocol::{LabSetup, Nodes};
 
-const KEYS: [&str; 8] = ["title", "summary", "world", "machines", "members", "tls", "mirror", "flags"];
+const KEYS: [&str; 9] = ["title", "summary", "world", "machines", "members", "tls", "mirror", "flags", "etcd"];
 
 /// The header of a lab in steps.
 pub struct Header {

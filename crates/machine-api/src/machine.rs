@@ -31,6 +31,8 @@ pub struct Setup {
     pub has_base: bool,
     /// See [`protocol::Session::has_alias_k`].
     pub has_alias_k: bool,
+    /// Whether the session names its release of etcd: see [`protocol::Session::etcd_release`].
+    pub names_release: bool,
     /// The nodes of that cluster.
     pub nodes: Nodes,
     /// The calendar time when the world begins, in seconds since 1970.

@@ -113,6 +113,7 @@ pub(crate) fn install_programs(os: &Os, code: Code, transport: Rc<dyn Transport>
     let environment = Environment {
         transport,
         release: program::Release::new(&setup.version),
+        runs_moved_commands: setup.kubernetes && !setup.names_release,
         node: setup.kubernetes.then(|| Rc::new(node.clone()) as Rc<dyn program::Node>),
         host: Some(Rc::new(node.hosting.clone())),
     };

@@ -4,8 +4,9 @@ use crate::session::encode;
 use protocol::Session;
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 
-/// The releases that this build simulates.
-pub const KUBERNETES: &str = "1.36";
+/// The release of Kubernetes with which a world begins in this build.
+pub const KUBERNETES: &str = protocol::release::KUBERNETES_MINOR;
+/// The release of etcd in a session that [names none](Session::etcd_release). One that names its own always gets that.
 pub const ETCD: &str = "3.5";
 /// Those of all builds that did not record them.
 const FIRST_RELEASES: [&str; 2] = ["1.36", "3.5"];
@@ -36,7 +37,7 @@ pub struct Provenance {
     /// See [`crate::store::Browser::build`].
     pub build: String,
     pub kubernetes: String,
-    /// The release outside Kubernetes, which chooses its own.
+    /// See [`ETCD`]. Kubernetes chooses its own.
     pub etcd: String,
 }
 

@@ -20,7 +20,13 @@ pub struct Typed {
 
 /// An environment without a node.
 pub fn environment(transport: impl Transport + 'static) -> Environment {
-    Environment { transport: Rc::new(transport), release: Release::DEFAULT, node: None, host: None }
+    Environment {
+        transport: Rc::new(transport),
+        release: Release::DEFAULT,
+        runs_moved_commands: false,
+        node: None,
+        host: None,
+    }
 }
 
 /// Installs the tools of a package that machines have.

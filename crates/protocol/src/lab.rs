@@ -1,6 +1,6 @@
 //! A lab from the simulation's point of view: its initial world, and the result of a check.
 
-use crate::{Nodes, session::check_members};
+use crate::{EtcdRelease, Nodes, session::check_members};
 use serde::{Deserialize, Serialize};
 
 /// The most steps and flags of one lab. The project's own labs have fewer.
@@ -45,6 +45,8 @@ pub enum Preparation {
     Goal { items: Vec<String>, check: String },
     /// The content from which an incident was drawn, in the format of the site's `incidents.txt`. The world skips this step.
     Stock(String),
+    /// From the beginning, the world has this release: see [`crate::Session::etcd_release`].
+    Etcd(EtcdRelease),
 }
 
 impl LabSetup {
@@ -54,6 +56,14 @@ impl LabSetup {
     /// The slug of the note to which the world belongs; `None` for an exercise.
     pub fn note(&self) -> Option<&str> {
         self.name.strip_prefix(Self::NOTE_PREFIX)
+    }
+
+    /// The release of etcd that the lab names.
+    pub fn etcd_release(&self) -> Option<EtcdRelease> {
+        self.steps.iter().find_map(|step| match step {
+            Preparation::Etcd(release) => Some(*release),
+            _ => None,
+        })
     }
 
     /// Whether the lab is an incident, whose address ends with its ticket.
@@ -75,7 +85,7 @@ impl LabSetup {
             Preparation::Script(text) | Preparation::Servers(text) | Preparation::Stock(text) => text.len(),
             Preparation::Goal { items, check } => items.iter().fold(check.len(), |sum, item| sum + item.len() + 1),
             Preparation::Values(values) => values.iter().map(|(name, value)| name.len() + value.len() + 1).sum(),
-            Preparation::Base => 0,
+            Preparation::Base | Preparation::Etcd(_) => 0,
         };
         let scripts: usize = self.steps.iter().map(text).sum();
         if self.steps.len() + self.flags.len() > PARTS_MAX || scripts > SCRIPTS_MAX {

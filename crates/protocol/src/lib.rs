@@ -21,6 +21,7 @@ mod nodes;
 pub mod objects;
 mod part;
 pub mod proof;
+pub mod release;
 mod session;
 mod story;
 pub mod timeline;
@@ -43,6 +44,7 @@ pub use lab::{LabSetup, Preparation, Verdict};
 pub use machines::MachineNames;
 pub use nodes::{Nodes, WORKERS_MAX};
 pub use part::{Part, Program};
+pub use release::EtcdRelease;
 pub use session::{Digest, Ended, Logged, MadeUp, SESSION_LIMITS, SESSION_VERSION, Session, SessionLimits, Setup};
 pub use story::{STEPS_MAX, StepWrite, Story, StoryStep};
 pub use view::{

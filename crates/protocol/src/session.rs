@@ -6,7 +6,7 @@
 //! changes only when ignoring a section would misread the session. New variants of the enums in this module are only
 //! added at the end.
 
-use crate::{Input, LabSetup, Nodes, TerminalId};
+use crate::{EtcdRelease, Input, LabSetup, Nodes, TerminalId};
 use fnv1a::Fnv64;
 use serde::{Deserialize, Serialize};
 
@@ -21,6 +21,8 @@ const EPOCH: u32 = 1;
 /// The tag of the empty section for [`Session::has_alias_k`].
 const ALIAS_K: u32 = 2;
 // The tags 3 and 4 belong to `page::provenance`.
+/// The tag of the section with [`Session::etcd_release`].
+const ETCD_RELEASE: u32 = 5;
 /// The tag of a section for each of [`Session::finished_steps`]: eight bytes of time, and the ID.
 const FINISHED_STEP: u32 = 16;
 /// The latest epoch: the year 2200.
@@ -119,6 +121,11 @@ impl Setup {
         (offset + 2379, offset + 2380)
     }
 
+    /// Whether the world is one of kubeadm or of plain machines, where you cannot choose the release of etcd.
+    pub fn has_fixed_etcd(self) -> bool {
+        !matches!(self, Self::Etcd { .. } | Self::Bare)
+    }
+
     /// The nodes of the world, if it has any.
     pub fn nodes(self) -> Option<Nodes> {
         match self {
@@ -175,13 +182,17 @@ impl Session {
         let world = crate::encode(&(self.seed, self.setup, &self.lab)).unwrap_or_default();
         let epoch = self.epoch().map(u64::to_le_bytes);
         let first = Digest(Fnv64::EMPTY.0).add(&world).add(epoch.as_slice().as_flattened());
+        let first = first.add(self.section(ETCD_RELEASE).unwrap_or_default());
         log.iter().fold(first, Digest::with)
+    }
+
+    fn section(&self, wanted: u32) -> Option<&[u8]> {
+        self.more.iter().find(|(tag, _)| *tag == wanted).map(|(_, section)| section.as_slice())
     }
 
     /// When its world began, in seconds since 1970. Only worlds that serve real clients have a date of their own.
     pub fn epoch(&self) -> Option<u64> {
-        let (_, section) = self.more.iter().find(|(tag, _)| *tag == EPOCH)?;
-        Some(u64::from_le_bytes(section.as_slice().try_into().ok()?).min(EPOCH_MAX))
+        Some(u64::from_le_bytes(self.section(EPOCH)?.try_into().ok()?).min(EPOCH_MAX))
     }
 
     /// Makes it the session of a world that serves real clients, and that begins at this time.
@@ -200,6 +211,25 @@ impl Session {
     #[must_use]
     pub fn with_alias_k(mut self) -> Self {
         self.more.push((ALIAS_K, Vec::new()));
+        self
+    }
+
+    /// The release of etcd that it names, or that its lab names. In a world with nodes, etcd is always kubeadm's.
+    ///
+    /// Without a name, the world is that of the time before sessions had one: etcd alone is [`EtcdRelease::UNNAMED`], and
+    /// the `etcdctl` of a node still restores snapshots.
+    pub fn etcd_release(&self) -> Option<EtcdRelease> {
+        match &self.lab {
+            Some(lab) => lab.etcd_release(),
+            None => crate::decode(self.section(ETCD_RELEASE)?).ok(),
+        }
+    }
+
+    /// Names the release of a new session without a lab, or names none.
+    #[must_use]
+    pub fn with_etcd(mut self, release: Option<EtcdRelease>) -> Self {
+        self.more.retain(|(tag, _)| *tag != ETCD_RELEASE);
+        self.more.extend(release.and_then(|release| crate::encode(&release).ok()).map(|bytes| (ETCD_RELEASE, bytes)));
         self
     }
 
@@ -299,6 +329,9 @@ impl Session {
             }
             Setup::Bare | Setup::ControlPlane => {}
         }
+        if self.lab.is_none() && self.section(ETCD_RELEASE).is_some() && self.etcd_release().is_none() {
+            return Err("it needs a release of etcd that this version of the site does not have".into());
+        }
         if self.now > limits.now {
             return Err("its clock is past twenty years".into());
         }
@@ -387,6 +420,18 @@ mod tests {
         assert!(lab(Some(Nodes::FEW)).has_kubernetes() && !lab(None).has_kubernetes());
         assert!(!Session { setup: own, ..lab(None) }.has_kubernetes());
         assert_eq!(Session { setup: own, ..lab(Some(Nodes::HIGHLY_AVAILABLE)) }.nodes(), Some(Nodes::HIGHLY_AVAILABLE));
+    }
+
+    #[test]
+    fn the_release_of_etcd_is_stored_and_identifies_the_world() {
+        let unnamed = Session::fresh(1, Setup::default());
+        let named = unnamed.clone().with_etcd(Some(EtcdRelease::V3_7));
+        assert_eq!(unnamed.etcd_release(), None);
+        assert_eq!(named.more, [(5, vec![4])]);
+        assert_eq!(named.etcd_release(), Some(EtcdRelease::V3_7));
+        assert_ne!(named.digest(), unnamed.digest());
+
+        check(|session| session.more.push((ETCD_RELEASE, vec![99])), Err("a release of etcd"));
     }
 
     #[test]

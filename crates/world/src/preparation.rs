@@ -94,7 +94,7 @@ impl Preparation {
             match step {
                 Step::Script(text) => remaining.push_back(Task::Script(text.clone())),
                 Step::Servers(line) => remaining.push_back(task(line)?),
-                Step::Values(_) | Step::Base | Step::Goal { .. } | Step::Stock(_) => {}
+                Step::Values(_) | Step::Base | Step::Goal { .. } | Step::Stock(_) | Step::Etcd(_) => {}
             }
         }
         Ok(Self { is_incident: lab.is_incident(), ..Self::with_tasks(remaining, true) })

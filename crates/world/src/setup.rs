@@ -1,6 +1,6 @@
 //! The configuration of a world.
 
-use protocol::{LabSetup, Nodes, Preparation, Session, Setup};
+use protocol::{EtcdRelease, LabSetup, Nodes, Preparation, Session, Setup};
 use sim::Drift;
 
 /// The default calendar time when a world begins: 2026-01-01, in seconds since 1970.
@@ -18,6 +18,8 @@ pub struct WorldSetup {
     pub members: u8,
     /// The version of etcd and etcdctl.
     pub version: String,
+    /// Whether the session names its release of etcd: see [`protocol::Session::etcd_release`].
+    pub names_release: bool,
     /// TLS with the PKI of a kubeadm control plane.
     pub tls: bool,
     /// Adds a second cluster with one member, on port 42379.
@@ -54,6 +56,7 @@ impl WorldSetup {
         Self {
             members,
             version: machine_api::release::ETCD.into(),
+            names_release: false,
             tls: false,
             extra: false,
             kubelet: false,
@@ -86,7 +89,7 @@ impl WorldSetup {
             serves_outside: epoch.is_some(),
             has_alias_k: session.has_alias_k(),
             reads_objects_as_json: session.reads_objects_as_json(),
-            ..setup
+            ..setup.with_etcd(session.etcd_release())
         }
     }
 
@@ -95,9 +98,22 @@ impl WorldSetup {
         let LabSetup { members, tls, mirror, kubernetes, flags, .. } = lab;
         if let Some(nodes) = *kubernetes {
             let has_base = lab.steps.iter().any(|step| matches!(step, Preparation::Base));
-            return Self { bare: nodes.is_plain(), has_base, ..Self::of_nodes(nodes) };
+            return Self { bare: nodes.is_plain(), has_base, ..Self::of_nodes(nodes) }.with_etcd(lab.etcd_release());
         }
         Self { tls: *tls, extra: *mirror, flags: flags.clone(), ..Self::of_members(*members) }
+            .with_etcd(lab.etcd_release())
+    }
+
+    /// The same world for a session that names this release of etcd, or none. Where kubeadm installs etcd, it keeps its own.
+    #[must_use]
+    pub fn with_etcd(mut self, release: Option<EtcdRelease>) -> Self {
+        let Some(release) = release else { return self };
+        self.names_release = true;
+
+        if let Some(known) = etcd::Release::known(release.name()).filter(|_| !self.kubelet && !self.kubernetes) {
+            known.version().clone_into(&mut self.version);
+        }
+        self
     }
 
     /// A control plane node in kubeadm's layout.
@@ -130,6 +146,7 @@ impl WorldSetup {
             bare,
             has_base: self.has_base,
             has_alias_k: self.has_alias_k,
+            names_release: self.names_release,
             nodes,
             epoch,
         }

@@ -104,12 +104,13 @@ impl World {
         world.prepared(Preparation::of(lab, kubernetes)?)
     }
 
-    /// Creates a running Kubernetes cluster with these nodes ([`protocol::Setup::AtWork`]).
+    /// Creates a running Kubernetes cluster with these nodes ([`protocol::Setup::AtWork`]), as the site does.
     ///
     /// # Errors
     /// If it does not become idle.
     pub fn at_work(seed: u64, nodes: Nodes, machines: &Maker, kubernetes: Kubernetes) -> Result<Self, String> {
-        let world = Self::new(seed, &WorldSetup::of_nodes(nodes), machines);
+        let setup = WorldSetup::of_nodes(nodes).with_etcd(Some(protocol::EtcdRelease::CURRENT));
+        let world = Self::new(seed, &setup, machines);
         world.prepared(Preparation::of_cluster_at_work(Some(kubernetes), false)?)
     }
 
@@ -118,7 +119,8 @@ impl World {
     /// # Errors
     /// If it does not become idle.
     pub fn serving(seed: u64, nodes: Nodes, machines: &Maker, kubernetes: Kubernetes) -> Result<Self, String> {
-        let world = Self::new(seed, &WorldSetup::of_nodes(nodes), machines);
+        let setup = WorldSetup::of_nodes(nodes).with_etcd(Some(protocol::EtcdRelease::CURRENT));
+        let world = Self::new(seed, &setup, machines);
         world.prepared(Preparation::of_cluster_at_work(Some(kubernetes), true)?)
     }
 

@@ -4,7 +4,7 @@ use super::{Core, Notice, ReadingFacet, WorldLink};
 use crate::link::session;
 use crate::link::store::{Draft, Entry};
 use page::cluster::Need;
-use protocol::{Fault, Input, LabSetup, Logged, Part, Session, Setup, TerminalId};
+use protocol::{EtcdRelease, Fault, Input, LabSetup, Logged, Part, Session, Setup, TerminalId};
 
 impl ReadingFacet {
     /// Lets a flow of [`page::reading`] act on the core.
@@ -97,6 +97,10 @@ impl WorldLink {
 
     pub fn start_fresh(self, setup: Setup) {
         self.act(|core| core.start_fresh(setup));
+    }
+
+    pub fn start_fresh_with(self, setup: Setup, release: EtcdRelease) {
+        self.act(|core| core.start_fresh_with(setup, release));
     }
 
     pub fn start_lab(self, lab: LabSetup, entry: Entry) {

@@ -60,7 +60,7 @@ pub fn run(process: Process, environment: Rc<Environment>) -> LocalBoxFuture<'st
             );
         }
         let code = match api {
-            None | Some("" | "3") if environment.node.is_some() && release.is_3_6() && is_moved(&process) => {
+            None | Some("" | "3") if environment.runs_moved_commands && release.is_3_6() && is_moved(&process) => {
                 run_moved(process, release, transport.clone()).await
             }
             None | Some("" | "3") => run_tool(&etcdctl(release), process, transport.clone()).await,

@@ -6,7 +6,7 @@ use crate::exam::Values;
 use crate::note::{normalize, number_and_name};
 use crate::{front, lab, slugify};
 
-const KEYS: [&str; 9] = ["title", "tool", "note", "values", "world", "members", "tls", "mirror", "flags"];
+const KEYS: [&str; 10] = ["title", "tool", "note", "values", "world", "members", "tls", "mirror", "flags", "etcd"];
 /// How long an answer may run by default: longer than the grace period of a pod.
 const SECONDS: u32 = 40;
 
@@ -54,6 +54,14 @@ fn add(drill: &mut Drill, line: &str) -> Result<(), String> {
     }
     let (key, value) = line.trim().split_once(": ").ok_or("after the one line of the task, write `key: value`")?;
     match key {
+        "id" => {
+            let is_slug = |part: &str| !part.is_empty() && slugify(part) == part;
+            let is_valid = value.split_once('/').is_some_and(|(deck, command)| is_slug(deck) && is_slug(command));
+            if !is_valid || drill.command.is_empty() {
+                return Err("`id` belongs to one drill, and has the form `deck/command`".into());
+            }
+            value.clone_into(&mut drill.id);
+        }
         "setup" => drill.setup.extend([value, "\n"]),
         "check" => drill.check.extend([value, "\n"]),
         "meanwhile" => drill.meanwhile.extend([value, "\n"]),

@@ -1,7 +1,7 @@
 //! The pool of tasks: the worlds and checks that they share functions for, and the file that the site fetches.
 
 use calendar::micros::SECOND;
-use protocol::{LabSetup, Nodes, Preparation};
+use protocol::{EtcdRelease, LabSetup, Nodes, Preparation};
 
 use super::Task;
 use crate::functions;
@@ -40,7 +40,8 @@ impl Pool {
         let setup = functions::before(&format!("(\n{}\nset -e\n{}\n{hand_over}\n)", self.common, task.setup));
         let scripts = [CONSOLE.into(), task.values(seed).fill(&setup)].map(Preparation::Script);
         let base = task.host.as_ref().map(|_| Preparation::Base);
-        let steps = [kubernetes_ready(Nodes::FEW)].into_iter().chain(scripts).chain(base).collect();
+        let release = Preparation::Etcd(EtcdRelease::CURRENT);
+        let steps = [kubernetes_ready(Nodes::FEW), release].into_iter().chain(scripts).chain(base).collect();
         LabSetup { name, members: 1, kubernetes: Some(Nodes::FEW), steps, ..LabSetup::default() }
     }
 

@@ -1,6 +1,6 @@
 //! Draws the incident of a ticket, and makes its world.
 
-use protocol::{LabSetup, Nodes, Preparation};
+use protocol::{EtcdRelease, LabSetup, Nodes, Preparation};
 
 use super::{Application, Distraction, Fault, Stock, System, Ticket};
 use crate::exam::Values;
@@ -81,6 +81,7 @@ impl Incident {
         let script = |text: &str| Preparation::Script(self.fill(&format!("(\nset -e\n{text}\n)")));
         let kubernetes = (self.system.members == 0).then_some(Nodes::FEW);
         let mut steps: Vec<_> = kubernetes.map(kubernetes_ready).into_iter().collect();
+        steps.push(Preparation::Etcd(EtcdRelease::CURRENT));
         // The setup starts the members again, in a way that lets you change their settings.
         steps.extend((0..self.system.members).map(|member| Preparation::Servers(format!("stop etcd-{member}"))));
         // All scripts run in one shell, so the functions are defined once.

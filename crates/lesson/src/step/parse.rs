@@ -12,7 +12,7 @@ use crate::markdown::only_paragraph;
 use crate::{fence, goals, note, slugify};
 
 /// The keys of a note's header that describe its cluster.
-pub(crate) const CLUSTER_KEYS: [&str; 6] = ["world", "machines", "members", "tls", "mirror", "flags"];
+pub(crate) const CLUSTER_KEYS: [&str; 7] = ["world", "machines", "members", "tls", "mirror", "flags", "etcd"];
 
 const CHECK_TIMEOUT: u64 = 60 * SECOND;
 /// A program in the background may print after the prompt is back.

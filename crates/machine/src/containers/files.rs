@@ -180,7 +180,8 @@ pub(super) fn hide_server(files: &Files, spec: &mut Spec) {
 pub(super) fn install(os: &Os, spec: &Spec, net: &PodNet, setup: &Setup, code: Code) -> Vec<&'static str> {
     let image = find(&spec.image);
     let (transport, release) = (Rc::new(net.clone()), Release::new(&setup.version));
-    let programs = code.programs(Environment { transport, release, node: None, host: None });
+    let programs =
+        code.programs(Environment { transport, release, runs_moved_commands: false, node: None, host: None });
     for (name, _, program) in programs.into_iter().filter(|(_, listing, _)| listing.in_containers) {
         // BusyBox has its own `ps`.
         if name == "ps" && image.base == Base::Busybox {

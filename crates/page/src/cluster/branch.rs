@@ -7,7 +7,7 @@ use super::{Cluster, wording};
 use crate::session::{self, Course, Record};
 use crate::store::heads::{self, Slot};
 use crate::store::{Browser, Draft, Entry, Origin};
-use protocol::{ClockControl, LabSetup, Session, Setup};
+use protocol::{ClockControl, EtcdRelease, LabSetup, Session, Setup};
 use std::sync::Arc;
 
 impl<B: Browser> Cluster<'_, B> {
@@ -57,11 +57,22 @@ impl<B: Browser> Cluster<'_, B> {
         is_put_aside
     }
 
-    /// Starts another session with a new seed and this world, or starts the lab over.
+    /// Starts another session with a new seed and this world, or starts the lab over. It has the current release of etcd,
+    /// except in an embedded page, which keeps the choice of its author.
     pub fn start_fresh(&mut self, setup: Setup) {
+        let release = if self.page.is_embedded { self.session().etcd_release() } else { Some(EtcdRelease::CURRENT) };
+        self.start_with_release(setup, release);
+    }
+
+    /// Like [`Self::start_fresh`], with this release of etcd.
+    pub fn start_fresh_with(&mut self, setup: Setup, release: EtcdRelease) {
+        self.start_with_release(setup, Some(release));
+    }
+
+    fn start_with_release(&mut self, setup: Setup, release: Option<EtcdRelease>) {
         if let Some(lab) = self.session().exercise().cloned() {
             self.start_over(lab);
-        } else if self.choose(Keeper::fresh(self.store, setup)) {
+        } else if self.choose(Keeper::fresh(self.store, setup, release)) {
             self.state.notice = Some(wording::started_fresh());
         }
     }

@@ -6,7 +6,7 @@ use crate::route::Route;
 use crate::session::{self, Record};
 use crate::store::heads::{self, Slot};
 use crate::store::{Browser, Draft, Entry, Origin, Snapshot, Store};
-use protocol::{Digest, Frame, Input, Session, Setup, TerminalId};
+use protocol::{Digest, EtcdRelease, Frame, Input, Session, Setup, TerminalId};
 use std::sync::Arc;
 
 /// How far a session is from being stored.
@@ -75,14 +75,14 @@ impl Keeper {
     }
 
     /// A new cluster of the learner.
-    pub fn fresh(store: &Store<impl Browser>, setup: Setup) -> Self {
-        let session = Session::fresh(store.browser().random(), setup).with_alias_k();
+    pub fn fresh(store: &Store<impl Browser>, setup: Setup, release: Option<EtcdRelease>) -> Self {
+        let session = Session::fresh(store.browser().random(), setup).with_alias_k().with_etcd(release);
         Self::new(store.new_entry(session::name(&session), Origin::Own), Record::of(session), Standing::Current)
     }
 
     /// A new cluster that leaves no trace unless the learner uses it.
-    pub fn placeholder(store: &Store<impl Browser>, setup: Setup) -> Self {
-        Self { is_placeholder: true, ..Self::fresh(store, setup) }
+    pub fn placeholder(store: &Store<impl Browser>, setup: Setup, release: Option<EtcdRelease>) -> Self {
+        Self { is_placeholder: true, ..Self::fresh(store, setup, release) }
     }
 
     pub fn of_slot(store: &Store<impl Browser>, slot: Slot) -> Option<Self> {

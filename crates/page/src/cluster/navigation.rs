@@ -7,7 +7,7 @@ use super::{Arrival, Cluster, Effect};
 use crate::route::{INCIDENT, Route, is_slug};
 use crate::store::heads::{self, Slot};
 use crate::store::{Browser, Entry, Kind, Records, Store, kinds::exams};
-use protocol::{Session, Setup};
+use protocol::{EtcdRelease, Session, Setup};
 use std::collections::VecDeque;
 
 /// The page that the tab shows.
@@ -38,7 +38,14 @@ impl Page {
             remember(store, &entry, &head, &|_| false);
         }
 
-        Keeper::of_slot(store, Slot::Current).unwrap_or_else(|| Keeper::placeholder(store, self.fallback))
+        Keeper::of_slot(store, Slot::Current).unwrap_or_else(|| self.placeholder(store, self.fallback))
+    }
+
+    /// The cluster that the page starts by itself. The author of an embedded cluster has named no release of etcd, but
+    /// the blocks of a note need the current one.
+    fn placeholder(&self, store: &Store<impl Browser>, setup: Setup) -> Keeper {
+        let is_current = !self.is_embedded || matches!(self.route, Route::Note(_) | Route::Tour);
+        Keeper::placeholder(store, setup, is_current.then_some(EtcdRelease::CURRENT))
     }
 }
 
@@ -141,13 +148,13 @@ impl<B: Browser> Cluster<'_, B> {
         remembered.filter(|keeper| need.is_met_by(keeper.record.session())).or_else(|| {
             let setup = need.setup()?;
             let stays = if self.keeper.is_unused() { self.setup() == setup } else { suits };
-            (!stays).then(|| Keeper::placeholder(self.store, setup))
+            (!stays).then(|| self.page.placeholder(self.store, setup))
         })
     }
 
     /// The learner's own cluster that was open last, or a new one.
     pub(super) fn own_cluster(&self) -> Keeper {
-        Keeper::of_slot(self.store, Slot::Own).unwrap_or_else(|| Keeper::placeholder(self.store, self.page.fallback))
+        Keeper::of_slot(self.store, Slot::Own).unwrap_or_else(|| self.page.placeholder(self.store, self.page.fallback))
     }
 
     /// Whether the page can show a cluster that the learner has just chosen.

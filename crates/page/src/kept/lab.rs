@@ -35,6 +35,8 @@ pub fn outdated_goal(session: &LabSetup, current: &LabSetup, current_items: &[St
     let world = |setup: &LabSetup| {
         let mut world = setup.clone();
         world.steps.retain(|step| !matches!(step, Preparation::Values(_) | Preparation::Goal { .. }));
+        // With nodes, a session that names no release has the same etcd.
+        world.steps.retain(|step| setup.kubernetes.is_none() || !matches!(step, Preparation::Etcd(_)));
         world
     };
     Goal::kept_in(session).filter(|goal| goal.items != current_items || world(session) != world(current))

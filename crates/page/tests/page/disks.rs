@@ -302,8 +302,12 @@ fn a_command_writes_little_beside_large_files_and_an_idle_cluster_nothing() {
 }
 
 #[test]
-fn the_recorded_release_of_etcd_is_the_simulated_one() {
-    let output = output_of(&Browser::start().ready_tab(), "etcdctl version");
+fn the_recorded_release_of_etcd_is_that_of_a_session_that_names_none() {
+    let tab = Browser::start().ready_tab();
+    tab.act(|core| core.open_session(Session::fresh(1, protocol::Setup::default())));
+    tab.settle();
+
+    let output = output_of(&tab, "etcdctl version");
     assert!(output.contains(&format!("version: {}.", provenance::ETCD)), "{output}");
 }
 

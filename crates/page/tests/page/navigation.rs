@@ -257,6 +257,26 @@ fn a_link_leads_to_a_page_that_can_show_its_cluster() {
 }
 
 #[test]
+fn a_new_cluster_has_the_current_etcd_unless_its_author_has_named_none() {
+    use protocol::EtcdRelease;
+    let current = Some(EtcdRelease::CURRENT);
+
+    for (route, is_embedded, expected) in
+        [(Route::Playground, false, current), (Route::Tour, true, current), (Route::Console, true, None)]
+    {
+        let browser = Browser::start();
+        let tab = browser.arrive(Arrival { route, need: None, fallback: Setup::Bare, is_embedded });
+        assert_eq!(tab.core().session().etcd_release(), expected);
+
+        tab.act(|core| core.start_fresh(Setup::default()));
+        assert_eq!(tab.core().session().etcd_release(), expected);
+
+        tab.act(|core| core.start_fresh_with(Setup::default(), EtcdRelease::V3_3));
+        assert_eq!(tab.core().session().etcd_release(), Some(EtcdRelease::V3_3));
+    }
+}
+
+#[test]
 fn an_embedded_page_keeps_the_cluster_of_its_author() {
     let browser = Browser::start();
     let tab = browser.arrive(Arrival { route: Route::Tour, need: None, fallback: Setup::Bare, is_embedded: true });

@@ -31,6 +31,7 @@ mod plain_machines;
 mod power;
 mod programs;
 mod proofs;
+mod releases;
 mod remote_machine;
 mod rewind;
 mod sessions;

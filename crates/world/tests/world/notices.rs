@@ -128,7 +128,8 @@ fn etcd_runs_out_of_space_before_the_world_runs_out_of_memory() {
 
 #[test]
 fn etcdctl_restores_a_snapshot_as_in_the_first_release() {
-    let mut world = cluster();
+    let mut world = World::new(1, &world::WorldSetup::of_nodes(Nodes::default()), &machine::maker());
+    assert!(world.wait_until_settled(30_000_000));
     typed(
         &mut world,
         "cd /etc/kubernetes/pki/etcd; etcdctl --cacert ca.crt --cert server.crt --key server.key snapshot save /tmp/s",
