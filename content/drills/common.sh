@@ -53,7 +53,7 @@ members() {
   etcdctl member list -w json | jq -r '.members | sort_by(.name)[] |
     [.name // "New member", .peerURLs[], if .isLearner then "learner" else "voter" end] | @tsv'
 }
-leader() { etcdctl endpoint status --cluster | awk -F', ' '$5 == "true" { print "Leader\t" $1 }'; }
+leader() { etcdctl endpoint status --cluster | awk -F', ' '/, true, false,/ { print "Leader\t" $1 }'; }
 sizes() {
   etcdctl endpoint status --cluster -w json |
     jq -r '.[] | [.Endpoint, if .Status.dbSize > 100000 then "over 100 kB" else "under 100 kB" end] | @tsv'
@@ -163,8 +163,8 @@ in_order() {
 ends() { ! pgrep $1 > /dev/null || fail 'The command should end by itself.'; }
 # reached KIND/NAME CONDITION: the answer has waited for it, in whichever words it says so.
 reached() { kubectl wait $1 --for condition=$2 --timeout 0 > /dev/null || fail "\`$1\` is not \`$2\` yet."; shows ${1#*/}; ends kubectl; }
-# The answer also works in etcd 3.6.
-current() { ! grep -q ^Deprecated $ERRORS || fail 'etcd 3.6 has removed this command from etcdctl. Use `etcdutl`.'; }
+# The answer has used one of the commands of etcdctl that 3.5 has deprecated.
+with_etcdctl() { grep -q ^Deprecated $ERRORS || fail 'The task asks for `etcdctl`.'; }
 # logs_in USER:PASSWORD
 logs_in() {
   { etcdctl user add root:$word; etcdctl user grant-role root root; etcdctl auth enable; } > /dev/null

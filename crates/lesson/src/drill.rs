@@ -15,7 +15,7 @@ pub use state::{Change, Item, State};
 
 use crate::exam::{RECORD, UNIT};
 use crate::syllabus::DrillEntry;
-use protocol::LabSetup;
+use protocol::{EtcdRelease, LabSetup};
 
 /// The programs that have drills.
 pub const TOOLS: [&str; 2] = ["etcdctl", "kubectl"];
@@ -38,10 +38,17 @@ pub struct Deck {
     source: String,
 }
 
+impl Deck {
+    /// Its release of etcd, if that is older than the one that the site teaches. Ordinary rounds leave out such a deck.
+    pub fn old_release(&self) -> Option<EtcdRelease> {
+        self.world.etcd_release().filter(|release| *release < EtcdRelease::CURRENT)
+    }
+}
+
 /// A drill. Its texts and scripts contain placeholders.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Drill {
-    /// `DECK/COMMAND`, in addresses and in the learner's record.
+    /// `DECK/COMMAND`, in addresses and in the learner's record. It stays when the drill moves to another deck.
     pub id: String,
     /// What it practices, such as `get --prefix`.
     pub command: String,
@@ -109,19 +116,32 @@ impl Drills {
         self.all().filter(|(deck, drill)| [&deck.tool, &deck.slug, &drill.id].into_iter().any(is_named)).collect()
     }
 
-    /// Every drill without its texts.
+    /// Like [`Self::named`], but the name of a tool does not stand for its [old](Deck::old_release) decks.
+    pub fn for_round(&self, names: &str) -> Vec<(&Deck, &Drill)> {
+        let is_named = |own: &str| names.split(',').any(|name| name == own);
+        let mut drills = self.named(names);
+        drills.retain(|(deck, drill)| deck.old_release().is_none() || is_named(&deck.slug) || is_named(&drill.id));
+        drills
+    }
+
+    /// The drills of ordinary rounds.
+    fn current(&self) -> impl Iterator<Item = (&Deck, &Drill)> {
+        self.all().filter(|(deck, _)| deck.old_release().is_none())
+    }
+
+    /// The drills of ordinary rounds, without their texts.
     pub fn entries(&self) -> Vec<DrillEntry> {
         let entry = |(deck, drill): (&Deck, &Drill)| DrillEntry {
             id: drill.id.clone(),
             tool: deck.tool.clone(),
             is_core: self.core.contains(&drill.id),
         };
-        self.all().map(entry).collect()
+        self.current().map(entry).collect()
     }
 
     /// The drills with which a note ends. They need nothing that its `text` has not taught.
     pub fn of_note(&self, slug: &str, text: &str) -> Vec<&Drill> {
-        let drills = self.all().map(|(_, drill)| drill).filter(|drill| drill.notes.iter().any(|note| note == slug));
+        let drills = self.current().map(|(_, drill)| drill).filter(|drill| drill.notes.iter().any(|note| note == slug));
         drills.filter(|drill| drill.untaught_words(text).is_empty()).take(PER_NOTE).collect()
     }
 
@@ -157,6 +177,24 @@ mod tests {
         let all = Drills { decks: vec![Deck { drills, ..Deck::default() }], ..Drills::default() };
         let ids = |note| all.of_note(note, "").iter().map(|drill| drill.id.as_str()).collect::<String>();
         assert_eq!(["pods", "jobs", "pod"].map(ids), ["acd", "b", ""]);
+    }
+
+    #[test]
+    fn an_old_deck_comes_only_to_those_who_name_it() {
+        let deck = |slug: &str, release: &str, more: &str| {
+            let head = format!("---\ntitle: T\ntool: etcdctl\nnote: n\netcd: {release}\n---\n");
+            parse_deck(slug, &format!("{head}## a\nTask.\n view: v\n right: r\n wrong: w # Why.\n{more}")).unwrap()
+        };
+        let decks = vec![deck("new", "current", ""), deck("old", "3.5", " id: new/moved")];
+        let all = Drills { decks, ..Drills::default() };
+        let ids = |names| all.for_round(names).iter().map(|(_, drill)| drill.id.as_str()).collect::<Vec<_>>();
+
+        assert_eq!(
+            ["etcdctl", "new", "old", "new/moved"].map(ids),
+            [["new/a"], ["new/a"], ["new/moved"], ["new/moved"]]
+        );
+        assert_eq!(all.entries().len(), 1);
+        assert_eq!(all.of_note("n", "").len(), 1);
     }
 
     #[test]

@@ -204,7 +204,11 @@ impl Content {
                 &[note],
             );
         }
+        let mut drill_ids = BTreeSet::new();
         for (_, drill) in self.drills.all() {
+            if !drill_ids.insert(&drill.id) {
+                checker.problem(&format!("drills/{}", drill.id), 1, "another drill has the same id".into());
+            }
             let note =
                 |slug: &String| Reference { line: 1, target: Target::Note { slug: slug.clone(), heading: None } };
             checker.references(

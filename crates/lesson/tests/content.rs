@@ -69,6 +69,19 @@ fn every_note_can_be_tried_asks_a_question_and_says_what_breaks() {
 }
 
 #[test]
+fn every_cluster_names_its_release_and_only_those_about_old_releases_are_old() {
+    let content = content();
+    let notes = content.notes.iter().filter_map(|(_, note)| Some((&note.slug, note.setup.as_ref()?)));
+    let labs = content.labs.iter().map(|(_, lab)| (&lab.slug, &lab.lab_setup));
+    let decks = content.drills.decks.iter().map(|deck| (&deck.slug, &deck.world));
+
+    let all = notes.chain(labs).chain(decks);
+    let others = all.filter(|(_, world)| world.etcd_release() != Some(protocol::EtcdRelease::CURRENT));
+    let others: Vec<&str> = others.map(|(slug, _)| slug.as_str()).collect();
+    assert_eq!(others, ["upgrade-etcd", "version-2", "version-2", "removed-commands"], "add `etcd: current`");
+}
+
+#[test]
 fn every_step_has_a_hint() {
     check_notes("a hint in each step", |note| note.steps().iter().all(|step| !step.hint.is_empty()));
 }

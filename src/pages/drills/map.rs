@@ -133,8 +133,14 @@ impl Map<'_> {
         };
         let start =
             self.screen.link("", &deck.slug).with("aria-label", &format!("Practice {}", deck.title)).text("Practice");
+        let age = deck.old_release().map(|release| {
+            let words =
+                format!("Only for old clusters. These drills run etcd {}, outside the rounds above.", release.name());
+            el("p", "drill-beyond").text(&words)
+        });
         el("section", "")
             .kid(el("div", "drill-top").kid(el("h3", "").text(&deck.title)).kid(start))
             .kid(el("p", "drill-chips").kids(deck.drills.iter().map(chip).collect()))
+            .kids_after(age)
     }
 }

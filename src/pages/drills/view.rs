@@ -27,6 +27,7 @@ pub fn turn(screen: &Screen, round: &Round<'_>, turn: &Turn<'_>, candidates: &[S
     };
     let subject = el("p", "")
         .kids_after(badge.map(|text| el("strong", "drill-badge").text(text)))
+        .kids_after(turn.deck.old_release().map(|_| el("strong", "drill-badge").text("Old release")))
         .kid(el("span", "").text(&format!("{} · {}", turn.deck.tool, turn.deck.title)));
 
     let is_example = turn.purpose == Purpose::Example;

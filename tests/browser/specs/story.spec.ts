@@ -36,7 +36,7 @@ test('a command is followed as a waterfall, code of a note runs, and every compo
   await (await site.sidebar()).getByRole('link', { name: 'Experiment with etcd' }).click();
   await expect(page.getByRole('heading', { level: 1 })).toContainText('Experiment with etcd');
   await page.getByRole('button', { name: 'Run in console' }).first().click();
-  await expect(site.log).toContainText('etcd-v3.5');
+  await expect(site.log).toContainText('etcd-v3.6');
 
   const nodes = ['controlplane', 'worker1', 'worker2'];
   const parts = ['kubelet', 'kube-proxy', 'container runtime'].flatMap((part) => nodes.map((node) => `${part} ${node}`));

@@ -54,10 +54,10 @@ test('on a bare machine a downloaded etcd brings the first member', async ({ sit
   await expect(site.log).not.toContainText('etcdutl');
 
   await button(page, 'Run in console').first().click();
-  await expect(site.log).toContainText('etcd-v3.5.30-linux-amd64/etcdutl');
+  await expect(site.log).toContainText('etcd-v3.6.11-linux-amd64/etcdutl');
   await expect(page.getByText('These commands expect three etcd members')).toBeVisible();
   await site.answers();
-  await site.run('cd etcd-v3.5.30-linux-amd64');
+  await site.run('cd etcd-v3.6.11-linux-amd64');
   await site.run('./etcd');
   expect(await site.leader(['default'])).toBe('default');
   await expect(nobody(page)).toHaveCount(0);

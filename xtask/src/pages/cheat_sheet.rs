@@ -26,7 +26,7 @@ struct Sheets<'a> {
 
 /// Writes the sheet of each tool below `folder`.
 pub fn write(drills: &Drills, base: &str, folder: &Path) -> Result<(), String> {
-    let read = |file: &str| postbuild::read(&sh::root().join("content").join(file));
+    let read = |file: &str| postbuild::read(&sh::root().join("content").join(file)).map(lesson::releases::fill);
     let examples: Result<_, _> = read(EXAMPLES_FILE)?.lines().map(serde_json::from_str::<Example>).collect();
     let examples = examples.map_err(|error| format!("content/{EXAMPLES_FILE}: {error}"))?;
     let remarks = read(REMARKS_FILE)?;

@@ -47,7 +47,7 @@ pub fn plan<'a>(
     today: u32,
     seed: u64,
 ) -> Vec<(Entry<'a>, Purpose)> {
-    let pool = drills.named(names);
+    let pool = drills.for_round(names);
     let mut due = Vec::new();
     let mut new = Vec::new();
     let mut early = Vec::new();

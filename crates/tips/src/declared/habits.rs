@@ -3,6 +3,9 @@
 use super::Call;
 use crate::finding::{Finding, is_among, say};
 
+/// The release of etcd in which `etcdctl` has lost its commands for files, and `etcdutl` those for version 2.
+const REMOVALS: cobra::Version = cobra::Version(3, 6);
+
 /// The tool, its first words with `|` between alternatives, their replacement if there is one, and the reason.
 const COMMANDS: &[(&str, &str, &str, &str)] = &[
     ("etcdctl", "set|mk|update", "put", "belongs to version 2 of etcd's API. Version 3 writes a key with `put`."),
@@ -27,6 +30,8 @@ const COMMANDS: &[(&str, &str, &str, &str)] = &[
         "belongs to version 2 of etcd's API. Version 3 has `endpoint health`.",
     ),
     ("etcdctl", "backup", "snapshot save", "belongs to version 2 of etcd's API. Version 3 has `snapshot save FILE`."),
+    ("etcdutl", "backup", "", "was removed in etcd 3.6. `etcdctl snapshot save FILE` backs up a running member."),
+    ("etcdutl", "check", "", "was removed in etcd 3.6. Run it with the `etcdutl` of 3.5, before you upgrade."),
     ("etcdctl", "exec-watch", "watch", "belongs to version 2 of etcd's API. Version 3 has `watch KEY -- COMMAND`."),
     (
         "etcdctl",
@@ -177,6 +182,21 @@ const SYNONYMS: &[&str] = &[
     "--delete-emptydir-data --delete-local-data",
 ];
 
+/// A command that has moved from `etcdctl` to `etcdutl`, which takes no flags for a connection.
+fn moved(call: &Call<'_>) -> Option<Finding> {
+    let has_data_dir = call.args.0.iter().any(|word| word.starts_with("--data-dir"));
+    let command = match (&call.path[..], call.word.as_deref()) {
+        _ if call.tool != "etcdctl" || call.version < REMOVALS => return None,
+        (["snapshot"], Some("restore")) => "snapshot restore",
+        (["snapshot"], Some("status")) => "snapshot status",
+        (["defrag"], _) if has_data_dir => "defrag --data-dir",
+        _ => return None,
+    };
+
+    let args = call.without(&["endpoints", "cacert", "cert", "key", "user", "password"]);
+    call.offer(say!("Since etcd 3.6, `{command}` is a command of `etcdutl`."), args.splice(0..1, &["etcdutl"]))
+}
+
 pub fn command(call: &Call<'_>) -> Option<Finding> {
     if call.tool == "etcdctl"
         && let ["get" | "del" | "status", "user" | "role" | "auth", ..] = call.positionals()[..]
@@ -186,6 +206,10 @@ pub fn command(call: &Call<'_>) -> Option<Finding> {
     }
     if !call.has_failed() && !call.is_group {
         return None;
+    }
+
+    if let Some(finding) = moved(call) {
+        return Some(finding);
     }
 
     let words = call.positionals();
@@ -200,12 +224,7 @@ pub fn command(call: &Call<'_>) -> Option<Finding> {
             return super::commands::rearranged(call, &words)
                 .or_else(|| call.offer(finding.at(word), args.replace("--recursive", &[]).replace("-r", &[])));
         }
-        ("etcdctl", ["snapshot", word @ ("restore" | "status"), ..]) if call.is_group => {
-            return call.offer(
-                say!("Since etcd 3.6, `snapshot {word}` is a command of `etcdutl`."),
-                call.args.splice(0..1, &["etcdutl"]),
-            );
-        }
+        ("etcdutl", ["backup" | "check", ..]) if call.version < REMOVALS => return None,
         ("etcdutl", ["snapshot", "save", ..]) => {
             return call.offer(
                 say!("`etcdutl` only works on files. `etcdctl` saves a snapshot of a running member."),
