@@ -1,14 +1,27 @@
 //! The images of a control plane (`cmd/kubeadm/app/images`).
 
+use etcd_api::release::kubeadm_tag;
+
+use crate::upgrade::numbers;
+
 /// The default registry.
 pub const REPOSITORY: &str = "registry.k8s.io";
 /// The versions for this release (`cmd/kubeadm/app/constants`).
 pub const COREDNS: &str = "v1.14.1";
 const PAUSE: &str = "3.10.1";
-pub const ETCD: &str = machine_api::release::KUBEADM_ETCD_TAG;
 
-/// All images in kubeadm's order.
-pub fn images(repository: &str, version: &str) -> Vec<String> {
+/// The last minor release of Kubernetes for which newer releases of kubeadm install etcd 3.5.
+const LAST_WITH_ETCD_3_5: u32 = 33;
+
+/// The tag of the etcd image that a version of kubeadm chooses for a version of Kubernetes
+/// (`cmd/kubeadm/app/constants`, `SupportedEtcdVersion`).
+pub fn etcd_tag(kubeadm: &str, kubernetes: &str) -> &'static str {
+    let own = numbers(kubeadm).1;
+    kubeadm_tag(if numbers(kubernetes).1 <= LAST_WITH_ETCD_3_5 { own.min(LAST_WITH_ETCD_3_5) } else { own })
+}
+
+/// All images for a `version` of Kubernetes, in the order of kubeadm, whose own version is `kubeadm`.
+pub fn images(repository: &str, version: &str, kubeadm: &str) -> Vec<String> {
     let components = ["kube-apiserver", "kube-controller-manager", "kube-scheduler", "kube-proxy"];
     let own = components.map(|name| format!("{repository}/{name}:{version}"));
     // Only the default registry has a directory for CoreDNS.
@@ -16,7 +29,7 @@ pub fn images(repository: &str, version: &str) -> Vec<String> {
     let others = [
         format!("{repository}/{coredns}:{COREDNS}"),
         format!("{repository}/pause:{PAUSE}"),
-        format!("{repository}/etcd:{ETCD}"),
+        format!("{repository}/etcd:{}", etcd_tag(kubeadm, version)),
     ];
     own.into_iter().chain(others).collect()
 }

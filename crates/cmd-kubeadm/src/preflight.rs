@@ -109,8 +109,7 @@ pub fn images(version: &str) -> Check {
     let mut numbers = version.trim_start_matches('v').split('.').skip(1).map(|part| part.parse::<u32>().ok());
     let (minor, patch) = (numbers.next().flatten().unwrap_or(0), numbers.next().flatten());
     let is_there = patch.is_some_and(|patch| program::installed::newest(minor).is_some_and(|newest| patch <= newest));
-    let wanted = super::images::images(super::images::REPOSITORY, version);
-    let error = (!is_there).then(|| wanted.first().map(missing).unwrap_or_default());
+    let error = (!is_there).then(|| missing(&format!("{}/kube-apiserver:{version}", super::images::REPOSITORY)));
     Check { name: "ImagePull".into(), error }
 }
 

@@ -29,8 +29,9 @@ static PULL: Command = Command::leaf("pull", "[flags]", "Pull the images that ku
 const PULL_TIME: u64 = 1_200_000;
 
 fn asked(cli: &Cli) -> Result<Vec<String>, Failure> {
-    let version = version(cli.flags.text("kubernetes-version"), &crate::release(cli)).map_err(Failure::plain)?;
-    Ok(images(cli.flags.text("image-repository"), &version))
+    let kubeadm = crate::release(cli);
+    let version = version(cli.flags.text("kubernetes-version"), &kubeadm).map_err(Failure::plain)?;
+    Ok(images(cli.flags.text("image-repository"), &version, &kubeadm))
 }
 
 fn list(cli: &Cli) -> Result<(), Failure> {

@@ -1,12 +1,13 @@
 //! The phases that write the manifests of static pods: `etcd` and `control-plane`
 //! (`cmd/kubeadm/app/phases/controlplane`, `phases/etcd`).
 
+use etcd_api::{Feature, Release};
 use json::{Value, json};
 use kube_api::kubeadm::MANIFESTS;
 
 use super::Init;
 use crate::configuration::arguments;
-use crate::images::{ETCD, REPOSITORY};
+use crate::images::{REPOSITORY, etcd_tag};
 use kube_client::failure::Failure;
 
 /// The manifest directory of the kubelet.
@@ -60,7 +61,7 @@ pub fn pod(init: &Init, name: &str) -> Value {
     let settings = &init.settings;
     let text = text.replace("172.18.0.10", &settings.address).replace("=controlplane", &format!("={}", settings.name));
     let mut pod = yaml::documents(&text).unwrap_or_default().into_iter().next().unwrap_or_default();
-    let tag = if name == "etcd" { ETCD } else { &settings.version };
+    let tag = if name == "etcd" { etcd_tag(&crate::release(&init.cli), &settings.version) } else { &settings.version };
     let container = &mut pod["spec"]["containers"][0];
     container["image"] = format!("{REPOSITORY}/{name}:{tag}").into();
     if let Some(words) = container["command"].as_array_mut() {
@@ -79,9 +80,35 @@ pub fn pod(init: &Init, name: &str) -> Value {
             *word = format!("{services}{}", settings.service_subnet).into();
         }
     }
+    if name == "etcd" {
+        fit_etcd_flags(&mut pod, &Release::new(tag));
+    }
     customize(&mut pod, component(&settings.file.cluster, name));
     aim_probes(&mut pod, name);
     pod
+}
+
+/// Gives the flags that etcd 3.6 has renamed their names in `release` (`cmd/kubeadm/app/phases/etcd`,
+/// `getEtcdCommand`).
+pub fn fit_etcd_flags(pod: &mut Value, release: &Release) {
+    const RENAMED: [(&str, &str); 2] = [
+        ("--experimental-initial-corrupt-check=", "--feature-gates=InitialCorruptCheck="),
+        ("--experimental-watch-progress-notify-interval=", "--watch-progress-notify-interval="),
+    ];
+    let Some(words) = pod["spec"]["containers"][0]["command"].as_array_mut() else { return };
+
+    let mut is_changed = false;
+    for (old, new) in RENAMED {
+        let [from, to] = if release.has(Feature::FeatureGates) { [old, new] } else { [new, old] };
+        for word in words.iter_mut() {
+            let Some(value) = word.text().strip_prefix(from) else { continue };
+            *word = format!("{to}{value}").into();
+            is_changed = true;
+        }
+    }
+    if is_changed {
+        words[1..].sort_by(|left, right| left.text().split('=').next().cmp(&right.text().split('=').next()));
+    }
 }
 
 /// Directs the probes to the address at which the component listens (`cmd/kubeadm/app/util/staticpod`,

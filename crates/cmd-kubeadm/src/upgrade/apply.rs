@@ -4,10 +4,11 @@
 use std::rc::Rc;
 
 use calendar::micros::SECOND;
+use etcd_api::Release;
 use json::Value;
 
-use super::policy::faults;
-use super::{CONFIGURATION, check_health, cluster_version, read_configuration};
+use super::policy::{faults, numbers};
+use super::{CONFIGURATION, check_health, cluster_version, etcd_tag_in, read_configuration};
 use crate::certs::renew;
 use crate::connection::client;
 use crate::images::{REPOSITORY, version};
@@ -155,15 +156,25 @@ pub(super) async fn upgrade_control_plane(
         let known = yaml::documents(&old).unwrap_or_default().into_iter().next().unwrap_or_default();
         let mut new = manifests::pod(&init, name);
         if name == "etcd" {
-            // Only the image of etcd can change.
+            // Only the image of etcd can change, and with it the names of some flags.
             let image = new["spec"]["containers"][0]["image"].clone();
-            let tag = |image: &Value| image.as_str().and_then(|image| image.rsplit(':').next()).map(str::to_owned);
-            if tag(&image) == tag(&known["spec"]["containers"][0]["image"]) {
+            let desired = etcd_tag_in(&new).to_owned();
+            let installed = etcd_tag_in(&known);
+            let release = Release::new(&desired);
+            if numbers(release.version()) < numbers(Release::new(installed).version()) {
+                cli.println(format_args!(
+                    "[upgrade/etcd] Non fatal issue encountered during upgrade: the desired etcd version {desired:?} is \
+                     older than the currently installed {installed:?}. Skipping etcd upgrade"
+                ));
+                continue;
+            }
+            if desired == installed {
                 cli.println("[upgrade/staticpods] Current and new manifests of etcd are equal, skipping upgrade");
                 continue;
             }
             new = known.clone();
             new["spec"]["containers"][0]["image"] = image;
+            manifests::fit_etcd_flags(&mut new, &release);
         }
         if new == known {
             cli.println(format_args!(

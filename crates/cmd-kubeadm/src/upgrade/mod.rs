@@ -6,6 +6,8 @@ mod node;
 mod plan;
 mod policy;
 
+pub(crate) use policy::numbers;
+
 use std::rc::Rc;
 
 use json::Value;
@@ -116,6 +118,11 @@ async fn check_health(cli: &Cli, client: &Client) -> Result<Vec<Member>, Failure
     let checks = "[upgrade/health] FATAL: [preflight] Some fatal errors occurred:\n\t[ERROR ControlPlaneNodesReady]: ";
     let hint = "[preflight] If you know what you are doing, you can make a check non-fatal with `--ignore-preflight-errors=...`";
     Err(Failure::plain(format!("{checks}{words}\n{hint}")))
+}
+
+/// The tag of the image in a pod of etcd.
+fn etcd_tag_in(pod: &Value) -> &str {
+    pod["spec"]["containers"][0]["image"].text().rsplit(':').next().unwrap_or_default()
 }
 
 /// The version of the API server.

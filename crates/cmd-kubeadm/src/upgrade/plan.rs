@@ -1,9 +1,9 @@
 //! `kubeadm upgrade plan`: lists the versions to which the cluster can be upgraded.
 
 use super::policy::{latest, numbers, targets};
-use super::{check_health, cluster_version, read_configuration};
+use super::{check_health, cluster_version, etcd_tag_in, read_configuration};
 use crate::connection::client;
-use crate::images::{COREDNS, ETCD};
+use crate::images::{COREDNS, etcd_tag};
 use crate::table::table;
 use kube_client::cli::Cli;
 use kube_client::failure::Failure;
@@ -28,6 +28,8 @@ pub(super) async fn plan(cli: &Cli) -> Result<(), Failure> {
         cli.println("Awesome, you're up-to-date! Enjoy!");
         return Ok(());
     }
+    // A cluster with an external etcd has no such pods.
+    let etcd_pods = client.get("/api/v1/namespaces/kube-system/pods?labelSelector=component%3Detcd").await?;
     let row = |cells: [&str; 4]| cells.map(str::to_owned).to_vec();
     let head = || row(["COMPONENT", "NODE", "CURRENT", "TARGET"]);
     for target in targets {
@@ -47,8 +49,9 @@ pub(super) async fn plan(cli: &Cli) -> Result<(), Failure> {
         }
         rows.push(row(["kube-proxy", "", cluster.trim_start_matches('v'), version]));
         rows.push(row(["CoreDNS", "", COREDNS, COREDNS]));
-        let controls = members.iter().filter(|member| member.controls);
-        rows.extend(controls.map(|member| row(["etcd", &member.name, ETCD, ETCD])));
+        for pod in etcd_pods["items"].items() {
+            rows.push(row(["etcd", pod["spec"]["nodeName"].text(), etcd_tag_in(pod), etcd_tag(&kubeadm, version)]));
+        }
         cli.print(table(&rows));
         cli.println("\nYou can now apply the upgrade by executing the following command:\n");
         cli.println(format_args!("\tkubeadm upgrade apply {version}\n"));

@@ -3,7 +3,7 @@
 use program::installed::newest;
 
 /// The numbers of a version such as `v1.36.2`.
-pub(super) fn numbers(version: &str) -> (u32, u32, u32) {
+pub(crate) fn numbers(version: &str) -> (u32, u32, u32) {
     let mut parts = version.trim_start_matches('v').split('.').map(|part| part.parse().unwrap_or(0));
     let mut next = || parts.next().unwrap_or(0);
     (next(), next(), next())
