@@ -1,7 +1,8 @@
 //! `etcdctl completion` and `etcdutl completion`: scripts with which shells complete the names of subcommands. The
 //! console has its own completion, so sourcing a script there has no effect.
 
-use crate::flags::{Command, version};
+use crate::flags::{Command, releases_with, version};
+use program::Feature;
 
 use crate::invocation::{Exit, Invocation, RunFuture};
 
@@ -12,7 +13,7 @@ pub static COMPLETION: Command = Command::leaf(
     &[],
     |invocation| -> RunFuture { Box::pin(run(invocation)) },
 )
-.since(3, 6);
+.only_in(releases_with(Feature::Completion));
 
 /// The scripts by shell. `%name%` is the program, `%words%` its subcommands.
 const SCRIPTS: [(&str, &str); 4] = [

@@ -17,9 +17,11 @@ pub struct Declaration {
     pub variables: Vec<(String, String)>,
 }
 
-/// `ETCDCTL_API` has selected another version of the API than 3.
+/// `ETCDCTL_API` or the release has selected another version of the API than 3.
 pub struct OtherApi {
     pub value: String,
+    /// Whether the variable is missing or empty.
+    pub is_default: bool,
     /// Whether the line names a command of version 3, with valid flags.
     pub fits_version_3: bool,
 }

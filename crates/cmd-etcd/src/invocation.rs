@@ -6,8 +6,8 @@ use shell::Process;
 
 use crate::flags::{Command, Flags, Resolution, Tool, UsageError, UsageStyle};
 
-use program::Release;
 use program::transport::{LocalBoxFuture, Transport};
+use program::{Feature, Release};
 
 /// A running subcommand.
 pub type RunFuture = LocalBoxFuture<'static, Result<(), Exit>>;
@@ -98,7 +98,7 @@ pub async fn run_tool(tool: &Tool, process: Process, transport: Rc<dyn Transport
     let words = process.args.get(1..).unwrap_or(&[]);
     match tool.resolve(words) {
         Resolution::Help { chain } => {
-            process.stdout.put(tool.usage(&chain));
+            process.stdout.put(tool.help_text(&chain));
             0
         }
         Resolution::UnknownHelpTopic(words) => {
@@ -107,7 +107,7 @@ pub async fn run_tool(tool: &Tool, process: Process, transport: Rc<dyn Transport
             let usage = tool.usage_of_root();
             match tool.style {
                 UsageStyle::Etcdctl => process.print(usage).await,
-                UsageStyle::Cobra => process.eprint(usage),
+                UsageStyle::Cobra | UsageStyle::Grouped(_) => process.eprint(usage),
             }
             0
         }
@@ -144,7 +144,7 @@ fn conclude(process: &Process, result: Result<(), Exit>) -> i32 {
 
 /// Both cobra and the tool itself print the error, so it appears twice. etcdctl 3.6 prints it once.
 fn report_usage_error(tool: &Tool, process: &Process, error: UsageError) {
-    let says_twice = !(tool.release.is_3_6() && tool.style == UsageStyle::Etcdctl);
+    let says_twice = tool.style == UsageStyle::Cobra || !tool.release.has(Feature::SingleUsageError);
     let again = |message: &str| {
         if says_twice {
             process.eprint(format!("Error: {message}\n"));
@@ -160,7 +160,7 @@ fn report_usage_error(tool: &Tool, process: &Process, error: UsageError) {
             process.eprint(format!("Error: {message}\n"));
             match tool.style {
                 UsageStyle::Etcdctl => process.stdout.put(usage),
-                UsageStyle::Cobra => process.eprint(usage),
+                UsageStyle::Cobra | UsageStyle::Grouped(_) => process.eprint(usage),
             }
             process.eprint("\n");
             again(&message);

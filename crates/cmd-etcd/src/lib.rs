@@ -51,6 +51,9 @@ fn run_etcdutl(process: Process, environment: Rc<Environment>) -> LocalBoxFuture
     Box::pin(async move {
         let stdout = process.stdout.clone();
         let tool = etcdutl::etcdutl(installed::etcd(&process, &environment.release));
+        if let Some(notice) = tool.release.notice() {
+            process.notice(notice);
+        }
         let code = invocation::run_tool(&tool, process, environment.transport.clone()).await;
         stdout.flush().await;
         code

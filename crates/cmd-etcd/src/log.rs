@@ -30,6 +30,13 @@ pub fn console(process: &Process, level: &str, caller: &str, message: &str, fiel
     process.eprint(format!("{time}\t{level}\t{caller}\t{message}{tail}\n"));
 }
 
+/// Prints an informational line in the format of capnslog, the logger of 3.3.
+pub fn capnslog(process: &Process, package: &str, message: &str) {
+    let time = rfc3339::seconds(process.unix_time()).replace('T', " ").replace('Z', "");
+    let micros = process.wall_clock() % 1_000_000;
+    process.eprint(format!("{time}.{micros:06} I | {package}: {message}\n"));
+}
+
 /// A file error in Go's words: `open x.db: no such file or directory`.
 pub fn file_error(operation: &str, path: &str, error: FsError) -> String {
     let text = error.to_string();

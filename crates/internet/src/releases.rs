@@ -5,8 +5,8 @@ use net::HttpResponse;
 use tar::{EXECUTABLE, Entry, PLAIN};
 
 use crate::{manifests, page};
-use program::installed;
 use program::web::REPOSITORIES;
+use program::{Feature, Release, installed};
 
 /// An archive of programs.
 struct Archive {
@@ -69,7 +69,8 @@ impl Archive {
         let folder = self.folder.replace("VERSION", version);
         let top = Entry::new(&folder, EXECUTABLE, Vec::new());
         let program = |name| Entry::new(format!("{folder}{name}"), EXECUTABLE, installed::program(name, version));
-        let programs = self.programs.split(' ').map(program);
+        let is_included = |name: &&str| *name != "etcdutl" || Release::new(version).has(Feature::Etcdutl);
+        let programs = self.programs.split(' ').filter(is_included).map(program);
         let entries: Vec<_> = Some(top).filter(|_| !folder.is_empty()).into_iter().chain(programs).collect();
         shell::archive(&entries)
     }

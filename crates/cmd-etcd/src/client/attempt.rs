@@ -9,22 +9,22 @@ use etcd::server::Fields;
 use super::Client;
 use super::error::grpc_text;
 use crate::log;
-use program::Release;
 use program::transport::{Endpoint, local_port};
+use program::{Feature, Release, Series};
 
 /// The address space of Go's heap. The client's address is part of its target's name.
 const HEAP: u64 = 0xc0_0010_0000;
 
-/// The logger of a client: its name, and the minor version of the program, which determines the fields.
+/// The logger of a client: its name, and the release of the program, which determines the fields.
 #[derive(Clone, Copy, Debug)]
 pub struct Logger {
     pub name: &'static str,
-    minor: u8,
+    series: Series,
 }
 
 impl Logger {
     pub fn new(name: &'static str, release: &Release) -> Self {
-        Self { name, minor: release.minor() }
+        Self { name, series: release.series() }
     }
 
     /// The logger of a client for which the command does not create one.
@@ -58,32 +58,33 @@ impl Client {
     /// Logs that an attempt has failed.
     pub(super) fn warn(&self, request: &Request, attempt: &Attempt, status: &Status) {
         attempt.failed.set(true);
-        let Logger { name, minor } = self.0.config.logger;
+        let Logger { name, series } = self.0.config.logger;
         let pid = self.0.process.pid();
         let target = self.0.config.endpoints.first().map_or("", String::as_str);
         let target = target.split_once("://").map_or(target, |(_, authority)| authority);
         let fields = Fields::default();
-        let fields = match minor {
-            4 => fields.text("target", &format!("endpoint://client-{}/{target}", uuid(pid))),
-            _ => {
+        let fields = match series.has(Feature::PeerInWarnings) {
+            false => fields.text("target", &format!("endpoint://client-{}/{target}", uuid(pid))),
+            true => {
                 let address = HEAP + u64::from(pid) * 0x1e0;
                 fields
                     .text("target", &format!("etcd-endpoints://{address:#x}/{target}"))
                     .text("peer", &peer(attempt, pid))
             }
         };
-        let fields = match minor {
-            ..=5 => fields,
-            _ => {
+        let fields = match series.has(Feature::MethodInWarnings) {
+            false => fields,
+            true => {
                 let method = request.name();
-                fields.text("method", &format!("/etcdserverpb.{}/{method}", service_of(method)))
+                let spelled = if matches!(request, Request::HashKv(_)) { "HashKV" } else { method };
+                fields.text("method", &format!("/etcdserverpb.{}/{spelled}", service_of(method)))
             }
         };
         let fields = fields.raw("attempt", attempt.number.get()).text("error", &grpc_text(status));
-        let (name, caller) = match minor {
-            4 => ("", "clientv3/retry_interceptor.go:62"),
-            5 => (name, "v3/retry_interceptor.go:66"),
-            _ => (name, "v3/retry_interceptor.go:68"),
+        let (name, caller) = match series {
+            _ if series.has(Feature::MethodInWarnings) => (name, "v3/retry_interceptor.go:68"),
+            _ if series.has(Feature::PeerInWarnings) => (name, "v3/retry_interceptor.go:66"),
+            _ => ("", "clientv3/retry_interceptor.go:62"),
         };
         log::json(&self.0.process, "warn", name, caller, "retrying of unary invoker failed", fields);
     }

@@ -15,6 +15,12 @@ pub struct ClientConfig {
     pub tls: TlsConfig,
     pub username: String,
     pub password: String,
+    /// A token to send instead of logging in. It is never renewed.
+    pub token: Option<String>,
+    /// The size of the largest request; `None` for the client's default.
+    pub max_send_bytes: Option<u64>,
+    /// The size of the largest response; `None` for no limit.
+    pub max_receive_bytes: Option<u64>,
     /// The timeout for getting a token, in nanoseconds.
     pub dial_timeout: i64,
     /// Logs why attempts fail.

@@ -18,25 +18,27 @@ mod watch;
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use etcd::rpc::{AuthenticateRequest, Code, Request, Response, Status, errors};
+use etcd::rpc::{AuthenticateRequest, Code, Request, Response, Status, StatusRequest, errors};
+use protowire::ToWire;
 use shell::{Either, Process, race};
 
 use attempt::Attempt;
 use balancer::{Balancer, Failure};
+use program::Release;
 use program::transport::{Call, CallStream, Transport};
 
 pub use attempt::Logger;
 pub use config::ClientConfig;
 pub use election::Election;
 pub(crate) use endpoint::address;
-pub use error::ClientError;
+pub use error::{ClientError, grpc_text};
 pub use lease::KeepAlive;
 pub use mutex::Mutex;
 pub use ops::{from_key, prefix_end};
 pub use session::Session;
 pub use watch::{WatchStream, Watched};
 
-/// The largest request the client sends, in bytes. This exceeds the server's limit, so that the error comes from the
+/// The largest request the client sends by default, in bytes. This exceeds the server's limit, so that the error comes from the
 /// server.
 const MAX_SEND: u64 = 2 * 1024 * 1024;
 
@@ -82,6 +84,13 @@ impl Client {
         if config.endpoints.is_empty() {
             return Err(ClientError::Other("etcdclient: no available endpoints".to_owned()));
         }
+        if let (Some(send), Some(receive)) = (config.max_send_bytes, config.max_receive_bytes)
+            && send > receive
+        {
+            let text =
+                format!("gRPC message recv limit ({receive} bytes) must be greater than send limit ({send} bytes)");
+            return Err(ClientError::Other(text));
+        }
         let client = Self::over(process, transport, config);
         client.fetch_token_within_dial_timeout().await?;
         Ok(client)
@@ -91,7 +100,8 @@ impl Client {
         let targets = config.targets().into_iter().map(|target| target.map(|to| endpoint::resolved(process, to)));
         let balancer = Balancer::new(process.clone(), transport.clone(), targets.collect());
         let (process, transport) = (process.clone(), transport.clone());
-        Self(Rc::new(Inner { process, transport, config, balancer, token: RefCell::default() }))
+        let token = RefCell::new(config.token.clone());
+        Self(Rc::new(Inner { process, transport, config, balancer, token }))
     }
 
     /// Creates a client for a single endpoint, for calls that concern one member (etcd: client/v3/maintenance.go).
@@ -157,7 +167,7 @@ impl Client {
             self.warn(request, attempt, &status);
             let again = if retry::is_context_error(&status) {
                 true
-            } else if retry::wants_new_token(&status, self.has_credentials()) {
+            } else if self.0.config.token.is_none() && retry::wants_new_token(&status, self.has_credentials()) {
                 *self.0.token.borrow_mut() = None;
                 Box::pin(self.fetch_token(context)).await?;
                 true
@@ -175,22 +185,42 @@ impl Client {
     /// One attempt on any connected endpoint. A request that was never sent does not count.
     async fn invoke(&self, request: &Request, attempt: &Attempt) -> Result<Response, Status> {
         let size = etcd::rpc::request_size(request);
+        let limit = self.0.config.max_send_bytes.unwrap_or(MAX_SEND);
         loop {
             attempt.reach(None);
             let picked = self.0.balancer.pick().await;
             attempt.reach(Some(&picked.endpoint));
-            if size > MAX_SEND {
-                let text = format!("trying to send message larger than max ({size} vs. {MAX_SEND})");
+            if size > limit {
+                let text = format!("trying to send message larger than max ({size} vs. {limit})");
                 return Err(Status::new(Code::ResourceExhausted, text));
             }
             match self.0.transport.call(self.call_to(&picked, request.clone())).await {
-                Ok(response) => return response.into_etcd(),
+                Ok(response) => return self.receive(response),
                 Err(error) => match self.0.balancer.note(&picked, error) {
                     Failure::NotSent => {}
                     Failure::Status(status) => return Err(status),
                 },
             }
         }
+    }
+
+    /// Refuses a response that exceeds the limit.
+    fn receive(&self, response: net::Response) -> Result<Response, Status> {
+        let response = response.into_etcd()?;
+        let Some(limit) = self.0.config.max_receive_bytes else { return Ok(response) };
+        let size = response.encode().len() as u64;
+        if size > limit {
+            let text = format!("grpc: received message larger than max ({size} vs. {limit})");
+            return Err(Status::new(Code::ResourceExhausted, text));
+        }
+        Ok(response)
+    }
+
+    /// The release of a member, if it tells this client in time. A refusal is not logged.
+    pub async fn server_release(&self, context: &Context) -> Option<Release> {
+        let asked = async { Ok(self.invoke(&StatusRequest {}.into(), &Attempt::default()).await) };
+        let Ok(Ok(Response::Status(status))) = self.within(context, asked).await else { return None };
+        Some(Release::new(&status.version))
     }
 
     fn call_to(&self, picked: &balancer::Picked, request: Request) -> Call {
@@ -256,7 +286,7 @@ impl OpenStream {
     /// because the stream is opened again in both cases.
     async fn recv(&mut self) -> Result<Option<Response>, Status> {
         let error = match self.stream.recv().await {
-            Ok(message) => return message.map(net::Response::into_etcd).transpose(),
+            Ok(message) => return message.map(|response| self.client.receive(response)).transpose(),
             Err(error) => error,
         };
         match self.client.0.balancer.note(&self.picked, error) {

@@ -2,7 +2,8 @@
 
 use etcd::rpc::DefragmentRequest;
 
-use crate::flags::{Command, Flag};
+use crate::flags::{Command, Flag, releases_with};
+use program::Feature;
 
 use crate::etcdutl;
 use crate::invocation::{Exit, Invocation, RunFuture, code};
@@ -14,10 +15,13 @@ pub static DEFRAG: Command = Command::leaf(
     "defrag",
     "",
     "Gives freed space of the members' databases back",
-    &[&[Flag::text("data-dir", "a data directory that no etcd is using, instead of running members").until(3, 5)]],
+    &[&[Flag::text("data-dir", "a data directory that no etcd is using, instead of running members")
+        .only_in(releases_with(Feature::OfflineEtcdctl))]],
     |invocation| -> RunFuture { Box::pin(run(invocation)) },
 )
-.persistent(&[Flag::switch("cluster", "every endpoint in the member list")]);
+.persistent(&[
+    Flag::switch("cluster", "every endpoint in the member list").only_in(releases_with(Feature::DefragCluster))
+]);
 
 async fn run(mut invocation: Invocation) -> Result<(), Exit> {
     if !invocation.flags.text("data-dir").is_empty() {
@@ -33,7 +37,7 @@ async fn run(mut invocation: Invocation) -> Result<(), Exit> {
             Err(error) => Err(error),
         };
         let nanos = i64::try_from(invocation.process.now() - began).unwrap_or(0).saturating_mul(1000);
-        let took = match invocation.release.is_3_6() {
+        let took = match invocation.release.has(Feature::DefragDuration) {
             true => format!(". took {}", go_compat::format_duration(nanos)),
             false => String::new(),
         };
@@ -54,6 +58,8 @@ async fn run(mut invocation: Invocation) -> Result<(), Exit> {
 async fn run_on_files(invocation: Invocation) -> Result<(), Exit> {
     let data_dir = invocation.flags.text("data-dir").to_owned();
     let advice = "Use `etcdutl defrag` instead. The --data-dir is going to be decomissioned in v3.6.\n\n";
-    invocation.eprint(advice);
+    if invocation.release.has(Feature::Etcdutl) {
+        invocation.eprint(advice);
+    }
     etcdutl::defragment(&invocation, &data_dir).await
 }

@@ -4,10 +4,10 @@ use calendar::micros::SECOND;
 use etcd::rpc::DeleteRangeRequest;
 
 use crate::client::{from_key, prefix_end};
-use crate::flags::{Command, Flag, Flags};
+use crate::flags::{Command, Flag, Flags, releases_with};
 
 use crate::invocation::{Exit, Invocation, RunFuture};
-use program::Release;
+use program::{Feature, Release};
 
 use super::global::{command_context, connect, show};
 
@@ -19,7 +19,7 @@ pub static DEL: Command = Command::leaf(
         Flag::switch("prefix", "every key that begins with the given one"),
         Flag::switch("prev-kv", "show what was deleted"),
         Flag::switch("from-key", "every key from the given one on, in byte order"),
-        Flag::switch("range", "confirms that a range is meant").since(3, 5),
+        Flag::switch("range", "confirms that a range is meant").only_in(releases_with(Feature::DeleteRangeFlag)),
     ]],
     |invocation| -> RunFuture { Box::pin(run(invocation)) },
 );
@@ -31,7 +31,7 @@ async fn run(mut invocation: Invocation) -> Result<(), Exit> {
     let request = delete_request(&invocation.flags)?;
     if let Some(warning) = range_warning(&invocation.flags, &invocation.release) {
         invocation.eprint(warning);
-        if invocation.release.is_3_6() {
+        if invocation.release.has(Feature::DeleteRangeDelay) {
             invocation.process.sleep(TIME_TO_THINK).await;
         }
     }
@@ -44,11 +44,11 @@ async fn run(mut invocation: Invocation) -> Result<(), Exit> {
 /// The warning of a release about a range without `--range`.
 pub fn range_warning(flags: &Flags, release: &Release) -> Option<String> {
     let [from, to, ..] = &flags.args[..] else { return None };
-    if flags.bool("range") || release.is_3_4() {
+    if flags.bool("range") || !release.has(Feature::DeleteRangeFlag) {
         return None;
     }
     let (from, to) = (go_compat::quote(from), go_compat::quote(to));
-    Some(match release.is_3_6() {
+    Some(match release.has(Feature::DeleteRangeDelay) {
         true => format!(
             "Warning: Keys between {from} and {to} will be deleted. Please interrupt the command within next 2 seconds to \
              cancel. You can provide `--range` flag to avoid the delay.\n"

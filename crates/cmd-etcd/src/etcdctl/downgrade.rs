@@ -2,9 +2,10 @@
 
 use etcd::rpc::{DowngradeAction, DowngradeRequest};
 
-use crate::flags::Command;
+use crate::flags::{Command, releases_with};
 use crate::invocation::{Exit, Invocation};
 use crate::print::Done;
+use program::Feature;
 
 use super::global::{Settings, client, command_context, settings, show};
 
@@ -14,7 +15,7 @@ pub static DOWNGRADE: Command = Command::group(
     "Prepares the cluster for an older release",
     &[&VALIDATE, &ENABLE, &CANCEL],
 )
-.since(3, 6);
+.only_in(releases_with(Feature::Downgrade));
 
 static VALIDATE: Command = Command::leaf(
     "validate",

@@ -1,11 +1,12 @@
 //! `etcdctl get`.
 
-use etcd::rpc::{RangeRequest, SortOrder, SortTarget};
+use etcd::rpc::{Code, RangeRequest, SortOrder, SortTarget, Status};
 
-use crate::client::{from_key, prefix_end};
-use crate::flags::{Command, Flag, Flags, Kind};
+use crate::client::{Client, ClientError, Context, from_key, prefix_end};
+use crate::flags::{Command, Flag, Flags, Kind, releases_with};
 use crate::invocation::{Exit, Invocation, RunFuture, code};
 use crate::print::{Format, Style};
+use program::Feature;
 
 use super::global::{command_context, connect, show};
 
@@ -22,12 +23,18 @@ pub static GET: Command = Command::leaf(
         Flag::switch("from-key", "every key from the given one on, in byte order"),
         Flag::new("rev", Kind::Int, "0", "read as of this revision; 0 is now"),
         Flag::switch("keys-only", "leave the values out"),
-        Flag::switch("count-only", "say how many there are, and nothing else").since(3, 5),
+        Flag::switch("count-only", "say how many there are, and nothing else")
+            .only_in(releases_with(Feature::CountOnly)),
         Flag::switch("print-value-only", "leave the keys out (simple format only)"),
-        Flag::new("min-create-rev", Kind::Int, "0", "only keys created at this revision or later").since(3, 6),
-        Flag::new("max-create-rev", Kind::Int, "0", "only keys created at this revision or earlier").since(3, 6),
-        Flag::new("min-mod-rev", Kind::Int, "0", "only keys changed last at this revision or later").since(3, 6),
-        Flag::new("max-mod-rev", Kind::Int, "0", "only keys changed last at this revision or earlier").since(3, 6),
+        Flag::new("min-create-rev", Kind::Int, "0", "only keys created at this revision or later")
+            .only_in(releases_with(Feature::RevisionFilters)),
+        Flag::new("max-create-rev", Kind::Int, "0", "only keys created at this revision or earlier")
+            .only_in(releases_with(Feature::RevisionFilters)),
+        Flag::new("min-mod-rev", Kind::Int, "0", "only keys changed last at this revision or later")
+            .only_in(releases_with(Feature::RevisionFilters)),
+        Flag::new("max-mod-rev", Kind::Int, "0", "only keys changed last at this revision or earlier")
+            .only_in(releases_with(Feature::RevisionFilters)),
+        Flag::switch("stream", "have the server send the keys in parts").only_in(releases_with(Feature::RangeStream)),
     ]],
     |invocation| -> RunFuture { Box::pin(run(invocation)) },
 );
@@ -36,6 +43,9 @@ async fn run(mut invocation: Invocation) -> Result<(), Exit> {
     let request = range_request(&invocation.flags)?;
     let context = command_context(&invocation);
     let mut connected = connect(&mut invocation).await?;
+    if invocation.flags.bool("stream") {
+        check_stream(&connected.client, &context, &request).await?;
+    }
     let response = connected.client.range(&context, request).await?;
     if invocation.flags.bool("count-only") && !matches!(connected.format, Format::Fields(_)) {
         return Err(Exit::bad_args("--count-only is only for `--write-out=fields`"));
@@ -47,6 +57,23 @@ async fn run(mut invocation: Invocation) -> Result<(), Exit> {
         connected.format = Format::Simple(Style { value_only: true, ..style });
     }
     show(&invocation, connected.format, &response)
+}
+
+/// Refuses what the method `RangeStream` refuses (etcd: server/etcdserver/api/v3rpc/key.go). Its parts add up to the
+/// response of `Range`, so that is the only method here.
+async fn check_stream(client: &Client, context: &Context, request: &RangeRequest) -> Result<(), ClientError> {
+    let filters =
+        [request.min_create_revision, request.max_create_revision, request.min_mod_revision, request.max_mod_revision];
+    let reason = if client.server_release(context).await.is_some_and(|release| !release.has(Feature::RangeStream)) {
+        "unknown method RangeStream for service etcdserverpb.KV"
+    } else if request.sort_order != SortOrder::None {
+        "RangeStream does not support custom sort orders"
+    } else if filters.iter().any(|revision| *revision != 0) {
+        "RangeStream does not support revision filters"
+    } else {
+        return Ok(());
+    };
+    Err(ClientError::Status(Status::new(Code::Unimplemented, reason)))
 }
 
 /// Creates the request from flags and arguments. `txn` uses it, too.

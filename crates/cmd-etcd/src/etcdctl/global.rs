@@ -9,6 +9,7 @@ use crate::invocation::{Exit, Invocation, code};
 use crate::log::{self, file_error};
 use crate::password::ask;
 use crate::print::{Format, Printable, Style, render};
+use program::Feature;
 use program::transport::Tls;
 
 /// The prefix of environment variables that set flags.
@@ -44,17 +45,43 @@ pub async fn settings(invocation: &mut Invocation) -> Result<Settings, Exit> {
     let (username, password) = credentials(invocation).await?;
     let format = format(invocation)?;
     let tls = tls(invocation)?;
-    let dial_timeout = invocation.flags.duration("dial-timeout");
-    let logger = Logger::of(&invocation.release);
-    Ok(Settings { config: ClientConfig { endpoints, tls, username, password, dial_timeout, logger }, format })
+    let token = token(invocation);
+    Ok(Settings {
+        config: ClientConfig { endpoints, tls, username, password, token, ..call_settings(invocation) },
+        format,
+    })
 }
 
 /// Certificates and credentials without endpoints, for additional clients.
 pub async fn login_settings(invocation: &Invocation) -> Result<ClientConfig, Exit> {
     let (username, password) = credentials(invocation).await?;
-    let dial_timeout = invocation.flags.duration("dial-timeout");
-    let logger = Logger::of(&invocation.release);
-    Ok(ClientConfig { endpoints: Vec::new(), tls: tls(invocation)?, username, password, dial_timeout, logger })
+    Ok(ClientConfig {
+        tls: tls(invocation)?,
+        username,
+        password,
+        token: token(invocation),
+        ..call_settings(invocation)
+    })
+}
+
+/// The timeout and the limits, which apply to the clients of all clusters.
+pub fn call_settings(invocation: &Invocation) -> ClientConfig {
+    let limit = |name: &str| u64::try_from(invocation.flags.int(name)).ok().filter(|bytes| *bytes > 0);
+    ClientConfig {
+        endpoints: Vec::new(),
+        tls: None,
+        username: String::new(),
+        password: String::new(),
+        token: None,
+        dial_timeout: invocation.flags.duration("dial-timeout"),
+        max_send_bytes: limit("max-request-bytes"),
+        max_receive_bytes: limit("max-recv-bytes"),
+        logger: Logger::of(&invocation.release),
+    }
+}
+
+fn token(invocation: &Invocation) -> Option<String> {
+    Some(invocation.flags.text("auth-jwt-token")).filter(|token| !token.is_empty()).map(str::to_owned)
 }
 
 /// Flags from `ETCDCTL_*` variables.
@@ -63,8 +90,7 @@ pub fn environment(invocation: &mut Invocation) -> Result<(), Exit> {
     let is_watch = invocation.chain.last().is_some_and(|c| c.name == "watch");
     let known: &[&str] = if is_watch { &["watch-key", "watch-range-end"] } else { &[] };
     let mut env = invocation.process.env.clone();
-    // Since 3.6, etcdctl does not use this variable any more.
-    if !invocation.release.is_3_6() {
+    if invocation.release.has(Feature::ApiV2) {
         env.remove("ETCDCTL_API");
     }
     let report = apply_environment(&mut invocation.flags, PREFIX, known, &env);
@@ -99,17 +125,20 @@ pub fn endpoints(invocation: &Invocation) -> Result<Vec<String>, Exit> {
 
 /// The output format of `--write-out`.
 pub fn format(invocation: &Invocation) -> Result<Format, Exit> {
-    let style = Style { hex: invocation.flags.bool("hex"), is_3_6: invocation.release.is_3_6(), ..Style::default() };
+    let style = Style { hex: invocation.flags.bool("hex"), series: invocation.release.series(), ..Style::default() };
     Format::new(invocation.flags.text("write-out"), style)
         .ok_or_else(|| Exit::new(code::BAD_FEATURE, "unsupported output format"))
 }
 
-/// The user and password. Prompts for a missing password.
+/// The user and password. Prompts for a missing password. With a token, both are empty.
 pub async fn credentials(invocation: &Invocation) -> Result<(String, String), Exit> {
     for name in ["cert", "key", "cacert"] {
         if invocation.flags.changed(name) && invocation.flags.text(name).is_empty() {
             return Err(Exit::bad_args(format!("empty string is passed to --{name} option")));
         }
+    }
+    if token(invocation).is_some() {
+        return Ok(Default::default());
     }
     let (user, password) = (invocation.flags.text("user"), invocation.flags.text("password"));
     login(invocation, user, password, "Password: ").await

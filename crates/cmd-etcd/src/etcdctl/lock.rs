@@ -8,6 +8,7 @@ use shell::{Either, Signal, race};
 use crate::client::{ClientError, Context, Mutex, Session};
 use crate::flags::{Command, Flag, Kind};
 use crate::invocation::{Exit, Invocation, code};
+use program::Feature;
 
 use super::global::{Connected, connect, show};
 use super::watch::run_command;
@@ -60,7 +61,8 @@ async fn hold_for_command(invocation: &Invocation, mutex: &Mutex, exec: &[String
     env.entry("ETCD_LOCK_REV".to_owned()).or_insert_with(|| mutex.revision().to_string());
     let ran = run_command(invocation, exec, env).await;
     let unlocked = mutex.unlock().await;
-    ran.map_err(|failure| Exit::new(failure.code.unwrap_or(code::ERROR), failure.text))?;
+    let passes_code = invocation.release.has(Feature::LockExitCode);
+    ran.map_err(|failure| Exit::new(failure.code.filter(|_| passes_code).unwrap_or(code::ERROR), failure.text))?;
     Ok(unlocked?)
 }
 

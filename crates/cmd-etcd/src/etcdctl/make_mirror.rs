@@ -10,11 +10,12 @@ use etcd::rpc::{
 };
 use shell::race;
 
-use crate::client::{Client, ClientConfig, ClientError, Context, Logger, WatchStream, Watched, from_key, prefix_end};
-use crate::flags::{Command, Flag, Kind};
+use crate::client::{Client, ClientConfig, ClientError, Context, WatchStream, Watched, from_key, prefix_end};
+use crate::flags::{Command, Flag, Kind, releases_with};
 use crate::invocation::{Exit, Invocation};
+use program::Feature;
 
-use super::global::{TlsFlags, client, connect, login};
+use super::global::{TlsFlags, call_settings, client, connect, login};
 
 /// The number of keys in a request.
 const BATCH: i64 = 1000;
@@ -28,6 +29,10 @@ pub static MAKE_MIRROR: Command = Command::leaf(
     "Copies keys to another cluster and keeps the copy current",
     &[&[
         Flag::text("prefix", "only keys that begin so"),
+        Flag::new("rev", Kind::Int, "0", "mirror the changes from this revision on, without copying first")
+            .only_in(releases_with(Feature::IncrementalMirror)),
+        Flag::new("max-txn-ops", Kind::Uint, "128", "most changes in one transaction at the destination")
+            .only_in(releases_with(Feature::IncrementalMirror)),
         Flag::text("dest-prefix", "what the copies begin with instead"),
         Flag::switch("no-dest-prefix", "leave the prefix off"),
         Flag::text("dest-cert", "certificate file for the destination"),
@@ -35,8 +40,9 @@ pub static MAKE_MIRROR: Command = Command::leaf(
         Flag::text("dest-cacert", "file of authorities trusted for the destination"),
         Flag::new("dest-insecure-transport", Kind::Bool, "true", "allow connections without encryption"),
         Flag::text("dest-user", "user[:password] at the destination; asks for a password that is not given")
-            .since(3, 5),
-        Flag::text("dest-password", "password at the destination, when --dest-user holds none").since(3, 5),
+            .only_in(releases_with(Feature::MirrorLogin)),
+        Flag::text("dest-password", "password at the destination, when --dest-user holds none")
+            .only_in(releases_with(Feature::MirrorLogin)),
     ]],
     |invocation| Box::pin(run(invocation)),
 );
@@ -52,16 +58,21 @@ async fn run(mut invocation: Invocation) -> Result<(), Exit> {
     let files =
         TlsFlags { cert: flags.text("dest-cert"), key: flags.text("dest-key"), cacert: flags.text("dest-cacert") };
     let tls = files.read(&invocation, flags.bool("dest-insecure-transport"), false)?;
-    let dial_timeout = flags.duration("dial-timeout");
-    let config =
-        ClientConfig { endpoints, tls, username, password, dial_timeout, logger: Logger::of(&invocation.release) };
+    let config = ClientConfig { endpoints, tls, username, password, ..call_settings(&invocation) };
     let target = client(&invocation, config).await?;
     let source = connect(&mut invocation).await?.client;
     let prefix = invocation.flags.text("prefix").to_owned();
     let dest_prefix = invocation.flags.text("dest-prefix").to_owned();
     let no_dest_prefix = invocation.flags.bool("no-dest-prefix");
-    let mirror = Mirror { source, target, prefix: prefix.clone(), dest_prefix, copied: Cell::new(0) };
-    let revision = mirror.current_revision().await?;
+    let max_operations = match usize::try_from(invocation.flags.uint("max-txn-ops")) {
+        Ok(limit) if limit > 0 && invocation.release.has(Feature::IncrementalMirror) => limit,
+        _ => usize::MAX,
+    };
+    let mirror = Mirror { source, target, prefix: prefix.clone(), dest_prefix, max_operations, copied: Cell::new(0) };
+
+    let first_change = invocation.flags.int("rev");
+    let is_incremental = first_change > 1;
+    let revision = if is_incremental { first_change - 1 } else { mirror.current_revision().await? };
     if no_dest_prefix && !mirror.dest_prefix.is_empty() {
         return Err(Exit::bad_args(
             "`--dest-prefix` and `--no-dest-prefix` cannot be set at the same time, choose one",
@@ -73,7 +84,9 @@ async fn run(mut invocation: Invocation) -> Result<(), Exit> {
     };
     let mirror = Mirror { dest_prefix, ..mirror };
     let working = async {
-        mirror.copy_base(revision).await?;
+        if !is_incremental {
+            mirror.copy_base(revision).await?;
+        }
         mirror.follow(revision).await
     };
     match race(working, report(&invocation, &mirror.copied)).await {
@@ -96,6 +109,8 @@ struct Mirror {
     target: Client,
     prefix: String,
     dest_prefix: String,
+    /// The most operations in one transaction.
+    max_operations: usize,
     copied: Cell<u64>,
 }
 
@@ -141,7 +156,8 @@ impl Mirror {
         loop {
             match stream.next().await.1 {
                 Watched::Response(response) => {
-                    for events in response.events.chunk_by(|a, b| a.kv.mod_revision == b.kv.mod_revision) {
+                    let revisions = response.events.chunk_by(|a, b| a.kv.mod_revision == b.kv.mod_revision);
+                    for events in revisions.flat_map(|events| events.chunks(self.max_operations)) {
                         self.repeat(events).await?;
                     }
                 }

@@ -16,7 +16,9 @@ mod lease;
 mod lock;
 mod make_mirror;
 mod member;
+mod migrate;
 mod move_leader;
+mod options;
 mod put;
 mod role;
 mod snapshot;
@@ -33,11 +35,11 @@ use std::rc::Rc;
 use shell::{Candidate, LocalBoxFuture, Process};
 
 use crate::completion::COMPLETION;
-use crate::flags::{self, Command, Flag, Kind, Tool, UsageStyle};
+use crate::flags::{self, Command, CommandGroup, Flag, Kind, Tool, UsageStyle, releases_with};
 use crate::invocation::{code, run_tool};
 use program::Environment;
-use program::Release;
 use program::installed;
+use program::{Feature, Release};
 
 /// Runs the program, which supports two versions of the API (etcd: etcdctl/main.go).
 pub fn run(process: Process, environment: Rc<Environment>) -> LocalBoxFuture<'static, i32> {
@@ -45,22 +47,21 @@ pub fn run(process: Process, environment: Rc<Environment>) -> LocalBoxFuture<'st
         let stdout = process.stdout.clone();
         let Environment { transport, release, .. } = &*environment;
         let release = &installed::etcd(&process, release);
-        // Since 3.6, there is only one version of the API.
-        let api = process.var("ETCDCTL_API").filter(|_| !release.is_3_6());
-        if let Some(value) = api.filter(|value| !matches!(*value, "" | "3")) {
+        let api = chosen_api(&process, release);
+        if let Some(value) = api.filter(|value| *value != "3") {
             process.record_fact(|| crate::facts::OtherApi {
                 value: value.to_owned(),
+                is_default: process.var("ETCDCTL_API").is_none_or(str::is_empty),
                 fits_version_3: matches!(etcdctl(release).resolve(&process.args[1..]), flags::Resolution::Run { .. }),
             });
         }
-        if release.minor() < 4 && matches!(api, None | Some("")) {
-            process.notice(
-                "Before release 3.4, the real etcdctl uses API version 2 by default, but in Kubarium it uses version 3; \
-                 choose one with ETCDCTL_API=2 or ETCDCTL_API=3.",
-            );
+        if let Some(notice) = release.notice() {
+            process.notice(notice);
         }
         let code = match api {
-            None | Some("" | "3") if environment.runs_moved_commands && release.is_3_6() && is_moved(&process) => {
+            None | Some("" | "3")
+                if environment.runs_moved_commands && !release.has(Feature::OfflineEtcdctl) && is_moved(&process) =>
+            {
                 run_moved(process, release, transport.clone()).await
             }
             None | Some("" | "3") => run_tool(&etcdctl(release), process, transport.clone()).await,
@@ -73,6 +74,12 @@ pub fn run(process: Process, environment: Rc<Environment>) -> LocalBoxFuture<'st
         stdout.flush().await;
         code
     })
+}
+
+/// The version of the API that `ETCDCTL_API` or the release chooses; `None` if neither names one.
+fn chosen_api<'a>(process: &'a Process, release: &Release) -> Option<&'a str> {
+    let variable = process.var("ETCDCTL_API").filter(|value| !value.is_empty() && release.has(Feature::ApiV2));
+    variable.or(release.has(Feature::ApiV2ByDefault).then_some("2"))
 }
 
 /// The last release in which `etcdctl` works on snapshot files.
@@ -110,8 +117,18 @@ pub fn complete(words: &[String], environment: &Environment) -> Vec<Candidate> {
 
 /// The program of a release.
 pub fn etcdctl(release: &Release) -> Tool {
-    Tool { root: &ROOT, style: UsageStyle::Etcdctl, release: release.clone() }
+    let style = if release.has(Feature::OptionsCommand) { UsageStyle::Grouped(&GROUPS) } else { UsageStyle::Etcdctl };
+    Tool { root: &ROOT, style, release: release.clone() }
 }
+
+/// The groups of commands in the help (etcd: etcdctl/ctlv3/command/groups.go).
+static GROUPS: [CommandGroup; 5] = [
+    ("Key-value commands", "compaction del get lease put txn watch"),
+    ("Cluster maintenance commands", "alarm defrag downgrade endpoint member move-leader snapshot"),
+    ("Concurrency commands", "elect lock"),
+    ("Authentication commands", "auth role user"),
+    ("Utility commands", "check completion help make-mirror options version"),
+];
 
 static ROOT: Command = Command::group(
     "etcdctl",
@@ -133,6 +150,7 @@ static ROOT: Command = Command::group(
         &member::MEMBER,
         &snapshot::SNAPSHOT,
         &make_mirror::MAKE_MIRROR,
+        &migrate::MIGRATE,
         &lock::LOCK,
         &elect::ELECT,
         &auth::AUTH,
@@ -140,6 +158,7 @@ static ROOT: Command = Command::group(
         &role::ROLE,
         &check::CHECK,
         &downgrade::DOWNGRADE,
+        &options::OPTIONS,
         &COMPLETION,
         &flags::HELP,
     ],
@@ -147,7 +166,7 @@ static ROOT: Command = Command::group(
 .persistent(&GLOBAL_FLAGS);
 
 /// The flags of all subcommands (etcd: etcdctl/ctlv3/ctl.go).
-static GLOBAL_FLAGS: [Flag; 20] = [
+static GLOBAL_FLAGS: [Flag; 21] = [
     Flag::list("endpoints", "where to reach the members, separated by commas").default("127.0.0.1:2379"),
     Flag::switch("debug", "say what the client does on standard error"),
     Flag::text("write-out", "output format: fields, json, protobuf, simple or table").default("simple").short('w'),
@@ -157,18 +176,22 @@ static GLOBAL_FLAGS: [Flag; 20] = [
     Flag::new("keepalive-time", Kind::Duration, "2s", "silence after which a connection is probed").inert(),
     Flag::new("keepalive-timeout", Kind::Duration, "6s", "how long a probe waits before the connection is given up")
         .inert(),
-    Flag::new("max-request-bytes", Kind::Int, "0", "largest request that the client sends; 0 is 2 MiB").since(3, 6),
+    Flag::new("max-request-bytes", Kind::Int, "0", "largest request that the client sends; 0 is 2 MiB")
+        .only_in(releases_with(Feature::MessageLimits)),
     Flag::new("max-recv-bytes", Kind::Int, "0", "largest answer that the client takes; 0 is no limit")
-        .inert()
-        .since(3, 6),
+        .only_in(releases_with(Feature::MessageLimits)),
     Flag::new("insecure-transport", Kind::Bool, "true", "allow connections without encryption"),
     Flag::new("insecure-discovery", Kind::Bool, "true", "take discovered endpoints without encryption too"),
     Flag::switch("insecure-skip-tls-verify", "do not check the server's certificate (for experiments only)"),
     Flag::text("cert", "certificate file that identifies this client"),
     Flag::text("key", "key file that belongs to --cert"),
     Flag::text("cacert", "file of authorities whose server certificates are trusted"),
+    Flag::text("auth-jwt-token", "token to send instead of logging in with --user")
+        .only_in(releases_with(Feature::TokenFlag)),
     Flag::text("user", "user[:password] to log in as; asks for a password that is not given"),
-    Flag::text("password", "password to log in with, when --user holds none"),
+    Flag::text("password", "password to log in with, when --user holds none")
+        .only_in(releases_with(Feature::PasswordFlags)),
     Flag::text("discovery-srv", "domain whose SRV records name the endpoints").short('d'),
-    Flag::text("discovery-srv-name", "service name to ask the SRV records for"),
+    Flag::text("discovery-srv-name", "service name to ask the SRV records for")
+        .only_in(releases_with(Feature::DiscoverySrvName)),
 ];

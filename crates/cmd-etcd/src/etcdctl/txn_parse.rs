@@ -5,17 +5,13 @@ use etcd::rpc::{Compare, CompareResult, CompareTarget, RequestOp};
 use crate::flags::{Command, HELP, Resolution, Tool, UsageError, UsageStyle};
 use crate::invocation::{Exit, Invocation, code};
 use go_compat::Scanned;
-use program::Release;
 
 use super::argify::argify;
 use super::{del, get, put};
 
 /// The commands in a transaction.
-static OPERATIONS: Tool = Tool {
-    root: &Command::group("", "", "Operations of a transaction", &[&put::PUT, &get::GET, &del::DEL, &HELP]),
-    style: UsageStyle::Cobra,
-    release: Release::DEFAULT,
-};
+static OPERATIONS: Command =
+    Command::group("", "", "Operations of a transaction", &[&put::PUT, &get::GET, &del::DEL, &HELP]);
 
 fn invalid(message: impl std::fmt::Display) -> Exit {
     Exit::new(code::INVALID_INPUT, message)
@@ -74,7 +70,8 @@ pub fn parse_operation(invocation: &Invocation, line: &str) -> Result<RequestOp,
     if words.len() < 2 {
         return Err(invalid(format!("invalid txn compare request: {line}")));
     }
-    let (chain, flags) = match OPERATIONS.resolve(&words) {
+    let operations = Tool { root: &OPERATIONS, style: UsageStyle::Cobra, release: invocation.release.clone() };
+    let (chain, flags) = match operations.resolve(&words) {
         Resolution::Run { chain, flags } => (chain, flags),
         Resolution::Error(UsageError::Flags { usage, .. }) => {
             invocation.eprint(format!("{usage}\n"));

@@ -6,7 +6,8 @@ use etcd::rpc::{EventType, WatchCreateRequest, WatchResponse};
 use shell::{ExitStatus, Reader};
 
 use crate::client::{WatchStream, Watched, from_key, prefix_end};
-use crate::flags::{Command, Flag, Kind};
+use crate::flags::{Command, Flag, Kind, releases_with};
+use program::Feature;
 
 use crate::invocation::{Exit, Invocation, RunFuture, code};
 use crate::print::{Format, WatchShown};
@@ -24,7 +25,8 @@ pub static WATCH: Command = Command::leaf(
         Flag::switch("prefix", "every key that begins with the given one"),
         Flag::new("rev", Kind::Int, "0", "begin at this revision; 0 is now"),
         Flag::switch("prev-kv", "show what was there before"),
-        Flag::switch("progress-notify", "have the server say now and then how far it is").since(3, 5),
+        Flag::switch("progress-notify", "have the server say now and then how far it is")
+            .only_in(releases_with(Feature::ProgressNotifyFlag)),
     ]],
     |invocation| -> RunFuture { Box::pin(run(invocation)) },
 );

@@ -4,10 +4,11 @@ use etcd::server::{DataDir, RestoreOptions};
 use shell::Process;
 
 use crate::datadir::{self, ReadError};
-use crate::flags::{Command, Flag, Kind};
+use crate::flags::{Command, Flag, Kind, releases_with};
 use crate::invocation::{Exit, Invocation, RunFuture, code};
 use crate::log::{self, file_error};
 use crate::print::json_quote;
+use program::Feature;
 
 pub static BACKUP: Command = Command::leaf(
     "backup",
@@ -24,7 +25,7 @@ pub static BACKUP: Command = Command::leaf(
 )
 .long("Better: etcdctl snapshot save.")
 .required(&["data-dir", "backup-dir"])
-.until(3, 5);
+.only_in(releases_with(Feature::V2StoreTools));
 
 /// The name of the copied member, which must be started with `--force-new-cluster` (etcd:
 /// etcdutl/etcdutl/backup_command.go).

@@ -1,11 +1,13 @@
 //! `etcdutl check v2store`: checks whether there is data of API version 2.
 
 use crate::datadir;
-use crate::flags::{Command, Flag};
+use crate::flags::{Command, Flag, releases_with};
 use crate::invocation::{Exit, Invocation, RunFuture};
 use crate::log::file_error;
+use program::Feature;
 
-pub static CHECK: Command = Command::group("check", "<subcommand>", "Checks a data directory", &[&V2STORE]).until(3, 5);
+pub static CHECK: Command = Command::group("check", "<subcommand>", "Checks a data directory", &[&V2STORE])
+    .only_in(releases_with(Feature::V2StoreTools));
 
 static V2STORE: Command = Command::leaf(
     "v2store",

@@ -5,6 +5,7 @@ use shell::FsError;
 
 use crate::datadir;
 use crate::flags::{Command, Flag};
+use program::Feature;
 
 use crate::invocation::{Exit, Invocation, RunFuture, code};
 use crate::log::{self, file_error};
@@ -53,8 +54,13 @@ fn no_database(invocation: &Invocation, path: &str, error: FsError) -> Exit {
 pub async fn defragment(invocation: &Invocation, dir: &str) -> Result<(), Exit> {
     let process = &invocation.process;
     let path = datadir::database(dir.trim_end_matches('/'));
+    super::lock::wait_until_free(invocation, &path).await?;
     let lock = go_compat::quote(&path);
-    let instead = if invocation.release.is_3_6() { "use `etcdctl defrag` instead" } else { "omit --data-dir" };
+    let instead = if invocation.release.has(Feature::OfflineEtcdctl) {
+        "omit --data-dir"
+    } else {
+        "use `etcdctl defrag` instead"
+    };
     let words = format!(
         "waiting for etcd to close and release its lock on {lock}. To defrag a running etcd instance, {instead}.\n"
     );
@@ -63,6 +69,7 @@ pub async fn defragment(invocation: &Invocation, dir: &str) -> Result<(), Exit> 
         Err(error) => return Err(no_database(invocation, &path, error)),
     };
     let Some(mut snapshot) = Snapshot::decode(&file) else { return Err(Exit::error("invalid database")) };
+    super::bolt_log::opened(invocation, &path);
     // In a running member, a read transaction keeps the page that the last commit has freed. Here it does not.
     let (before, in_use) = (snapshot.store().db_size(), snapshot.store().db_size_in_use() - PAGE);
     snapshot.defragment();
@@ -87,6 +94,7 @@ pub async fn defragment(invocation: &Invocation, dir: &str) -> Result<(), Exit> 
     fields.push(("took", json_quote(&go_compat::format_duration(took))));
     let place = process.path(&path);
     process.fs().write(&place, snapshot.to_file()).map_err(|error| Exit::error(file_error("write", &path, error)))?;
+    super::bolt_log::opened(invocation, &path);
     log::console(process, "info", "backend/backend.go:589", "finished defragmenting directory", &fields);
     Ok(())
 }

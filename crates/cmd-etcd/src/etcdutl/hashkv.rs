@@ -2,9 +2,10 @@
 
 use etcd::store::KvHash;
 
-use crate::flags::{Command, Flag, Kind};
+use crate::flags::{Command, Flag, Kind, releases_with};
 use crate::invocation::{Exit, Invocation, RunFuture};
 use crate::print::{Object, Printable, Style, Table, render};
+use program::Feature;
 
 use super::snapshot_status::{format, read};
 
@@ -15,13 +16,14 @@ pub static HASHKV: Command = Command::leaf(
     &[&[Flag::new("rev", Kind::Int, "0", "hash up to this revision; 0 is the latest")]],
     |invocation| -> RunFuture { Box::pin(run(invocation)) },
 )
-.since(3, 6);
+.only_in(releases_with(Feature::OfflineHash));
 
 async fn run(invocation: Invocation) -> Result<(), Exit> {
     let [name] = invocation.args() else {
         return Err(Exit::error(format!("accepts 1 arg(s), received {}", invocation.args().len())));
     };
     let format = format(&invocation)?;
+    super::lock::wait_until_free(&invocation, name).await?;
     let (_, snapshot) = read(&invocation, name).await?;
     let hash = snapshot.store().hash_kv(invocation.flags.int("rev")).map_err(|status| Exit::error(status.message))?;
     invocation.print(render(format, &hash)?);
@@ -29,8 +31,8 @@ async fn run(invocation: Invocation) -> Result<(), Exit> {
 }
 
 impl Printable for KvHash {
-    fn simple(&self, _: Style, out: &mut Vec<u8>) {
-        out.extend_from_slice(self.table().map(|table| table.lines()).unwrap_or_default().as_bytes());
+    fn simple(&self, style: Style, out: &mut Vec<u8>) {
+        out.extend_from_slice(self.table(style).map(|table| table.lines()).unwrap_or_default().as_bytes());
     }
 
     fn fields(&self, _: Style, out: &mut Vec<u8>) -> Option<()> {
@@ -50,7 +52,7 @@ impl Printable for KvHash {
         None
     }
 
-    fn table(&self) -> Option<Table> {
+    fn table(&self, _: Style) -> Option<Table> {
         let header = vec!["hash", "hash revision", "compact revision"];
         let row = vec![self.hash.to_string(), self.revision.to_string(), self.compact_revision.to_string()];
         Some(Table { header, rows: vec![row] })

@@ -3,15 +3,15 @@
 use etcd::apply::Snapshot;
 
 use crate::datadir;
-use crate::flags::{Command, Flag};
+use crate::flags::{Command, Flag, releases_with};
+use program::Feature;
 
 use crate::invocation::{Exit, Invocation, RunFuture};
 use crate::log::{self, file_error};
 use crate::print::json_quote;
 
-/// The oldest release to which data can be migrated, and the newest one that this program supports.
+/// The oldest release to which data can be migrated.
 const OLDEST: (u32, u32) = (3, 5);
-const LATEST: (u32, u32) = (3, 6);
 
 pub static MIGRATE: Command = Command::leaf(
     "migrate",
@@ -25,7 +25,7 @@ pub static MIGRATE: Command = Command::leaf(
     |invocation| -> RunFuture { Box::pin(run(invocation)) },
 )
 .required(&["data-dir", "target-version"])
-.since(3, 6);
+.only_in(releases_with(Feature::MigrateStorage));
 
 async fn run(invocation: Invocation) -> Result<(), Exit> {
     let (flags, process) = (&invocation.flags, &invocation.process);
@@ -43,10 +43,12 @@ async fn run(invocation: Invocation) -> Result<(), Exit> {
     }
     let dir = flags.text("data-dir").trim_end_matches('/');
     let path = datadir::database(dir);
+    super::lock::wait_until_free(&invocation, &path).await?;
     let waits = format!("waiting for etcd to close and release its lock on {}\n", go_compat::quote(&path));
     let file = datadir::read_unlocked(process, &path, &waits).await;
     let file = file.map_err(|error| Exit::error(file_error("open", &path, error)))?;
     let mut snapshot = Snapshot::decode(&file).ok_or_else(|| Exit::error("invalid database"))?;
+    super::bolt_log::opened(&invocation, &path);
     let say = |level: &str, caller: &str, text: &str, fields: &[(&str, String)]| {
         log::console(process, level, caller, text, fields);
     };
@@ -60,10 +62,11 @@ async fn run(invocation: Invocation) -> Result<(), Exit> {
     }
     let log = datadir::read(&process.fs(), &process.path(dir)).ok().and_then(|data| data.log_version());
     let is_newer = |version: &String| minor(version).is_some_and(|version| version > wanted);
+    let latest = (3, u32::from(invocation.release.minor()));
     let failure = if wanted.0 != current.0 {
         Some("cannot create migration plan: changing major storage version is not supported".to_owned())
-    } else if wanted > LATEST {
-        Some(format!("cannot create migration plan: version \"{}.{}.0\" is not supported", LATEST.0, LATEST.1 + 1))
+    } else if wanted > latest {
+        Some(format!("cannot create migration plan: version \"{}.{}.0\" is not supported", latest.0, latest.1 + 1))
     } else {
         log.filter(|version| wanted < current && is_newer(version)).map(|version| {
             format!(

@@ -1,9 +1,11 @@
 //! etcdutl: tools for the files of a stopped member. Each subcommand has its own file.
 
 mod backup;
+mod bolt_log;
 mod check;
 mod defrag;
 mod hashkv;
+mod lock;
 mod migrate;
 mod snapshot_file;
 mod snapshot_restore;
@@ -11,9 +13,9 @@ mod snapshot_status;
 mod version;
 
 use crate::completion::COMPLETION;
-use crate::flags::{Command, Flag, HELP, Tool, UsageStyle};
+use crate::flags::{Command, Flag, HELP, Kind, Tool, UsageStyle, releases_with};
 use crate::invocation::{Exit, Invocation, RunFuture};
-use program::Release;
+use program::{Feature, Release};
 
 pub use backup::backup;
 pub use defrag::defragment;
@@ -42,15 +44,17 @@ static ROOT: Command = Command::group(
         &HELP,
     ],
 )
-.persistent(&[Flag::text("write-out", "output format: fields, json, protobuf, simple or table")
-    .default("simple")
-    .short('w')]);
+.persistent(&[
+    Flag::text("write-out", "output format: fields, json, protobuf, simple or table").default("simple").short('w'),
+    Flag::new("timeout", Kind::Duration, "10s", "how long to wait for the lock of a database; 0 is no limit")
+        .only_in(releases_with(Feature::LockTimeout)),
+]);
 
 static SNAPSHOT: Command = Command::group(
     "snapshot",
     "<subcommand>",
     "Works with snapshot files",
-    &[&SAVE, &snapshot_restore::RESTORE, &snapshot_status::STATUS],
+    &[&SAVE, &snapshot_restore::RESTORE, &snapshot_restore::RESTORE_WITH_DIRECTORY, &snapshot_status::STATUS],
 );
 
 /// Only etcdctl can save a snapshot, because that requires a running member.
@@ -59,7 +63,7 @@ static SAVE: Command =
         Box::pin(async { Err(Exit::bad_args("In order to download snapshot use: `etcdctl snapshot save ...`")) })
     })
     .deprecated("Use `etcdctl snapshot save` to download snapshot")
-    .until(3, 5);
+    .only_in(releases_with(Feature::V2StoreTools));
 
 /// Returns the only argument, or the error if there is not exactly one.
 fn one_file(invocation: &Invocation, command: &str) -> Result<String, Exit> {

@@ -4,26 +4,31 @@ use etcd::apply::Snapshot;
 use etcd::server::{DataDir, Members, RestoreOptions};
 
 use crate::datadir;
-use crate::flags::{Command, Flag, Flags, Kind};
+use crate::flags::{Command, Flag, Flags, Kind, releases_with};
 
-use crate::invocation::{Exit, Invocation, RunFuture};
+use crate::invocation::{Exit, Invocation, RunFuture, code};
 use crate::log::{self, file_error};
 use crate::print::{array, json_quote};
 use crate::urls;
-use program::Release;
+use program::{Feature, Release};
 
 use super::snapshot_file::{HASH_SIZE, database, has_checksum, hash};
 
-pub static RESTORE: Command = Command::leaf(
+pub static RESTORE: Command = COMMAND.only_in(releases_with(Feature::DefaultDataDir));
+
+/// The same command in the releases that have no default for the directory.
+pub static RESTORE_WITH_DIRECTORY: Command =
+    COMMAND.required(&["data-dir"]).only_in(releases_with(Feature::RestoreNeedsDataDir));
+
+const COMMAND: Command = Command::leaf(
     "restore",
     "<filename> --data-dir {output dir} [options]",
     "Makes the data directory of a new member from a snapshot file",
     &[&FLAGS],
     |invocation| -> RunFuture { Box::pin(run(invocation)) },
-)
-.required(&["data-dir"]);
+);
 
-static FLAGS: [Flag; 10] = flags("10737418240");
+const FLAGS: [Flag; 10] = flags("10737418240");
 
 /// The flags, which etcdctl also has. Only the default of `--initial-memory-map-size` differs.
 pub const fn flags(memory_map_size: &'static str) -> [Flag; 10] {
@@ -38,9 +43,11 @@ pub const fn flags(memory_map_size: &'static str) -> [Flag; 10] {
         Flag::text("name", "name of this member").default("default"),
         Flag::switch("skip-hash-check", "take a file without hash (copied from a data directory)"),
         Flag::new("initial-memory-map-size", Kind::Uint, memory_map_size, "bytes of the database mapped at first")
-            .since(3, 5),
-        Flag::new("bump-revision", Kind::Uint, "0", "by how much the revision grows").since(3, 5),
-        Flag::switch("mark-compacted", "count everything before the grown revision as compacted").since(3, 5),
+            .only_in(releases_with(Feature::MemoryMapSize)),
+        Flag::new("bump-revision", Kind::Uint, "0", "by how much the revision grows")
+            .only_in(releases_with(Feature::BumpRevision)),
+        Flag::switch("mark-compacted", "count everything before the grown revision as compacted")
+            .only_in(releases_with(Feature::BumpRevision)),
     ]
 }
 
@@ -100,7 +107,7 @@ impl Restore {
             ("data-dir", json_quote(&self.data_dir)),
             ("snap-dir", json_quote(&datadir::snap_dir(&datadir::clean(&self.data_dir)))),
         ];
-        if !release.is_3_4() {
+        if release.has(Feature::MemoryMapSize) {
             fields.push(("initial-memory-map-size", self.memory_map_size.to_string()));
         }
         fields
@@ -121,13 +128,14 @@ pub fn restore(invocation: &Invocation) -> Result<(), Exit> {
     let files = process.fs();
     let data_dir = process.path(&job.data_dir);
     let occupied = match files.list(&data_dir) {
-        Ok(entries) => release.is_3_4() || !entries.is_empty(),
+        Ok(entries) => !release.has(Feature::RestoreIntoEmptyDir) || !entries.is_empty(),
         Err(_) => files.exists(&data_dir),
     };
     if occupied {
         let name = go_compat::quote(&job.data_dir);
-        let what = if release.is_3_4() { "exists" } else { "not empty or could not be read" };
-        return Err(Exit::error(format!("data-dir {name} {what}")));
+        let what = if release.has(Feature::RestoreIntoEmptyDir) { "not empty or could not be read" } else { "exists" };
+        let code = if release.has(Feature::SnapshotLog) { code::ERROR } else { code::INVALID_INPUT };
+        return Err(Exit::new(code, format!("data-dir {name} {what}")));
     }
     let wal_dir = process.path(&job.wal_dir);
     if files.exists(&wal_dir) {
@@ -147,7 +155,7 @@ pub fn restore(invocation: &Invocation) -> Result<(), Exit> {
     let db_path = datadir::database(&data_dir);
     files.write(&db_path, database).map_err(|e| Exit::error(file_error("write", &db_path, e)))?;
     let made = DataDir::restore(database, &job.options).map_err(Exit::error)?;
-    log_changes(invocation, database, &job.options);
+    log_changes(invocation, database, &job);
     datadir::write(&files, &data_dir, &wal_dir, &made).map_err(|e| Exit::error(file_error("write", &db_path, e)))?;
     say(invocation, ["snapshot/v3_snapshot.go:293", "snapshot/v3_snapshot.go:309"], "restored snapshot", &fields);
     Ok(())
@@ -172,18 +180,24 @@ fn verified(file: &[u8], skip: bool) -> Result<&[u8], Exit> {
 
 /// Prints a log line with the first source location. etcdctl 3.4 prints JSON with the second one.
 fn say(invocation: &Invocation, [at, at_3_4]: [&str; 2], message: &str, fields: &[(&str, String)]) {
-    if invocation.release.is_3_4() {
-        log::json_of_fields(&invocation.process, at_3_4, message, fields);
-    } else {
+    if invocation.release.has(Feature::Etcdutl) {
         log::console(&invocation.process, "info", at, message, fields);
+    } else if invocation.release.has(Feature::SnapshotLog) {
+        log::json_of_fields(&invocation.process, at_3_4, message, fields);
     }
 }
 
 /// Logs the changes that adapt the database to the new cluster.
-fn log_changes(invocation: &Invocation, database: &[u8], options: &RestoreOptions) {
+fn log_changes(invocation: &Invocation, database: &[u8], job: &Restore) {
+    let options = &job.options;
+    let path = datadir::database(&datadir::clean(&job.data_dir));
+    // Each step opens the database again.
+    let log_opening = || super::bolt_log::opened(invocation, &path);
+
+    log_opening();
     let old = Snapshot::decode(database);
     let (last, compacted) = old.map_or((0, 0), |old| (old.store().last_row_revision(), old.store().compact_revision()));
-    if invocation.release.is_3_4() && compacted > 0 {
+    if !invocation.release.has(Feature::Etcdutl) && compacted > 0 {
         let fields = [
             ("meta-bucket-name", json_quote("meta")),
             ("meta-bucket-name-key", json_quote("finishedCompactRev")),
@@ -191,11 +205,12 @@ fn log_changes(invocation: &Invocation, database: &[u8], options: &RestoreOption
         ];
         say(invocation, ["", "mvcc/kvstore.go:388"], "restored last compact revision", &fields);
     }
-    if !invocation.release.is_3_4() {
+    if invocation.release.has(Feature::Etcdutl) {
         let trimming = "Trimming membership information from the backend...";
         say(invocation, ["membership/store.go:138", ""], trimming, &[]);
     }
     if options.bump_revision > 0 {
+        log_opening();
         let new = last.saturating_add(options.bump_revision);
         let fields = [
             ("latest-revision", last.to_string()),
@@ -206,17 +221,25 @@ fn log_changes(invocation: &Invocation, database: &[u8], options: &RestoreOption
         let fields = [("revision", new.to_string())];
         say(invocation, ["snapshot/v3_snapshot.go:373", ""], "marking revision compacted", &fields);
     }
+    log_opening();
     let members = Members::initial(&options.initial_cluster, &options.initial_cluster_token);
     for member in members.list() {
+        if !invocation.release.has(Feature::SnapshotLog) {
+            let urls = member.peer_urls.join(" ");
+            let message = format!("added member {:x} [{urls}] to cluster {:x}", member.id, members.cluster);
+            log::capnslog(&invocation.process, "etcdserver/membership", &message);
+            continue;
+        }
         let mut fields = vec![
             ("cluster-id", format!("\"{:x}\"", members.cluster)),
             ("local-member-id", "\"0\"".to_owned()),
             ("added-peer-id", format!("\"{:x}\"", member.id)),
             ("added-peer-peer-urls", array(member.peer_urls.iter().map(|u| json_quote(u)))),
         ];
-        if !invocation.release.is_3_4() {
+        if invocation.release.has(Feature::Etcdutl) {
             fields.push(("added-peer-is-learner", "false".to_owned()));
         }
         say(invocation, ["membership/cluster.go:421", "membership/cluster.go:392"], "added member", &fields);
     }
+    log_opening();
 }

@@ -8,6 +8,7 @@ use shell::FsError;
 
 use crate::datadir;
 use crate::flags::Command;
+use program::Feature;
 
 use crate::invocation::{Exit, Invocation, RunFuture, code};
 use crate::log::file_error;
@@ -32,23 +33,16 @@ pub async fn show_status(invocation: &Invocation) -> Result<(), Exit> {
     let (file, snapshot) = read(invocation, &name).await?;
     let store = snapshot.store();
 
-    // Only a bump leaves a revision without a row. Stored sessions depend on the number that is printed.
-    if store.revision() > store.last_row_revision().max(1) && store.revision() == store.compact_revision() {
-        invocation.process.notice(format!(
-            "Kubarium's snapshot status shows the revision from before --bump-revision. The real one shows {}, and so \
-             does a member that you start with this data.",
-            store.revision()
-        ));
-    }
-
-    let is_3_6 = invocation.release.is_3_6();
+    let release = &invocation.release;
+    // The row of a bump has no key, which counts as one more.
+    let live_keys = store.key_count() + u64::from(store.is_bumped());
     let status = FileStatus {
         hash: store.hash_all(),
         revision: store.last_row_revision(),
         // Until 3.5, all entries of the file are counted, including old versions.
-        total_keys: if is_3_6 { store.key_count() } else { snapshot.row_count() },
+        total_keys: if release.has(Feature::LiveKeyCount) { live_keys } else { snapshot.row_count() },
         total_size: database(&file).len() as u64,
-        version: is_3_6.then(|| snapshot.storage_version().to_owned()),
+        version: release.has(Feature::StorageVersion).then(|| snapshot.storage_version().to_owned()),
     };
     invocation.print(render(format, &status)?);
     Ok(())
@@ -56,7 +50,7 @@ pub async fn show_status(invocation: &Invocation) -> Result<(), Exit> {
 
 /// The output format of `etcdutl`.
 pub fn format(invocation: &Invocation) -> Result<Format, Exit> {
-    Format::new(invocation.flags.text("write-out"), Style::default())
+    Format::new(invocation.flags.text("write-out"), Style { series: invocation.release.series(), ..Style::default() })
         .ok_or_else(|| Exit::new(code::BAD_FEATURE, "unsupported output format"))
 }
 
@@ -133,7 +127,7 @@ impl Printable for FileStatus {
         None
     }
 
-    fn table(&self) -> Option<Table> {
+    fn table(&self, _: Style) -> Option<Table> {
         Some(self.as_table())
     }
 }

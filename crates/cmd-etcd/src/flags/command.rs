@@ -14,7 +14,12 @@ pub enum UsageStyle {
     Etcdctl,
     /// Cobra's layout, on standard error if it follows an error.
     Cobra,
+    /// Cobra's layout with the commands of the root in groups, and without the root's flags.
+    Grouped(&'static [CommandGroup]),
 }
+
+/// A title, and the names of its commands, separated by spaces.
+pub type CommandGroup = (&'static str, &'static str);
 
 /// A program with commands.
 pub struct Tool {
@@ -89,12 +94,25 @@ impl Tool {
         self.usage(&[self.root]).split_inclusive('\n').filter(help).collect()
     }
 
-    /// The help text of the last command of `chain`.
+    /// The usage of the last command of `chain`.
     pub fn usage(&self, chain: &[&'static Command]) -> String {
         match self.style {
             UsageStyle::Etcdctl => usage::etcdctl_usage(chain, &self.release),
-            UsageStyle::Cobra => usage_cobra::cobra_usage(chain, &self.release),
+            UsageStyle::Cobra => usage_cobra::cobra_usage(chain, &self.release, &[]),
+            UsageStyle::Grouped(groups) => usage_cobra::cobra_usage(chain, &self.release, groups),
         }
+    }
+
+    /// The output of `--help`. With groups, it has more than the usage that follows an error.
+    pub fn help_text(&self, chain: &[&'static Command]) -> String {
+        let usage = self.usage(chain);
+        let (UsageStyle::Grouped(_), Some(command)) = (self.style, chain.last()) else { return usage };
+        let description = if command.long.is_empty() { command.short } else { command.long };
+        let name = self.root.name;
+        format!(
+            "{description}\n\n{usage}Use \"{name} options\" for a list of global command-line options (applies to all \
+             commands).\n"
+        )
     }
 
     /// Finds the command that the words name, in full or by a prefix.

@@ -7,7 +7,7 @@ use super::{Command, Flag, Kind, version};
 use cobra::HELP_FLAG;
 use go_compat::tabwriter::{Fill, align};
 
-use program::Release;
+use program::{Feature, Release};
 
 /// The help text of the last command of `chain`, with an empty line at the end.
 pub fn etcdctl_usage(chain: &[&'static Command], release: &Release) -> String {
@@ -26,8 +26,15 @@ fn write_usage(chain: &[&'static Command], release: &Release, out: &mut String) 
     if is_root {
         write!(out, "\nVERSION:\n\t{}\n", release.version())?;
     }
-    if command.children_in(version(release)).next().is_some() {
-        write!(out, "\nAPI VERSION:\n\t{}\n\n\nCOMMANDS:\n", release.api_version())?;
+    let has_children = command.children_in(version(release)).next().is_some();
+    if has_children {
+        write!(out, "\nAPI VERSION:\n\t{}\n", release.api_version())?;
+    }
+    if let Some(examples) = examples(command, release) {
+        writeln!(out, "\n{examples}")?;
+    }
+    if has_children {
+        out.push_str("\n\nCOMMANDS:\n");
         write_commands(command, "", release, out)?;
     }
     if !command.long.is_empty() {
@@ -43,6 +50,13 @@ fn write_usage(chain: &[&'static Command], release: &Release, out: &mut String) 
     }
     out.push('\n');
     Ok(())
+}
+
+/// The section with a command's examples, without a line break at the end.
+pub fn examples(command: &Command, release: &Release) -> Option<String> {
+    let examples: Vec<_> = command.examples.iter().map(|(purpose, line)| format!("  # {purpose}\n  {line}")).collect();
+    (!examples.is_empty() && release.has(Feature::SnapshotExamples))
+        .then(|| format!("Examples:\n{}", examples.join("\n  \n")))
 }
 
 /// All runnable subcommands with their paths, such as `lease grant`.

@@ -1,24 +1,35 @@
-//! Cobra's default help texts, which etcdutl uses (cobra 1.1.3: `UsageTemplate`; pflag: `FlagUsages`).
+//! Cobra's default help texts, which etcdutl and etcdctl 3.7 use (cobra 1.1.3: `UsageTemplate`; pflag: `FlagUsages`).
 
 use std::fmt::Write;
 
-use super::usage::{flag_usage, inherited_flags, local_flags, path, use_line};
-use super::{Command, Flag, Kind, version};
+use super::usage::{examples, flag_usage, inherited_flags, local_flags, path, use_line};
+use super::{Command, CommandGroup, Flag, Kind, version};
 
 use program::Release;
 
 /// The minimum width of the column with command names.
 const NAME_PADDING: usize = 11;
 
-/// The usage of the last command of `chain`, with a line break at the end.
-pub fn cobra_usage(chain: &[&'static Command], release: &Release) -> String {
+/// The usage of the last command of `chain`, with a line break at the end. If there are `groups`, they divide the
+/// commands of the root, and the root's flags are hidden.
+pub fn cobra_usage(chain: &[&'static Command], release: &Release, groups: &[CommandGroup]) -> String {
     let mut out = String::from("Usage:");
     // Writing to a `String` cannot fail.
-    let _ = write_usage(chain, release, &mut out);
+    let _ = write_usage(chain, release, groups, &mut out);
     out
 }
 
-fn write_usage(chain: &[&'static Command], release: &Release, out: &mut String) -> std::fmt::Result {
+/// The lines for the flags that all commands inherit, without a line break at the end.
+pub fn global_options(root: &'static Command, release: &Release) -> String {
+    flag_usages(inherited_flags(&[root], release), root)
+}
+
+fn write_usage(
+    chain: &[&'static Command],
+    release: &Release,
+    groups: &[CommandGroup],
+    out: &mut String,
+) -> std::fmt::Result {
     let Some((command, parents)) = chain.split_last() else { return Ok(()) };
     let mut below: Vec<_> = command.children_in(version(release)).filter(|c| c.deprecated.is_empty()).collect();
     below.sort_by_key(|c| c.name);
@@ -26,12 +37,28 @@ fn write_usage(chain: &[&'static Command], release: &Release, out: &mut String) 
         write!(out, "\n  {}", use_line(chain))?;
     }
     if !below.is_empty() {
-        write!(out, "\n  {} [command]\n\nAvailable Commands:", path(chain))?;
-        let width = below.iter().map(|c| c.name.len()).max().unwrap_or(0).max(NAME_PADDING);
-        below.iter().try_for_each(|c| write!(out, "\n  {:width$} {}", c.name, c.short))?;
+        write!(out, "\n  {} [command]", path(chain))?;
     }
-    write!(out, "\n\nFlags:\n{}", flag_usages(local_flags(command, release), command))?;
-    let inherited = inherited_flags(parents, release);
+    if let Some(examples) = examples(command, release) {
+        write!(out, "\n\n{examples}")?;
+    }
+
+    let width = below.iter().map(|c| c.name.len()).max().unwrap_or(0).max(NAME_PADDING);
+    let row = |child: &&Command| format!("\n  {:width$} {}", child.name, child.short);
+    if parents.is_empty() && !groups.is_empty() {
+        for (title, names) in groups {
+            let members = below.iter().filter(|child| names.split(' ').any(|name| name == child.name));
+            write!(out, "\n\n{title}{}", members.map(row).collect::<String>())?;
+        }
+    } else {
+        if !below.is_empty() {
+            write!(out, "\n\nAvailable Commands:{}", below.iter().map(row).collect::<String>())?;
+        }
+        write!(out, "\n\nFlags:\n{}", flag_usages(local_flags(command, release), command))?;
+    }
+
+    let visible_parents = if groups.is_empty() { parents } else { parents.get(1..).unwrap_or_default() };
+    let inherited = inherited_flags(visible_parents, release);
     if !inherited.is_empty() {
         write!(out, "\n\nGlobal Flags:\n{}", flag_usages(inherited, command))?;
     }

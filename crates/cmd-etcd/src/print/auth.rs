@@ -9,6 +9,7 @@ use protowire::ToWire;
 use super::json_messages::ToJson;
 use super::{Printable, Style, header_fields, line, message_formats};
 use crate::client::{from_key, prefix_end};
+use program::Feature;
 
 use crate::invocation::Exit;
 
@@ -75,7 +76,7 @@ pub struct RoleShown {
 impl Printable for RoleShown {
     fn simple(&self, style: Style, out: &mut Vec<u8>) {
         line(out, format!("Role {}", self.name));
-        let is_root = style.is_3_6 && self.name == "root" && self.response.perm.is_empty();
+        let is_root = style.has(Feature::RootRoleRange) && self.name == "root" && self.response.perm.is_empty();
         for (title, other) in [("KV Read:", PermissionType::Write), ("KV Write:", PermissionType::Read)] {
             line(out, title);
             if is_root {

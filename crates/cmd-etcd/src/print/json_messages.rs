@@ -7,6 +7,11 @@ use super::json::Object;
 /// A message that encoding/json can write.
 pub trait ToJson {
     fn object(&self) -> Object;
+
+    /// The object with IDs in hexadecimal, if `--hex` applies to this message.
+    fn hex_object(&self) -> Option<Object> {
+        None
+    }
 }
 
 impl ToJson for ResponseHeader {
@@ -91,18 +96,40 @@ impl ToJson for Event {
 
 impl ToJson for Member {
     fn object(&self) -> Object {
-        Object::new()
-            .uint("ID", self.id)
-            .text("name", &self.name)
-            .texts("peerURLs", &self.peer_urls)
-            .texts("clientURLs", &self.client_urls)
-            .flag("isLearner", self.is_learner)
+        with_member(Object::new().uint("ID", self.id), self)
     }
+}
+
+/// Adds the fields of a member that follow its ID.
+fn with_member(id: Object, member: &Member) -> Object {
+    id.text("name", &member.name)
+        .texts("peerURLs", &member.peer_urls)
+        .texts("clientURLs", &member.client_urls)
+        .flag("isLearner", member.is_learner)
+}
+
+/// A response about members with IDs in hexadecimal (etcd: etcdctl/ctlv3/command/printer_json.go, `HexMember`).
+fn hex_members(header: &ResponseHeader, added: Option<&Member>, members: &[Member]) -> Object {
+    let hex_member = |member: &Member| with_member(Object::new().text("ID", &format!("{:x}", member.id)), member);
+    let header = Object::new()
+        .text("cluster_id", &format!("{:x}", header.cluster_id))
+        .text("member_id", &format!("{:x}", header.member_id))
+        .int("revision", header.revision)
+        .uint("raft_term", header.raft_term);
+
+    Object::new()
+        .object("header", Some(header))
+        .object("member", added.map(hex_member))
+        .list("members", members.iter().map(|member| hex_member(member).finish()))
 }
 
 impl ToJson for MemberAddResponse {
     fn object(&self) -> Object {
         with_header(&self.header).object("member", Some(self.member.object())).list("members", list(&self.members))
+    }
+
+    fn hex_object(&self) -> Option<Object> {
+        Some(hex_members(&self.header, Some(&self.member), &self.members))
     }
 }
 
@@ -111,6 +138,10 @@ macro_rules! members {
         $(impl ToJson for $name {
             fn object(&self) -> Object {
                 with_header(&self.header).list("members", list(&self.members))
+            }
+
+            fn hex_object(&self) -> Option<Object> {
+                Some(hex_members(&self.header, None, &self.members))
             }
         })*
     };

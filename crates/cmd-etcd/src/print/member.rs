@@ -4,14 +4,14 @@ use etcd::rpc::{AlarmResponse, MemberAddResponse, MemberListResponse};
 use protowire::ToWire;
 
 use super::json::quote;
-use super::json_messages::ToJson;
 use super::{Printable, Style, Table, header_fields, line, message_formats};
 
 use crate::invocation::Exit;
+use program::Feature;
 
 impl Printable for MemberListResponse {
-    fn simple(&self, _: Style, out: &mut Vec<u8>) {
-        out.extend_from_slice(member_table(self).lines().as_bytes());
+    fn simple(&self, style: Style, out: &mut Vec<u8>) {
+        out.extend_from_slice(member_table(self, style).lines().as_bytes());
     }
 
     fn fields(&self, style: Style, out: &mut Vec<u8>) -> Option<()> {
@@ -21,49 +21,55 @@ impl Printable for MemberListResponse {
             line(out, format!("\"Name\" : {}", go_compat::quote(&m.name)));
             m.peer_urls.iter().for_each(|u| line(out, format!("\"PeerURL\" : {}", go_compat::quote(u))));
             m.client_urls.iter().for_each(|u| line(out, format!("\"ClientURL\" : {}", go_compat::quote(u))));
-            line(out, format!("\"IsLearner\" : {}", m.is_learner));
+            if style.has(Feature::Learners) {
+                line(out, format!("\"IsLearner\" : {}", m.is_learner));
+            }
             line(out, "");
         }
         Some(())
     }
 
     fn json(&self, style: Style) -> Option<String> {
-        Some(if style.hex { hex_json(self, style.is_3_6) } else { self.object().finish() })
+        let has_own_format = style.hex && style.has(Feature::HexMemberList) && !style.has(Feature::HexMembers);
+        Some(if has_own_format { hex_json(self, style) } else { style.json(self) })
     }
 
     fn protobuf(&self) -> Option<Result<Vec<u8>, Exit>> {
         Some(Ok(self.encode()))
     }
 
-    fn table(&self) -> Option<Table> {
-        Some(member_table(self))
+    fn table(&self, style: Style) -> Option<Table> {
+        Some(member_table(self, style))
     }
 }
 
-fn member_table(response: &MemberListResponse) -> Table {
+fn member_table(response: &MemberListResponse, style: Style) -> Table {
+    let columns = if style.has(Feature::Learners) { 6 } else { 5 };
     let row = |m: &etcd::rpc::Member| {
-        vec![
+        let cells = [
             format!("{:x}", m.id),
             if m.name.is_empty() { "unstarted" } else { "started" }.to_owned(),
             m.name.clone(),
             m.peer_urls.join(","),
             m.client_urls.join(","),
             m.is_learner.to_string(),
-        ]
+        ];
+        cells.into_iter().take(columns).collect()
     };
     Table {
-        header: vec!["ID", "Status", "Name", "Peer Addrs", "Client Addrs", "Is Learner"],
+        header: ["ID", "Status", "Name", "Peer Addrs", "Client Addrs", "Is Learner"][..columns].to_vec(),
         rows: response.members.iter().map(row).collect(),
     }
 }
 
-/// `-w json --hex`: ids in hexadecimal. A few names differ from the usual JSON.
-fn hex_json(response: &MemberListResponse, is_3_6: bool) -> String {
+/// `-w json --hex` in 3.5 and 3.6: ids in hexadecimal. A few names differ from the usual JSON.
+fn hex_json(response: &MemberListResponse, style: Style) -> String {
     let urls = |urls: &[String]| match urls {
         [] => "null".to_owned(),
         urls => super::array(urls.iter().map(|u| quote(u))),
     };
-    let (h, clients_name) = (&response.header, if is_3_6 { "clientURLs" } else { "clientURLS" });
+    let (h, clients_name) =
+        (&response.header, if style.has(Feature::HexClientUrls) { "clientURLs" } else { "clientURLS" });
     let members: Vec<String> = response
         .members
         .iter()
@@ -84,7 +90,7 @@ fn hex_json(response: &MemberListResponse, is_3_6: bool) -> String {
 
 impl Printable for MemberAddResponse {
     fn simple(&self, style: Style, out: &mut Vec<u8>) {
-        let role = if style.is_3_6 && self.member.is_learner { " as learner" } else { "" };
+        let role = if style.has(Feature::AddedAsLearner) && self.member.is_learner { " as learner" } else { "" };
         line(out, format!("Member {:16x} added{role} to cluster {:16x}", self.member.id, self.header.cluster_id));
     }
 
@@ -92,9 +98,9 @@ impl Printable for MemberAddResponse {
 }
 
 impl Printable for AlarmResponse {
-    fn simple(&self, _: Style, out: &mut Vec<u8>) {
+    fn simple(&self, style: Style, out: &mut Vec<u8>) {
         for alarm in &self.alarms {
-            line(out, format!("memberID:{} alarm:{} ", alarm.member_id, alarm.alarm.name()));
+            line(out, alarm.text(style.series));
         }
     }
 

@@ -16,12 +16,13 @@ mod tests;
 mod watch;
 
 use etcd::rpc::ResponseHeader;
+use program::{Feature, Series};
 use protowire::ToWire;
 
 use crate::invocation::{Exit, code};
 
 pub use auth::{RoleShown, UserShown};
-pub use endpoint::{EndpointHash, EndpointHealth, EndpointStatus, Endpoints};
+pub use endpoint::{EndpointHash, EndpointHealth, EndpointStatus};
 pub use json::{Object, array, quote as json_quote};
 pub use json_messages::ToJson;
 pub use lease::{Granted, KeptAlive, LeaseList, LeaseRevoked, TimeToLive, lease_id};
@@ -35,7 +36,7 @@ pub enum Format {
     Fields(Style),
     Json(Style),
     Protobuf,
-    Table,
+    Table(Style),
 }
 
 /// Options of an output format.
@@ -45,8 +46,8 @@ pub struct Style {
     pub hex: bool,
     /// `--print-value-only`.
     pub value_only: bool,
-    /// Uses the wording of 3.6.
-    pub is_3_6: bool,
+    /// The release of the program.
+    pub series: Series,
 }
 
 /// The values of `--write-out`.
@@ -59,7 +60,7 @@ impl Format {
             "fields" => Some(Self::Fields(style)),
             "json" => Some(Self::Json(style)),
             "protobuf" => Some(Self::Protobuf),
-            "table" => Some(Self::Table),
+            "table" => Some(Self::Table(style)),
             _ => None,
         }
     }
@@ -74,7 +75,7 @@ impl Format {
             Self::Fields(_) => "fields",
             Self::Json(_) => "json",
             Self::Protobuf => "protobuf",
-            Self::Table => "table",
+            Self::Table(_) => "table",
         }
     }
 }
@@ -92,7 +93,7 @@ pub trait Printable {
 
     fn protobuf(&self) -> Option<Result<Vec<u8>, Exit>>;
 
-    fn table(&self) -> Option<Table> {
+    fn table(&self, _: Style) -> Option<Table> {
         None
     }
 }
@@ -114,7 +115,10 @@ pub fn render(format: Format, answer: &impl Printable) -> Result<Vec<u8>, Exit> 
             }
             None => None,
         },
-        Format::Table => answer.table().map(|table| out.extend_from_slice(table.render().as_bytes())),
+        Format::Table(style) => answer.table(style).map(|table| {
+            let text = if style.has(Feature::BoxTables) { table.render_boxed() } else { table.render() };
+            out.extend_from_slice(text.as_bytes());
+        }),
     };
     match supported {
         Some(()) => Ok(out),
@@ -129,9 +133,20 @@ fn line(out: &mut Vec<u8>, text: impl AsRef<[u8]>) {
 }
 
 impl Style {
+    /// Whether the release of the program has a feature.
+    fn has(self, feature: Feature) -> bool {
+        self.series.has(feature)
+    }
+
+    /// A message as JSON.
+    fn json(self, message: &impl ToJson) -> String {
+        let hex = (self.hex && self.has(Feature::HexMembers)).then(|| message.hex_object()).flatten();
+        hex.unwrap_or_else(|| message.object()).finish()
+    }
+
     /// Whether the fields format prints IDs in hexadecimal, which is supported since 3.6.
     fn has_hex_ids(self) -> bool {
-        self.hex && self.is_3_6
+        self.hex && self.has(Feature::HexFields)
     }
 
     /// The ID of a member or a cluster in the fields format.
@@ -149,7 +164,7 @@ impl Style {
 fn header_fields(style: Style, header: &ResponseHeader, out: &mut Vec<u8>) {
     line(out, format!("\"ClusterID\" : {}", style.id(header.cluster_id)));
     line(out, format!("\"MemberID\" : {}", style.id(header.member_id)));
-    if !style.is_3_6 || header.revision > 0 {
+    if !style.has(Feature::HexFields) || header.revision > 0 {
         line(out, format!("\"Revision\" : {}", header.revision));
     }
     line(out, format!("\"RaftTerm\" : {}", header.raft_term));
@@ -173,8 +188,8 @@ impl<R: ToJson + ToWire> Printable for Done<R> {
         Some(())
     }
 
-    fn json(&self, _: Style) -> Option<String> {
-        Some(self.response.object().finish())
+    fn json(&self, style: Style) -> Option<String> {
+        Some(style.json(&self.response))
     }
 
     fn protobuf(&self) -> Option<Result<Vec<u8>, Exit>> {
@@ -185,8 +200,8 @@ impl<R: ToJson + ToWire> Printable for Done<R> {
 /// The two formats that only depend on the message.
 macro_rules! message_formats {
     () => {
-        fn json(&self, _: Style) -> Option<String> {
-            Some(crate::print::ToJson::object(self).finish())
+        fn json(&self, style: Style) -> Option<String> {
+            Some(style.json(self))
         }
 
         fn protobuf(&self) -> Option<Result<Vec<u8>, crate::invocation::Exit>> {

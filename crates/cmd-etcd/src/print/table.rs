@@ -50,6 +50,33 @@ impl Table {
         out.push_str(&rule);
         out
     }
+
+    /// The whole table as version 1 of the library draws it: with box-drawing characters, and without wrapping.
+    pub fn render_boxed(&self) -> String {
+        let mut widths: Vec<usize> = self.header.iter().map(|heading| heading.len()).collect();
+        for row in &self.rows {
+            for (column, cell) in widths.iter_mut().zip(row) {
+                *column = width(cell.trim()).max(*column);
+            }
+        }
+
+        let rule = |left: &str, middle: &str, right: &str| {
+            let lines: Vec<String> = widths.iter().map(|width| "─".repeat(width + 2)).collect();
+            format!("{left}{}{right}\n", lines.join(middle))
+        };
+        let line = |cells: Vec<String>| format!("│ {} │\n", cells.join(" │ "));
+
+        let mut out = rule("┌", "┬", "┐");
+        out +=
+            &line(self.header.iter().zip(&widths).map(|(text, width)| centre(&text.to_uppercase(), *width)).collect());
+        if !self.rows.is_empty() {
+            out += &rule("├", "┼", "┤");
+        }
+        for row in &self.rows {
+            out += &line(row.iter().zip(&widths).map(|(cell, width)| format!("{:>width$}", cell.trim())).collect());
+        }
+        out + &rule("└", "┴", "┘")
+    }
 }
 
 fn width(text: &str) -> usize {

@@ -10,7 +10,8 @@ const HEADER: ResponseHeader =
 #[track_caller]
 fn check(format: &str, answer: &impl Printable, expected: &str) {
     let (name, more) = format.split_once('+').unwrap_or((format, ""));
-    let style = Style { hex: more.contains("hex"), is_3_6: more.contains("3.6"), ..Style::default() };
+    let series = if more.contains("3.6") { Series::new("3.6") } else { Series::default() };
+    let style = Style { hex: more.contains("hex"), series, ..Style::default() };
     let format = Format::new(name, style).expect("a known format");
     let got = match render(format, answer) {
         Ok(bytes) if format == Format::Protobuf => bytes.iter().map(|b| format!("{b:02x}")).collect(),
@@ -182,7 +183,7 @@ fn permissions_are_printed_with_their_key_ranges() {
 #[test]
 fn unsupported_output_formats_are_reported() {
     check("fields", &AuthUserListResponse::default(), "4: fields not supported as output format");
-    let none = Endpoints::<EndpointStatus> { found: Vec::new(), is_3_6: false };
+    let none = Vec::<EndpointStatus>::new();
     check("protobuf", &none, "4: protobuf not supported as output format");
     check("json", &none, "[]\n");
 }

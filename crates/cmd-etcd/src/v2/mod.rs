@@ -83,6 +83,10 @@ impl Context {
 
 const USAGE: &str = "Reads and writes the keys of version 2, and looks after the cluster.";
 
+/// What the help of 3.3 adds if nothing has chosen a version.
+const DEFAULT_API_WARNING: &str = "\n\nWARNING:\n   Without the variable ETCDCTL_API, this etcdctl uses version 2 of the \
+                                   API.\n   Set ETCDCTL_API=3 for version 3, or ETCDCTL_API=2 to keep version 2.";
+
 static COMMANDS: [&Command; 18] = [
     &backup::BACKUP,
     &cluster_health::CLUSTER_HEALTH,
@@ -129,7 +133,8 @@ static GLOBAL_FLAGS: [FlagSpec; 14] = [
 pub async fn run(process: Process, transport: Rc<dyn Transport>, release: &str) -> i32 {
     let process = Rc::new(process);
     let words = process.args.get(1..).unwrap_or_default();
-    let program_help = || help::program(USAGE, release, &COMMANDS, &GLOBAL_FLAGS);
+    let warning = if process.var("ETCDCTL_API").is_none_or(str::is_empty) { DEFAULT_API_WARNING } else { "" };
+    let program_help = || help::program(&format!("{USAGE}{warning}"), release, &COMMANDS, &GLOBAL_FLAGS);
     let parsed = match parse(&GLOBAL_FLAGS, Common::HelpAndVersion, words) {
         Ok(parsed) => parsed,
         Err(error) => {

@@ -31,7 +31,7 @@ pub fn explain(case: &Case<'_>) -> Option<Finding> {
         return flag(case);
     }
     if api.fits_version_3
-        && let Some(finding) = meant_for_version_3(case, &with_version_3)
+        && let Some(finding) = meant_for_version_3(case, &api, &with_version_3)
     {
         return Some(finding);
     }
@@ -47,15 +47,15 @@ pub fn explain(case: &Case<'_>) -> Option<Finding> {
     }
 }
 
-fn meant_for_version_3(case: &Case<'_>, corrected: &str) -> Option<Finding> {
+fn meant_for_version_3(case: &Case<'_>, api: &OtherApi, corrected: &str) -> Option<Finding> {
     // Both versions have `get`, which succeeds in version 3 even if it finds nothing.
     if case.search.trial(corrected)?.job.stdout().is_empty() {
         return None;
     }
 
+    let cause = if api.is_default { "Without `ETCDCTL_API`, etcdctl 3.3 uses" } else { "`ETCDCTL_API=2` selects" };
     let finding = say!(
-        "`ETCDCTL_API=2` selects version 2 of etcd's API, which has other commands, flags and keys. This line works \
-         with version 3."
+        "{cause} version 2 of etcd's API, which has other commands, flags and keys. This line works with version 3."
     );
     case.search.confirm(finding, corrected.to_owned())
 }

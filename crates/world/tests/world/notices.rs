@@ -39,9 +39,9 @@ fn each_kind_of_gap_gives_one_notice_that_is_no_output() {
         ("KUBECTL_APPLYSET=true kubectl apply --prune --applyset=a -f -", "no ApplySets"),
         (r"printf 'k8s\0' | jq .", "is Protobuf"),
         (
-            "curl -sL https://github.com/etcd-io/etcd/releases/download/v3.3.11/etcd-v3.3.11-linux-amd64.tar.gz | tar xz; \
-             etcd-v3.3.11-linux-amd64/etcdctl version",
-            "API version 2 by default",
+            "curl -sL https://github.com/etcd-io/etcd/releases/download/v3.2.11/etcd-v3.2.11-linux-amd64.tar.gz | tar xz; \
+             etcd-v3.2.11-linux-amd64/etcdctl --version",
+            "behaves like 3.3",
         ),
         ("du /var/lib/etcd", "two files of 64 MB"),
         ("crictl runp pod.json", "no command runp"),

@@ -2,14 +2,15 @@
 
 use etcd::rpc::AuthStatusRequest;
 
-use crate::flags::Command;
+use crate::flags::{Command, releases_with};
 use crate::invocation::{Exit, Invocation};
+use program::Feature;
 
 use super::super::global::{command_context, connect, show};
 
 pub static STATUS: Command =
     Command::leaf("status", "", "Tells whether authentication is on", &[], |invocation| Box::pin(run(invocation)))
-        .since(3, 5);
+        .only_in(releases_with(Feature::AuthStatus));
 
 async fn run(mut invocation: Invocation) -> Result<(), Exit> {
     if !invocation.args().is_empty() {

@@ -5,8 +5,9 @@ use std::cell::Cell;
 use etcd::rpc::StatusRequest;
 
 use crate::client::{ClientConfig, Context};
-use crate::flags::{Command, Flag};
+use crate::flags::{Command, Flag, releases_with};
 use crate::invocation::{Exit, Invocation, code};
+use program::Feature;
 
 use super::super::global::client;
 use super::load::{self, Check, Load};
@@ -31,7 +32,8 @@ pub static DATASCALE: Command = Command::leaf(
     &[&FLAGS],
     |invocation| Box::pin(run(invocation)),
 )
-.long("Asks the first of the endpoints.");
+.long("Asks the first of the endpoints.")
+.only_in(releases_with(Feature::CheckDatascale));
 
 async fn run(mut invocation: Invocation) -> Result<(), Exit> {
     let check = Check::begin(&mut invocation, &LOADS, "").await?;

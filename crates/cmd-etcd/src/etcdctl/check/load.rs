@@ -6,7 +6,8 @@ use std::cell::{Cell, RefCell};
 use etcd::rpc::{CompactionRequest, DefragmentRequest, DeleteRangeRequest, PutRequest, RangeRequest};
 
 use crate::client::{Client, ClientConfig, Context, prefix_end};
-use crate::flags::Flag;
+use crate::flags::{Flag, releases_with};
+use program::Feature;
 
 use crate::invocation::{Exit, Invocation, code};
 use crate::together::all;
@@ -47,8 +48,8 @@ pub const fn flags(prefix: &'static str) -> [Flag; 4] {
     [
         Flag::text("load", "how much: s(mall), m(edium), l(arge), xl").default("s"),
         Flag::text("prefix", "what the written keys begin with").default(prefix),
-        Flag::switch("auto-compact", "compact when done"),
-        Flag::switch("auto-defrag", "defragment when done"),
+        Flag::switch("auto-compact", "compact when done").only_in(releases_with(Feature::CheckCleanup)),
+        Flag::switch("auto-defrag", "defragment when done").only_in(releases_with(Feature::CheckCleanup)),
     ]
 }
 

@@ -4,7 +4,7 @@ use etcd::rpc::HashKvRequest;
 
 use crate::flags::{Command, Flag, Kind};
 use crate::invocation::{Exit, Invocation};
-use crate::print::{EndpointHash, Endpoints};
+use crate::print::EndpointHash;
 
 use super::super::global::{command_context, connect, show};
 use super::endpoints_of_cluster;
@@ -34,7 +34,6 @@ async fn run(mut invocation: Invocation) -> Result<(), Exit> {
             }
         }
     }
-    let found = Endpoints { found, is_3_6: invocation.release.is_3_6() };
     show(&invocation, connected.format, &found)?;
     last_error.map_or(Ok(()), |error| Err(Exit::error(error)))
 }

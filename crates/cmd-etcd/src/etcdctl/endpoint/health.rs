@@ -4,6 +4,7 @@ use etcd::rpc::{AlarmRequest, RangeRequest, errors};
 
 use crate::client::{Client, ClientConfig, Logger};
 use crate::flags::Command;
+use program::Feature;
 
 use crate::invocation::{Exit, Invocation, RunFuture};
 use crate::print::{EndpointHealth, render};
@@ -39,8 +40,8 @@ async fn run(mut invocation: Invocation) -> Result<(), Exit> {
             invocation.eprintln(message);
         }
     }
-    if format.is_simple() && invocation.release.is_3_4() {
-        // etcdctl 3.4 prints successes to standard error, too.
+    if format.is_simple() && !invocation.release.has(Feature::HealthChecksAlarms) {
+        // Older releases print successes to standard error, too.
         invocation.eprint(render(format, &found)?);
     } else {
         show(&invocation, format, &found)?;
@@ -71,7 +72,7 @@ async fn check(invocation: &Invocation, config: ClientConfig) -> EndpointHealth 
         Err(error) if error.is(&errors::permission_denied()) => {}
         Err(error) => return unhealthy(took, error.to_string()),
     }
-    if invocation.release.is_3_4() {
+    if !invocation.release.has(Feature::HealthChecksAlarms) {
         return EndpointHealth { endpoint, healthy: true, took, error: String::new() };
     }
     match client.alarm(&context, AlarmRequest::default()).await {

@@ -4,7 +4,7 @@ use etcd::rpc::StatusRequest;
 
 use crate::flags::Command;
 use crate::invocation::{Exit, Invocation, RunFuture, code};
-use crate::print::{EndpointStatus, Endpoints};
+use crate::print::EndpointStatus;
 
 use super::super::global::{command_context, connect, show};
 use super::endpoints_of_cluster;
@@ -40,7 +40,6 @@ async fn run(mut invocation: Invocation) -> Result<(), Exit> {
             }
         }
     }
-    let found = Endpoints { found, is_3_6: invocation.release.is_3_6() };
     show(&invocation, connected.format, &found)?;
     if failed { Err(Exit::silent(code::ERROR)) } else { Ok(()) }
 }

@@ -2,7 +2,8 @@
 
 use etcd::rpc::{MemberAddRequest, MemberAddResponse};
 
-use crate::flags::{Command, Flag};
+use crate::flags::{Command, Flag, releases_with};
+use program::Feature;
 
 use crate::invocation::{Exit, Invocation};
 use crate::urls;
@@ -16,7 +17,7 @@ pub static ADD: Command = Command::leaf(
     "Adds a member",
     &[&[
         Flag::text("peer-urls", "where the others will reach it, separated by commas"),
-        Flag::switch("learner", "add it without a vote"),
+        Flag::switch("learner", "add it without a vote").only_in(releases_with(Feature::Learners)),
     ]],
     |invocation| Box::pin(run(invocation)),
 );

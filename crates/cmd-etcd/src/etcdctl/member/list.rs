@@ -2,8 +2,9 @@
 
 use etcd::rpc::MemberListRequest;
 
-use crate::flags::{Command, Flag};
+use crate::flags::{Command, Flag, releases_with};
 use crate::invocation::{Exit, Invocation, RunFuture};
+use program::Feature;
 
 use super::super::get::is_serializable;
 use super::super::global::{command_context, connect, show};
@@ -20,10 +21,10 @@ pub static LIST: Command =
 const CONSISTENCY: Flag =
     Flag::text("consistency", "l asks the cluster (linearizable), s only the member (serializable)")
         .default("l")
-        .since(3, 6);
+        .only_in(releases_with(Feature::MemberListConsistency));
 
 async fn run(mut invocation: Invocation) -> Result<(), Exit> {
-    let linearizable = !invocation.release.is_3_6() || !is_serializable(&invocation.flags)?;
+    let linearizable = !invocation.release.has(Feature::MemberListConsistency) || !is_serializable(&invocation.flags)?;
     let context = command_context(&invocation);
     let connected = connect(&mut invocation).await?;
     let response = connected.client.member_list(&context, MemberListRequest { linearizable }).await?;

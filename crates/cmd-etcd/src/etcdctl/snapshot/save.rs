@@ -3,8 +3,9 @@
 use etcd::server::Fields;
 use shell::FsError;
 
-use crate::client::{Client, ClientError, Context, Logger};
+use crate::client::{Client, ClientError, Context, Logger, grpc_text};
 use crate::flags::Command;
+use program::Feature;
 
 use crate::etcdutl;
 use crate::invocation::{Exit, Invocation, code};
@@ -18,11 +19,12 @@ const LOGGER: &str = "client";
 pub static SAVE: Command =
     Command::leaf("save", "<filename>", "Stores all of a member's data in a file", &[], |invocation| {
         Box::pin(run(invocation))
-    });
+    })
+    .examples(super::EXAMPLES);
 
 async fn run(mut invocation: Invocation) -> Result<(), Exit> {
     let [name] = invocation.args() else {
-        let what = if invocation.release.is_3_6() { " <filename>" } else { "" };
+        let what = if invocation.release.has(Feature::SnapshotExamples) { " <filename>" } else { "" };
         return Err(Exit::bad_args(format!("snapshot save expects one argument{what}")));
     };
     let name = name.clone();
@@ -63,16 +65,14 @@ async fn save(
     files
         .write(&part_path, Vec::new())
         .map_err(|e| format!("could not open {part} ({})", file_error("open", &part, e)))?;
-    let info = |caller: &str, message: &str, fields: Fields| {
-        log::json(process, "info", "", caller, message, fields);
-    };
+    let info = |caller: &str, message: &str, fields: Fields| log_step(invocation, "", caller, message, fields);
     let path_field = |path: &str| Fields::default().text("path", path);
     info("snapshot/v3_snapshot.go:65", "created temporary db file", path_field(&part));
     let received = client.within(context, download(&client, invocation, &endpoint)).await;
     let mut version = String::new();
     let sealed = received.map_err(|e| e.to_string()).and_then(|bytes| {
         let size = bytes.len();
-        if invocation.release.is_3_6() {
+        if invocation.release.has(Feature::StorageVersion) {
             version = etcdutl::storage_version(&bytes);
         }
         etcdutl::seal(&bytes).ok_or_else(|| format!("sha256 checksum not found [bytes: {size}]"))
@@ -108,16 +108,45 @@ async fn save(
 
 /// Downloads the member's database and its hash.
 async fn download(client: &Client, invocation: &Invocation, endpoint: &str) -> Result<Vec<u8>, ClientError> {
-    let process = &invocation.process;
     let mut stream = client.snapshot().await?;
-    let info = |caller: &str, message: &str| log::json(process, "info", LOGGER, caller, message, Fields::default());
+    let info = |caller: &str, message: &str| log_step(invocation, LOGGER, caller, message, Fields::default());
     info("v3/maintenance.go:212", "opened snapshot stream; downloading");
-    let fields = Fields::default().text("endpoint", endpoint);
-    log::json(process, "info", "", "snapshot/v3_snapshot.go:73", "fetching snapshot", fields);
+
     let mut received = Vec::new();
+    if invocation.release.has(Feature::StorageVersion) {
+        // The client waits for the first part, because that has the version.
+        let first = stream.next().await.map_err(|error| log_refusal(invocation, error))?;
+        received.extend_from_slice(&first.unwrap_or_default());
+    }
+
+    let fields = Fields::default().text("endpoint", endpoint);
+    log_step(invocation, "", "snapshot/v3_snapshot.go:73", "fetching snapshot", fields);
     while let Some(blob) = stream.next().await? {
         received.extend_from_slice(&blob);
     }
     info("v3/maintenance.go:220", "completed snapshot read; closing");
     Ok(received)
+}
+
+/// Logs that the stream has failed. Returns the error in gRPC's words (etcd: client/v3/maintenance.go,
+/// `SnapshotWithVersion`).
+fn log_refusal(invocation: &Invocation, error: ClientError) -> ClientError {
+    let ClientError::Status(status) = &error else { return error };
+    let text = grpc_text(status);
+    let message = "failed to receive from snapshot stream; closing";
+    log::json(
+        &invocation.process,
+        "warn",
+        LOGGER,
+        "v3/maintenance.go:304",
+        message,
+        Fields::default().text("error", &text),
+    );
+    ClientError::Other(text)
+}
+
+fn log_step(invocation: &Invocation, logger: &str, caller: &str, message: &str, fields: Fields) {
+    if invocation.release.has(Feature::SnapshotLog) {
+        log::json(&invocation.process, "info", logger, caller, message, fields);
+    }
 }

@@ -3,9 +3,10 @@
 use etcd::rpc::{AuthUserAddRequest, UserAddOptions};
 
 use crate::client::Context;
-use crate::flags::{Command, Flag, Kind};
+use crate::flags::{Command, Flag, Kind, releases_with};
 use crate::invocation::{Exit, Invocation};
 use crate::print::Done;
+use program::Feature;
 
 use super::super::global::{connect, show};
 use crate::password::{ask_new, read_word};
@@ -21,8 +22,9 @@ pub static ADD: Command = Command::leaf(
             "true",
             "ask twice for the password; false takes a line of standard input",
         ),
-        Flag::text("new-user-password", "the password"),
-        Flag::switch("no-password", "a user without password, who logs in by certificate"),
+        Flag::text("new-user-password", "the password").only_in(releases_with(Feature::PasswordFlags)),
+        Flag::switch("no-password", "a user without password, who logs in by certificate")
+            .only_in(releases_with(Feature::PasswordFlags)),
     ]],
     |invocation| Box::pin(run(invocation)),
 );
