@@ -83,6 +83,7 @@ usage: cargo xtask COMMAND
                                          write the tables of the Kubernetes API from the OpenAPI document of a release;
                                          with --only, add one resource of a later release
   codegen --go DIR                       then write the table of pointers and type names from the Go types in DIR
+  codegen --flags DIR                    list the flags of the components and of kubeadm from the real programs in DIR
   setup                                  only install the tools: wasm target, node packages, Chromium
   trunk                                  the build behind `trunk serve`, which calls it (Trunk.toml)
   bench [NAME]                           run the benchmarks of the program

@@ -130,6 +130,10 @@ fn complete(words: &[String]) -> Vec<Candidate> {
 }
 
 async fn run_line(process: Rc<Process>, environment: &Environment) -> i32 {
+    if let Some(release) = program::installed::own(&process).filter(|release| *release != VERSION[1..]) {
+        process.notice(format!("Kubarium has only Helm {VERSION}: the program from the archive of {release} works like it, and reports that version."));
+    }
+
     let words = spelling::words(&process);
     let wants_help = words.first().is_some_and(|word| word == "help");
     let found = find(&ROOT, &words[usize::from(wants_help)..]);

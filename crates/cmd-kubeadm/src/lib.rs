@@ -15,6 +15,7 @@ mod images;
 mod init;
 mod join;
 mod jws;
+mod options;
 mod preflight;
 mod registration;
 mod reset;
@@ -49,7 +50,11 @@ fn release(cli: &Cli) -> String {
 }
 
 /// The flags of every command.
-static GLOBAL_FLAGS: [Flag; 1] = [Flag::int("v", "0", "number for the log level verbosity").short('v')];
+static GLOBAL_FLAGS: [Flag; 3] = [
+    Flag::text("rootfs", "the path to the host's root file system").unsupported(),
+    Flag::int("v", "0", "number for the log level verbosity").short('v'),
+    Flag::text("vmodule", "list of pattern=N settings for file-filtered logging").inert(),
+];
 
 /// The root command.
 static ROOT: Command = Command::group(
@@ -71,7 +76,7 @@ static ROOT: Command = Command::group(
 .persistent(&GLOBAL_FLAGS)
 .long(help::BANNER);
 
-/// From the help texts of kubeadm 1.34.
+/// A test compares the commands with the real ones in `testdata/commands.txt`.
 static OMISSIONS: Omissions = Omissions {
     commands: &[
         "kubeadm certificates",
@@ -83,11 +88,7 @@ static OMISSIONS: Omissions = Omissions {
         "kubeadm upgrade apply phase",
         "kubeadm upgrade node phase",
     ],
-    flags: "allow-experimental-api allow-experimental-upgrades allow-missing-template-keys \
-            allow-release-candidate-upgrades apiserver-advertise-address apiserver-bind-port cert-dir \
-            cleanup-tmp-dir component-configs config cri-socket dry-run etcd-upgrade feature-gates \
-            ignore-preflight-errors image-repository kubeconfig node-name output patches print-config rootfs \
-            service-dns-domain show-managed-fields skip-phases vmodule",
+    flags: "",
 };
 
 /// The tools of this crate.

@@ -113,6 +113,18 @@ pub fn images(version: &str) -> Check {
     Check { name: "ImagePull".into(), error }
 }
 
+/// Checks that the registry of the images can be reached.
+pub fn registry(settings: &crate::init::Settings) -> Check {
+    let image = format!("{}/kube-apiserver:{}", settings.repository(), settings.version);
+    let error = match container_api::look_up(&image) {
+        Err(container_api::Missing::Registry(host)) => {
+            Some(format!("failed to pull image {image}: failed to resolve reference {image:?}: cannot reach {host}"))
+        }
+        _ => None,
+    };
+    Check { name: "ImagePull".into(), error }
+}
+
 /// Prints the errors.
 ///
 /// # Errors

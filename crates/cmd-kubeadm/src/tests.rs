@@ -263,3 +263,25 @@ fn join_fails_if_the_cluster_has_no_cluster_info() {
     assert_eq!(found.stderr, format!("{expected}{HINT}"));
     assert!(!found.host.started.get(), "no kubelet was started");
 }
+
+#[test]
+fn every_real_command_has_its_flags_or_is_a_known_omission() {
+    let mut missing = Vec::new();
+    for line in include_str!("../testdata/commands.txt").lines().filter(|line| !line.starts_with('#')) {
+        let (path, flags) = line.split_once(": ").expect("a command and its flags");
+        if crate::OMISSIONS.commands.iter().any(|omitted| path.starts_with(omitted)) {
+            continue;
+        }
+
+        for flag in flags.split(' ') {
+            let mut words: Vec<String> = path.split(' ').skip(1).map(str::to_owned).collect();
+            words.push(format!("--{}", flag.replace('=', "=0")));
+            let found = kube_client::cmdline::find(&crate::ROOT, &words);
+            let is_group = found.path() == path && found.command().run.is_none();
+            if !is_group && (found.command().run.is_none() || found.flags().is_err()) {
+                missing.push(format!("{path} --{flag}"));
+            }
+        }
+    }
+    assert_eq!(missing, [""; 0]);
+}

@@ -126,7 +126,7 @@ impl Tool<'_> {
                 self.output(options.value("--out"), self.input(options.value("--in")).await?, false)
             }
             "enc" | "base64" => self.encode(&options).await,
-            "dgst" | "sha256" => self.digest(&options).await,
+            "dgst" | "md5" | "sha256" => self.digest(command, &options).await,
             other => {
                 shell::options::unknown(self.process, other);
                 Err(format!("Invalid command '{other}'; type \"help\" for a list."))
@@ -212,14 +212,18 @@ impl Tool<'_> {
         self.output(options.value("--out"), text, false)
     }
 
-    async fn digest(&self, options: &Options) -> Result<(), String> {
+    async fn digest(&self, command: &str, options: &Options) -> Result<(), String> {
         let name = options.operands.first().map(String::as_str);
-        let digest = Sha256::digest(self.input(name).await?);
+        let input = self.input(name).await?;
+        let (algorithm, digest) = match command == "md5" || options.has("--md5") {
+            true => ("MD5", <md5::Md5 as md5::Digest>::digest(input).to_vec()),
+            false => ("SHA2-256", Sha256::digest(input).to_vec()),
+        };
         if options.has("--binary") {
             return self.output(options.value("--out"), digest, false);
         }
         let text: String = digest.iter().map(|byte| format!("{byte:02x}")).collect();
-        self.output(options.value("--out"), format!("SHA2-256({})= {text}\n", name.unwrap_or("stdin")), false)
+        self.output(options.value("--out"), format!("{algorithm}({})= {text}\n", name.unwrap_or("stdin")), false)
     }
 }
 

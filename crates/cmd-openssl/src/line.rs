@@ -62,10 +62,10 @@ const COMMANDS: [(&[&str], Spec); 10] = [
         Spec::new("--in FILE, --out FILE, -d, -A, -a --base64").inert("-e").unsupported("-K KEY, --iv HEX, -S SALT"),
     ),
     (
-        &["dgst", "sha256"],
-        Spec::new("--binary, --out FILE")
+        &["dgst", "md5", "sha256"],
+        Spec::new("--binary, --out FILE, --md5")
             .inert("--sha256, --hex")
-            .unsupported("-r, --sha1, --sha512, --md5, --hmac KEY"),
+            .unsupported("-r, --sha1, --sha512, --hmac KEY"),
     ),
     (&["version"], Spec::new("").inert("-v").unsupported("-a, -d")),
 ];

@@ -53,7 +53,8 @@ fn version<'a>(pattern: &str, address: &'a str) -> Option<&'a str> {
 
 /// The file of a release for an address, which consists of host and path.
 pub(super) fn find(address: &str) -> Option<HttpResponse> {
-    let moved = address.strip_prefix("storage.googleapis.com/etcd/");
+    let earlier_places = ["storage.googleapis.com/etcd/", "github.com/coreos/etcd/releases/download/"];
+    let moved = earlier_places.iter().find_map(|place| address.strip_prefix(place));
     let moved = moved.map(|rest| format!("github.com/etcd-io/etcd/releases/download/{rest}"));
     let address = moved.as_deref().unwrap_or(address);
     let found = ARCHIVES.iter().find_map(|known| Some((known, version(known.address, address)?)));

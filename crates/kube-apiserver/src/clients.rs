@@ -1,11 +1,11 @@
 //! The flags with which the server connects to etcd and to kubelets.
 
-use certificate::Certificate;
 use certificate::tls::{ClientTls, key_pair};
+use certificate::{Certificate, Usage};
 use net::Url;
 
 use kube_api::User;
-use kube_runtime::connection::{Access, Target, anonymous};
+use kube_runtime::connection::{Access, ConnectError, Target, anonymous};
 use kube_runtime::{Invocation, etcd_ports};
 
 /// The default of `--kubelet-preferred-address-types`.
@@ -16,6 +16,8 @@ const ADDRESS_TYPES: [&str; 5] = ["Hostname", "InternalDNS", "InternalIP", "Exte
 pub struct KubeletClient {
     pub(super) tls: ClientTls,
     pub(super) address_types: Vec<String>,
+    /// The CAs in `--kubelet-certificate-authority`. Without them, any certificate is accepted.
+    authorities: Option<Vec<Certificate>>,
 }
 
 impl KubeletClient {
@@ -29,7 +31,25 @@ impl KubeletClient {
         let given = invocation.list("kubelet-preferred-address-types");
         let types = if given.is_empty() { &ADDRESS_TYPES[..] } else { &given };
         let address_types = types.iter().map(|name| (*name).to_owned()).collect();
-        Ok(Self { tls: ClientTls { identity, skip_verify: true, ..ClientTls::default() }, address_types })
+        let authorities = read("kubelet-certificate-authority")?.map(Certificate::read_all);
+        if authorities.as_ref().is_some_and(Vec::is_empty) {
+            let why = "unable to load root certificates: unable to parse bytes as PEM block";
+            return Err(format!("problem initializing API group \"\": {why}"));
+        }
+        Ok(Self { tls: ClientTls { identity, skip_verify: true, ..ClientTls::default() }, address_types, authorities })
+    }
+
+    /// Verifies the certificate of the kubelet at `host`. `now` is in seconds since 1970.
+    ///
+    /// # Errors
+    /// The error of Go's library, which checks the name before the issuer (`x509.Certificate.Verify`).
+    pub(super) fn verify(&self, access: &Access, host: &str, now: i64) -> Result<(), ConnectError> {
+        let (Some(roots), Some(shown)) = (&self.authorities, &access.certificate) else { return Ok(()) };
+        let verified = shown
+            .check_host(host)
+            .and_then(|()| shown.check_issuer(roots, Usage::Server))
+            .and_then(|()| shown.check_expiry(roots, now));
+        verified.map_err(|why| ConnectError::Handshake(format!("tls: failed to verify certificate: {why}")))
     }
 
     /// Who the server is for a kubelet; `None` if the kubelet does not accept it.

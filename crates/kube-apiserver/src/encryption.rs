@@ -72,7 +72,9 @@ impl Encryption {
             .map_err(|why| failed(format!("error reading encryption provider configuration file {path:?}: {why}")))?;
         let config = yaml::documents(&String::from_utf8_lossy(text)).map_err(undecoded)?;
         let config = config.into_iter().next().unwrap_or_default();
-        if config["kind"] != "EncryptionConfiguration" {
+        // The kind of releases before 1.13 is still registered (`apis/apiserver/v1/register.go`).
+        let is_old_kind = config["kind"] == "EncryptionConfig" && config["apiVersion"] == "v1";
+        if config["kind"] != "EncryptionConfiguration" && !is_old_kind {
             let kind = config["kind"].text();
             let version = config["apiVersion"].text();
             return Err(undecoded(format!("no kind {kind:?} is registered for version {version:?}")));

@@ -11,8 +11,8 @@ use sha2::{Digest, Sha256};
 use crate::cache::Cache;
 use kube_api::{Object, User};
 
-/// The issuer of the tokens (`--service-account-issuer`), and the default audience.
-pub(super) const ISSUER: &str = "https://kubernetes.default.svc.cluster.local";
+/// The `--service-account-issuer` of kubeadm.
+const ISSUER: &str = "https://kubernetes.default.svc.cluster.local";
 /// The key of a token's id in the extra fields of its user.
 pub(super) const CREDENTIAL: &str = "authentication.kubernetes.io/credential-id";
 
@@ -28,20 +28,36 @@ pub struct Keys {
     accepted: Vec<String>,
     /// `--enable-bootstrap-token-auth`
     bootstraps: bool,
+    /// `--service-account-issuer`, at least one. New tokens name the first.
+    issuers: Vec<String>,
+    /// `--api-audiences`, or else the issuers.
+    pub(super) audiences: Vec<String>,
 }
 
 impl Default for Keys {
     fn default() -> Self {
-        Self { signing: String::new(), accepted: vec![String::new()], bootstraps: true }
+        let issuers = vec![ISSUER.to_owned()];
+        Self {
+            signing: String::new(),
+            accepted: vec![String::new()],
+            bootstraps: true,
+            audiences: issuers.clone(),
+            issuers,
+        }
     }
 }
 
 impl Keys {
     pub(super) fn read(invocation: &Invocation) -> Result<Self, String> {
         let together = "--service-account-signing-key-file, --service-account-issuer, and --api-audiences should be specified together";
-        invocation
-            .given("service-account-issuer")
-            .ok_or_else(|| format!("[service-account-issuer is a required flag, {together}]"))?;
+        let owned = |flag| invocation.list(flag).into_iter().map(str::to_owned).collect::<Vec<_>>();
+        let issuers = owned("service-account-issuer");
+        if issuers.is_empty() {
+            return Err(format!("[service-account-issuer is a required flag, {together}]"));
+        }
+        let audiences =
+            Some(owned("api-audiences")).filter(|given| !given.is_empty()).unwrap_or_else(|| issuers.clone());
+
         let signing = invocation.private_key(invocation.given("service-account-signing-key-file").ok_or(together)?);
         let signing = signing.map_err(|why| format!("failed to parse service-account-issuer-key-file: {why}"))?;
         let mut accepted = Vec::new();
@@ -58,7 +74,13 @@ impl Keys {
                 "either `--service-account-key-file` or `--service-account-signing-endpoint` must be set".into()
             );
         }
-        Ok(Self { signing, accepted, bootstraps: invocation.switch("enable-bootstrap-token-auth") == Some(true) })
+        let bootstraps = invocation.switch("enable-bootstrap-token-auth") == Some(true);
+        Ok(Self { signing, accepted, bootstraps, issuers, audiences })
+    }
+
+    /// The issuer of new tokens.
+    pub(super) fn issuer(&self) -> &str {
+        &self.issuers[0]
     }
 
     /// Whether the server accepts the tokens that it issues.
@@ -114,7 +136,7 @@ pub(super) fn issue(
     }
     let Validity { from, until, .. } = validity;
     let payload = json!({
-        "aud": audiences, "exp": until, "iat": from, "iss": ISSUER, "jti": id, "kubernetes.io": claims, "nbf": from,
+        "aud": audiences, "exp": until, "iat": from, "iss": keys.issuer(), "jti": id, "kubernetes.io": claims, "nbf": from,
         "sub": format!("system:serviceaccount:{}:{}", account.namespace(), account.name()),
     });
     let part = |value: &Value| URL_SAFE_NO_PAD.encode(value.to_string());
@@ -151,6 +173,7 @@ pub(super) fn user(cache: &Cache, keys: &Keys, token: &str, audience: &str, now:
     if claims["exp"].as_i64()? <= now || !claims["aud"].as_array()?.iter().any(|known| known == audience) {
         return None;
     }
+    keys.issuers.iter().find(|issuer| claims["iss"] == issuer.as_str())?;
     let id = format!("JTI={}", claims["jti"].text());
     let claims = &claims["kubernetes.io"];
     let namespace = claims["namespace"].as_str()?;

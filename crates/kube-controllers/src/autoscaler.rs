@@ -16,11 +16,6 @@ use kube_types::{
 use sim::Micros;
 
 const VOICE: &str = "horizontal-pod-autoscaler";
-/// `--horizontal-pod-autoscaler-sync-period`
-const PERIOD: Micros = Micros::secs(15);
-/// How long the load must allow fewer pods before the controller scales down
-/// (`--horizontal-pod-autoscaler-downscale-stabilization`).
-const STABLE: u64 = 300;
 
 pub(super) static CONTROLLER: Controller = Controller { account: VOICE, workers: 5, seeds: &[], enqueue, sync };
 
@@ -31,7 +26,7 @@ const TARGETS: [Kind; 4] =
 /// A changed autoscaler also waits for the regular period (`rate_limiters.go`).
 fn enqueue(view: &View, change: &Change, enqueued: &mut Enqueued) {
     if let Some(object) = change.new.as_ref().filter(|_| *view.client.kind(change.kind) == kinds::SCALERS) {
-        enqueued.push((key(object), PERIOD));
+        enqueued.push((key(object), view.monitoring.autoscaler_period));
     }
 }
 
@@ -44,7 +39,7 @@ fn sync(view: &mut View, place: &str) -> Plan {
         view.memory.retain(|key, _| key.split(' ').next() != Some(place));
         return plan;
     };
-    plan.requeue_after = Some(PERIOD);
+    plan.requeue_after = Some(view.monitoring.autoscaler_period);
     let mut status =
         Status { conditions: scaler.as_horizontal_pod_autoscaler().status().conditions().to_vec(), now: view.stamp() };
     let (kind, target) = match target(client, scaler) {
@@ -165,7 +160,8 @@ fn stabilize(
     }
     let past = record(view, proposals, Some(proposed));
     let lately = |seconds: u64| past.iter().filter(move |(age, _)| *age < seconds).map(|(_, replicas)| *replicas);
-    let (up, down) = (window(behavior.scale_up(), 0), window(behavior.scale_down(), STABLE));
+    let (up, down) =
+        (window(behavior.scale_up(), 0), window(behavior.scale_down(), view.monitoring.downscale_window.as_secs()));
     let highest = lately(down).max().unwrap_or(proposed).max(proposed);
     let lowest = lately(up).min().unwrap_or(proposed).min(proposed);
     let stable = if current < lowest { lowest } else { current.min(highest) };

@@ -181,7 +181,7 @@ impl Ranges {
     }
 }
 
-/// How nodes are monitored, and how quickly failed ones lose their pods.
+/// How nodes and the load of workloads are monitored, and how quickly failed nodes lose their pods.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Monitoring {
     /// The interval between checks of all nodes (`--node-monitor-period`).
@@ -196,6 +196,11 @@ pub(super) struct Monitoring {
     threshold: f32,
     /// A zone with more nodes is large (`--large-cluster-size-threshold`).
     large: usize,
+    /// The interval between two decisions of an autoscaler (`--horizontal-pod-autoscaler-sync-period`).
+    pub(super) autoscaler_period: Micros,
+    /// How long the load must allow fewer pods before an autoscaler scales down
+    /// (`--horizontal-pod-autoscaler-downscale-stabilization`).
+    pub(super) downscale_window: Micros,
 }
 
 impl Default for Monitoring {
@@ -220,6 +225,11 @@ impl Monitoring {
             secondary_rate: number(invocation, "secondary-node-eviction-rate", 0.01),
             threshold: number(invocation, "unhealthy-zone-threshold", 0.55),
             large: number(invocation, "large-cluster-size-threshold", 50),
+            autoscaler_period: duration("horizontal-pod-autoscaler-sync-period", 15).max(Micros::secs(1)),
+            downscale_window: invocation
+                .flag("horizontal-pod-autoscaler-downscale-stabilization")
+                .and_then(parse_duration)
+                .unwrap_or(Micros::secs(300)),
         }
     }
 

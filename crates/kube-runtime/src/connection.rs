@@ -48,6 +48,8 @@ pub struct Access {
     pub allows_anonymous: bool,
     pub ignores_tokens: bool,
     pub allows_everything: bool,
+    /// What the kubelet shows to its clients; `None` while it waits for the cluster to sign a certificate.
+    pub certificate: Option<Box<Certificate>>,
 }
 
 /// A server with its ports.

@@ -1,6 +1,7 @@
 //! The flags of the control plane components, as far as an invalid one prevents the start
 //! (`cmd/kube-apiserver/app/options`, `cmd/kube-controller-manager/app/options`, `cmd/kube-scheduler/app/options`).
 
+use crate::flag_table;
 use sim::Micros;
 
 /// How long the API server tries to connect to etcd before it exits, and its last message
@@ -8,100 +9,12 @@ use sim::Micros;
 pub const ETCD_PATIENCE: Micros = Micros::secs(20);
 pub const NO_ETCD: &str = "Error creating leases: error creating storage factory: context deadline exceeded";
 
-/// A program with the names of its flags. Flags without a value end in `!`.
+/// A component of the cluster.
 pub(super) struct Program {
     pub(super) name: &'static str,
-    flags: &'static [&'static str],
     /// The default of `--secure-port`.
     pub(super) port: Option<u16>,
 }
-
-const COMMON: &str = "authentication-kubeconfig authentication-skip-lookup! authentication-token-webhook-cache-ttl \
-    authentication-tolerate-lookup-failure! authorization-always-allow-paths authorization-kubeconfig \
-    authorization-webhook-cache-authorized-ttl authorization-webhook-cache-unauthorized-ttl bind-address cert-dir \
-    client-ca-file contention-profiling! disabled-metrics feature-gates help! http2-max-streams-per-connection \
-    kube-api-burst kube-api-content-type kube-api-qps kubeconfig leader-elect! leader-elect-lease-duration \
-    leader-elect-renew-deadline leader-elect-resource-lock leader-elect-resource-name leader-elect-resource-namespace \
-    leader-elect-retry-period log-flush-frequency log-json-info-buffer-size log-json-split-stream! logging-format master \
-    permit-address-sharing! permit-port-sharing! profiling! requestheader-allowed-names requestheader-client-ca-file \
-    requestheader-extra-headers-prefix requestheader-group-headers requestheader-uid-headers \
-    requestheader-username-headers secure-port show-hidden-metrics-for-version tls-cert-file tls-cipher-suites \
-    tls-curve-preferences tls-min-version tls-private-key-file tls-sni-cert-key v version! vmodule emulated-version";
-
-const API_SERVER: &str = "admission-control-config-file advertise-address aggregator-reject-forwarding-redirects! \
-    allow-privileged! anonymous-auth! api-audiences audit-log-batch-buffer-size audit-log-batch-max-size \
-    audit-log-batch-max-wait audit-log-compress! audit-log-format audit-log-maxage audit-log-maxbackup audit-log-maxsize \
-    audit-log-mode audit-log-path audit-policy-file audit-webhook-config-file authentication-config \
-    authentication-token-webhook-config-file authorization-config authorization-mode authorization-policy-file \
-    authorization-webhook-config-file cors-allowed-origins default-not-ready-toleration-seconds \
-    default-unreachable-toleration-seconds default-watch-cache-size delete-collection-workers disable-admission-plugins \
-    egress-selector-config-file enable-admission-plugins enable-aggregator-routing! enable-bootstrap-token-auth! \
-    enable-garbage-collector! enable-logs-handler! enable-priority-and-fairness! encryption-provider-config \
-    encryption-provider-config-automatic-reload! endpoint-reconciler-type etcd-cafile etcd-certfile \
-    etcd-compaction-interval etcd-count-metric-poll-period etcd-db-metric-poll-interval etcd-healthcheck-timeout \
-    etcd-keyfile etcd-prefix etcd-readycheck-timeout etcd-servers etcd-servers-overrides event-ttl external-hostname \
-    goaway-chance kubelet-certificate-authority kubelet-client-certificate kubelet-client-key kubelet-port \
-    kubelet-preferred-address-types kubelet-timeout kubernetes-service-node-port lease-reuse-duration-seconds \
-    livez-grace-period max-connection-bytes-per-sec max-mutating-requests-inflight max-requests-inflight \
-    min-request-timeout oidc-ca-file oidc-client-id oidc-groups-claim oidc-groups-prefix oidc-issuer-url \
-    oidc-required-claim oidc-signing-algs oidc-username-claim oidc-username-prefix peer-advertise-ip peer-advertise-port \
-    peer-ca-file proxy-client-cert-file proxy-client-key-file request-timeout runtime-config \
-    service-account-extend-token-expiration! service-account-issuer service-account-jwks-uri service-account-key-file \
-    service-account-lookup! service-account-max-token-expiration service-account-signing-key-file \
-    service-cluster-ip-range service-node-port-range shutdown-delay-duration shutdown-send-retry-after! \
-    shutdown-watch-termination-grace-period storage-backend storage-media-type strict-transport-security-directives \
-    token-auth-file tracing-config-file watch-cache! watch-cache-sizes";
-
-const MANAGER: &str = "allocate-node-cidrs! allow-untagged-cloud! attach-detach-reconcile-sync-period cidr-allocator-type \
-    cloud-config cloud-provider cluster-cidr cluster-name cluster-signing-cert-file cluster-signing-duration \
-    cluster-signing-key-file concurrent-cron-job-syncs concurrent-daemonset-syncs concurrent-deployment-syncs \
-    concurrent-endpoint-syncs concurrent-gc-syncs concurrent-horizontal-pod-autoscaler-syncs concurrent-job-syncs \
-    concurrent-namespace-syncs concurrent-rc-syncs concurrent-replicaset-syncs concurrent-resource-quota-syncs \
-    concurrent-service-endpoint-syncs concurrent-service-syncs concurrent-serviceaccount-token-syncs \
-    concurrent-statefulset-syncs concurrent-ttl-after-finished-syncs configure-cloud-routes! \
-    controller-start-interval controllers enable-dynamic-provisioning! enable-garbage-collector! \
-    enable-leader-migration! endpointslice-updates-batch-period external-cloud-volume-plugin flex-volume-plugin-dir \
-    horizontal-pod-autoscaler-sync-period horizontal-pod-autoscaler-tolerance large-cluster-size-threshold \
-    legacy-service-account-token-clean-up-period max-endpoints-per-slice min-resync-period mirroring-concurrent-syncs \
-    namespace-sync-period node-cidr-mask-size node-cidr-mask-size-ipv4 node-cidr-mask-size-ipv6 node-eviction-rate \
-    node-monitor-grace-period node-monitor-period node-startup-grace-period node-sync-period \
-    pvclaimbinder-sync-period resource-quota-sync-period root-ca-file route-reconciliation-period \
-    secondary-node-eviction-rate service-account-private-key-file service-cluster-ip-range terminated-pod-gc-threshold \
-    unhealthy-zone-threshold use-service-account-credentials!";
-
-const SCHEDULER: &str = "config lock-object-name pod-max-in-unschedulable-pods-duration write-config-to";
-
-const KUBELET: &str = "address allowed-unsafe-sysctls anonymous-auth! application-metrics-count-limit \
-    authentication-token-webhook! authentication-token-webhook-cache-ttl authorization-mode \
-    authorization-webhook-cache-authorized-ttl authorization-webhook-cache-unauthorized-ttl bootstrap-kubeconfig cert-dir \
-    cgroup-driver cgroup-root cgroups-per-qos! client-ca-file cloud-config cloud-provider cluster-dns cluster-domain config \
-    config-dir container-log-max-files container-log-max-size container-runtime-endpoint contention-profiling! \
-    cpu-cfs-quota! cpu-cfs-quota-period cpu-manager-policy cpu-manager-policy-options cpu-manager-reconcile-period \
-    enable-controller-attach-detach! enable-debugging-handlers! enable-server! enforce-node-allocatable event-burst event-qps \
-    eviction-hard eviction-max-pod-grace-period eviction-minimum-reclaim eviction-pressure-transition-period eviction-soft \
-    eviction-soft-grace-period exit-on-lock-contention! fail-swap-on! feature-gates file-check-frequency hairpin-mode \
-    healthz-bind-address healthz-port help! hostname-override http-check-frequency image-credential-provider-bin-dir \
-    image-credential-provider-config image-gc-high-threshold image-gc-low-threshold image-service-endpoint \
-    kernel-memcg-notification! kube-api-burst kube-api-content-type kube-api-qps kube-reserved kube-reserved-cgroup kubeconfig \
-    kubelet-cgroups local-storage-capacity-isolation! lock-file log-flush-frequency log-json-info-buffer-size \
-    log-json-split-stream! log-text-info-buffer-size log-text-split-stream! logging-format make-iptables-util-chains! \
-    manifest-url manifest-url-header max-open-files max-pods maximum-dead-containers maximum-dead-containers-per-container \
-    memory-manager-policy minimum-container-ttl-duration minimum-image-ttl-duration node-ip node-labels \
-    node-status-max-images node-status-update-frequency oom-score-adj pod-cidr pod-infra-container-image pod-manifest-path \
-    pod-max-pids pods-per-core port protect-kernel-defaults! provider-id qos-reserved read-only-port register-node! \
-    register-schedulable! register-with-taints registry-burst registry-qps reserved-cpus reserved-memory resolv-conf root-dir \
-    rotate-certificates! rotate-server-certificates! runonce! runtime-cgroups runtime-request-timeout seccomp-default! \
-    serialize-image-pulls! streaming-connection-idle-timeout sync-frequency system-cgroups system-reserved \
-    system-reserved-cgroup tls-cert-file tls-cipher-suites tls-min-version tls-private-key-file topology-manager-policy \
-    topology-manager-policy-options topology-manager-scope v version! vmodule volume-plugin-dir volume-stats-agg-period";
-
-const PROXY: &str = "cleanup! cluster-cidr config config-sync-period conntrack-max-per-core conntrack-min \
-    conntrack-tcp-be-liberal! conntrack-tcp-timeout-close-wait conntrack-tcp-timeout-established conntrack-udp-timeout \
-    conntrack-udp-timeout-stream detect-local-mode healthz-bind-address hostname-override init-only! \
-    iptables-localhost-nodeports! iptables-masquerade-bit iptables-min-sync-period iptables-sync-period ipvs-exclude-cidrs \
-    ipvs-min-sync-period ipvs-scheduler ipvs-strict-arp! ipvs-sync-period ipvs-tcp-timeout ipvs-tcpfin-timeout \
-    ipvs-udp-timeout masquerade-all! metrics-bind-address nodeport-addresses oom-score-adj pod-bridge-interface \
-    pod-interface-name-prefix proxy-mode write-config-to";
 
 /// Without the prefix `experimental-`, which many of them also have.
 const ETCD: &str = "advertise-client-urls auth-token auth-token-ttl auto-compaction-mode auto-compaction-retention auto-tls! \
@@ -134,12 +47,12 @@ pub const DIRECTIVES: &str = "acl any auto autopath azure bind bufsize cache can
     timeouts tls trace transfer tsig view whoami";
 
 static PROGRAMS: [Program; 6] = [
-    Program { name: "etcd", flags: &[ETCD], port: None },
-    Program { name: "kubelet", flags: &[KUBELET], port: None },
-    Program { name: "kube-apiserver", flags: &[COMMON, API_SERVER], port: Some(6_443) },
-    Program { name: "kube-controller-manager", flags: &[COMMON, MANAGER], port: Some(10_257) },
-    Program { name: "kube-scheduler", flags: &[COMMON, SCHEDULER], port: Some(10_259) },
-    Program { name: "kube-proxy", flags: &[COMMON, PROXY], port: None },
+    Program { name: "etcd", port: None },
+    Program { name: "kubelet", port: None },
+    Program { name: "kube-apiserver", port: Some(6_443) },
+    Program { name: "kube-controller-manager", port: Some(10_257) },
+    Program { name: "kube-scheduler", port: Some(10_259) },
+    Program { name: "kube-proxy", port: None },
 ];
 
 /// Finds a program by name.
@@ -149,8 +62,9 @@ pub(super) fn program(name: &str) -> Option<&'static Program> {
 
 /// The names of all flags of a component; `None` for another program.
 pub fn names(name: &str) -> Option<impl Iterator<Item = &'static str> + use<>> {
-    let known = program(name)?;
-    Some(known.flags.iter().flat_map(|list| list.split_ascii_whitespace()).map(|flag| flag.trim_end_matches('!')))
+    let name = program(name)?.name;
+    let of_etcd = ETCD.split_ascii_whitespace().filter(move |_| name == "etcd");
+    Some(flag_table::flags(name).map(|flag| flag.name).chain(of_etcd.map(|flag| flag.trim_end_matches('!'))))
 }
 
 /// The default of a program's `--secure-port`, if it has one.
@@ -189,20 +103,23 @@ impl Program {
                 None => return Err(format!("{:?} does not take any arguments, got [{word:?}]", self.name)),
             };
             let (name, value) = flag.split_once('=').map_or((flag, None), |(name, value)| (name, Some(value)));
+            let known = flag_table::find(self.name, name);
             let takes_value = match is_etcd {
                 true => self
                     .takes_value(name.trim_start_matches("experimental-"))
                     .ok_or_else(|| format!("flag provided but not defined: -{name}"))?,
-                false => self.takes_value(name).ok_or_else(|| format!("unknown flag: --{name}"))?,
+                false => known.ok_or_else(|| format!("unknown flag: --{name}"))?.needs_value(),
             };
             let value = match value {
                 Some(value) => value,
                 None if !takes_value => "true",
                 None => words.next().ok_or_else(|| format!("flag needs an argument: --{name}"))?,
             };
-            check_value(name, takes_value, value).map_err(|why| match is_etcd {
-                true => format!("invalid value {value:?} for flag -{name}: parse error"),
-                false => format!("invalid argument {value:?} for \"--{name}\" flag: {why}"),
+            known.map_or_else(|| check_value(name, takes_value, value), |flag| flag.check(value)).map_err(|why| {
+                match is_etcd {
+                    true => format!("invalid value {value:?} for flag -{name}: parse error"),
+                    false => format!("invalid argument {value:?} for \"--{name}\" flag: {why}"),
+                }
             })?;
         }
         Ok(())
@@ -210,7 +127,7 @@ impl Program {
 
     /// Whether a flag needs a value; `None` for an unknown flag.
     fn takes_value(&self, name: &str) -> Option<bool> {
-        let mut all = self.flags.iter().flat_map(|list| list.split_whitespace());
+        let mut all = ETCD.split_whitespace();
         let found = all.find(|flag| flag.trim_end_matches('!') == name)?;
         Some(!found.ends_with('!'))
     }

@@ -10,6 +10,9 @@ use kube_api::User;
 /// The error for a file of CAs without one (client-go: `util/cert`).
 pub const NO_CERTIFICATES: &str = "data does not contain any valid RSA or ECDSA certificates";
 
+/// The file with the host name of a machine.
+pub const HOSTNAME_FILE: &str = "/etc/hostname";
+
 /// How systemd or a container runtime starts a program.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Invocation {
@@ -57,6 +60,14 @@ impl Invocation {
             "" => Some(true),
             rest => Some(rest.strip_prefix('=')?.starts_with(['t', 'T', '1'])),
         })
+    }
+
+    /// The name of its node: `--hostname-override`, or else the host name, if it can read that
+    /// (`component-helpers/node/util`, `GetHostname`).
+    pub fn node_name(&self) -> Option<String> {
+        let host = self.files.get(HOSTNAME_FILE).and_then(|content| str::from_utf8(content).ok());
+        let name = self.given("hostname-override").or(host)?.trim();
+        (!name.is_empty()).then(|| name.to_ascii_lowercase())
     }
 
     /// The version, or `usual` for an image without a version tag.

@@ -34,6 +34,10 @@ pub enum Msg {
     Exec { invocation: Arc<Invocation> },
     /// To a node's machine: append to a file.
     Append { path: String, text: String },
+    /// To a node's machine: replace a file, or remove it without `content`.
+    Write { path: String, content: Option<String> },
+    /// To a node's machine: the sender has another certificate on its port.
+    Listening,
     /// To the process that starts others for a client: end or kill the process.
     Signal { kill: bool },
     /// To the client that started a process: the process has started or failed.
@@ -80,7 +84,8 @@ impl Msg {
             Self::Host(msg) => msg.kind(),
             Self::End { .. } => "end of watch",
             Self::Exec { .. } => "exec",
-            Self::Append { .. } => "write",
+            Self::Append { .. } | Self::Write { .. } => "write",
+            Self::Listening => "listening",
             Self::Launched => "launched",
             Self::Signal { .. } => "signal",
             Self::Printed { .. } => "log",
@@ -149,6 +154,12 @@ impl Payload for Msg {
                 digest.str(path);
                 digest.str(text);
             }
+            Self::Write { path, content } => {
+                digest.u8(81);
+                digest.str(path);
+                content.iter().for_each(|text| digest.str(text));
+            }
+            Self::Listening => digest.u8(82),
             Self::Printed { lines } => {
                 digest.u8(70);
                 lines.iter().for_each(|line| digest.str(line));
@@ -193,8 +204,10 @@ impl Payload for Msg {
             | Self::Unit { .. }
             | Self::Manifests
             | Self::Launched
+            | Self::Listening
             | Self::Signal { .. } => 64,
             Self::Append { text, .. } => text.len() as u64,
+            Self::Write { content, .. } => content.as_ref().map_or(0, String::len) as u64,
             Self::Exec { .. } | Self::Printed { .. } | Self::Runtime { .. } | Self::Shim(_) => 256,
         }
     }
@@ -211,12 +224,16 @@ impl fmt::Display for Msg {
             Self::Answer { result: Ok(object), .. } => write!(f, "{}", object.title()),
             Self::Answer { result: Err(status), .. } => write!(f, "{}: {}", status.reason, status.message),
             Self::Event { kind, object, .. } => write!(f, "{} {}", kind.name(), object.title()),
-            Self::End { .. } | Self::Manifests | Self::Launched | Self::Signal { .. } | Self::Shim(_) => {
-                f.write_str(self.kind())
-            }
+            Self::End { .. }
+            | Self::Manifests
+            | Self::Launched
+            | Self::Listening
+            | Self::Signal { .. }
+            | Self::Shim(_) => f.write_str(self.kind()),
             Self::Exec { invocation } => f.write_str(&invocation.arguments.join(" ")),
             Self::Printed { lines } => f.write_str(lines.last().map_or("", String::as_str)),
             Self::Append { path, .. } => write!(f, ">> {path}"),
+            Self::Write { path, .. } => write!(f, "> {path}"),
             Self::Runtime { verb, name } => write!(f, "crictl {} {name}", verb.command()),
             Self::Unit { verb, .. } => write!(f, "systemctl {verb:?}"),
             Self::Host(msg) => write!(f, "{} {}", msg.kind(), msg.detail()),

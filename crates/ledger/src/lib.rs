@@ -8,6 +8,7 @@
 mod annotations;
 mod by_hand;
 mod cases;
+mod components;
 mod fields;
 mod images;
 mod marks;
@@ -18,6 +19,7 @@ mod spelling;
 
 pub use annotations::{ANNOTATIONS, GROUPS};
 pub use by_hand::of_start;
+pub use components::of_kernel;
 pub use fields::fields;
 pub use images::{IMAGES, NGINX};
 pub use marks::{Gap, Mark, Marks, When};

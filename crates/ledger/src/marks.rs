@@ -1,6 +1,7 @@
-//! The marks for a group of names. Lists of names are separated by spaces.
+//! The marks for a group of names. Lists of names are separated by spaces, and a final `*` stands for any ending.
 
 use json::Value;
+use kube_runtime::flag_table::Flag;
 
 /// The marks for the fields of a type, the flags of a program, or the settings in a file.
 #[derive(Clone, Copy, Debug)]
@@ -58,7 +59,7 @@ pub(crate) const fn fixed(names: &'static str, values: &'static str) -> Gap {
 }
 
 fn is_in(list: &str, name: &str) -> bool {
-    list.split(' ').any(|known| known == name)
+    list.split(' ').any(|known| known.strip_suffix('*').map_or(known == name, |start| name.starts_with(start)))
 }
 
 impl Gap {
@@ -112,6 +113,16 @@ impl Marks {
             None if is_in(self.simulated, name) => Mark::Simulated,
             None if is_in(self.inert, name) => Mark::Inert,
             None => Mark::Unmarked,
+        }
+    }
+
+    /// The notice for a flag with a value, if it needs one. A flag without a mark only needs none with its default.
+    pub(crate) fn flag_notice(&self, flag: Flag, value: &str) -> Option<String> {
+        let what = || format!("the flag --{} of {}", flag.name, self.subject);
+        match self.of(flag.name) {
+            Mark::Unmarked if flag.is_default(value) => None,
+            Mark::Unmarked => Some(format!("Kubarium does not simulate {}: {WITHOUT}.", what())),
+            _ => self.notice(flag.name, &value.into(), &what),
         }
     }
 

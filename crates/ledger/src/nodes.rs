@@ -6,6 +6,7 @@ use crate::settings::{SETTINGS, of_command_line, of_settings};
 use crate::spelling::{is_alike, misspelt};
 use certificate::{Certificate, Usage};
 use json::Value;
+use kube_runtime::network_plugins::NetworkPlugin;
 use machine_api::{Disk, Unit};
 
 /// The most notices for one file.
@@ -47,7 +48,11 @@ pub fn of_node(files: &[(String, Vec<u8>)], original: &[(String, String)]) -> Ve
         found.extend(config.iter().flat_map(|text| of_settings(text)));
     }
     let network = |disk: &Texts| {
-        let (_, text) = disk.0.iter().find(|(path, _)| path.starts_with("/etc/cni/net.d/"))?;
+        let (_, text) = disk
+            .0
+            .iter()
+            .find(|(path, _)| path.starts_with("/etc/cni/net.d/"))
+            .filter(|(path, _)| !NetworkPlugin::installs(path))?;
         Some(flat(&json::from_str(text).ok()?))
     };
     if let (Some(old), Some(new)) = (network(&before), network(&now)) {

@@ -4,7 +4,7 @@ use json::Value;
 use kube_api::schema::types;
 
 use crate::marks::{Mark, Marks};
-use crate::{annotations, cases, fields, images, settings};
+use crate::{annotations, cases, components, fields, images, settings};
 
 /// The notices for an object that the API server has stored, without repetitions.
 pub fn of_object(object: &Value) -> Vec<String> {
@@ -21,6 +21,7 @@ pub fn of_object(object: &Value) -> Vec<String> {
         found.extend(annotations::of_metadata(metadata));
     }
     found.extend(annotations::of_workload(object));
+    found.extend(components::of_workload(object));
     if kind == "ConfigMap" && object["metadata"]["namespace"] == "kube-system" {
         found.extend(settings::of_config_map(object));
     }

@@ -7,11 +7,14 @@ use json::Value;
 
 use crate::marks::{Gap, Mark, Marks, When, fixed, gap, marks};
 
-/// Flags that tune buffers, caches and concurrency, in any component.
-const TUNING: &str = "log-flush-frequency contention-profiling kube-api-burst kube-api-qps kube-api-content-type \
-    http2-max-streams-per-connection permit-address-sharing permit-port-sharing default-watch-cache-size watch-cache-sizes \
-    delete-collection-workers audit-log-maxage audit-log-maxbackup audit-log-compress min-resync-period \
-    cluster-name pod-infra-container-image";
+/// Flags that tune logging, buffers, caches and concurrency, or that the real component ignores, in any component.
+const TUNING: &str = "v vmodule help version log-flush-frequency log-json-* log-text-* contention-profiling kube-api-* \
+    concurrent-* mirroring-concurrent-* http2-max-streams-per-connection permit-* default-watch-cache-size watch-cache-sizes \
+    delete-collection-workers audit-log-maxage audit-log-maxbackup audit-log-compress audit-log-batch-* audit-webhook-batch-* \
+    apiserver-count kubelet-port kubelet-read-only-port etcd-count-metric-poll-period etcd-db-metric-poll-interval \
+    lease-reuse-duration-seconds min-resync-period cluster-name allow-untagged-cloud node-sync-period configure-cloud-routes \
+    pod-infra-container-image runtime-request-timeout event-burst event-qps registry-burst registry-qps max-open-files \
+    housekeeping-interval global-housekeeping-interval storage-driver-* config-sync-period";
 /// What happens with the files for a connection that has no handshake here.
 const FILES: &str = "the file is parsed, but nothing is signed or verified with it";
 
@@ -27,6 +30,8 @@ const MOST: usize = 3;
 const ACCESS: &str =
     "anonymous cacheAuthorizedTTL cacheTTL cacheUnauthorizedTTL clientCAFile enabled mode webhook x509";
 const ROTATION: &str = "no kubelet renews its certificate, which is valid for a year";
+const MODE: &str = "kube-proxy reports this mode, but writes the rules of iptables";
+const DEFAULT: &str = "everything works as with the default";
 const GATES: &str = "the names are checked, but no feature changes";
 
 /// The flags, by program.
@@ -41,7 +46,7 @@ pub static FLAGS: &[Marks] = &[
          service-account-key-file service-account-max-token-expiration service-account-signing-key-file \
          service-cluster-ip-range service-node-port-range tls-cert-file tls-private-key-file token-auth-file \
          authentication-config encryption-provider-config-automatic-reload event-ttl kubernetes-service-node-port \
-         runtime-config tls-min-version allow-privileged",
+         runtime-config tls-min-version allow-privileged api-audiences kubelet-certificate-authority service-account-issuer",
     )
     .inert(TUNING)
     .gaps(&[
@@ -49,7 +54,6 @@ pub static FLAGS: &[Marks] = &[
         fixed("advertise-address", "172.18.0.10 172.18.0.11 172.18.0.12 172.18.0.13 172.18.0.14"),
         gap("proxy-client-cert-file proxy-client-key-file", FILES).unless("/etc/kubernetes/pki/front-proxy-client.*"),
         gap("authorization-config", "the authorizers are Node and RBAC"),
-        fixed("service-account-issuer", "https://kubernetes.default.svc.cluster.local"),
         gap("feature-gates", "the names are checked and appear in /metrics, but no feature changes"),
         gap("oidc-issuer-url oidc-client-id", "no identity provider can be reached; use certificates or ServiceAccounts"),
         gap("profiling", "there is no /debug/pprof").unless("false"),
@@ -60,7 +64,8 @@ pub static FLAGS: &[Marks] = &[
          controllers kubeconfig large-cluster-size-threshold leader-elect node-cidr-mask-size node-cidr-mask-size-ipv4 node-eviction-rate \
          node-monitor-grace-period node-monitor-period root-ca-file secondary-node-eviction-rate \
          cluster-signing-cert-file cluster-signing-key-file secure-port tls-cert-file tls-private-key-file unhealthy-zone-threshold \
-         use-service-account-credentials",
+         use-service-account-credentials horizontal-pod-autoscaler-downscale-stabilization \
+         horizontal-pod-autoscaler-sync-period",
     )
     .inert(TUNING)
     .gaps(&[
@@ -81,14 +86,20 @@ pub static FLAGS: &[Marks] = &[
         "allowed-unsafe-sysctls anonymous-auth authentication-token-webhook authorization-mode bootstrap-kubeconfig \
          client-ca-file cluster-dns cluster-domain config config-dir container-runtime-endpoint eviction-hard \
          eviction-pressure-transition-period fail-swap-on kube-reserved kubeconfig manifest-url max-pods read-only-port \
-         resolv-conf rotate-server-certificates seccomp-default system-reserved",
+         resolv-conf rotate-server-certificates seccomp-default system-reserved hostname-override tls-cert-file \
+         tls-private-key-file",
     )
     .inert(TUNING)
     .gaps(&[
         gap("feature-gates", GATES),
         gap("rotate-certificates", ROTATION).only("false"),
         gap("node-labels register-with-taints", "the node registers without them; use kubectl label or kubectl taint"),
+        gap("node-ip", "a node has the only address of its machine").unless("172.18.0.1*"),
+        fixed("cgroup-driver", "systemd"),
     ]),
+    marks("kube-proxy", "cluster-cidr config hostname-override kubeconfig")
+        .inert(TUNING)
+        .gaps(&[gap("feature-gates", "no feature changes"), gap("proxy-mode", MODE).only("ipvs nftables")]),
     marks(
         "etcd",
         "advertise-client-urls cert-file client-cert-auth data-dir force-new-cluster initial-cluster \
@@ -111,29 +122,36 @@ pub static SETTINGS: &[Marks] = &[
         "KubeletConfiguration",
         "allowedUnsafeSysctls authentication authorization clusterDNS clusterDomain containerRuntimeEndpoint evictionHard \
          evictionPressureTransitionPeriod failSwapOn kubeReserved maxPods readOnlyPort resolvConf seccompDefault \
-         serverTLSBootstrap staticPodPath staticPodURL systemReserved",
+         serverTLSBootstrap staticPodPath staticPodURL systemReserved tlsCertFile tlsPrivateKeyFile",
     )
-    .inert("logging").gaps(&[gap("rotateCertificates", ROTATION).only("false"),
+    .inert("logging eventBurst eventRecordQPS kubeAPIBurst kubeAPIQPS maxOpenFiles registryBurst registryPullQPS runtimeRequestTimeout").gaps(&[gap("rotateCertificates", ROTATION).only("false"),
         fixed("cgroupDriver", "systemd"),
         gap("featureGates", GATES),
-        gap("memorySwap", "no container uses swap"),
+        gap("memorySwap", "no container uses swap").only(r#"{"swapBehavior":"LimitedSwap"}"#),
+        gap("address", DEFAULT).unless("0.0.0.0"),
+        gap("port", DEFAULT).unless("10250 0"),
+        gap(
+            "cgroupsPerQOS cpuCFSQuota enableControllerAttachDetach enableDebuggingHandlers enableServer makeIPTablesUtilChains \
+             registerNode serializeImagePulls",
+            DEFAULT,
+        )
+        .unless("true"),
         gap("evictionSoft evictionSoftGracePeriod", "pods are only evicted at the limits in evictionHard"),
         fixed("healthzBindAddress", "127.0.0.1"),
         fixed("healthzPort", "10248"),
     ]),
     marks("KubeProxyConfiguration", "clientConnection clusterCIDR").inert("logging").gaps(&[
-        gap("mode", "kube-proxy reports this mode, but writes the rules of iptables").only("ipvs nftables"),
+        gap("mode", MODE).only("ipvs nftables"),
         fixed("bindAddress", "0.0.0.0"),
     ]),
     marks(
         "ClusterConfiguration",
         "apiServer caCertificateValidityPeriod certificateValidityPeriod controlPlaneEndpoint controllerManager etcd \
-         kubernetesVersion networking scheduler",
+         imageRepository kubernetesVersion networking scheduler",
     )
     .gaps(&[
         fixed("clusterName", "kubernetes"),
         fixed("certificatesDir", "/etc/kubernetes/pki"),
-        fixed("imageRepository", "registry.k8s.io"),
         fixed("encryptionAlgorithm", "RSA-2048"),
     ]),
     marks("containerd", "disabled_plugins runtime_type").inert("SystemdCgroup").gaps(&[
@@ -194,6 +212,9 @@ pub(crate) fn of_flags(program: &str, words: &[&str]) -> Vec<String> {
         let flag = word.strip_prefix("--")?;
         let next = words.get(at + 1).copied().filter(|next| !next.starts_with('-'));
         let (name, value) = flag.split_once('=').unwrap_or((flag, next.unwrap_or("true")));
+        if let Some(flag) = kube_runtime::flag_table::find(program, name) {
+            return marks.flag_notice(flag, value);
+        }
         marks
             .notice(name.trim_start_matches("experimental-"), &value.into(), &|| {
                 format!("the flag --{name} of {program}")
@@ -220,6 +241,11 @@ pub fn of_settings(text: &str) -> Vec<String> {
         if ["kubeReserved", "systemReserved"].iter().any(|list| !file[*list]["memory"].is_null()) {
             let text = "Kubarium's kubelet only keeps back its eviction threshold once you reserve memory, while a real one \
                 always does: the new allocatable memory is right, but the old one was 100Mi too high.";
+            found.push(text.to_owned());
+        }
+        if file["resolvConf"].text().starts_with("/run/systemd/resolve/") {
+            let text = "Kubarium's machines run Debian without systemd-resolved, so no pod starts with a resolvConf in \
+                /run/systemd/resolve; use /etc/resolv.conf.";
             found.push(text.to_owned());
         }
         if marks.subject == "KubeProxyConfiguration" && file["clientConnection"]["kubeconfig"].is_null() {
@@ -249,7 +275,7 @@ pub fn of_containerd(config: &Value) -> Vec<String> {
 
 /// The notice for a file that is an EncryptionConfiguration with a KMS provider.
 pub fn of_encryption(text: &str) -> Option<String> {
-    let file = text.contains("EncryptionConfiguration").then(|| yaml::documents(text).ok())??.into_iter().next()?;
+    let file = text.contains("EncryptionConfig").then(|| yaml::documents(text).ok())??.into_iter().next()?;
     let mut providers = file["resources"].as_array()?.iter().filter_map(|one| one["providers"].as_array()).flatten();
     let text = "Kubarium does not simulate KMS providers: the API server does not start with this EncryptionConfiguration; use \
         aescbc, aesgcm or secretbox.";
@@ -316,6 +342,8 @@ mod tests {
         let count = |line: &str| of_command_line(&line.split(' ').collect::<Vec<_>>()).len();
         assert_eq!(count("/usr/bin/kubelet --config /a --cpu-manager-policy static"), 1);
         assert_eq!(count("kubelet --no-such-flag=1"), 0);
+        assert_eq!(count("kubelet --v=2 --register-node --sync-frequency 60s"), 0);
+        assert_eq!(count("kubelet --register-node=false"), 1);
         assert_eq!(["false", "true"].map(|value| count(&format!("kube-scheduler --profiling={value}"))), [0, 1]);
     }
 

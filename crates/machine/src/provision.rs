@@ -142,16 +142,26 @@ pub(crate) fn install_programs(os: &Os, code: Code, transport: Rc<dyn Transport>
 
 /// Adds the files from a node's packages: Debian's, and unless it is a plain machine, those of Kubernetes and containerd.
 pub(crate) fn add_packages(files: &Files, setup: &Setup) {
-    for directory in
-        ["/etc/modules-load.d", "/etc/sysctl.d", "/etc/systemd/system", "/run", "/usr/share/keyrings", "/var/lib"]
-    {
+    for directory in [
+        "/etc/modprobe.d",
+        "/etc/modules-load.d",
+        "/etc/sysctl.d",
+        "/etc/systemd/system",
+        "/run",
+        "/usr/share/keyrings",
+        "/var/lib",
+    ] {
         let _ = files.mkdir_all(directory);
+    }
+    for directory in ["apt.conf.d", "keyrings", "preferences.d", "sources.list.d", "trusted.gpg.d"] {
+        let _ = files.mkdir_all(&format!("/etc/apt/{directory}"));
     }
     let _ = files.with(|files| files.symlink("/run", "/var/run"));
     if setup.nodes.is_plain() {
         return;
     }
     let _ = files.mkdir_all(MANIFESTS);
+    let _ = files.mkdir_all("/etc/cni/net.d");
     // Node agents mount these.
     for folder in [
         "kubelet/device-plugins",

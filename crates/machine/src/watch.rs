@@ -39,8 +39,16 @@ const KERNEL: [&str; 3] = ["/proc/swaps", ADDED_NETWORK, machine_api::firewall::
 const CONFIG: &str = "/var/lib/kubelet/config.yaml";
 
 /// Single files that affect the kubelet or containerd.
-const SETTINGS: [&str; 4] =
-    ["/etc/containerd/config.toml", "/etc/hosts", "/etc/resolv.conf", "/proc/sys/vm/nr_hugepages"];
+const SETTINGS: [&str; 8] = [
+    "/etc/containerd/config.toml",
+    "/etc/hostname",
+    "/etc/hosts",
+    "/etc/resolv.conf",
+    "/proc/sys/net/bridge/bridge-nf-call-iptables",
+    "/proc/sys/net/ipv4/ip_forward",
+    "/proc/sys/vm/nr_hugepages",
+    "/run/flannel/subnet.env",
+];
 /// The flags and settings that are followed by the path of further settings.
 const POINTERS: [&str; 4] = ["EnvironmentFile", "--config", "--config-dir", "resolvConf:"];
 

@@ -261,6 +261,7 @@ impl<'a> Case<'a> {
 
     /// Like [`Case::blame_files`], for a program that has logged an error.
     pub fn blame_files_for(&mut self, node: &str, error: &str, matters: &dyn Fn(&str) -> bool) -> bool {
+        let node = &self.machine(node);
         let journal = self.scene.journal();
         let mut suspects = Vec::new();
         for (index, deed) in journal.latest() {

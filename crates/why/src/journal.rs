@@ -275,7 +275,9 @@ impl Journal {
     fn compare(&mut self, at: u64, node: &str, before: &SortedMap<String, Bytes>, now: &SortedMap<String, Bytes>) {
         for path in before.keys().chain(now.keys().filter(|path| !before.contains_key(*path))) {
             let (before, after) = (before.get(path).cloned(), now.get(path).cloned());
-            if before != after {
+            // An add-on has installed such a file, not you.
+            let is_installed = before.is_none() && kube_runtime::network_plugins::NetworkPlugin::installs(path);
+            if before != after && !is_installed {
                 self.add(at, By::Program, What::File { node: node.to_owned(), path: path.clone(), before, after });
             }
         }

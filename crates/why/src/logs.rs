@@ -53,7 +53,7 @@ pub enum Cause {
 
 /// The containers of a node, the newest first.
 pub fn containers(case: &Case, node: &str) -> Vec<Container> {
-    match case.scene.ask(node, &Request::Cri(Cri::Containers)) {
+    match case.ask(node, &Request::Cri(Cri::Containers)) {
         Some(Response::Containers(all)) => all,
         _ => Vec::new(),
     }
@@ -61,7 +61,7 @@ pub fn containers(case: &Case, node: &str) -> Vec<Container> {
 
 /// The last lines of a container's log that are not empty.
 pub fn lines(case: &Case, node: &str, id: &str) -> Vec<String> {
-    let Some(Response::Log(Some(log))) = case.scene.ask(node, &Request::Cri(Cri::Log(id.to_owned()))) else {
+    let Some(Response::Log(Some(log))) = case.ask(node, &Request::Cri(Cri::Log(id.to_owned()))) else {
         return Vec::new();
     };
     let mut lines: Vec<String> =
@@ -71,7 +71,7 @@ pub fn lines(case: &Case, node: &str, id: &str) -> Vec<String> {
 }
 
 pub fn of_service(case: &Case, node: &str, service: Service) -> Vec<String> {
-    match case.scene.ask(node, &Request::Journal(service)) {
+    match case.ask(node, &Request::Journal(service)) {
         Some(Response::Journal(lines)) => lines,
         _ => Vec::new(),
     }

@@ -33,7 +33,7 @@ pub fn look_up(case: &Case, name: &str) -> Option<Lookup> {
     let dns = case.get("Service", SYSTEM, "kube-dns")?;
     services::endpoints(case, &dns, query_port(&dns).map_or("", ServicePort::name)).into_iter().find_map(|endpoint| {
         let request = Request::Lookup { server: endpoint.address, name: name.to_owned() };
-        match case.scene.ask(node_of(&endpoint.pod?), &request)? {
+        match case.ask(node_of(&endpoint.pod?), &request)? {
             Response::Lookup(answer) => Some(answer),
             _ => None,
         }

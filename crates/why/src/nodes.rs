@@ -126,7 +126,7 @@ fn ready(case: &mut Case, node: &Object) -> Fault {
 
 /// Explains that the kubelet of a node has no serving certificate, and returns whether that is so.
 pub fn awaits_certificate(case: &mut Case, node: &Object) -> bool {
-    if case.scene.ask(node.name(), &Request::AwaitsCertificate).is_none() {
+    if case.ask(node.name(), &Request::AwaitsCertificate).is_none() {
         return false;
     }
     case.about(node, Cause::NoCertificate);
@@ -201,7 +201,7 @@ fn service(case: &mut Case, node: &str, service: Service) {
     if imposed(case, component) || units::down(case, component) {
         return;
     }
-    let is_known = match case.scene.ask(node, &Request::Status(service)) {
+    let is_known = match case.ask(node, &Request::Status(service)) {
         Some(Response::Status(Status { state: ActiveState::Activating, code: 137, .. })) => {
             case.about(component, processes::Cause::Killed);
             case.blame_fault(component, &[Press::Kill]);

@@ -10,7 +10,7 @@ use net::Peer;
 
 /// Explains why a pod cannot connect to one of its peers, if it cannot.
 pub fn unreachable(case: &mut Case, pod: &Object) -> Fault {
-    let Response::Peers(mut peers) = case.scene.ask(node_of(pod), &Request::Peers)? else { return None };
+    let Response::Peers(mut peers) = case.ask(node_of(pod), &Request::Peers)? else { return None };
     peers.retain(|(uid, peer)| uid == pod.uid() && !container_api::is_loopback(&peer.host));
     // Replicas have the same peers.
     let owner = controller(pod).map_or(pod.uid(), |owner| owner.uid());

@@ -201,7 +201,7 @@ fn fine(case: &mut Case, pod: &Object) {
         return;
     }
     case.about(pod, Cause::Ready);
-    let Some(Response::Stats(usage)) = case.scene.ask(node_of(pod), &Request::Stats) else { return };
+    let Some(Response::Stats(usage)) = case.ask(node_of(pod), &Request::Stats) else { return };
     let is_own = |id: &str| pod.as_pod().status().container_statuses().iter().any(|of| of.container_id().ends_with(id));
     let bytes: u64 = usage.iter().filter(|usage| is_own(&usage.id)).map(|usage| usage.memory).sum();
     if bytes >= 1 << 20 {

@@ -3,6 +3,9 @@
 use crate::case::Case;
 use crate::members::Etcdctl;
 use crate::{Member, Process};
+use kube_runtime::files::machine_id;
+use kube_types::Typed;
+use machine_api::node::{Request, Response};
 use protocol::{Fault, Nodes, Power, Program};
 
 /// What a component is.
@@ -60,6 +63,7 @@ impl Case<'_> {
 
     pub fn component(&self, role: Role, node: &str) -> Component {
         let layout = self.layout();
+        let node = &self.machine(node);
         let process = match role {
             API_SERVER | CONTROLLER_MANAGER | SCHEDULER => layout.process(role.name(), node),
             Role::Program(program) => program.on(node).to_string(),
@@ -68,6 +72,22 @@ impl Case<'_> {
             Role::Balancer => role.name().to_owned(),
         };
         Component { role, node: node.to_owned(), process, is_single: layout.control_planes == 1, endpoint: None }
+    }
+
+    /// The machine of a node. It has another name if its kubelet has got one from a flag or a new host name.
+    pub fn machine(&self, node: &str) -> String {
+        let layout = self.layout();
+        let renamed = || {
+            let stored = self.get("Node", "", node)?;
+            let id = stored.as_node().status().node_info().machine_id();
+            (0..layout.count()).map(|index| layout.name(index)).find(|name| !id.is_empty() && machine_id(name) == id)
+        };
+        layout.index(node).is_none().then(renamed).flatten().unwrap_or_else(|| node.to_owned())
+    }
+
+    /// Sends a request to the services on the machine of a node.
+    pub fn ask(&self, node: &str, request: &Request) -> Option<Response> {
+        self.scene.ask(&self.machine(node), request)
     }
 
     /// The process of a component; `None` if the world has no such component.

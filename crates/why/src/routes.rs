@@ -29,7 +29,7 @@ pub enum Flaw {
 /// What a node would do with a connection.
 pub fn route(case: &Case, node: &str, source: &str, (to, port): (&str, u16), is_udp: bool) -> Route {
     let connection = Connection { source: source.to_owned(), to: to.to_owned(), port, is_udp };
-    match case.scene.ask(node, &Request::Route(connection)) {
+    match case.ask(node, &Request::Route(connection)) {
         Some(Response::Route(route)) => route,
         _ => Route::default(),
     }

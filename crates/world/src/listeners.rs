@@ -73,6 +73,11 @@ impl World {
             self.cluster.set_port(process, addresses(&listener.machine, port), port.tls.clone());
             self.refresh_network();
         }
+        if let (Service::Kubelet(_), Some(tls)) =
+            (&listener.service, listener.ports.first().and_then(|port| port.tls.as_ref()))
+        {
+            self.review_node_name(process, &tls.certificate.subject);
+        }
         if listener.service == Service::Api {
             self.cluster.share_balancer();
         }

@@ -22,7 +22,12 @@ pub(crate) fn machine_request(mail: &Mail<Carried>) -> Option<(NodeId, Carried)>
     match &mail.input {
         Input::Message {
             from,
-            msg: msg @ (Carried::Exec { .. } | Carried::Signal { .. } | Carried::Append { .. }),
+            msg:
+                msg @ (Carried::Exec { .. }
+                | Carried::Signal { .. }
+                | Carried::Append { .. }
+                | Carried::Write { .. }
+                | Carried::Listening),
         } => Some((*from, msg.clone())),
         _ => None,
     }

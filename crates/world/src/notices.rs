@@ -95,6 +95,17 @@ impl World {
         }
     }
 
+    /// Gives a notice if a kubelet has started with a node name that its machine did not have at first.
+    pub(crate) fn review_node_name(&mut self, kubelet: sim::NodeId, name: &str) {
+        let machine = self.cluster.name_of(kubelet).trim_start_matches("kubelet ");
+        if machine != name {
+            self.machine.notice(format!(
+                "Kubarium's diagram keeps calling the machine {machine}, and does not connect it with the node {name}; use \
+                 kubectl to see that node and its pods."
+            ));
+        }
+    }
+
     /// Gives the notices for the settings of a node.
     pub(crate) fn review_files(&mut self, node: &str, files: &[(String, Vec<u8>)]) {
         let setup = self.cluster.setup();
@@ -102,6 +113,7 @@ impl World {
             let original = kube_runtime::files::of(setup.nodes, setup.nodes.index(node).unwrap_or_default(), true);
             self.give_notices(ledger::of_node(files, &original));
         }
+        self.give_notices(ledger::of_kernel(files));
         self.give_notices(kube_node::containerd_config(files).iter().flat_map(ledger::of_containerd).collect());
         let texts = files.iter().filter_map(|(_, content)| str::from_utf8(content).ok());
         self.give_notices(texts.filter_map(ledger::of_encryption).collect());

@@ -257,6 +257,17 @@ impl World {
         }
     }
 
+    /// Writes a file on a node, or removes it without `content`.
+    fn write_for_kubelet(&mut self, kubelet: NodeId, node: &str, path: &str, content: Option<&str>) {
+        let Some(content) = content else { return self.machine.remove(&self.on_node(node, path)) };
+        self.machine.write(&self.on_node(node, path), content.as_bytes());
+
+        // The machine does not report this change, and may have just reported its files without it.
+        if let Some(component) = self.cluster.component_mut(kubelet) {
+            component.on_disk(kube_node::kubelet::INSTALLED_FILES, &[(path.to_owned(), content.into())]);
+        }
+    }
+
     /// Carries out a kubelet's request to its machine: etcd's data is in the machine's file system.
     fn execute_request(&mut self, kubelet: NodeId, ordered: &Msg) {
         if let Msg::Append { path, text } = ordered {
@@ -268,6 +279,8 @@ impl World {
         let node = self.cluster.name_of(kubelet).strip_prefix("kubelet ").unwrap_or_default().to_owned();
         self.cluster.run_until(self.now());
         match ordered {
+            Msg::Write { path, content } => return self.write_for_kubelet(kubelet, &node, path, content.as_deref()),
+            Msg::Listening => return self.publish_ports(kubelet),
             Msg::Exec { invocation } => {
                 // The data directory is a volume from the node.
                 let on_node = |argument: &String| {

@@ -89,6 +89,8 @@ pub(crate) fn kind(msg: &Msg) -> Option<WireKind> {
         | Msg::Launched
         | Msg::Printed { .. }
         | Msg::Append { .. }
+        | Msg::Write { .. }
+        | Msg::Listening
         | Msg::Unit { .. }
         | Msg::Runtime { .. }
         | Msg::Manifests

@@ -1,6 +1,7 @@
 //! `cargo xtask codegen`: extracts `crates/kube-api/src/facts.txt` from the OpenAPI document of a Kubernetes release.
 
 mod document;
+mod flags;
 mod go;
 
 use std::path::Path;
@@ -22,6 +23,19 @@ pub fn main(words: Vec<String>) -> Result<(), String> {
         read_go(Path::new(&directory), &mut sources).map_err(|error| format!("{directory}: {error}"))?;
         std::fs::write(sh::root().join(GO), sources.table(&read()?)).map_err(|error| format!("{GO}: {error}"))?;
         println!("codegen: wrote {GO}");
+        return Ok(());
+    }
+    if let Some(directory) = args.value("--flags")? {
+        args.finish()?;
+        let programs = Path::new(&directory);
+        let tables = [
+            (flags::COMPONENT_TABLE, flags::component_table(programs)?),
+            (flags::KUBEADM_TABLE, flags::kubeadm_table(programs)?),
+        ];
+        for (path, table) in tables {
+            std::fs::write(sh::root().join(path), table).map_err(|error| format!("{path}: {error}"))?;
+            println!("codegen: wrote {path}");
+        }
         return Ok(());
     }
     let only = args.value("--only")?;

@@ -2,6 +2,7 @@
 
 use super::{CONFIG, expires, is_external, read_configuration};
 use crate::connection::KUBECONFIG;
+use crate::options;
 use crate::pki::{AUTHORITIES, CERTIFICATES, Paper, USERS};
 use crate::table::{short, table};
 use calendar::Moment;
@@ -13,7 +14,7 @@ pub static CHECK_EXPIRATION: Command = Command::leaf(
     "check-expiration",
     "[flags]",
     "Check certificates expiration for a Kubernetes cluster",
-    &[&CONFIG, &KUBECONFIG],
+    &[&CONFIG, &KUBECONFIG, &options::CERTIFICATE_FOLDER, &options::PRINTING, &options::TEXT_OUTPUT],
     |cli| Box::pin(async move { check(&cli).await }),
 );
 

@@ -3,6 +3,7 @@
 use super::{CONFIG, is_external, read_configuration};
 use crate::connection::KUBECONFIG;
 use crate::kubeconfig;
+use crate::options;
 use crate::pki::{AUTHORITIES, CERTIFICATES, Paper, Place, USERS};
 use crate::signer;
 use json::Value;
@@ -10,7 +11,7 @@ use kube_client::cli::Cli;
 use kube_client::cmdline::{Command, Flag};
 use kube_client::failure::Failure;
 
-const FLAGS: &[&[Flag]] = &[&CONFIG, &KUBECONFIG];
+const FLAGS: &[&[Flag]] = &[&CONFIG, &KUBECONFIG, &options::CERTIFICATE_FOLDER];
 
 const fn renews(name: &'static str, short: &'static str) -> Command {
     Command::leaf(name, "[flags]", short, FLAGS, |cli| Box::pin(async move { renew(&cli).await }))
@@ -114,7 +115,7 @@ fn write(cli: &Cli, paper: &Paper, cluster: &Value) -> Result<(), Failure> {
         let certificate = machine_api::Certificate { hosts, ..certificate.clone() };
         signer::issue(&cli.process, &certificate, &|path| path.to_owned(), cluster)
     };
-    let (name, address) = (node.name(), node.address());
+    let (name, address) = (crate::registration::current_name(cli, &**node), node.address());
     // The server address in a kubeconfig file is kept.
     let known = files.read(&path).map(|text| String::from_utf8_lossy(&text).into_owned()).unwrap_or_default();
     let own = format!("{address}:6443");

@@ -2,17 +2,21 @@
 
 use crate::VERSION;
 use crate::configuration::Cluster;
+use crate::options;
 use kube_client::cli::Cli;
-use kube_client::cmdline::Command;
+use kube_client::cmdline::{Command, Flag};
 use kube_client::failure::Failure;
 
 pub static PRINT: Command = Command::group("print", "", "Print configuration", &[&INIT, &JOIN]);
+
+static COMPONENTS: [Flag; 1] =
+    [Flag::list("component-configs", "also print the defaults of these components").unsupported()];
 
 static INIT: Command = Command::leaf(
     "init-defaults",
     "[flags]",
     "Print the configuration that 'kubeadm init' has by default",
-    &[],
+    &[&COMPONENTS, &options::UNREAD_KUBECONFIG],
     |cli| Box::pin(async move { init(&cli) }),
 );
 
@@ -20,7 +24,7 @@ static JOIN: Command = Command::leaf(
     "join-defaults",
     "[flags]",
     "Print the configuration that 'kubeadm join' has by default",
-    &[],
+    &[&options::UNREAD_KUBECONFIG],
     |cli| Box::pin(async move { join(&cli) }),
 );
 

@@ -1,28 +1,47 @@
 //! `kubeadm config validate` and `migrate`: check a configuration file, and convert it to the current version.
 
 use crate::configuration::{CURRENT, Cluster, DEPRECATED, File, arguments, merge};
+use crate::options;
 use json::{Value, json};
 use kube_client::cli::Cli;
 use kube_client::cmdline::{Command, Flag};
 use kube_client::failure::Failure;
 
-static FILE: [Flag; 1] = [Flag::text("config", "path of a configuration file for kubeadm")];
+static FILE: [Flag; 2] = [
+    Flag::switch("allow-deprecated-api", "do not warn about a deprecated version"),
+    Flag::text("config", "path of a configuration file for kubeadm"),
+];
+/// This release has no experimental version.
+static EXPERIMENTAL: [Flag; 1] = [Flag::switch("allow-experimental-api", "allow experimental versions").inert()];
 static FILES: [Flag; 2] = [
     Flag::text("old-config", "path of the file to convert"),
     Flag::text("new-config", "path for the result instead of standard output"),
 ];
 
-pub static VALIDATE: Command =
-    Command::leaf("validate", "[flags]", "Check a file with a configuration for kubeadm", &[&FILE], |cli| {
+pub static VALIDATE: Command = Command::leaf(
+    "validate",
+    "[flags]",
+    "Check a file with a configuration for kubeadm",
+    &[&FILE, &EXPERIMENTAL, &options::UNREAD_KUBECONFIG],
+    |cli| {
         Box::pin(async move {
-            File::read(&cli, &text(&cli, "config")?)?;
+            let content = text(&cli, "config")?;
+            match cli.flags.bool("allow-deprecated-api") {
+                true => File::parse(&content).map_err(Failure::plain)?,
+                false => File::read(&cli, &content)?,
+            };
             cli.println("ok");
             Ok(())
         })
-    });
+    },
+);
 
-pub static MIGRATE: Command =
-    Command::leaf("migrate", "[flags]", "Convert a configuration to kubeadm's current version", &[&FILES], |cli| {
+pub static MIGRATE: Command = Command::leaf(
+    "migrate",
+    "[flags]",
+    "Convert a configuration to kubeadm's current version",
+    &[&FILES, &EXPERIMENTAL, &options::UNREAD_KUBECONFIG],
+    |cli| {
         Box::pin(async move {
             let old = text(&cli, "old-config")?;
             File::parse(&old).map_err(Failure::plain)?;
@@ -38,7 +57,8 @@ pub static MIGRATE: Command =
             }
             Ok(())
         })
-    });
+    },
+);
 
 /// The content of the file in a flag.
 fn text(cli: &Cli, flag: &str) -> Result<String, Failure> {

@@ -7,6 +7,7 @@ use super::Init;
 use super::files::address;
 use crate::configuration::merge;
 use crate::connection::put;
+use crate::images::REPOSITORY;
 use kube_client::failure::Failure;
 
 /// The kinds of these objects, and the paths under which they are created.
@@ -23,9 +24,12 @@ const KINDS: [(&str, &str, &str); 9] = [
 ];
 
 pub async fn install(init: &Init) -> Result<(), Failure> {
-    let skipped = init.skipped();
     for (part, shown) in [("coredns", "CoreDNS"), ("kube-proxy", "kube-proxy")] {
-        if skipped.iter().any(|name| *name == format!("addon/{part}")) {
+        if !init.is_wanted("addon", part) {
+            continue;
+        }
+        if init.cli.flags.bool("print-manifest") {
+            objects(init, part).iter().for_each(|object| init.cli.print(format!("---\n{}", yaml::write(object))));
             continue;
         }
         if !init.settings.dry_run {
@@ -65,13 +69,24 @@ fn adapt(object: &mut Value, init: &Init) {
     }
 }
 
+/// The objects of an addon, with the settings of this cluster.
+fn objects(init: &Init, part: &str) -> Vec<Value> {
+    let settings = &init.settings;
+    let mut text = OBJECTS.replace("10.96.0.10", &address(&settings.service_subnet, 10));
+    if settings.repository() != REPOSITORY {
+        // Only the default registry has a directory for CoreDNS.
+        text = text.replace("/coredns/coredns:", "/coredns:").replace(REPOSITORY, settings.repository());
+    }
+
+    let mut objects = json::from_str(&text.replace("RELEASE", &settings.version)).unwrap_or_default().into_items();
+    objects.retain(|object| is_of(object, part));
+    objects.iter_mut().for_each(|object| adapt(object, init));
+    objects
+}
+
 async fn apply(init: &Init, part: &str) -> Result<(), Failure> {
     let client = init.client()?;
-    let names = address(&init.settings.service_subnet, 10);
-    let objects = OBJECTS.replace("10.96.0.10", &names).replace("RELEASE", &init.settings.version);
-    let mut objects = json::from_str(&objects).unwrap_or_default().into_items();
-    objects.iter_mut().for_each(|object| adapt(object, init));
-    for object in objects.iter().filter(|object| is_of(object, part)) {
+    for object in &objects(init, part) {
         let Some((_, root, plural)) = KINDS.iter().find(|(kind, ..)| object["kind"] == *kind) else { continue };
         let path = match object["metadata"]["namespace"].as_str() {
             Some(namespace) => format!("{root}/namespaces/{namespace}/{plural}"),

@@ -27,14 +27,14 @@ pub async fn certificates(init: &Init) -> Result<(), Failure> {
     let of = |name: &'static str| AUTHORITIES.iter().filter(move |paper| paper.name == name);
     let signed = |name: &'static str| CERTIFICATES.iter().filter(move |paper| paper.authority == name);
     let papers = ["ca", "front-proxy-ca", "etcd-ca"].into_iter().flat_map(|name| of(name).chain(signed(name)));
-    for paper in papers.filter(|paper| init.is_wanted(paper.name)) {
+    for paper in papers.filter(|paper| init.is_wanted("certs", paper.name)) {
         write(init, paper)?;
         init.takes(150).await;
     }
     if init.joins {
         init.say(format_args!("[certs] Valid certificates and keys now exist in \"{DIR}\""));
     }
-    if !init.is_wanted("sa") {
+    if !init.is_wanted("certs", "sa") {
         return Ok(());
     }
     if init.cli.process.fs().exists(&init.settings.path(&format!("{DIR}/sa.key"))) {
@@ -109,7 +109,9 @@ pub async fn kubeconfigs(init: &Init) -> Result<(), Failure> {
     let issue = |certificate: &Certificate| issue(init, certificate);
     // A joining kubelet requests its own certificate, and `super-admin.conf` exists only on the first node.
     let own = |user: &&Paper| !init.joins || !matches!(user.file, "kubelet.conf" | "super-admin.conf");
-    for user in USERS.iter().filter(own).filter(|user| init.is_wanted(user.name.trim_end_matches(".conf"))) {
+    for user in
+        USERS.iter().filter(own).filter(|user| init.is_wanted("kubeconfig", user.name.trim_end_matches(".conf")))
+    {
         init.say(format_args!("[kubeconfig] Writing \"{}\" kubeconfig file", user.file));
         for (path, content) in user.files(&init.place(), &authority, &issue) {
             init.write(&path, content)?;
@@ -146,9 +148,9 @@ staticPodPath: /etc/kubernetes/manifests
 
 /// The files of a kubelet with their messages. They are the same for `init` and `join`
 /// (`cmd/kubeadm/app/phases/kubelet`).
-pub fn of_kubelet(node: &Registration, config: String) -> [(&'static str, &'static str, String); 2] {
+pub fn of_kubelet(environment: String, config: String) -> [(&'static str, &'static str, String); 2] {
     [
-        ("kubelet environment file with flags", registration::ENVIRONMENT, node.environment()),
+        ("kubelet environment file with flags", registration::ENVIRONMENT, environment),
         ("kubelet configuration", KUBELET_CONFIG_PATH, config),
     ]
 }
@@ -169,7 +171,8 @@ pub fn kubelet_config(init: &Init) -> String {
 }
 
 pub async fn start_kubelet(init: &Init) -> Result<(), Failure> {
-    for (what, path, content) in of_kubelet(&Registration(&init.settings.file.init), kubelet_config(init)) {
+    let environment = Registration(&init.settings.file.init).environment(&init.cli, &*init.node);
+    for (what, path, content) in of_kubelet(environment, kubelet_config(init)) {
         init.say(format_args!("[kubelet-start] Writing {what} to file \"{path}\""));
         init.write(path, content)?;
     }

@@ -7,7 +7,7 @@ use kube_api::kubeadm::MANIFESTS;
 
 use super::Init;
 use crate::configuration::arguments;
-use crate::images::{REPOSITORY, etcd_tag};
+use crate::images::etcd_tag;
 use kube_client::failure::Failure;
 
 /// The manifest directory of the kubelet.
@@ -20,13 +20,16 @@ pub fn path(name: &str) -> String {
 }
 
 pub async fn etcd(init: &Init) -> Result<(), Failure> {
+    if !init.is_wanted("etcd", "local") {
+        return Ok(());
+    }
     init.say(format_args!("[etcd] Creating static Pod manifest for local etcd in \"{DIR}\""));
     write(init, "etcd").await
 }
 
 pub async fn control_plane(init: &Init) -> Result<(), Failure> {
     init.say(format_args!("[control-plane] Using manifest folder \"{DIR}\""));
-    for name in NAMES[..3].iter().filter(|name| init.is_wanted(name.trim_start_matches("kube-"))) {
+    for name in NAMES[..3].iter().filter(|name| init.is_wanted("control-plane", name.trim_start_matches("kube-"))) {
         init.say(format_args!("[control-plane] Creating static Pod manifest for \"{name}\""));
         write(init, name).await?;
     }
@@ -63,7 +66,7 @@ pub fn pod(init: &Init, name: &str) -> Value {
     let mut pod = yaml::documents(&text).unwrap_or_default().into_iter().next().unwrap_or_default();
     let tag = if name == "etcd" { etcd_tag(&crate::release(&init.cli), &settings.version) } else { &settings.version };
     let container = &mut pod["spec"]["containers"][0];
-    container["image"] = format!("{REPOSITORY}/{name}:{tag}").into();
+    container["image"] = format!("{}/{name}:{tag}", settings.repository()).into();
     if let Some(words) = container["command"].as_array_mut() {
         let pods = ["--allocate-node-cidrs=", "--cluster-cidr="];
         let is_of_pods =

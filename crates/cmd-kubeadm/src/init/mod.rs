@@ -14,9 +14,9 @@ use std::rc::Rc;
 use crate::connection::of_file;
 use crate::copycerts;
 use crate::kubeconfig::ADMIN;
-use crate::pki::Place;
+use crate::pki::{AUTHORITIES, CERTIFICATES, Place, USERS};
 use crate::registration::{self, Registration};
-use crate::{preflight, token};
+use crate::{options, preflight, token};
 use kube_client::cli::Cli;
 use kube_client::client::Client;
 use kube_client::cmdline::{Command, Flag, RunFuture};
@@ -29,19 +29,14 @@ pub(super) use settings::Settings;
 pub use files::of_kubelet;
 pub(super) use upload::{BINDINGS, BOOTSTRAPPERS, ROLES};
 
-static FLAGS: [Flag; 10] = [
-    Flag::text(
-        "apiserver-advertise-address",
-        "the IP address the API server says it listens on; the node's own if not set",
-    ),
+static FLAGS: [Flag; 8] = [
     Flag::list("apiserver-cert-extra-sans", "more names and addresses that the API server's certificate is good for"),
     Flag::text("config", "path to a configuration file"),
     Flag::text("control-plane-endpoint", "a stable IP address or DNS name for the control plane"),
-    Flag::switch("dry-run", "don't apply any changes; just output what would be done"),
     Flag::text("kubernetes-version", "the release of the control plane").default("stable-1"),
     Flag::text("pod-network-cidr", "the IP addresses for pods; if set, every node is given a part of them"),
     Flag::text("service-cidr", "the IP addresses for services").default("10.96.0.0/12"),
-    Flag::list("skip-phases", "phases to leave out"),
+    Flag::text("service-dns-domain", "the domain for services").default("cluster.local"),
     Flag::text("token", "the token for nodes that join; a random one if not set"),
 ];
 
@@ -61,7 +56,28 @@ static TOKEN_TTL: [Flag; 2] = [
     Flag::switch("skip-token-print", "don't print the token"),
 ];
 
-const ALL_FLAGS: &[&[Flag]] = &[&FLAGS, &CERTIFICATE_KEY, &TOKEN_TTL, &preflight::IGNORE, &registration::FLAGS];
+const ALL_FLAGS: &[&[Flag]] = &[
+    &FLAGS,
+    &CERTIFICATE_KEY,
+    &TOKEN_TTL,
+    &options::ADVERTISE,
+    &options::CERTIFICATE_FOLDER,
+    &options::DRY_RUN,
+    &options::FEATURE_GATES,
+    &options::IMAGE_REPOSITORY,
+    &options::PATCHES,
+    &options::SKIP_PHASES,
+    &preflight::IGNORE,
+    &registration::NAME,
+    &registration::SOCKET,
+];
+
+/// The flags that only single phases have.
+static PHASE_FLAGS: [Flag; 3] = [
+    Flag::text("kubeconfig", "kubeconfig file to use when talking to the cluster").default(ADMIN),
+    Flag::text("kubeconfig-dir", "the directory for the kubeconfig files").default("/etc/kubernetes").unsupported(),
+    Flag::switch("print-manifest", "print the objects of an add-on instead of installing them"),
+];
 
 pub static INIT: Command = Command {
     children: &[&PHASE],
@@ -131,6 +147,8 @@ static ETCD: Command = alone("etcd", "Generate static Pod manifest file for loca
 static CONTROL_PLANE: Command =
     alone("control-plane", "Generate all static Pod manifest files necessary to establish the control plane");
 static KUBELET_START: Command = alone("kubelet-start", "Write kubelet settings and (re)start the kubelet");
+static KUBELET_FINALIZE: Command =
+    alone("kubelet-finalize", "Updates settings relevant to the kubelet after TLS bootstrap");
 static WAIT: Command = alone("wait-control-plane", "Wait for the control plane to start");
 static UPLOAD_CERTS: Command = alone("upload-certs", "Upload certificates to kubeadm-certs");
 static UPLOAD_CONFIG: Command = alone("upload-config", "Upload the kubeadm and kubelet configuration to ConfigMaps");
@@ -151,6 +169,7 @@ static PHASE: Command = Command::group(
         &CONTROL_PLANE,
         &ETCD,
         &KUBECONFIG,
+        &KUBELET_FINALIZE,
         &KUBELET_START,
         &MARK,
         &PREFLIGHT,
@@ -159,7 +178,8 @@ static PHASE: Command = Command::group(
         &UPLOAD_CONFIG,
         &WAIT,
     ],
-);
+)
+.persistent(&PHASE_FLAGS);
 
 /// The state of `init`, or of `join`, which shares some of the phases.
 pub(super) struct Init {
@@ -200,11 +220,10 @@ impl Init {
     }
 
     /// Whether to run a part of a phase, such as `certs apiserver`.
-    fn is_wanted(&self, part: &str) -> bool {
-        let of_phase = PHASES.iter().any(|phase| phase.name == self.cli.command.name);
-        match self.cli.args().first().filter(|_| of_phase) {
+    fn is_wanted(&self, phase: &str, part: &str) -> bool {
+        match self.cli.args().first().filter(|_| self.cli.command.name == phase) {
             Some(word) => word == "all" || word == part,
-            None => true,
+            None => !self.skipped().contains(&format!("{phase}/{part}")),
         }
     }
 
@@ -223,7 +242,8 @@ impl Init {
     }
 
     pub(super) fn client(&self) -> Result<Rc<Client>, Failure> {
-        of_file(&self.cli, ADMIN)
+        let given = self.cli.flags.changed("kubeconfig").then(|| self.cli.flags.text("kubeconfig"));
+        of_file(&self.cli, given.unwrap_or(ADMIN))
     }
 
     /// Pulls the images of the control plane.
@@ -232,7 +252,11 @@ impl Init {
         self.say("[preflight] This might take a minute or two, depending on the speed of your internet connection");
         self.say("[preflight] You can also perform this action beforehand using 'kubeadm config images pull'");
         self.takes(9_000).await;
-        preflight::conclude(&self.cli, vec![preflight::images(&self.settings.version)]).await
+        preflight::conclude(
+            &self.cli,
+            vec![preflight::images(&self.settings.version), preflight::registry(&self.settings)],
+        )
+        .await
     }
 
     /// Writes a file and creates its directories. With `--dry-run`, the file is in a temporary directory.
@@ -266,8 +290,15 @@ async fn init(cli: &Rc<Cli>) -> Result<(), Failure> {
 /// You can also skip parts of phases (`addon/kube-proxy`).
 fn is_phase(name: &str) -> bool {
     let (first, part) = name.split_once('/').unwrap_or((name, ""));
-    let known = PHASES.iter().any(|phase| phase.name == first);
-    known && (part.is_empty() || first == "addon" && matches!(part, "coredns" | "kube-proxy"))
+    match first {
+        _ if part.is_empty() => PHASES.iter().any(|phase| phase.name == first),
+        "addon" => matches!(part, "coredns" | "kube-proxy"),
+        "certs" => part == "sa" || AUTHORITIES.iter().chain(&CERTIFICATES).any(|paper| paper.name == part),
+        "control-plane" => matches!(part, "apiserver" | "controller-manager" | "scheduler"),
+        "etcd" => part == "local",
+        "kubeconfig" => USERS.iter().any(|user| user.name.trim_end_matches(".conf") == part),
+        _ => false,
+    }
 }
 
 fn failed(phase: &Phase, failure: Failure) -> Failure {
@@ -291,6 +322,7 @@ async fn preflight(init: &Init) -> Result<(), Failure> {
     init.say("[preflight] Running pre-flight checks");
     let cli = &*init.cli;
     let node = Registration(&init.settings.file.init);
+    node.check_name(cli, &*init.node)?;
     let mut checks = preflight::machine(cli, &node).await?;
     checks.push(preflight::release(&init.settings.version, &crate::release(cli)));
     for port in [6443, 10_259, 10_257] {

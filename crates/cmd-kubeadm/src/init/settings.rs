@@ -1,10 +1,11 @@
 //! The settings of a new cluster, from flags or kubeadm's defaults.
 
-use crate::configuration::{File, texts};
-use crate::images::version;
+use crate::configuration::{File, merge, texts};
+use crate::images::{REPOSITORY, version};
 use crate::pki::Paper;
+use crate::registration::{Registration, current_name};
 use crate::{invalid, token};
-use json::Value;
+use json::{Value, json};
 use kube_client::cli::Cli;
 use kube_client::failure::Failure;
 use machine_api::Certificate;
@@ -38,7 +39,17 @@ impl Settings {
     /// A value is invalid.
     pub fn of(cli: &Cli, node: &dyn Node) -> Result<Self, Failure> {
         let flags = &cli.flags;
-        let file = read_file(cli)?;
+        let mut file = read_file(cli)?;
+        if flags.changed("image-repository") {
+            merge(&mut file.cluster, &json!({ "imageRepository": flags.text("image-repository") }));
+        }
+        if flags.changed("service-dns-domain") {
+            merge(&mut file.cluster, &json!({ "networking": { "dnsDomain": flags.text("service-dns-domain") } }));
+        }
+        if file.init["localAPIEndpoint"]["bindPort"].as_i64().is_some_and(|port| port != 6443) {
+            cli.process.notice("Kubarium's kubeadm ignores localAPIEndpoint.bindPort: the API server gets port 6443.");
+        }
+
         // The file takes precedence over flags.
         let given = |flag: &str, (document, pointer): (&Value, &str), own: String| match (
             flags.text(flag),
@@ -66,7 +77,7 @@ impl Settings {
                 &crate::release(cli),
             )
             .map_err(Failure::plain)?,
-            name: node.name(),
+            name: Registration(node_settings).name(cli, node),
             address: given(
                 "apiserver-advertise-address",
                 (node_settings, "/localAPIEndpoint/advertiseAddress"),
@@ -85,12 +96,12 @@ impl Settings {
     }
 
     /// The settings of an existing cluster from its stored configuration, for a node that joins or is upgraded.
-    pub fn of_cluster(configuration: &str, node: &dyn Node) -> Self {
+    pub fn of_cluster(cli: &Cli, configuration: &str, node: &dyn Node) -> Self {
         let cluster = yaml::documents(configuration).unwrap_or_default().into_iter().next().unwrap_or_default();
         let text = |pointer: &str| cluster.at(pointer).text().to_owned();
         Self {
             version: text("/kubernetesVersion"),
-            name: node.name(),
+            name: current_name(cli, node),
             address: node.address(),
             endpoint: text("/controlPlaneEndpoint"),
             pod_subnet: text("/networking/podSubnet"),
@@ -103,7 +114,11 @@ impl Settings {
         }
     }
 
-    fn check(&self, cli: &Cli, node: &dyn Node) -> Result<(), Failure> {
+    /// Checks the addresses.
+    ///
+    /// # Errors
+    /// One is invalid, or the node does not have it.
+    pub fn check(&self, cli: &Cli, node: &dyn Node) -> Result<(), Failure> {
         if self.address.parse::<std::net::IpAddr>().is_err() {
             let words = format!(
                 "couldn't use {} as \"apiserver-advertise-address\", must be ipv4 or ipv6 address",
@@ -134,6 +149,11 @@ impl Settings {
         Ok(())
     }
 
+    /// The registry of the control plane's images.
+    pub fn repository(&self) -> &str {
+        self.file.cluster["imageRepository"].as_str().filter(|name| !name.is_empty()).unwrap_or(REPOSITORY)
+    }
+
     /// The path to which a file is written.
     pub fn path(&self, path: &str) -> String {
         if self.dry_run { format!("{DRY_RUN}{path}") } else { path.to_owned() }
@@ -155,6 +175,10 @@ impl Settings {
         if paper.name == "apiserver" {
             let first = self.first_service();
             certificate.hosts.iter_mut().filter(|host| *host == "10.96.0.1").for_each(|host| host.clone_from(&first));
+            if let Some(domain) = self.file.cluster["networking"]["dnsDomain"].as_str() {
+                let in_domain = certificate.hosts.iter_mut().filter(|host| host.ends_with(".svc.cluster.local"));
+                in_domain.for_each(|host| *host = format!("kubernetes.default.svc.{domain}"));
+            }
             let new: Vec<String> =
                 self.names.iter().filter(|name| !certificate.hosts.contains(name)).cloned().collect();
             certificate.hosts.extend(new);
@@ -179,9 +203,11 @@ fn read_file(cli: &Cli) -> Result<File, Failure> {
         "apiserver-advertise-address",
         "apiserver-cert-extra-sans",
         "control-plane-endpoint",
+        "image-repository",
         "kubernetes-version",
         "pod-network-cidr",
         "service-cidr",
+        "service-dns-domain",
         "token",
         "token-ttl",
     ];

@@ -12,6 +12,7 @@ use crate::init::{Init, Settings, files, manifests, upload, wait};
 use crate::kubeconfig::ADMIN;
 use crate::pki::DIR;
 use crate::preflight;
+use crate::registration::Registration;
 use kube_client::cli::Cli;
 use kube_client::client::Client;
 use kube_client::failure::Failure;
@@ -33,7 +34,13 @@ impl Joining {
     ///
     /// # Errors
     /// The error message of kubeadm.
-    pub async fn prepare(cli: &Rc<Cli>, node: &Rc<dyn Node>, config: &Value, file: &Value) -> Result<Self, Failure> {
+    pub async fn prepare(
+        cli: &Rc<Cli>,
+        node: &Rc<dyn Node>,
+        config: &Value,
+        join: &super::Settings,
+    ) -> Result<Self, Failure> {
+        let file = &join.file;
         let endpoint = setting(config, &["controlPlaneEndpoint"]);
         let key = file["controlPlane"]["certificateKey"].as_str().unwrap_or_else(|| cli.flags.text("certificate-key"));
         let lacks = copycerts::missing(cli).filter(|_| key.is_empty());
@@ -57,8 +64,20 @@ impl Joining {
             )));
         }
         let text = config["data"]["ClusterConfiguration"].text();
-        let settings = Settings { endpoint, ..Settings::of_cluster(text, &**node) };
+        let name = Registration(file).name(cli, &**node);
+        let given = [
+            cli.flags.text("apiserver-advertise-address"),
+            file["controlPlane"]["localAPIEndpoint"]["advertiseAddress"].text(),
+        ];
+        let address =
+            given.into_iter().find(|address| !address.is_empty()).map_or_else(|| node.address(), str::to_owned);
+        let settings = Settings { name, address, endpoint, ..Settings::of_cluster(cli, text, &**node) };
+        settings.check(cli, &**node)?;
+
         let init = Init::of(cli, node, settings, true);
+        if join.skips_preflight {
+            return Ok(Self { init, key: key.to_owned() });
+        }
         init.say("[preflight] Running pre-flight checks before initializing the new control plane instance");
         let mut checks = Vec::new();
         for port in [6443, 10_259, 10_257] {

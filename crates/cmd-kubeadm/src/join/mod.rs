@@ -14,14 +14,13 @@ use crate::init::files::KUBELET_CONFIG;
 use crate::init::of_kubelet;
 use crate::registration::{self, Registration};
 use crate::token::{self, Token};
-use crate::{identity, invalid, jws, kubeconfig, preflight};
+use crate::{identity, invalid, jws, kubeconfig, options, preflight};
 use control_plane::Joining;
 use kube_client::cli::Cli;
 use kube_client::client::Client;
 use kube_client::cmdline::{Command, Flag};
 use kube_client::failure::Failure;
 use kube_client::kubeconfig::Session;
-use program::Node;
 use program::http::Url;
 use program::transport::Tls;
 
@@ -44,7 +43,16 @@ pub static JOIN: Command = Command::leaf(
     "join",
     "[api-server-endpoint] [flags]",
     "Run this on any machine you wish to join an existing cluster",
-    &[&FLAGS, &preflight::IGNORE, &registration::FLAGS],
+    &[
+        &FLAGS,
+        &options::ADVERTISE,
+        &options::DRY_RUN,
+        &options::PATCHES,
+        &options::SKIP_PHASES,
+        &preflight::IGNORE,
+        &registration::NAME,
+        &registration::SOCKET,
+    ],
     |cli| Box::pin(async move { join(&cli).await }),
 )
 .long(
@@ -71,6 +79,7 @@ struct Settings {
     hashes: Vec<String>,
     /// Whether the node joins the control plane.
     controls: bool,
+    skips_preflight: bool,
     file: Value,
 }
 
@@ -78,6 +87,9 @@ fn settings(cli: &Cli) -> Result<Settings, Failure> {
     let flags = &cli.flags;
     let file = File::of_flag(cli)?.other;
     let found = &file["discovery"]["bootstrapToken"];
+    if !flags.text("discovery-file").is_empty() {
+        cli.process.notice("Kubarium's kubeadm has no discovery with a file: the command fails; join with a token.");
+    }
     let Some(endpoint) = cli.args().first().cloned().or_else(|| found["apiServerEndpoint"].as_str().map(str::to_owned))
     else {
         return Err(invalid(cli, "discovery: Invalid value: \"\": bootstrapToken or file must be set"));
@@ -114,8 +126,23 @@ fn settings(cli: &Cli) -> Result<Settings, Failure> {
         ));
     }
     let controls = flags.bool("control-plane") || file["controlPlane"].is_object();
+    if !controls && ["apiserver-advertise-address", "apiserver-bind-port"].iter().any(|flag| flags.changed(flag)) {
+        cli.eprintln(format_args!(
+            "{} join.go:406] [preflight] WARNING: --control-plane is also required when passing control-plane related flags \
+             such as [certificate-key, apiserver-advertise-address, apiserver-bind-port]",
+            cli.klog('W')
+        ));
+    }
+
+    let skipped = [flags.list("skip-phases"), texts(&file["skipPhases"])].concat();
+    let skips_preflight = skipped.iter().any(|phase| phase == "preflight");
+    if let Some(phase) = skipped.iter().find(|phase| *phase != "preflight") {
+        cli.process
+            .notice(format!("Kubarium's kubeadm join can only skip the phase preflight: it does not skip {phase}."));
+    }
+
     match (token, wrong.as_slice()) {
-        (Ok(token), []) => Ok(Settings { endpoint, token, bootstrap, hashes, controls, file }),
+        (Ok(token), []) => Ok(Settings { endpoint, token, bootstrap, hashes, controls, skips_preflight, file }),
         (_, [one]) => Err(invalid(cli, one)),
         (_, many) => Err(invalid(cli, format_args!("[{}]", many.join(", ")))),
     }
@@ -124,9 +151,20 @@ fn settings(cli: &Cli) -> Result<Settings, Failure> {
 async fn join(cli: &Rc<Cli>) -> Result<(), Failure> {
     let node = cli.node.clone().ok_or_else(|| Failure::plain("this machine is no node"))?;
     let settings = settings(cli)?;
-    cli.println("[preflight] Running pre-flight checks");
+    let registration = Registration(&settings.file);
+    let name = registration.name(cli, &*node);
+    if !settings.skips_preflight {
+        cli.println("[preflight] Running pre-flight checks");
+    }
+    registration.check_name(cli, &*node)?;
+
     let of_preflight = |failure: Failure| failure.because("error execution phase preflight: ");
     let (server, authority, [kubelet, config]) = prepare(cli, &settings).await.map_err(of_preflight)?;
+    if cli.flags.bool("dry-run") {
+        cli.println(format_args!("[dryrun] Would start the kubelet, which would register the node {name}"));
+        return Ok(());
+    }
+
     let mut joining = None;
     if settings.controls {
         if !node.can_control() {
@@ -134,7 +172,7 @@ async fn join(cli: &Rc<Cli>) -> Result<(), Failure> {
             let why = "the programs of a control plane are on the nodes of worlds with a control plane of three only";
             return Err(of_preflight(Failure::plain(why)));
         }
-        let prepared = Joining::prepare(cli, &node, &config, &settings.file).await.map_err(of_preflight)?;
+        let prepared = Joining::prepare(cli, &node, &config, &settings).await.map_err(of_preflight)?;
         let bootstrapper = as_bootstrapper(cli, &settings, &server, &authority)?;
         let of_files = |failure: Failure| failure.because("error execution phase control-plane-prepare: ");
         prepared.write_files(cli, &bootstrapper).await.map_err(of_files)?;
@@ -151,7 +189,7 @@ async fn join(cli: &Rc<Cli>) -> Result<(), Failure> {
     write(BOOTSTRAP_KUBELET, identity())?;
     write(AUTHORITY, authority.clone())?;
     let kubelet = kubelet["data"]["kubelet"].as_str().unwrap_or(KUBELET_CONFIG).to_owned();
-    for (what, path, content) in of_kubelet(&Registration(&settings.file), kubelet) {
+    for (what, path, content) in of_kubelet(registration.environment(cli, &*node), kubelet) {
         cli.println(format_args!("[kubelet-start] Writing {what} to file \"{path}\""));
         write(path, content)?;
     }
@@ -169,23 +207,23 @@ async fn join(cli: &Rc<Cli>) -> Result<(), Failure> {
     cli.println(format_args!("[kubelet-check] The kubelet is healthy after {took}"));
     cli.println("[kubelet-start] Waiting for the kubelet to perform the TLS Bootstrap");
     let of_kubelet_start = |failure: Failure| failure.because("error execution phase kubelet-wait-bootstrap: ");
-    wait_for_node(cli, &settings, &server, &authority, &*node).await.map_err(of_kubelet_start)?;
+    wait_for_node(cli, &settings, &server, &authority, &name).await.map_err(of_kubelet_start)?;
     // The kubelet now has a certificate, which replaces the token.
     let signer = machine_api::Certificate::read(authority.as_bytes());
     let signer = signer.ok_or_else(|| Failure::plain("the CA certificate is invalid"))?;
     let certificate = machine_api::Certificate {
-        subject: format!("system:node:{}", node.name()),
+        subject: format!("system:node:{name}"),
         extensions: machine_api::Extensions::signed_by(&signer),
         issuer: signer.subject,
         hosts: Vec::new(),
-        key: format!("kubelet-{}", node.name()),
+        key: format!("kubelet-{name}"),
         groups: vec!["system:nodes".into()],
         validity: None,
     }
     .dated(cli.now());
     let user = certificate.subject.clone();
     let config = kubeconfig::of_certificate(&server, &authority, &user, &node.issue(&certificate));
-    identity::store(&cli.process.fs(), &node.name(), &config, cli.process.unix_time());
+    identity::store(&cli.process.fs(), &name, &config, cli.process.unix_time());
     write(KUBELET, identity::referring(&config))?;
     let _ = cli.process.fs().remove_file(BOOTSTRAP_KUBELET);
     if let Some(joining) = &joining {
@@ -218,7 +256,9 @@ async fn prepare(cli: &Cli, settings: &Settings) -> Result<(String, String, [Val
     ]);
     // A new control plane node can already have this file.
     checks.extend((!settings.controls).then(|| preflight::file_available(cli, AUTHORITY)));
-    preflight::conclude_for(cli, &node, checks).await?;
+    if !settings.skips_preflight {
+        preflight::conclude_for(cli, &node, checks).await?;
+    }
     let discovered = discover(cli, settings).await;
     let (server, authority) =
         discovered.map_err(|failure| failure.because("couldn't validate the identity of the API Server: "))?;
@@ -317,10 +357,10 @@ async fn wait_for_node(
     settings: &Settings,
     server: &str,
     authority: &str,
-    node: &dyn Node,
+    name: &str,
 ) -> Result<(), Failure> {
     let client = as_bootstrapper(cli, settings, server, authority)?;
-    let (path, began) = (format!("/api/v1/nodes/{}", node.name()), cli.process.now());
+    let (path, began) = (format!("/api/v1/nodes/{name}"), cli.process.now());
     while let Err(failure) = client.get(&path).await {
         if cli.process.now() - began > BOOTSTRAP {
             return Err(failure.because("the kubelet got no certificate: "));

@@ -8,6 +8,7 @@ use super::secret::{GROUP, Token, USAGES, generate};
 use crate::connection::{KUBECONFIG, client};
 use crate::invalid;
 use crate::kubeconfig::{body, decode};
+use crate::options;
 use kube_client::cli::Cli;
 use kube_client::client::Body;
 use kube_client::cmdline::{Command, Flag, Flags, Kind};
@@ -35,7 +36,7 @@ pub static CREATE: Command = Command::leaf(
     "create",
     "[token]",
     "Create bootstrap tokens on the server",
-    &[&FLAGS, &KUBECONFIG],
+    &[&FLAGS, &KUBECONFIG, &options::DRY_RUN, &options::UNREAD_CONFIG],
     |cli| Box::pin(async move { create(&cli).await }),
 )
 .long(
@@ -74,7 +75,8 @@ async fn create(cli: &Cli) -> Result<(), Failure> {
         ));
     }
     let client = client(cli)?;
-    let made = client.send("POST", SECRETS, Body::Json(&token.object())).await;
+    let made =
+        client.send("POST", &format!("{SECRETS}{}", super::dry_run_query(cli)), Body::Json(&token.object())).await;
     made.map_err(|failure| match failure.reason() {
         "AlreadyExists" => Failure::plain(format!("a token with id {} already exists", go_compat::quote(&token.id))),
         _ => failure.because(format_args!("failed to create bootstrap token with name {}: ", token.name())),

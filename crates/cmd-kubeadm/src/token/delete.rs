@@ -4,15 +4,19 @@ use super::SECRETS;
 use super::secret::{Token, is_id};
 
 use crate::connection::{KUBECONFIG, client};
+use crate::options;
 use kube_client::cli::Cli;
 use kube_client::client::Body;
 use kube_client::cmdline::Command;
 use kube_client::failure::Failure;
 
-pub static DELETE: Command =
-    Command::leaf("delete", "[token-value] ...", "Delete bootstrap tokens on the server", &[&KUBECONFIG], |cli| {
-        Box::pin(async move { delete(&cli).await })
-    });
+pub static DELETE: Command = Command::leaf(
+    "delete",
+    "[token-value] ...",
+    "Delete bootstrap tokens on the server",
+    &[&KUBECONFIG, &options::DRY_RUN],
+    |cli| Box::pin(async move { delete(&cli).await }),
+);
 
 async fn delete(cli: &Cli) -> Result<(), Failure> {
     if cli.args().is_empty() {
@@ -31,7 +35,9 @@ async fn delete(cli: &Cli) -> Result<(), Failure> {
                 )));
             }
         };
-        let deleted = client.send("DELETE", &format!("{SECRETS}/bootstrap-token-{id}"), Body::None).await;
+        let deleted = client
+            .send("DELETE", &format!("{SECRETS}/bootstrap-token-{id}{}", super::dry_run_query(cli)), Body::None)
+            .await;
         deleted.map_err(|failure| {
             failure.because(format_args!("failed to delete bootstrap token {}: ", go_compat::quote(&id)))
         })?;

@@ -5,6 +5,7 @@ use json::{Value, json};
 use super::SECRETS;
 use super::secret::Token;
 use crate::connection::{KUBECONFIG, client};
+use crate::options;
 use crate::table::{short, table};
 use go_compat::go_json::{Order, pretty};
 use kube_client::cli::Cli;
@@ -13,10 +14,13 @@ use kube_client::failure::Failure;
 
 static FLAGS: [Flag; 1] = [Flag::text("output", "output format: text, json or yaml").short('o').default("text")];
 
-pub static LIST: Command =
-    Command::leaf("list", "[flags]", "List bootstrap tokens on the server", &[&FLAGS, &KUBECONFIG], |cli| {
-        Box::pin(async move { list(&cli).await })
-    });
+pub static LIST: Command = Command::leaf(
+    "list",
+    "[flags]",
+    "List bootstrap tokens on the server",
+    &[&FLAGS, &KUBECONFIG, &super::UNREAD_DRY_RUN, &options::PRINTING],
+    |cli| Box::pin(async move { list(&cli).await }),
+);
 
 async fn list(cli: &Cli) -> Result<(), Failure> {
     let path = format!("{SECRETS}?fieldSelector=type%3Dbootstrap.kubernetes.io%2Ftoken");

@@ -6,7 +6,8 @@ mod generate;
 mod list;
 mod secret;
 
-use kube_client::cmdline::Command;
+use kube_client::cli::Cli;
+use kube_client::cmdline::{Command, Flag};
 
 pub use create::{hash_of_content, join_command};
 pub use secret::{Token, generate};
@@ -28,3 +29,11 @@ It is a Secret of the type \"bootstrap.kubernetes.io/token\" in the namespace ku
 
 /// The path of the Secrets.
 const SECRETS: &str = "/api/v1/namespaces/kube-system/secrets";
+
+/// `--dry-run` for a subcommand that changes nothing.
+static UNREAD_DRY_RUN: [Flag; 1] = [Flag::switch("dry-run", "don't apply any changes").inert()];
+
+/// The query of a write, which keeps the server from storing it with `--dry-run`.
+fn dry_run_query(cli: &Cli) -> &'static str {
+    if cli.flags.bool("dry-run") { "?dryRun=All" } else { "" }
+}

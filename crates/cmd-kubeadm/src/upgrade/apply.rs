@@ -87,7 +87,8 @@ pub(super) async fn apply(cli: &Rc<Cli>) -> Result<(), Failure> {
     cli.println("[upgrade/bootstrap-token] Configuring the bootstrap token and cluster-info RBAC rules");
     cli.println("[addons] Applied essential addon: CoreDNS");
     let mut proxy = client.get(PROXY).await?;
-    proxy["spec"]["template"]["spec"]["containers"][0]["image"] = format!("{REPOSITORY}/kube-proxy:{wanted}").into();
+    let repository = text.lines().find_map(|line| line.strip_prefix("imageRepository: ")).unwrap_or(REPOSITORY);
+    proxy["spec"]["template"]["spec"]["containers"][0]["image"] = format!("{repository}/kube-proxy:{wanted}").into();
     client.send("PUT", PROXY, Body::Json(&proxy)).await?;
     cli.println("[addons] Applied essential addon: kube-proxy");
     cli.println(format_args!(
@@ -136,7 +137,7 @@ pub(super) async fn upgrade_control_plane(
     wanted: &str,
 ) -> Result<(), Failure> {
     let node = cli.node.clone().ok_or_else(|| Failure::plain("this machine is no node"))?;
-    let settings = Settings { version: wanted.to_owned(), ..Settings::of_cluster(config, &*node) };
+    let settings = Settings { version: wanted.to_owned(), ..Settings::of_cluster(cli, config, &*node) };
     let init = Init::of(cli, &node, settings, false);
     let files = cli.process.fs();
     let failed = |why: &dyn std::fmt::Display| Failure::plain(format!("error execution phase control-plane: {why}"));
@@ -192,7 +193,7 @@ pub(super) async fn upgrade_control_plane(
         cli.println("[upgrade/staticpods] Waiting for the kubelet to restart the component");
         cli.println("[upgrade/staticpods] This can take up to 5m0s");
         let image = new["spec"]["containers"][0]["image"].text();
-        if !is_up(cli, client, &format!("{name}-{}", node.name()), image).await {
+        if !is_up(cli, client, &format!("{name}-{}", init.settings.name), image).await {
             let why = format!(
                 "couldn't upgrade control plane. kubeadm has tried to recover everything into the earlier state. Errors faced: timed out waiting for {name}"
             );

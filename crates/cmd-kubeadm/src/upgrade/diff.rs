@@ -18,7 +18,7 @@ const NEW: &str = "/tmp/kubeadm-upgrade-diff.yaml";
 pub(super) async fn diff(cli: &Rc<Cli>) -> Result<(), Failure> {
     let config = read_configuration(cli, &*client(cli)?, "upgrade/diff").await?;
     let node = cli.node.clone().ok_or_else(|| Failure::plain("this machine is no node"))?;
-    let mut settings = Settings::of_cluster(config["data"]["ClusterConfiguration"].text(), &*node);
+    let mut settings = Settings::of_cluster(cli, config["data"]["ClusterConfiguration"].text(), &*node);
     if let Some(wanted) = cli.args().first() {
         settings.version = version(wanted, &crate::release(cli)).map_err(Failure::plain)?;
     }

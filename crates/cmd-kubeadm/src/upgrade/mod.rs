@@ -13,6 +13,7 @@ use std::rc::Rc;
 use json::Value;
 
 use crate::connection::KUBECONFIG;
+use crate::options;
 use crate::preflight::IGNORE;
 use kube_client::cli::Cli;
 use kube_client::client::Client;
@@ -34,6 +35,15 @@ static NODE_FLAGS: [Flag; 3] = [
     Flag::switch("etcd-upgrade", "upgrade etcd").default("true"),
 ];
 
+static PLAN_FLAGS: [Flag; 1] = [Flag::switch("etcd-upgrade", "plan an upgrade of etcd").default("true").unsupported()];
+/// No registry or repository has an unstable release here, so allowing one changes nothing.
+static POLICY: [Flag; 3] = [
+    Flag::switch("allow-experimental-upgrades", "allow alpha, beta and release candidate versions").inert(),
+    Flag::switch("allow-release-candidate-upgrades", "allow release candidate versions").inert(),
+    Flag::switch("print-config", "print the configuration for the upgrade").unsupported(),
+];
+static SKIP_PHASES: [Flag; 1] = [Flag::list("skip-phases", "phases to leave out").unsupported()];
+
 pub static UPGRADE: Command = Command::group(
     "upgrade",
     "",
@@ -45,7 +55,7 @@ static APPLY: Command = Command::leaf(
     "apply",
     "[version]",
     "Upgrade your Kubernetes cluster to the specified version",
-    &[&APPLY_FLAGS, &KUBECONFIG, &IGNORE],
+    &[&APPLY_FLAGS, &POLICY, &SKIP_PHASES, &KUBECONFIG, &IGNORE, &options::PATCHES, &options::UNREAD_CONFIG],
     |cli| Box::pin(async move { apply::apply(&cli).await }),
 );
 
@@ -55,7 +65,7 @@ static DIFF: Command = Command::leaf(
     "diff",
     "[version] [flags]",
     "Show how an upgrade would change the manifests of the control plane",
-    &[&CONTEXT, &KUBECONFIG],
+    &[&CONTEXT, &KUBECONFIG, &options::UNREAD_CONFIG],
     |cli| Box::pin(async move { diff::diff(&cli).await }),
 );
 
@@ -63,7 +73,7 @@ static NODE: Command = Command::leaf(
     "node",
     "[flags]",
     "Upgrade commands for a node in the cluster",
-    &[&NODE_FLAGS, &KUBECONFIG, &IGNORE],
+    &[&NODE_FLAGS, &KUBECONFIG, &IGNORE, &options::PATCHES, &options::SKIP_PHASES, &options::UNREAD_CONFIG],
     |cli| Box::pin(async move { node::upgrade(&cli).await }),
 );
 
@@ -71,7 +81,7 @@ static PLAN: Command = Command::leaf(
     "plan",
     "[version] [flags]",
     "Check which versions are available to upgrade to and validate whether your current cluster is upgradeable",
-    &[&KUBECONFIG, &IGNORE],
+    &[&PLAN_FLAGS, &POLICY, &KUBECONFIG, &IGNORE, &options::PRINTING, &options::TEXT_OUTPUT, &options::UNREAD_CONFIG],
     |cli| Box::pin(async move { plan::plan(&cli).await }),
 );
 

@@ -29,7 +29,8 @@ pub(super) async fn upgrade(cli: &Rc<Cli>) -> Result<(), Failure> {
             return Err(Failure::plain(format!("invalid subcommand {}", go_compat::quote(word))));
         }
     };
-    let runs = |phase: &str| only.is_none_or(|only| only == phase);
+    let skipped = cli.flags.list("skip-phases");
+    let runs = |phase: &str| only.is_none_or(|only| only == phase) && !skipped.iter().any(|name| name == phase);
     let controls = cli.process.fs().exists(&manifests::path("kube-apiserver"));
     let client = of_file(cli, if controls { ADMIN } else { KUBELET })?;
     let config = read_configuration(cli, &client, "upgrade").await?;

@@ -36,11 +36,6 @@ pub async fn run(process: Process, environment: Rc<Environment>, program: Progra
         process.eprint(format!("{name}: this world has only etcd; start a new cluster with plain machines or nodes\n"));
         return 1;
     };
-    if program == Program::Kubelet
-        && environment.node.as_ref().is_some_and(|node| node.name() != super::unit::hostname(&process))
-    {
-        process.notice("Kubarium's kubelet registers with the first name of its machine, whatever the host name is now; choose the names when you create the machines.");
-    }
     let arguments: Vec<String> = process.executable().into_iter().chain(process.args[1..].iter().cloned()).collect();
     let files = named_files(&process, &arguments);
     let paths = files.iter().map(|file| format!("{}\n", file.path)).collect();
@@ -71,7 +66,7 @@ fn named_files(process: &Process, arguments: &[String]) -> Vec<OpenFile> {
     let words = arguments.iter().flat_map(|word| word.split(['=', ',']));
     // The audit log is output, and changes all the time.
     let words = words.filter(|word| Some(*word) != container_api::flag(arguments, "audit-log-path"));
-    let mut names: Vec<String> = words.chain(["/etc/hosts"]).map(str::to_owned).collect();
+    let mut names: Vec<String> = words.chain(["/etc/hostname", "/etc/hosts"]).map(str::to_owned).collect();
     if let Some(folder) = container_api::flag(arguments, "config-dir").map(|folder| folder.trim_end_matches('/')) {
         names.extend(
             disk.list(&process.path(folder)).unwrap_or_default().iter().map(|(name, _)| format!("{folder}/{name}")),

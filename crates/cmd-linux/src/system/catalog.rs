@@ -29,6 +29,7 @@ const PACKAGES: &[(&str, &str, &str)] = &[
     ("ipset", "7.22", "-1"),
     ("iptables", IPTABLES, "-2"),
     ("iputils-ping", "3:20240905", "-3"),
+    ("ipvsadm", "1:1.31", "-5"),
     ("jq", "1.6", "-2.1"),
     ("kmod", "34.2", "-2"),
     ("kubernetes-cni", "1.7.1", "-1.1"),

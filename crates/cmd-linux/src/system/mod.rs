@@ -14,6 +14,7 @@ pub(crate) mod ip;
 pub(crate) mod kernel;
 pub(crate) mod lookup;
 pub(crate) mod lsof;
+mod node_packages;
 pub(crate) mod nsenter;
 pub(crate) mod packages;
 pub(crate) mod ping;
@@ -67,6 +68,11 @@ mod tests;
 
 /// Gives the notice for a package that cannot be installed.
 fn missing_package(process: &Process, name: &str) {
+    if matches!(name, "haproxy" | "keepalived") {
+        return process.notice(format!(
+            "Kubarium has no package {name}, so you cannot set up a load balancer; give clients the address of one server instead."
+        ));
+    }
     process.notice(format!(
         "Kubarium has no package {name}, even if the distribution has one; the note \"What is simulated\" lists the programs."
     ));

@@ -338,10 +338,8 @@ fn install(process: &Process, wanted: &[&str], options: &Options) -> i32 {
         all.retain(|package| package.name != *name);
         all.push(Package { name: name.clone(), version: version.clone(), held });
         deliver(process, name);
-        if is_plain(process)
-            && (name.starts_with("containerd") || ["kubelet", "kubernetes-cni"].contains(&name.as_str()))
-        {
-            process.notice(format!("Kubarium's package {name} brings no units, settings or plugins to a plain machine; write or download them yourself."));
+        if is_plain(process) {
+            super::node_packages::add_files(process, name);
         }
         if KUBERNETES.iter().any(|(known, _)| known == name) {
             let release = format!("v{}", version.split('-').next().unwrap_or(version));

@@ -42,7 +42,11 @@ impl Server {
     fn bearer(&self, token: &str) -> Option<(User, String)> {
         match self.config.tokens.iter().find(|(known, _)| known == token) {
             Some((_, user)) => Some((user.clone(), String::new())),
-            None => tokens::user(&self.cache, &self.config.keys, token, tokens::ISSUER, self.clock.seconds(self.now)),
+            None => {
+                let keys = &self.config.keys;
+                let now = self.clock.seconds(self.now);
+                keys.audiences.iter().find_map(|audience| tokens::user(&self.cache, keys, token, audience, now))
+            }
         }
     }
 

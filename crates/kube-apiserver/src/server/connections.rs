@@ -55,9 +55,13 @@ impl Server {
         let (is_log, is_exec) = (task::is_log(request), task::is_exec(request));
         let target = Target { url: Url::parse(&format!("{host}:10250"), "https")?, tls: client.tls.clone() };
         let now = self.clock.seconds(self.now);
-        let access = match self.network.connect(now, &self.config.machine, &target) {
-            Ok((_, Service::Kubelet(access))) => access,
+        let connected = match self.network.connect(now, &self.config.machine, &target) {
+            Ok((_, Service::Kubelet(access))) => client.verify(access, host, now).map(|()| access),
             Ok(_) => return None,
+            Err(why) => Err(why),
+        };
+        let access = match connected {
+            Ok(access) => access,
             Err(why) => {
                 let step = match (is_log, is_exec) {
                     (true, _) => {

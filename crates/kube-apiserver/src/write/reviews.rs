@@ -117,7 +117,7 @@ fn token_review(context: &Context, _: &Request, body: &Object) -> Value {
     let asked = body.list("/spec/audiences").iter().filter_map(Value::as_str);
     let mut audiences: Vec<&str> = asked.collect();
     if audiences.is_empty() {
-        audiences.push(tokens::ISSUER);
+        audiences.extend(context.config.keys.audiences.iter().map(String::as_str));
     }
     let user =
         |audience: &str| tokens::user(context.cache, &context.config.keys, body.text("/spec/token"), audience, now);
@@ -160,12 +160,12 @@ pub(super) fn token(context: &mut Context, request: &Request, resource: &Resourc
         context.warnings.push(warning);
     }
     let audiences = match asked.list("/spec/audiences") {
-        [] => json!([tokens::ISSUER]),
+        [] => json!(context.config.keys.audiences),
         some => json!(some),
     };
     let bound = asked.pointer("/spec/boundObjectRef").cloned().unwrap_or_default();
     let objects = bound_objects(context.cache, &account, &bound)?;
-    let is_for_api = audiences.as_array().is_some_and(|all| all.iter().all(|audience| audience == tokens::ISSUER));
+    let is_for_api = audiences.texts().all(|audience| context.config.keys.audiences.iter().any(|own| own == audience));
     let may_extend = context.config.extends_tokens && bound["kind"] == "Pod" && is_for_api;
     let from = context.clock.seconds(context.now);
     let validity = tokens::Validity::new(from, seconds, may_extend);

@@ -128,6 +128,8 @@ impl Kubelet {
             }
         };
         self.config.max_pods = self.setup.settings.max_pods;
+        self.config.name = self.setup.disk.process.node_name().unwrap_or_else(|| self.config.machine.clone());
+        self.client.set_host(&self.config.name);
         self.open_ports(out);
         self.url_pods.start(now, &self.setup.settings.pod_url);
         if let Some(version) = self.setup.disk.version() {
@@ -455,7 +457,7 @@ impl Actor for Kubelet {
                 }
                 Notification::Changed(change) => self.pod_changed(now, &change, out),
                 Notification::Answer { id, result } if self.token_answered(now, id, &result, out) => {}
-                Notification::Answer { id, result } if self.serving_answered(now, id, &result) => {}
+                Notification::Answer { id, result } if self.serving_answered(now, id, &result, out) => {}
                 Notification::Answer { id, result } if self.review_answered(now, id, &result, out) => {}
                 Notification::Answer { id, result } if self.setup.is_asking() => {
                     if self.bootstrap_answered(now, id, &result) {

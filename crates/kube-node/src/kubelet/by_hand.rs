@@ -11,6 +11,7 @@ pub const RUNTIME_SOCKET: &str = "/run/containerd/containerd.sock";
 impl Kubelet {
     /// Starts with your command line if it has one, and otherwise with that of the package's unit.
     pub(super) fn start_process(&mut self, now: Time, out: &mut Out) {
+        self.clear_run_folder(out);
         let Some(own) = self.setup.by_hand.take() else { return self.come_up(now, out) };
         let usual = self.setup.disk.clone();
         let disk = &mut self.setup.disk;

@@ -9,6 +9,7 @@ use kube_api::{Object, Verb};
 use kube_runtime::client::devices::claim_names;
 use kube_runtime::client::volumes::claims;
 use kube_runtime::client::{EventSpec, Kind, Out, kinds};
+use kube_runtime::network_plugins::NetworkPlugin;
 use sim::{Micros, Time};
 use sorted::SortedMap;
 
@@ -135,7 +136,7 @@ pub(super) fn required_objects(pod: &Object) -> Vec<(Source, String)> {
     let class = Some(pod.text("/spec/runtimeClassName")).filter(|class| !class.is_empty());
     wanted.extend(class.map(|class| (Source::RuntimeClass, class.to_owned())));
     wanted.extend(claim_names(pod).map(|claim| (Source::ResourceClaim, claim.to_owned())));
-    if pod.list("/spec/containers").iter().any(super::network::is_flannel) {
+    if NetworkPlugin::from_pod_spec(&pod["spec"]) == Some(NetworkPlugin::Flannel) {
         wanted.push((Source::Node, pod.text("/spec/nodeName").to_owned()));
     }
     wanted.sort();

@@ -1,14 +1,14 @@
 //! The panels of a kubelet and of its node's container runtime, and their responses to tools on the node.
 
-use super::BOOT_ID;
 use super::actor::Kubelet;
 use super::host::Tokens;
 use super::startup::Disk;
 use super::statics::MANIFESTS;
+use super::{BOOT_ID, INSTALLED_FILES};
 use certificate::{Certificate, ServerTls};
 use kube_runtime::Log;
 use kube_runtime::Msg;
-use kube_runtime::connection::{self, Listener, Port};
+use kube_runtime::connection::{self, Access, Listener, Port};
 use kube_runtime::decisions::Inquiry;
 use kube_runtime::process::number;
 use kube_runtime::{Daemon, Summary};
@@ -40,7 +40,10 @@ impl Daemon for Kubelet {
             self.config.manifests = files.iter().cloned().collect();
         } else if folder == BOOT_ID {
             self.config.boots += 1;
+            self.setup.has_rebooted = true;
             self.runtime.reboot();
+        } else if folder == INSTALLED_FILES {
+            files.iter().for_each(|(path, content)| self.setup.disk.replace(path, Some(content)));
         } else if files.is_empty() {
             // A node without its files has to be set up again.
             (self.config.is_set_up, self.setup.certificate) = (false, None);
@@ -66,7 +69,8 @@ impl Daemon for Kubelet {
             number: super::visitors::SECURE_PORT,
             tls: Some(ServerTls { certificate, client_authority: None }),
         };
-        let service = connection::Service::Kubelet(self.setup.settings.access.clone());
+        let shown = self.serving_certificate().map(Box::new);
+        let service = connection::Service::Kubelet(Access { certificate: shown, ..self.setup.settings.access.clone() });
         Some(Listener { machine: self.config.ip.clone(), service, ports: vec![port] })
     }
 

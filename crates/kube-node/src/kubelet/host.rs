@@ -212,7 +212,7 @@ impl Kubelet {
             hostname: if is_full { full_name } else { hostname.to_owned() },
             ip: context.ip.to_owned(),
             on_host_network,
-            node: self.config.name.clone(),
+            node: self.config.machine.clone(),
             user: security::user(pod, spec),
             termination: spec["terminationMessagePath"].as_str().unwrap_or("/dev/termination-log").to_owned(),
             fs_group: pod.number("/spec/securityContext/fsGroup").and_then(|group| u32::try_from(group).ok()),

@@ -20,6 +20,13 @@ impl Kubelet {
             ..Invocation::default()
         };
         let Some(worker) = self.workers.get(uid) else { return invocation };
+        let node_name =
+            spec["env"].items().iter().find(|one| one["valueFrom"]["fieldRef"]["fieldPath"] == "spec.nodeName");
+        if let Some(variable) = node_name {
+            let reference = format!("$({})", variable["name"].text());
+            invocation.arguments.iter_mut().for_each(|word| *word = word.replace(&reference, &self.config.name));
+        }
+
         if !worker.is_static {
             let (namespace, account) = (worker.pod.namespace(), worker.pod.text("/spec/serviceAccountName"));
             let groups = ["system:serviceaccounts", &format!("system:serviceaccounts:{namespace}")].map(str::to_owned);

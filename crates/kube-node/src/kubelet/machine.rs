@@ -14,8 +14,10 @@ pub struct Config {
     pub files: SortedMap<String, Bytes>,
     /// The Unix time at which the simulation starts, in seconds.
     pub epoch: u64,
-    /// The node's name.
+    /// The node's name, which the kubelet chooses when it starts.
     pub name: String,
+    /// The name with which its machine was created.
+    pub(super) machine: String,
     pub ip: String,
     /// The first three numbers of its pods' addresses unless the cluster assigns others, with the dot: `10.244.1.`
     pub network: String,
@@ -59,6 +61,7 @@ impl Config {
             files,
             epoch,
             name: name.into(),
+            machine: name.into(),
             ip: ip.into(),
             network: network.into(),
             cpu: "4".into(),

@@ -2,6 +2,8 @@
 
 /// The file whose content changes when a machine reboots.
 pub const BOOT_ID: &str = "/proc/sys/kernel/random/boot_id";
+/// Instead of a folder for `Daemon::on_disk`: files by path that a network plugin has installed.
+pub const INSTALLED_FILES: &str = "installed files";
 
 mod actor;
 mod admission;
@@ -24,6 +26,7 @@ mod logs;
 mod machine;
 mod mounting;
 mod network;
+mod network_plugins;
 mod node;
 mod options;
 mod plugins;

@@ -355,10 +355,10 @@ fn status(config: &Config, client: &Client, now: Time, node: Option<&Object>, ru
         condition((kind, status, &reason.replacen("Node", "Kubelet", 1), message))
     });
     let conditions: Vec<Value> = pressures.chain([condition(ready)]).collect();
-    let id = machine_id(&config.name);
+    let id = machine_id(&config.machine);
     let boot = match config.boots {
-        0 => format!("boot {}", config.name),
-        boots => format!("boot {} {boots}", config.name),
+        0 => format!("boot {}", config.machine),
+        boots => format!("boot {} {boots}", config.machine),
     };
     let allocatable = config.offer(&mut capacity);
     let mut status = json!({

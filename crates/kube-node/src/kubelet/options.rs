@@ -19,7 +19,7 @@ enum Form {
 }
 
 /// Flags with their settings.
-const FLAGS: [(&str, &str, Form); 22] = [
+const FLAGS: [(&str, &str, Form); 24] = [
     ("allowed-unsafe-sysctls", "allowedUnsafeSysctls", Form::List),
     ("anonymous-auth", "authentication.anonymous.enabled", Form::Switch),
     ("authentication-token-webhook", "authentication.webhook.enabled", Form::Switch),
@@ -42,6 +42,8 @@ const FLAGS: [(&str, &str, Form); 22] = [
     ("rotate-server-certificates", "serverTLSBootstrap", Form::Switch),
     ("seccomp-default", "seccompDefault", Form::Switch),
     ("system-reserved", "systemReserved", Form::Pairs('=')),
+    ("tls-cert-file", "tlsCertFile", Form::Text),
+    ("tls-private-key-file", "tlsPrivateKeyFile", Form::Text),
 ];
 
 /// The value of a flag as a setting; `None` if the command line does not contain it.

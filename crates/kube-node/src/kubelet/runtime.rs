@@ -182,8 +182,6 @@ pub(super) struct Runtime {
     last_ip: u32,
     /// The range that was last sent to the hosts.
     pub(super) announced: Option<String>,
-    /// Whether Flannel has failed at its last start.
-    pub(super) lacks_subnet: bool,
     /// The configuration with which containerd has started.
     pub(super) settings: crate::containerd::Settings,
     /// Changes that were not sent to the host yet.

@@ -3,11 +3,15 @@
 //! approved, it has no certificate, and clients cannot connect.
 
 use super::actor::Kubelet;
+use super::machine::Config;
 use super::setup::signing_request;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
+use certificate::Certificate;
 use json::json;
 use kube_api::{Object, Status, Verb};
+use kube_runtime::Msg;
+use kube_runtime::addresses::HOST;
 use kube_runtime::client::{Out, kinds};
 use sim::{Micros, Time};
 
@@ -40,6 +44,23 @@ impl Kubelet {
         self.setup.settings.signs_serving && self.serving.issued.is_none()
     }
 
+    /// The certificate of its secure port; `None` while it waits for one (`cmd/kubelet/app/server.go`, `InitializeTLS`).
+    pub(super) fn serving_certificate(&self) -> Option<Certificate> {
+        let settings = &self.setup.settings;
+        if settings.signs_serving {
+            return Certificate::read(self.serving.issued.as_ref()?.as_bytes());
+        }
+
+        let Config { name, epoch, .. } = &self.config;
+        let self_signed = || Certificate {
+            subject: format!("{name}@{epoch}"),
+            issuer: format!("{name}-ca@{epoch}"),
+            hosts: vec![name.clone()],
+            ..Certificate::default()
+        };
+        Some(settings.certificate.clone().unwrap_or_else(self_signed))
+    }
+
     /// Requests a certificate if one is required.
     pub(super) fn begin_serving(&mut self, now: Time) {
         self.serving.at = self.has_no_certificate().then_some(now + Micros::secs(1));
@@ -64,7 +85,13 @@ impl Kubelet {
     }
 
     /// Handles a response. Returns whether it belongs to this request.
-    pub(super) fn serving_answered(&mut self, now: Time, id: u64, result: &Result<Object, Status>) -> bool {
+    pub(super) fn serving_answered(
+        &mut self,
+        now: Time,
+        id: u64,
+        result: &Result<Object, Status>,
+        out: &mut Out,
+    ) -> bool {
         if self.serving.call != Some(id) {
             return false;
         }
@@ -75,6 +102,7 @@ impl Kubelet {
                 self.serving.issued = Some(String::from_utf8_lossy(&pem).into_owned());
                 let text = format!("\"Certificate signing request is issued\" csr={:?}", request.name());
                 self.log.info(now, "csr.go:261", &text);
+                out.send(HOST, Msg::Listening);
                 return true;
             }
             Ok(request) => {

@@ -12,12 +12,11 @@ use json::{Value, json};
 use kube_api::{Object, Request, Status, Verb};
 use kube_runtime::client::{Out, kinds};
 use kube_runtime::kubeconfig::Kubeconfig;
+use kube_runtime::network_plugins::{NetworkPlugin, mounts_config_folder};
 use sim::{Micros, Time};
 
 /// The interval at which it checks for an issued certificate, and repeats rejected requests.
 const PERIOD: Micros = Micros::secs(1);
-/// The folder for the configuration of network plugins.
-pub(super) const NETWORKS: &str = "/etc/cni/net.d";
 
 /// The files for the start of a kubelet, and the state of its certificate.
 #[derive(Clone, Debug, Default)]
@@ -30,6 +29,8 @@ pub(super) struct Setup {
     asking: Option<Asking>,
     /// The command line and the files for the next start, if you start it yourself.
     pub(super) by_hand: Option<Box<kube_runtime::Invocation>>,
+    /// Whether the machine has rebooted since its last start.
+    pub(super) has_rebooted: bool,
 }
 
 /// A certificate request in progress.
@@ -122,18 +123,19 @@ impl Kubelet {
         false
     }
 
-    /// Checks whether a network plugin has written its configuration on the node, which is the case after a pod that
-    /// mounts the folder has started.
+    /// Checks whether the node has got a configuration for the pod network. A pod of an unknown add-on writes none, and
+    /// counts instead.
     pub(super) fn check_network(&mut self, now: Time) {
         if self.config.has_network {
             return;
         }
         let brings = |(uid, worker): (&String, &PodWorker)| {
-            let mounts = worker.pod.list("/spec/volumes").iter().any(|volume| volume["hostPath"]["path"] == NETWORKS);
-            mounts && is_running(&self.runtime, uid, now)
+            let spec = &worker.pod["spec"];
+            mounts_config_folder(spec)
+                && NetworkPlugin::from_pod_spec(spec).is_none()
+                && is_running(&self.runtime, uid, now)
         };
-        // A network can also be configured by hand. Flannel's configuration is there even if Flannel fails.
-        if self.setup.disk.network.is_some() || self.runtime.lacks_subnet || self.workers.iter().any(brings) {
+        if self.setup.disk.network.is_some() || self.workers.iter().any(brings) {
             self.config.has_network = true;
             self.node.sync_now(now);
         }

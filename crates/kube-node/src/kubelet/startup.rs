@@ -66,6 +66,8 @@ pub(super) struct Settings {
     pub(super) thresholds: Thresholds,
     /// `serverTLSBootstrap`
     pub(super) signs_serving: bool,
+    /// The certificate in `tlsCertFile`.
+    pub(super) certificate: Option<Certificate>,
     /// `allowedUnsafeSysctls`
     pub(super) sysctls: Vec<String>,
     /// `seccompDefault`
@@ -101,6 +103,15 @@ impl Disk {
         disk.obstacle = obstacle.map(|(code, words)| Failure { code, words });
         (disk.network, disk.process.arguments) = (super::cni::load(&disk), unit.command);
         disk
+    }
+
+    /// Replaces a file of the pod network, or removes it without `content`.
+    pub(super) fn replace(&mut self, path: &str, content: Option<&[u8]>) {
+        match content {
+            Some(content) => self.process.files.insert(path.to_owned(), content.into()),
+            None => self.process.files.remove(path),
+        };
+        self.network = super::cni::load(self);
     }
 
     pub(super) fn has(&self, path: &str) -> bool {
@@ -158,7 +169,21 @@ impl Disk {
         self.check_options(&config)?;
         let access = self.access(&config)?;
         self.check_runtime(&config)?;
-        Ok(self.settings(config, access))
+        let certificate = self.serving_certificate(&config)?;
+        Ok(self.settings(config, access, certificate))
+    }
+
+    /// The certificate in `tlsCertFile`, which needs the key in `tlsPrivateKeyFile`.
+    fn serving_certificate(&self, config: &Value) -> Result<Option<Certificate>, Failure> {
+        let paths = ["tlsCertFile", "tlsPrivateKeyFile"].map(|setting| config[setting].text());
+        if paths == ["", ""] {
+            return Ok(None);
+        }
+
+        let load = || certificate::tls::key_pair(self.process.read(paths[0])?, self.process.read(paths[1])?);
+        load()
+            .map(Some)
+            .map_err(|why| Failure { code: 1, words: format!("\"Failed to listen and serve\" err={why:?}") })
     }
 
     fn configuration(&self, path: &str) -> Result<Value, Failure> {
@@ -204,6 +229,7 @@ impl Disk {
             allows_anonymous: authentication["anonymous"]["enabled"] == true,
             ignores_tokens: authentication["webhook"]["enabled"] == false,
             allows_everything: config["authorization"]["mode"] == "AlwaysAllow",
+            certificate: None,
         })
     }
 
@@ -222,7 +248,7 @@ impl Disk {
     }
 
     /// The settings from its configuration.
-    fn settings(&self, config: Value, access: Access) -> Settings {
+    fn settings(&self, config: Value, access: Access, certificate: Option<Certificate>) -> Settings {
         let servers = config["clusterDNS"].items().iter();
         let servers: Vec<String> = servers.filter_map(|server| server.as_str().map(str::to_owned)).collect();
         let resolver =
@@ -253,6 +279,7 @@ impl Disk {
                 .and_then(|port| u16::try_from(port).ok())
                 .filter(|port| *port > 0),
             access,
+            certificate,
             resolver,
             all: config,
         }

@@ -331,6 +331,17 @@ fn refusal_of_etcd(invocation: &Invocation) -> Option<String> {
     flags::check("etcd", &invocation.arguments).and_then(|()| etcd_ports::open(invocation)).err()
 }
 
+/// Why a component refuses its command line, in a container that gets no separate process.
+pub(super) fn flag_error(image: &str, argv: &[&str]) -> Option<String> {
+    let program = container_api::base_name(argv.first()?);
+    if !program.starts_with("kube-") || container_api::find(image).name != program {
+        return None;
+    }
+
+    let arguments: Vec<String> = argv.iter().map(|word| (*word).to_owned()).collect();
+    flags::check(program, &arguments).err()
+}
+
 /// Whether a mirror pod has ended, but its static pod has not. A pod that has ended cannot start again.
 pub(super) fn is_outlived(worker: &PodWorker, mirror: &Object) -> bool {
     worker.is_static

@@ -430,7 +430,10 @@ impl Kubelet {
             &format!("\"SyncLoop (PLEG): container started\" pod=\"{}\" container={name:?}", place(&pod)),
         );
         self.client.record_event(now, EventSpec::normal(&pod, "", "Started", "Container started").at(at), out);
-        self.start_flannel(now, uid, name);
+        self.start_network_agent(now, uid, name, out);
+        if let Some(why) = process.is_none().then(|| super::statics::flag_error(image, &argv)).flatten() {
+            self.runtime.exit_at_once(now, uid, name, [&format!("Error: {why}")].into_iter());
+        }
         self.start_probes(now, uid, name, &spec);
         self.sync_status(now, uid, out);
         true

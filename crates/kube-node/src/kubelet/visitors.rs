@@ -205,9 +205,10 @@ impl Kubelet {
         let mut response = HttpResponse::new(code, kind, body);
         if visit.is_secure {
             // Unless the cluster has issued its certificate, the kubelet signs one itself.
-            let pem = match self.setup.settings.signs_serving {
-                true => self.serving.issued.clone().unwrap_or_default(),
-                false => authority(&format!("{}@{}", self.config.name, self.config.epoch)),
+            let pem = match (self.setup.settings.signs_serving, &self.setup.settings.certificate) {
+                (true, _) => self.serving.issued.clone().unwrap_or_default(),
+                (false, Some(certificate)) => certificate.short().0,
+                (false, None) => authority(&format!("{}@{}", self.config.name, self.config.epoch)),
             };
             response = response.with(CERTIFICATE, pem.replace('\n', " "));
         }

@@ -203,6 +203,9 @@ impl Daemon for Proxy {
     fn configure(&mut self, invocation: &Invocation) -> Result<(), String> {
         self.version = invocation.release_or(&self.version);
         self.is_by_hand = invocation.account.is_none();
+        if let Some(name) = invocation.node_name() {
+            self.config.node = name;
+        }
         let content = invocation.flag("config").map_or(Ok(&[][..]), |path| invocation.read(path));
         let content = String::from_utf8_lossy(content.map_err(|why| format!("failed complete: {why}"))?).into_owned();
         let config = yaml::documents(&content).map_err(|why| format!("failed complete: {why}"))?;

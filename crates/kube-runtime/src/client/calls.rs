@@ -97,6 +97,14 @@ impl Client {
         }
     }
 
+    /// Names another host in all further events.
+    pub fn set_host(&mut self, host: &str) {
+        if &*self.settings.host != host {
+            self.settings.host = host.to_owned().into();
+            self.recorder = Recorder::new(self.settings.agent.clone(), self.settings.host.clone(), self.settings.clock);
+        }
+    }
+
     /// Sends all further requests as another user.
     pub fn act_as(&mut self, user: User) {
         self.settings.user = user.into();

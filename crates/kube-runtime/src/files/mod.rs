@@ -1,5 +1,6 @@
 //! The files on the disks of nodes.
 
+use crate::network_plugins::BRIDGE_FILTER;
 use kube_api::kubeadm::{MANIFESTS, pki};
 use kube_api::{RELEASE, minor_release};
 use net::Bytes;
@@ -98,7 +99,7 @@ pub struct Disks {
 impl Disks {
     /// The disks of these nodes, with kubeadm's files if the cluster `is_set_up`.
     pub fn new(nodes: Nodes, is_set_up: bool) -> Self {
-        let read = ["/etc/hosts", "/etc/resolv.conf", "/etc/default/", "/lib/systemd/system/kubelet"];
+        let read = ["/etc/hosts", "/etc/resolv.conf", "/etc/default/", "/lib/systemd/system/kubelet", BRIDGE_FILTER];
         let texts =
             of(nodes, 0, false).into_iter().filter(|(path, _)| read.iter().any(|start| path.starts_with(start)));
         let plugins = container_api::NETWORK_PLUGINS.map(|name| format!("{}/{name}", container_api::PLUGIN_FOLDER));

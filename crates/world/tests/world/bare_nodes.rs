@@ -142,3 +142,52 @@ fn a_node_can_join_again_after_a_reset() {
     console.does("kubeadm init && cp /etc/kubernetes/admin.conf ~/.kube/config");
     console.check("kubectl get nodes --no-headers -o name", "node/controlplane\n");
 }
+
+#[test]
+fn the_option_or_the_host_name_names_a_node() {
+    let mut console = Console::new();
+    console
+        .does("kubeadm init --node-name Bridge --image-repository mirror.example/k8s --pod-network-cidr 10.244.0.0/16");
+    console
+        .does("mkdir -p ~/.kube && cp /etc/kubernetes/admin.conf ~/.kube/config && kubectl apply -f kube-flannel.yml");
+    console.does("ssh worker1 hostnamectl set-hostname deck; ssh worker1 $(kubeadm token create --print-join-command)");
+    console.does(
+        "kubectl run web --image nginx --port 80 --expose; kubectl wait --for condition=Ready pod/web --timeout 120s",
+    );
+    console.pass(20);
+
+    console.check(NODES, "bridge   True\ndeck     True\n");
+    console.does("why | grep 'finds no fault'");
+    console.check("kubectl exec web -- curl -s web | grep -c '<title>'", "1\n");
+    console.check("kubectl get pods -A -o jsonpath='{..image}' | grep -c registry.k8s.io || true", "0\n");
+
+    console.does("ssh worker1 'hostnamectl set-hostname stranger; systemctl restart kubelet'");
+    console.pass(60);
+    console.check(NODES, "bridge   True\ndeck     Unknown\n");
+}
+
+#[test]
+fn the_file_of_a_deleted_network_plugin_breaks_new_pods() {
+    const CALICO: &str = "https://raw.githubusercontent.com/projectcalico/calico/v3.31.2/manifests/calico.yaml";
+    let (mut console, _) = initialized();
+    console
+        .does(&format!("kubectl taint node --all node-role.kubernetes.io/control-plane-; kubectl apply -f {CALICO}"));
+    console.does("kubectl wait --for condition=Ready node --all --timeout 120s");
+    console.does(&format!(
+        "kubectl delete -f {CALICO}; kubectl apply -f kube-flannel.yml; sleep 20; kubectl run web --image nginx"
+    ));
+    console.pass(10);
+
+    console.check("ls /etc/cni/net.d", "10-calico.conflist\n10-flannel.conflist\n");
+    console.check("grep SUBNET /run/flannel/subnet.env", "FLANNEL_SUBNET=10.244.0.1/24\n");
+    console.does("kubectl describe pod web | grep 'plugin type=\"calico\" failed (add)'");
+    console.does("rm /etc/cni/net.d/10-calico.conflist; kubectl wait --for condition=Ready pod/web --timeout 60s");
+}
+
+#[test]
+fn flannel_needs_br_netfilter() {
+    let (mut console, _) = initialized();
+    console.does("modprobe -r br_netfilter; kubectl apply -f kube-flannel.yml; sleep 20");
+    console.does("kubectl -n kube-flannel logs ds/kube-flannel-ds | grep 'Failed to check br_netfilter'");
+    console.does("modprobe br_netfilter; sleep 60; test -f /run/flannel/subnet.env");
+}

@@ -178,7 +178,8 @@ fn gaps(marks: &Marks, subject: &str) -> String {
 /// The section for the flags of a program, or the settings in a file.
 fn section(marks: &Marks) -> String {
     let known: Option<Vec<_>> = kube_runtime::flags::names(marks.subject).map(Iterator::collect);
-    let inert = marks.inert.split_whitespace().filter(|name| known.as_ref().is_none_or(|known| known.contains(name)));
+    let inert = known.clone().unwrap_or_else(|| marks.inert.split_whitespace().collect());
+    let inert = inert.into_iter().filter(|name| matches!(marks.of(name), Mark::Inert));
     let (simulated, inert) = (codes(marks.simulated.split_whitespace()), codes(inert));
     let is_unmarked = |name: &&str| matches!(marks.of(name), Mark::Unmarked);
     let others = known.map_or("all others".to_owned(), |known| codes(known.into_iter().filter(is_unmarked)));

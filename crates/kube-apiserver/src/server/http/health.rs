@@ -5,7 +5,6 @@ use net::HttpResponse;
 
 use super::query::Query;
 use crate::server::state::Server;
-use crate::tokens::ISSUER;
 
 /// The checks in the order of the report. The letters select the paths that include a check: `h`ealthz, `l`ivez,
 /// `r`eadyz.
@@ -101,7 +100,7 @@ fn json_text(value: &Value) -> HttpResponse {
 fn issuer(server: &Server) -> HttpResponse {
     let keys = format!("https://{}:6443/openid/v1/jwks", server.config.address);
     let document = json!({
-        "issuer": ISSUER, "jwks_uri": keys, "response_types_supported": ["id_token"],
+        "issuer": server.config.keys.issuer(), "jwks_uri": keys, "response_types_supported": ["id_token"],
         "subject_types_supported": ["public"], "id_token_signing_alg_values_supported": ["RS256"],
     });
     HttpResponse::json(200, document.to_string())
