@@ -38,6 +38,8 @@ pub async fn write(cli: &Cli, method: &str, path: &str, manager: &str, body: Bod
     let flags = &cli.flags;
     let manager = match flags.text("field-manager") {
         "" => manager,
+        // The flag's default is that of client-side apply.
+        _ if flags.bool("server-side") && !flags.changed("field-manager") => manager,
         given => given,
     };
     let applies = matches!(body, Body::Patch("application/apply-patch+yaml", _)) && flags.bool("server-side");

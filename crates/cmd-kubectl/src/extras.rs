@@ -21,6 +21,7 @@ pub struct Extras {
     pub(crate) forward: Run,
     pub(crate) history: Run,
     pub(crate) proxy: Run,
+    pub(crate) reconcile: Run,
     pub(crate) undo: Run,
     pub(crate) kustomize: fn(&Process, &str, Leave) -> Result<Vec<Value>, Failure>,
 }
@@ -35,6 +36,7 @@ pub static EXTRAS: Extras = Extras {
     forward: |cli| Box::pin(async move { commands::port_forward::forward(&cli).await }),
     history: |cli| Box::pin(async move { commands::rollout::history::history(&cli).await }),
     proxy: |cli| Box::pin(async move { commands::proxy::proxy(&cli).await }),
+    reconcile: |cli| Box::pin(async move { commands::reconcile::reconcile(&cli).await }),
     undo: |cli| Box::pin(async move { commands::rollout::undo::undo(&cli).await }),
     kustomize: kustomize::build,
 };

@@ -28,17 +28,19 @@ pub static PRINT: [Flag; 4] = [
     Flag::text("template", "template or template file for -o go-template"),
 ];
 pub static MAKE: [Flag; 3] = [
-    Flag::text("field-manager", "name of the manager that owns the fields"),
+    Flag::text("field-manager", "name of the manager that owns the fields").default("kubectl-create"),
     Flag::switch("save-config", "save the configuration in an annotation, for a later apply"),
     Flag::text("validate", "strict, warn or ignore: how to handle unknown fields").default("strict").bare("strict"),
 ];
 /// The deprecated flag `--record`.
 pub static RECORD: [Flag; 1] = [Flag::switch("record", "").deprecated("--record will be removed in the future")];
-pub static FILES: [Flag; 3] = [
-    Flag::list("filename", "file or directory with the objects, or - for standard input").short('f'),
-    Flag::text("kustomize", "directory with a kustomization").short('k'),
-    Flag::switch("recursive", "process subdirectories as well").short('R'),
-];
+pub const FILENAME: Flag =
+    Flag::list("filename", "file or directory with the objects, or - for standard input").short('f');
+pub const KUSTOMIZE: Flag = Flag::text("kustomize", "directory with a kustomization").short('k');
+pub const RECURSIVE: Flag = Flag::switch("recursive", "process subdirectories as well").short('R');
+pub static FILES: [Flag; 3] = [FILENAME, KUSTOMIZE, RECURSIVE];
+/// For commands that take no kustomization, and always read subdirectories.
+pub static FILE_TREES: [Flag; 2] = [FILENAME, RECURSIVE.default("true")];
 
 /// The validation level for the server: `Strict`, `Warn` or `Ignore`; empty for commands without `--validate`.
 ///

@@ -182,7 +182,8 @@ fn unrunnable(process: &Process, found: &cmdline::Found) -> i32 {
             1
         }
         Some(word) => {
-            let word = go_compat::quote(word);
+            let words = found.flags().map_or_else(|_| word.to_owned(), |flags| flags.args.join(" "));
+            let word = go_compat::quote(&words);
             process.eprint(format!("error: unknown command {word}\nSee '{path} -h' for help and examples\n"));
             1
         }

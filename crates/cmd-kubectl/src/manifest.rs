@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use json::Value;
+use kube_api::json_words::kind_of;
 use net::HttpRequest;
 
 use crate::builder::Info;
@@ -243,7 +244,40 @@ fn flatten(object: Value, source: &str, is_checked: bool, found: &mut Vec<Docume
         }
         return;
     }
-    found.push(Document { object, source: source.to_owned() });
+    match check_metadata(&object["metadata"]) {
+        Ok(()) => found.push(Document { object, source: source.to_owned() }),
+        Err(why) => failures.push(Failure::plain(format!("unable to decode {}: {why}", go_compat::quote(source)))),
+    }
+}
+
+/// Checks the types in `metadata`, which kubectl decodes for every kind (`metadataValidatingDecoder`).
+fn check_metadata(metadata: &Value) -> Result<(), String> {
+    let expect = |value: &Value, kind: &str, field: &str, go_type: &str| match kind_of(value) {
+        found if found == kind || found == "null" => Ok(()),
+        found => Err(format!("json: cannot unmarshal {found} into Go struct field {field} of type {go_type}")),
+    };
+    expect(metadata, "object", "metadataOnlyObject.metadata", "v1.ObjectMeta")?;
+
+    for (name, value) in metadata.as_object().into_iter().flatten() {
+        let field = format!("ObjectMeta.metadata.{name}");
+        match name.as_str() {
+            "name" | "generateName" | "namespace" | "resourceVersion" => expect(value, "string", &field, "string")?,
+            "uid" => expect(value, "string", &field, "types.UID")?,
+            "generation" => expect(value, "number", &field, "int64")?,
+            "ownerReferences" => expect(value, "array", &field, "[]v1.OwnerReference")?,
+            "finalizers" => {
+                expect(value, "array", &field, "[]string")?;
+                value.items().iter().try_for_each(|item| expect(item, "string", &field, "string"))?;
+            }
+            "labels" | "annotations" => {
+                expect(value, "object", &field, "map[string]string")?;
+                let mut entries = value.as_object().into_iter().flatten();
+                entries.try_for_each(|(_, entry)| expect(entry, "string", &field, "string"))?;
+            }
+            _ => {}
+        }
+    }
+    Ok(())
 }
 
 /// A document with its resource and namespace. With `--local`, these come only from the document.

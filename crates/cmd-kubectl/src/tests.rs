@@ -128,7 +128,6 @@ fn dry_run_changes_nothing() {
         "label cm c a=b",
         "patch cm c -p '{\"data\":{\"a\":\"b\"}}'",
         "replace -f c.yaml",
-        "rollout pause deploy web",
         "run x --image=nginx",
         "scale deploy web --replicas=3",
         "scale deploy web --replicas=3 --current-replicas=1",

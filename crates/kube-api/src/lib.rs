@@ -17,6 +17,7 @@ pub mod pods;
 pub mod protobuf;
 pub mod quantity;
 pub mod quota;
+pub mod rbac;
 mod request;
 mod resource;
 pub mod schedule;

@@ -77,6 +77,15 @@ impl Amount {
         Self { nanos: self.nanos + other.nanos, is_binary }
     }
 
+    /// The same quantity with the kind of unit that another one has. A changed one is rounded up to whole units.
+    #[must_use]
+    pub fn in_format_of(self, other: Self) -> Self {
+        match self.is_binary == other.is_binary {
+            true => self,
+            false => Self { nanos: self.units() * ONE, is_binary: other.is_binary },
+        }
+    }
+
     /// The number of parts if one unit has `of_one` of them, rounded up.
     fn parts(self, of_one: i128) -> i128 {
         let size = ONE / of_one;

@@ -2,7 +2,7 @@
 
 use crate::controller::{Call, Controller, Enqueued, Plan, View, slow_start};
 use crate::deployment::scaled_value;
-use crate::{eviction, history, pods, replicaset};
+use crate::{history, pods, replicaset};
 use json::{Map, Value, json};
 use kube_api::Object;
 use kube_runtime::client::{Change, EventSpec, expression, key, kinds, matches, split};
@@ -90,7 +90,7 @@ impl<'a> SchedulingConstraints<'a> {
             return (false, false);
         }
         let taints = node.as_node().spec().taints();
-        let tolerates = |taint| self.tolerations.iter().any(|one| eviction::tolerates(Toleration::of(one), taint));
+        let tolerates = |taint| self.tolerations.iter().any(|one| pods::tolerates(Toleration::of(one), taint));
         let repels = |effect: &str| taints.iter().any(|taint| taint.effect() == effect && !tolerates(taint));
         (!repels("NoSchedule") && !repels("NoExecute"), !repels("NoExecute"))
     }

@@ -4,8 +4,9 @@
 use crate::controller::{Controller, Enqueued, Memory, Plan, View};
 use json::{Value, json};
 use kube_api::{Object, Patch};
+use kube_runtime::client::pods::tolerates;
 use kube_runtime::client::{Change, EventSpec, key, kinds};
-use kube_types::{Taint, Toleration, Typed};
+use kube_types::{Taint, Typed};
 use sim::Micros;
 
 pub(super) static CONTROLLER: Controller =
@@ -31,13 +32,6 @@ fn enqueue(view: &View, change: &Change, enqueued: &mut Enqueued) {
     {
         enqueued.extend(view.client.cache(&kinds::PODS).on_node(object.name()).map(|pod| (key(pod), Micros::ZERO)));
     }
-}
-
-/// Whether a toleration matches a taint (`ToleratesTaint`).
-pub(super) fn tolerates(toleration: Toleration, taint: Taint) -> bool {
-    (toleration.effect().is_empty() || taint.effect() == toleration.effect())
-        && (toleration.key().is_empty() || taint.key() == toleration.key())
-        && (toleration.operator() == "Exists" || (!toleration.key().is_empty() && taint.value() == toleration.value()))
 }
 
 fn sync(view: &mut View, place: &str) -> Plan {

@@ -4,7 +4,7 @@ use crate::controller::View;
 use json::{Value, json};
 use kube_api::Object;
 use kube_runtime::client::Kind;
-pub(super) use kube_runtime::client::pods::{is, is_active, is_done};
+pub(super) use kube_runtime::client::pods::{is, is_active, is_done, tolerates};
 use kube_types::{Condition, ContainerStatus, PodTemplateSpec, ReplicaSetSpec, Typed};
 use sim::Micros;
 

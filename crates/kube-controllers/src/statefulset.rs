@@ -58,13 +58,15 @@ fn sync(view: &mut View, place: &str) -> Plan {
     let spec = set.as_stateful_set().spec();
     let (first, wanted) = (spec.ordinals().start(), spec.replicas().unwrap_or(1).max(0));
     let min_ready = spec.min_ready_seconds();
-    let is_available = |pod: &Object| pods::availability(view, pod, min_ready).is_ok() && !pod.is_terminating();
+    // The status also counts a terminating pod (`computeReplicaStatus`), but a rollout waits for its replacement.
+    let counts_as_available = |pod: &Object| pods::availability(view, pod, min_ready).is_ok();
+    let is_available = |pod: &Object| counts_as_available(pod) && !pod.is_terminating();
     for (_, pod) in &all {
         if let Err(Some(wait)) = pods::availability(view, pod, min_ready) {
             plan.requeue_after(wait);
         }
     }
-    let counts = counts(&all, &current, &update, &is_available);
+    let counts = counts(&all, &current, &update, &counts_as_available);
     plan.compared(wanted as usize, all.len());
     manage_pods(view, set, &all, (first, wanted), (&current, &update), &is_available, &mut plan);
     manage_claims(view, set, &all, (first, wanted), &mut plan);

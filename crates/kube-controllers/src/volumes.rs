@@ -344,7 +344,7 @@ fn protect(view: &View, change: &Change, enqueued: &mut Enqueued, is_claim: bool
     let own = if is_claim { kinds::CLAIMS } else { kinds::VOLUMES };
     if *kind == own {
         enqueued.push((key(object), Micros::ZERO));
-    } else if is_claim && *kind == kinds::PODS && change.new.as_ref().is_none_or(pods::is_done) {
+    } else if is_claim && *kind == kinds::PODS && change.new.is_none() {
         enqueued.extend(claims(object).map(|name| (format!("{}/{name}", object.namespace()).into(), Micros::ZERO)));
     }
 }
@@ -365,12 +365,10 @@ fn unprotect(view: &mut View, place: &str, is_claim: bool) -> Plan {
         }
         return plan;
     }
-    // A pod without a node does not count, because it cannot be scheduled while the claim is being deleted.
-    let uses = |pod: &Object| {
-        !pods::is_done(pod)
-            && !pod.as_pod().spec().node_name().is_empty()
-            && claims(pod).any(|claim| claim == object.name())
-    };
+    // A pod without a node does not count, because it cannot be scheduled while the claim is being deleted. One that has
+    // ended does (`podUsesPVC`).
+    let uses =
+        |pod: &Object| !pod.as_pod().spec().node_name().is_empty() && claims(pod).any(|claim| claim == object.name());
     let is_used = match is_claim {
         true => view.client.cache(&kinds::PODS).in_namespace(object.namespace()).any(uses),
         false => object.as_persistent_volume().status().phase() == "Bound",

@@ -272,7 +272,8 @@ fn copy(process: &Process, from: &Place, to: &Place, options: &Options) -> Resul
     let _ = to.files.with(|files| files.chmod(&to.path, mode));
     if process.stdout_is_terminal() && !options.has('q') {
         let name = path::file_name(&from.path);
-        process.stdout.put(format!("{name:<40} 100% {size:>8}     1.0MB/s   00:00\n"));
+        // A copy takes no time, and then scp shows the size as the rate (`progressmeter.c`).
+        process.stdout.put(format!("{name:<40} 100% {size:>8} {:>7.1}KB/s   00:00\n", size as f64 / 1024.0));
     }
     Ok(())
 }

@@ -31,6 +31,7 @@ pub use lazy::Lazy;
 pub use notices::{Notice, Notices};
 pub use os::future::{Either, LocalBoxFuture, race};
 pub use os::job::JobHandle;
+pub use os::listing::Listed;
 pub use os::process::{Child, ExitStatus, Process, Signal, SpawnError, Stdio};
 pub use os::usage::{Busy, Limits, Memory, Used};
 pub use os::{Candidate, Costs, Os, Outside, Program, Progress};

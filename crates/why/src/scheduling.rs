@@ -7,8 +7,8 @@ use crate::verdict::{Fault, State};
 use crate::{control_plane, nodes, storage};
 use json::Value;
 use kube_api::{Object, quantity, selector};
-use kube_runtime::client::pods::is_done;
-use kube_types::{Condition, Container, Entries, List, NodeSelectorTerm, PodSpec, Taint, Toleration, Typed};
+use kube_runtime::client::pods::{is_done, tolerates};
+use kube_types::{Condition, Container, Entries, List, NodeSelectorTerm, PodSpec, Taint, Typed};
 
 /// The most nodes whose taints are explained.
 const NODES_MAX: usize = 3;
@@ -69,13 +69,6 @@ pub fn pending(case: &mut Case, pod: &Object) -> Fault {
         filters(case, pod, reasons);
     }
     State::Pending.of(pod)
-}
-
-/// Whether a toleration matches a taint (`ToleratesTaint`).
-fn tolerates(toleration: Toleration, taint: Taint) -> bool {
-    ["", taint.effect()].contains(&toleration.effect())
-        && ["", taint.key()].contains(&toleration.key())
-        && (toleration.operator() == "Exists" || toleration.value() == taint.value())
 }
 
 /// The first taint of a node that keeps a pod with this specification away.

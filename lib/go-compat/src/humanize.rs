@@ -1,4 +1,5 @@
-//! `humanize.Bytes` of github.com/dustin/go-humanize, which etcdctl uses for database sizes.
+//! Sizes and durations for people: `humanize.Bytes` of github.com/dustin/go-humanize, which etcdctl uses, and
+//! `HumanDuration` of github.com/docker/go-units, which container tools use.
 
 const UNITS: [&str; 7] = ["B", "kB", "MB", "GB", "TB", "PB", "EB"];
 
@@ -22,8 +23,47 @@ pub fn bytes(size: u64) -> String {
     }
 }
 
+/// Formats seconds in words: `5 seconds`, `About an hour`, `2 weeks`.
+pub fn duration(seconds: i64) -> String {
+    let minutes = seconds / 60;
+    let hours = (minutes + 30) / 60;
+
+    match seconds {
+        ..1 => "Less than a second".to_owned(),
+        1 => "1 second".to_owned(),
+        2..60 => format!("{seconds} seconds"),
+        60..120 => "About a minute".to_owned(),
+        120..3_600 => format!("{minutes} minutes"),
+        _ if hours <= 1 => "About an hour".to_owned(),
+        _ if hours < 48 => format!("{hours} hours"),
+        _ if hours < 24 * 14 => format!("{} days", hours / 24),
+        _ if hours < 24 * 60 => format!("{} weeks", hours / 24 / 7),
+        _ if hours < 24 * 730 => format!("{} months", hours / 24 / 30),
+        _ => format!("{} years", minutes / 60 / 24 / 365),
+    }
+}
+
 #[cfg(test)]
 mod tests {
+    #[test]
+    fn durations_are_rounded_to_one_unit() {
+        for (seconds, expected) in [
+            (0, "Less than a second"),
+            (1, "1 second"),
+            (59, "59 seconds"),
+            (90, "About a minute"),
+            (300, "5 minutes"),
+            (5_399, "About an hour"),
+            (5_400, "2 hours"),
+            (7 * 86_400, "7 days"),
+            (21 * 86_400, "3 weeks"),
+            (90 * 86_400, "3 months"),
+            (800 * 86_400, "2 years"),
+        ] {
+            assert_eq!(super::duration(seconds), expected, "{seconds}");
+        }
+    }
+
     #[test]
     fn sizes_read_as_in_endpoint_status() {
         for (size, expected) in [

@@ -19,7 +19,7 @@ pub mod tabwriter;
 pub use calendar::duration::{format as format_duration, parse as parse_duration};
 pub use csv::read_record;
 pub use distance::distance;
-pub use humanize::bytes as humanize_bytes;
+pub use humanize::{bytes as humanize_bytes, duration as humanize_duration};
 pub use number::{parse_bool, parse_int, parse_uint};
 pub use quote::{quote, quote_bytes, quote_list, raw_quote, unquote};
 pub use scan::{Scanned, scan_compare};

@@ -76,7 +76,7 @@ fn commands(command: &'static Command, is_root: bool, plugins: &[String], out: &
 fn describe(flag: &Flag) -> String {
     let default = match flag.kind {
         Kind::Text => format!("'{}'", flag.default),
-        Kind::List | Kind::Array | Kind::Pairs => "[]".to_owned(),
+        Kind::List | Kind::Array | Kind::Pairs => format!("[{}]", flag.default),
         _ => flag.default.to_owned(),
     };
     let short = flag.short.map_or("    ".to_owned(), |short| format!("-{short}, "));

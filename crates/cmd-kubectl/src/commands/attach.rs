@@ -10,12 +10,13 @@ use crate::commands::pods::{container, pod};
 use crate::commands::stream::{Wanted, open, talk, terminal};
 use crate::failure::Failure;
 
-static FLAGS: [Flag; 5] = [
+static FLAGS: [Flag; 6] = [
     Flag::text("container", "container to attach to").short('c'),
     Flag::new("pod-running-timeout", Kind::Duration, "1m0s", "how long to wait for the pod"),
     Flag::switch("quiet", "show only what the container writes").short('q'),
     Flag::switch("stdin", "pass standard input to the container").short('i'),
     Flag::switch("tty", "standard input is a terminal").short('t'),
+    Flag::text("detach-keys", "keys that leave the container running").default("ctrl-p,ctrl-q").unsupported(),
 ];
 
 /// The polling interval while waiting for a pod, in microseconds.

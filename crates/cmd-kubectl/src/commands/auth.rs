@@ -2,16 +2,13 @@
 
 use json::{Value, json};
 
-use crate::builder::Info;
-use crate::change::write;
 use crate::cli::Cli;
 use crate::client::Body;
 use crate::cmdline::{Command, Flag};
 use crate::commands::rules;
 use crate::failure::Failure;
-use crate::generate::{DRY_RUN, DryRun, FILES, PRINT, known};
-use crate::manifest;
-use crate::print::{Format, report, table};
+use crate::generate::{DRY_RUN, FILES, PRINT};
+use crate::print::{Format, table};
 use go_compat::go_json::Order;
 
 static CAN_FLAGS: [Flag; 5] = [
@@ -47,7 +44,7 @@ static RECONCILE: Command = Command::leaf(
     "-f FILENAME",
     "Update roles and bindings from files",
     &[&RECONCILE_FLAGS, &FILES, &DRY_RUN, &PRINT],
-    |cli| Box::pin(async move { reconcile(&cli).await }),
+    |cli| crate::extras::run(cli, |extras| extras.reconcile),
 );
 
 /// The verbs for resources and for other URLs of the server (`auth/cani.go`).
@@ -205,56 +202,5 @@ pub async fn who_am_i(cli: &Cli) -> Result<(), Failure> {
     extra.sort_by_key(|(key, _)| *key);
     rows.extend(extra.into_iter().map(|(key, value)| vec![format!("Extra: {key}"), list(value)]));
     cli.print(table(&rows));
-    Ok(())
-}
-
-pub async fn reconcile(cli: &Cli) -> Result<(), Failure> {
-    let files = cli.flags.list("filename");
-    if files.is_empty() {
-        return Err(Failure::plain("must specify one of -f and -k"));
-    }
-    let dry = DryRun::of(cli)?;
-    let (infos, failures) = manifest::described(cli, "").await?;
-    Failure::all(failures)?;
-    for Info { resource, namespace, name, object, .. } in infos {
-        if resource.group != "rbac.authorization.k8s.io" {
-            continue;
-        }
-        if resource.version != "v1" {
-            let kind = format_args!("*{}.{}", resource.version, resource.kind);
-            return Err(Failure::plain(format!("only rbac.authorization.k8s.io/v1 is supported: not {kind}")));
-        }
-        let client = cli.client().await?;
-        let manager = "kubectl-auth-reconcile";
-        if dry.is_sent() {
-            let place = known("", "v1", "namespaces", "Namespace", false);
-            if !namespace.is_empty() && client.get(&place.at("", &namespace)).await.is_err_and(|e| e.is_not_found()) {
-                let object = json!({"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": namespace}});
-                write(cli, "POST", &place.path(""), manager, Body::Json(&object)).await?;
-            }
-            match client.get(&resource.at(&namespace, &name)).await {
-                Err(failure) if failure.is_not_found() => {
-                    write(cli, "POST", &resource.path(&namespace), manager, Body::Json(&object)).await?;
-                }
-                Err(failure) => return Err(failure),
-                Ok(mut known) => {
-                    for field in ["rules", "subjects", "aggregationRule"] {
-                        let keep = field == "rules" && !cli.flags.bool("remove-extra-permissions")
-                            || field == "subjects" && !cli.flags.bool("remove-extra-subjects");
-                        if let Some(new) = object.get(field) {
-                            let mut all = new.as_array().cloned();
-                            if let (true, Some(all), Some(old)) = (keep, all.as_mut(), known[field].as_array()) {
-                                let more: Vec<Value> = old.iter().filter(|one| !all.contains(one)).cloned().collect();
-                                all.extend(more);
-                            }
-                            known[field] = all.map_or_else(|| new.clone(), Value::Array);
-                        }
-                    }
-                    write(cli, "PUT", &resource.at(&namespace, &name), manager, Body::Json(&known)).await?;
-                }
-            }
-        }
-        report(cli, &object, Some(&resource), &format!("reconciled{}", dry.note()))?;
-    }
     Ok(())
 }

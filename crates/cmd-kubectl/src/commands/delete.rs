@@ -10,7 +10,7 @@ use crate::cmdline::{Command, Flag, Kind};
 use crate::failure::Failure;
 use crate::generate::{DRY_RUN, DryRun, FILES};
 
-static FLAGS: [Flag; 15] = [
+static FLAGS: [Flag; 14] = [
     Flag::switch("all", "delete all objects of the type in the namespace"),
     Flag::switch("all-namespaces", "with --all or selectors: use all namespaces").short('A'),
     Flag::text("cascade", "deletion of dependents: background, orphan or foreground")
@@ -27,7 +27,6 @@ static FLAGS: [Flag; 15] = [
     Flag::text("selector", "label selector").short('l'),
     Flag::new("timeout", Kind::Duration, "0s", "how long to wait; 0 waits without a limit"),
     Flag::switch("wait", "wait until the objects are gone").default("true"),
-    Flag::switch("quiet", "say nothing"),
 ];
 
 pub static DELETE: Command = Command::leaf(
@@ -220,9 +219,7 @@ impl Deletion<'_> {
             let found = if answer["kind"] == "Status" { &answer["details"]["uid"] } else { &answer["metadata"]["uid"] };
             uid = found.text().to_owned();
         }
-        if !self.cli.flags.bool("quiet") {
-            self.say(info);
-        }
+        self.say(info);
         Ok(uid)
     }
 

@@ -6,9 +6,8 @@ use crate::cli::Cli;
 use crate::cmdline::{Command, Flag};
 use crate::failure::Failure;
 
-static FLAGS: [Flag; 4] = [
+static FLAGS: [Flag; 3] = [
     Flag::text("api-version", "version of the API to look in, as GROUP/VERSION"),
-    Flag::int("max-depth", "0", "maximum depth for --recursive; 0 means no limit"),
     Flag::text("output", "plaintext or plaintext-openapiv2").short('o').default("plaintext"),
     Flag::switch("recursive", "show the fields of fields as well").short('R'),
 ];
@@ -103,7 +102,7 @@ pub async fn explain(cli: &Cli) -> Result<(), Failure> {
     let text = schema.description(here);
     let text = if text.is_empty() { "<empty>".to_owned() } else { text };
     out.push_str(&format!("DESCRIPTION:\n{}\n", indented(&wrapped(&text, 76), 4)));
-    let list = schema.fields(here, 1, cli.flags.bool("recursive"), cli.flags.int("max-depth"), &mut Vec::new());
+    let list = schema.fields(here, 1, cli.flags.bool("recursive"), &mut Vec::new());
     if !list.is_empty() {
         out.push_str(&format!("FIELDS:\n{list}"));
     }
@@ -188,7 +187,7 @@ impl<'a> Schemas<'a> {
         format!("ENUM:{}", lines.collect::<String>())
     }
 
-    fn fields(&self, schema: &'a Value, level: usize, recursive: bool, depth: i64, seen: &mut Vec<String>) -> String {
+    fn fields(&self, schema: &'a Value, level: usize, recursive: bool, seen: &mut Vec<String>) -> String {
         let reference = schema["$ref"].text().to_owned();
         if !reference.is_empty() && seen.contains(&reference) {
             return String::new();
@@ -202,16 +201,16 @@ impl<'a> Schemas<'a> {
             let field = &here["properties"][name.as_str()];
             let required = here["required"].items().iter().any(|one| one == name.as_str());
             out.push_str(&self.detail(name, field, required, level, recursive));
-            if recursive && (depth == 0 || (level as i64) < depth) {
-                out.push_str(&self.fields(field, level + 1, recursive, depth, seen));
+            if recursive {
+                out.push_str(&self.fields(field, level + 1, recursive, seen));
             }
         }
         for part in here["allOf"].items() {
-            out.push_str(&self.fields(part, level, recursive, depth, seen));
+            out.push_str(&self.fields(part, level, recursive, seen));
         }
         for below in ["items", "additionalProperties"] {
             if here[below].is_object() {
-                out.push_str(&self.fields(&here[below], level, recursive, depth, seen));
+                out.push_str(&self.fields(&here[below], level, recursive, seen));
             }
         }
         seen.pop();

@@ -8,8 +8,9 @@ use crate::cli::Cli;
 use crate::client::Body;
 use crate::cmdline::{Command, Flag};
 use crate::failure::Failure;
-use crate::generate::{DRY_RUN, DryRun, FILES, PRINT, RECORD, int_or_text, known, pairs, save_config};
-use crate::print::report;
+use crate::generate::{DRY_RUN, DryRun, FILES, PRINT, RECORD, int_or_text, known, pairs, save_config, typed};
+use crate::print::{Format, report};
+use go_compat::go_json::Order;
 
 static FLAGS: [Flag; 15] = [
     Flag::text("cluster-ip", "address of the service, or None"),
@@ -61,7 +62,12 @@ async fn one(cli: &Cli, info: &Info, dry: DryRun) -> Result<(), Failure> {
         let path = known("", "v1", "services", "Service", true).path(&info.namespace);
         service = write(cli, "POST", &path, "", Body::Json(&service)).await?;
     }
-    report(cli, &service, None, &format!("exposed{}", dry.note()))
+    match Format::of(cli)? {
+        // A typed object keeps the order of its fields.
+        format @ Format::Json => cli.print(format.object(cli, &typed(service), Order::Kept)?),
+        _ => report(cli, &service, None, &format!("exposed{}", dry.note()))?,
+    }
+    Ok(())
 }
 
 fn service(cli: &Cli, info: &Info) -> Result<Value, Failure> {

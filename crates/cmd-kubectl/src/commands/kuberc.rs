@@ -8,7 +8,7 @@ use crate::failure::Failure;
 use crate::kuberc;
 use go_compat::go_json::{Order, pretty};
 
-static SET_FLAGS: [Flag; 9] = [
+static SET_FLAGS: [Flag; 10] = [
     Flag::array("allowlist-entry", "for credentialplugin: allowed plugin as command=PROGRAM"),
     Flag::array("appendarg", "for aliases: argument after those that you type"),
     Flag::text("command", "command to configure, such as get or \"set env\""),
@@ -18,8 +18,15 @@ static SET_FLAGS: [Flag; 9] = [
     Flag::text("policy", "for credentialplugin: AllowAll, DenyAll or Allowlist"),
     Flag::array("prependarg", "for aliases: argument before those that you type"),
     Flag::text("section", "section to change: defaults, aliases or credentialplugin"),
+    Flag::text("kuberc", "file with the preferences"),
 ];
-static VIEW_FLAGS: [Flag; 1] = [Flag::text("output", "yaml or json").short('o').default("yaml")];
+static VIEW_FLAGS: [Flag; 5] = [
+    Flag::text("output", "yaml or json").short('o').default("yaml"),
+    Flag::text("kuberc", "file with the preferences"),
+    Flag::switch("allow-missing-template-keys", "ignore missing fields in templates").default("true").inert(),
+    Flag::switch("show-managed-fields", "has no effect").inert(),
+    Flag::text("template", "template for -o go-template").unsupported(),
+];
 
 pub static KUBERC: Command =
     Command::group("kuberc", "SUBCOMMAND", "Show and change the preferences in kuberc", &[&SET, &VIEW]).examples(&[

@@ -5,11 +5,21 @@ use crate::cmdline::{Command, Flag};
 use crate::failure::Failure;
 use crate::kustomize::Leave;
 
-static FLAGS: [Flag; 3] = [
+static FLAGS: [Flag; 13] = [
     Flag::switch("enable-helm", "allow a kustomization to use charts of helm"),
     Flag::text("load-restrictor", "LoadRestrictionsNone: read files outside the directory as well")
         .default("LoadRestrictionsRootOnly"),
     Flag::text("output", "file that the objects are written to").short('o'),
+    Flag::switch("as-current-user", "run functions as your user").unsupported(),
+    Flag::switch("enable-alpha-plugins", "allow plugins").unsupported(),
+    Flag::array("env", "variable for functions").short('e').unsupported(),
+    Flag::array("helm-api-versions", "API versions that charts see").unsupported(),
+    Flag::text("helm-command", "program that renders charts").default("helm").unsupported(),
+    Flag::switch("helm-debug", "show the debug output of helm").unsupported(),
+    Flag::text("helm-kube-version", "version of Kubernetes that charts see").unsupported(),
+    Flag::array("mount", "storage for functions").unsupported(),
+    Flag::switch("network", "give functions a network").unsupported(),
+    Flag::text("network-name", "network of functions").default("bridge").unsupported(),
 ];
 
 pub static KUSTOMIZE: Command = Command::leaf(

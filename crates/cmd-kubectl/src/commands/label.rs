@@ -10,10 +10,9 @@ use crate::failure::Failure;
 use crate::generate::{CAUSE, DRY_RUN, DryRun, FILES, PRINT, RECORD};
 use crate::print::report;
 
-static FLAGS: [Flag; 9] = [
+static FLAGS: [Flag; 8] = [
     Flag::switch("all", "all objects of the type in the namespace"),
     Flag::switch("all-namespaces", "use all namespaces").short('A'),
-    Flag::text("field-manager", "name of the manager that owns the fields"),
     Flag::text("field-selector", "field selector"),
     Flag::switch("list", "show what there is"),
     Flag::switch("local", "change the files' objects without contacting the server"),
@@ -21,12 +20,16 @@ static FLAGS: [Flag; 9] = [
     Flag::text("resource-version", "precondition: current version of the object"),
     Flag::text("selector", "label selector").short('l'),
 ];
+static LABEL_MANAGER: [Flag; 1] =
+    [Flag::text("field-manager", "name of the manager that owns the fields").default("kubectl-label")];
+static ANNOTATE_MANAGER: [Flag; 1] =
+    [Flag::text("field-manager", "name of the manager that owns the fields").default("kubectl-annotate")];
 
 pub static LABEL: Command = Command::leaf(
     "label",
     "[--overwrite] (-f FILENAME | TYPE NAME) KEY_1=VAL_1 ... KEY_N=VAL_N [--resource-version=version]",
     "Set or remove labels",
-    &[&FLAGS, &FILES, &DRY_RUN, &PRINT, &RECORD],
+    &[&FLAGS, &LABEL_MANAGER, &FILES, &DRY_RUN, &PRINT, &RECORD],
     |cli| Box::pin(async move { change(&cli, &LABELS).await }),
 )
 .examples(&[
@@ -38,7 +41,7 @@ pub static ANNOTATE: Command = Command::leaf(
     "annotate",
     "[--overwrite] (-f FILENAME | TYPE NAME) KEY_1=VAL_1 ... KEY_N=VAL_N [--resource-version=version]",
     "Set or remove annotations",
-    &[&FLAGS, &FILES, &DRY_RUN, &PRINT, &RECORD],
+    &[&FLAGS, &ANNOTATE_MANAGER, &FILES, &DRY_RUN, &PRINT, &RECORD],
     |cli| Box::pin(async move { change(&cli, &ANNOTATIONS).await }),
 )
 .examples(&[("Set an annotation", "kubectl annotate pod web owner=ops")]);
@@ -47,11 +50,10 @@ pub static ANNOTATE: Command = Command::leaf(
 struct Field {
     name: &'static str,
     one: &'static str,
-    manager: &'static str,
 }
 
-static LABELS: Field = Field { name: "labels", one: "label", manager: "kubectl-label" };
-static ANNOTATIONS: Field = Field { name: "annotations", one: "annotation", manager: "kubectl-annotate" };
+static LABELS: Field = Field { name: "labels", one: "label" };
+static ANNOTATIONS: Field = Field { name: "annotations", one: "annotation" };
 
 async fn change(cli: &Cli, field: &'static Field) -> Result<(), Failure> {
     let (names, pairs) = split_pairs(cli.args(), field.one)?;
@@ -68,11 +70,8 @@ async fn change(cli: &Cli, field: &'static Field) -> Result<(), Failure> {
     for pair in &pairs {
         match pair.split_once('=') {
             Some((key, value)) if !key.is_empty() => {
-                if field.one == "label" && !is_label_value(value) {
-                    return Err(Failure::plain(format!(
-                        "invalid label value: {}: {LABEL_VALUE}",
-                        go_compat::quote(pair)
-                    )));
+                if field.one == "label" {
+                    check_label(pair, value)?;
                 }
                 set.insert(key, value.into());
             }
@@ -156,7 +155,9 @@ async fn one(
             Some(_) => {
                 changes.insert(key.clone(), Value::Null);
             }
-            None if field.one == "label" => cli.println(format_args!("label {} not found.", go_compat::quote(key))),
+            None if field.one == "label" && dry.is_sent() => {
+                cli.println(format_args!("label {} not found.", go_compat::quote(key)))
+            }
             None => {}
         }
     }
@@ -165,14 +166,13 @@ async fn one(
             changes.insert(key.clone(), value.clone());
         }
     }
-    // Upstream compares the lengths of the objects, which after every change contain the field.
-    // Each key also has two quotes, a colon and a comma.
-    let length = |(key, value): (&json::Key, &Value)| key.len() + value.to_string().len() + 4;
-    let is_shorter = new.iter().map(length).sum::<usize>() < old.iter().map(length).sum::<usize>();
-    let done = match field.one {
-        "label" if changes.is_empty() && info.object["metadata"][field.name].is_object() => "not labeled",
-        "label" if !cli.flags.bool("overwrite") && is_shorter => "unlabeled",
-        "label" => "labeled",
+    let has_added = changes.values().any(|value| !value.is_null());
+    let has_removed = changes.values().any(Value::is_null);
+    let done = match (field.one, has_added, has_removed) {
+        ("label", true, true) => "modified",
+        ("label", true, false) => "labeled",
+        ("label", false, true) => "unlabeled",
+        ("label", false, false) => "not labeled",
         _ => "annotated",
     };
     let mut object = info.object.clone();
@@ -184,36 +184,18 @@ async fn one(
         if !cli.flags.text("resource-version").is_empty() {
             patched["metadata"]["resourceVersion"] = cli.flags.text("resource-version").into();
         }
-        object = patch(cli, &info.path(), MERGE, patched.to_string(), field.manager).await?;
+        object = patch(cli, &info.path(), MERGE, patched.to_string(), "").await?;
     }
     report(cli, &object, Some(&info.resource), &format!("{done}{}", dry.note()))
 }
 
-/// The error for an invalid label value.
-pub const LABEL_VALUE: &str = "a valid label must be an empty string or consist of alphanumeric characters, '-', '_' or \
-                           '.', and must start and end with an alphanumeric character (e.g. 'MyValue',  or \
-                           'my_value',  or '12345', regex used for validation is \
-                           '(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?')";
-
-const QUALIFIED_NAME: &str = "name part must consist of alphanumeric characters, '-', '_' or '.', and must start and end \
-                              with an alphanumeric character (e.g. 'MyName',  or 'my.name',  or '123-abc', regex used \
-                              for validation is '([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9]')";
-
-/// The error for an invalid key of a label, annotation or taint (`validation.IsQualifiedName`).
-pub fn not_qualified(key: &str) -> Option<String> {
-    let name = key.rsplit_once('/').map_or(key, |(_, name)| name);
-    if name.is_empty() {
-        return Some("name part must be non-empty".to_owned());
+fn check_label(pair: &str, value: &str) -> Result<(), Failure> {
+    if value.contains('=') {
+        return Err(Failure::plain(format!("invalid label spec: {pair}")));
     }
-    if !is_label_value(name) {
-        return Some(QUALIFIED_NAME.to_owned());
-    }
-    None
-}
 
-/// Whether a text is a valid label value.
-pub fn is_label_value(text: &str) -> bool {
-    let inner = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '_' | '.');
-    let edge = |c: char| c.is_ascii_alphanumeric();
-    text.is_empty() || text.len() <= 63 && text.chars().all(inner) && text.starts_with(edge) && text.ends_with(edge)
+    match kube_api::validate::label_value(value).join(";").as_str() {
+        "" => Ok(()),
+        faults => Err(Failure::plain(format!("invalid label value: {}: {faults}", go_compat::quote(pair)))),
+    }
 }

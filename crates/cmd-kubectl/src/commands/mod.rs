@@ -30,6 +30,7 @@ mod patch;
 mod pods;
 pub(super) mod port_forward;
 pub(super) mod proxy;
+pub mod reconcile;
 mod replace;
 pub(super) mod rollout;
 mod rules;

@@ -9,7 +9,7 @@ use crate::merge;
 use crate::print::report;
 
 static FLAGS: [Flag; 6] = [
-    Flag::text("field-manager", "name of the manager that owns the fields"),
+    Flag::text("field-manager", "name of the manager that owns the fields").default("kubectl-patch"),
     Flag::switch("local", "change the files' objects without contacting the server"),
     Flag::text("patch", "the patch, as JSON or YAML").short('p'),
     Flag::text("patch-file", "file of the patch"),

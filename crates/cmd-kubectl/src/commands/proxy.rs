@@ -13,7 +13,7 @@ use crate::client::Body;
 use crate::cmdline::{Command, Flag, Flags, Kind};
 use crate::failure::Failure;
 
-static FLAGS: [Flag; 12] = [
+static FLAGS: [Flag; 13] = [
     Flag::text("accept-hosts", "hosts that are let in").default("^localhost$,^127\\.0\\.0\\.1$,^\\[::1\\]$"),
     Flag::text("accept-paths", "paths that are let through").default("^.*"),
     Flag::text("address", "address to listen at").default("127.0.0.1"),
@@ -26,6 +26,7 @@ static FLAGS: [Flag; 12] = [
     Flag::text("reject-paths", "paths that are refused").default("^/api/.*/pods/.*/exec,^/api/.*/pods/.*/attach"),
     Flag::text("www", "directory of files to serve as well").short('w'),
     Flag::text("www-prefix", "path below which these are").short('P').default("/static/"),
+    Flag::text("unix-socket", "Unix socket to listen on").short('u').unsupported(),
 ];
 
 pub static PROXY: Command = Command::leaf(

@@ -6,11 +6,11 @@ use crate::cli::Cli;
 use crate::client::Body;
 use crate::cmdline::{Command, Flag, Kind};
 use crate::failure::Failure;
-use crate::generate::{DRY_RUN, DryRun, FILES, LAST_APPLIED, MAKE, PRINT, RECORD, annotate, applied};
+use crate::generate::{DRY_RUN, DryRun, FILES, LAST_APPLIED, PRINT, RECORD, annotate, applied};
 use crate::manifest;
 use crate::print::report;
 
-static FLAGS: [Flag; 7] = [
+static FLAGS: [Flag; 10] = [
     Flag::text("cascade", "with --force: deletion of dependents: background, orphan or foreground")
         .default("background")
         .bare("background")
@@ -21,13 +21,16 @@ static FLAGS: [Flag; 7] = [
     Flag::text("subresource", "part of the object to replace"),
     Flag::new("timeout", Kind::Duration, "0s", "with --force: how long to wait for the deletion"),
     Flag::switch("wait", "with --force: wait until the object is gone"),
+    Flag::text("field-manager", "name of the manager that owns the fields").default("kubectl-replace"),
+    Flag::switch("save-config", "save the configuration in an annotation, for a later apply"),
+    Flag::text("validate", "strict, warn or ignore: how to handle unknown fields").default("strict").bare("strict"),
 ];
 
 pub static REPLACE: Command = Command::leaf(
     "replace",
     "-f FILENAME",
     "Replace objects with the content of files",
-    &[&FLAGS, &FILES, &DRY_RUN, &PRINT, &MAKE, &RECORD],
+    &[&FLAGS, &FILES, &DRY_RUN, &PRINT, &RECORD],
     |cli| Box::pin(async move { replace(&cli).await }),
 )
 .examples(&[

@@ -63,6 +63,16 @@ pub fn rows(rules: &[Value]) -> Vec<Vec<String>> {
     all.iter().map(|rule| vec![rule.title(), list(&rule.urls), list(&rule.names), list(&rule.verbs)]).collect()
 }
 
+/// The parts of the `wanted` rules that the `owned` ones do not cover, each for one verb and resource.
+pub fn uncovered(owned: &[Value], wanted: &[Value]) -> Vec<Value> {
+    let parts = wanted.iter().flat_map(broken_down).map(|Rule { verbs, groups, resources, names, urls }| {
+        json::json!({
+            "verbs": verbs, "apiGroups": groups, "resources": resources, "resourceNames": names, "nonResourceURLs": urls,
+        })
+    });
+    parts.filter(|part| !kube_api::rbac::covers(owned, part)).collect()
+}
+
 fn broken_down(rule: &Value) -> Vec<Rule> {
     let texts = |field: &str| -> Vec<String> { rule[field].texts().map(str::to_owned).collect() };
     let (verbs, names) = (texts("verbs"), texts("resourceNames"));

@@ -15,7 +15,7 @@ use crate::merge;
 use crate::print::{Format, name};
 use go_compat::go_json::Order;
 
-static FLAGS: [Flag; 24] = [
+static FLAGS: [Flag; 30] = [
     Flag::array("annotations", "annotations of the pod as KEY=value"),
     Flag::switch("attach", "wait for the pod and attach to it"),
     Flag::switch("command", "use the arguments after -- as the command instead of its arguments"),
@@ -40,6 +40,15 @@ static FLAGS: [Flag; 24] = [
     Flag::switch("stdin", "keep the container's standard input open").short('i'),
     Flag::switch("tty", "allocate a terminal for the container").short('t'),
     Flag::new("timeout", Kind::Duration, "0s", "with --rm: how long to wait for the deletion"),
+    Flag::text("detach-keys", "keys that leave the container running").default("ctrl-p,ctrl-q").unsupported(),
+    Flag::text("cascade", "with --rm: background, orphan or foreground")
+        .default("background")
+        .bare("background")
+        .inert(),
+    Flag::switch("wait", "with --rm: wait until the pod is gone").unsupported(),
+    Flag::list("filename", "has no effect").short('f').inert(),
+    Flag::text("kustomize", "has no effect").short('k').inert(),
+    Flag::switch("recursive", "has no effect").short('R').inert(),
 ];
 
 pub static RUN: Command = Command::leaf(

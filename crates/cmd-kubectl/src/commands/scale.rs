@@ -11,14 +11,13 @@ use crate::failure::Failure;
 use crate::generate::{DRY_RUN, DryRun, FILES, PRINT, RECORD};
 use crate::print::report;
 
-static FLAGS: [Flag; 7] = [
+static FLAGS: [Flag; 6] = [
     Flag::switch("all", "all objects of the type in the namespace"),
     Flag::int("current-replicas", "-1", "precondition: current number of replicas"),
     Flag::int("replicas", "0", "desired number of replicas"),
     Flag::text("resource-version", "precondition: current version of the object"),
     Flag::text("selector", "label selector").short('l'),
     Flag::new("timeout", Kind::Duration, "0s", "how long to wait; 0 does not wait"),
-    Flag::switch("all-namespaces", "use all namespaces").short('A'),
 ];
 
 pub static SCALE: Command = Command::leaf(

@@ -58,7 +58,11 @@ pub async fn open(cli: &Cli, pod: &Info, wanted: &Wanted<'_>) -> Result<Exchange
     if answer.head.status >= 400 {
         let body = answer.body().await;
         if json::from_slice(&body).is_ok() {
-            return Err(refusal(answer.head.status, &body));
+            let refusal = refusal(answer.head.status, &body);
+            if let Failure::Status(status) = &refusal {
+                cli.process.record_fact(|| kube_client::facts::Refusal(status.clone()));
+            }
+            return Err(refusal.because("unable to upgrade connection: "));
         }
         let why = String::from_utf8_lossy(&body).into_owned();
         return Err(Failure::plain(format!("unable to upgrade connection: {why}")));

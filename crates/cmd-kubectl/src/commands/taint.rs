@@ -6,7 +6,6 @@ use crate::builder::Info;
 use crate::change::{MERGE, chosen, patch};
 use crate::cli::Cli;
 use crate::cmdline::{Command, Flag};
-use crate::commands::label::{LABEL_VALUE, is_label_value, not_qualified};
 use crate::failure::Failure;
 use crate::generate::{DRY_RUN, DryRun, PRINT};
 use crate::print::report;
@@ -89,6 +88,9 @@ pub async fn taint(cli: &Cli) -> Result<(), Failure> {
 
 fn parse(cli: &Cli, spec: &str, removal: bool) -> Result<Taint, Failure> {
     let wrong = |why: &str| cli.usage(format_args!("invalid taint spec: {spec}{why}"));
+    if spec.matches(':').count() > 1 {
+        return Err(wrong(""));
+    }
     // Without an effect, the whole text is the key.
     let (key, value, effect) = match spec.split_once(':') {
         Some((pair, effect)) => {
@@ -100,11 +102,13 @@ fn parse(cli: &Cli, spec: &str, removal: bool) -> Result<Taint, Failure> {
     if spec.contains(':') && !matches!(effect, "NoSchedule" | "PreferNoSchedule" | "NoExecute") {
         return Err(cli.usage(format_args!("invalid taint effect: {effect}, unsupported taint effect")));
     }
-    if let Some(why) = not_qualified(key) {
-        return Err(wrong(&format!(", {why}")));
+    if value.contains('=') {
+        return Err(wrong(""));
     }
-    if !is_label_value(value) {
-        return Err(wrong(&format!(", {LABEL_VALUE}")));
+    for faults in [kube_api::validate::label_value(value), kube_api::validate::qualified_name(key)] {
+        if !faults.is_empty() {
+            return Err(wrong(&format!(", {}", faults.join("; "))));
+        }
     }
     if effect.is_empty() && !removal {
         return Err(wrong(""));

@@ -13,9 +13,10 @@ static COMMON: [Flag; 5] = [
     Flag::switch("no-headers", "do not print headers"),
     Flag::text("selector", "label selector").short('l'),
     Flag::text("sort-by", "cpu or memory"),
-    Flag::switch("show-capacity", "show what nodes have, not what is allocatable"),
     Flag::switch("use-protocol-buffers", "ask for protocol buffers").inert().default("true"),
+    Flag::switch("show-swap", "show the use of swap").unsupported(),
 ];
+static OF_NODES: [Flag; 1] = [Flag::switch("show-capacity", "show what nodes have, not what is allocatable")];
 static OF_PODS: [Flag; 4] = [
     Flag::switch("all-namespaces", "use all namespaces").short('A'),
     Flag::switch("containers", "show each container"),
@@ -27,7 +28,7 @@ pub static TOP: Command =
     Command::group("top", "[flags]", "Show CPU and memory usage", &[&NODE, &POD]).suggest_for(&["stats"]);
 
 static NODE: Command =
-    Command::leaf("node", "[NAME | -l label]", "Show CPU and memory usage of nodes", &[&COMMON], |cli| {
+    Command::leaf("node", "[NAME | -l label]", "Show CPU and memory usage of nodes", &[&COMMON, &OF_NODES], |cli| {
         Box::pin(async move { nodes(&cli).await })
     })
     .aliases(&["nodes", "no"]);

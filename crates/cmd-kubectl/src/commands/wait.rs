@@ -6,7 +6,7 @@ use crate::builder::{Info, NOTHING_NAMED, Wanted, fetch, targets};
 use crate::cli::Cli;
 use crate::cmdline::{Command, Flag, Kind};
 use crate::failure::Failure;
-use crate::generate::{FILES, PRINT};
+use crate::generate::{FILE_TREES, PRINT};
 use crate::print::report;
 use go_compat::jsonpath::{JsonPath, relaxed, text};
 
@@ -24,7 +24,7 @@ pub static WAIT: Command = Command::leaf(
     "wait",
     "([-f FILENAME] | resource.group/resource.name | resource.group [(-l label | --all)]) [--for=create|--for=delete|--for condition=available|--for=jsonpath='{}'[=value]]",
     "Wait for a condition on objects",
-    &[&FLAGS, &FILES, &PRINT],
+    &[&FLAGS, &FILE_TREES, &PRINT],
     |cli| Box::pin(async move { wait(&cli).await }),
 ).suggest_for(&["list", "ps"])
 .examples(&[

@@ -118,9 +118,9 @@ pub async fn run(process: &Process, found: &Rc<Environment>) -> i32 {
         let (least, most) =
             times.iter().fold((f64::MAX, 0.0_f64), |(least, most), time| (least.min(*time), most.max(*time)));
         let mean = times.iter().sum::<f64>() / times.len() as f64;
-        process
-            .stdout
-            .put(format!("rtt min/avg/max/mdev = {least:.3}/{mean:.3}/{most:.3}/{:.3} ms\n", (most - least) / 2.0));
+        let deviation =
+            (times.iter().map(|time| (time - mean) * (time - mean)).sum::<f64>() / times.len() as f64).sqrt();
+        process.stdout.put(format!("rtt min/avg/max/mdev = {least:.3}/{mean:.3}/{most:.3}/{deviation:.3} ms\n"));
     }
     i32::from(times.is_empty())
 }

@@ -3,8 +3,10 @@
 
 use std::rc::Rc;
 
+use calendar::micros::SECOND;
+use calendar::{DAY, HOUR, MINUTE, Moment};
 use machine_api::node;
-use shell::Process;
+use shell::{Listed, Process};
 
 use super::text;
 use program::{Environment, Services};
@@ -22,7 +24,17 @@ struct Row {
     args: String,
     /// Whether it was started in a terminal.
     has_terminal: bool,
+    /// The seconds since its start; `None` for the process of a service.
+    age: Option<i64>,
 }
+
+/// The columns with measurements that the simulation does not take.
+const MEMORY_COLUMNS: [&str; 6] = ["%mem", "pmem", "vsz", "vsize", "rss", "rssize"];
+/// Those that it lacks for services only, because no other process takes CPU time.
+const TIME_COLUMNS: [&str; 12] =
+    ["time", "cputime", "bsdtime", "c", "%cpu", "pcpu", "stime", "start", "bsdstart", "lstart", "etime", "etimes"];
+const NOT_MEASURED: &str = "Kubarium's ps shows 0 for memory and CPU time, and no start time for services and containers: \
+    `crictl stats` and `kubectl top` show what containers use.";
 
 /// A column: its content, its heading, and its width. Negative widths align text on the left.
 type Column = (String, String, i32);
@@ -37,7 +49,8 @@ impl Row {
         shell::path::file_name(self.args.split(' ').next().unwrap_or_default())
     }
 
-    fn show(&self, field: &str) -> Option<String> {
+    /// The cell in a column, at a Unix time; `None` for an unknown column.
+    fn show(&self, field: &str, now: i64) -> Option<String> {
         Some(match field {
             "pid" => self.pid.to_string(),
             "ppid" => self.parent.to_string(),
@@ -49,12 +62,32 @@ impl Row {
             "bsdtime" => "0:00".to_owned(),
             "c" | "ni" | "nice" => "0".to_owned(),
             "%cpu" | "pcpu" | "%mem" | "pmem" => "0.0".to_owned(),
-            "vsz" | "vsize" => "12288".to_owned(),
-            "rss" | "rssize" => "6144".to_owned(),
+            "vsz" | "vsize" | "rss" | "rssize" => "0".to_owned(),
             "stat" | "state" | "s" => if self.has_terminal { "S" } else { "Ssl" }.to_owned(),
-            "stime" | "start" | "bsdstart" => "00:00".to_owned(),
+            "stime" | "start" | "bsdstart" | "lstart" | "etime" | "etimes" => {
+                self.age.map_or_else(|| "-".to_owned(), |age| time_cell(field, age, now))
+            }
             _ => return None,
         })
+    }
+}
+
+/// The start or the age of a process (procps, `ps/output.c`).
+fn time_cell(field: &str, age: i64, now: i64) -> String {
+    let start = Moment::of(now - age);
+    let clock = start.time();
+    let [days, hours, minutes, seconds] = [age / DAY, age % DAY / HOUR, age % HOUR / MINUTE, age % MINUTE];
+
+    match field {
+        "etimes" => age.to_string(),
+        "etime" if days > 0 => format!("{days}-{hours:02}:{minutes:02}:{seconds:02}"),
+        "etime" if hours > 0 => format!("{hours:02}:{minutes:02}:{seconds:02}"),
+        "etime" => format!("{minutes:02}:{seconds:02}"),
+        "lstart" => format!("{} {} {:>2} {clock} {}", start.weekday_name(), start.month_name(), start.day, start.year),
+        "start" if days > 0 => format!("{} {:02}", start.month_name(), start.day),
+        "start" => clock,
+        _ if (now - age) / DAY != now / DAY => format!("{}{:02}", start.month_name(), start.day),
+        _ => clock[..5].to_owned(),
     }
 }
 
@@ -71,12 +104,16 @@ fn columns(format: &str) -> Vec<Column> {
             "c" => 2,
             "%cpu" | "%mem" | "pcpu" | "pmem" => 4,
             "start" => 8,
+            "etime" => 11,
+            "etimes" => 7,
+            "lstart" => 24,
             "args" | "cmd" | "command" | "comm" => 0,
             _ => -8,
         };
         let usual = match field {
             "args" | "comm" => "COMMAND".to_owned(),
-            "start" => "STARTED".to_owned(),
+            "start" | "lstart" => "STARTED".to_owned(),
+            "etime" | "etimes" => "ELAPSED".to_owned(),
             field => field.to_uppercase(),
         };
         (field.to_owned(), heading.map_or(usual, str::to_owned), width)
@@ -128,9 +165,14 @@ pub async fn ps(process: &Process, found: &Rc<Environment>) -> i32 {
     };
     let columns = columns(&format);
     let rows = rows(process, found).await;
+    let now = process.unix_time();
     if let Some((field, ..)) =
-        columns.iter().find(|(field, ..)| rows.first().is_some_and(|row| row.show(field).is_none()))
+        columns.iter().find(|(field, ..)| rows.first().is_some_and(|row| row.show(field, now).is_none()))
     {
+        process.notice(format!(
+            "Kubarium's ps has no column {field:.40}, which the real one may have: it knows pid, ppid, user, comm, args, tty, \
+             stat, start and etime."
+        ));
         process.eprint(format!("error: unknown user-defined format specifier \"{field}\"\n"));
         return 1;
     }
@@ -150,7 +192,15 @@ pub async fn ps(process: &Process, found: &Rc<Environment>) -> i32 {
         process.stdout.put(line(&columns, |(_, heading, _)| heading.clone()));
     }
     let wanted: Vec<&Row> = rows.iter().filter(is_wanted).collect();
-    wanted.iter().for_each(|row| process.stdout.put(line(&columns, |(field, ..)| row.show(field).unwrap_or_default())));
+    for row in &wanted {
+        process.stdout.put(line(&columns, |(field, ..)| row.show(field, now).unwrap_or_default()));
+    }
+
+    let shows = |fields: &[&str]| columns.iter().any(|(field, ..)| fields.contains(&field.as_str()));
+    if shows(&MEMORY_COLUMNS) || shows(&TIME_COLUMNS) && wanted.iter().any(|row| row.age.is_none()) {
+        process.notice(NOT_MEASURED);
+    }
+
     process.stdout.flush().await;
     i32::from(wanted.is_empty())
 }
@@ -161,7 +211,7 @@ async fn rows(process: &Process, found: &Rc<Environment>) -> Vec<Row> {
     let of_service = |node::Process { pid, command_line }| {
         // A script in the arguments does not break the table.
         let args = command_line.replace('\n', " ");
-        Row { pid, parent: u32::from(pid != 1), user: "root".to_owned(), args, has_terminal: false }
+        Row { pid, parent: u32::from(pid != 1), user: "root".to_owned(), args, has_terminal: false, age: None }
     };
     let accounts = text(process, "/etc/passwd");
     let name = |uid: u32| {
@@ -175,20 +225,21 @@ async fn rows(process: &Process, found: &Rc<Environment>) -> Vec<Row> {
     let everyone = process.everyone();
     // Processes started by a service manager have no terminal, because they have no shell as an ancestor.
     let has_terminal = |pid: u32| {
-        let by_number = |pid: u32| everyone.iter().find(|(own, ..)| *own == pid);
+        let by_number = |pid: u32| everyone.iter().find(|listed| listed.pid == pid);
         let mut top = by_number(pid);
         // A container's first process is its own parent.
-        while let Some(parent) = top.filter(|(own, ..)| *own != 1).and_then(|(_, parent, ..)| by_number(*parent)) {
+        while let Some(parent) = top.filter(|listed| listed.pid != 1).and_then(|listed| by_number(listed.parent)) {
             top = Some(parent);
         }
-        top.is_some_and(|(.., args)| args.starts_with("bash"))
+        top.is_some_and(|listed| listed.command_line.starts_with("bash"))
     };
-    let own = everyone.iter().map(|(pid, parent, uid, args)| Row {
+    let own = everyone.iter().map(|Listed { pid, parent, uid, command_line, age }| Row {
         pid: *pid,
         parent: *parent,
         user: name(*uid),
-        args: args.clone(),
+        args: command_line.clone(),
         has_terminal: has_terminal(*pid),
+        age: Some((age / SECOND).cast_signed()),
     });
     let mut rows: Vec<Row> = of_services.into_iter().map(of_service).chain(own).collect();
     rows.sort_by_key(|row| row.pid);
@@ -215,6 +266,29 @@ pub async fn service(process: &Process) -> i32 {
         Err(why) => {
             process.eprint(format!("service: {why}\n"));
             1
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::time_cell;
+
+    #[test]
+    fn older_processes_show_their_day() {
+        // 2026-01-03T10:00:00Z
+        let now = 1_767_434_400;
+
+        for (field, age, expected) in [
+            ("etime", 65, "01:05"),
+            ("etime", 3_665, "01:01:05"),
+            ("etime", 90_000, "1-01:00:00"),
+            ("stime", 65, "09:58"),
+            ("stime", 40_000, "Jan02"),
+            ("start", 65, "09:58:55"),
+            ("lstart", 65, "Sat Jan  3 09:58:55 2026"),
+        ] {
+            assert_eq!(time_cell(field, age, now), expected, "{field} after {age} s");
         }
     }
 }

@@ -26,6 +26,15 @@ const TOP: Spec = Spec::new("-b --batch, -n --iterations N, -d --delay SECONDS")
 const MEMORY: &str = "MemTotal: 8388608 kB\nMemFree: 6291456 kB\nMemAvailable: 7340032 kB\nCached: 1048576 kB\n";
 const PROCESSORS: usize = 4;
 
+/// Says that a tool prints fixed numbers for these measurements.
+fn report_not_measured(process: &Process, what: &str) {
+    let tool = shell::path::file_name(&process.args[0]);
+    process.notice(format!(
+        "Kubarium does not measure {what}, so {tool} shows fixed numbers: `crictl stats` and `kubectl top` show what \
+         containers use."
+    ));
+}
+
 /// Formats a size in the largest suitable unit, for `-h`.
 pub(super) fn human(bytes: u64, with_unit: &str) -> String {
     let units = ["B", "K", "M", "G", "T"];
@@ -44,6 +53,7 @@ pub(super) fn human(bytes: u64, with_unit: &str) -> String {
 /// `free`
 pub fn free(process: &Process) -> i32 {
     let options = read_options!(process, FREE, 1);
+    report_not_measured(process, "how much of a machine's memory is in use");
     let read = text(process, "/proc/meminfo");
     let read = if read.is_empty() { MEMORY } else { &read };
     let field = |name: &str| {
@@ -192,13 +202,16 @@ pub fn uptime(process: &Process) -> i32 {
     let began = Moment::of(began);
     let time = began.time();
     let login = time.get(..5).unwrap_or_default();
+    if tool != "who" && !options.has('p') {
+        report_not_measured(process, "the load of a machine");
+    }
     match tool.as_str() {
         "who" => process.stdout.put(format!(
             "{user:<8} pts/0        {}-{:02}-{:02} {login} (172.18.0.1)\n",
             began.year, began.month, began.day
         )),
         "w" => process.stdout.put(format!(
-            "{}USER     TTY      FROM             LOGIN@   IDLE   JCPU   PCPU WHAT\n{user:<8} pts/0    172.18.0.1       {login}    0.00s  0.01s  0.00s w\n",
+            "{}USER     TTY      FROM             LOGIN@   IDLE   JCPU   PCPU WHAT\n{user:<8} pts/0    172.18.0.1       {login}    0.00s  0.00s  0.00s w\n",
             since_start(process)
         )),
         _ if options.has('p') => {
@@ -212,6 +225,7 @@ pub fn uptime(process: &Process) -> i32 {
 /// `top`: shows the processes of `ps`. In a terminal, it runs its own batch mode with `watch`.
 pub async fn top(process: &Process) -> i32 {
     let options = read_options!(process, TOP, 1);
+    report_not_measured(process, "the CPU time and memory of processes");
     if process.stdout_is_terminal() && !options.has("-b") && options.number("-n").is_none() {
         let period = options.value("-d").unwrap_or("3");
         let words = ["watch", "-t", "-n", period, "top", "-b", "-n", "1"].map(str::to_owned).to_vec();
@@ -243,7 +257,7 @@ pub async fn top(process: &Process) -> i32 {
         let rows: Vec<Vec<&str>> = listed.lines().map(|line| line.split_whitespace().collect()).collect();
         let (total, free, cached) = (field("MemTotal"), field("MemFree"), field("Cached"));
         process.stdout.put(format!(
-            "top -{}Tasks: {:>3} total,   1 running, {:>3} sleeping,   0 stopped,   0 zombie\n%Cpu(s):  1.0 us,  0.5 sy,  0.0 ni, 98.5 id,  0.0 wa,  0.0 hi,  0.0 si,  0.0 st\nMiB Mem : {total:>8.1} total, {free:>8.1} free, {:>8.1} used, {cached:>8.1} buff/cache\nMiB Swap:      0.0 total,      0.0 free,      0.0 used. {:>8.1} avail Mem\n\n",
+            "top -{}Tasks: {:>3} total,   1 running, {:>3} sleeping,   0 stopped,   0 zombie\n%Cpu(s):  0.0 us,  0.0 sy,  0.0 ni,100.0 id,  0.0 wa,  0.0 hi,  0.0 si,  0.0 st\nMiB Mem : {total:>8.1} total, {free:>8.1} free, {:>8.1} used, {cached:>8.1} buff/cache\nMiB Swap:      0.0 total,      0.0 free,      0.0 used. {:>8.1} avail Mem\n\n",
             since_start(process), rows.len(), rows.len().saturating_sub(1), total - free - cached, field("MemAvailable")
         ));
         process.stdout.put("    PID USER      PR  NI    VIRT    RES    SHR S  %CPU  %MEM     TIME+ COMMAND\n");
@@ -252,7 +266,7 @@ pub async fn top(process: &Process) -> i32 {
             let program = shell::path::file_name(program);
             process
                 .stdout
-                .put(format!("{pid:>7} {user:<8}  20   0   12288   6144   4096 S   0.0   0.1   0:00.00 {program}\n"));
+                .put(format!("{pid:>7} {user:<8}  20   0       0      0      0 S   0.0   0.0   0:00.00 {program}\n"));
         }
         process.stdout.flush().await;
     }

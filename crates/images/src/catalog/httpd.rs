@@ -32,6 +32,8 @@ const CONFIG: &str = "conf/httpd.conf";
 const PAGE: &str = "<html><body><h1>It works!</h1></body></html>\n";
 /// The most files that a configuration includes.
 const INCLUDES: usize = 50;
+/// The directives of the image's own configuration that change nothing here.
+const INERT: [&str; 6] = ["serverroot", "servername", "user", "group", "errorlog", "customlog"];
 
 fn add_files(image: &str, files: &Files) {
     let port = Command { image, command: &[], args: &[], env: &[] }.ports().first().copied().unwrap_or(80);
@@ -61,14 +63,17 @@ impl Default for Settings {
     }
 }
 
-fn read(files: &Files, file: &str) -> Result<Settings, String> {
+fn read(process: &Process, file: &str) -> Result<Settings, String> {
+    let files = &process.fs();
+    let mut ignored: Vec<String> = Vec::new();
     let (mut settings, mut waiting) = (Settings::default(), vec![resolve(ROOT, file)]);
     for _ in 0..INCLUDES {
         let Some(file) = waiting.pop() else { break };
         let missing = || format!("httpd: Could not open configuration file {file}: No such file or directory");
         for (at, line) in read_text(files, &file).ok_or_else(missing)?.lines().enumerate() {
             let words: Vec<&str> = line.split_whitespace().map(|word| word.trim_matches('"')).collect();
-            let [name, value, ..] = words[..] else { continue };
+            let Some(name) = words.first().filter(|name| !name.starts_with("</")) else { continue };
+            let value = words.get(1).copied().unwrap_or_default();
             let wrong = |why: String| format!("AH00526: Syntax error on line {} of {file}:\n{why}", at + 1);
             match name.to_ascii_lowercase().as_str() {
                 "listen" => {
@@ -86,9 +91,19 @@ fn read(files: &Files, file: &str) -> Result<Settings, String> {
                 "include" if !value.contains('*') && files.exists(&resolve(ROOT, value)) => {
                     waiting.push(resolve(ROOT, value))
                 }
-                _ => {}
+                other if other.starts_with('#') || INERT.contains(&other) => {}
+                _ => ignored.push(name.trim_start_matches('<').to_owned()),
             }
         }
+    }
+
+    ignored.sort_unstable();
+    ignored.dedup();
+    if !ignored.is_empty() {
+        process.notice(format!(
+            "Kubarium's httpd ignores {:.400} in its configuration, which the real one applies or rejects.",
+            ignored.join(", ")
+        ));
     }
     Ok(settings)
 }
@@ -109,7 +124,7 @@ async fn run(process: Process, net: PodNet) -> i32 {
     let stop = process.catch(TERMINATION);
     let stays = process.args.iter().any(|word| word.to_lowercase().ends_with("foreground"));
     if !stays || net.inherited::<Settings>().is_none() {
-        let started = match read(&process.fs(), flag(&process.args, "f").unwrap_or(CONFIG)) {
+        let started = match read(&process, flag(&process.args, "f").unwrap_or(CONFIG)) {
             Ok(_) if has(&["-t", "configtest"]) => {
                 process.stderr.put("Syntax OK\n");
                 return 0;

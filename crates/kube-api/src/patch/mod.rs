@@ -133,7 +133,7 @@ mod tests {
             "strategic",
             meta(json!(["a", "b"])),
             json!({ "metadata": { "$deleteFromPrimitiveList/finalizers": ["a"], "finalizers": ["c"] } }),
-            meta(json!(["b", "c"])),
+            meta(json!(["c", "b"])),
         );
         check(
             "strategic",

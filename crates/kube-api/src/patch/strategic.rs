@@ -77,11 +77,13 @@ fn field(place: Place, fields: &mut Map, name: &str, change: &Value) -> Result<(
             let known = fields.get_or_insert(name, Value::Array(Vec::new()));
             match (place.list(name), known.as_array_mut()) {
                 (List::Set, Some(known)) => {
+                    let old = known.len();
                     for item in items {
                         if !known.contains(item) {
                             known.push(item.clone());
                         }
                     }
+                    arrange(known, items, List::Set, |_, at| (at < old).then_some(at));
                 }
                 (how @ (List::By(_) | List::Map(_)), Some(known)) => merge_items(place.field(name), how, known, items)?,
                 _ => *known = change.clone(),

@@ -24,19 +24,39 @@ pub fn human(seconds: i64) -> String {
 
 #[cfg(test)]
 mod tests {
+    use super::human;
+
     #[test]
-    fn the_longer_the_coarser() {
-        let check = |seconds: i64, expected: &str| assert_eq!(super::human(seconds), expected);
-        check(0, "0s");
-        check(119, "119s");
-        check(120, "2m");
-        check(150, "2m30s");
-        check(600, "10m");
-        check(3 * 3_600, "3h");
-        check(3 * 3_600 + 300, "3h5m");
-        check(47 * 3_600, "47h");
-        check(50 * 3_600, "2d2h");
-        check(9 * 86_400, "9d");
-        check(800 * 86_400, "2y70d");
+    fn ages_have_two_units_at_most() {
+        use calendar::{DAY, HOUR, MINUTE};
+        const YEAR: i64 = 365 * DAY;
+        let cases = [
+            (-2, "<invalid>"),
+            (-1, "0s"),
+            (5, "5s"),
+            (2 * MINUTE - 1, "119s"),
+            (2 * MINUTE, "2m"),
+            (2 * MINUTE + 30, "2m30s"),
+            (10 * MINUTE - 1, "9m59s"),
+            (10 * MINUTE + 30, "10m"),
+            (3 * HOUR - 1, "179m"),
+            (3 * HOUR, "3h"),
+            (3 * HOUR + 5 * MINUTE, "3h5m"),
+            (8 * HOUR - 1, "7h59m"),
+            (8 * HOUR + 30 * MINUTE, "8h"),
+            (2 * DAY - 1, "47h"),
+            (2 * DAY, "2d"),
+            (3 * DAY + HOUR, "3d1h"),
+            (8 * DAY - 1, "7d23h"),
+            (8 * DAY + 2 * HOUR, "8d"),
+            (2 * YEAR - 1, "729d"),
+            (2 * YEAR, "2y"),
+            (2 * YEAR + 25 * DAY, "2y25d"),
+            (8 * YEAR - 1, "7y364d"),
+            (8 * YEAR + 30 * DAY, "8y"),
+        ];
+        for (seconds, expected) in cases {
+            assert_eq!(human(seconds), expected, "{seconds} s");
+        }
     }
 }

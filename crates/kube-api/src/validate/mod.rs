@@ -24,7 +24,7 @@ use json::{Map, Value, json};
 use crate::path::Path;
 use crate::schema::type_of;
 use crate::{Object, Reason, Resource, Status};
-pub use names::check_requirement;
+pub use names::{check_requirement, label_value, qualified as qualified_name};
 pub use services::addresses as service_addresses;
 pub use warnings::warnings;
 

@@ -79,8 +79,8 @@ pub(crate) fn any(_: &str) -> Vec<String> {
     Vec::new()
 }
 
-/// Checks a name with an optional prefix: `example.com/name`.
-pub(crate) fn qualified(name: &str) -> Vec<String> {
+/// Checks a name with an optional prefix: `example.com/name`. Returns its faults.
+pub fn qualified(name: &str) -> Vec<String> {
     if name.matches('/').count() > 1 {
         let rule = QUALIFIED.trim_start_matches("name part ");
         return vec![format!(
@@ -128,7 +128,8 @@ pub fn check_requirement(key: &str, is_number: bool, values: &[String]) -> Resul
     Ok(())
 }
 
-pub(crate) fn label_value(text: &str) -> Vec<String> {
+/// Checks the value of a label or a taint. Returns its faults.
+pub fn label_value(text: &str) -> Vec<String> {
     let mut why = Vec::new();
     if text.len() > 63 {
         why.push(too_long(63));

@@ -5,9 +5,9 @@ mod node;
 mod rbac;
 
 use crate::cache::Cache;
+use kube_api::rbac::covers;
 use kube_api::{Reason, Request, Resource, Status, User};
 use protocol::decisions::Grant;
-use rbac::covers;
 
 pub(super) use escalation::check as check_escalation;
 pub(super) use rbac::{cache_grants, rules_of};

@@ -145,9 +145,20 @@ fn patch_error(request: &Request, result: &Value, status: Status) -> Status {
         return status;
     }
     let mut faults = Faults::default();
-    let shown = request.body.as_ref().map_or_else(String::new, |patch| patch::go_map(patch));
+    let shown = request.body.as_ref().map_or_else(String::new, |patch| patch::go_map(&consumed(patch)));
     faults.invalid("patch", shown.into(), &why);
     faults.refusal("", "")
+}
+
+/// What is left of a strategic patch after the merge, which removes ordered lists and `$retainKeys` from it
+/// (`mergePatchAndSetOrder`).
+fn consumed(patch: &Value) -> Value {
+    let Some(fields) = patch.as_object() else { return patch.clone() };
+    let is_ordered =
+        |name: &str| name.starts_with("$setElementOrder/") || fields.contains_key(&format!("$setElementOrder/{name}"));
+
+    let left = fields.iter().filter(|(name, _)| !is_ordered(name) && *name != "$retainKeys");
+    Value::Object(left.map(|(name, value)| (name.clone(), consumed(value))).collect())
 }
 
 /// Why a value cannot be converted to a Go type (`k8s.io/apimachinery/pkg/runtime/converter.go`).
@@ -165,6 +176,9 @@ fn conversion_error(message: &str, kind: &str) -> String {
         kind if kind.ends_with("ResourceList") => format!("cannot restore map from {given}"),
         kind if kind.split_once('.').is_some_and(|(_, name)| types().get(name).is_some()) => {
             format!("cannot restore struct from: {given}")
+        }
+        kind if given == "int64" && (kind == "string" || kind.contains('.')) => {
+            format!("cannot convert int64 to {kind}")
         }
         kind if kind.contains('.') => "unrecognized type: string".into(),
         kind => format!("unrecognized type: {kind}"),

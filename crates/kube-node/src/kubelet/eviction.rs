@@ -11,6 +11,7 @@ use kube_runtime::Msg;
 use kube_runtime::client::{EventSpec, Out, units};
 use kube_runtime::clock::parse_duration;
 use kube_runtime::host::{HostMsg, Stats};
+use kube_types::{Taint, Toleration};
 use sim::{Micros, Time};
 use sorted::SortedSet;
 use std::cmp::Reverse;
@@ -304,10 +305,9 @@ impl Kubelet {
         let pressure = self.config.pressure;
         let is_critical = pod.number("/spec/priority").unwrap_or(0) >= CRITICAL;
         let tolerates = || {
-            pod.list("/spec/tolerations").iter().any(|toleration| {
-                let key = toleration["key"].text();
-                matches!(key, "" | "node.kubernetes.io/memory-pressure") && toleration["effect"] != "NoExecute"
-            })
+            let taint = json::json!({"key": "node.kubernetes.io/memory-pressure", "effect": "NoSchedule"});
+            let matches = |one| kube_runtime::client::pods::tolerates(Toleration::of(one), Taint::of(&taint));
+            pod.list("/spec/tolerations").iter().any(matches)
         };
         let only_memory = pressure == [true, false, false];
         if !pressure.contains(&true) || is_critical || only_memory && (quality(pod) != "BestEffort" || tolerates()) {

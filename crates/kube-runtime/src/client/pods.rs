@@ -3,6 +3,7 @@
 
 use json::Value;
 use kube_api::Object;
+use kube_types::{Taint, Toleration};
 
 /// Whether all containers have ended and will not restart.
 pub fn is_done(pod: &Object) -> bool {
@@ -12,6 +13,19 @@ pub fn is_done(pod: &Object) -> bool {
 /// Whether it is neither done nor being deleted.
 pub fn is_active(pod: &Object) -> bool {
     !is_done(pod) && !pod.is_terminating()
+}
+
+/// Whether a toleration matches a taint of a node or a device (`ToleratesTaint`).
+pub fn tolerates(toleration: Toleration, taint: Taint) -> bool {
+    let is_value_tolerated = match toleration.operator() {
+        "Exists" => true,
+        "" | "Equal" => toleration.value() == taint.value(),
+        _ => false,
+    };
+
+    is_value_tolerated
+        && ["", taint.effect()].contains(&toleration.effect())
+        && ["", taint.key()].contains(&toleration.key())
 }
 
 /// A condition of any object with conditions.

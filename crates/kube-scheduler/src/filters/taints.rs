@@ -3,6 +3,7 @@
 use super::{Plugin, Rejection};
 use crate::nodes::Node;
 use kube_api::Object;
+use kube_runtime::client::pods;
 use kube_types::{Taint, Toleration, Typed};
 
 pub(super) fn check(pod: &Object, node: &Node) -> Result<(), Rejection> {
@@ -16,21 +17,12 @@ pub(super) fn check(pod: &Object, node: &Node) -> Result<(), Rejection> {
     }
 }
 
-/// Whether a pod tolerates a taint (`ToleratesTaint`).
+/// Whether a pod tolerates a taint.
 pub(in super::super) fn tolerates(pod: &Object, taint: Taint) -> bool {
     is_tolerated(pod.as_pod().spec().tolerations().iter(), taint)
 }
 
 /// Whether one of these tolerations matches a taint of a node or a device.
 pub(in super::super) fn is_tolerated<'a>(mut tolerations: impl Iterator<Item = Toleration<'a>>, taint: Taint) -> bool {
-    tolerations.any(|toleration| {
-        let (effect, key) = (toleration.effect(), toleration.key());
-        (effect.is_empty() || taint.effect() == effect)
-            && (key.is_empty() || taint.key() == key)
-            && match toleration.operator() {
-                "Exists" => true,
-                "" | "Equal" => !key.is_empty() && taint.value() == toleration.value(),
-                _ => false,
-            }
-    })
+    tolerations.any(|toleration| pods::tolerates(toleration, taint))
 }

@@ -3,6 +3,7 @@
 pub mod future;
 pub mod job;
 pub(crate) mod kernel;
+pub(crate) mod listing;
 pub(crate) mod loader;
 pub(crate) mod meter;
 mod mirrors;

@@ -40,6 +40,8 @@ pub(crate) struct Proc {
     pub is_background: Cell<bool>,
     /// Whether it is the first process of a container, which ignores signals that it does not catch.
     pub is_init: Cell<bool>,
+    /// The time of the machine at which it started, in microseconds.
+    pub started: u64,
     /// In a copy of a machine, how long it had already run in the original, in microseconds.
     pub elapsed: Cell<u64>,
     /// The running script, if it is a shell.
@@ -287,13 +289,6 @@ impl Process {
     /// A random number from the machine's seeded generator.
     pub fn random(&self) -> u64 {
         self.kernel.random()
-    }
-
-    /// All processes of the machine: id, parent's id, user's id, and command line.
-    pub fn everyone(&self) -> Vec<(u32, u32, u32, String)> {
-        let all = self.kernel.processes.borrow();
-        let uid = |record: &Proc| record.user.borrow().as_ref().map_or(0, |user| user.uid);
-        all.values().map(|one| (one.pid, one.parent, uid(one), one.line.borrow().clone())).collect()
     }
 
     /// The program's file, according to the name by which it was called.
@@ -550,6 +545,7 @@ pub(crate) fn start_with(
         disowned: Cell::new(false),
         is_background: Cell::new(false),
         is_init: Cell::new(false),
+        started: kernel.now.get(),
         elapsed: Cell::new(0),
         script: RefCell::default(),
         is_signalled: Cell::new(false),

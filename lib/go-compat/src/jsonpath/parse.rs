@@ -224,8 +224,11 @@ fn bracket(text: &str) -> Option<usize> {
 }
 
 fn subscript(text: &str) -> Result<Step, String> {
-    if matches!(text, "*" | "") {
-        return Ok(Step::All);
+    match text {
+        "*" => return Ok(Step::All),
+        // Unlike in jq, a missing index is 0 (`parseArray`).
+        "" => return Ok(Step::Index(0)),
+        _ => {}
     }
     if let Some(filter) = text.strip_prefix("?(") {
         return filtered(filter.strip_suffix(')').ok_or("unterminated filter")?.trim());

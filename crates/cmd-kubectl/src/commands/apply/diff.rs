@@ -13,7 +13,7 @@ use crate::failure::Failure;
 use crate::generate::{DryRun, FILES, applied};
 use crate::manifest;
 
-static FLAGS: [Flag; 8] = [
+static FLAGS: [Flag; 9] = [
     Flag::int("concurrency", "1", "how many objects are asked for at once").inert(),
     Flag::text("field-manager", "name of the manager that would own the fields").default("kubectl-client-side-apply"),
     Flag::switch("force-conflicts", "with --server-side: take fields over from others"),
@@ -22,6 +22,7 @@ static FLAGS: [Flag; 8] = [
     Flag::text("selector", "label selector").short('l'),
     Flag::switch("server-side", "let the server merge"),
     Flag::switch("show-managed-fields", "include managedFields in the comparison"),
+    Flag::switch("show-secrets", "do not mask the values of Secrets"),
 ];
 
 pub static DIFF: Command = Command::leaf(
@@ -100,7 +101,7 @@ fn write(
         }
     }
     let [live, merged] = &mut states;
-    if resource.kind == "Secret" && resource.group.is_empty() {
+    if resource.kind == "Secret" && resource.group.is_empty() && !cli.flags.bool("show-secrets") {
         mask(live, merged);
     }
     let name = file_name(resource, namespace, if merged.is_null() { live } else { merged });
@@ -138,13 +139,22 @@ async fn states(one: &One<'_>, object: Value) -> Result<(Value, Value), Failure>
     }
     // The last applied configuration is recomputed, but a change of its annotation is not a difference.
     let wanted: Value = json::from_str(&applied(&object)).unwrap_or(object);
-    let patch = one.difference(&wanted, &live);
+    let mut patch = one.difference(&wanted, &live);
     if patch == json!({}) {
         return Ok((live.clone(), live));
     }
+    patch["metadata"].make_object().insert("resourceVersion", live["metadata"]["resourceVersion"].clone());
     let (kind, text) = one.patch(&patch);
-    let merged = client.send("PATCH", &format!("{path}?{pairs}"), Body::Patch(kind, text)).await?;
-    Ok((live, merged))
+    match client.send("PATCH", &format!("{path}?{pairs}"), Body::Patch(kind, text)).await {
+        // A controller has changed the object meanwhile, so the comparison does without its version.
+        Err(failure) if failure.reason() == "Conflict" => {
+            patch["metadata"].make_object().remove("resourceVersion");
+            let (kind, text) = one.patch(&patch);
+            let live = client.get(&path).await?;
+            Ok((live, client.send("PATCH", &format!("{path}?{pairs}"), Body::Patch(kind, text)).await?))
+        }
+        merged => Ok((live, merged?)),
+    }
 }
 
 /// `apps.v1.Deployment.default.web`

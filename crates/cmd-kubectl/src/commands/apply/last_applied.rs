@@ -7,7 +7,7 @@ use crate::change::{MERGE, chosen, patch};
 use crate::cli::Cli;
 use crate::cmdline::{Command, Flag};
 use crate::failure::Failure;
-use crate::generate::{DRY_RUN, DryRun, FILES, LAST_APPLIED, PRINT, RECORD, applied};
+use crate::generate::{DRY_RUN, DryRun, FILENAME, FILES, LAST_APPLIED, PRINT, RECORD, applied};
 use crate::manifest;
 use crate::print::report;
 use go_compat::go_json::{Order, pretty};
@@ -18,11 +18,12 @@ static VIEW_FLAGS: [Flag; 3] = [
     Flag::text("selector", "label selector").short('l'),
 ];
 static EDIT_FLAGS: [Flag; 3] = [
-    Flag::text("field-manager", "name of the manager that owns the fields"),
+    Flag::text("field-manager", "name of the manager that owns the fields").default("kubectl-client-side-apply"),
     Flag::text("validate", "strict, warn or ignore").default("strict").bare("strict"),
     Flag::switch("windows-line-endings", "use Windows line endings"),
 ];
-static SET_FLAGS: [Flag; 1] = [Flag::switch("create-annotation", "remember it although nothing was remembered before")];
+static SET_FLAGS: [Flag; 2] =
+    [Flag::switch("create-annotation", "remember it although nothing was remembered before"), FILENAME];
 
 pub static VIEW_LAST_APPLIED: Command = Command::leaf(
     "view-last-applied",
@@ -35,7 +36,7 @@ pub static SET_LAST_APPLIED: Command = Command::leaf(
     "set-last-applied",
     "-f FILENAME",
     "Set the last applied configuration to the content of a file",
-    &[&SET_FLAGS, &FILES, &DRY_RUN, &PRINT],
+    &[&SET_FLAGS, &DRY_RUN, &PRINT],
     |cli| Box::pin(async move { set(&cli).await }),
 );
 pub static EDIT_LAST_APPLIED: Command = Command::leaf(

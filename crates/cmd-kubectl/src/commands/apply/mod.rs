@@ -24,7 +24,7 @@ static FLAGS: [Flag; 16] = [
         .default("background")
         .bare("background")
         .unsupported(),
-    Flag::text("field-manager", "name of the manager that owns the fields"),
+    Flag::text("field-manager", "name of the manager that owns the fields").default("kubectl-client-side-apply"),
     Flag::switch("force", "delete and recreate objects that cannot be updated"),
     Flag::switch("force-conflicts", "with --server-side: take fields over from others"),
     Flag::int("grace-period", "-1", "with --force: grace period in seconds"),
@@ -214,10 +214,8 @@ impl One<'_> {
     /// Transfers the fields of client-side apply to server-side apply, which then removes those that are no longer in
     /// the file (`migrateToSSAIfNecessary`). Returns whether there were any.
     async fn migrate(&self, path: &str, object: &Value) -> Result<bool, Failure> {
-        let manager = match self.cli.flags.text("field-manager") {
-            "" => "kubectl",
-            given => given,
-        };
+        let flags = &self.cli.flags;
+        let manager = if flags.changed("field-manager") { flags.text("field-manager") } else { "kubectl" };
         let Some(mut managers) = migrated(object, manager) else { return Ok(false) };
         let metadata = &object["metadata"];
         let mut version = metadata["resourceVersion"].clone();

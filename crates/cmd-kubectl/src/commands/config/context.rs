@@ -8,7 +8,12 @@ use crate::cmdline::{Command, Flag};
 use crate::failure::Failure;
 use crate::kubeconfig::KubeConfig;
 
-static SET_FLAGS: [Flag; 1] = [Flag::switch("current", "change the current context")];
+static SET_FLAGS: [Flag; 4] = [
+    Flag::switch("current", "change the current context"),
+    Flag::text("cluster", "cluster of the context"),
+    Flag::text("namespace", "namespace of the context").short('n'),
+    Flag::text("user", "user of the context"),
+];
 static GET_FLAGS: [Flag; 2] =
     [Flag::switch("no-headers", "do not print headers"), Flag::text("output", "name for names only").short('o')];
 

@@ -10,11 +10,15 @@ use crate::cli::Cli;
 use crate::cmdline::{Command, Flag};
 use crate::failure::Failure;
 
-static CLUSTER_FLAGS: [Flag; 2] = [
+static CLUSTER_FLAGS: [Flag; 6] = [
     Flag::switch("embed-certs", "keep the content of certificate files, not their names"),
     Flag::text("proxy-url", "proxy to the cluster"),
+    Flag::text("certificate-authority", "file with the certificate of the cluster's authority"),
+    Flag::switch("insecure-skip-tls-verify", "do not check the server's certificate"),
+    Flag::text("server", "URL of the API server"),
+    Flag::text("tls-server-name", "name to expect in the server's certificate"),
 ];
-static USER_FLAGS: [Flag; 9] = [
+static USER_FLAGS: [Flag; 14] = [
     Flag::switch("embed-certs", "keep the content of certificate files, not their names"),
     Flag::text("exec-api-version", "version of the API that the command speaks"),
     Flag::list("exec-arg", "argument of the command"),
@@ -24,6 +28,11 @@ static USER_FLAGS: [Flag; 9] = [
     Flag::switch("exec-provide-cluster-info", "give the command information about the cluster"),
     Flag::text("password", "password of a user who has one"),
     Flag::text("username", "name that goes with it"),
+    Flag::text("auth-provider", "provider of the user's credentials").unsupported(),
+    Flag::list("auth-provider-arg", "setting of the provider as KEY=value").unsupported(),
+    Flag::text("client-certificate", "file with the user's certificate"),
+    Flag::text("client-key", "file with its key"),
+    Flag::text("token", "bearer token of the user"),
 ];
 static SET_FLAGS: [Flag; 1] = [Flag::switch("set-raw-bytes", "write a value as bytes")];
 

@@ -10,7 +10,7 @@ use crate::generate::{DRY_RUN, MAKE, Made, PRINT, known, one_name};
 
 static FLAGS: [Flag; 3] = [
     Flag::text("image", "image of the container"),
-    Flag::text("restart", "restart policy of the pods: OnFailure or Never").default("OnFailure"),
+    Flag::text("restart", "restart policy of the pods: OnFailure, the default, or Never"),
     Flag::text("schedule", "schedule in cron format"),
 ];
 
@@ -33,7 +33,8 @@ async fn create(cli: &Cli) -> Result<(), Failure> {
         return Err(Failure::plain(format!("required flag(s) {} not set", names.join(", "))));
     }
     let command = cli.flags.args.get(1..).unwrap_or_default();
-    let job = pod_template(&name, cli.flags.text("image"), command, cli.flags.text("restart"));
+    let restart = Some(cli.flags.text("restart")).filter(|policy| !policy.is_empty()).unwrap_or("OnFailure");
+    let job = pod_template(&name, cli.flags.text("image"), command, restart);
     let fields = json!({
         "spec": {
             "schedule": cli.flags.text("schedule"),

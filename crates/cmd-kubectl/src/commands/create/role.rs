@@ -110,7 +110,7 @@ async fn create(cli: &Cli, cluster: bool) -> Result<(), Failure> {
     Made::new(cli, resource, &name, json!({"rules": rules}))?.create(cli, "").await
 }
 
-/// A rule for each group, in the order in which the groups occur.
+/// A rule for each group, sorted by its name.
 async fn rules_for(cli: &Cli, verbs: &[String], words: &[String], names: &[String]) -> Result<Vec<Value>, Failure> {
     let discovery = cli.discovery().await?;
     let mut groups: Vec<(String, Vec<String>)> = Vec::new();
@@ -137,6 +137,7 @@ async fn rules_for(cli: &Cli, verbs: &[String], words: &[String], names: &[Strin
             None => groups.push((group, vec![plural])),
         }
     }
+    groups.sort();
     let rule = |(group, resources): (String, Vec<String>)| {
         let mut rule = json!({"verbs": verbs, "apiGroups": [group], "resources": resources});
         if !names.is_empty() {

@@ -18,7 +18,7 @@ use crate::failure::Failure;
 use crate::generate::known;
 use profile::{Keeps, Profile, Style};
 
-static FLAGS: [Flag; 25] = [
+static FLAGS: [Flag; 24] = [
     Flag::switch("arguments-only", "what follows -- are arguments, not the command"),
     Flag::switch("attach", "attach to the container once it runs; with -i that is so anyway"),
     Flag::text("container", "name of the container").short('c'),
@@ -43,7 +43,6 @@ static FLAGS: [Flag; 25] = [
     Flag::switch("stdin", "pass standard input to the container").short('i'),
     Flag::text("target", "container whose processes the new container can see"),
     Flag::switch("tty", "allocate a terminal for the container").short('t'),
-    Flag::switch("recursive", "process subdirectories as well").short('R'),
 ];
 
 pub static DEBUG: Command = Command::leaf(

@@ -3,7 +3,7 @@
 use json::Value;
 use kube_api::quantity::milli;
 
-use super::writer::{Writer, joined, keys, number, plain, string, time, truth};
+use super::writer::{Writer, joined, keys, number, plain, string, time_or_zero, truth};
 
 /// `statuses` is `None` for a template; `space` indents it.
 pub fn containers(w: &mut Writer, title: &str, all: &Value, statuses: Option<&Value>, space: &str, pod: &Value) {
@@ -41,6 +41,7 @@ pub fn containers(w: &mut Writer, title: &str, all: &Value, statuses: Option<&Va
         }
         environment(w, container, pod);
         mounts(w, container);
+        devices(w, container);
     }
 }
 
@@ -84,12 +85,13 @@ fn basics(w: &mut Writer, container: &Value, status: Option<&Value>) {
         }
     }
     w.some(2, "SeccompProfile", &string(&container["securityContext"]["seccompProfile"]["type"]));
+    w.some(3, "LocalhostProfile", container["securityContext"]["seccompProfile"]["localhostProfile"].text());
 }
 
 fn state(w: &mut Writer, title: &str, state: &Value) {
     if state["running"].is_object() {
         w.field(2, title, "Running");
-        w.field(3, "Started", time(&state["running"]["startedAt"]));
+        w.field(3, "Started", time_or_zero(&state["running"]["startedAt"]));
     } else if state["terminated"].is_object() {
         let end = &state["terminated"];
         w.field(2, title, "Terminated");
@@ -99,8 +101,8 @@ fn state(w: &mut Writer, title: &str, state: &Value) {
         if number(&end["signal"]) > 0 {
             w.field(3, "Signal", number(&end["signal"]));
         }
-        w.field(3, "Started", time(&end["startedAt"]));
-        w.field(3, "Finished", time(&end["finishedAt"]));
+        w.field(3, "Started", time_or_zero(&end["startedAt"]));
+        w.field(3, "Finished", time_or_zero(&end["finishedAt"]));
     } else {
         w.field(2, title, "Waiting");
         w.some(3, "Reason", &string(&state["waiting"]["reason"]));
@@ -124,7 +126,8 @@ fn probe(probe: &Value) -> String {
         let get = &probe["httpGet"];
         let scheme = get["scheme"].as_str().unwrap_or("HTTP").to_lowercase();
         let (host, port, path) = (string(&get["host"]), plain(&get["port"]), string(&get["path"]));
-        return format!("http-get {scheme}://{host}:{port}{path} {numbers}");
+        let slash = if path.is_empty() || path.starts_with('/') { "" } else { "/" };
+        return format!("http-get {scheme}://{host}:{port}{slash}{} {numbers}", escape_path(&path));
     }
     if probe["tcpSocket"].is_object() {
         let socket = &probe["tcpSocket"];
@@ -134,6 +137,15 @@ fn probe(probe: &Value) -> String {
         return format!("grpc <pod>:{} {} {numbers}", plain(&probe["grpc"]["port"]), string(&probe["grpc"]["service"]));
     }
     format!("unknown {numbers}")
+}
+
+/// Escapes the path of a URL as Go does, which includes a question mark.
+fn escape_path(path: &str) -> String {
+    let escape = |byte: u8| match byte.is_ascii_alphanumeric() || b"-_.~$&+,/:;=@".contains(&byte) {
+        true => char::from(byte).to_string(),
+        false => format!("%{byte:02X}"),
+    };
+    path.bytes().map(escape).collect()
 }
 
 fn environment(w: &mut Writer, container: &Value, pod: &Value) {
@@ -190,7 +202,7 @@ fn environment(w: &mut Writer, container: &Value, pod: &Value) {
                 count => count.to_string(),
             };
             w.field(3, &name, format_args!("{value} ({resource})"));
-        } else {
+        } else if from["fileKeyRef"].is_null() {
             let (source, what) = match from["secretKeyRef"].is_object() {
                 true => (&from["secretKeyRef"], "in secret"),
                 false => (&from["configMapKeyRef"], "of config map"),
@@ -215,5 +227,19 @@ fn mounts(w: &mut Writer, container: &Value) {
             how = format!("{how},path={}", go_compat::quote(&string(&mount["subPath"])));
         }
         w.line(3, format_args!("{} from {} ({how})", string(&mount["mountPath"]), string(&mount["name"])));
+    }
+}
+
+fn devices(w: &mut Writer, container: &Value) {
+    let mut devices: Vec<&Value> = container["volumeDevices"].items().iter().collect();
+    if devices.is_empty() {
+        return;
+    }
+
+    // Upstream repeats the `<none>` of the mounts.
+    w.line(2, if container["volumeMounts"].items().is_empty() { "Devices:\t<none>" } else { "Devices:" });
+    devices.sort_by_key(|device| string(&device["devicePath"]));
+    for device in devices {
+        w.line(3, format_args!("{} from {}", device["devicePath"].text(), device["name"].text()));
     }
 }

@@ -3,7 +3,7 @@
 use json::Value;
 
 use super::marks;
-use super::writer::{Writer, keys, plain, string};
+use super::writer::{Writer, go_value, keys, string};
 
 const HIDDEN: [&str; 5] =
     ["/metadata/managedFields", "/metadata/name", "/metadata/namespace", "/metadata/labels", "/metadata/annotations"];
@@ -32,11 +32,11 @@ fn content(w: &mut Writer, level: usize, value: &Value, path: &str) {
                 for item in items {
                     match item {
                         Value::Object(_) => content(w, level + 1, item, &here),
-                        item => w.line(level + 1, plain(item)),
+                        item => w.line(level + 1, go_value(item)),
                     }
                 }
             }
-            inner => w.field(level, &label, plain(inner)),
+            inner => w.field(level, &label, go_value(inner)),
         }
     }
 }
@@ -62,11 +62,20 @@ fn label(field: &str) -> String {
             _ => words.push(c.to_string()),
         }
     }
-    let word = |word: String| match word.to_lowercase().as_str() {
-        "api" | "url" | "uid" | "osb" | "guid" => word.to_uppercase(),
-        _ => word.chars().take(1).flat_map(char::to_uppercase).chain(word.chars().skip(1)).collect(),
-    };
-    words.into_iter().map(word).collect::<Vec<String>>().join(" ")
+
+    let mut parts = Vec::new();
+    let mut words = words.into_iter().peekable();
+    while let Some(mut word) = words.next() {
+        // An acronym stays with the next word, which keeps `URLs` together.
+        if word.len() > 1 && !word.contains(char::is_lowercase) {
+            word.extend(words.next_if(|next| next.starts_with(char::is_uppercase)));
+        }
+        parts.push(match word.to_lowercase().as_str() {
+            "api" | "url" | "uid" | "guid" => word.to_uppercase(),
+            _ => word.chars().take(1).flat_map(char::to_uppercase).chain(word.chars().skip(1)).collect(),
+        });
+    }
+    parts.join(" ")
 }
 
 #[cfg(test)]
@@ -80,7 +89,7 @@ mod tests {
             ("apiVersion", "API Version"),
             ("uid", "UID"),
             ("size", "Size"),
-            ("nonResourceURLs", "Non Resource UR Ls"),
+            ("nonResourceURLs", "Non Resource URLs"),
             ("podIP", "Pod IP"),
             ("openAPIV3Schema", "openAPIV3Schema"),
         ] {

@@ -1,6 +1,7 @@
 //! `kubectl describe` (`k8s.io/kubectl/pkg/cmd/describe`, `pkg/describe`).
 
 mod access;
+mod autoscaler;
 mod container;
 mod generic;
 mod network;
@@ -66,24 +67,25 @@ pub async fn describe(cli: &Cli) -> Result<(), Failure> {
     let wanted = Wanted::of(cli);
     let targets = targets(cli, cli.args(), &wanted).await?;
     let (mut infos, mut failures) = fetch(cli, &targets, &wanted).await?;
-    if infos.is_empty() && failures.len() == 1 && failures[0].is_not_found() {
+    // For several objects, events are only shown on request.
+    let is_single = infos.len() == 1 && failures.is_empty();
+    let events = (is_single || cli.flags.changed("show-events")) && cli.flags.bool("show-events");
+    let is_prefix = infos.is_empty() && failures.len() == 1 && failures[0].is_not_found();
+    if is_prefix {
         infos = beginning_so(cli).await?;
         if !infos.is_empty() {
             failures.clear();
         }
     }
     let client = cli.client().await?;
-    // For several objects, events are only shown on request.
-    let several = infos.len() > 1;
-    let events = if several { cli.flags.changed("show-events") } else { true } && cli.flags.bool("show-events");
     let context = Context { client: &client, now: cli.now(), events };
     let mut written = false;
     for info in &infos {
         let text = one(&context, info).await?;
-        if std::mem::replace(&mut written, true) {
+        if std::mem::replace(&mut written, true) && !is_prefix {
             cli.print("\n\n");
         }
-        cli.print(text);
+        cli.print(if is_prefix { text + "\n" } else { text });
     }
     if infos.is_empty() && failures.is_empty() {
         cli.process.record_fact(|| kube_client::facts::NothingFound);
@@ -159,20 +161,25 @@ async fn one(context: &Context<'_>, info: &Info) -> Result<String, Failure> {
             other::limit_range(&mut w, object);
             return Ok(w.finish());
         }
-        ("autoscaling", _) => other::autoscaler(&mut w, object),
+        ("autoscaling", "HorizontalPodAutoscaler") => autoscaler::autoscaler(context, &mut w, info).await?,
+        ("networking.k8s.io", "ServiceCIDR") => network::service_cidr(&mut w, object),
+        ("networking.k8s.io", "IPAddress") => network::ip_address(&mut w, object),
+        ("storage.k8s.io", "CSINode") => storage::csi_node(&mut w, object),
+        ("storage.k8s.io", "VolumeAttributesClass") => storage::attributes_class(&mut w, object),
         ("policy", "PodDisruptionBudget") => other::budget(&mut w, object),
         ("scheduling.k8s.io", "PriorityClass") => other::priority_class(&mut w, object),
         _ => generic::object(&mut w, object),
     }
-    if context.events {
-        let found = events(context, info).await;
+    if context.events
+        && let Ok(found) = events(context, info).await
+    {
         write_events(&mut w, found, context.now);
     }
     Ok(w.finish())
 }
 
-/// The events of an object; empty if they cannot be fetched.
-async fn events(context: &Context<'_>, info: &Info) -> Vec<Value> {
+/// The events of an object.
+async fn events(context: &Context<'_>, info: &Info) -> Result<Vec<Value>, Failure> {
     let object = &info.object;
     let mut selector = format!("involvedObject.name={}", info.name);
     if info.resource.namespaced {
@@ -187,7 +194,7 @@ async fn events(context: &Context<'_>, info: &Info) -> Vec<Value> {
         selector = format!("{selector},involvedObject.uid={uid}");
     }
     let namespace = if info.resource.namespaced { info.namespace.as_str() } else { "" };
-    listed(context, known("", "v1", "events", "Event", true), namespace, "", &selector).await.unwrap_or_default()
+    listed(context, known("", "v1", "events", "Event", true), namespace, "", &selector).await
 }
 
 /// Objects with these labels and fields, in all namespaces if `namespace` is empty.

@@ -2,7 +2,7 @@
 
 use json::Value;
 
-use super::writer::{Writer, formatted, joined, number, plain, selector, string};
+use super::writer::{Writer, formatted, go_value, joined, number, plain, selector, string};
 use super::{Context, head, listed, marks};
 use crate::failure::Failure;
 use crate::generate::known;
@@ -24,7 +24,10 @@ pub async fn service(context: &Context<'_>, w: &mut Writer, object: &Value) -> R
     let ingress: Vec<String> = object["status"]["loadBalancer"]["ingress"]
         .items()
         .iter()
-        .map(|one| one["ip"].as_str().or(one["hostname"].as_str()).unwrap_or_default().to_owned())
+        .map(|one| match (one["ip"].as_str(), one["ipMode"].as_str()) {
+            (Some(ip), Some(mode)) => format!("{ip} ({mode})"),
+            (ip, _) => ip.unwrap_or(one["hostname"].text()).to_owned(),
+        })
         .collect();
     w.some(0, "LoadBalancer Ingress", &ingress.join(", "));
     let namespace = string(&object["metadata"]["namespace"]);
@@ -63,26 +66,50 @@ fn addresses(slices: &[Value], port_name: &str) -> String {
     if slices.is_empty() {
         return "<none>".to_owned();
     }
-    let (mut all, mut more) = (Vec::new(), 0);
+
+    let mut ready = Vec::new();
+    // An endpoint that is not ready also counts as a reason for `+ 0 more...`.
+    let mut has_more = false;
     for slice in slices {
         let ports = slice["ports"].items();
-        let of_name = |port: &&Value| string(&port["name"]) == port_name;
-        for port in ports.iter().filter(of_name) {
+        let named = ports.iter().filter(|port| port["name"].text() == port_name);
+        let suffixes = named.map(|port| format!(":{}", number(&port["port"])));
+        for suffix in suffixes.chain(ports.is_empty().then(String::new)) {
             for endpoint in slice["endpoints"].items() {
-                if endpoint["conditions"]["ready"] == false {
-                    continue;
-                }
-                for address in endpoint["addresses"].items() {
-                    match all.len() < MOST {
-                        true => all.push(format!("{}:{}", plain(address), number(&port["port"]))),
-                        false => more += 1,
-                    }
+                has_more |= ready.len() >= MOST;
+                let address = endpoint["addresses"][0].text();
+                match endpoint["conditions"]["ready"] == false {
+                    true => {}
+                    false if address.contains(':') && !suffix.is_empty() => ready.push(format!("[{address}]{suffix}")),
+                    false => ready.push(format!("{address}{suffix}")),
                 }
             }
         }
     }
-    let text = all.join(",");
-    if more > 0 { format!("{text} + {more} more...") } else { text }
+
+    if has_more { format!("{} + {} more...", ready[..MOST].join(","), ready.len() - MOST) } else { ready.join(",") }
+}
+
+pub fn service_cidr(w: &mut Writer, object: &Value) {
+    head(w, object);
+    marks(w, object);
+    w.field(0, "CIDRs", joined(&object["spec"]["cidrs"], ", "));
+
+    let conditions = &object["status"]["conditions"];
+    if !conditions.items().is_empty() {
+        w.line(0, "Status:");
+    }
+    w.conditions(conditions, &["type", "status", "lastTransitionTime", "reason", "message"], "");
+}
+
+pub fn ip_address(w: &mut Writer, object: &Value) {
+    head(w, object);
+    marks(w, object);
+
+    w.line(0, "Parent Reference:");
+    for title in ["Group", "Resource", "Namespace", "Name"] {
+        w.field(1, title, object["spec"]["parentRef"][&title.to_lowercase()].text());
+    }
 }
 
 pub fn endpoints(w: &mut Writer, object: &Value) {
@@ -153,11 +180,13 @@ pub async fn ingress(context: &Context<'_>, w: &mut Writer, object: &Value) -> R
     w.field(0, "Name", string(&object["metadata"]["name"]));
     w.labels("Labels", &object["metadata"]["labels"]);
     w.field(0, "Namespace", &namespace);
-    let addresses: Vec<String> = object["status"]["loadBalancer"]["ingress"]
+    let mut addresses: Vec<String> = object["status"]["loadBalancer"]["ingress"]
         .items()
         .iter()
         .map(|one| one["ip"].as_str().or(one["hostname"].as_str()).unwrap_or_default().to_owned())
         .collect();
+    addresses.sort_unstable();
+    addresses.dedup();
     w.field(0, "Address", addresses.join(","));
     w.field(0, "Ingress Class", spec["ingressClassName"].as_str().unwrap_or("<none>"));
     let default = match spec["defaultBackend"].is_object() {
@@ -274,7 +303,7 @@ fn rules(w: &mut Writer, all: &Value, word: &str, peer: &str) {
                 Some(end) => {
                     w.line(0, format_args!("{indent}To Port Range: {}-{end}/{protocol}", plain(&port["port"])))
                 }
-                None => w.line(0, format_args!("{indent}To Port: {}/{protocol}", plain(&port["port"]))),
+                None => w.line(0, format_args!("{indent}To Port: {}/{protocol}", go_value(&port["port"]))),
             }
         }
         if rule[peer].items().is_empty() {

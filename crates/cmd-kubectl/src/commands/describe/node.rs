@@ -10,13 +10,19 @@ use crate::generate::known;
 use crate::quantity::Amount;
 
 const ROLE: &str = "node-role.kubernetes.io/";
+const OLD_ROLE: &str = "kubernetes.io/role";
+/// The most pools of devices that are listed.
+const POOLS_MAX: usize = 10;
 
 pub async fn node(context: &Context<'_>, w: &mut Writer, object: &Value) -> Result<(), Failure> {
     let (metadata, spec, status) = (&object["metadata"], &object["spec"], &object["status"]);
     let name = string(&metadata["name"]);
     w.field(0, "Name", &name);
     let labels = keys(&metadata["labels"]);
-    let roles: Vec<&str> = labels.iter().filter_map(|key| key.strip_prefix(ROLE)).collect();
+    let roles = labels.iter().filter_map(|key| key.strip_prefix(ROLE)).chain(metadata["labels"][OLD_ROLE].as_str());
+    let mut roles: Vec<&str> = roles.filter(|role| !role.is_empty()).collect();
+    roles.sort_unstable();
+    roles.dedup();
     w.field(0, "Roles", if roles.is_empty() { "<none>".to_owned() } else { roles.join(",") });
     marks(w, object);
     w.field(0, "CreationTimestamp", time(&metadata["creationTimestamp"]));
@@ -25,16 +31,8 @@ pub async fn node(context: &Context<'_>, w: &mut Writer, object: &Value) -> Resu
     w.list("Taints", &taints.into_iter().map(taint).collect::<Vec<_>>());
     w.field(0, "Unschedulable", spec["unschedulable"] == true);
     lease(context, w, &name).await;
-    if !status["conditions"].items().is_empty() {
-        w.line(0, "Conditions:\n  Type\tStatus\tLastHeartbeatTime\tLastTransitionTime\tReason\tMessage");
-        w.line(1, "----\t------\t-----------------\t------------------\t------\t-------");
-        for one in status["conditions"].items() {
-            let (kind, state) = (string(&one["type"]), string(&one["status"]));
-            let (seen, changed) = (time(&one["lastHeartbeatTime"]), time(&one["lastTransitionTime"]));
-            let (reason, message) = (string(&one["reason"]), string(&one["message"]));
-            w.line(1, format_args!("{kind} \t{state} \t{seen} \t{changed} \t{reason} \t{message}"));
-        }
-    }
+    let columns = ["type", "status", "lastHeartbeatTime", "lastTransitionTime", "reason", "message"];
+    w.conditions(&status["conditions"], &columns, " ");
     w.line(0, "Addresses:");
     for address in status["addresses"].items() {
         w.field(1, &string(&address["type"]), string(&address["address"]));
@@ -46,6 +44,7 @@ pub async fn node(context: &Context<'_>, w: &mut Writer, object: &Value) -> Resu
             names.iter().for_each(|name| w.field(1, name, plain(&status[field][name])));
         }
     }
+    device_pools(context, w, &name).await;
     let info = &status["nodeInfo"];
     w.line(0, "System Info:");
     for (title, field) in [
@@ -79,6 +78,33 @@ pub fn taint(taint: &Value) -> String {
     match value.is_empty() {
         true => format!("{key}:{effect}"),
         false => format!("{key}={value}:{effect}"),
+    }
+}
+
+/// The ResourceSlices of a node, by driver and pool. A user who cannot list them sees none.
+async fn device_pools(context: &Context<'_>, w: &mut Writer, node: &str) {
+    let resource = known("resource.k8s.io", "v1", "resourceslices", "ResourceSlice", false);
+    let slices = listed(context, resource, "", "", &format!("spec.nodeName={node}")).await.unwrap_or_default();
+    let pool_of =
+        |slice: &Value| format!("{}\t{}", slice["spec"]["driver"].text(), slice["spec"]["pool"]["name"].text());
+
+    let mut pools: Vec<String> = slices.iter().map(pool_of).collect();
+    pools.sort_unstable();
+    pools.dedup();
+    if pools.is_empty() {
+        return;
+    }
+
+    w.line(0, "Node-Local ResourceSlices:");
+    w.line(1, "Driver\tPool\tSlices\tDevices");
+    w.line(1, "------\t----\t------\t-------");
+    for pool in pools.iter().take(POOLS_MAX) {
+        let own = || slices.iter().filter(|slice| pool_of(slice) == *pool);
+        let devices: usize = own().map(|slice| slice["spec"]["devices"].items().len()).sum();
+        w.line(1, format_args!("{pool}\t{}\t{devices}", own().count()));
+    }
+    if pools.len() > POOLS_MAX {
+        w.line(1, format_args!("...and {} more pools", pools.len() - POOLS_MAX));
     }
 }
 
@@ -118,7 +144,8 @@ fn of_pod(pod: &Value, field: &str, name: &str) -> Amount {
 }
 
 fn resources(w: &mut Writer, node: &Value, pods: &[Value], now: i64) {
-    let room = |name: &str| Amount::of(&plain(&node["status"]["allocatable"][name])).milli();
+    let allocatable = node["status"].get("allocatable").unwrap_or(&node["status"]["capacity"]);
+    let room = |name: &str| Amount::of(&plain(&allocatable[name])).milli();
     let part = |amount: Amount, name: &str| {
         let percent = if room(name) == 0 { 0 } else { amount.milli() * 100 / room(name) };
         format!("{amount} ({percent}%)")
@@ -138,8 +165,16 @@ fn resources(w: &mut Writer, node: &Value, pods: &[Value], now: i64) {
     w.line(0, "Allocated resources:\n  (Total limits may be over 100 percent, i.e., overcommitted.)");
     w.line(1, "Resource\tRequests\tLimits");
     w.line(1, "--------\t--------\t------");
-    for name in ["cpu", "memory", "ephemeral-storage"] {
-        let sum = |field: &str| pods.iter().map(|pod| of_pod(pod, field, name)).fold(Amount::default(), Amount::plus);
-        w.line(1, format_args!("{name}\t{}\t{}", part(sum("requests"), name), part(sum("limits"), name)));
+
+    let names = keys(allocatable);
+    let standard = ["cpu", "memory", "ephemeral-storage"];
+    let others = names.iter().map(String::as_str).filter(|name| !standard.contains(name) && *name != "pods");
+    let (huge_pages, extended): (Vec<&str>, Vec<&str>) = others.partition(|name| name.starts_with("hugepages-"));
+    let sum = |field, name| pods.iter().map(|pod| of_pod(pod, field, name)).fold(Amount::default(), Amount::plus);
+    for name in standard.into_iter().chain(huge_pages) {
+        w.line(1, format_args!("{name}\t{}\t{}", part(sum("requests", name), name), part(sum("limits", name), name)));
+    }
+    for name in extended {
+        w.line(1, format_args!("{name}\t{}\t{}", sum("requests", name), sum("limits", name)));
     }
 }

@@ -1,30 +1,39 @@
-//! Namespaces, ResourceQuotas, HorizontalPodAutoscalers, PodDisruptionBudgets and PriorityClasses.
+//! Namespaces, ResourceQuotas, LimitRanges, PodDisruptionBudgets and PriorityClasses.
 
 use json::Value;
 
-use super::writer::{Writer, keys, number, plain, selector, string, time};
+use super::writer::{Writer, keys, number, plain, selector, string};
 use super::{Context, head, listed, marks};
 use crate::failure::Failure;
 use crate::generate::known;
+use crate::quantity::Amount;
+
+/// What `describe` prints for the scopes of a quota.
+const SCOPES: [(&str, &str); 4] = [
+    (
+        "Terminating",
+        "have an active deadline. These pods have a limited lifespan on a node before being actively terminated by the system",
+    ),
+    (
+        "NotTerminating",
+        "do not have an active deadline. These pods usually include long running pods whose container command is not \
+         expected to terminate",
+    ),
+    ("BestEffort", "do not have resource requirements set. These pods have a best effort quality of service"),
+    (
+        "NotBestEffort",
+        "have at least one resource requirement set. These pods have a burstable or guaranteed quality of service",
+    ),
+];
 
 pub async fn namespace(context: &Context<'_>, w: &mut Writer, object: &Value) -> Result<(), Failure> {
     let name = string(&object["metadata"]["name"]);
     w.field(0, "Name", &name);
     marks(w, object);
     w.field(0, "Status", string(&object["status"]["phase"]));
-    let conditions = object["status"]["conditions"].items();
-    if !conditions.is_empty() {
-        w.line(0, "Conditions:\n  Type\tStatus\tLastTransitionTime\tReason\tMessage");
-        w.line(1, "----\t------\t------------------\t------\t-------");
-        for one in conditions {
-            let (kind, state, changed) =
-                (string(&one["type"]), string(&one["status"]), time(&one["lastTransitionTime"]));
-            let (reason, message) = (string(&one["reason"]), string(&one["message"]));
-            w.line(1, format_args!("{kind}\t{state}\t{changed}\t{reason}\t{message}"));
-        }
-    }
+    w.conditions(&object["status"]["conditions"], &["type", "status", "lastTransitionTime", "reason", "message"], "");
     let quotas = listed(context, known("", "v1", "resourcequotas", "ResourceQuota", true), &name, "", "").await;
-    let quotas = quotas.unwrap_or_default();
+    let quotas = quotas?;
     w.line(0, "");
     if quotas.is_empty() {
         w.line(0, "No resource quota.");
@@ -32,17 +41,18 @@ pub async fn namespace(context: &Context<'_>, w: &mut Writer, object: &Value) ->
         w.line(0, "Resource Quotas");
         for quota in &quotas {
             w.line(1, format_args!("Name:\t{}", string(&quota["metadata"]["name"])));
+            scopes(w, quota, 1);
             let names = keys(&quota["status"]["hard"]);
             w.line(1, "Resource\tUsed\tHard");
             w.line(1, "--------\t---\t---");
             for name in names {
-                let (used, hard) = (plain(&quota["status"]["used"][&name]), plain(&quota["status"]["hard"][&name]));
+                let [used, hard] = used_and_hard(quota, &name);
                 w.line(1, format_args!("{name}\t{used}\t{hard}"));
             }
         }
     }
     let limits = listed(context, known("", "v1", "limitranges", "LimitRange", true), &name, "", "").await;
-    let limits = limits.unwrap_or_default();
+    let limits = limits?;
     w.line(0, "");
     if limits.is_empty() {
         w.line(0, "No LimitRange resource.");
@@ -55,15 +65,27 @@ pub async fn namespace(context: &Context<'_>, w: &mut Writer, object: &Value) ->
 
 pub fn quota(w: &mut Writer, object: &Value) {
     head(w, object);
-    let scopes: Vec<String> = object["spec"]["scopes"].items().iter().map(plain).collect();
-    if !scopes.is_empty() {
-        w.field(0, "Scopes", scopes.join(", "));
-    }
+    scopes(w, object, 0);
     w.line(0, "Resource\tUsed\tHard");
     w.line(0, "--------\t----\t----");
     for name in keys(&object["status"]["hard"]) {
-        let (used, hard) = (plain(&object["status"]["used"][&name]), plain(&object["status"]["hard"][&name]));
-        w.line(0, format_args!("{name}\t{used}\t{hard}"));
+        let [used, hard] = used_and_hard(object, &name);
+        w.line(0, format_args!("{name}\t{}\t{hard}", used.in_format_of(hard)));
+    }
+}
+
+fn used_and_hard(quota: &Value, name: &str) -> [Amount; 2] {
+    ["used", "hard"].map(|field| Amount::of(&plain(&quota["status"][field][name])))
+}
+
+fn scopes(w: &mut Writer, quota: &Value, level: usize) {
+    let mut scopes: Vec<&str> = quota["spec"]["scopes"].texts().collect();
+    scopes.sort_unstable();
+    w.some(level, "Scopes", &scopes.join(", "));
+
+    let indent = if level == 0 { " " } else { "" };
+    for (_, text) in scopes.iter().filter_map(|scope| SCOPES.iter().find(|(name, _)| name == scope)) {
+        w.line(level, format_args!("{indent}* Matches all pods that {text}."));
     }
 }
 
@@ -71,16 +93,16 @@ pub fn limit_range(w: &mut Writer, object: &Value) {
     head(w, object);
     w.line(0, "Type\tResource\tMin\tMax\tDefault Request\tDefault Limit\tMax Limit/Request Ratio");
     w.line(0, "----\t--------\t---\t---\t---------------\t-------------\t-----------------------");
-    limits(w, object, 0);
+    limits(w, object, "");
 }
 
 fn limit_rows(w: &mut Writer, all: Vec<&Value>) {
-    w.line(1, "Type\tResource\tMin\tMax\tDefault Request\tDefault Limit\tMax Limit/Request Ratio");
-    w.line(1, "----\t--------\t---\t---\t---------------\t-------------\t-----------------------");
-    all.into_iter().for_each(|object| limits(w, object, 1));
+    w.line(0, " Type\tResource\tMin\tMax\tDefault Request\tDefault Limit\tMax Limit/Request Ratio");
+    w.line(0, " ----\t--------\t---\t---\t---------------\t-------------\t-----------------------");
+    all.into_iter().for_each(|object| limits(w, object, " "));
 }
 
-fn limits(w: &mut Writer, object: &Value, level: usize) {
+fn limits(w: &mut Writer, object: &Value, indent: &str) {
     const FIELDS: [&str; 5] = ["min", "max", "defaultRequest", "default", "maxLimitRequestRatio"];
     for limit in object["spec"]["limits"].items() {
         let mut names: Vec<String> = FIELDS.iter().flat_map(|field| keys(&limit[*field])).collect();
@@ -94,71 +116,8 @@ fn limits(w: &mut Writer, object: &Value, level: usize) {
                     text => text,
                 })
                 .collect();
-            w.line(level, format_args!("{}\t{name}\t{}", string(&limit["type"]), cells.join("\t")));
+            w.line(0, format_args!("{indent}{}\t{name}\t{}", string(&limit["type"]), cells.join("\t")));
         }
-    }
-}
-
-pub fn autoscaler(w: &mut Writer, object: &Value) {
-    let (spec, status) = (&object["spec"], &object["status"]);
-    head(w, object);
-    marks(w, object);
-    w.field(0, "CreationTimestamp", time(&object["metadata"]["creationTimestamp"]));
-    let kind = string(&spec["scaleTargetRef"]["kind"]);
-    w.field(0, "Reference", format_args!("{kind}/{}", string(&spec["scaleTargetRef"]["name"])));
-    w.field(0, "Metrics", "( current / target )");
-    for (i, metric) in spec["metrics"].items().iter().enumerate() {
-        let current = &status["currentMetrics"].items().get(i).cloned().unwrap_or_default()["resource"]["current"];
-        let target = &metric["resource"]["target"];
-        let name = string(&metric["resource"]["name"]);
-        if !target["averageValue"].is_null() {
-            let now = plain(&current["averageValue"]);
-            let now = if now.is_empty() { "<unknown>" } else { &now };
-            w.line(1, format_args!("resource {name} on pods:\t{now} / {}", plain(&target["averageValue"])));
-        } else {
-            let now = match current["averageUtilization"].as_i64() {
-                Some(percent) => format!("{percent}% ({})", plain(&current["averageValue"])),
-                None => "<unknown>".to_owned(),
-            };
-            let wanted = target["averageUtilization"].as_i64().map_or("<auto>".to_owned(), |n| format!("{n}%"));
-            let what = format!("resource {name} on pods  (as a percentage of request)");
-            w.line(1, format_args!("{what}:\t{now} / {wanted}"));
-        }
-    }
-    w.field(0, "Min replicas", spec["minReplicas"].as_i64().map_or("<unset>".to_owned(), |n| n.to_string()));
-    w.field(0, "Max replicas", number(&spec["maxReplicas"]));
-    if spec["behavior"].is_object() {
-        w.line(0, "Behavior:");
-        direction(w, "Scale Up", &spec["behavior"]["scaleUp"]);
-        direction(w, "Scale Down", &spec["behavior"]["scaleDown"]);
-    }
-    let (now, wanted) = (number(&status["currentReplicas"]), number(&status["desiredReplicas"]));
-    w.field(0, &format!("{kind} pods"), format_args!("{now} current / {wanted} desired"));
-    if !status["conditions"].items().is_empty() {
-        w.line(0, "Conditions:");
-        w.line(1, "Type\tStatus\tReason\tMessage");
-        w.line(1, "----\t------\t------\t-------");
-        for one in status["conditions"].items() {
-            let (kind, state) = (string(&one["type"]), string(&one["status"]));
-            w.line(1, format_args!("{kind}\t{state}\t{}\t{}", string(&one["reason"]), string(&one["message"])));
-        }
-    }
-}
-
-/// The policies of an autoscaler for one direction (`printDirectionBehavior`).
-fn direction(w: &mut Writer, title: &str, rules: &Value) {
-    w.line(1, format_args!("{title}:"));
-    if !rules["stabilizationWindowSeconds"].is_null() {
-        w.line(2, format_args!("Stabilization Window: {} seconds", number(&rules["stabilizationWindowSeconds"])));
-    }
-    if rules["policies"].items().is_empty() {
-        return;
-    }
-    w.line(2, format_args!("Select Policy: {}", rules["selectPolicy"].as_str().unwrap_or("Max")));
-    w.line(2, "Policies:");
-    for one in rules["policies"].items() {
-        let (kind, value, period) = (string(&one["type"]), number(&one["value"]), number(&one["periodSeconds"]));
-        w.line(3, format_args!("- Type: {kind}\tValue: {value}\tPeriod: {period} seconds"));
     }
 }
 

@@ -34,6 +34,7 @@ pub fn pod(w: &mut Writer, pod: &Value, now: i64) {
     w.some(0, "Reason", &string(&status["reason"]));
     w.some(0, "Message", &string(&status["message"]));
     w.some(0, "SeccompProfile", &string(&spec["securityContext"]["seccompProfile"]["type"]));
+    w.some(0, "LocalhostProfile", spec["securityContext"]["seccompProfile"]["localhostProfile"].text());
     w.field(0, "IP", string(&status["podIP"]));
     match status["podIPs"].items() {
         [] => w.field(0, "IPs", "<none>"),

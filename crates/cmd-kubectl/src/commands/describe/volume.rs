@@ -2,7 +2,23 @@
 
 use json::Value;
 
-use super::writer::{Writer, number, plain, string};
+use super::storage::claim_template;
+use super::writer::{Writer, go_value, joined, keys, number, string};
+
+/// The types of volumes, each on a line: its field, its description, and its rows, with `|` between them.
+///
+/// A row is `TITLE=FIELD`, followed by `=DEFAULT` if that is not empty. One that starts with `*` is only for
+/// PersistentVolumes.
+const SOURCES: &str = include_str!("volumes.txt");
+/// Longer attributes of a CSI volume are cut.
+const ATTRIBUTE_MAX: usize = 140;
+
+/// What a source of a volume belongs to.
+#[derive(Clone, Copy, PartialEq)]
+pub enum Owner {
+    Pod,
+    PersistentVolume,
+}
 
 pub fn volumes(w: &mut Writer, all: &Value, space: &str) {
     if all.items().is_empty() {
@@ -13,71 +29,67 @@ pub fn volumes(w: &mut Writer, all: &Value, space: &str) {
     let indent = if space.is_empty() { "" } else { " " };
     for volume in all.items() {
         w.line(1, format_args!("{indent}{}:", string(&volume["name"])));
-        source(w, volume);
+        source(w, volume, Owner::Pod);
     }
 }
 
 /// The source of a volume. PersistentVolumes use the same fields.
-pub fn source(w: &mut Writer, volume: &Value) {
-    let is = |field: &str| volume[field].is_object();
-    if is("hostPath") {
-        w.field(2, "Type", "HostPath (bare host directory volume)");
-        w.field(2, "Path", string(&volume["hostPath"]["path"]));
-        w.field(2, "HostPathType", string(&volume["hostPath"]["type"]));
-    } else if is("emptyDir") {
-        let limit = match plain(&volume["emptyDir"]["sizeLimit"]) {
-            limit if limit.is_empty() => "<unset>".to_owned(),
-            limit => limit,
-        };
-        w.field(2, "Type", "EmptyDir (a temporary directory that shares a pod's lifetime)");
-        w.field(2, "Medium", string(&volume["emptyDir"]["medium"]));
-        w.field(2, "SizeLimit", limit);
-    } else if is("secret") {
-        w.field(2, "Type", "Secret (a volume populated by a Secret)");
-        w.field(2, "SecretName", string(&volume["secret"]["secretName"]));
-        w.field(2, "Optional", volume["secret"]["optional"] == true);
-    } else if is("configMap") {
-        w.field(2, "Type", "ConfigMap (a volume populated by a ConfigMap)");
-        w.field(2, "Name", string(&volume["configMap"]["name"]));
-        w.field(2, "Optional", volume["configMap"]["optional"] == true);
-    } else if is("persistentVolumeClaim") {
-        w.field(2, "Type", "PersistentVolumeClaim (a reference to a PersistentVolumeClaim in the same namespace)");
-        w.field(2, "ClaimName", string(&volume["persistentVolumeClaim"]["claimName"]));
-        w.field(2, "ReadOnly", volume["persistentVolumeClaim"]["readOnly"] == true);
-    } else if is("downwardAPI") {
-        w.field(2, "Type", "DownwardAPI (a volume populated by information about the pod)");
-        w.line(2, "Items:");
-        for item in volume["downwardAPI"]["items"].items() {
-            if item["fieldRef"].is_object() {
-                w.line(3, format_args!("{} -> {}", string(&item["fieldRef"]["fieldPath"]), string(&item["path"])));
-            }
-        }
-    } else if is("projected") {
-        projected(w, volume);
-    } else if is("image") {
-        w.field(2, "Type", "Image (a container image or OCI artifact)");
-        w.field(2, "Reference", string(&volume["image"]["reference"]));
-        w.field(2, "PullPolicy", string(&volume["image"]["pullPolicy"]));
-    } else if is("nfs") {
-        w.field(2, "Type", "NFS (an NFS mount that lasts the lifetime of a pod)");
-        w.field(2, "Server", string(&volume["nfs"]["server"]));
-        w.field(2, "Path", string(&volume["nfs"]["path"]));
-        w.field(2, "ReadOnly", volume["nfs"]["readOnly"] == true);
-    } else if is("local") {
-        w.field(2, "Type", "LocalVolume (a persistent volume backed by local storage on a node)");
-        w.field(2, "Path", string(&volume["local"]["path"]));
-    } else if is("csi") {
-        w.field(2, "Type", "CSI (a Container Storage Interface (CSI) volume source)");
-        w.field(2, "Driver", string(&volume["csi"]["driver"]));
-        w.field(2, "FSType", string(&volume["csi"]["fsType"]));
-        w.field(2, "ReadOnly", volume["csi"]["readOnly"] == true);
-    } else {
-        w.line(1, "<unknown>");
+pub fn source(w: &mut Writer, volume: &Value, owner: Owner) {
+    let found = SOURCES.lines().filter_map(|line| line.split_once('|')).find(|(field, _)| volume[*field].is_object());
+    let Some((kind, layout)) = found else { return w.line(1, "<unknown>") };
+    let source = &volume[kind];
+
+    let mut rows = layout.split('|');
+    w.field(2, "Type", rows.next().unwrap_or_default());
+    for row in rows.filter(|row| owner == Owner::PersistentVolume || !row.starts_with('*')) {
+        let mut parts = row.trim_start_matches('*').split('=');
+        let [title, field, default] = [(); 3].map(|()| parts.next().unwrap_or_default());
+        // The colon is missing upstream.
+        let colon = if field == "iscsiInterface" { "" } else { ":" };
+        w.line(2, format_args!("{title}{colon}\t{}", cell(source, field, owner).as_deref().unwrap_or(default)));
+    }
+
+    match kind {
+        "csi" => attributes(w, &source["volumeAttributes"]),
+        "downwardAPI" => downward_items(w, source),
+        "ephemeral" => claim_template(w, &source["volumeClaimTemplate"]),
+        "projected" => projected(w, volume),
+        _ => {}
+    }
+}
+
+/// A field as Go prints it; `None` if it is missing.
+fn cell(source: &Value, field: &str, owner: Owner) -> Option<String> {
+    let value = source.get(field).filter(|value| !value.is_null())?;
+    let name = value["name"].text();
+
+    Some(match (field, owner) {
+        ("secretRef", Owner::Pod) => format!("&LocalObjectReference{{Name:{name},}}"),
+        ("secretRef", _) => format!("&SecretReference{{Name:{name},Namespace:{},}}", value["namespace"].text()),
+        ("targetWWNs", _) => joined(value, ", "),
+        _ => go_value(value),
+    })
+}
+
+fn attributes(w: &mut Writer, attributes: &Value) {
+    let line = |key: &String| match format!("{key}={}", attributes[key].text()) {
+        line if line.len() > ATTRIBUTE_MAX => format!("    {line:.ATTRIBUTE_MAX$}..."),
+        line => format!("    {line}"),
+    };
+
+    let lines: Vec<String> = keys(attributes).iter().map(line).collect();
+    w.field(2, "VolumeAttributes", if lines.is_empty() { "<none>".to_owned() } else { lines.join("\n        \t") });
+}
+
+fn downward_items(w: &mut Writer, source: &Value) {
+    w.line(2, "Items:");
+    for item in source["items"].items() {
+        let origin = item["fieldRef"]["fieldPath"].as_str().unwrap_or(item["resourceFieldRef"]["resource"].text());
+        w.line(3, format_args!("{origin} -> {}", item["path"].text()));
     }
 }
 
 fn projected(w: &mut Writer, volume: &Value) {
-    w.field(2, "Type", "Projected (a volume that contains injected data from multiple sources)");
     for source in volume["projected"]["sources"].items() {
         if source["secret"].is_object() {
             w.field(2, "SecretName", string(&source["secret"]["name"]));

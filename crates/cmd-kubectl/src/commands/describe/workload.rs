@@ -9,6 +9,9 @@ use crate::age;
 use crate::failure::Failure;
 use crate::generate::known;
 
+/// A list of completed indexes ends at the first comma after this many bytes.
+const INDEXES_SHOWN: usize = 50;
+
 pub async fn deployment(context: &Context<'_>, w: &mut Writer, object: &Value) -> Result<(), Failure> {
     let (spec, status) = (&object["spec"], &object["status"]);
     head(w, object);
@@ -36,7 +39,7 @@ pub async fn deployment(context: &Context<'_>, w: &mut Writer, object: &Value) -
     }
     template(w, &spec["template"]);
     conditions(w, object);
-    let (old, new) = replica_sets(context, object).await?;
+    let (old, new) = replica_sets(context, object).await.unwrap_or_default();
     if !old.is_empty() || !new.is_empty() {
         w.field(0, "OldReplicaSets", listing(&old));
         w.field(0, "NewReplicaSet", listing(&new));
@@ -150,6 +153,7 @@ pub async fn stateful_set(context: &Context<'_>, w: &mut Writer, object: &Value)
     w.field(0, "Update Strategy", string(&spec["updateStrategy"]["type"]));
     if let Some(partition) = spec["updateStrategy"]["rollingUpdate"]["partition"].as_i64() {
         w.field(1, "Partition", partition);
+        w.some(1, "MaxUnavailable", &plain(&spec["updateStrategy"]["rollingUpdate"]["maxUnavailable"]));
     }
     w.field(0, "Pods Status", pods_status(context, object, &labels).await?);
     template(w, &spec["template"]);
@@ -161,7 +165,7 @@ pub async fn stateful_set(context: &Context<'_>, w: &mut Writer, object: &Value)
     w.line(0, "Volume Claims:");
     for claim in claims {
         w.field(1, "Name", string(&claim["metadata"]["name"]));
-        w.field(1, "StorageClass", string(&claim["spec"]["storageClassName"]));
+        w.field(1, "StorageClass", super::storage::class_name(claim));
         w.labels("  Labels", &claim["metadata"]["labels"]);
         w.labels("  Annotations", &claim["metadata"]["annotations"]);
         let capacity = plain(&claim["spec"]["resources"]["requests"]["storage"]);
@@ -204,7 +208,10 @@ pub fn job(w: &mut Writer, object: &Value) {
     let ready = status["ready"].as_i64().map(|ready| format!(" ({ready} Ready)")).unwrap_or_default();
     w.field(0, "Pods Statuses", format_args!("{active} Active{ready} / {done} Succeeded / {failed} Failed"));
     if spec["completionMode"] == "Indexed" {
-        let indexes = string(&status["completedIndexes"]);
+        let mut indexes = string(&status["completedIndexes"]);
+        if let Some((comma, _)) = indexes.match_indices(',').find(|(at, _)| *at >= INDEXES_SHOWN) {
+            indexes.replace_range(comma + 1.., "...");
+        }
         w.field(0, "Completed Indexes", if indexes.is_empty() { "<none>" } else { &indexes });
     }
     template(w, &spec["template"]);

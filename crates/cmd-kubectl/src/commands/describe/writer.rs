@@ -8,6 +8,7 @@ use crate::age;
 use go_compat::go_json;
 use go_compat::tabwriter::{Fill, align};
 
+pub use kube_api::patch::go_map as go_value;
 pub use kube_api::selector::{show as selector, show_labels as formatted};
 
 /// Annotations that `describe` omits.
@@ -43,6 +44,27 @@ impl Writer {
     pub fn some(&mut self, level: usize, name: &str, value: &str) {
         if !value.is_empty() {
             self.field(level, name, value);
+        }
+    }
+
+    /// Adds a table of conditions with these fields, if there are any. `padding` follows each cell but the last.
+    pub fn conditions(&mut self, conditions: &Value, fields: &[&str], padding: &str) {
+        if conditions.items().is_empty() {
+            return;
+        }
+
+        let titles = fields.iter().map(|field| field[..1].to_uppercase() + &field[1..]);
+        let rules = fields.iter().map(|field| "-".repeat(if *field == "lastProbeTime" { 17 } else { field.len() }));
+        self.line(0, "Conditions:");
+        self.line(1, titles.collect::<Vec<_>>().join("\t"));
+        self.line(1, rules.collect::<Vec<_>>().join("\t"));
+
+        for condition in conditions.items() {
+            let cell = |field: &&str| match field.ends_with("Time") {
+                true => time_or_zero(&condition[*field]),
+                false => string(&condition[*field]),
+            };
+            self.line(1, fields.iter().map(cell).collect::<Vec<_>>().join(&format!("{padding}\t")));
         }
     }
 
@@ -85,7 +107,7 @@ impl Writer {
             self.field(0, title, "<none>");
         }
         for (i, (key, value)) in shown.iter().enumerate() {
-            let value = value.trim_end_matches('\n');
+            let value = value.strip_suffix('\n').unwrap_or(value);
             self.text(0, if i == 0 { format!("{title}:\t") } else { "\t".to_owned() });
             if key.len() + value.len() + 2 <= LONGEST && !value.contains('\n') {
                 self.line(0, format_args!("{key}: {value}"));
@@ -130,6 +152,11 @@ pub fn number(value: &Value) -> i64 {
 /// A time in long form.
 pub fn time(value: &Value) -> String {
     value.as_str().map(age::long).unwrap_or_default()
+}
+
+/// A time in long form, or Go's zero time if it is missing.
+pub fn time_or_zero(value: &Value) -> String {
+    value.as_str().map_or_else(|| "Mon, 01 Jan 0001 00:00:00 +0000".to_owned(), age::long)
 }
 
 /// The strings of a list, joined with `separator`.

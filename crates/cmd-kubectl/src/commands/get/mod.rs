@@ -77,7 +77,6 @@ async fn get(cli: &Cli) -> Result<(), Failure> {
         let client = cli.client().await?;
         return raw(cli, &client).await;
     }
-    let format = Format::of(cli)?;
     // Scripts strip the unit and compute with the rest.
     if cli.flags.text("output").contains(".capacity.memory") {
         cli.process.notice("Kubarium's nodes report their memory as 8Gi, and real ones in Ki; compute with 8388608Ki.");
@@ -91,10 +90,10 @@ async fn get(cli: &Cli) -> Result<(), Failure> {
     }
     let wanted = Wanted::of(cli);
     if cli.flags.bool("watch") || cli.flags.bool("watch-only") {
-        return watch::watch(cli, &format, &wanted).await;
+        return watch::watch(cli, &Format::of(cli)?, &wanted).await;
     }
     let targets = targets(cli, cli.args(), &wanted).await?;
-    match &format {
+    match &Format::of(cli)? {
         Format::Human { wide } => human(cli, &targets, &wanted, *wide).await,
         format => generic(cli, &targets, &wanted, format).await,
     }
@@ -173,6 +172,7 @@ async fn human(cli: &Cli, targets: &[Target], wanted: &Wanted, wide: bool) -> Re
             _ => blocks.push(Block { resource, tables: vec![table] }),
         }
     }
+    sort::check_tables(blocks.iter().flat_map(|block| &block.tables), cli.flags.text("sort-by"))?;
     let several = blocks.iter().any(|block| *block.resource != *blocks[0].resource);
     let headers = !cli.flags.bool("no-headers");
     let mut written = String::new();

@@ -9,7 +9,7 @@ use crate::failure::Failure;
 use crate::quantity;
 use go_compat::jsonpath::{JsonPath, relaxed};
 
-/// Sorts the rows of tables, or the items of lists. Returns whether any of them has the field.
+/// Sorts the rows of tables, or the items of lists. Returns whether any of them has the field, or needs no sorting.
 ///
 /// # Errors
 /// The path is invalid.
@@ -26,11 +26,30 @@ pub fn tables(tables: &mut Vec<Value>, field: &str) -> Result<bool, Failure> {
         };
         let key = |row: &Value| key(&path, if is_table { &row["object"] } else { row });
         let mut keyed: Vec<(Option<Value>, Value)> = rows.drain(..).map(|row| (key(&row), row)).collect();
-        found |= keyed.iter().any(|(key, _)| key.is_some());
+        // A single row is printed without a look at the field.
+        found |= keyed.len() == 1 || keyed.iter().any(|(key, _)| key.is_some());
         keyed.sort_by(|(a, _), (b, _)| compare(a.as_ref(), b.as_ref()));
         rows.extend(keyed.into_iter().map(|(_, row)| row));
     }
     Ok(found)
+}
+
+/// With several tables, kubectl first looks for the field in the tables themselves. So `get pods,services --sort-by` fails.
+///
+/// # Errors
+/// The path is invalid, or none of the tables has the field.
+pub fn check_tables<'a>(mut tables: impl Iterator<Item = &'a Value> + Clone, field: &str) -> Result<(), Failure> {
+    if field.is_empty() || tables.clone().count() < 2 {
+        return Ok(());
+    }
+
+    let text = relaxed(field).map_err(Failure::plain)?;
+    let path = JsonPath::parse(&text).map_err(Failure::plain)?;
+    if tables.any(|table| key(&path, table).is_some()) { Ok(()) } else { Err(not_found(&text)) }
+}
+
+fn not_found(path: &str) -> Failure {
+    Failure::plain(format!("couldn't find any field with path {} in the list of objects", go_compat::quote(path)))
 }
 
 /// Sorts objects.
@@ -40,9 +59,8 @@ pub fn tables(tables: &mut Vec<Value>, field: &str) -> Result<bool, Failure> {
 pub fn objects(infos: &mut Vec<Info>, field: &str) -> Result<(), Failure> {
     let path = JsonPath::parse(&relaxed(field).map_err(Failure::plain)?).map_err(Failure::plain)?;
     let mut keyed: Vec<(Option<Value>, Info)> = infos.drain(..).map(|info| (key(&path, &info.object), info)).collect();
-    if !keyed.is_empty() && keyed.iter().all(|(key, _)| key.is_none()) {
-        let path = go_compat::quote(&relaxed(field).map_err(Failure::plain)?);
-        return Err(Failure::plain(format!("couldn't find any field with path {path} in the list of objects")));
+    if keyed.len() > 1 && keyed.iter().all(|(key, _)| key.is_none()) {
+        return Err(not_found(&relaxed(field).map_err(Failure::plain)?));
     }
     keyed.sort_by(|(a, _), (b, _)| compare(a.as_ref(), b.as_ref()));
     infos.extend(keyed.into_iter().map(|(_, info)| info));

@@ -6,13 +6,16 @@ use json::{Value, json};
 
 use super::{SELECTOR, chosen, named};
 use crate::builder::{Info, Wanted, list, of_list};
+use crate::change::pod_spec;
 use crate::cli::Cli;
+use crate::client::Resource;
 use crate::cmdline::{Command, Flag};
 use crate::commands::describe::{DescribeWriter, pod_template, selector};
 use crate::failure::Failure;
 use crate::generate::{CAUSE, FILES, PRINT, known};
 use crate::merge;
 use crate::print::report;
+use go_compat::quote;
 use go_compat::tabwriter::{Fill, align};
 
 static FLAGS: [Flag; 1] = [Flag::int("revision", "0", "show this revision's template")];
@@ -55,6 +58,9 @@ pub async fn history(cli: &Cli) -> Result<(), Failure> {
 async fn one(cli: &Cli, info: &Info, wanted: i64) -> Result<(), Failure> {
     let all = revisions(cli, info).await?;
     if !cli.flags.text("output").is_empty() {
+        if wanted > 0 && all.iter().all(|one| one.number != wanted) {
+            return Err(Failure::plain("unable to find the specified revision"));
+        }
         for one in all.iter().filter(|one| wanted == 0 || one.number == wanted) {
             report(cli, &one.object, None, "")?;
         }
@@ -90,11 +96,7 @@ pub async fn revisions(cli: &Cli, info: &Info) -> Result<Vec<Revision>, Failure>
     let of_sets = match info.resource.kind.as_str() {
         "Deployment" => true,
         "DaemonSet" | "StatefulSet" => false,
-        other => {
-            let (rolls, kind) = (cli.command.name == "undo", go_compat::quote(other));
-            let what = if rolls { "rollbacker" } else { "history viewer" };
-            return Err(Failure::plain(format!("no {what} has been implemented for {kind}")));
-        }
+        _ => return Err(no_history(info, cli.command.name == "undo")),
     };
     let (plural, kind) =
         if of_sets { ("replicasets", "ReplicaSet") } else { ("controllerrevisions", "ControllerRevision") };
@@ -128,4 +130,19 @@ pub async fn revisions(cli: &Cli, info: &Info) -> Result<Vec<Revision>, Failure>
     }
     all.sort_by_key(|one| one.number);
     Ok(all)
+}
+
+/// The error for a kind without revisions. Upstream has another one if the kind is no workload (`kind_visitor.go`).
+fn no_history(info: &Info, is_undo: bool) -> Failure {
+    let name = quote(&super::group_kind(info));
+    let Resource { group, kind, .. } = &*info.resource;
+
+    Failure::plain(match (pod_spec(kind).is_some(), is_undo) {
+        (true, true) => format!("no rollbacker has been implemented for {name}"),
+        (true, false) => format!("no history viewer has been implemented for {name}"),
+        (false, _) => {
+            let what = if is_undo { "rollbacker" } else { "history" };
+            format!("error retrieving {what} for {name}, no visitor method exists for {{{group} {kind}}}")
+        }
+    })
 }

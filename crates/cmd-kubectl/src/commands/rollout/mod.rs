@@ -26,10 +26,7 @@ pub static ROLLOUT: Command = Command::group(
     ("Restart a Deployment", "kubectl rollout restart deployment/web"),
 ]);
 
-static SELECTOR: [Flag; 2] = [
-    Flag::text("selector", "label selector").short('l'),
-    Flag::switch("all-namespaces", "use all namespaces").short('A'),
-];
+static SELECTOR: [Flag; 1] = [Flag::text("selector", "label selector").short('l')];
 
 fn named(cli: &Cli) -> Result<(), Failure> {
     if cli.args().is_empty() && cli.flags.list("filename").is_empty() {
@@ -45,4 +42,12 @@ async fn chosen(cli: &Cli, args: &[String]) -> Result<(Vec<Info>, Vec<Failure>),
         cli.eprintln(format_args!("No resources found in {} namespace.", cli.namespace()?));
     }
     Ok(found)
+}
+
+/// The kind with its group, as errors name it: `Job.batch` (`GroupKind.String`).
+fn group_kind(info: &Info) -> String {
+    match info.resource.group.as_str() {
+        "" => info.resource.kind.clone(),
+        group => format!("{}.{group}", info.resource.kind),
+    }
 }

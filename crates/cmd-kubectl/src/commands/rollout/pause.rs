@@ -8,25 +8,22 @@ use crate::change::{STRATEGIC, patch};
 use crate::cli::Cli;
 use crate::cmdline::{Command, Flag};
 use crate::failure::Failure;
-use crate::generate::{DRY_RUN, DryRun, FILES, PRINT};
+use crate::generate::{FILES, PRINT};
 use crate::print::report;
 
 static FLAGS: [Flag; 1] =
     [Flag::text("field-manager", "name of the manager that owns the fields").default("kubectl-rollout")];
 
 pub static PAUSE: Command =
-    Command::leaf("pause", "RESOURCE", "Pause a rollout", &[&FLAGS, &SELECTOR, &FILES, &DRY_RUN, &PRINT], |cli| {
+    Command::leaf("pause", "RESOURCE", "Pause a rollout", &[&FLAGS, &SELECTOR, &FILES, &PRINT], |cli| {
         Box::pin(async move { each(&cli, paused, "paused").await })
     });
-pub static RESUME: Command = Command::leaf(
-    "resume",
-    "RESOURCE",
-    "Resume a paused rollout",
-    &[&FLAGS, &SELECTOR, &FILES, &DRY_RUN, &PRINT],
-    |cli| Box::pin(async move { each(&cli, resumed, "resumed").await }),
-);
+pub static RESUME: Command =
+    Command::leaf("resume", "RESOURCE", "Resume a paused rollout", &[&FLAGS, &SELECTOR, &FILES, &PRINT], |cli| {
+        Box::pin(async move { each(&cli, resumed, "resumed").await })
+    });
 pub static RESTART: Command =
-    Command::leaf("restart", "RESOURCE", "Restart a workload", &[&FLAGS, &SELECTOR, &FILES, &DRY_RUN, &PRINT], |cli| {
+    Command::leaf("restart", "RESOURCE", "Restart a workload", &[&FLAGS, &SELECTOR, &FILES, &PRINT], |cli| {
         Box::pin(async move { each(&cli, restarted, "restarted").await })
     })
     .examples(&[("Restart a Deployment", "kubectl rollout restart deployment/web")]);
@@ -35,16 +32,17 @@ type Change = fn(&Cli, &Info) -> Result<Value, Failure>;
 
 async fn each(cli: &Cli, change: Change, done: &str) -> Result<(), Failure> {
     named(cli)?;
-    let dry = DryRun::of(cli)?;
     let (infos, mut failures) = chosen(cli, cli.args()).await?;
     for info in infos {
         let sent = match change(cli, &info) {
-            Err(failure) => Err(failure),
-            Ok(_) if !dry.is_sent() => Ok(info.object.clone()),
-            Ok(text) => patch(cli, &info.path(), STRATEGIC, text.to_string(), "kubectl-rollout").await,
+            Err(failure) => Err(failure.because("error: ")),
+            Ok(text) => match patch(cli, &info.path(), STRATEGIC, text.to_string(), "kubectl-rollout").await {
+                Err(failure @ Failure::Status(_)) => Err(failure.because("failed to patch: ")),
+                sent => sent,
+            },
         };
         match sent {
-            Ok(object) => report(cli, &object, Some(&info.resource), &format!("{done}{}", dry.note()))?,
+            Ok(object) => report(cli, &object, Some(&info.resource), done)?,
             Err(failure @ Failure::Url { .. }) => return Err(failure),
             Err(failure) => failures.push(failure),
         }

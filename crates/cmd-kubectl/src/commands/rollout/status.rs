@@ -65,7 +65,7 @@ async fn follow(cli: &Cli, info: &Info) -> Result<(), Failure> {
                 Some("ERROR") => return Err(Failure::Status(event["object"].clone())),
                 _ => continue,
             }
-            let (words, done) = state(&event["object"], &info.resource.kind, cli.flags.int("revision"))?;
+            let (words, done) = state(&event["object"], info, cli.flags.int("revision"))?;
             cli.print(words);
             if done || !cli.flags.bool("watch") {
                 return Ok(());
@@ -75,12 +75,12 @@ async fn follow(cli: &Cli, info: &Info) -> Result<(), Failure> {
 }
 
 /// The message about the progress, and whether the rollout is complete.
-fn state(object: &Value, kind: &str, revision: i64) -> Result<(String, bool), Failure> {
-    match kind {
+fn state(object: &Value, info: &Info, revision: i64) -> Result<(String, bool), Failure> {
+    match info.resource.kind.as_str() {
         "Deployment" => deployment(object, revision),
         "DaemonSet" => daemon_set(object),
         "StatefulSet" => stateful_set(object),
-        other => Err(Failure::plain(format!("no status viewer has been implemented for {other}"))),
+        _ => Err(Failure::plain(format!("no status viewer has been implemented for {}", super::group_kind(info)))),
     }
 }
 

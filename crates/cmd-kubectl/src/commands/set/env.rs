@@ -27,7 +27,7 @@ pub static ENV: Command = Command::leaf(
     "env",
     "RESOURCE/NAME KEY_1=VAL_1 ... KEY_N=VAL_N",
     "Set environment variables of a pod template",
-    &[&FLAGS, &super::CONTAINERS, &COMMON, &FILES, &DRY_RUN, &PRINT],
+    &[&FLAGS, &super::CONTAINERS, &COMMON, &super::BY_LABEL, &FILES, &DRY_RUN, &PRINT],
     |cli| Box::pin(async move { env(&cli).await }),
 )
 .examples(&[

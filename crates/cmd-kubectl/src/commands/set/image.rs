@@ -11,7 +11,7 @@ pub static IMAGE: Command = Command::leaf(
     "image",
     "(-f FILENAME | TYPE NAME) CONTAINER_NAME_1=CONTAINER_IMAGE_1 ... CONTAINER_NAME_N=CONTAINER_IMAGE_N",
     "Update the images of a pod template",
-    &[&COMMON, &FILES, &DRY_RUN, &PRINT, &RECORD],
+    &[&COMMON, &super::BY_LABEL, &FILES, &DRY_RUN, &PRINT, &RECORD],
     |cli| Box::pin(async move { image(&cli).await }),
 )
 .examples(&[("Use another version", "kubectl set image deployment/web nginx=nginx:1.29")]);

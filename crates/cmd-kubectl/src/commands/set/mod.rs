@@ -25,12 +25,12 @@ pub static SET: Command = Command::group(
 
 static CONTAINERS: [Flag; 1] =
     [Flag::text("containers", "containers to change; * is all of them").short('c').default("*")];
-static COMMON: [Flag; 4] = [
+static COMMON: [Flag; 3] = [
     Flag::switch("all", "all objects of the type in the namespace"),
-    Flag::text("field-manager", "name of the manager that owns the fields"),
+    Flag::text("field-manager", "name of the manager that owns the fields").default("kubectl-set"),
     Flag::switch("local", "change the files' objects without contacting the server"),
-    Flag::text("selector", "label selector").short('l'),
 ];
+static BY_LABEL: [Flag; 1] = [Flag::text("selector", "label selector").short('l')];
 
 /// The pod spec of an object. If there is none, this adds an error to `failures`.
 fn pod_template<'a>(info: &Info, object: &'a mut Value, failures: &mut Vec<Failure>) -> Option<&'a mut Value> {

@@ -7,7 +7,7 @@ use crate::change::chosen;
 use crate::cli::Cli;
 use crate::cmdline::{Command, Flag};
 use crate::failure::Failure;
-use crate::generate::{DRY_RUN, FILES, PRINT, RECORD};
+use crate::generate::{DRY_RUN, FILE_TREES, FILES, PRINT, RECORD};
 
 static SUBJECTS: [Flag; 3] = [
     Flag::array("group", "group to bind the role to"),
@@ -21,7 +21,7 @@ pub static SELECTOR: Command = Command::leaf(
     "selector",
     "(-f FILENAME | TYPE NAME) EXPRESSIONS",
     "Set the selector of a Service",
-    &[&VERSION, &COMMON, &FILES, &DRY_RUN, &PRINT, &RECORD],
+    &[&VERSION, &COMMON, &FILE_TREES, &DRY_RUN, &PRINT, &RECORD],
     |cli| Box::pin(async move { selector(&cli).await }),
 );
 pub static SERVICE_ACCOUNT: Command = Command::leaf(
@@ -36,7 +36,7 @@ pub static SUBJECT: Command = Command::leaf(
     "subject",
     "(-f FILENAME | TYPE NAME) [--user=username] [--group=groupname] [--serviceaccount=namespace:serviceaccountname]",
     "Add users, groups or service accounts to a binding",
-    &[&SUBJECTS, &COMMON, &FILES, &DRY_RUN, &PRINT],
+    &[&SUBJECTS, &COMMON, &super::BY_LABEL, &FILES, &DRY_RUN, &PRINT],
     |cli| Box::pin(async move { subject(&cli).await }),
 );
 

@@ -18,7 +18,7 @@ pub static RESOURCES: Command = Command::leaf(
     "resources",
     "(-f FILENAME | TYPE NAME) ([--limits=LIMITS & --requests=REQUESTS]",
     "Set resource requests and limits of a pod template",
-    &[&FLAGS, &super::CONTAINERS, &COMMON, &FILES, &DRY_RUN, &PRINT, &RECORD],
+    &[&FLAGS, &super::CONTAINERS, &COMMON, &super::BY_LABEL, &FILES, &DRY_RUN, &PRINT, &RECORD],
     |cli| Box::pin(async move { resources(&cli).await }),
 )
 .examples(&[("Set requests", "kubectl set resources deployment web --requests=cpu=50m,memory=32Mi")]);

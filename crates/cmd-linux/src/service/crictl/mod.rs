@@ -245,7 +245,7 @@ async fn stats(process: &Process, node: &Services, line: &Options, id: &str) -> 
         let Some(old) = before.iter().find(|usage| usage.id == *own) else { continue };
         if name.is_none_or(|name| title.contains(name)) {
             let share = cpu.saturating_sub(old.cpu) as f64 / took as f64 * 100.0;
-            // The simulation does not count files.
+            process.notice("Kubarium does not count the files of a container, so crictl stats shows 0 for INODES.");
             let (memory, disk, swap) = (size(*memory), size(*disk), size(0));
             table.push(vec![short(own), title, format!("{share:.2}"), memory, disk, "0".into(), swap]);
         }

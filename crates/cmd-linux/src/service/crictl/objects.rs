@@ -216,37 +216,7 @@ fn date(process: &Process, micros: u64) -> String {
     rfc3339::shortest(began.saturating_add_unsigned(micros))
 }
 
-/// Formats a duration in words (`docker/go-units`, `HumanDuration`).
+/// Formats an age in words.
 fn ago(micros: u64) -> String {
-    let seconds = micros / 1_000_000;
-    let span = match seconds {
-        0 => "Less than a second".to_owned(),
-        1 => "1 second".to_owned(),
-        2..60 => format!("{seconds} seconds"),
-        60..120 => "About a minute".to_owned(),
-        120..3_600 => format!("{} minutes", seconds / 60),
-        3_600..7_200 => "About an hour".to_owned(),
-        7_200..172_800 => format!("{} hours", seconds / 3_600),
-        _ => format!("{} days", seconds / 86_400),
-    };
-    format!("{span} ago")
-}
-
-#[cfg(test)]
-mod tests {
-    use super::ago;
-
-    #[test]
-    fn ages_are_printed_in_words() {
-        let found = [400_000, 1_000_000, 59_000_000, 61_000_000, 300_000_000, 7_300_000_000].map(ago);
-        let expected = [
-            "Less than a second ago",
-            "1 second ago",
-            "59 seconds ago",
-            "About a minute ago",
-            "5 minutes ago",
-            "2 hours ago",
-        ];
-        assert_eq!(found, expected);
-    }
+    format!("{} ago", go_compat::humanize_duration((micros / 1_000_000).cast_signed()))
 }

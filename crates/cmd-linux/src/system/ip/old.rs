@@ -125,6 +125,7 @@ fn ifconfig(process: &Process, network: &mut Network, space: &str, options: &Opt
             if link.is_loopback() { " " } else { "" },
         ));
         process.stdout.put(out);
+        process.notice("Kubarium does not count the packets of an interface, so ifconfig shows 0 for RX and TX.");
     }
     0
 }

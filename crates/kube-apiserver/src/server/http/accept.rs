@@ -74,6 +74,21 @@ impl<'a> Clause<'a> {
     }
 }
 
+/// The check of the router, which comes first for built-in resources and ignores parameters (go-restful, `detectRoute`).
+///
+/// # Errors
+/// `NotAcceptable` if the client accepts none of the route's media types.
+pub(super) fn check_route(http: &HttpRequest, is_list: bool) -> Result<(), Status> {
+    let Some(header) = http.header("accept").filter(|header| !header.trim().is_empty()) else { return Ok(()) };
+    if header.split(',').any(|clause| [JSON, YAML, PROTOBUF, "*/*"].contains(&Clause::parse(clause).media_type)) {
+        return Ok(());
+    }
+
+    let streams = if is_list { format!(", {JSON};stream=watch, {PROTOBUF};stream=watch") } else { String::new() };
+    let message = format!("406: Not Acceptable\n\nAvailable representations: {JSON}, {YAML}, {PROTOBUF}{streams}");
+    Err(Status { details: json::json!({}), ..Status::new(Reason::NotAcceptable, message) })
+}
+
 /// Selects the media type of a response.
 ///
 /// # Errors

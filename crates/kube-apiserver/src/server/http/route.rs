@@ -58,6 +58,9 @@ pub(super) fn parse(http: &HttpRequest, user: Arc<User>, server: &Server) -> Res
     let mut verb = if is_watch { Verb::Watch } else { verb(http, (name, subresource), &query)? };
     let is_stream = resource == "pods" && matches!(subresource, "exec" | "attach" | "portforward");
     if !is_stream && !matches!(subresource, "log" | "proxy") {
+        if !known.custom {
+            accept::check_route(http, matches!(verb, Verb::List | Verb::Watch))?;
+        }
         let accepted = accept::accepted(http, if verb == Verb::Watch { Endpoint::Watch } else { Endpoint::Resource })?;
         (options.yaml, options.is_beta) = (accepted.is_yaml, accepted.is_beta);
         options.table = accepted.kind == "Table";

@@ -163,24 +163,6 @@ pub(super) fn size(bytes: u64) -> String {
     format!("{number} {}", ["B", "kB", "MB", "GB"][unit])
 }
 
-/// `5 seconds`, `2 weeks` (`docker/go-units`, `HumanDuration`).
-pub(super) fn span(seconds: i64) -> String {
-    let minutes = seconds / 60;
-    let hours = (minutes + 30) / 60;
-    match seconds {
-        ..1 => "Less than a second".to_owned(),
-        1 => "1 second".to_owned(),
-        2..60 => format!("{seconds} seconds"),
-        60..120 => "About a minute".to_owned(),
-        120..3_600 => format!("{minutes} minutes"),
-        _ if hours <= 1 => "About an hour".to_owned(),
-        _ if hours < 48 => format!("{hours} hours"),
-        _ if hours < 24 * 14 => format!("{} days", hours / 24),
-        _ if hours < 24 * 60 => format!("{} weeks", hours / 24 / 7),
-        _ => format!("{} months", hours / 24 / 30),
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -199,12 +181,8 @@ mod tests {
     }
 
     #[test]
-    fn sizes_and_durations_have_podmans_format() {
+    fn sizes_have_podmans_format() {
         assert_eq!([900, 6_144, 62_706_233, 148_000_000].map(size), ["900 B", "6.14 kB", "62.7 MB", "148 MB"]);
-        assert_eq!(
-            [0, 8, 90, 7_200, 604_800].map(span),
-            ["Less than a second", "8 seconds", "About a minute", "2 hours", "7 days"]
-        );
     }
 
     #[test]

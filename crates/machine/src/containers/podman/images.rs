@@ -2,7 +2,7 @@
 
 use super::archive::config_json;
 use super::engine::{Engine, Phase};
-use super::image::{self, Image, Layer, digest, own_name, span};
+use super::image::{self, Image, Layer, digest, own_name};
 use super::{Failure, fail, formatted, operand, table};
 use calendar::rfc3339;
 use json::{Value, json};
@@ -59,7 +59,7 @@ pub(super) async fn list(engine: &Engine, process: &Process, options: Options) -
                 continue;
             }
             rows.push(json!({ "Repository": repository, "Tag": tag, "ID": &image.id[..12], "Id": &image.id[..12],
-                "Created": format!("{} ago", span(engine.now() - image.created)), "Size": image::size(image.size()) }));
+                "Created": format!("{} ago", go_compat::humanize_duration(engine.now() - image.created)), "Size": image::size(image.size()) }));
         }
     }
     let cell = |row: &Value, name: &str| row[name].text().to_owned();
@@ -109,7 +109,7 @@ pub(super) async fn history(engine: &Engine, process: &Process, options: Options
             Some((end, _)) if !options.has("--no-trunc") => format!("{}...", &layer.by[..end]),
             _ => layer.by.clone(),
         };
-        let created = format!("{} ago", span(engine.now() - layer.created));
+        let created = format!("{} ago", go_compat::humanize_duration(engine.now() - layer.created));
         let comment = if at == 1 { format!("FROM {}", image.base) } else { String::new() };
         rows.push(vec![id.to_owned(), created, by, image::size(layer.size), comment]);
     }

@@ -1,6 +1,5 @@
 //! The nodes as the containers that `kind` names, for `ps` and `exec`.
 
-use super::image::span;
 use cmd_minikube::{NodeContainer, node_containers};
 use json::{Value, json};
 use shell::options::Options;
@@ -16,7 +15,7 @@ fn explain(process: &Process) {
 pub(super) fn rows(process: &Process, has_full_ids: bool) -> Vec<Value> {
     let row = |node: NodeContainer| {
         explain(process);
-        let age = span(process.unix_time() - node.created);
+        let age = go_compat::humanize_duration(process.unix_time() - node.created);
         let id = &node.id()[..if has_full_ids { 64 } else { 12 }];
         json!({ "ID": id, "Image": node.image, "Command": "", "Created": format!("{age} ago"),
             "Status": format!("Up {age}"), "State": "up", "Ports": "", "Names": node.name })

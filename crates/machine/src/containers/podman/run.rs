@@ -1,7 +1,7 @@
 //! The commands for containers.
 
 use super::engine::{ContainerOptions, Engine, Phase, Piece};
-use super::image::{self, Image, span};
+use super::image::{self, Image};
 use super::{Failure, fail, formatted, operand, table};
 use crate::containers::{FIRST, volumes};
 use container_api::{Channel, Mount, Task, User, Volume};
@@ -323,8 +323,8 @@ pub(super) async fn list(engine: &Engine, process: &Process, options: Options) -
     for record in engine.state.borrow().records.iter().rev() {
         let status = match record.phase {
             Phase::Created => "Created".to_owned(),
-            Phase::Running { since } => format!("Up {}", span(now - since)),
-            Phase::Exited { code, at } => format!("Exited ({code}) {} ago", span(now - at)),
+            Phase::Running { since } => format!("Up {}", go_compat::humanize_duration(now - since)),
+            Phase::Exited { code, at } => format!("Exited ({code}) {} ago", go_compat::humanize_duration(now - at)),
         };
         if !record.is_running() && !options.has("-a --all -l --latest") {
             continue;
@@ -335,7 +335,7 @@ pub(super) async fn list(engine: &Engine, process: &Process, options: Options) -
         let command =
             if command.chars().count() > 20 { command.chars().take(17).collect::<String>() + "..." } else { command };
         let id = if options.has("--no-trunc") { record.id.clone() } else { record.id[..12].to_owned() };
-        rows.push(json!({ "ID": id, "Image": record.image.0, "Command": command, "Created": format!("{} ago", span(now - record.created)),
+        rows.push(json!({ "ID": id, "Image": record.image.0, "Command": command, "Created": format!("{} ago", go_compat::humanize_duration(now - record.created)),
             "Status": status, "State": status.to_lowercase().split(' ').next(), "Ports": ports.join(", "), "Names": record.name }));
     }
     rows.extend(super::nodes::rows(process, options.has("--no-trunc")));
