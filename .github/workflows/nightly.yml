@@ -75,3 +75,61 @@ jobs:
       - name: Publish the scores
         if: ${{ !cancelled() }}
         run: grep --after-context 20 '^total:' kind.txt etcd.txt | sed 's/^/    /' >> "$GITHUB_STEP_SUMMARY"
+
+  comparisons:
+    name: ${{ matrix.name }} beside the simulation
+    runs-on: ubuntu-24.04
+    timeout-minutes: 300
+    env:
+      SEED: ${{ github.run_number }}00000
+      KUBERNETES: v1.36.4
+      ETCD: ${{ matrix.etcd }}
+    defaults:
+      run:
+        # Sets pipefail.
+        shell: bash
+    strategy:
+      fail-fast: false
+      # Each comparison is WHAT:SEEDS:LEAST-PERCENT.
+      matrix:
+        include:
+          - name: kubectl
+            etcd: v3.6.11
+            comparisons: kubectl:10:95 describe:1:98 flags:1:98
+          - name: etcd 3.5
+            etcd: v3.5.30
+            comparisons: etcdctl:20:98 drills:1:90 flags:1:98
+          - name: etcd 3.6
+            etcd: v3.6.11
+            comparisons: etcdctl:20:97 drills:2:95
+          - name: etcd 3.7
+            etcd: v3.7.1
+            comparisons: etcdctl:20:97 drills:1:95 flags:1:98
+    steps:
+      - uses: actions/checkout@v6.0.2
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/prepare
+      - name: Allow the user namespaces that the sandbox needs
+        run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
+      - name: Download the releases that Kubarium simulates
+        run: |
+          mkdir "$RUNNER_TEMP/bin"
+          cd "$RUNNER_TEMP/bin"
+          curl -fsSL "https://github.com/etcd-io/etcd/releases/download/$ETCD/etcd-$ETCD-linux-amd64.tar.gz" |
+            tar xz --strip-components=1
+          for program in kubectl kubeadm kube-apiserver kube-controller-manager kube-scheduler; do
+            curl -fsSLO "https://dl.k8s.io/release/$KUBERNETES/bin/linux/amd64/$program"
+            chmod +x "$program"
+          done
+      - name: Compare
+        run: |
+          for comparison in ${{ matrix.comparisons }}; do
+            IFS=: read -r what seeds least <<< "$comparison"
+            cargo xtask replay --compare "$what" --from "$SEED" --seeds "$seeds" --at-least "$least" \
+              --programs "$RUNNER_TEMP/bin" | tee "compare-$what.txt" || failed=1
+          done
+          exit "${failed:-0}"
+      - name: Publish the scores
+        if: ${{ !cancelled() }}
+        run: grep --with-filename --after-context 20 '^total:' compare-*.txt | sed 's/^/    /' >> "$GITHUB_STEP_SUMMARY"

@@ -1,4 +1,5 @@
-//! `cargo xtask replay`: installs the real programs and their sandbox, and replays the transcripts with them.
+//! `cargo xtask replay`: installs the real programs and their sandbox, and compares them with the transcripts or the
+//! simulation.
 
 use crate::args::Args;
 use crate::installer::CONDA;
@@ -16,8 +17,8 @@ pub fn main(words: Vec<String>) -> Result<(), String> {
         None => clients::install()?.join("bin"),
     };
     let bwrap = CONDA.install("sandbox", &["bubblewrap=0.11.1"])?.join("bin/bwrap");
-    // Cargo builds the program with the tests of its package, and in this form it reuses the build of the check.
-    sh::run(sh::cargo().arg("test").args(test::WORKSPACE).args(["--quiet", "--no-run", "--test", "transcripts"]))?;
-    let mut replay = Command::new(sh::target_dir().join("debug/kubarium-replay"));
-    sh::run(replay.arg("--programs").arg(programs).arg("--bwrap").arg(bwrap).args(args.rest()))
+    let kubarium = test::program("kubarium")?;
+    let mut replay = Command::new(test::program("kubarium-replay")?);
+    replay.arg("--programs").arg(programs).arg("--bwrap").arg(bwrap).arg("--kubarium").arg(kubarium);
+    sh::run(replay.args(args.rest()))
 }

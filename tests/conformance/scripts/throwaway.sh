@@ -1,5 +1,5 @@
 # Starts etcd with MEMBERS members and, if KUBERNETES is true, a control plane with the flags of kubeadm.
-# It runs in the simulated shell, in the sandbox.
+# If MIRROR is true, a second etcd listens on port 42379. This script runs in the simulated shell, in the sandbox.
 set -e
 PKI=/run/pki
 
@@ -21,6 +21,10 @@ start_etcd() {
       --initial-cluster-token=$token --{listen,advertise}-client-urls=http://127.0.0.1:${prefixes[i]}2379 \
       --{listen,initial-advertise}-peer-urls=http://127.0.0.1:${prefixes[i]}2380
   done
+  if ${MIRROR:-false}; then
+    start etcd --data-dir=/run/mirror --{listen,advertise}-client-urls=http://127.0.0.1:42379 --listen-peer-urls=http://127.0.0.1:42380
+    await etcdctl --endpoints=127.0.0.1:42379 endpoint health
+  fi
   await etcdctl endpoint health
   # etcd only changes its members once they have been connected for five seconds.
   if ((MEMBERS > 1)); then sleep 6; fi

@@ -24,6 +24,15 @@ pub fn kubernetes() -> World {
     world
 }
 
+/// A control plane without nodes and add-ons.
+pub fn control_plane() -> World {
+    let mut world = kubernetes();
+    let session = world.log_in();
+    // The pods of the deleted nodes are collected after a minute.
+    run(&mut world, session, "kubectl -n kube-system delete deploy,ds,svc --all; kubectl delete nodes --all; sleep 90");
+    world
+}
+
 /// The plain machines `desk`, `brain` and `hand`.
 pub fn machines() -> World {
     let lab = protocol::LabSetup { kubernetes: protocol::Nodes::plain("desk,brain,hand").ok(), ..Default::default() };

@@ -15,14 +15,15 @@ use super::mirror::Mirror;
 use crate::transcript::{self, LINE_LIMIT};
 
 /// The real programs that a transcript can start.
-const CLIENTS: [&str; 3] = ["kubectl", "etcdctl", "curl"];
+pub const CLIENTS: [&str; 4] = ["kubectl", "etcdctl", "etcdutl", "curl"];
 /// Those that only the scripts can start.
-const SERVERS: [&str; 5] = ["etcd", "kubeadm", "kube-apiserver", "kube-controller-manager", "kube-scheduler"];
+const SERVERS: [&str; 6] =
+    ["etcd", "kubarium", "kubeadm", "kube-apiserver", "kube-controller-manager", "kube-scheduler"];
 /// The time limit for a function of a script, in microseconds.
 const SCRIPT_LIMIT: u64 = 3 * LINE_LIMIT;
 
 /// What happens in one sandbox.
-#[derive(Serialize, Deserialize)]
+#[derive(Clone, Serialize, Deserialize)]
 pub struct Plan {
     /// Defines the functions `before` and `after`.
     pub script: String,
@@ -31,27 +32,46 @@ pub struct Plan {
 }
 
 impl Plan {
-    /// Returns the output of each command.
+    /// Returns the output of each command, and that of `after` as a last section.
     pub fn run(&self) -> Result<Vec<Vec<String>>> {
-        // The script has a machine of its own, so that a transcript cannot kill its servers.
-        let (stage, session) = (Console::new(&[&CLIENTS[..], &SERVERS].concat())?, Session::new(HOME).into_handle());
-        if let Ok(kubeconfig) = fs::read_to_string("/etc/kubeconfig") {
-            stage.os.files().write("/etc/kubeconfig", kubeconfig)?;
-        }
-        let call = |script: &str| match stage.run(script, &session, SCRIPT_LIMIT) {
-            job if job.code() == Some(0) => Ok(()),
-            job => Err(format!("cannot prepare or clean up the cluster:\n{}", output(&job))),
-        };
-        call(&format!("{}\nbefore", self.script))?;
+        let stage = Stage::prepare(&self.script)?;
         let console = Console::new(&CLIENTS)?;
         let play = |lines: &Vec<String>| {
             let session = Session::new(HOME).into_handle();
             lines.iter().map(|line| output(&console.run(line, &session, LINE_LIMIT))).collect()
         };
-        let outputs = self.sections.iter().map(play).collect();
+        let outputs: Vec<Vec<String>> = self.sections.iter().map(play).collect();
         drop(console);
-        call("after")?;
-        Ok(outputs)
+
+        let last_words = stage.call("after")?;
+        Ok(outputs.into_iter().chain([vec![last_words]]).collect())
+    }
+}
+
+/// The machine of a script. It is a separate one, so that a transcript cannot kill its servers.
+pub struct Stage {
+    console: Console,
+    session: SessionHandle,
+}
+
+impl Stage {
+    /// Runs a script and its function `before`. Its servers end with the stage.
+    pub fn prepare(script: &str) -> Result<Self> {
+        let console = Console::new(&[&CLIENTS[..], &SERVERS].concat())?;
+        if let Ok(kubeconfig) = fs::read_to_string("/etc/kubeconfig") {
+            console.os.files().write("/etc/kubeconfig", kubeconfig)?;
+        }
+
+        let stage = Self { console, session: Session::new(HOME).into_handle() };
+        stage.call(&format!("{script}\nbefore"))?;
+        Ok(stage)
+    }
+
+    fn call(&self, script: &str) -> Result<String> {
+        match self.console.run(script, &self.session, SCRIPT_LIMIT) {
+            job if job.code() == Some(0) => Ok(output(&job)),
+            job => Err(format!("cannot prepare or clean up the cluster:\n{}", output(&job)).into()),
+        }
     }
 }
 
@@ -69,14 +89,15 @@ pub fn programs() -> Vec<String> {
     tools.into_iter().map(|(name, _)| name).chain(CLIENTS.map(str::to_owned)).collect()
 }
 
-struct Console {
-    os: Os,
+/// A machine whose programs are real.
+pub struct Console {
+    pub os: Os,
     /// The machine's time zero.
     start: Instant,
 }
 
 impl Console {
-    fn new(programs: &[&'static str]) -> Result<Self> {
+    pub fn new(programs: &[&'static str]) -> Result<Self> {
         let (os, now) = (machine(), UNIX_EPOCH.elapsed()?);
         os.set_epoch(now.as_secs().try_into()?);
         let mirror = Rc::new(Mirror::new(os.files()));
@@ -87,15 +108,24 @@ impl Console {
         Ok(Self { os, start: Instant::now() - Duration::new(0, now.subsec_nanos()) })
     }
 
-    fn run(&self, line: &str, session: &SessionHandle, limit: u64) -> JobHandle {
+    /// Runs a line for at most `limit` microseconds.
+    pub fn run(&self, line: &str, session: &SessionHandle, limit: u64) -> JobHandle {
+        let job = self.os.exec_script(line, session, Reader::null());
+        self.wait(&[&job], limit);
+        job
+    }
+
+    /// Runs the machine until these jobs have ended, for at most `limit` microseconds.
+    pub fn wait(&self, jobs: &[&JobHandle], limit: u64) {
         let now = || self.start.elapsed().as_micros() as u64;
-        let (job, end) = (self.os.exec_script(line, session, Reader::null()), now() + limit);
-        while job.code().is_none() && now() < end {
-            if self.os.run(now(), 10_000) == Progress::Idle && job.code().is_none() {
+        let is_running = || jobs.iter().any(|job| job.code().is_none());
+        let end = now() + limit;
+
+        while is_running() && now() < end {
+            if self.os.run(now(), 10_000) == Progress::Idle && is_running() {
                 let next = self.os.next_timer().map_or(end, |next| next.min(end));
                 thread::sleep(Duration::from_micros(next.saturating_sub(now())));
             }
         }
-        job
     }
 }

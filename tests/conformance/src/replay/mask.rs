@@ -25,7 +25,8 @@ pub fn is_same(expected: &str, actual: &str) -> bool {
     expected == actual || masked(expected) == masked(actual)
 }
 
-fn masked(text: &str) -> String {
+/// Replaces them with placeholders.
+pub fn masked(text: &str) -> String {
     static COMPILED: LazyLock<[(Regex, &str); MASKS.len()]> =
         LazyLock::new(|| MASKS.map(|(pattern, mask)| (Regex::new(pattern).expect("a valid pattern"), mask)));
     let mut text =

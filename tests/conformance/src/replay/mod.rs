@@ -1,6 +1,8 @@
-//! Replays the transcripts on real servers, and gives a score. README.md describes the method.
+//! Replays the transcripts on real servers, or compares the simulation with real programs, and gives a score.
+//! README.md describes the method.
 
 mod bridge;
+mod compare;
 mod console;
 mod mask;
 mod mirror;
@@ -19,8 +21,9 @@ use std::{fs, thread};
 use lexopt::prelude::*;
 
 use crate::transcript::{self, File, Kind, Section};
+use compare::Comparison;
 use console::Plan;
-use sandbox::Sandbox;
+use sandbox::{Sandbox, Tools};
 use score::Score;
 use select::{Rehearsal, Skip};
 use target::Target;
@@ -31,6 +34,10 @@ type Result<T> = std::result::Result<T, Box<dyn std::error::Error + Send + Sync>
 pub fn main() -> Result<()> {
     let (mut targets, mut names, mut programs, mut bwrap) = (Vec::new(), Vec::new(), None, None);
     let (mut jobs, mut at_least) = (thread::available_parallelism()?, 0.0);
+    let mut comparison: Option<Comparison> = None;
+    let mut kubarium = None;
+    let mut first_seed: u64 = 1;
+    let mut seed_count = 1;
     let mut parser = lexopt::Parser::from_env();
     while let Some(argument) = parser.next()? {
         match argument {
@@ -40,32 +47,92 @@ pub fn main() -> Result<()> {
             Long("endpoints") => targets.push(Target::Endpoint(parser.value()?.string()?)),
             Long("programs") => programs = Some(existing(&mut parser)?),
             Long("bwrap") => bwrap = Some(existing(&mut parser)?),
+            Long("kubarium") => kubarium = Some(existing(&mut parser)?),
+            Long("compare") => comparison = Some(parser.value()?.parse()?),
+            Long("from") => first_seed = parser.value()?.parse()?,
+            Long("seeds") => seed_count = parser.value()?.parse()?,
             Long("jobs") => jobs = parser.value()?.parse()?,
             Long("at-least") => at_least = parser.value()?.parse()?,
             Value(name) => names.push(name.string()?),
             _ => return Err(argument.unexpected().into()),
         }
     }
-    let [target] = &targets[..] else {
-        return Err("choose one of --throwaway, --kubeconfig FILE and --endpoints URL".into());
+
+    let ((programs, bwrap), kubarium) =
+        programs.zip(bwrap).zip(kubarium).ok_or("start this program with `cargo xtask replay`")?;
+    let tools = Tools { bwrap, programs, kubarium };
+    let score = match (&targets[..], comparison) {
+        ([target], None) => replay_transcripts(target, tools, &names, jobs)?,
+        ([], Some(comparison)) => {
+            let seeds = first_seed..first_seed.saturating_add(seed_count);
+            comparison.run(&compare::Options { sandbox: Sandbox::new(tools, None)?, names, seeds, jobs })?
+        }
+        _ => return Err("choose one of --throwaway, --kubeconfig FILE, --endpoints URL and --compare WHAT".into()),
     };
-    let (programs, bwrap) = programs.zip(bwrap).ok_or("start this program with `cargo xtask replay`")?;
+
+    match score.percent().ok_or("everything was skipped")? {
+        percent if percent < at_least => Err(format!("the score is below {at_least} %").into()),
+        _ => Ok(()),
+    }
+}
+
+fn replay_transcripts(target: &Target, tools: Tools, names: &[String], mut jobs: NonZeroUsize) -> Result<Score> {
     let mut files = transcript::files()?;
     files.retain(|file| target.takes(file.kind));
     if let Some(name) = names.iter().find(|name| !files.iter().any(|file| file.name.contains(*name))) {
         return Err(format!("no transcript for this kind of server has {name:?} in its name").into());
     }
     files.retain(|file| names.is_empty() || names.iter().any(|name| file.name.contains(name)));
-    let server = target.server(&programs)?;
+    let server = target.server(&tools.programs)?;
     if let Some(server) = &server {
         eprintln!("The transcripts change and delete data in the cluster at {}.", server.address);
         jobs = NonZeroUsize::MIN;
     }
-    let percent = Replay { target, sandbox: Sandbox::new(bwrap, programs, server)? }.all(&files, jobs)?.percent();
-    match percent.ok_or("all sections were skipped")? {
-        percent if percent < at_least => Err(format!("the score is below {at_least} %").into()),
-        _ => Ok(()),
-    }
+
+    let replay = Replay { target, sandbox: Sandbox::new(tools, server)? };
+    score_all(&files, jobs, |file| file.name.clone(), |file| replay.file(file))
+}
+
+/// Scores several cases at once. Prints the score of each when it is known, and then the total.
+fn score_all<Case: Sync>(
+    cases: &[Case],
+    jobs: NonZeroUsize,
+    name: impl Fn(&Case) -> String,
+    score: impl Fn(&Case) -> Result<Score> + Sync,
+) -> Result<Score> {
+    let next = &AtomicUsize::new(0);
+    let score = &score;
+    let (done, scores) = mpsc::channel();
+
+    thread::scope(|scope| {
+        for done in std::iter::repeat_n(done, jobs.get()) {
+            scope.spawn(move || {
+                while let Some(case) = cases.get(next.fetch_add(1, Ordering::Relaxed)) {
+                    let score = score(case);
+                    if score.is_err() {
+                        next.store(cases.len(), Ordering::Relaxed);
+                    }
+                    let _ = done.send((case, score));
+                }
+            });
+        }
+
+        let mut total = Score::default();
+        for (case, score) in scores {
+            let name = name(case);
+            let score = score.map_err(|error| format!("{name}: {error}"))?;
+            print!("{name}: {score}\n{}", score.differences);
+            total.add(score);
+        }
+        print!("\n{}", total.summary());
+        Ok(total)
+    })
+}
+
+/// A file of this package.
+fn read(path: &str) -> Result<String> {
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(path);
+    Ok(fs::read_to_string(&path).map_err(|error| format!("{}: {error}", path.display()))?)
 }
 
 fn existing(parser: &mut lexopt::Parser) -> Result<PathBuf> {
@@ -89,32 +156,6 @@ struct Replay<'a> {
 }
 
 impl Replay<'_> {
-    /// Prints the score of each file when it is known, and then the total.
-    fn all(&self, files: &[File], jobs: NonZeroUsize) -> Result<Score> {
-        let (next, (done, scores)) = (&AtomicUsize::new(0), mpsc::channel());
-        thread::scope(|scope| {
-            for done in std::iter::repeat_n(done, jobs.get()) {
-                scope.spawn(move || {
-                    while let Some(file) = files.get(next.fetch_add(1, Ordering::Relaxed)) {
-                        let score = self.file(file);
-                        if score.is_err() {
-                            next.store(files.len(), Ordering::Relaxed);
-                        }
-                        let _ = done.send((&file.name, score));
-                    }
-                });
-            }
-            let mut total = Score::default();
-            for (name, score) in scores {
-                let score = score.map_err(|error| format!("{name}: {error}"))?;
-                print!("{name}: {score}\n{}", score.differences);
-                total.add(score);
-            }
-            print!("\n{}", total.summary());
-            Ok(total)
-        })
-    }
-
     fn file(&self, file: &File) -> Result<Score> {
         let text = fs::read_to_string(&file.path)?;
         let (_, sections) = transcript::parse(&text)?;
@@ -123,8 +164,7 @@ impl Replay<'_> {
             Kind::Machines => sections.iter().for_each(|_| score.skip(Skip::Machine)),
             Kind::Kubernetes => self.cluster(&sections, Rehearsal::without_nodes(), 1, &mut score)?,
             Kind::Etcd => {
-                let version = output(Command::new(self.sandbox.programs.join("etcdctl")).env_clear().arg("version"))?;
-                let release = version.split_whitespace().nth(2).ok_or("etcdctl does not print its version")?;
+                let release = &self.sandbox.etcd_release()?;
                 for section in sections {
                     let etcd = transcript::Etcd { release, ..section.etcd()? };
                     if etcd.tls || etcd.members > 1 && *self.target != Target::Throwaway {
@@ -153,11 +193,10 @@ impl Replay<'_> {
         if selected.iter().all(is_silent) {
             return Ok(());
         }
-        let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("scripts").join(self.target.script());
         let lines = |section: &&Section| section.commands().map(|(line, _)| line.to_owned()).collect();
         let has_kubernetes = rehearsal.kind == Kind::Kubernetes;
         let plan = Plan {
-            script: format!("MEMBERS={members} KUBERNETES={has_kubernetes}\n{}", fs::read_to_string(script)?),
+            script: self.target.script(members, has_kubernetes)?,
             sections: selected.iter().map(lines).collect(),
         };
         for (section, outputs) in selected.iter().zip(self.sandbox.run(&plan)?).filter(|(it, _)| !is_silent(it)) {

@@ -38,6 +38,22 @@ impl Score {
         self.sections.push(verdicts);
     }
 
+    /// Counts one result of a comparison, given the simulation's text and the real one.
+    pub fn count(&mut self, title: &str, simulated: &str, real: &str) {
+        self.sections.push(vec![simulated == real]);
+        if simulated == real {
+            return;
+        }
+
+        let only = |sign: char, text: &str, other: &str| -> String {
+            let lines = text.lines().filter(|line| !other.lines().any(|known| known == *line));
+            lines.fold(String::new(), |text, line| text + &format!("  {sign} {line}\n"))
+        };
+        let lines = only('-', simulated, real) + &only('+', real, simulated);
+        let lines = if lines.is_empty() { difference(simulated, real) } else { lines };
+        let _ = write!(self.differences, "  $ {title}\n{lines}");
+    }
+
     /// Adds the counts of another score.
     pub fn add(&mut self, other: Self) {
         self.sections.extend(other.sections);
@@ -63,7 +79,12 @@ impl Score {
         if let Some(percent) = self.percent() {
             let commands = self.sections.concat();
             let (same, all) = (commands.iter().filter(|is_same| **is_same).count(), commands.len());
-            let _ = writeln!(text, "score: {percent:.1} % of the replayed sections; {same} of their {all} commands");
+            let _ = match all == self.sections.len() {
+                true => writeln!(text, "score: {percent:.1} %"),
+                false => {
+                    writeln!(text, "score: {percent:.1} % of the replayed sections; {same} of their {all} commands")
+                }
+            };
         }
         text
     }
@@ -105,5 +126,16 @@ mod tests {
         assert_eq!(score.to_string(), "1 same, 1 different, 1 skipped");
         assert_eq!(score.differences, "  == t\n  $ seq 3\n  - 2\n  + x\n");
         assert!(score.summary().ends_with("50.0 % of the replayed sections; 3 of their 4 commands\n"));
+    }
+
+    #[test]
+    fn a_comparison_shows_the_lines_that_one_side_lacks_or_else_their_order() {
+        let mut score = Score::default();
+        score.count("same", "a\n", "a\n");
+        score.count("changed", "a\nb\nc\n", "x\nb\n");
+        score.count("moved", "a\nb\n", "b\na\n");
+
+        assert_eq!(score.to_string(), "1 same, 2 different, 0 skipped");
+        assert_eq!(score.differences, "  $ changed\n  - a\n  - c\n  + x\n  $ moved\n  - a\n  - b\n  + b\n  + a\n");
     }
 }

@@ -24,7 +24,7 @@ pub enum Skip {
 }
 
 impl Skip {
-    /// Continues "N sections".
+    /// Continues "N sections" and "N answers".
     pub fn reason(self) -> &'static str {
         match self {
             Self::Node => "need a node, an add-on, the simulated clock or a skipped section",
@@ -77,9 +77,7 @@ pub struct Rehearsal {
 impl Rehearsal {
     /// A control plane without nodes and add-ons.
     pub fn without_nodes() -> Self {
-        // The pods of the deleted nodes are collected after a minute.
-        let remove = "kubectl -n kube-system delete deploy,ds,svc --all; kubectl delete nodes --all; sleep 90";
-        Self::new(simulated::kubernetes(), Kind::Kubernetes, remove)
+        Self::new(simulated::control_plane(), Kind::Kubernetes, "")
     }
 
     /// An etcd cluster, which can have another release than the section asks for.

@@ -5,7 +5,7 @@ use std::process::Command;
 
 use serde_json::Value;
 
-use super::{Result, output};
+use super::{Result, output, read};
 use crate::transcript::Kind;
 
 /// The port of the API server in the sandbox.
@@ -44,13 +44,14 @@ impl Target {
         }
     }
 
-    /// Its file in `scripts/`.
-    pub fn script(&self) -> &'static str {
-        match self {
+    /// The script that prepares a cluster with this many etcd members, and cleans it up.
+    pub fn script(&self, members: u8, has_kubernetes: bool) -> Result<String> {
+        let file = match self {
             Self::Throwaway => "throwaway.sh",
             Self::Kubeconfig(_) => "kubeconfig.sh",
             Self::Endpoint(_) => "endpoints.sh",
-        }
+        };
+        Ok(format!("MEMBERS={members} KUBERNETES={has_kubernetes}\n{}", read(&format!("scripts/{file}"))?))
     }
 
     /// Finds the server, without connecting to it.
