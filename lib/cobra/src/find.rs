@@ -104,7 +104,8 @@ impl<R: Copy> Found<R> {
                 || child.name.starts_with(&typed)
                 || child.suggest_for.contains(&typed.as_str())
         };
-        let visible = self.command.children_in(self.version).filter(|child| !child.is_hidden());
+        // cobra does not count its help command as available (`IsAvailableCommand`).
+        let visible = self.command.children_in(self.version).filter(|child| !child.is_hidden() && child.name != "help");
         visible.filter(is_close).map(|child| child.name).collect()
     }
 

@@ -13,7 +13,7 @@ const LOGGER_ADDRESS: u64 = 0xc0_0012_4108;
 
 /// Logs that the database at `path` is opened, in the releases that log it.
 pub fn opened(invocation: &Invocation, path: &str) {
-    if !invocation.release.has(Feature::StorageVersion) {
+    if !invocation.release.has(Feature::BoltLog) {
         return;
     }
 

@@ -111,6 +111,8 @@ features! {
 
     /// `snapshot save` and `snapshot restore` log their steps.
     SnapshotLog: since(4),
+    /// etcdutl logs each time that bbolt opens a database.
+    BoltLog: since(6),
     /// `etcdutl snapshot restore` requires `--data-dir`.
     RestoreNeedsDataDir: until(5),
     /// Without `--data-dir`, it restores into `NAME.etcd`.
