@@ -113,3 +113,16 @@ fn verify(client: &ClientTls, shown: &Certificate, host: &str) -> Result<(), Str
     }
     shown.check_host(name)
 }
+
+/// The error that a server logs for a handshake that has failed with `error` for a client with TLS (Go: crypto/tls).
+pub fn server_error(error: &str) -> &'static str {
+    match error {
+        "remote error: tls: certificate required" => "tls: client didn't provide a certificate",
+        "remote error: tls: unknown certificate authority" => {
+            "tls: failed to verify certificate: x509: certificate signed by unknown authority"
+        }
+        EXPIRED => "tls: failed to verify certificate: x509: certificate has expired or is not yet valid",
+        BAD_CERTIFICATE => "tls: failed to verify certificate: x509: certificate specifies an incompatible key usage",
+        _ => BAD_CERTIFICATE,
+    }
+}

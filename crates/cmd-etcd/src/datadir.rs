@@ -57,11 +57,19 @@ pub fn write(files: &Files, dir: &str, wal: &str, data: &DataDir) -> Result<(), 
 pub fn protect(files: &Files, path: &str) {
     let Some((dir, inner)) = path.split_once("/member/") else { return };
     let folder = inner.split('/').next().unwrap_or_default();
+    let member = format!("{dir}/member");
+
+    // The world writes as root, so the files get the user that has created the member's directory.
+    let Ok((user, group)) = files.metadata(&member).map(|about| about.owner) else { return };
+    let owns_dir = files.metadata(dir).is_ok_and(|about| about.owner.0 == user);
     files.with(|vfs| {
-        for private in [dir, &format!("{dir}/member"), &format!("{dir}/member/{folder}")] {
-            let _ = vfs.chmod(private, 0o700);
+        if owns_dir {
+            let _ = vfs.chmod(dir, 0o700);
         }
-        let _ = vfs.chmod(path, if path.ends_with(".snap") { 0o644 } else { 0o600 });
+        let file_mode = if path.ends_with(".snap") { 0o644 } else { 0o600 };
+        for (own, mode) in [(&*member, 0o700), (&format!("{member}/{folder}"), 0o700), (path, file_mode)] {
+            let _ = vfs.chmod(own, mode).and_then(|()| vfs.chown(own, Some(user), Some(group)));
+        }
     });
 }
 

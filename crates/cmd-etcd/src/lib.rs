@@ -15,11 +15,11 @@ mod password;
 mod print;
 mod server;
 mod together;
-mod urls;
 mod v2;
 
 use std::rc::Rc;
 
+use etcd_api::flags::urls;
 use program::{Environment, Tool, installed};
 use shell::{LocalBoxFuture, Process};
 
@@ -28,7 +28,7 @@ pub use datadir::protect as protect_data;
 /// The tools of this crate.
 pub static TOOLS: &[Tool] = &[
     Tool::new(&["etcd"], run_etcd)
-        .completing(|words, _| server::complete(words))
+        .completing(|words, environment| server::complete(words, &environment.release))
         .declaring(|_, release| server::declare(release))
         .not_installed(),
     Tool::new(&["etcdctl"], etcdctl::run)

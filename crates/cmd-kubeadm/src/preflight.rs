@@ -61,22 +61,33 @@ pub async fn machine(cli: &Cli, node: &Registration<'_>) -> Result<Vec<Check>, F
 
 /// Checks that no process listens on a port.
 pub async fn port(cli: &Cli, port: u16) -> Check {
+    let is_used = match is_used_by_etcd(cli, port).await {
+        Some(is_used) => is_used,
+        None => accepts(cli, port).await,
+    };
+    Check { name: format!("Port-{port}"), error: is_used.then(|| format!("Port {port} is in use")) }
+}
+
+/// Whether one of etcd's ports is among the node's sockets, since etcd need not listen on the loopback interface.
+async fn is_used_by_etcd(cli: &Cli, port: u16) -> Option<bool> {
+    let services = cli.node.as_ref().filter(|_| matches!(port, 2379 | 2380))?.services()?;
+    Some(services.sockets().await?.iter().any(|socket| socket.peer.is_none() && socket.port == port))
+}
+
+/// Whether a process accepts connections on a port of the loopback interface.
+async fn accepts(cli: &Cli, port: u16) -> bool {
     // A server with TLS rejects a plain connection, so this tries both.
-    let mut is_free = false;
     for tls in [None, Some(Tls { skip_verify: true, ..Tls::default() })] {
         let to = Endpoint { host: "127.0.0.1".into(), port, tls };
         let dialled = cli.transport.connect(cli.process.command_id(), &to);
         match race(dialled, cli.process.sleep(PORT_PATIENCE)).await {
             Either::First(Err(CallError::Tls(_))) => {}
-            Either::First(answer) => {
-                is_free = matches!(answer, Err(CallError::Refused | CallError::NoSuchHost(_)));
-                break;
-            }
+            Either::First(answer) => return !matches!(answer, Err(CallError::Refused | CallError::NoSuchHost(_))),
             // A process has accepted the connection without a response.
             Either::Second(()) => break,
         }
     }
-    Check { name: format!("Port-{port}"), error: (!is_free).then(|| format!("Port {port} is in use")) }
+    true
 }
 
 /// Checks that a file does not exist.

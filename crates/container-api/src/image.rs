@@ -218,6 +218,13 @@ pub(crate) fn is_repackaged(reference: &str) -> bool {
             && reference.rsplit('/').nth(1).is_some_and(|folder| folder.starts_with("bitnami"))
 }
 
+/// Whether it is one of etcd's own images from before 3.5.7, when they became distroless.
+fn has_etcd_with_shell(reference: &str) -> bool {
+    let Some(version) = crate::tag(reference).strip_prefix("v3.") else { return false };
+    let mut numbers = version.split(['.', '-']).map(|number| number.parse().unwrap_or(u32::MAX));
+    (numbers.next(), numbers.next()) < (Some(5), Some(7))
+}
+
 /// Finds an image. An unknown one is Debian with the tools of a stand-in.
 pub fn find(reference: &str) -> Image {
     let name = short(reference);
@@ -234,6 +241,9 @@ pub fn find(reference: &str) -> Image {
         return Image { base: Base::Bare, ..known };
     }
     let known = if row.is_none() { known.tools(crate::STAND_IN_TOOLS) } else { known };
+    if known.name == "etcd" && has_etcd_with_shell(reference) {
+        return Image { base: Base::Debian, ..known };
+    }
     // Many images also have a variant based on Alpine.
     let is_small = known.base == Base::Debian && reference.rsplit(':').next().is_some_and(|tag| tag.contains("alpine"));
     if is_small { Image { base: Base::Busybox, ..known } } else { known }

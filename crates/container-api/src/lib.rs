@@ -14,6 +14,7 @@ mod nginx_directives;
 mod options;
 mod packet;
 mod registry;
+mod shallow;
 mod stand_in;
 mod start;
 mod table;
@@ -29,6 +30,7 @@ pub use packet::{
     CERTIFICATE, DESTINATION, Packet, PacketAnswer, PacketRequest, Reply, SECURED, TLS_ALERT, TLS_VERSIONS,
 };
 pub use registry::{Missing, look_up, name_error, reference, release, repository, tag, version};
+pub use shallow::{Runner, SHALLOW_SERVERS, shallow_notice};
 pub use stand_in::{PEERS_MAX, STAND_IN, STAND_IN_TOOLS, StandIn, Traits, Wiring, named_peers};
 pub use start::{file_server, has_settings, hides_server, is_loopback, is_settings};
 pub use task::{COMPLETE, Channel, Completion, Event, File, Mount, Neighbour, Profiles, Spec, Task, User, Volume};

@@ -3,11 +3,11 @@
 use crate::image::{base_name, find, is_in};
 
 /// The programs that reject or report an unknown option themselves.
-const PARSERS: &str = "createdb mariadb mariadb-admin mysql mysqladmin nginx nginx-debug pg_dump pg_isready postgres psql \
+const PARSERS: &str = "createdb etcd mariadb mariadb-admin mysql mysqladmin nginx nginx-debug pg_dump pg_isready postgres psql \
     redis-cli redis-server valkey-cli valkey-server";
 
 /// As a container's first process, these stand for a component, whose flags are in the ledger.
-const COMPONENTS: &str = "etcd kube-apiserver kube-controller-manager kube-proxy kube-scheduler";
+const COMPONENTS: &str = "kube-apiserver kube-controller-manager kube-proxy kube-scheduler";
 
 /// Programs, and their options that work or make no difference. One with a value is only known with that value. A program
 /// without a row knows none.

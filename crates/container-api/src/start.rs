@@ -38,6 +38,7 @@ pub fn hides_server(image: &str, path: &str) -> bool {
 /// Whether the arguments of a server, or the limits of its container, require a process.
 pub(crate) fn must_run(program: &str, arguments: &[String], is_confined: bool) -> bool {
     match program {
+        "etcd" => true,
         "nginx" => is_confined || arguments != ["-g", "daemon off;"],
         "httpd-foreground" => is_confined || !arguments.is_empty(),
         "redis-server" | "valkey-server" => {

@@ -51,7 +51,7 @@ table! {
         .idle(2, 15_360),
     kube_proxy: image("kube-proxy", Bare).rests(&[10249, 10256]).built_in(Health)
         .tools("iptables iptables-save kube-proxy").idle(1, 17_408).log(KUBE_PROXY_LOG),
-    plain: image("etcd", Bare).args(&["etcd"]).rests(&[2379, 2380]).tools("etcdctl etcdutl").idle(21, 53_248),
+    etcd: image("etcd", Bare).args(&["etcd"]).rests(&[2379, 2380]).tools("etcdctl etcdutl").idle(21, 53_248),
     control_plane: image("kube-apiserver", Bare).rests(&[]).tools("kube-apiserver").idle(42, 262_144),
     control_plane: image("kube-controller-manager", Bare).rests(&[10257]).built_in(Health)
         .tools("kube-controller-manager").idle(14, 49_152),

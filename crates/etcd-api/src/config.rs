@@ -31,6 +31,21 @@ impl AutoCompaction {
     }
 }
 
+/// Why a member cannot connect to a peer, or the peer to it. Both dial, and one connection is enough for both directions.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct PeerFailure {
+    /// The peer's machine.
+    pub node: NodeId,
+    /// The error with which the member's own attempts fail.
+    pub dial_error: Option<String>,
+    /// Whether the peer's attempts fail too.
+    pub is_mutual: bool,
+    /// The peer's address and the error, if the member rejects its TLS handshake.
+    pub rejection: Option<(String, String)>,
+    /// Whether the cause also ends an open connection, as a firewall does.
+    pub breaks_connections: bool,
+}
+
 /// The configuration of one member, with the names of etcd's flags.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Config {
@@ -93,8 +108,9 @@ pub struct Config {
     pub data_dir: String,
     /// The machine that answers at each peer URL.
     pub addresses: SortedMap<String, NodeId>,
-    /// The machines with which the TLS handshake fails, each with the error.
-    pub refused_peers: Vec<(NodeId, String)>,
+    /// The peers with which a connection fails in at least one direction.
+    #[serde(skip)]
+    pub peer_failures: Vec<PeerFailure>,
     /// The addresses of host names on this member's machine.
     pub hosts: Vec<(String, String)>,
     /// The bug planted in this member.
@@ -134,7 +150,7 @@ impl Default for Config {
             force_new_cluster: false,
             data_dir: "default.etcd".into(),
             addresses: SortedMap::new(),
-            refused_peers: Vec::new(),
+            peer_failures: Vec::new(),
             hosts: Vec::new(),
             #[cfg(feature = "planted-bugs")]
             planted: None,
@@ -169,17 +185,22 @@ impl Config {
             .collect()
     }
 
-    /// The machine that answers at a peer URL, whose host can be a name.
-    pub fn node_at(&self, url: &str) -> Option<NodeId> {
+    /// A peer URL with the address of its host.
+    pub fn resolve(&self, url: &str) -> Option<String> {
         let (scheme, place) = url.split_once("://")?;
         let (host, port) = place.rsplit_once(':')?;
         let address = self.hosts.iter().find(|(name, _)| name == host).map_or(host, |(_, address)| address);
-        self.addresses.get(&format!("{scheme}://{address}:{port}")).copied()
+        Some(format!("{scheme}://{address}:{port}"))
     }
 
-    /// Why there can be no new connection with a peer.
-    pub fn refusal(&self, peer: NodeId) -> Option<&str> {
-        self.refused_peers.iter().find(|(node, _)| *node == peer).map(|(_, why)| why.as_str())
+    /// The machine that answers at a peer URL, whose host can be a name.
+    pub fn node_at(&self, url: &str) -> Option<NodeId> {
+        self.addresses.get(&self.resolve(url)?).copied()
+    }
+
+    /// What is wrong with the connections to and from a peer.
+    pub fn peer_failure(&self, peer: NodeId) -> Option<&PeerFailure> {
+        self.peer_failures.iter().find(|failure| failure.node == peer)
     }
 
     /// Changes the intervals, in milliseconds.

@@ -55,6 +55,8 @@ pub(super) enum EtcdEvent {
 #[derive(Clone, Debug)]
 pub(super) struct Backend {
     pub(super) members: Vec<NodeId>,
+    /// The members that know the server by its certificate, each with the token that stands for it.
+    pub(super) tokens: Vec<(NodeId, String)>,
     current: usize,
     last: u64,
     calls: SortedMap<u64, Call>,
@@ -70,6 +72,7 @@ impl Backend {
     pub(super) fn new(members: Vec<NodeId>) -> Self {
         Self {
             members,
+            tokens: Vec::new(),
             current: 0,
             last: 0,
             calls: SortedMap::new(),
@@ -105,7 +108,8 @@ impl Backend {
             if let Some(purpose) = purpose {
                 self.calls.insert(id, Call { member, purpose, cause: out.cause(), sent: self.now });
             }
-            out.send(member, Message::Call { id, token: None, request: request.into() }.into());
+            let token = self.tokens.iter().find(|(known, _)| *known == member).map(|(_, token)| token.clone());
+            out.send(member, Message::Call { id, token, request: request.into() }.into());
         }
         id
     }

@@ -1,6 +1,8 @@
 //! The addresses at which a program of the control plane serves its health endpoints, from its command line
 //! (`staging/src/k8s.io/apiserver/pkg/server/options/serving.go`; etcd: `server/embed/config.go`).
 
+use kube_runtime::connection::Port;
+use kube_runtime::etcd_ports::Ports;
 use kube_runtime::invocation::value_of;
 
 /// A socket of a program.
@@ -15,23 +17,32 @@ pub(crate) struct Listener {
 /// be refused.
 pub(crate) fn listener(words: &[&str], host: &str, port: u16) -> Option<Listener> {
     let program = words.first()?.rsplit('/').next()?;
-    if program == "etcd" {
-        let urls = |flag: &str| value_of(words, flag).unwrap_or_default();
-        let find = |flag: &str| urls(flag).split(',').find(|url| is_at(url, host, port));
-        let (metrics, client) = (find("listen-metrics-urls"), find("listen-client-urls"));
-        let is_for_metrics = metrics.is_some();
-        return metrics.or(client).map(|url| Listener { is_tls: url.starts_with("https://"), is_for_metrics });
-    }
     let own = value_of(words, "secure-port").map_or(Ok(kube_runtime::flags::secure_port(program)?), str::parse);
     let address = value_of(words, "bind-address").unwrap_or("0.0.0.0");
     (own == Ok(port) && accepts(address, host)).then_some(Listener { is_tls: true, is_for_metrics: false })
 }
 
-/// Whether a URL listens at an address and port.
-fn is_at(url: &str, host: &str, port: u16) -> bool {
-    let place = url.split_once("://").map_or(url, |(_, place)| place).trim_end_matches('/');
-    let (address, own) = place.rsplit_once(':').unwrap_or((place, ""));
-    own.parse() == Ok(port) && accepts(address, host)
+/// A port of etcd, which can also come from a variable or a file.
+#[derive(Clone, Debug)]
+pub(crate) struct Socket {
+    address: String,
+    port: u16,
+    listener: Listener,
+}
+
+/// The ports at which etcd answers probes.
+pub(crate) fn etcd_sockets(ports: Ports) -> Vec<Socket> {
+    let socket = |port: Port, is_for_metrics| {
+        let listener = Listener { is_tls: port.tls.is_some(), is_for_metrics };
+        Socket { address: port.address, port: port.number, listener }
+    };
+    let metrics = ports.metrics.into_iter().map(|port| socket(port, true));
+    metrics.chain(ports.clients.into_iter().map(|port| socket(port, false))).collect()
+}
+
+/// The socket that accepts connections to an address and port.
+pub(crate) fn find(sockets: &[Socket], host: &str, port: u16) -> Option<Listener> {
+    sockets.iter().find(|socket| socket.port == port && accepts(&socket.address, host)).map(|socket| socket.listener)
 }
 
 /// Whether a socket that is bound to an address accepts connections to a host.
@@ -58,11 +69,6 @@ mod tests {
         check("/usr/local/bin/kube-scheduler --bind-address=127.0.0.1", "localhost", 10_259, Some((true, false)));
         check("kube-scheduler --bind-address=127.0.0.1", "172.18.0.10", 10_259, None);
         check("kube-controller-manager --bind-address 0.0.0.0", "127.0.0.1", 10_257, Some((true, false)));
-        let etcd = "etcd --listen-metrics-urls=http://127.0.0.1:2381 \
-            --listen-client-urls=https://127.0.0.1:2379,https://172.18.0.10:2379";
-        check(etcd, "127.0.0.1", 2381, Some((false, true)));
-        check(etcd, "172.18.0.10", 2379, Some((true, false)));
-        check(etcd, "172.18.0.10", 2381, None);
         check("nginx", "127.0.0.1", 80, None);
     }
 }

@@ -106,10 +106,25 @@ impl Port {
 }
 
 impl Machine {
+    /// The words in each line of `/etc/hosts`.
+    fn entries(&self) -> impl Iterator<Item = std::str::SplitWhitespace<'_>> {
+        let lines = str::from_utf8(&self.hosts).unwrap_or_default().lines().filter_map(|line| line.split('#').next());
+        lines.map(str::split_whitespace)
+    }
+
     /// The address in the line of `/etc/hosts` that contains a word.
     fn entry(&self, word: &str) -> Option<&str> {
-        let lines = str::from_utf8(&self.hosts).ok()?.lines().filter_map(|line| line.split('#').next());
-        lines.map(str::split_whitespace).find(|words| words.clone().any(|known| known == word))?.next()
+        self.entries().find(|words| words.clone().any(|known| known == word))?.next()
+    }
+
+    /// The names in `/etc/hosts`, each with its address.
+    pub fn names(&self) -> Vec<(String, String)> {
+        let mut names = Vec::new();
+        for mut words in self.entries() {
+            let Some(address) = words.next() else { continue };
+            names.extend(words.map(|name| (name.to_owned(), address.to_owned())));
+        }
+        names
     }
 
     fn resolve<'a>(&'a self, host: &'a str) -> Option<&'a str> {
@@ -138,6 +153,12 @@ impl Network {
     pub fn add(&mut self, process: NodeId, listener: &Arc<Listener>) {
         self.0.retain(|(known, _)| *known != process);
         self.0.push((process, Arc::clone(listener)));
+    }
+
+    /// Whether a process requires a certificate from the clients of a port.
+    pub fn checks_clients(&self, process: NodeId, port: u16) -> bool {
+        let mut ports = self.0.iter().filter(|(known, _)| *known == process).flat_map(|(_, listener)| &listener.ports);
+        ports.any(|open| open.number == port && open.tls.as_ref().is_some_and(|tls| tls.client_authority.is_some()))
     }
 
     /// Opens a connection: resolves the name, finds the port, and lets both ends check the certificates. `now` is in

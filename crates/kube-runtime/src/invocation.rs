@@ -18,6 +18,8 @@ pub const HOSTNAME_FILE: &str = "/etc/hostname";
 pub struct Invocation {
     /// The command line, which begins with the program's name.
     pub arguments: Vec<String>,
+    /// The variables of the container. Only etcd gets them, because no other component reads any.
+    pub variables: Vec<(String, String)>,
     /// The tag of the container's image, which is the program's version: `v1.36.2`.
     pub release: String,
     /// The service account of the container, for a program without a kubeconfig.

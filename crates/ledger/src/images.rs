@@ -1,17 +1,14 @@
 //! The marks for known images whose servers do less than the real ones, and for their settings in ConfigMaps.
 
+use container_api::{Runner, SHALLOW_SERVERS, shallow_notice};
 use json::Value;
 
 use crate::marks::{Gap, Marks, gap, marks};
 
 /// Images by their names in `container_api`.
-pub static IMAGES: &[Gap] = &[
-    gap(
-        "memcached mongo rabbitmq",
-        "it only accepts connections; for a server that stores data, use redis or postgres",
-    ),
-    gap("tomcat", "it serves a fixed page and runs no Java"),
-];
+pub fn shallow_images() -> [Gap; SHALLOW_SERVERS.len()] {
+    SHALLOW_SERVERS.map(|(names, instead)| gap(names, instead))
+}
 
 /// The directives that nginx accepts and ignores.
 pub static NGINX: Gap = gap(
@@ -29,9 +26,7 @@ pub(crate) const INGRESS_NGINX: Marks = marks(
 .gaps(&[gap("allow-snippet-annotations", "snippets have no effect").only("true")]);
 
 pub(crate) fn of_image(reference: &str) -> Option<String> {
-    let name = container_api::find(reference).name;
-    let gap = IMAGES.iter().find(|gap| gap.names.split(' ').any(|known| known == name))?;
-    Some(format!("Kubarium does not simulate the server of the image {name}: {}.", gap.instead))
+    shallow_notice(reference, Runner::Pod)
 }
 
 /// The notice for the options of a server that rests. One that runs gives it itself.

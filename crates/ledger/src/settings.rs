@@ -102,17 +102,17 @@ pub static FLAGS: &[Marks] = &[
         .gaps(&[gap("feature-gates", "no feature changes"), gap("proxy-mode", MODE).only("ipvs nftables")]),
     marks(
         "etcd",
-        "advertise-client-urls cert-file client-cert-auth data-dir force-new-cluster initial-cluster \
-         initial-cluster-state key-file listen-client-urls listen-metrics-urls max-request-bytes max-txn-ops pre-vote \
-         quota-backend-bytes snapshot-count strict-reconfig-check trusted-ca-file peer-cert-file peer-client-cert-auth \
-         peer-key-file peer-trusted-ca-file initial-corrupt-check",
+        "advertise-client-urls auto-compaction-mode auto-compaction-retention cert-file client-cert-auth config-file \
+         data-dir election-timeout experimental-initial-corrupt-check force-new-cluster heartbeat-interval \
+         initial-advertise-peer-urls initial-cluster initial-cluster-state key-file listen-client-urls \
+         listen-metrics-urls listen-peer-urls max-request-bytes max-txn-ops name peer-cert-file peer-client-cert-auth \
+         peer-key-file peer-trusted-ca-file pre-vote quota-backend-bytes snapshot-count strict-reconfig-check \
+         trusted-ca-file wal-dir",
     )
     .inert("initial-cluster-token watch-progress-notify-interval")
     .gaps(&[
         gap("feature-gates", "only InitialCorruptCheck has an effect").unless("InitialCorruptCheck=true InitialCorruptCheck=false"),
-        fixed("initial-advertise-peer-urls listen-peer-urls", "https://172.18.0.1*:2380"),
         gap("corrupt-check-time", "the leader compares the data this often, but no test proves it for a static pod"),
-        fixed("name", "controlplane controlplane2 controlplane3 controlplane4 controlplane5"),
     ]),
 ];
 
@@ -199,10 +199,24 @@ pub fn of_command_line(words: &[&str]) -> Vec<String> {
     of_flags(program, words).into_iter().chain(gone.take(MOST)).collect()
 }
 
+/// The names of all flags of a component; `None` for another program.
+pub fn flag_names(program: &str) -> Option<Vec<&'static str>> {
+    match program {
+        "etcd" => Some(etcd_api::flags::Flag::all().map(|flag| flag.name).collect()),
+        _ => kube_runtime::flags::names(program).map(Iterator::collect),
+    }
+}
+
+/// The name under which a flag is marked. Some flags of etcd have a second name.
+fn marked_name<'a>(program: &str, name: &'a str) -> &'a str {
+    match program {
+        "etcd" => etcd_api::flags::Flag::find(name).map_or(name, |flag| flag.name),
+        _ => name.trim_start_matches("experimental-"),
+    }
+}
+
 fn has_flag(program: &str, name: &str) -> bool {
-    kube_runtime::flags::names(program).is_none_or(|mut all| {
-        all.any(|known| known == name.trim_start_matches("experimental-").trim_start_matches("experimental-"))
-    })
+    flag_names(program).is_none_or(|all| all.contains(&marked_name(program, name)))
 }
 
 /// The notices for the flags that a program is given.
@@ -216,9 +230,7 @@ pub(crate) fn of_flags(program: &str, words: &[&str]) -> Vec<String> {
             return marks.flag_notice(flag, value);
         }
         marks
-            .notice(name.trim_start_matches("experimental-"), &value.into(), &|| {
-                format!("the flag --{name} of {program}")
-            })
+            .notice(marked_name(program, name), &value.into(), &|| format!("the flag --{name} of {program}"))
             .filter(|_| has_flag(program, name))
     };
     words.iter().enumerate().filter_map(notice).collect()
@@ -350,8 +362,7 @@ mod tests {
     #[test]
     fn every_marked_flag_exists() {
         for marks in FLAGS {
-            let Some(known) = kube_runtime::flags::names(marks.subject) else { continue };
-            let known: Vec<_> = known.collect();
+            let Some(known) = flag_names(marks.subject) else { continue };
             let lists = marks.gaps.iter().map(|gap| gap.names).chain([marks.simulated]);
             lists.flat_map(str::split_whitespace).for_each(|name| assert!(known.contains(&name), "{name}"));
         }

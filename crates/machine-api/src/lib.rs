@@ -30,8 +30,8 @@ pub use certificate::{Certificate, Extensions, ServerTls, Validity, key_of, of_k
 pub use client::{Channel, MachineClient};
 pub use disk::{FOREIGN_DATABASE, IN_USE, WAL_FILE, database, snap_dir, wal_dir};
 pub use machine::{Job, Machine, Maker, SessionId, Setup, Turn};
-pub use messages::{Arrival, Event, Launch, MachineRequest, Message, Network, Sending};
-pub use names::{HOME, LEARNER, Listener, MANIFESTS, Names, OWN_ADDRESSES, is_own, resolves};
+pub use messages::{Arrival, Event, InContainer, Launch, MachineRequest, Message, Network, Routes, Sending};
+pub use names::{CONTAINER_PREFIX, HOME, LEARNER, Listener, MANIFESTS, Names, OWN_ADDRESSES, is_own, resolves};
 pub use outside::Outside;
 pub use server::MachineServer;
 pub use unit::{Disk, LOADED_UNITS, UNIT_STATES, Unit};

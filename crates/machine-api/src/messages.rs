@@ -74,6 +74,10 @@ pub struct Network {
     pub taken: Names,
     /// The data directories of running members.
     pub held: Vec<String>,
+    /// The members in `names` that are dead, and so show no certificate.
+    pub stopped: Vec<NodeId>,
+    /// The members whose peer port serves no gRPC clients.
+    pub without_clients_on_peer_port: Vec<NodeId>,
 }
 
 /// A member that the program `etcd` asks the world to start.
@@ -92,7 +96,26 @@ pub struct Launch {
     pub peer_tls: Option<ServerTls>,
     /// Additional addresses for metrics.
     pub metrics: Vec<(String, u16)>,
+    /// `None` if the program runs on a node itself.
+    #[serde(default)]
+    pub container: Option<InContainer>,
 }
+
+/// The container in which a member runs.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct InContainer {
+    /// The name of its node.
+    pub node: String,
+    /// The host name in the container.
+    pub hostname: String,
+    /// Whether it has an address of its own. Then it only reaches its peers through `routes`.
+    pub has_own_network: bool,
+    pub routes: Routes,
+}
+
+/// The peer URLs at which a member in a container has found a server, each with the URL under which the world knows that
+/// server.
+pub type Routes = Vec<(String, String)>;
 
 /// A request from a program to the world. Programs that own a member are identified by a number that the machine assigns.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -117,6 +140,8 @@ pub enum MachineRequest {
     Start { program: u64, node: String, start: crate::by_hand::Start },
     /// The program `etcd` has ended with an error. Only "Why?" takes note.
     Exited { node: String, exit: crate::by_hand::Exit },
+    /// Replaces the routes of the program's member.
+    Route { program: u64, routes: Routes },
 }
 
 /// An event of a member that its program reacts to.
@@ -136,4 +161,6 @@ pub enum Event {
     Answer(Option<node::Response>),
     /// A component of Kubernetes wrote log lines.
     Printed(Vec<String>),
+    /// A member in a container now has these URLs of other members in its list.
+    Peers(Vec<String>),
 }

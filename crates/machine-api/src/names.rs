@@ -13,12 +13,16 @@ pub const HOME: &str = "/root";
 /// The directory with the manifests of a control plane's static pods.
 pub const MANIFESTS: &str = "/etc/kubernetes/manifests";
 
+/// Begins the name of a container or a volume, as a host in [`Names`] and as the machine in a path. No program can type
+/// such a host: it gets one by opening a connection through the container's network.
+pub const CONTAINER_PREFIX: char = '@';
+
 /// The component that listens on a port.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Listener {
     /// etcd's client port.
     Client(NodeId),
-    /// etcd's peer port. It answers clients, too, but serves different pages over plain HTTP.
+    /// etcd's peer port. Up to 3.5 it answers clients, too, but serves different pages over plain HTTP.
     Peer(NodeId),
     /// etcd's port for metrics and health, which has no TLS.
     Metrics(NodeId),
@@ -60,7 +64,9 @@ impl Names {
     /// Whether the address is already in use.
     pub fn is_taken(&self, host: &str, port: u16) -> bool {
         match host {
-            "0.0.0.0" | "::" => self.listeners.keys().any(|(_, taken)| *taken == port),
+            "0.0.0.0" | "::" => {
+                self.listeners.keys().any(|(at, taken)| *taken == port && !at.starts_with(CONTAINER_PREFIX))
+            }
             host => self.listener(host, port).is_some(),
         }
     }
@@ -85,5 +91,5 @@ fn is_routed(host: &str, port: u16) -> bool {
 
 /// Whether a host name can be resolved: the learner's machine knows its own name and plain addresses.
 pub fn resolves(host: &str) -> bool {
-    host == "localhost" || host.parse::<std::net::IpAddr>().is_ok()
+    host == "localhost" || host.starts_with(CONTAINER_PREFIX) || host.parse::<std::net::IpAddr>().is_ok()
 }

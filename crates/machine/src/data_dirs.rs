@@ -14,12 +14,21 @@ const RECURSIVE: [&str; 10] = ["cp", "du", "find", "mv", "rsync", "scp", "tar", 
 const NOT_PREALLOCATED: &str = "Kubarium's etcd has one log file that grows with its entries, while a real one reserves \
     two files of 64 MB in member/wal from the start; judge the size of the database by member/snap/db.";
 
+/// Converts a path in the world to that on a machine, if it is there.
+type LocalPath = Box<dyn Fn(&str) -> Option<String>>;
+
 /// Mirrors the data of a machine's members in its files.
 pub(crate) fn follow(os: &Os, hosting: &Hosting, notices: shell::Notices) {
+    let machine = hosting.clone();
+    follow_with(os, hosting, notices, Box::new(move |dir| machine.local_path(dir).map(str::to_owned)));
+}
+
+/// Mirrors the data of the members whose directories a machine or a container sees.
+pub(crate) fn follow_with(os: &Os, hosting: &Hosting, notices: shell::Notices, local_path: LocalPath) {
     let hosting = hosting.clone();
     os.add_mirror(Rc::new(move |cwd, words| {
         let mut used = hosting.data_dirs();
-        used.retain(|dir| hosting.local_path(dir).is_some_and(|dir| may_use(dir, cwd, words)));
+        used.retain(|dir| local_path(dir).is_some_and(|dir| may_use(&dir, cwd, words)));
         if used.is_empty() {
             return None;
         }

@@ -242,6 +242,20 @@ impl Transport for FromNode {
         Transport::connect(&self.net, command, &self.resolve(to))
     }
 
+    fn connect_grpc(&self, command: u64, to: &Endpoint) -> LocalBoxFuture<'static, Result<Endpoint, CallError>> {
+        if !self.is_own(to) || self.net.listens(&self.address, to.port) {
+            return self.net.connect_grpc(command, &self.resolve(to));
+        }
+
+        // A closed port refuses the connection without a packet.
+        let connected = self.connect(command, to);
+        let in_pod = self.net.connect_grpc(command, &self.resolve(to));
+        Box::pin(async move {
+            connected.await?;
+            in_pod.await
+        })
+    }
+
     fn dial(&self, command: u64, to: &Endpoint) -> LocalBoxFuture<'static, Result<(), CallError>> {
         self.net.dial(command, &self.resolve(to))
     }

@@ -1,10 +1,10 @@
 //! The programs on the machines that own a process in the world, such as `etcd`, and receive its events.
 
-use machine_api::{Event, MachineRequest, Names, is_own, node};
+use machine_api::{Event, MachineRequest, Names, Routes, is_own, node};
 use program::Services;
 use program::host::{Host, Launch, Listen, Member as Handle};
-use program::tls;
 use program::transport::LocalBoxFuture;
+use shell::Process;
 use sorted::SortedMap;
 use std::{
     cell::RefCell,
@@ -32,6 +32,8 @@ struct State {
     names: Names,
     /// The data directories of running members.
     data_dirs: Vec<String>,
+    /// How many containers were created.
+    containers: u64,
 }
 
 /// The services of a machine, for the program `etcd` and for tools that send requests to them.
@@ -76,7 +78,10 @@ impl Hosting {
     pub fn fork(&self) -> Self {
         let state = self.state.borrow();
         let (names, data_dirs) = (state.names.clone(), state.data_dirs.clone());
-        Self { state: Rc::new(RefCell::new(State { names, data_dirs, ..State::default() })), ..self.clone() }
+        Self {
+            state: Rc::new(RefCell::new(State { names, data_dirs, containers: state.containers, ..State::default() })),
+            ..self.clone()
+        }
     }
 
     /// The client for these services.
@@ -97,12 +102,52 @@ impl Hosting {
 
     /// The path of such a directory on this machine, if it is here.
     pub fn local_path<'a>(&self, dir: &'a str) -> Option<&'a str> {
-        let (machine, path) = dir.split_at(dir.find('/')?);
-        machine.strip_suffix(':').map_or(self.address.is_none(), |name| name == &*self.node).then_some(path)
+        if dir.starts_with('/') {
+            return self.address.is_none().then_some(dir);
+        }
+        dir.strip_prefix(&*self.node)?.strip_prefix(':')
+    }
+
+    /// The reverse of [`Hosting::local_path`].
+    pub fn path_in_world(&self, path: String) -> String {
+        if self.address.is_some() { format!("{}:{path}", self.node) } else { path }
+    }
+
+    /// A number for a new container that no other one has.
+    pub fn count_container(&self) -> u64 {
+        let mut state = self.state.borrow_mut();
+        state.containers += 1;
+        state.containers
+    }
+
+    /// Converts a launch on this machine for the world.
+    pub fn order(&self, launch: Launch) -> machine_api::Launch {
+        let mut config = launch.config;
+        config.hosts.push((LOOPBACK.into(), LOOPBACK.into()));
+        config.hosts.iter_mut().for_each(|(_, address)| *address = self.in_world(address));
+
+        let tls = |listens: &[Listen]| listens.iter().find_map(|listen| listen.tls.clone());
+        let sockets = |listens: &[Listen]| listens.iter().map(|at| (self.in_world(&at.host), at.port)).collect();
+        machine_api::Launch {
+            config,
+            data_dir: self.path_in_world(launch.data_dir),
+            wal_dir: self.path_in_world(launch.wal_dir),
+            clients: sockets(&launch.clients),
+            tls: tls(&launch.clients),
+            peers: sockets(&launch.peers),
+            peer_tls: tls(&launch.peers),
+            metrics: sockets(&launch.metrics),
+            container: None,
+        }
+    }
+
+    /// Starts a member.
+    pub fn launch_ordered(&self, launch: machine_api::Launch) -> Launched {
+        self.link(|program| MachineRequest::Launch { program, launch: Box::new(launch) })
     }
 
     /// What the world calls an address that is used here. Only the learner's machine has a separate loopback interface.
-    fn in_world(&self, host: &str) -> String {
+    pub fn in_world(&self, host: &str) -> String {
         let is_local = container_api::is_loopback(host) || matches!(host, "0.0.0.0" | "::");
         self.address.as_deref().filter(|_| is_local).unwrap_or(host).to_owned()
     }
@@ -130,9 +175,6 @@ impl Hosting {
 
 impl Host for Hosting {
     fn can_listen(&self, at: &Listen) -> Result<(), String> {
-        if let Some(files) = &at.tls {
-            tls::of_server(files)?;
-        }
         let Listen { host, port, .. } = at;
         let address = self.in_world(host);
         if !self.address.as_deref().map_or(is_own(host), |own| own == address) {
@@ -159,8 +201,8 @@ impl Host for Hosting {
         })
     }
 
-    fn launch(&self, _command: u64, launch: Launch) -> Box<dyn Handle> {
-        Box::new(self.link(|program| MachineRequest::Launch { program, launch: Box::new(ordered(self, launch)) }))
+    fn launch(&self, _process: &Process, launch: Launch) -> Box<dyn Handle> {
+        Box::new(self.launch_ordered(self.order(launch)))
     }
 
     fn start(&self, start: machine_api::by_hand::Start) -> Box<dyn Handle> {
@@ -176,29 +218,17 @@ impl Host for Hosting {
     }
 }
 
-/// Converts a launch for the world, with the content of certificates instead of their files.
-fn ordered(hosting: &Hosting, launch: Launch) -> machine_api::Launch {
-    let Launch { mut config, data_dir, wal_dir, clients, peers, metrics } = launch;
-    let [data_dir, wal_dir] = [data_dir, wal_dir]
-        .map(|path| if hosting.address.is_some() { format!("{}:{path}", hosting.node) } else { path });
-    config.hosts.push((LOOPBACK.into(), LOOPBACK.into()));
-    config.hosts.iter_mut().for_each(|(_, address)| *address = hosting.in_world(address));
-    // The program has already checked with `can_listen` that the certificates are valid.
-    let secured = |listens: &[Listen]| {
-        listens.iter().find_map(|listen| listen.tls.as_ref()).and_then(|files| tls::of_server(files).ok())
-    };
-    let (tls, peer_tls) = (secured(&clients), secured(&peers));
-    let sockets = |listens: Vec<Listen>| {
-        listens.into_iter().map(|listen| (hosting.in_world(&listen.host), listen.port)).collect()
-    };
-    let (clients, peers, metrics) = (sockets(clients), sockets(peers), sockets(metrics));
-    machine_api::Launch { config, data_dir, wal_dir, clients, tls, peers, peer_tls, metrics }
-}
-
 /// The handle of a program to its member.
-struct Launched {
+pub(crate) struct Launched {
     hosting: Hosting,
     id: u64,
+}
+
+impl Launched {
+    /// Replaces the routes of a member in a container.
+    pub fn route(&self, routes: Routes) {
+        self.hosting.request(MachineRequest::Route { program: self.id, routes });
+    }
 }
 
 impl Handle for Launched {

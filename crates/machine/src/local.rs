@@ -92,6 +92,7 @@ impl Local {
         let (containers, podman, pending_tasks) = (None, SharedPodman::default(), Vec::new());
         os.set_notices(net.notices());
         crate::data_dirs::follow(&os, &hosting, net.notices());
+        net.set_hosting(&hosting);
         net.set_clock(os.clock(), setup.epoch.cast_signed());
         if setup.kubernetes {
             net.belong_to(os.files());
@@ -166,19 +167,29 @@ impl Local {
     /// The files for a path with a machine's name (`controlplane2:/var/lib/etcd`), and the path on that machine.
     fn on_node<'a>(&self, path: &'a str) -> (Files, &'a str) {
         let named = path.split_once(":/").map(|(name, _)| name);
-        match named.and_then(|name| Some((name, self.guests.files(name)?))) {
+        match named.and_then(|name| Some((name, self.files_of(name)?))) {
             Some((name, files)) => (files, &path[name.len() + 1..]),
             None => (self.os.files(), path),
         }
+    }
+
+    /// The files of another node, a container or a volume. One that was removed has none, and no room for any.
+    fn files_of(&self, name: &str) -> Option<Files> {
+        if !name.starts_with(machine_api::CONTAINER_PREFIX) {
+            return self.guests.files(name);
+        }
+        let of_pods = self.containers.as_ref().and_then(|containers| containers.files(name));
+        let found = of_pods.or_else(|| self.podman.get()?.files(name));
+        Some(found.unwrap_or_else(|| Files::of(shell::Vfs::empty(0))))
     }
 
     /// Locks the databases in these data directories, and releases all others.
     fn lock_databases(&self, held: &[String]) {
         let before = self.hosting.data_dirs();
         for dir in before.iter().chain(held).filter(|dir| before.contains(dir) != held.contains(dir)) {
-            let (files, path) = self.on_node(dir);
-            let database = machine_api::database(path);
-            files.with(|vfs| if held.contains(dir) { vfs.lock(&database) } else { vfs.unlock(&database) });
+            let database = machine_api::database(dir);
+            let (files, path) = self.on_node(&database);
+            files.with(|vfs| if held.contains(dir) { vfs.lock(path) } else { vfs.unlock(path) });
         }
     }
 
@@ -253,10 +264,10 @@ impl Machine for Local {
         self.net.deliver(arrival);
     }
 
-    fn connect(&mut self, network: Network) {
+    fn connect(&mut self, mut network: Network) {
         self.lock_databases(&network.held);
-        self.hosting.set_taken(network.taken, network.held);
-        self.net.connect(network.names, network.tls);
+        self.hosting.set_taken(std::mem::take(&mut network.taken), std::mem::take(&mut network.held));
+        self.net.connect(network);
     }
 
     fn notify(&mut self, program: u64, event: Event) {

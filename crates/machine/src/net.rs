@@ -4,15 +4,17 @@
 //! messages. This module translates between the two.
 
 mod failure;
+mod grpc;
 mod loopback;
 mod ports;
 
 pub(crate) use loopback::is_loopback;
 
+use crate::hosting::Hosting;
 use crate::presented::{API_PORT, Presented};
 use container_api::{CERTIFICATE, DESTINATION, TLS_ALERT};
 use etcd_api::rpc::{self, Member, MemberListResponse};
-use machine_api::{Arrival, Certificate, Listener, Message, Names, Sending, ServerTls, is_own, resolves};
+use machine_api::{Arrival, Certificate, Listener, Message, Names, Network, Sending, ServerTls, is_own, resolves};
 use net::{Code, HttpRequest, Request, Response};
 use program::downloads::Downloads;
 use program::tls;
@@ -72,6 +74,11 @@ struct State {
     notices: shell::Notices,
     names: Names,
     tls: SortedMap<NodeId, ServerTls>,
+    /// As in [`Network`].
+    stopped: Vec<NodeId>,
+    without_clients_on_peer_port: Vec<NodeId>,
+    /// The services of the first node, for containers.
+    hosting: Option<Hosting>,
     presented: Presented,
     last_call: u64,
     calls: SortedMap<u64, Call>,
@@ -94,6 +101,8 @@ impl State {
             None => Err(CallError::Refused),
             // The certificate of a server in a pod, or of a kubelet, arrives with its response.
             Some(Listener::Client(node)) if self.is_routed(to) || to.port == KUBELET_PORT => Ok(node),
+            // The connection is refused before any handshake.
+            Some(Listener::Client(node) | Listener::Peer(node)) if self.stopped.contains(&node) => Ok(node),
             Some(Listener::Metrics(node)) => {
                 tls::handshake(to.tls.as_ref(), None, &to.host).map_err(CallError::Tls)?;
                 Ok(node)
@@ -188,7 +197,7 @@ const OWN: NodeId = NodeId(u32::MAX);
 
 /// The network stack of the learner's machine, the address of another node that uses it, and the kernel of the node.
 #[derive(Clone, Default)]
-pub(crate) struct Net(Rc<RefCell<State>>, Option<Rc<str>>, Option<crate::hosting::Hosting>);
+pub(crate) struct Net(Rc<RefCell<State>>, Option<Rc<str>>, Option<Hosting>);
 
 impl Net {
     /// The network stack for a copy of the machine on which nothing is running: with the same names, but without open
@@ -200,6 +209,8 @@ impl Net {
             downloads: state.downloads.fork(),
             names: state.names.clone(),
             tls: state.tls.clone(),
+            stopped: state.stopped.clone(),
+            without_clients_on_peer_port: state.without_clients_on_peer_port.clone(),
             last_call: state.last_call,
             ..State::default()
         };
@@ -233,9 +244,22 @@ impl Net {
     }
 
     /// Sets the addresses of the processes, and the TLS configurations of members' client ports.
-    pub fn connect(&self, names: Names, tls: Vec<(NodeId, ServerTls)>) {
+    pub fn connect(&self, network: Network) {
         let mut state = self.0.borrow_mut();
-        (state.names, state.tls) = (names, tls.into_iter().collect());
+        state.names = network.names;
+        state.tls = network.tls.into_iter().collect();
+        state.stopped = network.stopped;
+        state.without_clients_on_peer_port = network.without_clients_on_peer_port;
+    }
+
+    /// Sets the services of the first node.
+    pub fn set_hosting(&self, hosting: &Hosting) {
+        self.0.borrow_mut().hosting = Some(hosting.clone());
+    }
+
+    /// The services of the first node, through which containers start members of etcd.
+    pub fn hosting(&self) -> Hosting {
+        self.0.borrow().hosting.clone().expect("a machine sets it before it has containers")
     }
 
     /// Whether a process is known to listen at an address of the cluster.
@@ -429,6 +453,10 @@ impl images::net::NodeNetwork for Net {
     fn listens(&self, host: &str, port: u16) -> bool {
         Net::listens(self, host, port)
     }
+
+    fn locate(&self, to: &Endpoint) -> Endpoint {
+        if self.1.is_some() && is_loopback(to) { self.at_own_address(to) } else { to.clone() }
+    }
 }
 
 impl Transport for Net {
@@ -456,6 +484,10 @@ impl Transport for Net {
                 result => result.map(drop).inspect_err(|error| call.net.record_failure(command, &to, error)),
             }
         })
+    }
+
+    fn connect_grpc(&self, command: u64, to: &Endpoint) -> LocalBoxFuture<'static, Result<Endpoint, CallError>> {
+        Box::pin(self.clone().open_grpc(command, to.clone()))
     }
 
     fn dial(&self, command: u64, to: &Endpoint) -> LocalBoxFuture<'static, Result<(), CallError>> {

@@ -33,4 +33,8 @@ impl program::Node for Node {
     fn run_kubelet(&self, runs: bool) {
         self.hosting.request(MachineRequest::Kubelet { node: self.name.clone(), runs });
     }
+
+    fn services(&self) -> Option<program::Services> {
+        Some(self.hosting.services())
+    }
 }

@@ -29,6 +29,9 @@ pub trait Podman {
     /// its copy.
     fn fork(&self, environment: ContainerEnvironment, disk: (Files, Files)) -> Rc<dyn Podman>;
 
+    /// The files of a container or a volume, by its name in the paths of the world.
+    fn files(&self, name: &str) -> Option<Files>;
+
     /// The files of its images and named volumes.
     fn capture(&self) -> Vec<(Owner, Vec<FileRecord>)>;
 

@@ -2,31 +2,13 @@
 //! machine implements [`Host`] in the simulation.
 
 use etcd_api::Config;
+pub use etcd_api::flags::Listen;
 pub use machine_api::Event;
 pub use machine_api::by_hand::Exit;
 use machine_api::node::{Request, Response};
+use shell::Process;
 
 use crate::transport::LocalBoxFuture;
-
-/// An address on which a member listens.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Listen {
-    /// An address of the machine, or `0.0.0.0` for all addresses.
-    pub host: String,
-    pub port: u16,
-    /// The TLS settings; `None` for plain text.
-    pub tls: Option<ServerFiles>,
-}
-
-/// The server's TLS settings: the content of `--cert-file` and related files.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct ServerFiles {
-    /// The certificate and key in PEM format.
-    pub identity: (Vec<u8>, Vec<u8>),
-    /// The CA certificate for client certificates in PEM format. Without `--client-cert-auth`, clients need no
-    /// certificate.
-    pub client_authority: Option<Vec<u8>>,
-}
 
 /// The parameters of a member.
 #[derive(Clone, Debug)]
@@ -56,7 +38,7 @@ pub trait Host {
     /// Checks whether a member can listen on an address.
     ///
     /// # Errors
-    /// The error message of the system or the TLS library.
+    /// The error message of the system.
     fn can_listen(&self, at: &Listen) -> Result<(), String>;
 
     /// Whether a running member uses this data directory.
@@ -66,8 +48,8 @@ pub trait Host {
     /// respond. Tools use [`Services`](crate::Services).
     fn ask(&self, request: Request) -> LocalBoxFuture<'static, Option<Response>>;
 
-    /// Starts a member on behalf of the learner's `command`.
-    fn launch(&self, command: u64, launch: Launch) -> Box<dyn Member>;
+    /// Starts a member that belongs to a process.
+    fn launch(&self, process: &Process, launch: Launch) -> Box<dyn Member>;
 
     /// Starts a component of Kubernetes.
     fn start(&self, start: machine_api::by_hand::Start) -> Box<dyn Member>;
@@ -77,4 +59,9 @@ pub trait Host {
 
     /// Whether it is a plain machine, which has no packages of Kubernetes.
     fn is_plain(&self) -> bool;
+
+    /// Whether it is a container.
+    fn is_container(&self) -> bool {
+        false
+    }
 }

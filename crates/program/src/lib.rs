@@ -9,6 +9,7 @@
 pub mod completion;
 mod declaration;
 pub mod downloads;
+pub mod grpc;
 pub mod host;
 pub mod http;
 pub mod installed;

@@ -2,6 +2,8 @@
 
 use machine_api::Certificate;
 
+use crate::Services;
+
 /// The node on which kubeadm runs.
 pub trait Node {
     /// The host name.
@@ -18,4 +20,9 @@ pub trait Node {
 
     /// Starts the kubelet with the current files (`systemctl start kubelet`), or stops it and everything that it runs.
     fn run_kubelet(&self, runs: bool);
+
+    /// The node's kernel and services, if it is simulated.
+    fn services(&self) -> Option<Services> {
+        None
+    }
 }

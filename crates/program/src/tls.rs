@@ -1,10 +1,9 @@
 //! The visible aspects of TLS: who trusts whom, and the errors of a mismatch. The result of a handshake depends on the
 //! contents of certificates ([`machine_api::Certificate`]); nothing is encrypted.
 
-use crate::host::ServerFiles;
 use crate::transport::Tls;
 use certificate::Usage;
-use certificate::tls::{BAD_CERTIFICATE, ClientTls};
+use certificate::tls::{ClientTls, server_error};
 use machine_api::{Certificate, ServerTls};
 use net::HttpResponse;
 
@@ -44,18 +43,7 @@ pub const NO_VERSION: &str = "remote error: tls: protocol version not supported"
 /// server has no TLS.
 pub fn rejection(client: Option<&Tls>, server: Option<&ServerTls>, error: &str) -> Option<&'static str> {
     server?;
-    Some(match (client, error) {
-        (None, _) => "tls: first record does not look like a TLS handshake",
-        (_, "remote error: tls: certificate required") => "tls: client didn't provide a certificate",
-        (_, "remote error: tls: unknown certificate authority") => {
-            "tls: failed to verify certificate: x509: certificate signed by unknown authority"
-        }
-        (_, EXPIRED) => "tls: failed to verify certificate: x509: certificate has expired or is not yet valid",
-        (_, BAD_CERTIFICATE) => {
-            "tls: failed to verify certificate: x509: certificate specifies an incompatible key usage"
-        }
-        _ => BAD_CERTIFICATE,
-    })
+    Some(client.map_or("tls: first record does not look like a TLS handshake", |_| server_error(error)))
 }
 
 /// Checks whether a client trusts a server in a pod, and removes the server's certificate from the response.
@@ -94,20 +82,4 @@ pub fn client(certificate: &Certificate, expiry: Option<String>) -> (String, Str
         .or_else(|| certificate.check_usage(Usage::Client).err())
         .map_or(String::new(), |why| format!(",invalid={why}"));
     (CLIENT.into(), format!("CN={}{groups},issuer={}{signer}{invalid}", certificate.subject, certificate.issuer))
-}
-
-/// Creates the TLS configuration of a member's port from these files.
-///
-/// # Errors
-/// With the messages of Go's TLS library if they are invalid, or do not match.
-pub fn of_server(files: &ServerFiles) -> Result<ServerTls, String> {
-    let wrong = || "tls: failed to find any PEM data in certificate input".to_owned();
-    let certificate = key_pair(&files.identity.0, &files.identity.1)?;
-    let client_authority = match &files.client_authority {
-        Some(authority) => {
-            Some(Some(Certificate::read_all(authority)).filter(|all| !all.is_empty()).ok_or_else(wrong)?)
-        }
-        None => None,
-    };
-    Ok(ServerTls { certificate, client_authority })
 }

@@ -95,6 +95,14 @@ pub trait Transport {
         Box::pin(std::future::ready(Ok(())))
     }
 
+    /// Like [`Transport::connect`], for a client of etcd. Returns the endpoint for the calls of this connection: see
+    /// [`crate::grpc`].
+    fn connect_grpc(&self, command: u64, to: &Endpoint) -> LocalBoxFuture<'static, Result<Endpoint, CallError>> {
+        let connected = self.connect(command, to);
+        let to = to.clone();
+        Box::pin(async move { connected.await.map(|()| to) })
+    }
+
     /// Checks whether something listens at the endpoint.
     fn dial(&self, command: u64, to: &Endpoint) -> LocalBoxFuture<'static, Result<(), CallError>> {
         self.connect(command, to)

@@ -1,11 +1,15 @@
 //! The cluster: the simulated processes by name, and their addresses.
 
-use crate::etcd_flags::{DEFAULTS, set_flag};
-use crate::{condition::Condition, messages, node::Node, operations::socket, pipe::Pipe, setup::WorldSetup};
+use crate::{condition::Condition, messages, node::Node, pipe::Pipe, setup::WorldSetup};
 use etcd::server::{Config, Server};
+use etcd_api::Feature;
+use etcd_api::flags::{self, Settings};
 use kube_runtime::{Msg, Placed};
+use machine_api::firewall::Firewall;
 use machine_api::node::{Request, Response, RuntimeVerb};
-use machine_api::{Certificate, Event, LEARNER, Listener, Names, OWN_ADDRESSES, Sending, ServerTls};
+use machine_api::{
+    Certificate, Event, InContainer, LEARNER, Launch, Listener, Names, OWN_ADDRESSES, Sending, ServerTls,
+};
 use protocol::Nodes;
 use sim::{Cause, EventId, Fault, Kind, Mail, NodeId, Power, Sim, Time};
 use sorted::SortedMap;
@@ -37,6 +41,7 @@ pub(crate) struct Member {
     pub peer_tls: Option<ServerTls>,
     pub data_dir: String,
     pub wal_dir: String,
+    pub container: Option<InContainer>,
     pub condition: Condition,
 }
 
@@ -52,6 +57,32 @@ pub(crate) struct Component {
 }
 
 impl Member {
+    /// A member with the name, the ports and the directories of a launch. It gets its node when it joins the cluster.
+    pub fn launched(name: &str, launch: &Launch) -> Self {
+        let port = |sockets: &[(String, u16)]| sockets.first().map_or(0, |(_, port)| *port);
+        Self {
+            name: name.to_owned(),
+            node: NodeId(0),
+            host: "127.0.0.1".into(),
+            client_port: port(&launch.clients),
+            peer_port: port(&launch.peers),
+            clients: launch.clients.clone(),
+            peers: launch.peers.clone(),
+            metrics: launch.metrics.clone(),
+            tls: launch.tls.clone(),
+            peer_tls: launch.peer_tls.clone(),
+            data_dir: launch.data_dir.clone(),
+            wal_dir: launch.wal_dir.clone(),
+            container: launch.container.clone(),
+            condition: Condition::default(),
+        }
+    }
+
+    /// Whether it runs in a container that has an address of its own.
+    pub fn has_own_network(&self) -> bool {
+        self.container.as_ref().is_some_and(|container| container.has_own_network)
+    }
+
     /// Adds its addresses to `names`.
     pub fn listen(&self, names: &mut Names) {
         for (host, port) in &self.clients {
@@ -66,7 +97,7 @@ impl Member {
     }
 
     /// The URLs under which other members may know it.
-    fn peer_urls(&self) -> Vec<String> {
+    pub fn peer_urls(&self) -> Vec<String> {
         let scheme = if self.peer_tls.is_some() { "https" } else { "http" };
         fn names(host: &str) -> Vec<&str> {
             match host {
@@ -89,6 +120,10 @@ pub(crate) struct Cluster {
     /// The moment that the readers for the views see instead of the present. Only set during a report.
     pub past: Option<std::sync::Arc<crate::history::Moment>>,
     members: Vec<Member>,
+    /// The members in containers. They are workloads, so the views and "Why?" do not take them for the cluster's etcd.
+    pub contained: Vec<Member>,
+    /// The rules that you have added on each node, by its index.
+    pub firewalls: SortedMap<u32, Firewall>,
     components: Vec<Component>,
     /// The API servers among them.
     pub api_servers: Vec<NodeId>,
@@ -109,6 +144,8 @@ impl Cluster {
             sim,
             past: None,
             members: Vec::new(),
+            contained: Vec::new(),
+            firewalls: SortedMap::new(),
             components: Vec::new(),
             api_servers: Vec::new(),
             by_hand: Default::default(),
@@ -157,43 +194,6 @@ impl Cluster {
         }
     }
 
-    /// Takes the addresses and directories from the command line with which a member is about to start.
-    pub fn set_flags(&mut self, name: &str, arguments: &[String]) {
-        let Some(member) = self.members.iter_mut().find(|member| member.name == name) else { return };
-        let node = member.node;
-        if matches!(self.sim.power(node), Some(Power::Running | Power::Paused)) {
-            return;
-        }
-        if member.clients.is_empty() {
-            member.clients = listens(&member.host, node, member.client_port);
-            member.peers = listens(&member.host, node, member.peer_port);
-        }
-        member.metrics.clear();
-        let flags = arguments.iter().enumerate().filter_map(|(at, argument)| {
-            let (flag, next) =
-                (argument.strip_prefix("--")?, arguments.get(at + 1).filter(|next| !next.starts_with('-')));
-            Some(flag.split_once('=').unwrap_or((flag, next.map_or("true", String::as_str))))
-        });
-        // A flag that was removed has its default again.
-        let of_lab = self.setup.flags.iter().map(|(flag, value)| (flag.as_str(), value.as_str()));
-        let flags = DEFAULTS.into_iter().chain(of_lab).chain(flags);
-        let machine = member.data_dir.split_once(':').map_or(String::new(), |(machine, _)| format!("{machine}:"));
-        for (flag, value) in flags {
-            if flag == "data-dir" {
-                member.data_dir = format!("{machine}{value}");
-                member.wal_dir = machine_api::wal_dir(&member.data_dir);
-            } else if flag == "listen-metrics-urls" {
-                // The loopback interface of another node is not reachable from here.
-                member.metrics = value.split(',').filter_map(socket).filter(|_| node.0 == 0).collect();
-            } else if let Some(server) = self.sim.actor_mut(node).and_then(Node::member_mut) {
-                let mut config = server.config().clone();
-                set_flag(&mut config, flag, value);
-                server.set_config(config);
-            }
-        }
-        self.share_addresses();
-    }
-
     /// Whether the cluster has yet to be set up with kubeadm.
     pub fn is_bare(&self) -> bool {
         self.setup.bare
@@ -224,6 +224,7 @@ impl Cluster {
             tls,
             wal_dir: format!("{data_dir}/member/wal"),
             data_dir,
+            container: None,
             condition: Condition::default(),
         });
     }
@@ -277,7 +278,7 @@ impl Cluster {
 
     /// The TLS settings of the ports of running processes.
     pub fn tls(&self) -> impl Iterator<Item = (NodeId, ServerTls)> {
-        let members = self.members.iter().map(|member| (member.node, &member.tls));
+        let members = self.all_members().map(|member| (member.node, &member.tls));
         let components = self.components.iter().map(|component| (component.node, &component.tls));
         members.chain(components).filter_map(|(node, tls)| Some((node, tls.clone()?)))
     }
@@ -311,19 +312,18 @@ impl Cluster {
             data_dir: if self.setup.kubernetes { DATA_DIR.into() } else { format!("{name}.etcd") },
             initial_cluster_token: token.into(),
             version: self.setup.version.clone(),
-            // Release 3.4 serves version 2 of the API only with this flag, and version 2 is the reason to use that
-            // release.
-            enable_v2: self.setup.version.starts_with("3.4."),
             seed: self.seed ^ self.setup.drift.chance,
             epoch: self.setup.epoch,
             ..Config::default()
         };
+        // Version 2 of the API is the reason to choose a release from before its deprecation.
+        config.enable_v2 = config.has(Feature::ApiV2) && !config.has(Feature::ApiV2Deprecated);
         if self.setup.kubernetes {
             // As in kubeadm's manifest. With the default, the log would grow to a hundred megabytes.
             config.snapshot_count = 10_000;
         }
-        for (flag, value) in &self.setup.flags {
-            set_flag(&mut config, flag, value);
+        if !self.setup.flags.is_empty() {
+            flags::change(&mut config, &self.setup.flags);
         }
         config
     }
@@ -334,27 +334,21 @@ impl Cluster {
         }
     }
 
-    /// Tells every member which machine answers at each peer URL.
-    pub fn share_addresses(&mut self) {
-        let (running, stopped): (Vec<_>, Vec<_>) = self.members.iter().partition(|member| self.is_running(member.node));
-        let known = stopped.into_iter().chain(running);
-        let addresses: SortedMap<String, NodeId> =
-            known.flat_map(|member| member.peer_urls().into_iter().map(|url| (url, member.node))).collect();
-        for node in self.nodes() {
-            let refused_peers = self.refused_peers(node);
-            if let Some(server) = self.server_mut(node) {
-                let config = Config { addresses: addresses.clone(), refused_peers, ..server.config().clone() };
-                server.set_config(config);
-            }
-        }
+    /// The members that have ports, the running ones last. A container's ports close with it.
+    pub fn by_precedence(&self) -> Vec<&Member> {
+        let stopped = self.members.iter().filter(|member| !self.is_running(member.node));
+        stopped.chain(self.all_members().filter(|member| self.is_running(member.node))).collect()
     }
 
     /// All listeners. If two members have the same port, it belongs to the running one.
     pub fn names(&self) -> Names {
         let mut names = Names::default();
-        let (running, stopped): (Vec<_>, Vec<_>) = self.members.iter().partition(|member| self.is_running(member.node));
-        for member in stopped.into_iter().chain(running) {
-            member.listen(&mut names);
+        for member in self.by_precedence() {
+            match self.is_peer_port_filtered(member) {
+                // Connections then go to the node's kernel, which applies the rule.
+                true => Member { peers: Vec::new(), ..member.clone() }.listen(&mut names),
+                false => member.listen(&mut names),
+            }
         }
         for component in &self.components {
             for (host, port) in &component.listens {
@@ -366,11 +360,25 @@ impl Cluster {
 
     /// The index of the node on which a member runs.
     pub fn machine_of(&self, member: &Member) -> u32 {
-        member.data_dir.split_once(":/").and_then(|(node, _)| self.setup.nodes.index(node)).unwrap_or(0)
+        let node = match &member.container {
+            Some(container) => Some(container.node.as_str()),
+            None => member.data_dir.split_once(":/").map(|(node, _)| node),
+        };
+        node.and_then(|node| self.setup.nodes.index(node)).unwrap_or(0)
     }
 
     pub fn members(&self) -> &[Member] {
         &self.members
+    }
+
+    /// The members, followed by those in containers.
+    pub fn all_members(&self) -> impl Iterator<Item = &Member> {
+        self.members.iter().chain(&self.contained)
+    }
+
+    /// The members that listen on the addresses of nodes.
+    pub fn on_nodes(&self) -> impl Iterator<Item = &Member> {
+        self.all_members().filter(|member| !member.has_own_network())
     }
 
     pub fn components(&self) -> &[Component] {
@@ -401,7 +409,7 @@ impl Cluster {
     }
 
     pub fn find(&self, name: &str) -> Option<&Member> {
-        self.members.iter().find(|member| member.name == name)
+        self.all_members().find(|member| member.name == name)
     }
 
     pub fn find_mut(&mut self, name: &str) -> Option<&mut Member> {
@@ -428,7 +436,7 @@ impl Cluster {
             return LEARNER_NAME;
         }
         let component = || self.components.iter().find(|component| component.node == node).map(|found| &found.name);
-        let member = self.members.iter().find(|member| member.node == node).map(|member| &member.name);
+        let member = self.all_members().find(|member| member.node == node).map(|member| &member.name);
         member.or_else(component).map_or("?", String::as_str)
     }
 
@@ -509,12 +517,12 @@ impl Cluster {
     }
 
     /// Sends a member's output from now on to the kubelet that runs it with this command line.
-    pub fn pipe(&mut self, node: NodeId, reader: NodeId, arguments: &[String]) {
+    pub fn pipe(&mut self, node: NodeId, reader: NodeId, arguments: &[String], settings: &Settings) {
         let Some(member) = self.members.iter().find(|member| member.node == node) else { return };
         let serves = member.clients.iter().map(|(host, port)| format!("{host}:{port}")).collect();
         let (now, is_new) = (self.sim.now(), !self.is_running(node));
         if let Some(Node::Member(server, pipe)) = self.sim.actor_mut(node) {
-            *pipe = Some(Pipe::new(reader, server, now, is_new, arguments, serves));
+            *pipe = Some(Pipe::new(reader, server, now, is_new, (arguments, settings), serves));
         }
     }
 

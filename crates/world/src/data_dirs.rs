@@ -2,7 +2,7 @@
 //! a command may look at them, and read when it starts.
 
 use crate::{World, cluster::Member};
-use etcd::{apply::Snapshot, server::DataDir};
+use etcd::{apply::Snapshot, server::DataDir, server::RestoreError};
 use machine_api::{FOREIGN_DATABASE, IN_USE, WAL_FILE, database, snap_dir};
 use sim::{Digest, NodeId};
 
@@ -27,7 +27,7 @@ impl World {
     /// Brings the files of the running member with this data directory up to date.
     pub(crate) fn show_disk(&mut self, dir: &str) {
         let is_it = |member: &&Member| member.data_dir == dir && self.cluster.is_running(member.node);
-        let Some(member) = self.cluster.members().iter().find(is_it).cloned() else { return };
+        let Some(member) = self.cluster.all_members().find(is_it).cloned() else { return };
         let Some(disk) = self.cluster.server(member.node).map(|server| server.copy_data_dir()) else { return };
         let is_large = disk.snapshot().is_some_and(|state| state.store().db_size() > Snapshot::FILE_MAX);
         if is_large || !self.write_disk(&member, &disk) {
@@ -108,6 +108,9 @@ impl World {
             Some(content) if self.is_open(&member, &wal, &content) => None,
             Some(content) => {
                 let mut disk = DataDir::from_bytes(&content).map_err(|error| error.to_string())?;
+                if self.machine.read(&db).is_none() && !disk.snapshot_files().is_empty() {
+                    return Err(RestoreError::OutdatedDatabase.to_string());
+                }
                 let known = disk.snapshot().map(|snapshot| snapshot.encode());
                 if let Some(stored) = stored.filter(|stored| known != Some(stored.encode())) {
                     disk.replace_database(stored).map_err(|error| error.to_string())?;

@@ -1,7 +1,8 @@
 //! Members that the learner starts with the program `etcd`. The program runs on the learner's machine, its member in
 //! the simulation, and this module passes events between the two.
 
-use crate::{World, cluster::Member, condition::Condition};
+use crate::contained::{self, is_contained};
+use crate::{World, cluster::Member};
 use kube_runtime::process::number;
 use machine_api::node::{Process, Request, Response, Socket};
 use machine_api::{Event, Launch, MachineRequest};
@@ -12,6 +13,8 @@ use sorted::SortedMap;
 const HAND_STARTED_MAX: usize = 16;
 /// The most units of your own that the world remembers.
 const UNITS_MAX: usize = 100;
+
+const TOO_MANY: &str = "Kubarium runs at most 32 etcd members in containers: this one ends; remove another one first.";
 
 /// What a program has received from its member. The key is the program's number.
 #[derive(Clone, Debug)]
@@ -62,6 +65,11 @@ impl World {
                 MachineRequest::Terminate { program } => {
                     if let Some(node) = self.linked(program) {
                         self.cluster.fault(&Fault::Terminate { node });
+                    }
+                }
+                MachineRequest::Route { program, routes } => {
+                    if let Some(node) = self.linked(program) {
+                        self.cluster.set_routes(node, routes);
                     }
                 }
                 MachineRequest::Abandon { program } => {
@@ -127,33 +135,55 @@ impl World {
     }
 
     fn launch(&mut self, program: u64, launch: Launch) {
+        if launch.container.is_some() {
+            return self.launch_in_container(program, launch);
+        }
         let Some(name) = self.component_name(&launch) else {
             self.machine.notify(program, Event::Ended { code: 1 });
             return;
         };
         self.journal.forget_exits(&launch.config.name);
-        let Launch { config, data_dir, wal_dir, clients, tls, peers, peer_tls, metrics } = launch;
-        let port = |sockets: &[(String, u16)]| sockets.first().map_or(0, |(_, port)| *port);
-        let node = self.cluster.put(Member {
-            name: name.clone(),
-            node: NodeId(0),
-            host: "127.0.0.1".into(),
-            client_port: port(&clients),
-            peer_port: port(&peers),
-            clients,
-            peers,
-            metrics,
-            tls,
-            peer_tls,
-            data_dir,
-            wal_dir,
-            condition: Condition::default(),
-        });
-        self.cluster.set_config(&name, config);
+        let node = self.cluster.put(Member::launched(&name, &launch));
+        self.start_for(program, node, launch);
+    }
+
+    fn launch_in_container(&mut self, program: u64, launch: Launch) {
+        // In a fork, the program starts again while its member still runs.
+        let is_orphan = |member: &&Member| {
+            member.data_dir == launch.data_dir
+                && self.cluster.is_running(member.node)
+                && self.links.values().all(|link| link.node != member.node)
+        };
+        if let Some(node) = self.cluster.contained.iter().find(is_orphan).map(|member| member.node) {
+            return self.link(program, node);
+        }
+
+        match self.cluster.put_contained(&launch) {
+            Some(node) => self.start_for(program, node, launch),
+            None => {
+                self.machine.notice(TOO_MANY.to_owned());
+                self.machine.notify(program, Event::Ended { code: 1 });
+            }
+        }
+    }
+
+    fn start_for(&mut self, program: u64, node: NodeId, launch: Launch) {
+        let name = self.cluster.name_of(node).to_owned();
+        self.cluster.set_config(&name, launch.config);
         self.cluster.share_addresses();
+        self.link(program, node);
+        self.operate(&crate::Operation::Start(name));
+
+        // The ports of a container only count while its member runs.
+        if is_contained(node) {
+            self.cluster.share_addresses();
+        }
+    }
+
+    /// Sends the events of a member to a program from now on.
+    fn link(&mut self, program: u64, node: NodeId) {
         let cursor = self.cluster.server(node).map_or(0, |server| server.log_since(u64::MAX).1);
         self.links.insert(program, Link::new(node, cursor));
-        self.operate(&crate::Operation::Start(name));
     }
 
     /// The name of a member on the diagram: its own name, unless another running member has it.
@@ -185,6 +215,10 @@ impl World {
             let mut events: Vec<Event> = lines.into_iter().map(Event::Line).collect();
             events.extend(member.filter(|_| !link.started).map(|id| Event::Started { id }));
             events.extend((published && !link.ready).then_some(Event::Ready));
+            // Every change of the membership is in the log.
+            if is_contained(node) && !ended && !events.is_empty() {
+                events.push(Event::Peers(contained::peer_urls(server)));
+            }
             // A member whose disk is unusable never ran, so the trace does not have its end.
             let refusal = server.failure().map(|_| Event::Ended { code: 1 });
             events.extend(ended.then(|| refusal.unwrap_or_else(|| self.cluster.exit_event(node))));

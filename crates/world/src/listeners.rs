@@ -3,14 +3,14 @@
 use crate::World;
 use crate::cluster::{Cluster, Member};
 use kube_runtime::connection::{LOOPBACK, Listener, Port, Service};
-use kube_runtime::{Invocation, etcd_ports};
+use kube_runtime::etcd_ports;
 use protocol::Nodes;
 use sim::NodeId;
 use std::sync::Arc;
 
 /// The addresses at which the programs of the machines reach a port. They share the loopback interface of the first
 /// node, so those on other nodes use their node's address instead.
-fn addresses(machine: &str, port: &Port) -> Vec<(String, u16)> {
+pub(crate) fn addresses(machine: &str, port: &Port) -> Vec<(String, u16)> {
     let hosts = [machine, LOOPBACK]
         .into_iter()
         .filter(|host| if machine_api::is_own(machine) { port.accepts(host) } else { *host == machine });
@@ -36,7 +36,7 @@ impl Cluster {
     }
 
     /// Only API servers connect to etcd and to kubelets.
-    fn share(&mut self, process: NodeId, listener: Listener) {
+    pub(crate) fn share(&mut self, process: NodeId, listener: Listener) {
         let clients = match listener.service {
             Service::Api => self.components().iter().map(|component| component.node).collect(),
             Service::Etcd | Service::Kubelet(_) => self.api_servers.clone(),
@@ -62,9 +62,14 @@ impl Cluster {
 impl World {
     /// Makes the ports of a process known, after it has started or read its certificate again.
     pub(crate) fn publish_ports(&mut self, process: NodeId) {
-        if let Some(member) = self.cluster.members().iter().find(|member| member.node == process) {
+        let member = self.cluster.on_nodes().find(|member| member.node == process);
+        if let Some(member) = member {
             return match self.etcd_pods.get(&process).cloned() {
-                Some(invocation) => self.publish_etcd(process, &invocation),
+                Some(invocation) => {
+                    if let Ok(settings) = etcd_ports::settings(&invocation) {
+                        self.publish_etcd(process, &invocation, &settings);
+                    }
+                }
                 None => self.cluster.share(process, of_member(member)),
             };
         }
@@ -82,39 +87,5 @@ impl World {
             self.cluster.share_balancer();
         }
         self.cluster.share(process, listener);
-    }
-
-    fn publish_etcd(&mut self, process: NodeId, invocation: &Invocation) {
-        let (machine, name) = (invocation.machine.address.clone(), self.cluster.name_of(process).to_owned());
-        let (Ok(ports), Some(member)) = (etcd_ports::open(invocation), self.cluster.find_mut(&name)) else { return };
-        // A member that `kubeadm reset` has removed has no ports.
-        if member.clients.is_empty() {
-            return;
-        }
-        member.clients = ports.iter().rev().flat_map(|port| addresses(&machine, port)).collect();
-        member.clients.dedup();
-        member.tls = ports.iter().find_map(|port| port.tls.clone());
-        if let Ok(Some(tls)) = etcd_ports::server_tls(invocation, "peer-")
-            && member.peer_tls.as_ref() != Some(&tls)
-        {
-            member.peer_tls = Some(tls);
-            self.cluster.share_addresses();
-        }
-        self.cluster.share(process, Listener { machine, service: Service::Etcd, ports });
-        self.refresh_network();
-    }
-
-    /// etcd reads its certificates and their keys for every handshake, but its CAs only once.
-    pub(crate) fn reload_etcd(&mut self, node: &str, files: &[(String, Vec<u8>)]) -> Option<()> {
-        let process = self.cluster.find(node)?.node;
-        let invocation = Arc::make_mut(self.etcd_pods.get_mut(&process)?);
-        for flag in ["cert-file", "key-file", "peer-cert-file", "peer-key-file"] {
-            let Some(path) = invocation.given(flag).map(str::to_owned) else { continue };
-            let outside = invocation.on_node(&path)?;
-            let (_, content) = files.iter().find(|(known, _)| *known == outside)?;
-            invocation.files.insert(path, content.as_slice().into());
-        }
-        self.publish_ports(process);
-        Some(())
     }
 }

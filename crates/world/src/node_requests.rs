@@ -119,7 +119,7 @@ impl World {
     fn sockets(&self, node: &str) -> Vec<Socket> {
         let nodes = self.cluster.setup().nodes;
         let member = self.cluster.find(node).filter(|_| !nodes.is_plain());
-        let here = self.cluster.members().iter().filter(|member| nodes.name(self.cluster.machine_of(member)) == node);
+        let here = self.cluster.on_nodes().filter(|member| nodes.name(self.cluster.machine_of(member)) == node);
         let mut sockets: Vec<Socket> =
             here.filter(|member| self.cluster.is_running(member.node)).flat_map(hosted::sockets).collect();
         let mut add = |address: &str, port, program: &str, pid, peer: Option<u16>| {

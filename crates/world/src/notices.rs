@@ -84,17 +84,6 @@ impl World {
         self.machine.notice(text.to_owned());
     }
 
-    /// Gives a notice if a plain machine has a static pod of etcd.
-    pub(crate) fn review_plain_manifests(&mut self, files: &[(String, Vec<u8>)]) {
-        if self.cluster.setup().nodes.is_plain()
-            && files.iter().any(|(_, text)| String::from_utf8_lossy(text).contains("/etcd:"))
-        {
-            let text =
-                "Kubarium's plain machines do not run etcd as a static pod: no member starts; use a systemd unit.";
-            self.machine.notice(text.to_owned());
-        }
-    }
-
     /// Gives a notice if a kubelet has started with a node name that its machine did not have at first.
     pub(crate) fn review_node_name(&mut self, kubelet: sim::NodeId, name: &str) {
         let machine = self.cluster.name_of(kubelet).trim_start_matches("kubelet ");

@@ -1,7 +1,8 @@
 //! Operations on servers from outside the cluster: start, stop, move, replace the disk.
 
-use crate::{World, etcd_flags::set_flag};
+use crate::World;
 use calendar::micros::SECOND;
+use etcd_api::flags::{self, urls};
 use machine_api::{HOME, wal_dir};
 use protocol::Fault as Press;
 use sim::{Fault, NodeId};
@@ -189,10 +190,10 @@ impl World {
         } else if let Some(node) = self.cluster.node(name)
             && let Some(mut config) = self.cluster.server(node).map(|server| server.config().clone())
         {
-            set_flag(&mut config, flag, value);
+            flags::change(&mut config, &[(flag.to_owned(), value.to_owned())]);
             self.cluster.set_config(name, config);
             if let Some(member) = self.cluster.find_mut(name).filter(|_| flag == "listen-client-urls") {
-                member.clients = value.split(',').filter_map(socket).collect();
+                member.clients = value.split(',').map(urls::socket).collect();
             }
         }
         self.start(name);
@@ -206,11 +207,7 @@ impl World {
             member.wal_dir = wal_dir(&member.data_dir);
         }
         let initial = match initial_cluster {
-            Some(text) => text
-                .split(',')
-                .filter_map(|part| part.split_once('='))
-                .map(|(name, url)| (name.to_string(), url.to_string()))
-                .collect(),
+            Some(text) => urls::cluster(text).unwrap_or_default(),
             None => self.cluster.initial_cluster([name]),
         };
         let config = self.cluster.config(name, initial, "etcd-cluster");
@@ -218,12 +215,6 @@ impl World {
         self.cluster.share_addresses();
         self.start(name);
     }
-}
-
-/// The host and port of a URL.
-pub(crate) fn socket(url: &str) -> Option<(String, u16)> {
-    let (host, port) = url.split_once("://")?.1.rsplit_once(':')?;
-    Some((host.to_owned(), port.parse().ok()?))
 }
 
 /// Resolves a path given to a server that is started from the home directory.

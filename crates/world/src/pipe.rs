@@ -1,6 +1,7 @@
 //! The output of an etcd member that a kubelet runs: its log, and the lines that the program prints itself.
 
 use etcd::server::{Fields, Server, log_line};
+use etcd_api::flags::Settings;
 use kube_runtime::Msg;
 use sim::{NodeId, Time};
 
@@ -23,7 +24,7 @@ impl Pipe {
         server: &Server,
         now: Time,
         is_new: bool,
-        arguments: &[String],
+        (arguments, settings): (&[String], &Settings),
         client_urls: Vec<String>,
     ) -> Self {
         let cursor = if is_new { server.log_since(u64::MAX).1 } else { 0 };
@@ -31,15 +32,10 @@ impl Pipe {
         let say = |place, text, name, texts: &[String]| {
             log_line(at(server, started), "info", place, text, &Fields::default().texts(name, texts).finish())
         };
-        let urls = |flag: &str| -> Vec<String> {
-            let value = arguments.iter().find_map(|argument| argument.strip_prefix(flag)).unwrap_or_default();
-            value.split(',').map(str::to_owned).collect()
-        };
-        let (peers, clients) = (urls("--listen-peer-urls="), urls("--listen-client-urls="));
         let head = vec![
             say("etcdmain/etcd.go:64", "Running: ", "args", arguments),
-            say("embed/etcd.go:140", "configuring peer listeners", "listen-peer-urls", &peers),
-            say("embed/etcd.go:148", "configuring client listeners", "listen-client-urls", &clients),
+            say("embed/etcd.go:140", "configuring peer listeners", "listen-peer-urls", &settings.listen_peer),
+            say("embed/etcd.go:148", "configuring client listeners", "listen-client-urls", &settings.listen_client),
         ];
         Self { reader, cursor, head, client_urls }
     }

@@ -55,6 +55,12 @@ impl World {
             self.machine.set_power(node, is_on);
         }
 
+        let contained =
+            self.cluster.contained.iter().filter(|member| nodes.name(self.cluster.machine_of(member)) == node);
+        for name in contained.map(|member| member.name.clone()).collect::<Vec<_>>() {
+            self.kill(&name);
+        }
+
         // The services are cut off, because the network would refuse a message to a process that has merely ended.
         for name in processes {
             let Some(node) = self.cluster.node(&name) else { continue };

@@ -86,7 +86,6 @@ impl World {
                 files
                     .iter()
                     .for_each(|(_, text)| self.give_notices(ledger::of_manifest(&String::from_utf8_lossy(text))));
-                self.review_plain_manifests(&files);
                 self.note_manifests(Some(self.now()), &node, &files);
                 self.manifests_changed(&node, files);
             }
@@ -99,7 +98,8 @@ impl World {
             MachineRequest::Launch { .. }
             | MachineRequest::Terminate { .. }
             | MachineRequest::Abandon { .. }
-            | MachineRequest::Exited { .. } => {}
+            | MachineRequest::Exited { .. }
+            | MachineRequest::Route { .. } => {}
         }
     }
 
@@ -132,8 +132,8 @@ impl World {
     /// its node. With several control plane nodes, the names of the other processes contain the node, too.
     fn manifest_of(&self, name: &str) -> Option<(String, String)> {
         self.cluster.node(KUBELET).filter(|_| !self.cluster.setup().nodes.is_plain())?;
-        if self.cluster.find(name).is_some() {
-            return Some((name.to_owned(), "etcd.yaml".to_owned()));
+        if let Some(member) = self.cluster.find(name) {
+            return member.container.is_none().then(|| (name.to_owned(), "etcd.yaml".to_owned()));
         }
         let (program, node) = name.split_once(' ').unwrap_or((name, Nodes::FIRST));
         let is_program = program.starts_with("kube-") && program != "kube-proxy";
@@ -190,6 +190,8 @@ impl World {
     fn reload_files(&mut self, node: &str, files: &[(String, Vec<u8>)]) {
         let nodes = self.cluster.setup().nodes;
         let Some(index) = nodes.index(node) else { return };
+        self.set_firewall(index, files);
+
         let (kernel, server) =
             (self.cluster.node(&format!("machine {node}")), self.cluster.node(&nodes.process("kube-apiserver", node)));
         let enforcers = [kernel.as_slice(), &self.cluster.api_servers].concat();
@@ -282,23 +284,7 @@ impl World {
             Msg::Write { path, content } => return self.write_for_kubelet(kubelet, &node, path, content.as_deref()),
             Msg::Listening => return self.publish_ports(kubelet),
             Msg::Exec { invocation } => {
-                // The data directory is a volume from the node.
-                let on_node = |argument: &String| {
-                    let path = argument.strip_prefix("--data-dir=").and_then(|path| invocation.on_node(path));
-                    path.map_or_else(|| argument.clone(), |path| format!("--data-dir={path}"))
-                };
-                let mut arguments: Vec<String> = invocation.arguments.iter().map(on_node).collect();
-                if invocation.given("data-dir").is_none() {
-                    // The default is in the container, so each one starts without data.
-                    arguments.push(format!("--data-dir=/run/containerd/etcd-{}/{node}.etcd", self.now()));
-                }
-                self.cluster.set_flags(&node, &arguments);
-                if let Some(process) = self.cluster.node(&node) {
-                    self.etcd_pods.insert(process, invocation.clone());
-                    self.publish_ports(process);
-                    self.cluster.pipe(process, kubelet, &invocation.arguments);
-                }
-                self.start(&node);
+                self.start_etcd_pod(&node, kubelet, invocation);
                 self.cluster.send_to(kubelet, Msg::Launched);
             }
             _ => self.kill(&node),

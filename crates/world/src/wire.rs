@@ -1,6 +1,7 @@
 //! Network traffic as the diagram draws it.
 
 use crate::cluster::Cluster;
+use crate::contained::is_contained;
 use etcd::server::Msg as EtcdMsg;
 use kube_runtime::{Msg, Note};
 use protocol::{Part, Program, WireFate, WireKind, WireMessage};
@@ -32,6 +33,8 @@ pub(crate) fn since(cluster: &Cluster, cursor: &mut u64, limit: usize) -> (Vec<W
     let mut fates = SortedMap::new();
     for record in trace.since(EventId(*cursor)) {
         match &record.kind {
+            // The diagram has no place for a member in a container.
+            Kind::Sent { to, .. } if is_contained(record.node) || is_contained(*to) => {}
             Kind::Sent { msg, .. } if kind(msg).is_some() => sent.push(record),
             Kind::Dropped { sent, why, .. } => {
                 let fate = if *why == sim::Why::Refused { WireFate::Refused } else { WireFate::Lost };

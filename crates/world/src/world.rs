@@ -148,10 +148,17 @@ impl World {
     pub(crate) fn refresh_network(&mut self) {
         let mut network = Network { names: self.cluster.names(), ..Network::default() };
         network.tls.extend(self.cluster.tls());
-        for member in self.cluster.members() {
+        for member in self.cluster.all_members() {
             if self.cluster.is_running(member.node) {
                 member.listen(&mut network.taken);
                 network.held.push(member.data_dir.clone());
+            } else {
+                network.stopped.push(member.node);
+            }
+
+            let config = self.cluster.server(member.node).map(|server| server.config());
+            if config.is_some_and(|config| !config.has(etcd_api::Feature::ClientsOnPeerPort)) {
+                network.without_clients_on_peer_port.push(member.node);
             }
         }
         self.machine.connect(network);

@@ -36,7 +36,7 @@ pub struct Balancer {
 #[derive(Default)]
 struct State {
     /// The endpoint with the open connection.
-    connected: Option<usize>,
+    connected: Option<Picked>,
     /// The endpoint at which the next search starts.
     next: usize,
     /// Why the last connection failed, in gRPC's words.
@@ -48,7 +48,12 @@ struct State {
 pub struct Picked {
     index: usize,
     pub endpoint: Endpoint,
+    /// Where the calls of the connection go.
+    pub route: Endpoint,
 }
+
+/// An endpoint with its position, and the connection that is being opened.
+type Attempt = (usize, Endpoint, LocalBoxFuture<'static, Result<Endpoint, CallError>>);
 
 impl Balancer {
     pub fn new(process: Rc<Process>, transport: Rc<dyn Transport>, targets: Vec<Result<Endpoint, String>>) -> Self {
@@ -79,13 +84,11 @@ impl Balancer {
     }
 
     fn connected(&self) -> Option<Picked> {
-        let index = self.state.borrow().connected?;
-        let endpoint = self.targets.borrow()[index].at.clone().ok()?;
-        Some(Picked { index, endpoint })
+        self.state.borrow().connected.clone()
     }
 
     /// Connection attempts to all endpoints whose back-off has passed, in round-robin order.
-    fn attempts(&self) -> Vec<(Picked, LocalBoxFuture<'static, Result<(), CallError>>)> {
+    fn attempts(&self) -> Vec<Attempt> {
         let now = self.process.now();
         let start = self.state.borrow().next;
         let mut targets = self.targets.borrow_mut();
@@ -98,8 +101,8 @@ impl Balancer {
             }
             match &target.at {
                 Ok(endpoint) => {
-                    let connect = self.transport.connect(self.process.command_id(), endpoint);
-                    attempts.push((Picked { index, endpoint: endpoint.clone() }, connect));
+                    let connect = self.transport.connect_grpc(self.process.command_id(), endpoint);
+                    attempts.push((index, endpoint.clone(), connect));
                 }
                 Err(why) => {
                     self.state.borrow_mut().failure = Some(not_dialled(why));
@@ -112,20 +115,20 @@ impl Balancer {
 
     /// Polls all attempts until one succeeds. Returns `None` if all fail. If several succeed at the same time, the
     /// first in order wins.
-    async fn first_to_connect(
-        &self,
-        mut attempts: Vec<(Picked, LocalBoxFuture<'static, Result<(), CallError>>)>,
-    ) -> Option<Picked> {
+    async fn first_to_connect(&self, mut attempts: Vec<Attempt>) -> Option<Picked> {
         poll_fn(|cx| {
             let mut at = 0;
             while at < attempts.len() {
-                match attempts[at].1.as_mut().poll(cx) {
+                match attempts[at].2.as_mut().poll(cx) {
                     Poll::Pending => at += 1,
-                    Poll::Ready(Ok(())) => return Poll::Ready(Some(attempts.swap_remove(at).0)),
+                    Poll::Ready(Ok(route)) => {
+                        let (index, endpoint, _) = attempts.swap_remove(at);
+                        return Poll::Ready(Some(Picked { index, endpoint, route }));
+                    }
                     Poll::Ready(Err(error)) => {
-                        let (failed, _) = attempts.remove(at);
-                        self.failed(&failed, &error);
-                        self.targets.borrow_mut()[failed.index].back_off(self.process.now());
+                        let (index, endpoint, _) = attempts.remove(at);
+                        self.failed(&endpoint, &error);
+                        self.targets.borrow_mut()[index].back_off(self.process.now());
                     }
                 }
             }
@@ -133,7 +136,7 @@ impl Balancer {
         })
         .await
         .inspect(|picked| {
-            self.state.borrow_mut().connected = Some(picked.index);
+            self.state.borrow_mut().connected = Some(picked.clone());
             self.targets.borrow_mut()[picked.index].backoff = FIRST_BACKOFF;
         })
     }
@@ -143,13 +146,17 @@ impl Balancer {
         self.state.borrow().failure.clone()
     }
 
-    fn failed(&self, picked: &Picked, error: &CallError) {
-        self.state.borrow_mut().failure = Some(connection_text(&picked.endpoint, error));
+    fn failed(&self, endpoint: &Endpoint, error: &CallError) {
+        self.state.borrow_mut().failure = Some(connection_text(endpoint, error));
     }
 
     /// Starts the back-off of an endpoint that cannot be reached.
     pub fn unreachable(&self, picked: &Picked) {
         self.targets.borrow_mut()[picked.index].back_off(self.process.now());
+        // The name may lead to another container by now.
+        if picked.route != picked.endpoint {
+            self.state.borrow_mut().connected = None;
+        }
         self.move_on(picked);
     }
 
@@ -157,7 +164,7 @@ impl Balancer {
     pub fn move_on(&self, picked: &Picked) {
         let mut state = self.state.borrow_mut();
         state.next = (picked.index + 1) % self.len().max(1);
-        if self.len() > 1 || state.connected != Some(picked.index) {
+        if self.len() > 1 || state.connected.as_ref().is_none_or(|open| open.index != picked.index) {
             state.connected = None;
         }
     }
@@ -189,7 +196,7 @@ impl Balancer {
         match error {
             CallError::Refused | CallError::NoSuchHost(_) | CallError::Tls(_) => {
                 self.state.borrow_mut().connected = None;
-                self.failed(picked, &error);
+                self.failed(&picked.endpoint, &error);
                 self.unreachable(picked);
                 Failure::NotSent
             }

@@ -226,7 +226,7 @@ impl Client {
     fn call_to(&self, picked: &balancer::Picked, request: Request) -> Call {
         Call {
             command: self.0.process.command_id(),
-            to: picked.endpoint.clone(),
+            to: picked.route.clone(),
             token: self.0.token.borrow().clone(),
             request: request.into(),
         }

@@ -3,10 +3,10 @@
 use calendar::micros::SECOND;
 use etcd::apply::Snapshot;
 use etcd::server::{DataDir, Fields};
-use shell::Process;
+use etcd_api::flags::Settings;
+use shell::{FsError, Process};
 
 use super::report::Report;
-use super::settings::Settings;
 use super::{Ending, Run, code};
 use crate::datadir::{self, IN_USE};
 
@@ -53,6 +53,26 @@ pub fn has_log(process: &Process, wal: &str) -> bool {
     process.fs().list(wal).is_ok_and(|files| files.iter().any(|(name, _)| name.ends_with(".wal")))
 }
 
+/// Creates the directories as the user of the process (etcd: server/etcdserver/bootstrap.go).
+///
+/// # Errors
+/// If that user cannot write there. A full disk only shows later.
+pub fn create(process: &Process, dir: &str) -> Result<(), String> {
+    let member = format!("{dir}/member");
+    let is_new = !process.fs().exists(&process.path(dir));
+
+    match process.fs().mkdir_all(&process.path(&member)) {
+        Ok(()) | Err(FsError::NoSpace) => Ok(()),
+        Err(error) => {
+            let cause = match is_new {
+                true => crate::log::file_error("mkdir", dir, error),
+                false => crate::log::file_error("open", &format!("{dir}/.touch"), error),
+            };
+            Err(format!("cannot access data directory: {cause}"))
+        }
+    }
+}
+
 /// Opens the database and reads the log, and reports errors.
 pub async fn open(
     run: &Run,
@@ -91,11 +111,15 @@ pub async fn open(
         return Ok(());
     }
     let log = DataDir::from_bytes(&log).map_err(|error| Ending::Failed(error.to_string()))?;
+    if database.is_none() && !log.snapshot_files().is_empty() {
+        let error = "failed to find database snapshot file (snap: snapshot file doesn't exist)";
+        let message = "failed to recover v3 backend from snapshot";
+        report.line("panic", "etcdserver/server.go:520", message, none().text("error", error)).await;
+        process.eprint(format!("panic: {message}\n"));
+        return Err(Ending::Said(code::USAGE));
+    }
     if log.snapshot().is_none_or(|snapshot| snapshot.index < settings.values.uint("snapshot-count")) {
         report.info("etcdserver/server.go:513", "No snapshot found. Recovering WAL from scratch!", none()).await;
-    }
-    if database.is_none() && log.snapshot().is_some_and(|snapshot| snapshot.index > 0) {
-        return Err(Ending::Failed(format!("database file ({path}) of the backend is missing")));
     }
     Ok(())
 }

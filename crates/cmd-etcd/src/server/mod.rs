@@ -3,24 +3,23 @@
 //! server/embed/etcd.go). The messages, their order and their fields are those of the original.
 
 mod disk;
-mod flags;
-mod parse;
+mod help;
 mod proxy;
 mod report;
-mod settings;
+mod tls;
 
 use std::rc::Rc;
 
-use etcd::server::Fields;
-use shell::{Candidate, Either, Process, Signal, race};
+use etcd::server::{Config, Fields};
+use etcd_api::flags::urls::{bound, socket};
+use etcd_api::flags::{Refusal, SHADOWED, Settings, Side, UNSET_ADVERTISE, Values, VariableUse};
+use shell::{Either, Process, Signal, race};
 
-use parse::{EnvironmentError, EnvironmentLine, FileError, ParseError, Values};
-use program::Release;
+pub use help::{complete, declare};
 use program::host::{Event, Exit, Host, Launch, Listen, Member};
 use program::transport::Transport;
-use program::{Declaration, DeclaredFlag};
+use program::{Feature, Release};
 use report::Report;
-use settings::{Settings, UNSET_ADVERTISE};
 
 /// Exit codes.
 mod code {
@@ -32,29 +31,13 @@ mod code {
 /// Runs the program of a release on a machine.
 pub async fn run(process: Process, host: Rc<dyn Host>, transport: Rc<dyn Transport>, release: Release) -> i32 {
     match process.args.get(1).map(String::as_str) {
+        Some("gateway" | "grpc-proxy") if host.is_container() => {
+            process.notice("Kubarium does not run etcd's gateway or proxy in a container: it ends; run it on a node.");
+            code::FAILED
+        }
         Some("gateway" | "grpc-proxy") => proxy::run(&process, &transport).await,
         _ => Run { process, host, release }.main().await,
     }
-}
-
-/// Completes the words of a command line.
-pub fn complete(words: &[String]) -> Vec<Candidate> {
-    let word = words.last().map(String::as_str).unwrap_or_default();
-    let flags = flags::GROUPS.iter().flat_map(|group| group.flags);
-    let flags = flags.map(|flag| (format!("--{}", flag.name), flag));
-    let fitting = flags.filter(|(name, _)| word.starts_with('-') && name.starts_with(word));
-    fitting.map(|(text, flag)| Candidate { text, help: flag.usage.to_owned(), complete: true }).collect()
-}
-
-/// The flags of a release.
-pub fn declare(release: &Release) -> Declaration {
-    let declare = |flag: &flags::Flag| DeclaredFlag {
-        names: flag.names(release.is_3_6()).map(|name| format!("--{name}")).collect(),
-        takes_value: flag.kind != flags::Kind::Bool,
-        summary: flag.usage,
-    };
-    let flags = flags::all(release.is_3_6()).map(declare).collect();
-    Declaration { summaries: vec!["runs a member of an etcd cluster"], flags, ..Declaration::default() }
 }
 
 struct Run {
@@ -78,32 +61,17 @@ fn none() -> Fields {
 impl Run {
     async fn main(&self) -> i32 {
         let words = self.process.args.get(1..).unwrap_or_default();
-        let values = match Values::parse(words, self.release.is_3_6()) {
+        self.release.notice().into_iter().for_each(|text| self.process.notice(text));
+        let mut values = match Values::parse(&self.release, words) {
             Ok(values) => values,
-            Err(ParseError::Help) => {
-                self.process.eprint(flags::USAGE);
-                self.process.print(flags::help(self.release.is_3_6())).await;
-                return 0;
-            }
-            Err(ParseError::Bad(message)) => {
-                self.process.eprint(format!("{message}\n{}", flags::USAGE));
-                self.host.report_exit(Exit { member: None, code: code::USAGE, text: message, fields: String::new() });
-                return code::USAGE;
-            }
+            Err(refusal) => return self.refuse(refusal).await,
         };
-        if values.rest.is_empty() && values.bool("version") {
-            let text = format!(
-                "etcd Version: {}\nGit SHA: {GIT_SHA}\nGo Version: {GO_VERSION}\nGo OS/Arch: linux/amd64\n",
-                self.release.version()
-            );
-            self.process.print(text).await;
-            return 0;
-        }
-        let (values, failure) = match self.configure(values).await {
-            Ok(values) => (values, None),
-            Err((values, Ending::Failed(failure))) => (values, Some(failure)),
-            Err((_, Ending::Said(code))) => return code,
+        let failure = match self.configure(&mut values).await {
+            Ok(()) => None,
+            Err(Refusal::Invalid(failure)) => Some(failure),
+            Err(refusal) => return self.refuse(refusal).await,
         };
+
         let settings = Settings::new(values);
         let values = &settings.values;
         let level = values.text("log-level");
@@ -137,55 +105,56 @@ impl Run {
         code
     }
 
-    /// Applies the environment or a configuration file to the settings.
-    async fn configure(&self, mut values: Values) -> Result<Values, (Values, Ending)> {
-        if let Some(word) = values.rest.first() {
-            let words = format!("'{word}' is not a valid flag");
-            return Err((values, Ending::Failed(words)));
+    /// Prints why the program ends before it has set up its log. Returns the exit code.
+    async fn refuse(&self, refusal: Refusal) -> i32 {
+        let code = refusal.code();
+        match refusal {
+            Refusal::Help => {
+                self.process.eprint(help::USAGE);
+                self.process.print(help::text(&self.release)).await;
+            }
+            Refusal::Version => {
+                let build = format!("Git SHA: {GIT_SHA}\nGo Version: {GO_VERSION}\nGo OS/Arch: linux/amd64");
+                self.process.print(format!("etcd Version: {}\n{build}\n", self.release.version())).await;
+            }
+            Refusal::Usage(message) => {
+                self.process.eprint(format!("{message}\n{}", help::USAGE));
+                self.host.report_exit(Exit { member: None, code, text: message, fields: String::new() });
+            }
+            Refusal::Invalid(message) | Refusal::Urls(message) => self.process.eprint(message + "\n"),
+            Refusal::Shadowed(name) => {
+                let fields = none().text("environment-variable", &name);
+                Report::new(&self.process, "info", "").line("fatal", "flags/flag.go:85", SHADOWED, fields).await;
+            }
         }
-        let file = Some(values.text("config-file")).filter(|file| !file.is_empty());
-        if let Some(file) = file.or(self.process.var("ETCD_CONFIG_FILE")).map(str::to_owned) {
-            let content = self.process.fs().read(&self.process.path(&file));
-            let read = match content {
-                Ok(content) => Values::from_file(&String::from_utf8_lossy(&content), self.release.is_3_6()),
-                Err(error) => Err(FileError::Invalid(crate::log::file_error("open", &file, error))),
-            };
-            return match read {
-                Ok(mut values) => {
-                    values.file = Some(file);
-                    Ok(values)
-                }
-                Err(FileError::Invalid(words)) => Err((values, Ending::Failed(words))),
-                Err(FileError::Urls(words)) => {
-                    self.process.eprint(words + "\n");
-                    Err((values, Ending::Said(code::FAILED)))
-                }
-            };
-        }
-        let mut lines = Vec::new();
-        let taken = values.take_environment(&self.process, &mut lines);
+        code
+    }
+
+    /// Applies the environment or a configuration file to the values.
+    async fn configure(&self, values: &mut Values) -> Result<(), Refusal> {
+        let variables: Vec<_> = self.process.env.iter().map(|(name, value)| (name.clone(), value.clone())).collect();
+        let mut uses = Vec::new();
+        let result = values.complete(&variables, &|file| self.read(file), &mut uses);
+
         let report = Report::new(&self.process, "info", "");
-        for line in lines {
-            match line {
-                EnvironmentLine::Used(name, value) => {
+        for variable in uses {
+            match variable {
+                VariableUse::Used(name, value) => {
                     let fields = none().text("variable-name", &name).text("variable-value", &value);
                     report.info("flags/flag.go:113", "recognized and used environment variable", fields).await;
                 }
-                EnvironmentLine::Unknown(text) => {
-                    let fields = none().text("environment-variable", &text);
+                VariableUse::Unknown(name, value) => {
+                    let fields = none().text("environment-variable", &format!("{name}={value}"));
                     report.warn("flags/flag.go:93", "unrecognized environment variable", fields).await;
                 }
             }
         }
-        match taken {
-            Ok(()) => Ok(values),
-            Err(EnvironmentError::Invalid(words)) => Err((values, Ending::Failed(words))),
-            Err(EnvironmentError::Shadowed(name)) => {
-                let text = "conflicting environment variable is shadowed by corresponding command-line flag (either unset environment variable or disable flag))";
-                report.line("fatal", "flags/flag.go:85", text, none().text("environment-variable", &name)).await;
-                Err((values, Ending::Said(code::FAILED)))
-            }
-        }
+        result
+    }
+
+    fn read(&self, file: &str) -> Result<Vec<u8>, String> {
+        let content = self.process.fs().read(&self.process.path(file));
+        content.map(|content| content.to_vec()).map_err(|error| crate::log::file_error("open", file, error))
     }
 
     async fn warn_of_single_port(&self, report: &Report<'_>) {
@@ -199,7 +168,7 @@ impl Run {
             let text = "loaded server configuration, other configuration command line flags and environment variables \
                         will be ignored if provided";
             report.info("etcdmain/config.go:367", text, none().text("path", file)).await;
-        } else if values.is_set("enable-v2") && !self.release.is_3_4() {
+        } else if values.is_set("enable-v2") && self.release.has(Feature::ApiV2Deprecated) {
             let text = "--enable-v2 is deprecated in 3.5 and will be decommissioned in 3.6.";
             report.warn("etcdmain/config.go:389", text, none()).await;
         }
@@ -250,11 +219,11 @@ impl Run {
         self.warn_of_single_port(report).await;
         let fields = none().texts("listen-peer-urls", &settings.listen_peer);
         report.info("embed/etcd.go:140", "configuring peer listeners", fields).await;
-        if settings.has_tls("peer-") {
-            let fields = none().text("tls-info", &settings.tls_info("peer-")).texts("cipher-suites", &[]);
+        if let Some(info) = tls::info(settings, Side::Peers) {
+            let fields = none().text("tls-info", &info).texts("cipher-suites", &[]);
             report.info("embed/etcd.go:528", "starting with peer TLS", fields).await;
         }
-        let peers = match self.listen(settings, &settings.listen_peer, "peer-") {
+        let peers = match self.listen(settings, Side::Peers) {
             Err(Ending::Failed(error)) => {
                 let fields = none().text("error", &error);
                 report.line("error", "embed/etcd.go:570", "creating peer listener failed", fields).await;
@@ -264,49 +233,56 @@ impl Run {
         };
         let fields = none().texts("listen-client-urls", &settings.listen_client);
         report.info("embed/etcd.go:148", "configuring client listeners", fields).await;
-        let clients = self.listen(settings, &settings.listen_client, "")?;
-        let metrics = settings.values.urls("listen-metrics-urls");
-        let metrics: Vec<String> = metrics.into_iter().filter(|url| !url.is_empty()).collect();
-        if metrics.iter().any(|url| url.starts_with("https://")) && !settings.has_tls("") {
-            let why = "client TLS key/cert (--cert-file, --key-file) must be provided for metrics secure url";
-            return Err(Ending::Failed(why.into()));
-        }
-        let metrics = self.listen(settings, &metrics, "")?;
-        settings.check_compaction().map_err(Ending::Failed)?;
+        let clients = self.listen(settings, Side::Clients)?;
+        let metrics = self.listen(settings, Side::Metrics)?;
+
         let data = self.process.path(&settings.data_dir);
-        let wal = self.process.path(&settings.wal_dir());
+        let wal = settings.wal_dir().map_or_else(|| machine_api::wal_dir(&data), |dir| self.process.path(dir));
         let initialized = disk::has_log(&self.process, &wal);
-        let members = if initialized { Vec::new() } else { settings.members().map_err(Ending::Failed)? };
-        let known = program::resolver::hosts(&self.process.fs());
-        let is_unknown = |url: &str| {
-            let host = parse::socket(url).0;
-            !machine_api::is_own(&host) && !known.iter().any(|(name, address)| [name, address].contains(&&host))
-        };
-        if members.len() > 1 && members.iter().any(|(_, url)| is_unknown(url)) {
-            self.process.notice("Kubarium runs the etcd members that you start only on the machines of this world: those at other addresses never answer; give each member its own ports on 127.0.0.1, or use the nodes of a cluster.");
-        }
-        if settings.values.bool("experimental-compact-hash-check-enabled") {
-            self.process.notice(
-                "Kubarium's etcd does not compare hashes after a compaction; use --experimental-corrupt-check-time.",
-            );
-        }
-        if !settings.values.text("discovery").is_empty() || !settings.values.text("discovery-srv").is_empty() {
-            return Err(Ending::Failed("this world has no discovery service; use --initial-cluster".into()));
-        }
+        let members = settings.members(initialized).map_err(Ending::Failed)?;
+        self.give_notices(settings, &members);
+
         self.say_settings(settings, report, initialized).await;
         disk::open(self, settings, report, &data, &wal, initialized).await?;
         if !initialized {
             settings.check_bootstrap(&members).map_err(Ending::Failed)?;
         }
-        let config = settings.config(&self.release, &self.process, members);
+        disk::create(&self.process, &settings.data_dir).map_err(Ending::Failed)?;
+
+        let config = settings.config(members, self.base_config());
         let launch = Launch { config, data_dir: data, wal_dir: wal, clients, peers, metrics };
-        Ok(self.host.launch(self.process.command_id(), launch))
+        Ok(self.host.launch(&self.process, launch))
     }
 
-    fn listen(&self, settings: &Settings, urls: &[String], prefix: &str) -> Result<Vec<Listen>, Ending> {
-        let listens = settings.listens(&self.process, urls, prefix).map_err(Ending::Failed)?;
+    fn listen(&self, settings: &Settings, side: Side) -> Result<Vec<Listen>, Ending> {
+        tls::make_certificate(&self.process, settings, side).map_err(Ending::Failed)?;
+        let listens = settings.listeners(side, &|file| self.read(file)).map_err(Ending::Failed)?;
         listens.iter().try_for_each(|at| self.host.can_listen(at)).map_err(Ending::Failed)?;
         Ok(listens)
+    }
+
+    fn give_notices(&self, settings: &Settings, members: &[(String, String)]) {
+        let known = program::resolver::hosts(&self.process.fs());
+        let is_unknown = |url: &str| {
+            let host = socket(url).0;
+            !machine_api::is_own(&host) && !known.iter().any(|(name, address)| [name, address].contains(&&host))
+        };
+        if !self.host.is_container() && members.len() > 1 && members.iter().any(|(_, url)| is_unknown(url)) {
+            self.process.notice("Kubarium runs the etcd members that you start only on the machines of this world: those at other addresses never answer; give each member its own ports on 127.0.0.1, or use the nodes of a cluster.");
+        }
+
+        settings.values.notice(&|_| false).into_iter().for_each(|text| self.process.notice(text));
+    }
+
+    /// What a member gets from its machine instead of its flags.
+    fn base_config(&self) -> Config {
+        let epoch = self.process.wall_clock().saturating_sub_unsigned(self.process.now()) / 1_000_000;
+        Config {
+            epoch: u64::try_from(epoch).unwrap_or(0),
+            seed: self.process.random(),
+            hosts: program::resolver::hosts(&self.process.fs()),
+            ..Config::default()
+        }
     }
 
     /// Prints the long log message with all settings (etcd: server/embed/etcd.go, `print`).
@@ -317,7 +293,7 @@ impl Run {
             0 => 2 * 1024 * 1024 * 1024,
             quota => quota,
         };
-        let retention = go_compat::format_duration(settings.compaction_retention());
+        let retention = go_compat::format_duration(settings.compaction_retention().unwrap_or(0));
         let unless_known = |text: &str| if initialized { String::new() } else { text.to_owned() };
         let star = ["*".to_owned()];
         let fields = none()
@@ -341,12 +317,12 @@ impl Run {
             .raw("snapshot-count", values.uint("snapshot-count"))
             .raw("max-wals", values.uint("max-wals"))
             .raw("max-snapshots", values.uint("max-snapshots"))
-            .raw("snapshot-catchup-entries", values.uint("experimental-snapshot-catchup-entries"))
+            .raw("snapshot-catchup-entries", values.uint("snapshot-catchup-entries"))
             .texts("initial-advertise-peer-urls", &settings.advertise_peer)
             .texts("listen-peer-urls", &settings.listen_peer)
             .texts("advertise-client-urls", &settings.advertise_client)
             .texts("listen-client-urls", &settings.listen_client)
-            .texts("listen-metrics-urls", &values.urls("listen-metrics-urls"))
+            .texts("listen-metrics-urls", &settings.listen_metrics)
             .texts("cors", &star)
             .texts("host-whitelist", &star)
             .text("initial-cluster", &unless_known(&settings.initial_cluster))
@@ -357,15 +333,15 @@ impl Run {
             .raw("max-concurrent-streams", values.uint("max-concurrent-streams"))
             .raw("pre-vote", values.bool("pre-vote"))
             .raw("initial-corrupt-check", values.bool("experimental-initial-corrupt-check"))
-            .text("corrupt-check-time-interval", values.text("experimental-corrupt-check-time"))
+            .text("corrupt-check-time-interval", values.text("corrupt-check-time"))
             .raw("compact-check-time-enabled", values.bool("experimental-compact-hash-check-enabled"))
-            .text("compact-check-time-interval", values.text("experimental-compact-hash-check-time"))
+            .text("compact-check-time-interval", values.text("compact-hash-check-time"))
             .text("auto-compaction-mode", values.text("auto-compaction-mode"))
             .text("auto-compaction-retention", &retention)
             .text("auto-compaction-interval", &retention)
             .text("discovery-url", values.text("discovery"))
             .text("discovery-proxy", values.text("discovery-proxy"))
-            .text("downgrade-check-interval", values.text("experimental-downgrade-check-time"));
+            .text("downgrade-check-interval", values.text("downgrade-check-time"));
         report.info("embed/etcd.go:323", "starting an etcd server", fields).await;
     }
 
@@ -376,8 +352,15 @@ impl Run {
         let mut last = String::new();
         loop {
             let event = match ready && stopping.is_none() {
-                false => member.next().await,
+                // The kernel does not end process 1 for a signal, so Go's runtime exits by itself.
+                false if stopping.is_none() && self.process.pid() == 1 => {
+                    match race(self.process.catch(&[Signal::Int, Signal::Term]), member.next()).await {
+                        Either::First(_) => return code::USAGE,
+                        Either::Second(event) => event,
+                    }
+                }
                 // Until the member is ready, signals have their default effect.
+                false => member.next().await,
                 true => match race(self.process.catch(&[Signal::Int, Signal::Term]), member.next()).await {
                     Either::Second(event) => event,
                     Either::First(signal) => {
@@ -399,7 +382,7 @@ impl Run {
                     ready = true;
                     self.say_ready(settings, report).await;
                 }
-                Event::Answer(_) | Event::Printed(_) => {}
+                Event::Answer(_) | Event::Printed(_) | Event::Peers(_) => {}
                 Event::Killed => self.process.die_of(Signal::Kill).await,
                 Event::Ended { code } => return self.ended(settings, report, stopping, ready, &last, code).await,
             }
@@ -417,12 +400,15 @@ impl Run {
     ) -> i32 {
         if let Some(signal) = stopping {
             for url in &settings.listen_peer {
-                let address = address(url);
+                let address = bound(url);
                 let fields = || none().text("address", &address);
                 report.info("embed/etcd.go:613", "stopping serving peer traffic", fields()).await;
                 report.info("embed/etcd.go:618", "stopped serving peer traffic", fields()).await;
             }
             report.info("embed/etcd.go:410", "closed etcd server", Self::closing_fields(settings)).await;
+            if self.process.pid() == 1 {
+                return 0;
+            }
             self.process.die_of(signal).await;
         }
         if last.contains("permanently removed") {
@@ -438,11 +424,11 @@ impl Run {
     }
 
     async fn say_serving(&self, settings: &Settings, report: &Report<'_>, id: u64) {
-        if settings.has_tls("") {
-            let fields = none().text("tls-info", &settings.tls_info("")).texts("cipher-suites", &[]);
+        if let Some(info) = tls::info(settings, Side::Clients) {
+            let fields = none().text("tls-info", &info).texts("cipher-suites", &[]);
             report.info("embed/etcd.go:762", "starting with client TLS", fields).await;
         }
-        if settings.values.bool("enable-v2") {
+        if settings.values.bool("enable-v2") && self.release.has(Feature::ApiV2Deprecated) {
             let text = "Flag `enable-v2` is deprecated and will get removed in etcd 3.6.";
             report.warn("embed/etcd.go:775", text, none()).await;
         }
@@ -452,10 +438,10 @@ impl Run {
             .texts("listen-peer-urls", &settings.listen_peer)
             .texts("advertise-client-urls", &settings.advertise_client)
             .texts("listen-client-urls", &settings.listen_client)
-            .texts("listen-metrics-urls", &settings.values.urls("listen-metrics-urls"));
+            .texts("listen-metrics-urls", &settings.listen_metrics);
         report.info("embed/etcd.go:292", "now serving peer/client/metrics", fields).await;
         for url in &settings.listen_peer {
-            let address = address(url);
+            let address = bound(url);
             let fields = || none().text("address", &address);
             report.info("embed/etcd.go:633", "serving peer traffic", fields()).await;
             report.info("embed/etcd.go:603", "cmux::serve", fields()).await;
@@ -467,7 +453,7 @@ impl Run {
         report.info("etcdmain/main.go:44", "notifying init daemon", none()).await;
         report.info("etcdmain/main.go:50", "successfully notified init daemon", none()).await;
         for url in &settings.listen_client {
-            let fields = none().text("traffic", "grpc+http").text("address", &address(url));
+            let fields = none().text("traffic", "grpc+http").text("address", &bound(url));
             if url.starts_with("https://") {
                 report.info("embed/serve.go:275", "serving client traffic securely", fields).await;
             } else {
@@ -481,11 +467,3 @@ impl Run {
 /// The commit from which the release was built.
 const GIT_SHA: &str = "7d2060245";
 const GO_VERSION: &str = "go1.25.9";
-
-/// The host and port of a listener's address.
-fn address(url: &str) -> String {
-    match parse::socket(url) {
-        (host, port) if host == "0.0.0.0" || host == "::" => format!("[::]:{port}"),
-        (host, port) => format!("{host}:{port}"),
-    }
-}

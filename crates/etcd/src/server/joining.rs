@@ -47,7 +47,7 @@ impl Server {
         let others = self.config.initial_cluster.iter().filter(|(_, url)| !own.contains(url));
         let asked: SortedSet<NodeId> = others
             .filter_map(|(_, url)| self.config.node_at(url))
-            .filter(|node| self.config.refusal(*node).is_none())
+            .filter(|node| self.config.peer_failure(*node).is_none_or(|failure| failure.dial_error.is_none()))
             .collect();
         asked.iter().for_each(|node| out.send(*node, Msg::AskMembers));
         let patience = if is_new { SHORT_PATIENCE } else { PATIENCE };

@@ -1,5 +1,6 @@
 //! The connections between members, and their age (etcd: server/etcdserver/api/rafthttp).
 
+use etcd_api::PeerFailure;
 use sorted::SortedMap;
 
 use sim::{Micros, NodeId, Time};
@@ -117,21 +118,33 @@ impl Process {
         self.say("warn", "etcdserver/raft.go:416", text, fields);
     }
 
-    /// Why no message of a machine arrives. An open connection outlasts a change of a certificate.
-    pub(crate) fn refusal(&self, node: NodeId) -> Option<&str> {
-        self.config.refusal(node).filter(|_| self.member_at(node).and_then(|id| self.peers.active_since(id)).is_none())
+    /// Whether no message of a machine arrives.
+    pub(crate) fn is_refused(&self, node: NodeId) -> bool {
+        self.config.peer_failure(node).is_some_and(|failure| failure.is_mutual && self.takes_effect(failure))
     }
 
-    /// Logs the handshakes that fail (etcd: rafthttp/probing_status.go).
+    /// An open connection outlasts a change of a certificate.
+    fn takes_effect(&self, failure: &PeerFailure) -> bool {
+        failure.breaks_connections || self.member_at(failure.node).and_then(|id| self.peers.active_since(id)).is_none()
+    }
+
+    /// Logs the connections that fail (etcd: rafthttp/probing_status.go, server/embed/config_logging.go).
     pub(crate) fn probe_peers(&mut self) {
         if !self.ticks.is_multiple_of(PROBE_TICKS) {
             return;
         }
-        for (node, why) in self.config.refused_peers.clone() {
-            let Some(peer) = self.refusal(node).and(self.member_at(node)) else { continue };
-            let fields = Fields::default().text("round-tripper-name", "ROUND_TRIPPER_RAFT_MESSAGE");
-            let fields = fields.id("remote-peer-id", peer).text("rtt", "0s").text("error", &why);
-            self.say("warn", "rafthttp/probing_status.go:68", "prober detected unhealthy status", fields);
+
+        for failure in self.config.peer_failures.clone() {
+            let Some(peer) = self.member_at(failure.node).filter(|_| self.takes_effect(&failure)) else { continue };
+            if let Some((address, error)) = &failure.rejection {
+                let port = 32_768 + self.ticks % 14_116 * 2;
+                self.say_rejected("peer", &format!("{address}:{port}"), error);
+            }
+            if let Some(error) = &failure.dial_error {
+                let fields = Fields::default().text("round-tripper-name", "ROUND_TRIPPER_RAFT_MESSAGE");
+                let fields = fields.id("remote-peer-id", peer).text("rtt", "0s").text("error", error);
+                self.say("warn", "rafthttp/probing_status.go:68", "prober detected unhealthy status", fields);
+            }
         }
     }
 

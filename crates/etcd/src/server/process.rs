@@ -247,7 +247,7 @@ impl Process {
 
     fn message(&mut self, from: NodeId, msg: Msg, out: &mut Effects) {
         match msg {
-            _ if self.refusal(from).is_some() => {}
+            _ if self.is_refused(from) => {}
             Msg::Peer(peer) => self.peer_message(from, Arc::unwrap_or_clone(peer), out),
             Msg::LinkHeartbeat { member, cluster } => {
                 if cluster != self.identity.cluster {

@@ -55,7 +55,7 @@ impl Process {
                 }
             }
             Message::Dial { id } => out.send(from, Message::Accepted { id }.into()),
-            Message::Rejected { address, error } => self.say_rejected(&address, &error),
+            Message::Rejected { address, error } => self.say_rejected("client", &address, &error),
             Message::StreamSend { id, request: net::Request::Etcd(request) } => {
                 self.stream_send(from, id, request, out)
             }

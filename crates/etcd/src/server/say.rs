@@ -326,10 +326,10 @@ impl Process {
         self.say("warn", "rafthttp/stream.go:653", text, fields.text("error", "cluster ID mismatch"));
     }
 
-    /// Logs a failed TLS handshake of a client (etcd: server/embed/config_logging.go).
-    pub(crate) fn say_rejected(&mut self, address: &str, error: &str) {
+    /// Logs a failed TLS handshake of a `client` or a `peer` (etcd: server/embed/config_logging.go).
+    pub(crate) fn say_rejected(&mut self, side: &str, address: &str, error: &str) {
         let fields = Fields::default().text("remote-addr", address).text("server-name", "").text("error", error);
-        self.say("warn", "embed/config_logging.go:177", "rejected connection on client endpoint", fields);
+        self.say("warn", "embed/config_logging.go:177", &format!("rejected connection on {side} endpoint"), fields);
     }
 
     /// Logs a slow disk write (etcd: server/wal/wal.go, `sync`).

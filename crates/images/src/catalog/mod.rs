@@ -7,6 +7,7 @@ mod certgen;
 mod control_plane;
 mod curl;
 mod echoserver;
+mod etcd;
 mod file_server;
 mod gateway;
 mod gateway_proxy;

@@ -1,6 +1,7 @@
 //! The network for programs in containers: names are resolved as by the C library, and packets pass through the rules
 //! of the node.
 
+mod grpc;
 mod port;
 mod visits;
 
@@ -73,6 +74,9 @@ impl State {
 pub trait NodeNetwork: Transport {
     /// Whether a process of the node listens at this address.
     fn listens(&self, host: &str, port: u16) -> bool;
+
+    /// The endpoint under which the world knows one that a process of the node dials.
+    fn locate(&self, to: &Endpoint) -> Endpoint;
 }
 
 /// The network of a container.
@@ -83,20 +87,31 @@ pub struct PodNet {
     image: Rc<str>,
     ip: Rc<str>,
     stand_in: Option<Rc<StandIn>>,
-    /// The node's own network, if the container uses it.
-    node: Option<Rc<dyn NodeNetwork>>,
+    /// The node's own network, and whether the container uses it.
+    node: Rc<dyn NodeNetwork>,
+    on_host_network: bool,
     /// The web servers outside of the cluster.
     web: Option<Web>,
 }
 
 impl PodNet {
     pub fn new(spec: &Spec, files: &Files, node: &(impl NodeNetwork + Clone + 'static)) -> Self {
-        let (web, node) = (node.web(), spec.on_host_network.then(|| Rc::new(node.clone()) as Rc<dyn NodeNetwork>));
+        let web = node.web();
+        let node = Rc::new(node.clone());
         let image = spec.image.as_str().into();
         let stand_in = spec.stand_in.clone().map(Rc::<StandIn>::from);
         let wiring = stand_in.as_ref().map(|one| one.wiring.clone()).unwrap_or_default();
         let state = Rc::new(RefCell::new(State { wiring, ..State::default() }));
-        Self { state, files: files.clone(), image, ip: spec.ip.as_str().into(), stand_in, node, web }
+        Self {
+            state,
+            files: files.clone(),
+            image,
+            ip: spec.ip.as_str().into(),
+            stand_in,
+            node,
+            on_host_network: spec.on_host_network,
+            web,
+        }
     }
 
     /// The network for a copy of the container. It ignores responses to requests of the original.
@@ -128,7 +143,7 @@ impl PodNet {
     }
 
     /// Opens a port for the image's server until [`Self::unbind`]. Returns `false` if the port is in use in the pod.
-    pub(crate) async fn bind(&self, port: u16, is_local: bool) -> bool {
+    pub async fn bind(&self, port: u16, is_local: bool) -> bool {
         let is_own = self.is_bound(port) || self.state.borrow().listens.contains(&port);
         let is_free =
             !is_own && self.ask(|flow| Event::Binds { flow, port, is_local }).await == Some(PacketAnswer::Connected);
@@ -138,12 +153,13 @@ impl PodNet {
         is_free
     }
 
-    pub(crate) fn is_bound(&self, port: u16) -> bool {
+    /// Whether [`Self::bind`] has opened a port.
+    pub fn is_bound(&self, port: u16) -> bool {
         self.state.borrow().bound.contains(&port)
     }
 
     /// Closes ports of the image's server.
-    pub(crate) fn unbind(&self, closes: impl Fn(u16) -> bool) {
+    pub fn unbind(&self, closes: impl Fn(u16) -> bool) {
         let mut state = self.state.borrow_mut();
         state.bound.retain(|port| !closes(*port));
         state.report_ports();
@@ -182,7 +198,8 @@ impl PodNet {
         self.report(Event::Wrote { id: 0, channel: Channel::Out, data: format!("{line}\n").into() });
     }
 
-    pub(crate) fn report(&self, event: Event) {
+    /// Sends an event to the node.
+    pub fn report(&self, event: Event) {
         self.state.borrow_mut().sent.push(event);
     }
 
@@ -374,7 +391,12 @@ impl PodNet {
 
     /// The node's network, if the container uses it and a process of the node listens on the port.
     fn node_network(&self, to: &Endpoint) -> Option<&dyn NodeNetwork> {
-        self.node.as_deref().filter(|net| net.listens(&to.host, to.port))
+        (self.on_host_network && self.node.listens(&to.host, to.port)).then_some(&*self.node)
+    }
+
+    /// The node's network, if it carries a call. Those to etcd follow [`Transport::connect_grpc`].
+    fn carrier(&self, call: &Call) -> Option<&dyn NodeNetwork> {
+        if matches!(call.request, Request::Etcd(_)) { Some(&*self.node) } else { self.node_network(&call.to) }
     }
 }
 
@@ -432,6 +454,10 @@ impl Transport for PodNet {
         Box::pin(async move { net.address(&to).await.map(|_| ()) })
     }
 
+    fn connect_grpc(&self, command: u64, to: &Endpoint) -> LocalBoxFuture<'static, Result<Endpoint, CallError>> {
+        Box::pin(self.clone().open_grpc(command, to.clone()))
+    }
+
     fn dial(&self, _command: u64, to: &Endpoint) -> LocalBoxFuture<'static, Result<(), CallError>> {
         let (net, to) = (self.clone(), to.clone());
         Box::pin(async move {
@@ -484,7 +510,7 @@ impl Transport for PodNet {
     }
 
     fn call(&self, call: Call) -> LocalBoxFuture<'static, Result<Response, CallError>> {
-        match self.node_network(&call.to) {
+        match self.carrier(&call) {
             Some(net) => net.call(call),
             None => {
                 let net = self.clone();
@@ -494,7 +520,7 @@ impl Transport for PodNet {
     }
 
     fn stream(&self, call: Call) -> Box<dyn CallStream> {
-        match self.node_network(&call.to) {
+        match self.carrier(&call) {
             Some(net) => net.stream(call),
             None => Box::new(SingleResponse { net: self.clone(), call: Some(call) }),
         }

@@ -1,7 +1,7 @@
 //! The server as a client of etcd and of kubelets (`storage/storagebackend/factory/etcd3.go`, `pkg/kubelet/client`).
 
 use net::Url;
-use sim::Time;
+use sim::{NodeId, Time};
 
 use crate::authz::{self, Attributes};
 use crate::server::state::{Out, Server};
@@ -20,6 +20,16 @@ impl Server {
         };
         let results: Vec<_> = self.config.etcd_servers.iter().map(connect).collect();
         let error = results.first()?.clone().err();
+
+        // With authentication, the common name is the user (etcd: server/auth/store.go, `AuthInfoFromTLS`).
+        let token = |(target, result): (&Target, &Result<NodeId, ConnectError>)| {
+            let member =
+                *result.as_ref().ok().filter(|member| self.network.checks_clients(**member, target.url.port))?;
+            let certificate = target.tls.identity.as_ref()?.as_ref().ok()?;
+            Some((member, etcd::rpc::token_of_certificate(&certificate.subject)))
+        };
+        self.backend.tokens = self.config.etcd_servers.iter().zip(&results).filter_map(token).collect();
+
         let members: Vec<_> = results.into_iter().flatten().collect();
         self.backend.members = if members.is_empty() { vec![NOBODY] } else { members };
         error

@@ -27,6 +27,14 @@ impl Kubelet {
             invocation.arguments.iter_mut().for_each(|word| *word = word.replace(&reference, &self.config.name));
         }
 
+        if super::statics::is_etcd(&invocation.arguments)
+            && !spec["env"].is_null()
+            && let Some(made) = self.runtime.sandbox(uid).and_then(|sandbox| sandbox.last(spec["name"].text()))
+            && let Some(container) = self.container_of(uid, &made.id, &Default::default())
+        {
+            invocation.arguments = container.spec.args;
+            invocation.variables = container.spec.env.to_vec();
+        }
         if !worker.is_static {
             let (namespace, account) = (worker.pod.namespace(), worker.pod.text("/spec/serviceAccountName"));
             let groups = ["system:serviceaccounts", &format!("system:serviceaccounts:{namespace}")].map(str::to_owned);

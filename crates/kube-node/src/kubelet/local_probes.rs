@@ -3,7 +3,7 @@
 
 use super::actor::Kubelet;
 use super::probes::port;
-use crate::listeners::{Listener, listener};
+use crate::listeners::{self, Listener};
 use json::Value;
 use kube_runtime::Msg;
 use kube_runtime::client::Out;
@@ -72,8 +72,8 @@ impl Target {
     }
 
     /// What a client finds before it can send its request.
-    fn connect(&self, words: &[&str]) -> Result<Listener, String> {
-        let found = listener(words, &self.host, self.port).ok_or_else(|| self.refused())?;
+    fn connect(&self, found: Option<Listener>) -> Result<Listener, String> {
+        let found = found.ok_or_else(|| self.refused())?;
         match &self.http {
             Some(("https", _)) if !found.is_tls => Err(self.error("http: server gave HTTP response to HTTPS client")),
             Some(("http", _)) if found.is_tls => Err("HTTP probe failed with statuscode: 400".to_owned()),
@@ -106,7 +106,9 @@ impl Kubelet {
         let target = Target::of(spec, settings, &self.config.ip);
         let words = ["command", "args"].into_iter().flat_map(|field| spec[field].items());
         let words: Vec<&str> = words.filter_map(Value::as_str).collect();
-        let listener = match target.connect(&words) {
+        let found = listeners::listener(&words, &target.host, target.port)
+            .or_else(|| listeners::find(&self.runtime.last_with_process(process)?.sockets, &target.host, target.port));
+        let listener = match target.connect(found) {
             Ok(listener) => listener,
             Err(why) => return self.record_result(now, &probe.0, &probe.1, probe.2, Err(why), out),
         };

@@ -16,6 +16,7 @@ mod daemon;
 mod decisions;
 mod env_files;
 mod environment;
+mod etcd;
 mod eviction;
 mod hooks;
 mod host;

@@ -40,6 +40,8 @@ pub(super) struct Container {
     pub(super) message: String,
     /// The separate process of the simulation, if it has one.
     pub(super) process: Option<NodeId>,
+    /// The sockets of that process, unless its command line is enough to find them.
+    pub(super) sockets: Vec<crate::listeners::Socket>,
     /// The last message to the host about it.
     pub(super) sent: Option<Arc<kube_runtime::host::Container>>,
     /// The output with its times.
@@ -312,6 +314,7 @@ impl Runtime {
             reason: None,
             message: String::new(),
             process,
+            sockets: Vec::new(),
             sent: None,
             printed: VecDeque::new(),
             is_resized: false,
@@ -391,14 +394,15 @@ impl Runtime {
         self.news.extend(news);
     }
 
+    /// The latest container that has run a separate process.
+    pub(super) fn last_with_process(&mut self, process: NodeId) -> Option<&mut Container> {
+        let all = self.sandboxes.values_mut().flat_map(|sandbox| &mut sandbox.containers);
+        all.filter(|container| container.process == Some(process)).max_by_key(|container| container.started)
+    }
+
     /// Stores the output of a process, which may have ended since.
     pub(super) fn printed(&mut self, now: Time, process: NodeId, lines: &[String]) {
-        let all = self.sandboxes.values_mut().flat_map(|sandbox| &mut sandbox.containers);
-        let Some(container) =
-            all.filter(|container| container.process == Some(process)).max_by_key(|container| container.started)
-        else {
-            return;
-        };
+        let Some(container) = self.last_with_process(process) else { return };
         for line in lines {
             // All lines have different times, so that a follower can distinguish them.
             let at = container.printed.back().map_or(now, |(last, _)| now.max(*last + Micros(1)));

@@ -13,7 +13,6 @@ use kube_runtime::Clock;
 use kube_runtime::Invocation;
 use kube_runtime::Msg;
 use kube_runtime::client::{Out, kinds};
-use kube_runtime::{etcd_ports, flags};
 use sim::{Micros, NodeId, Time};
 use std::sync::{Arc, LazyLock};
 
@@ -172,14 +171,8 @@ impl Kubelet {
 
     /// Starts a process.
     pub(super) fn launch(&mut self, now: Time, process: NodeId, invocation: Invocation, out: &mut Out) {
-        if let Some(why) = refusal_of_etcd(&invocation) {
-            let time = Clock { epoch: self.config.epoch }.micros(now);
-            let place = "etcdmain/etcd.go:183";
-            let line = format!(
-                r#"{{"level":"fatal","ts":{time:?},"caller":{place:?},"msg":"discovery failed","error":{why:?}}}"#
-            );
-            self.runtime.printed(now, process, &[line]);
-            return self.process_ended(now, process, Some(1));
+        if is_etcd(&invocation.arguments) && !self.open_etcd(now, process, &invocation) {
+            return;
         }
         let invocation = Arc::new(invocation);
         match self.host_of(process) {
@@ -325,10 +318,9 @@ impl Kubelet {
     }
 }
 
-/// Why etcd does not start with its flags and files. The other components check theirs themselves.
-fn refusal_of_etcd(invocation: &Invocation) -> Option<String> {
-    invocation.arguments.first().filter(|program| container_api::base_name(program) == "etcd")?;
-    flags::check("etcd", &invocation.arguments).and_then(|()| etcd_ports::open(invocation)).err()
+/// Whether a command line starts etcd.
+pub(super) fn is_etcd(arguments: &[String]) -> bool {
+    arguments.first().is_some_and(|program| container_api::base_name(program) == "etcd")
 }
 
 /// Why a component refuses its command line, in a container that gets no separate process.
@@ -339,7 +331,7 @@ pub(super) fn flag_error(image: &str, argv: &[&str]) -> Option<String> {
     }
 
     let arguments: Vec<String> = argv.iter().map(|word| (*word).to_owned()).collect();
-    flags::check(program, &arguments).err()
+    kube_runtime::flags::check(program, &arguments).err()
 }
 
 /// Whether a mirror pod has ended, but its static pod has not. A pod that has ended cannot start again.

@@ -1,5 +1,6 @@
 //! The files in a container: those of its image, and those from the runtime and the kubelet.
 
+use super::etcd::ContainerHost;
 use crate::Code;
 use container_api::{Base, Spec, Volume, find};
 use images::Login;
@@ -177,11 +178,34 @@ pub(super) fn hide_server(files: &Files, spec: &mut Spec) {
 }
 
 /// Installs the programs that use the network. Returns the names of those that only exist in images.
-pub(super) fn install(os: &Os, spec: &Spec, net: &PodNet, setup: &Setup, code: Code) -> Vec<&'static str> {
+pub(super) fn install(
+    os: &Os,
+    spec: &Spec,
+    (net, host): (&PodNet, &ContainerHost),
+    setup: &Setup,
+    code: Code,
+) -> Vec<&'static str> {
     let image = find(&spec.image);
-    let (transport, release) = (Rc::new(net.clone()), Release::new(&setup.version));
-    let programs =
-        code.programs(Environment { transport, release, runs_moved_commands: false, node: None, host: None });
+    let transport = Rc::new(net.clone());
+    let tagged = container_api::tag(&spec.image);
+    let release = Release::new(if image.name == "etcd" && tagged.contains('.') { tagged } else { &setup.version });
+    let environment = |host| Environment {
+        transport: transport.clone(),
+        release: release.clone(),
+        runs_moved_commands: false,
+        node: None,
+        host,
+    };
+
+    // Other tools take a machine without a host for a container.
+    let with_host = Rc::new(environment(Some(Rc::new(host.clone()))));
+    let packages = code.packages.iter().filter(|package| package.listings.iter().any(|it| it.names == ["etcd"]));
+    for (name, _, program) in packages.flat_map(|package| package.programs(&with_host)).filter(|it| it.0 == "etcd") {
+        install_own(os, spec, name, program);
+    }
+    host.follow_data_dirs(os);
+
+    let programs = code.programs(environment(None));
     for (name, _, program) in programs.into_iter().filter(|(_, listing, _)| listing.in_containers) {
         // BusyBox has its own `ps`.
         if name == "ps" && image.base == Base::Busybox {

@@ -7,6 +7,8 @@
 mod accounts;
 mod chroot;
 mod described;
+mod etcd;
+mod events;
 mod files;
 mod guard;
 mod input;
@@ -19,24 +21,18 @@ use crate::Code;
 use crate::podman::{Podman, SharedPodman};
 use crate::ssh::{self, RemoteCall};
 use container_api::{Channel, Event, Neighbour, Spec, Task, Volume};
+use etcd::ContainerHost;
 use images::net::PodNet;
 use images::{Context, Server};
 use machine_api::Setup;
 use protocol::disks::{FileRecord, Owner};
 use shell::{
-    Child, ExitStatus, Files, Limits, LocalBoxFuture, Os, Pool, Progress, Pty, Session, Signal, SpawnError, Stdio,
-    Stream, Used, Vfs,
+    Child, Files, Limits, LocalBoxFuture, Os, Pool, Progress, Pty, Session, Signal, SpawnError, Stdio, Used, Vfs,
 };
 use sim::NodeId;
 use sorted::SortedMap;
 use std::rc::Rc;
 
-/// The maximum length of a termination message, in characters (`pkg/kubelet/container`,
-/// `MaxContainerTerminationMessageLength`).
-const MESSAGE_MAX: usize = 4_096;
-/// The step in which disk usage is reported, and the size of an empty volume, in bytes.
-const STEP: u64 = 64 << 10;
-const EMPTY: u64 = 256;
 /// The memory for the files of all containers and volumes, in bytes.
 const FILES_MAX: u64 = 256 << 20;
 const FILES_FULL: &str = "Kubarium stores at most 64 MiB in a container or a volume, and 256 MiB in all of them: further \
@@ -82,6 +78,9 @@ pub trait Runtime {
     /// The events since the last call, with their nodes.
     fn take_events(&mut self) -> Vec<(NodeId, Vec<u8>)>;
 
+    /// The files of a container or a volume, by its name in the paths of the world.
+    fn files(&self, name: &str) -> Option<Files>;
+
     /// The files of the volumes that survive a power cut.
     fn capture_volumes(&self) -> Vec<(Owner, Vec<FileRecord>)>;
 
@@ -112,6 +111,7 @@ struct Container {
     spec: Spec,
     os: Os,
     net: PodNet,
+    host: ContainerHost,
     programs: SortedMap<u64, Running>,
     /// The programs that only its image contains.
     tools: Vec<&'static str>,
@@ -277,6 +277,13 @@ impl Runtime for Containers {
         std::mem::take(&mut self.events)
     }
 
+    fn files(&self, name: &str) -> Option<Files> {
+        match etcd::volume_name(name) {
+            Some(volume) => self.volumes.get(volume).cloned(),
+            None => self.all.values().find_map(|container| container.files_if_named(name)),
+        }
+    }
+
     fn capture_volumes(&self) -> Vec<(Owner, Vec<FileRecord>)> {
         let durable = self.volumes.iter().filter(|(_, files)| crate::system::is_on_node_disk(files));
         durable.map(|(name, files)| (Owner::Volume(name.clone()), crate::records::capture(files, None))).collect()
@@ -342,8 +349,10 @@ impl Container {
         os.set_user(guard::user(&spec));
         os.set_limits(Limits { cpu: spec.cpu, memory: spec.memory });
         files::control_group(&os, &spec.image);
-        let net = PodNet::new(&spec, &files, net);
-        let tools = files::install(&os, &spec, &net, setup, code);
+        let node_net = net.of_node(setup.nodes, &spec.node);
+        let net = PodNet::new(&spec, &files, &node_net);
+        let host = ContainerHost::new(&spec, setup.nodes, &net, &node_net, None);
+        let tools = files::install(&os, &spec, (&net, &host), setup, code);
         files::hide_server(&files, &mut spec);
         if spec.read_only {
             files.with(Vfs::set_read_only);
@@ -361,7 +370,7 @@ impl Container {
         if spec.rests {
             server.begin(&spec, &files, &net);
         }
-        Self { spec, os, net, programs, tools, server, volumes: filled, own, base, reported }
+        Self { spec, os, net, host, programs, tools, server, volumes: filled, own, base, reported }
     }
 
     /// Its machine as that of a new image. The programs of its own image are connected to its network, so they are left
@@ -375,6 +384,11 @@ impl Container {
         os
     }
 
+    /// Its files, if the world knows it by this name.
+    fn files_if_named(&self, name: &str) -> Option<Files> {
+        (self.host.name() == name).then(|| self.os.files())
+    }
+
     /// Counts its own files in a pool.
     fn join(&self, pool: &Pool) {
         self.os.files().with(|files| files.join(pool));
@@ -384,15 +398,17 @@ impl Container {
     fn copy(&self, copies: &mut Vec<(Files, Files)>, setup: &Setup, code: Code, net: &crate::net::Net) -> Self {
         let os = self.os.fork_idle();
         os.files().remount(copies);
-        let net = self.net.copy(&self.spec, &os.files(), net);
-        files::install(&os, &self.spec, &net, setup, code);
+        let node_net = net.of_node(setup.nodes, &self.spec.node);
+        let net = self.net.copy(&self.spec, &os.files(), &node_net);
+        let host = ContainerHost::new(&self.spec, setup.nodes, &net, &node_net, Some(&self.host));
+        files::install(&os, &self.spec, (&net, &host), setup, code);
         images::behaviour(&self.spec.image).connect(&self.tools, &os, &net);
         let files = |(path, files): &(String, Files)| Some((path.clone(), files.copy_among(copies)?));
         let [volumes, own] = [&self.volumes, &self.own].map(|all| all.iter().filter_map(files).collect());
         let (spec, server) = (self.spec.clone(), self.server.fork(&net));
         let (programs, base, reported) = (SortedMap::new(), self.base, self.reported.clone());
         let tools = self.tools.clone();
-        let mut copy = Self { spec, os, net, programs, tools, server, volumes, own, base, reported };
+        let mut copy = Self { spec, os, net, host, programs, tools, server, volumes, own, base, reported };
         copy.resume(self);
         copy
     }
@@ -528,54 +544,5 @@ impl Container {
             | Task::Resolve(_) => {}
         }
         Vec::new()
-    }
-
-    fn measure(&mut self) -> Event {
-        let written = self.written();
-        let (Used { cpu, memory, .. }, (disk, volumes)) = (self.os.used(), written.clone());
-        self.reported = (self.os.used(), written);
-        Event::Used { cpu, memory, disk, volumes }
-    }
-
-    /// The disk usage of its programs, rounded to the reported steps.
-    fn written(&self) -> Written {
-        let used =
-            |files: &Files, base: u64| files.with(|files| files.occupied()).saturating_sub(base).div_ceil(STEP) * STEP;
-        let volumes = self.own.iter().map(|(name, files)| (name.clone(), used(files, EMPTY)));
-        (used(&self.os.files(), self.base), volumes.collect())
-    }
-
-    /// The events since the last call.
-    fn take_events(&mut self) -> Vec<Event> {
-        let mut events = self.net.take_sent();
-        if self.os.used().memory != self.reported.0.memory || self.written() != self.reported.1 {
-            events.push(self.measure());
-        }
-        let mut ended = Vec::new();
-        for (id, running) in &self.programs {
-            for (stream, bytes) in running.pty.take() {
-                let channel = if stream == Stream::Stderr { Channel::Err } else { Channel::Out };
-                // The other side displays typed text itself.
-                if stream != Stream::Echo {
-                    events.push(Event::Wrote { id: *id, channel, data: bytes.into() });
-                }
-            }
-            if let Some(ExitStatus { code, .. }) = running.child.status() {
-                ended.push((*id, code));
-            }
-        }
-        for (id, code) in ended {
-            self.programs.remove(&id);
-            let message = if id == FIRST { self.termination_message() } else { String::new() };
-            let out_of_memory = id == FIRST && self.os.is_out_of_memory();
-            events.push(Event::Exited { id, result: Ok(code.into()), message, out_of_memory });
-        }
-        events
-    }
-
-    /// The termination message of the first process.
-    fn termination_message(&self) -> String {
-        let text = self.os.files().read(&self.spec.termination).unwrap_or_default();
-        String::from_utf8_lossy(&text).chars().take(MESSAGE_MAX).collect()
     }
 }

@@ -19,6 +19,14 @@ impl Net {
         Self(self.0.clone(), self.1.clone(), Some(hosting.clone()))
     }
 
+    /// The same network for the containers of the node with this name.
+    pub fn of_node(&self, nodes: protocol::Nodes, name: &str) -> Self {
+        match nodes.index(name) {
+            Some(index @ 1..) => self.at(&protocol::Nodes::address(index)),
+            _ => self.clone(),
+        }
+    }
+
     /// The same port at the address of this node.
     pub fn at_own_address(&self, to: &Endpoint) -> Endpoint {
         // The certificate has to be valid for the name that the client has used.

@@ -1,6 +1,6 @@
 //! The members of etcd on stored disks.
 
-use crate::{World, cluster::Member, condition::Condition};
+use crate::{World, cluster::Member};
 use etcd::server::{Config, DataDir};
 use etcd::store::{self, Store};
 use etcd::{Bytes, rpc::KeyValue};
@@ -28,13 +28,16 @@ pub(super) fn read_all(world: &World) -> Vec<CapturedMember> {
         let cluster_id = disk.ids().map(|(_, cluster)| cluster);
         let (state, store) = disk.split();
 
-        let Member { name, data_dir, wal_dir, clients, tls, peers, peer_tls, metrics, .. } = member.clone();
+        let Member { name, data_dir, wal_dir, clients, tls, peers, peer_tls, metrics, container, .. } = member.clone();
         // The addresses in the simulation belong to this build, and a start finds them again.
-        let config = Config { addresses: Default::default(), refused_peers: Vec::new(), ..server.config().clone() };
-        let launch = Launch { config, data_dir, wal_dir, clients, tls, peers, peer_tls, metrics };
+        let config = Config { addresses: Default::default(), ..server.config().clone() };
+        let launch = Launch { config, data_dir, wal_dir, clients, tls, peers, peer_tls, metrics, container };
         Some(CapturedMember { name, launch, process: process(world, member), cluster_id, state, store })
     };
-    world.cluster.members().iter().filter_map(read).collect()
+
+    // A member in a container that has ended has left its data in the files.
+    let is_kept = |member: &&Member| member.container.is_none() || world.cluster.is_running(member.node);
+    world.cluster.all_members().filter(is_kept).filter_map(read).collect()
 }
 
 fn process(world: &World, member: &Member) -> MemberProcess {
@@ -43,7 +46,7 @@ fn process(world: &World, member: &Member) -> MemberProcess {
 
     if !world.cluster.is_running(member.node) {
         MemberProcess::Stopped
-    } else if is_static_pod || world.links.values().any(|link| link.node == member.node) {
+    } else if is_static_pod || member.container.is_some() || world.links.values().any(|link| link.node == member.node) {
         MemberProcess::Child
     } else {
         MemberProcess::Standalone
@@ -129,35 +132,35 @@ impl StoredMember {
 
     /// Puts it into a world in which no member runs. Returns its address if the world has to start it.
     pub fn install(self, world: &mut World) -> Option<NodeId> {
-        let Launch { config, data_dir, wal_dir, clients, tls, peers, peer_tls, metrics } = self.launch;
-        let initial = world.cluster.find(&self.name);
-        let port = |sockets: &[(String, u16)], initial: Option<u16>| sockets.first().map(|(_, port)| *port).or(initial);
-        let member = Member {
-            name: self.name.clone(),
-            node: NodeId(0),
-            host: initial.map_or("127.0.0.1", |member| &member.host).to_owned(),
-            client_port: port(&clients, initial.map(|member| member.client_port)).unwrap_or(0),
-            peer_port: port(&peers, initial.map(|member| member.peer_port)).unwrap_or(0),
-            clients,
-            peers,
-            metrics,
-            tls,
-            peer_tls,
-            data_dir,
-            wal_dir,
-            condition: Condition::default(),
+        let node = match self.launch.container {
+            Some(_) => world.cluster.put_contained(&self.launch)?,
+            None => world.cluster.put(self.on_node(world)),
         };
-
-        let node = world.cluster.put(member);
         let server = world.cluster.server_mut(node)?;
-        server.set_config(config);
+        server.set_config(self.launch.config);
         server.set_data_dir(self.disk);
 
         // Whatever starts it again finds the data in its files.
         if self.process == MemberProcess::Child {
-            world.save_disk(&self.name);
+            let name = world.cluster.name_of(node).to_owned();
+            world.save_disk(&name);
         }
         (self.process == MemberProcess::Standalone).then_some(node)
+    }
+
+    /// A member with which the world begins keeps its address, and its ports while it has none.
+    fn on_node(&self, world: &World) -> Member {
+        let mut member = Member::launched(&self.name, &self.launch);
+        let Some(initial) = world.cluster.find(&self.name) else { return member };
+
+        member.host.clone_from(&initial.host);
+        if member.clients.is_empty() {
+            member.client_port = initial.client_port;
+        }
+        if member.peers.is_empty() {
+            member.peer_port = initial.peer_port;
+        }
+        member
     }
 }
 

@@ -194,6 +194,23 @@ fn objects_volumes_and_images_survive_and_the_cluster_works() {
 }
 
 #[test]
+fn a_member_in_a_pod_keeps_its_keys_in_a_fork_and_after_a_power_cut() {
+    let mut tab = Tab::new(CLUSTER);
+    tab.succeed(
+        r#"kubectl run kv --image=quay.io/coreos/etcd:v3.6.0 --override-type=strategic --overrides='{"spec": {
+            "volumes": [{"name": "data", "emptyDir": {}}],
+            "containers": [{"name": "kv", "volumeMounts": [{"name": "data", "mountPath": "/data"}]}]}}' \
+            --env ETCD_DATA_DIR=/data
+        sleep 12; kubectl exec kv -- etcdctl put tide low"#,
+    );
+    let read = "kubectl exec kv -- etcdctl get tide";
+
+    let mut fork = tab.driver.world().fork();
+    assert_eq!(crate::sweep::run(&mut fork, read).0, "tide\nlow\n");
+    tab.keeps(read);
+}
+
+#[test]
 fn stopped_components_and_nodes_stay_down_until_you_start_them() {
     let mut tab = Tab::new(Setup::AtWork(Nodes::HIGHLY_AVAILABLE));
     tab.press(&protocol::Part::Node("worker1".into()).to_string(), Fault::Stop);

@@ -177,7 +177,7 @@ fn gaps(marks: &Marks, subject: &str) -> String {
 
 /// The section for the flags of a program, or the settings in a file.
 fn section(marks: &Marks) -> String {
-    let known: Option<Vec<_>> = kube_runtime::flags::names(marks.subject).map(Iterator::collect);
+    let known = ledger::flag_names(marks.subject);
     let inert = known.clone().unwrap_or_else(|| marks.inert.split_whitespace().collect());
     let inert = inert.into_iter().filter(|name| matches!(marks.of(name), Mark::Inert));
     let (simulated, inert) = (codes(marks.simulated.split_whitespace()), codes(inert));
@@ -213,7 +213,7 @@ fn generated() -> String {
         codes(installed),
         codes(downloaded),
         codes(images),
-        ledger::IMAGES.iter().chain([&ledger::NGINX]).map(group).collect::<String>(),
+        ledger::shallow_images().iter().chain([&ledger::NGINX]).map(group).collect::<String>(),
         codes(inert),
         ledger::ANNOTATIONS.iter().map(annotation).collect::<String>(),
         ledger::GROUPS.iter().map(group).collect::<String>(),

@@ -7,9 +7,12 @@ use std::cell::OnceCell;
 use std::process::Command;
 use world::World;
 
-/// The files with cases, and the number of control plane nodes for each. The real programs can run the first one.
-const CASES: [(&str, u8); 3] = [("loopback", 1), ("nodes", 1), ("members", 3)];
+/// The files with cases, and the number of control plane nodes for each. The real programs can run the first two.
+const CASES: [(&str, u8); 4] = [("loopback", 1), ("etcd", 1), ("nodes", 1), ("members", 3)];
 const VARIANTS: [&str; 3] = ["absent", "right", "wrong"];
+/// The ways to run etcd besides a static pod, and the ways to give it its settings. See `etcd.sh`.
+const WAYS: [&str; 5] = ["shell", "unit", "pod", "statefulset", "podman"];
+const SOURCES: [&str; 3] = ["flags", "variables", "file"];
 /// The files of the sweep that do not have the name of their subject in the ledger.
 const SUBJECTS: [(&str, &str); 7] = [
     ("10-containerd-net.conflist", "CNI"),
@@ -44,23 +47,45 @@ fn in_one_line(output: &str) -> String {
     if output.trim().is_empty() { "-".to_owned() } else { output.split_whitespace().collect::<Vec<_>>().join(" ") }
 }
 
+/// The shell functions for the cases of etcd.
+fn etcd_prelude(way: &str, source: &str) -> String {
+    format!("WAY={way} SOURCE={source}\n{}", data("proofs/etcd.sh"))
+}
+
+/// The runs in a file, each with the functions that it needs. `prelude` has those for all programs but etcd.
+fn scripts(file: &str, prelude: &str, etcd_way: &str) -> Vec<(String, String)> {
+    let prelude = if file == "etcd" { etcd_prelude(etcd_way, "flags") } else { data(prelude) };
+    runs(file).into_iter().map(|(name, script)| (name, prelude.clone() + &script)).collect()
+}
+
+fn prepared_world(control_planes: u8) -> World {
+    let nodes = Nodes::new(control_planes, 1);
+    let mut world = World::at_work(1, nodes, &machine::maker(), world::Kubernetes::kubeadm()).expect("a cluster");
+    world.stop_hashing();
+    run(&mut world, &format!("{}; bash prepare.sh", write("prepare.sh", &data("prepare.sh"))));
+    world
+}
+
+/// The result of a script in a fork.
+fn result(world: &World, script: &str) -> String {
+    let (output, has_notice) =
+        run(&mut world.fork(), &format!("{}; bash case.sh 2> /dev/null", write("case.sh", script)));
+    in_one_line(&output) + if has_notice { NOTICE } else { "" }
+}
+
 fn simulate(is_selected: &dyn Fn(usize) -> bool) {
     let worlds: [OnceCell<World>; 2] = Default::default();
-    let of = |(file, planes)| runs(file).into_iter().map(move |(name, script)| (name, (planes, script)));
+    let of = |(file, planes)| {
+        scripts(file, "proofs/simulated.sh", "static").into_iter().map(move |(name, script)| (name, (planes, script)))
+    };
     let all: Vec<_> = CASES.into_iter().flat_map(of).collect();
     compare("proofs/results.txt", &all, is_selected, &|(control_planes, script)| {
-        let world = worlds[usize::from(*control_planes > 1)].get_or_init(|| {
-            let nodes = Nodes::new(*control_planes, 1);
-            let mut world =
-                World::at_work(1, nodes, &machine::maker(), world::Kubernetes::kubeadm()).expect("a cluster");
-            world.stop_hashing();
-            run(&mut world, &format!("{}; bash prepare.sh", write("prepare.sh", &data("prepare.sh"))));
-            world
-        });
-        let script = write("case.sh", &(data("proofs/simulated.sh") + script));
-        let (output, has_notice) = run(&mut world.fork(), &format!("{script}; bash case.sh 2> /dev/null"));
-        in_one_line(&output) + if has_notice { NOTICE } else { "" }
+        result(worlds[usize::from(*control_planes > 1)].get_or_init(|| prepared_world(*control_planes)), script)
     });
+}
+
+fn real_scripts() -> Vec<(String, String)> {
+    CASES[..2].iter().flat_map(|(file, _)| scripts(file, "proofs/real.sh", "shell")).collect()
 }
 
 /// Whether the right value has an effect that neither its absence nor a wrong value has, and gives no notice. The
@@ -99,17 +124,37 @@ fn cases_have_their_recorded_results() {
 }
 
 #[test]
+fn etcd_has_the_same_results_wherever_it_runs() {
+    let recorded = data("proofs/results.txt");
+    let world = prepared_world(1);
+    let is_selected = sample(43);
+
+    let mut differences = Vec::new();
+    let all = runs("etcd");
+    let all = all.iter().enumerate().flat_map(|case| WAYS.into_iter().map(move |way| (case, way)));
+    for (number, ((position, (name, script)), way)) in all.enumerate().filter(|(number, _)| is_selected(*number)) {
+        // The variants of a case have the same source, and each way gets all sources.
+        let source = SOURCES[(position / VARIANTS.len() + number % WAYS.len()) % SOURCES.len()];
+        let line = format!("{name}: {}", result(&world, &(etcd_prelude(way, source) + script)));
+        if !recorded.lines().any(|known| known == line) {
+            differences.push(format!("{way} with {source}: {line}"));
+        }
+    }
+    assert!(differences.is_empty(), "{differences:#?}");
+}
+
+#[test]
 fn the_recorded_results_are_those_of_the_real_programs() {
     let (results, real) = (data("proofs/results.txt"), data("proofs/real.txt"));
     results.lines().zip(real.lines()).for_each(|(simulated, real)| assert_eq!(simulated, real));
-    assert_eq!(real.lines().count(), runs(CASES[0].0).len());
+    assert_eq!(real.lines().count(), real_scripts().len());
 }
 
 #[test]
 #[ignore = "needs etcd and the servers of Kubernetes on the PATH"]
 fn real_programs_have_their_recorded_results() {
-    compare("proofs/real.txt", &runs(CASES[0].0), &|_| true, &|script| {
-        let ran = Command::new("bash").arg("-c").arg(data("proofs/real.sh") + script).output().expect("bash runs");
+    compare("proofs/real.txt", &real_scripts(), &|_| true, &|script| {
+        let ran = Command::new("bash").arg("-c").arg(script).output().expect("bash runs");
         in_one_line(&String::from_utf8_lossy(&ran.stdout))
     });
 }

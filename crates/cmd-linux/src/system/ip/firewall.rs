@@ -20,8 +20,10 @@ const OPTIONS: Spec =
 
 /// The user's rules in the table `nat`, in the format of `iptables-save`.
 const ADDED: &str = "/run/network/nat";
-/// The ports of connections that do not pass the rules in this simulation: ssh, etcd and the API server.
-const ALWAYS_OPEN: [u16; 4] = [22, 2_379, 2_380, 6_443];
+/// The ports of connections that do not pass the rules in this simulation: ssh, etcd's clients and the API server.
+const ALWAYS_OPEN: [u16; 3] = [22, 2_379, 6_443];
+/// The port of etcd's peers, whose connections only pass the rules on the nodes of a Kubernetes cluster.
+const PEER_PORT: u16 = 2_380;
 const NO_RULE: &str = "iptables: Bad rule (does a matching rule exist in that chain?).";
 
 /// Whether packets from an address get the node's own address when they leave the node.
@@ -41,7 +43,7 @@ pub fn masquerades(process: &Process, source: std::net::Ipv4Addr) -> bool {
 ///
 /// # Errors
 /// The simulation would not enforce it.
-fn input_rule(chain: &str, words: &[&str]) -> Result<String, String> {
+fn input_rule(chain: &str, words: &[&str], is_node: bool) -> Result<String, String> {
     let mut pairs: Vec<(&str, String)> = Vec::new();
     for pair in words.chunks(2) {
         let (name, value) = (pair[0], pair.get(1).copied().unwrap_or_default());
@@ -64,26 +66,23 @@ fn input_rule(chain: &str, words: &[&str]) -> Result<String, String> {
         ["-s", "-p", "-m", "--dport", "-j"].iter().position(|known| known == name).unwrap_or(usize::MAX)
     });
     let text = pairs.iter().map(|(name, value)| format!("{name} {value}")).collect::<Vec<_>>().join(" ");
-    let is_open = |rule: &Rule| {
-        rule.target == Target::Accept || !ALWAYS_OPEN.iter().any(|port| (rule.ports.0..=rule.ports.1).contains(port))
-    };
-    match Rule::parse(&text) {
-        Some(rule) if chain == "INPUT" && is_open(&rule) => Ok(text),
-        _ => Err(
-            "iptables: only rules of the chain INPUT with -s, -p, --dport and -j can be changed here, and they cannot \
-                  close the ports 22, 2379, 2380 and 6443"
-                .into(),
-        ),
+    let rule = Rule::parse(&text).filter(|_| chain == "INPUT");
+    let rule = rule.ok_or("iptables: only rules of the chain INPUT with -s, -p, --dport and -j can be changed here")?;
+
+    let mut always_open = ALWAYS_OPEN.into_iter().chain((!is_node).then_some(PEER_PORT));
+    match always_open.find(|port| rule.target != Target::Accept && (rule.ports.0..=rule.ports.1).contains(port)) {
+        Some(port) => Err(format!("iptables: rules cannot close the port {port} here")),
+        None => Ok(text),
     }
 }
 
 fn unsupported(process: &Process, why: &str) -> i32 {
-    process.notice("Kubarium's iptables has only simple rules in the chain INPUT, and masquerading: others fail; use a NetworkPolicy.");
+    process.notice("Kubarium's iptables has only masquerading, and simple rules in the chain INPUT that leave ssh, the API server and etcd's clients alone: others fail; use a NetworkPolicy for pods, and the diagram to cut off a member or a node.");
     refused(process, why)
 }
 
 /// Adds or removes a rule in the table `nat` or `filter`.
-fn change(process: &Process, table: &str) -> i32 {
+fn change(process: &Process, table: &str, is_node: bool) -> i32 {
     let words: Vec<&str> = process.args[1..].iter().map(String::as_str).collect();
     let names = ["-A", "--append", "-I", "--insert", "-D", "--delete", "-C", "--check", "-F", "--flush"];
     let Some(at) = words.iter().position(|word| names.contains(word)) else {
@@ -115,7 +114,7 @@ fn change(process: &Process, table: &str) -> i32 {
         Some('F' | 'f') => String::new(),
         Some('D' | 'd') if has_place => String::new(),
         _ if path == ADDED => rest.join(" "),
-        _ => match input_rule(chain, &rest) {
+        _ => match input_rule(chain, &rest, is_node) {
             Ok(rule) => rule,
             Err(why) => return unsupported(process, &why),
         },
@@ -205,7 +204,7 @@ pub async fn run(process: &Process, found: &Rc<Environment>) -> i32 {
     }
     let lists = options.has("-L --list");
     if !lists && !options.has("-S --list-rules") {
-        return change(process, table);
+        return change(process, table, found.node.is_some());
     }
     let chain = options.value("-L --list -S --list-rules").filter(|chain| !chain.is_empty());
     let chains = tables.iter().flat_map(|table| &table.chains);

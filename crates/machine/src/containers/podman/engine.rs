@@ -56,6 +56,8 @@ pub(super) struct Record {
     last: u64,
     open: Vec<(u16, Box<dyn Port>)>,
     listens: Vec<u16>,
+    /// The ports that are only open on its loopback address.
+    local: Vec<u16>,
 }
 
 impl Record {
@@ -335,7 +337,9 @@ impl Engine {
 
     /// Passes a request to a container.
     fn serve(&self, state: &mut State, at: usize, source: &str, port: u16, request: PacketRequest, origin: Origin) {
-        if !state.records[at].listens_on(port) || state.hops >= HOPS {
+        let record = &state.records[at];
+        let is_hidden = record.local.contains(&port) && record.network != HOST && source != record.inner.spec.ip;
+        if !record.listens_on(port) || is_hidden || state.hops >= HOPS {
             return self.answer(state, &origin, Some(PacketAnswer::Refused));
         }
         state.last += 1;
@@ -406,7 +410,9 @@ impl Engine {
                 Event::Sent { flow, to, port, request, .. } => {
                     self.forward_request(state, at, flow, &to, port, request)
                 }
-                Event::Binds { flow, port, .. } => {
+                Event::Binds { flow, port, is_local } => {
+                    record.local.retain(|known| *known != port);
+                    record.local.extend(is_local.then_some(port));
                     let is_free = record.network != HOST || self.open_on_machine(record, port);
                     let origin = Origin::Inside { id: record.id.clone(), flow };
                     self.answer(
@@ -475,6 +481,7 @@ impl Engine {
                 output: SortedMap::new(),
                 open: if record.is_running() { record.ports.iter().filter_map(open).collect() } else { Vec::new() },
                 listens: record.listens.clone(),
+                local: record.local.clone(),
                 ..*record
             }
         };
@@ -498,7 +505,7 @@ fn outside(net: &Net, to: &str, port: u16, request: PacketRequest) -> LocalBoxFu
             Box::pin(async move {
                 match answer.await {
                     Ok(Response::Http(response)) => Some(PacketAnswer::Http(response.into())),
-                    Ok(_) => Some(PacketAnswer::Connected),
+                    Ok(_) | Err(CallError::Tls(_)) => Some(PacketAnswer::Connected),
                     Err(error) => refused(error),
                 }
             })
@@ -538,6 +545,7 @@ impl Engine {
             stand_in.wiring.ports = plan.ports.iter().map(|(_, inside)| *inside).collect();
         }
         spec.ip = format!("10.88.0.{}", 2 + self.state.borrow().last % 250);
+        spec.on_host_network = plan.network == HOST;
         spec.image.clone_from(&image.base);
         spec.rests = !container_api::has_settings(&image.base)
             && container_api::rest(&image.base, &spec.args, false) == Some(container_api::Rest::Forever);
@@ -567,6 +575,7 @@ impl Engine {
             last: FIRST,
             open: Vec::new(),
             listens: Vec::new(),
+            local: Vec::new(),
         })
     }
 }

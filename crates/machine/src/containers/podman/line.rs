@@ -5,7 +5,7 @@ use shell::options::{self, Options, Spec, Style};
 
 use super::Failure;
 
-const COMMANDS: [(&[&str], Spec); 18] = [
+const COMMANDS: [(&[&str], Spec); 19] = [
     (
         &["build", "buildx"],
         Spec::new("-t --tag NAME, -f --file FILE, --build-arg PAIR, --target STAGE, --label PAIR, --no-cache")
@@ -82,6 +82,11 @@ const COMMANDS: [(&[&str], Spec); 18] = [
     ),
     (&["logout"], Spec::new("").unsupported("-a --all, --authfile FILE, --compat-auth-file FILE")),
     (&["version"], Spec::new("").unsupported("-f --format TEMPLATE")),
+    (
+        &["volume"],
+        Spec::new("--name NAME")
+            .unsupported("-a --all, -d --driver NAME, -f --force, -l --label PAIR, -o --opt PAIR, -q --quiet"),
+    ),
     (&["start"], Spec::new("-a --attach, --all, -i --interactive")),
     (
         &["stop", "restart", "kill", "rm", "wait"],

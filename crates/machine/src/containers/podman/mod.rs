@@ -13,6 +13,7 @@ mod nodes;
 mod oci;
 mod registries;
 mod run;
+mod volume;
 
 pub(super) use config::config_of;
 
@@ -80,6 +81,14 @@ impl Podman for Engine {
         disks::restore(self, owner, files);
     }
 
+    fn files(&self, name: &str) -> Option<Files> {
+        let state = self.state.borrow();
+        match super::etcd::volume_name(name) {
+            Some(volume) => state.volumes.get(volume.strip_prefix("podman/")?).cloned(),
+            None => state.records.iter().find_map(|record| record.inner.files_if_named(name)),
+        }
+    }
+
     fn published(&self, image: &str) -> Option<Published> {
         let state = self.state.borrow();
         let name = container_api::reference(image);
@@ -91,7 +100,7 @@ impl Podman for Engine {
 
 /// Commands of the real programs that are not simulated.
 const LACKING: &str = "attach buildx compose diff events generate info kube network pause play pod rename search secret \
-    stats system top unpause update volume";
+    stats system top unpause update";
 
 const HELP: &str = "Manage pods, containers and images
 
@@ -127,6 +136,7 @@ Available Commands:
   stop        Stop one or more containers
   tag         Add an additional name to a local image
   version     Display the Podman version information
+  volume      Manage volumes
   wait        Block on one or more containers
 ";
 
@@ -174,6 +184,7 @@ async fn perform(engine: &Engine, process: &Process) -> Result<i32, Failure> {
             return run::change_state(engine, process, command, options()?).await;
         }
         "port" => run::ports(engine, process, options()?).await?,
+        "volume" => volume::run(engine, process, options()?).await?,
         "cp" => run::copy(engine, process, options()?)?,
         "export" => run::export(engine, process, options()?).await?,
         "inspect" => images::inspect(engine, process, options()?).await?,

@@ -59,6 +59,10 @@ pub(super) async fn run(engine: &Engine, process: &Process, options: Options, st
     let (is_detached, terminal) = (options.has("-d --detach"), options.has("-t --tty"));
     let stdin = options.has("-i --interactive");
     let (spec, volumes) = parse_options(engine, process, &options, &image)?;
+    if container_api::rest(&image.base, &spec.args, false) == Some(container_api::Rest::Forever) {
+        let notice = container_api::shallow_notice(&image.base, container_api::Runner::Podman);
+        notice.into_iter().for_each(|text| process.notice(text));
+    }
     let network = options.value("--network --net").unwrap_or_default().to_owned();
     let plan = ContainerOptions {
         name,
@@ -172,7 +176,7 @@ fn parse_options(
 
 impl Engine {
     /// A volume by name, which is created on first use. An empty name creates an anonymous volume.
-    fn volume(&self, name: &str) -> Files {
+    pub(super) fn volume(&self, name: &str) -> Files {
         if name.is_empty() {
             return volumes::empty();
         }

@@ -18,8 +18,7 @@ configure() {
   local -A flags=([$SUBJECT]="${VALUE:+--$NAME=$VALUE}")
   for one in "$@"; do [ "${one%%=*}" = "--$NAME" ] || flags[$SUBJECT]+=" $one"; done
   start "curl -f $STORE/health" etcd --listen-client-urls=$STORE --advertise-client-urls=$STORE --listen-peer-urls=$PEER \
-    --initial-advertise-peer-urls=$PEER --initial-cluster=default=$PEER ${flags[etcd]}
-  [ "$SUBJECT" = etcd ] && return
+    --initial-advertise-peer-urls=$PEER --initial-cluster=default=$PEER
   quiet openssl req -x509 -newkey rsa:2048 -nodes -subj /O=system:masters/CN=admin -keyout own.key -out own.crt
   echo "{clusters: [{name: a, cluster: {server: '$API', insecure-skip-tls-verify: true}}], current-context: a,
     users: [{name: a, user: {client-certificate: own.crt, client-key: own.key}}],

@@ -41,6 +41,23 @@ pub fn check(url: &str) -> Result<(), String> {
     Ok(())
 }
 
+/// The host and port of a valid URL. `localhost` becomes its address.
+pub fn socket(url: &str) -> (String, u16) {
+    let authority = url.split_once("://").map_or(url, |(_, rest)| rest);
+    let (host, port) = authority.rsplit_once(':').unwrap_or((authority, ""));
+    let host = host.trim_matches(['[', ']']);
+    let host = if host == "localhost" { "127.0.0.1" } else { host };
+    (host.to_owned(), port.parse().unwrap_or(0))
+}
+
+/// The address of the listener for a valid URL, as Go prints it.
+pub fn bound(url: &str) -> String {
+    match socket(url) {
+        (host, port) if host == "0.0.0.0" || host == "::" => format!("[::]:{port}"),
+        (host, port) => format!("{host}:{port}"),
+    }
+}
+
 /// Parses `m1=http://a:2380,m2=http://b:2380` to names and URLs.
 ///
 /// # Errors
