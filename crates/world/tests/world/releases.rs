@@ -53,7 +53,7 @@ fn client_and_server_have_the_release_of_the_session() {
 fn the_release_of_a_lab_lasts_in_forks_and_on_disks() {
     let steps = vec![Preparation::Etcd(EtcdRelease::V3_7)];
     let session = Session::of_lab(1, LabSetup { name: "one".into(), members: 1, steps, ..LabSetup::default() });
-    let mut world = open(&session);
+    let world = open(&session);
     check_release(&mut world.fork(), EtcdRelease::V3_7);
 
     let archive = world.archive().unwrap();
