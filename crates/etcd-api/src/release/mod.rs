@@ -70,16 +70,6 @@ impl Release {
         })
     }
 
-    /// Whether this is 3.4, which lacks some features and has different messages.
-    pub fn is_3_4(&self) -> bool {
-        self.minor() == 4
-    }
-
-    /// Whether this is 3.6 or newer, which no longer has the features that 3.5 deprecated.
-    pub fn is_3_6(&self) -> bool {
-        self.minor() >= 6
-    }
-
     /// The minor version of its [`Series`]: 5 for `3.5.30`.
     pub fn minor(&self) -> u8 {
         self.series().0
