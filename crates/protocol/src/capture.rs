@@ -18,7 +18,7 @@ pub enum Report {
     ReplayedWork(Work),
     /// A capture follows. If the worker dies before the next report, no input is to blame.
     Began,
-    /// The work is unchanged or too large, or code is still loading.
+    /// The work is unchanged, or code is still loading.
     Nothing,
     Captured {
         /// Identifies the inputs so far.
@@ -26,4 +26,6 @@ pub enum Report {
         /// An encoded [`crate::disks::Capture`], without the blobs of the previous one.
         capture: Bytes,
     },
+    /// The work exceeds [`crate::disks::DISKS_MAX`].
+    TooLarge,
 }

@@ -42,6 +42,8 @@ pub(super) type Handler<C> = fn(&mut C, Event) -> bool;
 pub(super) struct Captures {
     are_requested: bool,
     is_under_way: bool,
+    /// Whether the learner has been told that the work is too large, and it still is.
+    is_too_large: bool,
     /// Whether the replay has made the work that is on the stored disks.
     has_same_work: bool,
     /// The next capture only has the blobs that this one lacks.
@@ -132,8 +134,14 @@ impl<B: Browser> Cluster<'_, B> {
             _ if self.state.phase != Phase::Ready => {}
             Report::Began => self.run.captures.is_under_way = true,
             Report::Nothing => self.run.captures.is_under_way = false,
+            Report::TooLarge => {
+                self.run.captures.is_under_way = false;
+                self.warn_of_size();
+            }
             Report::Captured { digest, capture } => {
                 self.run.captures.is_under_way = false;
+                self.run.captures.is_too_large = false;
+                self.state.notice.take_if(|notice| *notice == wording::disks_too_large());
 
                 let previous = self.run.captures.latest.take();
                 let build = self.store.browser().build();
@@ -143,6 +151,14 @@ impl<B: Browser> Cluster<'_, B> {
             }
         }
         false
+    }
+
+    /// Warns once. The worker repeats its report, so the warning can wait until another notice is dismissed.
+    fn warn_of_size(&mut self) {
+        if !self.run.captures.is_too_large && self.state.notice.is_none() {
+            self.run.captures.is_too_large = true;
+            self.state.notice = Some(wording::disks_too_large());
+        }
     }
 
     fn store_latest_disks(&mut self) {

@@ -5,7 +5,7 @@ use super::recovery::Failure;
 use super::{Notice, Offer, Stage};
 use crate::provenance::{BootReason, Caveat};
 use crate::store::{Entry, Origin, Unreadable, heads::Slot};
-use protocol::Input;
+use protocol::{Input, disks::DISKS_MAX};
 
 /// The most characters of a command that a notice quotes.
 const QUOTED_MAX: usize = 80;
@@ -109,6 +109,14 @@ pub(super) fn copied() -> Notice {
 
 pub(super) fn limit_reached() -> Notice {
     Notice::plain("This session has reached its limit. You can go on, but later inputs are not stored or shared.")
+}
+
+pub(super) fn disks_too_large() -> Notice {
+    Notice::plain(format!(
+        "The files and keys in this cluster exceed {} MiB, so the browser stores only your inputs. An update of the site \
+        may change what they produce. Delete large files, or download the ones that you need.",
+        DISKS_MAX >> 20
+    ))
 }
 
 fn from_disks(reason: BootReason, is_complete: bool) -> String {

@@ -109,6 +109,23 @@ fn assert_is_kept(browser: &Browser, original: &Session) {
 }
 
 #[test]
+fn work_that_is_too_large_for_the_disks_gives_one_warning_while_it_lasts() {
+    let tab = Browser::start().ready_tab();
+    let notice_after = |line: &str| {
+        tab.enter(line);
+        wait(&tab, 3);
+        tab.notice()
+    };
+
+    assert!(notice_after("fallocate -l 50M zeros").contains("exceed 48 MiB"));
+    assert_eq!(notice_after("rm zeros"), "");
+    assert!(notice_after("fallocate -l 50M zeros").contains("exceed 48 MiB"));
+
+    tab.act(|core| core.notify(None));
+    assert_eq!(notice_after("ls"), "");
+}
+
+#[test]
 fn a_deployment_that_gives_the_same_work_changes_nothing() {
     let browser = after_work();
     deploy(browser, |_| {});

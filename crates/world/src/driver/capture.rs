@@ -3,7 +3,7 @@
 use super::Driver;
 use calendar::micros::SECOND;
 use protocol::capture::{Report, Request};
-use protocol::disks::{Hash, Work};
+use protocol::disks::{DisksError, Hash, Work};
 use protocol::{FromWorld, files::Bytes};
 use std::collections::BTreeSet;
 
@@ -102,10 +102,11 @@ impl Driver {
             return Report::Nothing;
         };
         let had_activity = captures.unsent_for.take().is_some();
+        let is_too_large = matches!(result, Err(DisksError::TooLarge));
         let changed = result.ok().filter(|capture| had_activity || captures.sent_work != Some(capture.disks.work));
         let Some(mut capture) = changed else {
             captures.poll_interval = (2 * captures.poll_interval).clamp(POLL_MIN, POLL_MAX);
-            return Report::Nothing;
+            return if is_too_large { Report::TooLarge } else { Report::Nothing };
         };
 
         capture.disks.console = self.shown.latest(CONSOLE_MAX);
