@@ -40,6 +40,8 @@ pub fn App(prerendered: Prerendered) -> impl IntoView {
     let router = Router::start();
     if router.embedded {
         store::forget_with_the_page();
+    } else {
+        store::watch_for_races();
     }
     provide_context(router);
     let site = piece(|| view! { <Site /> }.into_any());

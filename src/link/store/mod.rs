@@ -9,6 +9,7 @@ pub use local::{forget_with_the_page, is_lasting};
 pub use page::store::*;
 
 use crate::base::dom;
+use wasm_split_helpers::{SplitLoaderError, wasm_split};
 use web_sys::Event;
 
 /// The store of this page.
@@ -42,6 +43,25 @@ pub fn announce() {
     if let (Some(window), Ok(event)) = (dom::window(), Event::new("storage")) {
         let _ = window.dispatch_event(&event);
     }
+}
+
+/// From now on, restores a change that another tab overwrites at the same instant.
+pub fn watch_for_races() {
+    watch(|| {
+        let now = Web.now();
+        if get().may_have_raced(now) {
+            wasm_bindgen_futures::spawn_local(async move { _ = settle_race(now).await });
+        }
+    });
+}
+
+// The rules for merging stay out of the first download.
+#[wasm_split(library, fallible)]
+fn settle_race(at: u64) -> Result<(), SplitLoaderError> {
+    if get().settle_race(at) {
+        announce();
+    }
+    Ok(())
 }
 
 /// Leaves unwritten work for the next page whenever this one may end, and has the browser ask before work is lost.

@@ -50,6 +50,45 @@ test('a new command comes as an example, and then from memory', async ({ page })
   expect(readFileSync(await download.path(), 'utf8')).toContain('value kubarium.drills ');
 });
 
+test('a drill says so if the storage is full, and starts no Kubernetes for etcdctl', async ({ page, context }) => {
+  const requested: string[] = [];
+  context.on('request', (request) => requested.push(request.url()));
+  await remember(page, 'keys/get');
+  await page.goto('drills#keys/get');
+  const [key] = await task(page, /^Read the key/);
+
+  await page.evaluate(() => {
+    for (let size = 1 << 23; size >= 1; size /= 2) {
+      try {
+        localStorage.setItem('filler', (localStorage.getItem('filler') ?? '') + 'x'.repeat(size));
+      } catch {
+        // A smaller piece may still fit.
+      }
+    }
+  });
+  await enter(page, `etcdctl get ${key}`);
+  await expect(verdict(page)).toContainText('Right. Your progress could not be saved');
+
+  expect(page.workers().filter((worker) => worker.url().includes('start-worker'))).toHaveLength(1);
+  expect(requested.join()).toContain('cluster-etcd');
+  expect(requested.join()).not.toContain('cluster-kubernetes');
+});
+
+test('a drill stays recorded if another tab writes its progress at the same instant', async ({ page, context }) => {
+  await remember(page, 'keys/get');
+  await page.goto('drills#keys/get');
+  const [key] = await task(page, /^Read the key/);
+  await page.clock.setFixedTime(Date.now());
+  await enter(page, `etcdctl get ${key}`);
+  await expect(verdict(page)).toContainText('comes back in 7 days');
+
+  const other = await context.newPage();
+  await other.goto('favicon.svg');
+  await other.evaluate(() => localStorage.setItem('kubarium.drills', 'drill keys/get 1 1\ndrill keys/put 2 2\n'));
+  const stored = () => other.evaluate(() => localStorage.getItem('kubarium.drills'));
+  await expect.poll(stored).toMatch(/^drill keys\/get \d{5} 2\ndrill keys\/put 2 2\n/);
+});
+
 test('Today has the due drills, on the front page and at its former address', async ({ page }) => {
   await remember(page, 'keys/put', 'keys/get');
   const round = page.getByRole('link', { name: 'Review 2 etcdctl drills' });

@@ -71,6 +71,8 @@ pub struct Store<B> {
     /// The draft of this page whose write the database has not acknowledged yet.
     writing: RefCell<Option<Rc<Draft>>>,
     unwritten: RefCell<Vec<records::Unwritten>>,
+    /// In the order of [`Kind`].
+    latest_writes: RefCell<[records::LatestWrite; Kind::ALL.len()]>,
 }
 
 impl<B: Browser> Store<B> {
@@ -87,6 +89,7 @@ impl<B: Browser> Store<B> {
             outbox: RefCell::default(),
             writing: RefCell::default(),
             unwritten: RefCell::default(),
+            latest_writes: RefCell::default(),
         }
     }
 

@@ -2,6 +2,9 @@
 
 use super::{Browser, Kind, Store};
 
+/// How long after a write another tab's write may not have seen it, in milliseconds.
+const RACE_WINDOW: u64 = 2_000;
+
 /// The small records of a [`Store`], for code that needs nothing else of it.
 pub trait Records {
     /// The text of a record; empty if there is none.
@@ -18,7 +21,42 @@ pub(super) struct Unwritten {
     text: String,
 }
 
+/// The latest text of a kind that this page has stored.
+#[derive(Default)]
+pub(super) struct LatestWrite {
+    text: String,
+    /// In milliseconds since 1970.
+    contested_until: u64,
+}
+
 impl<B: Browser> Store<B> {
+    /// Whether a write of another tab at this time, in milliseconds since 1970, may have replaced one of this page.
+    pub fn may_have_raced(&self, at: u64) -> bool {
+        self.latest_writes.borrow().iter().any(|write| at < write.contested_until)
+    }
+
+    /// Adds this page's changes again to the records that another tab has written at about this time. Returns whether
+    /// any was missing.
+    ///
+    /// A Web Lock would not prevent the race: browsers pass `localStorage` between tabs with a delay of its own.
+    pub fn settle_race(&self, at: u64) -> bool {
+        let mut has_changed = false;
+        for &kind in Kind::ALL {
+            let theirs = self.record(kind);
+            let ours = match &mut self.latest_writes.borrow_mut()[kind as usize] {
+                write if at < write.contested_until && write.text != theirs => std::mem::take(write).text,
+                _ => continue,
+            };
+
+            // The other tab wins where only one can, because it may have seen this page's write after all.
+            if let Some(merged) = kind.merge(&theirs, &ours).ok().filter(|merged| *merged != theirs) {
+                has_changed = true;
+                self.set_record(kind, merged);
+            }
+        }
+        has_changed
+    }
+
     fn stored(&self, kind: Kind) -> String {
         self.browser.get(kind.key()).unwrap_or_default()
     }
@@ -52,6 +90,9 @@ impl<B: Browser> Records for Store<B> {
         let is_stored = text == stored || base == stored && self.browser.set(kind.key(), &text);
         if !is_stored {
             unwritten.push(Unwritten { kind, base, text });
+        } else if text != stored {
+            let contested_until = self.browser.now() + RACE_WINDOW;
+            self.latest_writes.borrow_mut()[kind as usize] = LatestWrite { text, contested_until };
         }
         is_stored
     }

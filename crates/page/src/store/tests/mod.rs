@@ -158,6 +158,34 @@ fn an_import_merges_records_and_a_second_one_changes_nothing() {
 }
 
 #[test]
+fn two_tabs_that_change_a_record_at_the_same_instant_keep_both_changes() {
+    for (kind, first, second, expected) in [
+        (Kind::Drills, "day 1\n", "day 2\n", "day 1\nday 2\n"),
+        (Kind::LabDrafts, "a", "b", "b\0a"),
+        (Kind::Theme, "dark", "light", "light"),
+    ] {
+        let profile = Profile::default();
+        let tabs = [Store::new(&profile), Store::new(&profile)];
+        assert!(tabs[0].set_record(kind, first.into()) && tabs[1].set_record(kind, second.into()));
+
+        assert!(tabs[0].may_have_raced(100));
+        assert_eq!(tabs[0].settle_race(100), expected != second);
+        assert!(!tabs[1].settle_race(200) && !tabs[0].settle_race(300));
+        assert_eq!(tabs[0].record(kind), expected);
+    }
+}
+
+#[test]
+fn a_text_that_another_tab_removes_later_stays_removed() {
+    let profile = Profile::default();
+    let tabs = [Store::new(&profile), Store::new(&profile)];
+    assert!(tabs[0].set_record(Kind::LabDrafts, "a".into()) && tabs[1].set_record(Kind::LabDrafts, String::new()));
+
+    assert!(!tabs[0].may_have_raced(5_000) && !tabs[0].settle_race(5_000));
+    assert_eq!(tabs[0].record(Kind::LabDrafts), "");
+}
+
+#[test]
 fn an_import_names_what_it_leaves_out() {
     let profile = Profile::default();
     let text = "kubarium-backup 1\nvalue other YQ==\nvalue kubarium.exams YQ==\nsession a b\nvalue kubarium.theme YQ==";
