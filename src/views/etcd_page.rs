@@ -1,44 +1,65 @@
 //! What the page `/etcd` adds to the view of etcd.
 
 use crate::base::{
+    dom,
     layout::{Breakage, ClusterView, Layout},
     reactive::{Effect, Memo, RwSignal, each, live_text, on},
 };
 use crate::link::world_link::{EtcdFacet, WorkbenchFacet};
 use leptos::prelude::*;
-use page::breakage::{STORY_KEY, leader};
-use protocol::{KeysQuery, Setup};
+use page::breakage::{STORY_KEY, leader, needs_api_variable};
+use protocol::{EtcdRelease, KeysQuery, Setup};
 
 const SIZES: [u8; 3] = [1, 3, 5];
 
-/// The buttons that start a cluster of another size.
+/// The buttons that start a cluster of another release or size.
 #[component]
 pub fn Choices() -> impl IntoView {
     let world = WorkbenchFacet::from_context();
     let layout: Layout = expect_context();
     keep_picture(world, layout);
 
-    let choice = move |members: u8| {
-        let setup = Setup::Etcd { members };
-        let is_chosen = move || {
-            // A new world begins with a new phase.
-            world.phase.track();
-            (world.setup() == setup).to_string()
-        };
+    let presses = RwSignal::new(());
+    let open = Memo::new(move |_| {
+        // A new world begins with a new phase, unless the previous one was still loading.
+        presses.track();
+        world.phase.track();
+        (world.setup(), world.etcd_release())
+    });
+    // The styles add the variable to the command that the page suggests.
+    Effect::new(move |_| {
+        if let Some(root) = dom::document().and_then(|page| page.document_element()) {
+            let _ = root.toggle_attribute_with_force("data-api-variable", needs_api_variable(open.get().1));
+        }
+    });
+
+    let choice = move |label: String, wanted: Memo<(Setup, EtcdRelease)>| {
+        let is_chosen = move || (open.get() == wanted.get()).to_string();
         let choose = move |_| {
-            if world.setup() != setup {
-                world.start_fresh(setup);
+            let (setup, release) = wanted.get_untracked();
+            if open.get_untracked() != (setup, release) {
+                world.start_fresh_with(setup, release);
+                presses.set(());
             }
         };
-        view! { <button type="button" aria-pressed=live_text(is_chosen) on:click=on(choose)>{members.to_string()}</button> }
+        view! { <button type="button" aria-pressed=live_text(is_chosen) on:click=on(choose)>{label}</button> }
     };
+    let releases = EtcdRelease::ALL
+        .map(|release| choice(release.name().to_owned(), Memo::new(move |_| (with_members(open.get().0), release))));
+    let sizes =
+        SIZES.map(|members| choice(members.to_string(), Memo::new(move |_| (Setup::Etcd { members }, open.get().1))));
 
     view! {
-        <div class="etcd-choices" role="group" aria-label="Number of members">
-            <span aria-hidden="true">"Members"</span>
-            {each(SIZES.map(choice))}
+        <div class="etcd-choices">
+            <div role="group" aria-label="Release of etcd"><span aria-hidden="true">"Release"</span>{each(releases)}</div>
+            <div role="group" aria-label="Number of members"><span aria-hidden="true">"Members"</span>{each(sizes)}</div>
         </div>
     }
+}
+
+/// The world for another release. The page also shows a bare machine, or one with kubeadm's etcd.
+fn with_members(open: Setup) -> Setup {
+    if matches!(open, Setup::Etcd { .. }) { open } else { Setup::default() }
 }
 
 /// Returns from an inside or a replay, which take the place of the diagram. The page has no tabs for that.

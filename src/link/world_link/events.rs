@@ -169,6 +169,11 @@ impl WorldLink {
         self.core().setup()
     }
 
+    /// The release of etcd with which a cluster without Kubernetes has begun.
+    pub fn etcd_release(self) -> EtcdRelease {
+        self.core().session().etcd_release().unwrap_or(EtcdRelease::UNNAMED)
+    }
+
     pub fn taken_incident(self) -> Option<String> {
         self.core().taken_incident()
     }

@@ -141,7 +141,11 @@ pub fn Captions() -> impl IntoView {
         }
         (Some("story-elsewhere"), _) => {
             card.set(Card::default());
-            world.start_fresh(if untrack(|| layout.is_etcd()) { protocol::Setup::default() } else { TOUR });
+            if untrack(|| layout.is_etcd()) {
+                world.start_fresh_with(protocol::Setup::default(), world.etcd_release());
+            } else {
+                world.start_fresh(TOUR);
+            }
             layout.pressed.update(|_| {});
         }
         (Some(does), _) => world.look_at(does.strip_prefix("caption ").and_then(|at| at.parse().ok())),

@@ -8,7 +8,7 @@ use crate::link::world_link::{BreakageFacet, Known, Phase};
 use gloo_timers::future::TimeoutFuture;
 use page::breakage::{Card, Effect, Status, Theater};
 use protocol::timeline::Timeline;
-use protocol::{ClockControl, Input, MemberView, PromptState};
+use protocol::{ClockControl, EtcdRelease, Input, MemberView, PromptState};
 use std::sync::Weak;
 
 /// How often a story checks what it waits for, in milliseconds.
@@ -55,6 +55,10 @@ impl Theater for PageTheater {
 
     fn members(&self) -> Vec<MemberView> {
         self.world.members.get_untracked()
+    }
+
+    fn etcd_release(&self) -> EtcdRelease {
+        self.world.etcd_release()
     }
 
     fn kubernetes(&self) -> Known {

@@ -17,6 +17,36 @@ test('the etcd playground tells a story without loading Kubernetes', async ({ si
   expect(requested.join()).not.toContain('cluster-kubernetes');
 });
 
+test('the etcd playground starts the release that you choose, and keeps it', async ({ site, page }) => {
+  const release = (name: string) => page.getByRole('group', { name: 'Release of etcd' }).getByRole('button', { name });
+  await site.ready('etcd');
+  await expect(release('3.6')).toHaveAttribute('aria-pressed', 'true');
+
+  await release('3.3').click();
+  await page.getByRole('group', { name: 'Number of members' }).getByRole('button', { name: '1' }).click();
+  await expect(site.component('default')).toBeVisible();
+  await site.answers();
+  expect(await site.outputOf('etcdctl --version')).toContainEqual(expect.stringContaining('version: 3.3.'));
+  expect(await site.outputOf(await page.locator('.front-hint code').innerText())).toEqual(['OK']);
+
+  await page.reload();
+  await expect(release('3.3')).toHaveAttribute('aria-pressed', 'true');
+});
+
+test('the front page and the Playground lead to the etcd playground, and that leads on', async ({ page }) => {
+  for (const [path, onward, address] of [
+    ['', 'Learn etcd step by step', /tracks\/etcd$/],
+    ['playground', 'Practice etcdctl', /drills#etcdctl$/],
+  ] as const) {
+    await page.goto(path);
+    await page.getByRole('link', { name: /^etcd playground/ }).click();
+    await expect(page.getByRole('heading', { level: 1 })).toHaveText('etcd playground');
+
+    await page.getByRole('link', { name: onward }).click();
+    await expect(page).toHaveURL(address);
+  }
+});
+
 test('a line of a cheat sheet has its output, and leads to its drill', async ({ page }) => {
   await page.goto('docs/etcdctl-cheat-sheet');
   await expect(page.locator('#shell')).toHaveCount(0);

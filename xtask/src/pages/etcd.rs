@@ -22,11 +22,12 @@ pub fn page(base: &str) -> String {
     let doors = doors.map(|(path, title, about)| card("", &format!("{base}{path}"), title, about, "")).concat();
 
     format!(
-        "<div class=\"front-head\"><h1>{title}</h1><p>etcd 3.5, simulated in this tab. <a href=\"{base}{sheet}#releases\">What \
-         differs in 3.6 and 3.7?</a></p></div><div class=\"front-buttons\" role=\"group\" aria-label=\"Stories\">{buttons}</div><p \
-         class=\"front-hint\"><span>Press a button, click a member to break it yourself, or type <code>etcdctl put color \
-         blue</code> below.</span><span>The cluster is starting. Your choice runs as soon as it is ready.</span></p>{CONTROLS}<div \
-         class=\"front-more\"><h2>Go on with etcd</h2><ul class=\"tiles\">{doors}</ul>{footer}</div>",
+        "<div class=\"front-head\"><h1>{title}</h1><p>Simulated in this tab. <a href=\"{base}{sheet}#releases\">How do the \
+         releases differ?</a></p></div><div class=\"front-buttons\" role=\"group\" aria-label=\"Stories\">{buttons}</div><p \
+         class=\"front-hint\"><span>Press a button, click a member to break it yourself, or type <code><span \
+         class=\"api-variable\">ETCDCTL_API=3 </span>etcdctl put color blue</code> below.</span><span>The cluster is \
+         starting. Your choice runs as soon as it is ready.</span></p>{CONTROLS}<div class=\"front-more\"><h2>Go on with \
+         etcd</h2><ul class=\"tiles\">{doors}</ul>{footer}</div>",
         title = ETCD.title,
         sheet = sheet.path,
         buttons = buttons(BUTTONS),

@@ -5,7 +5,7 @@ use super::outages::ensure;
 use super::{Breakage, Conclusion, Ending, Obstacle, Repair, Theater};
 use calendar::micros::SECOND;
 use protocol::timeline::Event;
-use protocol::{Fault, MemberView, Part, Power, Role, Setup};
+use protocol::{EtcdRelease, Fault, MemberView, Part, Power, Role, Setup};
 
 /// The only key that the stories write.
 pub const STORY_KEY: &str = "story";
@@ -38,6 +38,21 @@ impl EtcdStory {
 pub fn leader(members: &[MemberView]) -> Option<&MemberView> {
     let leaders = members.iter().filter(|member| member.role == Role::Leader && member.power == Power::Running);
     leaders.max_by_key(|member| member.term)
+}
+
+/// Whether the `etcdctl` of a release speaks version 2 of the API unless you set `ETCDCTL_API=3`.
+pub fn needs_api_variable(release: EtcdRelease) -> bool {
+    release < EtcdRelease::V3_4
+}
+
+/// What a command line of this release has before `etcdctl`.
+fn environment(release: EtcdRelease) -> &'static str {
+    if needs_api_variable(release) { "ETCDCTL_API=3 " } else { "" }
+}
+
+/// The program that restores a snapshot.
+fn restore_tool(release: EtcdRelease) -> &'static str {
+    if release < EtcdRelease::V3_5 { "etcdctl" } else { "etcdutl" }
 }
 
 fn majority(members: usize) -> usize {
@@ -87,16 +102,17 @@ fn obstacle(story: EtcdStory, members: &[MemberView]) -> Option<Obstacle> {
 }
 
 /// The script that replaces the data of all members with the snapshot, as in etcd's guide to disaster recovery.
-fn restore_script(members: &[MemberView]) -> String {
+fn restore_script(members: &[MemberView], release: EtcdRelease) -> String {
     let peer = |(index, member): (usize, &MemberView)| {
         let (_, peer_port) = Setup::etcd_ports(index);
         format!("{}=http://127.0.0.1:{peer_port}", member.name)
     };
     let peers = members.iter().enumerate().map(peer).collect::<Vec<_>>().join(",");
+    let tool = [environment(release), restore_tool(release)].concat();
 
     format!(
         "(set -e; test -s {SNAPSHOT}; peers={peers}; for peer in ${{peers//,/ }}; do name=${{peer%=*}}; \
-         rm -rf /var/lib/etcd/$name.etcd; etcdutl snapshot restore {SNAPSHOT} --name $name \
+         rm -rf /var/lib/etcd/$name.etcd; {tool} snapshot restore {SNAPSHOT} --name $name \
          --data-dir /var/lib/etcd/$name.etcd --initial-cluster $peers --initial-cluster-token restored \
          --initial-advertise-peer-urls ${{peer#*=}} 2> /tmp/restore.log; done)"
     )
@@ -220,7 +236,9 @@ impl<T: Theater> Director<T> {
         self.say(at, title, "Suppose that their disks are gone, too.", lost.to_vec());
 
         self.read().await?;
-        let at = self.enter(format!("etcdctl put {STORY_KEY} anyone --command-timeout 2s")).await?;
+        let release = self.theater.etcd_release();
+        let write = format!("{}etcdctl put {STORY_KEY} anyone --command-timeout 2s", environment(release));
+        let at = self.enter(write).await?;
         ensure(!self.succeeds(at).await?, "etcd still accepts writes.")?;
         let text = "Without a majority, there is no leader. You cannot even remove the lost members.";
         self.say(self.now(), "Writes fail", text, survivors.to_vec());
@@ -228,9 +246,10 @@ impl<T: Theater> Director<T> {
         self.read().await?;
         self.set_repair(Some(Repair::Revive(all.clone(), Fault::Restart)));
         self.press(survivors, Fault::Kill).await?;
-        let at = self.enter(restore_script(&self.theater.members())).await?;
+        let at = self.enter(restore_script(&self.theater.members(), release)).await?;
         ensure(self.succeeds(at).await?, "The restore has failed. See /tmp/restore.log.")?;
-        let text = "You stop what is left. etcdutl gives each member a new data directory from the same file.";
+        let tool = restore_tool(release);
+        let text = format!("You stop what is left. {tool} gives each member a new data directory from the same file.");
         self.say(at, "You restore the snapshot", text, all);
 
         self.read().await?;
@@ -294,7 +313,8 @@ impl<T: Theater> Director<T> {
             Some(index) => format!(" --endpoints 127.0.0.1:{}", Setup::etcd_ports(index).0),
         };
 
-        let started_at = self.enter(format!("etcdctl {arguments}{endpoint}")).await?;
+        let environment = environment(self.theater.etcd_release());
+        let started_at = self.enter(format!("{environment}etcdctl {arguments}{endpoint}")).await?;
         ensure(self.succeeds(started_at).await?, "The command in the console has failed.")?;
         Ok(started_at)
     }

@@ -8,14 +8,14 @@ mod proxies;
 mod stories;
 
 pub use director::Director;
-pub use etcd::{EtcdStory, STORY_KEY, leader};
+pub use etcd::{EtcdStory, STORY_KEY, leader, needs_api_variable};
 pub use plan::{Obstacle, Repair};
 pub use proxies::command_for;
 
 use crate::cluster::Known;
 use protocol::decisions::Component;
 use protocol::timeline::{Timeline, TimelineRequest};
-use protocol::{Fault, MemberView, Part, Subject, TerminalId};
+use protocol::{EtcdRelease, Fault, MemberView, Part, Subject, TerminalId};
 
 /// What a button breaks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -113,6 +113,8 @@ pub trait Theater {
     fn status(&self) -> Status;
     fn with_report<R>(&self, read: impl FnOnce(&Timeline) -> R) -> R;
     fn members(&self) -> Vec<MemberView>;
+    /// The release with which the world has begun.
+    fn etcd_release(&self) -> EtcdRelease;
     fn kubernetes(&self) -> Known;
     /// Whether any of so many of the latest lines in the console is not from a story.
     fn has_typed(&self, latest: usize) -> bool;

@@ -7,8 +7,8 @@ use page::store::memory::run;
 use protocol::decisions::Component;
 use protocol::timeline::{NAMESPACE, SERVICE, Timeline, TimelineRequest};
 use protocol::{
-    ClockControl, Fault, FromWorld, Input, MemberView, Nodes, Part, Power, Program, PromptState, Session, Setup,
-    TerminalId, ToWorld,
+    ClockControl, EtcdRelease, Fault, FromWorld, Input, MemberView, Nodes, Part, Power, Program, PromptState, Session,
+    Setup, TerminalId, ToWorld,
 };
 use std::cell::RefCell;
 
@@ -20,6 +20,7 @@ struct Page {
     worker: RefCell<Worker>,
     seen: RefCell<Seen>,
     card: RefCell<Card>,
+    etcd_release: EtcdRelease,
 }
 
 #[derive(Default)]
@@ -37,11 +38,12 @@ impl Page {
     }
 
     fn with_session(session: Session) -> Self {
+        let etcd_release = session.etcd_release().unwrap_or(EtcdRelease::UNNAMED);
         let mut worker = Worker::open(session);
         let messages = worker.until(|message| matches!(message, FromWorld::Ready));
         worker.send(ToWorld::Timeline(TimelineRequest::Watch));
 
-        let page = Self { worker: worker.into(), seen: RefCell::default(), card: RefCell::default() };
+        let page = Self { worker: worker.into(), seen: RefCell::default(), card: RefCell::default(), etcd_release };
         page.receive(messages);
         page
     }
@@ -114,6 +116,10 @@ impl Theater for &Page {
 
     fn members(&self) -> Vec<MemberView> {
         self.seen.borrow().members.clone()
+    }
+
+    fn etcd_release(&self) -> EtcdRelease {
+        self.etcd_release
     }
 
     fn kubernetes(&self) -> Known {
@@ -280,20 +286,21 @@ fn the_stories_of_etcd_are_told_and_keep_your_keys() {
         (EtcdStory::Restore, "The write after the snapshot is lost", "saved"),
     ];
 
-    for (seed, members) in [(1, 3), (2, 3), (3, 5), (4, 7)] {
-        let page = Page::with_session(Session::fresh(seed, Setup::Etcd { members }));
-        page.enter("etcdctl put mine precious");
+    let offered = EtcdRelease::ALL.into_iter().flat_map(|release| [1, 3, 5].map(|members| (Some(release), members)));
+    for (seed, (release, members)) in (1..).zip(offered.chain([(None, 7)])) {
+        let page = Page::with_session(Session::fresh(seed, Setup::Etcd { members }).with_etcd(release));
+        let etcdctl = |arguments: &str| page.enter(&format!("env ETCDCTL_API=3 etcdctl {arguments} 2>&1"));
+        assert!(etcdctl("version").contains(&format!("version: {}.", page.etcd_release.name())));
+        etcdctl("put mine precious");
 
+        let stories = if members == 1 { &stories[..1] } else { &stories };
         for (story, claim, value) in stories.repeat(2) {
             let told = page.tell(Breakage::Etcd(story));
-            assert!(told.contains(claim), "{told}");
-            let keys = page.enter("etcdctl get '' --prefix --endpoints 127.0.0.1:2379,127.0.0.1:22379");
-            assert!(keys.contains(&format!("mine\nprecious\nstory\n{value}\n")), "{told}{keys}");
+            assert!(told.contains(claim), "{release:?}: {told}");
+            let keys = etcdctl("get '' --prefix --endpoints 127.0.0.1:2379,127.0.0.1:22379");
+            assert!(keys.contains(&format!("mine\nprecious\nstory\n{value}\n")), "{release:?}: {told}{keys}");
         }
-        assert_eq!(
-            page.enter("etcdctl endpoint health --cluster 2>&1").matches("is healthy").count(),
-            usize::from(members)
-        );
+        assert_eq!(etcdctl("endpoint health --cluster").matches("is healthy").count(), usize::from(members));
     }
 }
 
