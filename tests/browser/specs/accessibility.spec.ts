@@ -96,3 +96,12 @@ test('a phone has no violations', async ({ site, page }) => {
     expect(await violations(page), tab).toEqual([]);
   }
 });
+
+test('controls have the names of earlier releases', async ({ site, page }) => {
+  await site.ready('notes/etcd-playground');
+  const timeline = page.getByRole('group', { name: 'Clock of the cluster', exact: true });
+  await expect(timeline.getByRole('timer', { name: 'Time in the cluster', exact: true })).toHaveText(/\d:\d\d/);
+
+  await page.getByRole('button', { name: /^Search/ }).click();
+  for (const name of ['Search notes and labs', 'Search the site']) await expect(page.getByRole('dialog', { name })).toBeVisible();
+});

@@ -1,5 +1,5 @@
 // Embedded in another site: the cluster without the rest of the page, and a link to the full site with the session.
-import { button, choose, expect, test } from '../support/site';
+import { button, choose, expect, Site, test } from '../support/site';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { FrameLocator, Page } from '@playwright/test';
@@ -69,6 +69,19 @@ test('a lab stands in a frame, keeps nothing, and the site itself refuses one', 
   expect(await page.evaluate(() => localStorage.getItem('kubarium.session.lab'))).toBeNull();
   await expect(button(page, 'Start the lab')).toHaveCount(0);
 });
+
+for (const [query, accounts] of [['', 'anna'], ['&values=drawn', '(carla|emil)']]) {
+  test(`an embedded lab has ${query ? 'drawn values if its address asks for them' : 'its first values'}`, async ({ page }) => {
+    await page.addInitScript(() => (Math.random = () => 0.75));
+    await page.goto(`embed.htm?page=labs/transactions${query}`);
+    await button(page, 'Start the lab').click();
+    await expect(button(page, 'Check')).toBeEnabled();
+
+    const account = await page.getByText(/has moved from/).locator('code').first().innerText();
+    expect(account).toMatch(new RegExp(`^/bank/${accounts}$`));
+    expect(await new Site(page).outputOf('etcdctl get /bank/ --prefix --keys-only')).toContain(account);
+  });
+}
 
 test('one file shows every page, in the world and the look its address asks for', async ({ page, baseURL, site: _ }) => {
   const frame = await embed(page, baseURL, 'embed.htm?theme=dark&page=notes/quorum-and-raft&world=etcd-1');

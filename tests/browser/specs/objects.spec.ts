@@ -152,6 +152,17 @@ test('workloads that name each other form a chain, which can be saved as an imag
   expect(await violations(page, '.object-view')).toEqual([]);
 });
 
+test('an image is saved although a name has a control character', async ({ site, page }) => {
+  await site.ready('tour');
+  const view = await objects(page);
+  await site.outputOf(`kubectl create role $'odd\\ename' --verb=get --resource=pods`);
+  await expect(view).toContainText('odd\u001bname');
+
+  const download = page.waitForEvent('download');
+  await view.getByRole('button', { name: 'Save as image' }).click();
+  expect((await download).suggestedFilename()).toBe('kubarium.png');
+});
+
 test('a pod has the same panel in both views, until you leave the page', async ({ site, page }) => {
   await site.ready('tour');
   await page.getByRole('button', { name: /^pod default\/web-/ }).first().click();

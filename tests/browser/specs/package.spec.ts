@@ -139,6 +139,11 @@ test('a page holds a cluster and a lab, and hears that the lab is solved', async
   await expect(cluster.getByRole('log')).toContainText('OK');
 });
 
+test('a lab passes its attribute values to its frame', async ({ page }) => {
+  await open(page, '<kubarium-lab name="transactions" values="drawn" loading="eager"></kubarium-lab>');
+  await expect(page.locator('kubarium-lab iframe')).toHaveAttribute('src', /&values=drawn/);
+});
+
 test('what an author gets wrong is said on the page', async ({ page }) => {
   const warnings: string[] = [];
   page.on('console', (message) => warnings.push(message.text()));
