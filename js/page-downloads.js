@@ -1,5 +1,5 @@
 // Gives the page's own downloads a deadline and retries, and shows the progress of all slow ones.
-import { openProgressChannel, transfer } from './transfer.js';
+import { STALL_TIMEOUT, openProgressChannel, requireCode, transfer } from './transfer.js';
 
 /** A download that has not reported for this many milliseconds has ended, perhaps with its worker. */
 const REPORT_LIFETIME = 1_600;
@@ -50,4 +50,41 @@ export const superviseDownloads = (siteScript) => {
     if (address.startsWith(`${root}content/`)) return transfer(address, contentOptions, fetchOnce);
     return address.startsWith(`${root}site-`) ? transfer(address, {}, fetchOnce) : fetchOnce(resource);
   };
+};
+
+/**
+ * Limits a download that the browser makes itself, and whose progress is therefore unknown.
+ * @template T
+ * @param {Promise<T>} arrival
+ * @returns {Promise<T>}
+ */
+export const withDeadline = (arrival) =>
+  new Promise((resolve, reject) => {
+    arrival.then(resolve, reject);
+    setTimeout(reject, STALL_TIMEOUT * 1_000, new Error('the download has stalled'));
+  });
+
+/** @param {HTMLLinkElement} link */
+const hasRules = (link) => {
+  try {
+    return Boolean(link.sheet?.cssRules.length);
+  } catch {
+    // Browsers refuse to show the rules of a download that has failed or is under way.
+    return false;
+  }
+};
+
+/** Fetches the stylesheets again that have failed or stalled. Fails if one is still missing. */
+export const retryStyles = async () => {
+  // The event comes once each of them has arrived or failed.
+  await withDeadline(new Promise((done) => addEventListener('load', done))).catch(() => {});
+
+  for (const link of document.querySelectorAll('link')) {
+    if (link.rel !== 'stylesheet' || hasRules(link)) continue;
+
+    // Under its old address, it would wait for the stalled download.
+    const address = `${link.href}?again`;
+    requireCode(await transfer(address));
+    link.href = address;
+  }
 };

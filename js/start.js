@@ -1,10 +1,13 @@
 // Starts the site's wasm module. This is a separate file, because the Content-Security-Policy allows no inline scripts.
 // The build writes the folder of the two files into the page.
-import './transfer.js'; // The build only inserts the scripts that are named here.
-import { superviseDownloads } from './page-downloads.js';
+import { transfer } from './transfer.js';
+import { retryStyles, superviseDownloads, withDeadline } from './page-downloads.js';
 
 const site = document.querySelector('meta[name="kubarium-site"]');
+const shell = document.querySelector('#shell');
 superviseDownloads(site.content);
+// Without this mark, the styles report that this script has not arrived.
+shell.dataset.started = '';
 
 // The prerendered text is visible first: the site's code is only fetched once the browser has painted it, because on a slow
 // line it would delay the styles. A page in the background is not painted, and not every browser reports that.
@@ -35,18 +38,54 @@ for (const button of document.querySelectorAll('#shell [data-break]')) {
   });
 }
 
-// Wasm cannot import a script itself (src/views/files/scripts.rs).
-globalThis.loadScript = (path) => import(new URL(path, document.baseURI).href);
+// The site's code does not take over in the middle of a tap (src/base/layout/stage.rs). After each of these events, it
+// waits for the next one for this many milliseconds.
+let pressTimer;
+for (const [type, wait] of Object.entries({ pointerdown: 5000, pointerup: 500, pointercancel: 0, click: 0 })) {
+  shell.addEventListener(type, () => {
+    shell.dataset.pressed = '';
+    clearTimeout(pressTimer);
+    pressTimer = setTimeout(() => delete shell.dataset.pressed, wait);
+  });
+}
 
 // The prerendered page looks complete, so it has to say that its buttons will not work.
+const banner = document.querySelector('#not-loaded').content.firstElementChild;
+banner.querySelector('button').addEventListener('click', () => location.reload());
+const warn = (parent) => parent.prepend(banner);
 const notLoaded = (error) => {
-  const banner = document.querySelector('#not-loaded').content.firstElementChild;
-  banner.querySelector('button').addEventListener('click', () => location.reload());
-  document.querySelector('#shell')?.prepend(banner);
+  warn(document.body);
   throw error;
 };
 
-const { default: start } = await import(new URL(site.content, document.baseURI).href).catch(notLoaded);
+const importScript = (path) => import(new URL(path, document.baseURI).href);
+
+// Wasm cannot import a script itself (src/views/files/scripts.rs). A browser remembers the failure of an address.
+globalThis.loadScript = (path) =>
+  withDeadline(importScript(path))
+    .catch(() => withDeadline(importScript(`${path}?again`)))
+    .catch(notLoaded);
+
+retryStyles().catch(() => warn(document.body));
+
+// A browser only offers to translate the page for visitors who read another language.
+if (navigator.languages.some((language) => !language.startsWith('en'))) {
+  importScript(`${document.querySelector('meta[name="kubarium-files"]').content}translation.js`).catch(() => {});
+}
+
+// The site's scripts import each other by their addresses, so only a reload can try them again. It waits for an answer
+// from the host, because it would otherwise replace the text with the browser's error page.
+const reloadOnce = async (error) => {
+  if (performance.getEntriesByType('navigation')[0]?.type === 'reload') throw error;
+  await transfer(site.content);
+  location.reload();
+  return withDeadline(new Promise(() => {}));
+};
+
+const siteScript = importScript(site.content).catch(reloadOnce);
+// If the script still arrives, the warning goes away with the prerendered page.
+withDeadline(siteScript).catch(() => warn(shell));
+const { default: start } = await siteScript;
 await shown;
 // The first access to the storage waits for another process of the browser. Here, it does so while the code is loading.
 // An embedded page stores nothing.

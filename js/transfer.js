@@ -1,7 +1,7 @@
 // Downloads with progress, a deadline and retries. The build puts this text into each script that imports it (xtask/src/page.rs).
 
 /** A download may be slow, but it counts as broken after this many seconds without a byte. */
-const STALL_TIMEOUT = 20;
+export const STALL_TIMEOUT = 20;
 /** The pause before each further attempt, in milliseconds. */
 const RETRY_DELAYS = [300, 1_500];
 /** From this many seconds on, a download reports its progress every second. */

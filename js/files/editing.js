@@ -18,6 +18,8 @@ import * as plain from './plain-field.js';
 const PAUSE = 600;
 /** Not a literal in the import, because only the build creates this file. */
 const BUNDLE = './codemirror.js';
+/** After this many milliseconds without it, the editor is a textarea. */
+const BUNDLE_TIMEOUT = 20_000;
 
 /** @type {(parent: Element, tag: string, className?: string, textContent?: string) => HTMLElement} */
 const add = (parent, tag, className = '', textContent = '') => parent.appendChild(Object.assign(document.createElement(tag), { className, textContent }));
@@ -42,7 +44,7 @@ export function create(...parameters) {
  */
 async function build(parent, changed, save, apply, schema) {
   /** @type {{ createField: CreateField }} */
-  const { createField } = await import(BUNDLE).catch(() => plain);
+  const { createField } = await Promise.race([import(BUNDLE).catch(() => plain), new Promise((done) => setTimeout(done, BUNDLE_TIMEOUT, plain))]);
   const [place, panel] = [add(parent, 'div', 'text-field'), add(parent, 'div', 'mistakes')];
   const [summary, list] = [add(panel, 'p'), add(panel, 'ul')];
   summary.ariaLive = 'polite';

@@ -5,6 +5,7 @@ use fnv1a::Fnv64;
 use std::path::Path;
 
 use crate::postbuild::{read, with_imports, write};
+use crate::prerender::SHELL_END;
 use crate::{sh, styles};
 
 /// The page's first script. Its name in the finished folder contains a hash, so that browsers can cache it.
@@ -34,6 +35,7 @@ pub fn lay_out(out: &Path, base: &str) -> Result<(), String> {
     }
     // This link only prevents Trunk from building anything itself.
     let page = without(&read(&root.join("index.html"))?, "data-trunk-skip");
+    let page = without_html_comments(&page);
     let page = replace(&page, "<base href=\"/\">", &format!("<base href=\"{base}\">"))?;
     let page = match public_address(base) {
         Some(address) => with_image(&page, out, &address)?,
@@ -72,6 +74,21 @@ fn with_image(page: &str, out: &Path, address: &str) -> Result<String, String> {
 /// The page without the lines that contain this text.
 pub fn without(page: &str, words: &str) -> String {
     page.lines().filter(|line| !line.contains(words)).flat_map(|line| [line, "\n"]).collect()
+}
+
+/// The page without its comments, for which the first paint would wait. The end of the shell stays marked.
+fn without_html_comments(page: &str) -> String {
+    let mut markup = String::new();
+    let mut rest = page;
+    while let Some((before, comment)) = rest.split_once("<!--") {
+        let (words, after) = comment.split_once("-->").unwrap_or((comment, ""));
+        markup.push_str(before.trim_end());
+        if SHELL_END.contains(words) {
+            markup.push_str(SHELL_END);
+        }
+        rest = after;
+    }
+    markup + rest
 }
 
 /// A script without the lines that hold only a comment, for which the first paint would wait.

@@ -21,6 +21,8 @@ use crate::sitemap::Sitemap;
 const FRAME: &str = "embed.htm";
 /// The page without the text of any route.
 pub const BLANK_PAGE: &str = "404.html";
+/// The comment in `index.html` that follows the text of a route.
+pub const SHELL_END: &str = "<!-- end of the shell -->";
 
 /// The summary of the front page only makes sense below its heading.
 const SITE_DESCRIPTION: &str = "Learn Kubernetes and etcd on a simulated cluster in your browser. Practice kubectl and \
@@ -46,7 +48,7 @@ pub fn write_all(content: &Content, page: &str, out: &Path, base: &str) -> Resul
     for route in routes(content, &index) {
         let body = match &route.fragment {
             Some(name) => {
-                let fragment = read(&out.join("content/pages").join(format!("{name}.html")))?;
+                let fragment = with_literal_code(&read(&out.join("content/pages").join(format!("{name}.html")))?);
                 let class = match name.as_str() {
                     "front" | "lists/etcd" => "front-part",
                     name if name.starts_with("labs/") => "note lab-page",
@@ -75,6 +77,11 @@ pub fn write_all(content: &Content, page: &str, out: &Path, base: &str) -> Resul
         }
     }
     sitemap.write(out)
+}
+
+/// Keeps a browser's translator away from commands and output, because it can start before the site's code.
+fn with_literal_code(html: &str) -> String {
+    html.replace("<pre", "<pre translate=\"no\"").replace("<code", "<code translate=\"no\"")
 }
 
 /// Shown until the page's script knows the requested content.
@@ -158,7 +165,7 @@ fn fill(page: &str, route: &Route, shell: &str) -> Result<String, String> {
     let page = replace_between(&page, "name=\"description\" content=\"", "\"", &escape(&route.summary))?;
     let page = replace_between(&page, "\"og:title\" content=\"", "\"", &escape(&route.title))?;
     let page = replace_between(&page, "\"og:description\" content=\"", "\"", &escape(&route.summary))?;
-    replace_between(&page, "<div id=\"shell\">", "<!-- end of the shell -->", shell)
+    replace_between(&page, "<div id=\"shell\">", SHELL_END, shell)
 }
 
 fn replace_between(page: &str, from: &str, to: &str, words: &str) -> Result<String, String> {

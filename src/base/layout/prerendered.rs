@@ -29,6 +29,12 @@ impl Prerendered {
         })))
     }
 
+    /// Whether a tap or a click on the prerendered copy is under way (`js/start.js`).
+    pub fn is_pressed(self) -> bool {
+        let shell = dom::document().and_then(|page| page.get_element_by_id("shell"));
+        shell.is_some_and(|shell| shell.has_attribute("data-pressed"))
+    }
+
     /// Removes the prerendered copy from the document, and remembers how far the reader has scrolled in it.
     pub fn remove(self) {
         let Some(shell) = dom::document().and_then(|page| page.get_element_by_id("shell")) else { return };

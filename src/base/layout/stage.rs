@@ -36,6 +36,10 @@ impl Stage {
                 self.turns.update(|turns| *turns += 1);
                 return self.build(prerendered);
             }
+            // The browser drops a tap whose element leaves the document.
+            if prerendered.is_pressed() {
+                return dom::on_next_frame(move |_| self.build(prerendered));
+            }
             // The text moves from the prerendered copy to the notes before the browser paints again.
             prerendered.remove();
             self.is_built.set(true);

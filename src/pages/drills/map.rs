@@ -129,7 +129,7 @@ impl Map<'_> {
                 if self.drills.core.contains(&drill.id) { ("is-core", ", everyday") } else { ("", "") };
             let link =
                 self.screen.link(class, &drill.id).with("aria-label", &format!("{}: {words}{remark}", drill.command));
-            link.with("data-state", state).text(&drill.command)
+            link.with("data-state", state).with("translate", "no").text(&drill.command)
         };
         let start =
             self.screen.link("", &deck.slug).with("aria-label", &format!("Practice {}", deck.title)).text("Practice");

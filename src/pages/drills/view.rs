@@ -53,7 +53,7 @@ pub fn turn(screen: &Screen, round: &Round<'_>, turn: &Turn<'_>, candidates: &[S
         el("div", "drill-console").kids(vec![
             log(turn),
             prompt::view(placeholder),
-            el("p", "drill-candidates").text(&candidates.join("  ")),
+            el("p", "drill-candidates").with("translate", "no").text(&candidates.join("  ")),
             prompt::keys(&turn.deck.tool),
         ]),
         el("div", "")
@@ -84,7 +84,8 @@ pub fn words(text: &str, inserts: bool) -> Vec<Node> {
 
 /// A command line that wraps between its words, and not after the hyphens of an option.
 pub fn command(line: &str) -> Node {
-    el("code", "drill-command").kids(line.split_inclusive(' ').map(|word| el("span", "").text(word)).collect())
+    let words = line.split_inclusive(' ').map(|word| el("span", "").text(word));
+    el("code", "drill-command").with("translate", "no").kids(words.collect())
 }
 
 /// A dot for each turn.
@@ -138,7 +139,7 @@ fn output(chunks: &[ConsoleChunk]) -> Node {
         Some(Stream::Err) => "drill-errors",
         _ => "drill-output",
     };
-    el("p", class).text(&text)
+    el("p", class).with("translate", if class == "console-notice" { "yes" } else { "no" }).text(&text)
 }
 
 fn buttons(screen: &Screen, turn: &Turn<'_>) -> Node {
@@ -192,5 +193,8 @@ fn card(item: &Item<'_>) -> Node {
     let (_, word) = look(item.change);
     let facts = item.facts.iter().map(|(fact, change)| el(look(*change).0, "").text(fact));
     let cells = [el("b", "").text(item.name)].into_iter().chain(facts).collect();
-    el("li", "").with("data-change", word).kid(el("div", "").kids(cells)).kid(el("small", "").text(word))
+    el("li", "")
+        .with("data-change", word)
+        .kid(el("div", "").with("translate", "no").kids(cells))
+        .kid(el("small", "").text(word))
 }

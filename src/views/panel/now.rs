@@ -27,7 +27,7 @@ pub fn Now(name: Part) -> impl IntoView {
                 .then(|| {
                     view! {
                         <h4>"Its own log"</h4>
-                        <pre class="component-log" tabindex="0">{lines.join("\n")}</pre>
+                        <pre class="component-log" translate="no" tabindex="0">{lines.join("\n")}</pre>
                     }
                 })
         })}

@@ -1,5 +1,5 @@
 // How the site is delivered: addresses, policies, and a base path other than the root.
-import { choose, expect, hold, test } from '../support/site';
+import { button, choose, expect, hold, test } from '../support/site';
 
 test('the policy allows nothing inline and no eval', async ({ site, page }) => {
   const response = await page.goto('');
@@ -62,6 +62,74 @@ test('a reader keeps their place when the script starts', async ({ site, page })
   release();
   await site.answers();
   expect(await text.evaluate((text) => text.scrollTop)).toBe(300);
+});
+
+test("a click that is under way when the site's code is ready still counts", async ({ page }) => {
+  const release = await hold(page, /site_bg\.wasm/);
+  await page.goto('etcd', { waitUntil: 'domcontentloaded' });
+  // A press can last as long as the code takes.
+  await page.clock.install();
+  await page.getByRole('button', { name: /^Write a key/ }).hover();
+  await page.mouse.down();
+  await page.clock.pauseAt(Date.now() + 1_000);
+
+  release();
+  await expect.poll(async () => page.clock.runFor(16).then(() => page.locator('#main').count()), { intervals: [100] }).toBe(1);
+  await page.clock.runFor(500);
+  await expect(page.locator('#shell')).toBeAttached();
+
+  await page.mouse.up();
+  await page.clock.resume();
+  await expect(page.getByRole('region', { name: 'What happens' })).toBeVisible();
+});
+
+test.describe('when a script or a stylesheet does not arrive', () => {
+  test.use({ expectedComplaints: [/Failed to load resource|Failed to fetch|^uncaught: the download has stalled/] });
+  const SITE_SCRIPT = '**/kubarium-site.js';
+  const WARNING = 'A part of this page could not be loaded';
+
+  test('the page fetches it again', async ({ site, page }) => {
+    await page.route('**/style-*.css', (route) => route.abort());
+    await page.route(SITE_SCRIPT, (route) => route.abort(), { times: 1 });
+    await site.open('tracks');
+
+    await expect(button(page, 'Clusters')).toBeVisible();
+    await expect(page.locator('body')).toHaveCSS('display', 'flex');
+    await expect(page.getByRole('alert')).toHaveCount(0);
+  });
+
+  for (const [name, files] of [['script', SITE_SCRIPT], ['stylesheet', '**/style-later-*']]) {
+    test(`the page reports a ${name} that keeps failing`, async ({ site, page }) => {
+      await page.route(files, (route) => route.fulfill({ status: 404 }));
+      await site.open('tracks');
+      await expect(page.getByRole('alert')).toContainText(WARNING);
+      await expect(page.getByRole('heading', { level: 1 })).toBeVisible();
+    });
+  }
+
+  test('the page reports a script that stalls, and goes on when it arrives', async ({ page }) => {
+    const release = await hold(page, SITE_SCRIPT);
+    await page.clock.install();
+    await page.goto('tracks', { waitUntil: 'commit' });
+    await expect(page.locator('#shell[data-started]')).toBeAttached();
+    await page.clock.fastForward(21_000);
+    await expect(page.getByRole('alert')).toContainText(WARNING);
+
+    release();
+    await expect(button(page, 'Clusters')).toBeVisible();
+    await expect(page.getByRole('alert')).toHaveCount(0);
+  });
+
+  test('the styles report that the first script is missing', async ({ page }) => {
+    await page.route('**/start-*.js', (route) => route.abort());
+    await page.goto('tracks');
+    const shownAfterWait = await page.locator('#shell').evaluate((shell) => {
+      for (const animation of document.getAnimations()) animation.finish();
+      const style = getComputedStyle(shell, '::before');
+      return style.visibility === 'visible' && style.content;
+    });
+    expect(shownAfterWait).toContain(WARNING);
+  });
 });
 
 test.describe('under a path', () => {

@@ -38,7 +38,6 @@ test('an incident shows its symptom, accepts a repair, and explains its cause', 
   expect(await violations(page, '.incidents')).toEqual([]);
 
   await page.goto('tracks/from-zero');
-  await expect(page.locator('#shell')).toHaveCount(0);
   await page.getByRole('link', { name: 'Repair your first incident' }).click();
   await expect(page.getByRole('radio', { name: /^Basics 1 of/ })).toBeChecked();
 });

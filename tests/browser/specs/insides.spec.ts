@@ -82,7 +82,6 @@ test.describe('on a phone with the bars of its browser', () => {
 
   test('a caption is in view with the picture, and the story leads inside', async ({ site, page }) => {
     await site.open('./');
-    await expect(page.locator('#shell')).toHaveCount(0);
     await page.getByRole('button', { name: /^Kill a pod/ }).tap();
     const caption = page.getByRole('region', { name: 'What happens' }).getByText(/^The scheduler chose/);
     await expect(caption).toBeInViewport({ ratio: 1, ...SLOW });

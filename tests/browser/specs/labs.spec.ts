@@ -340,8 +340,6 @@ test.describe('on a phone', () => {
   test('a lab fits the screen and is solved', async ({ site, page }) => {
     await site.open('labs');
     await expect(page.getByRole('heading', { level: 1, name: 'Labs' })).toBeVisible();
-    // A tap is lost if the site's code takes over the prerendered page in the middle of it.
-    await expect(page.getByText(/\d+ solved$/)).toBeVisible();
     expect(await excess(page)).toBeLessThanOrEqual(0);
     await page.getByRole('link', { name: 'First steps' }).last().tap();
     await start(page);

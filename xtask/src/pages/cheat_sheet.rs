@@ -112,8 +112,8 @@ impl Sheets<'_> {
         }
 
         format!(
-            "<div id=\"{id}\"><dt>{star}{task} <a href=\"{base}drills#{id}\">Try it</a>{remarks}</dt><dd><pre \
-             translate=\"no\"><code>{command}</code>\n<samp>{output}</samp></pre></dd></div>",
+            "<div id=\"{id}\"><dt>{star}{task} <a href=\"{base}drills#{id}\">Try it</a>{remarks}</dt><dd><pre><code>\
+             {command}</code>\n<samp>{output}</samp></pre></dd></div>",
             id = escape(&example.id),
             star = if self.drills.core.contains(&example.id) { "★ " } else { "" },
             task = with_code(&example.task),

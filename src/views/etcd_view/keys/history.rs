@@ -13,7 +13,7 @@ pub fn draw(view: &KeysView) -> Vec<Node> {
     let Some(history) = &view.history else {
         return vec![el("p", "quiet").text("Choose a key to see all its versions that are still in the store.")];
     };
-    let title = el("h3", "key-name").text(&shown(&history.key));
+    let title = el("h3", "key-name").with("translate", "no").text(&shown(&history.key));
     if history.versions.is_empty() {
         return vec![
             title,
@@ -72,8 +72,8 @@ fn item(version: &VersionView, lines: Option<&[String]>, before: Option<&[String
     let mut item = el("li", "").key(version.revision.unsigned_abs()).kid(head);
     if what != "written again, unchanged" && !rows.is_empty() {
         let name = format!("What revision {} changed", version.revision);
-        item = item
-            .kid(el("div", "diff").with("tabindex", "0").with("role", "group").with("aria-label", &name).kids(rows));
+        let diff = el("div", "diff").with("translate", "no").with("tabindex", "0").with("role", "group");
+        item = item.kid(diff.with("aria-label", &name).kids(rows));
     }
     let shown = version.value.as_ref().map_or(0, String::len) as u64;
     if version.bytes > shown {

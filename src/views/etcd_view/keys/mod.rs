@@ -116,14 +116,14 @@ pub fn KeyView(shown: Signal<bool>, query: RwSignal<KeysQuery>) -> impl IntoView
     view! {
         <div class="inside-body" on:click=on(click)>
             <div class="key-bar">
-                <label>"Store of " <select node_ref=picker on:change=on(choose)></select></label>
+                <label>"Store of " <select translate="no" node_ref=picker on:change=on(choose)></select></label>
                 <label>"Keys that begin with " <input type="text" placeholder="everything" autocomplete="off" spellcheck="false" on:input=on(begin) /></label>
                 <p class="quiet" node_ref=facts></p>
             </div>
             <div class="key-columns">
                 <div>
                     <h3>"Keys"</h3>
-                    <div class="tree" tabindex="-1" node_ref=branches></div>
+                    <div class="tree" translate="no" tabindex="-1" node_ref=branches></div>
                     <div class="key-leases" node_ref=running></div>
                 </div>
                 <div class="history" tabindex="-1" node_ref=versions></div>

@@ -1,0 +1,51 @@
+// A browser's translator, imitated: like Chromium's, it replaces text nodes with <font> elements, also those that come later.
+import { button, expect, test } from '../support/site';
+
+test.use({ locale: 'ja-JP' });
+
+/** Runs in the page. Its translation of a text is the same text in brackets. */
+function startTranslator() {
+  const translate = () => {
+    const walker = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
+    const texts: Text[] = [];
+    while (walker.nextNode()) texts.push(walker.currentNode as Text);
+
+    for (const text of texts) {
+      const parent = text.parentElement;
+      if (!text.data.trim() || !parent?.translate || parent.closest('font, textarea, select')) continue;
+      text.replaceWith(Object.assign(document.createElement('font'), { textContent: `「${text.data}」` }));
+    }
+  };
+  addEventListener('DOMContentLoaded', translate);
+  setInterval(translate, 300);
+}
+
+test.beforeEach(({ page }) => page.addInitScript(startTranslator));
+
+test('a translated note keeps its commands and output, and goes on working', async ({ site, page }) => {
+  await site.ready();
+  await expect(page.getByRole('heading', { level: 1 })).toContainText('「');
+  expect(await site.outputOf('etcdctl put color blue')).toEqual(['OK']);
+
+  const time = page.getByRole('timer');
+  await expect(time).toContainText('「');
+  const earlier = (await time.textContent())?.replace(/[「」]/g, '') ?? '';
+  await expect(time).not.toContainText(earlier);
+
+  await page.locator('.run-button').first().click();
+  await site.answers();
+  await expect(page.locator('pre font, code font')).toHaveCount(0);
+  await expect(site.log).not.toContainText('「etcdctl');
+});
+
+test('a translated drill keeps its names, and can be answered', async ({ page }) => {
+  await page.goto('drills#keys/get');
+  await expect(page.locator('#drill-task')).toContainText('「Read the key');
+  const key = await page.locator('#drill-task code').innerText();
+
+  await page.keyboard.insertText(`etcdctl get ${key}`);
+  await page.keyboard.press('Enter');
+  await expect(page.locator('.drill-verdict')).toContainText('「Right');
+  await expect(page.locator(':is(.drill-log, .drill-state li > div) font')).toHaveCount(0);
+  await expect(button(page, '「Next」')).toBeVisible();
+});
