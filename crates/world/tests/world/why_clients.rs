@@ -96,6 +96,18 @@ fn it_quotes_the_log_of_a_server_from_a_shell() {
 }
 
 #[test]
+fn on_a_plain_machine_with_only_etcd_the_question_is_about_etcd() {
+    let nodes = Nodes::plain("a").expect("the name is valid");
+    let mut page = crate::stored::Page::open(protocol::Session::fresh(7, protocol::Setup::BareNodes(nodes)));
+    let archive = "https://github.com/etcd-io/etcd/releases/download/v3.5.30/etcd-v3.5.30-linux-amd64.tar.gz";
+    page.run(&format!("curl -sL {archive} | tar xz; etcd-v3*/etcd --name m1 &> log & sleep 4"));
+    assert_eq!(page.run("why")[0], "Is anything wrong with etcd?");
+
+    page.run("kill %1; wait");
+    assert_eq!(page.run("why")[0], "Why does etcd not accept writes?");
+}
+
+#[test]
 fn servers_with_their_own_lists_are_separate_clusters() {
     let start = format!("{} &> 1.log & {} &> 2.log & sleep 4", server(1, "http"), server(2, "http"));
     check(&mut etcd(), &start, "3 separate clusters|one with m1, one with m2|--initial-cluster");
