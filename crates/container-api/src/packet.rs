@@ -69,4 +69,6 @@ pub struct Packet {
     pub port: u16,
     pub udp: bool,
     pub request: PacketRequest,
+    /// How many further packets it stands for, because its sender is slowed down.
+    pub repeats: u64,
 }

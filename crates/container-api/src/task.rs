@@ -261,4 +261,6 @@ pub enum Event {
     Resolved(String, Result<(), crate::Missing>),
     /// The servers that its stand-in or its described program depends on.
     Calls(Vec<net::Peer>),
+    /// Its programs are slowed down, so that each of its packets stands for this many further ones; 0 ends that.
+    Repeats(u64),
 }

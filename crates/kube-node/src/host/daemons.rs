@@ -73,7 +73,7 @@ impl Host {
             return Some(PacketAnswer::Names(Answer::ServerFailure));
         }
         let (source, request) = (container.spec.spec.ip.clone(), PacketRequest::Query(query));
-        let forwarded = Packet { flow: 0, source, to, port, udp: true, request };
+        let forwarded = Packet { flow: 0, source, to, port, udp: true, request, repeats: 0 };
         self.send_packet(Origin::Resolver { flow: packet.flow }, FORWARD_TIMEOUT, forwarded, out);
         None
     }

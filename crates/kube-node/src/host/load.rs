@@ -53,7 +53,8 @@ impl Host {
             let headers = vec![("Host".into(), to.to_string()), ("User-Agent".into(), "kubarium-traffic".into())];
             let request = HttpRequest { method: "GET".into(), target: "/".into(), headers, ..HttpRequest::default() };
             let (source, request) = (self.config.ip.clone(), PacketRequest::Http(request.into()));
-            let packet = Packet { flow: 0, source, to: to.ip().to_string(), port: to.port(), udp: false, request };
+            let packet =
+                Packet { flow: 0, source, to: to.ip().to_string(), port: to.port(), udp: false, request, repeats: 0 };
             // The input that is being handled has not caused the request.
             out.with_cause(sim::Cause::default(), |out| self.send_packet(Origin::Load, TIMEOUT, packet, out));
         }

@@ -42,6 +42,7 @@ impl Host {
             port,
             udp: matches!(request, PacketRequest::Query(_)),
             request,
+            repeats: 0,
         };
         self.send_packet(Origin::Outside { node, id, connects }, FLOW_TIMEOUT, packet, out);
     }

@@ -208,7 +208,8 @@ impl Host {
             Event::Sent { flow, to, port, udp, request, timeout } => {
                 let source = container.spec.spec.ip.clone();
                 let origin = Origin::Program { container: id, flow };
-                self.send_packet(origin, Micros(timeout), Packet { flow: 0, source, to, port, udp, request }, out);
+                let packet = Packet { flow: 0, source, to, port, udp, request, repeats: container.measured.repeats };
+                self.send_packet(origin, Micros(timeout), packet, out);
             }
             Event::Served { flow, answer, line } => {
                 let container = id.clone();
@@ -229,6 +230,7 @@ impl Host {
                     self.send_stats(out);
                 }
             }
+            Event::Repeats(repeats) => container.measured.repeats = repeats,
             Event::Listens(ports) => container.listens = ports,
             Event::Binds { flow, port, is_local } => self.bind(&id, flow, (port, is_local), out),
             Event::Delayed { flow, answer, delay } => self.send_answer_after(Micros(delay), flow, answer),
@@ -294,7 +296,8 @@ impl Host {
         request: PacketRequest,
         out: &mut Out,
     ) {
-        let packet = Packet { flow: 0, source: "127.0.0.1".into(), to: String::new(), port, udp: false, request };
+        let packet =
+            Packet { flow: 0, source: "127.0.0.1".into(), to: String::new(), port, udp: false, request, repeats: 0 };
         let flow = self.open_flow(origin, Micros::secs(60));
         if let Some(answer) = self.serve(listener, &Packet { flow, ..packet }, out) {
             self.handle_answer(flow, answer, out);

@@ -283,7 +283,8 @@ impl Host {
                 let request =
                     HttpRequest { method: "GET".into(), target: METRICS_PATH.into(), ..HttpRequest::default() };
                 let request = PacketRequest::Http(request.into());
-                let packet = Packet { flow: 0, source: source.clone(), to, port: KUBELET_PORT, udp: false, request };
+                let packet =
+                    Packet { flow: 0, source: source.clone(), to, port: KUBELET_PORT, udp: false, request, repeats: 0 };
                 self.send_packet(origin, SCRAPE_TIMEOUT, packet, out);
             }
         }
@@ -307,6 +308,7 @@ impl Host {
                 Some(PacketAnswer::Http(container.metrics.as_ref()?.answer(request).into()))
             }
             request @ (PacketRequest::Http(_) | PacketRequest::Command(_) | PacketRequest::Text(_)) => {
+                self.containers.get_mut(id)?.count_repeats(packet.repeats);
                 let (source, request) = (packet.source.clone(), request.clone());
                 self.task(id, Task::Serve { flow: packet.flow, source, port: packet.port, request }, out);
                 None

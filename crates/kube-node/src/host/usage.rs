@@ -28,6 +28,8 @@ pub(super) struct Measured {
     /// The size of its writable layer and of the pod's volumes, in bytes.
     pub(super) disk: u64,
     pub(super) volumes: Vec<(String, u64)>,
+    /// How many further packets each of its packets stands for.
+    pub(super) repeats: u64,
     /// The CPU time of its server for responses in microseconds, and when the server becomes idle.
     served: u64,
     busy_until: Time,
@@ -42,6 +44,15 @@ impl Running {
         let ran = now.since(Time(self.spec.spec.started)).0;
         let memory = (memory << 10) * (92 + own) / 100;
         (ran / 1_000 * cpu + self.measured.cpu + self.measured.served, memory + self.measured.memory)
+    }
+
+    /// Counts the CPU time for requests that are left out because their sender is slowed down. A server with slow
+    /// responses would not have got them.
+    pub(super) fn count_repeats(&mut self, repeats: u64) {
+        if repeats > 0 {
+            let cost = find(&self.spec.spec.image).cost;
+            self.measured.served += if cost <= QUICK { cost * repeats } else { 0 };
+        }
     }
 
     /// Counts the CPU time for a response, and returns how long the response takes.

@@ -40,7 +40,7 @@ impl Kubelet {
         let headers = vec![("Host".to_owned(), url.authority())];
         let request = HttpRequest { method: "GET".into(), target: url.target(), headers, ..HttpRequest::default() };
         let (source, request) = (self.config.ip.clone(), PacketRequest::Http(request.into()));
-        let packet = Packet { flow: 0, source, to: url.host, port: url.port, udp: false, request };
+        let packet = Packet { flow: 0, source, to: url.host, port: url.port, udp: false, request, repeats: 0 };
         out.send(host, Msg::from(HostMsg::Packet(packet)));
     }
 

@@ -30,7 +30,11 @@ impl Container {
     /// The events since the last call.
     pub(super) fn take_events(&mut self) -> Vec<Event> {
         let mut events = self.net.take_sent();
-        if self.os.used().memory != self.reported.0.memory || self.written() != self.reported.1 {
+        let Used { memory, repeats, .. } = self.os.used();
+        if std::mem::replace(&mut self.repeats, repeats) != repeats {
+            events.insert(0, Event::Repeats(repeats));
+        }
+        if memory != self.reported.0.memory || self.written() != self.reported.1 {
             events.push(self.measure());
         }
         let mut ended = Vec::new();

@@ -123,6 +123,7 @@ struct Container {
     base: u64,
     /// The usage that was last reported to the node.
     reported: (Used, Written),
+    repeats: u64,
 }
 
 /// The bytes on a container's own disk, and in its pod's volumes.
@@ -370,7 +371,7 @@ impl Container {
         if spec.rests {
             server.begin(&spec, &files, &net);
         }
-        Self { spec, os, net, host, programs, tools, server, volumes: filled, own, base, reported }
+        Self { spec, os, net, host, programs, tools, server, volumes: filled, own, base, reported, repeats: 0 }
     }
 
     /// Its machine as that of a new image. The programs of its own image are connected to its network, so they are left
@@ -408,7 +409,8 @@ impl Container {
         let (spec, server) = (self.spec.clone(), self.server.fork(&net));
         let (programs, base, reported) = (SortedMap::new(), self.base, self.reported.clone());
         let tools = self.tools.clone();
-        let mut copy = Self { spec, os, net, host, programs, tools, server, volumes, own, base, reported };
+        let repeats = self.repeats;
+        let mut copy = Self { spec, os, net, host, programs, tools, server, volumes, own, base, reported, repeats };
         copy.resume(self);
         copy
     }

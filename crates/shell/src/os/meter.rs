@@ -56,6 +56,8 @@ struct Turn {
     /// How much of it is free.
     allowance: u64,
     excess: Option<Excess>,
+    /// The notice about a limit that has refused it something.
+    refusal: Option<&'static str>,
 }
 
 thread_local! {
@@ -85,6 +87,12 @@ pub(crate) fn need(bytes: u64) -> bool {
         TURN.set(TURN.get().map(|turn| Turn { excess: Some(Excess::Memory), ..turn }));
     }
     !is_exceeded()
+}
+
+/// Gives a notice about a limit that a real machine does not have. Returns `false` if no process is running.
+pub(crate) fn refuse(notice: &'static str) -> bool {
+    let turn = TURN.get().map(|turn| Turn { refusal: Some(notice), ..turn });
+    TURN.replace(turn).is_some()
 }
 
 /// Whether the running process has exceeded a limit. It is killed at the end of its turn. Until then it cannot use files,
@@ -123,13 +131,16 @@ pub(super) async fn run(kernel: &Rc<Kernel>, process: &Rc<Proc>, body: LocalBoxF
         working = None;
         let (spent, now) = (kernel.spent.get(), kernel.now.get());
         let spent = spent.work.saturating_sub((now - spent.at).saturating_mul(RECOVERY));
-        let start = Turn { work: owed, allowance: ALLOWANCE - spent, excess: None };
+        let start = Turn { work: owed, allowance: ALLOWANCE - spent, excess: None, refusal: None };
         let outer = TURN.replace(Some(start));
         let polled = body.as_mut().poll(cx);
         let turn = TURN.replace(outer).unwrap_or(start);
         let free = turn.work.min(turn.allowance);
         kernel.spent.set(Spent { work: spent + free, at: now });
         owed = turn.work - free;
+        if let Some(notice) = turn.refusal {
+            kernel.notices.borrow().give(process.command.get(), notice.to_owned());
+        }
         if let Some(excess) = turn.excess {
             kill(kernel, process, excess);
             return Poll::Pending;

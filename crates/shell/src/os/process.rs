@@ -584,6 +584,7 @@ pub(crate) fn start(kernel: &Rc<Kernel>, program: Rc<dyn Program>, spec: Spec) -
     let cost = program.start_cost().unwrap_or(kernel.costs.get().program);
     start_with(kernel, spec, move |process| {
         Box::pin(async move {
+            process.kernel.pace().await;
             process.work(cost).await;
             program.run(process).await
         })

@@ -1,5 +1,7 @@
 //! The CPU and memory usage of a machine's programs, and the limits of its control group (`cgroups(7)`).
 
+mod pace;
+
 use calendar::micros::SECOND;
 
 use super::kernel::{Kernel, Sleep};
@@ -32,6 +34,8 @@ pub struct Used {
     pub memory: u64,
     /// The number of periods in which the quota was used up.
     pub throttled: u64,
+    /// How many further starts of programs each one currently stands for, because a flood of them is slowed down.
+    pub repeats: u64,
 }
 
 #[derive(Default)]
@@ -45,6 +49,7 @@ pub(crate) struct Usage {
     period: Cell<(u64, u64)>,
     /// The start of the current interval, the CPU time used in it, and the factor for larger steps.
     second: Cell<(u64, u64, u64)>,
+    pace: Cell<pace::Pace>,
     is_out_of_memory: Cell<bool>,
     /// The bytes of variables in subshells.
     copied: Rc<Cell<usize>>,
@@ -94,7 +99,7 @@ impl Usage {
         let quota = limits.cpu.map(|cpu| (cpu * PERIOD / 1_000).max(1));
         let micros = self.coarsened(now, quota.unwrap_or(PERIOD).min(PERIOD), micros);
         let mut used = self.used.get();
-        used.cpu += micros;
+        used.cpu += micros * (1 + used.repeats);
         let mut takes = micros;
         if let Some(quota) = quota {
             let (began, spent) = self.period.get();
@@ -128,6 +133,25 @@ impl Usage {
 }
 
 impl Kernel {
+    /// Waits until a machine with a control group may start another program.
+    pub async fn pace(self: &Rc<Self>) {
+        let usage = &self.usage;
+        if usage.limits().is_none() {
+            return;
+        }
+
+        let mut pace = usage.pace.get();
+        let (.., step) = usage.second.get();
+        let delay = pace.start(self.now.get(), step > 1);
+        usage.pace.set(pace);
+        usage.used.set(Used { repeats: pace.repeats, ..usage.used.get() });
+
+        if delay > 0 {
+            self.notices.borrow().give(0, pace::NOTICE.to_owned());
+            self.sleep(delay).await;
+        }
+    }
+
     /// Uses CPU time on behalf of a program.
     pub fn work(self: &Rc<Self>, micros: u64) -> Sleep {
         super::meter::deduct(micros);

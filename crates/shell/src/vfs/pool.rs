@@ -62,6 +62,9 @@ impl Share {
     }
 }
 
+const MACHINE_FULL: &str = "Kubarium stores at most 256 MiB of files on the console's machine, and 64 MiB on another node: \
+    further writes fail with \"No space left on device\"; remove files, or create a large one with fallocate.";
+
 impl Vfs {
     /// Counts this file system in a pool.
     pub fn join(&mut self, pool: &Pool) {
@@ -71,7 +74,12 @@ impl Vfs {
 
     /// Whether the files can take this number of bytes.
     pub(super) fn has_room(&self, used: u64) -> bool {
-        let Some(Pool(budget)) = &self.share.pool else { return used <= self.limit };
+        let Some(Pool(budget)) = &self.share.pool else {
+            if used > self.limit && self.disk.is_some() {
+                crate::os::meter::refuse(MACHINE_FULL);
+            }
+            return used <= self.limit;
+        };
         let more = used.saturating_sub(FREE).saturating_sub(self.share.held);
         let is_exhausted = more > 0 && budget.used.get().saturating_add(more) > budget.size;
         // Without a larger disk, the limit is the real size, as for a volume in memory.

@@ -10,6 +10,10 @@ const NODE_COST: u64 = 256;
 pub(super) const MAX_NAME: usize = 255;
 /// `PATH_MAX` of Linux. It also bounds the recursion of tools that walk a tree.
 const MAX_PATH: usize = 4_096;
+/// The most files and directories that programs can create. Each insertion moves the entries that follow it.
+const NODES_MAX: usize = 120_000;
+const TOO_MANY_NODES: &str = "Kubarium stores at most 120,000 files and folders on a machine or in a volume: further ones \
+    fail with \"No space left on device\"; remove some.";
 
 impl Vfs {
     /// Creates the file of a Unix socket in an existing directory. Nothing can connect to it.
@@ -145,6 +149,9 @@ impl Vfs {
         }
         if old.is_none() && !self.allows(parent, WRITE | SEARCH) {
             return Err(FsError::Denied);
+        }
+        if old.is_none() && self.nodes.len() >= NODES_MAX && crate::os::meter::refuse(TOO_MANY_NODES) {
+            return Err(FsError::NoSpace);
         }
         let old = old.map_or(0, |node| NODE_COST + size_of(&node.body));
         if self.has_room(self.used - old + NODE_COST + bytes) { Ok(name) } else { Err(FsError::NoSpace) }
@@ -406,7 +413,8 @@ impl Vfs {
         self.check_removable(&name)?;
         let below = self.below(&name);
         below.iter().try_for_each(|below| self.check_removable(below))?;
-        below.iter().for_each(|below| self.take(below));
+        // From the end, so that the remaining ones do not move each time.
+        below.iter().rev().for_each(|below| self.take(below));
         self.take(&name);
         Ok(())
     }
@@ -451,12 +459,12 @@ impl Vfs {
         }
         self.changes += 1;
         let mut moved = self.below(&from);
-        moved.push(from.clone());
+        moved.insert(0, from.clone());
+        self.steps.set(self.steps.get().saturating_add(moved.len()));
         let nodes: &mut SortedMap<String, Rc<Node>> = Rc::make_mut(&mut self.nodes);
-        for old in moved {
-            if let Some(node) = nodes.remove(&old) {
-                nodes.insert(format!("{to}{}", &old[from.len()..]), node);
-            }
+        let taken: Vec<_> = moved.iter().rev().filter_map(|old| nodes.remove_entry(old)).collect();
+        for (old, node) in taken.into_iter().rev() {
+            nodes.insert(format!("{to}{}", &old[from.len()..]), node);
         }
         Ok(())
     }

@@ -218,6 +218,48 @@ fn tar_says_why_it_cannot_write_an_archive() {
     assert!(text.starts_with("tar: folder: Cannot open: Is a directory"), "{text}");
 
     let full = "ssh worker1 'head -c 12M /dev/zero > a; for copy in b c; do cp a $copy; done; tar cf all.tar a b c'";
-    let text = run(&mut cluster(), full).text;
+    let Outcome { text, notices, .. } = run(&mut cluster(), full);
+    assert!(notices.contains("64 MiB on another node"), "{notices}");
     assert!(text.starts_with("tar: all.tar: Cannot write: No space left on device"), "{text}");
+}
+
+#[test]
+fn a_load_generator_is_slowed_down_but_its_server_stays_busy() {
+    let world = &mut cluster();
+    let script = "kubectl run web --image=nginx --port=80 --expose; kubectl wait --for=condition=Ready pod/web
+        kubectl run load --image=busybox -- sh -c 'while true; do wget -qO /dev/null web; done'
+        until kubectl logs web | grep -q GET; do sleep 0.2; done; sleep 1";
+    run(world, script);
+
+    // The requests that the server logs in a second, and the microseconds of CPU time that it uses.
+    let measure = "node=$(kubectl get pod web -o jsonpath={.spec.nodeName})
+        used() { kubectl get --raw /api/v1/nodes/$node/proxy/metrics/resource | awk '/^container_cpu.*\"web\"/ { print int($2 * 1e6) }'; }
+        before=$(used); sleep 1; after=$(used); kubectl logs web --since=2s | wc -l; echo $((after - before))";
+    let numbers = |text: &str| text.lines().map(|line| line.parse().expect(text)).collect::<Vec<u64>>();
+    let early = numbers(&run(world, measure).text);
+    let notices = run(world, "sleep 6").notices;
+    let late = numbers(&run(world, measure).text);
+
+    assert!(notices.contains("slows a container down"), "{notices}");
+    assert!(early[0] > 200 && late[0] <= 60, "{early:?} {late:?}");
+    assert!(late[1].abs_diff(early[1]) < early[1] / 4, "{early:?} {late:?}");
+}
+
+#[test]
+fn a_folder_that_doubles_meets_the_limit_of_files() {
+    let script = "mkdir d; touch d/{1..999}; for i in {1..24}; do cp -r d e || break; mv e d/z$i; done; echo $i";
+    let outcome = run(&mut etcd(), script);
+
+    assert!(outcome.text.starts_with("7\n") && outcome.text.ends_with("No space left on device\n"), "{}", outcome.text);
+    assert!(outcome.notices.contains("at most 120,000 files"), "{}", outcome.notices);
+}
+
+#[test]
+fn a_snapshot_on_a_full_disk_fails_and_leaves_no_file() {
+    let script = "sleep 3; printf %1000000s | etcdctl put key; head -c 1M /dev/zero > part; i=0
+        while cp part part$((i++)); do :; done 2> /dev/null; etcdctl snapshot save s.db; ls s.db*";
+    let outcome = run(&mut etcd(), script);
+
+    assert!(outcome.text.contains("write s.db.part: no space left on device"), "{}", outcome.text);
+    assert!(outcome.text.contains("No such file"), "{}", outcome.text);
 }

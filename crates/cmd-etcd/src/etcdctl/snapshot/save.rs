@@ -71,6 +71,8 @@ async fn save(
     let received = client.within(context, download(&client, invocation, &endpoint)).await;
     let mut version = String::new();
     let sealed = received.map_err(|e| e.to_string()).and_then(|bytes| {
+        // As upstream, a full disk fails before the hash is checked, which takes most of the work.
+        files.append(&part_path, &bytes).map_err(|e| file_error("write", &part, e))?;
         let size = bytes.len();
         if invocation.release.has(Feature::StorageVersion) {
             version = etcdutl::storage_version(&bytes);

@@ -424,7 +424,12 @@ impl Engine {
                 Event::Delayed { flow, answer, .. } => {
                     self.handle_events(state, at, vec![Event::Served { flow, answer, line: None }]);
                 }
-                Event::Used { .. } | Event::Checked(_) | Event::Read(_) | Event::Resolved(..) | Event::Calls(_) => {}
+                Event::Used { .. }
+                | Event::Repeats(_)
+                | Event::Checked(_)
+                | Event::Read(_)
+                | Event::Resolved(..)
+                | Event::Calls(_) => {}
             }
         }
         state.wakers.drain(..).for_each(Waker::wake);
