@@ -5,12 +5,16 @@ import start from './module.js';
 // Maps the names that the parts import to the module's exports, whose names the build may shorten.
 const shared = (module) => module;
 
+// Files import from `__wasm_split`, or from `console` if the build has moved what the parts share.
+const imports = (name, module) => ({ __wasm_split: module, console: module, stages: globalThis.stages?.importsFor(name) });
+
 const fetched = {};
 const file = (name, options) => {
   fetched[name] ??= start()
-    // Files import from `__wasm_split`, or from `console` if the build has moved what the parts share.
     .then(shared)
-    .then((module) => WebAssembly.instantiateStreaming(fetch(new URL(name, import.meta.url), options), { __wasm_split: module, console: module }))
+    .then((module) => WebAssembly.instantiateStreaming(fetch(new URL(name, import.meta.url), options), imports(name, module)))
+    // In the worker, a part can have later files (stages.js).
+    .then(({ instance }) => globalThis.stages?.add(name, instance.exports))
     // After a failure, the next use fetches the file again.
     .catch((error) => {
       delete fetched[name];
@@ -19,12 +23,10 @@ const file = (name, options) => {
   return fetched[name];
 };
 
-// Fetches a part and calls back. If the rest of the cluster's code is on its way, a program that probably needs it waits
-// for it here, where the worker stays responsive (start-worker.js). From a worker, the page only receives errors outside
-// of promises.
+// Fetches a part and calls back. From a worker, the page only receives errors outside of promises.
 const loader = (part) => (callback, data) => {
   const tell = (came) => start().then((module) => shared(module).__indirect_function_table.get(callback)(data, came));
-  Promise.all([globalThis.restFor?.(part), ...parts[part].map((name) => file(name))])
+  Promise.all(parts[part].map((name) => file(name)))
     .then(() => tell(1))
     .catch((error) => {
       if (globalThis.document) return tell(0);

@@ -1,9 +1,10 @@
 // Runs the wasm modules of the Web Worker: it loads first the cluster's, then the one with the learner's machine. The
 // worker's name selects the cluster: `etcd` or `kubernetes`.
+import { STAGE, stages } from './stages.js';
 import { requireCode, transfer } from './transfer.js';
 
 /**
- * The exports of crates/wasm-cluster, and of fetch-rest.js, which builds for development do not have.
+ * The exports of crates/wasm-cluster.
  * @typedef {object} Cluster
  * @property {(message: Uint8Array) => void} receive
  * @property {(hasRest: boolean) => boolean} pump
@@ -12,7 +13,6 @@ import { requireCode, transfer } from './transfer.js';
  * @property {(message: Uint8Array) => boolean} may_resume
  * @property {(message: Uint8Array, label: string) => number | undefined} fit
  * @property {(message: Uint8Array) => void} resume
- * @property {() => Promise<void>} [fetchRest]
  */
 
 /** The pause between pumps in milliseconds: about one frame of the page. */
@@ -29,11 +29,13 @@ const [RESTING, ATTENTION] = [self.name === 'kubernetes' ? 200 : 100, 1_000];
 const UNREAD = 8;
 /** The memory of both modules together, in bytes. Beyond it, the page opens the session without its last command. */
 const BUDGET = 768 << 20;
-// The parts of the machine that the first commands need, and those that are fetched later, one after another
-// (crates/wasm-machine/src/parts.rs). A part that is needed earlier is fetched at once.
-const [FIRST, LATER] = self.name === 'kubernetes'
-  ? [['interpreter', 'kubectl'], ['extras', 'utilities', 'editors', 'etcd', 'linux']]
-  : [['interpreter', 'etcd'], ['utilities', 'editors', 'linux']];
+// The parts of the machine that the first commands need, those of the next commands, and those that are fetched later,
+// one after another (crates/wasm-machine/src/parts.rs). A part that is needed earlier is fetched at once.
+const [FIRST, COMMON, LATER] = self.name === 'kubernetes'
+  ? [['interpreter', 'kubectl'], ['extras'], ['editors', 'etcd', 'linux']]
+  : [['interpreter', 'etcd'], [], ['editors', 'linux']];
+/** The pause before a download in the background is tried again, in milliseconds. */
+const RETRY_DELAY = 30_000;
 
 /**
  * The page receives errors from a worker, but not rejected promises.
@@ -66,21 +68,26 @@ const fetchFirst = (address, options) => {
   claimLine(arrival);
   return arrival;
 };
-Object.assign(globalThis, { fetch: fetchFirst });
+Object.assign(globalThis, { fetch: fetchFirst, stages });
 
 /** @param {string} name A script that the build writes. */
 const script = (name) => import(`./${name}.js`);
 
-/** @type {WebAssembly.Memory[]} */
+/** @type {WebAssembly.Memory[]} The cluster's, and then the machine's. */
 const memories = [];
 /**
  * Fetches the script and the module with this name at the same time.
  * @param {string} name
  */
 const load = async (name) => {
-  const [module, module_or_path] = await Promise.all([script(name), fetch(`${name}_bg.wasm`)]);
-  const exports = Object.values(await module.default({ module_or_path }));
-  memories.push(...exports.filter((value) => value instanceof WebAssembly.Memory));
+  const file = `${name}_bg.wasm`;
+  const [module, module_or_path] = await Promise.all([script(name), fetch(file)]);
+  const exports = await module.default({ module_or_path });
+  // A divided module exports its memory under two names.
+  memories.push(...new Set(Object.values(exports).filter((value) => value instanceof WebAssembly.Memory)));
+
+  stages.describe(module.plans);
+  await stages.add(file, exports);
   return module;
 };
 
@@ -91,7 +98,9 @@ Object.assign(globalThis, { askMachine: (/** @type {Uint8Array} */ question) => 
 
 // The page says when the remaining code may use the network, and whether the browser may store checkpoints
 // (src/link/world_link/worker.rs).
-const mayPrefetch = new Promise((done) => addEventListener('message', ({ data }) => data === 'prefetch' && done(true)));
+let allowPrefetch = () => {};
+const mayPrefetch = new Promise((done) => (allowPrefetch = () => done(true)));
+addEventListener('message', ({ data }) => data === 'prefetch' && allowPrefetch());
 let hasCheckpoints = false;
 addEventListener('message', ({ data }) => (hasCheckpoints ||= data === 'checkpoints'));
 
@@ -101,20 +110,13 @@ addEventListener('message', ({ data }) => data === 'read' && (hasRead = true));
 
 /** @type {Promise<Cluster>} */
 const clusterLoaded = load(`kubarium-cluster-${self.name}`);
-// After a failure, the code is fetched when it is needed.
-/** @type {Promise<void> | undefined} */
-let comingRest;
-const restLoaded = mayPrefetch.then(() => {
-  comingRest = clusterLoaded.then(({ fetchRest }) => fetchRest?.()).catch(() => {});
-  claimLine(comingRest);
-  return comingRest;
-});
-// The first commands do not need the rest, so their parts do not wait for it (fetch-parts.js).
-Object.assign(globalThis, { restFor: (/** @type {string} */ part) => (FIRST.includes(part) ? undefined : comingRest) });
+
+/** Whether the worker has been given a session to replay. */
+let hasPast = false;
 const machineLoaded = clusterLoaded.then(async () => {
   const loaded = await load('kubarium-machine');
-  // A replay begins when the machine is there, and would then stop the worker to fetch the rest.
-  if (comingRest) await Promise.all([comingRest, fetchCaptureCode()]);
+  // A replay begins when the machine is there.
+  if (hasPast) await fetchRest();
   machine = loaded;
   return script('kubarium-machine_parts');
 });
@@ -122,46 +124,84 @@ const machineLoaded = clusterLoaded.then(async () => {
 /** @param {PromiseSettledResult<unknown>} result */
 const isFulfilled = ({ status }) => status === 'fulfilled';
 
-// A capture of the disks that failed to fetch its code would stop the cluster, so captures wait for it. Tips share their
-// switch, and the replay of an exam needs tips, so a replay waits for one attempt.
-let hasCaptureCode = false;
-const fetchCaptureCode = async () => {
-  const parts = await script('kubarium-machine_parts');
-  hasCaptureCode = (await parts.prefetch(['utilities'])).every(isFulfilled);
-};
-const awaitCaptureCode = () => {
-  fetchCaptureCode().then(() => hasCaptureCode || setTimeout(awaitCaptureCode, 30_000), failed);
-};
+/**
+ * Returns whether the code of a stage has arrived. If not, it is fetched when it is called.
+ * @param {number} stage
+ */
+const fetchStage = (stage) => stages.reach(stage).then(() => true, () => false);
 
-// Tips wait for the rest, because the call that needs it would block the prompt.
+// Tips and captures of the disks can call any code. They wait for all of it, because a call that fetches its code would
+// block the prompt, or stop the cluster if it fails. The replay of an exam needs tips, so a replay waits for one attempt.
 let hasRest = false;
-const awaitRest = () => {
-  clusterLoaded.then(({ fetchRest }) => fetchRest?.()).then(() => (hasRest = true), () => setTimeout(awaitRest, 30_000));
+const fetchRest = async () => {
+  const parts = await script('kubarium-machine_parts');
+  const hasCaptureCode = (await parts.prefetch(['utilities'])).every(isFulfilled);
+  hasRest = (await fetchStage(STAGE.rest)) && hasCaptureCode;
 };
-restLoaded.then(awaitRest, failed);
+const awaitRest = async () => {
+  await fetchRest();
+  if (!hasRest) setTimeout(() => awaitRest().catch(failed), RETRY_DELAY);
+};
 
-const prefetch = async () => {
-  const parts = await machineLoaded;
+const canAnswer = machineLoaded.then(async (parts) => {
   await parts.prefetch(FIRST);
   postMessage('can answer');
-  await restLoaded;
-  awaitCaptureCode();
+  return parts;
+});
+
+const commonLoaded = Promise.all([canAnswer, mayPrefetch]).then(async ([parts]) => {
+  await Promise.all([fetchStage(STAGE.common), parts.prefetch(COMMON)]);
+  return parts;
+});
+
+// The front page waits with its traffic until pods can answer it (src/link/world_link/history.rs).
+/** @type {Promise<void> | undefined} */
+let serversLoaded;
+const fetchServers = async () => {
+  const parts = await commonLoaded;
+  if ((await parts.prefetch(['containers'])).every(isFulfilled)) postMessage('servers');
+};
+addEventListener('message', ({ data }) => data === 'servers' && (serversLoaded = fetchServers().catch(() => {})));
+
+/** Fetches everything else, in the order in which visitors need it. */
+const prefetch = async () => {
+  const parts = await commonLoaded;
+  await serversLoaded;
+  postMessage('has common code');
+  await fetchStage(STAGE.lessons);
+  await awaitRest();
+
   if (/** @type {{ connection?: { saveData: boolean } }} */ (navigator).connection?.saveData) return;
   for (const name of LATER) await parts.prefetch([name], { priority: 'low' });
 };
 
-// The front page waits with its traffic until pods can answer it (src/link/world_link/history.rs).
-addEventListener('message', async ({ data }) => {
-  if (data !== 'servers') return;
-  await restLoaded;
-  const results = await (await machineLoaded).prefetch(['containers']);
-  if (results.every(isFulfilled)) postMessage('servers');
-});
+/**
+ * Waits for the code that the page announces before it starts a world (src/link/world_link/worker.rs). The world would
+ * otherwise stop the worker to fetch it.
+ * @param {'lesson' | 'replay'} kind
+ */
+const fetchCodeFor = async (kind) => {
+  if (kind === 'lesson') return fetchStage(STAGE.lessons);
+
+  hasPast = true;
+  allowPrefetch();
+  await fetchStage(STAGE.rest);
+  if (machine && !hasRest) await fetchRest();
+};
+
+/**
+ * @typedef {Uint8Array | 'lesson' | 'replay'} ForWorld
+ * @type {ForWorld[]} The cluster's module reports that it has loaded before this script is ready for the answer.
+ */
+const earlyMessages = [];
+let onMessage = (/** @type {ForWorld} */ message) => void earlyMessages.push(message);
+addEventListener('message', ({ data }) => (data instanceof Uint8Array || data === 'lesson' || data === 'replay') && onMessage(data));
 
 // Loading a part writes its data into the memory, so all of them are loaded before a checkpoint is stored or restored.
 const allLoaded = async () => {
   const parts = await machineLoaded;
-  await Promise.all([restLoaded, parts.fetchAll()]);
+  await parts.fetchAll();
+  await stages.reach(STAGE.rest);
   // Programs that wait for a part hear of it before the next task.
   await new Promise((done) => setTimeout(done));
 };
@@ -170,7 +210,6 @@ const allLoaded = async () => {
 const run = (cluster) => {
   /** @type {Promise<void> | undefined} While a checkpoint or the code for a replay loads, the world and later messages wait. */
   let restoring;
-  let hasBegun = false;
   /** @type {Promise<unknown> | undefined} */
   let preparing;
   /** @type {typeof import('./checkpoints.js') | undefined} Set once a checkpoint can be stored. */
@@ -187,19 +226,24 @@ const run = (cluster) => {
     cluster.resume(message);
   };
 
-  /** @param {Uint8Array} message */
+  /** @param {Promise<unknown>} loading */
+  const waitFor = (loading) => {
+    restoring = loading.then(() => (restoring = undefined));
+    restoring.catch(failed);
+  };
+
+  /** @param {ForWorld} message */
   const handle = (message) => {
     if (restoring) return void restoring.then(() => handle(message)).catch(failed);
-    if (!hasCheckpoints || !cluster.may_resume(message)) return cluster.receive(message);
-    restoring = restore(message).then(() => (restoring = undefined));
-    restoring.catch(failed);
+    if (typeof message === 'string') return waitFor(fetchCodeFor(message));
+    return hasCheckpoints && cluster.may_resume(message) ? waitFor(restore(message)) : cluster.receive(message);
   };
 
   const store = () => {
     if (!cluster.wants_checkpoint()) return;
     if (checkpoints) return void checkpoints.store(cluster.checkpoint(), memories).catch(() => {});
     // Without a network, this session has no checkpoints.
-    preparing ??= Promise.all([import('./checkpoints.js'), allLoaded()]).then(([loaded]) => (checkpoints = loaded), () => {});
+    preparing ??= Promise.all([import('./checkpoints.js'), prefetched.then(allLoaded)]).then(([loaded]) => (checkpoints = loaded), () => {});
   };
 
   /** @type {ReturnType<typeof setTimeout> | undefined} */
@@ -213,23 +257,20 @@ const run = (cluster) => {
       [hasRead, unread] = [false, 1];
       postMessage('read');
     }
-    const isBusy = !restoring && withinBudget(() => cluster.pump(hasRest && hasCaptureCode));
+    const isBusy = !restoring && withinBudget(() => cluster.pump(hasRest));
     if (hasCheckpoints && !restoring) store();
     timer = setTimeout(pump, isBusy ? 0 : isResting() ? RESTING : FRAME);
   };
 
-  addEventListener('message', ({ data }) => {
-    if (!(data instanceof Uint8Array)) return;
+  onMessage = (message) => {
     if (isResting()) {
       clearTimeout(timer);
       timer = setTimeout(pump);
     }
     heardAt = performance.now();
-    // The page has asked for the rest before the first world, which would otherwise stop the worker to fetch it.
-    if (!hasBegun) restoring = comingRest?.then(() => machine && fetchCaptureCode()).then(() => (restoring = undefined));
-    hasBegun = true;
-    handle(data);
-  });
+    handle(message);
+  };
+  earlyMessages.splice(0).forEach(handle);
   pump();
 };
 
@@ -246,4 +287,6 @@ const withinBudget = (pump) => {
   }
 };
 
-Promise.all([clusterLoaded.then(run), prefetch()]).catch(failed);
+const prefetched = prefetch();
+claimLine(prefetched);
+Promise.all([clusterLoaded.then(run), prefetched]).catch(failed);

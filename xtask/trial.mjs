@@ -1,82 +1,98 @@
-// Runs a new world without a page, and prints which functions of its module it calls. Usage: node trial.mjs MODULE MACHINE ANSWER STARTS MESSAGE…
+// Runs a cluster's module and the machine without a page. Usage: node trial.mjs FOLDER CLUSTER MACHINE
 //
-// MODULE and MACHINE are paths without extensions. MODULE.wasm counts its calls (xtask/src/trial.rs). The messages are
-// those of the page, in hexadecimal: each of STARTS, between commas, starts a world, and the others follow when it is
-// ready. ANSWER is a text that the world has to print.
-import { readFileSync } from "node:fs";
-import { pathToFileURL } from "node:url";
+// The modules in FOLDER count their calls (xtask/src/stages/counting.rs). Each line of the input is a request of
+// xtask/src/stages/trial.rs, and gets one line as its answer.
+import { readFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { pathToFileURL } from 'node:url';
 
-const [module, machines, answer, starts, ...others] = process.argv.slice(2);
-/** How long the world runs at a time, in milliseconds of its clock. */
-const WHILE = 10_000;
-/** How long it runs after each message, in milliseconds of its clock. */
-const COMMAND = 1_000;
-/** How long a world may take to become ready, in milliseconds of its clock. */
-const LIMIT = 600_000;
-/** The first byte of the message that says that the world is ready. */
-const READY = 2;
+/**
+ * @typedef {{ do: 'send', message: string } | { do: 'pass', milliseconds: number } | { do: 'machine', isHere: boolean }
+ *   | { do: 'count' }} Request
+ */
+
+/** The pause between two pumps, and the time that a part of the machine takes to arrive, in milliseconds. */
+const FRAME = 16;
+const DOWNLOAD_TIME = 3_000;
+
+const [folder, clusterName, machineName] = process.argv.slice(2);
+
+let now = 0;
+let hasMachine = false;
+/** @type {string[]} */
+const posted = [];
+/** @type {{ dueAt: number, deliver: () => void }[]} */
+const downloads = [];
+/** @type {Map<string, WebAssembly.Exports>} */
+const loadedFiles = new Map();
 
 // A clock that advances by the same amount with each look at it, so that each trial has the same result.
-let now = 0;
-Object.defineProperty(globalThis, "performance", { value: { now: () => (now += 5) } });
-const pass = async (time) => {
-  for (const end = now + time; now < end; now += 16) {
-    cluster.pump();
-    cluster.wants_checkpoint();
-    // Lets the parts of the machine load.
-    await new Promise(setImmediate);
-  }
-};
+Object.defineProperty(globalThis, 'performance', { value: { now: () => (now += 5) } });
 
-let isReady = false;
-let hasAnswered = false;
-globalThis.postMessage = (message) => {
-  isReady ||= message[0] === READY;
-  hasAnswered ||= Buffer.from(message).includes(answer);
-};
-const say = (hex) => {
-  const message = Uint8Array.from(Buffer.from(hex, "hex"));
+Object.assign(globalThis, {
+  postMessage: (/** @type {Uint8Array} */ message) => posted.push(Buffer.from(message).toString('base64')),
+  askMachine: (/** @type {Uint8Array} */ question) => (hasMachine ? machine.answer(question) : undefined),
+  fetch: (/** @type {URL} */ address) => new Promise((done) => downloads.push({ dueAt: now + DOWNLOAD_TIME, deliver: () => done(address) })),
+});
+
+Object.assign(WebAssembly, {
+  /** @param {Promise<URL>} download @param {WebAssembly.Imports} imports */
+  async instantiateStreaming(download, imports) {
+    const address = await download;
+    const instance = new WebAssembly.Instance(new WebAssembly.Module(readFileSync(address)), imports);
+
+    loadedFiles.set(basename(address.pathname), instance.exports);
+    return { instance };
+  },
+});
+
+/** @param {string} name */
+async function load(name) {
+  const file = `${name}_bg.wasm`;
+  const script = await import(pathToFileURL(join(folder, `${name}.js`)).href);
+
+  loadedFiles.set(file, await script.default({ module_or_path: readFileSync(join(folder, file)) }));
+  return script;
+}
+
+const cluster = await load(clusterName);
+const machine = await load(machineName);
+
+/** Calls what js/start-worker.js calls for each message. @param {Uint8Array} message */
+function send(message) {
   cluster.may_resume(message);
   cluster.receive(message);
-};
-let machine;
-let isHere = false;
-globalThis.askMachine = (question) => (isHere ? machine.answer(question) : undefined);
-// The machine's parts arrive at a fixed moment, so that each trial takes the same course.
-let deliverParts;
-const parts = new Promise((done) => (deliverParts = done));
-globalThis.fetch = (url) => parts.then(() => readFileSync(url));
-WebAssembly.instantiateStreaming = async (bytes, imports) => new WebAssembly.Instance(new WebAssembly.Module(await bytes), imports);
-const load = async (path, wasm) => {
-  const script = await import(pathToFileURL(`${path}.js`));
-  return [script, await script.default({ module_or_path: readFileSync(wasm) })];
-};
-
-const [cluster, counts] = await load(module, `${module}.wasm`);
-[machine] = await load(machines, `${machines}_bg.wasm`);
-// When the machine arrives depends on the visitor's line, and each order calls other code.
-const ARRIVALS = ["after the commands", "before the commands", "while the world is prepared"];
-for (const [at, start] of starts.split(",").entries()) {
-  const arrival = ARRIVALS[at % ARRIVALS.length];
-  [isHere, isReady, hasAnswered] = [false, false, false];
-  say(start);
-  await pass(200);
-  isHere = arrival === "while the world is prepared";
-  for (const end = now + LIMIT; !isReady; await pass(100)) {
-    if (now > end) throw new Error("the world does not become ready; does READY still match the message of the worker?");
-  }
-  if (arrival === "before the commands") await pass(WHILE);
-  isHere = arrival !== "after the commands";
-  for (const message of others) {
-    say(message);
-    await pass(COMMAND);
-  }
-  isHere = true;
-  await pass(WHILE);
-  deliverParts();
-  await pass(WHILE);
-  if (!hasAnswered) throw new Error(`the world does not print "${answer}"`);
 }
-const called = Object.entries(counts).filter(([name, count]) => name.startsWith("calls ") && count.value);
-process.stdout.write(called.map(([name]) => name.slice(6)).join(" "));
-process.exit(0);
+
+/** @param {number} milliseconds */
+async function pass(milliseconds) {
+  for (const end = now + milliseconds; now < end; now += FRAME) {
+    cluster.pump(false);
+    cluster.wants_checkpoint();
+
+    if (downloads[0]?.dueAt <= now) downloads.shift()?.deliver();
+    // Lets that part load.
+    await new Promise((done) => setImmediate(done));
+  }
+  return posted.splice(0);
+}
+
+/** @param {WebAssembly.Exports} exports */
+function calledFunctions(exports) {
+  const counters = Object.entries(exports).filter(([name]) => name.startsWith('calls '));
+  const called = counters.filter(([, counter]) => /** @type {WebAssembly.Global} */ (counter).value);
+  return called.map(([name]) => Number(name.split(' ')[1]));
+}
+
+/** @param {Request} request */
+function answer(request) {
+  if (request.do === 'pass') return pass(request.milliseconds);
+  if (request.do === 'count') return Object.fromEntries([...loadedFiles].map(([file, exports]) => [file, calledFunctions(exports)]));
+
+  if (request.do === 'send') send(Buffer.from(request.message, 'base64'));
+  else hasMachine = request.isHere;
+  return null;
+}
+
+for await (const line of createInterface({ input: process.stdin })) console.log(JSON.stringify(await answer(JSON.parse(line))));

@@ -86,8 +86,23 @@ pub enum Part {
     Author,
     Insides,
     Picture,
+    /// What the front page and `/etcd` need besides the diagram.
+    Stories,
     Timeline,
     Views,
+}
+
+impl View {
+    fn part(&self) -> Part {
+        match self {
+            Self::Author(_) => Part::Author,
+            Self::Diagram(_) => Part::Picture,
+            Self::Inside | Self::InsideFigures(_) => Part::Insides,
+            Self::Captions | Self::Etcd(..) | Self::EtcdChoices => Part::Stories,
+            Self::Timeline => Part::Timeline,
+            _ => Part::Views,
+        }
+    }
 }
 
 /// The way to the code of the parts.
@@ -114,6 +129,7 @@ pub struct Parts {
     author: RwSignal<State>,
     insides: RwSignal<State>,
     picture: RwSignal<State>,
+    stories: RwSignal<State>,
     timeline: RwSignal<State>,
     views: RwSignal<State>,
     /// The dialog that is open, or will open once its part has loaded.
@@ -130,6 +146,7 @@ impl Parts {
             author: away(),
             insides: away(),
             picture: away(),
+            stories: away(),
             timeline: away(),
             views: away(),
             dialog: RwSignal::new(None),
@@ -142,6 +159,7 @@ impl Parts {
             Part::Author => self.author,
             Part::Insides => self.insides,
             Part::Picture => self.picture,
+            Part::Stories => self.stories,
             Part::Timeline => self.timeline,
             Part::Views => self.views,
         }
@@ -179,13 +197,7 @@ pub fn use_styles() {
 /// A view in a part, or a loading message until the part has loaded.
 pub fn late(view: View) -> AnyView {
     let parts: Parts = expect_context();
-    let part = match view {
-        View::Author(_) => Part::Author,
-        View::Diagram(_) => Part::Picture,
-        View::Inside | View::InsideFigures(_) => Part::Insides,
-        View::Timeline => Part::Timeline,
-        _ => Part::Views,
-    };
+    let part = view.part();
     // Signals that other views read must not change while a view is being drawn.
     crate::base::dom::after(0, move || parts.fetch(part));
     live_view(move || match parts.state(part).get() {
@@ -217,7 +229,8 @@ pub fn reload_button() -> AnyView {
 /// A view that nobody waits for. It appears when something else has loaded its part.
 pub fn once_loaded(view: View) -> AnyView {
     let parts: Parts = expect_context();
-    live_view(move || (parts.views.get() == State::Here).then(|| late(view.clone()))).into_any()
+    let state = parts.state(view.part());
+    live_view(move || (state.get() == State::Here).then(|| late(view.clone()))).into_any()
 }
 
 /// A dialog in the part, which opens when it is created. Its owner handles the close event.

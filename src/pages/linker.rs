@@ -27,6 +27,7 @@ async fn fetch(part: Part) -> bool {
         Part::Author => fetch_author().await,
         Part::Insides => fetch_insides().await,
         Part::Picture => fetch_picture().await,
+        Part::Stories => fetch_stories().await,
         Part::Timeline => fetch_timeline().await,
         Part::Views => fetch_views().await,
     };
@@ -38,6 +39,7 @@ fn build(view: View) -> Option<AnyView> {
         View::Author(view) => at_once(build_author(view)),
         View::Diagram(shown) => at_once(build_picture(shown)),
         View::Inside | View::InsideFigures(_) => at_once(build_inside(view)),
+        View::Captions | View::Etcd(..) | View::EtcdChoices => at_once(build_story(view)),
         View::Timeline => at_once(build_timeline()),
         other => at_once(build_view(other)),
     };
@@ -54,6 +56,15 @@ fn build_inside(view: View) -> Result<AnyView, SplitLoaderError> {
     Ok(match view {
         View::InsideFigures(body) => view! { <insides::InsideFigures body /> }.into_any(),
         _ => view! { <insides::Insides /> }.into_any(),
+    })
+}
+
+#[wasm_split(stories, preload(fetch_stories), fallible)]
+fn build_story(view: View) -> Result<AnyView, SplitLoaderError> {
+    Ok(match view {
+        View::Etcd(shown, query, only) => view! { <EtcdView shown=shown query=query only=only /> }.into_any(),
+        View::EtcdChoices => view! { <crate::views::etcd_page::Choices /> }.into_any(),
+        _ => view! { <crate::views::breakage::Captions /> }.into_any(),
     })
 }
 
@@ -75,10 +86,10 @@ fn build_view(view: View) -> Result<AnyView, SplitLoaderError> {
     Ok(match view {
         // These have parts of their own.
         View::Diagram(_) | View::Author(_) | View::Inside | View::InsideFigures(_) | View::Timeline => ().into_any(),
+        View::Captions | View::Etcd(..) | View::EtcdChoices => ().into_any(),
         View::Remote => view! { <author::Remote /> }.into_any(),
         View::Objects(shown) => view! { <Objects shown=shown only=Vec::new() /> }.into_any(),
         View::Figures(body) => view! { <Figures body=body /> }.into_any(),
-        View::Etcd(shown, query, only) => view! { <EtcdView shown=shown query=query only=only /> }.into_any(),
         View::Files(shown) => view! { <files::Files shown=shown /> }.into_any(),
         View::Transfers => view! { <files::Transfers /> }.into_any(),
         View::Help => view! { <crate::views::console::Help /> }.into_any(),
@@ -86,8 +97,6 @@ fn build_view(view: View) -> Result<AnyView, SplitLoaderError> {
         View::Trace(waterfall) => view! { <waterfall::Tree waterfall=waterfall /> }.into_any(),
         View::Drawer(is_open) => view! { <timeline::Drawer is_open /> }.into_any(),
         View::Arrow(index) => view! { <diagram::ArrowCard index /> }.into_any(),
-        View::Captions => view! { <crate::views::breakage::Captions /> }.into_any(),
-        View::EtcdChoices => view! { <crate::views::etcd_page::Choices /> }.into_any(),
         View::Incidents => view! { <practice::incidents::Page /> }.into_any(),
         View::Replay(story) => view! { <story::Replay story=story /> }.into_any(),
         View::LabControls => view! { <practice::LabControls /> }.into_any(),

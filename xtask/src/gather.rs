@@ -2,6 +2,7 @@
 //!
 //! The library that splits modules creates a separate file for every set of parts: two dozen for five parts.
 
+use std::collections::BTreeSet;
 use std::path::Path;
 
 use crate::{postbuild, sh, split::Part};
@@ -16,19 +17,7 @@ pub fn gather(parts: &mut [Part], host: &str, guests: &[&str], folder: &Path) ->
     let first = format!("split_{host}");
     let shared = shared(parts, |part| part == host || guests.contains(&part));
     let whole = folder.join(format!("{first}.wasm"));
-    // The files only import the memory, table and stack of the main module. The merged file gets them from a single
-    // place, so that there is only one memory.
-    let text = sh::output(sh::command("wasm-dis").args(FEATURES).arg(&whole))?;
-    let hub = folder.join("hub.wat");
-    postbuild::write(&hub, &hub_text(&text))?;
-    let mut merge = sh::command("wasm-merge");
-    merge.args(FEATURES).arg("-g").arg(&hub).arg(CUT);
-    for file in std::iter::once(&first).chain(&shared) {
-        merge.arg(folder.join(format!("{file}.wasm"))).arg(file);
-    }
-    let gathered = folder.join("gathered.wasm");
-    sh::output(merge.arg("-o").arg(&gathered))?;
-    std::fs::rename(&gathered, &whole).map_err(|error| format!("{}: {error}", gathered.display()))?;
+    merge(&whole, std::iter::once(&first).chain(&shared), &whole, folder)?;
     for part in parts.iter_mut().filter(|part| part.name == host || guests.contains(&part.name.as_str())) {
         part.files.retain(|file| !shared.contains(file));
         if part.name != host {
@@ -36,6 +25,57 @@ pub fn gather(parts: &mut [Part], host: &str, guests: &[&str], folder: &Path) ->
         }
     }
     Ok(())
+}
+
+/// Merges the shared files into one for each part: the first in `order` that uses them. Parts that are not listed come
+/// last. A part may then load some code of an earlier one, but with a few requests instead of a hundred.
+pub fn bundle(parts: &mut [Part], order: &[&str], folder: &Path) -> Result<(), String> {
+    for (owner, files) in bundles(parts, order) {
+        let bundle = format!("shared_{owner}");
+        let example = folder.join(format!("split_{owner}.wasm"));
+        merge(&example, files.iter(), &folder.join(format!("{bundle}.wasm")), folder)?;
+
+        for part in parts.iter_mut().filter(|part| part.files.iter().any(|file| files.contains(file))) {
+            part.files.retain(|file| !files.contains(file));
+            part.files.insert(0, bundle.clone());
+        }
+    }
+    Ok(())
+}
+
+/// The shared files that each part is the first to use.
+fn bundles(parts: &[Part], order: &[&str]) -> Vec<(String, Vec<String>)> {
+    let mut sorted: Vec<&Part> = parts.iter().collect();
+    sorted.sort_by_key(|part| order.iter().position(|name| *name == part.name).unwrap_or(order.len()));
+
+    let mut taken = BTreeSet::new();
+    let mut bundles = Vec::new();
+    for part in sorted {
+        let is_new = |file: &&String| !file.starts_with("split_") && taken.insert(file.to_string());
+        let files: Vec<String> = part.files.iter().filter(is_new).cloned().collect();
+        if !files.is_empty() {
+            bundles.push((part.name.clone(), files));
+        }
+    }
+    bundles
+}
+
+/// Merges files of the folder into `out`. They only import the memory, table and stack of the main module, as `example`
+/// does. The merged file gets them from a single place, so that there is only one memory.
+fn merge<'a>(example: &Path, files: impl Iterator<Item = &'a String>, out: &Path, folder: &Path) -> Result<(), String> {
+    let text = sh::output(sh::command("wasm-dis").args(FEATURES).arg(example))?;
+    let hub = folder.join("hub.wat");
+    postbuild::write(&hub, &hub_text(&text))?;
+
+    let mut merge = sh::command("wasm-merge");
+    merge.args(FEATURES).arg("-g").arg(&hub).arg(CUT);
+    for file in files {
+        merge.arg(folder.join(format!("{file}.wasm"))).arg(file);
+    }
+
+    let merged = folder.join("merged.wasm");
+    sh::output(merge.arg("-o").arg(&merged))?;
+    std::fs::rename(&merged, out).map_err(|error| format!("{}: {error}", merged.display()))
 }
 
 /// The files that belong to no single part, and are used only by these parts.
@@ -74,7 +114,7 @@ fn hub_text(text: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    use super::{Part, hub_text, shared};
+    use super::{Part, bundles, hub_text, shared};
 
     #[test]
     fn only_code_that_no_other_part_uses_is_gathered() {
@@ -89,6 +129,9 @@ mod tests {
         ];
         assert_eq!(shared(&parts, |name| name != "three"), ["chunk_1"]);
         assert_eq!(shared(&parts, |_| true), ["chunk_1", "chunk_2"]);
+
+        let bundle = |owner: &str, file: &str| (owner.to_owned(), vec![file.to_owned()]);
+        assert_eq!(bundles(&parts, &["three"]), [bundle("three", "chunk_2"), bundle("one", "chunk_1")]);
     }
 
     #[test]

@@ -10,7 +10,7 @@ use crate::{sh, site, split, worker};
 pub fn shrink(folder: &Path, module: &str, runs: For) -> Result<(), String> {
     let pair = worker::pair(module);
     let mut tool = tool();
-    tool.args(matches!(runs, For::BrowserWithRest).then_some("--names"));
+    tool.args(matches!(runs, For::BrowserWithNames).then_some("--names"));
     tool.args(pair.iter().map(|name| folder.join(name)));
     if matches!(runs, For::BrowserWithParts) {
         // The console's parts refer to the names of their module, which are therefore kept. The script that loads the

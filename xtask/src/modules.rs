@@ -7,8 +7,8 @@ use std::path::{Path, PathBuf};
 
 use wasm_bindgen_cli_support::Bindgen;
 
-use crate::split::{self, Hosts};
-use crate::{glue, postbuild, rest, setup, sh, site, trial, worker};
+use crate::split::{self, Sharing};
+use crate::{glue, postbuild, setup, sh, site, stages, worker};
 
 pub const TARGET: &str = "wasm32-unknown-unknown";
 /// The profile in Cargo.toml for the local site: quick to compile.
@@ -25,20 +25,22 @@ struct Module {
     package: &'static str,
     /// The profile in Cargo.toml for the shipped site.
     profile: &'static str,
-    /// Whether it has parts, and which of them contain code that others share.
-    parts: Option<Hosts>,
-    /// Whether the code that a new world does not call is fetched later.
-    has_rest: bool,
+    /// Whether it has parts, and where the code goes that they share.
+    parts: Option<Sharing>,
 }
 
+/// The site's parts, in the order in which first visits need them.
+const SITE_PARTS: &[&str] =
+    &["messages", "picture", "timeline", "library", "learning", "stories", "drills", "insides", "views"];
+
 const MODULES: [Module; 4] = [
-    Module { name: site::MODULE, package: site::MODULE, profile: "wasm", parts: Some(&[]), has_rest: false },
+    Module { name: site::MODULE, package: site::MODULE, profile: "wasm", parts: Some(Sharing::Bundled(SITE_PARTS)) },
     // Code that the first commands do not use stays out of the interpreter's part, which every command needs.
     Module {
         name: worker::MACHINE,
         package: "kubarium-wasm-machine",
         profile: "wasm",
-        parts: Some(&[
+        parts: Some(Sharing::Hosted(&[
             ("extras", &["kubeadm", "web"]),
             ("kubectl", &["extras", "kubeadm", "web"]),
             ("utilities", &["editors", "linux", "containers", "kubeadm", "web"]),
@@ -58,18 +60,16 @@ const MODULES: [Module; 4] = [
                     "gloss",
                 ],
             ),
-        ]),
-        has_rest: false,
+        ])),
     },
-    // Their trial runs need the machine's module.
-    Module { name: worker::ETCD, package: "kubarium-wasm-cluster", profile: FAST, parts: None, has_rest: true },
-    Module { name: worker::KUBERNETES, package: "kubarium-wasm-cluster", profile: FAST, parts: None, has_rest: true },
+    Module { name: worker::ETCD, package: "kubarium-wasm-cluster", profile: FAST, parts: None },
+    Module { name: worker::KUBERNETES, package: "kubarium-wasm-cluster", profile: FAST, parts: None },
 ];
 
 /// Builds all modules, with the quick profile or as shipped, and returns the folders with their files.
 pub fn build(quick: bool) -> Result<Vec<PathBuf>, String> {
     compile(quick)?;
-    trial::prepare()?;
+
     // Two at a time, because each step uses one processor.
     let mut folders = Vec::new();
     for pair in MODULES.chunks(2) {
@@ -81,7 +81,56 @@ pub fn build(quick: bool) -> Result<Vec<PathBuf>, String> {
             Ok::<(), String>(())
         })?;
     }
-    Ok(folders)
+    if quick {
+        return Ok(folders);
+    }
+
+    let site = folders.remove(0);
+    postbuild::compress(&site)?;
+    Ok(vec![site, divide(&MODULES[1..], folders)?])
+}
+
+/// Divides the worker's modules, which are in these folders, and returns the folder with all their files.
+fn divide(modules: &[Module], folders: Vec<PathBuf>) -> Result<PathBuf, String> {
+    let fingerprints = modules.iter().map(|module| fingerprint(&module.linked(module.profile)));
+    let made_from = fingerprints.collect::<Result<String, String>>()?;
+
+    // Cutting a module into parts moves its data.
+    let describe = |(module, folder): (&Module, PathBuf)| {
+        let linked = module.parts.is_none().then(|| module.linked(module.profile));
+        stages::Module { name: module.name, folder, linked }
+    };
+    let modules: Vec<stages::Module> = modules.iter().zip(folders).map(describe).collect();
+
+    cached(&sh::target_dir().join("modules/stages"), &made_from, |scratch, files| {
+        println!("build: trying the first visits, and dividing the worker's code by them");
+        stages::divide(&modules, scratch, files)?;
+        postbuild::compress(files)
+    })
+}
+
+/// Returns the folder with the finished files below `folder`. Unless they are made from the same inputs, `make` first
+/// gets both folders, empty.
+fn cached(
+    folder: &Path,
+    made_from: &str,
+    make: impl FnOnce(&Path, &Path) -> Result<(), String>,
+) -> Result<PathBuf, String> {
+    let files = folder.join(FILES);
+    // Written last, so that an interrupted step is repeated.
+    let stamp = folder.join("made-from");
+    if std::fs::read_to_string(&stamp).is_ok_and(|earlier| earlier == made_from) {
+        return Ok(files);
+    }
+
+    if folder.exists() {
+        std::fs::remove_dir_all(folder).map_err(|error| format!("{}: {error}", folder.display()))?;
+    }
+    std::fs::create_dir_all(&files).map_err(|error| format!("{}: {error}", files.display()))?;
+
+    make(folder, &files)?;
+    postbuild::write(&stamp, made_from)?;
+    Ok(files)
 }
 
 /// Calls Cargo once for all modules with the same profile, so that it compiles shared crates once and links in
@@ -106,47 +155,35 @@ impl Module {
     /// Creates the files of the module, if the linker's output has changed, and returns their folder.
     fn finish(&self, quick: bool) -> Result<PathBuf, String> {
         let profile = if quick { QUICK } else { self.profile };
-        let linked = sh::target_dir().join(TARGET).join(profile).join(format!("{}.wasm", self.name));
+        let linked = self.linked(profile);
         let folder = sh::target_dir().join("modules").join(profile).join(self.name);
-        let files = folder.join(FILES);
-        // Written last, so that an interrupted step is repeated.
-        let stamp = folder.join("made-from");
-        let made_from = fingerprint(&linked)?;
-        if std::fs::read_to_string(&stamp).ok().as_ref() != Some(&made_from) {
+
+        cached(&folder, &fingerprint(&linked)?, |scratch, files| {
             println!("build: preparing {} for the browser", self.name);
-            if folder.exists() {
-                std::fs::remove_dir_all(&folder).map_err(|error| format!("{}: {error}", folder.display()))?;
-            }
-            std::fs::create_dir_all(&files).map_err(|error| format!("{}: {error}", files.display()))?;
-            self.make(&linked, &folder, &files, quick)?;
-            postbuild::write(&stamp, &made_from)?;
-        }
-        Ok(files)
+            self.make(&linked, scratch, files, quick)
+        })
+    }
+
+    /// The linker's output.
+    fn linked(&self, profile: &str) -> PathBuf {
+        sh::target_dir().join(TARGET).join(profile).join(format!("{}.wasm", self.name))
     }
 
     fn make(&self, linked: &Path, folder: &Path, files: &Path, quick: bool) -> Result<(), String> {
         let main = folder.join("main.wasm");
-        if let Some(hosts) = self.parts {
+        if let Some(sharing) = self.parts {
             // Merging shared code reduces the download, but needs the tools of a release build.
-            split::cut(self.name, linked, &main, files, if quick { &[] } else { hosts })?;
+            split::cut(self.name, linked, &main, files, if quick { Sharing::Apart } else { sharing })?;
         } else {
             without_relocations(linked, &main)?;
         }
         let runs = match self.parts {
             Some(_) => For::BrowserWithParts,
-            None if self.has_rest && !quick => For::BrowserWithRest,
+            None if !quick => For::BrowserWithNames,
             None => For::Browser,
         };
         bindgen(self.name, &main, files, runs)?;
-        if quick {
-            return Ok(());
-        }
-        glue::shrink(files, self.name, runs)?;
-        if self.has_rest {
-            let machine = sh::target_dir().join("modules/wasm").join(worker::MACHINE).join(FILES);
-            rest::split(files, self.name, linked, &trial::run(files, self.name, &machine)?)?;
-        }
-        postbuild::compress(files)
+        if quick { Ok(()) } else { glue::shrink(files, self.name, runs) }
     }
 }
 
@@ -176,8 +213,8 @@ pub enum For {
     Browser,
     /// A page or a worker, for a module with parts, which import the linker's exports, such as the function table.
     BrowserWithParts,
-    /// A worker, for a module whose code will be in two files, which needs the names in the linker's output.
-    BrowserWithRest,
+    /// A worker, for a module whose data will be divided, which needs the names in the linker's output.
+    BrowserWithNames,
 }
 
 /// Writes the final wasm file and the script of the program `linked` to the folder `out`. Both have the program's name.
@@ -185,7 +222,7 @@ pub fn bindgen(name: &str, linked: &Path, out: &Path, runs: For) -> Result<(), S
     let mut bindgen = Bindgen::new();
     bindgen.input_path(linked).out_name(name).typescript(false);
     bindgen.keep_lld_exports(matches!(runs, For::BrowserWithParts));
-    bindgen.demangle(!matches!(runs, For::BrowserWithRest));
+    bindgen.demangle(!matches!(runs, For::BrowserWithNames));
     let done = bindgen.web(true).and_then(|bindgen| bindgen.generate(out));
     done.map_err(|error| format!("{}: wasm-bindgen: {error:#}", linked.display()))
 }
@@ -193,7 +230,7 @@ pub fn bindgen(name: &str, linked: &Path, out: &Path, runs: For) -> Result<(), S
 /// A fingerprint of a module's inputs: the linker's output, and this program with its scripts.
 fn fingerprint(linked: &Path) -> Result<String, String> {
     let own = std::env::current_exe().map_err(|error| format!("this program's own file: {error}"))?;
-    let scripts = ["xtask/glue.mjs", "xtask/compress.mjs", "xtask/trial.mjs", "js/fetch-parts.js", "js/fetch-rest.js"]
+    let scripts = ["xtask/glue.mjs", "xtask/compress.mjs", "xtask/trial.mjs", "js/fetch-parts.js"]
         .map(|name| sh::root().join(name));
     let mut text = String::new();
     for file in [linked.to_path_buf(), own].iter().chain(&scripts) {

@@ -6,7 +6,7 @@ use sha2::{Digest, Sha256};
 
 use crate::args::Args;
 use crate::schedule::Outcome;
-use crate::{archive, install, package, postbuild, setup, sh, site, size, test};
+use crate::{archive, install, package, postbuild, setup, sh, site, test};
 
 const VERSION: &str = env!("CARGO_PKG_VERSION");
 
@@ -53,8 +53,8 @@ fn static_site(out: &Path) -> Result<PathBuf, String> {
     archive::write_site(&file, &name, &site::dist_dir())?;
     install::check(|folder| {
         install::unpack(&file, folder)?;
-        let mut visit = test::browser_script("first-answer.mjs")?;
-        sh::run(visit.arg(size::FIRST_ANSWER.to_string()).env("KUBARIUM_URL", test::served(&folder.join(&name), "/")?))
+        let mut visit = test::browser_script("first-visits.mjs")?;
+        sh::run(visit.arg("kubectl").env("KUBARIUM_URL", test::served(&folder.join(&name), "/")?))
     })?;
     Ok(file)
 }

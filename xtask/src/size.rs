@@ -21,13 +21,10 @@ const BUDGETS: [Budget; 2] = [
     Budget { name: "total", limit: 9_000, counts: offline::is_kept },
 ];
 
-/// What a first visit may download until `kubectl get pods` has answered, in kilobytes.
-pub const FIRST_ANSWER: u64 = 2_050;
-
-/// Measures the first answer in a browser behind a slow line. A sum of files would miss those that a page fetches
+/// Measures the first visits in a browser behind a slow line. A sum of files would miss those that a page fetches
 /// without needing them, or needs only if they arrive in a certain order.
 pub fn first_answer() -> Result<(), String> {
-    sh::run(crate::test::browser_script("first-answer.mjs")?.arg(FIRST_ANSWER.to_string()))
+    sh::run(&mut crate::test::browser_script("first-visits.mjs")?)
 }
 
 pub fn main(words: Vec<String>) -> Result<(), String> {
@@ -36,7 +33,7 @@ pub fn main(words: Vec<String>) -> Result<(), String> {
     args.finish()?;
     check(&dir)?;
     if dir != site::dist_dir() {
-        println!("The first answer is only measured for the site in dist/.");
+        println!("The first visits are only measured for the site in dist/.");
         return Ok(());
     }
     crate::setup::for_browsers()?;

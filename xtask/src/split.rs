@@ -22,9 +22,19 @@ pub struct Part {
 /// Parts that contain code they share with others, which load after them; smaller groups first.
 pub type Hosts = &'static [(&'static str, &'static [&'static str])];
 
+/// Where the code goes that several parts share.
+#[derive(Clone, Copy)]
+pub enum Sharing {
+    /// Into a file for each set of parts. That needs no tools.
+    Apart,
+    Hosted(Hosts),
+    /// Into one file for each part, in the order in which visitors need the parts.
+    Bundled(&'static [&'static str]),
+}
+
 /// Splits `linked`, the linker's output for the module `name` with its relocations, which show the dependencies. Writes
 /// the rest to `main`, and the parts with the script that loads them to `out`.
-pub fn cut(name: &str, linked: &Path, main: &Path, out: &Path, hosts: Hosts) -> Result<(), String> {
+pub fn cut(name: &str, linked: &Path, main: &Path, out: &Path, sharing: Sharing) -> Result<(), String> {
     let folder = main.parent().unwrap_or(out);
     let input = std::fs::read(linked).map_err(|error| format!("{}: {error}", linked.display()))?;
     let link = format!("./{}", script_name(name));
@@ -37,8 +47,12 @@ pub fn cut(name: &str, linked: &Path, main: &Path, out: &Path, hosts: Hosts) -> 
     if parts.is_empty() {
         return Err(format!("{} has no parts", linked.display()));
     }
-    for (host, guests) in hosts {
-        gather::gather(&mut parts, host, guests, folder)?;
+    match sharing {
+        Sharing::Apart => {}
+        Sharing::Hosted(hosts) => {
+            hosts.iter().try_for_each(|(host, guests)| gather::gather(&mut parts, host, guests, folder))?;
+        }
+        Sharing::Bundled(order) => gather::bundle(&mut parts, order, folder)?,
     }
     let text = read(&sh::root().join(TEXT))?;
     crate::postbuild::write(&out.join(script_name(name)), &script(name, &text, &parts))?;

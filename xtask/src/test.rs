@@ -58,7 +58,7 @@ static STEPS: [Step; 25] = [
         "first-answer",
         &["build", "chromium"],
         first_answer,
-        "the downloads of a visit behind a slow line",
+        "the downloads of each first visit behind a slow line",
     ),
     step(Lane::Site, "stutter", &["build", "chromium"], stutter, "the page does bounded work under load"),
     step(Lane::Last, "lighthouse", &["build", "chromium"], lighthouse, "Lighthouse's scores, except performance"),

@@ -6,7 +6,7 @@ use std::path::Path;
 pub const START: &str = "start-worker.js";
 /// The script that it loads for a long session.
 pub const CHECKPOINTS: &str = "checkpoints.js";
-/// The worker that it starts to download the rest of a cluster.
+/// The worker that it starts to download the later files of a module.
 const DOWNLOAD: &str = "download.js";
 
 /// The module with the world, for worlds of etcd alone.
@@ -19,11 +19,6 @@ pub const MACHINE: &str = "kubarium-machine";
 /// The script and the wasm file of a module, with wasm-bindgen's names.
 pub fn pair(module: &str) -> [String; 2] {
     [format!("{module}.js"), format!("{module}_bg.wasm")]
-}
-
-/// The file with the code of a cluster's module that a new world does not call (`rest/`).
-pub fn rest(module: &str) -> String {
-    format!("{module}_rest.wasm")
 }
 
 /// Whether a file in the build output belongs to the worker.

@@ -67,7 +67,6 @@ impl WorldLink {
             Effect::SpawnWorker(module) => self.spawn_worker(module),
             Effect::EndWorker => self.inner.update_value(|inner| inner.worker = None),
             Effect::Send(message) => self.post(&message),
-            Effect::Prefetch => self.prefetch(),
             Effect::Subscribe => {
                 self.tell_visibility();
                 self.timeline(TimelineRequest::Watch);
@@ -99,6 +98,7 @@ impl WorldLink {
         let spawned = WorldWorker::spawn(&script, name, move |report| match report {
             Report::Message(bytes) => self.receive(bytes),
             Report::CanServe => self.history.can_serve.set(true),
+            Report::HasCommonCode => self.has_common_code.set(true),
             Report::CanAnswer => self.act(Core::worker_can_answer),
             Report::Died(reason) => self.act(|core| core.worker_died(&reason)),
         });

@@ -40,6 +40,7 @@ facets! {
         phase: ReadSignal<Phase>,
         is_decided: ReadSignal<bool>,
         can_answer: ReadSignal<bool>,
+        has_common_code: ReadSignal<bool>,
     }
 
     /// The header.

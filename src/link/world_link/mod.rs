@@ -144,6 +144,8 @@ pub struct Shared {
     fetching: RwSignal<bool>,
     /// Whether the worker has the code for the first commands.
     can_answer: RwSignal<bool>,
+    /// Whether a worker has had the code for the stories and the next commands, so that the page may use the line.
+    has_common_code: RwSignal<bool>,
     /// Text to insert into the console's input line.
     draft: RwSignal<Option<String>>,
     /// News that the tab Files has not taken yet.
@@ -188,6 +190,7 @@ impl WorldLink {
             last_verdict: RwSignal::default(),
             fetching: RwSignal::new(false),
             can_answer: RwSignal::new(false),
+            has_common_code: RwSignal::new(false),
             draft: RwSignal::new(None),
             file_news: RwSignal::default(),
             help: RwSignal::default(),

@@ -10,8 +10,12 @@ use web_sys::{ErrorEvent, Event, MessageEvent, Worker, WorkerOptions, WorkerType
 /// The words that the page and the worker's script exchange about downloads (`js/start-worker.js`).
 const CAN_ANSWER: &str = "can answer";
 const PREFETCH: &str = "prefetch";
+const HAS_COMMON_CODE: &str = "has common code";
 /// Asks for the code with which pods answer requests, and says that it has loaded.
 const SERVERS: &str = "servers";
+/// Announce a world that needs more code than a new one.
+const LESSON: &str = "lesson";
+const REPLAY: &str = "replay";
 /// Allows the worker to store checkpoints.
 const CHECKPOINTS: &str = "checkpoints";
 /// The worker's question whether the page has read its messages, and the answer.
@@ -26,6 +30,8 @@ pub enum Report {
     Message(Vec<u8>),
     /// The code for the first commands has loaded.
     CanAnswer,
+    /// The code for the stories and the next commands has loaded, or failed to.
+    HasCommonCode,
     /// The answer to [`WorldWorker::fetch_servers`].
     CanServe,
     /// The worker has ended; contains the reason for the learner.
@@ -76,6 +82,9 @@ impl WorldWorker {
                 if event.data() == CAN_ANSWER {
                     return report(Report::CanAnswer);
                 }
+                if event.data() == HAS_COMMON_CODE {
+                    return report(Report::HasCommonCode);
+                }
                 let Some(bytes) = event.data().dyn_ref::<Uint8Array>().map(Uint8Array::to_vec) else { return };
                 report(Report::Message(bytes));
             })
@@ -113,6 +122,14 @@ impl WorldWorker {
     /// # Errors
     /// If the message cannot be encoded or the worker is gone.
     pub fn send(&self, message: &ToWorld) -> Result<(), String> {
+        if let ToWorld::Start(session) = message {
+            let has_past = !session.log.is_empty() || session.now > 0;
+            if has_past || session.lab.is_some() {
+                // If the worker is gone, the next message fails too.
+                let _ = self.worker.post_message(&if has_past { REPLAY } else { LESSON }.into());
+            }
+        }
+
         let bytes = Uint8Array::from(protocol::encode(message)?.as_slice());
         self.worker.post_message(&bytes).map_err(|_| "the simulation has ended".to_owned())
     }

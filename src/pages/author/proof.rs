@@ -102,7 +102,9 @@ impl Bench {
         while self.reporter.is_wanted() {
             let report = self.inbox.borrow_mut().pop_front();
             match report {
-                None | Some(Report::CanAnswer | Report::CanServe) => TimeoutFuture::new(5).await,
+                None | Some(Report::CanAnswer | Report::HasCommonCode | Report::CanServe) => {
+                    TimeoutFuture::new(5).await
+                }
                 Some(Report::Died(reason)) => return Err(format!("The cluster stopped: {reason}.")),
                 Some(Report::Message(message)) => return protocol::decode(&message),
             }

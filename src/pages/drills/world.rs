@@ -43,6 +43,11 @@ impl Worlds {
             (Report::Died(reason), _) => Err(reason),
             (Report::Message(bytes), Some(world)) => match protocol::decode(&bytes)? {
                 FromWorld::Loaded => world.start().map(|()| None),
+                // The first drill has its code, so the line is free for that of the others, and of tips.
+                message @ FromWorld::Trial(_) => {
+                    world.worker.prefetch();
+                    Ok(Some(message))
+                }
                 message => Ok(Some(message)),
             },
             _ => Ok(None),
@@ -61,7 +66,5 @@ fn spawn(screen: &Screen, modules: &'static str) -> Result<WorldWorker, String> 
     let script = screen.router.asset(&dom::meta("kubarium-worker").ok_or("the page does not name its worker")?);
     let actions = screen.actions.clone();
 
-    let worker = WorldWorker::spawn(&script, modules, move |report| actions.push(Action::Report(modules, report)))?;
-    worker.prefetch();
-    Ok(worker)
+    WorldWorker::spawn(&script, modules, move |report| actions.push(Action::Report(modules, report)))
 }

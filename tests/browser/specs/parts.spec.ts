@@ -5,8 +5,8 @@ import type { Request } from '@playwright/test';
 const PART = '**/kubarium-machine_utilities.wasm';
 /** The parts that the first commands need. */
 const FIRST = /kubarium-machine_(interpreter|etcd)\.wasm$/;
-/** The code of the cluster that the first commands do not need. */
-const REST = /kubarium-cluster-(etcd|kubernetes)_rest\.wasm$/;
+/** The code that the first commands do not need. */
+const REST = /kubarium-[\w-]+_(common|lessons|rest)\.wasm$/;
 
 const stopsWorker = (request: Request) => request.resourceType() === 'xhr';
 
@@ -71,7 +71,7 @@ for (const [path, command, answer, part] of [
 ] as const) {
   test(`a first visit answers ${command} with only the code that the size budget counts`, async ({ site, page }) => {
     // Nothing else arrives, not even by a request that stops the worker.
-    const needed = `site_(bg|messages|picture|chunk_\\d+)|cluster-\\w+_bg|machine_(bg|interpreter|${part})`;
+    const needed = `site_(bg|(shared_)?(messages|picture))|cluster-\\w+_bg|machine_(bg|interpreter|${part})`;
     await hold(page, new RegExp(`kubarium-(?!(${needed})\\.wasm)[\\w-]+\\.wasm`));
     await site.open(path);
     await expect(page.getByText(/^root@\S+:~#/).first()).toBeVisible({ timeout: 60_000 });

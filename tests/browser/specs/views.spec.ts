@@ -1,11 +1,12 @@
 // Some views are in a separate part of the page's module. While it loads, they say so.
 import { expect, hold, test, violations } from '../support/site';
 
-const PART = '**/kubarium-site_views.wasm';
+/** The part with the view of etcd. */
+const PART = '**/kubarium-site_stories.wasm';
 const coming = 'Loading this part of the page…';
 
 test('a view that is still on its way says so, and then stands there', async ({ site, page }) => {
-  const come = await hold(page, PART);
+  const come = await hold(page, /kubarium-site_(stories|views)\.wasm$/);
   await site.ready();
   await page.getByRole('tab', { name: 'etcd', exact: true }).click();
   const raft = page.getByRole('tabpanel', { name: 'etcd' });
@@ -23,7 +24,7 @@ test('the part comes by itself when the cluster stands, and once', async ({ site
   const fetched: string[] = [];
   page.on('response', (response) => fetched.push(new URL(response.url()).pathname));
   await site.ready();
-  const parts = () => fetched.filter((path) => path.endsWith('kubarium-site_views.wasm'));
+  const parts = () => fetched.filter((path) => path.endsWith('kubarium-site_stories.wasm'));
   await expect.poll(() => parts().length).toBe(1);
   await page.getByRole('tab', { name: 'etcd', exact: true }).click();
   await expect(page.getByRole('tabpanel', { name: 'etcd' }).getByRole('combobox')).toBeVisible();

@@ -54,7 +54,7 @@ pub fn for_editor() -> Result<(), String> {
 /// Options of LLVM for the cluster's modules, which keep functions small.
 const SMALL_FUNCTIONS: [&str; 7] = [
     // LLVM inlines even a large function if it has a single caller. But the build can only move whole functions out of
-    // the first download (`rest/`), so rare cases must stay apart. There is no option for this rule, so these multiply
+    // the first download (`stages/`), so rare cases must stay apart. There is no option for this rule, so these multiply
     // all other costs by twenty, and raise the limits to match.
     "inline-instr-cost=100",
     "inline-call-penalty=500",

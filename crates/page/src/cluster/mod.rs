@@ -45,8 +45,6 @@ pub enum Effect {
     SpawnWorker(Module),
     EndWorker,
     Send(Box<ToWorld>),
-    /// Let the worker fetch the code that the first commands do not need.
-    Prefetch,
     /// The worker has got its session: tell it what the views show.
     Subscribe,
     /// Another world begins, so what the views have of the old one is outdated.

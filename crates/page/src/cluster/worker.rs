@@ -111,13 +111,7 @@ impl<B: Browser> Cluster<'_, B> {
         self.worker = Worker::Started(self.module());
         self.tell_disks(Event::Starting);
 
-        // Only a new world runs without the rest of the code.
-        let session = self.session().clone();
-        if session.lab.is_some() || !session.log.is_empty() || session.now > 0 {
-            self.emit(Effect::Prefetch);
-        }
-
-        self.send(ToWorld::Start(session));
+        self.send(ToWorld::Start(self.session().clone()));
         self.tell_disks(Event::Started);
         if self.run.clock != ClockMode::Playing {
             self.send(ToWorld::Clock(ClockControl::Pause));

@@ -167,8 +167,6 @@ fn a_replay_names_the_commands_with_other_results() {
 fn a_second_tab_catches_up_before_it_changes_the_session() {
     let (browser, first) = after(&["echo a"]);
     let second = browser.ready_tab();
-    assert_eq!(first.seen.borrow().prefetches, 0);
-    assert_eq!(second.seen.borrow().prefetches, 1);
 
     second.act(|core| core.input(Input::Resize { terminal: TerminalId(0), rows: 10, columns: 40 }));
     second.act(Core::take_over_if_free);

@@ -92,7 +92,6 @@ impl Browser {
 #[derive(Default)]
 pub struct Seen {
     pub workers: Vec<Module>,
-    pub prefetches: usize,
     pub watches: Vec<InterruptWatch>,
     pub fragment: String,
     /// The messages of the current world that were meant for the views.
@@ -149,7 +148,6 @@ impl Tab {
             }
             Effect::EndWorker => _ = self.worker.take(),
             Effect::Send(message) => self.to_worker.borrow_mut().push_back(*message),
-            Effect::Prefetch => seen.prefetches += 1,
             Effect::ResetViews => seen.messages.clear(),
             Effect::WatchInterrupt(watch) => seen.watches.push(watch),
             Effect::Navigate(route, fragment) => {

@@ -5,7 +5,8 @@ use std::ops::Range;
 
 use wasmparser::{KnownCustom, Linking, Name, Parser, Payload, RelocSectionReader, RelocationType, SymbolInfo};
 
-use crate::rest::{Error, active};
+use super::Error;
+use super::layout::active;
 
 /// Addresses in the memory of a module.
 pub type Addresses = Range<u32>;

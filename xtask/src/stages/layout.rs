@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use wasmparser::{
-    Data, DataKind, ElementItems, ElementKind, ExternalKind, FuncType, FunctionBody, KnownCustom, Name, Operator,
-    Parser, Payload, TypeRef,
+    ConstExpr, Data, DataKind, ElementItems, ElementKind, ExternalKind, FuncType, FunctionBody, KnownCustom, Name,
+    Operator, Parser, Payload, TypeRef,
 };
 
 use super::Error;
@@ -22,7 +22,7 @@ pub struct Layout<'a> {
     pub(super) memory: Option<wasmparser::MemoryType>,
     /// The names of the functions, as in the linker's output.
     pub(super) names: BTreeMap<u32, &'a str>,
-    /// The functions that scripts call.
+    /// The functions that scripts call, and the one that starts the module.
     pub(super) exported: BTreeSet<u32>,
     /// The functions in the table, by slot.
     pub(super) slots: BTreeMap<u32, u32>,
@@ -71,7 +71,7 @@ pub(super) fn index(length: usize) -> u32 {
     u32::try_from(length).unwrap_or(u32::MAX)
 }
 
-/// Reads a module that wasm-bindgen has written.
+/// Reads a module that wasm-bindgen has written, or one of its parts.
 pub fn layout(module: &[u8]) -> Result<Layout<'_>, Error> {
     let mut layout = Layout {
         imported: 0,
@@ -92,8 +92,13 @@ pub fn layout(module: &[u8]) -> Result<Layout<'_>, Error> {
             }
             Payload::ImportSection(section) => {
                 for import in section.into_imports() {
-                    let TypeRef::Func(of) = import?.ty else { return Err(Error::UnexpectedNonCoreModuleSection) };
-                    layout.functions.push(of);
+                    match import?.ty {
+                        TypeRef::Func(of) => layout.functions.push(of),
+                        TypeRef::Table(table) => layout.tables.push(table),
+                        TypeRef::Memory(memory) => layout.memory = Some(memory),
+                        TypeRef::Global(global) => layout.globals.push(global),
+                        _ => return Err(Error::UnexpectedNonCoreModuleSection),
+                    }
                 }
                 layout.imported = layout.functions();
             }
@@ -115,11 +120,17 @@ pub fn layout(module: &[u8]) -> Result<Layout<'_>, Error> {
                     }
                 }
             }
+            Payload::StartSection { func, .. } => _ = layout.exported.insert(func),
             Payload::ElementSection(section) => {
                 for element in section {
                     let element = element?;
-                    let (ElementKind::Active { offset_expr, .. }, ElementItems::Functions(items)) =
-                        (element.kind, element.items)
+                    if has_only_nulls(&element.items) {
+                        continue;
+                    }
+                    let (
+                        ElementKind::Active { offset_expr, table_index: None | Some(0) },
+                        ElementItems::Functions(items),
+                    ) = (element.kind, element.items)
                     else {
                         return Err(Error::InvalidConstExpr);
                     };
@@ -145,13 +156,21 @@ pub fn layout(module: &[u8]) -> Result<Layout<'_>, Error> {
     Ok(layout)
 }
 
+/// A module with parts leaves their slots empty, as they are in a new table.
+fn has_only_nulls(items: &ElementItems) -> bool {
+    let ElementItems::Expressions(_, expressions) = items else { return false };
+    let is_null = |item: ConstExpr| matches!(item.get_operators_reader().read(), Ok(Operator::RefNull { .. }));
+
+    expressions.clone().into_iter().all(|item| item.is_ok_and(is_null))
+}
+
 /// The bytes of initialized memory, with their address.
 pub fn active(data: Data<'_>) -> Result<(&[u8], u32), Error> {
     let DataKind::Active { offset_expr, .. } = data.kind else { return Err(Error::InvalidConstExpr) };
     Ok((data.data, address(&offset_expr)?))
 }
 
-fn address(expression: &wasmparser::ConstExpr) -> Result<u32, Error> {
+fn address(expression: &ConstExpr) -> Result<u32, Error> {
     match expression.get_operators_reader().read()? {
         Operator::I32Const { value } => Ok(value.cast_unsigned()),
         _ => Err(Error::InvalidConstExpr),

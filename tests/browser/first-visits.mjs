@@ -1,0 +1,143 @@
+// Measures what each first visit downloads behind a slow line, and fails above its limit or if a file arrives twice.
+// Usage: node first-visits.mjs [--files] [NAME…]
+//
+// The build divides the code by the same visits (xtask/src/stages/visits.rs).
+import { chromium } from '@playwright/test';
+import { parseArgs } from 'node:util';
+import { CHROMIUM } from './support/chromium.mjs';
+import { slowLine } from './support/slow-line.mjs';
+
+/**
+ * @typedef {import('@playwright/test').Page} Page
+ *
+ * @typedef {object} Milestone
+ * @property {string} until
+ * @property {number} limit In kilobytes of 1,000 bytes since the visit began.
+ * @property {(page: Page) => Promise<unknown>} reach
+ *
+ * @typedef {{ name: string, path: string, milestones: Milestone[] }} Visit
+ */
+
+/** Waits for a text, without the growing pauses of Playwright's own waits. @param {Page} page @param {string} selector */
+const shows = (page, selector, text = '') =>
+  page.waitForFunction(([selector, text]) => document.querySelector(selector)?.textContent?.includes(text), [selector, text], { polling: 50 });
+
+/** @param {string} line @param {string} answer */
+const command = (line, answer) => async (/** @type {Page} */ page) => {
+  const input = page.getByRole('textbox', { name: 'Console input' });
+  await input.fill(line);
+  await input.press('Enter');
+  await shows(page, '[role=log]', answer);
+};
+
+const getPods = command('kubectl get pods', 'RESTARTS');
+const putKey = command('etcdctl put greeting hello', 'OK');
+
+/** @param {Page} page */
+async function getPodsAtPrompt(page) {
+  await page.getByText(/^root@\S+:~#/).first().waitFor();
+  await getPods(page);
+}
+
+/** @param {Page} page */
+async function scaleAndDescribe(page) {
+  await command('kubectl scale deployment web --replicas=5', 'scaled')(page);
+  await command('kubectl describe deployment web', 'Events:')(page);
+}
+
+/** @param {Page} page */
+async function killPod(page) {
+  await page.waitForLoadState('domcontentloaded');
+  await page.getByRole('button', { name: /^Kill a pod/ }).click();
+  await shows(page, '.captions', 'You delete a pod');
+}
+
+/** @param {Page} page */
+async function answerDrill(page) {
+  await shows(page, '#drill-task', 'Store');
+  const [value, key] = await page.locator('#drill-task code').allTextContents();
+
+  const prompt = page.getByRole('textbox', { name: 'Your command' });
+  await prompt.fill(`etcdctl put ${key} ${value}`);
+  await prompt.press('Enter');
+  await shows(page, '.drill-verdict', 'It comes again');
+}
+
+/** @param {Page} page */
+async function doFirstStep(page) {
+  await page.locator('#shell').waitFor({ state: 'detached' });
+  await page.locator('#step-run-container').getByRole('button', { name: 'Do it for me' }).click();
+  await shows(page, '#step-run-container[data-state=done]');
+}
+
+/** @param {Page} page */
+async function answerInLab(page) {
+  await page.getByRole('button', { name: 'Start the lab' }).click();
+  await command('kubectl get pods', 'No resources')(page);
+}
+
+/** @type {Visit[]} */
+const VISITS = [
+  { name: 'button', path: '', milestones: [{ until: 'the first caption of a button', limit: 2_400, reach: killPod }] },
+  { name: 'ahead', path: '', milestones: [{ until: '`kubectl get pods`, typed ahead', limit: 1_800, reach: getPods }] },
+  {
+    name: 'kubectl',
+    path: '',
+    milestones: [
+      { until: '`kubectl get pods`, typed at the prompt', limit: 1_800, reach: getPodsAtPrompt },
+      { until: 'then `scale` and `describe`', limit: 2_400, reach: scaleAndDescribe },
+    ],
+  },
+  { name: 'etcd', path: 'etcd', milestones: [{ until: '`etcdctl put` on /etcd', limit: 1_200, reach: putKey }] },
+  { name: 'note', path: 'notes/etcdctl', milestones: [{ until: '`etcdctl put` on a note', limit: 1_200, reach: putKey }] },
+  { name: 'drill', path: 'drills#keys/put', milestones: [{ until: 'the verdict of an etcd drill', limit: 1_500, reach: answerDrill }] },
+  { name: 'essay', path: 'notes/how-kubernetes-works', milestones: [{ until: "the essay's first step", limit: 3_000, reach: doFirstStep }] },
+  { name: 'lab', path: 'labs/first-pod', milestones: [{ until: 'the first answer in a lab', limit: 3_000, reach: answerInLab }] },
+];
+
+const site = new URL(process.env.KUBARIUM_URL ?? 'http://127.0.0.1:8080/');
+const { values: options, positionals: names } = parseArgs({ options: { files: { type: 'boolean' } }, allowPositionals: true });
+
+const unknown = names.find((name) => !VISITS.some((visit) => visit.name === name));
+if (unknown) throw new Error(`there is no visit ${unknown}; choose from ${VISITS.map(({ name }) => name).join(', ')}`);
+
+/**
+ * Prints a line, and returns whether the milestone is within its limit.
+ * @param {Milestone} milestone
+ * @param {{ path: string, bytes: number }[]} transfers
+ * @param {number} seconds
+ */
+function report({ until, limit }, transfers, seconds) {
+  const kilobytes = transfers.reduce((sum, { bytes }) => sum + bytes, 0) / 1_000;
+  const paths = transfers.filter(({ bytes }) => bytes > 0).map(({ path }) => path);
+  const repeated = paths.filter((path, at) => paths.indexOf(path) < at);
+  const isGood = kilobytes <= limit && repeated.length === 0;
+
+  console.log(`${until.padEnd(42)} ${kilobytes.toFixed(0).padStart(5)} of ${limit} kB, ${seconds.toFixed(1)} s`);
+  for (const path of repeated) console.log(`  arrives twice: ${path}`);
+  if (!isGood || options.files) {
+    for (const { path, bytes } of transfers) console.log(`${(bytes / 1_000).toFixed(1).padStart(9)}  ${path}`);
+  }
+  return isGood;
+}
+
+const browser = await chromium.launch(CHROMIUM);
+try {
+  for (const { path, milestones } of VISITS.filter(({ name }) => names.length === 0 || names.includes(name))) {
+    const line = await slowLine(site);
+    const page = await browser.newPage({ viewport: { width: 1366, height: 650 } });
+    page.setDefaultTimeout(180_000);
+
+    const startedAt = performance.now();
+    await page.goto(line.url + path, { waitUntil: 'commit' });
+    for (const milestone of milestones) {
+      await milestone.reach(page);
+      if (!report(milestone, line.transfers, (performance.now() - startedAt) / 1_000)) process.exitCode = 1;
+    }
+
+    await page.close();
+    line.close();
+  }
+} finally {
+  await browser.close();
+}

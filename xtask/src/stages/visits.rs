@@ -1,0 +1,243 @@
+//! What the first visits do, stage by stage. `tests/browser/first-visits.mjs` measures the same visits in a browser.
+
+use calendar::micros::SECOND;
+use lesson::drill::{Deck, Staging};
+use lesson::folder::Content;
+use protocol::decisions::{COMPONENTS, Target};
+use protocol::objects::Packed;
+use protocol::timeline::{NAMESPACE, SERVICE, SKIP_LIMIT, TimelineRequest};
+use protocol::{
+    ClockControl, Fault, Input, KeysQuery, LabSetup, Nodes, Part, Role, Session, Setup, Subscription, ToWorld, help,
+};
+
+use super::Stage;
+use super::trial::{TERMINAL, Worker};
+
+/// Some code, such as that for a conflict between two writes, only runs with some seeds.
+const FIRST_SEEDS: u64 = 45;
+const LATER_SEEDS: u64 = 3;
+/// Long enough for the periodic work of an idle cluster, in milliseconds.
+const IDLE_TIME: u64 = 10_000;
+
+/// The notes whose worlds stand for all lessons. A site with other content may lack them.
+const NOTES: [&str; 2] = ["how-kubernetes-works", "etcdctl"];
+const FIRST_STEPS: usize = 1;
+const LAB: &str = "first-pod";
+
+/// Which of the two modules runs the world.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Cluster {
+    Etcd,
+    Kubernetes,
+}
+
+/// When the machine's module arrives. That depends on the visitor's line, and each order calls other code.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Arrival {
+    AfterCommands,
+    BeforeCommands,
+    DuringPreparation,
+}
+
+impl Cluster {
+    /// Makes the visits whose code belongs to a stage.
+    pub fn visit(self, stage: Stage, worker: &mut Worker, content: &Content) -> Result<(), String> {
+        match (stage, self) {
+            (Stage::First, _) => (1..=FIRST_SEEDS).try_for_each(|seed| self.first_answer(worker, seed)),
+            (Stage::Common, Self::Etcd) => (1..=LATER_SEEDS).try_for_each(|seed| etcd_playground(worker, seed)),
+            (Stage::Common, Self::Kubernetes) => (1..=LATER_SEEDS).try_for_each(|seed| front_page(worker, seed)),
+            (Stage::Lessons, _) => (1..=LATER_SEEDS).try_for_each(|seed| self.lessons(worker, content, seed)),
+            (Stage::Rest, _) => Ok(()),
+        }
+    }
+
+    fn session(self, seed: u64) -> Session {
+        let setup = if self == Self::Etcd { Setup::default() } else { Setup::Serving(Nodes::FEW) };
+        Session::fresh(seed, setup).with_alias_k()
+    }
+
+    fn first_commands(self) -> &'static [&'static str] {
+        match self {
+            Self::Etcd => &["etcdctl put key value", "etcdctl put /folder/key value", "etcdctl get key"],
+            Self::Kubernetes => &["kubectl get nodes", "kubectl get pods -o wide", "kubectl get pods"],
+        }
+    }
+
+    fn first_answer(self, worker: &mut Worker, seed: u64) -> Result<(), String> {
+        let arrivals = [Arrival::AfterCommands, Arrival::BeforeCommands, Arrival::DuringPreparation];
+        let arrival = arrivals[seed as usize % arrivals.len()];
+
+        worker.set_machine(false)?;
+        worker.start(self.session(seed))?;
+        worker.pass(200)?;
+        worker.set_machine(arrival == Arrival::DuringPreparation)?;
+        self.open_page(worker)?;
+
+        if arrival == Arrival::BeforeCommands {
+            worker.pass(IDLE_TIME)?;
+            worker.set_machine(true)?;
+        }
+        for command in self.first_commands() {
+            worker.submit(command)?;
+            worker.pass(1_000)?;
+        }
+
+        worker.set_machine(true)?;
+        let succeeded = vec![0; self.first_commands().len()];
+        worker.wait_for("the first answer", |seen| seen.exit_codes == succeeded)?;
+        worker.pass(IDLE_TIME)
+    }
+
+    /// Sends what the page sends after it has started a world, and waits until that is ready.
+    fn open_page(self, worker: &mut Worker) -> Result<(), String> {
+        worker.send(&ToWorld::Subscribe(Subscription::Nothing))?;
+        worker.send(&ToWorld::Hidden(false))?;
+        worker.send(&ToWorld::Inspect(None))?;
+        worker.wait_for("the world", |seen| seen.is_ready)?;
+
+        if self == Self::Etcd {
+            let open = vec![Vec::new(), b"/registry/".to_vec()];
+            let keys = KeysQuery { member: "etcd-0".into(), open, children: 50, key: None, versions: 10 };
+            worker.send(&ToWorld::Subscribe(Subscription::Etcd(keys)))?;
+        }
+        worker.send(&ToWorld::Help(Packed::of(&help::Request::Tips(true))))?;
+        worker.send(&ToWorld::Timeline(TimelineRequest::Watch))?;
+        worker.send(&ToWorld::Input(Input::Resize { terminal: TERMINAL, rows: 24, columns: 80 }))
+    }
+
+    fn lessons(self, worker: &mut Worker, content: &Content, seed: u64) -> Result<(), String> {
+        let suits = |setup: &LabSetup| setup.kubernetes.is_some() == (self == Self::Kubernetes);
+
+        for (_, note) in content.notes.iter().filter(|(_, note)| NOTES.contains(&note.slug.as_str())) {
+            let Some(setup) = note.setup.clone().filter(suits) else { continue };
+            worker.start(Session::of_lab(seed, setup).with_alias_k())?;
+            if self == Self::Kubernetes {
+                let insides = COMPONENTS.map(|(component, _)| Target::new(component));
+                worker.send(&ToWorld::Insides(Packed::of(&insides.to_vec())))?;
+            }
+            self.open_page(worker)?;
+
+            for step in note.steps().into_iter().take(FIRST_STEPS) {
+                for line in step.task.scripts().flat_map(str::lines) {
+                    worker.submit(line)?;
+                    worker.pass(IDLE_TIME / 2)?;
+                }
+                if let Some(script) = step.task.check.clone() {
+                    worker.send(&ToWorld::Check { id: 1, script })?;
+                    worker.pass(IDLE_TIME / 2)?;
+                }
+            }
+            if self == Self::Etcd {
+                worker.run_all(self.first_commands())?;
+            }
+        }
+
+        for (_, lab) in content.labs.iter().filter(|(_, lab)| lab.slug == LAB && suits(&lab.lab_setup)) {
+            worker.start(Session::of_lab(seed, lab.lab_setup.clone()).with_alias_k())?;
+            self.open_page(worker)?;
+
+            worker.run_all(self.first_commands())?;
+            worker.send(&ToWorld::Check { id: 1, script: lab.check.clone() })?;
+            worker.pass(IDLE_TIME)?;
+        }
+
+        match content.drills.decks.iter().find(|deck| suits(&deck.world)) {
+            Some(deck) if self == Self::Etcd => first_drills(worker, content, deck, seed),
+            _ => Ok(()),
+        }
+    }
+}
+
+fn first_drills(worker: &mut Worker, content: &Content, deck: &Deck, seed: u64) -> Result<(), String> {
+    worker.start(Session::of_lab(seed, deck.world.clone()))?;
+    worker.send(&ToWorld::Clock(ClockControl::Pause))?;
+    worker.wait_for("the world of a drill", |seen| seen.is_ready)?;
+
+    for drill in deck.drills.iter().take(3) {
+        let staging = Staging::new(&content.drills, drill, seed)?;
+        let outcome = worker.try_in_fork(&staging.trial())?;
+        let question = staging.finish(&outcome)?;
+
+        for line in drill.right.iter().take(1).chain(drill.wrong.iter().map(|mistake| &mistake.line)) {
+            worker.try_in_fork(&question.trial(&question.fill(line)))?;
+        }
+    }
+    Ok(())
+}
+
+/// The four buttons, and the commands that the README and the tour begin with.
+fn front_page(worker: &mut Worker, seed: u64) -> Result<(), String> {
+    worker.start(Cluster::Kubernetes.session(seed))?;
+    Cluster::Kubernetes.open_page(worker)?;
+    begin_story(worker)?;
+    let traffic = Input::Traffic { namespace: NAMESPACE.into(), service: SERVICE.into(), is_on: true };
+    worker.send(&ToWorld::Input(traffic))?;
+
+    worker.run_all(&["kubectl get pods --no-headers"])?;
+    let pod = worker.seen.output.split_whitespace().find(|word| word.starts_with("web-"));
+    let pod = pod.ok_or("the first cluster has no pod")?.to_owned();
+    worker.run_all(&[&format!("kubectl describe pod {pod}"), &format!("kubectl delete pod {pod}")])?;
+    skip(worker, 20)?;
+
+    worker.run_all(&["kubectl scale deployment web --replicas=5", "kubectl describe deployment web"])?;
+    worker.run_all(&["kubectl set image deployment/web *=nginx:no-such-tag"])?;
+    skip(worker, 30)?;
+
+    let node = Part::Node("worker1".into());
+    press(worker, &node, Fault::Stop)?;
+    skip(worker, 60)?;
+
+    let member = worker.seen.members.first().ok_or("the first cluster has no etcd")?.part();
+    press(worker, &member, Fault::Stop)?;
+    worker.run("kubectl get pods --request-timeout=2s")?;
+    skip(worker, 30)
+}
+
+/// The stories of `/etcd`, up to the restore.
+fn etcd_playground(worker: &mut Worker, seed: u64) -> Result<(), String> {
+    worker.start(Cluster::Etcd.session(seed))?;
+    Cluster::Etcd.open_page(worker)?;
+    begin_story(worker)?;
+    worker.run_all(&[
+        "etcdctl put key one",
+        "etcdctl put key two",
+        "etcdctl get key --rev 2",
+        "etcdctl member list",
+    ])?;
+
+    for (fault, repair) in [(Fault::Kill, Fault::Restart), (Fault::CutOff, Fault::Reconnect)] {
+        let leader = worker.seen.members.iter().find(|member| member.role == Role::Leader);
+        let leader = leader.ok_or("etcd has no leader")?.part();
+
+        press(worker, &leader, fault)?;
+        skip(worker, 5)?;
+        worker.run("etcdctl put key three --command-timeout 2s")?;
+        press(worker, &leader, repair)?;
+        skip(worker, 10)?;
+    }
+    Ok(())
+}
+
+fn begin_story(worker: &mut Worker) -> Result<(), String> {
+    worker.send(&ToWorld::Clock(ClockControl::Speed(1_000)))?;
+    worker.send(&ToWorld::Clock(ClockControl::Play))?;
+    worker.send(&ToWorld::Timeline(TimelineRequest::Survey(true)))?;
+    worker.send(&ToWorld::Timeline(TimelineRequest::Linger(SECOND)))?;
+    worker.pass(2_000)
+}
+
+fn press(worker: &mut Worker, part: &Part, fault: Fault) -> Result<(), String> {
+    worker.send(&ToWorld::Input(Input::Fault { component: part.to_string(), fault }))
+}
+
+/// Hurries through this many seconds of the world, as a story does.
+fn skip(worker: &mut Worker, seconds: u64) -> Result<(), String> {
+    let end = worker.seen.now + seconds * SECOND;
+
+    while worker.seen.now < end {
+        let before = worker.seen.now;
+        worker.send(&ToWorld::Timeline(TimelineRequest::Skip((end - before).min(SKIP_LIMIT))))?;
+        worker.wait_for("a later time", |seen| seen.now > before)?;
+    }
+    Ok(())
+}
