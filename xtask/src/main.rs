@@ -24,6 +24,7 @@ mod install;
 mod installer;
 mod labs;
 mod live_reload;
+mod minify;
 mod modules;
 mod mutants;
 mod offline;

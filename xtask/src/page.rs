@@ -4,6 +4,7 @@
 use fnv1a::Fnv64;
 use std::path::Path;
 
+use crate::minify::Minifier;
 use crate::postbuild::{read, with_imports, write};
 use crate::prerender::SHELL_END;
 use crate::{sh, styles};
@@ -23,15 +24,16 @@ const COPIED: [&str; 3] = ["style/favicon.svg", "style/manifest.webmanifest", "j
 const WORKERS: [&str; 2] = ["start-worker.js", "download.js"];
 
 /// Writes the page for a site under the path `base` to `out`.
-pub fn lay_out(out: &Path, base: &str) -> Result<(), String> {
+pub fn lay_out(out: &Path, base: &str, minifier: Minifier) -> Result<(), String> {
     let root = sh::root();
     for file in COPIED {
         let from = root.join(file);
         let name = from.file_name().unwrap_or_default();
         std::fs::copy(&from, out.join(name)).map_err(|error| format!("{}: {error}", from.display()))?;
     }
+    let script = |name: &str| minifier.apply(with_imports(&root.join("js"), name)?, name, out);
     for name in WORKERS {
-        write(&out.join(name), &with_imports(&root.join("js"), name)?)?;
+        write(&out.join(name), &script(name)?)?;
     }
     // This link only prevents Trunk from building anything itself.
     let page = without(&read(&root.join("index.html"))?, "data-trunk-skip");
@@ -49,11 +51,11 @@ pub fn lay_out(out: &Path, base: &str) -> Result<(), String> {
         Ok(address) if !address.is_empty() => return Err(format!("{REPOSITORY} has to begin with https://")),
         _ => page,
     };
-    let start = without_comments(&with_imports(&root.join("js"), START)?);
+    let start = script(START)?;
     let name = format!("start-{:016x}.js", Fnv64::of(start.as_bytes()));
     write(&out.join(&name), &start)?;
     let page = replace(&page, &format!("src=\"{START}\""), &format!("src=\"{name}\""))?;
-    write(&out.join("index.html"), &styles::join(&root, out, &page)?)
+    write(&out.join("index.html"), &styles::join(&root, out, &page, minifier)?)
 }
 
 /// The absolute address of a site under the path `base`, with a slash at its end; `None` if it is not known.
@@ -89,21 +91,6 @@ fn without_html_comments(page: &str) -> String {
         rest = after;
     }
     markup + rest
-}
-
-/// A script without the lines that hold only a comment, for which the first paint would wait.
-fn without_comments(script: &str) -> String {
-    let mut code = String::new();
-    let mut rest = script.trim_start();
-    while !rest.is_empty() {
-        let end = if rest.starts_with("/*") { "*/" } else { "\n" };
-        let (piece, after) = rest.split_once(end).unwrap_or((rest, ""));
-        if !piece.starts_with("/*") && !piece.starts_with("//") {
-            code.extend([piece, "\n"]);
-        }
-        rest = after.trim_start();
-    }
-    code
 }
 
 fn replace(page: &str, from: &str, to: &str) -> Result<String, String> {

@@ -3,6 +3,7 @@
 
 use std::path::{Path, PathBuf};
 
+use crate::minify::Minifier;
 use crate::{modules, output, package, page, postbuild, sh, worker};
 
 /// The name of the site's own wasm module and its files. The names of its parts begin with it.
@@ -42,7 +43,7 @@ impl Build {
         // The longest step comes first: until it has succeeded, the folder of the last build is unchanged.
         let modules = modules::build(*dev)?;
         output::replace(out, || {
-            page::lay_out(out, base)?;
+            page::lay_out(out, base, if *dev { Minifier::Off } else { Minifier::Esbuild })?;
             for folder in modules {
                 for file in files(&folder)? {
                     let from = folder.join(&file);

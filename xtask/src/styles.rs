@@ -5,6 +5,7 @@
 use fnv1a::Fnv64;
 use std::path::Path;
 
+use crate::minify::Minifier;
 use crate::postbuild::{read, write};
 
 /// The beginning of the second stylesheet's name.
@@ -12,14 +13,14 @@ const LATER: &str = "style-later-";
 
 /// Joins the stylesheets that the page links to, in their order, into one file for each `media` in the folder `out`,
 /// and returns the page with links to these files. The sources are in the folder `root`.
-pub fn join(root: &Path, out: &Path, page: &str) -> Result<String, String> {
+pub fn join(root: &Path, out: &Path, page: &str, minifier: Minifier) -> Result<String, String> {
     let mut joined: Vec<(Option<&str>, String)> = Vec::new();
     let mut rest = page;
     let mut heads = Vec::new();
     while let Some((before, link, after)) = next_link(rest) {
         let href = attribute(link, "href").ok_or_else(|| format!("no href in {link}"))?;
         let media = attribute(link, "media");
-        let css = squeezed(&read(&root.join(href))?);
+        let css = read(&root.join(href))?;
         match joined.iter_mut().find(|(of, _)| *of == media) {
             Some((_, sheet)) => sheet.push_str(&css),
             None => joined.push((media, css)),
@@ -30,6 +31,7 @@ pub fn join(root: &Path, out: &Path, page: &str) -> Result<String, String> {
     let Some((first, others)) = heads.split_first() else { return Ok(page.to_string()) };
     let mut links = String::new();
     for (media, css) in joined {
+        let css = minifier.apply(css, "joined.css", out)?;
         let begin = if media.is_some() { LATER } else { "style-" };
         let name = format!("{begin}{:016x}.css", Fnv64::of(css.as_bytes()));
         write(&out.join(&name), &css)?;
@@ -43,37 +45,6 @@ pub fn join(root: &Path, out: &Path, page: &str) -> Result<String, String> {
 /// Whether a file is the stylesheet for views that are opened later.
 pub fn is_later(file: &Path) -> bool {
     file.to_string_lossy().starts_with(LATER)
-}
-
-/// Removes comments and unnecessary white space from a stylesheet. Text in quotes is unchanged.
-fn squeezed(css: &str) -> String {
-    let mut out = String::with_capacity(css.len());
-    let mut rest = css;
-    while let Some(c) = rest.chars().next() {
-        if rest.starts_with("/*") {
-            rest = rest.split_once("*/").map_or("", |(_, after)| after);
-        } else if c == '"' {
-            let end = rest[1..].find('"').map_or(rest.len(), |end| end + 2);
-            out.push_str(&rest[..end]);
-            rest = &rest[end..];
-        } else if c.is_ascii_whitespace() {
-            rest = rest.trim_ascii_start();
-            // A space before a colon can separate two selectors; one after it never does.
-            let needless =
-                rest.is_empty() || rest.starts_with(['{', '}', ';', ',']) || out.ends_with(['{', '}', ';', ',', ':']);
-            // A comment between two spaces must not leave both of them.
-            if !needless && !out.is_empty() && !out.ends_with(' ') && !rest.starts_with("/*") {
-                out.push(' ');
-            }
-        } else {
-            if c == '}' && out.ends_with(';') {
-                out.pop();
-            }
-            out.push(c);
-            rest = &rest[c.len_utf8()..];
-        }
-    }
-    out
 }
 
 /// Splits the page into the text before the first stylesheet link, the link, and the text after it.
@@ -99,7 +70,7 @@ fn attribute<'a>(tag: &'a str, name: &str) -> Option<&'a str> {
 mod tests {
     use std::path::Path;
 
-    use super::{is_later, join};
+    use super::{Minifier, is_later, join};
 
     #[test]
     fn stylesheets_are_joined_in_order_and_split_by_loading_time() {
@@ -111,7 +82,7 @@ mod tests {
         let page = "<head><link rel=\"icon\" href=\"i\"><link rel=\"stylesheet\" href=\"style/a.css\">
                     <link rel=\"stylesheet\" href=\"style/b.css\"/>
                     <link rel=\"stylesheet\" href=\"style/c.css\" media=\"not all\"></head>";
-        let joined = join(&dir, &dir, page).unwrap();
+        let joined = join(&dir, &dir, page, Minifier::Off).unwrap();
         let names: Vec<&str> = joined.split("href=\"").skip(2).filter_map(|rest| rest.split('"').next()).collect();
         let css = |name: &str| std::fs::read_to_string(dir.join(name)).unwrap();
         let [now, later] = names[..] else { panic!("two stylesheets: {joined}") };
