@@ -2,7 +2,7 @@
 //! that are opened later, including the display for full-screen programs.
 //!
 //! Any module can ask for a view by its name. Only `pages::linker` knows the code behind the names. The part `Views` is
-//! preloaded once the console can answer, so users rarely have to wait for it.
+//! preloaded once the worker has its common code, so users rarely have to wait for it.
 
 use crate::base::{
     layout::ClusterView,

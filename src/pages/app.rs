@@ -80,9 +80,8 @@ fn start_when_shown(router: Router, world: AppFacet, layout: Layout) {
 }
 
 /// Downloads what the first answer does not need.
-fn prefetch(router: Router, world: AppFacet, parts: Parts) {
+fn prefetch(router: Router, world: AppFacet) {
     world.prefetch();
-    parts.fetch(Part::Views);
     keep_offline(router);
 }
 
@@ -115,7 +114,13 @@ fn Page() -> impl IntoView {
     });
     Effect::new(move |_| {
         if world.phase.get() == Phase::Ready && world.can_answer.get() {
-            dom::after(PREFETCH_DELAY_MS, move || prefetch(router, world, parts));
+            dom::after(PREFETCH_DELAY_MS, move || prefetch(router, world));
+        }
+    });
+    Effect::new(move |_| {
+        if world.has_common_code.get() {
+            parts.fetch(Part::Stories);
+            parts.fetch(Part::Views);
         }
     });
     // A link can lead to a step of a replay, and can contain a session.

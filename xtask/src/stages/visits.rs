@@ -7,7 +7,8 @@ use protocol::decisions::{COMPONENTS, Target};
 use protocol::objects::Packed;
 use protocol::timeline::{NAMESPACE, SERVICE, SKIP_LIMIT, TimelineRequest};
 use protocol::{
-    ClockControl, Fault, Input, KeysQuery, LabSetup, Nodes, Part, Role, Session, Setup, Subscription, ToWorld, help,
+    ClockControl, EtcdRelease, Fault, Input, KeysQuery, LabSetup, Nodes, Part, Role, Session, Setup, Subscription,
+    ToWorld, help,
 };
 
 use super::Stage;
@@ -53,7 +54,7 @@ impl Cluster {
 
     fn session(self, seed: u64) -> Session {
         let setup = if self == Self::Etcd { Setup::default() } else { Setup::Serving(Nodes::FEW) };
-        Session::fresh(seed, setup).with_alias_k()
+        Session::fresh(seed, setup).with_alias_k().with_etcd(Some(EtcdRelease::CURRENT))
     }
 
     fn first_commands(self) -> &'static [&'static str] {
