@@ -60,7 +60,7 @@ const FLOORS: &[&[(&[&str], May)]] = &[
     &[
         (&["conformance"], May::Any),
         (&["site"], May::Only(&["calendar", "fnv1a", "lesson", "page", "protocol", "tutorial"])),
-        (&["xtask"], May::Only(&["fnv1a", "lesson", "protocol", "static-server", "tar"])),
+        (&["xtask"], May::Only(&["calendar", "fnv1a", "lesson", "protocol", "static-server", "tar"])),
     ],
 ];
 

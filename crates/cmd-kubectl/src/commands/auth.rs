@@ -5,9 +5,9 @@ use json::{Value, json};
 use crate::cli::Cli;
 use crate::client::Body;
 use crate::cmdline::{Command, Flag};
-use crate::commands::rules;
+use crate::commands::{reconcile::RECONCILE, rules};
 use crate::failure::Failure;
-use crate::generate::{DRY_RUN, FILES, PRINT};
+use crate::generate::PRINT;
 use crate::print::{Format, table};
 use go_compat::go_json::Order;
 
@@ -17,10 +17,6 @@ static CAN_FLAGS: [Flag; 5] = [
     Flag::switch("no-headers", "do not print headers"),
     Flag::switch("quiet", "print nothing; the exit code is the answer").short('q'),
     Flag::text("subresource", "part of the object, such as log or scale"),
-];
-static RECONCILE_FLAGS: [Flag; 2] = [
-    Flag::switch("remove-extra-permissions", "remove permissions that the file does not contain"),
-    Flag::switch("remove-extra-subjects", "remove subjects that the file does not contain"),
 ];
 
 pub static AUTH: Command = Command::group("auth", "", "Inspect authorization", &[&CAN_I, &RECONCILE, &WHO_AM_I]);
@@ -39,13 +35,6 @@ static CAN_I: Command = Command::leaf(
 static WHO_AM_I: Command = Command::leaf("whoami", "", "Show your user attributes", &[&PRINT], |cli| {
     Box::pin(async move { who_am_i(&cli).await })
 });
-static RECONCILE: Command = Command::leaf(
-    "reconcile",
-    "-f FILENAME",
-    "Update roles and bindings from files",
-    &[&RECONCILE_FLAGS, &FILES, &DRY_RUN, &PRINT],
-    |cli| crate::extras::run(cli, |extras| extras.reconcile),
-);
 
 /// The verbs for resources and for other URLs of the server (`auth/cani.go`).
 const VERBS: [&str; 16] = [

@@ -6,11 +6,25 @@ use crate::builder::Info;
 use crate::change::write;
 use crate::cli::Cli;
 use crate::client::Body;
+use crate::cmdline::{Command, Flag};
 use crate::commands::rules;
 use crate::failure::Failure;
-use crate::generate::{DryRun, known};
+use crate::generate::{DRY_RUN, DryRun, FILES, PRINT, known};
 use crate::manifest;
 use crate::print::report;
+
+static RECONCILE_FLAGS: [Flag; 2] = [
+    Flag::switch("remove-extra-permissions", "remove permissions that the file does not contain"),
+    Flag::switch("remove-extra-subjects", "remove subjects that the file does not contain"),
+];
+
+pub static RECONCILE: Command = Command::leaf(
+    "reconcile",
+    "-f FILENAME",
+    "Update roles and bindings from files",
+    &[&RECONCILE_FLAGS, &FILES, &DRY_RUN, &PRINT],
+    |cli| crate::extras::run(cli, |extras| extras.reconcile),
+);
 
 const MANAGER: &str = "kubectl";
 /// With the value `false`, this annotation protects an object.
@@ -68,12 +82,12 @@ async fn reconcile_object(cli: &Cli, info: &Info, dry_run: DryRun) -> Result<(),
         found => found?,
     };
     let is_protected = existing["metadata"]["annotations"][AUTOUPDATE] == "false";
-    let (field, flag) = match resource.kind.ends_with("Binding") {
-        true => ("subjects", "remove-extra-subjects"),
-        false => ("rules", "remove-extra-permissions"),
+    let (field, removes_extra) = match resource.kind.ends_with("Binding") {
+        true => ("subjects", cli.flags.bool("remove-extra-subjects")),
+        false => ("rules", cli.flags.bool("remove-extra-permissions")),
     };
 
-    let mut plan = plan(&existing, &info.object, field, cli.flags.bool(flag));
+    let mut plan = plan(&existing, &info.object, field, removes_extra);
     if dry_run.is_sent() && !is_protected && plan.operation != Operation::None {
         plan.object = store(cli, info, &plan).await?;
     }

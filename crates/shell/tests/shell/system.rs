@@ -177,7 +177,10 @@ fn work_beyond_the_quota_waits_for_the_next_period() {
             p.print(format!("{} ", p.now() / 1000)).await;
         }
     });
-    assert_eq!((said.as_str(), os.used()), ("230 310 340 430 ", Used { cpu: 120_000, memory: 0, throttled: 1 }));
+    assert_eq!(
+        (said.as_str(), os.used()),
+        ("230 310 340 430 ", Used { cpu: 120_000, memory: 0, throttled: 1, repeats: 0 })
+    );
     let copy = os.fork_idle();
     assert_eq!((copy.limits().cpu, copy.used().cpu), (Some(500), 120_000));
 }
@@ -206,7 +209,7 @@ fn busy_processors_count_up_to_the_limit() {
             let _busy = p.occupy(2);
             p.sleep(SECOND).await;
         });
-        assert_eq!(os.used(), Used { cpu, memory: 0, throttled }, "{limit}");
+        assert_eq!(os.used(), Used { cpu, memory: 0, throttled, repeats: 0 }, "{limit}");
     }
 }
 
