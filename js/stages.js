@@ -14,7 +14,7 @@ const BLOCKING_ATTEMPTS = 3;
  * @property {number} stage
  * @property {URL} address
  * @property {ArrayBuffer | undefined} [bytes] Once it has arrived, until it is linked.
- * @property {Promise<void> | undefined} [arrival]
+ * @property {Promise<WebAssembly.Module> | undefined} [compiled]
  *
  * @typedef {{ exports: WebAssembly.Exports, missing: LaterFile[] }} Divided
  */
@@ -94,13 +94,19 @@ const download = (address) => new Promise((resolve, reject) => {
   downloader.postMessage(address.href);
 });
 
-/** @param {LaterFile} file */
-const fetchLater = (file) => {
-  file.arrival ??= (async () => void (file.bytes ??= await download(file.address)))().catch((error) => {
-    file.arrival = undefined;
+/**
+ * Fetches and compiles a file once. After a failure, the next call begins again.
+ * @param {LaterFile} file
+ */
+const compileLater = (file) => {
+  const compile = async () => WebAssembly.compile((file.bytes ??= await download(file.address)));
+
+  file.compiled ??= compile().catch((error) => {
+    file.bytes = undefined;
+    file.compiled = undefined;
     throw error;
   });
-  return file.arrival;
+  return file.compiled;
 };
 
 /**
@@ -114,10 +120,9 @@ const catchUp = async (name, module, stage) => {
   const [next] = module.missing;
   if (!next || next.stage > stage) return;
 
-  await fetchLater(next);
-  const code = next.bytes && (await WebAssembly.compile(next.bytes));
+  const code = await compileLater(next);
   // A blocking request may have been quicker.
-  if (code && module.missing[0] === next) linkNext(name, module, code);
+  if (module.missing[0] === next) linkNext(name, module, code);
   return catchUp(name, module, stage);
 };
 

@@ -24,7 +24,7 @@ test('the etcd playground starts the release that you choose, and keeps it', asy
 
   await release('3.3').click();
   await page.getByRole('group', { name: 'Number of members' }).getByRole('button', { name: '1' }).click();
-  await expect(site.component('default')).toBeVisible();
+  await expect(page.getByRole('group', { name: 'Members on a ring' }).getByRole('button')).toHaveCount(1);
   await site.answers();
   expect(await site.outputOf('etcdctl --version')).toContainEqual(expect.stringContaining('version: 3.3.'));
   expect(await site.outputOf(await page.locator('.front-hint code').innerText())).toEqual(['OK']);
