@@ -126,6 +126,9 @@ async fn run_line(process: Rc<Process>, environment: &Environment) -> i32 {
         return 0;
     }
     let Some(run) = command.run else { return unrunnable(&process, &found) };
+    // `join` and `reset` would take the missing subcommand `phase` for an argument.
+    OMISSIONS.report(&process, &found);
+
     let path = found.path();
     let (transport, node) = (environment.transport.clone(), environment.node.clone());
     let mut cli = Cli::new(process.clone(), transport, flags, command, path);
