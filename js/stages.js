@@ -7,6 +7,11 @@ export const STAGE = { first: 0, common: 1, lessons: 2, rest: 3 };
 /** A synchronous request shows no progress, so this limits all of it, in milliseconds. It is enough for 64 kbit/s. */
 const BLOCKING_TIMEOUT = 180_000;
 const BLOCKING_ATTEMPTS = 3;
+/**
+ * Whether a blocking request can share a download that is on its way. In Firefox, a worker that starts others for that
+ * sometimes hangs. There, it downloads the files itself, and a blocking request fetches its file a second time.
+ */
+const SHARES_DOWNLOADS = !navigator.userAgent.includes('Firefox/');
 
 /**
  * A file that belongs to a loaded module.
@@ -47,7 +52,7 @@ const linkNext = (name, { exports, missing }, code) => {
  */
 const fetchBlocking = (address, attempts = BLOCKING_ATTEMPTS) => {
   const request = new XMLHttpRequest();
-  request.open('GET', address, false);
+  request.open('GET', SHARES_DOWNLOADS ? address : `${address}?now`, false);
   request.responseType = 'arraybuffer';
   request.timeout = BLOCKING_TIMEOUT;
   try {
@@ -84,7 +89,7 @@ const importsFor = (name) => ({
  * @param {URL} address
  * @returns {Promise<ArrayBuffer>}
  */
-const download = (address) => new Promise((resolve, reject) => {
+const downloadInWorker = (address) => new Promise((resolve, reject) => {
   const downloader = new Worker(new URL('download.js', import.meta.url));
   downloader.addEventListener('message', ({ data }) => (data ? resolve(data) : reject(new Error(`${address} could not be fetched`))));
   downloader.addEventListener('error', (event) => {
@@ -93,6 +98,9 @@ const download = (address) => new Promise((resolve, reject) => {
   });
   downloader.postMessage(address.href);
 });
+
+/** @param {URL} address */
+const download = async (address) => (SHARES_DOWNLOADS ? downloadInWorker(address) : (await fetch(address)).arrayBuffer());
 
 /**
  * Fetches and compiles a file once. After a failure, the next call begins again.

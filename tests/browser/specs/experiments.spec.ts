@@ -4,12 +4,14 @@ import { button, excess, expect, test, violations } from '../support/site';
 
 const stage = (page: Page) => page.locator('.x-stage');
 const says = (page: Page, words: string | RegExp) => expect(stage(page).getByRole('status')).toContainText(words, { timeout: 60_000 });
+/** Other workers only download a file. */
+const worlds = (page: Page) => page.workers().filter((worker) => worker.url().includes('start-worker'));
 const toggle = (page: Page, name: string | RegExp) => stage(page).getByRole('switch', { name }).press('Space');
 
 test('a leader without links loses its write, and the figure runs only in view', async ({ site, page }) => {
   await site.ready('notes/quorum-and-raft');
   await says(page, 'starting');
-  expect(page.workers()).toHaveLength(1);
+  expect(worlds(page)).toHaveLength(1);
   await stage(page).scrollIntoViewIfNeeded();
   await says(page, 'etcd-0 leads term 2');
   await button(page, 'Pause the figure').press('Enter');
@@ -32,7 +34,7 @@ test('a leader without links loses its write, and the figure runs only in view',
   await page.getByRole('heading', { level: 1 }).scrollIntoViewIfNeeded();
   await expect(stage(page)).toHaveAttribute('data-clock', 'stopped');
   await page.locator('.prose').getByRole('link', { name: 'reading consistently', exact: true }).click();
-  await expect.poll(() => page.workers().length).toBe(1);
+  await expect.poll(() => worlds(page).length).toBe(1);
 });
 
 test('only a readiness probe stops a broken rollout', async ({ site, page }) => {
