@@ -244,7 +244,9 @@ export const test = base.extend<Fixtures>({
     page.on('console', (message) => {
       // The page for an unknown address comes with the status 404, as on static hosts. Files have an extension.
       const isPage = message.text().includes('status of 404') && !/\.\w+$/.test(message.location().url.split(/[?#]/)[0]);
-      if (message.type() === 'error' && !isPage) complaints.push(`console: ${message.text()}`);
+      // Tests open `robots.txt` to prepare the storage. It names no icon, so the browser guesses one.
+      const isGuessedIcon = message.location().url.endsWith('/favicon.ico');
+      if (message.type() === 'error' && !isPage && !isGuessedIcon) complaints.push(`console: ${message.text()}`);
     });
     page.on('request', (request) => {
       const there = new URL(request.url());
