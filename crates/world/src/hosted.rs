@@ -180,7 +180,7 @@ impl World {
         }
     }
 
-    /// Sends the events of a member to a program from now on.
+    /// Subscribes a program to the events of a member.
     fn link(&mut self, program: u64, node: NodeId) {
         let cursor = self.cluster.server(node).map_or(0, |server| server.log_since(u64::MAX).1);
         self.links.insert(program, Link::new(node, cursor));

@@ -45,7 +45,7 @@ pub fn announce() {
     }
 }
 
-/// From now on, restores a change that another tab overwrites at the same instant.
+/// Starts a listener that restores a change that another tab overwrites at the same instant.
 pub fn watch_for_races() {
     watch(|| {
         let now = Web.now();

@@ -153,7 +153,7 @@ impl Balancer {
     /// Starts the back-off of an endpoint that cannot be reached.
     pub fn unreachable(&self, picked: &Picked) {
         self.targets.borrow_mut()[picked.index].back_off(self.process.now());
-        // The name may lead to another container by now.
+        // The name can resolve to another container at each attempt.
         if picked.route != picked.endpoint {
             self.state.borrow_mut().connected = None;
         }
