@@ -5,7 +5,7 @@
 use json::{Map, Value};
 
 use super::fields_of;
-use crate::schema::{List, Place};
+use crate::schema::{List, Place, Rules};
 
 /// Applies a strategic merge patch to the value at this place.
 ///
@@ -50,7 +50,7 @@ fn object(place: Place, fields: &mut Map, patch: &Map) -> Result<(), String> {
         if let Some(items) = fields.get_mut(list).and_then(Value::as_array_mut) {
             let before = before.as_ref().and_then(Value::as_array).map_or(&[][..], Vec::as_slice);
             let how = place.list(list);
-            arrange(items, order, how, |item, _| before.iter().position(|one| how.is_same(one, item)));
+            arrange(items, order, how, place.rules(), |item, _| before.iter().position(|one| how.is_same(one, item)));
         }
     }
     Ok(())
@@ -83,7 +83,7 @@ fn field(place: Place, fields: &mut Map, name: &str, change: &Value) -> Result<(
                             known.push(item.clone());
                         }
                     }
-                    arrange(known, items, List::Set, |_, at| (at < old).then_some(at));
+                    arrange(known, items, List::Set, place.rules(), |_, at| (at < old).then_some(at));
                 }
                 (how @ (List::By(_) | List::Map(_)), Some(known)) => merge_items(place.field(name), how, known, items)?,
                 _ => *known = change.clone(),
@@ -126,18 +126,21 @@ fn merge_items(place: Place, how: List, known: &mut Vec<Value>, items: &[Value])
         }
     }
     // New items were appended, so they have no previous position.
-    arrange(known, &order, how, |_, at| (at < old).then_some(at));
+    arrange(known, &order, how, place.rules(), |_, at| (at < old).then_some(at));
     Ok(())
 }
 
 /// Sorts the items that `order` names into that order. The other items keep their positions relative to them where
 /// these are known (`normalizeElementOrder`): `before` returns the previous position of an item from the item and its
 /// current position.
-fn arrange(items: &mut Vec<Value>, order: &[Value], how: List, before: impl Fn(&Value, usize) -> Option<usize>) {
+fn arrange(items: &mut Vec<Value>, order: &[Value], how: List, rules: Rules, before: impl Fn(&Value, usize) -> Option<usize>) {
     let named = |item: &Value| order.iter().position(|one| how.is_same(one, item));
     let placed = std::mem::take(items).into_iter().enumerate().map(|(at, item)| (before(&item, at), item));
     let (mut first, others): (Vec<_>, Vec<_>) = placed.partition(|(_, item)| named(item).is_some());
     first.sort_by_cached_key(|(_, item)| named(item));
+    if rules == Rules::Apply {
+        put_behind_others(&mut first);
+    }
     let mut others = others.into_iter().peekable();
     for (place, item) in first {
         while let Some((_, other)) = others.next_if(|(at, _)| at.is_some() && *at < place) {
@@ -146,4 +149,19 @@ fn arrange(items: &mut Vec<Value>, order: &[Value], how: List, before: impl Fn(&
         items.push(item);
     }
     items.extend(others.map(|(_, item)| item));
+}
+
+/// Gives each applied item the position before which all other items precede it: that of the next applied item that
+/// exists. Once one of those has moved forward, no other item is left (`structured-merge-diff`, `visitListItems`).
+fn put_behind_others(applied: &mut [(Option<usize>, Value)]) {
+    let mut next = usize::MAX;
+    for (position, _) in applied.iter_mut().rev() {
+        next = *position.get_or_insert(next);
+    }
+
+    let mut reached = 0;
+    for position in applied.iter_mut().filter_map(|(position, _)| position.as_mut()) {
+        reached = if *position < reached { usize::MAX } else { *position };
+        *position = reached;
+    }
 }

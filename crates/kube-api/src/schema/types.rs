@@ -111,6 +111,11 @@ impl<'a> Place<'a> {
         Self { schema, kind: if schema.is_some() { "" } else { self.kind }, ..self }
     }
 
+    /// Which rules merge the values here.
+    pub fn rules(&self) -> Rules {
+        self.rules
+    }
+
     fn property(&self, name: &str) -> Option<&'a Value> {
         let schema = self.schema.filter(|_| name != "metadata")?;
         schema["properties"].get(name).or_else(|| schema.get("additionalProperties"))
