@@ -5,7 +5,7 @@ use crate::controller::{Controller, Enqueued, Plan, View, controller_key};
 use crate::pods;
 use json::{Value, json};
 use kube_api::Object;
-use kube_runtime::client::volumes::{capacity, claims, class, ephemeral_claim, fits, is_for, is_free, taken};
+use kube_runtime::client::volumes::{SELECTED_NODE, capacity, claims, class, ephemeral_claim, fits, is_for, is_free, taken};
 use kube_runtime::client::{Change, EventSpec, Key, key, kinds, split, units};
 use kube_types::Typed;
 use sim::Micros;
@@ -70,7 +70,6 @@ const VOICE: &str = "persistentvolume-controller";
 const BOUND: &str = "pv.kubernetes.io/bind-completed";
 const BY_CONTROLLER: &str = "pv.kubernetes.io/bound-by-controller";
 const DEFAULT: &str = "storageclass.kubernetes.io/is-default-class";
-const SELECTED_NODE: &str = "volume.kubernetes.io/selected-node";
 const PROVISIONERS: [&str; 2] =
     ["volume.kubernetes.io/storage-provisioner", "volume.beta.kubernetes.io/storage-provisioner"];
 /// The interval for claims without a matching volume (`--pvclaimbinder-sync-period`).

@@ -15,7 +15,7 @@ use kube_runtime::Clock;
 use kube_runtime::Invocation;
 use kube_runtime::Log;
 use kube_runtime::client::volumes::{
-    claims as claims_of, class, ephemeral_claim, fits, is_for, is_for_one_pod, is_free, taken,
+    SELECTED_NODE, claims as claims_of, class, ephemeral_claim, fits, is_for, is_for_one_pod, is_free, taken,
 };
 use kube_runtime::client::{
     Change, Client, Election, Elector, EventSpec, Key, Notification, Out, Rate, Settings, key, kinds,
@@ -204,8 +204,8 @@ impl Scheduler {
             _ => {
                 self.queue.remove(&place);
                 self.nodes.forget_nominated(&place);
-                self.nodes.remove(&place);
-                if runs(&change.old) {
+                let was_placed = self.nodes.remove(&place);
+                if was_placed || runs(&change.old) {
                     self.queue.retry_pods(now, Hint::PodGone);
                 }
             }
@@ -252,6 +252,9 @@ impl Scheduler {
     }
 
     fn schedule_pod(&mut self, now: Time, pod: &Object, out: &mut Out) {
+        // A pod whose volumes were being bound is not in its own way.
+        self.nodes.remove(&key(pod));
+
         let mut volumes = match self.volumes(pod) {
             Ok(volumes) => volumes,
             Err(message) => {
@@ -353,7 +356,7 @@ impl Scheduler {
         Ok(found)
     }
 
-    /// First binds the claims to volumes on the node. The pod is scheduled again afterwards.
+    /// First binds the claims to volumes on the node. The pod is assumed to be there, and is scheduled again afterwards.
     fn bind_volumes(&mut self, now: Time, pod: &Object, node: &str, volumes: &Volumes, out: &mut Out) {
         let chosen = self.nodes.get(node).and_then(|node| volumes.choose(&node.object)).unwrap_or_default();
         for (claim, volume) in chosen {
@@ -367,20 +370,27 @@ impl Scheduler {
                 Some(volume) => kinds::VOLUMES.update(taken(volume, claim)),
                 None => {
                     let patch =
-                        json!({ "metadata": { "annotations": { "volume.kubernetes.io/selected-node": node } } });
+                        json!({ "metadata": { "annotations": { SELECTED_NODE: node } } });
                     kinds::CLAIMS.patch(Patch::Merge, claim.namespace(), claim.name(), patch)
                 }
             };
             let id = self.client.call(now, request, out);
             self.calls.insert(id, Call::Nothing);
         }
+
+        self.assume(now, pod, node);
         self.queue.add_unschedulable(now, key(pod), SortedSet::from([Plugin::VolumeBinding]));
     }
 
-    pub(super) fn bind(&mut self, now: Time, pod: &Object, node: String, out: &mut Out) {
-        let assumed = pod.edit(|pod| pod["spec"]["nodeName"] = node.as_str().into());
-        self.nodes.place(&assumed, &node);
+    /// Counts a pod on its node before the API server knows of that.
+    fn assume(&mut self, now: Time, pod: &Object, node: &str) {
+        let assumed = pod.edit(|pod| pod["spec"]["nodeName"] = node.into());
+        self.nodes.place(&assumed, node);
         self.queue.retry_pods(now, Hint::PodPlaced);
+    }
+
+    pub(super) fn bind(&mut self, now: Time, pod: &Object, node: String, out: &mut Out) {
+        self.assume(now, pod, &node);
         let mut request = kinds::PODS.request(Verb::Create, pod.namespace(), pod.name());
         request.subresource = "binding".into();
         request.body = Some(

@@ -335,10 +335,12 @@ impl Nodes {
         self.places.insert(key, name.into());
     }
 
-    pub(super) fn remove(&mut self, key: &Key) {
+    /// Forgets a pod, and returns whether it was on a node.
+    pub(super) fn remove(&mut self, key: &Key) -> bool {
         self.lost.remove(key);
-        if let Some(name) = self.places.remove(key) {
-            self.change(&name, |node, _| node.take(key));
-        }
+        let Some(name) = self.places.remove(key) else { return false };
+
+        self.change(&name, |node, _| node.take(key));
+        true
     }
 }

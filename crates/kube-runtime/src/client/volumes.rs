@@ -4,6 +4,9 @@ use super::{selects, units};
 use json::Value;
 use kube_api::Object;
 
+/// The annotation in which the scheduler names the node for which a claim's volume is provisioned.
+pub const SELECTED_NODE: &str = "volume.kubernetes.io/selected-node";
+
 /// The claims that a pod uses.
 pub fn claims(pod: &Object) -> impl Iterator<Item = String> {
     pod.list("/spec/volumes").iter().filter_map(move |volume| {

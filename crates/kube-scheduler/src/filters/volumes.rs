@@ -5,7 +5,7 @@ use crate::allocator::Devices;
 use crate::nodes::Node;
 use kube_api::Object;
 use kube_runtime::client::Key;
-use kube_runtime::client::volumes::capacity;
+use kube_runtime::client::volumes::{SELECTED_NODE, capacity};
 use kube_types::Typed;
 use std::sync::Arc;
 
@@ -63,6 +63,10 @@ impl Volumes {
     pub(in super::super) fn choose(&self, node: &Object) -> Option<Vec<(&Object, Option<&Object>)>> {
         let mut chosen: Vec<(&Object, Option<&Object>)> = Vec::new();
         for UnboundClaim { claim, volumes, is_provisioned } in &self.waiting {
+            // A provisioner is at work for another node (`FindPodVolumes`).
+            if claim.annotation(SELECTED_NODE).is_some_and(|selected| selected != node.name()) {
+                return None;
+            }
             let is_left = |volume: &&Object| {
                 is_available_on(node, volume)
                     && !chosen.iter().any(|(_, taken)| taken.is_some_and(|taken| taken.is(volume)))
