@@ -230,6 +230,10 @@ impl Shell {
     }
 }
 
+/// The files in which a real kernel reports measurements.
+const NOT_MEASURED: [(&str, &str); 2] =
+    [("/proc/meminfo", "how much of a machine's memory is in use"), ("/proc/loadavg", "the load of a machine")];
+
 /// Opens a file or device for reading, relative to the process' directory.
 pub(crate) fn open_reader(process: &Process, name: &str) -> Result<Reader, FsError> {
     let full = process.path(name);
@@ -247,6 +251,12 @@ pub(crate) fn open_reader(process: &Process, name: &str) -> Result<Reader, FsErr
     let (path, id) = files.with(|vfs| vfs.open_for_read(&full))?;
     if files.is_dir(&path) {
         return Err(FsError::IsADirectory);
+    }
+    if let Some((_, what)) = NOT_MEASURED.iter().find(|(known, _)| *known == path) {
+        process.notice(format!(
+            "Kubarium does not measure {what}, so {path} has fixed numbers for that: `crictl stats` and `kubectl top` show \
+             what containers use."
+        ));
     }
     Ok(Reader::of(Source::File { kernel: process.kernel.clone(), path, id, at: Cell::new(0) }))
 }
