@@ -71,7 +71,7 @@ impl Auth {
     /// Checks that the request has a valid user, as some calls require (etcd: server/etcdserver/v3_server.go,
     /// `requireAuthInfo`).
     pub fn check_known(&self, info: &AuthInfo) -> Result<(), Status> {
-        if self.kept.enabled && info.username.is_empty() { Err(errors::user_empty()) } else { Ok(()) }
+        if self.is_enabled() && info.username.is_empty() { Err(errors::user_empty()) } else { Ok(()) }
     }
 
     /// Checks the permission to see a user's roles, which the user and administrators have.

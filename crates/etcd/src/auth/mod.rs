@@ -50,10 +50,18 @@ struct User {
     roles: Vec<String>,
 }
 
+/// The row `authEnabled`. Stored disks have a boolean here, so the first two keep their places.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+enum Switch {
+    Absent,
+    On,
+    Off,
+}
+
 /// The persistent part: it is in snapshots and survives a restart.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 struct Kept {
-    enabled: bool,
+    switch: Switch,
     revision: u64,
     users: SortedMap<String, User>,
     /// The permissions of each role, sorted by key.
@@ -78,7 +86,7 @@ pub struct Auth {
 
 impl Default for Auth {
     fn default() -> Self {
-        let kept = Kept { enabled: false, revision: 1, users: SortedMap::new(), roles: SortedMap::new() };
+        let kept = Kept { switch: Switch::Absent, revision: 1, users: SortedMap::new(), roles: SortedMap::new() };
         Auth::from_kept(kept)
     }
 }
@@ -92,7 +100,7 @@ impl Auth {
 
     /// Whether permissions are checked.
     pub fn is_enabled(&self) -> bool {
-        self.kept.enabled
+        self.kept.switch == Switch::On
     }
 
     /// The revision, which counts the changes of users and roles.
@@ -103,27 +111,27 @@ impl Auth {
     /// The number of rows in the buckets for users, roles and authentication; the last one always contains the
     /// revision.
     pub(crate) fn row_count(&self) -> u64 {
-        let Kept { enabled, users, roles, .. } = &*self.kept;
-        1 + u64::from(*enabled) + (users.len() + roles.len()) as u64
+        let Kept { switch, users, roles, .. } = &*self.kept;
+        1 + u64::from(*switch != Switch::Absent) + (users.len() + roles.len()) as u64
     }
 
     /// Enables authentication.
     pub(crate) fn enable(&mut self) -> Result<(), Status> {
-        if self.kept.enabled {
+        if self.is_enabled() {
             return Ok(());
         }
         let root = self.kept.users.get(ROOT_USER).ok_or_else(errors::root_user_not_exist)?;
         if !has_root_role(root) {
             return Err(errors::root_role_not_exist());
         }
-        self.kept_mut().enabled = true;
+        self.kept_mut().switch = Switch::On;
         Ok(())
     }
 
     /// Disables authentication, and revokes all tokens.
     pub(crate) fn disable(&mut self) {
-        if self.kept.enabled {
-            self.kept_mut().enabled = false;
+        if self.is_enabled() {
+            self.kept_mut().switch = Switch::Off;
             self.commit();
             self.tokens = Arc::default();
         }
@@ -162,7 +170,7 @@ impl Auth {
 
     /// Whether a user may read or write a range (etcd: `isOpPermitted`).
     fn check(&self, info: &AuthInfo, keys: &KeyRange, access: Access) -> Result<(), Status> {
-        if !self.kept.enabled {
+        if !self.is_enabled() {
             return Ok(());
         }
         if info.revision == 0 {
@@ -184,7 +192,7 @@ impl Auth {
 
     /// Checks that a user has all permissions (etcd: `IsAdminPermitted`).
     pub fn check_admin(&self, info: &AuthInfo) -> Result<(), Status> {
-        if !self.kept.enabled {
+        if !self.is_enabled() {
             return Ok(());
         }
         if info.username.is_empty() {

@@ -23,7 +23,7 @@ impl Auth {
     }
 
     pub(crate) fn role_delete(&mut self, name: &str) -> Result<(), Status> {
-        if self.kept.enabled && name == ROOT_ROLE {
+        if self.is_enabled() && name == ROOT_ROLE {
             return Err(errors::invalid_auth_mgmt());
         }
         let kept = self.kept_mut();

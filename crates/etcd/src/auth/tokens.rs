@@ -53,7 +53,7 @@ impl Auth {
     /// # Errors
     /// `auth_not_enabled`, `auth_failed`.
     pub fn check_password(&self, username: &str, password: &str) -> Result<u64, Status> {
-        if !self.kept.enabled {
+        if !self.is_enabled() {
             return Err(errors::auth_not_enabled());
         }
         let user = self.kept.users.get(username).ok_or_else(errors::auth_failed)?;
@@ -72,7 +72,7 @@ impl Auth {
         username: &str,
         prefix: &str,
     ) -> Result<String, Status> {
-        if !self.kept.enabled {
+        if !self.is_enabled() {
             return Err(errors::auth_not_enabled());
         }
         let user = self.kept.users.get(username).ok_or_else(errors::auth_failed)?;
@@ -91,7 +91,7 @@ impl Auth {
     /// `invalid_auth_token`. A member that has not applied the index at the end of the token ([`Auth::token_index`])
     /// does not know the token yet, and should wait before it calls this.
     pub fn info_from_token(&mut self, now: u64, token: Option<&str>) -> Result<AuthInfo, Status> {
-        let Some(token) = token.filter(|_| self.kept.enabled) else { return Ok(AuthInfo::default()) };
+        let Some(token) = token.filter(|_| self.is_enabled()) else { return Ok(AuthInfo::default()) };
         let token = token.strip_prefix("Bearer ").unwrap_or(token);
         let revision = self.kept.revision;
         if let Some(name) = crate::rpc::certificate_name(token) {

@@ -32,7 +32,7 @@ impl Auth {
     }
 
     pub(crate) fn user_delete(&mut self, name: &str) -> Result<(), Status> {
-        if self.kept.enabled && name == ROOT_USER {
+        if self.is_enabled() && name == ROOT_USER {
             return Err(errors::invalid_auth_mgmt());
         }
         if self.kept_mut().users.remove(name).is_none() {
@@ -69,7 +69,7 @@ impl Auth {
     }
 
     pub(crate) fn user_revoke_role(&mut self, r: &AuthUserRevokeRoleRequest) -> Result<(), Status> {
-        if self.kept.enabled && r.name == ROOT_USER && r.role == ROOT_ROLE {
+        if self.is_enabled() && r.name == ROOT_USER && r.role == ROOT_ROLE {
             return Err(errors::invalid_auth_mgmt());
         }
         let user = self.kept_mut().users.get_mut(&r.name).ok_or_else(errors::user_not_found)?;
