@@ -4,7 +4,7 @@ use calendar::micros::SECOND;
 use sorted::SortedMap;
 
 use serde::{Deserialize, Serialize};
-use sim::{Micros, NodeId};
+use sim::{Micros, NodeId, Time};
 
 use crate::release::{DEFAULT_VERSION, Feature, Release, Series};
 
@@ -44,6 +44,8 @@ pub struct PeerFailure {
     pub rejection: Option<(String, String)>,
     /// Whether the cause also ends an open connection, as a firewall does.
     pub breaks_connections: bool,
+    /// When the cause began.
+    pub since: Time,
 }
 
 /// The configuration of one member, with the names of etcd's flags.

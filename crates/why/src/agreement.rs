@@ -1,9 +1,9 @@
 //! etcd servers that each look healthy, but disagree: about certificates, about their cluster, or about their data.
 
-use crate::Member;
 use crate::case::{Case, Visit};
 use crate::members::{Etcdctl, current, works};
 use crate::verdict::{Fault, Verdict};
+use crate::{Member, Refusal};
 
 /// About the servers that an [`Etcdctl`] reaches.
 pub enum Cause {
@@ -13,6 +13,12 @@ pub enum Cause {
         error: String,
     },
     PeerCertificates,
+    DialFails {
+        from: String,
+        to: String,
+        error: String,
+    },
+    PeerPort,
     /// The names of the servers in each cluster, and the address of one.
     Separate {
         clusters: Vec<Vec<String>>,
@@ -40,15 +46,21 @@ fn knows(member: &Member, other: &Member) -> bool {
 /// Explains why two members of any cluster cannot connect, if there are such.
 pub fn handshakes(case: &mut Case, etcdctl: &Etcdctl) -> Fault {
     let servers = working(case);
-    let failure = servers.iter().find_map(|member| {
+    let (failure, advice) = servers.iter().find_map(|member| {
         let is_peer = |name: &str| servers.iter().any(|other| other.name == name && knows(member, other));
-        let (to, error) = case.scene.refused_peers(&member.name).into_iter().find(|(name, _)| is_peer(name))?;
-        Some(Cause::HandshakeFails { from: member.name.clone(), to, error })
+        let refusal = case.scene.refused_peers(&member.name).into_iter().find(|refusal| is_peer(&refusal.peer))?;
+
+        let Refusal { peer: to, error, is_handshake } = refusal;
+        let from = member.name.clone();
+        Some(match is_handshake {
+            true => (Cause::HandshakeFails { from, to, error }, Cause::PeerCertificates),
+            false => (Cause::DialFails { from, to, error }, Cause::PeerPort),
+        })
     })?;
 
     case.enter(Visit::Handshakes).then(|| {
         case.about(etcdctl, failure);
-        case.about(etcdctl, Cause::PeerCertificates);
+        case.about(etcdctl, advice);
         Verdict::PeersRefused
     })
 }

@@ -51,7 +51,7 @@ mod workloads;
 pub use debrief::{Tally, debrief};
 pub use incident::postmortem;
 pub use journal::Journal;
-pub use scene::{Member, Process, Scene};
+pub use scene::{Member, Process, Refusal, Scene};
 pub use side_effects::side_effects;
 
 use case::Case;

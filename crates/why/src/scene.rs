@@ -27,8 +27,8 @@ pub trait Scene {
     /// The members of the etcd cluster, whether they run or not.
     fn members(&self) -> Vec<Member>;
 
-    /// The servers with which the TLS handshake of a member fails, by name and with the error.
-    fn refused_peers(&self, member: &str) -> Vec<(String, String)>;
+    /// The servers that a member cannot reach in either direction.
+    fn refused_peers(&self, member: &str) -> Vec<Refusal>;
 
     /// The hash of a member's keys and their history; `None` unless it runs.
     fn hash_of_keys(&self, member: &str) -> Option<u32>;
@@ -101,4 +101,14 @@ impl Member {
     pub(crate) fn is_leader(&self) -> bool {
         self.view.role == "leader"
     }
+}
+
+/// Why a member cannot connect to a peer.
+pub struct Refusal {
+    /// The peer's name.
+    pub peer: String,
+    /// As the member logs it.
+    pub error: String,
+    /// Whether packets arrive, and the TLS handshake fails.
+    pub is_handshake: bool,
 }

@@ -12,6 +12,7 @@ use machine_api::firewall::{self, Firewall, Target};
 use protocol::Nodes;
 use sim::NodeId;
 use sorted::SortedMap;
+use why::Refusal;
 
 /// The member that answers at each peer URL.
 type Addresses = SortedMap<String, NodeId>;
@@ -64,17 +65,24 @@ impl Cluster {
                 _ => self.dial_error(own, peer),
             };
             let incoming = self.dial_error(peer, own);
-            connected.peer_failures.extend(self.failure(peer, outgoing, incoming));
+            connected.peer_failures.extend(self.failure(config, peer, outgoing, incoming));
         }
         connected
     }
 
-    fn failure(&self, peer: &Member, outgoing: Option<DialError>, incoming: Option<DialError>) -> Option<PeerFailure> {
+    fn failure(
+        &self,
+        config: &Config,
+        peer: &Member,
+        outgoing: Option<DialError>,
+        incoming: Option<DialError>,
+    ) -> Option<PeerFailure> {
         outgoing.as_ref().or(incoming.as_ref())?;
         let is_handshake = |error: &Option<DialError>| matches!(error, Some(DialError::Handshake(..)));
 
         Some(PeerFailure {
             node: peer.node,
+            since: config.peer_failure(peer.node).map_or(self.sim.now(), |known| known.since),
             is_mutual: outgoing.is_some() && incoming.is_some(),
             breaks_connections: !is_handshake(&outgoing) && !is_handshake(&incoming),
             dial_error: outgoing.map(|(DialError::Network(error) | DialError::Handshake(error, _))| error),
@@ -85,11 +93,14 @@ impl Cluster {
         })
     }
 
-    /// The members with which the TLS handshake of this one fails in both directions, each with the error.
-    pub(crate) fn refused_peers(&self, node: NodeId) -> Vec<(NodeId, String)> {
+    /// The members that this one cannot reach in either direction.
+    pub(crate) fn refused_peers(&self, node: NodeId) -> Vec<Refusal> {
         let failures = self.server(node).into_iter().flat_map(|server| &server.config().peer_failures);
-        let handshakes = failures.filter(|failure| failure.is_mutual && !failure.breaks_connections);
-        handshakes.filter_map(|failure| Some((failure.node, failure.dial_error.clone()?))).collect()
+        let refusal = |failure: &PeerFailure| {
+            let peer = self.name_of(failure.node).to_owned();
+            Some(Refusal { peer, error: failure.dial_error.clone()?, is_handshake: !failure.breaks_connections })
+        };
+        failures.filter(|failure| failure.is_mutual).filter_map(refusal).collect()
     }
 
     fn peer_url(&self, member: &Member) -> Option<&String> {

@@ -172,9 +172,8 @@ impl Scene for World {
         members.map(member).collect()
     }
 
-    fn refused_peers(&self, member: &str) -> Vec<(String, String)> {
-        let refused = self.cluster.find(member).into_iter().flat_map(|member| self.cluster.refused_peers(member.node));
-        refused.map(|(peer, error)| (self.cluster.name_of(peer).to_owned(), error)).collect()
+    fn refused_peers(&self, member: &str) -> Vec<why::Refusal> {
+        self.cluster.find(member).map_or_else(Vec::new, |member| self.cluster.refused_peers(member.node))
     }
 
     fn hash_of_keys(&self, member: &str) -> Option<u32> {

@@ -125,7 +125,8 @@ impl Process {
 
     /// An open connection outlasts a change of a certificate.
     fn takes_effect(&self, failure: &PeerFailure) -> bool {
-        failure.breaks_connections || self.member_at(failure.node).and_then(|id| self.peers.active_since(id)).is_none()
+        let connected_at = self.member_at(failure.node).and_then(|id| self.peers.active_since(id));
+        failure.breaks_connections || connected_at.is_none_or(|at| at >= failure.since)
     }
 
     /// Logs the connections that fail (etcd: rafthttp/probing_status.go, server/embed/config_logging.go).

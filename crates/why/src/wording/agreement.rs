@@ -22,6 +22,13 @@ impl Link for (Etcdctl, Cause) {
                 "The certificate in --peer-cert-file has to be signed by the CA in the peer's --peer-trusted-ca-file, \
                  name the member's host, and allow both server and client authentication.",
             ),
+            Cause::DialFails { from, to, error } => {
+                say(format!("The members {from} and {to} cannot connect to each other: {}", quote(error)))
+            }
+            Cause::PeerPort => show(
+                "A member has to listen at its peer URL, and the firewall of its machine has to accept that port.",
+                "iptables -S INPUT",
+            ),
             Cause::Separate { clusters, endpoint } => show(
                 format!("No. They form {} separate clusters: {}.", clusters.len(), each(clusters, "one with")),
                 format!("{etcdctl} --endpoints {endpoint} member list -w table"),
