@@ -133,6 +133,8 @@ pub enum HostMsg {
     Rewire { id: String, wiring: container_api::Wiring },
     /// The learner to a host: start or end requests to a Service.
     Load(crate::journal::Load),
+    /// The learner to a host: remove all pods, as `kubeadm reset` does.
+    RemovePods,
 }
 
 /// The interface of these messages for the rest of the simulation. A wasm module that never creates a node does not
@@ -165,6 +167,7 @@ impl HostMessage for HostMsg {
             Self::ReadFiles { .. } | Self::Files { .. } => "file",
             Self::Range { .. } => "route",
             Self::Load(_) => "traffic",
+            Self::RemovePods => "remove pods",
             Self::Listen { .. } | Self::Rewire { .. } => "listen",
             Self::Resolve { .. } | Self::Resolved { .. } => "image",
             Self::Scrape { .. } | Self::Scraped { .. } | Self::Report { .. } | Self::Measure | Self::Stats(_) => {
@@ -224,7 +227,7 @@ impl HostMessage for HostMsg {
             Self::Limit { id, memory, cpu } => format!("{id} {memory:?} {cpu:?}"),
             Self::Scrape { flow } | Self::Scraped { flow } => flow.to_string(),
             Self::Restore(rules) => format!("{} rules", rules.count()),
-            Self::Begun | Self::Measure => String::new(),
+            Self::Begun | Self::Measure | Self::RemovePods => String::new(),
             Self::Stats(stats) => stats.memory.to_string(),
             Self::Process { runs } => runs.to_string(),
             Self::Exec { id, exec } => format!("{id} {} {}", exec.pod, exec.command.join(" ")),

@@ -3,6 +3,7 @@
 //! Programs run on the shell's executor and use [`cli::Transport`], while the members run in the simulation and use
 //! messages. This module translates between the two.
 
+mod dial;
 mod failure;
 mod grpc;
 mod loopback;
@@ -322,6 +323,17 @@ impl Net {
         OpenCall { net: self.clone(), id, to, command, secured: RefCell::default() }
     }
 
+    /// Sends the first message of a call straight to a process.
+    fn open_at(&self, to: NodeId, command: u64, message: impl FnOnce(u64) -> Message) -> OpenCall {
+        let mut state = self.0.borrow_mut();
+        state.last_call += 1;
+        let id = state.last_call;
+
+        state.calls.insert(id, Call { to, ..Call::default() });
+        state.send(to, message(id), command);
+        OpenCall { net: self.clone(), id, to, command, secured: RefCell::default() }
+    }
+
     /// Creates a call that has already failed.
     fn fail(&self, command: u64, error: CallError) -> OpenCall {
         self.end(command, Err(error))
@@ -492,7 +504,7 @@ impl Transport for Net {
 
     fn dial(&self, command: u64, to: &Endpoint) -> LocalBoxFuture<'static, Result<(), CallError>> {
         if !self.is_beyond(to) {
-            return Transport::connect(self, command, to);
+            return Box::pin(self.clone().knock(command, to.clone()));
         }
         let said = self.talk(command, to, String::new());
         Box::pin(async move { said.await.map(|_| ()) })

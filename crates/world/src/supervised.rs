@@ -5,6 +5,7 @@
 
 use crate::World;
 use kube_runtime::Msg;
+use kube_runtime::host::HostMsg;
 use machine_api::node::UnitVerb;
 use machine_api::why::{Question, Why};
 use machine_api::{Event, MANIFESTS, MachineRequest, firewall};
@@ -220,6 +221,9 @@ impl World {
             false => {
                 self.stop_process(&name);
                 self.end_control_plane(node);
+                if let Some(host) = self.cluster.node(&format!("machine {node}")) {
+                    self.cluster.send_to(host, Msg::from(HostMsg::RemovePods));
+                }
                 if let Some(component) = self.cluster.component_mut(kubelet) {
                     component.wipe();
                     component.on_disk("/", &[]);

@@ -213,6 +213,17 @@ impl Host {
         self.last
     }
 
+    fn remove_pod(&mut self, uid: String, out: &mut Out) {
+        self.containers.values_mut().filter(|container| container.spec.uid == uid).for_each(|container| {
+            container.end = Some(container.end.map_or(self.now, |end| end.min(self.now)));
+        });
+        self.end_containers(out);
+        self.containers.retain(|_, container| container.spec.uid != uid);
+        // Deletes the pod's own volumes, too.
+        let forget = container_api::Task::Forget { volumes: uid };
+        out.send(SHIMS, Msg::Shim(container_api::encode(&("", forget)).into()));
+    }
+
     fn handle_message(&mut self, from: NodeId, msg: HostMsg, out: &mut Out) {
         if from == self.config.kubelet {
             std::mem::take(&mut self.backlog).into_iter().for_each(|msg| out.send(from, Msg::from(msg)));
@@ -225,15 +236,13 @@ impl Host {
                 }
             }
             HostMsg::Stop { id, grace } => self.stop(&id, grace, out),
-            HostMsg::Down { uid } => {
-                self.containers.values_mut().filter(|container| container.spec.uid == uid).for_each(|container| {
-                    container.end = Some(container.end.map_or(self.now, |end| end.min(self.now)));
-                });
-                self.end_containers(out);
-                self.containers.retain(|_, container| container.spec.uid != uid);
-                // Deletes the pod's own volumes, too.
-                let forget = container_api::Task::Forget { volumes: uid };
-                out.send(SHIMS, Msg::Shim(container_api::encode(&("", forget)).into()));
+            HostMsg::Down { uid } => self.remove_pod(uid, out),
+            HostMsg::RemovePods => {
+                // The next kubelet does not know these containers.
+                self.containers.values_mut().for_each(|container| container.is_reported = true);
+
+                let pods = self.containers.values().map(|container| container.spec.uid.clone());
+                pods.collect::<sorted::SortedSet<_>>().into_iter().for_each(|uid| self.remove_pod(uid, out));
             }
             HostMsg::Put { id, path, text, is_token } => {
                 let now = self.now;

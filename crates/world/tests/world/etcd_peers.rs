@@ -32,6 +32,7 @@ fn a_firewall_separates_members_once_neither_can_dial() {
     assert_output(world, "log | grep -o '172.18.0.11:2380: i/o timeout' | uniq", "172.18.0.11:2380: i/o timeout");
 
     assert_output(world, &format!("{close}; sleep 3; writes"), "fails");
+    assert_output(world, "sleep 10; why | grep -c -e 'cannot connect to each other' -e 'iptables -S'", "2");
     assert_output(world, "iptables -F INPUT; sleep 6; writes", "OK");
 }
 
@@ -74,4 +75,15 @@ fn a_member_cannot_join_through_the_loopback_address_of_another_node() {
 
     assert!(joins_through("172.18.0.10"));
     assert!(!joins_through("127.0.0.1"));
+}
+
+#[test]
+fn the_ports_of_a_node_close_with_its_processes() {
+    let world = &mut cluster();
+    let open =
+        "for port in 2379 2380 6443 10257; do nc -z -w 1 127.0.0.1 $port 2> /dev/null && echo $port; done | xargs";
+
+    assert_output(world, open, "2379 2380 6443 10257");
+    run(world, "kubeadm reset -f; sleep 5");
+    assert_output(world, open, "");
 }
