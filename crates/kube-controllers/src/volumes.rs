@@ -5,7 +5,9 @@ use crate::controller::{Controller, Enqueued, Plan, View, controller_key};
 use crate::pods;
 use json::{Value, json};
 use kube_api::Object;
-use kube_runtime::client::volumes::{SELECTED_NODE, capacity, claims, class, ephemeral_claim, fits, is_for, is_free, taken};
+use kube_runtime::client::volumes::{
+    SELECTED_NODE, capacity, claims, class, ephemeral_claim, fits, is_for, is_free, taken,
+};
 use kube_runtime::client::{Change, EventSpec, Key, key, kinds, split, units};
 use kube_types::Typed;
 use sim::Micros;

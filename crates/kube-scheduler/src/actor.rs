@@ -369,8 +369,7 @@ impl Scheduler {
                 }
                 Some(volume) => kinds::VOLUMES.update(taken(volume, claim)),
                 None => {
-                    let patch =
-                        json!({ "metadata": { "annotations": { SELECTED_NODE: node } } });
+                    let patch = json!({ "metadata": { "annotations": { SELECTED_NODE: node } } });
                     kinds::CLAIMS.patch(Patch::Merge, claim.namespace(), claim.name(), patch)
                 }
             };

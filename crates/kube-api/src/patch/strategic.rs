@@ -133,7 +133,13 @@ fn merge_items(place: Place, how: List, known: &mut Vec<Value>, items: &[Value])
 /// Sorts the items that `order` names into that order. The other items keep their positions relative to them where
 /// these are known (`normalizeElementOrder`): `before` returns the previous position of an item from the item and its
 /// current position.
-fn arrange(items: &mut Vec<Value>, order: &[Value], how: List, rules: Rules, before: impl Fn(&Value, usize) -> Option<usize>) {
+fn arrange(
+    items: &mut Vec<Value>,
+    order: &[Value],
+    how: List,
+    rules: Rules,
+    before: impl Fn(&Value, usize) -> Option<usize>,
+) {
     let named = |item: &Value| order.iter().position(|one| how.is_same(one, item));
     let placed = std::mem::take(items).into_iter().enumerate().map(|(at, item)| (before(&item, at), item));
     let (mut first, others): (Vec<_>, Vec<_>) = placed.partition(|(_, item)| named(item).is_some());

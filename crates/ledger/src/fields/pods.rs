@@ -84,7 +84,11 @@ pub(super) static TYPES: &[Marks] = &[
          terminationGracePeriodSeconds timeoutSeconds",
     ),
     marks("GRPCAction", "port service"),
-    marks("ContainerPort", "containerPort hostIP hostPort name protocol"),
+    marks("ContainerPort", "containerPort hostPort name protocol").gaps(&[gap(
+        "hostIP",
+        "the port opens on every address of the node; only the scheduler reads it",
+    )
+    .unless("0.0.0.0")]),
     marks("ContainerResizePolicy", "resourceName restartPolicy"),
     marks("ResourceRequirements", "claims limits requests"),
     marks("ResourceClaim", "name request"),

@@ -66,7 +66,7 @@ pub(super) async fn run(engine: &Engine, process: &Process, options: Options, st
     let network = options.value("--network --net").unwrap_or_default().to_owned();
     let plan = ContainerOptions {
         name,
-        ports: published(&options, &image)?,
+        ports: published(process, &options, &image)?,
         network,
         is_passing: options.has("--rm") && is_detached,
     };
@@ -197,7 +197,7 @@ fn bytes(text: &str) -> Option<u64> {
 }
 
 /// The ports for `-p [ADDRESS:]HOST:CONTAINER[/tcp]`, and for `-P`, which publishes all exposed ports.
-fn published(options: &Options, image: &Image) -> Result<Vec<(u16, u16)>, Failure> {
+fn published(process: &Process, options: &Options, image: &Image) -> Result<Vec<(u16, u16)>, Failure> {
     let mut ports = Vec::new();
     for text in options.values("-p --publish") {
         let parts: Vec<&str> = text.split('/').next().unwrap_or_default().split(':').collect();
@@ -210,6 +210,9 @@ fn published(options: &Options, image: &Image) -> Result<Vec<(u16, u16)>, Failur
                 format!("cannot parse {text:?} as a port mapping: ports must be numbers from 1 to 65535"),
             );
         };
+        if parts.len() > 2 && !matches!(parts[0], "" | "0.0.0.0") {
+            process.notice("Kubarium's podman ignores the address in -p: the port opens as it does without one.");
+        }
         ports.push((outside, inside));
     }
     if options.has("-P --publish-all") {
