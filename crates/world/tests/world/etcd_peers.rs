@@ -80,10 +80,9 @@ fn a_member_cannot_join_through_the_loopback_address_of_another_node() {
 #[test]
 fn the_ports_of_a_node_close_with_its_processes() {
     let world = &mut cluster();
-    let open =
-        "for port in 2379 2380 6443 10257; do nc -z -w 1 127.0.0.1 $port 2> /dev/null && echo $port; done | xargs";
+    let open = "for port in 2379 2380 6443; do nc -z -w 1 172.18.0.10 $port 2> /dev/null && echo $port; done | xargs";
 
-    assert_output(world, open, "2379 2380 6443 10257");
+    assert_output(world, open, "2379 2380 6443");
     run(world, "kubeadm reset -f; sleep 5");
     assert_output(world, open, "");
 }

@@ -7,8 +7,8 @@ use std::cell::OnceCell;
 use std::process::Command;
 use world::World;
 
-/// The files with cases, and the number of control plane nodes for each. The real programs can run the first two.
-const CASES: [(&str, u8); 4] = [("loopback", 1), ("etcd", 1), ("nodes", 1), ("members", 3)];
+/// The files with cases, and the number of control plane nodes for each. The real programs can run the first three.
+const CASES: [(&str, u8); 5] = [("loopback", 1), ("etcd", 1), ("cluster", 1), ("nodes", 1), ("members", 3)];
 const VARIANTS: [&str; 3] = ["absent", "right", "wrong"];
 /// The ways to run etcd besides a static pod, and the ways to give it its settings. See `etcd.sh`.
 const WAYS: [&str; 5] = ["shell", "unit", "pod", "statefulset", "podman"];
@@ -47,14 +47,20 @@ fn in_one_line(output: &str) -> String {
     if output.trim().is_empty() { "-".to_owned() } else { output.split_whitespace().collect::<Vec<_>>().join(" ") }
 }
 
-/// The shell functions for the cases of etcd.
-fn etcd_prelude(way: &str, source: &str) -> String {
-    format!("WAY={way} SOURCE={source}\n{}", data("proofs/etcd.sh"))
+/// The shell functions for a file with cases of etcd.
+fn etcd_prelude(file: &str, way: &str, source: &str) -> String {
+    let for_three = if file == "cluster" { data("proofs/cluster.sh") } else { String::new() };
+    format!("WAY={way} SOURCE={source}\n{}{for_three}", data("proofs/etcd.sh"))
 }
 
 /// The runs in a file, each with the functions that it needs. `prelude` has those for all programs but etcd.
 fn scripts(file: &str, prelude: &str, etcd_way: &str) -> Vec<(String, String)> {
-    let prelude = if file == "etcd" { etcd_prelude(etcd_way, "flags") } else { data(prelude) };
+    let prelude = match file {
+        "etcd" => etcd_prelude(file, etcd_way, "flags"),
+        // `members.txt` has three static pods.
+        "cluster" => etcd_prelude(file, "shell", "flags"),
+        _ => data(prelude),
+    };
     runs(file).into_iter().map(|(name, script)| (name, prelude.clone() + &script)).collect()
 }
 
@@ -85,7 +91,7 @@ fn simulate(is_selected: &dyn Fn(usize) -> bool) {
 }
 
 fn real_scripts() -> Vec<(String, String)> {
-    CASES[..2].iter().flat_map(|(file, _)| scripts(file, "proofs/real.sh", "shell")).collect()
+    CASES[..3].iter().flat_map(|(file, _)| scripts(file, "proofs/real.sh", "shell")).collect()
 }
 
 /// Whether the right value has an effect that neither its absence nor a wrong value has, and gives no notice. The
@@ -130,12 +136,15 @@ fn etcd_has_the_same_results_wherever_it_runs() {
     let is_selected = sample(43);
 
     let mut differences = Vec::new();
-    let all = runs("etcd");
+    let all = ["etcd", "cluster"].into_iter().flat_map(|file| runs(file).into_iter().map(move |run| (file, run)));
+    let all: Vec<_> = all.collect();
     let all = all.iter().enumerate().flat_map(|case| WAYS.into_iter().map(move |way| (case, way)));
-    for (number, ((position, (name, script)), way)) in all.enumerate().filter(|(number, _)| is_selected(*number)) {
+    for (number, ((position, (file, (name, script))), way)) in
+        all.enumerate().filter(|(number, _)| is_selected(*number))
+    {
         // The variants of a case have the same source, and each way gets all sources.
         let source = SOURCES[(position / VARIANTS.len() + number % WAYS.len()) % SOURCES.len()];
-        let line = format!("{name}: {}", result(&world, &(etcd_prelude(way, source) + script)));
+        let line = format!("{name}: {}", result(&world, &(etcd_prelude(file, way, source) + script)));
         if !recorded.lines().any(|known| known == line) {
             differences.push(format!("{way} with {source}: {line}"));
         }

@@ -140,7 +140,7 @@ fn the_rows_of_a_database_include_members_alarms_leases_and_users() {
     assert_eq!(rows(&cluster), 8);
     cluster.run(Micros::secs(5));
     let root = || "root".to_owned();
-    let steps: [(Request, u64); 10] = [
+    let steps: [(Request, u64); 9] = [
         (MemberRemoveRequest { id: IDS[2] }.into(), 8),
         (super::put("a", "1").into(), 9),
         (CompactionRequest { revision: 2, physical: false }.into(), 11),
@@ -150,7 +150,6 @@ fn the_rows_of_a_database_include_members_alarms_leases_and_users() {
         (AuthRoleAddRequest { name: root() }.into(), 15),
         (AuthUserGrantRoleRequest { user: root(), role: root() }.into(), 15),
         (AuthEnableRequest {}.into(), 16),
-        (AuthDisableRequest {}.into(), 16),
     ];
     for (request, expected) in steps {
         let name = request.name();

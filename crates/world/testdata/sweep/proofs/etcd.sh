@@ -16,7 +16,13 @@ compacts() {
   sleep 6
   quiet etcdctl get a --rev=2 && echo kept || echo compacted
 }
-as_file() { printf '%s\n' "$@" | sed 's/^--//; s/=/: /'; }
+as_file() {
+  tls='(cert-file|key-file|trusted-ca-file|client-cert-auth)'
+  lines=$(printf '%s\n' "$@" | sed 's/^--//; s/=/: /')
+  echo "$lines" | grep -vE "^(peer-)?$tls"
+  echo client-transport-security:; echo "$lines" | grep -E "^$tls" | sed 's/^/  /'
+  echo peer-transport-security:; echo "$lines" | grep -E "^peer-$tls" | sed 's/^peer-/  /'
+}
 as_variables() {
   for flag in "$@"; do
     name=${flag%%=*}
@@ -89,14 +95,18 @@ start_podman() {
   log() { podman logs etcd 2>&1; }
 }
 
-# Starts etcd with $VALUE for $NAME, and with further flags. Prints "refused" if it ends before it opens a port.
-configure() {
-  FLAGS=$(printf '%s\n' $USUAL "$@" | tac | awk -F= -v own="--$NAME" '$1 != own && !seen[$1]++'; echo ${VALUE:+--$NAME=$VALUE})
+# Sets $FLAGS and $VARIABLES to these flags, of which the last one wins, with $VALUE for $NAME.
+give() {
+  FLAGS=$(printf '%s\n' "$@" | tac | awk -F= -v own="--$NAME" '$1 != own && !seen[$1]++ && $2 != ""'; echo ${VALUE:+--$NAME=$VALUE})
   case $SOURCE in
     variables) VARIABLES=$(as_variables $FLAGS) FLAGS= ;;
-    file) as_file $FLAGS > etcd.yml; FLAGS=--config-file=$FILES/etcd.yml ;;
+    file) as_file $FLAGS > etcd$M.yml; FLAGS=--config-file=$FILES/etcd$M.yml ;;
   esac
+}
 
+# Starts etcd with further flags. Prints "refused" if it ends before it opens a port.
+configure() {
+  give $USUAL "$@"
   start_$WAY
   sleep 4
   runs && return
