@@ -1,6 +1,5 @@
 //! The foundations: signals, the DOM, addresses and the layout. Nothing here talks to a world.
 
-pub mod component;
 pub mod dom;
 pub mod fetch;
 pub mod inbox;
@@ -13,3 +12,4 @@ pub mod router;
 pub mod screen_output;
 
 pub use page::route;
+pub use picture::component;

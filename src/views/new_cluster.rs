@@ -2,7 +2,7 @@
 
 use crate::base::{
     dom,
-    paint::el,
+    paint::{Create, el},
     parts::{Dialog, Parts},
     reactive::{live_flag, on},
 };

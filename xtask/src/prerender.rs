@@ -41,7 +41,7 @@ struct Route {
 /// Writes a page for every route to `out`, which already contains the finished `index.html` and `content/pages`.
 pub fn write_all(content: &Content, page: &str, out: &Path, base: &str) -> Result<(), String> {
     let index = content.index();
-    let poster = read(&out.join("content/poster.html"))?;
+    let poster = picture::poster::markup();
     // Hosts answer unknown addresses with this page, and the router shows that there is nothing.
     write(&out.join(BLANK_PAGE), page)?;
     let mut sitemap = Sitemap::new(crate::page::public_address(base));

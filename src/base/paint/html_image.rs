@@ -2,7 +2,7 @@
 
 use crate::base::{
     dom,
-    paint::{el, image},
+    paint::{Create, el, image},
 };
 use js_sys::{Array, Reflect};
 use wasm_bindgen::JsValue;

@@ -1,6 +1,6 @@
 //! Saves a picture as a PNG file, in the current theme and with the site's name and address.
 
-use super::el;
+use super::{Create, el};
 use crate::base::dom;
 use wasm_bindgen::JsCast;
 use web_sys::{CanvasRenderingContext2d, Element, HtmlCanvasElement, HtmlImageElement, XmlSerializer};

@@ -6,89 +6,27 @@ pub mod html_image;
 pub mod image;
 
 use crate::base::dom;
+use picture::element::DOES;
 use std::cell::RefCell;
 use web_sys::{Blob, BlobPropertyBag, Element, Url};
 
-/// An element, with either text or children.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Node {
-    tag: &'static str,
-    /// Identifies an element among its siblings. An element with a different key is a new one, with a focus of its own.
-    key: u64,
-    attributes: Vec<(&'static str, String)>,
-    text: String,
-    kids: Vec<Node>,
-}
+pub use picture::element::{Node, el};
 
-/// Creates an element with a class, or without one if `class` is empty.
-pub fn el(tag: &'static str, class: &str) -> Node {
-    let node = Node { tag, ..Node::default() };
-    if class.is_empty() { node } else { node.with("class", class) }
-}
-
-impl Node {
-    pub fn with(mut self, name: &'static str, value: &str) -> Self {
-        self.attributes.push((name, value.to_owned()));
-        self
-    }
-
-    pub fn key(mut self, key: u64) -> Self {
-        self.key = key;
-        self
-    }
-
-    pub fn text(mut self, text: &str) -> Self {
-        text.clone_into(&mut self.text);
-        self
-    }
-
-    pub fn kids(mut self, kids: Vec<Node>) -> Self {
-        self.kids = kids;
-        self
-    }
-
-    pub fn kid(mut self, kid: Node) -> Self {
-        self.kids.push(kid);
-        self
-    }
-
-    /// Adds an optional child.
-    pub fn kids_after(mut self, kid: Option<Node>) -> Self {
-        self.kids.extend(kid);
-        self
-    }
-
-    /// Passes `word` to the painter's owner when the element is pressed ([`pressed`]).
-    pub fn does(self, word: &str) -> Self {
-        self.with(DOES, word)
-    }
-
+/// Makes an element of the document from a value.
+pub trait Create {
     /// Creates the element at the end of `parent`, for content that is added once and not painted again.
-    pub fn add_to(&self, parent: &Element) -> Option<Element> {
+    fn add_to(&self, parent: &Element) -> Option<Element>;
+    /// Creates the element outside of the document.
+    fn build(&self) -> Option<Element>;
+}
+
+impl Create for Node {
+    fn add_to(&self, parent: &Element) -> Option<Element> {
         make(parent, is_svg(parent), self)
     }
 
-    /// Creates the element outside of the document.
-    pub fn build(&self) -> Option<Element> {
+    fn build(&self) -> Option<Element> {
         create(false, self)
-    }
-
-    /// The visible elements as markup with some of their attributes, for the diagram's poster.
-    #[cfg(test)]
-    pub fn markup(&self, kept: &[&str]) -> String {
-        let escaped = |text: &str| text.replace('&', "&amp;").replace('<', "&lt;").replace('"', "&quot;");
-        let attributes = self.attributes.iter().filter(|(name, _)| kept.contains(name));
-        let attributes: String = attributes.map(|(name, value)| format!(" {name}=\"{}\"", escaped(value))).collect();
-        let kids: String =
-            self.kids.iter().filter(|kid| !matches!(kid.tag, "desc" | "title")).map(|kid| kid.markup(kept)).collect();
-        format!("<{0}{attributes}>{1}{kids}</{0}>", self.tag, escaped(&self.text))
-    }
-
-    /// The text of the element and its descendants, for tests.
-    #[cfg(test)]
-    pub fn words(&self) -> String {
-        let kids: Vec<String> = self.kids.iter().map(Node::words).filter(|words| !words.is_empty()).collect();
-        if self.kids.is_empty() { self.text.clone() } else { kids.join(" ") }
     }
 }
 
@@ -130,7 +68,6 @@ fn download_from(name: &str, address: &str) -> Option<()> {
 }
 
 const SVG: &str = "http://www.w3.org/2000/svg";
-const DOES: &str = "data-do";
 
 /// The action of the element that triggered an event, or of its nearest ancestor with one.
 pub fn pressed(target: Option<web_sys::EventTarget>) -> Option<String> {

@@ -27,7 +27,7 @@ pub use history::History;
 use inside::InsideSignals;
 use leptos::prelude::*;
 use page::cluster::{Arrival, Cluster};
-pub use page::cluster::{Known, Notice, Offer, Phase};
+pub use page::cluster::{Known, Notice, Offer, Phase, Scene};
 use protocol::{
     Candidate, ClockControl, Details, Fault, Flow, Frame, Input, MemberView, Nodes, Part, PromptView, TerminalId,
     ToWorld, Verdict, Waterfall,
@@ -35,7 +35,7 @@ use protocol::{
 use std::cell::RefCell;
 use std::rc::Rc;
 use story::Playback;
-pub use story::{REPLAY_PARAMETER, Scene, Shot};
+pub use story::{REPLAY_PARAMETER, Shot};
 use terminals::Terminals;
 pub use time::{clock_text, duration, seconds_text};
 pub use worker::{Report, WorldWorker};

@@ -1,19 +1,12 @@
 //! The story of a command: which commands have one, and the step that the diagram shows.
 
-use super::{Known, Notice, Phase, WorldLink};
+use super::{Notice, Phase, Scene, WorldLink};
 use crate::base::reactive::{Effect, RwSignal};
-use protocol::{Frame, MemberView, Part, Story, ToWorld, WireMessage};
+use protocol::{Frame, Part, Story, ToWorld, WireMessage};
 
 /// The prefix in an address that leads to a step of a story, followed by the number of the command, a dot, and the
 /// step.
 pub const REPLAY_PARAMETER: &str = "replay=";
-
-/// The state of the cluster at a time, as far as the diagram shows it.
-#[derive(Clone, Debug, Default, PartialEq)]
-pub struct Scene {
-    pub members: Vec<MemberView>,
-    pub known: Known,
-}
 
 /// A step on the diagram: its initial state, the moving messages, and the resulting state.
 #[derive(Clone, Debug, PartialEq)]

@@ -13,7 +13,12 @@ mod view;
 mod world;
 
 use crate::base::router::{MAIN, Router};
-use crate::base::{dom, paint::el, parts, reactive::Effect};
+use crate::base::{
+    dom,
+    paint::{Create, el},
+    parts,
+    reactive::Effect,
+};
 use leptos::prelude::use_context;
 use wasm_bindgen_futures::spawn_local;
 use wasm_split_helpers::{SplitLoaderError, wasm_split};

@@ -2,7 +2,7 @@
 
 use super::{map, prompt, round};
 use crate::base::inbox::Inbox;
-use crate::base::paint::{self, Node, Painter, button, el};
+use crate::base::paint::{self, Create, Node, Painter, button, el};
 use crate::base::{dom, fetch, route::Route, router::Router};
 use crate::link::embed::{self, Event};
 use crate::link::world_link::Report;

@@ -10,7 +10,12 @@ mod raft;
 mod rollout;
 mod stage;
 
-use crate::base::{dom, paint::el, parts, router::Router};
+use crate::base::{
+    dom,
+    paint::{Create, el},
+    parts,
+    router::Router,
+};
 use leptos::prelude::use_context;
 use wasm_bindgen_futures::spawn_local;
 use wasm_split_helpers::{SplitLoaderError, wasm_split};

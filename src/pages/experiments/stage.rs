@@ -2,7 +2,7 @@
 
 use super::figure::{Figure, Orders};
 use super::{autoscaler::Autoscaler, raft::Raft, rollout::Rollout};
-use crate::base::paint::{self, Painter, button, el};
+use crate::base::paint::{self, Create, Painter, button, el};
 use crate::base::{dom, inbox::Inbox, router::Router};
 use crate::link::world_link::{Report, WorldWorker};
 use lesson::Experiment;

@@ -10,7 +10,14 @@ mod steps;
 mod today;
 mod tracks;
 
-use crate::base::{dom, layout::Layout, paint::el, parts, route::Route, router::Router};
+use crate::base::{
+    dom,
+    layout::Layout,
+    paint::{Create, el},
+    parts,
+    route::Route,
+    router::Router,
+};
 use crate::link::{progress::Progress, store, world_link::ReadingFacet};
 use leptos::prelude::*;
 use page::today::is_returning;

@@ -5,7 +5,7 @@ use super::add;
 use crate::base::dom::today;
 use crate::base::{
     dom::{self, all},
-    paint::el,
+    paint::{Create, el},
 };
 use crate::link::store;
 use crate::link::store::kinds::learning::Record;

@@ -2,7 +2,10 @@
 
 use super::{Page, add, quiz};
 use crate::base::dom::today;
-use crate::base::{dom, fetch, paint::el};
+use crate::base::{
+    dom, fetch,
+    paint::{Create, el},
+};
 use crate::link::store;
 use crate::link::store::kinds::learning::Record;
 use web_sys::Element;

@@ -1,7 +1,10 @@
 //! Where the learner is in a track, and the link to the next step below a note or a lab.
 
 use super::{Page, add};
-use crate::base::{dom, fetch, paint::el};
+use crate::base::{
+    dom, fetch,
+    paint::{Create, el},
+};
 use crate::link::store;
 use crate::link::{progress::Trail, store::kinds::learning::Record};
 use lesson::track::{Outline, Step, read_outlines};

@@ -1,7 +1,11 @@
 //! Draws [`Today`]: as the page `/today`, and as a card on the front page and the indexes.
 
 use super::{Page, add, count, review, steps};
-use crate::base::{dom, fetch, paint::el, route::Route};
+use crate::base::{
+    dom, fetch,
+    paint::{Create, el},
+    route::Route,
+};
 use crate::link::store;
 use lesson::{drill::TOOLS, syllabus::Syllabus, track::Outline};
 use page::drills::ToolProgress;

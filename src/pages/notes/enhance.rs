@@ -9,7 +9,7 @@ use crate::base::{
     component::{Family, named},
     dom,
     layout::{Layout, Pane, Stage, prerendered::Prerendered},
-    paint::el,
+    paint::{Create, el},
     parts::{Part, Parts, View, late},
     reactive::{Effect, Memo, RwSignal, live_view, on},
     route::Route,

@@ -3,7 +3,7 @@
 
 use crate::base::{
     dom,
-    paint::el,
+    paint::{Create, el},
     reactive::{Effect, Memo, RwSignal},
 };
 use page::exercise::{HintOffer, Ladder};

@@ -1,6 +1,9 @@
 //! Draws a tick on each item of the goal that is reached.
 
-use crate::base::{dom, paint::el};
+use crate::base::{
+    dom,
+    paint::{Create, el},
+};
 use web_sys::Element;
 
 /// The section of the page with the goal.

@@ -11,7 +11,7 @@ use crate::base::{
 use crate::link::world_link::{Phase, WorkbenchFacet};
 use crate::pages::notes::{Body, CONTROLS};
 use leptos::prelude::*;
-use page::breakage::EtcdStory;
+use page::breakage::{EtcdStory, FRONT_STORIES};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, MouseEvent};
 
@@ -26,15 +26,11 @@ const UNAVAILABLE: &str = "<div class=\"front-head\"><h1>Kubarium</h1><p role=\"
 
 fn breakage(element: &Element) -> Option<Breakage> {
     Some(match element.get_attribute(NAME)?.as_str() {
-        "pod" => Breakage::KillPod,
-        "image" => Breakage::BadImage,
-        "plug" => Breakage::PullPlug,
-        "etcd" => Breakage::Without(protocol::decisions::Component::Etcd),
         "write" => Breakage::Etcd(EtcdStory::Write),
         "leader" => Breakage::Etcd(EtcdStory::KillLeader),
         "split" => Breakage::Etcd(EtcdStory::Split),
         "restore" => Breakage::Etcd(EtcdStory::Restore),
-        _ => return None,
+        name => FRONT_STORIES.iter().find(|(known, _)| *known == name)?.1,
     })
 }
 

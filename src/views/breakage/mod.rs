@@ -19,7 +19,6 @@ use crate::views::{
     diagram::callout::{self, Anchor},
     timeline,
 };
-use calendar::micros::SECOND;
 use leptos::prelude::*;
 use page::breakage::{Caption, Card, Conclusion, Director, Ending, Obstacle};
 use protocol::decisions::{Focus, Target};
@@ -202,13 +201,7 @@ fn draw(card: Card, pressed: Option<Breakage>, looked_at: Option<u64>) -> Vec<No
 fn steps(captions: &[Caption], looked_at: Option<u64>) -> Node {
     let open = open_index(captions, looked_at);
     let step = |(index, caption): (usize, &Caption)| {
-        let time = match caption.after / SECOND {
-            _ if index == 0 => String::new(),
-            0 if caption.after <= SECOND / 4 => "at once".to_owned(),
-            0 => "within 1 s".to_owned(),
-            seconds @ 1..60 => format!("after {seconds} s"),
-            seconds => format!("after {}:{:02}", seconds / 60, seconds % 60),
-        };
+        let time = if index == 0 { String::new() } else { caption.elapsed() };
         let does = if index + 1 == captions.len() { "caption now".into() } else { format!("caption {}", caption.at) };
         let title = button("", &does, "").with("aria-expanded", if index == open { "true" } else { "false" });
         el("li", if index == open { "is-open" } else { "" })

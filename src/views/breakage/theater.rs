@@ -22,6 +22,11 @@ pub struct PageTheater {
     pub alive: Weak<()>,
 }
 
+/// The number of captions of the recording that is playing (`js/files/recording.js`).
+fn recorded_captions() -> Option<usize> {
+    dom::document()?.document_element()?.get_attribute("data-recorded")?.parse().ok()
+}
+
 impl Theater for PageTheater {
     async fn wait(&self) -> bool {
         TimeoutFuture::new(POLL_INTERVAL).await;
@@ -46,6 +51,7 @@ impl Theater for PageTheater {
             is_terminal_free: matches!(prompt, Some(PromptState::Ready | PromptState::Closed))
                 && world.queued.get_untracked() == 0,
             open_terminals: world.terminals.open.with_untracked(Vec::len),
+            recorded_captions: recorded_captions().unwrap_or(0),
         }
     }
 

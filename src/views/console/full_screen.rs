@@ -4,7 +4,7 @@
 use super::preview::{Page, Preview};
 use crate::base::{
     dom,
-    paint::el,
+    paint::{Create, el},
     reactive::{Effect, RwSignal, live_text},
     screen_output::ScreenOutput,
 };

@@ -2,7 +2,11 @@
 
 use super::operations::{LINE_LIMIT, Op, clipped, ops};
 use super::prose::{is_prose, pieces};
-use crate::base::{dom, paint::el, reactive::RwSignal};
+use crate::base::{
+    dom,
+    paint::{Create, el},
+    reactive::RwSignal,
+};
 use crate::link::world_link::duration;
 use page::console::text::{LastColumn, cells};
 use protocol::{CommandState, CommandView, ConsoleChunk, Stream};

@@ -3,6 +3,7 @@
 //! Any program can send the control sequence, so its content is foreign. The browser never parses it as HTML: this module
 //! creates the elements and attributes that it knows, in a frame that can neither run scripts nor load anything.
 
+use crate::base::paint::{Create, el};
 use crate::base::{
     dom,
     reactive::{Effect, RwSignal, live_flag, live_text, on},
@@ -112,7 +113,7 @@ pub fn Preview(page: Page) -> impl IntoView {
 
 fn add_frame(root: &Element, page: Page, world: ConsoleFacet, is_loaded: RwSignal<bool>) -> Option<Element> {
     // The same origin lets this module fill the frame. Without `allow-scripts`, nothing in the frame can use it.
-    let frame = crate::base::paint::el("iframe", "")
+    let frame = el("iframe", "")
         .with("sandbox", "allow-same-origin")
         .with("title", "The page")
         .with("srcdoc", FRAME)

@@ -5,7 +5,7 @@ use super::pointing::part_of;
 use crate::base::{
     component::is_meant,
     dom,
-    paint::{Node, Painter, el},
+    paint::{Create, Node, Painter, el},
     reactive::{Effect, RwSignal},
 };
 use leptos::prelude::{on_cleanup, set_interval_with_handle};

@@ -10,9 +10,6 @@ use protocol::{ComponentView, Flow, NodeView, WatchView};
 use std::{cell::RefCell, sync::Arc};
 use web_sys::Element;
 
-/// The width of a letter in the name of a member.
-const LETTER: f32 = 7.9;
-
 /// Everything that determines nodes, components and arrows.
 type Shown = (Vec<Arc<NodeView>>, Vec<Arc<ComponentView>>, Vec<String>, Vec<&'static str>);
 
@@ -83,33 +80,5 @@ impl Drawing {
         if self.picture.rooms.is_empty() {
             self.watches.paint(watches::lines(&self.picture, watches));
         }
-    }
-}
-
-/// Truncates a text to `letters` characters, including an ellipsis.
-pub fn cut(text: &str, letters: usize) -> String {
-    let mut shown: String = text.chars().take(letters).collect();
-    if shown.len() < text.len() {
-        shown.pop();
-        shown.push('…');
-    }
-    shown
-}
-
-/// The number of letters that fit. The accessible name is never truncated.
-pub fn letters(room: f32) -> usize {
-    // A card has room for a few dozen letters.
-    (room / LETTER) as usize
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn long_names_are_truncated() {
-        assert_eq!(cut("etcd-0", letters(60.0)), "etcd-0");
-        assert_eq!(cut("controlplane", letters(60.0)), "contro…");
-        assert_eq!(cut("etcd controlplane", letters(136.0)), "etcd controlplane");
     }
 }

@@ -5,7 +5,7 @@ use super::{internet, scripts};
 use crate::base::{
     dom,
     layout::{Layout, Pane},
-    paint::el,
+    paint::{Create, el},
     reactive::{live_text, live_view, on},
 };
 use crate::views::console;

@@ -3,7 +3,7 @@
 use super::geometry::{Course, Point, Rect, are_neighbours, at, branch, call, course};
 use crate::base::{
     dom,
-    paint::{Node, Painter, el},
+    paint::{Create, Node, Painter, el},
 };
 use protocol::objects::{Flight, Link, LinkState};
 use web_sys::Element;

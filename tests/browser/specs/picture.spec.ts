@@ -1,5 +1,4 @@
 // The diagram's poster, its traffic, and what it says about pods and elections.
-import { readFileSync } from 'node:fs';
 import { expect, test } from '../support/site';
 
 test('the poster shows the first cluster, and the traffic follows its pods', async ({ site, page }) => {
@@ -14,7 +13,7 @@ test('the poster shows the first cluster, and the traffic follows its pods', asy
     return [stills.querySelector('.for-low'), document.querySelector('.diagram')].map((svg) =>
       [...(svg?.querySelectorAll('.part text') ?? [])].map((text) => text.textContent?.replace(/^web[-…].*/, 'web')).sort(),
     );
-  }, readFileSync(new URL('../../../content/poster.html', import.meta.url), 'utf8'));
+  }, await (await page.request.get(page.url())).text());
   expect(live).toContain('kube-apiserver');
   expect(poster).toEqual(live);
 

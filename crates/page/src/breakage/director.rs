@@ -139,7 +139,8 @@ impl<T: Theater> Director<T> {
     /// Waits until the last caption has stood for some milliseconds, and while you have paused the time.
     async fn linger(&self, time: f64) -> Result<(), Halt> {
         let is_over = || self.theater.wall_time() >= self.said_at.get() + time && self.theater.status().is_playing;
-        self.until(&|_| is_over().then_some(())).await
+        let is_behind = || self.theater.card().captions.len() < self.theater.status().recorded_captions;
+        self.until(&|_| (is_over() || is_behind()).then_some(())).await
     }
 
     /// Hurries to the first event since a time that `pick` accepts, and returns once the last caption is read.

@@ -2,6 +2,7 @@
 
 mod director;
 mod etcd;
+pub mod headless;
 mod outages;
 mod plan;
 mod proxies;
@@ -13,9 +14,13 @@ pub use plan::{Obstacle, Repair};
 pub use proxies::command_for;
 
 use crate::cluster::Known;
+use calendar::micros::SECOND;
 use protocol::decisions::Component;
 use protocol::timeline::{Timeline, TimelineRequest};
 use protocol::{EtcdRelease, Fault, MemberView, Part, Subject, TerminalId};
+
+/// The seed of the cluster that the front page starts for a new visitor, in which the build records the stories.
+pub const FIRST_SEED: u64 = 1;
 
 /// What a button breaks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -27,6 +32,14 @@ pub enum Breakage {
     Etcd(EtcdStory),
 }
 
+/// The buttons of the front page, by their names in its markup.
+pub const FRONT_STORIES: [(&str, Breakage); 4] = [
+    ("pod", Breakage::KillPod),
+    ("image", Breakage::BadImage),
+    ("plug", Breakage::PullPlug),
+    ("etcd", Breakage::Without(Component::Etcd)),
+];
+
 /// A step of a story.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Caption {
@@ -37,6 +50,18 @@ pub struct Caption {
     pub text: String,
     /// The parts that it names.
     pub about: Vec<Part>,
+}
+
+impl Caption {
+    /// The time since the story began, in words.
+    pub fn elapsed(&self) -> String {
+        match self.after / SECOND {
+            0 if self.after <= SECOND / 4 => "at once".to_owned(),
+            0 => "within 1 s".to_owned(),
+            seconds @ 1..60 => format!("after {seconds} s"),
+            seconds => format!("after {}:{:02}", seconds / 60, seconds % 60),
+        }
+    }
 }
 
 /// Where you can go on from the end of a story.
@@ -89,6 +114,8 @@ pub struct Status {
     pub terminal: TerminalId,
     pub is_terminal_free: bool,
     pub open_terminals: usize,
+    /// How many captions a recording has shown so far. The story hurries to the last of them, and takes over there.
+    pub recorded_captions: usize,
 }
 
 /// What a story asks the page to do.

@@ -76,13 +76,23 @@ impl Keeper {
 
     /// A new cluster of the learner.
     pub fn fresh(store: &Store<impl Browser>, setup: Setup, release: Option<EtcdRelease>) -> Self {
-        let session = Session::fresh(store.browser().random(), setup).with_alias_k().with_etcd(release);
+        Self::with_seed(store, store.browser().random(), setup, release)
+    }
+
+    fn with_seed(store: &Store<impl Browser>, seed: u64, setup: Setup, release: Option<EtcdRelease>) -> Self {
+        let session = Session::fresh(seed, setup).with_alias_k().with_etcd(release);
         Self::new(store.new_entry(session::name(&session), Origin::Own), Record::of(session), Standing::Current)
     }
 
     /// A new cluster that leaves no trace unless the learner uses it.
     pub fn placeholder(store: &Store<impl Browser>, setup: Setup, release: Option<EtcdRelease>) -> Self {
         Self { is_placeholder: true, ..Self::fresh(store, setup, release) }
+    }
+
+    /// The placeholder of a visit that begins on the front page. It has the same pods as the recorded stories.
+    pub fn first(store: &Store<impl Browser>, setup: Setup) -> Self {
+        let keeper = Self::with_seed(store, crate::breakage::FIRST_SEED, setup, Some(EtcdRelease::CURRENT));
+        Self { is_placeholder: true, ..keeper }
     }
 
     pub fn of_slot(store: &Store<impl Browser>, slot: Slot) -> Option<Self> {

@@ -1,6 +1,6 @@
 //! The state of Kubernetes as known to the page, combined from the world's updates.
 
-use protocol::{ComponentView, KubernetesNews, NodeView, Part, PodPhase, PodView, Program, ServiceView};
+use protocol::{ComponentView, KubernetesNews, MemberView, NodeView, Part, PodPhase, PodView, Program, ServiceView};
 use std::{cmp::Ordering, sync::Arc};
 
 /// Components, nodes, pods and Services, each sorted by name; all empty in a world with only etcd. The diagram keeps
@@ -19,6 +19,13 @@ pub struct Known {
     pub more: u64,
     /// Podman's containers on the learner's machine.
     pub containers: Vec<protocol::ContainerView>,
+}
+
+/// The state of the cluster at a time, as far as the diagram shows it.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Scene {
+    pub members: Vec<MemberView>,
+    pub known: Known,
 }
 
 /// The number of colors for workloads.

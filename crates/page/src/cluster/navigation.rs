@@ -38,7 +38,10 @@ impl Page {
             remember(store, &entry, &head, &|_| false);
         }
 
-        Keeper::of_slot(store, Slot::Current).unwrap_or_else(|| self.placeholder(store, self.fallback))
+        Keeper::of_slot(store, Slot::Current).unwrap_or_else(|| match self.route {
+            Route::Front if !self.is_embedded => Keeper::first(store, self.fallback),
+            _ => self.placeholder(store, self.fallback),
+        })
     }
 
     /// The cluster that the page starts by itself. The author of an embedded cluster has named no release of etcd, but

@@ -1,78 +1,57 @@
 //! The stories, told in a real world, and what the diagram knows of a broken cluster.
 
 use crate::worker::{Worker, output};
-use page::breakage::{Breakage, Card, Director, Effect, Ending, EtcdStory, Status, Theater};
-use page::cluster::Known;
+use page::breakage::headless::{Connection, Headless};
+use page::breakage::{Breakage, Director, Effect, Ending, EtcdStory, Theater};
 use page::store::memory::run;
 use protocol::decisions::Component;
-use protocol::timeline::{NAMESPACE, SERVICE, Timeline, TimelineRequest};
-use protocol::{
-    ClockControl, EtcdRelease, Fault, FromWorld, Input, MemberView, Nodes, Part, Power, Program, PromptState, Session,
-    Setup, TerminalId, ToWorld,
-};
-use std::cell::RefCell;
+use protocol::timeline::TimelineRequest;
+use protocol::{EtcdRelease, Fault, FromWorld, Nodes, Part, Power, Program, Session, Setup, ToWorld};
 
-/// The wall time of a tick, and after which a test gives up, in milliseconds.
-const TICK: f64 = 50.0;
-const TIMEOUT: f64 = 600_000.0;
+type Page = Headless<Worker>;
 
-struct Page {
-    worker: RefCell<Worker>,
-    seen: RefCell<Seen>,
-    card: RefCell<Card>,
-    etcd_release: EtcdRelease,
+impl Connection for Worker {
+    fn send(&mut self, message: ToWorld) {
+        Worker::send(self, message);
+    }
+
+    fn tick(&mut self) -> Option<Vec<FromWorld>> {
+        Some(Worker::tick(self))
+    }
 }
 
-#[derive(Default)]
-struct Seen {
-    wall_time: f64,
-    report: Timeline,
-    members: Vec<MemberView>,
-    cluster: Known,
-    is_busy: bool,
+fn open(nodes: Nodes) -> Page {
+    open_session(Session::fresh(3, Setup::Serving(nodes)))
 }
 
-impl Page {
-    fn open(nodes: Nodes) -> Self {
-        Self::with_session(Session::fresh(3, Setup::Serving(nodes)))
-    }
+fn open_session(session: Session) -> Page {
+    let etcd_release = session.etcd_release().unwrap_or(EtcdRelease::UNNAMED);
+    let mut worker = Worker::open(session);
+    let messages = worker.until(|message| matches!(message, FromWorld::Ready));
+    worker.send(ToWorld::Timeline(TimelineRequest::Watch));
 
-    fn with_session(session: Session) -> Self {
-        let etcd_release = session.etcd_release().unwrap_or(EtcdRelease::UNNAMED);
-        let mut worker = Worker::open(session);
-        let messages = worker.until(|message| matches!(message, FromWorld::Ready));
-        worker.send(ToWorld::Timeline(TimelineRequest::Watch));
+    let page = Headless::new(worker, etcd_release);
+    page.receive(messages);
+    page
+}
 
-        let page = Self { worker: worker.into(), seen: RefCell::default(), card: RefCell::default(), etcd_release };
-        page.receive(messages);
-        page
-    }
+trait Visit {
+    fn enter(&self, line: &str) -> String;
+    /// The captions of a story, one in each line.
+    fn tell(&self, breakage: Breakage) -> String;
+    /// The statuses of the pods whose names begin with a prefix.
+    fn statuses(&self, prefix: &str) -> Vec<String>;
+}
 
-    fn receive(&self, messages: Vec<FromWorld>) {
-        let mut seen = self.seen.borrow_mut();
-        for message in messages {
-            match message {
-                FromWorld::Timeline(report) => seen.report = report.open().expect("it is valid"),
-                FromWorld::Kubernetes(news) => seen.cluster.take(news),
-                FromWorld::Frame(frame) => {
-                    seen.members.clone_from(&frame.members);
-                    seen.is_busy =
-                        frame.prompts.last().map_or(seen.is_busy, |prompt| prompt.state == PromptState::Running);
-                }
-                _ => {}
-            }
-        }
-    }
-
+impl Visit for Page {
     fn enter(&self, line: &str) -> String {
         run(self.wait());
-        let messages = self.worker.borrow_mut().enter(line);
+        let messages = self.world.borrow_mut().enter(line);
         let printed = output(&messages);
         self.receive(messages);
         printed
     }
 
-    /// The captions of a story, one in each line.
     fn tell(&self, breakage: Breakage) -> String {
         run(Director::new(self).run(Some(breakage)));
 
@@ -81,76 +60,8 @@ impl Page {
         card.captions.iter().map(|caption| format!("{}. {}\n", caption.title, caption.text)).collect()
     }
 
-    /// The statuses of the pods whose names begin with a prefix.
     fn statuses(&self, prefix: &str) -> Vec<String> {
         self.kubernetes().pods.iter().filter(|pod| pod.name.starts_with(prefix)).map(|pod| pod.status.clone()).collect()
-    }
-}
-
-impl Theater for &Page {
-    async fn wait(&self) -> bool {
-        self.receive(self.worker.borrow_mut().tick());
-        self.seen.borrow_mut().wall_time += TICK;
-        self.wall_time() < TIMEOUT
-    }
-
-    fn wall_time(&self) -> f64 {
-        self.seen.borrow().wall_time
-    }
-
-    fn status(&self) -> Status {
-        let is_terminal_free = !self.seen.borrow().is_busy;
-        Status {
-            is_ready: true,
-            is_present: true,
-            is_playing: true,
-            terminal: TerminalId(0),
-            is_terminal_free,
-            open_terminals: 1,
-        }
-    }
-
-    fn with_report<R>(&self, read: impl FnOnce(&Timeline) -> R) -> R {
-        read(&self.seen.borrow().report)
-    }
-
-    fn members(&self) -> Vec<MemberView> {
-        self.seen.borrow().members.clone()
-    }
-
-    fn etcd_release(&self) -> EtcdRelease {
-        self.etcd_release
-    }
-
-    fn kubernetes(&self) -> Known {
-        self.seen.borrow().cluster.clone()
-    }
-
-    fn has_typed(&self, _latest: usize) -> bool {
-        false
-    }
-
-    fn card(&self) -> Card {
-        self.card.borrow().clone()
-    }
-
-    fn update_card(&self, change: impl FnOnce(&mut Card)) {
-        change(&mut self.card.borrow_mut());
-    }
-
-    fn carry_out(&self, effect: Effect) {
-        self.worker.borrow_mut().send(match effect {
-            Effect::Play => ToWorld::Clock(ClockControl::Play),
-            Effect::Timeline(request) => ToWorld::Timeline(request),
-            Effect::Fault(part, fault) => ToWorld::Input(Input::Fault { component: part.to_string(), fault }),
-            Effect::SendVisitors => {
-                ToWorld::Input(Input::Traffic { namespace: NAMESPACE.into(), service: SERVICE.into(), is_on: true })
-            }
-            Effect::Submit(text) | Effect::Enqueue(text) => {
-                ToWorld::Input(Input::Submit { terminal: TerminalId(0), text })
-            }
-            Effect::OpenTerminal => panic!("a story has left its terminal busy"),
-        });
     }
 }
 
@@ -161,7 +72,7 @@ fn without(program: Program) -> Breakage {
 /// Tells every outage in one cluster, so that each also proves the repair of the one before it.
 #[test]
 fn the_outage_of_each_component_is_told_and_repaired() {
-    let page = Page::open(Nodes::FEW);
+    let page = open(Nodes::FEW);
     let pods = "kubectl get pods --request-timeout=2s";
     let containers = "ssh worker1 crictl ps";
 
@@ -202,7 +113,7 @@ fn the_outage_of_each_component_is_told_and_repaired() {
 
 #[test]
 fn a_story_offers_to_end_an_earlier_outage() {
-    let page = &Page::open(Nodes::FEW);
+    let page = &open(Nodes::FEW);
     page.carry_out(Effect::Fault(Program::Scheduler.all(), Fault::Stop));
     run(Director::new(page).run(Some(Breakage::KillPod)));
 
@@ -213,7 +124,7 @@ fn a_story_offers_to_end_an_earlier_outage() {
 
 #[test]
 fn stop_keeps_kube_proxy_down_until_a_story_brings_it_back() {
-    let page = &Page::open(Nodes::FEW);
+    let page = &open(Nodes::FEW);
     let proxy = Program::KubeProxy.on("worker1");
     let stop = page::breakage::command_for(Fault::Stop, &proxy, Nodes::FEW, &Default::default());
     page.enter(stop.expect("its pod needs a command"));
@@ -229,7 +140,7 @@ fn stop_keeps_kube_proxy_down_until_a_story_brings_it_back() {
 
 #[test]
 fn a_rollout_counts_all_of_its_new_pods() {
-    let page = Page::open(Nodes::FEW);
+    let page = open(Nodes::FEW);
     page.enter(r#"kubectl patch deployment web -p '{"spec":{"replicas":8,"strategy":{"type":"Recreate","rollingUpdate":null}}}'"#);
 
     let story = page.tell(Breakage::BadImage);
@@ -238,7 +149,7 @@ fn a_rollout_counts_all_of_its_new_pods() {
 
 #[test]
 fn without_etcd_the_pods_come_from_their_nodes() {
-    let page = &Page::open(Nodes::FEW);
+    let page = &open(Nodes::FEW);
     let etcd = Part::Member(Nodes::FIRST.into());
     let manifest = "/etc/kubernetes/manifests/solo.yaml";
     page.enter("kubectl run solo --image=nginx --dry-run=client -o yaml > solo.yaml");
@@ -260,7 +171,7 @@ fn without_etcd_the_pods_come_from_their_nodes() {
 
 #[test]
 fn a_cluster_survives_a_control_plane_node_without_power() {
-    let page = &Page::open(Nodes::HIGHLY_AVAILABLE);
+    let page = &open(Nodes::HIGHLY_AVAILABLE);
     let node = Part::Node("controlplane2".into());
     let connected =
         || page.members().iter().filter(|member| member.power == Power::Running && member.leader.is_some()).count();
@@ -288,9 +199,9 @@ fn the_stories_of_etcd_are_told_and_keep_your_keys() {
 
     let offered = EtcdRelease::ALL.into_iter().flat_map(|release| [1, 3, 5].map(|members| (Some(release), members)));
     for (seed, (release, members)) in (1..).zip(offered.chain([(None, 7)])) {
-        let page = Page::with_session(Session::fresh(seed, Setup::Etcd { members }).with_etcd(release));
+        let page = open_session(Session::fresh(seed, Setup::Etcd { members }).with_etcd(release));
         let etcdctl = |arguments: &str| page.enter(&format!("env ETCDCTL_API=3 etcdctl {arguments} 2>&1"));
-        assert!(etcdctl("version").contains(&format!("version: {}.", page.etcd_release.name())));
+        assert!(etcdctl("version").contains(&format!("version: {}.", (&page).etcd_release().name())));
         etcdctl("put mine precious");
 
         let stories = if members == 1 { &stories[..1] } else { &stories };
@@ -312,11 +223,11 @@ fn a_story_of_etcd_says_what_is_in_its_way() {
         obstacle
     };
 
-    let single = &Page::with_session(Session::fresh(1, Setup::Etcd { members: 1 }));
+    let single = &open_session(Session::fresh(1, Setup::Etcd { members: 1 }));
     assert!(refusal(single).reason.contains("three members"));
     assert!(single.tell(Breakage::Etcd(EtcdStory::Write)).contains("no second copy"));
 
-    let page = &Page::with_session(Session::fresh(1, Setup::default()));
+    let page = &open_session(Session::fresh(1, Setup::default()));
     for fault in [Fault::Kill, Fault::Pause, Fault::CutIncoming, Fault::SlowDisk, Fault::StopClock] {
         page.carry_out(Effect::Fault(Part::Member("etcd-2".into()), fault));
         let obstacle = refusal(page);

@@ -1,7 +1,7 @@
 //! Says below each run block whether its output fits.
 
 use super::{Card, View, explanation, sentence};
-use crate::base::paint::{button, el};
+use crate::base::paint::{Create, button, el};
 use crate::base::{dom, layout::Layout};
 use crate::link::{note, world_link::ReadingFacet};
 use page::reading::{Block, BlockState, Blocks, Outage};

@@ -3,7 +3,7 @@
 use super::super::{add, quiz::Choices};
 use crate::base::{
     dom::{self, all},
-    paint::el,
+    paint::{Create, el},
 };
 use std::{cell::Cell, rc::Rc};
 use wasm_bindgen::JsCast;

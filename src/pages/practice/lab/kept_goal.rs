@@ -1,7 +1,10 @@
 //! Shows the goal with which a session began, if its lab has changed since.
 
 use super::values;
-use crate::base::{dom, paint::el};
+use crate::base::{
+    dom,
+    paint::{Create, el},
+};
 use crate::pages::{notes::lab, practice::ticks};
 use lesson::exam::Values;
 use page::kept::lab::outdated_goal;

@@ -3,7 +3,7 @@
 use super::{ask, on_page, tips};
 use crate::base::{
     dom,
-    paint::{Node, button, el},
+    paint::{Create, Node, button, el},
     reactive::Effect,
 };
 use crate::link::world_link::{ConsoleFacet, Phase};

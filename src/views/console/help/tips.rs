@@ -3,7 +3,7 @@
 use super::{ask, is_exam_running, on_page};
 use crate::base::{
     dom,
-    paint::{Node, button, el},
+    paint::{Create, Node, button, el},
     parts::report_button,
     reactive::{Effect, RwSignal},
 };

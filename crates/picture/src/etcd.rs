@@ -6,7 +6,7 @@ use super::{
     layout::{EDGE, Look, Picture, Point, Rect, TITLE, TOOLS, WIDE},
     workers,
 };
-use crate::base::component::title;
+use crate::component::title;
 use protocol::{Nodes, Part, Program};
 
 /// The size of a member's card.

@@ -2,12 +2,11 @@
 
 use super::{
     arrows,
-    draw::cut,
-    labels::{SMALL, width},
+    labels::{SMALL, cut, width},
     layout::{Picture, Point},
     shapes::text,
 };
-use crate::base::paint::{Node, el};
+use crate::element::{Node, el};
 use protocol::{Part, WatchView};
 
 /// The distance between a watch and the line for messages.

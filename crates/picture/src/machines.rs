@@ -109,9 +109,7 @@ pub fn picture(nodes: Nodes, started: &[(u32, Part)], size: Point) -> Picture {
     }
     let exists = |part: &Part| match part {
         Part::Process(Program::ApiServer, None) => false,
-        Part::Process(..) | Part::Member(_) => {
-            started.iter().any(|(_, known)| crate::base::component::is_meant(part, known))
-        }
+        Part::Process(..) | Part::Member(_) => started.iter().any(|(_, known)| crate::component::is_meant(part, known)),
         _ => true,
     };
     picture.strip = Some(Rect { y: y + ABOVE, h: STRIP, ..within });

@@ -2,7 +2,7 @@
 
 use super::layout::{Look, Picture, Placed, Rect};
 use super::shapes::{rect, text};
-use crate::base::paint::{Node, el};
+use crate::element::{Node, el};
 use protocol::Part;
 
 /// Turns the parts that do not exist into outlines, and removes their arrows and whatever is on such a node.

@@ -3,7 +3,7 @@
 //! shown at once, but only a few at a time.
 
 use super::beats::{Beats, Choice};
-use crate::base::component::Family;
+use crate::component::Family;
 use protocol::{Part, WireFate, WireKind, WireMessage};
 use std::collections::BTreeMap;
 

@@ -8,8 +8,8 @@ use super::{
     state::State,
     workers::DOTS,
 };
-use crate::base::paint::{Node, el};
-use crate::link::world_link::Known;
+use crate::element::{Node, el};
+use page::cluster::Known;
 use protocol::{Part, PodState, PodView};
 use std::sync::Arc;
 

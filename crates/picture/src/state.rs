@@ -1,6 +1,6 @@
 //! The state of a component, as the diagram shows it.
 
-use crate::link::world_link::Scene;
+use page::cluster::Scene;
 use protocol::{MemberView, Part, Power, Program, Role};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -92,35 +92,13 @@ pub fn role_word(member: &MemberView) -> &'static str {
 }
 
 #[cfg(test)]
-pub mod tests {
+mod tests {
     use super::*;
+    use crate::poster::healthy_member;
     use protocol::{ComponentView, KubernetesNews, NodeState, NodeView};
 
-    /// A healthy member.
-    pub fn member() -> MemberView {
-        MemberView {
-            name: "etcd-0".into(),
-            power: Power::Running,
-            cut_off: false,
-            role: Role::Leader,
-            term: 1,
-            leader: None,
-            vote: None,
-            commit: 0,
-            applied: 0,
-            last_index: 0,
-            revision: 1,
-            db_size: 0,
-            cut_outgoing: false,
-            cut_incoming: false,
-            slow_disk: false,
-            clock_stopped: false,
-            machine: 0,
-        }
-    }
-
     fn check(power: Power, cut_off: bool, role: Role, expected: &str) {
-        assert_eq!(role_word(&MemberView { power, cut_off, role, ..member() }), expected);
+        assert_eq!(role_word(&MemberView { power, cut_off, role, ..healthy_member() }), expected);
     }
 
     #[test]

@@ -2,8 +2,8 @@
 
 use super::layout::{Look, Picture, Rect};
 use super::shapes::{path_at, rect};
-use crate::base::paint::{Node, el};
-use crate::link::world_link::Known;
+use crate::element::{Node, el};
+use page::cluster::Known;
 use protocol::Part;
 
 /// The attribute with the name of a switch's node.
@@ -19,7 +19,7 @@ const ICON: &str = "M0-6v5.5M3.3-3.6a5 5 0 1 1-6.6 0";
 pub fn place(picture: &mut Picture) {
     for placed in &mut picture.placed {
         if let (Part::Node(name), Look::Node(title)) = (&placed.part, &mut placed.look)
-            && (title.w >= TITLE_MIN || super::draw::letters(title.w - WIDTH - STATUS_MIN) >= placed.label.len())
+            && (title.w >= TITLE_MIN || super::labels::letters(title.w - WIDTH - STATUS_MIN) >= placed.label.len())
         {
             picture.switches.push((name.clone(), Rect { w: WIDTH, ..*title }));
             title.x += WIDTH;

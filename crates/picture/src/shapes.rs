@@ -8,12 +8,12 @@ use super::{
     layout::{Look, Placed, Point, Rect, TWO_LINES, tenths},
     state::{State, hindrance, role_word},
 };
-use crate::base::{
+use crate::{
     component::{Family, title},
-    paint::{Node, el},
+    element::{Node, el},
 };
-use crate::link::world_link::Scene;
 use fnv1a::Fnv64;
+use page::cluster::Scene;
 use protocol::{Election, MemberView, Part, Power, Program};
 
 /// The number of log entries shown for each member.

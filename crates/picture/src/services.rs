@@ -5,8 +5,8 @@ use super::{
     layout::{Rect, TOOLS, WIDE},
     shapes::{button, part, rect, text},
 };
-use crate::base::paint::{Node, el};
-use crate::link::world_link::Known;
+use crate::element::{Node, el};
+use page::cluster::Known;
 use protocol::{Flow, ServiceView};
 
 const HEADING: &str = "Services";

@@ -6,11 +6,11 @@ use super::{
     shapes::{sign, text},
     state::State,
 };
-use crate::base::{
+use crate::{
     component::Family,
-    paint::{Node, el},
+    element::{Node, el},
 };
-use crate::link::world_link::Scene;
+use page::cluster::Scene;
 use protocol::{Part, Power, Role};
 
 /// What explains itself when you click it (`arrow_card.rs`).

@@ -7,8 +7,8 @@ use super::{
     shapes::{self, rect, text},
     switches,
 };
-use crate::base::paint::{Node, el};
-use crate::link::world_link::Scene;
+use crate::element::{Node, el};
+use page::cluster::Scene;
 
 /// Shown in place of the members on a machine without any.
 pub const NOBODY: [&str; 2] = ["etcd is not running here yet.", "Start it in the console."];

@@ -6,8 +6,8 @@ use super::{
     pods::{self, RAIL},
     services,
 };
-use crate::base::paint::{Node, el};
-use crate::link::world_link::Known;
+use crate::element::{Node, el};
+use page::cluster::Known;
 use protocol::{Flow, PodView};
 use std::sync::Arc;
 
@@ -124,7 +124,7 @@ mod tests {
             labels::crosses,
             layout::{Look, tests::ROOMS},
             pods::Homes,
-            poster,
+            poster, still,
         },
         *,
     };
@@ -133,7 +133,7 @@ mod tests {
     fn traffic_reaches_only_endpoints_and_crosses_no_name() {
         let (mut scene, flow) = poster::first_scene();
         let left_out = Arc::make_mut(&mut scene.known.services[0]).pods.remove(1);
-        for picture in ROOMS.map(poster::layout) {
+        for picture in ROOMS.map(still::layout) {
             let sorted = Homes::of(&picture).sort(picture.rooms.len(), &scene.known.pods);
             let routes = Routes::of(&picture, &scene.known, &flow, &sorted, &[]).expect("the Service exists");
             assert_eq!((routes.branches.len(), routes.to(&left_out)), (2, None));

@@ -2,7 +2,7 @@
 //! milliseconds, so only its changes are shown, one after the other, each followed by its immediate effects.
 
 use super::schedule::{Slot, is_routine};
-use crate::base::component::Family;
+use crate::component::Family;
 use protocol::{Part, WireFate, WireKind, WireMessage};
 
 /// The time from one change to the next, and the duration of a message, in milliseconds.

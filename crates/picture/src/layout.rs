@@ -1,6 +1,6 @@
 //! The positions of everything on the diagram, in units of its view box. A unit is at least a pixel.
 
-use crate::base::component::is_meant;
+use crate::component::is_meant;
 use protocol::{Part, Program};
 
 /// A point on the diagram.

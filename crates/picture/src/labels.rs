@@ -112,6 +112,25 @@ fn is_free(picture: &Picture, rect: Rect) -> bool {
         && !hits_arrow()
 }
 
+/// The width of a letter in the name of a member.
+const LETTER: f32 = 7.9;
+
+/// Truncates a text to `letters` characters, including an ellipsis.
+pub fn cut(text: &str, letters: usize) -> String {
+    let mut shown: String = text.chars().take(letters).collect();
+    if shown.len() < text.len() {
+        shown.pop();
+        shown.push('…');
+    }
+    shown
+}
+
+/// The number of letters that fit. The accessible name is never truncated.
+pub fn letters(room: f32) -> usize {
+    // A card has room for a few dozen letters.
+    (room / LETTER) as usize
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -140,5 +159,12 @@ mod tests {
     fn a_text_is_truncated_to_its_room() {
         assert_eq!(fit("Running", SMALL, 60.0), "Running");
         assert_eq!(fit("CrashLoopBackOff", SMALL, 60.0), "CrashLo…");
+    }
+
+    #[test]
+    fn long_names_are_truncated() {
+        assert_eq!(cut("etcd-0", letters(60.0)), "etcd-0");
+        assert_eq!(cut("controlplane", letters(60.0)), "contro…");
+        assert_eq!(cut("etcd controlplane", letters(136.0)), "etcd controlplane");
     }
 }

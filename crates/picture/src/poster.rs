@@ -1,0 +1,81 @@
+//! The diagram of the first cluster as plain markup, which the front page shows until the cluster runs.
+
+use super::still::{SHAPES, Still};
+use page::cluster::Scene;
+use protocol::{
+    ComponentView, Flow, KubernetesNews, MemberView, NodeState, NodeView, Nodes, PodState, PodView, Power, Program,
+    Role, ServiceView,
+};
+
+/// The pods with their nodes. Their real names differ from visit to visit, so the poster leaves out the endings.
+const PODS: [(&str, &str); 3] = [("web-1", "worker1"), ("web-2", "worker1"), ("web-3", "worker2")];
+
+/// The cluster of a first visit, and its traffic. `tests/browser/specs/picture.spec.ts` compares it with the real one.
+pub fn first_scene() -> (Scene, Flow) {
+    let (nodes, mut news) = (Nodes::FEW, KubernetesNews::default());
+    let pod = |namespace: &str, name: &str, node: &str| PodView {
+        namespace: namespace.into(),
+        name: name.into(),
+        node: node.into(),
+        status: "Running".into(),
+        state: PodState::Ready,
+        ready: (1, 1),
+        workload: "web".into(),
+        revision: 1,
+        ..PodView::default()
+    };
+    let running = |part| ComponentView { part, power: Power::Running, cut_off: false, election: None };
+    news.components.extend(Program::CONTROL_PLANE.map(Program::all).map(running));
+    for (name, system_pods) in (0..nodes.count()).map(|index| nodes.name(index)).zip([5, 2, 2]) {
+        news.components.extend(Program::ON_EVERY_NODE.map(|program| running(program.on(&name))));
+        news.pods.extend((0..system_pods).map(|number| pod("kube-system", &format!("{name}-{number}"), &name)));
+        news.nodes.push(NodeView { name, state: NodeState::Ready, is_cordoned: false });
+    }
+    news.pods.extend(PODS.map(|(name, node)| pod("default", name, node)));
+    let flow = Flow { namespace: "default".into(), service: "website".into(), ..Flow::default() };
+    news.services.push(ServiceView {
+        namespace: flow.namespace.clone(),
+        name: flow.service.clone(),
+        ports: "80/TCP".into(),
+        pods: PODS.map(|(name, _)| name.into()).into(),
+        trouble: String::new(),
+    });
+    let members = vec![MemberView { name: Nodes::FIRST.into(), ..healthy_member() }];
+    let mut scene = Scene { members, ..Scene::default() };
+    scene.known.take(news);
+    (scene, flow)
+}
+
+/// A leader without any fault.
+pub(crate) fn healthy_member() -> MemberView {
+    MemberView {
+        name: "etcd-0".into(),
+        power: Power::Running,
+        cut_off: false,
+        role: Role::Leader,
+        term: 1,
+        leader: None,
+        vote: None,
+        commit: 0,
+        applied: 0,
+        last_index: 0,
+        revision: 1,
+        db_size: 0,
+        cut_outgoing: false,
+        cut_incoming: false,
+        slow_disk: false,
+        clock_stopped: false,
+        machine: 0,
+    }
+}
+
+/// The poster, with a picture for each shape of the pane.
+pub fn markup() -> String {
+    let (scene, flow) = first_scene();
+    let still = Still { scene: &scene, flow: Some(&flow), highlighted: &[] };
+
+    let pictures = SHAPES.map(|shape| still.markup(shape)).join("\n");
+    let pictures = PODS.iter().fold(pictures, |text, (name, _)| text.replace(name, "web"));
+    let about = "A cluster with a control plane and two workers. A Service leads visitors to three pods.";
+    format!("<div class=\"stills\" role=\"img\" aria-label=\"{about}\">\n{pictures}\n</div>\n")
+}

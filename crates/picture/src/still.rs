@@ -1,0 +1,107 @@
+//! The diagram of the front page's cluster as plain markup, without buttons.
+
+use crate::{
+    component::is_meant,
+    element::{Node, el},
+    kubernetes::{self, Wants},
+    layers,
+    layout::{Picture, Point},
+    pods::{self, Homes, Latest},
+    routes::Routes,
+    services,
+};
+use page::cluster::Scene;
+use protocol::{Flow, Nodes, Part};
+
+/// The class and the size of a pane, in pixels.
+pub type Shape = (&'static str, Point);
+
+/// A layout follows from the shape of its pane. `style/picture.css` chooses the closest of these, and stretches it.
+pub const SHAPES: [Shape; 4] = [
+    ("for-phone", (360.0, 372.0)),
+    ("for-low", (896.0, 412.0)),
+    ("for-wide", (1_220.0, 700.0)),
+    ("for-high", (1_220.0, 832.0)),
+];
+/// The attributes that a picture without buttons needs.
+const KEPT: [&str; 11] =
+    ["class", "viewBox", "preserveAspectRatio", "x", "y", "dx", "width", "height", "rx", "d", "transform"];
+
+/// A moment in a cluster with [`Nodes::FEW`].
+pub struct Still<'a> {
+    pub scene: &'a Scene,
+    /// The traffic whose ways are drawn.
+    pub flow: Option<&'a Flow>,
+    pub highlighted: &'a [Part],
+}
+
+/// The layout of that cluster.
+pub fn layout(size: Point) -> Picture {
+    kubernetes::picture(&[Nodes::FIRST.into()], Nodes::FEW, &Wants { size, open: Vec::new() })
+}
+
+impl Still<'_> {
+    /// An `<svg>` element for one shape.
+    pub fn markup(&self, (class, size): Shape) -> String {
+        let picture = layout(size);
+        let svg = el("svg", &format!("scene {class}")).with("viewBox", &picture.view_box());
+
+        self.write(&svg.with("preserveAspectRatio", "none").kids(self.draw(&picture)))
+    }
+
+    fn draw(&self, picture: &Picture) -> Vec<Node> {
+        let known = &self.scene.known;
+        let sorted = Homes::of(picture).sort(picture.rooms.len(), &known.pods);
+        let routes = self.flow.and_then(|flow| Routes::of(picture, known, flow, &sorted, &[]));
+
+        let mut drawn = [layers::structure(picture, self.scene), layers::members(picture, self.scene)].concat();
+        drawn.extend(routes.iter().flat_map(Routes::draw));
+        for (room, pods) in picture.rooms.iter().zip(&sorted) {
+            drawn.extend(pods::draw(room, pods, known, &Latest::of(known), false));
+        }
+        drawn.extend(picture.strip.into_iter().flat_map(|strip| services::draw(strip, known, self.flow)));
+        drawn
+    }
+
+    /// The markup of what is visible of an element.
+    fn write(&self, node: &Node) -> String {
+        let attribute = |(name, value): &(&str, String)| match *name {
+            "data-part" if self.is_highlighted(&value.as_str().into()) => " data-forward".to_owned(),
+            // Coordinates have one decimal.
+            _ if KEPT.contains(name) => format!(" {name}=\"{}\"", escaped(value).replace(".0", "")),
+            _ => String::new(),
+        };
+        let attributes: String = node.attributes.iter().map(attribute).collect();
+
+        let visible = node.kids.iter().filter(|kid| !matches!(kid.tag, "desc" | "title"));
+        let kids: String = visible.map(|kid| self.write(kid)).collect();
+        format!("<{0}{attributes}>{1}{kids}</{0}>", node.tag, escaped(&node.text))
+    }
+
+    fn is_highlighted(&self, part: &Part) -> bool {
+        self.highlighted.iter().any(|named| is_meant(named, part))
+    }
+}
+
+fn escaped(text: &str) -> String {
+    text.replace('&', "&amp;").replace('<', "&lt;").replace('"', "&quot;")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::poster::first_scene;
+    use protocol::Program;
+    use std::sync::Arc;
+
+    #[test]
+    fn a_still_marks_the_named_parts_and_keeps_names_as_text() {
+        let (mut scene, flow) = first_scene();
+        Arc::make_mut(&mut scene.known.services[0]).name = "<b>".into();
+
+        let still = Still { scene: &scene, flow: Some(&flow), highlighted: &[Program::Scheduler.all()] };
+        let markup = still.markup(SHAPES[2]);
+        assert_eq!(markup.matches("data-forward").count(), 1);
+        assert!(markup.contains("&lt;b>") && !markup.contains("<b>"), "{markup}");
+    }
+}
