@@ -71,7 +71,7 @@ const fetchFirst = (address, options) => {
 Object.assign(globalThis, { fetch: fetchFirst, stages });
 
 /** @param {string} name A script that the build writes. */
-const script = (name) => import(`./${name}.js`);
+const script = (name) => import(new URL(`${name}.js`, import.meta.url).href);
 
 /** @type {WebAssembly.Memory[]} The cluster's, and then the machine's. */
 const memories = [];
@@ -217,7 +217,7 @@ const run = (cluster) => {
 
   /** @param {Uint8Array} message */
   const restore = async (message) => {
-    const write = await import('./checkpoints.js')
+    const write = await script('checkpoints')
       .then(({ find }) => find((label) => cluster.fit(message, label)))
       .then(async (found) => found && (await allLoaded(), found))
       .catch(() => undefined);
@@ -243,7 +243,7 @@ const run = (cluster) => {
     if (!cluster.wants_checkpoint()) return;
     if (checkpoints) return void checkpoints.store(cluster.checkpoint(), memories).catch(() => {});
     // Without a network, this session has no checkpoints.
-    preparing ??= Promise.all([import('./checkpoints.js'), prefetched.then(allLoaded)]).then(([loaded]) => (checkpoints = loaded), () => {});
+    preparing ??= Promise.all([script('checkpoints'), prefetched.then(allLoaded)]).then(([loaded]) => (checkpoints = loaded), () => {});
   };
 
   /** @type {ReturnType<typeof setTimeout> | undefined} */

@@ -3,21 +3,30 @@
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
+use anyhow::{Context, Result, bail};
 use flate2::{Compression, GzBuilder};
+use lexopt::{Parser, prelude::*};
 use tar::{EXECUTABLE, Entry, PLAIN};
 
-use crate::args::Args;
 use crate::site::{self, Build};
 use crate::{setup, sh, third_party};
 
-pub fn main(words: Vec<String>) -> Result<(), String> {
-    let mut args = Args::new(words);
-    let out = args.value("--out")?.map(|out| std::path::absolute(&out).map_err(|error| format!("{out}: {error}")));
-    let target = args.value("--target")?.map_or_else(host, Ok)?;
-    args.finish()?;
+pub fn main(words: Vec<String>) -> Result<()> {
+    let mut out = None;
+    let mut target = host()?;
+
+    let mut parser = Parser::from_args(words);
+    while let Some(argument) = parser.next()? {
+        match argument {
+            Long("out") => out = Some(std::path::absolute(parser.value()?)?),
+            Long("target") => target = parser.value()?.string()?,
+            _ => bail!(argument.unexpected()),
+        }
+    }
+
     let folder = sh::target_dir().join("package");
     let name = name(&target);
-    let out = out.transpose()?.unwrap_or_else(|| folder.join(format!("{name}.tar.gz")));
+    let out = out.unwrap_or_else(|| folder.join(format!("{name}.tar.gz")));
     setup::for_release()?;
     let site = folder.join("site");
     Build { out: site.clone(), base: "/".to_string(), dev: false }.run()?;
@@ -28,10 +37,10 @@ pub fn main(words: Vec<String>) -> Result<(), String> {
 }
 
 /// The compiler's name for the host system.
-pub fn host() -> Result<String, String> {
-    let compiler = sh::output(sh::command("rustc").arg("-vV"))?;
+pub fn host() -> Result<String> {
+    let compiler = sh::command("rustc").arg("-vV").read()?;
     let host = compiler.lines().find_map(|line| line.strip_prefix("host: "));
-    Ok(host.ok_or("`rustc -vV` names no host")?.to_string())
+    Ok(host.context("`rustc -vV` names no host")?.to_string())
 }
 
 /// `kubarium-VERSION-TARGET`: the name of the archive and of the folder in it.
@@ -40,23 +49,23 @@ pub fn name(target: &str) -> String {
 }
 
 /// Builds the program with one of Cargo's profiles.
-pub fn program(profile: &str, target: &str) -> Result<PathBuf, String> {
+pub fn program(profile: &str, target: &str) -> Result<PathBuf> {
     let mut build = vec!["build", "--locked", "--package", "kubarium-cli", "--bin", "kubarium", "--profile", profile];
     // If the host is named explicitly, Cargo uses a separate folder and compiles everything again.
     if target != host()? {
         build.extend(["--target", target]);
     }
-    sh::run(sh::cargo().args(&build))?;
+    sh::cargo().args(&build).run()?;
     // The path depends on the profile, on CARGO_TARGET_DIR and on the system. A second call of Cargo prints it.
-    let told = sh::output(sh::cargo().args(&build).args(["--message-format", "json"]))?;
+    let told = sh::cargo().args(&build).args(["--message-format", "json"]).read()?;
     let mut messages = told.lines().filter_map(|line| serde_json::from_str::<serde_json::Value>(line).ok());
     let program = messages.find_map(|message| message["executable"].as_str().map(PathBuf::from));
-    program.ok_or_else(|| "cargo built no program".to_string())
+    program.context("cargo built no program")
 }
 
 /// Writes the archive: the program in `bin`, the site in `share`, where `kubarium serve` expects it, and the license
 /// with its notices. The same files give the same bytes.
-pub fn write(out: &Path, name: &str, program: &Path, site: &Path) -> Result<(), String> {
+pub fn write(out: &Path, name: &str, program: &Path, site: &Path) -> Result<()> {
     let mut files = files_of(site)?;
     let list = static_server::list(files.iter().map(|(file, content)| (file.as_str(), content.len())));
     files.push((static_server::LIST.to_string(), list.into_bytes()));
@@ -68,18 +77,18 @@ pub fn write(out: &Path, name: &str, program: &Path, site: &Path) -> Result<(), 
 }
 
 /// Writes an archive with only the site, for a static host.
-pub fn write_site(out: &Path, name: &str, site: &Path) -> Result<(), String> {
+pub fn write_site(out: &Path, name: &str, site: &Path) -> Result<()> {
     let entry = |(file, content)| Entry::new(format!("{name}/{file}"), PLAIN, content);
     pack(out, name, files_of(site)?.into_iter().map(entry).collect())
 }
 
 /// Reads a file. The error names it.
-pub fn read(path: &Path) -> Result<Vec<u8>, String> {
-    std::fs::read(path).map_err(|error| format!("{}: {error}", path.display()))
+pub fn read(path: &Path) -> Result<Vec<u8>> {
+    Ok(sh::files().read_binary_file(path)?)
 }
 
 /// The paths and contents of a site's files.
-fn files_of(site: &Path) -> Result<Vec<(String, Vec<u8>)>, String> {
+fn files_of(site: &Path) -> Result<Vec<(String, Vec<u8>)>> {
     let mut files = Vec::new();
     for file in site::files(site)?.into_iter().filter(|file| file != Path::new(static_server::LIST)) {
         let parts: Vec<_> = file.iter().map(|part| part.to_string_lossy()).collect();
@@ -89,18 +98,18 @@ fn files_of(site: &Path) -> Result<Vec<(String, Vec<u8>)>, String> {
 }
 
 /// Compresses the entries, and adds the license to the top folder `name`.
-fn pack(out: &Path, name: &str, mut entries: Vec<Entry>) -> Result<(), String> {
+fn pack(out: &Path, name: &str, mut entries: Vec<Entry>) -> Result<()> {
     for file in ["LICENSE", "NOTICE"] {
         entries.push(Entry::new(format!("{name}/{file}"), PLAIN, read(&sh::root().join(file))?));
     }
     entries.push(Entry::new(format!("{name}/{}", third_party::FILE), PLAIN, third_party::licenses()?.into_bytes()));
-    let say = |error: std::io::Error| format!("{}: {error}", out.display());
+    let place = || out.display().to_string();
     if let Some(folder) = out.parent() {
-        std::fs::create_dir_all(folder).map_err(say)?;
+        sh::files().create_dir(folder)?;
     }
-    let file = std::fs::File::create(out).map_err(say)?;
+    let file = std::fs::File::create(out).with_context(place)?;
     let mut packed = GzBuilder::new().write(file, Compression::default());
-    packed.write_all(&tar::pack(&entries)).and_then(|()| packed.finish()?.sync_all()).map_err(say)
+    packed.write_all(&tar::pack(&entries)).and_then(|()| packed.finish()?.sync_all()).with_context(place)
 }
 
 #[cfg(test)]

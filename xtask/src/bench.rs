@@ -7,32 +7,38 @@ use std::process::{Child, Command, Stdio};
 use std::sync::mpsc::Receiver;
 use std::time::Duration;
 
-use crate::args::Args;
 use crate::modules::{self, FAST, TARGET};
 use crate::{glue, processor, setup, sh};
+use anyhow::{Context, Error, Result, anyhow, bail};
+use lexopt::{Parser, prelude::*};
 use static_server::Server;
+use xshell::Cmd;
 
-pub fn main(words: Vec<String>) -> Result<(), String> {
+pub fn main(words: Vec<String>) -> Result<()> {
     match words.first().map(String::as_str) {
         Some("etcd") => return etcd(words[1..].to_vec()),
         Some("kubernetes") => return kubernetes(words[1..].to_vec()),
-        Some("page") => return sh::run(site_script("load.mjs")?.args(&words[1..])),
-        Some("lighthouse") => return sh::run(site_script("lighthouse.mjs")?.arg("--performance").args(&words[1..])),
-        Some("tips") => return sh::run(&mut site_script("tip-time.mjs")?),
-        Some("stutter") => return sh::run(site_script(PLAYWRIGHT)?.args(["test", "--project=bench", "--workers=1"])),
+        Some("page") => return Ok(site_script("load.mjs")?.args(&words[1..]).run()?),
+        Some("lighthouse") => {
+            return Ok(site_script("lighthouse.mjs")?.arg("--performance").args(&words[1..]).run()?);
+        }
+        Some("tips") => return Ok(site_script("tip-time.mjs")?.run()?),
+        Some("stutter") => {
+            return Ok(site_script(PLAYWRIGHT)?.args(["test", "--project=bench", "--workers=1"]).run()?);
+        }
         _ => {}
     }
-    sh::run(sh::cargo().args(["run", "--quiet", "--release", "-p", "kubarium-cli", "--", "bench"]).args(words))
+    Ok(sh::cargo().args(["run", "--quiet", "--release", "-p", "kubarium-cli", "--", "bench"]).args(words).run()?)
 }
 
 /// Playwright's command, from `tests/browser`.
 const PLAYWRIGHT: &str = "node_modules/@playwright/test/cli.js";
 
 /// A script that measures the site in `dist/`.
-fn site_script(name: &str) -> Result<Command, String> {
+fn site_script(name: &str) -> Result<Cmd<'static>> {
     setup::for_browsers()?;
     if !crate::site::dist_dir().join("index.html").is_file() {
-        return Err("there is no built site: run `cargo xtask dist` first".to_string());
+        bail!("there is no built site: run `cargo xtask dist` first");
     }
     crate::test::browser_script(name)
 }
@@ -45,13 +51,21 @@ type Figures = Vec<(String, f64, [f64; 2])>;
 /// members run on this machine with their data in memory. A simulated member waits for its disk in simulated time.
 ///
 /// If an arm fails, the error is printed and the others continue.
-fn etcd(words: Vec<String>) -> Result<(), String> {
-    let mut args = Args::new(words);
-    let keys = args.value("--keys")?.unwrap_or_else(|| "1000000".to_string());
-    let puts = args.value("--puts")?.unwrap_or_else(|| "200000".to_string());
-    args.finish()?;
+fn etcd(words: Vec<String>) -> Result<()> {
+    let mut keys = "1000000".to_owned();
+    let mut puts = "200000".to_owned();
+
+    let mut parser = Parser::from_args(words);
+    while let Some(argument) = parser.next()? {
+        match argument {
+            Long("keys") => keys = parser.value()?.string()?,
+            Long("puts") => puts = parser.value()?.string()?,
+            _ => bail!(argument.unexpected()),
+        }
+    }
+
     let plan = ["--keys", &keys, "--puts", &puts];
-    sh::run(sh::cargo().args(["build", "--quiet", "--release", "-p", "kubarium-bench"]))?;
+    sh::cargo().args(["build", "--quiet", "--release", "-p", "kubarium-bench"]).run()?;
     let mut arms = Vec::new();
     let mut failed = Vec::new();
     for arm in ["native", "traced", "wasm", "real"] {
@@ -62,25 +76,24 @@ fn etcd(words: Vec<String>) -> Result<(), String> {
                 let figure = figure(line).map(|(what, times, [millis, _])| (what, times, [millis, worked]));
                 figures.extend(figure);
             }),
-            "real" if sh::output(sh::command("etcd").arg("--version")).is_err() => {
-                Err("no etcd on this machine (`apt-get install etcd-server etcd-client`)".to_string())
+            "real" if sh::command("etcd").arg("--version").read().is_err() => {
+                Err(anyhow!("no etcd on this machine (`apt-get install etcd-server etcd-client`)"))
             }
             arm => native(arm, &plan, &mut figures),
         };
         if let Err(error) = outcome {
-            println!("the {arm} arm has failed: {error}");
+            println!("the {arm} arm has failed: {error:#}");
             failed.push(arm);
         }
         arms.push((arm, figures));
     }
     print!("{}", table(&arms));
-    if failed.is_empty() { Ok(()) } else { Err(format!("these arms have failed: {}", failed.join(", "))) }
+    if failed.is_empty() { Ok(()) } else { Err(anyhow!("these arms have failed: {}", failed.join(", "))) }
 }
 
-fn native(arm: &str, plan: &[&str], figures: &mut Figures) -> Result<(), String> {
-    let mut bench = sh::cargo();
-    bench.args(["run", "--quiet", "--release", "-p", "kubarium-bench", "--", arm]).args(plan);
-    sh::run_lines(&mut bench, |line| figures.extend(figure(line)))
+fn native(arm: &str, plan: &[&str], figures: &mut Figures) -> Result<()> {
+    let bench = sh::cargo().args(["run", "--quiet", "--release", "-p", "kubarium-bench", "--", arm]).args(plan);
+    sh::run_lines(bench, |line| figures.extend(figure(line)))
 }
 
 fn figure(line: &str) -> Option<(String, f64, [f64; 2])> {
@@ -92,19 +105,29 @@ fn figure(line: &str) -> Option<(String, f64, [f64; 2])> {
 
 /// Measures Kubernetes clusters: three nodes, two hours of them, 1,000 pods on 100 nodes, and the requested numbers of
 /// both.
-fn kubernetes(words: Vec<String>) -> Result<(), String> {
-    let mut args = Args::new(words);
-    let nodes = args.value("--nodes")?.unwrap_or_else(|| "1000".to_string());
-    let pods = args.value("--pods")?.unwrap_or_else(|| "10000".to_string());
-    let only = args.value("--only")?.unwrap_or_default();
-    let profile = args.value("--profile")?.unwrap_or_else(|| FAST.to_string());
-    args.finish()?;
+fn kubernetes(words: Vec<String>) -> Result<()> {
+    let mut nodes = "1000".to_owned();
+    let mut pods = "10000".to_owned();
+    let mut only = String::new();
+    let mut profile = FAST.to_owned();
+
+    let mut parser = Parser::from_args(words);
+    while let Some(argument) = parser.next()? {
+        match argument {
+            Long("nodes") => nodes = parser.value()?.string()?,
+            Long("pods") => pods = parser.value()?.string()?,
+            Long("only") => only = parser.value()?.string()?,
+            Long("profile") => profile = parser.value()?.string()?,
+            _ => bail!(argument.unexpected()),
+        }
+    }
+
     println!("--- native");
-    let mut bench = sh::cargo();
-    bench.args(["run", "--quiet", "--release", "-p", "kubarium-bench", "--", "kubernetes"]);
-    bench.args(["--nodes", &nodes, "--pods", &pods, "--only", &only]);
+    let bench = sh::cargo()
+        .args(["run", "--quiet", "--release", "-p", "kubarium-bench", "--", "kubernetes"])
+        .args(["--nodes", &nodes, "--pods", &pods, "--only", &only]);
     let mut native = Vec::new();
-    sh::run_lines(&mut bench, |line| native.extend(size(line, None)))?;
+    sh::run_lines(bench, |line| native.extend(size(line, None)))?;
     println!("--- wasm, profile {profile}");
     let (query, mut wasm) = (format!("nodes={nodes}&pods={pods}&only={only}"), Vec::new());
     in_chromium(&profile, &query, &mut |line, worked| wasm.extend(size(line, Some(worked))))?;
@@ -140,17 +163,26 @@ fn sizes(native: &[Size], wasm: &[Size]) -> String {
 
 /// Builds the module in the same way as the cluster's: with its profile, standard library and wasm-opt.
 /// Returns its folder.
-fn build_for_browser(profile: &str) -> Result<PathBuf, String> {
-    let mut cargo = sh::cargo();
-    cargo.args(["build", "--quiet", "--profile", profile, "--target", TARGET, "--lib", "-p", "kubarium-bench"]);
-    sh::run(setup::for_browser(&mut cargo, profile)?)?;
+fn build_for_browser(profile: &str) -> Result<PathBuf> {
+    let cargo = sh::cargo().args([
+        "build",
+        "--quiet",
+        "--profile",
+        profile,
+        "--target",
+        TARGET,
+        "--lib",
+        "-p",
+        "kubarium-bench",
+    ]);
+    setup::for_browser(cargo, profile)?.run()?;
     let module = sh::target_dir().join(TARGET).join(profile).join("kubarium_bench.wasm");
     let web = sh::target_dir().join("bench-web");
     modules::bindgen("kubarium_bench", &module, &web, modules::For::Browser)?;
     glue::shrink(&web, "kubarium_bench", modules::For::Browser)?;
     for file in ["index.html", "page.js", "worker.js"] {
         let from = sh::root().join("tests/bench/web").join(file);
-        std::fs::copy(&from, web.join(file)).map_err(|error| format!("{}: {error}", from.display()))?;
+        sh::files().copy_file(&from, web.join(file))?;
     }
     Ok(web)
 }
@@ -172,20 +204,23 @@ impl Drop for Browser {
 
 /// Runs the benchmark in Chromium's Web Worker. `hear` gets each line, and the processor time in milliseconds since the
 /// previous one.
-fn in_chromium(profile: &str, query: &str, hear: &mut dyn FnMut(&str, f64)) -> Result<(), String> {
+fn in_chromium(profile: &str, query: &str, hear: &mut dyn FnMut(&str, f64)) -> Result<()> {
     setup::for_release()?;
     setup::for_browsers()?;
     let web = build_for_browser(profile)?;
-    let (server, heard) = Server::new(static_server::listen(0)?, &web, "/")?.heard();
-    let url = format!("{}?{query}", server.url()?);
+    let (server, heard) =
+        Server::new(static_server::listen(0).map_err(Error::msg)?, &web, "/").map_err(Error::msg)?.heard();
+    let url = format!("{}?{query}", server.url().map_err(Error::msg)?);
     std::thread::spawn(move || server.run());
-    let chromium = setup::chromium().ok_or("no Chromium; `cargo xtask setup` installs it on Debian")?;
+    let chromium = setup::chromium().context("no Chromium; `cargo xtask setup` installs it on Debian")?;
     let profile = std::env::temp_dir().join(format!("kubarium-bench-{}", std::process::id()));
     let mut command = Command::new(chromium);
-    command.args(["--headless=new", "--no-sandbox", "--disable-gpu", "--no-first-run"]);
-    command.arg(format!("--user-data-dir={}", profile.display())).arg(url);
+    command
+        .args(["--headless=new", "--no-sandbox", "--disable-gpu", "--no-first-run"])
+        .arg(format!("--user-data-dir={}", profile.display()))
+        .arg(url);
     command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null());
-    let child = command.spawn().map_err(|error| format!("Chromium does not start: {error}"))?;
+    let child = command.spawn().context("Chromium does not start")?;
     let browser = Browser(child, profile);
     lines_from(&heard, &|| browser.processor_millis(), hear)
 }
@@ -202,22 +237,18 @@ impl Browser {
 }
 
 /// Reads the reports of the page until it is finished.
-fn lines_from(
-    heard: &Receiver<String>,
-    processors: &dyn Fn() -> f64,
-    hear: &mut dyn FnMut(&str, f64),
-) -> Result<(), String> {
+fn lines_from(heard: &Receiver<String>, processors: &dyn Fn() -> f64, hear: &mut dyn FnMut(&str, f64)) -> Result<()> {
     /// No single measurement takes longer, even on a slow and busy machine.
     const PATIENCE: Duration = Duration::from_secs(1_800);
     let mut before = 0.0;
     loop {
-        let line = heard.recv_timeout(PATIENCE).map_err(|_| "the page in Chromium has fallen silent")?;
+        let line = heard.recv_timeout(PATIENCE).map_err(|_| anyhow!("the page in Chromium has fallen silent"))?;
         match line.as_str() {
             "end" => return Ok(()),
             line => {
                 println!("{line}");
                 if let Some(error) = line.strip_prefix("error\t") {
-                    return Err(error.to_string());
+                    bail!("{error}");
                 }
                 let worked = processors();
                 hear(line, worked - before);

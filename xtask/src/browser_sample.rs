@@ -1,5 +1,6 @@
 //! The rotating sample of the browser tests. Each file is a kind of check, so the sample has a test of every file.
 
+use anyhow::{Context, Result};
 use serde_json::Value;
 
 /// One test in this many runs. It shares no factor with the samples of labs and notes, or those would miss some.
@@ -10,13 +11,13 @@ const STRIDE: usize = 5;
 ///
 /// # Errors
 /// If the text is not such a list.
-pub fn select(listing: &str, seed: u32) -> Result<Vec<String>, String> {
-    let listing: Value = serde_json::from_str(listing).map_err(|error| format!("the list of tests: {error}"))?;
-    let files = listing["suites"].as_array().ok_or("the list of tests has no files")?;
+pub fn select(listing: &str, seed: u32) -> Result<Vec<String>> {
+    let listing: Value = serde_json::from_str(listing).context("the list of tests")?;
+    let files = listing["suites"].as_array().context("the list of tests has no files")?;
 
     let mut chosen = Vec::new();
     for (position, file) in files.iter().enumerate() {
-        let name = file["file"].as_str().ok_or("a file in the list of tests has no name")?;
+        let name = file["file"].as_str().context("a file in the list of tests has no name")?;
         let mut lines = test_lines(file);
         lines.sort_unstable();
         lines.dedup();

@@ -2,7 +2,8 @@
 //! build.
 
 use crate::sh;
+use anyhow::Result;
 
-pub fn main(words: Vec<String>) -> Result<(), String> {
-    sh::run(sh::cargo().args(["run", "--quiet", "--release", "-p", "kubarium-chaos", "--"]).args(words))
+pub fn main(words: Vec<String>) -> Result<()> {
+    Ok(sh::cargo().args(["run", "--quiet", "--release", "-p", "kubarium-chaos", "--"]).args(words).run()?)
 }

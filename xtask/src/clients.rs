@@ -3,8 +3,8 @@
 use crate::installer::{CONDA, PIP};
 use crate::schedule::{Outcome, Tally};
 use crate::{postbuild, sh, test};
+use anyhow::Result;
 use std::path::PathBuf;
-use std::process::Command;
 
 /// The packages of conda-forge with the clients. `kubernetes-server` has a program that is built on client-go.
 const PACKAGES: [&str; 4] =
@@ -27,11 +27,11 @@ const SCRIPTS: [(&str, &str, bool); 10] = [
 ];
 
 /// Installs the current clients and servers, and returns their prefix.
-pub fn install() -> Result<PathBuf, String> {
+pub fn install() -> Result<PathBuf> {
     CONDA.install("clients", &PACKAGES)
 }
 
-pub fn step() -> Result<Outcome, String> {
+pub fn step() -> Result<Outcome> {
     if let Some(skipped) = CONDA.missing().or_else(|| PIP.missing()) {
         return Ok(skipped);
     }
@@ -44,9 +44,8 @@ pub fn step() -> Result<Outcome, String> {
     for (name, cluster, is_older) in SCRIPTS {
         let folders = [if is_older { &older } else { &current }.join("bin"), program.with_file_name("")];
         let path = std::env::join_paths(folders.into_iter().chain(std::env::split_paths(&usual)));
-        let mut up = Command::new(&program);
-        up.args(["up", cluster, "--", "bash"]).arg(scripts.join(format!("{name}.sh")));
-        match sh::run(up.env("PATH", path.map_err(|error| error.to_string())?).env("PYTHONPATH", &python)) {
+        let up = sh::command(&program).args(["up", cluster, "--", "bash"]).arg(scripts.join(format!("{name}.sh")));
+        match up.env("PATH", path?).env("PYTHONPATH", &python).run() {
             Ok(()) => tally.passed += 1,
             Err(_) => {
                 tally.failures.push(format!("{name}.sh{}", if is_older { " with the older clients" } else { "" }))

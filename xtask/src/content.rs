@@ -3,6 +3,7 @@
 
 use std::path::Path;
 
+use anyhow::Result;
 use lesson::folder::Content;
 
 use crate::{pages, sh, site};
@@ -11,12 +12,11 @@ use crate::{pages, sh, site};
 ///
 /// # Errors
 /// All files that cannot be parsed, with the lines: an invalid note must not be shipped.
-pub fn write(out: &Path, base: &str) -> Result<Content, String> {
+pub fn write(out: &Path, base: &str) -> Result<Content> {
     let source = sh::root().join("content");
-    let say = |error: std::io::Error| format!("{}: {error}", out.display());
     let content = lesson::folder::read(&source).map_err(|problems| {
         let lines: Vec<String> = problems.iter().map(|problem| format!("content/{problem}")).collect();
-        format!("the content has mistakes:\n{}", lines.join("\n"))
+        anyhow::anyhow!("the content has mistakes:\n{}", lines.join("\n"))
     })?;
     // The site only needs the tasks as one file, without their other solutions.
     for file in site::files(&source)?.into_iter().filter(|file| {
@@ -24,18 +24,18 @@ pub fn write(out: &Path, base: &str) -> Result<Content, String> {
     }) {
         let to = out.join(&file);
         if let Some(folder) = to.parent() {
-            std::fs::create_dir_all(folder).map_err(say)?;
+            sh::files().create_dir(folder)?;
         }
-        std::fs::copy(source.join(&file), to).map_err(say)?;
+        sh::files().copy_file(source.join(&file), to)?;
     }
     pages::write(&content, base, &out.join("pages"))?;
-    let index = serde_json::to_string(&content.index()).map_err(|error| error.to_string())?;
-    std::fs::write(out.join("index.json"), index).map_err(say)?;
-    std::fs::write(out.join("search.txt"), lesson::search::write(&content.passages())).map_err(say)?;
-    std::fs::write(out.join("exam.txt"), content.pool.to_text()).map_err(say)?;
-    std::fs::write(out.join("incidents.txt"), content.incidents.to_text()).map_err(say)?;
-    std::fs::write(out.join("drills.txt"), content.drills.to_text()).map_err(say)?;
-    std::fs::write(out.join("today.txt"), content.syllabus().to_text()).map_err(say)?;
+    let index = serde_json::to_string(&content.index())?;
+    sh::files().write_file(out.join("index.json"), index)?;
+    sh::files().write_file(out.join("search.txt"), lesson::search::write(&content.passages()))?;
+    sh::files().write_file(out.join("exam.txt"), content.pool.to_text())?;
+    sh::files().write_file(out.join("incidents.txt"), content.incidents.to_text())?;
+    sh::files().write_file(out.join("drills.txt"), content.drills.to_text())?;
+    sh::files().write_file(out.join("today.txt"), content.syllabus().to_text())?;
     Ok(content)
 }
 

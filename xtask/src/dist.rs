@@ -1,19 +1,27 @@
 //! `cargo xtask dist`: builds the folder for a static host, under any path.
 
-use std::path::PathBuf;
-
-use crate::args::Args;
 use crate::site::{self, Build};
 use crate::{output, setup, sh, size};
+use anyhow::{Result, bail};
+use lexopt::{Parser, prelude::*};
 
-pub fn main(words: Vec<String>) -> Result<(), String> {
-    let mut args = Args::new(words);
-    let base = match args.value("--base")? {
+pub fn main(words: Vec<String>) -> Result<()> {
+    let mut base = None;
+    let mut out = site::dist_dir();
+
+    let mut parser = Parser::from_args(words);
+    while let Some(argument) = parser.next()? {
+        match argument {
+            Long("base") => base = Some(parser.value()?.string()?),
+            Long("out") => out = sh::root().join(parser.value()?),
+            _ => bail!(argument.unexpected()),
+        }
+    }
+
+    let base = match base {
         Some(base) if base == site::ANYWHERE => base,
         base => Build::base(base)?,
     };
-    let out = args.value("--out")?.map_or_else(site::dist_dir, |out| sh::root().join(PathBuf::from(out)));
-    args.finish()?;
     output::check(&out)?;
     setup::for_release()?;
     let build = Build { out, base, dev: false };

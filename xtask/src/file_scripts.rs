@@ -1,5 +1,6 @@
 //! The scripts of the tab Files: those in `js/files` as they are, and CodeMirror (`js/editor`) as one bundle.
 
+use anyhow::Result;
 use fnv1a::Fnv64;
 use std::path::Path;
 
@@ -14,7 +15,7 @@ const BUNDLE: &str = "codemirror.js";
 
 /// Writes the scripts to a folder with a hash in its name, and returns the page with that name. During development,
 /// the site can do without the bundle, which needs Node: its editor is then a plain text field.
-pub fn write_all(out: &Path, page: &str, dev: bool) -> Result<String, String> {
+pub fn write_all(out: &Path, page: &str, dev: bool) -> Result<String> {
     let sources = sh::root().join("js/files");
     let mut scripts = Vec::new();
     for name in site::files(&sources)? {
@@ -22,19 +23,19 @@ pub fn write_all(out: &Path, page: &str, dev: bool) -> Result<String, String> {
     }
     match bundle() {
         Ok(script) => scripts.push((script, BUNDLE.into())),
-        Err(reason) if dev => println!("The tab Files gets a plain text field as its editor: {reason}"),
+        Err(reason) if dev => println!("The tab Files gets a plain text field as its editor: {reason:#}"),
         Err(reason) => return Err(reason),
     }
     let hash = scripts.iter().fold(Fnv64::EMPTY, |hash, (script, _)| hash.bytes(script.as_bytes()));
     let folder = format!("{FOLDER}{:016x}", hash.0);
-    std::fs::create_dir_all(out.join(&folder)).map_err(|error| format!("{folder}: {error}"))?;
+    sh::files().create_dir(out.join(&folder))?;
     scripts.iter().try_for_each(|(script, name)| write(&out.join(&folder).join(name), script))?;
     Ok(page.replace(PLACEHOLDER, &format!("content=\"{folder}/\"")))
 }
 
-fn bundle() -> Result<String, String> {
+fn bundle() -> Result<String> {
     setup::for_editor()?;
-    sh::output(sh::command("node").arg("bundle.mjs").current_dir(sh::root().join("js/editor")))
+    Ok(sh::command_in("js/editor", "node").arg("bundle.mjs").read()?)
 }
 
 /// Whether a file in the finished folder is one of these scripts.

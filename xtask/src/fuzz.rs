@@ -2,11 +2,11 @@
 //! checks enabled.
 
 use crate::sh;
+use anyhow::Result;
 
-pub fn main(words: Vec<String>) -> Result<(), String> {
-    let mut fuzz = sh::cargo();
+pub fn main(words: Vec<String>) -> Result<()> {
     // Overflow must be detected, and worlds must be fast.
-    fuzz.args([
+    let fuzz = sh::cargo().args([
         "run",
         "--quiet",
         "--release",
@@ -15,5 +15,5 @@ pub fn main(words: Vec<String>) -> Result<(), String> {
         "-p",
         "kubarium-fuzz",
     ]);
-    sh::run(fuzz.arg("--").args(words))
+    Ok(fuzz.arg("--").args(words).run()?)
 }

@@ -6,6 +6,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use crate::{postbuild, sh, split::Part};
+use anyhow::{Context, Result};
 
 /// The module that the split files import from, and the one that the merged file imports from.
 const CUT: &str = "__wasm_split";
@@ -13,7 +14,7 @@ const GATHERED: &str = "console";
 
 /// Merges code that several parts share into the file of `host`, which has to load before them, and updates their file
 /// lists. Only code that is used by `guests` and no other parts is merged.
-pub fn gather(parts: &mut [Part], host: &str, guests: &[&str], folder: &Path) -> Result<(), String> {
+pub fn gather(parts: &mut [Part], host: &str, guests: &[&str], folder: &Path) -> Result<()> {
     let first = format!("split_{host}");
     let shared = shared(parts, |part| part == host || guests.contains(&part));
     let whole = folder.join(format!("{first}.wasm"));
@@ -29,7 +30,7 @@ pub fn gather(parts: &mut [Part], host: &str, guests: &[&str], folder: &Path) ->
 
 /// Merges the shared files into one for each part: the first in `order` that uses them. Parts that are not listed come
 /// last. A part may then load some code of an earlier one, but with a few requests instead of a hundred.
-pub fn bundle(parts: &mut [Part], order: &[&str], folder: &Path) -> Result<(), String> {
+pub fn bundle(parts: &mut [Part], order: &[&str], folder: &Path) -> Result<()> {
     for (owner, files) in bundles(parts, order) {
         let bundle = format!("shared_{owner}");
         let example = folder.join(format!("split_{owner}.wasm"));
@@ -62,20 +63,19 @@ fn bundles(parts: &[Part], order: &[&str]) -> Vec<(String, Vec<String>)> {
 
 /// Merges files of the folder into `out`. They only import the memory, table and stack of the main module, as `example`
 /// does. The merged file gets them from a single place, so that there is only one memory.
-fn merge<'a>(example: &Path, files: impl Iterator<Item = &'a String>, out: &Path, folder: &Path) -> Result<(), String> {
-    let text = sh::output(sh::command("wasm-dis").args(FEATURES).arg(example))?;
+fn merge<'a>(example: &Path, files: impl Iterator<Item = &'a String>, out: &Path, folder: &Path) -> Result<()> {
+    let text = sh::command("wasm-dis").args(FEATURES).arg(example).read()?;
     let hub = folder.join("hub.wat");
     postbuild::write(&hub, &hub_text(&text))?;
 
-    let mut merge = sh::command("wasm-merge");
-    merge.args(FEATURES).arg("-g").arg(&hub).arg(CUT);
+    let mut merge = sh::command("wasm-merge").args(FEATURES).arg("-g").arg(&hub).arg(CUT);
     for file in files {
-        merge.arg(folder.join(format!("{file}.wasm"))).arg(file);
+        merge = merge.arg(folder.join(format!("{file}.wasm"))).arg(file);
     }
 
     let merged = folder.join("merged.wasm");
-    sh::output(merge.arg("-o").arg(&merged))?;
-    std::fs::rename(&merged, out).map_err(|error| format!("{}: {error}", merged.display()))
+    merge.arg("-o").arg(&merged).run()?;
+    std::fs::rename(&merged, out).with_context(|| merged.display().to_string())
 }
 
 /// The files that belong to no single part, and are used only by these parts.

@@ -7,6 +7,7 @@ use std::path::Path;
 use std::process::{Command, Stdio};
 
 use crate::{archive, sh, site, test};
+use anyhow::{Result, anyhow, ensure};
 
 /// Lines for the console, and a text that must be in the output.
 const ETCD: (&str, &str) = ("etcdctl put greeting hello && etcdctl get greeting --print-value-only", "hello");
@@ -21,19 +22,18 @@ const QUICK_BUILD: [(&str, &str); 5] = [
 ];
 
 /// Tests a way to install, in a folder of its own.
-pub fn check(way: impl FnOnce(&Path) -> Result<(), String>) -> Result<(), String> {
+pub fn check(way: impl FnOnce(&Path) -> Result<()>) -> Result<()> {
     // Users may have a space in their paths.
     let folder = std::env::temp_dir().join(format!("kubarium install {}", std::process::id()));
-    let say = |error: std::io::Error| format!("{}: {error}", folder.display());
-    std::fs::create_dir_all(&folder).map_err(say)?;
+    sh::files().create_dir(&folder)?;
     let done = way(&folder.join("installed"));
-    std::fs::remove_dir_all(&folder).map_err(say)?;
+    sh::files().remove_path(&folder)?;
     done
 }
 
 /// Unpacks an archive and starts its program. The program comes from the test build: an optimized one takes minutes to
 /// build, and is packed in the same way. The site must be built.
-pub fn from_archive(folder: &Path) -> Result<(), String> {
+pub fn from_archive(folder: &Path) -> Result<()> {
     let host = archive::host()?;
     let name = archive::name(&host);
     let file = folder.join("kubarium.tar.gz");
@@ -43,13 +43,13 @@ pub fn from_archive(folder: &Path) -> Result<(), String> {
 }
 
 /// Unpacks an archive into a folder, which need not exist.
-pub fn unpack(file: &Path, folder: &Path) -> Result<(), String> {
-    std::fs::create_dir_all(folder).map_err(words)?;
-    sh::run(Command::new("tar").arg("-xzf").arg(file).arg("-C").arg(folder))
+pub fn unpack(file: &Path, folder: &Path) -> Result<()> {
+    sh::files().create_dir(folder)?;
+    Ok(sh::command("tar").arg("-xzf").arg(file).arg("-C").arg(folder).run()?)
 }
 
 /// Unpacks the archive with the top folder `name`, runs scripts with its program, and lets it serve the site.
-pub fn try_archive(file: &Path, name: &str, folder: &Path) -> Result<(), String> {
+pub fn try_archive(file: &Path, name: &str, folder: &Path) -> Result<()> {
     unpack(file, folder)?;
     let program = folder.join(name).join("bin/kubarium");
     works(&program)?;
@@ -58,76 +58,68 @@ pub fn try_archive(file: &Path, name: &str, folder: &Path) -> Result<(), String>
         println!("ok      the archive's program runs scripts and serves the site");
         Ok(())
     } else {
-        Err(format!("`kubarium serve` answered with {:?}", page.lines().next().unwrap_or_default()))
+        Err(anyhow!("`kubarium serve` answered with {:?}", page.lines().next().unwrap_or_default()))
     }
 }
 
 /// Runs `cargo install --git` on the last commit, but with a quick build, since an optimized one takes minutes longer.
-pub fn from_repository(folder: &Path) -> Result<(), String> {
+pub fn from_repository(folder: &Path) -> Result<()> {
     let url = format!("file://{}", sh::root().display().to_string().replace(' ', "%20"));
-    let mut install = Command::new(std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
-    install.args(["install", "--locked", "--debug", "--git", &url, "kubarium-cli", "--root"]).arg(folder);
-    install.envs(QUICK_BUILD);
     // Only git itself can read a shallow checkout.
-    let is_shallow = sh::output(sh::command("git").args(["rev-parse", "--is-shallow-repository"]))?;
-    install.env("CARGO_NET_GIT_FETCH_WITH_CLI", is_shallow.trim());
-    sh::run(install.current_dir(folder.parent().unwrap_or(folder)))?;
+    let is_shallow = sh::command("git").args(["rev-parse", "--is-shallow-repository"]).read()?;
+
+    sh::command_in(folder.parent().unwrap_or(folder), sh::cargo_program())
+        .args(["install", "--locked", "--debug", "--git", &url, "kubarium-cli", "--root"])
+        .arg(folder)
+        .envs(QUICK_BUILD)
+        .env("CARGO_NET_GIT_FETCH_WITH_CLI", is_shallow)
+        .run()?;
+
     let program = folder.join("bin/kubarium");
     works(&program)?;
     works(&folder.join("bin/kubarium-cli"))?;
     match served(&program) {
-        Err(words) if words.contains("archive") => {
+        Err(error) if error.to_string().contains("archive") => {
             println!("ok      the installed program runs scripts, and says where the site is to be had");
             Ok(())
         }
-        Err(words) => Err(format!("without a site `kubarium serve` says only {words:?}")),
-        Ok(_) => Err("`kubarium serve` serves a site that was not installed".to_string()),
+        Err(error) => Err(error.context("without a site, `kubarium serve` does not name the archive")),
+        Ok(_) => Err(anyhow!("`kubarium serve` serves a site that was not installed")),
     }
 }
 
 /// Runs a script in an etcd cluster, and in a Kubernetes cluster.
-fn works(program: &Path) -> Result<(), String> {
+fn works(program: &Path) -> Result<()> {
     for (options, (script, expected)) in [(&["run", "-"][..], ETCD), (&["run", "--kubernetes", "-"], KUBERNETES)] {
-        let mut command = Command::new(program);
-        let mut child = command.args(options).stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().map_err(words)?;
-        if let Some(mut stdin) = child.stdin.take() {
-            writeln!(stdin, "{script}").map_err(words)?;
-        }
-        let output = child.wait_with_output().map_err(words)?;
-        let text = String::from_utf8_lossy(&output.stdout);
-        if !output.status.success() || !text.contains(expected) {
-            return Err(format!("`{}` printed {text:?} ({})", sh::line(&command), output.status));
-        }
+        let command = sh::command_in(std::env::temp_dir(), program).args(options).stdin(format!("{script}\n"));
+        let text = command.read()?;
+        ensure!(text.contains(expected), "`{command}` printed {text:?}");
     }
     Ok(())
 }
 
 /// The front page as served by the program, or the error message.
-fn served(program: &Path) -> Result<String, String> {
+fn served(program: &Path) -> Result<String> {
     let mut command = Command::new(program);
     command.args(["serve", "--port", "0"]).stdout(Stdio::piped()).stderr(Stdio::piped());
-    let mut child = command.spawn().map_err(words)?;
+    let mut child = command.spawn()?;
     let mut told = String::new();
     if let Some(stdout) = child.stdout.take() {
-        BufReader::new(stdout).read_line(&mut told).map_err(words)?;
+        BufReader::new(stdout).read_line(&mut told)?;
     }
     let page = told.split("http://").nth(1).and_then(|rest| rest.split('/').next()).map(fetch);
     if page.is_some() {
-        child.kill().map_err(words)?;
+        child.kill()?;
     }
-    let output = child.wait_with_output().map_err(words)?;
-    page.unwrap_or_else(|| Err(String::from_utf8_lossy(&output.stderr).into_owned()))
+    let output = child.wait_with_output()?;
+    page.unwrap_or_else(|| Err(anyhow!("{}", String::from_utf8_lossy(&output.stderr))))
 }
 
-fn fetch(address: &str) -> Result<String, String> {
-    let mut stream = TcpStream::connect(address).map_err(words)?;
-    write!(stream, "GET / HTTP/1.1\r\nHost: {address}\r\n\r\n").map_err(words)?;
-    stream.shutdown(Shutdown::Write).map_err(words)?;
+fn fetch(address: &str) -> Result<String> {
+    let mut stream = TcpStream::connect(address)?;
+    write!(stream, "GET / HTTP/1.1\r\nHost: {address}\r\n\r\n")?;
+    stream.shutdown(Shutdown::Write)?;
     let mut answer = Vec::new();
-    stream.read_to_end(&mut answer).map_err(words)?;
+    stream.read_to_end(&mut answer)?;
     Ok(String::from_utf8_lossy(&answer).into_owned())
-}
-
-fn words(error: std::io::Error) -> String {
-    error.to_string()
 }

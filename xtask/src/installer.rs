@@ -4,6 +4,7 @@ use std::path::PathBuf;
 
 use crate::schedule::Outcome;
 use crate::{postbuild, sh};
+use anyhow::Result;
 
 /// A package manager.
 pub struct Installer {
@@ -33,16 +34,17 @@ pub const PIP: Installer = Installer {
 impl Installer {
     /// The outcome of a step that needs it, if this machine does not have it.
     pub fn missing(&self) -> Option<Outcome> {
-        let works = cfg!(target_os = "linux") && sh::output(sh::command(self.program).args(self.probe)).is_ok();
+        let works =
+            cfg!(target_os = "linux") && sh::command(self.program).args(self.probe).ignore_stderr().read().is_ok();
         (!works).then(|| Outcome::Skipped(format!("it needs Linux and {}", self.name)))
     }
 
     /// Installs pinned packages into `target/FOLDER` unless they are there, and returns that path.
-    pub fn install(&self, folder: &str, packages: &[&str]) -> Result<PathBuf, String> {
+    pub fn install(&self, folder: &str, packages: &[&str]) -> Result<PathBuf> {
         let prefix = sh::target_dir().join(folder);
         let installed = prefix.join("kubarium-packages");
         if std::fs::read_to_string(&installed).ok() != Some(packages.join(" ")) {
-            sh::run(sh::command(self.program).args(self.install).arg(&prefix).args(packages))?;
+            sh::command(self.program).args(self.install).arg(&prefix).args(packages).run()?;
             postbuild::write(&installed, &packages.join(" "))?;
         }
         Ok(prefix)

@@ -4,6 +4,7 @@
 use std::path::{Path, PathBuf};
 use std::time::{Duration, SystemTime};
 
+use anyhow::Result;
 use serde_json::json;
 
 use crate::postbuild::{read, write};
@@ -16,7 +17,7 @@ const POLL_INTERVAL: Duration = Duration::from_millis(100);
 const TEXTS: [&str; 2] = ["content", "docs"];
 
 /// Writes the script and its status to the folder of a build, and returns the page with that script.
-pub fn install(out: &Path, page: &str) -> Result<String, String> {
+pub fn install(out: &Path, page: &str) -> Result<String> {
     package::copy(&sh::root().join("js").join(SCRIPT), &out.join(SCRIPT))?;
     announce(out, None)?;
     Ok(page.replacen("</head>", &format!("<script type=\"module\" src=\"{SCRIPT}\"></script></head>"), 1))
@@ -31,7 +32,7 @@ pub fn watch(out: &Path, base: &str) -> ! {
         let saved = modification_times(&TEXTS);
         if saved != rendered {
             rendered = saved;
-            refresh(out, base).unwrap_or_else(|error| eprintln!("error: {error}"));
+            refresh(out, base).unwrap_or_else(|error| eprintln!("error: {error:#}"));
         }
     }
 }
@@ -40,19 +41,19 @@ pub fn watch(out: &Path, base: &str) -> ! {
 ///
 /// # Errors
 /// If the folder cannot be written.
-pub fn refresh(out: &Path, base: &str) -> Result<(), String> {
-    let problem = render(out, base).err();
+pub fn refresh(out: &Path, base: &str) -> Result<()> {
+    let problem = render(out, base).err().map(|error| format!("{error:#}"));
     println!("{}", problem.as_deref().unwrap_or("The content is up to date."));
     announce(out, problem)
 }
 
-fn render(out: &Path, base: &str) -> Result<(), String> {
+fn render(out: &Path, base: &str) -> Result<()> {
     let content = content::write(&out.join("content"), base)?;
     let blank_page = read(&out.join(prerender::BLANK_PAGE))?;
     prerender::write_all(&content, &blank_page, out, base)
 }
 
-fn announce(out: &Path, problem: Option<String>) -> Result<(), String> {
+fn announce(out: &Path, problem: Option<String>) -> Result<()> {
     let status = json!({ "build": format!("{:?}", SystemTime::now()), "problem": problem });
     write(&out.join(STATUS), &status.to_string())
 }

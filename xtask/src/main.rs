@@ -4,10 +4,10 @@
 
 #![forbid(unsafe_code)]
 
+use anyhow::{Result, anyhow, bail};
 use std::process::ExitCode;
 
 mod archive;
-mod args;
 mod bench;
 mod browser_sample;
 mod chaos;
@@ -106,6 +106,13 @@ usage: cargo xtask COMMAND
   chaos [--seeds N] [--from SEED]        give Kubernetes random work and faults, and check that it recovers
   storm --seeds N [--from SEED]          cause random faults in etcd, and check the answers that its clients get";
 
+fn without_arguments(words: Vec<String>, command: fn() -> Result<()>) -> Result<()> {
+    match words.first() {
+        Some(word) => bail!("unexpected argument {word:?}; `cargo xtask help` lists what there is"),
+        None => command(),
+    }
+}
+
 fn main() -> ExitCode {
     let mut words = std::env::args().skip(1);
     let command = words.next().unwrap_or_default();
@@ -118,13 +125,13 @@ fn main() -> ExitCode {
         "archive" => archive::main(rest),
         "package" => package::main(rest),
         "release" => release::main(rest),
-        "screenshot" => screenshot::main(rest),
+        "screenshot" => without_arguments(rest, screenshot::main),
         "size" => size::main(rest),
-        "tidy" => tidy::main(rest),
+        "tidy" => without_arguments(rest, tidy::main),
         "codegen" => codegen::main(rest),
-        "trunk" => trunk::main(rest),
-        "licenses" => third_party::main(rest),
-        "setup" => setup::main(rest),
+        "trunk" => without_arguments(rest, trunk::main),
+        "licenses" => without_arguments(rest, third_party::main),
+        "setup" => without_arguments(rest, setup::main),
         "bench" => bench::main(rest),
         "labs" => labs::main(rest),
         "conformance" => conformance::main(rest),
@@ -138,12 +145,12 @@ fn main() -> ExitCode {
             println!("{USAGE}");
             Ok(())
         }
-        unknown => Err(format!("there is no command {unknown:?}\n\n{USAGE}")),
+        unknown => Err(anyhow!("there is no command {unknown:?}\n\n{USAGE}")),
     };
     match result {
         Ok(()) => ExitCode::SUCCESS,
-        Err(message) => {
-            eprintln!("error: {message}");
+        Err(error) => {
+            eprintln!("error: {error:#}");
             ExitCode::FAILURE
         }
     }

@@ -1,8 +1,11 @@
-//! Minifies the scripts and styles of a release with esbuild. A build for development keeps them, and needs no Node.
+//! Bundles and minifies the scripts and styles of a release with esbuild. A build for development needs no Node.
 
 use std::path::Path;
 
-use crate::postbuild::write;
+use anyhow::Result;
+use xshell::Cmd;
+
+use crate::postbuild::read;
 use crate::sh;
 
 #[derive(Clone, Copy)]
@@ -11,21 +14,42 @@ pub enum Minifier {
     Esbuild,
 }
 
+fn esbuild() -> Cmd<'static> {
+    sh::command(sh::root().join("js/editor/node_modules/.bin/esbuild")).args(["--target=es2022", "--charset=utf8"])
+}
+
 impl Minifier {
-    /// Minifies a script or a stylesheet, as the extension of `name` says. It is written to the folder `scratch` meanwhile.
-    pub fn apply(self, text: String, name: &str, scratch: &Path) -> Result<String, String> {
-        if matches!(self, Self::Off) {
-            return Ok(text);
-        }
-
-        let file = scratch.join(name);
-        write(&file, &text)?;
-
-        let mut esbuild = sh::command(sh::root().join("js/editor/node_modules/.bin/esbuild"));
-        esbuild.arg(&file).args(["--minify", "--format=esm", "--target=es2022", "--charset=utf8"]);
-        let minified = sh::output(&mut esbuild);
-
-        std::fs::remove_file(&file).map_err(|error| format!("{}: {error}", file.display()))?;
-        minified
+    pub fn of_build(is_for_development: bool) -> Self {
+        if is_for_development { Self::Off } else { Self::Esbuild }
     }
+
+    pub fn stylesheet(self, text: String) -> Result<String> {
+        match self {
+            Self::Off => Ok(text),
+            Self::Esbuild => Ok(esbuild().args(["--loader=css", "--minify"]).stdin(text).read()?),
+        }
+    }
+
+    /// A script with the modules that it imports, as one file. That loads sooner, and other pages can copy it.
+    pub fn script(self, file: &Path) -> Result<String> {
+        match self {
+            Self::Off => with_imports(file),
+            Self::Esbuild => Ok(esbuild().arg(file).args(["--bundle", "--minify", "--format=esm"]).read()?),
+        }
+    }
+}
+
+/// Puts each module in the place of its `import`.
+fn with_imports(file: &Path) -> Result<String> {
+    let mut script = String::new();
+    for line in read(file)?.split_inclusive('\n') {
+        let Some(path) = line.strip_prefix("import ").and_then(|rest| rest.split('\'').nth(1)) else {
+            script += line;
+            continue;
+        };
+        let module = read(&file.with_file_name(path))?;
+        let lines = module.split_inclusive('\n').filter(|line| !line.starts_with("import "));
+        script.extend(lines.map(|line| line.strip_prefix("export ").unwrap_or(line)));
+    }
+    Ok(script)
 }

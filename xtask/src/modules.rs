@@ -5,6 +5,7 @@
 
 use std::path::{Path, PathBuf};
 
+use anyhow::{Context, Result, anyhow};
 use wasm_bindgen_cli_support::Bindgen;
 
 use crate::split::{self, Sharing};
@@ -67,7 +68,7 @@ const MODULES: [Module; 4] = [
 ];
 
 /// Builds all modules, with the quick profile or as shipped, and returns the folders with their files.
-pub fn build(quick: bool) -> Result<Vec<PathBuf>, String> {
+pub fn build(quick: bool) -> Result<Vec<PathBuf>> {
     compile(quick)?;
 
     // Two at a time, because each step uses one processor.
@@ -76,9 +77,9 @@ pub fn build(quick: bool) -> Result<Vec<PathBuf>, String> {
         std::thread::scope(|scope| {
             let started: Vec<_> = pair.iter().map(|module| scope.spawn(|| module.finish(quick))).collect();
             for module in started {
-                folders.push(module.join().unwrap_or_else(|_| Err("preparing a module has crashed".to_string()))?);
+                folders.push(module.join().unwrap_or_else(|_| Err(anyhow!("preparing a module has crashed")))?);
             }
-            Ok::<(), String>(())
+            anyhow::Ok(())
         })?;
     }
     if quick {
@@ -91,9 +92,9 @@ pub fn build(quick: bool) -> Result<Vec<PathBuf>, String> {
 }
 
 /// Divides the worker's modules, which are in these folders, and returns the folder with all their files.
-fn divide(modules: &[Module], folders: Vec<PathBuf>) -> Result<PathBuf, String> {
+fn divide(modules: &[Module], folders: Vec<PathBuf>) -> Result<PathBuf> {
     let fingerprints = modules.iter().map(|module| fingerprint(&module.linked(module.profile)));
-    let made_from = fingerprints.collect::<Result<String, String>>()?;
+    let made_from = fingerprints.collect::<Result<String>>()?;
 
     // Cutting a module into parts moves its data.
     let describe = |(module, folder): (&Module, PathBuf)| {
@@ -111,11 +112,7 @@ fn divide(modules: &[Module], folders: Vec<PathBuf>) -> Result<PathBuf, String> 
 
 /// Returns the folder with the finished files below `folder`. Unless they are made from the same inputs, `make` first
 /// gets both folders, empty.
-fn cached(
-    folder: &Path,
-    made_from: &str,
-    make: impl FnOnce(&Path, &Path) -> Result<(), String>,
-) -> Result<PathBuf, String> {
+fn cached(folder: &Path, made_from: &str, make: impl FnOnce(&Path, &Path) -> Result<()>) -> Result<PathBuf> {
     let files = folder.join(FILES);
     // Written last, so that an interrupted step is repeated.
     let stamp = folder.join("made-from");
@@ -124,9 +121,9 @@ fn cached(
     }
 
     if folder.exists() {
-        std::fs::remove_dir_all(folder).map_err(|error| format!("{}: {error}", folder.display()))?;
+        sh::files().remove_path(folder)?;
     }
-    std::fs::create_dir_all(&files).map_err(|error| format!("{}: {error}", files.display()))?;
+    sh::files().create_dir(&files)?;
 
     make(folder, &files)?;
     postbuild::write(&stamp, made_from)?;
@@ -135,25 +132,24 @@ fn cached(
 
 /// Calls Cargo once for all modules with the same profile, so that it compiles shared crates once and links in
 /// parallel.
-fn compile(quick: bool) -> Result<(), String> {
+fn compile(quick: bool) -> Result<()> {
     let profiles: &[&str] = if quick { &[QUICK] } else { &[FAST, "wasm"] };
     for (at, profile) in profiles.iter().enumerate() {
         let modules: Vec<&Module> = MODULES.iter().filter(|module| quick || module.profile == *profile).collect();
         let names: Vec<&str> = modules.iter().map(|module| module.name).collect();
         println!("build: compiling {} (profile {profile}, {} of {})", names.join(", "), at + 1, profiles.len());
-        let mut cargo = sh::cargo();
-        cargo.args(["build", "--locked", "--profile", profile, "--target", TARGET]);
+        let mut cargo = sh::cargo().args(["build", "--locked", "--profile", profile, "--target", TARGET]);
         for module in modules {
-            cargo.args(["-p", module.package, "--bin", module.name]);
+            cargo = cargo.args(["-p", module.package, "--bin", module.name]);
         }
-        sh::run(setup::for_browser(&mut cargo, profile)?)?;
+        setup::for_browser(cargo, profile)?.run()?;
     }
     Ok(())
 }
 
 impl Module {
     /// Creates the files of the module, if the linker's output has changed, and returns their folder.
-    fn finish(&self, quick: bool) -> Result<PathBuf, String> {
+    fn finish(&self, quick: bool) -> Result<PathBuf> {
         let profile = if quick { QUICK } else { self.profile };
         let linked = self.linked(profile);
         let folder = sh::target_dir().join("modules").join(profile).join(self.name);
@@ -169,7 +165,7 @@ impl Module {
         sh::target_dir().join(TARGET).join(profile).join(format!("{}.wasm", self.name))
     }
 
-    fn make(&self, linked: &Path, folder: &Path, files: &Path, quick: bool) -> Result<(), String> {
+    fn make(&self, linked: &Path, folder: &Path, files: &Path, quick: bool) -> Result<()> {
         let main = folder.join("main.wasm");
         if let Some(sharing) = self.parts {
             // Merging shared code reduces the download, but needs the tools of a release build.
@@ -189,11 +185,11 @@ impl Module {
 
 /// Writes the module `linked` to `main` without the relocations, which only the linker and the splitting need: they are
 /// half of its size.
-fn without_relocations(linked: &Path, main: &Path) -> Result<(), String> {
-    let input = std::fs::read(linked).map_err(|error| format!("{}: {error}", linked.display()))?;
+fn without_relocations(linked: &Path, main: &Path) -> Result<()> {
+    let input = sh::files().read_binary_file(linked)?;
     let mut module = wasm_encoder::Module::new();
     for payload in wasmparser::Parser::new(0).parse_all(&input) {
-        let payload = payload.map_err(|error| format!("{}: {error}", linked.display()))?;
+        let payload = payload.with_context(|| linked.display().to_string())?;
         let is_for_linker = matches!(
             &payload,
             wasmparser::Payload::CustomSection(custom)
@@ -203,7 +199,7 @@ fn without_relocations(linked: &Path, main: &Path) -> Result<(), String> {
             module.section(&wasm_encoder::RawSection { id, data: &input[range.start as usize..range.end as usize] });
         }
     }
-    std::fs::write(main, module.finish()).map_err(|error| format!("{}: {error}", main.display()))
+    Ok(sh::files().write_file(main, module.finish())?)
 }
 
 /// The environment of a module.
@@ -218,24 +214,24 @@ pub enum For {
 }
 
 /// Writes the final wasm file and the script of the program `linked` to the folder `out`. Both have the program's name.
-pub fn bindgen(name: &str, linked: &Path, out: &Path, runs: For) -> Result<(), String> {
+pub fn bindgen(name: &str, linked: &Path, out: &Path, runs: For) -> Result<()> {
     let mut bindgen = Bindgen::new();
     bindgen.input_path(linked).out_name(name).typescript(false);
     bindgen.keep_lld_exports(matches!(runs, For::BrowserWithParts));
     bindgen.demangle(!matches!(runs, For::BrowserWithNames));
     let done = bindgen.web(true).and_then(|bindgen| bindgen.generate(out));
-    done.map_err(|error| format!("{}: wasm-bindgen: {error:#}", linked.display()))
+    done.map_err(|error| anyhow!("{}: wasm-bindgen: {error:#}", linked.display()))
 }
 
 /// A fingerprint of a module's inputs: the linker's output, and this program with its scripts.
-fn fingerprint(linked: &Path) -> Result<String, String> {
-    let own = std::env::current_exe().map_err(|error| format!("this program's own file: {error}"))?;
+fn fingerprint(linked: &Path) -> Result<String> {
+    let own = std::env::current_exe().context("this program's own file")?;
     let scripts = ["xtask/glue.mjs", "xtask/compress.mjs", "xtask/trial.mjs", "js/fetch-parts.js"]
         .map(|name| sh::root().join(name));
     let mut text = String::new();
     for file in [linked.to_path_buf(), own].iter().chain(&scripts) {
-        let data = std::fs::metadata(file).map_err(|error| format!("{}: {error}", file.display()))?;
-        let changed = data.modified().map_err(|error| format!("{}: {error}", file.display()))?;
+        let data = std::fs::metadata(file).with_context(|| file.display().to_string())?;
+        let changed = data.modified().with_context(|| file.display().to_string())?;
         text.push_str(&format!("{} {} {changed:?}\n", file.display(), data.len()));
     }
     Ok(text)

@@ -1,5 +1,6 @@
 //! The service worker, which caches files in the browser, so that the site works without a network.
 
+use anyhow::Result;
 use fnv1a::Fnv64;
 use std::path::{Path, PathBuf};
 
@@ -10,13 +11,13 @@ use crate::{file_scripts, sh, worker};
 pub const SCRIPT: &str = "service-worker.js";
 
 /// Writes the script for the finished folder.
-pub fn write_script(out: &Path) -> Result<(), String> {
+pub fn write_script(out: &Path) -> Result<()> {
     let files: Vec<PathBuf> = plain_files(out)?.into_iter().filter(|file| is_kept(file)).collect();
     // The name of the build, which changes with the cached files.
     let mut hash = Fnv64::EMPTY;
     for file in &files {
         hash = hash.bytes(file.to_string_lossy().as_bytes());
-        hash = hash.bytes(&std::fs::read(out.join(file)).map_err(|error| format!("{}: {error}", file.display()))?);
+        hash = hash.bytes(&sh::files().read_binary_file(out.join(file))?);
     }
     let text = read(&sh::root().join("js").join(SCRIPT))?;
     write(&out.join(SCRIPT), &script(&text, hash.0, &files))

@@ -1,5 +1,7 @@
 //! Output folders. A build replaces its folder, so it refuses one that holds anything that it did not write.
 
+use crate::sh;
+use anyhow::{Context, Result, anyhow};
 use std::fs;
 use std::io::{self, ErrorKind};
 use std::path::Path;
@@ -13,10 +15,10 @@ const DISPOSABLE: [&str; 3] = [".DS_Store", "Thumbs.db", "desktop.ini"];
 ///
 /// # Errors
 /// If it cannot be read, or holds something that no build has written.
-pub fn check(folder: &Path) -> Result<(), String> {
-    match foreign_entry(folder).map_err(|error| describe(folder, &error))? {
+pub fn check(folder: &Path) -> Result<()> {
+    match foreign_entry(folder).with_context(|| folder.display().to_string())? {
         None => Ok(()),
-        Some(name) => Err(format!(
+        Some(name) => Err(anyhow!(
             "{} holds {name}, which no build has written, and a build replaces its whole folder; \
              name a new or empty folder, or move your files away",
             folder.display()
@@ -28,19 +30,18 @@ pub fn check(folder: &Path) -> Result<(), String> {
 ///
 /// # Errors
 /// Those of [`check`], of `fill` and of the file system.
-pub fn replace<T>(folder: &Path, fill: impl FnOnce() -> Result<T, String>) -> Result<T, String> {
-    let failed = |error| describe(folder, &error);
+pub fn replace<T>(folder: &Path, fill: impl FnOnce() -> Result<T>) -> Result<T> {
     check(folder)?;
 
     if folder.exists() {
-        fs::remove_dir_all(folder).map_err(failed)?;
+        sh::files().remove_path(folder)?;
     }
-    fs::create_dir_all(folder).map_err(failed)?;
-    fs::write(folder.join(INVENTORY), "").map_err(failed)?;
+    sh::files().create_dir(folder)?;
+    sh::files().write_file(folder.join(INVENTORY), "")?;
 
     let result = fill();
-    let written = entries(folder).map_err(failed)?;
-    fs::write(folder.join(INVENTORY), written.join("\n")).map_err(failed)?;
+    let written = entries(folder)?;
+    sh::files().write_file(folder.join(INVENTORY), written.join("\n"))?;
     result
 }
 
@@ -83,16 +84,12 @@ fn entries(folder: &Path) -> io::Result<Vec<String>> {
     Ok(names)
 }
 
-fn describe(folder: &Path, error: &io::Error) -> String {
-    format!("{}: {error}", folder.display())
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::{postbuild::write, sh};
 
-    fn build(folder: &Path, file: &str) -> Result<(), String> {
+    fn build(folder: &Path, file: &str) -> Result<()> {
         replace(folder, || write(&folder.join(file), "built"))
     }
 
@@ -114,7 +111,7 @@ mod tests {
         assert_eq!(entries(&folder).unwrap(), [INVENTORY, "second.html"]);
 
         write(&folder.join("CNAME"), "mine").unwrap();
-        assert!(build(&folder, "third.html").unwrap_err().contains("holds CNAME"));
+        assert!(build(&folder, "third.html").unwrap_err().to_string().contains("holds CNAME"));
         assert_eq!(entries(&folder).unwrap(), [INVENTORY, "CNAME", "second.html"]);
     }
 
@@ -124,7 +121,7 @@ mod tests {
         let folder = scratch.path();
 
         let half_way = replace(folder, || write(&folder.join("half.html"), "").and_then(|()| check(folder)));
-        assert_eq!(half_way, Ok(()));
+        half_way.unwrap();
     }
 
     #[test]
@@ -134,9 +131,9 @@ mod tests {
 
         write(&folder.join("index.html"), "<meta name=\"kubarium-worker\">").unwrap();
         write(&folder.join("_headers"), "").unwrap();
-        assert_eq!(check(folder), Ok(()));
+        check(folder).unwrap();
 
         fs::create_dir(folder.join(".git")).unwrap();
-        assert!(check(folder).unwrap_err().contains("holds .git"));
+        assert!(check(folder).unwrap_err().to_string().contains("holds .git"));
     }
 }

@@ -3,9 +3,10 @@
 
 use std::path::{Path, PathBuf};
 
+use anyhow::{Context, Result, bail};
+use lexopt::{Parser, prelude::*};
 use serde_json::{Value, json};
 
-use crate::args::Args;
 use crate::postbuild::{read, write};
 use crate::site::{self, Build};
 use crate::{output, setup, sh, third_party};
@@ -22,11 +23,19 @@ const SOURCES: [(&str, &str); 8] = [
     ("NOTICE", "NOTICE"),
 ];
 
-pub fn main(words: Vec<String>) -> Result<(), String> {
-    let mut args = Args::new(words);
-    let out = args.value("--out")?.map_or_else(|| sh::target_dir().join("package"), |out| sh::root().join(out));
-    let dev = args.switch("--dev");
-    args.finish()?;
+pub fn main(words: Vec<String>) -> Result<()> {
+    let mut out = sh::target_dir().join("package");
+    let mut dev = false;
+
+    let mut parser = Parser::from_args(words);
+    while let Some(argument) = parser.next()? {
+        match argument {
+            Long("out") => out = sh::root().join(parser.value()?),
+            Long("dev") => dev = true,
+            _ => bail!(argument.unexpected()),
+        }
+    }
+
     if dev { setup::for_build() } else { setup::for_release() }?;
     let folder = out.join("kubarium");
     let file = output::replace(&folder, || {
@@ -38,18 +47,17 @@ pub fn main(words: Vec<String>) -> Result<(), String> {
 }
 
 /// Completes a folder that has the site in `site`, writes the package to `out`, and returns its path.
-pub fn pack(folder: &Path, out: &Path) -> Result<PathBuf, String> {
+pub fn pack(folder: &Path, out: &Path) -> Result<PathBuf> {
     for (from, to) in SOURCES {
         copy(&sh::root().join(from), &folder.join(to))?;
     }
     write(&folder.join(third_party::FILE), &third_party::licenses()?)?;
     let manifest = manifest(&read(&sh::root().join("npm/package.json"))?)?;
     write(&folder.join("package.json"), &manifest)?;
-    let mut npm = sh::command("npm");
-    npm.args(["pack", "--json", "--pack-destination"]).arg(out).current_dir(folder);
-    let said = sh::output(&mut npm)?;
-    let said: Value = serde_json::from_str(&said).map_err(|error| format!("`npm pack` said {said:?}: {error}"))?;
-    let name = said[0]["filename"].as_str().ok_or("`npm pack` names no file")?;
+    let npm = sh::command_in(folder, "npm").args(["pack", "--json", "--pack-destination"]).arg(out);
+    let said = npm.read()?;
+    let said: Value = serde_json::from_str(&said).with_context(|| format!("`npm pack` said {said:?}"))?;
+    let name = said[0]["filename"].as_str().context("`npm pack` names no file")?;
     Ok(out.join(name))
 }
 
@@ -63,7 +71,7 @@ pub struct Project {
 
 impl Project {
     /// Packs a site that was built for any path, and installs the package from its file. The path contains spaces.
-    pub fn with(built: &Path) -> Result<Project, String> {
+    pub fn with(built: &Path) -> Result<Project> {
         let parent = std::env::temp_dir().join(format!("kubarium package {}", std::process::id()));
         let mut project = Project { folder: parent.join("an empty project"), file: PathBuf::new(), parent };
         let package = project.parent.join("kubarium");
@@ -72,9 +80,10 @@ impl Project {
         }
         project.file = pack(&package, &project.parent)?;
         write_manifest(&project.folder)?;
-        let mut npm = sh::command("npm");
-        npm.args(["install", "--offline", "--no-audit", "--no-fund"]).arg(&project.file).current_dir(&project.folder);
-        sh::run(&mut npm)?;
+        let npm = sh::command_in(&project.folder, "npm")
+            .args(["install", "--offline", "--no-audit", "--no-fund"])
+            .arg(&project.file);
+        npm.run()?;
         Ok(project)
     }
 }
@@ -87,23 +96,22 @@ impl Drop for Project {
 }
 
 /// Writes a manifest. Without one, npm searches the parent folders for a project.
-fn write_manifest(folder: &Path) -> Result<(), String> {
-    std::fs::create_dir_all(folder).map_err(|error| format!("{}: {error}", folder.display()))?;
+fn write_manifest(folder: &Path) -> Result<()> {
+    sh::files().create_dir(folder)?;
     write(&folder.join("package.json"), "{\"private\": true}\n")
 }
 
 /// Copies a file, and creates its parent folders.
-pub fn copy(from: &Path, to: &Path) -> Result<(), String> {
-    let parent = to.parent().unwrap_or(to);
-    let done = std::fs::create_dir_all(parent).and_then(|()| std::fs::copy(from, to));
-    done.map(|_| ()).map_err(|error| format!("{}: {error}", from.display()))
+pub fn copy(from: &Path, to: &Path) -> Result<()> {
+    sh::files().create_dir(to.parent().unwrap_or(to))?;
+    Ok(sh::files().copy_file(from, to)?)
 }
 
 /// The manifest of the package, with the version of the workspace, which is only defined in `Cargo.toml`.
-fn manifest(source: &str) -> Result<String, String> {
-    let mut manifest: Value = serde_json::from_str(source).map_err(|error| format!("npm/package.json: {error}"))?;
+fn manifest(source: &str) -> Result<String> {
+    let mut manifest: Value = serde_json::from_str(source).context("npm/package.json")?;
     manifest["version"] = json!(env!("CARGO_PKG_VERSION"));
-    serde_json::to_string_pretty(&manifest).map_err(|error| error.to_string())
+    serde_json::to_string_pretty(&manifest).map_err(Into::into)
 }
 
 #[cfg(test)]

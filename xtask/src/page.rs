@@ -1,11 +1,12 @@
 //! Builds the common `index.html` of all pages: with the site's base path, a single stylesheet, and the files it refers
 //! to.
 
+use anyhow::{Result, anyhow, bail};
 use fnv1a::Fnv64;
 use std::path::Path;
 
 use crate::minify::Minifier;
-use crate::postbuild::{read, with_imports, write};
+use crate::postbuild::{read, write};
 use crate::prerender::SHELL_END;
 use crate::{sh, styles};
 
@@ -24,14 +25,14 @@ const COPIED: [&str; 3] = ["style/favicon.svg", "style/manifest.webmanifest", "j
 const WORKERS: [&str; 2] = ["start-worker.js", "download.js"];
 
 /// Writes the page for a site under the path `base` to `out`.
-pub fn lay_out(out: &Path, base: &str, minifier: Minifier) -> Result<(), String> {
+pub fn lay_out(out: &Path, base: &str, minifier: Minifier) -> Result<()> {
     let root = sh::root();
     for file in COPIED {
         let from = root.join(file);
         let name = from.file_name().unwrap_or_default();
-        std::fs::copy(&from, out.join(name)).map_err(|error| format!("{}: {error}", from.display()))?;
+        sh::files().copy_file(&from, out.join(name))?;
     }
-    let script = |name: &str| minifier.apply(with_imports(&root.join("js"), name)?, name, out);
+    let script = |name: &str| minifier.script(&root.join("js").join(name));
     for name in WORKERS {
         write(&out.join(name), &script(name)?)?;
     }
@@ -48,7 +49,7 @@ pub fn lay_out(out: &Path, base: &str, minifier: Minifier) -> Result<(), String>
             let meta = format!("<meta name=\"kubarium-repository\" content=\"{}\">", lesson::html::escape(&address));
             replace(&page, "</head>", &(meta + "</head>"))?
         }
-        Ok(address) if !address.is_empty() => return Err(format!("{REPOSITORY} has to begin with https://")),
+        Ok(address) if !address.is_empty() => bail!("{REPOSITORY} has to begin with https://"),
         _ => page,
     };
     let start = script(START)?;
@@ -65,9 +66,9 @@ pub fn public_address(base: &str) -> Option<String> {
 }
 
 /// Adds the README's screenshot as the preview of links to a site with this address.
-fn with_image(page: &str, out: &Path, address: &str) -> Result<String, String> {
+fn with_image(page: &str, out: &Path, address: &str) -> Result<String> {
     let from = sh::root().join("docs/screenshot.png");
-    std::fs::copy(&from, out.join("preview.png")).map_err(|error| format!("{}: {error}", from.display()))?;
+    sh::files().copy_file(&from, out.join("preview.png"))?;
     let first = "<meta property=\"og:site_name\"";
     let image = format!("<meta property=\"og:image\" content=\"{address}preview.png\">");
     replace(page, first, &format!("{image}<meta name=\"twitter:card\" content=\"summary_large_image\">{first}"))
@@ -93,6 +94,6 @@ fn without_html_comments(page: &str) -> String {
     markup + rest
 }
 
-fn replace(page: &str, from: &str, to: &str) -> Result<String, String> {
-    if page.contains(from) { Ok(page.replacen(from, to, 1)) } else { Err(format!("index.html has no {from}")) }
+fn replace(page: &str, from: &str, to: &str) -> Result<String> {
+    if page.contains(from) { Ok(page.replacen(from, to, 1)) } else { Err(anyhow!("index.html has no {from}")) }
 }

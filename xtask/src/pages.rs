@@ -16,6 +16,8 @@ pub use introductions::introduction;
 use std::fmt::Write as _;
 use std::path::Path;
 
+use crate::sh;
+use anyhow::Result;
 use lesson::drill::Drill;
 use lesson::folder::Content;
 use lesson::html::{Context, blocks, escape, href};
@@ -30,29 +32,28 @@ const CONTENTS_FROM: usize = 3;
 
 /// Writes `SLUG.html` for each note, `tour.html`, `components.html` and the lists of all pages to `folder`, for a site
 /// under the path `base`.
-pub fn write(content: &Content, base: &str, folder: &Path) -> Result<(), String> {
-    let say = |error: std::io::Error| format!("{}: {error}", folder.display());
-    std::fs::create_dir_all(folder).map_err(say)?;
+pub fn write(content: &Content, base: &str, folder: &Path) -> Result<()> {
+    sh::files().create_dir(folder)?;
     let context = Context { base, glossary: &content.glossary };
     let index = content.index();
     for (_, note) in &content.notes {
         let drills = content.drills.of_note(&note.slug, &lesson::plain_text(&note.body));
         let page = self::note(&context, note, &drills, &index);
-        std::fs::write(folder.join(format!("{}.html", note.slug)), page).map_err(say)?;
+        sh::files().write_file(folder.join(format!("{}.html", note.slug)), page)?;
     }
     lab::write(&context, content, &index, &folder.join("labs"))?;
     lists::write(content, &index, base, &folder.join("lists"))?;
     tracks::write(content, &index, base, folder)?;
-    std::fs::write(folder.join("tour.html"), tour(&context, &content.tour)).map_err(say)?;
-    std::fs::write(folder.join("front.html"), front::page(content, base)).map_err(say)?;
-    std::fs::create_dir_all(folder.join("docs")).map_err(say)?;
-    std::fs::write(folder.join("lists/etcd.html"), etcd::page(base)).map_err(say)?;
+    sh::files().write_file(folder.join("tour.html"), tour(&context, &content.tour))?;
+    sh::files().write_file(folder.join("front.html"), front::page(content, base))?;
+    sh::files().create_dir(folder.join("docs"))?;
+    sh::files().write_file(folder.join("lists/etcd.html"), etcd::page(base))?;
     cheat_sheet::write(&content.drills, base, folder)?;
     for page in docs::all() {
-        std::fs::write(folder.join(format!("{}.html", page.path)), docs::page(base, page)?).map_err(say)?;
+        sh::files().write_file(folder.join(format!("{}.html", page.path)), docs::page(base, page)?)?;
     }
     let components: String = content.components.components.values().map(|found| component(base, found)).collect();
-    std::fs::write(folder.join("components.html"), components).map_err(say)
+    Ok(sh::files().write_file(folder.join("components.html"), components)?)
 }
 
 fn note(context: &Context<'_>, note: &Note, drills: &[&Drill], index: &Index) -> String {

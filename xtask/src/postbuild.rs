@@ -3,14 +3,16 @@
 
 use std::path::{Path, PathBuf};
 
+use anyhow::{Context, Result};
 use fnv1a::Fnv64;
 use static_server::{ELEMENTS, ancestors, policy};
 
+use crate::minify::Minifier;
 use crate::{content, file_scripts, live_reload, offline, page, prerender, sh, site, worker};
 
 /// Finishes the folder with the page and the modules, for a site under the path `base`. During development, browsers do
 /// not cache anything.
-pub fn finish(out: &Path, base: &str, dev: bool) -> Result<(), String> {
+pub fn finish(out: &Path, base: &str, dev: bool) -> Result<()> {
     let content = content::write(&out.join("content"), base)?;
     let index = out.join("index.html");
     let mut page = read(&index)?;
@@ -31,52 +33,37 @@ pub fn finish(out: &Path, base: &str, dev: bool) -> Result<(), String> {
     // GitHub Pages would convert the Markdown files otherwise.
     write(&out.join(".nojekyll"), "")?;
     write(&out.join("_headers"), &policy)?;
-    write(&out.join(ELEMENTS), &with_imports(&sh::root().join("npm"), ELEMENTS)?)?;
+    write(&out.join(ELEMENTS), &Minifier::of_build(dev).script(&sh::root().join("npm").join(ELEMENTS))?)?;
     if keeps {
         offline::write_script(out)?;
     }
     if dev { Ok(()) } else { compress(out) }
 }
 
-/// A script with each module that it imports in the place of its `import`. One file loads sooner, and pages can copy it.
-pub fn with_imports(folder: &Path, name: &str) -> Result<String, String> {
-    let mut script = String::new();
-    for line in read(&folder.join(name))?.split_inclusive('\n') {
-        let Some(path) = line.strip_prefix("import ").and_then(|rest| rest.split('\'').nth(1)) else {
-            script += line;
-            continue;
-        };
-        let module = read(&folder.join(path))?;
-        let lines = module.split_inclusive('\n').filter(|line| !line.starts_with("import "));
-        script.extend(lines.map(|line| line.strip_prefix("export ").unwrap_or(line)));
-    }
-    Ok(script)
-}
-
 /// Moves files to a folder named after their content, and returns the page with the new names. The files have no hashes
 /// of their own, and a browser could otherwise mix those of two releases.
-fn move_into_folder(out: &Path, kind: &str, is_of: fn(&Path) -> bool, page: &str) -> Result<String, String> {
+fn move_into_folder(out: &Path, kind: &str, is_of: fn(&Path) -> bool, page: &str) -> Result<String> {
     let names: Vec<PathBuf> =
         site::files(out)?.into_iter().filter(|file| file.iter().count() == 1 && is_of(file)).collect();
     let mut hash = Fnv64::EMPTY;
     for name in &names {
         let path = out.join(name);
-        hash = hash.bytes(&std::fs::read(&path).map_err(|error| format!("{}: {error}", path.display()))?);
+        hash = hash.bytes(&sh::files().read_binary_file(&path)?);
     }
     let folder = format!("{kind}-{:016x}", hash.0);
-    let say = |error: std::io::Error| format!("{folder}: {error}");
-    std::fs::create_dir_all(out.join(&folder)).map_err(say)?;
+    let place = || folder.clone();
+    sh::files().create_dir(out.join(&folder))?;
     let mut page = page.to_string();
     for name in &names {
-        std::fs::rename(out.join(name), out.join(&folder).join(name)).map_err(say)?;
+        std::fs::rename(out.join(name), out.join(&folder).join(name)).with_context(place)?;
         page = page.replace(&format!("\"{}\"", name.display()), &format!("\"{folder}/{}\"", name.display()));
     }
     Ok(page)
 }
 
 /// The headers that a host should send, in the format of several static hosts (`_headers`).
-fn headers(page: &str, base: &str) -> Result<String, String> {
-    let policy = policy(page).ok_or("index.html has no Content-Security-Policy")?;
+fn headers(page: &str, base: &str) -> Result<String> {
+    let policy = policy(page).context("index.html has no Content-Security-Policy")?;
     // Hosts only read the headers in their root folder; elsewhere, the file has no effect.
     let base = if base == site::ANYWHERE { "/" } else { base };
     let mut text = format!(
@@ -101,23 +88,23 @@ fn headers(page: &str, base: &str) -> Result<String, String> {
 }
 
 /// Writes a `.br` and a `.gz` beside every file that is worth compressing. Node has fast versions of both compressors.
-pub fn compress(out: &Path) -> Result<(), String> {
+pub fn compress(out: &Path) -> Result<()> {
     let script: PathBuf = sh::root().join("xtask/compress.mjs");
-    sh::run(sh::command("node").arg(script).arg(out))
+    Ok(sh::command("node").arg(script).arg(out).run()?)
 }
 
 /// All files in the finished folder except for precompressed copies.
-pub fn plain_files(out: &Path) -> Result<Vec<PathBuf>, String> {
+pub fn plain_files(out: &Path) -> Result<Vec<PathBuf>> {
     let twin = |file: &PathBuf| file.extension().is_some_and(|name| name == "br" || name == "gz");
     Ok(site::files(out)?.into_iter().filter(|file| !twin(file)).collect())
 }
 
-pub fn read(path: &Path) -> Result<String, String> {
-    std::fs::read_to_string(path).map_err(|error| format!("{}: {error}", path.display()))
+pub fn read(path: &Path) -> Result<String> {
+    Ok(sh::files().read_file(path)?)
 }
 
-pub fn write(path: &Path, text: &str) -> Result<(), String> {
-    std::fs::write(path, text).map_err(|error| format!("{}: {error}", path.display()))
+pub fn write(path: &Path, text: &str) -> Result<()> {
+    Ok(sh::files().write_file(path, text)?)
 }
 
 #[cfg(test)]

@@ -7,6 +7,8 @@
 use std::fmt::Write as _;
 use std::path::Path;
 
+use crate::sh;
+use anyhow::{Context, Result};
 use lesson::folder::Content;
 use lesson::html::escape;
 use lesson::site::{DOORS, PAGES, TODAY};
@@ -39,7 +41,7 @@ struct Route {
 }
 
 /// Writes a page for every route to `out`, which already contains the finished `index.html` and `content/pages`.
-pub fn write_all(content: &Content, page: &str, out: &Path, base: &str) -> Result<(), String> {
+pub fn write_all(content: &Content, page: &str, out: &Path, base: &str) -> Result<()> {
     let index = content.index();
     let poster = picture::poster::markup();
     // Hosts answer unknown addresses with this page, and the router shows that there is nothing.
@@ -102,11 +104,11 @@ fn embedding(page: &str) -> String {
 }
 
 /// Writes a page to its file below `out`.
-fn write_page(out: &Path, file: &str, base: &str, page: &str) -> Result<(), String> {
+fn write_page(out: &Path, file: &str, base: &str, page: &str) -> Result<()> {
     let page = at_its_depth(page, file, base);
     let file = out.join(file);
     if let Some(folder) = file.parent() {
-        std::fs::create_dir_all(folder).map_err(|error| format!("{}: {error}", folder.display()))?;
+        sh::files().create_dir(folder)?;
     }
     write(&file, &page)
 }
@@ -156,7 +158,7 @@ fn routes(content: &Content, index: &Index) -> Vec<Route> {
 }
 
 /// Replaces the texts of index.html with those of the route.
-fn fill(page: &str, route: &Route, shell: &str) -> Result<String, String> {
+fn fill(page: &str, route: &Route, shell: &str) -> Result<String> {
     let title = match route.file.as_str() {
         "index.html" => "Kubarium: a Kubernetes cluster in your browser".to_owned(),
         _ => format!("{} · Kubarium", route.title),
@@ -168,9 +170,9 @@ fn fill(page: &str, route: &Route, shell: &str) -> Result<String, String> {
     replace_between(&page, "<div id=\"shell\">", SHELL_END, shell)
 }
 
-fn replace_between(page: &str, from: &str, to: &str, words: &str) -> Result<String, String> {
+fn replace_between(page: &str, from: &str, to: &str, words: &str) -> Result<String> {
     let parts = page.split_once(from).and_then(|(before, rest)| Some((before, rest.split_once(to)?.1)));
-    let (before, after) = parts.ok_or_else(|| format!("index.html has no {from}…{to}"))?;
+    let (before, after) = parts.with_context(|| format!("index.html has no {from}…{to}"))?;
     Ok(format!("{before}{from}{words}{to}{after}"))
 }
 
@@ -280,13 +282,13 @@ mod tests {
     #[test]
     fn a_template_without_the_placeholder_is_an_error() {
         let route = Route { file: "x.html".into(), fragment: None, title: String::new(), summary: String::new() };
-        assert!(fill("<title></title>", &route, "").unwrap_err().contains("has no"));
+        assert!(fill("<title></title>", &route, "").unwrap_err().to_string().contains("has no"));
     }
 
     #[test]
     fn index_html_has_all_placeholders() {
         let page = read(&crate::sh::root().join("index.html")).unwrap();
         let route = Route { file: "index.html".into(), fragment: None, title: "t".into(), summary: String::new() };
-        assert_eq!(fill(&page, &route, "").map(|_| ()), Ok(()));
+        fill(&page, &route, "").unwrap();
     }
 }

@@ -2,24 +2,32 @@
 
 use std::path::{Path, PathBuf};
 
+use anyhow::{Result, bail, ensure};
+use lexopt::{Parser, prelude::*};
 use sha2::{Digest, Sha256};
 
-use crate::args::Args;
 use crate::schedule::Outcome;
 use crate::{archive, install, package, postbuild, setup, sh, site, test};
 
 const VERSION: &str = env!("CARGO_PKG_VERSION");
 
-pub fn main(words: Vec<String>) -> Result<(), String> {
-    let mut args = Args::new(words);
-    let (is_quick, is_only_program) = (args.switch("--dev"), args.switch("--only-program"));
-    if let Some(tag) = args.value("--tag")?.filter(|tag| tag.strip_prefix('v') != Some(VERSION)) {
-        return Err(format!("the tag is {tag}, but Cargo.toml has the version {VERSION}"));
+pub fn main(words: Vec<String>) -> Result<()> {
+    let mut is_quick = false;
+    let mut is_only_program = false;
+
+    let mut parser = Parser::from_args(words);
+    while let Some(argument) = parser.next()? {
+        match argument {
+            Long("dev") => is_quick = true,
+            Long("only-program") => is_only_program = true,
+            Long("tag") => check_tag(&parser.value()?.string()?)?,
+            _ => bail!(argument.unexpected()),
+        }
     }
-    args.finish()?;
+
     let out = sh::target_dir().join("publish");
     if out.exists() {
-        std::fs::remove_dir_all(&out).map_err(|error| format!("{}: {error}", out.display()))?;
+        sh::files().remove_path(&out)?;
     }
     setup::for_release()?;
     test::build()?;
@@ -35,8 +43,13 @@ pub fn main(words: Vec<String>) -> Result<(), String> {
     Ok(())
 }
 
+fn check_tag(tag: &str) -> Result<()> {
+    ensure!(tag.strip_prefix('v') == Some(VERSION), "the tag is {tag}, but Cargo.toml has the version {VERSION}");
+    Ok(())
+}
+
 /// The archive for this system. A quick one has the program of the tests.
-fn program(out: &Path, is_quick: bool) -> Result<PathBuf, String> {
+fn program(out: &Path, is_quick: bool) -> Result<PathBuf> {
     let host = archive::host()?;
     let name = archive::name(&host);
     let file = out.join(format!("{name}.tar.gz"));
@@ -47,24 +60,24 @@ fn program(out: &Path, is_quick: bool) -> Result<PathBuf, String> {
 }
 
 /// The site for the root of a host. Its console has to answer in Chromium.
-fn static_site(out: &Path) -> Result<PathBuf, String> {
+fn static_site(out: &Path) -> Result<PathBuf> {
     let name = archive::name("site");
     let file = out.join(format!("{name}.tar.gz"));
     archive::write_site(&file, &name, &site::dist_dir())?;
     install::check(|folder| {
         install::unpack(&file, folder)?;
-        let mut visit = test::browser_script("first-visits.mjs")?;
-        sh::run(visit.arg("kubectl").env("KUBARIUM_URL", test::served(&folder.join(&name), "/")?))
+        let visit = test::browser_script("first-visits.mjs")?;
+        Ok(visit.arg("kubectl").env("KUBARIUM_URL", test::served(&folder.join(&name), "/")?).run()?)
     })?;
     Ok(file)
 }
 
-fn npm_package(out: &Path) -> Result<PathBuf, String> {
+fn npm_package(out: &Path) -> Result<PathBuf> {
     let project = package::Project::with(&test::elsewhere_dir())?;
     match test::try_package(&project)? {
         Outcome::Done(tally) if tally.failures.is_empty() => {}
-        Outcome::Done(tally) => return Err(tally.failures.join("\n")),
-        Outcome::Skipped(reason) => return Err(reason),
+        Outcome::Done(tally) => bail!(tally.failures.join("\n")),
+        Outcome::Skipped(reason) => bail!(reason),
     }
     let file = out.join(format!("kubarium-{VERSION}.tgz"));
     package::copy(&project.file, &file)?;

@@ -9,7 +9,9 @@ use std::process::{Command, Stdio};
 use std::sync::{Condvar, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
+use anyhow::{Context, Result, anyhow, bail, ensure};
 use serde_json::{Value, json};
+use xshell::Cmd;
 
 use crate::scope::Scope;
 use crate::{processor, sh};
@@ -45,7 +47,7 @@ pub struct Step {
     pub lane: Lane,
     /// Steps that must succeed before this one starts.
     pub needs: &'static [&'static str],
-    pub run: fn() -> Result<Outcome, String>,
+    pub run: fn() -> Result<Outcome>,
 }
 
 /// Creates a step, with the arguments in a readable order for the table of steps.
@@ -53,7 +55,7 @@ pub const fn step(
     lane: Lane,
     name: &'static str,
     needs: &'static [&'static str],
-    run: fn() -> Result<Outcome, String>,
+    run: fn() -> Result<Outcome>,
     about: &'static str,
 ) -> Step {
     Step { name, about, sample: None, lane, needs, run }
@@ -82,6 +84,7 @@ pub enum Lane {
 /// The result of a step.
 #[derive(Clone, Debug, PartialEq)]
 struct Report {
+    /// An error is text, because a report travels between processes.
     outcome: Result<Outcome, String>,
     /// The processor time of the step and its child processes, if the system provides it.
     worked: Option<Duration>,
@@ -111,27 +114,27 @@ impl Report {
 }
 
 /// The option that runs a single step in this process.
-const ALONE: &str = "--alone";
+pub const ALONE: &str = "--alone";
 
 /// Runs the steps in `words`, or all, and prints the table.
-pub fn main(steps: &'static [Step], words: &[String]) -> Result<(), String> {
+pub fn main(steps: &'static [Step], words: &[String]) -> Result<()> {
     if let [option, name] = words
         && option == ALONE
     {
-        return alone(steps.iter().find(|step| step.name == name).ok_or("there is no such step")?);
+        return alone(steps.iter().find(|step| step.name == name).context("there is no such step")?);
     }
     if let Some(unknown) = words.iter().find(|word| !steps.iter().any(|step| step.name == *word)) {
         let names: Vec<&str> = steps.iter().map(|step| step.name).collect();
-        return Err(format!("there is no step {unknown:?}; there are {}", names.join(", ")));
+        bail!("there is no step {unknown:?}; there are {}", names.join(", "));
     }
     let is_chosen = |step: &&Step| words.is_empty() || words.iter().any(|word| word == step.name);
     let chosen: Vec<&Step> = steps.iter().filter(is_chosen).collect();
     // The path is unknown once a step has rebuilt this program, so it is read before the first step.
-    let program = std::env::current_exe().map_err(|error| format!("the path of this program: {error}"))?;
+    let program = std::env::current_exe().context("the path of this program")?;
     let start = Instant::now();
     let rows = run(&chosen, &|step| beside(step, &program));
     print!("{}", table(&rows, start.elapsed(), Scope::get()));
-    if rows.iter().all(|row| row.report.is_success()) { Ok(()) } else { Err("not everything passed".to_string()) }
+    if rows.iter().all(|row| row.report.is_success()) { Ok(()) } else { Err(anyhow!("not everything passed")) }
 }
 
 /// Runs a step.
@@ -211,11 +214,11 @@ fn here(step: &Step) -> Report {
 fn measured(step: &Step) -> Report {
     let before = processor::time();
     let outcome = match (step.run)() {
-        Ok(Outcome::Skipped(reason)) if Scope::get().is_strict => Err(format!("it cannot run: {reason}")),
+        Ok(Outcome::Skipped(reason)) if Scope::get().is_strict => Err(anyhow!("it cannot run: {reason}")),
         outcome => outcome,
     };
     let worked = processor::time().zip(before).map(|(after, before)| after.saturating_sub(before));
-    Report { outcome, worked }
+    Report { outcome: outcome.map_err(|error| format!("{error:#}")), worked }
 }
 
 /// Runs a step in its own process, and adds its name to each line of output.
@@ -223,27 +226,27 @@ fn beside(step: &Step, program: &Path) -> Report {
     let folder = sh::target_dir().join("steps");
     let [log, report] = ["log", "json"].map(|ending| folder.join(format!("{}.{ending}", step.name)));
     // Removes the report of an earlier run.
-    let fresh = std::fs::create_dir_all(&folder).and_then(|()| std::fs::write(&report, ""));
-    if let Err(error) = fresh {
-        return Report::failure(format!("{}: {error}", report.display()));
+    if let Err(error) = sh::files().write_file(&report, "") {
+        return Report::failure(error.to_string());
     }
     println!("=== {} starts", step.name);
-    let mut command = if step.lane == Lane::Code { yielding(program) } else { sh::command(program) };
+    let command = if step.lane == Lane::Code { yielding(program) } else { sh::command(program) };
     let ended = follow(command.args(["test", ALONE, step.name]), &log, step.name, &mut std::io::stdout());
     println!("=== {} ends", step.name);
     let reported = std::fs::read_to_string(&report).ok().and_then(|text| read(&text));
-    let missing = || ended.err().unwrap_or_else(|| format!("it ended without a report; see {}", log.display()));
+    let missing = || match ended {
+        Err(error) => format!("{error:#}"),
+        Ok(()) => format!("it ended without a report; see {}", log.display()),
+    };
     reported.unwrap_or_else(|| Report::failure(missing()))
 }
 
 /// This program with a low scheduling priority.
-fn yielding(program: &Path) -> Command {
+fn yielding(program: &Path) -> Cmd<'static> {
     if !cfg!(unix) {
         return sh::command(program);
     }
-    let mut nice = sh::command("nice");
-    nice.args(["-n", "10"]).arg(program);
-    nice
+    sh::command("nice").args(["-n", "10"]).arg(program)
 }
 
 /// A step is reported as silent after this time without output, and again after each further interval.
@@ -252,22 +255,24 @@ const SILENCE: Duration = Duration::from_secs(120);
 /// Runs a command whose output goes to the file `log`, and copies each line to `out` with `name` in front.
 ///
 /// A file, because a pipe stays open as long as any process that the command started and left behind.
-fn follow(command: &mut Command, log: &Path, name: &str, out: &mut impl Write) -> Result<(), String> {
-    let say = |error: std::io::Error| format!("{}: {error}", log.display());
-    std::fs::write(log, "").map_err(say)?;
-    let file = std::fs::OpenOptions::new().append(true).open(log).map_err(say)?;
-    command.stdin(Stdio::null()).stdout(file.try_clone().map_err(say)?).stderr(file);
-    let mut child = command.spawn().map_err(|error| sh::not_started(command, &error))?;
-    let mut log = BufReader::new(std::fs::File::open(log).map_err(say)?);
+fn follow(command: Cmd, log: &Path, name: &str, out: &mut impl Write) -> Result<()> {
+    let place = || log.display().to_string();
+    sh::files().write_file(log, "")?;
+    let file = std::fs::OpenOptions::new().append(true).open(log).with_context(place)?;
+    let typed = command.to_string();
+    let mut command = Command::from(command);
+    command.stdin(Stdio::null()).stdout(file.try_clone().with_context(place)?).stderr(file);
+    let mut child = command.spawn().with_context(|| format!("`{typed}` could not be started"))?;
+    let mut log = BufReader::new(std::fs::File::open(log).with_context(place)?);
     let (mut line, mut heard, mut silences) = (Vec::new(), Instant::now(), 1);
     // Each line is written with one call, so that lines of other steps cannot interrupt it. A closed terminal must not
     // stop the run.
     let mut show = |text: &str| drop(out.write_all(format!("{name:<13} | {text}\n").as_bytes()));
     loop {
         // Checks the status first: the file then contains everything that the process has written.
-        let status = child.try_wait().map_err(|error| format!("`{}`: {error}", sh::line(command)))?;
+        let status = child.try_wait()?;
         // An incomplete line stays in `line`, and the next round reads the rest.
-        while log.read_until(b'\n', &mut line).map_err(say)? > 0 {
+        while log.read_until(b'\n', &mut line).with_context(place)? > 0 {
             if line.pop_if(|last| *last == b'\n').is_some() {
                 show(&String::from_utf8_lossy(&line));
                 line.clear();
@@ -278,7 +283,8 @@ fn follow(command: &mut Command, log: &Path, name: &str, out: &mut impl Write) -
             if !line.is_empty() {
                 show(&String::from_utf8_lossy(&line));
             }
-            return if status.success() { Ok(()) } else { Err(sh::failed(command, status)) };
+            ensure!(status.success(), "`{typed}` failed ({status})");
+            return Ok(());
         }
         if heard.elapsed() >= SILENCE * silences {
             show(&format!("still running, without output for {}", sh::human(heard.elapsed())));
@@ -289,9 +295,9 @@ fn follow(command: &mut Command, log: &Path, name: &str, out: &mut impl Write) -
 }
 
 /// Runs a step, and writes its report for the parent process.
-fn alone(step: &Step) -> Result<(), String> {
+fn alone(step: &Step) -> Result<()> {
     let path = sh::target_dir().join("steps").join(format!("{}.json", step.name));
-    std::fs::write(&path, write(&measured(step))).map_err(|error| format!("{}: {error}", path.display()))
+    Ok(sh::files().write_file(&path, write(&measured(step)))?)
 }
 
 fn write(report: &Report) -> String {
@@ -364,11 +370,11 @@ fn table(rows: &[Row], together: Duration, scope: Scope) -> String {
 mod tests {
     use super::*;
 
-    const DONE: fn() -> Result<Outcome, String> = || Ok(Outcome::Done(Tally { passed: 2, failures: vec![] }));
+    const DONE: fn() -> Result<Outcome> = || Ok(Outcome::Done(Tally { passed: 2, failures: vec![] }));
 
     static STEPS: [Step; 6] = [
         step(Lane::First, "first", &[], DONE, ""),
-        step(Lane::Site, "broken", &["first"], || Err("it broke".to_string()), ""),
+        step(Lane::Site, "broken", &["first"], || Err(anyhow!("it broke")), ""),
         step(Lane::Code, "after", &["broken"], || panic!("it must not run"), ""),
         step(Lane::Site, "skipped", &["code"], || Ok(Outcome::Skipped("no reason".to_string())), ""),
         step(Lane::Code, "code", &[], DONE, "").sampling("labs"),
@@ -386,8 +392,8 @@ mod tests {
         let done = Ok(Outcome::Done(Tally { passed: 2, failures: vec![] }));
         let expected = [
             ("first", done.clone()),
-            ("broken", Err("it broke".to_string())),
-            ("after", Err("not run: it needs broken".to_string())),
+            ("broken", Err("it broke".to_owned())),
+            ("after", Err("not run: it needs broken".to_owned())),
             ("skipped", Ok(Outcome::Skipped("no reason".to_string()))),
             ("code", done.clone()),
             ("last", done),
@@ -409,14 +415,14 @@ mod tests {
     fn a_single_lane_runs_in_this_process() {
         let rows = run(&[&STEPS[3], &STEPS[5]], &|_| panic!("there is only one lane"));
         assert!(rows.iter().all(|row| row.report.is_success()));
-        assert!(main(&STEPS, &["no such step".to_string()]).unwrap_err().contains("skipped, code"));
+        assert!(main(&STEPS, &["no such step".to_string()]).unwrap_err().to_string().contains("skipped, code"));
     }
 
     #[test]
     fn reports_can_be_written_and_read() {
         let worked = Some(Duration::from_millis(1_230));
         let tally = Tally { passed: 3, failures: vec!["a test".into()] };
-        let outcomes = [Ok(Outcome::Done(tally)), Ok(Outcome::Skipped("why".into())), Err("what".into())];
+        let outcomes = [Ok(Outcome::Done(tally)), Ok(Outcome::Skipped("why".into())), Err("what".to_owned())];
         for outcome in outcomes {
             let report = Report { outcome, worked };
             assert_eq!(read(&write(&report)), Some(report));
@@ -429,12 +435,12 @@ mod tests {
     fn output_lines_start_with_the_name_of_their_step() {
         let log = std::env::temp_dir().join(format!("kubarium follow {}", std::process::id()));
         let mut out = Vec::new();
-        let mut shell = Command::new("sh");
-        shell.args(["-c", "printf one; sleep 0.3; echo ' line'; echo two >&2; printf three; exit 3"]);
-        let ended = follow(&mut shell, &log, "name", &mut out);
+        let shell =
+            sh::command("sh").args(["-c", "printf one; sleep 0.3; echo ' line'; echo two >&2; printf three; exit 3"]);
+        let ended = follow(shell, &log, "name", &mut out);
         std::fs::remove_file(&log).unwrap();
         let shown = String::from_utf8(out).unwrap();
         assert_eq!(shown, "name          | one line\nname          | two\nname          | three\n");
-        assert!(ended.unwrap_err().contains("exit status: 3"));
+        assert!(ended.unwrap_err().to_string().contains("exit status: 3"));
     }
 }

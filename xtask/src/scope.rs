@@ -2,8 +2,9 @@
 
 use std::sync::OnceLock;
 
-use crate::args::Args;
-use crate::sh;
+use crate::{schedule::ALONE, sh};
+use anyhow::{Context, Result, bail, ensure};
+use lexopt::{Parser, prelude::*};
 
 const SEED: &str = "KUBARIUM_SEED";
 const ALL: &str = "KUBARIUM_ALL";
@@ -23,15 +24,32 @@ pub struct Scope {
 
 impl Scope {
     /// Takes `--seed N`, `--all` and `--strict` from the arguments or the environment, for the rest of this process.
-    pub fn choose(args: &mut Args) -> Result<(), String> {
-        let seed = match args.value("--seed")?.or_else(|| std::env::var(SEED).ok()) {
-            Some(text) => text.parse().map_err(|_| format!("a seed is a number up to {}, not {text:?}", u32::MAX))?,
+    /// Returns the other arguments.
+    pub fn choose(words: Vec<String>) -> Result<Vec<String>> {
+        let mut seed = std::env::var_os(SEED);
+        let mut is_all = std::env::var_os(ALL).is_some();
+        let mut is_strict = std::env::var_os(STRICT).is_some();
+        let mut others = Vec::new();
+
+        let mut parser = Parser::from_args(words);
+        while let Some(argument) = parser.next()? {
+            match argument {
+                Long("seed") => seed = Some(parser.value()?),
+                Long("all") => is_all = true,
+                Long("strict") => is_strict = true,
+                Long("alone") => others.push(ALONE.to_owned()),
+                Value(step) => others.push(step.string()?),
+                _ => bail!(argument.unexpected()),
+            }
+        }
+
+        let seed = match seed {
+            Some(text) => text.parse().with_context(|| format!("a seed is a number up to {}", u32::MAX))?,
             // An archive of the sources has no commit.
             None => seed_of_commit().unwrap_or(1),
         };
-        let mut is_set = |option, variable| args.switch(option) || std::env::var_os(variable).is_some();
-        let scope = Scope { seed, is_all: is_set("--all", ALL), is_strict: is_set("--strict", STRICT) };
-        CHOSEN.set(scope).map_err(|_| "a process runs only one check".to_string())
+        ensure!(CHOSEN.set(Scope { seed, is_all, is_strict }).is_ok(), "a process runs only one check");
+        Ok(others)
     }
 
     /// The scope of the running check.
@@ -53,6 +71,6 @@ impl Scope {
 }
 
 fn seed_of_commit() -> Option<u32> {
-    let commit = sh::output(sh::command("git").args(["rev-parse", "HEAD"])).ok()?;
+    let commit = sh::command("git").args(["rev-parse", "HEAD"]).ignore_stderr().read().ok()?;
     u32::from_str_radix(commit.get(..5)?, 16).ok()
 }

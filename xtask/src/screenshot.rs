@@ -1,11 +1,10 @@
 //! `cargo xtask screenshot`: records the README's animation, and the picture for previews of links, from the built site.
 
-use crate::args::Args;
 use crate::site::{self, Build};
 use crate::{setup, sh, test};
+use anyhow::Result;
 
-pub fn main(words: Vec<String>) -> Result<(), String> {
-    Args::new(words).finish()?;
+pub fn main() -> Result<()> {
     setup::for_browsers()?;
     let out = site::dist_dir();
     if out.join("index.html").is_file() {
@@ -15,7 +14,7 @@ pub fn main(words: Vec<String>) -> Result<(), String> {
         Build { out, base: "/".to_string(), dev: false }.run()?;
     }
     let files = ["docs/screenshot.png", "docs/front-page.png"];
-    sh::run(test::browser_script("screenshot.mjs")?.args(files.map(|file| sh::root().join(file))))?;
+    test::browser_script("screenshot.mjs")?.args(files.map(|file| sh::root().join(file))).run()?;
     println!("{} are ready", files.join(" and "));
     Ok(())
 }

@@ -4,6 +4,7 @@
 
 use crate::schedule::{Outcome, Tally};
 use crate::{setup, sh};
+use anyhow::Result;
 
 /// Each tool with its arguments.
 const TOOLS: [(&str, &[&str]); 2] = [
@@ -11,15 +12,15 @@ const TOOLS: [(&str, &[&str]); 2] = [
     ("oxlint", &["--deny-warnings", "--config", "tests/browser/oxlint.json"]),
 ];
 
-pub fn step() -> Result<Outcome, String> {
+pub fn step() -> Result<Outcome> {
     setup::for_scripts()?;
     let mut tally = Tally::default();
     for (tool, words) in TOOLS {
         // With its full path, because another version may come first in PATH.
         let pinned = sh::root().join("tests/browser/node_modules/.bin").join(tool);
-        match sh::run(sh::command(pinned).args(words)) {
+        match sh::command(pinned).args(words).run() {
             Ok(()) => tally.passed += 1,
-            Err(error) => tally.failures.push(error),
+            Err(error) => tally.failures.push(error.to_string()),
         }
     }
     Ok(Outcome::Done(tally))

@@ -1,10 +1,12 @@
-//! Runs other programs. Errors contain the command and what to do.
+//! The project's folders, and commands that run in them with its tools.
 
-use std::ffi::OsStr;
 use std::io::{BufRead, BufReader, Write};
 use std::path::{Path, PathBuf};
-use std::process::{Command, ExitStatus, Stdio};
+use std::process::{Command, Stdio};
 use std::time::Duration;
+
+use anyhow::{Context, Result, ensure};
+use xshell::{Cmd, Shell};
 
 use crate::scope::Scope;
 
@@ -14,18 +16,37 @@ pub fn root() -> PathBuf {
     here.parent().unwrap_or(here).to_path_buf()
 }
 
-/// A command that runs in the project's root, with the project's own tools first in PATH.
-pub fn command(program: impl AsRef<OsStr>) -> Command {
-    let mut command = Command::new(program);
-    command.current_dir(root()).env("PATH", search_path()).envs(Scope::variables());
-    command
+/// Reads and writes files, with their paths in its errors.
+pub fn files() -> Shell {
+    Shell::new().expect("the working directory exists")
 }
 
-/// The `cargo` that runs this program. Its output goes where the next steps expect it.
-pub fn cargo() -> Command {
-    let mut cargo = command(std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
-    cargo.env("CARGO_TARGET_DIR", target_dir());
-    cargo
+/// A command that runs in the project's root.
+pub fn command(program: impl AsRef<Path>) -> Cmd<'static> {
+    command_in(root(), program)
+}
+
+/// A command that runs in a folder, which may be relative to the project's root, with the project's own tools in PATH.
+pub fn command_in(folder: impl AsRef<Path>, program: impl AsRef<Path>) -> Cmd<'static> {
+    // A command borrows its shell, and a run makes only a few hundred of them.
+    let shell = Box::leak(Box::new(files()));
+    shell.change_dir(root().join(folder));
+    shell.cmd(program).quiet().env("PATH", search_path()).envs(Scope::variables())
+}
+
+/// The `cargo` that runs this program.
+pub fn cargo_program() -> PathBuf {
+    std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into()).into()
+}
+
+/// A command of Cargo whose output goes where the next steps expect it.
+pub fn cargo() -> Cmd<'static> {
+    cargo_in(root())
+}
+
+/// The same in another folder.
+pub fn cargo_in(folder: impl AsRef<Path>) -> Cmd<'static> {
+    command_in(folder, cargo_program()).env("CARGO_TARGET_DIR", target_dir())
 }
 
 /// The folder for build output: `CARGO_TARGET_DIR` if it is set, otherwise `target`.
@@ -42,63 +63,23 @@ fn search_path() -> std::ffi::OsString {
     std::env::join_paths(parts).unwrap_or(machine)
 }
 
-/// The command as typed in a shell, for messages.
-pub fn line(command: &Command) -> String {
-    let program = Path::new(command.get_program());
-    let mut line = program.file_name().unwrap_or(program.as_os_str()).to_string_lossy().into_owned();
-    for arg in command.get_args() {
-        line.push(' ');
-        line.push_str(&arg.to_string_lossy());
-    }
-    line
-}
-
-/// Runs a command to its end, with its output on the terminal. Any exit code other than 0 is an error.
-pub fn run(command: &mut Command) -> Result<(), String> {
-    let status = command.status().map_err(|error| not_started(command, &error))?;
-    if status.success() { Ok(()) } else { Err(failed(command, status)) }
-}
-
 /// Runs a command to its end. Prints each line of standard output immediately, and passes it to `each`.
-pub fn run_lines(command: &mut Command, mut each: impl FnMut(&str)) -> Result<(), String> {
-    let mut terminal = std::io::stdout();
-    each_line(command, |text| {
+pub fn run_lines(command: Cmd, mut each: impl FnMut(&str)) -> Result<()> {
+    let line = command.to_string();
+    let started = Command::from(command).stdout(Stdio::piped()).spawn();
+    let mut child = started.with_context(|| format!("`{line}` could not be started"))?;
+
+    let stdout = child.stdout.take().context("a command has no output")?;
+    for bytes in BufReader::new(stdout).split(b'\n').map_while(Result::ok) {
+        let text = String::from_utf8_lossy(&bytes);
         // A closed terminal must not stop the run.
-        let _ = writeln!(terminal, "{text}");
-        each(text);
-    })
-}
-
-/// Runs a command to its end, and calls `each` for each line of standard output.
-pub fn each_line(command: &mut Command, mut each: impl FnMut(&str)) -> Result<(), String> {
-    let mut child = command.stdout(Stdio::piped()).spawn().map_err(|error| not_started(command, &error))?;
-    if let Some(stdout) = child.stdout.take() {
-        for text in BufReader::new(stdout).split(b'\n').map_while(Result::ok) {
-            each(&String::from_utf8_lossy(&text));
-        }
+        let _ = writeln!(std::io::stdout(), "{text}");
+        each(&text);
     }
-    let status = child.wait().map_err(|error| format!("`{}`: {error}", line(command)))?;
-    if status.success() { Ok(()) } else { Err(failed(command, status)) }
-}
 
-/// Runs a command without output, and returns its standard output. An error contains its standard error.
-pub fn output(command: &mut Command) -> Result<String, String> {
-    let output = command.output().map_err(|error| not_started(command, &error))?;
-    if output.status.success() {
-        return Ok(String::from_utf8_lossy(&output.stdout).into_owned());
-    }
-    let words = String::from_utf8_lossy(&output.stderr);
-    Err(format!("`{}` failed ({}): {}", line(command), output.status, words.trim()))
-}
-
-/// The error for a command that failed.
-pub fn failed(command: &Command, status: ExitStatus) -> String {
-    format!("`{}` failed ({status})", line(command))
-}
-
-/// The error for a command that could not be started.
-pub fn not_started(command: &Command, error: &std::io::Error) -> String {
-    format!("`{}` could not be started: {error}", line(command))
+    let status = child.wait()?;
+    ensure!(status.success(), "`{line}` failed ({status})");
+    Ok(())
 }
 
 /// Formats a duration in human-readable form: `0.4 s`, `1 min 12 s`.

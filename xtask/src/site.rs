@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 
 use crate::minify::Minifier;
 use crate::{modules, output, package, page, postbuild, sh, worker};
+use anyhow::{Context, Result, anyhow};
 
 /// The name of the site's own wasm module and its files. The names of its parts begin with it.
 pub const MODULE: &str = "kubarium-site";
@@ -24,30 +25,30 @@ pub struct Build {
 
 impl Build {
     /// Validates a `--base` from the command line.
-    pub fn base(given: Option<String>) -> Result<String, String> {
+    pub fn base(given: Option<String>) -> Result<String> {
         let base = given.unwrap_or_else(|| "/".to_string());
         let plain = |c: char| c.is_ascii_alphanumeric() || "/-_.~".contains(c);
         if base.starts_with('/') && base.ends_with('/') && base.chars().all(plain) {
             Ok(base)
         } else {
-            Err(format!(
+            Err(anyhow!(
                 "--base must begin and end with a slash and hold letters, digits and -_.~ only; it is {base:?}"
             ))
         }
     }
 
-    pub fn run(&self) -> Result<(), String> {
+    pub fn run(&self) -> Result<()> {
         let Build { out, base, dev } = self;
         output::check(out)?;
 
         // The longest step comes first: until it has succeeded, the folder of the last build is unchanged.
         let modules = modules::build(*dev)?;
         output::replace(out, || {
-            page::lay_out(out, base, if *dev { Minifier::Off } else { Minifier::Esbuild })?;
+            page::lay_out(out, base, Minifier::of_build(*dev))?;
             for folder in modules {
                 for file in files(&folder)? {
                     let from = folder.join(&file);
-                    std::fs::copy(&from, out.join(&file)).map_err(|error| format!("{}: {error}", from.display()))?;
+                    sh::files().copy_file(&from, out.join(&file))?;
                 }
             }
             postbuild::finish(out, base, *dev)?;
@@ -74,11 +75,11 @@ pub fn is_part(file: &Path) -> bool {
 }
 
 /// All files under a folder, as paths relative to it, in order.
-pub fn files(folder: &Path) -> Result<Vec<PathBuf>, String> {
+pub fn files(folder: &Path) -> Result<Vec<PathBuf>> {
     let mut found = Vec::new();
     let mut waiting = vec![folder.to_path_buf()];
     while let Some(next) = waiting.pop() {
-        let entries = std::fs::read_dir(&next).map_err(|error| format!("{}: {error}", next.display()))?;
+        let entries = std::fs::read_dir(&next).with_context(|| next.display().to_string())?;
         for path in entries.flatten().map(|entry| entry.path()) {
             if path.is_dir() {
                 waiting.push(path);

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
+use anyhow::Result;
 use lesson::html::escape;
 
 use crate::postbuild::write;
@@ -36,7 +37,7 @@ impl Sitemap {
     }
 
     /// Writes its files to the site's folder. The sitemap has the format of <https://www.sitemaps.org/protocol.html>.
-    pub fn write(&self, out: &Path) -> Result<(), String> {
+    pub fn write(&self, out: &Path) -> Result<()> {
         let mut robots = String::from("User-agent: *\nAllow: /\n");
 
         if let Some(site) = &self.site {

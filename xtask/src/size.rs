@@ -3,8 +3,9 @@
 
 use std::path::{Path, PathBuf};
 
-use crate::args::Args;
 use crate::{file_scripts, offline, postbuild, sh, site, styles, worker};
+use anyhow::{Context, Result, anyhow, bail};
+use lexopt::{Parser, prelude::*};
 
 /// A limit for downloads that a visitor waits for.
 struct Budget {
@@ -23,14 +24,21 @@ const BUDGETS: [Budget; 2] = [
 
 /// Measures the first visits in a browser behind a slow line. A sum of files would miss those that a page fetches
 /// without needing them, or needs only if they arrive in a certain order.
-pub fn first_answer() -> Result<(), String> {
-    sh::run(&mut crate::test::browser_script("first-visits.mjs")?)
+pub fn first_answer() -> Result<()> {
+    Ok(crate::test::browser_script("first-visits.mjs")?.run()?)
 }
 
-pub fn main(words: Vec<String>) -> Result<(), String> {
-    let mut args = Args::new(words);
-    let dir = args.value("--dir")?.map_or_else(site::dist_dir, |dir| sh::root().join(dir));
-    args.finish()?;
+pub fn main(words: Vec<String>) -> Result<()> {
+    let mut dir = site::dist_dir();
+
+    let mut parser = Parser::from_args(words);
+    while let Some(argument) = parser.next()? {
+        match argument {
+            Long("dir") => dir = sh::root().join(parser.value()?),
+            _ => bail!(argument.unexpected()),
+        }
+    }
+
     check(&dir)?;
     if dir != site::dist_dir() {
         println!("The first visits are only measured for the site in dist/.");
@@ -41,15 +49,16 @@ pub fn main(words: Vec<String>) -> Result<(), String> {
 }
 
 /// Prints the table, and fails if a budget is exceeded.
-pub fn check(dir: &Path) -> Result<(), String> {
+pub fn check(dir: &Path) -> Result<()> {
     let exceeded = measure(dir)?;
-    if exceeded.is_empty() { Ok(()) } else { Err(exceeded.join("; ")) }
+    anyhow::ensure!(exceeded.is_empty(), exceeded.join("; "));
+    Ok(())
 }
 
 /// Prints the table, and returns a sentence for each budget that is exceeded.
-pub fn measure(dir: &Path) -> Result<Vec<String>, String> {
+pub fn measure(dir: &Path) -> Result<Vec<String>> {
     let files = postbuild::plain_files(dir)
-        .map_err(|error| format!("{error}. `cargo xtask dist` builds the folder that is measured"))?;
+        .map_err(|error| anyhow!("{error:#}. `cargo xtask dist` builds the folder that is measured"))?;
     // A file that is too small to benefit from compression has no compressed copy and is sent unchanged.
     let sent = |file: &PathBuf| length(&dir.join(file).with_added_extension("br")).or_else(|_| length(&dir.join(file)));
     println!("{:<64} {:>10}", "file", "brotli kB");
@@ -58,7 +67,7 @@ pub fn measure(dir: &Path) -> Result<Vec<String>, String> {
     }
     let mut exceeded = Vec::new();
     for Budget { name, limit, counts } in BUDGETS {
-        let sum = files.iter().filter(|file| counts(file)).map(sent).sum::<Result<u64, String>>()?;
+        let sum = files.iter().filter(|file| counts(file)).map(sent).sum::<Result<u64>>()?;
         println!("{:<64} {:>10}  of {limit}", format!("= {name}"), kb(sum));
         if sum == 0 {
             exceeded.push(format!("{name}: no such files in {}", dir.display()));
@@ -88,8 +97,8 @@ fn is_first_load(file: &Path) -> bool {
     code || file == Path::new("index.html") || file == Path::new("content/index.json")
 }
 
-fn length(path: &Path) -> Result<u64, String> {
-    std::fs::metadata(path).map(|data| data.len()).map_err(|error| format!("{}: {error}", path.display()))
+fn length(path: &Path) -> Result<u64> {
+    std::fs::metadata(path).map(|data| data.len()).with_context(|| path.display().to_string())
 }
 
 fn kb(bytes: u64) -> String {

@@ -3,6 +3,7 @@
 
 use std::path::Path;
 
+use anyhow::{Result, anyhow, bail};
 use wasm_split_cli_support::{Options, transform};
 
 use crate::postbuild::read;
@@ -34,18 +35,18 @@ pub enum Sharing {
 
 /// Splits `linked`, the linker's output for the module `name` with its relocations, which show the dependencies. Writes
 /// the rest to `main`, and the parts with the script that loads them to `out`.
-pub fn cut(name: &str, linked: &Path, main: &Path, out: &Path, sharing: Sharing) -> Result<(), String> {
+pub fn cut(name: &str, linked: &Path, main: &Path, out: &Path, sharing: Sharing) -> Result<()> {
     let folder = main.parent().unwrap_or(out);
-    let input = std::fs::read(linked).map_err(|error| format!("{}: {error}", linked.display()))?;
+    let input = sh::files().read_binary_file(linked)?;
     let link = format!("./{}", script_name(name));
     let mut options = Options::new(&input);
     (options.output_dir, options.main_out_path, options.link_name) = (folder, main, &link);
     let cut =
-        transform(options).map_err(|error| format!("{} cannot be cut into parts: {error:?}", linked.display()))?;
+        transform(options).map_err(|error| anyhow!("{} cannot be cut into parts: {error:?}", linked.display()))?;
     let mut parts: Vec<Part> = cut.prefetch_map.into_iter().map(|(name, files)| Part { name, files }).collect();
     parts.sort_by(|one, other| one.name.cmp(&other.name));
     if parts.is_empty() {
-        return Err(format!("{} has no parts", linked.display()));
+        bail!("{} has no parts", linked.display());
     }
     match sharing {
         Sharing::Apart => {}
@@ -58,7 +59,7 @@ pub fn cut(name: &str, linked: &Path, main: &Path, out: &Path, sharing: Sharing)
     crate::postbuild::write(&out.join(script_name(name)), &script(name, &text, &parts))?;
     for file in parts.iter().flat_map(|part| &part.files) {
         let (from, to) = (folder.join(format!("{file}.wasm")), out.join(file_name(name, file)));
-        std::fs::copy(&from, to).map_err(|error| format!("{}: {error}", from.display()))?;
+        sh::files().copy_file(&from, to)?;
     }
     Ok(())
 }

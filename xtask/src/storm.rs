@@ -4,22 +4,22 @@
 
 use crate::scope::Scope;
 use crate::sh;
+use anyhow::Result;
 
-pub fn main(words: Vec<String>) -> Result<(), String> {
-    let mut storm = sh::cargo();
-    storm.args(["run", "--quiet", "--release", "-p", "kubarium-storm"]);
+pub fn main(words: Vec<String>) -> Result<()> {
+    let mut storm = sh::cargo().args(["run", "--quiet", "--release", "-p", "kubarium-storm"]);
     if words.iter().any(|word| word == "--planted") {
-        storm.args(["--features", "planted-bugs"]);
+        storm = storm.args(["--features", "planted-bugs"]);
     }
-    sh::run(storm.arg("--").args(words))
+    Ok(storm.arg("--").args(words).run()?)
 }
 
 /// The step in `cargo xtask test`: checks that each planted bug is found, and runs some hundred storms without one.
-pub fn test() -> Result<(), String> {
+pub fn test() -> Result<()> {
     let build = ["--release", "--locked", "-p", "kubarium-storm", "--features", "planted-bugs"];
     // Prints which seed found a bug, and how many searches gave up before.
-    sh::run(sh::cargo().arg("test").args(build).args(["--test", "planted", "--", "--nocapture"]))?;
+    sh::cargo().arg("test").args(build).args(["--test", "planted", "--", "--nocapture"]).run()?;
     // Uses the same build, without a bug: a separate one would take longer than the storms.
     let seeds = ["--", "--seeds", "200", "--from", &Scope::get().seed.to_string()];
-    sh::run(sh::cargo().args(["run", "--quiet"]).args(build).args(seeds))
+    Ok(sh::cargo().args(["run", "--quiet"]).args(build).args(seeds).run()?)
 }

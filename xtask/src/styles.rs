@@ -2,6 +2,7 @@
 //! stylesheet has loaded, so the browser gets only one. Those for views that are opened later have `media="not all"`
 //! and form a second one, which does not block the page (`src/pages/linker.rs`).
 
+use anyhow::{Context, Result};
 use fnv1a::Fnv64;
 use std::path::Path;
 
@@ -13,12 +14,12 @@ const LATER: &str = "style-later-";
 
 /// Joins the stylesheets that the page links to, in their order, into one file for each `media` in the folder `out`,
 /// and returns the page with links to these files. The sources are in the folder `root`.
-pub fn join(root: &Path, out: &Path, page: &str, minifier: Minifier) -> Result<String, String> {
+pub fn join(root: &Path, out: &Path, page: &str, minifier: Minifier) -> Result<String> {
     let mut joined: Vec<(Option<&str>, String)> = Vec::new();
     let mut rest = page;
     let mut heads = Vec::new();
     while let Some((before, link, after)) = next_link(rest) {
-        let href = attribute(link, "href").ok_or_else(|| format!("no href in {link}"))?;
+        let href = attribute(link, "href").with_context(|| format!("no href in {link}"))?;
         let media = attribute(link, "media");
         let css = read(&root.join(href))?;
         match joined.iter_mut().find(|(of, _)| *of == media) {
@@ -31,7 +32,7 @@ pub fn join(root: &Path, out: &Path, page: &str, minifier: Minifier) -> Result<S
     let Some((first, others)) = heads.split_first() else { return Ok(page.to_string()) };
     let mut links = String::new();
     for (media, css) in joined {
-        let css = minifier.apply(css, "joined.css", out)?;
+        let css = minifier.stylesheet(css)?;
         let begin = if media.is_some() { LATER } else { "style-" };
         let name = format!("{begin}{:016x}.css", Fnv64::of(css.as_bytes()));
         write(&out.join(&name), &css)?;

@@ -6,11 +6,11 @@
 
 use std::env::consts::EXE_SUFFIX;
 use std::path::{Path, PathBuf};
-use std::process::Command;
 
+use anyhow::{Context, Error, Result, anyhow, ensure};
 use serde_json::Value;
+use xshell::Cmd;
 
-use crate::args::Args;
 use crate::installer::CONDA;
 use crate::schedule::{self, Lane, Outcome, Step, Tally, step};
 use crate::scope::Scope;
@@ -65,6 +65,8 @@ static STEPS: [Step; 25] = [
     step(Lane::Last, "mutants", &[], mutants::step, "tests notice mistakes in changed lines; runs only if you name it"),
 ];
 
+const BROWSER_TESTS: &str = "tests/browser";
+
 /// The steps that compile the whole program once more, which takes too long for every change.
 const BY_NAME: [&str; 2] = ["cargo-install", "mutants"];
 
@@ -84,52 +86,48 @@ usage: cargo xtask test [--all] [--seed N] [--strict] [STEP...]
 ";
 
 /// Runs all steps, or only the given ones; `help` lists them.
-pub fn main(words: Vec<String>) -> Result<(), String> {
+pub fn main(words: Vec<String>) -> Result<()> {
     if words.iter().any(|word| matches!(word.as_str(), "help" | "--help" | "-h")) {
         println!("{USAGE}");
         STEPS.iter().for_each(|step| println!("  {:<14} {}", step.name, step.about));
         return Ok(());
     }
-    let mut args = Args::new(words);
-    Scope::choose(&mut args)?;
-    let words = args.rest();
+    let words = Scope::choose(words)?;
     let usual = || STEPS.iter().filter(|step| !BY_NAME.contains(&step.name)).map(|step| step.name.to_owned()).collect();
     schedule::main(&STEPS, &if words.is_empty() { usual() } else { words })
 }
 
 /// `cargo xtask check`
-pub fn quick(words: Vec<String>) -> Result<(), String> {
-    let mut args = Args::new(words);
-    Scope::choose(&mut args)?;
-    args.finish()?;
+pub fn quick(words: Vec<String>) -> Result<()> {
+    ensure!(Scope::choose(words)?.is_empty(), "`check` has fixed steps; `cargo xtask test STEP` runs a single one");
     setup::for_code()?;
     schedule::main(&STEPS, &QUICK.map(str::to_owned))
 }
 
 /// The outcome of a step that is a single command.
-pub fn one(result: Result<(), String>) -> Result<Outcome, String> {
-    result.map(|()| Outcome::Done(Tally { passed: 1, ..Tally::default() }))
+pub fn one(result: Result<(), impl Into<Error>>) -> Result<Outcome> {
+    result.map(|()| Outcome::Done(Tally { passed: 1, ..Tally::default() })).map_err(Into::into)
 }
 
-fn set_up() -> Result<Outcome, String> {
+fn set_up() -> Result<Outcome> {
     setup::for_release()?;
     one(setup::for_code())
 }
 
-fn browser_tools() -> Result<Outcome, String> {
+fn browser_tools() -> Result<Outcome> {
     one(setup::for_browsers())
 }
 
-fn format() -> Result<Outcome, String> {
-    one(sh::run(sh::cargo().args(["fmt", "--all", "--check"])))
+fn format() -> Result<Outcome> {
+    one(sh::cargo().args(["fmt", "--all", "--check"]).run())
 }
 
-fn clippy() -> Result<Outcome, String> {
+fn clippy() -> Result<Outcome> {
     let words = ["clippy", "--workspace", "--all-targets", "--locked", "--quiet", "--", "-D", "warnings"];
-    one(sh::run(sh::cargo().args(words)))
+    one(sh::cargo().args(words).run())
 }
 
-fn tests() -> Result<Outcome, String> {
+fn tests() -> Result<Outcome> {
     let mut tally = Tally::default();
     let mut broken = None;
     for packages in [&WORKSPACE[..], &["--package", "xtask", "--locked"]] {
@@ -153,24 +151,24 @@ fn add_test(tally: &mut Tally, line: &str) {
 }
 
 /// Proves the labs, and prints one line for each.
-fn labs() -> Result<Outcome, String> {
+fn labs() -> Result<Outcome> {
     prove("labs", 3)
 }
 
-fn drills() -> Result<Outcome, String> {
+fn drills() -> Result<Outcome> {
     prove("drills", 24)
 }
 
 /// Runs a command of the program that proves the content, or a sample of this size.
-fn prove(command: &str, sample: u32) -> Result<Outcome, String> {
+fn prove(command: &str, sample: u32) -> Result<Outcome> {
     let mut tally = Tally::default();
-    let mut proofs = Command::new(program("kubarium-cli")?);
     let scope = Scope::get();
-    proofs.arg(command).arg(sh::root().join("content")).args(["--from", &scope.seed.to_string()]);
+    let mut proofs =
+        sh::command(program("kubarium-cli")?).args([command, "content", "--from", &scope.seed.to_string()]);
     if !scope.is_all {
-        proofs.args(["--sample", &sample.to_string()]);
+        proofs = proofs.args(["--sample", &sample.to_string()]);
     }
-    let result = sh::run_lines(&mut proofs, |line| tally.add_line(line));
+    let result = sh::run_lines(proofs, |line| tally.add_line(line));
     match result {
         // It failed without a failed lab, so there was a compile error, or the content is invalid.
         Err(error) if tally.failures.is_empty() => Err(error),
@@ -180,12 +178,12 @@ fn prove(command: &str, sample: u32) -> Result<Outcome, String> {
 
 /// Compiles the tests, with all programs and examples. For fewer packages or targets, Cargo would give some libraries
 /// other features or profiles, and compile everything again.
-fn compile_tests() -> Result<(), String> {
-    sh::run(sh::cargo().arg("test").args(WORKSPACE).args(["--no-run", "--quiet"]))
+fn compile_tests() -> Result<()> {
+    Ok(sh::cargo().arg("test").args(WORKSPACE).args(["--no-run", "--quiet"]).run()?)
 }
 
 /// The path of a program of kubarium-cli, as compiled for the tests.
-pub fn program(name: &str) -> Result<PathBuf, String> {
+pub fn program(name: &str) -> Result<PathBuf> {
     compile_tests()?;
     Ok(built("").join(format!("{name}{EXE_SUFFIX}")))
 }
@@ -195,36 +193,36 @@ fn built(folder: &str) -> PathBuf {
     sh::target_dir().join("debug").join(folder)
 }
 
-fn storms() -> Result<Outcome, String> {
+fn storms() -> Result<Outcome> {
     one(storm::test())
 }
 
 /// Replays sessions natively and with the shipped worker in Chromium. Both must send the same bytes to the page.
-fn parity() -> Result<Outcome, String> {
+fn parity() -> Result<Outcome> {
     const EXAMPLE: &str = "parity";
     compile_tests()?;
-    let native = sh::output(&mut Command::new(built("examples").join(format!("{EXAMPLE}{EXE_SUFFIX}"))))?;
+    let native = sh::command(built("examples").join(format!("{EXAMPLE}{EXE_SUFFIX}"))).read()?;
     let messages = sh::target_dir().join("parity.txt");
-    postbuild::write(&messages, &native)?;
+    postbuild::write(&messages, &format!("{native}\n"))?;
     let files = site::files(&site::dist_dir())?;
-    let start = files.iter().find(|file| file.ends_with(worker::START)).ok_or("the built site has no worker")?;
-    one(sh::run(browser_script("parity.mjs")?.arg(messages).arg(start)))
+    let start = files.iter().find(|file| file.ends_with(worker::START)).context("the built site has no worker")?;
+    one(browser_script("parity.mjs")?.arg(messages).arg(start).run())
 }
 
-fn project_rules() -> Result<Outcome, String> {
+fn project_rules() -> Result<Outcome> {
     Ok(Outcome::Done(tidy::check_all()))
 }
 
-fn deny() -> Result<Outcome, String> {
+fn deny() -> Result<Outcome> {
     if let Some(skipped) = CONDA.missing() {
         return Ok(skipped);
     }
     let program = CONDA.install("deny", &["cargo-deny=0.19.0"])?.join("bin/cargo-deny");
-    one(sh::run(sh::command(program).args(["--log-level=error", "check", "bans", "licenses", "sources"])))
+    one(sh::command(program).args(["--log-level=error", "check", "bans", "licenses", "sources"]).run())
 }
 
 /// Builds the site twice: for the root of a host, and for any path.
-pub fn build() -> Result<Outcome, String> {
+pub fn build() -> Result<Outcome> {
     let builds = [(site::dist_dir(), "/"), (elsewhere_dir(), site::ANYWHERE)];
     let done = builds.into_iter().try_for_each(|(out, base)| Build { out, base: base.to_string(), dev: false }.run());
     one(done)
@@ -238,62 +236,66 @@ pub fn elsewhere_dir() -> PathBuf {
     sh::target_dir().join("dist-elsewhere")
 }
 
-fn sizes() -> Result<Outcome, String> {
+fn sizes() -> Result<Outcome> {
     one(size::check(&site::dist_dir()))
 }
 
-fn first_answer() -> Result<Outcome, String> {
+fn first_answer() -> Result<Outcome> {
     one(size::first_answer())
 }
 
-fn installs() -> Result<Outcome, String> {
+fn installs() -> Result<Outcome> {
     one(install::check(install::from_archive))
 }
 
-fn cargo_installs() -> Result<Outcome, String> {
+fn cargo_installs() -> Result<Outcome> {
     one(install::check(install::from_repository))
 }
 
 /// Serves a built site while this process is running, and returns its address.
-pub fn served(dir: &Path, base: &str) -> Result<String, String> {
-    let server = Server::new(static_server::listen(0)?, dir, base)?;
-    let url = server.url()?;
+pub fn served(dir: &Path, base: &str) -> Result<String> {
+    let server = Server::new(static_server::listen(0).map_err(Error::msg)?, dir, base).map_err(Error::msg)?;
+    let url = server.url().map_err(Error::msg)?;
     std::thread::spawn(move || server.run());
     Ok(url)
 }
 
-fn chromium() -> Result<String, String> {
-    setup::chromium().ok_or_else(|| "no Chromium; `cargo xtask setup` installs it on Debian".to_string())
+fn chromium() -> Result<String> {
+    setup::chromium().context("no Chromium; `cargo xtask setup` installs it on Debian")
 }
 
-fn browser() -> Result<Outcome, String> {
+fn browser() -> Result<Outcome> {
     let elsewhere = served(&elsewhere_dir(), ELSEWHERE)?;
     let sample = if Scope::get().is_all { Vec::new() } else { sampled_browser_tests()? };
     playwright(&["--project=site"], |command| command.args(sample).env("KUBARIUM_BASE_URL", elsewhere))
 }
 
-fn sampled_browser_tests() -> Result<Vec<String>, String> {
-    let mut list = sh::command("npx");
-    list.args(["--no-install", "playwright", "test", "--project=site", "--list", "--reporter=json"]);
+fn sampled_browser_tests() -> Result<Vec<String>> {
+    let list = sh::command_in(BROWSER_TESTS, "npx").args([
+        "--no-install",
+        "playwright",
+        "test",
+        "--project=site",
+        "--list",
+        "--reporter=json",
+    ]);
 
-    let listing = sh::output(list.current_dir(sh::root().join("tests/browser")))?;
+    let listing = list.read()?;
     browser_sample::select(&listing, Scope::get().seed)
 }
 
 /// The browser tests that count the work of the page.
-fn stutter() -> Result<Outcome, String> {
+fn stutter() -> Result<Outcome> {
     playwright(&["--project=load"], |command| command)
 }
 
 /// Runs the tour in Firefox and WebKit, if they are installed: half a gigabyte is too much to install for a single
 /// check.
-fn other_browsers() -> Result<Outcome, String> {
+fn other_browsers() -> Result<Outcome> {
     let mut tally = Tally::default();
-    let mut node = sh::command("node");
-    node.arg("browsers.mjs")
-        .current_dir(sh::root().join("tests/browser"))
-        .env("KUBARIUM_URL", served(&site::dist_dir(), "/")?);
-    let result = sh::run_lines(&mut node, |line| tally.add_line(line));
+    let node =
+        sh::command_in(BROWSER_TESTS, "node").arg("browsers.mjs").env("KUBARIUM_URL", served(&site::dist_dir(), "/")?);
+    let result = sh::run_lines(node, |line| tally.add_line(line));
     match result {
         Err(error) if tally.failures.is_empty() => Err(error),
         _ if tally == Tally::default() => {
@@ -306,32 +308,34 @@ fn other_browsers() -> Result<Outcome, String> {
 }
 
 /// Tests the package like its users: installed from its file, in an otherwise empty project.
-fn npm_package() -> Result<Outcome, String> {
+fn npm_package() -> Result<Outcome> {
     try_package(&package::Project::with(&elsewhere_dir())?)
 }
 
 /// Runs the browser tests of the package that this project has installed.
-pub fn try_package(project: &package::Project) -> Result<Outcome, String> {
+pub fn try_package(project: &package::Project) -> Result<Outcome> {
     playwright(&["--project=site", "package.spec.ts"], |command| command.env("KUBARIUM_PROJECT", &project.folder))
 }
 
 /// Runs the browser tests that the Playwright arguments in `choice` select.
-fn playwright(choice: &[&str], more: impl FnOnce(&mut Command) -> &mut Command) -> Result<Outcome, String> {
+fn playwright(choice: &[&str], more: impl FnOnce(Cmd) -> Cmd) -> Result<Outcome> {
     let report = sh::target_dir().join("playwright.json");
     // The report of an earlier run must not be mistaken for the current one.
     if report.exists() {
-        std::fs::remove_file(&report).map_err(|error| format!("{}: {error}", report.display()))?;
+        sh::files().remove_path(&report)?;
     }
-    let mut playwright = sh::command("npx");
-    playwright.args(["--no-install", "playwright", "test", "--reporter=list,json"]).args(choice);
-    more(&mut playwright)
-        .current_dir(sh::root().join("tests/browser"))
-        .env("KUBARIUM_URL", served(&site::dist_dir(), "/")?);
-    // Without colors, whose codes would be in the summary.
-    playwright.env("CHROMIUM", chromium()?).env("PLAYWRIGHT_JSON_OUTPUT_NAME", &report).env("FORCE_COLOR", "0");
-    let result = sh::run(&mut playwright);
+
+    let words = ["--no-install", "playwright", "test", "--reporter=list,json"];
+    let playwright = more(sh::command_in(BROWSER_TESTS, "npx").args(words).args(choice))
+        .env("KUBARIUM_URL", served(&site::dist_dir(), "/")?)
+        .env("CHROMIUM", chromium()?)
+        .env("PLAYWRIGHT_JSON_OUTPUT_NAME", &report)
+        // Without colors, whose codes would be in the summary.
+        .env("FORCE_COLOR", "0");
+
+    let result = playwright.run().map_err(Error::from);
     let Some(tally) = std::fs::read_to_string(&report).ok().and_then(|text| playwright_tally(&text)) else {
-        return Err(result.err().unwrap_or_else(|| "Playwright wrote no report".to_string()));
+        return Err(result.err().unwrap_or_else(|| anyhow!("Playwright wrote no report")));
     };
     match result {
         // It failed without a failed test, so the configuration is invalid or the browser did not start.
@@ -361,16 +365,14 @@ fn add_suite(suite: &Value, tally: &mut Tally) {
     list(&suite["suites"]).iter().for_each(|suite| add_suite(suite, tally));
 }
 
-fn lighthouse() -> Result<Outcome, String> {
-    one(sh::run(&mut browser_script("lighthouse.mjs")?))
+fn lighthouse() -> Result<Outcome> {
+    one(browser_script("lighthouse.mjs")?.run())
 }
 
 /// A script in `tests/browser` that opens the built site in Chromium.
-pub fn browser_script(name: &str) -> Result<Command, String> {
-    let mut node = sh::command("node");
-    node.arg(name).current_dir(sh::root().join("tests/browser"));
-    node.env("KUBARIUM_URL", served(&site::dist_dir(), "/")?).env("CHROMIUM", chromium()?);
-    Ok(node)
+pub fn browser_script(name: &str) -> Result<Cmd<'static>> {
+    let node = sh::command_in(BROWSER_TESTS, "node").arg(name);
+    Ok(node.env("KUBARIUM_URL", served(&site::dist_dir(), "/")?).env("CHROMIUM", chromium()?))
 }
 
 #[cfg(test)]

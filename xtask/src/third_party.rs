@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
 use std::path::Path;
 
+use anyhow::{Context, Result};
 use serde_json::Value;
 
-use crate::args::Args;
 use crate::tidy::manifests::{list, string};
 use crate::{archive, sh};
 
@@ -17,18 +17,20 @@ const SHIPPED: [&str; 4] = ["kubarium-cli", "kubarium-site", "kubarium-wasm-clus
 /// How the names of license files begin, in capitals.
 const PREFIXES: [&str; 5] = ["LICEN", "UNLICENSE", "COPYING", "COPYRIGHT", "NOTICE"];
 
-pub fn main(words: Vec<String>) -> Result<(), String> {
-    Args::new(words).finish()?;
+pub fn main() -> Result<()> {
     print!("{}", licenses()?);
     Ok(())
 }
 
 /// Lists the crates for this system and for the browser, and then each distinct license text once.
-pub fn licenses() -> Result<String, String> {
-    let mut cargo = sh::cargo();
-    cargo.args(["metadata", "--format-version", "1", "--locked"]);
-    cargo.args(["--filter-platform", &archive::host()?, "--filter-platform", "wasm32-unknown-unknown"]);
-    let metadata: Value = serde_json::from_str(&sh::output(&mut cargo)?).map_err(|error| error.to_string())?;
+pub fn licenses() -> Result<String> {
+    let cargo = sh::cargo().args(["metadata", "--format-version", "1", "--locked"]).args([
+        "--filter-platform",
+        &archive::host()?,
+        "--filter-platform",
+        "wasm32-unknown-unknown",
+    ]);
+    let metadata: Value = serde_json::from_str(&cargo.read()?)?;
     let shipped = shipped_ids(&metadata)?;
 
     let mut report =
@@ -61,11 +63,11 @@ pub fn licenses() -> Result<String, String> {
 }
 
 /// The ids of the shipped packages and of their dependencies, except for those of tests and build scripts.
-fn shipped_ids(metadata: &Value) -> Result<BTreeSet<String>, String> {
+fn shipped_ids(metadata: &Value) -> Result<BTreeSet<String>> {
     let mut pending = Vec::new();
     for name in SHIPPED {
         let package = list(&metadata["packages"]).find(|package| package["name"] == name);
-        pending.push(string(&package.ok_or_else(|| format!("the workspace has no package {name}"))?["id"]));
+        pending.push(string(&package.with_context(|| format!("the workspace has no package {name}"))?["id"]));
     }
 
     let mut ids = BTreeSet::new();
@@ -80,12 +82,12 @@ fn shipped_ids(metadata: &Value) -> Result<BTreeSet<String>, String> {
     Ok(ids)
 }
 
-fn license_texts(folder: &Path) -> Result<BTreeSet<String>, String> {
-    let located = |error: std::io::Error| format!("{}: {error}", folder.display());
+fn license_texts(folder: &Path) -> Result<BTreeSet<String>> {
+    let place = || folder.display().to_string();
     let mut texts = BTreeSet::new();
 
-    for entry in std::fs::read_dir(folder).map_err(located)? {
-        let entry = entry.map_err(located)?;
+    for entry in std::fs::read_dir(folder).with_context(place)? {
+        let entry = entry.with_context(place)?;
         let name = entry.file_name().to_string_lossy().to_uppercase();
         if entry.path().is_file() && PREFIXES.iter().any(|prefix| name.starts_with(prefix)) {
             texts.insert(String::from_utf8_lossy(&archive::read(&entry.path())?).trim_end().to_owned());

@@ -5,31 +5,31 @@
 
 use std::path::Path;
 
-use crate::args::Args;
 use crate::postbuild::{read, write};
 use crate::site::{self, Build};
 use crate::{live_reload, setup, sh};
+use anyhow::{Context, Result};
 
 /// What a build reads, except for the texts of pages.
 const CODE: [&str; 10] =
     ["src", "crates", "lib", "js", "style", "content/images", "xtask/src", "index.html", "Cargo.toml", "Cargo.lock"];
 
-pub fn main(words: Vec<String>) -> Result<(), String> {
-    Args::new(words).finish()?;
+pub fn main() -> Result<()> {
     let told = |name: &str| std::env::var(name).ok().filter(|value| !value.is_empty());
-    let staging = told("TRUNK_STAGING_DIR").ok_or("`trunk serve` calls this command, and says where the site goes")?;
+    let staging =
+        told("TRUNK_STAGING_DIR").context("`trunk serve` calls this command, and says where the site goes")?;
     let dev = told("TRUNK_PROFILE").is_none_or(|profile| profile != "release");
 
     let build = Build { out: sh::target_dir().join("trunk"), base: Build::base(told("TRUNK_PUBLIC_URL"))?, dev };
     update(&build)?;
 
     // Trunk has made this folder for the hook, and has put its own version of the page there.
-    std::fs::remove_dir_all(&staging).map_err(|error| format!("{staging}: {error}"))?;
+    sh::files().remove_path(&staging)?;
     link_files(&build.out, Path::new(&staging))
 }
 
 /// Builds the site, or only its content if the code is that of the last quick build.
-fn update(build: &Build) -> Result<(), String> {
+fn update(build: &Build) -> Result<()> {
     let stamp = build.out.with_extension("made-from");
     let inputs = format!("{:?}", (&build.base, build.dev, live_reload::modification_times(&CODE)));
     if build.dev && build.out.is_dir() && read(&stamp).is_ok_and(|built| built == inputs) {
@@ -42,16 +42,15 @@ fn update(build: &Build) -> Result<(), String> {
 }
 
 /// Links the modules, which are large, and copies the other files, which the next build overwrites.
-fn link_files(from: &Path, to: &Path) -> Result<(), String> {
+fn link_files(from: &Path, to: &Path) -> Result<()> {
     for file in site::files(from)? {
         let source = from.join(&file);
         let target = to.join(&file);
-        let failed = |error| format!("{}: {error}", target.display());
-        std::fs::create_dir_all(target.parent().unwrap_or(to)).map_err(failed)?;
+        sh::files().create_dir(target.parent().unwrap_or(to))?;
 
         let is_module = file.extension().is_some_and(|extension| extension == "wasm");
         if !is_module || std::fs::hard_link(&source, &target).is_err() {
-            std::fs::copy(&source, &target).map_err(failed)?;
+            sh::files().copy_file(&source, &target)?;
         }
     }
     Ok(())

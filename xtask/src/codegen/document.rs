@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use anyhow::{Context, Result, bail};
 use serde_json::{Map, Value};
 
 /// The header of the file. The checksum shows whether the file was edited by hand.
@@ -69,7 +70,7 @@ impl Tables {
     ///
     /// # Errors
     /// If it is not a Kubernetes document.
-    pub fn of(document: &Value, release: &str, before: &Self) -> Result<Self, String> {
+    pub fn of(document: &Value, release: &str, before: &Self) -> Result<Self> {
         let mut rows = rows(document)?;
         for (key, row) in &mut rows {
             row.since = match before.rows.get(key) {
@@ -111,11 +112,11 @@ impl Tables {
     ///
     /// # Errors
     /// If the document has no stable resource with this name.
-    pub fn with(mut self, document: &Value, release: &str, plural: &str) -> Result<Self, String> {
+    pub fn with(mut self, document: &Value, release: &str, plural: &str) -> Result<Self> {
         let mut rows = rows(document)?;
         rows.retain(|(_, _, known), _| known == plural);
         if rows.is_empty() {
-            return Err(format!("the document has no stable resource {plural:?}"));
+            bail!("the document has no stable resource {plural:?}");
         }
         rows.values_mut().for_each(|row| row.since = release.to_owned());
         self.rows.extend(rows.clone());
@@ -145,8 +146,8 @@ impl Tables {
 }
 
 /// The resources that a server has by default: those with stable versions.
-fn rows(document: &Value) -> Result<Rows, String> {
-    let paths = document["paths"].as_object().ok_or("the document has no `paths`")?;
+fn rows(document: &Value) -> Result<Rows> {
+    let paths = document["paths"].as_object().context("the document has no `paths`")?;
     let mut rows = Rows::new();
     let mut parts: BTreeMap<_, BTreeSet<&str>> = BTreeMap::new();
     for (path, operations) in paths {
@@ -228,8 +229,8 @@ fn closure<'a>(definitions: &'a Map<String, Value>, rows: &Rows) -> BTreeSet<&'a
 
 /// The types of the resources in `rows`. If several groups in `all` resources have a type with the same name, its name
 /// begins with its group, unless all groups use the same one.
-fn types(document: &Value, rows: &Rows, all: &Rows, before: &Types) -> Result<Types, String> {
-    let definitions = document["definitions"].as_object().ok_or("the document has no `definitions`")?;
+fn types(document: &Value, rows: &Rows, all: &Rows, before: &Types) -> Result<Types> {
+    let definitions = document["definitions"].as_object().context("the document has no `definitions`")?;
     let (used, named) = (closure(definitions, rows), closure(definitions, all));
     let name_of = |definition: &str| {
         let (group, short) = names(definition);
@@ -426,6 +427,9 @@ mod tests {
 
     #[test]
     fn other_documents_are_rejected_with_a_reason() {
-        assert_eq!(Tables::of(&json!([]), "1", &Tables::default()).err(), Some("the document has no `paths`".into()));
+        assert_eq!(
+            Tables::of(&json!([]), "1", &Tables::default()).err().unwrap().to_string(),
+            "the document has no `paths`"
+        );
     }
 }

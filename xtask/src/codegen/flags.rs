@@ -1,6 +1,7 @@
 //! `cargo xtask codegen --flags DIR`: lists the flags of Kubernetes' components and of kubeadm from the real programs in
 //! a folder. Every call has `--help`, so none of them starts.
 
+use anyhow::{Context, Result, bail};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::process::Command;
@@ -71,24 +72,24 @@ fn parse_flag(line: &str) -> Option<HelpFlag<'_>> {
 }
 
 /// All that a program prints for these arguments and `--help`.
-fn help(program: &Path, arguments: &[&str]) -> Result<String, String> {
+fn help(program: &Path, arguments: &[&str]) -> Result<String> {
     let output = Command::new(program).args(arguments).arg("--help").output();
-    let output = output.map_err(|error| format!("{}: {error}", program.display()))?;
+    let output = output.with_context(|| program.display().to_string())?;
     Ok(String::from_utf8_lossy(&[output.stderr, output.stdout].concat()).into_owned())
 }
 
 /// Finds the type of a flag from the error for a value that only a string can have.
-fn probe_type(program: &Path, name: &str) -> Result<&'static str, String> {
+fn probe_type(program: &Path, name: &str) -> Result<&'static str> {
     let output = help(program, &[&format!("--{name}=?")])?;
     if output.contains("unknown flag") {
-        return Err(format!("{} has no flag --{name}; remove it from the hidden flags", program.display()));
+        bail!("{} has no flag --{name}; remove it from the hidden flags", program.display());
     }
 
     let parsers = [("ParseBool", "bool"), ("ParseInt", "int"), ("ParseUint", "int"), ("invalid duration", "duration")];
     Ok(parsers.into_iter().find(|(error, _)| output.contains(error)).map_or("string", |(_, kind)| kind))
 }
 
-fn flag_type(program: &Path, flag: &HelpFlag) -> Result<&'static str, String> {
+fn flag_type(program: &Path, flag: &HelpFlag) -> Result<&'static str> {
     Ok(match flag.placeholder {
         None => "bool",
         Some("int" | "int32" | "int64") => "int",
@@ -103,7 +104,7 @@ fn flag_type(program: &Path, flag: &HelpFlag) -> Result<&'static str, String> {
 }
 
 /// The lines of [`COMPONENT_TABLE`]: components, a type, and flags with their defaults.
-pub fn component_table(folder: &Path) -> Result<String, String> {
+pub fn component_table(folder: &Path) -> Result<String> {
     let mut owners: BTreeMap<(&str, String), BTreeSet<&str>> = BTreeMap::new();
     for (component, hidden) in COMPONENTS {
         let program = folder.join(component);
@@ -141,14 +142,14 @@ pub fn component_table(folder: &Path) -> Result<String, String> {
 }
 
 /// The lines of [`KUBEADM_TABLE`]: a command, and its flags. Those with a value end in `=`.
-pub fn kubeadm_table(folder: &Path) -> Result<String, String> {
+pub fn kubeadm_table(folder: &Path) -> Result<String> {
     let mut table = header(folder)?;
     let mut pending = vec!["kubeadm".to_owned()];
     while let Some(command) = pending.pop() {
         let words: Vec<&str> = command.split(' ').skip(1).collect();
         let text = help(&folder.join("kubeadm"), &words)?;
 
-        let (_, usage) = text.split_once("Usage:").ok_or_else(|| format!("{command} has no help: {text}"))?;
+        let (_, usage) = text.split_once("Usage:").with_context(|| format!("{command} has no help: {text}"))?;
         let shown = |flag: HelpFlag| format!("{}{}", flag.name, if flag.placeholder.is_some() { "=" } else { "" });
         let added = KUBEADM_ADDITIONS.iter().filter(|(known, _)| *known == command).map(|(_, flag)| (*flag).to_owned());
         let flags: BTreeSet<String> = usage.lines().filter_map(parse_flag).map(shown).chain(added).collect();
@@ -161,9 +162,9 @@ pub fn kubeadm_table(folder: &Path) -> Result<String, String> {
     Ok(table)
 }
 
-fn header(folder: &Path) -> Result<String, String> {
+fn header(folder: &Path) -> Result<String> {
     let output = Command::new(folder.join("kubeadm")).args(["version", "--output=short"]).output();
-    let output = output.map_err(|error| format!("{}: {error}", folder.join("kubeadm").display()))?;
+    let output = output.with_context(|| folder.join("kubeadm").display().to_string())?;
     let release = String::from_utf8_lossy(&output.stdout);
     Ok(format!("# Written by `cargo xtask codegen --flags` from Kubernetes {} and later additions.\n", release.trim()))
 }

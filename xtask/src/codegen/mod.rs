@@ -6,50 +6,68 @@ mod go;
 
 use std::path::Path;
 
+use anyhow::{Context, Result, bail, ensure};
+use lexopt::{Parser, prelude::*};
 use serde_json::Value;
 
-use crate::args::Args;
 use crate::sh;
 use document::Tables;
 
 const FACTS: &str = "crates/kube-api/src/facts.txt";
 const GO: &str = "crates/kube-api/src/schema/go.txt";
 
-pub fn main(words: Vec<String>) -> Result<(), String> {
-    let mut args = Args::new(words);
-    if let Some(directory) = args.value("--go")? {
-        args.finish()?;
+pub fn main(words: Vec<String>) -> Result<()> {
+    let mut go_types = None;
+    let mut programs = None;
+    let mut only = None;
+    let mut release = None;
+    let mut document = None;
+
+    let mut parser = Parser::from_args(words);
+    while let Some(argument) = parser.next()? {
+        match argument {
+            Long("go") => go_types = Some(parser.value()?.string()?),
+            Long("flags") => programs = Some(parser.value()?.string()?),
+            Long("only") => only = Some(parser.value()?.string()?),
+            Long("release") => release = Some(parser.value()?.string()?),
+            Long("openapi") => document = Some(parser.value()?.string()?),
+            _ => bail!(argument.unexpected()),
+        }
+    }
+
+    let has_document = only.is_some() || release.is_some() || document.is_some();
+    let sources = [go_types.is_some(), programs.is_some(), has_document];
+    ensure!(sources.iter().filter(|is_given| **is_given).count() <= 1, "give only one of --go, --flags and --openapi");
+
+    if let Some(directory) = go_types {
         let mut sources = go::Sources::default();
-        read_go(Path::new(&directory), &mut sources).map_err(|error| format!("{directory}: {error}"))?;
-        std::fs::write(sh::root().join(GO), sources.table(&read()?)).map_err(|error| format!("{GO}: {error}"))?;
+        read_go(Path::new(&directory), &mut sources).with_context(|| directory.to_owned())?;
+        sh::files().write_file(sh::root().join(GO), sources.table(&read()?))?;
         println!("codegen: wrote {GO}");
         return Ok(());
     }
-    if let Some(directory) = args.value("--flags")? {
-        args.finish()?;
+    if let Some(directory) = programs {
         let programs = Path::new(&directory);
         let tables = [
             (flags::COMPONENT_TABLE, flags::component_table(programs)?),
             (flags::KUBEADM_TABLE, flags::kubeadm_table(programs)?),
         ];
         for (path, table) in tables {
-            std::fs::write(sh::root().join(path), table).map_err(|error| format!("{path}: {error}"))?;
+            sh::files().write_file(sh::root().join(path), table)?;
             println!("codegen: wrote {path}");
         }
         return Ok(());
     }
-    let only = args.value("--only")?;
-    let release = args.value("--release")?.ok_or("codegen needs --release, such as --release 1.36")?;
-    let document = args.value("--openapi")?.ok_or("codegen needs --openapi PATH, the document of that release")?;
-    args.finish()?;
-    let text = std::fs::read_to_string(&document).map_err(|error| format!("{document}: {error}"))?;
-    let document: Value = serde_json::from_str(&text).map_err(|error| format!("{document}: {error}"))?;
+    let release = release.context("codegen needs --release, such as --release 1.36")?;
+    let document = document.context("codegen needs --openapi PATH, the document of that release")?;
+    let text = sh::files().read_file(&document)?;
+    let document: Value = serde_json::from_str(&text).with_context(|| document.to_owned())?;
     let before = Tables::read(&read()?);
     let tables = match only {
         Some(plural) => before.with(&document, &release, &plural)?,
         None => Tables::of(&document, &release, &before)?,
     };
-    std::fs::write(sh::root().join(FACTS), tables.text()).map_err(|error| format!("{FACTS}: {error}"))?;
+    sh::files().write_file(sh::root().join(FACTS), tables.text())?;
     println!("codegen: wrote {FACTS}");
     Ok(())
 }
@@ -70,13 +88,13 @@ fn read_go(directory: &Path, sources: &mut go::Sources) -> std::io::Result<()> {
     Ok(())
 }
 
-fn read() -> Result<String, String> {
-    std::fs::read_to_string(sh::root().join(FACTS)).map_err(|error| format!("{FACTS}: {error}"))
+fn read() -> Result<String> {
+    Ok(sh::files().read_file(sh::root().join(FACTS))?)
 }
 
 /// The rule of `cargo xtask tidy` that the file is unchanged output of this program, including header, order and
 /// checksum.
-pub fn fresh() -> Result<Vec<String>, String> {
+pub fn fresh() -> Result<Vec<String>> {
     let text = read()?;
     let is_fresh = Tables::read(&text).text() == text;
     Ok(if is_fresh {

@@ -3,6 +3,7 @@
 use std::fmt::Write as _;
 use std::path::Path;
 
+use anyhow::{Context, Result};
 use lesson::drill::{Deck, Drills, EXAMPLES_FILE, Example, TOOLS};
 use lesson::html::escape;
 use lesson::site::{CHEAT_SHEETS, Page};
@@ -25,10 +26,10 @@ struct Sheets<'a> {
 }
 
 /// Writes the sheet of each tool below `folder`.
-pub fn write(drills: &Drills, base: &str, folder: &Path) -> Result<(), String> {
+pub fn write(drills: &Drills, base: &str, folder: &Path) -> Result<()> {
     let read = |file: &str| postbuild::read(&sh::root().join("content").join(file)).map(lesson::releases::fill);
     let examples: Result<_, _> = read(EXAMPLES_FILE)?.lines().map(serde_json::from_str::<Example>).collect();
-    let examples = examples.map_err(|error| format!("content/{EXAMPLES_FILE}: {error}"))?;
+    let examples = examples.with_context(|| format!("content/{EXAMPLES_FILE}"))?;
     let remarks = read(REMARKS_FILE)?;
     let sheets = Sheets { base, drills, examples, remarks: parse_remarks(&remarks, drills)? };
 
@@ -39,10 +40,10 @@ pub fn write(drills: &Drills, base: &str, folder: &Path) -> Result<(), String> {
     Ok(())
 }
 
-fn parse_remarks<'a>(text: &'a str, drills: &Drills) -> Result<Vec<(&'a str, &'a str)>, String> {
+fn parse_remarks<'a>(text: &'a str, drills: &Drills) -> Result<Vec<(&'a str, &'a str)>> {
     let parse = |line: &'a str| {
         let remark = line.split_once(": ").filter(|(name, _)| !drills.named(name).is_empty());
-        remark.ok_or_else(|| format!("content/{REMARKS_FILE}: this line names no deck or drill: {line}"))
+        remark.with_context(|| format!("content/{REMARKS_FILE}: this line names no deck or drill: {line}"))
     };
     text.lines().filter(|line| !line.is_empty() && !line.starts_with('#')).map(parse).collect()
 }

@@ -2,6 +2,7 @@
 
 use std::fmt::Write as _;
 
+use anyhow::Result;
 use lesson::html::escape;
 use lesson::site::{CHEAT_SHEETS, PAGES, Page};
 use pulldown_cmark::{Event, HeadingLevel, Options, Parser, Tag, TagEnd};
@@ -21,7 +22,7 @@ fn source(page: &Page) -> String {
 }
 
 /// A document beside the list of all of them.
-pub fn page(base: &str, shown: &Page) -> Result<String, String> {
+pub fn page(base: &str, shown: &Page) -> Result<String> {
     let file = source(shown);
     let (text, contents) = render(base, &file, &read(&sh::root().join(&file))?);
     let mut list = String::new();

@@ -1,5 +1,6 @@
 //! The text of the pages that the site's code draws, for search engines and for the time until that code has loaded.
 
+use anyhow::{Context, Result};
 use lesson::exam::DOMAINS;
 use lesson::folder::Content;
 use lesson::html::escape;
@@ -9,8 +10,8 @@ use lesson::site::PAGES;
 ///
 /// # Errors
 /// If the site has no such page.
-pub fn introduction(content: &Content, path: &str) -> Result<String, String> {
-    let page = PAGES.iter().find(|page| page.path == path).ok_or_else(|| format!("there is no page {path}"))?;
+pub fn introduction(content: &Content, path: &str) -> Result<String> {
+    let page = PAGES.iter().find(|page| page.path == path).with_context(|| format!("there is no page {path}"))?;
     let text = match path {
         "exam" => exam(content),
         "incidents" => "<p>You get a broken Kubernetes cluster and a symptom, but not the cause. Troubleshoot it with kubectl, \

@@ -4,6 +4,8 @@
 use std::fmt::Write as _;
 use std::path::Path;
 
+use crate::sh;
+use anyhow::{Error, Result};
 use base64::{Engine, engine::general_purpose::STANDARD};
 use lesson::folder::Content;
 use lesson::html::{Context, blocks, escape, hints, href, solution};
@@ -12,17 +14,16 @@ use lesson::{Index, IndexEntry, Lab, Note, Target};
 use super::{CONTROLS, head, lists, neighbours};
 
 /// Writes `SLUG.html` for each lab to `folder`.
-pub fn write(context: &Context<'_>, content: &Content, index: &Index, folder: &Path) -> Result<(), String> {
-    let say = |error: std::io::Error| format!("{}: {error}", folder.display());
-    std::fs::create_dir_all(folder).map_err(say)?;
+pub fn write(context: &Context<'_>, content: &Content, index: &Index, folder: &Path) -> Result<()> {
+    sh::files().create_dir(folder)?;
     for (_, lab) in &content.labs {
         let note = content.notes.iter().map(|(_, note)| note).find(|note| Some(&note.slug) == lab.note.as_ref());
-        std::fs::write(folder.join(format!("{}.html", lab.slug)), page(context, lab, note, index)?).map_err(say)?;
+        sh::files().write_file(folder.join(format!("{}.html", lab.slug)), page(context, lab, note, index)?)?;
     }
     Ok(())
 }
 
-fn page(context: &Context<'_>, lab: &Lab, note: Option<&Note>, index: &Index) -> Result<String, String> {
+fn page(context: &Context<'_>, lab: &Lab, note: Option<&Note>, index: &Index) -> Result<String> {
     let mut page = head(&lab.section, &lab.title, &lab.summary, &lab.focus, "");
     let facts = lists::facts(lab);
     if !facts.is_empty() {
@@ -31,7 +32,7 @@ fn page(context: &Context<'_>, lab: &Lab, note: Option<&Note>, index: &Index) ->
         let _ = write!(page, "<p class=\"lab-facts\">{facts}{drawn}</p>");
     }
     let _ = write!(page, "<div class=\"prose\">{}</div>", blocks(context, &lab.situation));
-    let world = STANDARD.encode(lab.encoded_setup()?);
+    let world = STANDARD.encode(lab.encoded_setup().map_err(Error::msg)?);
     let _ = write!(
         page,
         "<section class=\"goal\" aria-labelledby=\"goal\" data-world=\"{world}\" data-check=\"{}\"><h2 \

@@ -3,6 +3,8 @@
 use std::fmt::Write as _;
 use std::path::Path;
 
+use crate::sh;
+use anyhow::Result;
 use lesson::exam::{DOMAINS, LEVELS};
 use lesson::folder::Content;
 use lesson::html::escape;
@@ -20,9 +22,8 @@ const MINUTES: [u32; 3] = [5, 10, 20];
 const MAIN_NOTES: [&str; 5] = ["cluster-architecture", "pods", "deployments", "services", "key-value-store"];
 
 /// Writes `learn.html`, `notes.html`, `drills.html` and `labs.html` to `folder`.
-pub fn write(content: &Content, index: &Index, base: &str, folder: &Path) -> Result<(), String> {
-    let say = |error: std::io::Error| format!("{}: {error}", folder.display());
-    std::fs::create_dir_all(folder).map_err(say)?;
+pub fn write(content: &Content, index: &Index, base: &str, folder: &Path) -> Result<()> {
+    sh::files().create_dir(folder)?;
     let learn = format!(
         "{}{}{}<h2 class=\"index-title\">Or look up a subject <a href=\"{base}notes\">All notes with summaries</a></h2>{}",
         index_head(&LEARN) + &main_notes(index, base),
@@ -31,10 +32,10 @@ pub fn write(content: &Content, index: &Index, base: &str, folder: &Path) -> Res
         subjects(index, base)
     );
     let notes = index_head(&NOTES) + &tracks::resume(base) + &notes(index, base);
-    std::fs::write(folder.join("learn.html"), learn + &footer(base)).map_err(say)?;
-    std::fs::write(folder.join("notes.html"), notes + &footer(base)).map_err(say)?;
-    std::fs::write(folder.join("drills.html"), super::drills::page(&content.drills)).map_err(say)?;
-    std::fs::write(folder.join("labs.html"), labs(content, index, base)).map_err(say)
+    sh::files().write_file(folder.join("learn.html"), learn + &footer(base))?;
+    sh::files().write_file(folder.join("notes.html"), notes + &footer(base))?;
+    sh::files().write_file(folder.join("drills.html"), super::drills::page(&content.drills))?;
+    Ok(sh::files().write_file(folder.join("labs.html"), labs(content, index, base))?)
 }
 
 fn main_notes(index: &Index, base: &str) -> String {

@@ -4,6 +4,8 @@
 use std::fmt::Write as _;
 use std::path::Path;
 
+use crate::sh;
+use anyhow::Result;
 use lesson::Index;
 use lesson::folder::Content;
 use lesson::html::escape;
@@ -13,20 +15,19 @@ use lesson::track::{Page, Track, pace};
 use super::{card, footer, head, index_head, signpost};
 
 /// Writes `tracks/SLUG.html`, `lists/tracks.html`, `lists/today.html` and the outlines in `tracks.txt` to `folder`.
-pub fn write(content: &Content, index: &Index, base: &str, folder: &Path) -> Result<(), String> {
-    let say = |error: std::io::Error| format!("{}: {error}", folder.display());
-    std::fs::create_dir_all(folder.join("tracks")).map_err(say)?;
+pub fn write(content: &Content, index: &Index, base: &str, folder: &Path) -> Result<()> {
+    sh::files().create_dir(folder.join("tracks"))?;
     let mut outlines = String::new();
     for (_, track) in &content.tracks {
         let file = folder.join(format!("tracks/{}.html", track.slug));
-        std::fs::write(file, page(content, index, base, track)).map_err(say)?;
+        sh::files().write_file(file, page(content, index, base, track))?;
         outlines.push_str(&track.outline_text(index));
     }
     let list = [index_head(&TRACKS), resume(base), list(content, base), footer(base)].concat();
     let today =
         index_head(&TODAY) + "<div class=\"learning\"><p class=\"late\" role=\"status\">Loading your plan…</p></div>";
     for (name, text) in [("lists/tracks.html", list), ("lists/today.html", today), ("tracks.txt", outlines)] {
-        std::fs::write(folder.join(name), text).map_err(say)?;
+        sh::files().write_file(folder.join(name), text)?;
     }
     Ok(())
 }

@@ -1,31 +1,31 @@
 //! Chromium for the browser tests: the system's, or installed with apt if there is none. Playwright never downloads its
 //! own.
 
-use std::process::Command;
-
 use super::{Outcome, installing};
 use crate::sh;
+use anyhow::{Context, Result, anyhow, bail};
+use xshell::Cmd;
 
 /// The possible names of Chromium, in order of preference. The first has no windows, and so needs a quarter less
 /// processor time for the tests.
 const NAMES: [&str; 5] =
     ["chromium-headless-shell", "chromium", "chromium-browser", "google-chrome-stable", "google-chrome"];
 
-pub fn ensure() -> Result<Outcome, String> {
+pub fn ensure() -> Result<Outcome> {
     if let Some(path) = path() {
         return Ok(Outcome::Found(path));
     }
     let by_hand = "Install Chromium by your system's package manager, or set CHROMIUM to the path of one.";
     if which("apt-get").is_none() {
-        return Err(format!("no Chromium on PATH, and no apt-get to install it with. {by_hand}"));
+        bail!("no Chromium on PATH, and no apt-get to install it with. {by_hand}");
     }
     installing("chromium by apt-get", "about a minute");
-    apt(&["update", "--quiet"]).map_err(|error| format!("{error}. {by_hand}"))?;
+    apt(&["update", "--quiet"]).map_err(|error| anyhow!("{error}. {by_hand}"))?;
     let packages = ["install", "--yes", "--quiet", "--no-install-recommends", NAMES[0], "fonts-dejavu-core"];
-    apt(&packages).map_err(|error| format!("{error}. {by_hand}"))?;
+    apt(&packages).map_err(|error| anyhow!("{error}. {by_hand}"))?;
     path()
         .map(Outcome::Installed)
-        .ok_or(format!("apt-get succeeded, but there is still no Chromium on PATH. {by_hand}"))
+        .context(format!("apt-get succeeded, but there is still no Chromium on PATH. {by_hand}"))
 }
 
 /// The Chromium to use: the one in `CHROMIUM` if it is set, otherwise the first one on PATH.
@@ -37,23 +37,21 @@ pub fn path() -> Option<String> {
 }
 
 /// Runs apt-get as root. Waits up to five minutes for another apt process, such as the system's automatic upgrades.
-pub(super) fn apt(words: &[&str]) -> Result<(), String> {
+pub(super) fn apt(words: &[&str]) -> Result<()> {
     let patience = ["-o", "DPkg::Lock::Timeout=300"];
-    sh::run(as_root("apt-get").args(patience).args(words).env("DEBIAN_FRONTEND", "noninteractive"))
+    Ok(as_root("apt-get").args(patience).args(words).env("DEBIAN_FRONTEND", "noninteractive").run()?)
 }
 
 pub(super) fn is_root() -> bool {
-    sh::output(sh::command("id").arg("-u")).is_ok_and(|id| id.trim() == "0")
+    sh::command("id").arg("-u").read().is_ok_and(|id| id.trim() == "0")
 }
 
 /// A command that runs as root, with sudo if necessary.
-pub(super) fn as_root(program: &str) -> Command {
+pub(super) fn as_root(program: &str) -> Cmd<'static> {
     if is_root() {
         return sh::command(program);
     }
-    let mut command = sh::command("sudo");
-    command.arg(program);
-    command
+    sh::command("sudo").arg(program)
 }
 
 /// The full path of a program on PATH.

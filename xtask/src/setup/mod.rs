@@ -5,11 +5,11 @@
 //! `rust-toolchain.toml`, crates in `Cargo.lock`, node packages in the lock files of `xtask` and `tests/browser`. Playwright uses
 //! the system's Chromium.
 
-use std::process::Command;
 use std::time::Instant;
 
-use crate::args::Args;
 use crate::{modules, sh};
+use anyhow::Result;
+use xshell::Cmd;
 
 mod chromium;
 mod components;
@@ -25,8 +25,7 @@ pub enum Outcome {
     Installed(String),
 }
 
-pub fn main(words: Vec<String>) -> Result<(), String> {
-    Args::new(words).finish()?;
+pub fn main() -> Result<()> {
     part("wasm32 target", || wasm_target::ensure(wasm_target::Sudo::Allowed))?;
     for_release()?;
     for_code()?;
@@ -34,12 +33,12 @@ pub fn main(words: Vec<String>) -> Result<(), String> {
 }
 
 /// Installs the tools for the local site.
-pub fn for_build() -> Result<(), String> {
+pub fn for_build() -> Result<()> {
     part("wasm32 target", || wasm_target::ensure(wasm_target::Sudo::Never))
 }
 
 /// Installs the tools for the shipped site, which is optimized for size.
-pub fn for_release() -> Result<(), String> {
+pub fn for_release() -> Result<()> {
     for_build()?;
     part("small std", small_std::ensure)?;
     for_editor()?;
@@ -47,7 +46,7 @@ pub fn for_release() -> Result<(), String> {
 }
 
 /// Installs CodeMirror and its bundler.
-pub fn for_editor() -> Result<(), String> {
+pub fn for_editor() -> Result<()> {
     part("editor", node::for_editor)
 }
 
@@ -66,14 +65,14 @@ const SMALL_FUNCTIONS: [&str; 7] = [
 ];
 
 /// Sets the environment variables that Cargo needs for a browser build with this profile.
-pub fn for_browser<'a>(cargo: &'a mut Command, profile: &str) -> Result<&'a mut Command, String> {
+pub fn for_browser<'a>(mut cargo: Cmd<'a>, profile: &str) -> Result<Cmd<'a>> {
     let fallback = wasm_target::environment()?;
     // The toolchain of the fallback already has its own standard library.
     if fallback.is_empty() && profile != modules::QUICK {
-        cargo.envs(small_std::environment());
+        cargo = cargo.envs(small_std::environment());
     }
     // Flags set for native programs would override these.
-    cargo.envs(fallback).env_remove("RUSTFLAGS").env_remove("CARGO_ENCODED_RUSTFLAGS");
+    cargo = cargo.envs(fallback).env_remove("RUSTFLAGS").env_remove("CARGO_ENCODED_RUSTFLAGS");
     // With this setting, Leptos handles all elements and components as a single type instead of generating drawing code
     // for each, which saves a tenth of the download. The relocations show which part of a module uses which code.
     let mut flags = "--cfg erase_components -C link-arg=--emit-relocs".to_string();
@@ -84,30 +83,30 @@ pub fn for_browser<'a>(cargo: &'a mut Command, profile: &str) -> Result<&'a mut 
 }
 
 /// Installs what the checks of the code need in addition.
-pub fn for_code() -> Result<(), String> {
+pub fn for_code() -> Result<()> {
     part("rustfmt, clippy", components::ensure)
 }
 
 /// Installs the npm packages that check and run the scripts.
-pub fn for_scripts() -> Result<(), String> {
+pub fn for_scripts() -> Result<()> {
     for_editor()?;
     part("npm packages", node::for_tests)
 }
 
 /// Installs what the browser tests need in addition.
-pub fn for_browsers() -> Result<(), String> {
+pub fn for_browsers() -> Result<()> {
     for_scripts()?;
     part("chromium", chromium::ensure)
 }
 
-fn part(name: &str, ensure: fn() -> Result<Outcome, String>) -> Result<(), String> {
+fn part(name: &str, ensure: fn() -> Result<Outcome>) -> Result<()> {
     let start = Instant::now();
     match ensure() {
         Ok(Outcome::Found(what)) => println!("setup: {name:<16} found      {what}"),
         Ok(Outcome::Installed(what)) => {
             println!("setup: {name:<16} installed  {what} in {}", sh::human(start.elapsed()));
         }
-        Err(message) => return Err(format!("set-up of {name}: {message}")),
+        Err(error) => return Err(error.context(format!("set-up of {name}"))),
     }
     Ok(())
 }

@@ -6,53 +6,55 @@ use std::path::Path;
 
 use super::{Outcome, installing};
 use crate::sh;
+use anyhow::{Context, Result, anyhow};
 
 /// The oldest Node version that the packages support.
 const OLDEST: [u32; 2] = [20, 19];
 
-pub fn for_release() -> Result<Outcome, String> {
+pub fn for_release() -> Result<Outcome> {
     packages("xtask")
 }
 
-pub fn for_editor() -> Result<Outcome, String> {
+pub fn for_editor() -> Result<Outcome> {
     packages("js/editor")
 }
 
-pub fn for_tests() -> Result<Outcome, String> {
+pub fn for_tests() -> Result<Outcome> {
     packages("tests/browser")
 }
 
-fn packages(folder: &str) -> Result<Outcome, String> {
-    let version = sh::output(sh::command("node").arg("--version")).ok();
+fn packages(folder: &str) -> Result<Outcome> {
+    let version = sh::command("node").arg("--version").read().ok();
     let node = usable(version.as_deref().map(str::trim))?;
     let path = sh::root().join(folder);
     if up_to_date(&path) {
         return Ok(Outcome::Found(format!("{folder}/node_modules, node {node}")));
     }
     installing(&format!("the packages of {folder}/package-lock.json"), "up to half a minute");
-    let mut npm = sh::command("npm");
-    npm.arg("ci").current_dir(&path);
     // Chromium comes from the system; see `chromium.rs`.
-    npm.env("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1").env("PUPPETEER_SKIP_DOWNLOAD", "1");
-    sh::run(&mut npm).map_err(|error| {
-        format!("{error}. It needs npm, a network and room on the disk; run the same command again once they are there")
+    let npm = sh::command_in(&path, "npm")
+        .arg("ci")
+        .env("PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD", "1")
+        .env("PUPPETEER_SKIP_DOWNLOAD", "1");
+    npm.run().map_err(|error| {
+        anyhow!("{error}. It needs npm, a network and room on the disk; run the same command again once they are there")
     })?;
     let stamp = std::fs::copy(path.join("package-lock.json"), stamp(&path));
-    stamp.map_err(|error| format!("{folder}/node_modules: {error}"))?;
+    stamp.with_context(|| format!("{folder}/node_modules"))?;
     Ok(Outcome::Installed(format!("{folder}/node_modules")))
 }
 
 /// The version printed by `node --version`, or what to do if it is too old.
-fn usable(version: Option<&str>) -> Result<&str, String> {
+fn usable(version: Option<&str>) -> Result<&str> {
     let [major, minor] = OLDEST;
     let install =
         format!("Install Node {major}.{minor} or newer with npm from https://nodejs.org or your system's packages");
-    let version = version.ok_or(format!("there is no `node` on PATH. {install}"))?;
+    let version = version.context(format!("there is no `node` on PATH. {install}"))?;
     let numbers = version.trim_start_matches('v').split('.').map_while(|number| number.parse::<u32>().ok());
     if numbers.ge(OLDEST) {
         Ok(version)
     } else {
-        Err(format!("the `node` on PATH is {version}, which is too old. {install}"))
+        Err(anyhow!("the `node` on PATH is {version}, which is too old. {install}"))
     }
 }
 
@@ -73,9 +75,9 @@ mod tests {
 
     #[test]
     fn a_missing_or_old_node_is_reported_with_instructions() {
-        assert_eq!(usable(Some("v20.20.2")), Ok("v20.20.2"));
+        assert_eq!(usable(Some("v20.20.2")).unwrap(), "v20.20.2");
         for version in [None, Some("v18.19.0"), Some("v20.18.3"), Some("?")] {
-            assert!(usable(version).unwrap_err().contains("Install Node 20"), "{version:?}");
+            assert!(usable(version).unwrap_err().to_string().contains("Install Node 20"), "{version:?}");
         }
     }
 }

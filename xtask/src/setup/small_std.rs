@@ -11,15 +11,16 @@ use std::path::Path;
 
 use super::{Outcome, installing};
 use crate::sh;
+use anyhow::Result;
 
 const COMPONENT: &str = "rust-src";
 
-pub fn ensure() -> Result<Outcome, String> {
+pub fn ensure() -> Result<Outcome> {
     if has_source() {
         return Ok(Outcome::Found(COMPONENT.to_string()));
     }
     installing(COMPONENT, "a few seconds");
-    match sh::run(sh::command("rustup").args(["component", "add", COMPONENT])) {
+    match sh::command("rustup").args(["component", "add", COMPONENT]).run() {
         Ok(()) => Ok(Outcome::Installed(COMPONENT.to_string())),
         Err(error) => {
             println!("setup: {error}; going on with the shipped standard library, the modules will be larger");
@@ -45,6 +46,8 @@ pub fn environment() -> Vec<(&'static str, OsString)> {
 }
 
 fn has_source() -> bool {
-    sh::output(sh::command("rustc").args(["--print", "sysroot"]))
+    sh::command("rustc")
+        .args(["--print", "sysroot"])
+        .read()
         .is_ok_and(|sysroot| Path::new(sysroot.trim()).join("lib/rustlib/src/rust/library/std/src/lib.rs").exists())
 }

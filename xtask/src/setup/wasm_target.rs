@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 
 use super::{Outcome, chromium, installing};
 use crate::sh;
+use anyhow::{Context, Result, anyhow};
 
 const TARGET: &str = "wasm32-unknown-unknown";
 
@@ -21,7 +22,7 @@ pub enum Sudo {
     Never,
 }
 
-pub fn ensure(sudo: Sudo) -> Result<Outcome, String> {
+pub fn ensure(sudo: Sudo) -> Result<Outcome> {
     if has_std(&sysroot(None)?) {
         return Ok(Outcome::Found(TARGET.to_string()));
     }
@@ -29,18 +30,18 @@ pub fn ensure(sudo: Sudo) -> Result<Outcome, String> {
         return Ok(Outcome::Found(format!("{TARGET}, of the toolchain {FALLBACK}")));
     }
     installing(TARGET, "a few seconds");
-    let rustup = sh::run(sh::command("rustup").args(["target", "add", TARGET]));
+    let rustup = sh::command("rustup").args(["target", "add", TARGET]).run();
     match rustup {
         Ok(()) => Ok(Outcome::Installed(TARGET.to_string())),
-        Err(error) if sudo == Sudo::Never && !chromium::is_root() => Err(format!(
+        Err(error) if sudo == Sudo::Never && !chromium::is_root() => Err(anyhow!(
             "{error}. Check your connection, and try again. On Debian, `cargo xtask setup` can build the target from \
              system packages instead, which it installs with sudo"
         )),
         Err(error) => {
             println!("setup: {error}; trying the standard library of Debian's packages instead");
             from_debian().map_err(|second| {
-                format!(
-                    "{error}; the fallback failed too: {second}. Bring the target with `rustup target add {TARGET}`"
+                anyhow!(
+                    "{error}; the fallback failed too: {second:#}. Bring the target with `rustup target add {TARGET}`"
                 )
             })?;
             Ok(Outcome::Installed(format!("{TARGET}, as the toolchain {FALLBACK}")))
@@ -50,7 +51,7 @@ pub fn ensure(sudo: Sudo) -> Result<Outcome, String> {
 
 /// The environment variables for a browser build. Empty if the target is from rustup. With the fallback, they select
 /// its toolchain and rustup's linker, because Debian's packages have none.
-pub fn environment() -> Result<Vec<(&'static str, OsString)>, String> {
+pub fn environment() -> Result<Vec<(&'static str, OsString)>> {
     if !uses_fallback() {
         return Ok(Vec::new());
     }
@@ -63,12 +64,12 @@ fn uses_fallback() -> bool {
     !usual && sysroot(Some(FALLBACK)).is_ok_and(|fallback| has_std(&fallback))
 }
 
-fn sysroot(toolchain: Option<&str>) -> Result<PathBuf, String> {
+fn sysroot(toolchain: Option<&str>) -> Result<PathBuf> {
     let mut rustc = sh::command("rustc");
     if let Some(name) = toolchain {
-        rustc.env("RUSTUP_TOOLCHAIN", name);
+        rustc = rustc.env("RUSTUP_TOOLCHAIN", name);
     }
-    Ok(PathBuf::from(sh::output(rustc.args(["--print", "sysroot"]))?.trim()))
+    Ok(PathBuf::from(rustc.args(["--print", "sysroot"]).ignore_stderr().read()?.trim()))
 }
 
 fn libraries(sysroot: &Path) -> PathBuf {
@@ -83,7 +84,7 @@ fn has_std(sysroot: &Path) -> bool {
 
 /// Installs Debian's Rust with the source of its standard library, builds the library once, and links the result as a
 /// rustup toolchain.
-fn from_debian() -> Result<(), String> {
+fn from_debian() -> Result<()> {
     installing("rustc-web by apt-get and its standard library for wasm32", "one or two minutes");
     chromium::apt(&["update", "--quiet"])?;
     chromium::apt(&[
@@ -97,39 +98,42 @@ fn from_debian() -> Result<(), String> {
     ])?;
 
     let folder = sh::target_dir().join("wasm-std");
-    let say = |error: std::io::Error| format!("{}: {error}", folder.display());
-    std::fs::create_dir_all(folder.join("src")).map_err(say)?;
+    let place = || folder.display().to_string();
+    sh::files().create_dir(folder.join("src"))?;
     let manifest = "[package]\nname = \"wasm-std\"\nversion = \"0.0.0\"\nedition = \"2021\"\n\n[workspace]\n";
-    std::fs::write(folder.join("Cargo.toml"), manifest).map_err(say)?;
-    std::fs::write(folder.join("src/lib.rs"), "").map_err(say)?;
+    sh::files().write_file(folder.join("Cargo.toml"), manifest)?;
+    sh::files().write_file(folder.join("src/lib.rs"), "")?;
 
     // `-Z build-std` is an unstable option, which a stable compiler only accepts with RUSTC_BOOTSTRAP. Without the
     // embedded bitcode, linking with LTO fails.
-    let mut build = sh::command("/usr/bin/cargo");
-    build.args(["build", "-Z", "build-std=std,panic_abort", "--release", "--target", TARGET, "--target-dir", "target"]);
-    build.current_dir(&folder).env("RUSTC", "/usr/bin/rustc").env("RUSTC_BOOTSTRAP", "1");
-    build.env("RUSTFLAGS", "-Cembed-bitcode=yes").env_remove("CARGO_TARGET_DIR");
-    build.env("CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_LINKER", rust_lld(&sysroot(None)?)?);
-    sh::run(&mut build)?;
+    sh::command_in(&folder, "/usr/bin/cargo")
+        .args(["build", "-Z", "build-std=std,panic_abort", "--release", "--target", TARGET, "--target-dir", "target"])
+        .env("RUSTC", "/usr/bin/rustc")
+        .env("RUSTC_BOOTSTRAP", "1")
+        .env("RUSTFLAGS", "-Cembed-bitcode=yes")
+        .env_remove("CARGO_TARGET_DIR")
+        .env("CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_LINKER", rust_lld(&sysroot(None)?)?)
+        .run()?;
 
     // Debian's compiler searches for libraries in its own directory, so they have to be copied there.
-    let debian = sh::output(sh::command("/usr/bin/rustc").args(["--print", "sysroot"]))?;
+    let debian = sh::command("/usr/bin/rustc").args(["--print", "sysroot"]).read()?;
     let debian = Path::new(debian.trim());
-    let mut copy = chromium::as_root("install");
-    copy.args(["-D", "--mode=644", "--target-directory"]).arg(libraries(debian));
-    for entry in std::fs::read_dir(folder.join("target").join(TARGET).join("release/deps")).map_err(say)?.flatten() {
+    let mut copy = chromium::as_root("install").args(["-D", "--mode=644", "--target-directory"]).arg(libraries(debian));
+    for entry in
+        std::fs::read_dir(folder.join("target").join(TARGET).join("release/deps")).with_context(place)?.flatten()
+    {
         let ours = entry.file_name().to_string_lossy().starts_with("libwasm_std");
         if !ours && entry.path().extension().is_some_and(|name| name == "rlib") {
-            copy.arg(entry.path());
+            copy = copy.arg(entry.path());
         }
     }
-    sh::run(&mut copy)?;
-    sh::run(sh::command("rustup").args(["toolchain", "link", FALLBACK]).arg(debian))
+    copy.run()?;
+    Ok(sh::command("rustup").args(["toolchain", "link", FALLBACK]).arg(debian).run()?)
 }
 
 /// rustup's own linker for wasm.
-fn rust_lld(sysroot: &Path) -> Result<PathBuf, String> {
-    let hosts = std::fs::read_dir(sysroot.join("lib/rustlib")).map_err(|error| error.to_string())?;
+fn rust_lld(sysroot: &Path) -> Result<PathBuf> {
+    let hosts = std::fs::read_dir(sysroot.join("lib/rustlib"))?;
     let found = hosts.flatten().map(|host| host.path().join("bin/rust-lld")).find(|file| file.is_file());
-    found.ok_or("rustup's toolchain has no rust-lld".to_string())
+    found.context("rustup's toolchain has no rust-lld")
 }

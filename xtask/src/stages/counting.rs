@@ -1,5 +1,6 @@
 //! Makes a module record which of its functions are called.
 
+use anyhow::Result;
 use wasm_encoder::reencode::{Reencode, utils};
 use wasm_encoder::{
     CodeSection, ConstExpr, ExportKind, ExportSection, GlobalSection, GlobalType, Module, SectionId, ValType,

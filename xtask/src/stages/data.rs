@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use anyhow::Result;
 use wasm_encoder::{ConstExpr, DataSection};
 use wasmparser::DataSectionReader;
 

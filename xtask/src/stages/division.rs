@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::layout::{Layout, index};
 use super::{Error, Stage};
+use anyhow::Result;
 
 /// Functions up to this size in bytes stay in the module: calling them through a table takes as much code.
 const SMALL_FUNCTION: usize = 12;

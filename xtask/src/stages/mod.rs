@@ -9,6 +9,7 @@ mod data;
 mod division;
 mod files;
 mod layout;
+mod recording;
 mod symbols;
 #[cfg(test)]
 mod tests;
@@ -18,6 +19,7 @@ mod visits;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
+use anyhow::{Context, Result, anyhow};
 use division::{Calls, Division, SMALL_FILE};
 use symbols::Symbols;
 use visits::Cluster;
@@ -67,42 +69,45 @@ struct Usage {
 }
 
 /// Writes the scripts and the divided files of all modules to `out`. The trials run in the folder `scratch`.
-pub fn divide(modules: &[Module], scratch: &Path, out: &Path) -> Result<(), String> {
+pub fn divide(modules: &[Module], scratch: &Path, out: &Path) -> Result<()> {
     write(&scratch.join("package.json"), "{ \"type\": \"module\" }\n")?;
     for module in modules {
         copy_with_counters(&module.folder, scratch)?;
     }
 
-    let usages = run_trials(scratch)?;
+    let usages = run_trials(scratch, out)?;
     modules.iter().try_for_each(|module| module.divide(&usages, out))
 }
 
-fn copy_with_counters(folder: &Path, scratch: &Path) -> Result<(), String> {
+fn copy_with_counters(folder: &Path, scratch: &Path) -> Result<()> {
     for file in plain_files(folder)? {
         let mut content = read_bytes(&folder.join(&file))?;
         if is_wasm(&file) {
-            content = counting::with_counters(&content).map_err(|error| format!("{}: {error}", file.display()))?;
+            content = counting::with_counters(&content).with_context(|| file.display().to_string())?;
         }
         write_bytes(&scratch.join(file), &content)?;
     }
     Ok(())
 }
 
-/// Runs the visits of both clusters side by side. They share the machine's files.
-fn run_trials(scratch: &Path) -> Result<BTreeMap<String, Usage>, String> {
+/// Runs the visits of both clusters side by side. They share the machine's files. The recorded stories go to `out`.
+fn run_trials(scratch: &Path, out: &Path) -> Result<BTreeMap<String, Usage>> {
     let content = lesson::folder::read(&sh::root().join("content"));
     let content =
-        content.map_err(|problems| problems.iter().map(ToString::to_string).collect::<Vec<_>>().join("\n"))?;
+        content.map_err(|problems| anyhow!(problems.iter().map(ToString::to_string).collect::<Vec<_>>().join("\n")))?;
 
     let visit = |cluster: Cluster, module: &str| {
         let mut worker = trial::Worker::spawn(scratch, module)?;
         let mut found = Vec::new();
         for stage in [Stage::First, Stage::Common, Stage::Lessons] {
             let visited = cluster.visit(stage, &mut worker, &content);
-            visited.map_err(|error| format!("the trial of {module}, in the stage {}: {error}", stage.name()))?;
+            visited.with_context(|| format!("the trial of {module}, in the stage {}", stage.name()))?;
+            if (cluster, stage) == (Cluster::Kubernetes, Stage::Common) {
+                recording::record_all(&mut worker, out)?;
+            }
             found.push((stage, worker.called()?));
         }
-        Ok::<_, String>(found)
+        anyhow::Ok(found)
     };
     let (etcd, kubernetes) = std::thread::scope(|scope| {
         let etcd = scope.spawn(|| visit(Cluster::Etcd, worker::ETCD));
@@ -110,7 +115,7 @@ fn run_trials(scratch: &Path) -> Result<BTreeMap<String, Usage>, String> {
         (etcd.join(), kubernetes)
     });
 
-    let mut found = etcd.map_err(|_| "a trial has crashed")??;
+    let mut found = etcd.map_err(|_| anyhow!("a trial has crashed"))??;
     found.extend(kubernetes?);
     found.sort_by_key(|(stage, _)| *stage);
 
@@ -125,7 +130,7 @@ fn run_trials(scratch: &Path) -> Result<BTreeMap<String, Usage>, String> {
 }
 
 impl Module {
-    fn divide(&self, usages: &BTreeMap<String, Usage>, out: &Path) -> Result<(), String> {
+    fn divide(&self, usages: &BTreeMap<String, Usage>, out: &Path) -> Result<()> {
         let [script, main_file] = worker::pair(self.name);
         let unused = Usage { first: Stage::Rest, calls: Calls::new() };
 
@@ -141,7 +146,7 @@ impl Module {
             let usage = usages.get(&name).unwrap_or(&unused);
             let linked = self.linked.as_deref().map(read_bytes).transpose()?;
             let files = cut(&content, usage, linked.as_deref(), SMALL_FILE);
-            let files = files.map_err(|error| format!("{name}: {error:?}"))?;
+            let files = files.map_err(|error| anyhow!("{name}: {error:?}"))?;
 
             for (stage, content) in &files {
                 let name = if *stage == usage.first { name.clone() } else { file_name(&name, *stage) };
@@ -151,7 +156,7 @@ impl Module {
         }
 
         let extended = with_stages(&read(&out.join(&script))?, &main_file, &plans);
-        write(&out.join(&script), &extended.ok_or_else(|| format!("{script} has no object with imports"))?)
+        write(&out.join(&script), &extended.with_context(|| format!("{script} has no object with imports"))?)
     }
 }
 
@@ -190,10 +195,10 @@ fn is_wasm(file: &Path) -> bool {
     file.extension().is_some_and(|extension| extension == "wasm")
 }
 
-fn read_bytes(path: &Path) -> Result<Vec<u8>, String> {
-    std::fs::read(path).map_err(|error| format!("{}: {error}", path.display()))
+fn read_bytes(path: &Path) -> Result<Vec<u8>> {
+    Ok(sh::files().read_binary_file(path)?)
 }
 
-fn write_bytes(path: &Path, content: &[u8]) -> Result<(), String> {
-    std::fs::write(path, content).map_err(|error| format!("{}: {error}", path.display()))
+fn write_bytes(path: &Path, content: &[u8]) -> Result<()> {
+    Ok(sh::files().write_file(path, content)?)
 }

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
+use anyhow::Result;
 use wasmparser::{KnownCustom, Linking, Name, Parser, Payload, RelocSectionReader, RelocationType, SymbolInfo};
 
 use super::Error;

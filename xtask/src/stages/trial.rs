@@ -3,8 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{BufRead, BufReader, Write};
 use std::path::Path;
-use std::process::{Child, Stdio};
+use std::process::{Child, Command, Stdio};
 
+use anyhow::{Context, Error, Result, anyhow, bail};
 use base64::prelude::{BASE64_STANDARD, Engine};
 use protocol::trial::{Outcome, Trial};
 use protocol::{CommandState, FromWorld, Input, MemberView, Session, TerminalId, ToWorld, objects::Packed};
@@ -29,6 +30,8 @@ pub(super) struct Seen {
     pub members: Vec<MemberView>,
     pub output: String,
     pub exit_codes: Vec<i32>,
+    /// The messages about Kubernetes, which only tell what has changed.
+    pub news: Vec<FromWorld>,
     outcome: Option<Outcome>,
 }
 
@@ -40,72 +43,75 @@ pub(super) struct Worker {
 
 impl Worker {
     /// Loads a cluster's module and the machine from a folder in which they have counters.
-    pub fn spawn(folder: &Path, cluster: &str) -> Result<Self, String> {
-        let mut command = sh::command("node");
-        command.arg(sh::root().join("xtask/trial.mjs")).arg(folder).args([cluster, worker::MACHINE]);
-        let started = command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn();
+    pub fn spawn(folder: &Path, cluster: &str) -> Result<Self> {
+        let command =
+            sh::command("node").arg(sh::root().join("xtask/trial.mjs")).arg(folder).args([cluster, worker::MACHINE]);
+        let started = Command::from(command).stdin(Stdio::piped()).stdout(Stdio::piped()).spawn();
 
-        let mut node = started.map_err(|error| format!("node: {error}"))?;
-        let answers = Box::new(BufReader::new(node.stdout.take().ok_or("node has no output")?));
+        let mut node = started.context("node")?;
+        let answers = Box::new(BufReader::new(node.stdout.take().context("node has no output")?));
         Ok(Self { node, answers, seen: Seen::default() })
     }
 
-    fn ask(&mut self, request: &Value) -> Result<Value, String> {
-        let input = self.node.stdin.as_mut().ok_or("node has no input")?;
-        input.write_all(format!("{request}\n").as_bytes()).map_err(|error| format!("node has ended: {error}"))?;
+    fn ask(&mut self, request: &Value) -> Result<Value> {
+        let input = self.node.stdin.as_mut().context("node has no input")?;
+        input.write_all(format!("{request}\n").as_bytes()).context("node has ended")?;
 
         let mut line = String::new();
-        self.answers.read_line(&mut line).map_err(|error| format!("node has ended: {error}"))?;
-        serde_json::from_str(&line).map_err(|error| format!("node gives no answer: {error}"))
+        self.answers.read_line(&mut line).context("node has ended")?;
+        serde_json::from_str(&line).context("node gives no answer")
     }
 
-    pub fn called(&mut self) -> Result<Called, String> {
-        serde_json::from_value(self.ask(&json!({ "do": "count" }))?).map_err(|error| error.to_string())
+    pub fn called(&mut self) -> Result<Called> {
+        serde_json::from_value(self.ask(&json!({ "do": "count" }))?).map_err(Into::into)
     }
 
     /// Sets whether the machine's module has arrived.
-    pub fn set_machine(&mut self, is_here: bool) -> Result<(), String> {
+    pub fn set_machine(&mut self, is_here: bool) -> Result<()> {
         self.ask(&json!({ "do": "machine", "isHere": is_here })).map(drop)
     }
 
-    pub fn send(&mut self, message: &ToWorld) -> Result<(), String> {
-        let message = BASE64_STANDARD.encode(protocol::encode(message)?);
+    pub fn send(&mut self, message: &ToWorld) -> Result<()> {
+        let message = BASE64_STANDARD.encode(protocol::encode(message).map_err(Error::msg)?);
         self.ask(&json!({ "do": "send", "message": message })).map(drop)
     }
 
-    pub fn start(&mut self, session: Session) -> Result<(), String> {
+    pub fn start(&mut self, session: Session) -> Result<()> {
         self.seen = Seen::default();
         self.send(&ToWorld::Start(session))
     }
 
-    /// Lets this many milliseconds pass.
-    pub fn pass(&mut self, milliseconds: u64) -> Result<(), String> {
+    /// Lets this many milliseconds pass, and returns the world's messages.
+    pub fn messages_within(&mut self, milliseconds: u64) -> Result<Vec<FromWorld>> {
         let answer = self.ask(&json!({ "do": "pass", "milliseconds": milliseconds }))?;
 
-        for message in serde_json::from_value::<Vec<String>>(answer).map_err(|error| error.to_string())? {
-            let bytes = BASE64_STANDARD.decode(message).map_err(|error| error.to_string())?;
-            self.seen.add(protocol::decode(&bytes)?);
-        }
+        let decode = |message: String| protocol::decode(&BASE64_STANDARD.decode(message)?).map_err(Error::msg);
+        serde_json::from_value::<Vec<String>>(answer)?.into_iter().map(decode).collect()
+    }
+
+    /// Lets this many milliseconds pass, and adds the world's messages to what is seen.
+    pub fn pass(&mut self, milliseconds: u64) -> Result<()> {
+        self.messages_within(milliseconds)?.into_iter().for_each(|message| self.seen.add(message));
         Ok(())
     }
 
     /// Lets time pass until something has happened. `awaited` names it in the error.
-    pub fn wait_for(&mut self, awaited: &str, has_happened: impl Fn(&Seen) -> bool) -> Result<(), String> {
+    pub fn wait_for(&mut self, awaited: &str, has_happened: impl Fn(&Seen) -> bool) -> Result<()> {
         for _ in 0..TIMEOUT / POLL_INTERVAL {
             if has_happened(&self.seen) {
                 return Ok(());
             }
             self.pass(POLL_INTERVAL)?;
         }
-        Err(format!("{awaited} does not come:\n{}", self.seen.output))
+        Err(anyhow!("{awaited} does not come:\n{}", self.seen.output))
     }
 
-    pub fn submit(&mut self, line: &str) -> Result<(), String> {
+    pub fn submit(&mut self, line: &str) -> Result<()> {
         self.send(&ToWorld::Input(Input::Submit { terminal: TERMINAL, text: line.to_owned() }))
     }
 
     /// Runs a line to its end, and returns its exit code.
-    pub fn run(&mut self, line: &str) -> Result<i32, String> {
+    pub fn run(&mut self, line: &str) -> Result<i32> {
         let position = self.seen.exit_codes.len();
         self.submit(line)?;
 
@@ -114,21 +120,21 @@ impl Worker {
     }
 
     /// Runs lines that have to succeed.
-    pub fn run_all(&mut self, lines: &[&str]) -> Result<(), String> {
+    pub fn run_all(&mut self, lines: &[&str]) -> Result<()> {
         for line in lines {
             if self.run(line)? != 0 {
-                return Err(format!("`{line}` fails:\n{}", self.seen.output));
+                bail!("`{line}` fails:\n{}", self.seen.output);
             }
         }
         Ok(())
     }
 
     /// Runs a step of a drill.
-    pub fn try_in_fork(&mut self, trial: &Trial) -> Result<Outcome, String> {
+    pub fn try_in_fork(&mut self, trial: &Trial) -> Result<Outcome> {
         self.send(&ToWorld::Trial(Packed::of(trial)))?;
 
         self.wait_for("the outcome of a drill", |seen| seen.outcome.is_some())?;
-        self.seen.outcome.take().ok_or_else(|| "the drill has no outcome".to_owned())
+        self.seen.outcome.take().context("the drill has no outcome")
     }
 }
 
@@ -143,6 +149,7 @@ impl Seen {
     fn add(&mut self, message: FromWorld) {
         match message {
             FromWorld::Ready => self.is_ready = true,
+            FromWorld::Kubernetes(_) => self.news.push(message),
             FromWorld::Trial(outcome) => self.outcome = outcome.open(),
             FromWorld::Frame(frame) => {
                 self.now = frame.now;

@@ -1,8 +1,10 @@
 //! What the first visits do, stage by stage. `tests/browser/first-visits.mjs` measures the same visits in a browser.
 
+use anyhow::{Context, Error, Result};
 use calendar::micros::SECOND;
 use lesson::drill::{Deck, Staging};
 use lesson::folder::Content;
+use page::kept::lab::Goal;
 use protocol::decisions::{COMPONENTS, Target};
 use protocol::objects::Packed;
 use protocol::timeline::{NAMESPACE, SERVICE, SKIP_LIMIT, TimelineRequest};
@@ -42,7 +44,7 @@ enum Arrival {
 
 impl Cluster {
     /// Makes the visits whose code belongs to a stage.
-    pub fn visit(self, stage: Stage, worker: &mut Worker, content: &Content) -> Result<(), String> {
+    pub fn visit(self, stage: Stage, worker: &mut Worker, content: &Content) -> Result<()> {
         match (stage, self) {
             (Stage::First, _) => (1..=FIRST_SEEDS).try_for_each(|seed| self.first_answer(worker, seed)),
             (Stage::Common, Self::Etcd) => (1..=LATER_SEEDS).try_for_each(|seed| etcd_playground(worker, seed)),
@@ -64,7 +66,7 @@ impl Cluster {
         }
     }
 
-    fn first_answer(self, worker: &mut Worker, seed: u64) -> Result<(), String> {
+    fn first_answer(self, worker: &mut Worker, seed: u64) -> Result<()> {
         let arrivals = [Arrival::AfterCommands, Arrival::BeforeCommands, Arrival::DuringPreparation];
         let arrival = arrivals[seed as usize % arrivals.len()];
 
@@ -90,7 +92,7 @@ impl Cluster {
     }
 
     /// Sends what the page sends after it has started a world, and waits until that is ready.
-    fn open_page(self, worker: &mut Worker) -> Result<(), String> {
+    fn open_page(self, worker: &mut Worker) -> Result<()> {
         worker.send(&ToWorld::Subscribe(Subscription::Nothing))?;
         worker.send(&ToWorld::Hidden(false))?;
         worker.send(&ToWorld::Inspect(None))?;
@@ -106,7 +108,7 @@ impl Cluster {
         worker.send(&ToWorld::Input(Input::Resize { terminal: TERMINAL, rows: 24, columns: 80 }))
     }
 
-    fn lessons(self, worker: &mut Worker, content: &Content, seed: u64) -> Result<(), String> {
+    fn lessons(self, worker: &mut Worker, content: &Content, seed: u64) -> Result<()> {
         let suits = |setup: &LabSetup| setup.kubernetes.is_some() == (self == Self::Kubernetes);
 
         for (_, note) in content.notes.iter().filter(|(_, note)| NOTES.contains(&note.slug.as_str())) {
@@ -134,7 +136,10 @@ impl Cluster {
         }
 
         for (_, lab) in content.labs.iter().filter(|(_, lab)| lab.slug == LAB && suits(&lab.lab_setup)) {
-            worker.start(Session::of_lab(seed, lab.lab_setup.clone()).with_alias_k())?;
+            // The page adds the goal to the session.
+            let mut setup = lab.lab_setup.clone();
+            Goal { items: vec![lab.title.clone()], check: lab.check.clone() }.keep_in(&mut setup);
+            worker.start(Session::of_lab(seed, setup).with_alias_k())?;
             self.open_page(worker)?;
 
             worker.run_all(self.first_commands())?;
@@ -149,15 +154,15 @@ impl Cluster {
     }
 }
 
-fn first_drills(worker: &mut Worker, content: &Content, deck: &Deck, seed: u64) -> Result<(), String> {
+fn first_drills(worker: &mut Worker, content: &Content, deck: &Deck, seed: u64) -> Result<()> {
     worker.start(Session::of_lab(seed, deck.world.clone()))?;
     worker.send(&ToWorld::Clock(ClockControl::Pause))?;
     worker.wait_for("the world of a drill", |seen| seen.is_ready)?;
 
     for drill in deck.drills.iter().take(3) {
-        let staging = Staging::new(&content.drills, drill, seed)?;
+        let staging = Staging::new(&content.drills, drill, seed).map_err(Error::msg)?;
         let outcome = worker.try_in_fork(&staging.trial())?;
-        let question = staging.finish(&outcome)?;
+        let question = staging.finish(&outcome).map_err(Error::msg)?;
 
         for line in drill.right.iter().take(1).chain(drill.wrong.iter().map(|mistake| &mistake.line)) {
             worker.try_in_fork(&question.trial(&question.fill(line)))?;
@@ -166,17 +171,24 @@ fn first_drills(worker: &mut Worker, content: &Content, deck: &Deck, seed: u64) 
     Ok(())
 }
 
-/// The four buttons, and the commands that the README and the tour begin with.
-fn front_page(worker: &mut Worker, seed: u64) -> Result<(), String> {
+/// Starts the cluster of the front page, with visitors on its website.
+pub(super) fn open_front_page(worker: &mut Worker, seed: u64) -> Result<()> {
     worker.start(Cluster::Kubernetes.session(seed))?;
     Cluster::Kubernetes.open_page(worker)?;
-    begin_story(worker)?;
+
     let traffic = Input::Traffic { namespace: NAMESPACE.into(), service: SERVICE.into(), is_on: true };
     worker.send(&ToWorld::Input(traffic))?;
+    worker.pass(2_000)
+}
+
+/// The four buttons, and the commands that the README and the tour begin with.
+fn front_page(worker: &mut Worker, seed: u64) -> Result<()> {
+    open_front_page(worker, seed)?;
+    begin_story(worker)?;
 
     worker.run_all(&["kubectl get pods --no-headers"])?;
     let pod = worker.seen.output.split_whitespace().find(|word| word.starts_with("web-"));
-    let pod = pod.ok_or("the first cluster has no pod")?.to_owned();
+    let pod = pod.context("the first cluster has no pod")?.to_owned();
     worker.run_all(&[&format!("kubectl describe pod {pod}"), &format!("kubectl delete pod {pod}")])?;
     skip(worker, 20)?;
 
@@ -188,14 +200,14 @@ fn front_page(worker: &mut Worker, seed: u64) -> Result<(), String> {
     press(worker, &node, Fault::Stop)?;
     skip(worker, 60)?;
 
-    let member = worker.seen.members.first().ok_or("the first cluster has no etcd")?.part();
+    let member = worker.seen.members.first().context("the first cluster has no etcd")?.part();
     press(worker, &member, Fault::Stop)?;
     worker.run("kubectl get pods --request-timeout=2s")?;
     skip(worker, 30)
 }
 
 /// The stories of `/etcd`, up to the restore.
-fn etcd_playground(worker: &mut Worker, seed: u64) -> Result<(), String> {
+fn etcd_playground(worker: &mut Worker, seed: u64) -> Result<()> {
     worker.start(Cluster::Etcd.session(seed))?;
     Cluster::Etcd.open_page(worker)?;
     begin_story(worker)?;
@@ -208,7 +220,7 @@ fn etcd_playground(worker: &mut Worker, seed: u64) -> Result<(), String> {
 
     for (fault, repair) in [(Fault::Kill, Fault::Restart), (Fault::CutOff, Fault::Reconnect)] {
         let leader = worker.seen.members.iter().find(|member| member.role == Role::Leader);
-        let leader = leader.ok_or("etcd has no leader")?.part();
+        let leader = leader.context("etcd has no leader")?.part();
 
         press(worker, &leader, fault)?;
         skip(worker, 5)?;
@@ -219,7 +231,7 @@ fn etcd_playground(worker: &mut Worker, seed: u64) -> Result<(), String> {
     Ok(())
 }
 
-fn begin_story(worker: &mut Worker) -> Result<(), String> {
+fn begin_story(worker: &mut Worker) -> Result<()> {
     worker.send(&ToWorld::Clock(ClockControl::Speed(1_000)))?;
     worker.send(&ToWorld::Clock(ClockControl::Play))?;
     worker.send(&ToWorld::Timeline(TimelineRequest::Survey(true)))?;
@@ -227,12 +239,12 @@ fn begin_story(worker: &mut Worker) -> Result<(), String> {
     worker.pass(2_000)
 }
 
-fn press(worker: &mut Worker, part: &Part, fault: Fault) -> Result<(), String> {
+fn press(worker: &mut Worker, part: &Part, fault: Fault) -> Result<()> {
     worker.send(&ToWorld::Input(Input::Fault { component: part.to_string(), fault }))
 }
 
 /// Hurries through this many seconds of the world, as a story does.
-fn skip(worker: &mut Worker, seconds: u64) -> Result<(), String> {
+fn skip(worker: &mut Worker, seconds: u64) -> Result<()> {
     let end = worker.seen.now + seconds * SECOND;
 
     while worker.seen.now < end {

@@ -6,9 +6,10 @@ use std::path::Path;
 use super::manifests::workspace;
 use super::{read, short_path, sources};
 use crate::sh;
+use anyhow::Result;
 
 /// Every dependency must have a documented reason; otherwise, it should be removed.
-pub fn dependencies_explained() -> Result<Vec<String>, String> {
+pub fn dependencies_explained() -> Result<Vec<String>> {
     let text = read(&sh::root().join("ARCHITECTURE.md"))?;
     let all: BTreeSet<String> =
         workspace()?.into_iter().flat_map(|package| [package.others, package.tested_with_others].concat()).collect();
@@ -17,7 +18,7 @@ pub fn dependencies_explained() -> Result<Vec<String>, String> {
 }
 
 /// The numbers with which the README describes the content must be those of `content/`.
-pub fn counts_are_true() -> Result<Vec<String>, String> {
+pub fn counts_are_true() -> Result<Vec<String>> {
     let content = match lesson::folder::read(&sh::root().join("content")) {
         Ok(content) => content,
         Err(problems) => return Ok(problems.iter().map(ToString::to_string).collect()),
@@ -38,7 +39,7 @@ pub fn counts_are_true() -> Result<Vec<String>, String> {
 const NAMED: [&str; 7] = ["crates/", "js/", "lib/", "npm/", "src/", "tests/", "xtask/"];
 
 /// Every file that a document names or links to must exist.
-pub fn files_exist() -> Result<Vec<String>, String> {
+pub fn files_exist() -> Result<Vec<String>> {
     let root = sh::root();
     let mut missing = Vec::new();
     for path in sources(&["md"])? {

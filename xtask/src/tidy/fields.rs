@@ -5,6 +5,7 @@
 #[path = "../../../crates/kube-api/src/schema/notation.rs"]
 mod notation;
 
+use anyhow::Result;
 use notation::Types;
 
 const FACTS: &str = include_str!("../../../crates/kube-api/src/facts.txt");
@@ -12,7 +13,7 @@ const CRATES: [&str; 2] = ["crates/kube-controllers", "crates/kube-scheduler"];
 /// These also handle the scheduler's configuration, PodMetrics, certificates and JSON web tokens.
 const OTHER_FORMATS: [&str; 4] = ["profiles.rs", "replica_calculator.rs", "signing.rs", "tokens.rs"];
 
-pub fn exist() -> Result<Vec<String>, String> {
+pub fn exist() -> Result<Vec<String>> {
     let (types, crates) = (Types::read(FACTS), CRATES.map(|folder| crate::sh::root().join(folder)));
     let mut offences = Vec::new();
     for file in super::sources(&["rs"])? {

@@ -4,11 +4,12 @@ use std::path::Path;
 
 use super::manifests::workspace;
 use super::{read, short_path, sources};
+use anyhow::Result;
 
 /// A longer file covers several subjects.
 const MAX_LINES: usize = 600;
 
-pub fn short() -> Result<Vec<String>, String> {
+pub fn short() -> Result<Vec<String>> {
     let mut offences = Vec::new();
     for path in sources(&["rs", "css", "ts", "js", "mjs"])? {
         let lines = read(&path)?.lines().count();
@@ -19,7 +20,7 @@ pub fn short() -> Result<Vec<String>, String> {
     Ok(offences)
 }
 
-pub fn crate_headers() -> Result<Vec<String>, String> {
+pub fn crate_headers() -> Result<Vec<String>> {
     let mut offences = Vec::new();
     for file in workspace()?.iter().flat_map(|package| &package.root_files) {
         let path = Path::new(file);

@@ -1,6 +1,7 @@
 //! The floors: which crates can depend on which others. See ARCHITECTURE.md.
 
 use super::manifests::{Package, workspace};
+use anyhow::Result;
 
 /// The crates on lower floors that a crate can use, by their folder's name. A name that ends with `-` is a family.
 enum May {
@@ -61,7 +62,10 @@ const FLOORS: &[&[(&[&str], May)]] = &[
     &[
         (&["conformance"], May::Any),
         (&["site"], May::Only(&["calendar", "fnv1a", "lesson", "page", "picture", "protocol", "tutorial"])),
-        (&["xtask"], May::Only(&["calendar", "fnv1a", "lesson", "page", "picture", "protocol", "static-server", "tar"])),
+        (
+            &["xtask"],
+            May::Only(&["calendar", "fnv1a", "lesson", "page", "picture", "protocol", "static-server", "tar"]),
+        ),
     ],
 ];
 
@@ -79,17 +83,17 @@ const BROWSER: [&str; 8] = [
 ];
 const IN_BROWSER: [&str; 4] = ["kubarium-site", "kubarium-wasm-cluster", "kubarium-wasm-machine", "kubarium-bench"];
 
-pub fn lower_floors_only() -> Result<Vec<String>, String> {
+pub fn lower_floors_only() -> Result<Vec<String>> {
     Ok(workspace()?.iter().flat_map(broken_floors).collect())
 }
 
-pub fn browser_only_on_top() -> Result<Vec<String>, String> {
+pub fn browser_only_on_top() -> Result<Vec<String>> {
     Ok(workspace()?.iter().flat_map(browser_below).collect())
 }
 
 /// The bugs planted for the storm tests must not be in any shipped program: only the allowed crates can enable them,
 /// and no default feature does. (They do not compile for the browser either; see `lib/raft/src/planted.rs`.)
-pub fn planted_bugs_in_storms_only() -> Result<Vec<String>, String> {
+pub fn planted_bugs_in_storms_only() -> Result<Vec<String>> {
     Ok(workspace()?.iter().flat_map(planted_bugs).collect())
 }
 

@@ -1,22 +1,22 @@
 //! Compares the licenses and sources of all linked crates with the list in `deny.toml`. `cargo deny` checks more
 //! (`cargo xtask test` runs it if it is installed), but this check works on every machine.
 
+use anyhow::{Context, Result};
 use serde_json::Value;
 
 use super::manifests::{list, string};
 use super::read;
 use crate::sh;
 
-pub fn allowed() -> Result<Vec<String>, String> {
+pub fn allowed() -> Result<Vec<String>> {
     let deny = read(&sh::root().join("deny.toml"))?;
-    let allowed = allow_list(&deny).ok_or("deny.toml has no `allow = [...]` of licenses")?;
-    let mut metadata = sh::cargo();
-    metadata.args(["metadata", "--format-version", "1", "--locked"]);
+    let allowed = allow_list(&deny).context("deny.toml has no `allow = [...]` of licenses")?;
+    let mut metadata = sh::cargo().args(["metadata", "--format-version", "1", "--locked"]);
     // Crates that are only linked on other systems are not downloaded here.
     for target in ["x86_64-unknown-linux-gnu", "wasm32-unknown-unknown"] {
-        metadata.args(["--filter-platform", target]);
+        metadata = metadata.args(["--filter-platform", target]);
     }
-    let metadata: Value = serde_json::from_str(&sh::output(&mut metadata)?).map_err(|error| error.to_string())?;
+    let metadata: Value = serde_json::from_str(&metadata.read()?)?;
     let mut offences = Vec::new();
     for package in list(&metadata["packages"]) {
         let name = format!("{} {}", string(&package["name"]), string(&package["version"]));

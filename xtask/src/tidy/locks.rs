@@ -2,18 +2,19 @@
 
 use std::collections::BTreeMap;
 
+use anyhow::{Context, Result};
 use serde_json::Value;
 
 use super::{read, short_path, sources};
 
 /// A tag such as `latest` resolves to a different version after every release, and `npm ci` then rejects the lock file.
 /// An override in the `package.json` beside it has to pin the version.
-pub fn no_tags() -> Result<Vec<String>, String> {
+pub fn no_tags() -> Result<Vec<String>> {
     let mut offences = Vec::new();
     let locks = sources(&["json"])?.into_iter().filter(|path| path.ends_with("package-lock.json"));
     for path in locks {
         let parsed = |path: &std::path::Path| {
-            serde_json::from_str::<Value>(&read(path)?).map_err(|error| format!("{}: {error}", short_path(path)))
+            serde_json::from_str::<Value>(&read(path)?).with_context(|| short_path(path).to_string())
         };
         let (lock, manifest) = (parsed(&path)?, parsed(&path.with_file_name("package.json"))?);
         offences.extend(tags(&lock, &manifest).into_iter().map(|(name, tag)| {

@@ -1,5 +1,6 @@
 //! The manifests of the workspace, read by `cargo metadata`.
 
+use anyhow::{Context, Result};
 use serde_json::Value;
 
 use crate::sh;
@@ -23,9 +24,9 @@ pub struct Package {
 }
 
 /// All crates of the workspace.
-pub fn workspace() -> Result<Vec<Package>, String> {
-    let text = sh::output(sh::cargo().args(["metadata", "--format-version", "1", "--no-deps"]))?;
-    let metadata: Value = serde_json::from_str(&text).map_err(|error| format!("cargo metadata: {error}"))?;
+pub fn workspace() -> Result<Vec<Package>> {
+    let text = sh::cargo().args(["metadata", "--format-version", "1", "--no-deps"]).read()?;
+    let metadata: Value = serde_json::from_str(&text).context("cargo metadata")?;
     Ok(list(&metadata["packages"]).map(package).collect())
 }
 

@@ -2,9 +2,9 @@
 
 use std::path::{Path, PathBuf};
 
-use crate::args::Args;
 use crate::schedule::Tally;
 use crate::sh;
+use anyhow::{Context, Result, anyhow};
 
 mod documents;
 mod fields;
@@ -22,7 +22,7 @@ mod words;
 /// A rule: its description, and a check that lists all violations, each with the file and what to do.
 struct Rule {
     claim: &'static str,
-    check: fn() -> Result<Vec<String>, String>,
+    check: fn() -> Result<Vec<String>>,
 }
 
 const RULES: [Rule; 20] = [
@@ -51,17 +51,16 @@ const RULES: [Rule; 20] = [
     Rule { claim: "no stylesheet uses :has()", check: styles::no_parent_selector },
 ];
 
-pub fn main(words: Vec<String>) -> Result<(), String> {
-    Args::new(words).finish()?;
+pub fn main() -> Result<()> {
     let failed = check_all().failures.len();
-    if failed == 0 { Ok(()) } else { Err(format!("{failed} of {} rules are broken", RULES.len())) }
+    if failed == 0 { Ok(()) } else { Err(anyhow!("{failed} of {} rules are broken", RULES.len())) }
 }
 
 /// Checks every rule, and prints the violations.
 pub fn check_all() -> Tally {
     let mut tally = Tally::default();
     for Rule { claim, check } in &RULES {
-        let offences = check().unwrap_or_else(|error| vec![error]);
+        let offences = check().unwrap_or_else(|error| vec![format!("{error:#}")]);
         println!("tidy: {} {claim}", if offences.is_empty() { "ok    " } else { "BROKEN" });
         for offence in &offences {
             println!("        {offence}");
@@ -75,12 +74,12 @@ pub fn check_all() -> Tally {
 }
 
 /// The source files of the project by extension, without build output and recorded data.
-fn sources(extensions: &[&str]) -> Result<Vec<PathBuf>, String> {
+fn sources(extensions: &[&str]) -> Result<Vec<PathBuf>> {
     const NOT_OURS: [&str; 6] = ["target", "dist", "node_modules", "testdata", "test-results", ".git"];
     let mut found = Vec::new();
     let mut waiting = vec![sh::root()];
     while let Some(folder) = waiting.pop() {
-        let entries = std::fs::read_dir(&folder).map_err(|error| format!("{}: {error}", folder.display()))?;
+        let entries = std::fs::read_dir(&folder).with_context(|| folder.display().to_string())?;
         for path in entries.flatten().map(|entry| entry.path()) {
             let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
             let extension = path.extension().unwrap_or_default().to_string_lossy().into_owned();
@@ -95,8 +94,8 @@ fn sources(extensions: &[&str]) -> Result<Vec<PathBuf>, String> {
     Ok(found)
 }
 
-fn read(path: &Path) -> Result<String, String> {
-    std::fs::read_to_string(path).map_err(|error| format!("{}: {error}", path.display()))
+fn read(path: &Path) -> Result<String> {
+    Ok(sh::files().read_file(path)?)
 }
 
 /// A path relative to the project's root.
@@ -113,7 +112,7 @@ mod tests {
         let broken: Vec<String> = RULES
             .iter()
             .flat_map(|rule| {
-                let offences = (rule.check)().unwrap_or_else(|error| vec![error]);
+                let offences = (rule.check)().unwrap_or_else(|error| vec![format!("{error:#}")]);
                 offences.into_iter().map(|offence| format!("{}: {offence}", rule.claim))
             })
             .collect();

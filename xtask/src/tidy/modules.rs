@@ -1,6 +1,7 @@
 //! The order of the modules inside a crate, which Cargo cannot enforce.
 
 use super::{read, short_path, sources};
+use anyhow::Result;
 
 /// The folders of a crate's `src/` and their modules, from the bottom to the top. A module uses only those before it,
 /// so there is no cycle on a floor either.
@@ -34,7 +35,7 @@ const API_SERVER: &Floors = &[
 const CRATES: [(&str, &Floors, Option<&str>); 2] =
     [("src/", SITE, None), ("crates/kube-apiserver/src/", API_SERVER, Some("Server"))];
 
-pub fn lower_modules_only() -> Result<Vec<String>, String> {
+pub fn lower_modules_only() -> Result<Vec<String>> {
     let (paths, mut found) = (sources(&["rs"])?, Vec::new());
     for (root, floors, shared) in CRATES {
         let mut files = Vec::new();

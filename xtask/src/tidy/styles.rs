@@ -1,9 +1,10 @@
 //! Rules for the stylesheets.
 
 use super::{read, short_path, sources};
+use anyhow::Result;
 
 /// With `:has()` in a stylesheet, Chromium restyles much of the page after every inserted or removed element.
-pub fn no_parent_selector() -> Result<Vec<String>, String> {
+pub fn no_parent_selector() -> Result<Vec<String>> {
     let mut offences = Vec::new();
     for path in sources(&["css"])? {
         let offence = |line| format!("{}:{line}: set a class on the ancestor, or select a sibling", short_path(&path));

@@ -1,6 +1,7 @@
 //! Words and spellings to avoid in notes, labs and docs.
 
 use super::{read, short_path, sources};
+use anyhow::Result;
 
 /// Words to avoid, with their replacements. Only those that are wrong everywhere: false alarms would make people ignore
 /// the rule.
@@ -46,7 +47,7 @@ const AMERICAN: [(&str, &str); 16] = [
 /// The folders to which the rule applies, besides the documents at the top.
 const READ: [&str; 2] = ["content/", "docs/"];
 
-pub fn plain() -> Result<Vec<String>, String> {
+pub fn plain() -> Result<Vec<String>> {
     let mut all = Vec::new();
     for path in sources(&["md"])? {
         let name = short_path(&path);

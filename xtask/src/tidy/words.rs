@@ -3,6 +3,7 @@
 use std::path::Path;
 
 use super::{read, short_path, sources};
+use anyhow::Result;
 
 /// The crates in `lib/` and `crates/` that run outside of a world. The runs of all others must be exactly reproducible.
 /// `clippy.toml` bans the types as well; this rule also covers code that clippy does not check, such as macros and other
@@ -16,11 +17,11 @@ const UNREPEATABLE: [&str; 9] =
 /// Macros that mark unfinished work. They are written without parentheses, so that this file does not violate the rule.
 const UNFINISHED: [&str; 3] = ["todo!", "unimplemented!", "dbg!"];
 
-pub fn nothing_left_open() -> Result<Vec<String>, String> {
+pub fn nothing_left_open() -> Result<Vec<String>> {
     offences("", |line| UNFINISHED.iter().find(|name| code(line).contains(&format!("{name}("))).copied())
 }
 
-pub fn deterministic() -> Result<Vec<String>, String> {
+pub fn deterministic() -> Result<Vec<String>> {
     let mut all = Vec::new();
     for name in ["lib", "crates"] {
         all.extend(offences(name, |line| UNREPEATABLE.into_iter().find(|word| has_word(code(line), word)))?);
@@ -30,7 +31,7 @@ pub fn deterministic() -> Result<Vec<String>, String> {
 }
 
 /// This includes comments: the kernel must not be explained in terms of a single user of it.
-pub fn generic_kernel() -> Result<Vec<String>, String> {
+pub fn generic_kernel() -> Result<Vec<String>> {
     offences("lib/sim", |line| {
         let line = line.to_ascii_lowercase();
         ["etcd", "kubernetes", "kubectl", "kubelet"].into_iter().find(|word| line.contains(word))
@@ -38,7 +39,7 @@ pub fn generic_kernel() -> Result<Vec<String>, String> {
 }
 
 /// Finds the primes of FNV for 32, 64 and 128 bits, in hexadecimal or decimal.
-pub fn one_fnv() -> Result<Vec<String>, String> {
+pub fn one_fnv() -> Result<Vec<String>> {
     const PRIMES: [&str; 5] = ["1000193", "100000001b3", "1000000000000000000013b", "16777619", "1099511628211"];
     let mut all = offences("", |line| {
         let line = line.replace('_', "").to_ascii_lowercase();
@@ -49,7 +50,7 @@ pub fn one_fnv() -> Result<Vec<String>, String> {
 }
 
 /// All lines of Rust code under `folder` in which `find` returns a word.
-fn offences(folder: &str, find: impl Fn(&str) -> Option<&'static str>) -> Result<Vec<String>, String> {
+fn offences(folder: &str, find: impl Fn(&str) -> Option<&'static str>) -> Result<Vec<String>> {
     let mut all = Vec::new();
     let folder = crate::sh::root().join(folder);
     let measures = |path: &Path| path.iter().any(|part| part == "benches");

@@ -8,19 +8,20 @@ mod items;
 use std::collections::BTreeSet;
 
 use crate::sh;
+use anyhow::Result;
 use items::Item;
 
 /// The crates that declare flags with the types of another one.
 const PROGRAMS: [&str; 3] = ["crates/cmd-helm", "crates/cmd-kubeadm", "crates/cmd-kubectl"];
 
-pub fn read() -> Result<Vec<String>, String> {
+pub fn read() -> Result<Vec<String>> {
     let mut files = Vec::new();
     for file in super::sources(&["rs"])? {
         let path = file.strip_prefix(sh::root()).unwrap_or(&file).to_string_lossy().replace('\\', "/");
         let Some((folder, _)) = path.split_once("/src/").filter(|_| !path.contains("/test")) else { continue };
         let manifest = std::fs::read_to_string(sh::root().join(folder).join("Cargo.toml"));
         if manifest.is_ok_and(|text| text.contains("\ncobra.")) || PROGRAMS.contains(&folder) {
-            let text = std::fs::read_to_string(&file).map_err(|error| format!("{path}: {error}"))?;
+            let text = sh::files().read_file(&file)?;
             files.push((path, text));
         }
     }
