@@ -38,6 +38,12 @@ for (const button of document.querySelectorAll('#shell [data-break]')) {
   });
 }
 
+// Until the cluster has replaced the poster, a button plays a recording of its story.
+addEventListener('click', ({ target }) => {
+  const button = target.closest?.('button[data-break]');
+  if (button && document.querySelector('.poster')) importFile('recording.js').then(({ play }) => play(button.dataset.break), () => {});
+});
+
 // The site's code does not take over in the middle of a tap (src/base/layout/stage.rs). After each of these events, it
 // waits for the next one for this many milliseconds.
 let pressTimer;
@@ -59,6 +65,7 @@ const notLoaded = (error) => {
 };
 
 const importScript = (path) => import(new URL(path, document.baseURI).href);
+const importFile = (name) => importScript(document.querySelector('meta[name="kubarium-files"]').content + name);
 
 // Wasm cannot import a script itself (src/views/files/scripts.rs). A browser remembers the failure of an address.
 globalThis.loadScript = (path) =>
@@ -70,7 +77,7 @@ retryStyles().catch(() => warn(document.body));
 
 // A browser only offers to translate the page for visitors who read another language.
 if (navigator.languages.some((language) => !language.startsWith('en'))) {
-  importScript(`${document.querySelector('meta[name="kubarium-files"]').content}translation.js`).catch(() => {});
+  importFile('translation.js').catch(() => {});
 }
 
 // The site's scripts import each other by their addresses, so only a reload can try them again. It waits for an answer

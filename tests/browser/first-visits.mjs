@@ -1,10 +1,12 @@
-// Measures what each first visit downloads behind a slow line, and fails above its limit or if a file arrives twice.
+// Measures what each first visit downloads behind a slow line, and fails above its limit, if a file arrives twice,
+// or if the tab takes too much memory.
 // Usage: node first-visits.mjs [--files] [NAME…]
 //
 // The build divides the code by the same visits (xtask/src/stages/visits.rs).
 import { chromium } from '@playwright/test';
 import { parseArgs } from 'node:util';
 import { CHROMIUM } from './support/chromium.mjs';
+import { watchMemory } from './support/memory.mjs';
 import { slowLine } from './support/slow-line.mjs';
 
 /**
@@ -54,6 +56,9 @@ async function killPod(page) {
 }
 
 /** @param {Page} page */
+const takeOver = (page) => shows(page, ':root:not([data-recorded]) .captions', 'You delete a pod');
+
+/** @param {Page} page */
 async function answerDrill(page) {
   await shows(page, '#drill-task', 'Store');
   const [value, key] = await page.locator('#drill-task code').allTextContents();
@@ -79,7 +84,14 @@ async function answerInLab(page) {
 
 /** @type {Visit[]} */
 const VISITS = [
-  { name: 'button', path: '', milestones: [{ until: 'the first caption of a button', goal: 2_400, limit: 2_800, reach: killPod }] },
+  {
+    name: 'button',
+    path: '',
+    milestones: [
+      { until: 'the first caption of a button', goal: 400, limit: 400, reach: killPod },
+      { until: 'that story in the live cluster', goal: 2_400, limit: 3_000, reach: takeOver },
+    ],
+  },
   { name: 'ahead', path: '', milestones: [{ until: '`kubectl get pods`, typed ahead', goal: 1_800, limit: 2_000, reach: getPods }] },
   {
     name: 'kubectl',
@@ -93,8 +105,11 @@ const VISITS = [
   { name: 'note', path: 'notes/etcdctl', milestones: [{ until: '`etcdctl put` on a note', goal: 1_200, limit: 1_600, reach: putKey }] },
   { name: 'drill', path: 'drills#keys/put', milestones: [{ until: 'the verdict of an etcd drill', goal: 1_500, limit: 1_700, reach: answerDrill }] },
   { name: 'essay', path: 'notes/how-kubernetes-works', milestones: [{ until: "the essay's first step", goal: 3_000, limit: 3_200, reach: doFirstStep }] },
-  { name: 'lab', path: 'labs/first-pod', milestones: [{ until: 'the first answer in a lab', goal: 3_000, limit: 4_300, reach: answerInLab }] },
+  { name: 'lab', path: 'labs/first-pod', milestones: [{ until: 'the first answer in a lab', goal: 3_000, limit: 3_200, reach: answerInLab }] },
 ];
+
+/** In MiB. */
+const MEMORY_LIMIT = 250;
 
 const site = new URL(process.env.KUBARIUM_URL ?? 'http://127.0.0.1:8080/');
 const { values: options, positionals: names } = parseArgs({ options: { files: { type: 'boolean' } }, allowPositionals: true });
@@ -132,6 +147,7 @@ async function measure(browser, { path, milestones }) {
   const page = await browser.newPage({ viewport: { width: 1366, height: 650 } });
   page.setDefaultTimeout(180_000);
 
+  const stopWatching = await watchMemory(browser);
   const startedAt = performance.now();
   await page.goto(line.url + path, { waitUntil: 'commit' });
 
@@ -141,9 +157,12 @@ async function measure(browser, { path, milestones }) {
     verdicts.push(report(milestone, line.transfers, (performance.now() - startedAt) / 1_000));
   }
 
+  const memory = stopWatching();
+  if (memory) console.log(`  the tab takes at most ${memory.toFixed(0)} MiB (limit ${MEMORY_LIMIT})`);
+
   await page.close();
   line.close();
-  return verdicts.every(Boolean);
+  return verdicts.every(Boolean) && memory <= MEMORY_LIMIT;
 }
 
 /** Each visit has a world with a new seed, and a rare seed calls code of a later stage. */

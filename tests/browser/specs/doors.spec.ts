@@ -24,6 +24,7 @@ test('the first screen has a picture before any code, and few controls', async (
 
 test('a press before the code has loaded is remembered', async ({ site, page }) => {
   const come = await hold(page, /site.*\.wasm/);
+  await hold(page, /story-pod\.json/);
   await page.goto('', { waitUntil: 'domcontentloaded' });
   await page.getByRole('button', { name: /^Kill a pod/ }).click();
   await expect(page.getByText('Your choice runs as soon as it is ready')).toBeVisible();
