@@ -123,7 +123,7 @@ impl World {
             }
             _ => return,
         };
-        let mut servers = self.cluster.members().iter().filter_map(|member| self.cluster.server(member.node));
+        let mut servers = self.cluster.all_members().filter_map(|member| self.cluster.server(member.node));
         let has_more = |server: &Server| !(0..=MEMORY_QUOTA).contains(&server.config().quota());
         if why.contains("database space exceeded") && servers.all(has_more) {
             let text = "Kubarium's etcd raises NOSPACE when you write a large value to a database of 128 MiB, even if its quota \
