@@ -27,6 +27,14 @@ pub(super) enum Halt {
     Strayed(String),
 }
 
+/// The exit code and the world time of the end of the command that has started at a time.
+pub(super) fn end_of_command(report: &Timeline, started: u64) -> Option<(i32, u64)> {
+    report.marks.iter().filter(|mark| mark.at == started).find_map(|mark| match &mark.event {
+        Event::Command(protocol::CommandView { state: CommandState::Ended { code, at, .. }, .. }) => Some((*code, *at)),
+        _ => None,
+    })
+}
+
 /// Tells one story.
 pub struct Director<T> {
     pub(super) theater: T,
@@ -212,14 +220,8 @@ impl<T: Theater> Director<T> {
 
     /// Hurries to the end of the command that has started at a time. Returns whether it has succeeded.
     pub(super) async fn succeeds(&self, started: u64) -> Result<bool, Halt> {
-        let code = |report: &Timeline| {
-            report.marks.iter().filter(|mark| mark.at == started).find_map(|mark| match &mark.event {
-                Event::Command(protocol::CommandView { state: CommandState::Ended { code, .. }, .. }) => Some(*code),
-                _ => None,
-            })
-        };
-        self.hurry((90 * SECOND, STRIDE), &|report| code(report).is_some()).await?;
-        Ok(self.theater.with_report(code) == Some(0))
+        self.hurry((90 * SECOND, STRIDE), &|report| end_of_command(report, started).is_some()).await?;
+        Ok(matches!(self.theater.with_report(|report| end_of_command(report, started)), Some((0, _))))
     }
 
     /// Presses a button of some parts, and returns the time of that.

@@ -1,6 +1,6 @@
 //! The stories of the page `/etcd`. Each claim is checked in the cluster before it is made.
 
-use super::director::{Director, Halt};
+use super::director::{Director, Halt, end_of_command};
 use super::outages::ensure;
 use super::{Breakage, Conclusion, Ending, Obstacle, Repair, Theater};
 use calendar::micros::SECOND;
@@ -151,7 +151,9 @@ impl<T: Theater> Director<T> {
         self.say(self.began.get(), "You write a key", text, vec![leader.part()]);
 
         ensure(self.members_reach(&are_in_sync).await?, "Not every member has applied the write.")?;
-        let applied_at = self.now();
+        // The story has skipped past the answer.
+        let end = self.theater.with_report(|report| end_of_command(report, self.began.get()));
+        let applied_at = end.map_or(self.now(), |(_, at)| at);
         self.read().await?;
         let (title, text) = match self.members().len() {
             1 => (

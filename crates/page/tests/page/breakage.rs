@@ -226,6 +226,7 @@ fn a_story_of_etcd_says_what_is_in_its_way() {
     let single = &open_session(Session::fresh(1, Setup::Etcd { members: 1 }));
     assert!(refusal(single).reason.contains("three members"));
     assert!(single.tell(Breakage::Etcd(EtcdStory::Write)).contains("no second copy"));
+    assert_eq!(single.card().captions[1].elapsed(), "at once");
 
     let page = &open_session(Session::fresh(1, Setup::default()));
     for fault in [Fault::Kill, Fault::Pause, Fault::CutIncoming, Fault::SlowDisk, Fault::StopClock] {
