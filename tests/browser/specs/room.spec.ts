@@ -120,6 +120,11 @@ test('a note prints whole', async ({ site, page }) => {
   const note = await box(page, 'div.note');
   expect(note.left).toBe(0);
   expect((await box(page, 'body')).bottom).toBeGreaterThanOrEqual(note.bottom);
+  await expect(page.locator('.drawing-step').nth(2)).toBeVisible();
+  await expect(page.locator('.copy-button').filter({ visible: true })).toHaveCount(0);
+
+  await site.open('labs');
+  await expect(page.locator('.note details li').last()).toBeVisible();
 });
 
 test.describe('on a phone', () => {
