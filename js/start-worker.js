@@ -72,6 +72,8 @@ Object.assign(globalThis, { fetch: fetchFirst, stages });
 
 /** @param {string} name A script that the build writes. */
 const script = (name) => import(new URL(`${name}.js`, import.meta.url).href);
+/** @returns {Promise<typeof import('./checkpoints.js')>} */
+const loadCheckpoints = () => script('checkpoints');
 
 /** @type {WebAssembly.Memory[]} The cluster's, and then the machine's. */
 const memories = [];
@@ -217,7 +219,7 @@ const run = (cluster) => {
 
   /** @param {Uint8Array} message */
   const restore = async (message) => {
-    const write = await script('checkpoints')
+    const write = await loadCheckpoints()
       .then(({ find }) => find((label) => cluster.fit(message, label)))
       .then(async (found) => found && (await allLoaded(), found))
       .catch(() => undefined);
@@ -243,7 +245,7 @@ const run = (cluster) => {
     if (!cluster.wants_checkpoint()) return;
     if (checkpoints) return void checkpoints.store(cluster.checkpoint(), memories).catch(() => {});
     // Without a network, this session has no checkpoints.
-    preparing ??= Promise.all([script('checkpoints'), prefetched.then(allLoaded)]).then(([loaded]) => (checkpoints = loaded), () => {});
+    preparing ??= Promise.all([loadCheckpoints(), prefetched.then(allLoaded)]).then(([loaded]) => (checkpoints = loaded), () => {});
   };
 
   /** @type {ReturnType<typeof setTimeout> | undefined} */

@@ -13,7 +13,7 @@ pub fn step() -> Result<Outcome> {
     }
 
     // With a single target, Cargo would compile the workspace again.
-    let targets = ["--tests", "--test", TARGET, "--no-run", "--message-format=json-render-diagnostics"];
+    let targets = ["--all-targets", "--no-run", "--message-format=json-render-diagnostics"];
     let built = sh::cargo().arg("test").args(test::WORKSPACE).args(targets).read()?;
 
     let messages = built.lines().filter_map(|line| serde_json::from_str::<Value>(line).ok());
