@@ -1,6 +1,6 @@
 //! Helpers for the browser's document: events, timers, focus and queries. Elements come from `view!` or `paint`.
 
-use crate::base::reactive::RwSignal;
+use leptos::prelude::*;
 use wasm_bindgen::{JsCast, JsValue, closure::Closure};
 use web_sys::{Document, Element, EventTarget, Window};
 

@@ -2,9 +2,9 @@
 
 use crate::base::{
     dom,
-    reactive::{Effect, RwSignal},
     router::{self, Router},
 };
+use leptos::prelude::*;
 use protocol::Part;
 use protocol::decisions::{Component, Target};
 use wasm_bindgen::JsValue;

@@ -1,4 +1,4 @@
-//! The foundations: signals, the DOM, addresses and the layout. Nothing here talks to a world.
+//! The foundations: the DOM, addresses and the layout. Nothing here talks to a world.
 
 pub mod dom;
 pub mod fetch;
@@ -7,7 +7,6 @@ pub mod inside;
 pub mod layout;
 pub mod paint;
 pub mod parts;
-pub mod reactive;
 pub mod router;
 pub mod screen_output;
 

@@ -7,7 +7,6 @@
 use crate::base::{
     layout::ClusterView,
     paint::{Node, el},
-    reactive::{Effect, RwSignal, live_view, on},
     screen_output::ScreenOutput,
 };
 use leptos::prelude::*;
@@ -200,12 +199,12 @@ pub fn late(view: View) -> AnyView {
     let part = view.part();
     // Signals that other views read must not change while a view is being drawn.
     crate::base::dom::after(0, move || parts.fetch(part));
-    live_view(move || match parts.state(part).get() {
+    (move || match parts.state(part).get() {
         State::Here => (parts.linker.build)(view.clone()).unwrap_or_else(|| ().into_any()),
         State::Failed => view! {
             <div class="late" role="alert">
                 <p>"This part of the page could not be loaded."</p>
-                <button type="button" class="button" on:click=on(move |_| parts.fetch(part))>"Try again"</button>
+                <button type="button" class="button" on:click=move |_| parts.fetch(part)>"Try again"</button>
                 {reload_button()}
             </div>
         }
@@ -223,14 +222,14 @@ pub fn late(view: View) -> AnyView {
 /// After a deployment, the files of this page's build may be gone, and only a reload finds the new ones.
 pub fn reload_button() -> AnyView {
     let reload = |_| drop(crate::base::dom::window().map(|window| window.location().reload()));
-    view! { <button type="button" class="button" on:click=on(reload)>"Reload the page"</button> }.into_any()
+    view! { <button type="button" class="button" on:click=reload>"Reload the page"</button> }.into_any()
 }
 
 /// A view that nobody waits for. It appears when something else has loaded its part.
 pub fn once_loaded(view: View) -> AnyView {
     let parts: Parts = expect_context();
     let state = parts.state(view.part());
-    live_view(move || (state.get() == State::Here).then(|| late(view.clone()))).into_any()
+    (move || (state.get() == State::Here).then(|| late(view.clone()))).into_any()
 }
 
 /// A dialog in the part, which opens when it is created. Its owner handles the close event.
@@ -270,5 +269,5 @@ pub fn Dialogs() -> impl IntoView {
     }
 
     let dialog = move |dialog| view! { <div class="late-dialog">{late(View::Dialog(dialog))}</div> };
-    live_view(move || parts.dialog.get().map(dialog))
+    move || parts.dialog.get().map(dialog)
 }

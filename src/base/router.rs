@@ -2,7 +2,6 @@
 
 use crate::base::{
     dom,
-    reactive::RwSignal,
     route::{self, FOREIGN, FRAME, Route, below_base, directory},
 };
 use leptos::prelude::*;

@@ -1,7 +1,6 @@
 //! The screen output of full-screen programs, between the frames and the terminal display.
 
-use crate::base::reactive::RwSignal;
-use leptos::prelude::{StoredValue, UpdateValue};
+use leptos::prelude::*;
 use protocol::TerminalId;
 
 const ENTER: &str = "\x1b[?1049h";
@@ -86,7 +85,6 @@ impl ScreenOutput {
 #[cfg(test)]
 mod tests {
     use super::ScreenOutput;
-    use leptos::prelude::Owner;
     use protocol::TerminalId;
 
     #[test]

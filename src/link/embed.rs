@@ -4,7 +4,6 @@
 
 use crate::base::{
     dom::{self, random_seed},
-    reactive::{Effect, RwSignal},
     route::{Route, parameter},
     router::{Router, query},
 };
@@ -12,6 +11,7 @@ use crate::link::{
     theme,
     world_link::{Notice, Phase, WorldLink},
 };
+use leptos::prelude::*;
 use protocol::{ClockControl, EtcdRelease, Nodes, Session, Setup};
 use web_sys::MessageEvent;
 

@@ -4,6 +4,7 @@ use crate::link::session::{self, Course};
 use crate::link::store::kinds::{labs, learning};
 use crate::link::store::{self, Draft, Kind, Origin, backup};
 use crate::link::world_link::WorldLink;
+use leptos::prelude::*;
 use lesson::MAX_FILE_BYTES;
 use protocol::Session;
 use wasm_bindgen::JsCast;

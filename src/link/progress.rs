@@ -1,11 +1,11 @@
 //! The learner's progress as the views follow it.
 
-use crate::base::reactive::RwSignal;
 use crate::link::store::kinds::{
     labs::{self, Entry},
     learning::Record,
 };
 use crate::link::store::{self, Kind};
+use leptos::prelude::*;
 
 /// The track that the learner follows.
 #[derive(Clone, PartialEq)]

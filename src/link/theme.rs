@@ -1,9 +1,6 @@
 //! The light or dark theme: the system's setting, until the reader selects one.
 
-use crate::base::{
-    dom,
-    reactive::{RwSignal, live_text, on},
-};
+use crate::base::dom;
 use crate::link::store::{self, Kind};
 use leptos::prelude::*;
 
@@ -78,9 +75,9 @@ pub fn ThemeButton() -> impl IntoView {
         <button
             type="button"
             class="icon-button"
-            aria-label=live_text(move || format!("Use the {} theme", theme.get().other().name()))
-            title=live_text(move || format!("Use the {} theme", theme.get().other().name()))
-            on:click=on(change)
+            aria-label=move || format!("Use the {} theme", theme.get().other().name())
+            title=move || format!("Use the {} theme", theme.get().other().name())
+            on:click=change
         >
             <svg viewBox="0 0 20 20" width="18" height="18" aria-hidden="true">
                 <circle cx="10" cy="10" r="7" fill="none" stroke="currentColor" stroke-width="1.6" />

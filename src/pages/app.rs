@@ -4,7 +4,6 @@ use crate::base::{
     dom,
     layout::{Layout, Stage, piece, prerendered::Prerendered},
     parts::{Author, Dialogs, Part, Parts, View, late},
-    reactive::{Effect, RwSignal, live_text, live_view, on},
     route::Route,
     router::Router,
 };
@@ -13,7 +12,7 @@ use crate::link::{
     embed::{self, Event},
     progress::Progress,
     session, store,
-    world_link::{AppFacet, Phase, REPLAY_PARAMETER, WorldLink},
+    world_link::{self, AppFacet, Phase, REPLAY_PARAMETER, WorldLink},
 };
 use crate::pages::{
     header::{BrandMark, Header},
@@ -57,7 +56,7 @@ fn Site() -> impl IntoView {
         provide_context(Parts::new(&LINKER));
         return late(View::Author(Author::Editor));
     }
-    provide_context(WorldLink::new(router, worlds::arrival(router)));
+    world_link::provide(WorldLink::new(router, worlds::arrival(router)));
     piece(|| view! { <Page /> }.into_any())
 }
 
@@ -169,8 +168,8 @@ fn EmbedBar(remote: RwSignal<bool>) -> impl IntoView {
         <footer class="embed-bar">
             <BrandMark />
             <span>"Kubarium"</span>
-            <div class="late-dialog">{live_view(move || remote.get().then(|| late(View::Remote)))}</div>
-            <a href=live_text(href) target="_blank" rel="noopener" on:click=on(follow) on:auxclick=on(follow)>
+            <div class="late-dialog">{move || remote.get().then(|| late(View::Remote))}</div>
+            <a href=href target="_blank" rel="noopener" on:click=follow on:auxclick=follow>
                 "Open in Kubarium"
             </a>
         </footer>

@@ -3,7 +3,6 @@
 use crate::base::{
     layout::{Layout, Purpose, piece},
     parts::{Dialog, Parts},
-    reactive::{Effect, each, live_flag, live_option, live_text, on},
     route::Route,
     router::Router,
 };
@@ -18,7 +17,7 @@ pub fn Header() -> impl IntoView {
     let layout: Layout = expect_context();
     view! {
         <a class="skip-link" href="#main">"Skip to the content"</a>
-        <a class="skip-link" href="#console-input" hidden=live_flag(move || layout.is_wide())>"Skip to the console"</a>
+        <a class="skip-link" href="#console-input" hidden=move || layout.is_wide()>"Skip to the console"</a>
         <header class="site-header">
             {piece(|| view! { <Doors /> }.into_any())}
             {piece(layout_menu)}
@@ -36,13 +35,13 @@ pub fn Doors() -> impl IntoView {
         let route = Route::parse(path);
         let href = router.href(&route);
         let current = move || (door_of(router.route.get()) == route).then_some("page");
-        view! { <a href=href aria-current=live_option(current)>{label}</a> }
+        view! { <a href=href aria-current=current>{label}</a> }
     };
     view! {
         <a class="brand" href=router.href(&Route::Front)><BrandMark />"Kubarium"</a>
         <button type="button" class="header-button nav-button" popovertarget="site-nav">"Menu"</button>
-        <nav class="site-nav" id="site-nav" popover="auto" aria-label="Site" on:click=on(close)>
-            {each(lesson::site::DOORS.map(door))}
+        <nav class="site-nav" id="site-nav" popover="auto" aria-label="Site" on:click=close>
+            {lesson::site::DOORS.map(door).collect_view()}
         </nav>
     }
 }
@@ -84,14 +83,14 @@ fn cluster_menu() -> AnyView {
             crate::base::dom::focus_first("[popovertarget=cluster-menu]");
             parts.dialog.set(Some(dialog));
         };
-        view! { <button type="button" hidden=live_flag(is_hidden) on:click=on(open)>{label}</button> }
+        view! { <button type="button" hidden=is_hidden on:click=open>{label}</button> }
     };
     let items = [(Dialog::NewCluster, "New cluster"), (Dialog::Clusters, "Your clusters"), (Dialog::Share, "Share")];
     view! {
         <button type="button" class="header-button opens" popovertarget="cluster-menu">"Clusters"</button>
-        <div class="header-menu" id="cluster-menu" popover="auto" on:click=on(close)>
-            <p>"Open now: "<strong class="world-name">{live_text(name)}</strong></p>
-            {each(items.map(item))}
+        <div class="header-menu" id="cluster-menu" popover="auto" on:click=close>
+            <p>"Open now: "<strong class="world-name">{name}</strong></p>
+            {items.map(item).collect_view()}
             <button type="button" data-report="">"Report a mistake"</button>
         </div>
     }
@@ -134,7 +133,7 @@ fn layout_menu() -> AnyView {
     let item = move |(own, label, about): (Arrangement, &'static str, &'static str)| {
         let chosen = own.clone();
         view! {
-            <button type="button" data-about=about aria-description=about aria-pressed=live_text(move || (current() == own).to_string()) on:click=on(move |_| choose(&chosen))>
+            <button type="button" data-about=about aria-description=about aria-pressed=move || (current() == own).to_string() on:click=move |_| choose(&chosen)>
                 {label}
             </button>
         }
@@ -148,10 +147,10 @@ fn layout_menu() -> AnyView {
         (Arrangement::At(Route::Console), "Only the console", ""),
     ];
     view! {
-        <button type="button" class="header-button opens" popovertarget="layout-menu" hidden=live_flag(move || layout.narrow.get() || !layout.has_panes())>
+        <button type="button" class="header-button opens" popovertarget="layout-menu" hidden=move || layout.narrow.get() || !layout.has_panes()>
             "Layout"
         </button>
-        <div class="header-menu" id="layout-menu" popover="auto" on:click=on(close)>{each(items.map(item))}</div>
+        <div class="header-menu" id="layout-menu" popover="auto" on:click=close>{items.map(item).collect_view()}</div>
     }
     .into_any()
 }

@@ -3,7 +3,6 @@
 use crate::base::{
     dom, paint,
     parts::{Parts, opened_dialog},
-    reactive::{RwSignal, each, live_text, live_view, on},
 };
 use crate::link::{
     opening::{ACCEPT, Chosen},
@@ -129,7 +128,7 @@ enum Mode {
 
 fn button(words: &'static str, name: &str, act: impl Fn() + 'static) -> AnyView {
     view! {
-        <button type="button" class="button small" aria-label=format!("{words} {name}") on:click=on(move |_| act())>
+        <button type="button" class="button small" aria-label=format!("{words} {name}") on:click=move |_| act()>
             {words}
         </button>
     }
@@ -183,7 +182,7 @@ fn row(shelf: Shelf, at: usize, entry: Entry) -> AnyView {
                 shelf.act(true, shelf.rename(id.get_value(), name));
             };
             let form = view! {
-                <form class="share-link" on:submit=on(rename)>
+                <form class="share-link" on:submit=rename>
                     <input type="text" required maxlength="100" aria-label="Name" value=name.clone() node_ref=field />
                     <button class="button small primary">"Save"</button>
                 </form>
@@ -194,7 +193,7 @@ fn row(shelf: Shelf, at: usize, entry: Entry) -> AnyView {
     view! {
         <li aria-current=is_open.then_some("true")>
             <p><strong>{title}</strong>{is_open.then(|| view! { <em class="kind">"open"</em> })}<span>{facts}</span>{last}</p>
-            <div class="actions">{live_view(actions)}</div>
+            <div class="actions">{actions}</div>
         </li>
     }
     .into_any()
@@ -229,7 +228,7 @@ pub fn Clusters() -> impl IntoView {
             if entries.is_empty() {
                 return view! { <p class="nothing">"A cluster appears here after your first command in it. An export also has your progress in drills, labs and tracks."</p> }.into_any();
             }
-            view! { <ul>{each(entries.into_iter().enumerate().map(|(at, entry)| row(shelf, at, entry)))}</ul> }
+            view! { <ul>{entries.into_iter().enumerate().map(|(at, entry)| row(shelf, at, entry)).collect_view()}</ul> }
                 .into_any()
         }
     };
@@ -244,15 +243,15 @@ pub fn Clusters() -> impl IntoView {
         shelf.act(true, async move { shelf.import(chosen.await?).await });
     };
     view! {
-        <dialog class="search share clusters" aria-labelledby="clusters" node_ref=dialog on:close=on(move |_: Event| parts.dialog.set(None))>
+        <dialog class="search share clusters" aria-labelledby="clusters" node_ref=dialog on:close=move |_: Event| parts.dialog.set(None)>
             <h2 id="clusters" tabindex="-1">"Your clusters"</h2>
-            <p class="quiet">{live_text(safety)}</p>
-            {live_view(list)}
-            <p role="status">{live_text(move || shelf.said.get())}</p>
+            <p class="quiet">{safety}</p>
+            {list}
+            <p role="status">{move || shelf.said.get()}</p>
             <form class="actions" method="dialog">
-                <button type="button" class="button" on:click=on(move |_| shelf.act(false, shelf.export()))>"Export everything"</button>
+                <button type="button" class="button" on:click=move |_| shelf.act(false, shelf.export())>"Export everything"</button>
                 <label class="button file-button">
-                    "Import" <input type="file" accept=ACCEPT class="visually-hidden" on:change=on(import) />
+                    "Import" <input type="file" accept=ACCEPT class="visually-hidden" on:change=import />
                 </label>
                 <button class="button">"Close"</button>
             </form>

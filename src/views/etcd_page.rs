@@ -3,7 +3,6 @@
 use crate::base::{
     dom,
     layout::{Breakage, ClusterView, Layout},
-    reactive::{Effect, Memo, RwSignal, each, live_text, on},
 };
 use crate::link::world_link::{EtcdFacet, WorkbenchFacet};
 use leptos::prelude::*;
@@ -42,7 +41,7 @@ pub fn Choices() -> impl IntoView {
                 presses.set(());
             }
         };
-        view! { <button type="button" aria-pressed=live_text(is_chosen) on:click=on(choose)>{label}</button> }
+        view! { <button type="button" aria-pressed=is_chosen on:click=choose>{label}</button> }
     };
     let releases = EtcdRelease::ALL
         .map(|release| choice(release.name().to_owned(), Memo::new(move |_| (with_members(open.get().0), release))));
@@ -51,8 +50,8 @@ pub fn Choices() -> impl IntoView {
 
     view! {
         <div class="etcd-choices">
-            <div role="group" aria-label="Release of etcd"><span aria-hidden="true">"Release"</span>{each(releases)}</div>
-            <div role="group" aria-label="Number of members"><span aria-hidden="true">"Members"</span>{each(sizes)}</div>
+            <div role="group" aria-label="Release of etcd"><span aria-hidden="true">"Release"</span>{releases.collect_view()}</div>
+            <div role="group" aria-label="Number of members"><span aria-hidden="true">"Members"</span>{sizes.collect_view()}</div>
         </div>
     }
 }

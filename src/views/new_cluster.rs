@@ -4,7 +4,6 @@ use crate::base::{
     dom,
     paint::{Create, el},
     parts::{Dialog, Parts},
-    reactive::{live_flag, on},
 };
 use crate::link::world_link::NewClusterFacet;
 use crate::views::console::type_on_after_click;
@@ -78,8 +77,8 @@ pub fn NewCluster() -> impl IntoView {
             aria-label="New cluster"
             title="New cluster"
             // A lab has its own button to start again.
-            hidden=live_flag(move || world.lab.with(Option::is_some))
-            on:click=on(move |_: MouseEvent| parts.dialog.set(Some(Dialog::NewCluster)))
+            hidden=move || world.lab.with(Option::is_some)
+            on:click=move |_: MouseEvent| parts.dialog.set(Some(Dialog::NewCluster))
         >
             <svg viewBox="0 0 20 20" width="16" height="16" aria-hidden="true">
                 <path d="M4.5 12a6 6 0 1 0 1-6.5L4 7M4 3v4h4" fill="none" stroke="currentColor" stroke-width="1.6" />

@@ -3,7 +3,6 @@
 use crate::base::{
     dom,
     parts::{Parts, opened_dialog},
-    reactive::{Memo, RwSignal, live_text, live_view, on},
     router::Router,
 };
 use crate::link::{session, world_link::ShareFacet};
@@ -71,19 +70,19 @@ pub fn ReportDialog() -> impl IntoView {
     let close = move |_| dialog.get_untracked().iter().for_each(web_sys::HtmlDialogElement::close);
 
     view! {
-        <dialog class="search share report-form" aria-labelledby="report-title" node_ref=dialog on:close=on(move |_: Event| parts.dialog.set(None))>
+        <dialog class="search share report-form" aria-labelledby="report-title" node_ref=dialog on:close=move |_: Event| parts.dialog.set(None)>
             <h2 id="report-title">"Report a mistake"</h2>
-            <label>"What is wrong, and what did you expect?"<textarea rows="3" on:input=on(describe)></textarea></label>
+            <label>"What is wrong, and what did you expect?"<textarea rows="3" on:input=describe></textarea></label>
             <label>
-                <input type="checkbox" on:change=on(choose_session) />
+                <input type="checkbox" on:change=choose_session />
                 " Add a link to my session, with everything that I typed or uploaded in it"
             </label>
             <p class="quiet">"This is the whole report. Nothing is sent unless you send it."</p>
-            {live_view(move || view! { <CopyField text=text.get() what="report" label="The report" said=status /> }.into_any())}
-            <p role="status">{live_text(move || status.get())}</p>
+            {move || view! { <CopyField text=text.get() what="report" label="The report" said=status /> }.into_any()}
+            <p role="status">{move || status.get()}</p>
             <div class="actions">
-                {live_view(move || destination(&text.get()))}
-                <button type="button" class="button" on:click=on(close)>"Close"</button>
+                {move || destination(&text.get())}
+                <button type="button" class="button" on:click=close>"Close"</button>
             </div>
         </dialog>
     }

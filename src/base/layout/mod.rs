@@ -8,12 +8,7 @@ pub use page::breakage::Breakage;
 pub use stage::{Stage, once_built, piece};
 pub use tabs::{Tab, TabList, Tabs};
 
-use crate::base::{
-    dom,
-    reactive::{Effect, Memo, RwSignal},
-    route::Route,
-    router::Router,
-};
+use crate::base::{dom, route::Route, router::Router};
 use leptos::prelude::*;
 use page::room::{self, Room};
 

@@ -2,11 +2,7 @@
 //!
 //! The prerendered copy of the page covers the pieces until the last one is built, so nothing moves on the screen.
 
-use crate::base::{
-    dom,
-    layout::prerendered::Prerendered,
-    reactive::{Memo, RwSignal, live_view},
-};
+use crate::base::{dom, layout::prerendered::Prerendered};
 use leptos::prelude::*;
 
 /// The progress of building the page; a handle that can be copied.
@@ -57,11 +53,11 @@ pub fn piece(mut draw: impl FnMut() -> AnyView + Send + 'static) -> AnyView {
     let turn = stage.pieces.get_value();
     // A memo, so that a piece is not rebuilt at the turn of the next one.
     let is_due = Memo::new(move |_| stage.turns.get() >= turn);
-    live_view(move || is_due.get().then(|| untrack(&mut draw))).into_any()
+    (move || is_due.get().then(|| untrack(&mut draw))).into_any()
 }
 
 /// A part of the page that needs the other pieces, so it is drawn when all of them are built.
 pub fn once_built(mut draw: impl FnMut() -> AnyView + Send + 'static) -> AnyView {
     let stage: Stage = expect_context();
-    live_view(move || stage.is_built().then(|| untrack(&mut draw))).into_any()
+    (move || stage.is_built().then(|| untrack(&mut draw))).into_any()
 }

@@ -1,10 +1,7 @@
 //! Tabs: for the panes on a phone, and for panes with several views.
 
 use super::{Layout, Pane};
-use crate::base::{
-    dom,
-    reactive::{each, live_flag, live_text, live_view, on},
-};
+use crate::base::dom;
 use leptos::prelude::*;
 use web_sys::KeyboardEvent;
 
@@ -22,11 +19,11 @@ pub fn Tabs(layout: Layout) -> impl IntoView {
     let chosen = Signal::derive(move || Pane::ALL.iter().position(|pane| *pane == layout.tab.get()).unwrap_or(0));
     let choose = Callback::new(move |index: usize| layout.tab.set(Pane::ALL[index]));
     view! {
-        <div class="pane-tabs" hidden=live_flag(move || !layout.has_tabs())>
-            {live_view(move || {
+        <div class="pane-tabs" hidden=move || !layout.has_tabs()>
+            {move || {
                 let tabs: &[Tab] = if layout.is_playground() { &WITH_EDITOR } else { &PANES };
                 view! { <TabList label="Panes" tabs chosen choose /> }.into_any()
-            })}
+            }}
         </div>
     }
 }
@@ -60,17 +57,17 @@ pub fn TabList(
                 role="tab"
                 id=format!("tab-{panel}")
                 aria-controls=*panel
-                aria-selected=live_text(move || selected().to_string())
-                tabindex=live_text(move || if selected() { "0" } else { "-1" })
-                on:click=on(move |_| choose.run(index))
+                aria-selected=move || selected().to_string()
+                tabindex=move || if selected() { "0" } else { "-1" }
+                on:click=move |_| choose.run(index)
             >
                 {*words}
             </button>
         }
     };
     view! {
-        <div class="tabs" role="tablist" aria-label=label on:keydown=on(key)>
-            {each(tabs.iter().enumerate().map(tab))}
+        <div class="tabs" role="tablist" aria-label=label on:keydown=key>
+            {tabs.iter().enumerate().map(tab).collect_view()}
         </div>
     }
 }

@@ -2,8 +2,9 @@
 
 mod json;
 
-use crate::base::{fetch, reactive::RwSignal, router::Router};
+use crate::base::{fetch, router::Router};
 use crate::link::progress::Progress;
+use leptos::prelude::*;
 use lesson::Index;
 use std::sync::Arc;
 

@@ -1,9 +1,9 @@
 //! Gives events to the [`Core`], copies its state into the signals, and carries out its effects.
 
 use super::{Core, Followed, Known, Report, WorldLink, WorldWorker, messages};
-use crate::base::{dom, reactive::RwSignal};
+use crate::base::dom;
 use crate::link::store;
-use leptos::prelude::{SetValue, UpdateValue, WithValue};
+use leptos::prelude::*;
 use page::cluster::{Effect, InterruptWatch, Module};
 use protocol::{ToWorld, timeline::TimelineRequest};
 use std::cell::Ref;

@@ -3,6 +3,7 @@
 use super::{Core, Notice, ReadingFacet, WorldLink};
 use crate::link::session;
 use crate::link::store::{Draft, Entry};
+use leptos::prelude::*;
 use page::cluster::Need;
 use protocol::{EtcdRelease, Fault, Input, LabSetup, Logged, Part, Session, Setup, TerminalId};
 

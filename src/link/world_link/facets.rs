@@ -3,12 +3,17 @@
 
 use super::history::History;
 use super::{Clock, Completion, Followed, InsideSignals, Known, Notice, Phase, Playback, Terminals, WorldLink};
-use crate::base::reactive::{ReadSignal, RwSignal};
-use leptos::prelude::expect_context;
+use leptos::prelude::*;
 use protocol::{Details, Flow, MemberView, Part, PromptView, Verdict, files::FileNews, help::Answer, objects::Packed};
 
 macro_rules! facets {
-    ($($(#[$doc:meta])* $name:ident { $($field:ident: $kind:ty,)* })*) => {$(
+    ($($(#[$doc:meta])* $name:ident { $($field:ident: $kind:ty,)* })*) => {
+        /// Provides the link and all its facets as context. They live as long as the link, so they outlast any view.
+        pub fn provide(link: WorldLink) {
+            provide_context(link);
+            $(provide_context($name { $($field: link.$field.into(),)* link });)*
+        }
+    $(
         $(#[$doc])*
         #[derive(Clone, Copy)]
         pub struct $name {
@@ -19,8 +24,7 @@ macro_rules! facets {
         impl $name {
             /// The facet of the page's world.
             pub fn from_context() -> Self {
-                let link: WorldLink = expect_context();
-                Self { $($field: link.$field.into(),)* link }
+                expect_context()
             }
         }
 
@@ -37,22 +41,22 @@ macro_rules! facets {
 facets! {
     /// The start of the page.
     AppFacet {
-        phase: ReadSignal<Phase>,
-        is_decided: ReadSignal<bool>,
-        can_answer: ReadSignal<bool>,
-        has_common_code: ReadSignal<bool>,
+        phase: Signal<Phase>,
+        is_decided: Signal<bool>,
+        can_answer: Signal<bool>,
+        has_common_code: Signal<bool>,
     }
 
     /// The header.
     HeaderFacet {
-        lab: ReadSignal<Option<String>>,
-        name: ReadSignal<String>,
+        lab: Signal<Option<String>>,
+        name: Signal<String>,
     }
 
     /// Foreign labs, and commands from an embedding page.
     AuthorFacet {
-        phase: ReadSignal<Phase>,
-        clock: ReadSignal<Clock>,
+        phase: Signal<Phase>,
+        clock: Signal<Clock>,
         highlighted: RwSignal<Vec<Part>>,
         terminals: Terminals,
         last_verdict: RwSignal<Option<Verdict>>,
@@ -60,71 +64,71 @@ facets! {
 
     /// Notes and their run blocks.
     NoteFacet {
-        phase: ReadSignal<Phase>,
-        kubernetes: ReadSignal<Known>,
+        phase: Signal<Phase>,
+        kubernetes: Signal<Known>,
         selected: RwSignal<Option<Part>>,
         highlighted: RwSignal<Vec<Part>>,
-        waits: ReadSignal<String>,
-        lab: ReadSignal<Option<String>>,
-        is_decided: ReadSignal<bool>,
-        can_answer: ReadSignal<bool>,
+        waits: Signal<String>,
+        lab: Signal<Option<String>>,
+        is_decided: Signal<bool>,
+        can_answer: Signal<bool>,
         draft: RwSignal<Option<String>>,
     }
 
     /// The steps of a note, and the verdicts on its run blocks.
     ReadingFacet {
-        kubernetes: ReadSignal<Known>,
+        kubernetes: Signal<Known>,
         last_verdict: RwSignal<Option<Verdict>>,
     }
 
     /// Labs, incidents and exams.
     PracticeFacet {
-        phase: ReadSignal<Phase>,
-        is_elsewhere: ReadSignal<bool>,
-        clock: ReadSignal<Clock>,
-        members: ReadSignal<Vec<MemberView>>,
-        kubernetes: ReadSignal<Known>,
+        phase: Signal<Phase>,
+        is_elsewhere: Signal<bool>,
+        clock: Signal<Clock>,
+        members: Signal<Vec<MemberView>>,
+        kubernetes: Signal<Known>,
         selected: RwSignal<Option<Part>>,
-        prompt: ReadSignal<Option<PromptView>>,
+        prompt: Signal<Option<PromptView>>,
         inside: InsideSignals,
-        lab: ReadSignal<Option<String>>,
-        last_verdict: ReadSignal<Option<Verdict>>,
+        lab: Signal<Option<String>>,
+        last_verdict: Signal<Option<Verdict>>,
     }
 
     /// The banners above the panes.
     BannerFacet {
-        phase: ReadSignal<Phase>,
-        notice: ReadSignal<Option<Notice>>,
-        unsaved: ReadSignal<Option<String>>,
-        is_elsewhere: ReadSignal<bool>,
+        phase: Signal<Phase>,
+        notice: Signal<Option<Notice>>,
+        unsaved: Signal<Option<String>>,
+        is_elsewhere: Signal<bool>,
     }
 
     /// The panes.
     WorkbenchFacet {
-        is_decided: ReadSignal<bool>,
-        phase: ReadSignal<Phase>,
-        members: ReadSignal<Vec<MemberView>>,
-        kubernetes: ReadSignal<Known>,
+        is_decided: Signal<bool>,
+        phase: Signal<Phase>,
+        members: Signal<Vec<MemberView>>,
+        kubernetes: Signal<Known>,
         selected: RwSignal<Option<Part>>,
         inside: InsideSignals,
         playback: Playback,
-        has_prompt: ReadSignal<bool>,
+        has_prompt: Signal<bool>,
     }
 
     /// The stories of the front page.
     BreakageFacet {
-        has_prompt: ReadSignal<bool>,
-        phase: ReadSignal<Phase>,
-        clock: ReadSignal<Clock>,
-        members: ReadSignal<Vec<MemberView>>,
-        kubernetes: ReadSignal<Known>,
+        has_prompt: Signal<bool>,
+        phase: Signal<Phase>,
+        clock: Signal<Clock>,
+        members: Signal<Vec<MemberView>>,
+        kubernetes: Signal<Known>,
         highlighted: RwSignal<Vec<Part>>,
-        prompt: ReadSignal<Option<PromptView>>,
+        prompt: Signal<Option<PromptView>>,
         terminals: Terminals,
-        queued: ReadSignal<usize>,
+        queued: Signal<usize>,
         inside: InsideSignals,
         history: History,
-        can_answer: ReadSignal<bool>,
+        can_answer: Signal<bool>,
     }
 
     /// The messages of one command.
@@ -135,17 +139,17 @@ facets! {
 
     /// The console.
     ConsoleFacet {
-        has_prompt: ReadSignal<bool>,
-        phase: ReadSignal<Phase>,
-        restored: ReadSignal<u32>,
-        clock: ReadSignal<Clock>,
-        prompt: ReadSignal<Option<PromptView>>,
+        has_prompt: Signal<bool>,
+        phase: Signal<Phase>,
+        restored: Signal<u32>,
+        clock: Signal<Clock>,
+        prompt: Signal<Option<PromptView>>,
         terminals: Terminals,
-        completion: ReadSignal<Option<Completion>>,
-        queued: ReadSignal<usize>,
-        waits: ReadSignal<String>,
-        name: ReadSignal<String>,
-        fetching: ReadSignal<bool>,
+        completion: Signal<Option<Completion>>,
+        queued: Signal<usize>,
+        waits: Signal<String>,
+        name: Signal<String>,
+        fetching: Signal<bool>,
         draft: RwSignal<Option<String>>,
         help: RwSignal<Vec<Packed<Answer>>>,
     }
@@ -153,20 +157,20 @@ facets! {
     /// The diagram.
     DiagramFacet {
         history: History,
-        phase: ReadSignal<Phase>,
-        clock: ReadSignal<Clock>,
-        members: ReadSignal<Vec<MemberView>>,
-        kubernetes: ReadSignal<Known>,
+        phase: Signal<Phase>,
+        clock: Signal<Clock>,
+        members: Signal<Vec<MemberView>>,
+        kubernetes: Signal<Known>,
         selected: RwSignal<Option<Part>>,
-        highlighted: ReadSignal<Vec<Part>>,
-        flows: ReadSignal<Vec<Flow>>,
+        highlighted: Signal<Vec<Part>>,
+        flows: Signal<Vec<Flow>>,
         inside: InsideSignals,
         playback: Playback,
     }
 
     /// The views of etcd's keys and of Raft.
     EtcdFacet {
-        clock: ReadSignal<Clock>,
+        clock: Signal<Clock>,
         members: RwSignal<Vec<MemberView>>,
         selected: RwSignal<Option<Part>>,
         inside: InsideSignals,
@@ -174,31 +178,31 @@ facets! {
 
     /// The tab Files.
     FilesFacet {
-        phase: ReadSignal<Phase>,
-        is_elsewhere: ReadSignal<bool>,
-        clock: ReadSignal<Clock>,
-        kubernetes: ReadSignal<Known>,
-        can_answer: ReadSignal<bool>,
+        phase: Signal<Phase>,
+        is_elsewhere: Signal<bool>,
+        clock: Signal<Clock>,
+        kubernetes: Signal<Known>,
+        can_answer: Signal<bool>,
         file_news: RwSignal<Vec<Packed<FileNews>>>,
     }
 
     /// The insides of components.
     InsidesFacet {
-        phase: ReadSignal<Phase>,
-        kubernetes: ReadSignal<Known>,
+        phase: Signal<Phase>,
+        kubernetes: Signal<Known>,
         selected: RwSignal<Option<Part>>,
         inside: InsideSignals,
-        lab: ReadSignal<Option<String>>,
+        lab: Signal<Option<String>>,
     }
 
     /// The dialog for a new cluster.
     NewClusterFacet {
-        lab: ReadSignal<Option<String>>,
+        lab: Signal<Option<String>>,
     }
 
     /// The tab Objects and its figures.
     ObjectsFacet {
-        phase: ReadSignal<Phase>,
+        phase: Signal<Phase>,
         selected: RwSignal<Option<Part>>,
         inside: InsideSignals,
         draft: RwSignal<Option<String>>,
@@ -206,32 +210,32 @@ facets! {
 
     /// A component's panel.
     PanelFacet {
-        members: ReadSignal<Vec<MemberView>>,
-        kubernetes: ReadSignal<Known>,
+        members: Signal<Vec<MemberView>>,
+        kubernetes: Signal<Known>,
         selected: RwSignal<Option<Part>>,
-        details: ReadSignal<Option<Details>>,
+        details: Signal<Option<Details>>,
         inside: InsideSignals,
-        lab: ReadSignal<Option<String>>,
+        lab: Signal<Option<String>>,
         draft: RwSignal<Option<String>>,
     }
 
     /// The dialog for sharing.
     ShareFacet {
         playback: Playback,
-        lab: ReadSignal<Option<String>>,
+        lab: Signal<Option<String>>,
     }
 
     /// The replay of a command.
     StoryFacet {
-        kubernetes: ReadSignal<Known>,
+        kubernetes: Signal<Known>,
         highlighted: RwSignal<Vec<Part>>,
         playback: Playback,
     }
 
     /// The timeline.
     TimelineFacet {
-        phase: ReadSignal<Phase>,
-        clock: ReadSignal<Clock>,
+        phase: Signal<Phase>,
+        clock: Signal<Clock>,
         playback: Playback,
         history: History,
     }

@@ -1,8 +1,7 @@
 //! The past of the world as known to the page, and the requests that the front page sends to its Service.
 
 use super::{Phase, WorldLink};
-use crate::base::reactive::{Effect, Memo, RwSignal};
-use leptos::prelude::WithValue;
+use leptos::prelude::*;
 use protocol::objects::Packed;
 use protocol::timeline::{NAMESPACE, SERVICE, Timeline, TimelineRequest};
 use protocol::{Frame, Input, Setup, ToWorld, WireKind, WireMessage};

@@ -1,6 +1,7 @@
 //! The cluster's internals as known to the page; updated while a view shows them.
 
-use crate::base::{dom, reactive::RwSignal};
+use crate::base::dom;
+use leptos::prelude::*;
 use protocol::decisions::{Report, Target};
 use protocol::objects::{ObjectsQuery, ObjectsView, Packed};
 use protocol::{Debrief, Inside, KeysView, RaftView, Subscription, WatchView, Why};

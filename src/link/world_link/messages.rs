@@ -2,6 +2,7 @@
 
 use super::worker::NOT_LOADED;
 use super::{Clock, Completion, Followed, WorldLink};
+use leptos::prelude::*;
 use leptos::prelude::{UpdateValue, WithValue};
 use protocol::{Frame, FromWorld};
 use std::task::{Context, Poll, Waker};

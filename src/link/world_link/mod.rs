@@ -13,11 +13,7 @@ mod terminals;
 mod time;
 mod worker;
 
-use crate::base::{
-    dom,
-    reactive::{Effect, RwSignal},
-    router::Router,
-};
+use crate::base::{dom, router::Router};
 use crate::link::{
     session,
     store::{self, Web, locks::Lock},

@@ -3,6 +3,7 @@
 use super::{Core, Phase, WorldLink};
 use crate::link::store::{self, Draft, Web, locks};
 use gloo_timers::future::TimeoutFuture;
+use leptos::prelude::*;
 use leptos::prelude::{UpdateValue, WithValue};
 use page::cluster::Claim;
 use page::cluster::saving::{self, Next, Round, Tab};

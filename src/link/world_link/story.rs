@@ -1,7 +1,7 @@
 //! The story of a command: which commands have one, and the step that the diagram shows.
 
 use super::{Notice, Phase, Scene, WorldLink};
-use crate::base::reactive::{Effect, RwSignal};
+use leptos::prelude::*;
 use protocol::{Frame, Part, Story, ToWorld, WireMessage};
 
 /// The prefix in an address that leads to a step of a story, followed by the number of the command, a dot, and the

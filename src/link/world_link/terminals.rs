@@ -1,8 +1,8 @@
 //! The signals of the console's terminals, and the keys on their way to them.
 
 use super::WorldLink;
-use crate::base::{dom, reactive::RwSignal};
-use leptos::prelude::{SetValue, StoredValue, UpdateValue};
+use crate::base::dom;
+use leptos::prelude::*;
 use protocol::{Input, PromptView, TerminalId, ToWorld};
 
 /// The signals of the terminals; a handle that can be copied.

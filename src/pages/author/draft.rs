@@ -1,8 +1,8 @@
 //! The text in the editor, and the draft that the browser keeps.
 
 use super::source;
-use crate::base::reactive::RwSignal;
 use crate::link::store::{self, Kind, kinds::texts};
+use leptos::prelude::*;
 
 /// The lab that the editor shows first.
 pub const EXAMPLE: &str = include_str!("example.md");

@@ -1,10 +1,7 @@
 //! The text area for a lab. Its text is transparent, and lies over a copy with line numbers, colors and marks.
 
 use super::draft::Draft;
-use crate::base::{
-    dom,
-    reactive::{Effect, Memo, on},
-};
+use crate::base::dom;
 use leptos::prelude::*;
 use lesson::html::escape;
 use wasm_bindgen::JsCast;
@@ -36,7 +33,7 @@ pub fn Editor(draft: Draft, marked: Memo<Vec<u32>>) -> impl IntoView {
                     spellcheck="false"
                     autocapitalize="off"
                     autocomplete="off"
-                    on:input=on(move |event: web_sys::Event| draft.edit(event_target_value(&event)))
+                    on:input=move |event: web_sys::Event| draft.edit(event_target_value(&event))
                 ></textarea>
             </div>
         </div>

@@ -2,13 +2,7 @@
 //! cannot reach the visitor's sessions or progress. Its text is escaped like that of any other lab.
 
 use super::{folder, message, source, steps::Steps, with};
-use crate::base::{
-    component::named,
-    dom,
-    reactive::{Effect, Memo, RwSignal, live_flag, live_text, live_view},
-    route::FOREIGN,
-    router::Router,
-};
+use crate::base::{component::named, dom, route::FOREIGN, router::Router};
 use crate::link::{
     store::{Entry, Origin},
     world_link::AuthorFacet,
@@ -109,10 +103,10 @@ pub fn ForeignLab() -> impl IntoView {
     view! {
         <p class="foreign-mark" role="note" hidden=is_preview>
             <span><strong>"This lab is not part of Kubarium."</strong>" It cannot reach your clusters or your progress."</span>
-            <a href=live_text(move || router.asset(&format!("write.html#{}", asked.get()))) target="_blank" rel="noopener">"Edit a copy"</a>
+            <a href=move || router.asset(&format!("write.html#{}", asked.get())) target="_blank" rel="noopener">"Edit a copy"</a>
         </p>
-        <p class="late" role="status" hidden=live_flag(move || lab.with(Option::is_some))>"Loading the files of this lab…"</p>
-        {live_view(page)}
+        <p class="late" role="status" hidden=move || lab.with(Option::is_some)>"Loading the files of this lab…"</p>
+        {page}
     }
 }
 

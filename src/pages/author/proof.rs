@@ -2,11 +2,11 @@
 
 use crate::base::{
     dom::{self, random_seed},
-    reactive::RwSignal,
     router::Router,
 };
 use crate::link::world_link::{Report, WorldWorker};
 use gloo_timers::future::TimeoutFuture;
+use leptos::prelude::*;
 use lesson::Lab;
 use lesson::proof::{self, Action, Claim, Failure, Prover, SEEDS};
 use protocol::{FromWorld, Session, Setup, ToWorld, objects::Packed};

@@ -3,12 +3,7 @@
 //! Each request brings a port for its answers. `npm/elements/requests.js` is the other side.
 
 use super::{message, property, typist::Typist, with};
-use crate::base::{
-    dom,
-    reactive::{Effect, RwSignal, live_text},
-    route::Route,
-    router::Router,
-};
+use crate::base::{dom, route::Route, router::Router};
 use crate::link::{
     embed::{self, Event},
     world_link::{AuthorFacet, Phase},
@@ -62,7 +57,7 @@ pub fn Remote() -> impl IntoView {
     embed::tell(router, Event::Listening);
     let words =
         move || sender.with(|host| if host.is_empty() { String::new() } else { format!("with commands from {host}") });
-    view! { <span class="sender">{live_text(words)}</span> }
+    view! { <span class="sender">{words}</span> }
 }
 
 fn answer(port: &MessagePort, message: &Object) {

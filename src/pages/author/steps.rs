@@ -5,7 +5,6 @@ use crate::base::{
     dom,
     layout::{Layout, Pane},
     paint,
-    reactive::{Effect, Memo, RwSignal, each, live_flag, live_text, live_view, on},
     router::{Router, TEXT},
 };
 use crate::link::{
@@ -45,12 +44,12 @@ pub fn Steps(scenario: Arc<Scenario>) -> impl IntoView {
 
     let segment = move |index: usize| {
         let is_done = move || status.with(|status| status.done[index]);
-        view! { <span class:done=live_flag(is_done) class:here=live_flag(move || shown.get() == index)></span> }
+        view! { <span class:done=is_done class:here=move || shown.get() == index></span> }
     };
     let remarks = move || {
         let all = scenario().notices.clone().into_iter().map(|text| (0, text)).chain(remarks.get());
         let visible = all.filter(|(index, _)| *index == shown.get());
-        each(visible.map(|(_, text)| view! { <p class="console-notice">{text}</p> }))
+        visible.map(|(_, text)| view! { <p class="console-notice">{text}</p> }).collect_view()
     };
     let place = move || match shown.get() {
         0 => format!("1 of {count}"),
@@ -64,12 +63,12 @@ pub fn Steps(scenario: Arc<Scenario>) -> impl IntoView {
     };
 
     view! {
-        <div class="note step-page" on:click=on(press)>
-            <div class="step-track" aria-hidden="true">{each((0..count).map(segment))}</div>
-            <p class="eyebrow">{live_text(place)}</p>
-            <h1 id=TITLE tabindex="-1">{live_text(move || scenario().steps[shown.get()].title.clone())}</h1>
-            <div class="step-remarks" role="status">{live_view(remarks)}</div>
-            {live_view(move || view! { <Body html=scenario().steps[shown.get()].html.clone() class="prose" /> }.into_any())}
+        <div class="note step-page" on:click=press>
+            <div class="step-track" aria-hidden="true">{(0..count).map(segment).collect_view()}</div>
+            <p class="eyebrow">{place}</p>
+            <h1 id=TITLE tabindex="-1">{move || scenario().steps[shown.get()].title.clone()}</h1>
+            <div class="step-remarks" role="status">{remarks}</div>
+            {move || view! { <Body html=scenario().steps[shown.get()].html.clone() class="prose" /> }.into_any()}
         </div>
         {bar(walk, layout)}
     }
@@ -98,8 +97,8 @@ fn bar(walk: RwSignal<Walk>, layout: Layout) -> AnyView {
             }
         };
         view! {
-            <button type="button" class=class hidden=live_flag(move || status.with(offer).is_none()) aria-disabled=live_text(move || obstacle().is_some().to_string()) on:click=on(press)>
-                {live_text(move || status.with(offer).map_or("", |(label, _)| label))}
+            <button type="button" class=class hidden=move || status.with(offer).is_none() aria-disabled=move || obstacle().is_some().to_string() on:click=press>
+                {move || status.with(offer).map_or("", |(label, _)| label)}
             </button>
         }
         .into_any()
@@ -107,7 +106,7 @@ fn bar(walk: RwSignal<Walk>, layout: Layout) -> AnyView {
 
     view! {
         <div class="step-bar" role="group" aria-label="Steps">
-            <p id=STATUS role="status" tabindex="0" class:wrong=live_flag(move || status.with(has_failed))>{live_text(text)}</p>
+            <p id=STATUS role="status" tabindex="0" class:wrong=move || status.with(has_failed)>{text}</p>
             <div class="actions">
                 {button("button", back_offer)}
                 {button("button", skip_offer)}

@@ -2,6 +2,7 @@
 
 use crate::base::dom;
 use crate::link::world_link::{AuthorFacet, Phase};
+use leptos::prelude::*;
 use protocol::{ClockControl, TERMINALS_MAX, TerminalId, ToWorld};
 use std::cell::{Cell, OnceCell, RefCell};
 use std::rc::Rc;

@@ -2,9 +2,8 @@
 
 use super::typist::Typist;
 use crate::base::dom;
-use crate::base::reactive::{Effect, RwSignal};
 use crate::link::world_link::{AuthorFacet, Core, Phase, ReadingFacet};
-use leptos::prelude::{on_cleanup, untrack};
+use leptos::prelude::*;
 use page::reading::{LabOrder, LabRequest, LabStatus, LabSteps, bookmark, lab_task, outages};
 use std::cell::{Cell, RefCell};
 use std::sync::{Arc, Mutex, PoisonError};

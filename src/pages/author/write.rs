@@ -9,7 +9,6 @@ use super::{property, source, source::Written};
 use crate::base::{
     dom, paint,
     parts::opened_dialog,
-    reactive::{Effect, Memo, RwSignal, each, live_flag, live_text, live_view, on},
     route::{FOREIGN, FRAME},
     router::Router,
 };
@@ -70,7 +69,7 @@ pub fn Write() -> impl IntoView {
     let is_sharing = RwSignal::new(false);
     view! {
         <a class="skip-link" href="#lab-text">"Skip to the editor"</a>
-        <header class="site-header" on:click=on(|_| tell_theme())>
+        <header class="site-header" on:click=|_| tell_theme()>
             <Doors />
             <ThemeButton />
         </header>
@@ -80,14 +79,14 @@ pub fn Write() -> impl IntoView {
                 <Tools draft lab proof is_sharing />
                 <Editor draft marked />
                 <div class="write-report" tabindex="0" role="group" aria-label="Mistakes and proof">
-                    <div id="mistakes" role="status">{live_view(move || mistakes.with(|all| list(draft, all)))}</div>
-                    <div role="status" aria-label="Proof">{live_view(move || proof.get().map(|proof| claims(draft, &proof)))}</div>
+                    <div id="mistakes" role="status">{move || mistakes.with(|all| list(draft, all))}</div>
+                    <div role="status" aria-label="Proof">{move || proof.get().map(|proof| claims(draft, &proof))}</div>
                     <Format />
                 </div>
             </section>
             <Preview draft lab />
         </main>
-        {live_view(move || is_sharing.get().then(|| view! { <Publish draft lab is_sharing /> }))}
+        {move || is_sharing.get().then(|| view! { <Publish draft lab is_sharing /> })}
     }
 }
 
@@ -95,11 +94,11 @@ pub fn Write() -> impl IntoView {
 #[component]
 fn Origin(draft: Draft) -> impl IntoView {
     let then = move |act: fn(Draft)| {
-        on(move |_| {
+        move |_| {
             act(draft);
             // The button disappears.
             dom::after(0, || go_to(1));
-        })
+        }
     };
     let banner = move || {
         match draft.standing.get() {
@@ -124,10 +123,10 @@ fn Origin(draft: Draft) -> impl IntoView {
     let refusal = move || Some(draft.refusal.get()).filter(|words| !words.is_empty());
     view! {
         <section aria-label="About this text" aria-live="polite">
-            {live_view(move || refusal().map(|words| view! { <p class="banner failed">{words}</p> }))}
-            {live_view(move || imported().map(|words| view! { <p class="banner">{words}</p> }))}
-            {live_view(banner)}
-            {live_view(move || each(draft.others.get().into_iter().take(OTHERS).map(|text| other_draft(draft, text))))}
+            {move || refusal().map(|words| view! { <p class="banner failed">{words}</p> })}
+            {move || imported().map(|words| view! { <p class="banner">{words}</p> })}
+            {banner}
+            {move || draft.others.get().into_iter().take(OTHERS).map(|text| other_draft(draft, text)).collect_view()}
         </section>
     }
 }
@@ -146,9 +145,9 @@ fn other_draft(draft: Draft, text: String) -> AnyView {
         <div class="banner">
             <p>{words}</p>
             <div class="actions">
-                <button type="button" class="button small" on:click=on(move |_| with_text(Draft::turn_to))>"Open the other draft"</button>
-                <button type="button" class="button small" on:click=on(delete)>
-                    {live_text(move || if is_asking.get() { "Yes, delete it" } else { "Delete the other draft" })}
+                <button type="button" class="button small" on:click=move |_| with_text(Draft::turn_to)>"Open the other draft"</button>
+                <button type="button" class="button small" on:click=delete>
+                    {move || if is_asking.get() { "Yes, delete it" } else { "Delete the other draft" }}
                 </button>
             </div>
         </div>
@@ -198,16 +197,16 @@ fn Tools(draft: Draft, lab: Parsed, proof: RwSignal<Option<Proof>>, is_sharing: 
         <div class="pane-bar">
             <h1 id="write-title">"Write a lab"</h1>
             <label class="button small file-button">
-                "Open" <input type="file" accept=ACCEPT class="visually-hidden" on:change=on(open) />
+                "Open" <input type="file" accept=ACCEPT class="visually-hidden" on:change=open />
             </label>
-            <button type="button" class="button small" on:click=on(move |_| paint::download(&file_name(lab), &draft.text.get_untracked()))>
+            <button type="button" class="button small" on:click=move |_| paint::download(&file_name(lab), &draft.text.get_untracked())>
                 "Download"
             </button>
-            <button type="button" class="button small" aria-disabled=live_text(is_broken) on:click=on(move |_| with_lab(&|_| is_sharing.set(true)))>
+            <button type="button" class="button small" aria-disabled=is_broken on:click=move |_| with_lab(&|_| is_sharing.set(true))>
                 "Share"
             </button>
-            <button type="button" class="button small primary" aria-disabled=live_text(is_broken) on:click=on(prove)>
-                {live_text(move || if is_proving() { "Cancel the proof" } else { "Prove the lab" })}
+            <button type="button" class="button small primary" aria-disabled=is_broken on:click=prove>
+                {move || if is_proving() { "Cancel the proof" } else { "Prove the lab" }}
             </button>
         </div>
     }
@@ -216,7 +215,7 @@ fn Tools(draft: Draft, lab: Parsed, proof: RwSignal<Option<Proof>>, is_sharing: 
 /// A button that leads to a line of the text.
 fn line_button(line: impl Fn() -> u32 + 'static) -> AnyView {
     let words = format!("Line {}", line());
-    view! { <button type="button" class="line-link" on:click=on(move |_| go_to(line()))>{words}</button> }.into_any()
+    view! { <button type="button" class="line-link" on:click=move |_| go_to(line())>{words}</button> }.into_any()
 }
 
 /// A text in which backticks mark code.
@@ -225,7 +224,7 @@ fn with_code(text: &str) -> AnyView {
         (0, words) => words.into_any(),
         (_, words) => view! { <code>{words}</code> }.into_any(),
     };
-    each(text.split('`').enumerate().map(piece)).into_any()
+    text.split('`').enumerate().map(piece).collect_view().into_any()
 }
 
 fn list(draft: Draft, mistakes: &[ParseError]) -> AnyView {
@@ -234,7 +233,7 @@ fn list(draft: Draft, mistakes: &[ParseError]) -> AnyView {
             draft.edit(EXAMPLE.to_owned());
             go_to(1);
         };
-        return view! { <p>"The editor is empty. " <button type="button" class="button small" on:click=on(begin)>"Start with the example"</button></p> }
+        return view! { <p>"The editor is empty. " <button type="button" class="button small" on:click=begin>"Start with the example"</button></p> }
             .into_any();
     }
     if mistakes.is_empty() {
@@ -243,7 +242,7 @@ fn list(draft: Draft, mistakes: &[ParseError]) -> AnyView {
     let item = |ParseError { line, what }: ParseError| {
         view! { <li class="fails">{line_button(move || line)}": "{with_code(&what)}</li> }
     };
-    view! { <ul>{each(mistakes.iter().take(LISTED).cloned().map(item))}</ul> }.into_any()
+    view! { <ul>{mistakes.iter().take(LISTED).cloned().map(item).collect_view()}</ul> }.into_any()
 }
 
 fn claims(draft: Draft, proof: &Proof) -> AnyView {
@@ -273,7 +272,7 @@ fn claims(draft: Draft, proof: &Proof) -> AnyView {
             .into_any()
         }
     };
-    view! { {state}<ol>{each(proof.claims.iter().zip(&proof.held).map(held))}</ol> }.into_any()
+    view! { {state}<ol>{proof.claims.iter().zip(&proof.held).map(held).collect_view()}</ol> }.into_any()
 }
 
 /// The parts of a lab, each with what it has to contain.
@@ -305,7 +304,7 @@ fn Format() -> impl IntoView {
     view! {
         <details class="lab-format">
             <summary>"The format"</summary>
-            <dl>{each(FORMAT.map(|(part, words)| view! { <div><dt>{part}</dt><dd>{with_code(words)}</dd></div> }))}</dl>
+            <dl>{FORMAT.map(|(part, words)| view! { <div><dt>{part}</dt><dd>{with_code(words)}</dd></div> }).collect_view()}</dl>
             <a href=router.asset("content/README.md") target="_blank">"The full reference, with links, quizzes and figures"</a>
         </details>
     }
@@ -354,8 +353,8 @@ fn Preview(draft: Draft, lab: Parsed) -> impl IntoView {
     });
     view! {
         <section class="write-preview" aria-label="Preview">
-            <p class="write-waits" hidden=live_flag(move || is_shown.get())>"Your lab runs here as soon as its format has no mistakes."</p>
-            <iframe id=PREVIEW title="The running lab" allow="clipboard-write; fullscreen" hidden=live_flag(move || !is_shown.get())></iframe>
+            <p class="write-waits" hidden=move || is_shown.get()>"Your lab runs here as soon as its format has no mistakes."</p>
+            <iframe id=PREVIEW title="The running lab" allow="clipboard-write; fullscreen" hidden=move || !is_shown.get()></iframe>
         </section>
     }
 }
@@ -375,19 +374,19 @@ fn Publish(draft: Draft, lab: Parsed, is_sharing: RwSignal<bool>) -> impl IntoVi
     let file = file_name(lab);
     let text = snippet::snippet(&snippet::address(router, "elements.js"), "kubarium-lab", &[("src", &file)]);
     view! {
-        <dialog class="search share" aria-labelledby="share" node_ref=dialog on:close=on(move |_: Event| is_sharing.set(false))>
+        <dialog class="search share" aria-labelledby="share" node_ref=dialog on:close=move |_: Event| is_sharing.set(false)>
             <h2 id="share">"Share this lab"</h2>
             <p class="quiet">"The link contains the whole lab, including its solution. Nothing is uploaded."</p>
             {link}
             <h3>"Embed it in your page"</h3>
             <p class="quiet">"Download the lab, put "<code>{file}</code>" beside your page, and paste this HTML into the page."</p>
             <CopyField text what="snippet" label="HTML for your page" said />
-            <p role="status">{live_text(move || said.get())}</p>
+            <p role="status">{move || said.get()}</p>
             <div class="actions">
-                <button type="button" class="button" on:click=on(move |_| paint::download(&file_name(lab), &draft.text.get_untracked()))>
+                <button type="button" class="button" on:click=move |_| paint::download(&file_name(lab), &draft.text.get_untracked())>
                     "Download the lab"
                 </button>
-                <button type="button" class="button" on:click=on(move |_| dialog.get_untracked().iter().for_each(|dialog| dialog.close()))>"Close"</button>
+                <button type="button" class="button" on:click=move |_| dialog.get_untracked().iter().for_each(|dialog| dialog.close())>"Close"</button>
             </div>
         </dialog>
     }

@@ -17,9 +17,8 @@ use crate::base::{
     dom,
     paint::{Create, el},
     parts,
-    reactive::Effect,
 };
-use leptos::prelude::use_context;
+use leptos::prelude::*;
 use wasm_bindgen_futures::spawn_local;
 use wasm_split_helpers::{SplitLoaderError, wasm_split};
 use web_sys::{Element, Event};

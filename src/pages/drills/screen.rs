@@ -7,6 +7,7 @@ use crate::base::{dom, fetch, route::Route, router::Router};
 use crate::link::embed::{self, Event};
 use crate::link::world_link::Report;
 use crate::views::help;
+use leptos::prelude::*;
 use lesson::drill::Drills;
 use page::drills::Command;
 use std::rc::Rc;

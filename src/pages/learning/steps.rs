@@ -7,6 +7,7 @@ use crate::base::{
 };
 use crate::link::store;
 use crate::link::{progress::Trail, store::kinds::learning::Record};
+use leptos::prelude::*;
 use lesson::track::{Outline, Step, read_outlines};
 use page::today::{History, TrackProgress};
 use web_sys::{Element, Event};

@@ -11,7 +11,6 @@ use crate::base::{
     layout::{Layout, Pane, Stage, prerendered::Prerendered},
     paint::{Create, el},
     parts::{Part, Parts, View, late},
-    reactive::{Effect, Memo, RwSignal, live_view, on},
     route::Route,
     router::Router,
 };
@@ -133,9 +132,9 @@ pub fn Body(html: String, class: &'static str) -> impl IntoView {
     let shows_insides = Memo::new(move |_| has_insides && stage.is_built() && world.can_answer.get());
     let shows_figures = Memo::new(move |_| has_figures && stage.is_built() && world.can_answer.get());
     view! {
-        <div class=class node_ref=body on:click=on(click) on:keydown=on(key)></div>
-        {live_view(move || shows_insides.get().then(|| late(View::InsideFigures(body))))}
-        {live_view(move || shows_figures.get().then(|| late(View::Figures(body))))}
+        <div class=class node_ref=body on:click=click on:keydown=key></div>
+        {move || shows_insides.get().then(|| late(View::InsideFigures(body)))}
+        {move || shows_figures.get().then(|| late(View::Figures(body)))}
     }
 }
 

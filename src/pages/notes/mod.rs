@@ -13,7 +13,6 @@ use crate::base::{
     fetch,
     layout::{ClusterView, Layout, Stage, piece, prerendered::Prerendered},
     parts::{Author, View, late},
-    reactive::{Effect, RwSignal, live_flag, live_view, on},
     route::Route,
     router::{Router, TEXT},
 };
@@ -87,10 +86,10 @@ pub fn NotesPane() -> impl IntoView {
         });
     });
     view! {
-        <div class="notes" hidden=live_flag(move || router.route.get() == Route::Playground)>
+        <div class="notes" hidden=move || router.route.get() == Route::Playground>
             {piece(|| view! { <NotesNav /> }.into_any())}
-            <div class="note-scroll" id=TEXT tabindex="-1" node_ref=pane on:scroll=on(remember)>
-                {live_view(move || draw(page.get(), catalog))}
+            <div class="note-scroll" id=TEXT tabindex="-1" node_ref=pane on:scroll=remember>
+                {move || draw(page.get(), catalog)}
             </div>
         </div>
     }
@@ -110,7 +109,7 @@ fn draw(page: Page, catalog: Catalog) -> AnyView {
                 <h1>"This page could not be loaded"</h1>
                 <p role="alert">{format!("The reason: {reason}.")}</p>
                 <p>
-                    <button type="button" class="button" on:click=on(move |_| catalog.fetch_index())>"Try again"</button>
+                    <button type="button" class="button" on:click=move |_| catalog.fetch_index()>"Try again"</button>
                 </p>
             </div>
         }

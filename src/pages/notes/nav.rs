@@ -3,7 +3,6 @@
 use crate::base::{
     dom,
     layout::{Layout, Stage, piece},
-    reactive::{Effect, Memo, RwSignal, each, live_flag, live_option, live_text, live_view, on},
     route::Route,
     router::Router,
 };
@@ -74,32 +73,32 @@ pub fn NotesNav() -> impl IntoView {
         });
     };
     view! {
-        <nav node_ref=nav class="notes-nav" aria-label=live_text(label) class:open=live_flag(move || open.get()) hidden=live_flag(move || listed.get() == Listed::Nothing)>
+        <nav node_ref=nav class="notes-nav" aria-label=label class:open=move || open.get() hidden=move || listed.get() == Listed::Nothing>
             <button
                 type="button"
                 class="notes-nav-toggle"
-                aria-expanded=live_text(move || open.get().to_string())
+                aria-expanded=move || open.get().to_string()
                 aria-controls="notes-list"
-                on:click=on(move |_| open.update(|open| *open = !*open))
+                on:click=move |_| open.update(|open| *open = !*open)
             >
                 "Contents"
             </button>
-            <button type="button" class="notes-nav-rail" aria-expanded="false" aria-controls="notes-list" on:click=on(unfold)>"Contents"</button>
+            <button type="button" class="notes-nav-rail" aria-expanded="false" aria-controls="notes-list" on:click=unfold>"Contents"</button>
             <div class="notes-list" id="notes-list">
-                {live_view(move || match catalog.index.get() {
+                {move || match catalog.index.get() {
                     Loaded::Loading => view! { <p class="quiet">"Loading the list…"</p> }.into_any(),
                     Loaded::Failed(reason) => {
                         view! {
                             <p class="quiet">{format!("The list could not be loaded: {reason}.")}</p>
-                            <button type="button" class="button" on:click=on(move |_| catalog.fetch_index())>
+                            <button type="button" class="button" on:click=move |_| catalog.fetch_index()>
                                 "Fetch it again"
                             </button>
                         }
                             .into_any()
                     }
                     Loaded::Here(_) if !is_needed.get() => ().into_any(),
-                    Loaded::Here(index) => each(groups(&index, listed.get()).into_iter().map(draw)).into_any(),
-                })}
+                    Loaded::Here(index) => groups(&index, listed.get()).into_iter().map(draw).collect_view().into_any(),
+                }}
             </div>
         </nav>
     }
@@ -153,10 +152,10 @@ fn draw((heading, pages): Group) -> AnyView {
         let mark = state.map(|state| view! { <span class="solved-mark" role="img" aria-label=state>"✓"</span> });
         let href = router.href_like(&route, &path);
         let current = move || (router.route.get() == route).then_some("page");
-        view! { <li><a href=href aria-current=live_option(current)>{title}</a>{mark}</li> }
+        view! { <li><a href=href aria-current=current>{title}</a>{mark}</li> }
     };
     piece(move || {
         let heading = heading.clone().map(|heading| view! { <p class="nav-section">{heading}</p> });
-        view! { {heading}<ul>{each(pages.iter().cloned().map(link))}</ul> }.into_any()
+        view! { {heading}<ul>{pages.iter().cloned().map(link).collect_view()}</ul> }.into_any()
     })
 }

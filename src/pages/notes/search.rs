@@ -4,7 +4,6 @@ use super::all;
 use crate::base::{
     dom, fetch,
     parts::{Dialog, Parts, opened_dialog},
-    reactive::{Memo, RwSignal, each, live_flag, live_text, live_view, on},
     router::Router,
 };
 use crate::link::catalog::Loaded;
@@ -39,7 +38,7 @@ pub fn SearchButton() -> impl IntoView {
         });
     }
     view! {
-        <button type="button" class="header-button search-button" on:click=on(move |_| open())>
+        <button type="button" class="header-button search-button" on:click=move |_| open()>
             <svg viewBox="0 0 20 20" width="16" height="16" aria-hidden="true">
                 <path d="M13 13a6 6 0 1 0-.1.1L18 18" fill="none" stroke="currentColor" stroke-width="1.6" />
             </svg>
@@ -121,8 +120,8 @@ pub fn Search() -> impl IntoView {
             class="search"
             aria-label="Search the site: search notes and labs"
             node_ref=dialog
-            on:close=on(move |_: Event| parts.dialog.set(None))
-            on:keydown=on(walk)
+            on:close=move |_: Event| parts.dialog.set(None)
+            on:keydown=walk
         >
             <div class="search-line">
                 <input
@@ -130,16 +129,16 @@ pub fn Search() -> impl IntoView {
                     aria-label="Search for"
                     placeholder="Search the site"
                     autofocus
-                    prop:value=live_text(move || query.get())
-                    on:input=on(move |event| query.set(event_target_value(&event)))
+                    prop:value=move || query.get()
+                    on:input=move |event| query.set(event_target_value(&event))
                 />
-                <button type="button" class="button" on:click=on(move |_| close())>"Close"</button>
+                <button type="button" class="button" on:click=move |_| close()>"Close"</button>
             </div>
             <p class="visually-hidden" role="status">
-                {live_text(move || format!("{} pages found", hits.with(Vec::len)))}
+                {move || format!("{} pages found", hits.with(Vec::len))}
             </p>
-            <p class="quiet nothing" hidden=live_flag(move || state().is_empty())>{live_text(state)}</p>
-            <ul>{live_view(move || each(hits.get().into_iter().map(|hit| found(router, hit, close))))}</ul>
+            <p class="quiet nothing" hidden=move || state().is_empty()>{state}</p>
+            <ul>{move || hits.get().into_iter().map(|hit| found(router, hit, close)).collect_view()}</ul>
         </dialog>
     }
 }
@@ -163,13 +162,13 @@ fn found(router: Router, hit: Hit, close: impl Fn() + Copy + 'static) -> impl In
         {(!passage.heading.is_empty()).then(|| view! { <span class="heading">{passage.heading}</span> })}
         {kind.map(|kind| view! { <em class="kind">{kind}</em> })}
         <span class="sentence">
-            {each(sentence.into_iter().map(|(part, is_found)| {
+            {sentence.into_iter().map(|(part, is_found)| {
                 if is_found { view! { <mark>{part}</mark> }.into_any() } else { part.into_any() }
-            }))}
+            }).collect_view()}
         </span>
     };
     match page {
-        Some((_, address)) => view! { <li><a href=address on:click=on(move |_| close())>{words}</a></li> }.into_any(),
+        Some((_, address)) => view! { <li><a href=address on:click=move |_| close()>{words}</a></li> }.into_any(),
         None => view! { <li><div class="term">{words}</div></li> }.into_any(),
     }
 }

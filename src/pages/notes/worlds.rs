@@ -6,6 +6,7 @@ use crate::link::{
     session::TOUR,
     world_link::{Known, NoteFacet},
 };
+use leptos::prelude::*;
 use page::cluster::{Arrival, Need};
 use protocol::{Nodes, Setup};
 use web_sys::Element;

@@ -1,11 +1,10 @@
 //! Connects the state machines of exercises to the open cluster.
 
-use crate::base::reactive::{Effect, Memo};
 use crate::link::{
     store::Origin,
     world_link::{Phase, PracticeFacet},
 };
-use leptos::prelude::untrack;
+use leptos::prelude::*;
 use page::exercise::Snapshot;
 use protocol::Verdict;
 

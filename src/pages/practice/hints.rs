@@ -4,8 +4,8 @@
 use crate::base::{
     dom,
     paint::{Create, el},
-    reactive::{Effect, Memo, RwSignal},
 };
+use leptos::prelude::*;
 use page::exercise::{HintOffer, Ladder};
 use web_sys::{Element, Event};
 

@@ -1,10 +1,7 @@
 //! `/labs`: filters, the learner's progress with each lab, and the progress as a file. The list itself is a page
 //! created by the build (`xtask/src/pages/lists.rs`).
 
-use crate::base::{
-    dom, paint,
-    reactive::{Effect, RwSignal, live_text, on},
-};
+use crate::base::{dom, paint};
 use crate::link::{
     opening::{ACCEPT, Chosen},
     progress::Progress,
@@ -133,27 +130,27 @@ fn Taken() -> impl IntoView {
         <section class="taken" aria-labelledby="taken">
             <h2 id="taken">"Your progress"</h2>
             <p>
-                {live_text(move || {
+                {move || {
                     if progress.kept.get() {
                         "Your progress is stored only in this browser. To continue in another one, export it as a file."
                     } else {
                         "This browser cannot store your progress. Export it before you close the page."
                     }
-                })}
+                }}
             </p>
             <div class="actions">
                 <button
                     type="button"
                     class="button"
-                    on:click=on(move |_| paint::download("kubarium-progress.txt", &progress.to_text()))
+                    on:click=move |_| paint::download("kubarium-progress.txt", &progress.to_text())
                 >
                     "Export"
                 </button>
                 <label class="button file-button">
-                    "Import" <input type="file" accept=ACCEPT class="visually-hidden" on:change=on(import) />
+                    "Import" <input type="file" accept=ACCEPT class="visually-hidden" on:change=import />
                 </label>
             </div>
-            <p role="status">{live_text(move || said.get())}</p>
+            <p role="status">{move || said.get()}</p>
         </section>
     }
 }

@@ -12,10 +12,7 @@ mod ticks;
 pub use lab::LabControls;
 pub use list::List;
 
-use crate::base::{
-    parts::{View, late},
-    reactive::{Memo, live_view},
-};
+use crate::base::parts::{View, late};
 use crate::link::world_link::PracticeFacet;
 use leptos::prelude::*;
 
@@ -25,5 +22,5 @@ pub fn ExamBar() -> impl IntoView {
     let world = PracticeFacet::from_context();
     let is_task =
         Memo::new(move |_| world.lab.with(|lab| lab.as_ref().is_some_and(|lab| lab.starts_with(exam::SESSIONS))));
-    live_view(move || is_task.get().then(|| late(View::ExamBar)))
+    move || is_task.get().then(|| late(View::ExamBar))
 }

@@ -4,7 +4,6 @@ use crate::base::{
     dom,
     layout::{ClusterView, Layout, Pane, Tab, TabList, piece},
     parts::{View, late},
-    reactive::{Effect, Memo, RwSignal, live_flag, live_text, live_view, on},
     router::Router,
 };
 use crate::link::world_link::{Known, Phase, WorkbenchFacet};
@@ -87,35 +86,35 @@ pub fn ClusterPane() -> impl IntoView {
         }
     };
     view! {
-        <section class=if figure.is_some() { "cluster single-view" } else { "cluster" } class:shows-diagram=live_flag(move || chosen.get() == ClusterView::Diagram) class:has-nodes=live_flag(has_nodes) class:presented=live_flag(move || world.playback.is_presented.get()) aria-label="Cluster" on:fullscreenchange=on(leave)>
+        <section class=if figure.is_some() { "cluster single-view" } else { "cluster" } class:shows-diagram=move || chosen.get() == ClusterView::Diagram class:has-nodes=has_nodes class:presented=move || world.playback.is_presented.get() aria-label="Cluster" on:fullscreenchange=leave>
             <div class="pane-bar">
                 <h2 class="pane-title">"Cluster"</h2>
                 <div class="views">
-                    {live_view(move || {
+                    {move || {
                         // The Playground has the files in a pane of their own.
                         let tabs: &[Tab] = if layout.is_playground() { &VIEWS[..VIEWS.len() - 1] } else { &VIEWS };
                         view! { <TabList label="Cluster views" tabs chosen=Signal::derive(move || tab() as usize) choose=Callback::new(move |at: usize| choose_tab(ClusterView::ALL[at])) /> }.into_any()
-                    })}
+                    }}
                 </div>
                 {router.embedded.then(|| view! { <NewCluster /><ShareButton /> })}
             </div>
             <div class="stage">
-                <div class="stage-picture" id="view-diagram" translate="no" role="tabpanel" aria-labelledby="tab-view-diagram" hidden=live_flag(move || chosen.get() != ClusterView::Diagram || is_inside.get())>
+                <div class="stage-picture" id="view-diagram" translate="no" role="tabpanel" aria-labelledby="tab-view-diagram" hidden=move || chosen.get() != ClusterView::Diagram || is_inside.get()>
                     {once_opened(Signal::derive(move || layout.shows(Pane::Cluster)), View::Diagram(shows_diagram))}
                 </div>
-                {live_view(move || is_inside.get().then(|| late(View::Inside)))}
-                <div class="object-pane" id="view-objects" translate="no" role="tabpanel" aria-labelledby="tab-view-objects" hidden=live_flag(move || chosen.get() != ClusterView::Objects)>
+                {move || is_inside.get().then(|| late(View::Inside))}
+                <div class="object-pane" id="view-objects" translate="no" role="tabpanel" aria-labelledby="tab-view-objects" hidden=move || chosen.get() != ClusterView::Objects>
                     {once_opened(shows(ClusterView::Objects), View::Objects(shows(ClusterView::Objects)))}
                 </div>
                 {piece(move || inside("view-etcd", shows(ClusterView::Raft), View::Etcd(shows(ClusterView::Raft), query, half)).into_any())}
-                <div class="inside" id="view-files" role="tabpanel" aria-labelledby="tab-view-files" hidden=live_flag(move || chosen.get() != ClusterView::Files)></div>
+                <div class="inside" id="view-files" role="tabpanel" aria-labelledby="tab-view-files" hidden=move || chosen.get() != ClusterView::Files></div>
                 {piece(super::front::poster)}
                 {piece(|| view! { <Starting /><Announcer /> }.into_any())}
                 {piece(move || view! { <Panel beside=Pane::Cluster /> }.into_any())}
             </div>
-            {live_view(move || world.playback.story.get().map(|story| late(View::Replay(story))))}
-            {live_view(move || is_telling.get().then(|| late(View::Captions)))}
-            {live_view(move || has_timeline.get().then(|| view! { <Timeline /> }))}
+            {move || world.playback.story.get().map(|story| late(View::Replay(story)))}
+            {move || is_telling.get().then(|| late(View::Captions))}
+            {move || has_timeline.get().then(|| view! { <Timeline /> })}
         </section>
     }
 }
@@ -123,7 +122,7 @@ pub fn ClusterPane() -> impl IntoView {
 /// The panel of a view.
 fn inside(id: &'static str, shown: Signal<bool>, view: View) -> impl IntoView {
     view! {
-        <div class="inside" id=id role="tabpanel" aria-labelledby=format!("tab-{id}") tabindex="0" hidden=live_flag(move || !shown.get())>
+        <div class="inside" id=id role="tabpanel" aria-labelledby=format!("tab-{id}") tabindex="0" hidden=move || !shown.get()>
             {once_opened(shown, view)}
         </div>
     }
@@ -137,7 +136,7 @@ pub fn once_opened(shown: Signal<bool>, view: View) -> impl IntoView {
             opened.set(true);
         }
     });
-    live_view(move || opened.get().then(|| late(view.clone())))
+    move || opened.get().then(|| late(view.clone()))
 }
 
 /// Announces changes of the leader and of nodes that are not ready to screen readers, and nothing else: everything else
@@ -179,7 +178,7 @@ fn Starting() -> impl IntoView {
     });
     view! {
         <div class="starting" role="status">
-            {live_view(move || match phase.get() {
+            {move || match phase.get() {
                 Phase::Waiting | Phase::Loading => {
                     Some(view! { <p><span class="spinner" aria-hidden="true"></span>"Starting the cluster…"</p> })
                         .into_any()
@@ -190,14 +189,14 @@ fn Starting() -> impl IntoView {
                         <p>
                             <span class="spinner" aria-hidden="true"></span>
                             {if is_new { "Preparing the cluster… " } else { "Restoring your session… " }}
-                            <span aria-hidden="true">{live_text(move || format!("{} %", percent.get()))}</span>
-                            <button type="button" class="button small" on:click=on(move |_| world.cancel())>"Cancel"</button>
+                            <span aria-hidden="true">{move || format!("{} %", percent.get())}</span>
+                            <button type="button" class="button small" on:click=move |_| world.cancel()>"Cancel"</button>
                         </p>
                     }
                         .into_any()
                 }
                 Phase::Ready | Phase::Failed { .. } => ().into_any(),
-            })}
+            }}
         </div>
     }
 }

@@ -5,7 +5,6 @@ use crate::base::{
     dom,
     layout::{ClusterView, Layout, Pane, Stage},
     parts::View,
-    reactive::{Effect, Memo, live_flag},
 };
 use leptos::prelude::*;
 
@@ -28,7 +27,7 @@ pub fn view(layout: Layout) -> AnyView {
         }
     });
     view! {
-        <div class="playground-editor" hidden=live_flag(move || !is_here.get())>
+        <div class="playground-editor" hidden=move || !is_here.get()>
             <div class="pane-bar"><h1>"Playground"</h1><h2>"Paste your YAML, and see your application."</h2><a href="etcd">"etcd playground"</a></div>
             <div class="inside" id=IN_PLAYGROUND><div class="files-holder" node_ref=files>{once_opened(shown, View::Files(shown))}</div></div>
         </div>

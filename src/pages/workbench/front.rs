@@ -5,7 +5,6 @@ use crate::base::{
     dom, fetch,
     layout::{Breakage, Layout, Stage, prerendered::Prerendered},
     parts::{Part, Parts, View, late, once_loaded},
-    reactive::{Effect, Memo, RwSignal, live_flag, live_view, on},
     router::Router,
 };
 use crate::link::world_link::{Phase, WorkbenchFacet};
@@ -44,11 +43,11 @@ pub fn views(layout: Layout) -> (AnyView, AnyView) {
     follow_presses(layout, is_kubernetes, is_etcd);
     WorkbenchFacet::from_context().welcome_visitors(is_kubernetes);
     let part = move |at: usize| {
-        live_view(move || {
+        move || {
             let html = if is_etcd.get() { etcd_html } else { kubernetes_html };
             let html = html.get().filter(|_| is_front.get())?.split(CONTROLS).nth(at)?.to_owned();
             Some(view! { <Body html class="front-part" /> })
-        })
+        }
     };
     let press = move |event: MouseEvent| {
         let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
@@ -58,10 +57,10 @@ pub fn views(layout: Layout) -> (AnyView, AnyView) {
     };
     let is_telling = Memo::new(move |_| layout.pressed.with(Option::is_some) && is_front.get_untracked());
     let above = view! {
-        <div class="front-part" class:telling=live_flag(move || is_telling.get()) on:click=on(press)>
+        <div class="front-part" class:telling=move || is_telling.get() on:click=press>
             {part(0)}
-            {live_view(move || is_etcd.get().then(|| once_loaded(View::EtcdChoices)))}
-            {live_view(move || is_telling.get().then(|| view! { <div class="front-story">{late(View::Captions)}</div> }))}
+            {move || is_etcd.get().then(|| once_loaded(View::EtcdChoices))}
+            {move || is_telling.get().then(|| view! { <div class="front-story">{late(View::Captions)}</div> })}
         </div>
     };
     (above.into_any(), part(1).into_any())
@@ -126,5 +125,5 @@ pub fn poster() -> AnyView {
             dom::on_next_frame(move |_| dom::on_next_frame(move |_| html.set(None)));
         }
     });
-    live_view(move || html.get().map(|html| view! { <div class="poster" inner_html=html></div> })).into_any()
+    (move || html.get().map(|html| view! { <div class="poster" inner_html=html></div> })).into_any()
 }

@@ -1,10 +1,8 @@
 //! Puts the inside of a component in the place of the diagram.
 
-use crate::base::{
-    layout::{ClusterView, Layout, Pane},
-    reactive::{Effect, Memo},
-};
+use crate::base::layout::{ClusterView, Layout, Pane};
 use crate::link::world_link::WorkbenchFacet;
+use leptos::prelude::*;
 use protocol::decisions::Target;
 
 /// The inside that has the place of the diagram now.

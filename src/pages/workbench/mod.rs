@@ -11,7 +11,6 @@ mod separator;
 use crate::base::{
     dom,
     layout::{Layout, Pane, Purpose, Stage, Tabs, piece},
-    reactive::{Effect, Memo, live_flag, live_option, live_text, live_view, on},
     router::Router,
 };
 use crate::link::world_link::WorkbenchFacet;
@@ -52,9 +51,9 @@ fn panes(layout: Layout) -> AnyView {
     let world = WorkbenchFacet::from_context();
     room::follow(layout);
     let is_practice = Memo::new(move |_| layout.is_practice());
-    let hidden = move |pane: Pane| live_flag(move || !layout.shows(pane));
+    let hidden = move |pane: Pane| move || !layout.shows(pane);
     let role = move || layout.has_tabs().then_some("tabpanel");
-    let labelled = move |pane: Pane| live_option(move || layout.has_tabs().then(|| format!("tab-{}", pane.id())));
+    let labelled = move |pane: Pane| move || layout.has_tabs().then(|| format!("tab-{}", pane.id()));
     let teaches = move || layout.is_for(Purpose::Teach);
     let split = move || !layout.narrow.get() && layout.has_panes() && layout.filled().is_none() && !teaches();
     // Without the notes, there is no heading above those of the panes.
@@ -72,61 +71,61 @@ fn panes(layout: Layout) -> AnyView {
             id="main"
             class="workbench"
             tabindex="-1"
-            class:front=live_flag(move || layout.is_front())
-            class:etcd-page=live_flag(move || layout.is_etcd())
-            class:wide=live_flag(move || layout.is_wide())
-            class:playground=live_flag(move || layout.is_playground())
-            class:without-cluster=live_flag(move || is_about_another_cluster() || layout.invitation().is_some())
-            class:inspects=live_flag(move || world.selected.with(Option::is_some))
-            class:split=live_flag(split)
-            class:teach=live_flag(teaches)
-            class:practice=live_flag(move || layout.is_for(Purpose::Practice))
-            class:essay=live_flag(move || layout.is_essay())
-            class:more-below=live_flag(move || layout.has_more_below())
-            class:sidebar-folded=live_flag(move || layout.has_sidebar() && layout.room().is_sidebar_folded())
-            class:width-chosen=live_flag(move || layout.room().sizes().notes_width.is_some())
-            data-room=live_text(move || room::name(layout.room().emphasis()))
-            style:--across=live_text(move || format!("{}%", Axis::Across.share(layout)))
-            style:--down=live_text(move || format!("{}%", Axis::Down.share(layout)))
+            class:front=move || layout.is_front()
+            class:etcd-page=move || layout.is_etcd()
+            class:wide=move || layout.is_wide()
+            class:playground=move || layout.is_playground()
+            class:without-cluster=move || is_about_another_cluster() || layout.invitation().is_some()
+            class:inspects=move || world.selected.with(Option::is_some)
+            class:split=split
+            class:teach=teaches
+            class:practice=move || layout.is_for(Purpose::Practice)
+            class:essay=move || layout.is_essay()
+            class:more-below=move || layout.has_more_below()
+            class:sidebar-folded=move || layout.has_sidebar() && layout.room().is_sidebar_folded()
+            class:width-chosen=move || layout.room().sizes().notes_width.is_some()
+            data-room=move || room::name(layout.room().emphasis())
+            style:--across=move || format!("{}%", Axis::Across.share(layout))
+            style:--down=move || format!("{}%", Axis::Down.share(layout))
         >
             {piece(move || view! { <Tabs layout=layout /> }.into_any())}
-            {live_view(move || alone().map(|pane| view! { <h1 class="visually-hidden">{pane.label()}</h1> }))}
+            {move || alone().map(|pane| view! { <h1 class="visually-hidden">{pane.label()}</h1> })}
             {above}
             <Panel />
-            <div class="pane pane-notes" id=Pane::Notes.id() role=live_option(role) aria-labelledby=labelled(Pane::Notes) hidden=hidden(Pane::Notes)>
+            <div class="pane pane-notes" id=Pane::Notes.id() role=role aria-labelledby=labelled(Pane::Notes) hidden=hidden(Pane::Notes)>
                 {piece(|| view! { <NotesPane /> }.into_any())}
                 {piece(move || editor::view(layout))}
                 <Panel beside=Pane::Notes />
             </div>
-            <div class="separator-slot" hidden=live_flag(move || !split())>
+            <div class="separator-slot" hidden=move || !split()>
                 {piece(move || view! { <Separator axis=Axis::Across label="Width of the notes" controls=Pane::Notes.id() /> }.into_any())}
             </div>
-            <div class="column" hidden=live_flag(move || !layout.shows(Pane::Cluster) && !layout.shows(Pane::Console))>
-                {live_view(move || layout.has_more_below().then(|| {
+            <div class="column" hidden=move || !layout.shows(Pane::Cluster) && !layout.shows(Pane::Console)>
+                {move || layout.has_more_below().then(|| {
                     view! {
-                        <button type="button" class="icon-button close-below" aria-label="Close cluster and console" on:click=on(move |_| layout.below.set(false))>
+                        <button type="button" class="icon-button close-below" aria-label="Close cluster and console" on:click=move |_| layout.below.set(false)>
                             "✕"
                         </button>
                     }
-                }))}
-                {live_view(move || layout.invitation().map(|invitation| {
+                })}
+                {move || layout.invitation().map(|invitation| {
                     view! {
                         <section class="invitation" aria-label="This page has its own cluster">
                             <p>{invitation.text}</p>
-                            <button type="button" class="button primary" on:click=on(move |_| (invitation.accept)())>"Start it"</button>
+                            <button type="button" class="button primary" on:click=move |_| (invitation.accept)()>"Start it"</button>
                         </section>
                     }
-                }))}
-                <div class="pane pane-cluster" class:replaying=live_flag(move || world.playback.story.with(Option::is_some) || layout.pressed.with(Option::is_some)) class:alone=live_flag(move || !both()) id=Pane::Cluster.id() role=live_option(role) aria-labelledby=labelled(Pane::Cluster) hidden=hidden(Pane::Cluster)>
+                })}
+                <div class="pane pane-cluster" class:replaying=move || world.playback.story.with(Option::is_some) || layout.pressed.with(Option::is_some) class:alone=move || !both() id=Pane::Cluster.id() role=role aria-labelledby=labelled(Pane::Cluster) hidden=hidden(Pane::Cluster)>
                     {piece(|| view! { <ClusterPane /> }.into_any())}
                 </div>
-                <div class="separator-slot" hidden=live_flag(move || !both() || teaches())>
+                <div class="separator-slot" hidden=move || !both() || teaches()>
                     {piece(move || view! { <Separator axis=Axis::Down label="Height of the diagram" controls=Pane::Cluster.id() /> }.into_any())}
                 </div>
-                <div class="pane pane-console" id=Pane::Console.id() role=live_option(role) aria-labelledby=labelled(Pane::Console) hidden=hidden(Pane::Console)>
+                <div class="pane pane-console" id=Pane::Console.id() role=role aria-labelledby=labelled(Pane::Console) hidden=hidden(Pane::Console)>
                     {piece(|| view! { <Console /> }.into_any())}
                     <Panel beside=Pane::Console />
-                    {live_view(move || is_practice.get().then(|| view! { <crate::views::timeline::Timeline /> }))}
+                    {move || is_practice.get().then(|| view! { <crate::views::timeline::Timeline /> })}
                 </div>
             </div>
             {below}

@@ -1,6 +1,6 @@
 //! Tells `page::room` where you point and what you use, and stores the sizes that you choose.
 
-use crate::base::{dom, layout::Layout, reactive::Effect, router::Router};
+use crate::base::{dom, layout::Layout, router::Router};
 use crate::link::{
     store::{self, Kind},
     world_link::WorkbenchFacet,

@@ -3,7 +3,6 @@
 use crate::base::{
     dom,
     layout::{HIGH, Layout},
-    reactive::{RwSignal, live_flag, live_text, on},
 };
 use leptos::prelude::*;
 use page::room::{Event, SHARES};
@@ -115,20 +114,20 @@ pub fn Separator(axis: Axis, label: &'static str, controls: &'static str) -> imp
             role="separator"
             tabindex="0"
             class="separator"
-            class:dragging=live_flag(move || dragging.get())
+            class:dragging=move || dragging.get()
             aria-label=label
             aria-orientation=orientation
             aria-controls=controls
             aria-valuemin=LEAST.to_string()
             aria-valuemax=MOST.to_string()
-            aria-valuenow=live_text(move || axis.share(layout).to_string())
+            aria-valuenow=move || axis.share(layout).to_string()
             title="Drag to set the size. Double-click or press Enter to reset it."
-            on:dblclick=on(move |_| choose(None))
-            on:keydown=on(key)
-            on:pointerdown=on(down)
-            on:pointermove=on(drag)
-            on:pointerup=on(up)
-            on:pointercancel=on(up)
+            on:dblclick=move |_| choose(None)
+            on:keydown=key
+            on:pointerdown=down
+            on:pointermove=drag
+            on:pointerup=up
+            on:pointercancel=up
         ></div>
     }
 }

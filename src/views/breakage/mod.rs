@@ -8,7 +8,6 @@ use crate::base::{
     dom, inside,
     layout::{Breakage, Layout},
     paint::{self, Node, Painter, button, el},
-    reactive::{Effect, Memo, RwSignal, live_text, live_view, on},
     route::Route,
 };
 use crate::link::{
@@ -156,9 +155,9 @@ pub fn Captions() -> impl IntoView {
         (_, None) => String::new(),
     });
     view! {
-        <section class="captions" aria-label="What happens" tabindex="-1" node_ref=host on:click=on(press)></section>
-        <p class="visually-hidden" aria-live="polite">{live_text(move || spoken.get())}</p>
-        {live_view(move || asked.get().map(|subject| view! { <why::Answer subject asked /> }))}
+        <section class="captions" aria-label="What happens" tabindex="-1" node_ref=host on:click=press></section>
+        <p class="visually-hidden" aria-live="polite">{move || spoken.get()}</p>
+        {move || asked.get().map(|subject| view! { <why::Answer subject asked /> })}
     }
 }
 

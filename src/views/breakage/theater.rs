@@ -1,11 +1,9 @@
 //! Connects a story to the page's world.
 
-use crate::base::{
-    dom,
-    reactive::{Memo, RwSignal},
-};
+use crate::base::dom;
 use crate::link::world_link::{BreakageFacet, Known, Phase};
 use gloo_timers::future::TimeoutFuture;
+use leptos::prelude::*;
 use page::breakage::{Card, Effect, Status, Theater};
 use protocol::timeline::Timeline;
 use protocol::{ClockControl, EtcdRelease, Input, MemberView, PromptState};

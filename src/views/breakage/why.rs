@@ -1,9 +1,6 @@
 //! The answer to a story's "Why?".
 
-use crate::base::{
-    parts::opened_dialog,
-    reactive::{RwSignal, each, live_text, live_view, on},
-};
+use crate::base::parts::opened_dialog;
 use crate::link::world_link::BreakageFacet;
 use leptos::prelude::*;
 use protocol::{Step, Subject, ToWorld};
@@ -19,18 +16,17 @@ pub fn Answer(subject: Subject, asked: RwSignal<Option<Subject>>) -> impl IntoVi
     let step = |step: Step| {
         // A step quotes your commands in backticks.
         let pieces = step.text.split('`').map(String::from).enumerate();
-        let pieces =
-            each(pieces.map(
-                |(at, piece)| if at % 2 == 1 { view! { <code>{piece}</code> }.into_any() } else { piece.into_any() },
-            ));
+        let pieces = pieces
+            .map(|(at, piece)| if at % 2 == 1 { view! { <code>{piece}</code> }.into_any() } else { piece.into_any() })
+            .collect_view();
         view! { <li><p>{pieces}</p>{step.command.map(|command| view! { <code>{command}</code> })}</li> }
     };
     view! {
-        <dialog class="search causes" aria-labelledby="causes" node_ref=dialog on:close=on(move |_: web_sys::Event| asked.set(None))>
-            <h2 id="causes" aria-live="polite">{live_text(move || why.get().map_or("Looking for the causes…".into(), |why| why.question))}</h2>
-            {live_view(move || why.get().map(|why| view! { <ol>{each(why.steps.into_iter().map(step))}</ol> }))}
+        <dialog class="search causes" aria-labelledby="causes" node_ref=dialog on:close=move |_: web_sys::Event| asked.set(None)>
+            <h2 id="causes" aria-live="polite">{move || why.get().map_or("Looking for the causes…".into(), |why| why.question)}</h2>
+            {move || why.get().map(|why| view! { <ol>{why.steps.into_iter().map(step).collect_view()}</ol> })}
             <p class="quiet">"The commands show the same on a real cluster. Here, you can also type "<code>"why"</code>" in the console."</p>
-            <button type="button" class="button" on:click=on(move |_| close())>"Close"</button>
+            <button type="button" class="button" on:click=move |_| close()>"Close"</button>
         </dialog>
     }
 }

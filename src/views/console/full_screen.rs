@@ -5,7 +5,6 @@ use super::preview::{Page, Preview};
 use crate::base::{
     dom,
     paint::{Create, el},
-    reactive::{Effect, RwSignal, live_text},
     screen_output::ScreenOutput,
 };
 use crate::link::world_link::ConsoleFacet;
@@ -78,7 +77,7 @@ pub fn FullScreen(drawn: ScreenOutput) -> impl IntoView {
     view! {
         <Preview page=page />
         <div class="screen" translate="no" node_ref=root></div>
-        <p class="visually-hidden" role="status">{live_text(move || told.get())}</p>
+        <p class="visually-hidden" role="status">{move || told.get()}</p>
     }
 }
 

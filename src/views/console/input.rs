@@ -1,7 +1,6 @@
 //! The console's input line.
 
 use super::keys::Keys;
-use crate::base::reactive::{Effect, Memo, each, live_flag, live_option, live_text, live_view, on};
 use crate::link::world_link::{ConsoleFacet, Phase};
 use leptos::prelude::*;
 use protocol::PromptState;
@@ -50,7 +49,7 @@ pub fn InputLine() -> impl IntoView {
     };
     view! {
         <div class="console-line" translate="no">
-            <span class="prompt" aria-hidden="true">{live_text(move || prompt.get())}</span>
+            <span class="prompt" aria-hidden="true">{move || prompt.get()}</span>
             <textarea
                 id=ID
                 rows="1"
@@ -61,40 +60,40 @@ pub fn InputLine() -> impl IntoView {
                 spellcheck="false"
                 enterkeyhint="send"
                 placeholder=placeholder
-                prop:readOnly=live_flag(move || !ready.get())
+                prop:readOnly=move || !ready.get()
                 node_ref=keys.area
-                on:keydown=on(move |event| keys.down(&event))
-                on:input=on(move |event| keys.edited(&event))
-                on:compositionend=on(move |event: web_sys::CompositionEvent| keys.edited(&event))
+                on:keydown=move |event| keys.down(&event)
+                on:input=move |event| keys.edited(&event)
+                on:compositionend=move |event: web_sys::CompositionEvent| keys.edited(&event)
             ></textarea>
         </div>
         <div class="below-input">
-            <p class="search-hit" hidden=live_flag(move || keys.search_result.with(Option::is_none)) role="status">
-                {live_option(move || keys.search_result.get())}
+            <p class="search-hit" hidden=move || keys.search_result.with(Option::is_none) role="status">
+                {move || keys.search_result.get()}
             </p>
-            <ul class="candidates" translate="no" aria-label="Completions" hidden=live_flag(move || keys.candidates.with(Vec::is_empty))>
-                {live_view(move || {
+            <ul class="candidates" translate="no" aria-label="Completions" hidden=move || keys.candidates.with(Vec::is_empty)>
+                {move || {
                     let candidates = keys.candidates.get().into_iter();
-                    each(candidates.map(|candidate| view! { <li>{candidate.text} <span>{candidate.hint}</span></li> }))
-                })}
+                    candidates.map(|candidate| view! { <li>{candidate.text} <span>{candidate.hint}</span></li> }).collect_view()
+                }}
             </ul>
             <p class="visually-hidden" role="status">
-                {live_option(move || {
+                {move || {
                     let count = keys.candidates.with(Vec::len);
                     (count > 0).then(|| format!("{count} completions"))
-                })}
+                }}
             </p>
             <p class="hint" role="status">
-                {live_option(move || world.fetching.get().then_some("Loading this program… The cluster's clock is paused."))}
+                {move || world.fetching.get().then_some("Loading this program… The cluster's clock is paused.")}
             </p>
-            <p class="hint" id="console-hint" class:leaving=live_flag(move || keys.leaving.get())>
-                {live_text(move || {
+            <p class="hint" id="console-hint" class:leaving=move || keys.leaving.get()>
+                {move || {
                     if keys.leaving.get() {
                         "Tab now leaves the console."
                     } else {
                         "Tab: complete. Escape, then Tab: leave the console. Up and Down: history. Ctrl-R: search. Alt-Backspace: delete a word."
                     }
-                })}
+                }}
             </p>
         </div>
     }

@@ -1,7 +1,6 @@
 //! A row with the keys that phone keyboards lack.
 
 use super::keys::Keys;
-use crate::base::reactive::{each, live_text, on};
 use leptos::prelude::*;
 use web_sys::{MouseEvent, PointerEvent};
 
@@ -24,14 +23,14 @@ const KEYS: [(&str, &str, &str); 10] = [
 pub fn KeyRow() -> impl IntoView {
     let keys: Keys = expect_context();
     // The on-screen keyboard stays open, because the button does not take the focus from the prompt.
-    let stay = || on(|event: PointerEvent| event.prevent_default());
+    let stay = || |event: PointerEvent| event.prevent_default();
     let key = move |(label, name, key): (&'static str, &'static str, &'static str)| {
         view! {
             <button
                 type="button"
                 aria-label=name
                 on:pointerdown=stay()
-                on:click=on(move |_: MouseEvent| keys.press(key))
+                on:click=move |_: MouseEvent| keys.press(key)
             >
                 {label}
             </button>
@@ -42,13 +41,13 @@ pub fn KeyRow() -> impl IntoView {
             <button
                 type="button"
                 aria-label="Control"
-                aria-pressed=live_text(move || keys.control.get().to_string())
+                aria-pressed=move || keys.control.get().to_string()
                 on:pointerdown=stay()
-                on:click=on(move |_: MouseEvent| keys.control.update(|control| *control = !*control))
+                on:click=move |_: MouseEvent| keys.control.update(|control| *control = !*control)
             >
                 "Ctrl"
             </button>
-            {each(KEYS.map(key))}
+            {KEYS.map(key).collect_view()}
         </div>
     }
 }

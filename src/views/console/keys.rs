@@ -1,11 +1,7 @@
 //! Passes the keys of the input line to `page::console`, and carries out what it decides.
 
 use super::{Output, PROMPT, field, selection};
-use crate::base::{
-    dom,
-    layout::Layout,
-    reactive::{Effect, Memo, RwSignal},
-};
+use crate::base::{dom, layout::Layout};
 use crate::link::world_link::{ConsoleFacet, Phase};
 use leptos::prelude::*;
 use page::console::{

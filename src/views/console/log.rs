@@ -5,9 +5,9 @@ use super::prose::{is_prose, pieces};
 use crate::base::{
     dom,
     paint::{Create, el},
-    reactive::RwSignal,
 };
 use crate::link::world_link::duration;
+use leptos::prelude::*;
 use page::console::text::{LastColumn, cells};
 use protocol::{CommandState, CommandView, ConsoleChunk, Stream};
 use std::cell::RefCell;

@@ -18,7 +18,6 @@ use crate::base::{
     dom,
     layout::{Layout, piece},
     parts::{View, late, once_loaded},
-    reactive::{Effect, Memo, live_flag, live_text, live_view, on},
     screen_output::{Document, ScreenOutput},
 };
 use crate::link::world_link::{ConsoleFacet, Phase};
@@ -208,42 +207,42 @@ pub fn Console() -> impl IntoView {
     });
     let playing = Memo::new(move |_| world.clock.get().playing);
     view! {
-        <section class="console" aria-label="Console" on:keydown=on(move |event: KeyboardEvent| keys.down_beside_prompt(&event)) on:dblclick=on(|event: MouseEvent| _ = selection::extend_to_name(&event))>
+        <section class="console" aria-label="Console" on:keydown=move |event: KeyboardEvent| keys.down_beside_prompt(&event) on:dblclick=|event: MouseEvent| _ = selection::extend_to_name(&event)>
             <div class="pane-bar">
                 <h2 class="pane-title visually-hidden">"Console"</h2>
                 {piece(|| view! { <TerminalTabs /> }.into_any())}
-                <span class="running" class:on=live_flag(move || running.get() || world.queued.get() > 0) aria-live="off">
-                    {live_text(move || match (running.get(), world.queued.get()) {
+                <span class="running" class:on={move || running.get() || world.queued.get() > 0} aria-live="off">
+                    {move || match (running.get(), world.queued.get()) {
                         (false, 0) => String::new(),
                         (false, _) if world.waits.with(String::is_empty) => "waiting".to_owned(),
                         (false, _) => "waiting for the cluster".to_owned(),
                         (true, 0) if !playing.get() => "running; time is paused".to_owned(),
                         (true, 0) => "running".to_owned(),
                         (true, waiting) => format!("running, {waiting} waiting"),
-                    })}
+                    }}
                 </span>
-                <span class="cluster-name" title=live_text(move || world.name.get())>
+                <span class="cluster-name" title=move || world.name.get()>
                     <span class="visually-hidden">"Cluster: "</span>
-                    {live_text(move || world.name.get())}
+                    {move || world.name.get()}
                 </span>
                 {once_loaded(View::Help)}
                 <button
                     type="button"
                     class="button small"
-                    disabled=live_flag(move || world.phase.get() != Phase::Ready)
+                    disabled=move || world.phase.get() != Phase::Ready
                     title="Ctrl-C"
-                    on:click=on(move |_| world.interrupt())
+                    on:click=move |_| world.interrupt()
                 >
                     "Interrupt"
                 </button>
-                <button type="button" class="button small" title="Ctrl-L" on:click=on(move |_| output.clear())>
+                <button type="button" class="button small" title="Ctrl-L" on:click=move |_| output.clear()>
                     "Clear"
                 </button>
             </div>
             {piece(|| view! { <WaterfallPane /> }.into_any())}
             {once_loaded(View::Transfers)}
-            <div class="flow" on:click=on(click)>
-                <div class="flow-text" class:asked=live_flag(move || running.get() && !output.begun().is_empty())>
+            <div class="flow" on:click=click>
+                <div class="flow-text" class:asked=move || running.get() && !output.begun().is_empty()>
                     {piece(move || each_terminal(world, Arc::new(move |terminal| terminal_log(terminal, output))))}
                     {piece(|| view! { <InputLine /> }.into_any())}
                 </div>
@@ -321,7 +320,7 @@ fn terminal_log(terminal: TerminalId, output: Output) -> AnyView {
             role="log"
             aria-label="Console output"
             tabindex="0"
-            hidden=live_flag(move || world.terminals.active.get() != terminal)
+            hidden=move || world.terminals.active.get() != terminal
         >
             <div class="lines" node_ref=root></div>
         </div>
@@ -354,16 +353,16 @@ fn full_screen_view(terminal: TerminalId, output: Output) -> AnyView {
             role="region"
             aria-label="Console screen"
             tabindex="-1"
-            hidden=live_flag(move || !drawn.is_on.get() || world.terminals.active.get() != terminal)
-            on:click=on(move |_: MouseEvent| {
+            hidden=move || !drawn.is_on.get() || world.terminals.active.get() != terminal
+            on:click=move |_: MouseEvent| {
                 // The screen covers the prompt, so a tap is the only way to open a phone's keyboard.
                 if selection::in_page().is_none() {
                     dom::focus(PROMPT);
                 }
-            })
+            }
         >
-            {live_view(move || is_made.get().then(|| late(View::Terminal(drawn))))}
-            <p class="composition" translate="no" hidden=live_flag(move || keys.composition.with(String::is_empty))>{live_text(move || keys.composition.get())}</p>
+            {move || is_made.get().then(|| late(View::Terminal(drawn)))}
+            <p class="composition" translate="no" hidden=move || keys.composition.with(String::is_empty)>{move || keys.composition.get()}</p>
             <p class="full-hint">
                 "Ctrl-Alt-C leaves this program. Ctrl-Shift-V pastes. "
                 <span>"Ctrl-Alt-W, -N and -T stand for Ctrl-W, -N and -T, which browsers keep."</span>

@@ -3,11 +3,8 @@
 //! Any program can send the control sequence, so its content is foreign. The browser never parses it as HTML: this module
 //! creates the elements and attributes that it knows, in a frame that can neither run scripts nor load anything.
 
+use crate::base::dom;
 use crate::base::paint::{Create, el};
-use crate::base::{
-    dom,
-    reactive::{Effect, RwSignal, live_flag, live_text, on},
-};
 use crate::link::world_link::ConsoleFacet;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
@@ -96,14 +93,14 @@ pub fn Preview(page: Page) -> impl IntoView {
         }
     });
     view! {
-        <div class="preview" node_ref=root role="group" aria-label="Preview" hidden=live_flag(move || !is_loaded.get())>
+        <div class="preview" node_ref=root role="group" aria-label="Preview" hidden=move || !is_loaded.get()>
             <div class="preview-bar">
-                <span class="preview-address">{live_text(move || page.record(0))}</span>
-                <span class="preview-status">{live_text(move || page.record(1))}</span>
-                <button type="button" class="button small" aria-keyshortcuts="r" on:click=on(move |_| world.press("r"))>
+                <span class="preview-address">{move || page.record(0)}</span>
+                <span class="preview-status">{move || page.record(1)}</span>
+                <button type="button" class="button small" aria-keyshortcuts="r" on:click=move |_| world.press("r")>
                     "Reload "<kbd aria-hidden="true">"r"</kbd>
                 </button>
-                <button type="button" class="button small" aria-keyshortcuts="q" on:click=on(move |_| world.press("q"))>
+                <button type="button" class="button small" aria-keyshortcuts="q" on:click=move |_| world.press("q")>
                     "Close "<kbd aria-hidden="true">"q"</kbd>
                 </button>
             </div>

@@ -1,10 +1,7 @@
 //! The tabs of the terminals.
 
 use super::type_on;
-use crate::base::{
-    dom,
-    reactive::{live_flag, live_text, on},
-};
+use crate::base::dom;
 use crate::link::world_link::{ConsoleFacet, Phase};
 use leptos::prelude::*;
 use protocol::{TERMINALS_MAX, TerminalId};
@@ -67,15 +64,15 @@ pub fn TerminalTabs() -> impl IntoView {
                 role="tab"
                 id=tab_id(terminal)
                 aria-controls=log_id(terminal)
-                aria-selected=live_text(move || selected().to_string())
-                tabindex=live_text(move || if selected() { "0" } else { "-1" })
-                on:click=on(move |event: MouseEvent| {
+                aria-selected=move || selected().to_string()
+                tabindex=move || if selected() { "0" } else { "-1" }
+                on:click={move |event: MouseEvent| {
                     world.select_terminal(terminal);
                     // A press of a key has a click count of 0.
                     if event.detail() > 0 {
                         type_on();
                     }
-                })
+                }}
             >
                 {format!("Terminal {}", terminal.0 + 1)}
             </button>
@@ -84,7 +81,7 @@ pub fn TerminalTabs() -> impl IntoView {
     let several = move || terminals.open.with(|open| open.len() > 1);
     view! {
         <div class="terminal-tabs">
-            <div role="tablist" aria-label="Terminals" on:keydown=on(key)>
+            <div role="tablist" aria-label="Terminals" on:keydown=key>
                 {each_terminal(world, Arc::new(move |terminal| tab(terminal).into_any()))}
             </div>
             <button
@@ -92,24 +89,24 @@ pub fn TerminalTabs() -> impl IntoView {
                 class="button small"
                 aria-label="New terminal"
                 title="New terminal"
-                disabled=live_flag(move || !ready() || terminals.open.with(|open| open.len() >= TERMINALS_MAX as usize))
-                on:click=on(move |_| {
+                disabled={move || !ready() || terminals.open.with(|open| open.len() >= TERMINALS_MAX as usize)}
+                on:click=move |_| {
                     world.open_terminal();
                     dom::focus("console-input");
-                })
+                }
             >
                 "+"
             </button>
             <button
                 type="button"
                 class="button small"
-                aria-label=live_text(move || format!("Close terminal {}", terminals.active.get().0 + 1))
+                aria-label=move || format!("Close terminal {}", terminals.active.get().0 + 1)
                 title="Close this terminal (or press Delete on its tab)"
-                hidden=live_flag(move || !several())
-                on:click=on(move |_| {
+                hidden=move || !several()
+                on:click=move |_| {
                     close(terminals.active.get_untracked());
                     dom::focus("console-input");
-                })
+                }
             >
                 "×"
             </button>

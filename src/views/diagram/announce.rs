@@ -1,7 +1,6 @@
 //! Tells screen readers when all pods of a workload have become ready.
 
 use super::pods::is_own;
-use crate::base::reactive::{Effect, Memo, RwSignal, live_text};
 use crate::link::world_link::{DiagramFacet, Known};
 use leptos::prelude::*;
 use protocol::PodState;
@@ -25,5 +24,5 @@ pub fn Workloads() -> impl IntoView {
         words.set(now.iter().find(|words| !before.contains(words)).cloned().unwrap_or_default());
         before = now;
     });
-    view! { <p class="visually-hidden" aria-live="polite">{live_text(move || words.get())}</p> }
+    view! { <p class="visually-hidden" aria-live="polite">{move || words.get()}</p> }
 }

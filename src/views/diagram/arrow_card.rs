@@ -6,7 +6,6 @@ use crate::base::{
     component::{Family, is_meant, short_title},
     dom,
     paint::{self, Node, button, el},
-    reactive::RwSignal,
 };
 use crate::link::world_link::DiagramFacet;
 use calendar::micros::SECOND;

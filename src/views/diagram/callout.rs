@@ -6,9 +6,8 @@ use crate::base::{
     component::is_meant,
     dom,
     paint::{Create, Node, Painter, el},
-    reactive::{Effect, RwSignal},
 };
-use leptos::prelude::{on_cleanup, set_interval_with_handle};
+use leptos::prelude::*;
 use protocol::Part;
 use std::time::Duration;
 use wasm_bindgen::JsCast;

@@ -5,6 +5,7 @@ use crate::base::{
     layout::{Layout, Purpose},
 };
 use crate::link::world_link::DiagramFacet;
+use leptos::prelude::*;
 use protocol::ClockControl;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, KeyboardEvent};

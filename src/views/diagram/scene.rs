@@ -7,9 +7,9 @@ use super::{
     packets::Packets,
     pointing::{self, Marks},
 };
-use crate::base::{dom, layout::Layout, paint, reactive::RwSignal};
+use crate::base::{dom, layout::Layout, paint};
 use crate::link::world_link::{DiagramFacet, Known, Scene};
-use leptos::prelude::untrack;
+use leptos::prelude::*;
 use protocol::{Flow, Frame, Part, WireKind};
 use std::cell::{Cell, RefCell};
 use std::collections::VecDeque;

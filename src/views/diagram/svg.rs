@@ -19,7 +19,6 @@ use crate::base::{
     dom, inside,
     layout::Layout,
     parts::{View, late},
-    reactive::{Effect, Memo, RwSignal, live_flag, live_view, on},
 };
 use crate::link::world_link::{DiagramFacet, Known};
 use leptos::prelude::*;
@@ -117,7 +116,7 @@ pub fn Diagram(shown: Signal<bool>) -> impl IntoView {
     };
     // Without a tabindex, Chromium makes an SVG element with listeners for the focus a tab stop of its own.
     view! {
-        <div class="diagram-box" class:without-workers=live_flag(move || lacks_workers(world))>
+        <div class="diagram-box" class:without-workers=move || lacks_workers(world)>
             <svg
                 class="diagram scene"
                 tabindex="-1"
@@ -126,16 +125,16 @@ pub fn Diagram(shown: Signal<bool>) -> impl IntoView {
                 aria-describedby="diagram-keys"
                 preserveAspectRatio="xMidYMid meet"
                 node_ref=root
-                on:click=on(click)
-                on:keydown=on(key)
-                on:pointerover=on(hover)
-                on:pointerleave=on(move |_| point_at(None))
-                on:focusin=on(focus)
-                on:focusout=on(move |_| point_at(None))
+                on:click=click
+                on:keydown=key
+                on:pointerover=hover
+                on:pointerleave=move |_| point_at(None)
+                on:focusin=focus
+                on:focusout=move |_| point_at(None)
             ></svg>
             <svg class="packets scene" aria-hidden="true" node_ref=motion></svg>
             <Tools save arrow />
-            <div class="arrow-loading">{live_view(move || explains.get().then(|| late(View::Arrow(arrow))))}</div>
+            <div class="arrow-loading">{move || explains.get().then(|| late(View::Arrow(arrow)))}</div>
         </div>
         <p id="diagram-keys" hidden>"Arrow keys move between the parts, and Enter opens one."</p>
         <Workloads />

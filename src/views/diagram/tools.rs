@@ -2,7 +2,6 @@
 
 use super::kinds;
 use crate::base::layout::Layout;
-use crate::base::reactive::{Memo, RwSignal, each, live_text, live_view, on};
 use crate::link::world_link::{DiagramFacet, Phase};
 use leptos::prelude::*;
 use protocol::{Fault, Nodes, Power, Program, WireKind};
@@ -21,21 +20,21 @@ pub fn Tools(save: impl Fn() + 'static, arrow: RwSignal<Option<usize>>) -> impl 
     view! {
         <div class="diagram-tools">
             {etcd_starter()}
-            <button type="button" id=ARROWS aria-label="Explain the arrows" title="Explain the arrows" on:click=on(move |_| arrow.update(|arrow| *arrow = arrow.xor(Some(0))))>
+            <button type="button" id=ARROWS aria-label="Explain the arrows" title="Explain the arrows" on:click=move |_| arrow.update(|arrow| *arrow = arrow.xor(Some(0)))>
                 {icon("M3 6.5h13M13 3.5l3 3-3 3M17 13.5H4M7 10.5l-3 3 3 3")}
             </button>
             <button
                 type="button"
                 aria-label="Legend"
                 title="Legend"
-                aria-expanded=live_text(move || is_open.get().to_string())
-                on:click=on(move |_| is_open.update(|is_open| *is_open = !*is_open))
-                on:keydown=on(close_by_key)
+                aria-expanded=move || is_open.get().to_string()
+                on:click=move |_| is_open.update(|is_open| *is_open = !*is_open)
+                on:keydown=close_by_key
             >
                 {icon("M2 10a8 8 0 1 0 16 0a8 8 0 1 0-16 0M10 9v5M10 6v.2")}
             </button>
-            {live_view(move || is_open.get().then(legend))}
-            <button type="button" aria-label="Save as image" title="Save as image" on:click=on(move |_| save())>
+            {move || is_open.get().then(legend)}
+            <button type="button" aria-label="Save as image" title="Save as image" on:click=move |_| save()>
                 {icon(crate::base::paint::image::ICON)}
             </button>
         </div>
@@ -63,11 +62,11 @@ fn etcd_starter() -> impl IntoView {
         world.members.get_untracked().iter().for_each(|member| world.fault(&member.part(), Fault::Restart));
     };
     let label = page::breakage::Repair::StartEtcd.label();
-    live_view(move || {
+    move || {
         is_offered
             .get()
-            .then(|| view! { <button type="button" class="button small primary" on:click=on(start)>{label}</button> })
-    })
+            .then(|| view! { <button type="button" class="button small primary" on:click=start>{label}</button> })
+    }
 }
 
 fn icon(shape: &'static str) -> impl IntoView {
@@ -93,12 +92,12 @@ fn legend() -> impl IntoView {
         let appears =
             |kind: &WireKind| has_raft.get() || matches!(kind, WireKind::Request | WireKind::Reply | WireKind::Event);
         let visits = [true, false].into_iter().filter(|_| world.has_kubernetes()).map(kinds::visit);
-        each(kinds::LEGEND.into_iter().filter(appears).map(kinds::mark).chain(visits).map(line))
+        kinds::LEGEND.into_iter().filter(appears).map(kinds::mark).chain(visits).map(line).collect_view()
     };
     view! {
         <div class="diagram-legend">
             <p>"Each arrow starts at the caller."</p>
-            <ul aria-label="Legend: messages on the wire; a hollow shape is the answer">{live_view(lines)}</ul>
+            <ul aria-label="Legend: messages on the wire; a hollow shape is the answer">{lines}</ul>
         </div>
     }
 }

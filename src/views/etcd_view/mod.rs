@@ -9,7 +9,6 @@ pub use keys::first_query;
 use crate::base::{
     dom,
     layout::{ClusterView, Layout},
-    reactive::{Effect, Memo, RwSignal, each, live_flag, on},
 };
 use crate::link::world_link::EtcdFacet;
 use keys::KeyView;
@@ -55,13 +54,13 @@ pub fn EtcdView(shown: Signal<bool>, query: RwSignal<KeysQuery>, only: Option<Cl
             dom::focus(id);
             scroll_to(id);
         };
-        view! { <button type="button" on:click=on(go)>{name}</button> }
+        view! { <button type="button" on:click=go>{name}</button> }
     };
     view! {
-        <div class="etcd-sections" role="group" aria-label="Go to" hidden=live_flag(move || world.members.with(Vec::is_empty))>
-            <button type="button" class="etcd-back" on:click=on(leave)>"← Diagram"</button>
-            <button type="button" on:click=on(move |_| layout.inside.set(Some(Target::new(Component::Etcd))))>"Writes"</button>
-            {each([MEMBERS, KEYS, LOG].map(jump))}
+        <div class="etcd-sections" role="group" aria-label="Go to" hidden=move || world.members.with(Vec::is_empty)>
+            <button type="button" class="etcd-back" on:click=leave>"← Diagram"</button>
+            <button type="button" on:click=move |_| layout.inside.set(Some(Target::new(Component::Etcd)))>"Writes"</button>
+            {[MEMBERS, KEYS, LOG].map(jump).collect_view()}
         </div>
         <RaftView shown=shown between=keys() />
     }

@@ -7,7 +7,6 @@ use super::{size, split, suggestion};
 use crate::base::{
     dom,
     layout::{Layout, Pane},
-    reactive::{Effect, Memo, RwSignal, each, live_flag, live_text, live_view, on},
 };
 use js_sys::{Array, Uint8Array};
 use leptos::prelude::*;
@@ -248,10 +247,10 @@ impl Documents {
         });
         let item = move |path: String| {
             let words = path.clone();
-            view! { <li><button type="button" class="button small" on:click=on(move |_| self.show(path.clone()))>{words}</button></li> }
+            view! { <li><button type="button" class="button small" on:click=move |_| self.show(path.clone())>{words}</button></li> }
         };
-        let list = move |paths: Vec<String>| view! { <h3>"Not saved"</h3><ul class="addresses">{each(paths.into_iter().map(item))}</ul> };
-        live_view(move || Some(paths.get()).filter(|paths| !paths.is_empty()).map(list)).into_any()
+        let list = move |paths: Vec<String>| view! { <h3>"Not saved"</h3><ul class="addresses">{paths.into_iter().map(item).collect_view()}</ul> };
+        (move || Some(paths.get()).filter(|paths| !paths.is_empty()).map(list)).into_any()
     }
 
     pub fn view(self) -> AnyView {
@@ -288,17 +287,17 @@ impl Documents {
             </div>
             <div class="document">
                 <div class="files-bar">
-                    <h3 class="document-name"><code>{live_text(move || path.get())}</code>" "<span class="meaning">{live_text(state)}</span></h3>
-                    <button type="button" class="button small" title="Ctrl-S" hidden=live_flag(move || !is_text()) aria-disabled=live_text(move || is_saved().to_string()) on:click=on(move |_| self.save(None))>"Save"</button>
-                    <button type="button" class="button small primary" title="Saves the file and runs kubectl apply" hidden=live_flag(move || !can_apply()) on:click=on(move |_| self.save(Some(layout)))>"Apply"</button>
-                    <button type="button" class="button small" title="Gives up the changes that are not saved" hidden=live_flag(move || !self.is_edited(&path.get())) on:click=on(discard) on:blur=on(move |_| is_asking.set(false))>
-                        {live_text(move || if is_asking.get() { "Yes, discard" } else { "Discard" })}
+                    <h3 class="document-name"><code>{move || path.get()}</code>" "<span class="meaning">{state}</span></h3>
+                    <button type="button" class="button small" title="Ctrl-S" hidden=move || !is_text() aria-disabled=move || is_saved().to_string() on:click=move |_| self.save(None)>"Save"</button>
+                    <button type="button" class="button small primary" title="Saves the file and runs kubectl apply" hidden=move || !can_apply() on:click=move |_| self.save(Some(layout))>"Apply"</button>
+                    <button type="button" class="button small" title="Gives up the changes that are not saved" hidden=move || !self.is_edited(&path.get()) on:click=discard on:blur=move |_| is_asking.set(false)>
+                        {move || if is_asking.get() { "Yes, discard" } else { "Discard" }}
                     </button>
-                    <button type="button" class="button small" title="Downloads the file as it is saved" disabled=live_flag(is_new) on:click=on(move |_| self.hub.download(path.get_untracked(), false))>"Download"</button>
-                    <button type="button" class="icon-button" aria-label="Close the file" on:click=on(close)>"✕"</button>
+                    <button type="button" class="button small" title="Downloads the file as it is saved" disabled=is_new on:click=move |_| self.hub.download(path.get_untracked(), false)>"Download"</button>
+                    <button type="button" class="icon-button" aria-label="Close the file" on:click=close>"✕"</button>
                 </div>
-                <p class="document-trouble" aria-live="polite">{live_text(move || self.trouble.get() + &refusal.get())}</p>
-                <div class="file-editor" id=PLACE hidden=live_flag(move || !is_text())></div>
+                <p class="document-trouble" aria-live="polite">{move || self.trouble.get() + &refusal.get()}</p>
+                <div class="file-editor" id=PLACE hidden=move || !is_text()></div>
             </div>
         }
         .into_any()

@@ -1,8 +1,8 @@
 //! The changes in the editor that are not saved to the machine. The store keeps them with the session.
 
-use crate::base::reactive::RwSignal;
 use crate::link::store::{self, Kind, kinds::edits};
 use crate::link::world_link::FilesFacet;
+use leptos::prelude::*;
 
 /// A handle that can be copied.
 #[derive(Clone, Copy)]

@@ -1,7 +1,7 @@
 //! What the tab and the console share: the exchange with the world, and the state of transfers.
 
-use crate::base::reactive::{Effect, RwSignal};
 use crate::link::world_link::{FilesFacet, Phase};
+use leptos::prelude::*;
 use protocol::files::{FileAnswer, FileNews, FileQuery, Wanted};
 use protocol::{CommandView, Input, SESSION_LIMITS, ToWorld, objects::Packed};
 use std::cell::{Cell, RefCell};

@@ -2,7 +2,6 @@
 
 use super::hub::{Address, Hub, Report};
 use super::scripts;
-use crate::base::reactive::{each, live_view, on};
 use leptos::prelude::*;
 use protocol::Input;
 use protocol::files::{Bytes, Wanted};
@@ -59,7 +58,7 @@ pub fn offer(hub: Hub, all: Vec<Wanted>) -> Option<AnyView> {
                     <a href=format!("https://{address}") target="_blank" rel="noopener noreferrer">{address.clone()}</a>
                     " for you. Download the file, and drop it on this message."
                 </p>
-                <button type="button" class="button small" on:click=on(move |_| hub.choose(false, Some(chosen.clone())))>"Choose the download"</button>
+                <button type="button" class="button small" on:click=move |_| hub.choose(false, Some(chosen.clone()))>"Choose the download"</button>
                 {close}
             </div>
         };
@@ -68,11 +67,11 @@ pub fn offer(hub: Hub, all: Vec<Wanted>) -> Option<AnyView> {
     let command = hub.command(all.first()?.command);
     let (words, title) = (if command.is_some() { "Fetch and run again" } else { "Fetch" }, command.clone());
     let source = |wanted: &Wanted| view! { <code>{wanted.source.clone().unwrap_or_default()}</code> };
-    let sources = each(all.iter().map(source));
+    let sources = all.iter().map(source).collect_view();
     let offer = view! {
         <div class="transfer asks">
             <p>"Fetch from the Internet? Your browser then asks GitHub for " {sources}</p>
-            <button type="button" class="button small primary" title=title on:click=on(move |_| hub.fetch(all.clone(), command.clone()))>{words}</button>
+            <button type="button" class="button small primary" title=title on:click=move |_| hub.fetch(all.clone(), command.clone())>{words}</button>
             {close}
         </div>
     };
@@ -98,13 +97,13 @@ pub fn addresses(hub: Hub) -> AnyView {
             <li>
                 <code>{address}</code>
                 <span class="quiet">{state}</span>
-                <button type="button" class="button small" hidden=is_fetched aria-label=label on:click=on(act)>{action}</button>
+                <button type="button" class="button small" hidden=is_fetched aria-label=label on:click=act>{action}</button>
             </li>
         }
     };
-    live_view(move || {
+    (move || {
         let all = hub.addresses.get();
-        (!all.is_empty()).then(|| view! { <h3>"Addresses in your commands"</h3><ul class="addresses">{each(all.into_iter().map(row))}</ul> })
+        (!all.is_empty()).then(|| view! { <h3>"Addresses in your commands"</h3><ul class="addresses">{all.into_iter().map(row).collect_view()}</ul> })
     })
     .into_any()
 }

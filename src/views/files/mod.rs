@@ -15,7 +15,6 @@ pub use transfers::Transfers;
 use crate::base::{
     dom,
     layout::{Layout, Pane},
-    reactive::{Effect, Memo, RwSignal, live_flag, live_view, on},
 };
 use crate::link::world_link::Phase;
 use calendar::micros::SECOND;
@@ -75,17 +74,17 @@ pub fn Files(shown: Signal<bool>) -> impl IntoView {
         dom::on_next_frame(|_| dom::focus(NAME_FIELD));
     };
     view! {
-        <div class="files" class:has-document=live_flag(move || documents.open.with(Option::is_some))>
+        <div class="files" class:has-document=move || documents.open.with(Option::is_some)>
             <div class="files-alone" aria-live="polite">
-                {live_view(move || (!layout.shows(Pane::Console)).then(|| transfers::reports(hub, layout)))}
+                {move || (!layout.shows(Pane::Console)).then(|| transfers::reports(hub, layout))}
             </div>
             <div class="files-side">
                 <div class="files-bar">
-                    <button type="button" class="button small" on:click=on(move |_| hub.choose(false, None))>"Add files"</button>
-                    <button type="button" class="button small" on:click=on(move |_| hub.choose(true, None))>"Add a folder"</button>
-                    <button type="button" class="button small" id="new-file" on:click=on(name)>"New file"</button>
+                    <button type="button" class="button small" on:click=move |_| hub.choose(false, None)>"Add files"</button>
+                    <button type="button" class="button small" on:click=move |_| hub.choose(true, None)>"Add a folder"</button>
+                    <button type="button" class="button small" id="new-file" on:click=name>"New file"</button>
                 </div>
-                {live_view(move || is_naming.get().then(|| name_form(documents, is_naming)))}
+                {move || is_naming.get().then(|| name_form(documents, is_naming))}
                 <div class="files-list">
                     {tree.view(documents)}
                     {documents.unsaved()}
@@ -120,8 +119,8 @@ fn name_form(documents: Documents, is_naming: RwSignal<bool>) -> AnyView {
     };
     view! {
         <div class="files-bar">
-            <input id=NAME_FIELD node_ref=field aria-label="Name of the new file" placeholder="pod.yaml" spellcheck="false" autocapitalize="off" autocomplete="off" on:keydown=on(key) />
-            <button type="button" class="button small primary" on:click=on(move |_| create(()))>"Create"</button>
+            <input id=NAME_FIELD node_ref=field aria-label="Name of the new file" placeholder="pod.yaml" spellcheck="false" autocapitalize="off" autocomplete="off" on:keydown=key />
+            <button type="button" class="button small primary" on:click=move |_| create(())>"Create"</button>
         </div>
     }
     .into_any()

@@ -6,7 +6,6 @@ use crate::base::{
     dom,
     layout::{Layout, Pane},
     paint::{Create, el},
-    reactive::{live_text, live_view, on},
 };
 use crate::views::console;
 use js_sys::Array;
@@ -35,7 +34,7 @@ pub fn Transfers() -> impl IntoView {
     view! {
         <div class="transfers" aria-live="polite">
             {reports(hub, layout)}
-            {live_view(move || internet::offer(hub, hub.offer.get()))}
+            {move || internet::offer(hub, hub.offer.get())}
         </div>
     }
 }
@@ -52,15 +51,14 @@ pub fn reports(hub: Hub, layout: Layout) -> AnyView {
             console::type_on();
         };
         let label = format!("Run {command}");
-        view! { <button type="button" class="button small suggested" aria-label=label on:click=on(run)>"Run "<code>{command}</code></button> }
+        view! { <button type="button" class="button small suggested" aria-label=label on:click=run>"Run "<code>{command}</code></button> }
     };
     let cancel = |_| spawn_local(async { scripts::transfer().await.iter().for_each(scripts::Transfer::cancel) });
-    let report = move |report| {
-        match report {
+    let report = move |report| match report {
         Report::Busy => view! {
             <div class="transfer">
-                <p aria-live="off"><span class="spinner" aria-hidden="true"></span>{live_text(move || hub.progress.get())}</p>
-                <button type="button" class="button small" on:click=on(cancel)>"Cancel"</button>
+                <p aria-live="off"><span class="spinner" aria-hidden="true"></span>{move || hub.progress.get()}</p>
+                <button type="button" class="button small" on:click=cancel>"Cancel"</button>
             </div>
         }
         .into_any(),
@@ -68,9 +66,8 @@ pub fn reports(hub: Hub, layout: Layout) -> AnyView {
             view! { <div class="transfer"><p>{words}</p>{command.map(suggested)}{closing()}</div> }.into_any()
         }
         Report::Failed(words) => view! { <div class="transfer failed"><p>{words}</p>{closing()}</div> }.into_any(),
-    }
     };
-    live_view(move || hub.report.get().map(report)).into_any()
+    (move || hub.report.get().map(report)).into_any()
 }
 
 /// The button that closes a message.
@@ -79,5 +76,5 @@ pub fn close(label: &'static str, act: impl Fn() + 'static) -> AnyView {
         act();
         console::type_on();
     };
-    view! { <button type="button" class="icon-button" aria-label=label on:click=on(click)>"✕"</button> }.into_any()
+    view! { <button type="button" class="icon-button" aria-label=label on:click=click>"✕"</button> }.into_any()
 }

@@ -2,7 +2,6 @@
 
 use super::document::Documents;
 use super::{HOME, hub::Hub};
-use crate::base::reactive::{Memo, RwSignal, each, live_flag, live_option, live_text, live_view, on};
 use leptos::prelude::*;
 use protocol::files::{FileAnswer, FileQuery};
 
@@ -77,7 +76,7 @@ impl Tree {
                 count => (count > SHOWN_MAX).then(|| format!("{} more: use ls", count - SHOWN_MAX)),
             };
             let remark = remark.map(|words| view! { <li class="remark">{words}</li> });
-            view! { <ul>{each(names.into_iter().take(SHOWN_MAX).map(entry))}{remark}</ul> }
+            view! { <ul>{names.into_iter().take(SHOWN_MAX).map(entry).collect_view()}{remark}</ul> }
         };
         let meaning = match name.as_str() {
             "~" => "Home",
@@ -89,16 +88,16 @@ impl Tree {
         view! {
             <li>
                 <div class="folder-row">
-                    <button type="button" class="branch" aria-expanded=live_text(move || is_open.get().to_string()) on:click=on(toggle)>
+                    <button type="button" class="branch" aria-expanded=move || is_open.get().to_string() on:click=toggle>
                         <span class="name">{name}" "<span class="meaning">{meaning}</span></span>
                     </button>
-                    <button type="button" class="icon-button" title=label.clone() aria-label=label hidden=live_flag(move || is_root || !is_open.get()) on:click=on(move |_| self.hub.download(path.get_value(), true))>
+                    <button type="button" class="icon-button" title=label.clone() aria-label=label hidden=move || is_root || !is_open.get() on:click=move |_| self.hub.download(path.get_value(), true)>
                         <svg viewBox="0 0 20 20" width="15" height="15" aria-hidden="true">
                             <path d="M10 3v10M6 9l4 4 4-4M4 16.5h12" fill="none" stroke="currentColor" stroke-width="1.6" />
                         </svg>
                     </button>
                 </div>
-                {live_view(move || names.get().map(entries))}
+                {move || names.get().map(entries)}
             </li>
         }
         .into_any()
@@ -110,9 +109,9 @@ fn file(path: String, name: String, documents: Documents) -> AnyView {
     let is_shown = move || documents.open.with(|open| open.as_ref().is_some_and(|open| open.path == path.get_value()));
     view! {
         <li>
-            <button type="button" class="leaf" aria-current=live_option(move || is_shown().then_some("true")) on:click=on(move |_| documents.show(path.get_value()))>
+            <button type="button" class="leaf" aria-current=move || is_shown().then_some("true") on:click=move |_| documents.show(path.get_value())>
                 <span class="name">{name}</span>
-                <span class="meaning">{live_text(move || if documents.is_edited(&path.get_value()) { "not saved" } else { "" })}</span>
+                <span class="meaning">{move || if documents.is_edited(&path.get_value()) { "not saved" } else { "" }}</span>
             </button>
         </li>
     }

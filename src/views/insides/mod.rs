@@ -11,7 +11,6 @@ use crate::base::{
     dom,
     layout::{Breakage, ClusterView, Layout, Pane, mark_page},
     paint::{self, Painter},
-    reactive::{Effect, Memo, RwSignal, on},
 };
 use crate::link::world_link::InsidesFacet;
 use leptos::prelude::*;
@@ -105,7 +104,7 @@ pub fn Insides() -> impl IntoView {
     };
 
     view! {
-        <div class="insides" role="region" aria-label="Inside the component" tabindex="-1" node_ref=host on:click=on(click) on:change=on(choose) on:keydown=on(close_by_key)></div>
+        <div class="insides" role="region" aria-label="Inside the component" tabindex="-1" node_ref=host on:click=click on:change=choose on:keydown=close_by_key></div>
     }
 }
 
@@ -141,7 +140,7 @@ fn figure(target: Option<Target>) -> impl IntoView {
 
     let click = move |event: MouseEvent| paint::pressed(event.target()).iter().for_each(|action| slide.press(action));
     let choose = move |event: Event| slide.choose_instance(&event);
-    view! { <div class="in-figure" node_ref=host on:click=on(click) on:change=on(choose)></div> }
+    view! { <div class="in-figure" node_ref=host on:click=click on:change=choose></div> }
 }
 
 /// The part of the diagram that has the log and the faults of a report's component.

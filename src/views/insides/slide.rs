@@ -5,7 +5,6 @@ use crate::base::{
     dom,
     layout::{Layout, Pane},
     paint::html_image,
-    reactive::{Effect, Memo, RwSignal},
 };
 use crate::link::world_link::InsidesFacet;
 use leptos::prelude::*;

@@ -2,6 +2,7 @@
 
 use crate::link::world_link::InsidesFacet;
 use calendar::micros::SECOND;
+use leptos::prelude::*;
 use protocol::Program;
 use protocol::decisions::{Component, Decisions, Report};
 use protocol::timeline::{DEPLOYMENT, NAMESPACE};

@@ -4,7 +4,6 @@ use super::{Objects, sheet::chain_of};
 use crate::base::{
     dom,
     paint::{Node, el},
-    reactive::{Effect, Memo, live_view},
 };
 use crate::link::world_link::ObjectsFacet;
 use leptos::prelude::*;
@@ -35,7 +34,7 @@ pub fn Figures(body: NodeRef<leptos::html::Div>) -> impl IntoView {
 fn figure(world: ObjectsFacet, only: Vec<Name>) -> impl IntoView {
     // The world reports on one view at a time.
     let is_live = Memo::new(move |_| world.inside.subscription.with(|now| matches!(now, Subscription::Objects(_))));
-    live_view(move || {
+    move || {
         match is_live.get() {
         true => view! { <Objects shown=Signal::derive(|| true) only=only.clone() /> }.into_any(),
         false => view! {
@@ -43,7 +42,7 @@ fn figure(world: ObjectsFacet, only: Vec<Name>) -> impl IntoView {
         }
         .into_any(),
     }
-    })
+    }
 }
 
 /// The part of a view with the named objects and all that belongs to them.

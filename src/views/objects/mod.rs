@@ -16,7 +16,6 @@ use crate::base::{
     dom,
     layout::{Layout, Pane},
     paint::{Painter, pressed},
-    reactive::{Effect, Memo, RwSignal, on},
 };
 use crate::link::world_link::{ObjectsFacet, Phase};
 use leptos::prelude::*;
@@ -104,7 +103,7 @@ pub fn Objects(shown: Signal<bool>, only: Vec<figure::Name>) -> impl IntoView {
     let focused = move |_: Event| host.get_untracked().into_iter().for_each(|host| focus::keep_stop(&host));
     Effect::new(move |_| host.get().into_iter().for_each(|host| dom::listen(&host, "focusin", focused)));
     view! {
-        <div class="object-view" on:click=on(click) on:keydown=on(key)>
+        <div class="object-view" on:click=click on:keydown=key>
             <div class="object-sheet" tabindex="-1" role="group" aria-label="Objects. The arrow keys move between them." node_ref=host></div>
             <div class="object-layer" aria-hidden="true" node_ref=layer></div>
         </div>

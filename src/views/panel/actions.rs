@@ -1,9 +1,6 @@
 //! The buttons for the faults of a component. Those that break it never move, so none appears under the pointer.
 
-use crate::base::{
-    paint::{Node, Painter, button, el, pressed},
-    reactive::{Effect, Memo, on},
-};
+use crate::base::paint::{Node, Painter, button, el, pressed};
 use crate::link::world_link::PanelFacet;
 use leptos::prelude::*;
 use protocol::{Fault, MemberView, Part, Power};
@@ -109,7 +106,7 @@ pub fn Actions(name: Part) -> impl IntoView {
             world.press_fault(&name, fault);
         }
     };
-    view! { <div class="panel-faults" role="group" aria-label="What to do to it" tabindex="-1" node_ref=host on:click=on(click)></div> }
+    view! { <div class="panel-faults" role="group" aria-label="What to do to it" tabindex="-1" node_ref=host on:click=click></div> }
 }
 
 #[cfg(test)]

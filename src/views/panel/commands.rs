@@ -1,9 +1,6 @@
 //! Suggested commands for an object: each button inserts one into the console.
 
-use crate::base::{
-    layout::{Layout, Pane},
-    reactive::{each, on},
-};
+use crate::base::layout::{Layout, Pane};
 use crate::link::world_link::PanelFacet;
 use leptos::prelude::*;
 use protocol::Part;
@@ -43,7 +40,7 @@ pub fn Commands(name: Part) -> impl IntoView {
             world.draft.set(Some(typed.clone()));
         };
         let title = format!("Put into the console: {line}");
-        view! { <button type="button" class="button" aria-label=line title=title on:click=on(put)><code>{label}</code></button> }
+        view! { <button type="button" class="button" aria-label=line title=title on:click=put><code>{label}</code></button> }
     };
     let terminal = shell.map(|line| {
         let open = move |_| {
@@ -51,13 +48,13 @@ pub fn Commands(name: Part) -> impl IntoView {
             world.open_terminal();
             world.submit(line.clone());
         };
-        view! { <button type="button" class="button primary" on:click=on(open)>"Open a terminal here"</button> }
+        view! { <button type="button" class="button primary" on:click=open>"Open a terminal here"</button> }
     });
     (!all.is_empty()).then(|| {
         view! {
             <div class="actions" role="group" aria-label="Commands for the console">
                 {terminal}
-                {each(all.into_iter().map(button))}
+                {all.into_iter().map(button).collect_view()}
             </div>
         }
     })

@@ -14,7 +14,6 @@ use crate::base::{
     dom,
     layout::{Layout, Pane},
     parts::{View, late},
-    reactive::{Effect, Memo, RwSignal, live_view, on},
 };
 use crate::link::{
     catalog::{Catalog, Loaded},
@@ -41,7 +40,7 @@ pub fn Panel(#[prop(optional)] beside: Option<Pane>) -> impl IntoView {
     let world = PanelFacet::from_context();
     let layout: Layout = expect_context();
     let is_here = Memo::new(move |_| layout.place_of_panel() == beside);
-    live_view(move || world.selected.get().filter(|_| is_here.get()).map(|name| late(View::Panel(name))))
+    move || world.selected.get().filter(|_| is_here.get()).map(|name| late(View::Panel(name)))
 }
 
 #[component]
@@ -82,7 +81,7 @@ pub fn Open(name: Part) -> impl IntoView {
     let layout: Layout = expect_context();
     let way_in = crate::base::inside::target_of(&name).filter(|_| live.get_untracked().1).map(|target| {
         let enter = move |_| layout.inside.set(Some(target.clone()));
-        view! { <button type="button" class="button small look-inside" on:click=on(enter)>"Look inside"</button> }
+        view! { <button type="button" class="button small look-inside" on:click=enter>"Look inside"</button> }
     });
     let class = format!("panel {}", Family::of(&name).class());
     let label = format!("{shown} details");
@@ -100,12 +99,12 @@ pub fn Open(name: Part) -> impl IntoView {
             class=class
             role="region"
             aria-label=label
-            on:keydown=on(close_by_key)
+            on:keydown=close_by_key
         >
             <div class="panel-head">
                 <h3>{shown}</h3>
                 {way_in}
-                <button type="button" class="icon-button" aria-label="Close the details" on:click=on(move |_| close())>
+                <button type="button" class="icon-button" aria-label="Close the details" on:click=move |_| close()>
                     <svg viewBox="0 0 20 20" width="16" height="16" aria-hidden="true">
                         <path d="M4 4l12 12M16 4L4 16" fill="none" stroke="currentColor" stroke-width="1.8" />
                     </svg>
@@ -113,14 +112,14 @@ pub fn Open(name: Part) -> impl IntoView {
             </div>
             {is_object.then(|| view! { <Sections chosen=section /> })}
             <div class="panel-body" id=BODY tabindex="0" role="group" aria-label="What it is and does">
-                {live_view(move || match subject.clone() {
+                {move || match subject.clone() {
                     Some(subject) if section.get() != Section::Status || matches!(name, Part::Object(_)) => {
                         view! { <Details subject=subject section=section.get() /> }.into_any()
                     }
                     _ => view! { <Status name=name.clone() is_known=Signal::derive(move || live.get().1) /> }.into_any(),
-                })}
+                }}
             </div>
-            {live_view(move || live.get().0.then(|| view! { <Actions name=acting.clone() /> }))}
+            {move || live.get().0.then(|| view! { <Actions name=acting.clone() /> })}
         </section>
     }
 }
@@ -135,7 +134,7 @@ fn Status(name: Part, is_known: Signal<bool>) -> impl IntoView {
     view! {
         <Commands name=name.clone() />
         {(!is_object && !is_log_first).then(|| view! { <About name=name.clone() /><Partners name=name.clone() /> })}
-        {live_view(move || {
+        {move || {
             if is_known.get() {
                 view! { <Now name=told.clone() /> }.into_any()
             } else {
@@ -146,7 +145,7 @@ fn Status(name: Part, is_known: Signal<bool>) -> impl IntoView {
                 }
                 .into_any()
             }
-        })}
+        }}
         {(!is_object && is_log_first).then(|| view! { <About name=name.clone() /><Partners name=name.clone() /> })}
         <Watches name=name.clone() />
         <Pods name=name.clone() />
@@ -190,7 +189,7 @@ fn begin_kubernetes(name: Part, world: PanelFacet) -> impl IntoView {
         world.selected.set(Some(name.clone()));
     };
     view! {
-        <p><button type="button" class="button primary" on:click=on(begin)>"Begin a Kubernetes cluster"</button></p>
+        <p><button type="button" class="button primary" on:click=begin>"Begin a Kubernetes cluster"</button></p>
         <p class="quiet">"If you start one, you can bring your current cluster back later."</p>
     }
 }

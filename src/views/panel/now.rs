@@ -1,6 +1,5 @@
 //! The current state of a part of the diagram, with the log and the flags of a process.
 
-use crate::base::reactive::{Memo, each, live_view};
 use crate::link::world_link::PanelFacet;
 use leptos::prelude::*;
 use protocol::{Details, Fact, Part};
@@ -17,11 +16,11 @@ pub fn Now(name: Part) -> impl IntoView {
     let lines = Memo::new(move |_| take(&details, |found| found.lines.clone()));
     view! {
         <h4>"Now"</h4>
-        {live_view(move || match facts.get() {
+        {move || match facts.get() {
             None => view! { <p class="quiet">"Waiting for data from the cluster…"</p> }.into_any(),
-            Some(facts) => view! { <dl class="facts">{each(facts.into_iter().map(fact))}</dl> }.into_any(),
-        })}
-        {live_view(move || {
+            Some(facts) => view! { <dl class="facts">{facts.into_iter().map(fact).collect_view()}</dl> }.into_any(),
+        }}
+        {move || {
             let lines = lines.get();
             (!lines.is_empty())
                 .then(|| {
@@ -30,11 +29,11 @@ pub fn Now(name: Part) -> impl IntoView {
                         <pre class="component-log" translate="no" tabindex="0">{lines.join("\n")}</pre>
                     }
                 })
-        })}
-        {live_view(move || {
+        }}
+        {move || {
             let flags = flags.get();
             (!flags.is_empty()).then(|| view! { <h4>"Flags"</h4><pre class="component-flags" translate="no">{flags.join("\n")}</pre> })
-        })}
+        }}
     }
 }
 

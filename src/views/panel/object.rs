@@ -3,7 +3,6 @@
 use crate::base::{
     layout::{Layout, Pane},
     paint::{Node, Painter, button, el, pressed},
-    reactive::{Effect, Memo, RwSignal, each, live_text, on},
 };
 use crate::link::world_link::PanelFacet;
 use crate::views::objects::{command, place};
@@ -49,10 +48,10 @@ fn quiet(words: &str) -> Node {
 pub fn Sections(chosen: RwSignal<Section>) -> impl IntoView {
     let tab = move |section: Section| {
         let class = if section == Section::Why { "button small object-why" } else { "button small" };
-        let is_chosen = live_text(move || (chosen.get() == section).to_string());
-        view! { <button type="button" class=class aria-pressed=is_chosen on:click=on(move |_| chosen.set(section))>{section.label()}</button> }
+        let is_chosen = move || (chosen.get() == section).to_string();
+        view! { <button type="button" class=class aria-pressed=is_chosen on:click=move |_| chosen.set(section)>{section.label()}</button> }
     };
-    view! { <div class="object-sections" role="group" aria-label="Sections">{each(Section::ALL.map(tab))}</div> }
+    view! { <div class="object-sections" role="group" aria-label="Sections">{Section::ALL.map(tab).collect_view()}</div> }
 }
 
 /// One section. It follows the changes of the object, except for the causes, which are found once.
@@ -95,7 +94,7 @@ pub fn Details(subject: Subject, section: Section) -> impl IntoView {
         }
         _ => {}
     };
-    view! { <div class="object-details" tabindex="-1" node_ref=host on:click=on(click)></div> }
+    view! { <div class="object-details" tabindex="-1" node_ref=host on:click=click></div> }
 }
 
 fn body(section: Section, details: &ObjectDetails) -> Vec<Node> {

@@ -1,9 +1,6 @@
 //! Whom a component talks to, and about what.
 
-use crate::base::{
-    component::{Family, title},
-    reactive::{each, on},
-};
+use crate::base::component::{Family, title};
 use crate::link::world_link::PanelFacet;
 use leptos::prelude::*;
 use protocol::{Nodes, Part, Program};
@@ -90,13 +87,13 @@ pub fn Partners(name: Part) -> impl IntoView {
         let (class, shown) = (format!("partner of {}", Family::of(&partner).class()), title(&partner));
         let label = format!("Show {shown}");
         let open = move |_| world.selected.set(Some(partner.clone()));
-        view! { <li><span aria-hidden="true">"→ "</span>"It calls "<button type="button" class=class aria-label=label on:click=on(open)>{shown}</button>" to "{why}"."</li> }
+        view! { <li><span aria-hidden="true">"→ "</span>"It calls "<button type="button" class=class aria-label=label on:click=open>{shown}</button>" to "{why}"."</li> }
     };
     (!called.is_empty() || callers.is_some()).then(|| {
         view! {
             <h4>"Talks to"</h4>
             <ul class="partners">
-                {each(called.into_iter().map(line))}
+                {called.into_iter().map(line).collect_view()}
                 {callers.map(|callers| view! { <li><span aria-hidden="true">"← "</span>"It is called by "{callers}"."</li> })}
             </ul>
         }

@@ -1,10 +1,7 @@
 //! The pods on a node, each as a button that opens its panel. If there are many, the diagram only has room for small
 //! marks.
 
-use crate::base::{
-    paint::{Painter, button, el, pressed},
-    reactive::{Effect, on},
-};
+use crate::base::paint::{Painter, button, el, pressed};
 use crate::link::world_link::PanelFacet;
 use leptos::prelude::*;
 use protocol::{Part, Program};
@@ -53,5 +50,5 @@ pub fn Pods(name: Part) -> impl IntoView {
             world.selected.set(Some(part.into()));
         }
     };
-    view! { <div node_ref=host on:click=on(open)></div> }
+    view! { <div node_ref=host on:click=open></div> }
 }

@@ -3,7 +3,6 @@
 use crate::base::{
     component::title,
     paint::{Painter, el},
-    reactive::Effect,
 };
 use crate::link::world_link::PanelFacet;
 use leptos::prelude::*;

@@ -5,7 +5,6 @@ pub mod snippet;
 use crate::base::{
     dom, paint,
     parts::{Dialog, Parts, opened_dialog},
-    reactive::{RwSignal, live_text, on},
     router::Router,
 };
 use crate::link::{
@@ -31,7 +30,7 @@ pub fn ShareButton() -> impl IntoView {
             class="icon-button new-cluster shares"
             aria-label="Share"
             title="Share: this session as a link or a file"
-            on:click=on(move |_| parts.dialog.set(Some(Dialog::Share)))
+            on:click=move |_| parts.dialog.set(Some(Dialog::Share))
         >
             <svg viewBox="0 0 20 20" width="16" height="16" aria-hidden="true">
                 <path d="M10 12V3M6.5 6 10 2.5 13.5 6M5 9.5H4v7.5h12V9.5h-1" fill="none" stroke="currentColor" stroke-width="1.6" />
@@ -75,7 +74,7 @@ pub fn CopyField(text: String, what: &'static str, label: &'static str, said: Rw
     view! {
         <div class="share-link" node_ref=row>
             {field}
-            <button type="button" class="button primary" on:click=on(copy)>{format!("Copy the {what}")}</button>
+            <button type="button" class="button primary" on:click=copy>{format!("Copy the {what}")}</button>
         </div>
     }
 }
@@ -127,11 +126,11 @@ pub fn Share() -> impl IntoView {
             <h3>"The session that was put aside"</h3>
             <p class="quiet">{words}</p>
             <div class="actions">
-                <button type="button" class="button" on:click=on(move |_| opened(world.open_stored(aside.clone())))>"Bring it back"</button>
+                <button type="button" class="button" on:click=move |_| opened(world.open_stored(aside.clone()))>"Bring it back"</button>
                 <button
                     type="button"
                     class="button"
-                    on:click=on(move |_| paint::download(FILE, &old.to_text()))
+                    on:click=move |_| paint::download(FILE, &old.to_text())
                 >
                     "Download it"
                 </button>
@@ -140,7 +139,7 @@ pub fn Share() -> impl IntoView {
         .into_any()
     });
     view! {
-        <dialog class="search share" aria-labelledby="share" node_ref=dialog on:close=on(move |_: Event| parts.dialog.set(None))>
+        <dialog class="search share" aria-labelledby="share" node_ref=dialog on:close=move |_: Event| parts.dialog.set(None)>
             <h2 id="share">"Share this session"</h2>
             <p class="quiet">
                 "A session contains a random seed and everything that you typed and did. Anyone who opens it replays your inputs, and gets exactly this cluster. After an update of the site, the results can differ: to keep your files and objects, export them in Your clusters."
@@ -151,19 +150,19 @@ pub fn Share() -> impl IntoView {
                 view! { <p class="quiet">"The link opens the replay at the step that is shown now, with diagram and caption on the whole page."</p> }
             })}
             <div class="actions">
-                <button type="button" class="button" on:click=on(move |_| keep())>"Download it as a file"</button>
+                <button type="button" class="button" on:click=move |_| keep()>"Download it as a file"</button>
                 <label class="button file-button">
-                    "Open a file" <input type="file" accept=ACCEPT class="visually-hidden" on:change=on(choose) />
+                    "Open a file" <input type="file" accept=ACCEPT class="visually-hidden" on:change=choose />
                 </label>
             </div>
             {snippet}
             {put_aside}
-            <p role="status">{live_text(move || said.get())}</p>
+            <p role="status">{move || said.get()}</p>
             <div class="actions">
                 {store::is_lasting().then(|| view! {
-                    <button type="button" class="button" on:click=on(move |_| parts.dialog.set(Some(Dialog::Clusters)))>"Your clusters"</button>
+                    <button type="button" class="button" on:click=move |_| parts.dialog.set(Some(Dialog::Clusters))>"Your clusters"</button>
                 })}
-                <button type="button" class="button" on:click=on(move |_| close())>"Close"</button>
+                <button type="button" class="button" on:click=move |_| close()>"Close"</button>
             </div>
         </dialog>
     }

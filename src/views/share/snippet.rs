@@ -1,6 +1,6 @@
 //! The HTML that puts a session or a lab into another page.
 
-use crate::base::{dom, reactive::RwSignal, route::FOREIGN, router::Router};
+use crate::base::{dom, route::FOREIGN, router::Router};
 use crate::link::world_link::ShareFacet;
 use crate::views::share::CopyField;
 use leptos::prelude::*;

@@ -4,7 +4,6 @@ use crate::base::{
     component::{Family, short_title},
     dom, inside,
     layout::{ClusterView, Layout, Pane, mark_page},
-    reactive::{Effect, RwSignal, each, live_flag, live_option, live_text, on},
 };
 use crate::link::world_link::{Known, Scene, Shot, StoryFacet};
 use leptos::prelude::*;
@@ -49,8 +48,8 @@ fn open_insides(world: StoryFacet, layout: Layout, hops: &[Option<Hop>]) -> AnyV
 
     let switch = move |_| wants_inside.set(layout.inside.with_untracked(Option::is_none));
     view! {
-        <button type="button" class="button" disabled=live_flag(move || current().is_none()) on:click=on(switch)>
-            {live_text(move || if layout.inside.with(Option::is_some) { "Show the diagram" } else { "Look inside" })}
+        <button type="button" class="button" disabled=move || current().is_none() on:click=switch>
+            {move || if layout.inside.with(Option::is_some) { "Show the diagram" } else { "Look inside" }}
         </button>
     }
     .into_any()
@@ -132,8 +131,8 @@ pub fn Replay(story: Story) -> impl IntoView {
                     type="button"
                     aria-label=label
                     data-hop=actor.map(short_title)
-                    aria-current=live_option(move || (at.get() == index).then_some("step"))
-                    on:click=on(move |_| at.set(index))
+                    aria-current=move || (at.get() == index).then_some("step")
+                    on:click=move |_| at.set(index)
                 >
                     {(index + 1).to_string()}
                 </button>
@@ -144,25 +143,25 @@ pub fn Replay(story: Story) -> impl IntoView {
     view! {
         <section class="replay" aria-label=label>
             <p class="replay-caption" id="replay-caption" tabindex="-1" aria-live="polite">
-                <span class="replay-number">{live_text(move || (at.get() + 1).to_string())}</span>
-                {live_text(move || shown.get(at.get()).cloned().unwrap_or_default())}
+                <span class="replay-number">{move || (at.get() + 1).to_string()}</span>
+                {move || shown.get(at.get()).cloned().unwrap_or_default()}
             </p>
             <div class="replay-steps">
-                <button type="button" class="button" aria-label="Previous step" disabled=move || at.get() == 0 on:click=on(move |_| at.update(|at| *at = at.saturating_sub(1)))>
+                <button type="button" class="button" aria-label="Previous step" disabled=move || at.get() == 0 on:click=move |_| at.update(|at| *at = at.saturating_sub(1))>
                     "←"
                 </button>
-                <ol>{each(dots)}</ol>
-                <button type="button" class="button primary" aria-label="Next step" disabled=move || at.get() == last on:click=on(move |_| at.update(|at| *at = (*at + 1).min(last)))>
+                <ol>{dots.collect_view()}</ol>
+                <button type="button" class="button primary" aria-label="Next step" disabled=move || at.get() == last on:click=move |_| at.update(|at| *at = (*at + 1).min(last))>
                     "→"
                 </button>
             </div>
             <div class="replay-actions">
                 {switch}
-                <button type="button" class="button replay-trace" title="Every message of this command, with its times" on:click=on(trace)>"Trace"</button>
-                <button type="button" class="button" title="Picture and captions on the full screen (F)" on:click=on(move |_| present(world))>
-                    {live_text(move || if world.playback.is_presented.get() { "Leave the presentation" } else { "Present" })}
+                <button type="button" class="button replay-trace" title="Every message of this command, with its times" on:click=trace>"Trace"</button>
+                <button type="button" class="button" title="Picture and captions on the full screen (F)" on:click=move |_| present(world)>
+                    {move || if world.playback.is_presented.get() { "Leave the presentation" } else { "Present" }}
                 </button>
-                <button type="button" class="button" on:click=on(move |_| close())>"Back to now"</button>
+                <button type="button" class="button" on:click=move |_| close()>"Back to now"</button>
             </div>
         </section>
     }

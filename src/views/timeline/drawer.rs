@@ -6,7 +6,6 @@ use crate::base::{
     dom,
     layout::{Tab, TabList},
     paint::{self, Node, Painter, button, el},
-    reactive::{Effect, RwSignal, each, live_text, on},
 };
 use crate::link::world_link::{Phase, TimelineFacet, clock_text, seconds_text};
 use crate::views::{diagram, story::TRACK};
@@ -59,16 +58,16 @@ pub fn Drawer(is_open: RwSignal<bool>) -> impl IntoView {
         <div class="drawer-head">
             <TabList label="The past" tabs=&LISTS chosen=Signal::derive(move || chosen.get()) choose=Callback::new(move |at| chosen.set(at)) />
             <label for="timeline-speed">"Speed"</label>
-            <select id="timeline-speed" on:change=on(choose)>{each((0..=speed::LAST).map(option))}</select>
+            <select id="timeline-speed" on:change=choose>{(0..=speed::LAST).map(option).collect_view()}</select>
         </div>
         <div
             class="drawer-list"
             role="tabpanel"
             tabindex="0"
-            id=live_text(move || LISTS[chosen.get()].0)
-            aria-label=live_text(move || LISTS[chosen.get()].1)
+            id=move || LISTS[chosen.get()].0
+            aria-label=move || LISTS[chosen.get()].1
             node_ref=list
-            on:click=on(press)
+            on:click=press
         ></div>
     }
 }

@@ -12,7 +12,6 @@ pub use drawer::Drawer;
 use crate::base::{
     dom,
     parts::{View, late},
-    reactive::{Effect, Memo, RwSignal, live_flag, live_text, live_view, on},
 };
 use crate::link::world_link::{History, Phase, TimelineFacet, clock_text, seconds_text};
 use leptos::prelude::*;
@@ -36,8 +35,8 @@ pub fn Timeline() -> impl IntoView {
         }
     });
     view! {
-        <div class="timeline" class:looks-back=live_flag(move || world.history.looked_at.get().is_some()) role="group" aria-label="Timeline">
-            {live_view(move || has_begun.get().then(|| late(View::Timeline)))}
+        <div class="timeline" class:looks-back=move || world.history.looked_at.get().is_some() role="group" aria-label="Timeline">
+            {move || has_begun.get().then(|| late(View::Timeline))}
         </div>
     }
 }
@@ -72,26 +71,26 @@ pub fn Bar() -> impl IntoView {
         }
     };
     view! {
-        <div class="timeline-bar" role="group" aria-label="Clock of the cluster" on:keydown=on(key)>
+        <div class="timeline-bar" role="group" aria-label="Clock of the cluster" on:keydown=key>
             <button
                 type="button"
                 class="icon-button timeline-play"
-                aria-label=live_text(toggle)
-                title=live_text(toggle)
-                disabled=live_flag(is_idle)
-                on:click=on(move |_| world.clock(if untrack(runs) { ClockControl::Pause } else { ClockControl::Play }))
+                aria-label=toggle
+                title=toggle
+                disabled=is_idle
+                on:click=move |_| world.clock(if untrack(runs) { ClockControl::Pause } else { ClockControl::Play })
             >
-                {icon(live_text(move || if runs() { "M5 3.5h3.5v13H5zM11.5 3.5H15v13h-3.5z" } else { "M5 3.5v13l11-6.5z" }))}
+                {icon(move || if runs() { "M5 3.5h3.5v13H5zM11.5 3.5H15v13h-3.5z" } else { "M5 3.5v13l11-6.5z" })}
             </button>
             <button
                 type="button"
                 class="icon-button"
                 aria-label="Step"
                 title="Step to the next message"
-                hidden=live_flag(move || !is_paused.get())
-                on:click=on(move |_| world.clock(ClockControl::Step))
+                hidden=move || !is_paused.get()
+                on:click=move |_| world.clock(ClockControl::Step)
             >
-                {icon(live_text(|| "M4 3.5v13l8-6.5zM13.5 3.5H16v13h-2.5z"))}
+                {icon(|| "M4 3.5v13l8-6.5zM13.5 3.5H16v13h-2.5z")}
             </button>
             <track::Track report />
             <Skip report />
@@ -100,18 +99,18 @@ pub fn Bar() -> impl IntoView {
                 class="icon-button timeline-clock"
                 id=CLOCK
                 title="Speed, events and messages"
-                aria-expanded=live_text(move || is_open.get().to_string())
-                disabled=live_flag(is_idle)
-                on:click=on(move |_| is_open.update(|is_open| *is_open = !*is_open))
+                aria-expanded=move || is_open.get().to_string()
+                disabled=is_idle
+                on:click=move |_| is_open.update(|is_open| *is_open = !*is_open)
             >
                 <span class="visually-hidden">"Clock "</span>
-                <span class="clock">{live_text(move || time.get())}</span>
-                <span class="timeline-pace">{live_text(move || pace.get())}</span>
+                <span class="clock">{move || time.get()}</span>
+                <span class="timeline-pace">{move || pace.get()}</span>
             </button>
             // The children of a button cannot have roles.
-            <span class="visually-hidden" role="timer" aria-label="Time in the cluster">{live_text(move || time.get())}</span>
+            <span class="visually-hidden" role="timer" aria-label="Time in the cluster">{move || time.get()}</span>
         </div>
-        {live_view(move || is_open.get().then(|| view! { <div class="timeline-drawer">{late(View::Drawer(is_open))}</div> }))}
+        {move || is_open.get().then(|| view! { <div class="timeline-drawer">{late(View::Drawer(is_open))}</div> })}
     }
 }
 
@@ -142,16 +141,16 @@ fn Skip(report: Memo<timeline::Timeline>) -> impl IntoView {
         world.timeline(TimelineRequest::Skip(SKIP_LIMIT));
     };
     view! {
-        <button type="button" class="button small timeline-skip" aria-label="Skip ahead" title="Skip ahead to the next event" disabled=live_flag(move || world.phase.get() != Phase::Ready) on:click=on(skip)>
+        <button type="button" class="button small timeline-skip" aria-label="Skip ahead" title="Skip ahead to the next event" disabled=move || world.phase.get() != Phase::Ready on:click=skip>
             <span>"Skip ahead"</span>
-            {icon(live_text(|| "M2 4.5v11l8-5.5zM10 4.5v11l8-5.5z"))}
+            {icon(|| "M2 4.5v11l8-5.5zM10 4.5v11l8-5.5z")}
         </button>
-        <p class=live_text(move || if is_in_vain.get() { "timeline-note" } else { "visually-hidden" }) aria-live="polite">
-            {live_text(move || found.get())}
+        <p class=move || if is_in_vain.get() { "timeline-note" } else { "visually-hidden" } aria-live="polite">
+            {move || found.get()}
         </p>
     }
 }
 
-fn icon(path: Box<dyn FnMut() -> String + Send>) -> AnyView {
+fn icon(path: impl Fn() -> &'static str + Send + 'static) -> AnyView {
     view! { <svg viewBox="0 0 20 20" width="16" height="16" aria-hidden="true"><path d=path fill="currentColor" /></svg> }.into_any()
 }

@@ -4,7 +4,6 @@ use super::{axis::Axis, picture, words};
 use crate::base::{
     dom,
     paint::{self, Painter},
-    reactive::{Effect, Memo, RwSignal, live_flag, live_text, on},
 };
 use crate::link::world_link::{TimelineFacet, seconds_text};
 use crate::views::story::TRACK;
@@ -124,13 +123,13 @@ pub fn Track(report: Memo<Timeline>) -> impl IntoView {
                 role="slider"
                 tabindex="0"
                 aria-label="Moment"
-                aria-valuenow=live_text(move || value.get().to_string())
-                aria-valuetext=live_text(move || said.get())
+                aria-valuenow=move || value.get().to_string()
+                aria-valuetext=move || said.get()
                 node_ref=slider
-                on:pointerdown=on(drag)
-                on:pointermove=on(drag)
-                on:pointercancel=on(move |_| world.look_at(None))
-                on:keydown=on(key)
+                on:pointerdown=drag
+                on:pointermove=drag
+                on:pointercancel=move |_| world.look_at(None)
+                on:keydown=key
             >
                 <svg aria-hidden="true" node_ref=line></svg>
             </div>
@@ -139,15 +138,15 @@ pub fn Track(report: Memo<Timeline>) -> impl IntoView {
                 role="group"
                 aria-label="Marks"
                 node_ref=labels
-                on:click=on(move |event: MouseEvent| press(&event))
-                on:keydown=on(move |event: KeyboardEvent| if matches!(event.key().as_str(), "Enter" | " ") { press(&event) })
+                on:click=move |event: MouseEvent| press(&event)
+                on:keydown=move |event: KeyboardEvent| if matches!(event.key().as_str(), "Enter" | " ") { press(&event) }
             ></svg>
         </div>
-        <div class="timeline-past" role="group" aria-label="Earlier moment" hidden=live_flag(move || cursor.get().is_none())>
-            <p>{live_text(move || said.get())}</p>
-            <button type="button" class="button small" hidden=live_flag(move || command.get().is_none()) on:click=on(move |_| follow())>"Follow"</button>
-            <button type="button" class="button small" title="What came later is put aside, and you can bring it back" on:click=on(resume)>"Continue from here"</button>
-            <button type="button" class="button small primary" on:click=on(move |_| back_to_now(world))>"Back to now"</button>
+        <div class="timeline-past" role="group" aria-label="Earlier moment" hidden=move || cursor.get().is_none()>
+            <p>{move || said.get()}</p>
+            <button type="button" class="button small" hidden=move || command.get().is_none() on:click=move |_| follow()>"Follow"</button>
+            <button type="button" class="button small" title="What came later is put aside, and you can bring it back" on:click=resume>"Continue from here"</button>
+            <button type="button" class="button small primary" on:click=move |_| back_to_now(world)>"Back to now"</button>
         </div>
     }
 }

@@ -8,7 +8,7 @@ use anyhow::Result;
 type Floors = [(&'static str, &'static str)];
 
 const SITE: &Floors = &[
-    ("base", "reactive dom inbox paint fetch route router component inside layout screen_output parts"),
+    ("base", "dom inbox paint fetch route router component inside layout screen_output parts"),
     ("link", "session store theme progress note catalog world_link opening embed"),
     ("views", "help console diagram objects etcd_page etcd_view files story panel timeline insides breakage"),
     ("views", "new_cluster share report"),

@@ -7,6 +7,7 @@ mod steps;
 use super::Page;
 use crate::base::dom;
 use crate::base::paint::{self, Node, Painter, el};
+use leptos::prelude::*;
 use page::reading::{Outage, Repair, Trouble, outages};
 use predict::Prediction;
 use protocol::Frame;

@@ -4,6 +4,7 @@ use super::{Card, View, explanation, sentence};
 use crate::base::paint::{button, el};
 use crate::base::{dom, layout::Layout, route::Route, router::Router};
 use crate::link::{embed, note, world_link::ReadingFacet};
+use leptos::prelude::*;
 use lesson::step::from_attribute;
 use page::reading::{Outage, Progress, Request, StepState, Steps};
 use protocol::Frame;

@@ -5,7 +5,6 @@ use super::link::DeskLink;
 use crate::base::{
     layout::{Layout, Pane, Purpose},
     parts::{Dialog, Parts},
-    reactive::{Effect, RwSignal, each, live_flag, live_option, live_text, live_view, on},
     route::Route,
 };
 use crate::link::world_link::PracticeFacet;
@@ -22,8 +21,8 @@ pub fn Bar() -> impl IntoView {
     let is_scoring = link.select(|desk| matches!(desk.scorer(), Scorer::Claiming | Scorer::ThisTab));
     let is_retry = link.select(|desk| desk.open_session().and_then(Assignment::from_retry_session).is_some());
 
-    let either = move |retried: &'static str, scored| live_text(move || if is_retry.get() { retried } else { scored });
-    live_view(move || match (is_sitting.get(), is_scoring.get()) {
+    let either = move |retried: &'static str, scored| move || if is_retry.get() { retried } else { scored };
+    move || match (is_sitting.get(), is_scoring.get()) {
         (true, _) => view! { <Running /> }.into_any(),
         (false, true) => ().into_any(),
         (false, false) => view! {
@@ -34,14 +33,14 @@ pub fn Bar() -> impl IntoView {
                     {either(", without a clock or a score.", ". Changes no longer affect its score.")}
                 </p>
                 <div class="actions">
-                    <button type="button" class="button small" on:click=on(move |_| link.send(Event::Leave))>
+                    <button type="button" class="button small" on:click=move |_| link.send(Event::Leave)>
                         "Leave the task"
                     </button>
                 </div>
             </section>
         }
         .into_any(),
-    })
+    }
 }
 
 /// Keeps the diagram and the other views of the cluster closed. `style/exam.css` hides the ways to them.
@@ -96,21 +95,21 @@ fn Running() -> impl IntoView {
         <section class="exam-top" aria-label="Mock exam">
             <p>
                 <strong>{name}</strong>
-                <span role="timer" aria-label="Time left" class="exam-clock" class:short=live_flag(move || left.get() <= SHORT)>
-                    {live_text(move || clock(left.get()))}
+                <span role="timer" aria-label="Time left" class="exam-clock" class:short=move || left.get() <= SHORT>
+                    {move || clock(left.get())}
                 </span>
             </p>
-            <ol aria-label="Tasks">{each((0..count).map(|at| task(link, at)))}</ol>
+            <ol aria-label="Tasks">{(0..count).map(|at| task(link, at)).collect_view()}</ol>
             <div class="actions">
-                <span role="status" class="quiet">{live_text(warning)}</span>
-                <a class="button small" hidden=live_flag(move || asking.get()) href=live_text(move || link.router.href(&notes.get()))>"Notes"</a>
-                <button type="button" class="button small" hidden=live_flag(move || asking.get()) on:click=on(move |_| parts.dialog.set(Some(Dialog::Search)))>
+                <span role="status" class="quiet">{warning}</span>
+                <a class="button small" hidden=move || asking.get() href=move || link.router.href(&notes.get())>"Notes"</a>
+                <button type="button" class="button small" hidden=move || asking.get() on:click=move |_| parts.dialog.set(Some(Dialog::Search))>
                     "Search"
                 </button>
-                <button type="button" class="button small" class:danger=live_flag(move || asking.get()) on:click=on(end)>
-                    {live_text(move || if asking.get() { "Yes, end the exam" } else { "End the exam" })}
+                <button type="button" class="button small" class:danger=move || asking.get() on:click=end>
+                    {move || if asking.get() { "Yes, end the exam" } else { "End the exam" }}
                 </button>
-                <button type="button" class="button small" hidden=live_flag(move || !asking.get()) on:click=on(move |_| asking.set(false))>
+                <button type="button" class="button small" hidden=move || !asking.get() on:click=move |_| asking.set(false)>
                     "Go on"
                 </button>
             </div>
@@ -129,11 +128,11 @@ fn task(link: DeskLink, at: usize) -> AnyView {
         <li>
             <a
                 href=link.router.href(&Route::Exam)
-                class:flagged=live_flag(move || state.get().1)
-                class:opened=live_flag(move || state.get().2)
-                aria-current=live_option(move || state.get().0.then_some("page"))
-                aria-label=live_text(move || format!("Task {}{}", at + 1, if state.get().1 { ", flagged" } else { "" }))
-                on:click=on(move |_| link.send(Event::TurnTo(at)))
+                class:flagged=move || state.get().1
+                class:opened=move || state.get().2
+                aria-current=move || state.get().0.then_some("page")
+                aria-label=move || format!("Task {}{}", at + 1, if state.get().1 { ", flagged" } else { "" })
+                on:click=move |_| link.send(Event::TurnTo(at))
             >
                 {(at + 1).to_string()}
             </a>

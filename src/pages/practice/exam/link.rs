@@ -1,19 +1,14 @@
 //! Gives [`page::exam::Desk`] its events, and carries out its effects.
 
 use super::now;
-use crate::base::{
-    dom, fetch,
-    reactive::{self, Memo, RwSignal},
-    route::Route,
-    router::Router,
-};
+use crate::base::{dom, fetch, route::Route, router::Router};
 use crate::link::store::locks::{self, Claim, Lock};
 use crate::link::{
     store::{self, Entry, Origin},
     world_link::PracticeFacet,
 };
 use crate::pages::practice::cluster;
-use leptos::prelude::{Owner, expect_context, untrack};
+use leptos::prelude::*;
 use lesson::exam::Pool;
 use page::exam::{Context, Desk, Effect, Event};
 use page::exercise::Snapshot;
@@ -66,7 +61,7 @@ impl DeskLink {
         cluster::follow(world, changed, move |verdict| link.send(Event::Judged(verdict)));
         store::watch(changed);
 
-        reactive::Effect::new(move |_| {
+        leptos::prelude::Effect::new(move |_| {
             world.clock.track();
             if link.peek(Desk::is_judging) {
                 untrack(changed);

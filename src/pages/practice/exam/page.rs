@@ -5,7 +5,6 @@ use super::{PASS, result::Results, retry, scoring::Scoring, start::Start, troubl
 use crate::base::{
     dom,
     layout::{Layout, Purpose},
-    reactive::{Effect, RwSignal, live_flag, live_text, live_view, on},
 };
 use crate::link::catalog::Loaded;
 use crate::views::console::type_on_after_click;
@@ -44,22 +43,22 @@ pub fn Page() -> impl IntoView {
     });
     // Drawing the rules again would discard the choices and the error of `Start`.
     let pool = move || if stage.get() == Stage::Rules { Loaded::Loading } else { pool.get() };
-    let shown = move || {
-        match (stage.get(), pool()) {
+    let shown = move || match (stage.get(), pool()) {
         (Stage::Rules, _) => rules(),
         (_, Loaded::Loading) => view! { <p role="status">"The tasks are loading."</p> }.into_any(),
         (_, Loaded::Failed(reason)) => view! {
             <p role="alert">{reason}</p>
-            <p><button type="button" class="button" on:click=on(move |_| link.send(Event::Shown))>"Try again"</button></p>
+            <p><button type="button" class="button" on:click=move |_| link.send(Event::Shown)>"Try again"</button></p>
         }
         .into_any(),
-        (Stage::Task { began_at, at }, Loaded::Here(pool)) => untrack(|| task(link, &link.pool_of_exam(began_at).unwrap_or(pool), began_at, at)),
+        (Stage::Task { began_at, at }, Loaded::Here(pool)) => {
+            untrack(|| task(link, &link.pool_of_exam(began_at).unwrap_or(pool), began_at, at))
+        }
         (Stage::Retry(assignment), Loaded::Here(pool)) => untrack(|| retry::view(link, &pool, assignment)),
         (Stage::Scoring, Loaded::Here(_)) => view! { <Scoring /> }.into_any(),
         (Stage::Results, Loaded::Here(pool)) => view! { <Results pool=pool /> }.into_any(),
-    }
     };
-    view! { <div class="note exam-page" class:without-task=live_flag(move || !has_task.get())>{live_view(shown)}</div> }
+    view! { <div class="note exam-page" class:without-task=move || !has_task.get()>{shown}</div> }
 }
 
 fn rules() -> AnyView {
@@ -101,8 +100,8 @@ pub fn wording(task: &Task, seed: u64) -> AnyView {
     let text = text.replace("</code>", "</code></button>");
     let said = RwSignal::new("Click a name to copy it.".to_owned());
     view! {
-        <div class="prose exam-task" inner_html=text on:click=on(move |event: MouseEvent| copy(&event, said))></div>
-        <p class="quiet exam-said" role="status">{live_text(move || said.get())}</p>
+        <div class="prose exam-task" inner_html=text on:click=move |event: MouseEvent| copy(&event, said)></div>
+        <p class="quiet exam-said" role="status">{move || said.get()}</p>
     }
     .into_any()
 }
@@ -141,14 +140,14 @@ fn task(link: DeskLink, pool: &Pool, began_at: u64, at: usize) -> AnyView {
     let is_waiting = link.select(|desk| desk.running().is_some_and(|exam| exam.is_waiting()));
 
     let turn = move |words: &'static str, to: Option<usize>| {
-        let turn = move |to| on(move |_: MouseEvent| link.send(Event::TurnTo(to)));
+        let turn = move |to| move |_: MouseEvent| link.send(Event::TurnTo(to));
         to.map(|to| view! { <button type="button" class="button" on:click=turn(to)>{words}</button> })
     };
     view! {
         <header class="exam-task-head">
             <h1 id="exam-title" tabindex="-1">{format!("Task {} of {count}", at + 1)}</h1>
             <span class="quiet">{format!("Weight: {share} %")}</span>
-            <button type="button" class="button small exam-flag" aria-pressed=live_text(move || is_flagged.get().to_string()) on:click=on(move |_| link.send(Event::ToggleFlag))>
+            <button type="button" class="button small exam-flag" aria-pressed=move || is_flagged.get().to_string() on:click=move |_| link.send(Event::ToggleFlag)>
                 "Flag"
             </button>
         </header>
@@ -156,12 +155,12 @@ fn task(link: DeskLink, pool: &Pool, began_at: u64, at: usize) -> AnyView {
         <div class="actions">
             {turn("Previous task", at.checked_sub(1))}
             {turn("Next task", Some(at + 1).filter(|next| *next < count))}
-            <button type="button" class="button primary" hidden=live_flag(move || is_open.get()) on:click=on(move |_| link.send(Event::OpenTask { began_at, at }))>
+            <button type="button" class="button primary" hidden=move || is_open.get() on:click=move |_| link.send(Event::OpenTask { began_at, at })>
                 "Open the task's cluster"
             </button>
         </div>
         {help()}
-        <p class="quiet" hidden=live_flag(move || !is_waiting.get())>"The clock starts when the console is ready."</p>
+        <p class="quiet" hidden=move || !is_waiting.get()>"The clock starts when the console is ready."</p>
     }
     .into_any()
 }

@@ -5,7 +5,6 @@ use super::{PASS, retry, start::Start};
 use crate::base::{
     dom,
     layout::{Layout, Pane},
-    reactive::{RwSignal, each, live_flag, live_text, live_view, on},
     route::Route,
 };
 use crate::link::catalog::Catalog;
@@ -31,16 +30,16 @@ pub fn Results(pool: Arc<Pool>) -> impl IntoView {
         let words = format!("{}, {} tasks, {day}", exam.name, exam.sheets.len());
         let show = move |_| shown.set(at);
         let name = view! {
-            <button type="button" class="button small" aria-pressed=live_text(move || (shown.get() == at).to_string()) on:click=on(show)>
+            <button type="button" class="button small" aria-pressed=move || (shown.get() == at).to_string() on:click=show>
                 {words}
             </button>
         };
         bar(name.into_any(), score(exam.sheets.iter()))
     };
-    let rows = each(exams.iter().enumerate().rev().map(row));
+    let rows = exams.iter().enumerate().rev().map(row).collect_view();
     let earlier = (exams.len() > 1).then(|| view! { <h2>"All your results"</h2> <ul class="exam-bars">{rows}</ul> });
     view! {
-        {live_view(move || exams.get(shown.get()).map(|exam| untrack(|| outcome(link, link.pool_of_exam(exam.began_at).as_ref().unwrap_or(&pool), exam))))}
+        {move || exams.get(shown.get()).map(|exam| untrack(|| outcome(link, link.pool_of_exam(exam.began_at).as_ref().unwrap_or(&pool), exam)))}
         {earlier}
         <h2>"Another exam"</h2>
         <Start />
@@ -73,24 +72,24 @@ fn outcome(link: DeskLink, pool: &Pool, exam: &Exam) -> AnyView {
         <h1 id="exam-title" tabindex="-1">{format!("Mock {} exam: {total} %", exam.name)}</h1>
         <p class="summary">{format!("{verdict} The real exam requires {PASS} %. You solved {solved} of {count} tasks completely, in {time}.")}</p>
         <h2>"Domains"</h2>
-        <ul class="exam-bars">{each(domains)}</ul>
+        <ul class="exam-bars">{domains.collect_view()}</ul>
         {advice(link, pool, exam)}
         <h2>"Tasks"</h2>
         <p class="quiet">"Open the cluster of a task to see your commands again, now with tips on their mistakes."</p>
-        <ol class="exam-sheets">{each((0..count).filter_map(|at| sheet(link, pool, exam, at)))}</ol>
+        <ol class="exam-sheets">{(0..count).filter_map(|at| sheet(link, pool, exam, at)).collect_view()}</ol>
     }
     .into_any()
 }
 
 /// Each goal, with the reason if it was missed.
-fn goals(task: &Task, seed: u64, misses: &[Option<String>]) -> Vec<AnyView> {
+fn goals(task: &Task, seed: u64, misses: &[Option<String>]) -> impl IntoView + use<> {
     let values = task.values(seed);
-    each(task.goals.iter().enumerate().map(|(at, goal)| {
+    task.goals.iter().enumerate().map(|(at, goal)| {
         let is_reached = misses.get(at) == Some(&None);
         let (mark, name) = if is_reached { ("✓", "Reached") } else { ("✗", "Missed") };
         let reason = misses.get(at).cloned().flatten().map(|reason| view! { <span class="exam-reason">{reason}</span> });
         view! { <li class:missed=!is_reached><span role="img" aria-label=name>{mark}</span> <p>{values.fill(goal)} {reason}</p></li> }
-    }))
+    }).collect_view()
 }
 
 /// Checks the open cluster of a task again, for practice.
@@ -109,9 +108,9 @@ pub fn check_again(link: DeskLink, task: Task, assignment: Assignment) -> AnyVie
         }
     };
     view! {
-        <div class="exam-again" hidden=live_flag(move || practice.with(Option::is_none))>
-            <button type="button" class="button small" on:click=on(check)>"Check it as it is now"</button>
-            <div role="status">{live_view(said)}</div>
+        <div class="exam-again" hidden=move || practice.with(Option::is_none)>
+            <button type="button" class="button small" on:click=check>"Check it as it is now"</button>
+            <div role="status">{said}</div>
         </div>
     }
     .into_any()
@@ -163,7 +162,7 @@ fn sheet(link: DeskLink, pool: &Pool, exam: &Exam, at: usize) -> Option<AnyView>
                 <div class="prose" inner_html=task.wording(sheet.seed)></div>
                 <ul class="exam-goals">{goals(task, sheet.seed, sheet.misses.as_deref().unwrap_or_default())}</ul>
                 <div class="actions">
-                    <button type="button" class="button small" on:click=on(open)>{words}</button>
+                    <button type="button" class="button small" on:click=open>{words}</button>
                     {can_retry.then(|| retry::button(link, assignment.clone()))}
                 </div>
                 {check_again(link, task.clone(), assignment)}
@@ -180,10 +179,10 @@ fn advice(link: DeskLink, pool: &Pool, exam: &Exam) -> Option<AnyView> {
     let lost = page::exam::advice(pool, exam);
     let item = |Advice { note, percent_to_gain }: &Advice<'_>| {
         let (slug, href) = ((*note).to_owned(), link.router.href(&Route::Note((*note).to_owned())));
-        let title = live_text(move || catalog.title(&slug).unwrap_or_else(|| slug.clone()));
+        let title = move || catalog.title(&slug).unwrap_or_else(|| slug.clone());
         view! { <li><a href=href>{title}</a> {format!(": {percent_to_gain} % to gain")}</li> }
     };
-    let items = each(lost.iter().take(ADVICE_MAX).map(item));
+    let items = lost.iter().take(ADVICE_MAX).map(item).collect_view();
     let view = view! {
         <h2>"What to practice next"</h2>
         <div class="prose"><p>"Read these notes, and solve the labs that they link to."</p> <ol>{items}</ol></div>

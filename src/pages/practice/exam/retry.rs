@@ -3,7 +3,7 @@
 use super::link::DeskLink;
 use super::page::{GONE, help, take_focus, wording};
 use super::result;
-use crate::base::{dom, reactive::on};
+use crate::base::dom;
 use leptos::prelude::*;
 use lesson::exam::Pool;
 use page::exam::{Assignment, Event};
@@ -11,7 +11,7 @@ use page::exam::{Assignment, Event};
 /// The button that opens a new cluster for a task, with other values.
 pub fn button(link: DeskLink, assignment: Assignment) -> AnyView {
     let retry = move |_| link.send(Event::Retry { assignment: assignment.clone(), random: dom::random_seed() });
-    view! { <button type="button" class="button small" on:click=on(retry)>"Retry with new values"</button> }.into_any()
+    view! { <button type="button" class="button small" on:click=retry>"Retry with new values"</button> }.into_any()
 }
 
 pub fn view(link: DeskLink, pool: &Pool, assignment: Assignment) -> AnyView {

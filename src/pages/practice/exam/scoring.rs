@@ -1,7 +1,6 @@
 //! The page while an exam is being scored.
 
 use super::link::DeskLink;
-use crate::base::reactive::{live_flag, live_text, on};
 use leptos::prelude::*;
 use page::exam::{Desk, Event, Scorer};
 
@@ -15,18 +14,18 @@ pub fn Scoring() -> impl IntoView {
         <h1 class="exam-scoring">"Your exam is being scored"</h1>
         <p class="summary">"Each cluster runs on for a minute of its time, and is then checked as you left it."</p>
         <div class="exam-meter" aria-hidden="true">
-            <span style:width=live_text(move || progress.with(|(at, count)| format!("{}%", at * 100 / count)))></span>
+            <span style:width=move || progress.with(|(at, count)| format!("{}%", at * 100 / count))></span>
         </div>
-        <p role="status">{live_text(move || progress.with(|(at, count)| format!("Task {} of {count}", at + 1)))}</p>
-        <div class="actions" hidden=live_flag(move || !matches!(scorer.get(), Scorer::Nobody | Scorer::Interrupted))>
-            <button type="button" class="button primary" on:click=on(move |_| link.send(Event::ScoreHere))>"Continue scoring"</button>
-            <button type="button" class="button" hidden=live_flag(move || scorer.get() != Scorer::Interrupted) on:click=on(move |_| link.send(Event::SkipTask))>
+        <p role="status">{move || progress.with(|(at, count)| format!("Task {} of {count}", at + 1))}</p>
+        <div class="actions" hidden=move || !matches!(scorer.get(), Scorer::Nobody | Scorer::Interrupted)>
+            <button type="button" class="button primary" on:click=move |_| link.send(Event::ScoreHere)>"Continue scoring"</button>
+            <button type="button" class="button" hidden=move || scorer.get() != Scorer::Interrupted on:click=move |_| link.send(Event::SkipTask)>
                 "Count this task as missed"
             </button>
         </div>
-        <p hidden=live_flag(move || scorer.get() != Scorer::OtherTab)>
+        <p hidden=move || scorer.get() != Scorer::OtherTab>
             "Another tab is scoring it. "
-            <button type="button" class="button" on:click=on(move |_| link.send(Event::ScoreHere))>"Score it here"</button>
+            <button type="button" class="button" on:click=move |_| link.send(Event::ScoreHere)>"Score it here"</button>
         </p>
     }
 }

@@ -2,10 +2,7 @@
 
 use super::link::DeskLink;
 use super::{of_labs, trouble_text};
-use crate::base::{
-    dom::random_seed,
-    reactive::{RwSignal, each, live_text, live_view, on},
-};
+use crate::base::dom::random_seed;
 use leptos::prelude::*;
 use page::exam::{Choice, Event};
 
@@ -17,11 +14,11 @@ const LENGTHS: [u32; 3] = [30, 60, REAL_LENGTH];
 #[component]
 pub fn EarlierExam() -> impl IntoView {
     let is_kept = RwSignal::new(of_labs::exists());
-    live_view(move || {
+    move || {
         is_kept
             .get()
             .then(|| view! { <section class="exam" aria-label="Mock exam"><of_labs::Offer is_kept /></section> })
-    })
+    }
 }
 
 /// The choices and the button.
@@ -48,20 +45,20 @@ pub fn Start() -> impl IntoView {
     };
     view! {
         <div class="actions exam-start">
-            <select aria-label="Exam to practise" on:change=on(choose_name)>
+            <select aria-label="Exam to practise" on:change=choose_name>
                 <option>"CKA"</option>
                 <option>"CKAD"</option>
             </select>
-            <select aria-label="Length of the exam" on:change=on(choose_minutes)>
-                {each(LENGTHS.map(length))}
+            <select aria-label="Length of the exam" on:change=choose_minutes>
+                {LENGTHS.map(length).collect_view()}
             </select>
-            <select aria-label="Level of the exam" on:change=on(choose_level)>
+            <select aria-label="Level of the exam" on:change=choose_level>
                 <option>"Normal"</option>
                 <option>"Hard"</option>
             </select>
-            <button type="button" class="button primary" on:click=on(start)>"Start the exam"</button>
-            <span class="quiet">{live_text(tasks)}</span>
+            <button type="button" class="button primary" on:click=start>"Start the exam"</button>
+            <span class="quiet">{tasks}</span>
         </div>
-        <p role="status">{live_text(move || trouble.get())}</p>
+        <p role="status">{move || trouble.get()}</p>
     }
 }

@@ -3,7 +3,6 @@
 use super::{LEVELS, debrief, href, link::CaseLink, record::date};
 use crate::base::{
     layout::{Invitation, Layout, Pane, Purpose},
-    reactive::{Effect, Memo, live_flag, live_text, live_view, on},
     route::Route,
     router::Router,
 };
@@ -61,9 +60,9 @@ pub fn view(incident: Incident, stock: Arc<Stock>) -> AnyView {
             <div class="prose" inner_html=goal></div>
         </section>
         {controls(link)}
-        {live_view(after)}
+        {after}
         <details class="solution" open><summary>"Runbook"</summary><Body html=runbook class="prose" /></details>
-        {live_view(move || (is_open.get() && stage.get() == Stage::Repairing).then(|| untrack(|| help(hint_section.clone(), link))))}
+        {move || (is_open.get() && stage.get() == Stage::Repairing).then(|| untrack(|| help(hint_section.clone(), link)))}
         <p class="quiet incident-link">"To share this incident, copy the link " <a href=href(router, &ticket)>{ticket.to_string()}</a> "."</p>
     }
     .into_any()
@@ -75,9 +74,9 @@ fn clock(link: CaseLink) -> AnyView {
     let is_repaired = link.select(Case::is_repaired);
     let time = move || outage.get().map(|seconds| seconds_text(u64::from(seconds) * 1_000_000)).unwrap_or_default();
     view! {
-        <p class="incident-clock" class:is-over=live_flag(move || is_repaired.get()) role="timer" hidden=live_flag(move || outage.get().is_none())>
-            {live_text(move || if is_repaired.get() { "Outage ended after " } else { "Outage " })}
-            <strong>{live_text(time)}</strong>
+        <p class="incident-clock" class:is-over=move || is_repaired.get() role="timer" hidden=move || outage.get().is_none()>
+            {move || if is_repaired.get() { "Outage ended after " } else { "Outage " }}
+            <strong>{time}</strong>
         </p>
     }
     .into_any()
@@ -127,27 +126,27 @@ fn controls(link: CaseLink) -> AnyView {
 
     // Disabling a button would lose the focus.
     view! {
-        <section class="lab-controls" class:is-waiting=live_flag(is_closed) aria-label="Your work">
-            <p role="status" class=live_text(move || line.get().0)>{live_text(move || line.get().1)}</p>
+        <section class="lab-controls" class:is-waiting=is_closed aria-label="Your work">
+            <p role="status" class=move || line.get().0>{move || line.get().1}</p>
             <div class="actions">
                 <button
                     type="button"
                     class="button primary"
-                    hidden=live_flag(is_closed)
-                    aria-disabled=live_text(move || (status.get() != Status::Ready).to_string())
-                    on:click=on(move |_| link.send(Event::Check))
+                    hidden=is_closed
+                    aria-disabled=move || (status.get() != Status::Ready).to_string()
+                    on:click=move |_| link.send(Event::Check)
                 >
                     "Check"
                 </button>
                 <button
                     type="button"
-                    class=live_text(move || if is_closed() { "button primary" } else { "button" })
-                    aria-disabled=live_text(move || (status.get() == Status::Preparing).to_string())
-                    on:click=on(move |_| link.send(Event::Start))
+                    class=move || if is_closed() { "button primary" } else { "button" }
+                    aria-disabled=move || (status.get() == Status::Preparing).to_string()
+                    on:click=move |_| link.send(Event::Start)
                 >
-                    {live_text(move || if is_closed() { "Take the incident" } else { "Start over" })}
+                    {move || if is_closed() { "Take the incident" } else { "Start over" }}
                 </button>
-                <button type="button" class="button" hidden=live_flag(is_closed) on:click=on(move |_| link.send(Event::Leave))>
+                <button type="button" class="button" hidden=is_closed on:click=move |_| link.send(Event::Leave)>
                     "Leave the incident"
                 </button>
             </div>
@@ -168,8 +167,8 @@ fn help(hint_section: String, link: CaseLink) -> AnyView {
     view! {
         <Body html=hint_section class="lab-part" />
         <div class="actions incident-help">
-            <button type="button" class="button" on:click=on(move |_| layout.reveal(Pane::Cluster))>"Show the diagram"</button>
-            <button type="button" class="button" on:click=on(move |_| link.send(Event::GiveUp))>"Show the solution"</button>
+            <button type="button" class="button" on:click=move |_| layout.reveal(Pane::Cluster)>"Show the diagram"</button>
+            <button type="button" class="button" on:click=move |_| link.send(Event::GiveUp)>"Show the solution"</button>
         </div>
     }
     .into_any()

@@ -2,12 +2,7 @@
 
 use super::record::{date, result_text};
 use super::{href, link::CaseLink};
-use crate::base::{
-    dom,
-    reactive::{each, live_text, live_view, on},
-    route::Route,
-    router::Router,
-};
+use crate::base::{dom, route::Route, router::Router};
 use crate::link::{catalog::Catalog, store};
 use crate::pages::{learning::count, notes::Body};
 use leptos::prelude::*;
@@ -35,7 +30,7 @@ fn question(incident: &Incident, link: CaseLink) -> AnyView {
     let choice = |(choice, (title, _)): (usize, &(String, bool))| {
         let choose = move |event| link.send(Event::Select { choice, is_selected: event_target_checked(&event) });
         let kind = if count == 1 { "radio" } else { "checkbox" };
-        view! { <label><input type=kind name="cause" on:change=on(choose) /><span>{title.clone()}</span></label> }
+        view! { <label><input type=kind name="cause" on:change=choose /><span>{title.clone()}</span></label> }
     };
     let ask = if count == 1 { "What was the cause?".to_owned() } else { format!("What were the {count} causes?") };
     let has_wrong_count = link.select(Case::has_wrong_count);
@@ -43,9 +38,9 @@ fn question(incident: &Incident, link: CaseLink) -> AnyView {
     view! {
         <fieldset class="incident-question">
             <legend>{ask}</legend>
-            {each(incident.choices.iter().enumerate().map(choice))}
-            <div class="actions"><button type="button" class="button primary" on:click=on(name)>"Name the cause"</button></div>
-            <p role="status">{live_text(move || if has_wrong_count.get() { format!("Select exactly {count}.") } else { String::new() })}</p>
+            {incident.choices.iter().enumerate().map(choice).collect_view()}
+            <div class="actions"><button type="button" class="button primary" on:click=name>"Name the cause"</button></div>
+            <p role="status">{move || if has_wrong_count.get() { format!("Select exactly {count}.") } else { String::new() }}</p>
         </fieldset>
     }
     .into_any()
@@ -76,9 +71,9 @@ fn report(incident: &Incident, stock: &Stock, link: CaseLink, title: &'static st
             {(!words.is_empty()).then(|| view! { <p>{words}</p> })}
             {result(&record, ticket, router)}
             <h3>"What was wrong"</h3>
-            {each(incident.faults.iter().map(fault))}
+            {incident.faults.iter().map(fault).collect_view()}
             {(!harmless.is_empty()).then(|| view! { <h3>"What did not matter"</h3><div class="prose" inner_html=harmless></div> })}
-            {live_view(move || link.postmortem.get().map(postmortem))}
+            {move || link.postmortem.get().map(postmortem)}
             <div class="incident-paths">
                 <div><h3>"Your commands"</h3><div inner_html=yours></div></div>
                 <div class="solution"><h3>"A short repair"</h3><Body html=repair class="lab-part" /></div>
@@ -114,18 +109,18 @@ fn postmortem(Postmortem { causes, side_effects, .. }: Postmortem) -> AnyView {
         view! { <li>{text}{command.map(|command| view! { <code>{command}</code> })}</li> }
     };
     let chain = |Cause { why, .. }| {
-        view! { <h4>{why.question}</h4><ol>{each(why.steps.into_iter().map(|step| item(step.text, step.command)))}</ol> }
+        view! { <h4>{why.question}</h4><ol>{why.steps.into_iter().map(|step| item(step.text, step.command)).collect_view()}</ol> }
     };
     let effect = |SideEffect { finding, is_reckless }| {
         item(finding.text + if is_reckless { " That is reckless." } else { "" }, finding.command)
     };
     let effects = match side_effects.is_empty() {
         true => view! { <p class="quiet">"Kubarium has found nothing."</p> }.into_any(),
-        false => view! { <ul>{each(side_effects.into_iter().map(effect))}</ul> }.into_any(),
+        false => view! { <ul>{side_effects.into_iter().map(effect).collect_view()}</ul> }.into_any(),
     };
     view! {
         <h3>"The chain of causes"</h3>
-        {each(causes.into_iter().map(chain))}
+        {causes.into_iter().map(chain).collect_view()}
         <h3>"What you opened or removed"</h3>
         {effects}
     }

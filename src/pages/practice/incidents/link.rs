@@ -1,17 +1,13 @@
 //! Gives [`page::incident::Case`] its events, and carries out its effects.
 
-use crate::base::{
-    dom,
-    layout::Layout,
-    reactive::{self, Memo, RwSignal},
-};
+use crate::base::{dom, layout::Layout};
 use crate::link::{
     store::{self, Entry, Origin},
     world_link::PracticeFacet,
 };
 use crate::pages::practice::cluster;
 use crate::views::console::type_on_after_click;
-use leptos::prelude::{expect_context, untrack};
+use leptos::prelude::*;
 use lesson::incident::{Incident, Stock};
 use page::cluster::Need;
 use page::incident::{Case, Effect, Event, Record, typed_commands};
@@ -41,7 +37,7 @@ impl CaseLink {
             move || link.send(Event::ClusterChanged),
             move |verdict| link.send(Event::Judged(verdict)),
         );
-        reactive::Effect::new(move |_| {
+        leptos::prelude::Effect::new(move |_| {
             if let Some(Postmortem { began, .. }) = postmortem.get() {
                 untrack(|| link.send(Event::OutageBegan(began)));
             }

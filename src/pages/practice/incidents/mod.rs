@@ -8,12 +8,7 @@ mod link;
 mod offer;
 mod record;
 
-use crate::base::{
-    fetch,
-    layout::Layout,
-    reactive::{Effect, Memo, RwSignal, live_view, on},
-    router::Router,
-};
+use crate::base::{fetch, layout::Layout, router::Router};
 use crate::link::{catalog::Loaded, world_link::PracticeFacet};
 use leptos::prelude::*;
 use lesson::incident::{Stock, Ticket};
@@ -77,7 +72,7 @@ pub fn Page() -> impl IntoView {
         Loaded::Failed(reason) => view! {
             <h1>"Incidents"</h1>
             <p role="alert">{format!("The incidents could not be loaded: {reason}.")}</p>
-            <p><button type="button" class="button" on:click=on(move |_| load())>"Try again"</button></p>
+            <p><button type="button" class="button" on:click=move |_| load()>"Try again"</button></p>
         }
         .into_any(),
         Loaded::Here(stock) => match incident.get() {
@@ -88,5 +83,5 @@ pub fn Page() -> impl IntoView {
             }
         },
     };
-    view! { <div class="note lab-page incidents">{live_view(shown)}</div> }
+    view! { <div class="note lab-page incidents">{shown}</div> }
 }

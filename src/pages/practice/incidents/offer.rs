@@ -2,12 +2,7 @@
 
 use super::record::{date, result_text};
 use super::{LEVELS, href};
-use crate::base::{
-    dom,
-    reactive::{Effect, RwSignal, each, live_flag, live_view, on},
-    route::INCIDENT,
-    router::Router,
-};
+use crate::base::{dom, route::INCIDENT, router::Router};
 use crate::link::{store, world_link::PracticeFacet};
 use crate::pages::learning::count;
 use leptos::prelude::*;
@@ -47,7 +42,7 @@ pub fn view(stock: Arc<Stock>, is_unknown: bool) -> AnyView {
             };
             Some(card(&record.next(&stock, at, area.get(), dom::random_seed())?, name, about))
         };
-        each(LEVELS.into_iter().enumerate().filter_map(level)).into_any()
+        LEVELS.into_iter().enumerate().filter_map(level).collect_view().into_any()
     };
     view! {
         <h1 id="incident-title" tabindex="-1">"Incidents"</h1>
@@ -59,10 +54,10 @@ pub fn view(stock: Arc<Stock>, is_unknown: bool) -> AnyView {
                 "release behind an Ingress, or three etcd members with their clients. Not everything that looks wrong matters."
             </p>
         </div>
-        <ul class="tiles leading">{live_view(open)}{live_view(daily)}</ul>
+        <ul class="tiles leading">{open}{daily}</ul>
         <h2 class="index-title">"New incident"</h2>
         {areas}
-        <ul class="tiles incident-levels">{live_view(levels)}</ul>
+        <ul class="tiles incident-levels">{levels}</ul>
     }
     .into_any()
 }
@@ -93,7 +88,7 @@ fn areas(stock: &Stock, record: &Record, chosen: RwSignal<Option<&'static str>>)
         };
         (!all.is_empty()).then(|| view! {
             <label>
-                <input type="radio" name="area" prop:checked=live_flag(move || chosen.get() == area) on:change=on(move |_| chosen.set(area)) />
+                <input type="radio" name="area" prop:checked=move || chosen.get() == area on:change=move |_| chosen.set(area) />
                 {name}
                 <span>{format!(" {known} of {}", all.len())}</span>
             </label>
@@ -102,7 +97,7 @@ fn areas(stock: &Stock, record: &Record, chosen: RwSignal<Option<&'static str>>)
     view! {
         <fieldset class="incident-areas">
             <legend>"Choose an area. The numbers count the faults that you have met; new ones come first."</legend>
-            {each(std::iter::once(None).chain(AREAS.map(Some)).filter_map(choice))}
+            {std::iter::once(None).chain(AREAS.map(Some)).filter_map(choice).collect_view()}
         </fieldset>
     }
     .into_any()

@@ -1,9 +1,6 @@
 //! The debrief of a lab: the requests that failed, and what the learner's commands have changed.
 
-use crate::base::{
-    dom,
-    reactive::{Memo, each, live_view},
-};
+use crate::base::dom;
 use leptos::prelude::*;
 use protocol::{Debrief, Finding};
 
@@ -19,7 +16,7 @@ fn list(findings: &[Finding]) -> AnyView {
         let command = finding.command.clone().map(|command| view! { <code>{command}</code> });
         view! { <li>{finding.text.clone()}{command}</li> }
     };
-    view! { <ul>{each(findings.iter().map(item))}</ul> }.into_any()
+    view! { <ul>{findings.iter().map(item).collect_view()}</ul> }.into_any()
 }
 
 fn section(title: &'static str, findings: &[Finding]) -> Option<AnyView> {
@@ -27,7 +24,7 @@ fn section(title: &'static str, findings: &[Finding]) -> Option<AnyView> {
 }
 
 pub fn view(shown: Memo<Option<Debrief>>) -> AnyView {
-    live_view(move || {
+    (move || {
         let debrief = shown.get()?;
         Some(view! {
             <section class="debrief" aria-labelledby="debrief">

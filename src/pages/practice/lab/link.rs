@@ -1,12 +1,7 @@
 //! Gives [`page::lab::Lab`] its events, and carries out its effects.
 
 use super::{debrief, values};
-use crate::base::{
-    dom,
-    layout::Layout,
-    reactive::{Memo, RwSignal},
-    router::Router,
-};
+use crate::base::{dom, layout::Layout, router::Router};
 use crate::link::{
     catalog::Catalog,
     embed,
@@ -16,7 +11,7 @@ use crate::link::{
 };
 use crate::pages::practice::{cluster, exam::of_labs::SittingLink, hints, ticks};
 use crate::views::console::type_on_after_click;
-use leptos::prelude::{GetValue, StoredValue, expect_context};
+use leptos::prelude::*;
 use page::lab::{Effect, Event, Lab};
 use protocol::{Debrief, ToWorld};
 

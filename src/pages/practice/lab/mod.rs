@@ -11,7 +11,6 @@ use super::ticks;
 use crate::base::{
     dom,
     layout::{Invitation, Layout},
-    reactive::{Effect, Memo, live_flag, live_text, live_view, on},
     route::{FOREIGN, Route},
     router::Router,
 };
@@ -111,37 +110,37 @@ pub fn LabControls() -> impl IntoView {
     view! {
         {sitting.map(|sitting| view! { <Bar link=sitting check_lab=Box::new(move || link.send(Event::Check)) /> })}
         <section class="lab-controls" aria-label="Your work">
-            <p class="lab-controls-state">{live_text(move || status_text(status.get()))}</p>
-            <div role="alert">{live_view(question)}</div>
+            <p class="lab-controls-state">{move || status_text(status.get())}</p>
+            <div role="alert">{question}</div>
             <div class="actions">
                 <button
                     type="button"
                     class="button check"
-                    class:primary=live_flag(move || !is_solved.get() && !matches!(feedback.get(), Feedback::DeadEnd { .. }))
-                    hidden=live_flag(is_closed)
-                    aria-disabled=live_text(move || (status.get() != Status::Ready).to_string())
-                    on:click=on(move |_| link.send(Event::Check))
+                    class:primary=move || !is_solved.get() && !matches!(feedback.get(), Feedback::DeadEnd { .. })
+                    hidden=is_closed
+                    aria-disabled=move || (status.get() != Status::Ready).to_string()
+                    on:click=move |_| link.send(Event::Check)
                 >
                     "Check"
                 </button>
                 <button
                     type="button"
                     class="button"
-                    class:primary=live_flag(is_closed)
-                    aria-disabled=live_text(move || (status.get() == Status::Preparing).to_string())
-                    on:click=on(move |_| link.send(Event::Start))
+                    class:primary=is_closed
+                    aria-disabled=move || (status.get() == Status::Preparing).to_string()
+                    on:click=move |_| link.send(Event::Start)
                 >
-                    {live_text(start_label)}
+                    {start_label}
                 </button>
-                <button type="button" class="button" hidden=live_flag(move || is_closed() || !can_leave) on:click=on(move |_| link.send(Event::Leave))>
+                <button type="button" class="button" hidden=move || is_closed() || !can_leave on:click=move |_| link.send(Event::Leave)>
                     "Leave the lab"
                 </button>
             </div>
-            <p role="status" class=live_text(move || feedback.with(verdict_line).0)>
-                {live_text(move || feedback.with(verdict_line).1)}
+            <p role="status" class=move || feedback.with(verdict_line).0>
+                {move || feedback.with(verdict_line).1}
             </p>
             {way_back(feedback, link)}
-            {live_view(move || is_solved.get().then(|| after_lab(&slug, router, catalog, progress)).flatten())}
+            {move || is_solved.get().then(|| after_lab(&slug, router, catalog, progress)).flatten()}
             {debrief::view(link.debrief())}
         </section>
     }
@@ -165,7 +164,7 @@ fn way_back(feedback: Memo<Feedback>, link: LabLink) -> AnyView {
         dom::on_next_frame(|_| {
             super::list::page().and_then(|page| dom::query(&page, ".way-back")).iter().for_each(dom::keep_in_sight)
         });
-        view! { <button type="button" class="button primary way-back" on:click=on(go_back)>"Go back to before " <code>{label}</code></button> }
+        view! { <button type="button" class="button primary way-back" on:click=go_back>"Go back to before " <code>{label}</code></button> }
     };
-    live_view(move || label.get().map(button)).into_any()
+    (move || label.get().map(button)).into_any()
 }

@@ -1,10 +1,11 @@
 //! The values of a lab's placeholders on its page: see [`lesson::Lab::with_marked_values`].
 
 use super::kept_goal;
-use crate::base::{dom, reactive::Effect, route::FOREIGN, router::Router};
+use crate::base::{dom, route::FOREIGN, router::Router};
 use crate::link::world_link::PracticeFacet;
 use crate::pages::notes::lab::{self, attribute};
 use crate::pages::practice::list;
+use leptos::prelude::*;
 use lesson::exam::Values;
 use page::kept::lab::Goal;
 use protocol::{LabSetup, Session};

@@ -4,12 +4,11 @@ use super::{ask, on_page, tips};
 use crate::base::{
     dom,
     paint::{Create, Node, button, el},
-    reactive::Effect,
 };
 use crate::link::world_link::{ConsoleFacet, Phase};
 use crate::views::console::{Output, PROMPT, type_on};
 use crate::views::help;
-use leptos::prelude::{GetValue, LocalStorage, SetValue, StoredValue, UpdateValue};
+use leptos::prelude::*;
 use protocol::help::{Request, Word};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlTextAreaElement};

@@ -4,10 +4,7 @@ mod explanations;
 mod tips;
 
 use super::{Output, PROMPT};
-use crate::base::{
-    dom, paint,
-    reactive::{Effect, on},
-};
+use crate::base::{dom, paint};
 use crate::link::world_link::ConsoleFacet;
 use crate::views::help::FILL;
 use explanations::Explanations;
@@ -80,7 +77,7 @@ pub fn Help() -> impl IntoView {
             title="Explains the line at the prompt, or your last command, word by word (F1)"
             aria-label="Explain"
             aria-keyshortcuts="F1"
-            on:click=on(move |_| explanations.explain_prompt())
+            on:click=move |_| explanations.explain_prompt()
         >
             "Explain"
         </button>

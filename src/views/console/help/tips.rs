@@ -5,12 +5,11 @@ use crate::base::{
     dom,
     paint::{Create, Node, button, el},
     parts::report_button,
-    reactive::{Effect, RwSignal},
 };
 use crate::link::{store, world_link::ConsoleFacet};
 use crate::views::console::{Output, log::add_words};
 use crate::views::help::{self, tips_are_on};
-use leptos::prelude::{StoredValue, UpdateValue, untrack};
+use leptos::prelude::*;
 use page::help::{ShownTips, place, set_tips, subscription};
 use protocol::help::{LineTips, Tip};
 use std::ops::Range;

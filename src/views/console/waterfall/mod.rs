@@ -7,7 +7,6 @@ use crate::base::{
     dom,
     layout::{Layout, Pane},
     parts::{View, late},
-    reactive::{RwSignal, each, live_view, on},
 };
 use crate::link::world_link::{Followed, WaterfallFacet, duration};
 use layout::{Row, rows};
@@ -33,7 +32,7 @@ pub fn WaterfallPane() -> impl IntoView {
             close();
         }
     };
-    live_view(move || {
+    move || {
         let followed = world.followed.get();
         let command = match &followed {
             Followed::Nothing => return ().into_any(),
@@ -50,10 +49,10 @@ pub fn WaterfallPane() -> impl IntoView {
             dom::document().and_then(|page| page.get_element_by_id(Pane::Console.id())).inspect(dom::keep_in_sight);
         });
         view! {
-            <section class="waterfall" aria-label=label on:keydown=on(key)>
+            <section class="waterfall" aria-label=label on:keydown=key>
                 <div class="waterfall-head">
                     <h3>"Trace of " <code>{command}</code></h3>
-                    <button type="button" class="button small" id="back-to-output" on:click=on(move |_| close())>
+                    <button type="button" class="button small" id="back-to-output" on:click=move |_| close()>
                         "Back to the output"
                     </button>
                 </div>
@@ -72,7 +71,7 @@ pub fn WaterfallPane() -> impl IntoView {
             </section>
         }
         .into_any()
-    })
+    }
 }
 
 #[component]
@@ -106,7 +105,7 @@ pub fn Tree(waterfall: Waterfall) -> impl IntoView {
         view! {
             <tr class=class>
                 <th scope="row" style:--depth=indent>
-                    <button type="button" class="span" title=span.label.clone() on:click=on(move |_| show(&chosen))>
+                    <button type="button" class="span" title=span.label.clone() on:click=move |_| show(&chosen)>
                         <span class="of">{place}</span>
                         <span class="what">{span.label.clone()}</span>
                     </button>
@@ -125,7 +124,7 @@ pub fn Tree(waterfall: Waterfall) -> impl IntoView {
     };
     view! {
         <div class="waterfall-scroll" tabindex="0" role="group" aria-label="Steps">
-            <button type="button" class="button small" on:click=on(replay)>"▶ Follow it step by step"</button>
+            <button type="button" class="button small" on:click=replay>"▶ Follow it step by step"</button>
             <table>
                 <caption>
                     {summary}
@@ -140,22 +139,22 @@ pub fn Tree(waterfall: Waterfall) -> impl IntoView {
                     </tr>
                 </thead>
                 <tbody>
-                    {live_view(move || {
+                    {move || {
                         let shown = if everything.get() { count } else { FIRST };
-                        all.with_value(|all| each(all.iter().take(shown).map(row)))
-                    })}
+                        all.with_value(|all| all.iter().take(shown).map(row).collect_view())
+                    }}
                 </tbody>
             </table>
-            {live_view(move || {
+            {move || {
                 (!everything.get())
                     .then(|| {
                         view! {
-                            <button type="button" class="button" on:click=on(move |_| everything.set(true))>
+                            <button type="button" class="button" on:click=move |_| everything.set(true)>
                                 {format!("Show {} more steps", count - FIRST)}
                             </button>
                         }
                     })
-            })}
+            }}
         </div>
     }
 }

@@ -6,10 +6,7 @@ mod json;
 mod leases;
 mod tree;
 
-use crate::base::{
-    paint::{Node, Painter, el, pressed},
-    reactive::{Effect, Memo, RwSignal, on},
-};
+use crate::base::paint::{Node, Painter, el, pressed};
 use crate::link::world_link::EtcdFacet;
 use leptos::prelude::*;
 use protocol::{KeysQuery, KeysView as View, Power, Role};
@@ -114,10 +111,10 @@ pub fn KeyView(shown: Signal<bool>, query: RwSignal<KeysQuery>) -> impl IntoView
         });
     };
     view! {
-        <div class="inside-body" on:click=on(click)>
+        <div class="inside-body" on:click=click>
             <div class="key-bar">
-                <label>"Store of " <select translate="no" node_ref=picker on:change=on(choose)></select></label>
-                <label>"Keys that begin with " <input type="text" placeholder="everything" autocomplete="off" spellcheck="false" on:input=on(begin) /></label>
+                <label>"Store of " <select translate="no" node_ref=picker on:change=choose></select></label>
+                <label>"Keys that begin with " <input type="text" placeholder="everything" autocomplete="off" spellcheck="false" on:input=begin /></label>
                 <p class="quiet" node_ref=facts></p>
             </div>
             <div class="key-columns">

@@ -9,7 +9,6 @@ mod told;
 use crate::base::{
     dom,
     paint::{Painter, el, focus_on, pressed},
-    reactive::{Effect, Memo, RwSignal, live_flag, live_text, on},
 };
 use crate::link::world_link::EtcdFacet;
 use crate::views::diagram::Packets;
@@ -172,14 +171,14 @@ pub fn RaftView(shown: Signal<bool>, between: AnyView) -> impl IntoView {
         }
     };
     view! {
-        <div class="inside-body" on:click=on(click) on:keydown=on(key)>
-            <div class="raft-top" class:is-alone=live_flag(move || is_alone.get()) id=super::MEMBERS.0 tabindex="-1">
+        <div class="inside-body" on:click=click on:keydown=key>
+            <div class="raft-top" class:is-alone=move || is_alone.get() id=super::MEMBERS.0 tabindex="-1">
                 <svg class="ring" viewBox=ring::VIEW_BOX role="group" aria-label="Members on a ring">
                     <g node_ref=picture></g>
                     <g class="packets" aria-hidden="true" node_ref=layer></g>
                 </svg>
                 <div class="raft-side">
-                    <p class="outcome" role="status">{live_text(move || world.inside.outcome.get())}</p>
+                    <p class="outcome" role="status">{move || world.inside.outcome.get()}</p>
                     <p class="visually-hidden" role="status">{latest}</p>
                     <div node_ref=side tabindex="-1"></div>
                 </div>

@@ -1,12 +1,7 @@
 //! The clock of an exam and the way to its other tasks, on the page of a lab.
 
 use super::Task;
-use crate::base::{
-    dom,
-    reactive::{RwSignal, live_text, on},
-    route::Route,
-    router::Router,
-};
+use crate::base::{dom, route::Route, router::Router};
 use crate::link::{catalog::Catalog, store};
 use crate::pages::practice::exam::{clock, now};
 use leptos::prelude::*;
@@ -69,7 +64,7 @@ pub fn Bar(link: SittingLink, check_lab: Box<dyn Fn()>) -> impl IntoView {
         let title = move || catalog.lab_title(&lab).unwrap_or_else(|| lab.clone());
         view! {
             <li>
-                <a href=href aria-current=is_current.then_some("page") aria-label=live_text(move || format!("Task {}: {}", at + 1, title()))>
+                <a href=href aria-current=is_current.then_some("page") aria-label=move || format!("Task {}: {}", at + 1, title())>
                     {at + 1}
                 </a>
             </li>
@@ -80,12 +75,12 @@ pub fn Bar(link: SittingLink, check_lab: Box<dyn Fn()>) -> impl IntoView {
         <section class="exam-bar" aria-label="Mock exam">
             <p>
                 {format!("Mock {} exam: ", exam.name)}
-                <span role="timer" class="exam-clock">{live_text(move || clock(sitting.with(Sitting::seconds_left)))}</span>
+                <span role="timer" class="exam-clock">{move || clock(sitting.with(Sitting::seconds_left))}</span>
                 " left"
             </p>
             <ol>{exam.tasks.into_iter().enumerate().map(task).collect::<Vec<_>>()}</ol>
-            <button type="button" class="button small" on:click=on(move |_| _ = link.send(Event::End, &check_lab))>
-                {live_text(move || if sitting.with(Sitting::is_confirming) { "Yes, end the exam" } else { "End the exam" })}
+            <button type="button" class="button small" on:click=move |_| _ = link.send(Event::End, &check_lab)>
+                {move || if sitting.with(Sitting::is_confirming) { "Yes, end the exam" } else { "End the exam" }}
             </button>
         </section>
     }

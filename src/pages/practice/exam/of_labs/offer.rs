@@ -1,11 +1,7 @@
 //! The exam on the list of labs: the way back to it, or its result.
 
 use super::{Exam, Task};
-use crate::base::{
-    reactive::{RwSignal, each, live_text, on},
-    route::Route,
-    router::Router,
-};
+use crate::base::{route::Route, router::Router};
 use crate::link::catalog::Catalog;
 use crate::link::store;
 use crate::pages::practice::exam::{PASS, now};
@@ -40,11 +36,11 @@ fn Outcome(ended: Exam, percent: u32, is_passed: bool, is_kept: RwSignal<bool>) 
     let task = |task: &Task| {
         let (lab, (reached, all)) = (task.lab.clone(), task.points());
         let href = router.href(&Route::Lab(lab.clone()));
-        let title = live_text(move || catalog.lab_title(&lab).unwrap_or_else(|| lab.clone()));
+        let title = move || catalog.lab_title(&lab).unwrap_or_else(|| lab.clone());
         let points = if all == 0 { "not started".to_owned() } else { format!("{reached} of {all} goals") };
         view! { <li><a href=href>{title}</a> {format!(": {points}")}</li> }
     };
-    let tasks = each(ended.tasks.iter().map(task));
+    let tasks = ended.tasks.iter().map(task).collect_view();
     let again = move |_| {
         Exam::forget(store::get());
         is_kept.set(false);
@@ -54,7 +50,7 @@ fn Outcome(ended: Exam, percent: u32, is_passed: bool, is_kept: RwSignal<bool>) 
         <p>{format!("{words} The real exam requires {PASS} %. Each lab now shows its hints and its solution.")}</p>
         <ol>{tasks}</ol>
         <div class="actions">
-            <button type="button" class="button" on:click=on(again)>"New exam"</button>
+            <button type="button" class="button" on:click=again>"New exam"</button>
         </div>
     }
 }
