@@ -2,6 +2,7 @@
 
 use crate::base::paint::{Node, button, el};
 use crate::link::store;
+use leptos::{either::Either, prelude::*};
 use page::help::{self, Span};
 use protocol::help::{Place, Role, Tip, Word};
 
@@ -14,6 +15,89 @@ pub fn tips_are_on() -> bool {
 }
 
 /// A tip, with the line of the file that it is about and a button for its command.
+#[component]
+pub fn TipCard(
+    tip: Tip,
+    /// Puts the tip's command at the prompt.
+    #[prop(into)]
+    on_fill: Callback<String>,
+    /// More controls, at the end of the card.
+    #[prop(optional)]
+    children: Option<Children>,
+) -> impl IntoView {
+    let excerpt = match tip.place {
+        Some(Place::File { path, line, text }) => {
+            let place = if path == "-" { format!("line {line} ") } else { format!("{path}:{line} ") };
+            let text = text.trim().to_owned();
+            Some(view! { <p class="tip-excerpt"><span>{place}</span><mark class="tip-mark">{text}</mark></p> })
+        }
+        _ => None,
+    };
+
+    let correction = tip.command.map(|command| {
+        let label = format!("Put at the prompt: {command}");
+        let text = command.clone();
+        view! {
+            <button
+                type="button"
+                class="tip-command"
+                aria-label=label
+                translate="no"
+                title="Puts this command at the prompt, and runs nothing"
+                on:click=move |_| on_fill.run(command.clone())
+            >
+                {text}
+            </button>
+        }
+    });
+
+    view! {
+        <div class="tip-card" role="note" aria-label="Tip">
+            <p class="tip-text"><strong class="tip-label">"Tip "</strong><span>{with_code(&tip.text)}</span></p>
+            {excerpt}
+            {correction}
+            {children.map(|children| children())}
+        </div>
+    }
+}
+
+/// Each word above its meaning, with a list for each line of a script.
+#[component]
+pub fn WordByWord(words: Vec<Word>) -> impl IntoView {
+    let entry = |word: &Word| {
+        view! {
+            <div class=class_of(word.role)>
+                <dt translate="no">{word.text.clone()}</dt>
+                <dd>{with_code(&word.meaning)}</dd>
+            </div>
+        }
+    };
+    let lines = words.chunk_by(|_, next| !next.starts_line);
+    let lines = lines.map(|line| view! { <dl>{line.iter().map(entry).collect_view()}</dl> }).collect_view();
+
+    view! { <div class="gloss">{lines}</div> }
+}
+
+fn class_of(role: Role) -> &'static str {
+    match role {
+        Role::Program => "gloss-program",
+        Role::Subcommand => "gloss-subcommand",
+        Role::Flag => "gloss-flag",
+        Role::Argument => "gloss-argument",
+        Role::Shell => "gloss-shell",
+        Role::Unknown => "gloss-unknown",
+    }
+}
+
+/// A sentence whose code is in backticks.
+pub fn with_code(text: &str) -> impl IntoView + use<> {
+    let piece = |span| match span {
+        Span::Prose(text) => Either::Left(text.to_owned()),
+        Span::Code(text) => Either::Right(view! { <code translate="no">{text.to_owned()}</code> }),
+    };
+    help::spans(text).into_iter().map(piece).collect_view()
+}
+
 pub fn tip(tip: &Tip) -> Node {
     let text = el("p", "tip-text").kid(el("strong", "tip-label").text("Tip ")).kid(sentence("span", &tip.text));
 
@@ -47,14 +131,7 @@ pub fn words(words: &[Word]) -> Node {
 }
 
 fn word(word: &Word) -> Node {
-    let class = match word.role {
-        Role::Program => "gloss-program",
-        Role::Subcommand => "gloss-subcommand",
-        Role::Flag => "gloss-flag",
-        Role::Argument => "gloss-argument",
-        Role::Shell => "gloss-shell",
-        Role::Unknown => "gloss-unknown",
-    };
+    let class = class_of(word.role);
     el("div", class).kid(el("dt", "").with("translate", "no").text(&word.text)).kid(sentence("dd", &word.meaning))
 }
 

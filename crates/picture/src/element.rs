@@ -1,26 +1,41 @@
 //! Elements as values.
 
+use std::convert::Infallible;
+
 /// The attribute with the word of [`Node::does`].
 pub const DOES: &str = "data-do";
 
-/// An element, with either text or children.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Node {
+/// An element, with either text or children. `A` is what a press on its picture can ask for.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Node<A = Infallible> {
     pub tag: &'static str,
     /// Identifies an element among its siblings. An element with a different key is a new one, with a focus of its own.
     pub key: u64,
     pub attributes: Vec<(&'static str, String)>,
+    /// What a press on the element asks for, unless a descendant has an action of its own.
+    pub action: Option<A>,
     pub text: String,
-    pub kids: Vec<Node>,
+    pub kids: Vec<Self>,
+}
+
+impl<A> Default for Node<A> {
+    fn default() -> Self {
+        Self { tag: "", key: 0, attributes: Vec::new(), action: None, text: String::new(), kids: Vec::new() }
+    }
 }
 
 /// Creates an element with a class, or without one if `class` is empty.
-pub fn el(tag: &'static str, class: &str) -> Node {
+pub fn el<A>(tag: &'static str, class: &str) -> Node<A> {
     let node = Node { tag, ..Node::default() };
     if class.is_empty() { node } else { node.with("class", class) }
 }
 
-impl Node {
+/// Creates a `<button>`.
+pub fn button<A>(class: &str, action: A, text: &str) -> Node<A> {
+    el("button", class).with("type", "button").on_press(action).text(text)
+}
+
+impl<A> Node<A> {
     pub fn with(mut self, name: &'static str, value: &str) -> Self {
         self.attributes.push((name, value.to_owned()));
         self
@@ -36,18 +51,18 @@ impl Node {
         self
     }
 
-    pub fn kids(mut self, kids: Vec<Node>) -> Self {
+    pub fn kids(mut self, kids: Vec<Self>) -> Self {
         self.kids = kids;
         self
     }
 
-    pub fn kid(mut self, kid: Node) -> Self {
+    pub fn kid(mut self, kid: Self) -> Self {
         self.kids.push(kid);
         self
     }
 
     /// Adds an optional child.
-    pub fn kids_after(mut self, kid: Option<Node>) -> Self {
+    pub fn kids_after(mut self, kid: Option<Self>) -> Self {
         self.kids.extend(kid);
         self
     }
@@ -57,9 +72,46 @@ impl Node {
         self.with(DOES, word)
     }
 
+    pub fn on_press(mut self, action: A) -> Self {
+        self.action = Some(action);
+        self
+    }
+
     /// The text of the element and its descendants.
     pub fn words(&self) -> String {
-        let kids: Vec<String> = self.kids.iter().map(Node::words).filter(|words| !words.is_empty()).collect();
+        let kids: Vec<String> = self.kids.iter().map(Self::words).filter(|words| !words.is_empty()).collect();
         if self.kids.is_empty() { self.text.clone() } else { kids.join(" ") }
+    }
+
+    /// The actions of the element and its descendants, in the order of the document.
+    pub fn actions(&self) -> Vec<&A> {
+        self.action.iter().chain(self.kids.iter().flat_map(Self::actions)).collect()
+    }
+}
+
+/// What a press asks for. `path` leads to the pressed element, with its index among its siblings on each level.
+pub fn action_at<A>(mut nodes: &[Node<A>], path: impl IntoIterator<Item = usize>) -> Option<&A> {
+    let mut action = None;
+    for index in path {
+        let node = nodes.get(index)?;
+        action = node.action.as_ref().or(action);
+        nodes = &node.kids;
+    }
+    action
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_press_asks_for_the_nearest_action() {
+        let group = el("g", "").on_press("group").kid(el("text", "")).kid(button("", "button", "OK"));
+        let nodes = [el("path", ""), group];
+
+        assert_eq!(action_at(&nodes, [0]), None);
+        assert_eq!(action_at(&nodes, [1, 0]), Some(&"group"));
+        assert_eq!(action_at(&nodes, [1, 1]), Some(&"button"));
+        assert_eq!(action_at(&nodes, [1, 2]), None);
     }
 }

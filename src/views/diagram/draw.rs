@@ -32,8 +32,8 @@ impl Layer {
     /// Replaces the contents of an element with a layer for each class.
     pub fn stack(parent: &Element, classes: &[&str]) -> impl Iterator<Item = Self> + use<> {
         parent.set_text_content(None);
-        Painter::default().paint(parent, classes.iter().map(|class| el("g", class)).collect());
-        dom::all(parent, "g").into_iter().map(|group| Self(group, Painter::default()))
+        <Painter>::default().paint(parent, classes.iter().map(|class| el("g", class)).collect());
+        dom::all(parent, "g").into_iter().map(|group| Self(group, <Painter>::default()))
     }
 
     pub fn paint(&self, nodes: Vec<Node>) {

@@ -13,7 +13,7 @@ use protocol::{Part, WatchView};
 pub fn Watches(name: Part) -> impl IntoView {
     let world = PanelFacet::from_context();
     let host = NodeRef::<leptos::html::Div>::new();
-    let painter = Painter::default();
+    let painter = <Painter>::default();
     Effect::new(move |_| {
         let Some(host) = host.get() else { return };
         let mine = |watch: &&WatchView| name.member() == Some(&watch.member) || watch.client == name;

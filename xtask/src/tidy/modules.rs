@@ -10,7 +10,7 @@ type Floors = [(&'static str, &'static str)];
 const SITE: &Floors = &[
     ("base", "dom inbox paint fetch route router component inside layout screen_output parts"),
     ("link", "session store theme progress note catalog world_link opening embed"),
-    ("views", "help console diagram objects etcd_page etcd_view files story panel timeline insides breakage"),
+    ("views", "hooks rows help console diagram objects etcd_page etcd_view files story panel timeline insides breakage"),
     ("views", "new_cluster share report"),
     ("pages", "learning drills experiments notes header practice shelf author workbench linker app"),
 ];

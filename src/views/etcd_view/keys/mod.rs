@@ -49,7 +49,7 @@ pub fn KeyView(shown: Signal<bool>, query: RwSignal<KeysQuery>) -> impl IntoView
             query.update(|query| query.member = member);
         }
     });
-    let painter = Painter::default();
+    let painter = <Painter>::default();
     Effect::new(move |_| {
         let Some(host) = picker.get() else { return };
         let member = query.with(|query| query.member.clone());
@@ -69,7 +69,7 @@ pub fn KeyView(shown: Signal<bool>, query: RwSignal<KeysQuery>) -> impl IntoView
     let paint = move |host: NodeRef<leptos::html::Div>,
                       draw: fn(&View, &[u8], u64) -> Vec<Node>,
                       more: fn(EtcdFacet) -> u64| {
-        let painter = Painter::default();
+        let painter = <Painter>::default();
         Effect::new(move |_| {
             let (Some(host), true) = (host.get(), shown.get()) else { return };
             let more = more(world);
