@@ -1,12 +1,13 @@
 //! The foundations: the DOM, addresses and the layout. Nothing here talks to a world.
 
+pub mod dialog;
 pub mod dom;
 pub mod fetch;
 pub mod inbox;
 pub mod inside;
 pub mod layout;
+pub mod lazy;
 pub mod paint;
-pub mod parts;
 pub mod router;
 pub mod screen_output;
 

@@ -1,9 +1,10 @@
 //! The page: header, landmarks and workbench.
 
 use crate::base::{
+    dialog::Dialogs,
     dom,
     layout::{Layout, Stage, piece, prerendered::Prerendered},
-    parts::{Author, Dialogs, Part, Parts, View, late},
+    lazy::{Downloads, Lazy, use_downloads},
     route::Route,
     router::Router,
 };
@@ -15,12 +16,15 @@ use crate::link::{
     world_link::{self, AppFacet, Phase, REPLAY_PARAMETER, WorldLink},
 };
 use crate::pages::{
+    author,
+    dialogs::OpenDialog,
     header::{BrandMark, Header},
-    linker::LINKER,
     notes::worlds,
     workbench::Workbench,
 };
+use crate::views::{breakage::preload_captions, diagram::preload_diagram};
 use leptos::prelude::*;
+use leptos::task::spawn_local;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, MouseEvent};
 
@@ -43,6 +47,8 @@ pub fn App(prerendered: Prerendered) -> impl IntoView {
         store::watch_for_races();
     }
     provide_context(router);
+    provide_context(Downloads::default());
+    provide_context(Dialogs::default());
     let site = piece(|| view! { <Site /> }.into_any());
     stage.build(prerendered);
     site
@@ -53,8 +59,7 @@ pub fn App(prerendered: Prerendered) -> impl IntoView {
 fn Site() -> impl IntoView {
     let router: Router = expect_context();
     if router.route.get_untracked() == Route::Write {
-        provide_context(Parts::new(&LINKER));
-        return late(View::Author(Author::Editor));
+        return view! { <Lazy view=author::lazy_write /> }.into_any();
     }
     world_link::provide(WorldLink::new(router, worlds::arrival(router)));
     piece(|| view! { <Page /> }.into_any())
@@ -100,14 +105,13 @@ fn Page() -> impl IntoView {
     let catalog = Catalog::fetch(router);
     provide_context(catalog);
     provide_context(Progress::restore());
-    let parts = Parts::new(&LINKER);
-    provide_context(parts);
+    let downloads = use_downloads();
     let layout = Layout::new(router);
     provide_context(layout);
     start_when_shown(router, world, layout);
     Effect::new(move |_| {
         if world.phase.get() == Phase::Ready {
-            parts.fetch(Part::Picture);
+            spawn_local(async { _ = preload_diagram().await });
             embed::tell(router, Event::Ready);
         }
     });
@@ -118,8 +122,8 @@ fn Page() -> impl IntoView {
     });
     Effect::new(move |_| {
         if world.has_common_code.get() {
-            parts.fetch(Part::Stories);
-            parts.fetch(Part::Views);
+            spawn_local(async { _ = preload_captions().await });
+            downloads.start_background();
         }
     });
     // A link can lead to a step of a replay, and can contain a session.
@@ -142,12 +146,12 @@ fn Page() -> impl IntoView {
         if let Some(body) = dom::document().and_then(|page| page.body()) {
             let _ = body.class_list().add_1("embedded");
         }
-        return view! { {workbench}<EmbedBar remote /><Dialogs /> }.into_any();
+        return view! { {workbench}<EmbedBar remote /><OpenDialog /> }.into_any();
     }
     view! {
         {piece(|| view! { <Header /> }.into_any())}
         {workbench}
-        <Dialogs />
+        <OpenDialog />
     }
     .into_any()
 }
@@ -168,7 +172,7 @@ fn EmbedBar(remote: RwSignal<bool>) -> impl IntoView {
         <footer class="embed-bar">
             <BrandMark />
             <span>"Kubarium"</span>
-            <div class="late-dialog">{move || remote.get().then(|| late(View::Remote))}</div>
+            <div class="late-dialog">{move || remote.get().then(|| view! { <Lazy view=author::lazy_remote /> })}</div>
             <a href=href target="_blank" rel="noopener" on:click=follow on:auxclick=follow>
                 "Open in Kubarium"
             </a>

@@ -1,8 +1,8 @@
 //! The header of every page: a door for each feature, and the menus for the cluster and the layout.
 
 use crate::base::{
+    dialog::{SiteDialog, use_dialogs},
     layout::{Layout, Purpose, piece},
-    parts::{Dialog, Parts},
     route::Route,
     router::Router,
 };
@@ -66,26 +66,31 @@ fn close(event: MouseEvent) {
 
 fn cluster_menu() -> AnyView {
     let world = HeaderFacet::from_context();
-    let parts: Parts = expect_context();
+    let dialogs = use_dialogs();
     let layout: Layout = expect_context();
     let router: Router = expect_context();
     let is_lab = move || world.lab.with(Option::is_some);
     let name = move || world.name.get();
-    let item = move |(dialog, label): (Dialog, &'static str)| {
+    let item = move |(dialog, label): (SiteDialog, &'static str)| {
         // A lab has its own button to start again.
-        let is_hidden = move || dialog == Dialog::NewCluster && is_lab();
+        let is_new_cluster = dialog == SiteDialog::NewCluster;
+        let is_hidden = move || is_new_cluster && is_lab();
         let open = move |_| {
             // An index would not show the cluster that the dialog is about.
             if untrack(|| layout.is_wide()) {
-                if dialog == Dialog::Share { world.go_to_cluster() } else { router.go(&Route::Playground) }
+                if dialog == SiteDialog::Share { world.go_to_cluster() } else { router.go(&Route::Playground) }
             }
             // The dialog gives the focus back to where it was, and this item is hidden by then.
             crate::base::dom::focus_first("[popovertarget=cluster-menu]");
-            parts.dialog.set(Some(dialog));
+            dialogs.open(dialog.clone());
         };
         view! { <button type="button" hidden=is_hidden on:click=open>{label}</button> }
     };
-    let items = [(Dialog::NewCluster, "New cluster"), (Dialog::Clusters, "Your clusters"), (Dialog::Share, "Share")];
+    let items = [
+        (SiteDialog::NewCluster, "New cluster"),
+        (SiteDialog::Clusters, "Your clusters"),
+        (SiteDialog::Share, "Share"),
+    ];
     view! {
         <button type="button" class="header-button opens" popovertarget="cluster-menu">"Clusters"</button>
         <div class="header-menu" id="cluster-menu" popover="auto" on:click=close>

@@ -2,11 +2,11 @@
 
 pub mod app;
 mod author;
+mod dialogs;
 mod drills;
 mod experiments;
 mod header;
 mod learning;
-mod linker;
 mod notes;
 mod practice;
 mod shelf;

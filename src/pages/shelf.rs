@@ -1,8 +1,10 @@
 //! The dialog "Your clusters".
 
 use crate::base::{
-    dom, paint,
-    parts::{Parts, opened_dialog},
+    dialog::{Dialogs, opened_dialog, use_dialogs},
+    dom,
+    lazy::LazyView,
+    paint,
 };
 use crate::link::{
     opening::{ACCEPT, Chosen},
@@ -14,13 +16,14 @@ use leptos::prelude::*;
 use std::future::Future;
 use wasm_bindgen::JsValue;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
+use wasm_split_helpers::wasm_split;
 use web_sys::{Event, SubmitEvent};
 
 /// The state of the dialog; a handle that can be copied.
 #[derive(Clone, Copy)]
 struct Shelf {
     world: WorldLink,
-    parts: Parts,
+    dialogs: Dialogs,
     /// `None` until the database has answered.
     entries: RwSignal<Option<Vec<Entry>>>,
     /// The result of the last action.
@@ -42,7 +45,7 @@ impl Shelf {
     async fn open(self, id: String) -> Result<String, String> {
         let draft = store::get().open(&id).await?.ok_or("another tab has deleted it")?;
         self.world.open_stored(draft)?;
-        self.parts.dialog.set(None);
+        self.dialogs.close();
         Ok(String::new())
     }
 
@@ -57,7 +60,7 @@ impl Shelf {
     async fn import(self, chosen: Chosen) -> Result<String, String> {
         let said = chosen.open(self.world).await?;
         if said.is_none() {
-            self.parts.dialog.set(None);
+            self.dialogs.close();
         }
         Ok(said.unwrap_or_default())
     }
@@ -205,11 +208,17 @@ async fn is_persisted() -> Option<bool> {
     JsFuture::from(storage.persisted().ok()?).await.ok()?.as_bool()
 }
 
+#[wasm_split(views, fallible)]
+pub fn lazy_clusters() -> LazyView {
+    Ok(ViewFn::from(Clusters))
+}
+
 /// The dialog, which opens when it is created.
 #[component]
-pub fn Clusters() -> impl IntoView {
-    let (world, parts): (WorldLink, Parts) = (expect_context(), expect_context());
-    let shelf = Shelf { world, parts, entries: RwSignal::new(None), said: RwSignal::default() };
+fn Clusters() -> impl IntoView {
+    let world: WorldLink = expect_context();
+    let dialogs = use_dialogs();
+    let shelf = Shelf { world, dialogs, entries: RwSignal::new(None), said: RwSignal::default() };
     let (dialog, is_safe) = (opened_dialog(), RwSignal::new(false));
     shelf.act(true, async move {
         is_safe.set(is_persisted().await == Some(true));
@@ -243,7 +252,7 @@ pub fn Clusters() -> impl IntoView {
         shelf.act(true, async move { shelf.import(chosen.await?).await });
     };
     view! {
-        <dialog class="search share clusters" aria-labelledby="clusters" node_ref=dialog on:close=move |_: Event| parts.dialog.set(None)>
+        <dialog class="search share clusters" aria-labelledby="clusters" node_ref=dialog on:close=move |_: Event| dialogs.close()>
             <h2 id="clusters" tabindex="-1">"Your clusters"</h2>
             <p class="quiet">{safety}</p>
             {list}

@@ -3,17 +3,24 @@
 use crate::base::{
     dom,
     layout::{Breakage, ClusterView, Layout},
+    lazy::LazyView,
 };
 use crate::link::world_link::{EtcdFacet, WorkbenchFacet};
 use leptos::prelude::*;
 use page::breakage::{STORY_KEY, leader, needs_api_variable};
 use protocol::{EtcdRelease, KeysQuery, Setup};
+use wasm_split_helpers::wasm_split;
 
 const SIZES: [u8; 3] = [1, 3, 5];
 
+#[wasm_split(stories, fallible)]
+pub fn lazy_choices() -> LazyView {
+    Ok(ViewFn::from(Choices))
+}
+
 /// The buttons that start a cluster of another release or size.
 #[component]
-pub fn Choices() -> impl IntoView {
+fn Choices() -> impl IntoView {
     let world = WorkbenchFacet::from_context();
     let layout: Layout = expect_context();
     keep_picture(world, layout);

@@ -47,13 +47,13 @@ where
     Effect::new(move || {
         host.track();
         let Some(host) = element() else { return };
-        let _ = use_event_listener(host.clone(), ev::focusin, move |event| focused.set_value(Some(event_target(&event))));
+        let _ =
+            use_event_listener(host.clone(), ev::focusin, move |event| focused.set_value(Some(event_target(&event))));
 
         // Only some browsers report the removal of an element in this way, and they do so just before it.
         let _ = use_event_listener(host, ev::focusout, move |_| {
-            let is_left = |element: &mut Element| {
-                element.is_connected() && document().active_element().as_ref() != Some(element)
-            };
+            let is_left =
+                |element: &mut Element| element.is_connected() && document().active_element().as_ref() != Some(element);
             dom::after(0, move || drop(focused.try_update_value(|focused| focused.take_if(is_left))));
         });
     });

@@ -1,15 +1,17 @@
 //! The dialog that replaces the current cluster with a new one.
 
+use crate::base::lazy::LazyView;
 use crate::base::{
+    dialog::{SiteDialog, use_dialogs},
     dom,
     paint::{Create, el},
-    parts::{Dialog, Parts},
 };
 use crate::link::world_link::NewClusterFacet;
 use crate::views::console::type_on_after_click;
 use leptos::prelude::*;
 use protocol::{Nodes, Setup, WORKERS_MAX};
 use wasm_bindgen::JsCast;
+use wasm_split_helpers::wasm_split;
 use web_sys::{Event, HtmlDialogElement, HtmlInputElement, MouseEvent};
 
 /// The worlds in the order of the dialog. Plain machines follow them.
@@ -69,7 +71,7 @@ const FORM: &str = "<form method=dialog><h2 id=new-cluster>New cluster</h2><div 
 #[component]
 pub fn NewCluster() -> impl IntoView {
     let world = NewClusterFacet::from_context();
-    let parts: Parts = expect_context();
+    let dialogs = use_dialogs();
     view! {
         <button
             type="button"
@@ -78,7 +80,7 @@ pub fn NewCluster() -> impl IntoView {
             title="New cluster"
             // A lab has its own button to start again.
             hidden=move || world.lab.with(Option::is_some)
-            on:click=move |_: MouseEvent| parts.dialog.set(Some(Dialog::NewCluster))
+            on:click=move |_: MouseEvent| dialogs.open(SiteDialog::NewCluster)
         >
             <svg viewBox="0 0 20 20" width="16" height="16" aria-hidden="true">
                 <path d="M4.5 12a6 6 0 1 0 1-6.5L4 7M4 3v4h4" fill="none" stroke="currentColor" stroke-width="1.6" />
@@ -99,10 +101,15 @@ fn with_workers(setup: Setup, workers: u16) -> Setup {
     }
 }
 
+#[wasm_split(views, fallible)]
+pub fn lazy_new_cluster() -> LazyView {
+    Ok(ViewFn::from(ask))
+}
+
 /// Opens the dialog. The browser restores the focus when it closes.
-pub fn ask() {
+fn ask() {
     let world = NewClusterFacet::from_context();
-    let parts: Parts = expect_context();
+    let dialogs = use_dialogs();
     let body = dom::document().and_then(|page| page.query_selector("body").ok().flatten());
     let dialog = body.and_then(|body| el("dialog", "search worlds").add_to(&body));
     let Some(dialog) = dialog.and_then(|dialog| dialog.dyn_into::<HtmlDialogElement>().ok()) else { return };
@@ -150,7 +157,7 @@ pub fn ask() {
         let machines = || Nodes::plain(&radio(&shown, "[name=machines]")?.value()).ok().map(Setup::BareNodes);
         let chosen = chosen.map(|setup| with_workers(*setup, workers)).or_else(machines);
         shown.remove();
-        parts.dialog.set(None);
+        dialogs.close();
         // Escape and the other button return no choice.
         if let Some(setup) = chosen.filter(|_| shown.return_value() == "start") {
             world.start_fresh(setup);

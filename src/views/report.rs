@@ -1,14 +1,16 @@
 //! The dialog "Report a mistake". Any element with the attribute `data-report` opens it.
 
 use crate::base::{
+    dialog::{opened_dialog, use_dialogs},
     dom,
-    parts::{Parts, opened_dialog},
+    lazy::LazyView,
     router::Router,
 };
 use crate::link::{session, world_link::ShareFacet};
 use crate::views::share::CopyField;
 use leptos::prelude::*;
 use page::report::{Report, issue_address};
+use wasm_split_helpers::wasm_split;
 use web_sys::Event;
 
 /// The release, and the hashed folders that identify its build.
@@ -37,11 +39,16 @@ fn destination(text: &str) -> AnyView {
     view! { <a class="button" href=address target="_blank" rel="noopener">{label}</a> }.into_any()
 }
 
+#[wasm_split(views, fallible)]
+pub fn lazy_report(quote: Option<String>) -> LazyView {
+    Ok(ViewFn::from(move || view! { <ReportDialog quote=quote.clone() /> }))
+}
+
 #[component]
-pub fn ReportDialog() -> impl IntoView {
+fn ReportDialog(quote: Option<String>) -> impl IntoView {
     let world = ShareFacet::from_context();
     let router: Router = expect_context();
-    let parts: Parts = expect_context();
+    let dialogs = use_dialogs();
     let dialog = opened_dialog();
     let description = RwSignal::new(String::new());
     let session_link = RwSignal::new(None::<String>);
@@ -52,7 +59,7 @@ pub fn ReportDialog() -> impl IntoView {
             description: description.get(),
             version: version(),
             page: current_page(router),
-            quote: Some(parts.reported.get_untracked()).filter(|quote| !quote.is_empty()),
+            quote: quote.clone(),
             session_link: session_link.get(),
         };
         report.text()
@@ -70,7 +77,7 @@ pub fn ReportDialog() -> impl IntoView {
     let close = move |_| dialog.get_untracked().iter().for_each(web_sys::HtmlDialogElement::close);
 
     view! {
-        <dialog class="search share report-form" aria-labelledby="report-title" node_ref=dialog on:close=move |_: Event| parts.dialog.set(None)>
+        <dialog class="search share report-form" aria-labelledby="report-title" node_ref=dialog on:close=move |_: Event| dialogs.close()>
             <h2 id="report-title">"Report a mistake"</h2>
             <label>"What is wrong, and what did you expect?"<textarea rows="3" on:input=describe></textarea></label>
             <label>

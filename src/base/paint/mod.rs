@@ -95,4 +95,3 @@ pub fn focus_again(does: &str) {
         focus_on(does);
     }
 }
-

@@ -9,6 +9,8 @@ pub use local::{forget_with_the_page, is_lasting};
 pub use page::store::*;
 
 use crate::base::dom;
+use leptos::{ev, prelude::window};
+use leptos_use::use_event_listener;
 use wasm_split_helpers::{SplitLoaderError, wasm_split};
 use web_sys::Event;
 
@@ -31,11 +33,9 @@ pub fn change(kind: Kind, change: impl FnOnce(&str) -> String) -> bool {
     get().set_record(kind, change(&read(kind)))
 }
 
-/// Calls a function whenever another tab or an import may have changed a record.
+/// Calls a function whenever another tab or an import may have changed a record, until the current owner is cleaned up.
 pub fn watch(changed: impl Fn() + 'static) {
-    if let Some(window) = dom::window() {
-        dom::listen(&window, "storage", move |_: Event| changed());
-    }
+    _ = use_event_listener(window(), ev::Custom::<Event>::new("storage"), move |_| changed());
 }
 
 /// Calls the functions of [`watch`]. The browser only does so for changes in other tabs.

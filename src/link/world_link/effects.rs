@@ -148,7 +148,6 @@ impl WorldLink {
         self.playback.forget();
         self.history.forget();
 
-        let listeners = self.inner.with_value(|inner| inner.on_reset.clone());
-        listeners.iter().for_each(|listener| listener());
+        self.reset_listeners.call(&());
     }
 }

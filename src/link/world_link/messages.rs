@@ -91,8 +91,7 @@ impl WorldLink {
         }
         self.playback.observe(frame);
         self.history.observe(frame);
-        let listeners = self.inner.with_value(|inner| inner.on_frame.clone());
-        listeners.iter().for_each(|listener| listener(frame));
+        self.frame_listeners.call(frame);
     }
 
     fn show_clock(self, clock: Clock) {

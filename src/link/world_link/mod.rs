@@ -6,6 +6,7 @@ mod events;
 mod facets;
 mod history;
 mod inside;
+mod listeners;
 mod messages;
 mod saving;
 mod story;
@@ -22,6 +23,7 @@ pub use facets::*;
 pub use history::History;
 use inside::InsideSignals;
 use leptos::prelude::*;
+use listeners::Listeners;
 use page::cluster::{Arrival, Cluster};
 pub use page::cluster::{Known, Notice, Offer, Phase, Scene};
 use protocol::{
@@ -29,7 +31,6 @@ use protocol::{
     ToWorld, Verdict, Waterfall,
 };
 use std::cell::RefCell;
-use std::rc::Rc;
 use story::Playback;
 pub use story::{REPLAY_PARAMETER, Shot};
 use terminals::Terminals;
@@ -64,8 +65,6 @@ pub struct Completion {
 }
 
 pub type Core = Cluster<'static, Web>;
-type FrameListener = Rc<dyn Fn(&Frame)>;
-type ResetListener = Rc<dyn Fn()>;
 
 struct Inner {
     core: &'static RefCell<Core>,
@@ -73,8 +72,6 @@ struct Inner {
     /// The number of workers that have been started.
     workers: u32,
     lock: Option<Lock>,
-    on_frame: Vec<FrameListener>,
-    on_reset: Vec<ResetListener>,
     /// When the time in [`Shared::clock`] last changed, in milliseconds of the page.
     clock_shown_at: f64,
     next_completion: u64,
@@ -148,6 +145,8 @@ pub struct Shared {
     file_news: RwSignal<Vec<protocol::objects::Packed<protocol::files::FileNews>>>,
     /// Tips and explanations that the console has not taken yet.
     help: RwSignal<Vec<protocol::objects::Packed<protocol::help::Answer>>>,
+    frame_listeners: Listeners<Frame>,
+    reset_listeners: Listeners<()>,
     inner: StoredValue<Inner, LocalStorage>,
 }
 
@@ -190,13 +189,13 @@ impl WorldLink {
             draft: RwSignal::new(None),
             file_news: RwSignal::default(),
             help: RwSignal::default(),
+            frame_listeners: Listeners::new(),
+            reset_listeners: Listeners::new(),
             inner: StoredValue::new_local(Inner {
                 core,
                 worker: None,
                 workers: 0,
                 lock: None,
-                on_frame: Vec::new(),
-                on_reset: Vec::new(),
                 clock_shown_at: 0.0,
                 next_completion: 0,
             }),
@@ -228,14 +227,15 @@ impl WorldLink {
         world
     }
 
-    /// Calls a function for every frame, for code that draws without the reactive system.
+    /// Calls a function for every frame, until the current owner is cleaned up.
     pub fn on_frame(self, listener: impl Fn(&Frame) + 'static) {
-        self.inner.update_value(|inner| inner.on_frame.push(Rc::new(listener)));
+        self.frame_listeners.add(listener);
     }
 
-    /// Calls a function when a new world begins and the output of the old one is outdated.
+    /// Calls a function when a new world begins and the output of the old one is outdated, until the current owner is
+    /// cleaned up.
     pub fn on_reset(self, listener: impl Fn() + 'static) {
-        self.inner.update_value(|inner| inner.on_reset.push(Rc::new(listener)));
+        self.reset_listeners.add(move |()| listener());
     }
 
     fn tell_visibility(self) {

@@ -2,7 +2,7 @@
 //! cannot reach the visitor's sessions or progress. Its text is escaped like that of any other lab.
 
 use super::{folder, message, source, steps::Steps, with};
-use crate::base::{component::named, dom, route::FOREIGN, router::Router};
+use crate::base::{component::named, dom, lazy::LazyView, route::FOREIGN, router::Router};
 use crate::link::{
     store::{Entry, Origin},
     world_link::AuthorFacet,
@@ -15,6 +15,7 @@ use lesson::{Glossary, Lab, Note, exam::Values};
 use protocol::LabSetup;
 use std::sync::Arc;
 use tutorial::scenario::{Format, Scenario};
+use wasm_split_helpers::wasm_split;
 
 #[derive(Clone)]
 enum Foreign {
@@ -40,8 +41,13 @@ async fn read(router: Router, fragment: &str) -> Result<Foreign, String> {
     }
 }
 
+#[wasm_split(author, fallible)]
+pub fn lazy_foreign_lab() -> LazyView {
+    Ok(ViewFn::from(ForeignLab))
+}
+
 #[component]
-pub fn ForeignLab() -> impl IntoView {
+fn ForeignLab() -> impl IntoView {
     let router: Router = expect_context();
     let world = AuthorFacet::from_context();
     // `None` until the glossary has been fetched.

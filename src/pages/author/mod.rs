@@ -15,9 +15,9 @@ mod typist;
 mod walk;
 mod write;
 
-pub use foreign::ForeignLab;
-pub use remote::Remote;
-pub use write::Write;
+pub use foreign::lazy_foreign_lab;
+pub use remote::lazy_remote;
+pub use write::lazy_write;
 
 use js_sys::{Object, Reflect};
 use wasm_bindgen::JsValue;

@@ -3,7 +3,7 @@
 //! Each request brings a port for its answers. `npm/elements/requests.js` is the other side.
 
 use super::{message, property, typist::Typist, with};
-use crate::base::{dom, route::Route, router::Router};
+use crate::base::{dom, lazy::LazyView, route::Route, router::Router};
 use crate::link::{
     embed::{self, Event},
     world_link::{AuthorFacet, Phase},
@@ -15,6 +15,7 @@ use tutorial::blocks::{self, Item, Role};
 use tutorial::runner::{ENDLESS, End, News, Order, Stay, Ticket};
 use tutorial::scripts;
 use wasm_bindgen::{JsCast, JsValue};
+use wasm_split_helpers::wasm_split;
 use web_sys::{MessageEvent, MessagePort};
 
 /// The most requests that can wait.
@@ -31,9 +32,14 @@ struct Requests {
     undocked: RefCell<Option<Route>>,
 }
 
+#[wasm_split(views, fallible)]
+pub fn lazy_remote() -> LazyView {
+    Ok(ViewFn::from(Remote))
+}
+
 /// Accepts requests, and names their sender to the reader.
 #[component]
-pub fn Remote() -> impl IntoView {
+fn Remote() -> impl IntoView {
     let router: Router = expect_context();
     let world = AuthorFacet::from_context();
     let sender = RwSignal::new(String::new());

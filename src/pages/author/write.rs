@@ -7,8 +7,10 @@ use super::editor::{Editor, go_to};
 use super::proof::{self, Proof};
 use super::{property, source, source::Written};
 use crate::base::{
-    dom, paint,
-    parts::opened_dialog,
+    dialog::opened_dialog,
+    dom,
+    lazy::LazyView,
+    paint,
     route::{FOREIGN, FRAME},
     router::Router,
 };
@@ -24,6 +26,7 @@ use leptos::prelude::*;
 use lesson::{Glossary, ParseError, proof::Claim};
 use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::spawn_local;
+use wasm_split_helpers::wasm_split;
 use web_sys::{Event, Window};
 
 /// The pause in typing after which the frame shows the new text, in milliseconds.
@@ -36,8 +39,13 @@ const OTHERS: usize = 3;
 
 type Parsed = Memo<Result<Written, ParseError>>;
 
+#[wasm_split(author, fallible)]
+pub fn lazy_write() -> LazyView {
+    Ok(ViewFn::from(Write))
+}
+
 #[component]
-pub fn Write() -> impl IntoView {
+fn Write() -> impl IntoView {
     let router: Router = expect_context();
     let draft = Draft::restore();
     Effect::new(move |_| {

@@ -14,9 +14,8 @@ mod world;
 
 use crate::base::router::{MAIN, Router};
 use crate::base::{
-    dom,
+    dom, lazy,
     paint::{Create, el},
-    parts,
 };
 use leptos::prelude::*;
 use wasm_bindgen_futures::spawn_local;
@@ -46,7 +45,7 @@ pub fn add_to(body: &Element) -> Option<()> {
 }
 
 fn open(host: Element, router: Router, names: String) {
-    parts::use_styles();
+    lazy::enable_styles();
     spawn_local(async move {
         if show(host.clone(), router, names).await.is_err() {
             host.set_text_content(None);

@@ -11,9 +11,8 @@ mod rollout;
 mod stage;
 
 use crate::base::{
-    dom,
+    dom, lazy,
     paint::{Create, el},
-    parts,
     router::Router,
 };
 use leptos::prelude::use_context;
@@ -24,7 +23,7 @@ use web_sys::Element;
 /// Brings the experiment of a page to life, if it has one.
 pub fn add_to(body: &Element) -> Option<()> {
     let (host, router) = (dom::query(body, "[data-experiment]")?, use_context::<Router>()?);
-    parts::use_styles();
+    lazy::enable_styles();
     spawn_local(async move {
         if show_experiment(host.clone(), router).await.is_err() {
             el("p", "late").text("This figure could not be loaded. Reload the page to try again.").add_to(&host);

@@ -13,8 +13,8 @@ mod tracks;
 use crate::base::{
     dom,
     layout::Layout,
+    lazy,
     paint::{Create, el},
-    parts,
     route::Route,
     router::Router,
 };
@@ -55,7 +55,7 @@ pub fn add_to(body: &Element) {
             world: ReadingFacet::from_context(),
             layout: expect_context(),
         };
-        parts::use_styles();
+        lazy::enable_styles();
         // The next page tries again if the part cannot be fetched.
         spawn_local(async move { _ = build(page).await });
     }

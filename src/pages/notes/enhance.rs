@@ -9,13 +9,14 @@ use crate::base::{
     component::{Family, named},
     dom,
     layout::{Layout, Pane, Stage, prerendered::Prerendered},
+    lazy::{Lazy, use_downloads},
     paint::{Create, el},
-    parts::{Part, Parts, View, late},
     route::Route,
     router::Router,
 };
 use crate::link::note::{CLEAN_UP, setup_of_block};
 use crate::link::world_link::{NoteFacet, Phase};
+use crate::views::{insides::lazy_inside_figures, objects::lazy_figures};
 use leptos::prelude::*;
 use protocol::Setup;
 use wasm_bindgen::JsCast;
@@ -33,7 +34,7 @@ pub fn Body(html: String, class: &'static str) -> impl IntoView {
     let prerendered: Prerendered = expect_context();
     let body = NodeRef::<leptos::html::Div>::new();
     let stage: Stage = expect_context();
-    let parts: Parts = expect_context();
+    let downloads = use_downloads();
     let router: Router = expect_context();
     let opened_on = router.route.get_untracked();
     let is_note = matches!(opened_on, Route::Note(_)) && class == NOTE;
@@ -105,7 +106,7 @@ pub fn Body(html: String, class: &'static str) -> impl IntoView {
             // The console's help follows this attribute.
             let is_open = button.get_attribute("aria-expanded").as_deref() == Some("true");
             dom::set(&button, "aria-expanded", if is_open { "false" } else { "true" });
-            parts.fetch(Part::Views);
+            downloads.start_background();
         } else if let Ok(Some(button)) = target.closest(".put-button") {
             let typed = button.parent_element().and_then(|typed| typed.query_selector("code").ok().flatten());
             layout.reveal(Pane::Console);
@@ -133,8 +134,8 @@ pub fn Body(html: String, class: &'static str) -> impl IntoView {
     let shows_figures = Memo::new(move |_| has_figures && stage.is_built() && world.can_answer.get());
     view! {
         <div class=class node_ref=body on:click=click on:keydown=key></div>
-        {move || shows_insides.get().then(|| late(View::InsideFigures(body)))}
-        {move || shows_figures.get().then(|| late(View::Figures(body)))}
+        {move || shows_insides.get().then(|| view! { <Lazy view=move || lazy_inside_figures(body) /> })}
+        {move || shows_figures.get().then(|| view! { <Lazy view=move || lazy_figures(body) /> })}
     }
 }
 

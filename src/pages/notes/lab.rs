@@ -4,8 +4,9 @@ use super::Body;
 use crate::base::{
     dom,
     layout::{once_built, piece},
-    parts::{View, late},
+    lazy::{Lazy, LazyView},
 };
+use crate::pages::practice;
 use leptos::prelude::*;
 use protocol::LabSetup;
 
@@ -21,10 +22,14 @@ pub fn PageWithControls(html: String) -> impl IntoView {
     view! {
         <div class="note lab-page">
             {piece(move || view! { <Body html=before.clone() class="lab-part" /> }.into_any())}
-            {once_built(move || late(if is_list { View::Labs } else { View::LabControls }))}
+            {once_built(move || view! { <Lazy view=move || controls(is_list) /> }.into_any())}
             {piece(move || view! { <Body html=after.clone() class="lab-part" /> }.into_any())}
         </div>
     }
+}
+
+async fn controls(is_list: bool) -> LazyView {
+    if is_list { practice::lazy_list().await } else { practice::lazy_lab_controls().await }
 }
 
 /// An attribute that the build has added to the goal.

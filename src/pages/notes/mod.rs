@@ -12,7 +12,7 @@ use crate::base::{
     component::named,
     fetch,
     layout::{ClusterView, Layout, Stage, piece, prerendered::Prerendered},
-    parts::{Author, View, late},
+    lazy::Lazy,
     route::Route,
     router::{Router, TEXT},
 };
@@ -21,6 +21,7 @@ use crate::link::{
     embed::{self, Event},
     world_link::{NoteFacet, REPLAY_PARAMETER},
 };
+use crate::pages::{author, practice};
 pub use enhance::{Body, all};
 pub use lab::{CONTROLS, PageWithControls};
 use leptos::prelude::*;
@@ -97,12 +98,12 @@ pub fn NotesPane() -> impl IntoView {
 
 fn draw(page: Page, catalog: Catalog) -> AnyView {
     match page {
-        Page::Incidents => crate::base::parts::late(crate::base::parts::View::Incidents),
+        Page::Incidents => view! { <Lazy view=practice::incidents::lazy_page /> }.into_any(),
         Page::Loading => view! { <Body html=LOADING.to_owned() class="note note-loading" /> }.into_any(),
         Page::Opened(html) if html.contains(CONTROLS) => view! { <PageWithControls html=html /> }.into_any(),
         Page::Opened(html) => view! { <Body html=html class=enhance::NOTE /> }.into_any(),
-        Page::Exam => crate::base::parts::late(crate::base::parts::View::Exam),
-        Page::Foreign => late(View::Author(Author::ForeignLab)),
+        Page::Exam => view! { <Lazy view=practice::exam::lazy_page /> }.into_any(),
+        Page::Foreign => view! { <Lazy view=author::lazy_foreign_lab /> }.into_any(),
         Page::Missing => view! { <Body html=MISSING.to_owned() class="note" /> }.into_any(),
         Page::Failed(reason) => view! {
             <div class="note">

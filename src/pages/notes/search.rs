@@ -2,8 +2,9 @@
 
 use super::all;
 use crate::base::{
+    dialog::{SiteDialog, opened_dialog, use_dialogs},
     dom, fetch,
-    parts::{Dialog, Parts, opened_dialog},
+    lazy::LazyView,
     router::Router,
 };
 use crate::link::catalog::Loaded;
@@ -12,6 +13,7 @@ use leptos::prelude::*;
 use lesson::search::{Hit, Library};
 use std::sync::Arc;
 use wasm_bindgen::JsCast;
+use wasm_split_helpers::wasm_split;
 use web_sys::{Event, HtmlElement, KeyboardEvent};
 
 /// The most results.
@@ -19,10 +21,10 @@ const LIMIT: usize = 12;
 
 #[component]
 pub fn SearchButton() -> impl IntoView {
-    let parts: Parts = expect_context();
+    let dialogs = use_dialogs();
     let open = move || {
-        if parts.dialog.with_untracked(Option::is_none) {
-            parts.dialog.set(Some(Dialog::Search));
+        if untrack(|| dialogs.current().is_none()) {
+            dialogs.open(SiteDialog::Search);
         }
     };
     if let Some(window) = dom::window() {
@@ -48,11 +50,16 @@ pub fn SearchButton() -> impl IntoView {
     }
 }
 
+#[wasm_split(views, fallible)]
+pub fn lazy_search() -> LazyView {
+    Ok(ViewFn::from(Search))
+}
+
 /// The search dialog, which opens when it is created.
 #[component]
-pub fn Search() -> impl IntoView {
+fn Search() -> impl IntoView {
     let router: Router = expect_context();
-    let parts: Parts = expect_context();
+    let dialogs = use_dialogs();
     let dialog = opened_dialog();
     let query = RwSignal::new(String::new());
     let library: RwSignal<Loaded<Arc<Library>>> = RwSignal::new(Loaded::Loading);
@@ -120,7 +127,7 @@ pub fn Search() -> impl IntoView {
             class="search"
             aria-label="Search the site: search notes and labs"
             node_ref=dialog
-            on:close=move |_: Event| parts.dialog.set(None)
+            on:close=move |_: Event| dialogs.close()
             on:keydown=walk
         >
             <div class="search-line">

@@ -1,7 +1,7 @@
 //! `/labs`: filters, the learner's progress with each lab, and the progress as a file. The list itself is a page
 //! created by the build (`xtask/src/pages/lists.rs`).
 
-use crate::base::{dom, paint};
+use crate::base::{dom, lazy::LazyView, paint};
 use crate::link::{
     opening::{ACCEPT, Chosen},
     progress::Progress,
@@ -11,11 +11,17 @@ use crate::link::{
 use crate::pages::notes::all;
 use leptos::prelude::*;
 use wasm_bindgen::JsCast;
+use wasm_split_helpers::wasm_split;
 use web_sys::{Element, Event, HtmlSelectElement};
+
+#[wasm_split(views, fallible)]
+pub fn lazy_list() -> LazyView {
+    Ok(ViewFn::from(List))
+}
 
 /// Brings the list to life, and adds what comes below it.
 #[component]
-pub fn List() -> impl IntoView {
+fn List() -> impl IntoView {
     let progress: Progress = expect_context();
     let redraw = move || _ = page().and_then(|page| draw(&page, progress));
     // The list is added to the page after this view.

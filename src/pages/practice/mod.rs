@@ -9,10 +9,10 @@ mod lab;
 mod list;
 mod ticks;
 
-pub use lab::LabControls;
-pub use list::List;
+pub use lab::lazy_lab_controls;
+pub use list::lazy_list;
 
-use crate::base::parts::{View, late};
+use crate::base::lazy::Lazy;
 use crate::link::world_link::PracticeFacet;
 use leptos::prelude::*;
 
@@ -22,5 +22,5 @@ pub fn ExamBar() -> impl IntoView {
     let world = PracticeFacet::from_context();
     let is_task =
         Memo::new(move |_| world.lab.with(|lab| lab.as_ref().is_some_and(|lab| lab.starts_with(exam::SESSIONS))));
-    move || is_task.get().then(|| late(View::ExamBar))
+    move || is_task.get().then(|| view! { <Lazy view=exam::lazy_bar /> })
 }

@@ -1,5 +1,6 @@
 //! Notices about the cluster as a whole: that it died, or what happened to the stored session.
 
+use crate::base::lazy::ReloadButton;
 use crate::base::paint;
 use crate::link::world_link::{BannerFacet, Notice, Offer, Phase};
 use crate::pages::practice::ExamBar;
@@ -25,7 +26,7 @@ pub fn Banner() -> impl IntoView {
                                 <button type="button" class="button primary" on:click=move |_| world.load()>
                                     "Start again"
                                 </button>
-                                {crate::base::parts::reload_button()}
+                                <ReloadButton />
                                 <button type="button" class="button" on:click=move |_| world.start_fresh(world.setup())>
                                     "Start fresh"
                                 </button>

@@ -3,11 +3,14 @@
 use crate::base::{
     dom,
     layout::{ClusterView, Layout, Pane, Tab, TabList, piece},
-    parts::{View, late},
+    lazy::Lazy,
     router::Router,
 };
 use crate::link::world_link::{Known, Phase, WorkbenchFacet};
-use crate::views::{etcd_view, new_cluster::NewCluster, panel::Panel, share::ShareButton, timeline::Timeline};
+use crate::views::{
+    breakage::lazy_captions, diagram::lazy_diagram, etcd_view, insides::lazy_insides, new_cluster::NewCluster,
+    objects::lazy_objects, panel::Panel, share::ShareButton, story::lazy_replay, timeline::Timeline,
+};
 use leptos::prelude::*;
 use protocol::decisions::{Component, Target};
 use protocol::{MemberView, Power, Role, Subscription};
@@ -35,6 +38,8 @@ pub fn ClusterPane() -> impl IntoView {
         figure.filter(|view| view.tab() == ClusterView::Raft && router.asked("view=").as_deref() != Some("etcd"));
     let shows =
         move |view: ClusterView| Signal::derive(move || chosen.get().tab() == view && layout.shows(Pane::Cluster));
+    let shows_objects = shows(ClusterView::Objects);
+    let shows_etcd = shows(ClusterView::Raft);
     let target = super::inside::visible_target(world, layout);
     let is_inside = Memo::new(move |_| target.with(Option::is_some));
     let shows_diagram =
@@ -100,43 +105,34 @@ pub fn ClusterPane() -> impl IntoView {
             </div>
             <div class="stage">
                 <div class="stage-picture" id="view-diagram" translate="no" role="tabpanel" aria-labelledby="tab-view-diagram" hidden=move || chosen.get() != ClusterView::Diagram || is_inside.get()>
-                    {once_opened(Signal::derive(move || layout.shows(Pane::Cluster)), View::Diagram(shows_diagram))}
+                    <OnceShown shown=Signal::derive(move || layout.shows(Pane::Cluster))>
+                        <Lazy view=move || lazy_diagram(shows_diagram) fallback=|| () />
+                    </OnceShown>
                 </div>
-                {move || is_inside.get().then(|| late(View::Inside))}
+                {move || is_inside.get().then(|| view! { <Lazy view=lazy_insides /> })}
                 <div class="object-pane" id="view-objects" translate="no" role="tabpanel" aria-labelledby="tab-view-objects" hidden=move || chosen.get() != ClusterView::Objects>
-                    {once_opened(shows(ClusterView::Objects), View::Objects(shows(ClusterView::Objects)))}
+                    <OnceShown shown=shows_objects><Lazy view=move || lazy_objects(shows_objects) /></OnceShown>
                 </div>
-                {piece(move || inside("view-etcd", shows(ClusterView::Raft), View::Etcd(shows(ClusterView::Raft), query, half)).into_any())}
+                <div class="inside" id="view-etcd" role="tabpanel" aria-labelledby="tab-view-etcd" tabindex="0" hidden=move || !shows_etcd.get()>
+                    <OnceShown shown=shows_etcd><Lazy view=move || etcd_view::lazy_etcd_view(shows_etcd, query, half) /></OnceShown>
+                </div>
                 <div class="inside" id="view-files" role="tabpanel" aria-labelledby="tab-view-files" hidden=move || chosen.get() != ClusterView::Files></div>
                 {piece(super::front::poster)}
                 {piece(|| view! { <Starting /><Announcer /> }.into_any())}
                 {piece(move || view! { <Panel beside=Pane::Cluster /> }.into_any())}
             </div>
-            {move || world.playback.story.get().map(|story| late(View::Replay(story)))}
-            {move || is_telling.get().then(|| late(View::Captions))}
+            {move || world.playback.story.get().map(|story| view! { <Lazy view=move || lazy_replay(story.clone()) /> })}
+            {move || is_telling.get().then(|| view! { <Lazy view=lazy_captions /> })}
             {move || has_timeline.get().then(|| view! { <Timeline /> })}
         </section>
     }
 }
 
-/// The panel of a view.
-fn inside(id: &'static str, shown: Signal<bool>, view: View) -> impl IntoView {
-    view! {
-        <div class="inside" id=id role="tabpanel" aria-labelledby=format!("tab-{id}") tabindex="0" hidden=move || !shown.get()>
-            {once_opened(shown, view)}
-        </div>
-    }
-}
-
-/// A view that is created when it is first shown. On a phone, even the diagram is not visible at first.
-pub fn once_opened(shown: Signal<bool>, view: View) -> impl IntoView {
-    let opened = RwSignal::new(false);
-    Effect::new(move |_| {
-        if shown.get() && !opened.get_untracked() {
-            opened.set(true);
-        }
-    });
-    move || opened.get().then(|| late(view.clone()))
+/// Creates its children when they are first shown, and keeps them. On a phone, even the diagram is not visible at first.
+#[component]
+pub fn OnceShown(#[prop(into)] shown: Signal<bool>, children: ChildrenFn) -> impl IntoView {
+    let was_shown = Memo::new(move |was_shown| was_shown == Some(&true) || shown.get());
+    view! { <Show when=move || was_shown.get()>{children()}</Show> }
 }
 
 /// Announces changes of the leader and of nodes that are not ready to screen readers, and nothing else: everything else

@@ -1,11 +1,12 @@
 //! The place of the files and their editor: the Playground's first pane, and elsewhere a view of the cluster.
 
-use super::cluster::once_opened;
+use super::cluster::OnceShown;
 use crate::base::{
     dom,
     layout::{ClusterView, Layout, Pane, Stage},
-    parts::View,
+    lazy::{Lazy, use_downloads},
 };
+use crate::views::files::lazy_files;
 use leptos::prelude::*;
 
 const IN_PLAYGROUND: &str = "playground-files";
@@ -16,6 +17,13 @@ pub fn view(layout: Layout) -> AnyView {
     let shown = Signal::derive(move || match is_here.get() {
         true => layout.shows(Pane::Notes),
         false => layout.view.get() == ClusterView::Files && layout.shows(Pane::Cluster),
+    });
+    // The editor needs the messages about transfers.
+    let downloads = use_downloads();
+    Effect::new(move || {
+        if shown.get() {
+            downloads.start_background();
+        }
     });
     // One editor moves between the two places, so that it keeps what is not saved.
     let files = NodeRef::<leptos::html::Div>::new();
@@ -29,7 +37,7 @@ pub fn view(layout: Layout) -> AnyView {
     view! {
         <div class="playground-editor" hidden=move || !is_here.get()>
             <div class="pane-bar"><h1>"Playground"</h1><h2>"Paste your YAML, and see your application."</h2><a href="etcd">"etcd playground"</a></div>
-            <div class="inside" id=IN_PLAYGROUND><div class="files-holder" node_ref=files>{once_opened(shown, View::Files(shown))}</div></div>
+            <div class="inside" id=IN_PLAYGROUND><div class="files-holder" node_ref=files><OnceShown shown><Lazy view=move || lazy_files(shown) /></OnceShown></div></div>
         </div>
     }
     .into_any()

@@ -4,11 +4,12 @@
 use crate::base::{
     dom, fetch,
     layout::{Breakage, Layout, Stage, prerendered::Prerendered},
-    parts::{Part, Parts, View, late, once_loaded},
+    lazy::Lazy,
     router::Router,
 };
 use crate::link::world_link::{Phase, WorkbenchFacet};
 use crate::pages::notes::{Body, CONTROLS};
+use crate::views::{breakage::lazy_captions, diagram::preload_diagram, etcd_page::lazy_choices};
 use leptos::prelude::*;
 use page::breakage::{EtcdStory, FRONT_STORIES};
 use wasm_bindgen::JsCast;
@@ -59,8 +60,8 @@ pub fn views(layout: Layout) -> (AnyView, AnyView) {
     let above = view! {
         <div class="front-part" class:telling=move || is_telling.get() on:click=press>
             {part(0)}
-            {move || is_etcd.get().then(|| once_loaded(View::EtcdChoices))}
-            {move || is_telling.get().then(|| view! { <div class="front-story">{late(View::Captions)}</div> })}
+            {move || is_etcd.get().then(|| view! { <Lazy view=lazy_choices fallback=|| () /> })}
+            {move || is_telling.get().then(|| view! { <div class="front-story"><Lazy view=lazy_captions /></div> })}
         </div>
     };
     (above.into_any(), part(1).into_any())
@@ -109,7 +110,16 @@ fn follow_presses(layout: Layout, is_kubernetes: Memo<bool>, is_etcd: Memo<bool>
 pub fn poster() -> AnyView {
     let world = WorkbenchFacet::from_context();
     let layout: Layout = expect_context();
-    let parts: Parts = expect_context();
+    let is_ready = Memo::new(move |_| world.phase.get() == Phase::Ready);
+    let diagram_has_loaded = LocalResource::new(move || {
+        let is_ready = is_ready.get();
+        async move {
+            if is_ready {
+                _ = preload_diagram().await;
+            }
+            is_ready
+        }
+    });
     let poster = dom::document().and_then(|page| page.query_selector("#shell .poster").ok()?);
     // It shows the cluster of a first visit.
     let html =
@@ -117,7 +127,7 @@ pub fn poster() -> AnyView {
     Effect::new(move |_| {
         let is_starting = || match world.phase.get() {
             Phase::Failed { .. } => false,
-            Phase::Ready => parts.is_coming(Part::Picture),
+            Phase::Ready => diagram_has_loaded.get() != Some(true),
             _ => true,
         };
         if html.with_untracked(Option::is_some) && !(layout.is_front() && !layout.is_etcd() && is_starting()) {

@@ -11,12 +11,14 @@ mod separator;
 use crate::base::{
     dom,
     layout::{Layout, Pane, Purpose, Stage, Tabs, piece},
+    lazy::InBackground,
     router::Router,
 };
 use crate::link::world_link::WorkbenchFacet;
 use crate::pages::notes::NotesPane;
 use crate::views::{
     console::{Console, PROMPT},
+    files::lazy_transfers,
     panel::Panel,
 };
 use banner::Banner;
@@ -123,7 +125,7 @@ fn panes(layout: Layout) -> AnyView {
                     {piece(move || view! { <Separator axis=Axis::Down label="Height of the diagram" controls=Pane::Cluster.id() /> }.into_any())}
                 </div>
                 <div class="pane pane-console" id=Pane::Console.id() role=role aria-labelledby=labelled(Pane::Console) hidden=hidden(Pane::Console)>
-                    {piece(|| view! { <Console /> }.into_any())}
+                    {piece(|| view! { <Console><InBackground view=lazy_transfers /></Console> }.into_any())}
                     <Panel beside=Pane::Console />
                     {move || is_practice.get().then(|| view! { <crate::views::timeline::Timeline /> })}
                 </div>

@@ -7,6 +7,7 @@ use crate::base::{
     component::short_title,
     dom, inside,
     layout::{Breakage, Layout},
+    lazy::LazyView,
     paint::{self, Node, Painter, button, el},
     route::Route,
 };
@@ -23,6 +24,7 @@ use page::breakage::{Caption, Card, Conclusion, Director, Ending, Obstacle};
 use protocol::decisions::{Focus, Target};
 use std::sync::{Arc, Weak};
 use theater::PageTheater;
+use wasm_split_helpers::wasm_split;
 use web_sys::MouseEvent;
 
 /// The inside that shows the point of a story.
@@ -63,8 +65,13 @@ fn close(layout: Layout) {
     layout.pressed.set(None);
 }
 
+#[wasm_split(stories, preload(preload_captions), fallible)]
+pub fn lazy_captions() -> LazyView {
+    Ok(ViewFn::from(Captions))
+}
+
 #[component]
-pub fn Captions() -> impl IntoView {
+fn Captions() -> impl IntoView {
     let world = BreakageFacet::from_context();
     let layout: Layout = expect_context();
     let card = RwSignal::new(Card::default());

@@ -1,6 +1,6 @@
 //! The answer to a story's "Why?".
 
-use crate::base::parts::opened_dialog;
+use crate::base::dialog::opened_dialog;
 use crate::link::world_link::BreakageFacet;
 use leptos::prelude::*;
 use protocol::{Step, Subject, ToWorld};

@@ -4,6 +4,7 @@
 use super::preview::{Page, Preview};
 use crate::base::{
     dom,
+    lazy::LazyView,
     paint::{Create, el},
     screen_output::ScreenOutput,
 };
@@ -14,6 +15,7 @@ use std::num::NonZeroU16;
 use std::rc::Rc;
 use vt100::{Color, Parser, Screen};
 use wasm_bindgen::{JsCast, prelude::Closure};
+use wasm_split_helpers::wasm_split;
 use web_sys::{Element, HtmlElement, ResizeObserver};
 
 /// The size of a terminal before it has been measured.
@@ -42,8 +44,13 @@ struct Span {
     colours: [Option<String>; 2],
 }
 
+#[wasm_split(views, fallible)]
+pub fn lazy_full_screen(drawn: ScreenOutput) -> LazyView {
+    Ok(ViewFn::from(move || view! { <FullScreen drawn /> }))
+}
+
 #[component]
-pub fn FullScreen(drawn: ScreenOutput) -> impl IntoView {
+fn FullScreen(drawn: ScreenOutput) -> impl IntoView {
     let world = ConsoleFacet::from_context();
     let root = NodeRef::<leptos::html::Div>::new();
     let told = RwSignal::new(String::new());

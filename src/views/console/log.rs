@@ -296,7 +296,7 @@ impl Sheet {
         let notice = el("div", "console-notice").with("role", "note").with("aria-label", "Not simulated");
         let Some(notice) = notice.add_to(&self.root) else { return };
         add_words(&notice, text);
-        crate::base::parts::report_button(text).add_to(&notice);
+        crate::base::dialog::report_button(text).add_to(&notice);
         if let Some((line, _)) = &self.open {
             let _ = self.root.append_child(line);
         }

@@ -17,13 +17,11 @@ pub mod waterfall;
 use crate::base::{
     dom,
     layout::{Layout, piece},
-    parts::{View, late, once_loaded},
+    lazy::{InBackground, Lazy},
     screen_output::{Document, ScreenOutput},
 };
 use crate::link::world_link::{ConsoleFacet, Phase};
 use crate::views::console::waterfall::WaterfallPane;
-pub use full_screen::FullScreen;
-pub use help::Help;
 pub use input::ID as PROMPT;
 
 use input::InputLine;
@@ -166,7 +164,10 @@ impl Output {
 }
 
 #[component]
-pub fn Console() -> impl IntoView {
+pub fn Console(
+    /// Messages above the log.
+    children: Children,
+) -> impl IntoView {
     let world = ConsoleFacet::from_context();
     let output = Output::new(world);
     provide_context(output);
@@ -225,7 +226,7 @@ pub fn Console() -> impl IntoView {
                     <span class="visually-hidden">"Cluster: "</span>
                     {move || world.name.get()}
                 </span>
-                {once_loaded(View::Help)}
+                <InBackground view=help::lazy_help />
                 <button
                     type="button"
                     class="button small"
@@ -240,7 +241,7 @@ pub fn Console() -> impl IntoView {
                 </button>
             </div>
             {piece(|| view! { <WaterfallPane /> }.into_any())}
-            {once_loaded(View::Transfers)}
+            {children()}
             <div class="flow" on:click=click>
                 <div class="flow-text" class:asked=move || running.get() && !output.begun().is_empty()>
                     {piece(move || each_terminal(world, Arc::new(move |terminal| terminal_log(terminal, output))))}
@@ -361,7 +362,7 @@ fn full_screen_view(terminal: TerminalId, output: Output) -> AnyView {
                 }
             }
         >
-            {move || is_made.get().then(|| late(View::Terminal(drawn)))}
+            {move || is_made.get().then(|| view! { <Lazy view=move || full_screen::lazy_full_screen(drawn) /> })}
             <p class="composition" translate="no" hidden=move || keys.composition.with(String::is_empty)>{move || keys.composition.get()}</p>
             <p class="full-hint">
                 "Ctrl-Alt-C leaves this program. Ctrl-Shift-V pastes. "

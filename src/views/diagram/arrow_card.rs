@@ -5,6 +5,7 @@ use super::{arrows::EXPLAINED, tools};
 use crate::base::{
     component::{Family, is_meant, short_title},
     dom,
+    lazy::LazyView,
     paint::{self, Node, button, el},
 };
 use crate::link::world_link::DiagramFacet;
@@ -12,6 +13,7 @@ use calendar::micros::SECOND;
 use leptos::prelude::*;
 use protocol::{FLOW_SECONDS, Flow, Part, WireFate, WireMessage};
 use wasm_bindgen::JsCast;
+use wasm_split_helpers::wasm_split;
 use web_sys::{Element, KeyboardEvent};
 
 /// The attribute of the arrow that is explained.
@@ -19,8 +21,13 @@ const MARK: &str = "data-explained";
 /// The most messages that are listed.
 const MESSAGES_MAX: usize = 3;
 
+#[wasm_split(views, fallible)]
+pub fn lazy_arrow_card(index: RwSignal<Option<usize>>) -> LazyView {
+    Ok(ViewFn::from(move || view! { <ArrowCard index /> }))
+}
+
 #[component]
-pub fn ArrowCard(index: RwSignal<Option<usize>>) -> impl IntoView {
+fn ArrowCard(index: RwSignal<Option<usize>>) -> impl IntoView {
     let world = DiagramFacet::from_context();
     callout::show(move || {
         let arrow = mark(index.get())?;

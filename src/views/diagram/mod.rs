@@ -20,11 +20,10 @@ use picture::{
     shapes, state, switches, watches,
 };
 
-pub use arrow_card::ArrowCard;
 pub use kinds::mark;
 pub use labels::{cut, letters};
 pub use layers::NOBODY;
 pub use layout::{Edge, Picture, Point, along, tenths};
 pub use packets::Packets;
 pub use state::{State, role_word};
-pub use svg::Diagram;
+pub use svg::{lazy_diagram, preload_diagram};

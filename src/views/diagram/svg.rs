@@ -18,13 +18,14 @@ use crate::base::{
     component::is_meant,
     dom, inside,
     layout::Layout,
-    parts::{View, late},
+    lazy::{Lazy, LazyView},
 };
 use crate::link::world_link::{DiagramFacet, Known};
 use leptos::prelude::*;
 use protocol::{Fault, Flow, Frame, MemberView, Nodes, Part, PodView, Power, Program};
 use std::sync::Arc;
 use wasm_bindgen::{JsCast, prelude::Closure};
+use wasm_split_helpers::wasm_split;
 use web_sys::{Element, Event, KeyboardEvent, MouseEvent, PointerEvent, ResizeObserver};
 
 /// The padding around the diagram in the stylesheet, in pixels.
@@ -32,8 +33,13 @@ const PADDING: Point = (8.0, 8.0);
 
 type Root = NodeRef<leptos::svg::Svg>;
 
+#[wasm_split(picture, preload(preload_diagram), fallible)]
+pub fn lazy_diagram(shown: Signal<bool>) -> LazyView {
+    Ok(ViewFn::from(move || view! { <Diagram shown /> }))
+}
+
 #[component]
-pub fn Diagram(shown: Signal<bool>) -> impl IntoView {
+fn Diagram(shown: Signal<bool>) -> impl IntoView {
     let world = DiagramFacet::from_context();
     let layout: Layout = expect_context();
     let (root, motion) = (Root::new(), Root::new());
@@ -134,7 +140,7 @@ pub fn Diagram(shown: Signal<bool>) -> impl IntoView {
             ></svg>
             <svg class="packets scene" aria-hidden="true" node_ref=motion></svg>
             <Tools save arrow />
-            <div class="arrow-loading">{move || explains.get().then(|| late(View::Arrow(arrow)))}</div>
+            <div class="arrow-loading">{move || explains.get().then(|| view! { <Lazy view=move || super::arrow_card::lazy_arrow_card(arrow) /> })}</div>
         </div>
         <p id="diagram-keys" hidden>"Arrow keys move between the parts, and Enter opens one."</p>
         <Workloads />

@@ -9,6 +9,7 @@ pub use keys::first_query;
 use crate::base::{
     dom,
     layout::{ClusterView, Layout},
+    lazy::LazyView,
 };
 use crate::link::world_link::EtcdFacet;
 use keys::KeyView;
@@ -16,15 +17,21 @@ use leptos::prelude::*;
 use protocol::KeysQuery;
 use protocol::decisions::{Component, Target};
 use raft::RaftView;
+use wasm_split_helpers::wasm_split;
 
 /// The sections: their ids and their names.
 const MEMBERS: (&str, &str) = ("etcd-members", "Members");
 const KEYS: (&str, &str) = ("etcd-keys", "Keys");
 const LOG: (&str, &str) = ("etcd-log", "Raft log");
 
+#[wasm_split(stories, fallible)]
+pub fn lazy_etcd_view(shown: Signal<bool>, query: RwSignal<KeysQuery>, only: Option<ClusterView>) -> LazyView {
+    Ok(ViewFn::from(move || view! { <EtcdView shown query only /> }))
+}
+
 /// All sections, or `only` those for Raft or for the keys, in an embedded figure.
 #[component]
-pub fn EtcdView(shown: Signal<bool>, query: RwSignal<KeysQuery>, only: Option<ClusterView>) -> impl IntoView {
+fn EtcdView(shown: Signal<bool>, query: RwSignal<KeysQuery>, only: Option<ClusterView>) -> impl IntoView {
     let world = EtcdFacet::from_context();
     let layout: Layout = expect_context();
     crate::views::etcd_page::follow_story(query);

@@ -10,11 +10,12 @@ mod suggestion;
 mod transfers;
 mod tree;
 
-pub use transfers::Transfers;
+pub use transfers::lazy_transfers;
 
 use crate::base::{
     dom,
     layout::{Layout, Pane},
+    lazy::LazyView,
 };
 use crate::link::world_link::Phase;
 use calendar::micros::SECOND;
@@ -24,6 +25,7 @@ use hub::Hub;
 use leptos::prelude::*;
 use tree::Tree;
 use wasm_bindgen_futures::spawn_local;
+use wasm_split_helpers::wasm_split;
 
 /// The learner's home directory.
 const HOME: &str = "/root";
@@ -33,9 +35,14 @@ const PAUSE: u32 = 1_000;
 const STARTED: u64 = 3 * SECOND;
 const NAME_FIELD: &str = "new-file-name";
 
+#[wasm_split(views, fallible)]
+pub fn lazy_files(shown: Signal<bool>) -> LazyView {
+    Ok(ViewFn::from(move || view! { <Files shown /> }))
+}
+
 /// The tab.
 #[component]
-pub fn Files(shown: Signal<bool>) -> impl IntoView {
+fn Files(shown: Signal<bool>) -> impl IntoView {
     let (hub, layout): (Hub, Layout) = (Hub::get(), expect_context());
     let (tree, documents) = (Tree::new(hub), Documents::new(hub));
     let is_visible = move || shown.get() && hub.world.phase.get() == Phase::Ready;

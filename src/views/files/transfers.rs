@@ -5,6 +5,7 @@ use super::{internet, scripts};
 use crate::base::{
     dom,
     layout::{Layout, Pane},
+    lazy::LazyView,
     paint::{Create, el},
 };
 use crate::views::console;
@@ -12,9 +13,15 @@ use js_sys::Array;
 use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::spawn_local;
+use wasm_split_helpers::wasm_split;
+
+#[wasm_split(views, fallible)]
+pub fn lazy_transfers() -> LazyView {
+    Ok(ViewFn::from(Transfers))
+}
 
 #[component]
-pub fn Transfers() -> impl IntoView {
+fn Transfers() -> impl IntoView {
     let (hub, layout): (Hub, Layout) = (Hub::get(), expect_context());
     // The console can be hidden, so the hint is in the body.
     let hint = dom::document().and_then(|page| el("div", "drop-hint").add_to(page.body()?.as_ref()));

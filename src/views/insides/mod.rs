@@ -10,6 +10,7 @@ mod suggestions;
 use crate::base::{
     dom,
     layout::{Breakage, ClusterView, Layout, Pane, mark_page},
+    lazy::LazyView,
     paint::{self, Painter},
 };
 use crate::link::world_link::InsidesFacet;
@@ -19,11 +20,17 @@ use protocol::{Fault, Part};
 use slide::Slide;
 use suggestions::Situation;
 use wasm_bindgen::JsCast;
+use wasm_split_helpers::wasm_split;
 use web_sys::{Event, KeyboardEvent, MouseEvent};
+
+#[wasm_split(insides, fallible)]
+pub fn lazy_insides() -> LazyView {
+    Ok(ViewFn::from(Insides))
+}
 
 /// The inside that has the place of the diagram.
 #[component]
-pub fn Insides() -> impl IntoView {
+fn Insides() -> impl IntoView {
     let world = InsidesFacet::from_context();
     let layout: Layout = expect_context();
     mark_page("shows-inside");
@@ -108,9 +115,14 @@ pub fn Insides() -> impl IntoView {
     }
 }
 
+#[wasm_split(insides, fallible)]
+pub fn lazy_inside_figures(body: NodeRef<leptos::html::Div>) -> LazyView {
+    Ok(ViewFn::from(move || view! { <InsideFigures body /> }))
+}
+
 /// Fills the figures of insides in the body of a page.
 #[component]
-pub fn InsideFigures(body: NodeRef<leptos::html::Div>) -> impl IntoView {
+fn InsideFigures(body: NodeRef<leptos::html::Div>) -> impl IntoView {
     let mut mounted = Vec::new();
     Effect::new(move |_| {
         let Some(body) = body.get() else { return };

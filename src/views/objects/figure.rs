@@ -3,6 +3,7 @@
 use super::{Objects, sheet::chain_of};
 use crate::base::{
     dom,
+    lazy::LazyView,
     paint::{Node, el},
 };
 use crate::link::world_link::ObjectsFacet;
@@ -10,13 +11,19 @@ use leptos::prelude::*;
 use protocol::Subscription;
 use protocol::objects::{App, Card, ObjectsView};
 use wasm_bindgen::JsCast;
+use wasm_split_helpers::wasm_split;
 
 /// An object as the content format names it: `Deployment/web`.
 pub type Name = String;
 
+#[wasm_split(views, fallible)]
+pub fn lazy_figures(body: NodeRef<leptos::html::Div>) -> LazyView {
+    Ok(ViewFn::from(move || view! { <Figures body /> }))
+}
+
 /// Fills the live figures in the body of a page.
 #[component]
-pub fn Figures(body: NodeRef<leptos::html::Div>) -> impl IntoView {
+fn Figures(body: NodeRef<leptos::html::Div>) -> impl IntoView {
     let world = ObjectsFacet::from_context();
     world.inside.figures.update(|count| *count += 1);
     on_cleanup(move || world.inside.figures.update(|count| *count = count.saturating_sub(1)));

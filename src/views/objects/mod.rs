@@ -10,11 +10,12 @@ mod rollout;
 mod sheet;
 
 pub use command::{command, place};
-pub use figure::Figures;
+pub use figure::lazy_figures;
 
 use crate::base::{
     dom,
     layout::{Layout, Pane},
+    lazy::LazyView,
     paint::{Painter, pressed},
 };
 use crate::link::world_link::{ObjectsFacet, Phase};
@@ -22,6 +23,7 @@ use leptos::prelude::*;
 use protocol::objects::{CardRole, ObjectsQuery, ObjectsView, Packed};
 use protocol::{Input, Part, ToWorld};
 use wasm_bindgen::{JsCast, closure::Closure};
+use wasm_split_helpers::wasm_split;
 use web_sys::{Element, Event, KeyboardEvent, MouseEvent, ResizeObserver};
 
 /// What the view's controls work with; a handle that can be copied.
@@ -33,6 +35,11 @@ struct Controls {
     view: Memo<Option<ObjectsView>>,
     /// How often an image was asked for.
     saves: RwSignal<u32>,
+}
+
+#[wasm_split(views, fallible)]
+pub fn lazy_objects(shown: Signal<bool>) -> LazyView {
+    Ok(ViewFn::from(move || view! { <Objects shown only=Vec::new() /> }))
 }
 
 /// All objects, or `only` those of a live figure.

@@ -13,7 +13,7 @@ use crate::base::{
     component::{Family, content_ids, named, title},
     dom,
     layout::{Layout, Pane},
-    parts::{View, late},
+    lazy::{Lazy, LazyView},
 };
 use crate::link::{
     catalog::{Catalog, Loaded},
@@ -28,6 +28,7 @@ use object::{Details, Section, Sections};
 use partners::Partners;
 use pods::Pods;
 use protocol::{Part, Setup};
+use wasm_split_helpers::wasm_split;
 use watches::Watches;
 use web_sys::KeyboardEvent;
 
@@ -40,11 +41,22 @@ pub fn Panel(#[prop(optional)] beside: Option<Pane>) -> impl IntoView {
     let world = PanelFacet::from_context();
     let layout: Layout = expect_context();
     let is_here = Memo::new(move |_| layout.place_of_panel() == beside);
-    move || world.selected.get().filter(|_| is_here.get()).map(|name| late(View::Panel(name)))
+    move || {
+        world
+            .selected
+            .get()
+            .filter(|_| is_here.get())
+            .map(|name| view! { <Lazy view=move || lazy_open(name.clone()) /> })
+    }
+}
+
+#[wasm_split(views, fallible)]
+pub fn lazy_open(name: Part) -> LazyView {
+    Ok(ViewFn::from(move || view! { <Open name=name.clone() /> }))
 }
 
 #[component]
-pub fn Open(name: Part) -> impl IntoView {
+fn Open(name: Part) -> impl IntoView {
     let world = PanelFacet::from_context();
     let catalog: Catalog = expect_context();
     catalog.fetch_components();

@@ -3,8 +3,10 @@
 pub mod snippet;
 
 use crate::base::{
-    dom, paint,
-    parts::{Dialog, Parts, opened_dialog},
+    dialog::{SiteDialog, opened_dialog, use_dialogs},
+    dom,
+    lazy::LazyView,
+    paint,
     router::Router,
 };
 use crate::link::{
@@ -16,6 +18,7 @@ use leptos::prelude::*;
 use snippet::SessionSnippet;
 use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
+use wasm_split_helpers::wasm_split;
 use web_sys::{Event, HtmlInputElement, HtmlTextAreaElement};
 
 /// The name of a session's file.
@@ -23,14 +26,14 @@ pub const FILE: &str = "kubarium-session.txt";
 
 #[component]
 pub fn ShareButton() -> impl IntoView {
-    let parts: Parts = expect_context();
+    let dialogs = use_dialogs();
     view! {
         <button
             type="button"
             class="icon-button new-cluster shares"
             aria-label="Share"
             title="Share: this session as a link or a file"
-            on:click=move |_| parts.dialog.set(Some(Dialog::Share))
+            on:click=move |_| dialogs.open(SiteDialog::Share)
         >
             <svg viewBox="0 0 20 20" width="16" height="16" aria-hidden="true">
                 <path d="M10 12V3M6.5 6 10 2.5 13.5 6M5 9.5H4v7.5h12V9.5h-1" fill="none" stroke="currentColor" stroke-width="1.6" />
@@ -79,12 +82,17 @@ pub fn CopyField(text: String, what: &'static str, label: &'static str, said: Rw
     }
 }
 
+#[wasm_split(views, fallible)]
+pub fn lazy_share() -> LazyView {
+    Ok(ViewFn::from(Share))
+}
+
 /// The dialog, which opens when it is created.
 #[component]
-pub fn Share() -> impl IntoView {
+fn Share() -> impl IntoView {
     let world = ShareFacet::from_context();
     let router: Router = expect_context();
-    let parts: Parts = expect_context();
+    let dialogs = use_dialogs();
     let dialog = opened_dialog();
     let close = move || {
         if let Some(dialog) = dialog.get_untracked() {
@@ -139,7 +147,7 @@ pub fn Share() -> impl IntoView {
         .into_any()
     });
     view! {
-        <dialog class="search share" aria-labelledby="share" node_ref=dialog on:close=move |_: Event| parts.dialog.set(None)>
+        <dialog class="search share" aria-labelledby="share" node_ref=dialog on:close=move |_: Event| dialogs.close()>
             <h2 id="share">"Share this session"</h2>
             <p class="quiet">
                 "A session contains a random seed and everything that you typed and did. Anyone who opens it replays your inputs, and gets exactly this cluster. After an update of the site, the results can differ: to keep your files and objects, export them in Your clusters."
@@ -160,7 +168,7 @@ pub fn Share() -> impl IntoView {
             <p role="status">{move || said.get()}</p>
             <div class="actions">
                 {store::is_lasting().then(|| view! {
-                    <button type="button" class="button" on:click=move |_| parts.dialog.set(Some(Dialog::Clusters))>"Your clusters"</button>
+                    <button type="button" class="button" on:click=move |_| dialogs.open(SiteDialog::Clusters)>"Your clusters"</button>
                 })}
                 <button type="button" class="button" on:click=move |_| close()>"Close"</button>
             </div>

@@ -4,12 +4,14 @@ use crate::base::{
     component::{Family, short_title},
     dom, inside,
     layout::{ClusterView, Layout, Pane, mark_page},
+    lazy::LazyView,
 };
 use crate::link::world_link::{Known, Scene, Shot, StoryFacet};
 use leptos::prelude::*;
 use page::follow::{self, Hop};
 use protocol::{Story, decisions::Target};
 use wasm_bindgen::JsCast;
+use wasm_split_helpers::wasm_split;
 use web_sys::{Element, KeyboardEvent};
 
 /// The id of the timeline's track, which gets the focus after a story.
@@ -55,8 +57,13 @@ fn open_insides(world: StoryFacet, layout: Layout, hops: &[Option<Hop>]) -> AnyV
     .into_any()
 }
 
+#[wasm_split(views, fallible)]
+pub fn lazy_replay(story: Story) -> LazyView {
+    Ok(ViewFn::from(move || view! { <Replay story=story.clone() /> }))
+}
+
 #[component]
-pub fn Replay(story: Story) -> impl IntoView {
+fn Replay(story: Story) -> impl IntoView {
     let world = StoryFacet::from_context();
     let layout: Layout = expect_context();
     // The captions are about the diagram, so another view ends them.

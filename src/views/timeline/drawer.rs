@@ -5,6 +5,7 @@ use crate::base::{
     component::{Family, title},
     dom,
     layout::{Tab, TabList},
+    lazy::LazyView,
     paint::{self, Node, Painter, button, el},
 };
 use crate::link::world_link::{Phase, TimelineFacet, clock_text, seconds_text};
@@ -13,14 +14,20 @@ use leptos::prelude::*;
 use protocol::timeline::Timeline;
 use protocol::{ClockControl, Logged, Part, WireFate, WireKind, WireMessage};
 use wasm_bindgen::JsCast;
+use wasm_split_helpers::wasm_split;
 use web_sys::{Element, KeyboardEvent, MouseEvent};
 
 static LISTS: [Tab; 2] = [("timeline-events", "Events"), ("timeline-messages", "Messages")];
 /// The most inputs in the list.
 const INPUTS: usize = 200;
 
+#[wasm_split(views, fallible)]
+pub fn lazy_drawer(is_open: RwSignal<bool>) -> LazyView {
+    Ok(ViewFn::from(move || view! { <Drawer is_open /> }))
+}
+
 #[component]
-pub fn Drawer(is_open: RwSignal<bool>) -> impl IntoView {
+fn Drawer(is_open: RwSignal<bool>) -> impl IntoView {
     let world = TimelineFacet::from_context();
     let (report, chosen, list) = (super::report(world.history), RwSignal::new(0), NodeRef::<leptos::html::Div>::new());
     close_when_left(world, is_open);

@@ -7,16 +7,15 @@ mod speed;
 mod track;
 pub mod words;
 
-pub use drawer::Drawer;
-
 use crate::base::{
     dom,
-    parts::{View, late},
+    lazy::{Lazy, LazyView},
 };
 use crate::link::world_link::{History, Phase, TimelineFacet, clock_text, seconds_text};
 use leptos::prelude::*;
 use protocol::ClockControl;
 use protocol::timeline::{self, SKIP_LIMIT, Skipped, TimelineRequest};
+use wasm_split_helpers::wasm_split;
 use web_sys::KeyboardEvent;
 
 /// The id of the button that opens the drawer.
@@ -36,7 +35,7 @@ pub fn Timeline() -> impl IntoView {
     });
     view! {
         <div class="timeline" class:looks-back=move || world.history.looked_at.get().is_some() role="group" aria-label="Timeline">
-            {move || has_begun.get().then(|| late(View::Timeline))}
+            {move || has_begun.get().then(|| view! { <Lazy view=lazy_bar fallback=|| () /> })}
         </div>
     }
 }
@@ -46,9 +45,14 @@ pub fn report(history: History) -> Memo<timeline::Timeline> {
     Memo::new(move |_| history.report.with(|packed| packed.open().unwrap_or_default()))
 }
 
+#[wasm_split(timeline, fallible)]
+pub fn lazy_bar() -> LazyView {
+    Ok(ViewFn::from(Bar))
+}
+
 /// The content of the timeline.
 #[component]
-pub fn Bar() -> impl IntoView {
+fn Bar() -> impl IntoView {
     let world = TimelineFacet::from_context();
     let (report, looked_at, is_open) = (report(world.history), world.history.looked_at, RwSignal::new(false));
     let is_paused = Memo::new(move |_| !world.clock.get().playing);
@@ -110,7 +114,7 @@ pub fn Bar() -> impl IntoView {
             // The children of a button cannot have roles.
             <span class="visually-hidden" role="timer" aria-label="Time in the cluster">{move || time.get()}</span>
         </div>
-        {move || is_open.get().then(|| view! { <div class="timeline-drawer">{late(View::Drawer(is_open))}</div> })}
+        {move || is_open.get().then(|| view! { <div class="timeline-drawer"><Lazy view=move || drawer::lazy_drawer(is_open) /></div> })}
     }
 }
 

@@ -3,19 +3,26 @@
 use super::clock;
 use super::link::DeskLink;
 use crate::base::{
+    dialog::{SiteDialog, use_dialogs},
     layout::{Layout, Pane, Purpose},
-    parts::{Dialog, Parts},
+    lazy::LazyView,
     route::Route,
 };
 use crate::link::world_link::PracticeFacet;
 use leptos::prelude::*;
 use page::exam::{Assignment, Desk, Event, Scorer};
+use wasm_split_helpers::wasm_split;
 
 /// The seconds from which the clock warns.
 const SHORT: u64 = 300;
 
+#[wasm_split(views, fallible)]
+pub fn lazy_bar() -> LazyView {
+    Ok(ViewFn::from(Bar))
+}
+
 #[component]
-pub fn Bar() -> impl IntoView {
+fn Bar() -> impl IntoView {
     let link = DeskLink::get();
     let is_sitting = link.select(Desk::is_sitting);
     let is_scoring = link.select(|desk| matches!(desk.scorer(), Scorer::Claiming | Scorer::ThisTab));
@@ -67,7 +74,7 @@ fn keep_to_the_console(link: DeskLink) {
 #[component]
 fn Running() -> impl IntoView {
     let link = DeskLink::get();
-    let parts: Parts = expect_context();
+    let dialogs = use_dialogs();
     keep_to_the_console(link);
     // The link to the notes leads back to the one that was open.
     let notes = RwSignal::new(Route::Notes);
@@ -103,7 +110,7 @@ fn Running() -> impl IntoView {
             <div class="actions">
                 <span role="status" class="quiet">{warning}</span>
                 <a class="button small" hidden=move || asking.get() href=move || link.router.href(&notes.get())>"Notes"</a>
-                <button type="button" class="button small" hidden=move || asking.get() on:click=move |_| parts.dialog.set(Some(Dialog::Search))>
+                <button type="button" class="button small" hidden=move || asking.get() on:click=move |_| dialogs.open(SiteDialog::Search)>
                     "Search"
                 </button>
                 <button type="button" class="button small" class:danger=move || asking.get() on:click=end>

@@ -11,9 +11,9 @@ mod retry;
 mod scoring;
 mod start;
 
-pub use self::page::Page;
+pub use self::page::lazy_page;
 pub use crate::link::store::kinds::exams::SESSIONS;
-pub use bar::Bar;
+pub use bar::lazy_bar;
 pub use start::EarlierExam;
 
 use ::page::exam::{PASS, Trouble};

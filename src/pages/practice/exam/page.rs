@@ -5,6 +5,7 @@ use super::{PASS, result::Results, retry, scoring::Scoring, start::Start, troubl
 use crate::base::{
     dom,
     layout::{Layout, Purpose},
+    lazy::LazyView,
 };
 use crate::link::catalog::Loaded;
 use crate::views::console::type_on_after_click;
@@ -13,12 +14,18 @@ use lesson::exam::{Pool, Task};
 use page::exam::{Desk, Event, Stage};
 use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
+use wasm_split_helpers::wasm_split;
 use web_sys::{Element, MouseEvent};
 
 pub const GONE: &str = "This version of the site no longer has this task.";
 
+#[wasm_split(views, fallible)]
+pub fn lazy_page() -> LazyView {
+    Ok(ViewFn::from(Page))
+}
+
 #[component]
-pub fn Page() -> impl IntoView {
+fn Page() -> impl IntoView {
     let link = DeskLink::get();
     let layout: Layout = expect_context();
     let stage = link.select(Desk::stage);

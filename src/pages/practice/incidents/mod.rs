@@ -8,11 +8,12 @@ mod link;
 mod offer;
 mod record;
 
-use crate::base::{fetch, layout::Layout, router::Router};
+use crate::base::{fetch, layout::Layout, lazy::LazyView, router::Router};
 use crate::link::{catalog::Loaded, world_link::PracticeFacet};
 use leptos::prelude::*;
 use lesson::incident::{Stock, Ticket};
 use std::sync::Arc;
+use wasm_split_helpers::wasm_split;
 
 /// The name of each level, and its number of faults.
 const LEVELS: [(&str, &str); 3] = [("Easy", "One fault"), ("Medium", "Two faults"), ("Hard", "Three faults")];
@@ -30,8 +31,13 @@ fn href(router: Router, ticket: &Ticket) -> String {
     format!("{}#{ticket}", router.href(&crate::base::route::Route::Incidents))
 }
 
+#[wasm_split(views, fallible)]
+pub fn lazy_page() -> LazyView {
+    Ok(ViewFn::from(Page))
+}
+
 #[component]
-pub fn Page() -> impl IntoView {
+fn Page() -> impl IntoView {
     let router: Router = expect_context();
     let ticket = RwSignal::new(named(&router.fragment.get_untracked()));
     let layout: Layout = expect_context();

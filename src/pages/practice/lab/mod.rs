@@ -11,6 +11,7 @@ use super::ticks;
 use crate::base::{
     dom,
     layout::{Invitation, Layout},
+    lazy::LazyView,
     route::{FOREIGN, Route},
     router::Router,
 };
@@ -22,6 +23,7 @@ use link::LabLink;
 use page::exercise::Status;
 use page::lab::{Event, Feedback, Lab, WayBack};
 use std::sync::Arc;
+use wasm_split_helpers::wasm_split;
 
 fn status_text(status: Status) -> &'static str {
     match status {
@@ -62,8 +64,13 @@ fn after_lab(slug: &str, router: Router, catalog: Catalog, progress: Progress) -
     })
 }
 
+#[wasm_split(views, fallible)]
+pub fn lazy_lab_controls() -> LazyView {
+    Ok(ViewFn::from(LabControls))
+}
+
 #[component]
-pub fn LabControls() -> impl IntoView {
+fn LabControls() -> impl IntoView {
     let router: Router = expect_context();
     let catalog: Catalog = expect_context();
     let progress: Progress = expect_context();

@@ -4,7 +4,7 @@ mod explanations;
 mod tips;
 
 use super::{Output, PROMPT};
-use crate::base::{dom, paint};
+use crate::base::{dom, lazy::LazyView, paint};
 use crate::link::world_link::ConsoleFacet;
 use crate::views::help::FILL;
 use explanations::Explanations;
@@ -14,11 +14,17 @@ use protocol::help::{Answer, Request};
 use protocol::objects::Packed;
 use tips::Tips;
 use wasm_bindgen::JsCast;
+use wasm_split_helpers::wasm_split;
 use web_sys::{Element, KeyboardEvent, MouseEvent};
+
+#[wasm_split(views, fallible)]
+pub fn lazy_help() -> LazyView {
+    Ok(ViewFn::from(Help))
+}
 
 /// The button that explains a line. It also connects the console and the blocks of a page to the world's answers.
 #[component]
-pub fn Help() -> impl IntoView {
+fn Help() -> impl IntoView {
     let world = ConsoleFacet::from_context();
     let output: Output = expect_context();
     let tips = Tips::new(world, output);

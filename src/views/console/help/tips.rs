@@ -2,9 +2,9 @@
 
 use super::{ask, is_exam_running, on_page};
 use crate::base::{
+    dialog::report_button,
     dom,
     paint::{Create, Node, button, el},
-    parts::report_button,
 };
 use crate::link::{store, world_link::ConsoleFacet};
 use crate::views::console::{Output, log::add_words};

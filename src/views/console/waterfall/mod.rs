@@ -6,12 +6,13 @@ use crate::base::{
     component::{Family, title},
     dom,
     layout::{Layout, Pane},
-    parts::{View, late},
+    lazy::{Lazy, LazyView},
 };
 use crate::link::world_link::{Followed, WaterfallFacet, duration};
 use layout::{Row, rows};
 use leptos::prelude::*;
 use protocol::{Waterfall, WaterfallSpan};
+use wasm_split_helpers::wasm_split;
 use web_sys::KeyboardEvent;
 
 /// The number of rows drawn before the reader requests more.
@@ -57,7 +58,7 @@ pub fn WaterfallPane() -> impl IntoView {
                     </button>
                 </div>
                 {match followed {
-                    Followed::Found(waterfall) => late(View::Trace(waterfall)),
+                    Followed::Found(waterfall) => view! { <Lazy view=move || lazy_tree(waterfall.clone()) /> }.into_any(),
                     Followed::Forgotten => {
                         view! {
                             <p class="quiet" role="status">
@@ -74,8 +75,13 @@ pub fn WaterfallPane() -> impl IntoView {
     }
 }
 
+#[wasm_split(views, fallible)]
+pub fn lazy_tree(waterfall: Waterfall) -> LazyView {
+    Ok(ViewFn::from(move || view! { <Tree waterfall=waterfall.clone() /> }))
+}
+
 #[component]
-pub fn Tree(waterfall: Waterfall) -> impl IntoView {
+fn Tree(waterfall: Waterfall) -> impl IntoView {
     let world = WaterfallFacet::from_context();
     let layout: Layout = expect_context();
     let rows = rows(&waterfall);

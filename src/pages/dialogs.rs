@@ -1,0 +1,43 @@
+//! Shows the dialog that a view has opened.
+
+use crate::base::{
+    dialog::{SiteDialog, use_dialogs},
+    lazy::{Lazy, LazyView},
+};
+use crate::pages::{notes::search::lazy_search, shelf::lazy_clusters};
+use crate::views::{new_cluster::lazy_new_cluster, report::lazy_report, share::lazy_share};
+use leptos::{ev, prelude::*};
+use leptos_use::use_event_listener;
+use web_sys::Element;
+
+#[component]
+pub fn OpenDialog() -> impl IntoView {
+    let dialogs = use_dialogs();
+
+    // Markup from the build and painted lines of the console have no listeners of their own.
+    _ = use_event_listener(document(), ev::click, move |event| {
+        let target = event_target::<Element>(&event);
+        if target.has_attribute("data-backup") {
+            dialogs.open(SiteDialog::Clusters);
+        }
+        if let Ok(Some(button)) = target.closest("[data-report]") {
+            let quote = button.get_attribute("data-report").filter(|quote| !quote.is_empty());
+            dialogs.open(SiteDialog::Report { quote });
+        }
+    });
+
+    move || {
+        let dialog = dialogs.current()?;
+        Some(view! { <div class="late-dialog"><Lazy view=move || load(dialog.clone()) /></div> })
+    }
+}
+
+async fn load(dialog: SiteDialog) -> LazyView {
+    match dialog {
+        SiteDialog::Search => lazy_search().await,
+        SiteDialog::NewCluster => lazy_new_cluster().await,
+        SiteDialog::Share => lazy_share().await,
+        SiteDialog::Clusters => lazy_clusters().await,
+        SiteDialog::Report { quote } => lazy_report(quote).await,
+    }
+}
