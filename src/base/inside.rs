@@ -5,26 +5,11 @@ use crate::base::{
     router::{self, Router},
 };
 use leptos::prelude::*;
-use protocol::Part;
-use protocol::decisions::{Component, Target};
+pub use picture::component::target_of;
+use protocol::decisions::Target;
 use wasm_bindgen::JsValue;
 
 pub const PARAMETER: &str = "inside=";
-
-/// The inside of a part of the diagram, if it has one.
-pub fn target_of(part: &Part) -> Option<Target> {
-    let (component, instance) = match part {
-        Part::Process(program, node) => (Component::Program(*program), node.clone()),
-        // The notes call all members "etcd".
-        Part::Member(name) => (Component::Etcd, (name != "etcd").then(|| name.clone())),
-        Part::Pod { namespace, name } if namespace == "kube-system" && name.starts_with("coredns-") => {
-            (Component::Dns, None)
-        }
-        Part::Other(name) if name == "coredns" => (Component::Dns, None),
-        _ => return None,
-    };
-    Some(Target { component, instance, focus: None })
-}
 
 /// A query, with its `?`, that names another inside or none.
 fn replace_in_query(query: &str, target: Option<&Target>) -> String {

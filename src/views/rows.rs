@@ -19,15 +19,25 @@ where
     Key: Clone + Eq + Hash + Send + Sync + 'static,
     Row: IntoView + 'static,
 {
-    let items = Memo::new(move |_| each());
+    let items = Memo::new(move |_| {
+        // Items with the same key are told apart by their order.
+        let mut items: Vec<((Key, usize), Item)> = Vec::new();
+        for item in each() {
+            let key = key(&item);
+            let earlier = items.iter().filter(|((other, _), _)| *other == key).count();
+            items.push(((key, earlier), item));
+        }
+        items
+    });
 
-    let row = move |first: Item| {
-        let own = key(&first);
+    let row = move |(own, first): ((Key, usize), Item)| {
         // A row can be read once more after its item is gone.
         children(Memo::new(move |last: Option<&Item>| {
-            items.with(|items| items.iter().find(|item| key(item) == own).or(last).unwrap_or(&first).clone())
+            let items = items.read();
+            let item = items.iter().find(|(key, _)| *key == own).map(|(_, item)| item);
+            item.or(last).unwrap_or(&first).clone()
         }))
     };
 
-    view! { <For each=move || items.get() key=key children=row /> }
+    view! { <For each=move || items.get() key=|(key, _)| key.clone() children=row /> }
 }

@@ -8,13 +8,11 @@ use super::{
 };
 use crate::{
     component::Family,
-    element::{Node, el},
+    element::el,
+    press::{Arrow, Control, Node},
 };
 use page::cluster::Scene;
 use protocol::{Part, Power, Role};
-
-/// What explains itself when you click it (`arrow_card.rs`).
-pub const EXPLAINED: &str = ".edge, .visitors";
 
 /// The length of an arrowhead, and the radius of a bend.
 const HEAD: f32 = 7.5;
@@ -51,7 +49,7 @@ pub fn draw(edge: &Edge, scene: &Scene) -> Node {
         None => {}
     }
     let mut group = el("g", &format!("edge {}{mood}", Family::of(&edge.a).class()));
-    group = group.with("data-from", &edge.a.to_string()).with("data-to", &edge.b.to_string());
+    group = group.on_press(Control::Arrow(Arrow::Call { from: edge.a.clone(), to: edge.b.clone() }));
     group = group.kid(el("path", "reach").with("d", &line(&points)));
     let mut head = None;
     if let ([.., before, tip], true) = (&mut points[..], has_head) {

@@ -1,5 +1,6 @@
 //! The components on the diagram: their names, and the families that determine their colors.
 
+use protocol::decisions::{Component, Target};
 use protocol::{Nodes, Part, Program};
 
 /// The family of a component, which determines its color in notes, diagram and waterfall.
@@ -100,6 +101,21 @@ pub fn is_meant(said: &Part, part: &Part) -> bool {
         (Part::Kubectl, Part::Learner) => true,
         _ => said == part,
     }
+}
+
+/// The inside of a part of the diagram, if it has one.
+pub fn target_of(part: &Part) -> Option<Target> {
+    let (component, instance) = match part {
+        Part::Process(program, node) => (Component::Program(*program), node.clone()),
+        // The notes call all members "etcd".
+        Part::Member(name) => (Component::Etcd, (name != "etcd").then(|| name.clone())),
+        Part::Pod { namespace, name } if namespace == "kube-system" && name.starts_with("coredns-") => {
+            (Component::Dns, None)
+        }
+        Part::Other(name) if name == "coredns" => (Component::Dns, None),
+        _ => return None,
+    };
+    Some(Target { component, instance, focus: None })
 }
 
 /// The ids under which to look for the description of a part, in order: its own, then that of its kind.

@@ -7,7 +7,7 @@ use super::{
     shapes::{self, rect, text},
     switches,
 };
-use crate::element::{Node, el};
+use crate::{element::el, press::Node};
 use page::cluster::Scene;
 
 /// Shown in place of the members on a machine without any.

@@ -1,4 +1,5 @@
-//! The diagram of a cluster as values: its layout, its elements, and the schedule of its moving messages.
+//! The pictures of a cluster as values, with their sentences and what a press on them asks for: the diagram, the insides
+//! of its components, and the timeline.
 //!
 //! The site paints them into the document. The build writes them as markup, for what a visitor sees before that.
 
@@ -6,9 +7,12 @@
 
 pub mod arrows;
 mod beats;
+pub mod bubble;
 pub mod component;
 pub mod element;
 pub mod etcd;
+pub mod explanation;
+pub mod insides;
 pub mod kinds;
 pub mod kubernetes;
 pub mod labels;
@@ -16,8 +20,10 @@ pub mod layers;
 pub mod layout;
 pub mod machines;
 pub mod outline;
+pub mod panel;
 pub mod pods;
 pub mod poster;
+pub mod press;
 pub mod routes;
 pub mod schedule;
 pub mod services;
@@ -25,5 +31,6 @@ pub mod shapes;
 pub mod state;
 pub mod still;
 pub mod switches;
+pub mod timeline;
 pub mod watches;
 mod workers;

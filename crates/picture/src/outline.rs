@@ -2,7 +2,7 @@
 
 use super::layout::{Look, Picture, Placed, Rect};
 use super::shapes::{rect, text};
-use crate::element::{Node, el};
+use crate::{element::el, press::Node};
 use protocol::Part;
 
 /// Turns the parts that do not exist into outlines, and removes their arrows and whatever is on such a node.

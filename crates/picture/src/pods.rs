@@ -8,7 +8,10 @@ use super::{
     state::State,
     workers::DOTS,
 };
-use crate::element::{Node, el};
+use crate::{
+    element::el,
+    press::{Control, Node},
+};
 use page::cluster::Known;
 use protocol::{Part, PodState, PodView};
 use std::sync::Arc;
@@ -270,10 +273,9 @@ impl Canvas<'_> {
             .with("role", "button")
             .with("tabindex", "-1")
             .with("aria-label", &format!("{count} system {pods} on {node}"))
-            .with("aria-expanded", if is_unfolded { "true" } else { "false" })
-            .does(&format!("fold {node}"));
+            .with("aria-expanded", if is_unfolded { "true" } else { "false" });
         let caption = text("caption end", (at.right() - 2.0, at.y + 14.5), words);
-        self.drawn.push(el("g", "part fold").with("data-fold", node).kid(body).kid(caption));
+        self.drawn.push(el("g", "part fold").on_press(Control::Fold(node.to_owned())).kid(body).kid(caption));
         for (index, pod) in own.iter().take(marks).enumerate() {
             self.pod(pod, Rect::new(at.right() + CELL * index as f32, at.y + 3.5, CELL, CELL), Look::Folded);
         }

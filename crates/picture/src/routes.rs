@@ -6,7 +6,7 @@ use super::{
     pods::{self, RAIL},
     services,
 };
-use crate::element::{Node, el};
+use crate::{element::el, press::Node};
 use page::cluster::Known;
 use protocol::{Flow, PodView};
 use std::sync::Arc;

@@ -5,7 +5,10 @@ use super::{
     layout::{Rect, TOOLS, WIDE},
     shapes::{button, part, rect, text},
 };
-use crate::element::{Node, el};
+use crate::{
+    element::el,
+    press::{Arrow, Control, Node},
+};
 use page::cluster::Known;
 use protocol::{Flow, ServiceView};
 
@@ -103,6 +106,7 @@ pub fn verdict(flow: &Flow) -> &'static str {
 
 fn visitors(flow: &Flow, at: Rect) -> Node {
     el("g", if flow.failed > 0 { "visitors failing" } else { "visitors" })
+        .on_press(Control::Arrow(Arrow::Visitors))
         .with("role", "img")
         .with("aria-label", &format!("Visitors of {}: {}", flow.service, verdict(flow)))
         .kid(rect("", at, at.h / 2.0))

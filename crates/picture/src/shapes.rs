@@ -10,7 +10,8 @@ use super::{
 };
 use crate::{
     component::{Family, title},
-    element::{Node, el},
+    element::el,
+    press::{Control, Node},
 };
 use fnv1a::Fnv64;
 use page::cluster::Scene;
@@ -45,14 +46,16 @@ pub fn button(shape: Node, part: &Part, label: &str, about: &str) -> Node {
         .with("aria-label", label)
         .with("aria-describedby", &id)
         .with("data-component", name)
-        .does(name)
         .kid(el("desc", "").with("id", &id).text(about))
 }
 
 /// The group of a part. A key from its name lets it keep its element and its focus.
 pub fn part(class: &str, part: &Part) -> Node {
     let name = &part.to_string();
-    el("g", &format!("part {class}")).key(Fnv64::of(name.as_bytes())).with("data-part", name)
+    el("g", &format!("part {class}"))
+        .key(Fnv64::of(name.as_bytes()))
+        .with("data-part", name)
+        .on_press(Control::Part(part.clone()))
 }
 
 /// The sign for something that does not work: a cross, or two bars for a pause.

@@ -2,11 +2,12 @@
 
 use crate::{
     component::is_meant,
-    element::{Node, el},
+    element::el,
     kubernetes::{self, Wants},
     layers,
     layout::{Picture, Point},
     pods::{self, Homes, Latest},
+    press::{Control, Node},
     routes::Routes,
     services,
 };
@@ -66,7 +67,11 @@ impl Still<'_> {
     /// The markup of what is visible of an element.
     fn write(&self, node: &Node) -> String {
         let attribute = |(name, value): &(&str, String)| match *name {
-            "data-part" if self.is_highlighted(&value.as_str().into()) => " data-forward".to_owned(),
+            "data-part"
+                if node.action.as_ref().and_then(Control::part).is_some_and(|part| self.is_highlighted(part)) =>
+            {
+                " data-forward".to_owned()
+            }
             // Coordinates have one decimal.
             _ if KEPT.contains(name) => format!(" {name}=\"{}\"", escaped(value).replace(".0", "")),
             _ => String::new(),

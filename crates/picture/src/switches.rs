@@ -2,12 +2,12 @@
 
 use super::layout::{Look, Picture, Rect};
 use super::shapes::{path_at, rect};
-use crate::element::{Node, el};
+use crate::{
+    element::el,
+    press::{Control, Node},
+};
 use page::cluster::Known;
 use protocol::Part;
-
-/// The attribute with the name of a switch's node.
-pub const ATTRIBUTE: &str = "data-power";
 
 const WIDTH: f32 = 24.0;
 /// The width of the shortest line that has room for a switch, a name and a status.
@@ -34,7 +34,7 @@ pub fn draw((node, at): &(String, Rect), known: &Known) -> Node {
 
     let button = rect("", *at, 7.0).with("role", "button").with("tabindex", "-1").with("aria-label", &label);
     el("g", if is_off { "power is-off" } else { "power" })
-        .with(ATTRIBUTE, node)
-        .kid(button.does(&format!("power {node}")).kid(el("title", "").text(&label)))
+        .on_press(Control::Power(node.clone()))
+        .kid(button.kid(el("title", "").text(&label)))
         .kid(path_at("", ICON, at.center()))
 }

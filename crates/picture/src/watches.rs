@@ -6,7 +6,7 @@ use super::{
     layout::{Picture, Point},
     shapes::text,
 };
-use crate::element::{Node, el};
+use crate::{element::el, press::Node};
 use protocol::{Part, WatchView};
 
 /// The distance between a watch and the line for messages.

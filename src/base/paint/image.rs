@@ -3,6 +3,7 @@
 use super::{Create, el};
 use crate::base::dom;
 use wasm_bindgen::JsCast;
+use wasm_bindgen_futures::{JsFuture, spawn_local};
 use web_sys::{CanvasRenderingContext2d, Element, HtmlCanvasElement, HtmlImageElement, XmlSerializer};
 
 /// The width of the image, its margin, and the height of the line with the name, in pixels.
@@ -28,12 +29,12 @@ pub fn save(svg: &Element, (width, height): (f64, f64)) -> Option<()> {
     let text = text.replace(is_forbidden, "\u{fffd}");
     let image = HtmlImageElement::new().ok()?;
     image.set_src(&format!("data:image/svg+xml,{}", String::from(js_sys::encode_uri_component(&text))));
-    let loaded = image.clone();
-    dom::listen(&image, "load", move |_: web_sys::Event| {
-        download(&loaded, size).or_else(report_failure);
+    let loading = js_sys::Promise::new(&mut |resolve, reject| {
+        image.set_onload(Some(&resolve));
+        image.set_onerror(Some(&reject));
     });
-    dom::listen(&image, "error", |_: web_sys::Event| {
-        report_failure();
+    spawn_local(async move {
+        JsFuture::from(loading).await.ok().and_then(|_| download(&image, size)).or_else(report_failure);
     });
     Some(())
 }

@@ -10,7 +10,7 @@ use painter::{create, is_svg, make};
 use picture::element::DOES;
 use web_sys::{Blob, BlobPropertyBag, Element, Url};
 
-pub use painter::{Painted, Painter, use_painter};
+pub use painter::{Painter, use_painter};
 pub use picture::element::{Node, el};
 
 /// Makes an element of the document from a value.
@@ -37,7 +37,7 @@ pub fn button(class: &str, does: &str, text: &str) -> Node {
 }
 
 /// Creates a table with a caption, columns and rows. If it is wider than the page, it scrolls on its own.
-pub fn table(caption: &str, columns: &[&str], rows: Vec<Node>) -> Node {
+pub fn table<A>(caption: &str, columns: &[&str], rows: Vec<Node<A>>) -> Node<A> {
     let heads = columns.iter().map(|name| el("th", "").with("scope", "col").text(name)).collect();
     let table = el("table", "")
         .kid(el("caption", "").text(caption))
@@ -82,16 +82,4 @@ pub fn focus_on(does: &str) -> bool {
         dom::focus_element(&element);
         true
     })
-}
-
-/// The action of the focused element, if it has one.
-pub fn focused() -> Option<String> {
-    dom::document()?.active_element()?.get_attribute(DOES)
-}
-
-/// Restores the focus to the element with this action, if the focus was lost.
-pub fn focus_again(does: &str) {
-    if dom::nobody_has_focus() {
-        focus_on(does);
-    }
 }

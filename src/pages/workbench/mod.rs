@@ -30,6 +30,7 @@ use separator::{Axis, Separator};
 pub fn Workbench() -> impl IntoView {
     let router: Router = expect_context();
     let layout: Layout = expect_context();
+    crate::views::diagram::Surface::provide();
     // The link that skips to the console works in any pane.
     let stage: Stage = expect_context();
     Effect::new(move |_| {

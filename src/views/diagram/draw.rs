@@ -3,9 +3,11 @@
 use super::{layers, layout::Picture, rooms::Rooms, state::role_word, watches};
 use crate::base::{
     dom,
-    paint::{Node, Painter, el},
+    paint::{Painter, el},
 };
 use crate::link::world_link::Scene;
+use leptos::prelude::document;
+use picture::press::{Control, Node};
 use protocol::{ComponentView, Flow, NodeView, WatchView};
 use std::{cell::RefCell, sync::Arc};
 use web_sys::Element;
@@ -26,14 +28,14 @@ pub struct Drawing {
 }
 
 /// A group with a painter of its own.
-pub struct Layer(Element, Painter);
+pub struct Layer(Element, Painter<Control>);
 
 impl Layer {
     /// Replaces the contents of an element with a layer for each class.
     pub fn stack(parent: &Element, classes: &[&str]) -> impl Iterator<Item = Self> + use<> {
         parent.set_text_content(None);
         <Painter>::default().paint(parent, classes.iter().map(|class| el("g", class)).collect());
-        dom::all(parent, "g").into_iter().map(|group| Self(group, <Painter>::default()))
+        dom::all(parent, "g").into_iter().map(|group| Self(group, Painter::default()))
     }
 
     pub fn paint(&self, nodes: Vec<Node>) {
@@ -72,7 +74,39 @@ impl Drawing {
             self.structure.paint(layers::structure(&self.picture, scene));
         }
         self.members.paint(layers::members(&self.picture, scene));
-        self.picture.rooms.is_empty() || self.rooms.show(&self.picture, known, flow, unfolded)
+
+        // A pod that was bound to a node moves to another space.
+        let focused = self.focused();
+        let is_complete = self.picture.rooms.is_empty() || self.rooms.show(&self.picture, known, flow, unfolded);
+        focused.inspect(|control| self.focus_again(control));
+        is_complete
+    }
+
+    /// The layers with controls, from the bottom to the top.
+    fn layers(&self) -> impl Iterator<Item = &Painter<Control>> {
+        [&self.structure, &self.members].into_iter().chain(self.rooms.layers()).map(|layer| &layer.1)
+    }
+
+    /// The control that an element belongs to.
+    pub fn control_of(&self, element: &Element) -> Option<Control> {
+        self.layers().find_map(|layer| layer.action_of(element))
+    }
+
+    /// All controls with their elements, in the order of the document.
+    pub fn controls(&self) -> Vec<(Control, Element)> {
+        self.layers().flat_map(Painter::controls).collect()
+    }
+
+    /// The control that has the focus.
+    pub fn focused(&self) -> Option<Control> {
+        self.control_of(&document().active_element()?)
+    }
+
+    /// Gives the focus back to a control, if it was lost.
+    pub fn focus_again(&self, control: &Control) {
+        if dom::nobody_has_focus() {
+            self.layers().any(|layer| layer.focus(control));
+        }
     }
 
     /// Updates the open watches. In Kubernetes, there are too many, so only the panels list them.

@@ -12,12 +12,13 @@ mod pointing;
 mod presenter;
 mod rooms;
 mod scene;
+mod surface;
 mod svg;
 mod tools;
 
 use picture::{
-    arrows, etcd, kinds, kubernetes, labels, layers, layout, machines, outline, pods, routes, schedule, services,
-    shapes, state, switches, watches,
+    etcd, kinds, kubernetes, labels, layers, layout, machines, outline, pods, routes, schedule, services, shapes,
+    state, watches,
 };
 
 pub use kinds::mark;
@@ -26,4 +27,5 @@ pub use layers::NOBODY;
 pub use layout::{Edge, Picture, Point, along, tenths};
 pub use packets::Packets;
 pub use state::{State, role_word};
+pub use surface::Surface;
 pub use svg::{lazy_diagram, preload_diagram};

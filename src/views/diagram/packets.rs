@@ -12,8 +12,9 @@ use super::{
 use crate::base::{
     component::{Family, is_meant},
     dom,
-    paint::{Node, Painter, el},
+    paint::{Painter, el},
 };
+use picture::press::{Control, Node};
 use protocol::{Part, Visit, WireFate, WireKind, WireMessage};
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -57,7 +58,7 @@ struct Traffic {
     /// The number of packets so far.
     count: u64,
     layer: Option<Element>,
-    painter: Painter,
+    painter: Painter<Control>,
     /// Whether a frame was requested.
     ticking: bool,
 }

@@ -4,6 +4,7 @@
 use super::{draw::Drawing, layout::Edge};
 use crate::base::{component::is_meant, dom};
 use crate::link::world_link::Known;
+use picture::press::Control;
 use protocol::{Nodes, Part, Program};
 
 /// What is marked.
@@ -13,11 +14,6 @@ pub struct Marks {
     /// The part under the pointer, or with the keyboard's focus.
     pub pointed: Option<Part>,
     pub highlighted: Vec<Part>,
-}
-
-/// The part that a group in the document draws.
-pub fn part_of(group: &web_sys::Element) -> Option<Part> {
-    Some(group.get_attribute("data-part")?.as_str().into())
 }
 
 /// What the arrows of a part end at.
@@ -65,8 +61,8 @@ pub fn mark(drawing: &Drawing, marks: &Marks, known: &Known) {
     let subject = pointed.or(marks.selected.as_ref());
     let lit = subject.map(|name| partners(name, &drawing.picture.edges, known)).unwrap_or_default();
     flag(&drawing.root, "data-pointing", pointed.is_some());
-    for group in dom::all(&drawing.root, "[data-part]") {
-        let Some(name) = part_of(&group) else { continue };
+    for (control, group) in drawing.controls() {
+        let Control::Part(name) = control else { continue };
         let end = end_of(&name, known);
         let is_worker = matches!(&name, Part::Node(node) if !Nodes::is_control_plane(node));
         let is_in_crowd = |id: &Part| is_worker && *id == Program::Kubelet.all();

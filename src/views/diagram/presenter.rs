@@ -5,24 +5,23 @@ use crate::base::{
     layout::{Layout, Purpose},
 };
 use crate::link::world_link::DiagramFacet;
+use crate::views::hooks::closest;
+use leptos::ev;
 use leptos::prelude::*;
+use leptos_use::use_event_listener;
 use protocol::ClockControl;
-use wasm_bindgen::JsCast;
-use web_sys::{Element, KeyboardEvent};
 
 /// Page Down replays the latest change and steps through it, and Page Up goes back. Space pauses the cluster, and so
 /// do `b` and `.`, which the button for a blank screen sends.
 pub fn listen(world: DiagramFacet, Layout { purpose, .. }: Layout) {
-    let Some(window) = dom::window() else { return };
-    dom::listen(&window, "keydown", move |event: KeyboardEvent| {
+    let _ = use_event_listener(window(), ev::keydown, move |event| {
         let playback = world.playback;
         let is_presented = playback.is_presented.get_untracked();
         let is_teaching = is_presented || purpose.get_untracked() == Purpose::Teach;
         if !is_teaching || event.default_prevented() || event.ctrl_key() || event.meta_key() || event.alt_key() {
             return;
         }
-        let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
-        let is_in = |selector| target.as_ref().is_some_and(|at| at.closest(selector).is_ok_and(|it| it.is_some()));
+        let is_in = |selector| closest(&event, selector).is_some();
         let (at, steps) =
             (playback.at.get_untracked(), playback.story.with_untracked(|of| Some(of.as_ref()?.steps.len())));
         match (event.key().as_str(), steps) {

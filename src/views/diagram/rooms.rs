@@ -8,7 +8,7 @@ use super::{
     routes::Routes,
     services,
 };
-use crate::base::{dom, paint};
+use crate::base::dom;
 use crate::link::world_link::Known;
 use protocol::{Flow, PodView};
 use std::{
@@ -68,9 +68,13 @@ impl Rooms {
         })
     }
 
+    /// The layers with pods and Services.
+    pub fn layers(&self) -> impl Iterator<Item = &Layer> {
+        self.rooms.iter().map(|room| &room.layer).chain([&self.services])
+    }
+
     /// Updates pods and Services within the time limit of a frame. Returns whether everything is up to date.
     pub fn show(&self, picture: &Picture, known: &Known, flow: Option<&Flow>, unfolded: &[String]) -> bool {
-        let focused = paint::focused();
         let until = dom::now() + PAINTING;
         let (mut has_changed, mut is_all) = (false, true);
         let mut sorted = self.homes.sort(self.rooms.len(), &known.pods);
@@ -104,10 +108,6 @@ impl Rooms {
         }
         if let Some(strip) = picture.strip {
             self.services.paint(services::draw(strip, known, flow));
-        }
-        // A pod that was bound to a node has moved to another space.
-        if has_changed && let Some(does) = focused {
-            paint::focus_again(&does);
         }
         is_all
     }

@@ -7,7 +7,7 @@ use super::{
     packets::Packets,
     pointing::{self, Marks},
 };
-use crate::base::{dom, layout::Layout, paint};
+use crate::base::{dom, layout::Layout};
 use crate::link::world_link::{DiagramFacet, Known, Scene};
 use leptos::prelude::*;
 use protocol::{Flow, Frame, Part, WireKind};
@@ -77,6 +77,14 @@ impl Stage {
         }
     }
 
+    /// Leaves nothing to do for the timers that are still running.
+    pub fn end(&self) {
+        self.is_seen.set(false);
+        self.waiting.borrow_mut().clear();
+        self.packets.clear();
+        self.drawing.take();
+    }
+
     /// Redraws the current scene, once for all changes before the browser's next frame.
     pub fn redraw(&self) {
         if self.is_seen.get() && !self.is_stale.replace(true) {
@@ -110,7 +118,7 @@ impl Stage {
 
     /// Replaces the drawing, and shows the current scene in it. The focus stays on the same part.
     pub fn rebuild(&self, root: &web_sys::Element, packets: &web_sys::Element, picture: Picture) {
-        let focused = paint::focused();
+        let focused = self.drawing.borrow().as_ref().and_then(Drawing::focused);
         self.packets.clear();
         self.marked.replace(None);
         self.drawing.replace(Drawing::build(root, packets, picture));
@@ -122,8 +130,8 @@ impl Stage {
         }
 
         self.draw();
-        if let Some(does) = focused {
-            paint::focus_again(&does);
+        if let Some((drawing, control)) = self.drawing.borrow().as_ref().zip(focused) {
+            drawing.focus_again(&control);
         }
     }
 

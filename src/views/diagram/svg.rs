@@ -1,32 +1,33 @@
 //! The diagram's SVG element: lays out the cluster, keeps the picture up to date, and handles clicks and keys.
 
 use super::{
+    Surface,
     announce::Workloads,
-    arrows, etcd, image, keys,
+    arrow_card::lazy_arrow_card,
+    etcd, image, keys,
     kubernetes::{self, Wants},
     layout::Point,
-    machines, outline, pods,
-    pointing::part_of,
-    presenter,
+    machines, outline, pods, presenter,
     scene::Stage,
     services,
     state::role_word,
-    switches,
     tools::Tools,
 };
 use crate::base::{
     component::is_meant,
-    dom, inside,
+    dom,
     layout::Layout,
     lazy::{Lazy, LazyView},
 };
-use crate::link::world_link::{DiagramFacet, Known};
-use leptos::prelude::*;
-use protocol::{Fault, Flow, Frame, MemberView, Nodes, Part, PodView, Power, Program};
-use std::sync::Arc;
-use wasm_bindgen::{JsCast, prelude::Closure};
+use crate::link::world_link::{DiagramFacet, Known, Scene};
+use crate::views::hooks::{closest, in_next_frame};
+use leptos::{html, prelude::*};
+use leptos_use::use_resize_observer;
+use picture::press::{self, Control};
+use protocol::{Flow, Frame, MemberView, Nodes, Part, PodView, Power, Program};
+use std::{rc::Rc, sync::Arc};
 use wasm_split_helpers::wasm_split;
-use web_sys::{Element, Event, KeyboardEvent, MouseEvent, PointerEvent, ResizeObserver};
+use web_sys::{Element, Event, FocusEvent, KeyboardEvent, MouseEvent, PointerEvent};
 
 /// The padding around the diagram in the stylesheet, in pixels.
 const PADDING: Point = (8.0, 8.0);
@@ -42,68 +43,93 @@ pub fn lazy_diagram(shown: Signal<bool>) -> LazyView {
 fn Diagram(shown: Signal<bool>) -> impl IntoView {
     let world = DiagramFacet::from_context();
     let layout: Layout = expect_context();
-    let (root, motion) = (Root::new(), Root::new());
-    let size = RwSignal::new(None);
+    let surface: Surface = expect_context();
+    let root = Root::new();
+    let motion = Root::new();
+    let size = room_around(surface.frame);
     let unfolded = RwSignal::new(Vec::<String>::new());
-    let stage = Stage::new(world, expect_context(), unfolded);
-    lay_out(world, (root, motion), size, stage.clone());
-    follow_cluster(world, &stage);
-    follow_traffic(world, &stage);
-    let seen = stage.clone();
-    Effect::new(move |_| {
-        seen.is_seen.set(shown.get() && size.with(Option::is_some));
-        if !seen.is_seen.get() {
-            seen.packets.clear();
-        }
-        seen.redraw();
-    });
-    keep_selection_in_sight(world, root);
-    presenter::listen(world, expect_context());
-    Effect::new(move |_| {
-        if let Some(room) = root.get().and_then(|root| root.parent_element()?.parent_element()) {
-            observe(&room, size);
-        }
-    });
-    let (pointed, saved) = (stage.pointed, stage.clone());
-    let save = move || {
-        if let Some(drawing) = &*saved.drawing.borrow() {
-            image::save(&drawing.root, (drawing.picture.width, drawing.picture.height));
-        }
-    };
-    world.on_frame(move |frame: &Frame| {
-        if stage.is_seen.get() && world.playback.shot.with_untracked(Option::is_none) {
-            stage.play(frame);
-        }
-    });
-    let point_at = move |part: Option<Element>| {
-        let name = part.as_ref().and_then(part_of);
-        if pointed.get_untracked() != name {
-            pointed.set(name);
-        }
-    };
-    // A finger does not leave, so the rest of the diagram would stay dim.
-    let hover = move |event: PointerEvent| point_at(closest(&event, PART).filter(|_| event.pointer_type() != "touch"));
-    let focus = move |event: web_sys::FocusEvent| {
-        if let (Some(root), Some(button)) = (root.get_untracked(), closest(&event, "[role=button]")) {
-            keys::stop_at(&root, &button);
-            if button.matches(":focus-visible").unwrap_or(false) {
-                point_at(closest(&event, PART));
-            }
-        }
-    };
     // The index of the arrow that is explained.
     let arrow = RwSignal::new(None);
     let explains = Memo::new(move |_| arrow.with(Option::is_some));
-    let click =
-        move |event: MouseEvent| {
-            let clicked = closest(&event, arrows::EXPLAINED).zip(root.get_untracked());
-            arrow.set(clicked.and_then(|(clicked, root)| {
-                dom::all(&root, arrows::EXPLAINED).iter().position(|other| *other == clicked)
-            }));
-            // The learner now wants to see the whole cluster react.
-            point_at(None);
-            choose(world, layout, unfolded, &event);
-        };
+
+    let stage = Stage::new(world, layout, unfolded);
+    let pointed = stage.pointed;
+    surface.drawing.set_value(Rc::downgrade(&stage.drawing));
+    lay_out(world, (root, motion), size, stage.clone());
+    follow_cluster(world, &stage);
+    follow_traffic(world, &stage);
+    keep_selection_in_sight(world, root);
+    presenter::listen(world, layout);
+
+    let stage = StoredValue::new_local(stage);
+    on_cleanup(move || _ = stage.try_with_value(Stage::end));
+    Effect::new(move || {
+        let stage = stage.read_value();
+        stage.is_seen.set(shown.get() && size.with(Option::is_some));
+        if !stage.is_seen.get() {
+            stage.packets.clear();
+        }
+        stage.redraw();
+    });
+    world.on_frame(move |frame: &Frame| {
+        if let Some(stage) = stage.try_read_value().filter(|stage| stage.is_seen.get())
+            && world.playback.shot.with_untracked(Option::is_none)
+        {
+            stage.play(frame);
+        }
+    });
+    let save = move || {
+        if let Some(drawing) = &*stage.read_value().drawing.borrow() {
+            image::save(&drawing.root, (drawing.picture.width, drawing.picture.height));
+        }
+    };
+
+    let control_of = move |event: &Event| surface.control_of(&event_target(event));
+    let point_at = move |control: Option<Control>| {
+        let part = control.as_ref().and_then(Control::part).cloned();
+        if pointed.try_get_untracked().is_some_and(|before| before != part) {
+            pointed.set(part);
+        }
+    };
+    // A finger does not leave, so the rest of the diagram would stay dim.
+    let hover = move |event: PointerEvent| point_at(control_of(&event).filter(|_| event.pointer_type() != "touch"));
+    let focus = move |event: FocusEvent| {
+        if let (Some(root), Some(button)) = (root.get_untracked(), closest(&event, "[role=button]")) {
+            keys::stop_at(&root, &button);
+            if button.matches(":focus-visible").unwrap_or(false) {
+                point_at(control_of(&event));
+            }
+        }
+    };
+
+    let press = move |event: &Event| {
+        let Some(control) = control_of(event) else { return };
+        let scene = Scene { members: world.members.get_untracked(), known: world.kubernetes.get_untracked() };
+        let is_replaying = world.playback.story.with_untracked(Option::is_some);
+
+        match control.press(&scene, world.selected.get_untracked().as_ref(), is_replaying) {
+            press::Effect::Switch(node, fault) => {
+                world.end_story();
+                world.fault(&node, fault);
+            }
+            press::Effect::ToggleFold(node) => unfolded.update(|all| match all.iter().position(|it| *it == node) {
+                Some(at) => drop(all.remove(at)),
+                None => all.push(node),
+            }),
+            press::Effect::OpenInside(target) => layout.inside.set(Some(target)),
+            press::Effect::Select(part) => world.selected.set(part),
+            press::Effect::Explain => {
+                let target: Element = event_target(event);
+                arrow.set(surface.arrows().iter().position(|(_, arrow)| arrow.contains(Some(&target))));
+            }
+        }
+    };
+    let click = move |event: MouseEvent| {
+        arrow.set(None);
+        // The learner now wants to see the whole cluster react.
+        point_at(None);
+        press(&event);
+    };
     let key = move |event: KeyboardEvent| {
         let key = event.key();
         // In a presentation, the arrow keys change the step.
@@ -112,7 +138,7 @@ fn Diagram(shown: Signal<bool>) -> impl IntoView {
             world.selected.set(None);
         } else if key == "Enter" || key == " " {
             event.prevent_default();
-            choose(world, layout, unfolded, &event);
+            press(&event);
         } else if let (Some(root), Some(button)) = (root.get_untracked(), closest(&event, "[role=button]"))
             && is_free
             && keys::step(&root, &button, &key)
@@ -120,9 +146,10 @@ fn Diagram(shown: Signal<bool>) -> impl IntoView {
             event.prevent_default();
         }
     };
+
     // Without a tabindex, Chromium makes an SVG element with listeners for the focus a tab stop of its own.
     view! {
-        <div class="diagram-box" class:without-workers=move || lacks_workers(world)>
+        <div class="diagram-box" class:without-workers=move || lacks_workers(world) node_ref=surface.frame>
             <svg
                 class="diagram scene"
                 tabindex="-1"
@@ -140,19 +167,15 @@ fn Diagram(shown: Signal<bool>) -> impl IntoView {
             ></svg>
             <svg class="packets scene" aria-hidden="true" node_ref=motion></svg>
             <Tools save arrow />
-            <div class="arrow-loading">{move || explains.get().then(|| view! { <Lazy view=move || super::arrow_card::lazy_arrow_card(arrow) /> })}</div>
+            <div class="arrow-loading">
+                <Show when=move || explains.get()>
+                    <Lazy view=move || lazy_arrow_card(arrow) />
+                </Show>
+            </div>
         </div>
         <p id="diagram-keys" hidden>"Arrow keys move between the parts, and Enter opens one."</p>
         <Workloads />
     }
-}
-
-/// The group of a component, a pod or a Service.
-const PART: &str = "[data-part]";
-
-/// The target of an event, or its nearest ancestor that matches a selector.
-fn closest(event: &Event, selector: &str) -> Option<Element> {
-    event.target()?.dyn_into::<Element>().ok()?.closest(selector).ok()?
 }
 
 /// Builds the picture when the members, the nodes or the available size change.
@@ -342,7 +365,7 @@ fn follow_traffic(world: DiagramFacet, stage: &Stage) {
 fn keep_selection_in_sight(world: DiagramFacet, root: Root) {
     Effect::new(move |_| {
         let Some(name) = world.selected.get() else { return };
-        dom::on_next_frame(move |_| {
+        in_next_frame(move || {
             let group =
                 root.get_untracked().and_then(|root| dom::query(&root, &format!("[data-component=\"{name}\"]")));
             if let Some(group) = group {
@@ -352,50 +375,23 @@ fn keep_selection_in_sight(world: DiagramFacet, root: Root) {
     });
 }
 
-/// Opens the inside or the panel of the part that an event is for, or its line of system pods; or switches a node.
-fn choose(world: DiagramFacet, layout: Layout, unfolded: RwSignal<Vec<String>>, event: &Event) {
-    let Some(group) = closest(event, "[data-part],[data-fold],[data-power]") else { return };
-    if let Some(node) = group.get_attribute(switches::ATTRIBUTE).map(Part::Node) {
-        let is_off = world.kubernetes.with_untracked(|known| known.is_off(&node));
-        world.end_story();
-        return world.fault(&node, if is_off { Fault::Restart } else { Fault::Stop });
-    }
-    if let Some(node) = group.get_attribute("data-fold") {
-        return unfolded.update(|all| match all.iter().position(|known| *known == node) {
-            Some(at) => drop(all.remove(at)),
-            None => all.push(node),
-        });
-    }
-    let name = part_of(&group);
-    // The panel of a component that has never run says why. A replay needs the diagram.
-    let has_run = |part: &&Part| {
-        world.kubernetes.with_untracked(|known| known.knows(part))
-            || world.members.with_untracked(|members| members.iter().any(|member| member.part() == **part))
-    };
-    if let Some(target) = name.as_ref().filter(has_run).and_then(inside::target_of)
-        && world.playback.story.with_untracked(Option::is_none)
-    {
-        return layout.inside.set(Some(target));
-    }
-    world.selected.update(|selected| *selected = if *selected == name { None } else { name });
-}
+/// The inner size of the container around the diagram's frame; `None` while that is hidden.
+fn room_around(frame: NodeRef<html::Div>) -> RwSignal<Option<Point>> {
+    let size = RwSignal::new(None);
 
-/// Keeps `size` in sync with the inner size of the container; `None` while that is hidden.
-fn observe(room: &Element, size: RwSignal<Option<Point>>) {
-    let target = room.clone();
-    let callback = Closure::<dyn FnMut()>::new(move || {
-        // Rounding to several pixels avoids a new layout for each step of the separator.
-        // The height includes a panel below the diagram, so that opening one does not change the layout.
-        let height = target.parent_element().map_or(0, |stage| stage.client_height());
-        let [width, height] = [target.client_width(), height].map(|length| (length / 4 * 4) as f32);
-        let fitting = (width > 0.0 && height > 0.0).then_some((width - PADDING.0, height - PADDING.1));
-        if size.get_untracked() != fitting {
-            size.set(fitting);
-        }
+    Effect::new(move || {
+        let Some(room) = frame.get().and_then(|frame| frame.parent_element()) else { return };
+        use_resize_observer(room.clone(), move |_, _| {
+            // Rounding to several pixels avoids a new layout for each step of the separator.
+            // The height includes a panel below the diagram, so that opening one does not change the layout.
+            let height = room.parent_element().map_or(0, |stage| stage.client_height());
+            let [width, height] = [room.client_width(), height].map(|length| (length / 4 * 4) as f32);
+
+            let fitting = (width > 0.0 && height > 0.0).then_some((width - PADDING.0, height - PADDING.1));
+            if size.get_untracked() != fitting {
+                size.set(fitting);
+            }
+        });
     });
-    if let Ok(observer) = ResizeObserver::new(callback.as_ref().unchecked_ref()) {
-        observer.observe(room);
-    }
-    // The diagram exists as long as the page.
-    callback.forget();
+    size
 }

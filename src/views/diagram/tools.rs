@@ -19,8 +19,14 @@ pub fn Tools(save: impl Fn() + 'static, arrow: RwSignal<Option<usize>>) -> impl 
     };
     view! {
         <div class="diagram-tools">
-            {etcd_starter()}
-            <button type="button" id=ARROWS aria-label="Explain the arrows" title="Explain the arrows" on:click=move |_| arrow.update(|arrow| *arrow = arrow.xor(Some(0)))>
+            <EtcdStarter />
+            <button
+                type="button"
+                id=ARROWS
+                aria-label="Explain the arrows"
+                title="Explain the arrows"
+                on:click=move |_| arrow.update(|arrow| *arrow = arrow.xor(Some(0)))
+            >
                 {icon("M3 6.5h13M13 3.5l3 3-3 3M17 13.5H4M7 10.5l-3 3 3 3")}
             </button>
             <button
@@ -33,7 +39,9 @@ pub fn Tools(save: impl Fn() + 'static, arrow: RwSignal<Option<usize>>) -> impl 
             >
                 {icon("M2 10a8 8 0 1 0 16 0a8 8 0 1 0-16 0M10 9v5M10 6v.2")}
             </button>
-            {move || is_open.get().then(legend)}
+            <Show when=move || is_open.get()>
+                <Legend />
+            </Show>
             <button type="button" aria-label="Save as image" title="Save as image" on:click=move |_| save()>
                 {icon(crate::base::paint::image::ICON)}
             </button>
@@ -42,7 +50,8 @@ pub fn Tools(save: impl Fn() + 'static, arrow: RwSignal<Option<usize>>) -> impl 
 }
 
 /// The way back from the front page's "Stop etcd" when its story is gone, as after a reload.
-fn etcd_starter() -> impl IntoView {
+#[component]
+fn EtcdStarter() -> impl IntoView {
     let world = DiagramFacet::from_context();
     let layout: Layout = expect_context();
     let is_offered = Memo::new(move |_| {
@@ -62,10 +71,11 @@ fn etcd_starter() -> impl IntoView {
         world.members.get_untracked().iter().for_each(|member| world.fault(&member.part(), Fault::Restart));
     };
     let label = page::breakage::Repair::StartEtcd.label();
-    move || {
-        is_offered
-            .get()
-            .then(|| view! { <button type="button" class="button small primary" on:click=start>{label}</button> })
+
+    view! {
+        <Show when=move || is_offered.get()>
+            <button type="button" class="button small primary" on:click=start>{label}</button>
+        </Show>
     }
 }
 
@@ -74,7 +84,8 @@ fn icon(shape: &'static str) -> impl IntoView {
 }
 
 /// The shapes that can appear in this cluster, with their meanings.
-fn legend() -> impl IntoView {
+#[component]
+fn Legend() -> impl IntoView {
     let world = DiagramFacet::from_context();
     // A single member sends no messages of Raft.
     let has_raft = Memo::new(move |_| world.members.with(|members| members.len() > 1));

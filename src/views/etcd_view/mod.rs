@@ -12,8 +12,9 @@ use crate::base::{
     lazy::LazyView,
 };
 use crate::link::world_link::EtcdFacet;
+use crate::views::hooks::in_next_frame;
 use keys::KeyView;
-use leptos::prelude::*;
+use leptos::{either::EitherOf3, prelude::*};
 use protocol::KeysQuery;
 use protocol::decisions::{Component, Target};
 use raft::RaftView;
@@ -37,19 +38,17 @@ fn EtcdView(shown: Signal<bool>, query: RwSignal<KeysQuery>, only: Option<Cluste
     crate::views::etcd_page::follow_story(query);
     let is_visible = Memo::new(move |_| shown.get() && !world.inside.is_page_hidden.get());
     let shown = Signal::derive(move || is_visible.get());
-    let keys = move || view! { <div id=KEYS.0 tabindex="-1"><KeyView shown=shown query=query /></div> }.into_any();
+    let keys = move || view! { <div id=KEYS.0 tabindex="-1"><KeyView shown query /></div> };
     match only {
-        Some(ClusterView::Keys) => return keys(),
-        Some(_) => return view! { <RaftView shown=shown between=().into_any() /> }.into_any(),
+        Some(ClusterView::Keys) => return EitherOf3::A(keys()),
+        Some(_) => return EitherOf3::B(view! { <RaftView shown /> }),
         None => {}
     }
     // A page can ask for a section. The ring above the keys only has its size once the members are known.
     let wanted = Memo::new(move |_| (layout.view.get(), world.members.with(Vec::len) > 1));
     Effect::new(move |_| {
         let (id, _) = if wanted.get() == (ClusterView::Keys, true) { KEYS } else { MEMBERS };
-        dom::on_next_frame(move |_| {
-            scroll_to(id);
-        });
+        in_next_frame(move || _ = scroll_to(id));
     });
     // The front page has no tabs.
     let leave = move |_| {
@@ -63,15 +62,14 @@ fn EtcdView(shown: Signal<bool>, query: RwSignal<KeysQuery>, only: Option<Cluste
         };
         view! { <button type="button" on:click=go>{name}</button> }
     };
-    view! {
+    EitherOf3::C(view! {
         <div class="etcd-sections" role="group" aria-label="Go to" hidden=move || world.members.with(Vec::is_empty)>
             <button type="button" class="etcd-back" on:click=leave>"← Diagram"</button>
             <button type="button" on:click=move |_| layout.inside.set(Some(Target::new(Component::Etcd)))>"Writes"</button>
             {[MEMBERS, KEYS, LOG].map(jump).collect_view()}
         </div>
-        <RaftView shown=shown between=keys() />
-    }
-    .into_any()
+        <RaftView shown>{keys()}</RaftView>
+    })
 }
 
 /// Scrolls the view, and nothing around it, until a section is right below the buttons.

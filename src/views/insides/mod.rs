@@ -1,27 +1,26 @@
 //! The inside of a component: a picture of its latest decision, and commands to try. It has the place of the diagram, or
-//! is a figure in a note.
+//! is a figure in a note. `picture::insides` decides what it shows and says.
 
-mod frame;
-mod pictures;
-mod profile;
+mod actions;
 mod slide;
-mod suggestions;
+mod state;
 
+use crate::base::lazy::LazyView;
 use crate::base::{
     dom,
-    layout::{Breakage, ClusterView, Layout, Pane, mark_page},
-    lazy::LazyView,
-    paint::{self, Painter},
+    layout::{ClusterView, Layout, Pane, mark_page},
 };
 use crate::link::world_link::InsidesFacet;
-use leptos::prelude::*;
-use protocol::decisions::{Decisions, Report, Target};
-use protocol::{Fault, Part};
+use crate::views::hooks::keep_focus;
+use actions::Actions;
+use leptos::{html, prelude::*};
+use picture::insides::{profile::profile, slide::part_of, suggestions::Situation};
+use protocol::decisions::{COMPONENTS, Component, Target};
 use slide::Slide;
-use suggestions::Situation;
+use state::Inside;
 use wasm_bindgen::JsCast;
 use wasm_split_helpers::wasm_split;
-use web_sys::{Event, KeyboardEvent, MouseEvent};
+use web_sys::KeyboardEvent;
 
 #[wasm_split(insides, fallible)]
 pub fn lazy_insides() -> LazyView {
@@ -34,84 +33,123 @@ fn Insides() -> impl IntoView {
     let world = InsidesFacet::from_context();
     let layout: Layout = expect_context();
     mark_page("shows-inside");
-    let host = NodeRef::<leptos::html::Div>::new();
-    let slide = Slide::new(layout.inside, Pane::Cluster, host);
-    let situation = Memo::new(move |_| Situation::read(world));
 
-    let painter = Painter::default();
-    Effect::new(move |_| {
-        if let (Some(host), Some(target)) = (host.get(), layout.inside.get()) {
-            let selection = slide.selection.get();
-            let situation = situation.get();
-            let nodes =
-                slide.report.with(|report| frame::draw(&target, report.as_ref(), selection.as_deref(), situation));
-            painter.paint(&host, nodes);
-        }
+    let inside = Inside::new(layout.inside, Pane::Cluster);
+    // While the inside closes, it has no target.
+    let component = Memo::new(move |last: Option<&Component>| {
+        inside.target.read().as_ref().map(|target| target.component).or(last.copied()).unwrap_or(Component::Etcd)
     });
-    Effect::new(move |_| {
-        // The button that has opened it is hidden by now. A frame must not take the focus from the page around it.
-        let page_has_focus = dom::document().is_some_and(|page| page.has_focus() == Ok(true));
-        let is_on_stage =
-            dom::document().is_some_and(|page| matches!(page.query_selector(".stage :focus"), Ok(Some(_))));
-        if let Some(host) = host.get().filter(|_| page_has_focus && (is_on_stage || dom::nobody_has_focus())) {
-            dom::focus_element(&host);
-        }
+    let is_latest = Memo::new(move |_| inside.target.read().as_ref().is_some_and(|target| target.focus.is_none()));
+    let situation = Memo::new(move |_| {
+        // A new world begins with a new phase.
+        world.phase.track();
+        let is_exercise = world.lab.read().is_some();
+        Situation::new(&world.kubernetes.read(), world.nodes(), world.prepared_for().is_some(), is_exercise)
     });
 
-    let part = move || slide.report.with_untracked(|report| part_of(report.as_ref()?));
+    let host = NodeRef::<html::Div>::new();
+    take_focus(host);
+    keep_focus(host, move || {
+        inside.report.track();
+        inside.target.track();
+        situation.track();
+    });
+
     let close = move || {
-        let button = part().map(|part| format!(".diagram [data-component=\"{part}\"]"));
-        layout.inside.set(None);
-        dom::on_next_frame(move |_| {
+        let part = inside.report.with_untracked(|report| part_of(report.as_ref()?));
+        inside.target.set(None);
+        request_animation_frame(move || {
             dom::focus_first(".diagram [tabindex='0']");
-            button.iter().for_each(|button| dom::focus_first(button));
+            if let Some(part) = part {
+                dom::focus_first(&format!(".diagram [data-component=\"{part}\"]"));
+            }
         });
     };
-    let open_section = move |view| {
-        layout.inside.set(None);
-        layout.view.set(view);
-        dom::on_next_frame(|_| dom::focus_first("#view-etcd"));
-    };
-    let impose = move |fault| {
-        let Some(Report { target, process: Some(process), .. }) = slide.report.get_untracked() else { return };
-        // Left to itself, the world would turn to a process that still runs.
-        layout.inside.set(Some(Target { instance: Some(process.instance), ..target }));
-        world.press_fault(&process.part, fault);
-    };
-
-    let click = move |event: MouseEvent| {
-        let Some(action) = paint::pressed(event.target()) else { return };
-        match action.split_once(' ').unwrap_or((&action, "")) {
-            ("leave", _) => close(),
-            ("enter", name) => layout.inside.set(Target::parse(name)),
-            ("members", _) => open_section(ClusterView::Raft),
-            ("keys", _) => open_section(ClusterView::Keys),
-            ("try", command) => world.run(command.to_owned()),
-            ("without", _) => {
-                layout.pressed.set(layout.inside.get_untracked().map(|target| Breakage::Without(target.component)))
-            }
-            ("kill", _) => impose(Fault::Kill),
-            ("stop", _) => impose(Fault::Stop),
-            ("restart", _) => impose(Fault::Restart),
-            ("resume", _) => impose(Fault::Resume),
-            ("reconnect", _) => impose(Fault::Reconnect),
-            ("details", _) => {
-                world.inside.asks_log.set(true);
-                world.selected.set(part());
-            }
-            _ => slide.press(&action),
-        }
-    };
-    let choose = move |event: Event| slide.choose_instance(&event);
     let close_by_key = move |event: KeyboardEvent| {
         if event.key() == "Escape" {
             event.prevent_default();
             close();
         }
     };
+    let has_sections = move || is_latest.get() && component.get() == Component::Etcd && inside.report.read().is_some();
 
     view! {
-        <div class="insides" role="region" aria-label="Inside the component" tabindex="-1" node_ref=host on:click=click on:change=choose on:keydown=close_by_key></div>
+        <div
+            class="insides"
+            role="region"
+            aria-label="Inside the component"
+            tabindex="-1"
+            node_ref=host
+            on:keydown=close_by_key
+        >
+            <nav class="in-map" aria-label="Components">
+                <button type="button" class="in-back" aria-label="Back to the diagram" on:click=move |_| close()>
+                    "← Diagram"
+                </button>
+                <Stops current=component situation />
+            </nav>
+            <Slide inside component>
+                <Show when=has_sections>
+                    <EtcdSections />
+                </Show>
+            </Slide>
+            <Show when=move || is_latest.get()>
+                <Actions inside situation />
+            </Show>
+        </div>
+    }
+}
+
+/// The button that has opened the inside is hidden by now. A frame must not take the focus from the page around it.
+fn take_focus(host: NodeRef<html::Div>) {
+    Effect::new(move || {
+        let page_has_focus = document().has_focus() == Ok(true);
+        let is_on_stage = matches!(document().query_selector(".stage :focus"), Ok(Some(_)));
+
+        if let Some(host) = host.get().filter(|_| page_has_focus && (is_on_stage || dom::nobody_has_focus())) {
+            dom::focus_element(&host);
+        }
+    });
+}
+
+/// A button for each component of the cluster.
+#[component]
+fn Stops(current: Memo<Component>, situation: Memo<Situation>) -> impl IntoView {
+    let layout: Layout = expect_context();
+    let present = move || {
+        let has_kubernetes = situation.read().has_kubernetes;
+        COMPONENTS.into_iter().filter(move |(component, _)| has_kubernetes || *component == Component::Etcd)
+    };
+
+    view! {
+        <For each=present key=|(_, address)| *address let((component, _))>
+            <button
+                type="button"
+                class=profile(component).family.class()
+                aria-current=move || (current.get() == component).to_string()
+                on:click=move |_| layout.inside.set(Some(Target::new(component)))
+            >
+                {profile(component).short_name}
+            </button>
+        </For>
+    }
+}
+
+/// The ways to the other sections of the view of etcd.
+#[component]
+fn EtcdSections() -> impl IntoView {
+    let layout: Layout = expect_context();
+    let open = move |view| {
+        layout.inside.set(None);
+        layout.view.set(view);
+        request_animation_frame(|| dom::focus("view-etcd"));
+    };
+
+    view! {
+        <div class="in-sections">
+            <button type="button" on:click=move |_| open(ClusterView::Raft)>"Members and Raft"</button>
+            <button type="button" on:click=move |_| open(ClusterView::Keys)>"All keys"</button>
+        </div>
     }
 }
 
@@ -128,37 +166,19 @@ fn InsideFigures(body: NodeRef<leptos::html::Div>) -> impl IntoView {
         let Some(body) = body.get() else { return };
         mounted.clear();
         for place in dom::all(&body, "[data-inside]") {
-            let target = place.get_attribute("data-inside").and_then(|address| Target::parse(&address));
-            mounted.push(leptos::mount::mount_to(place.unchecked_into(), move || figure(target).into_any()));
+            let Some(target) = place.get_attribute("data-inside").and_then(|address| Target::parse(&address)) else {
+                continue;
+            };
+            mounted.push(leptos::mount::mount_to(place.unchecked_into(), move || view! { <InsideFigure target /> }));
         }
     });
 }
 
-fn figure(target: Option<Target>) -> impl IntoView {
-    let host = NodeRef::<leptos::html::Div>::new();
-    let target = RwSignal::new(target);
-    let slide = Slide::new(target, Pane::Notes, host);
+/// An inside as a figure in a note.
+#[component]
+fn InsideFigure(target: Target) -> impl IntoView {
+    let component = target.component;
+    let inside = Inside::new(RwSignal::new(Some(target)), Pane::Notes);
 
-    let painter = Painter::default();
-    Effect::new(move |_| {
-        if let (Some(host), Some(target)) = (host.get(), target.get()) {
-            let selection = slide.selection.get();
-            let figure = slide
-                .report
-                .with(|report| frame::slide(&target, report.as_ref(), selection.as_deref(), frame::Place::Note));
-            painter.paint(&host, vec![figure]);
-        }
-    });
-
-    let click = move |event: MouseEvent| paint::pressed(event.target()).iter().for_each(|action| slide.press(action));
-    let choose = move |event: Event| slide.choose_instance(&event);
-    view! { <div class="in-figure" node_ref=host on:click=click on:change=choose></div> }
-}
-
-/// The part of the diagram that has the log and the faults of a report's component.
-fn part_of(report: &Report) -> Option<Part> {
-    match &report.decisions {
-        Some(Decisions::Dns(names)) => names.servers.first().map(|pod| Part::pod(&pod.namespace, &pod.name)),
-        _ => report.process.as_ref().map(|process| process.part.clone()),
-    }
+    view! { <div class="in-figure"><Slide inside component is_figure=true /></div> }
 }

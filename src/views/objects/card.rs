@@ -1,8 +1,8 @@
-//! Draws a card.
+//! A card, and the buttons that send traffic.
 
-use super::{focus::STOP, lines::CARD};
-use crate::base::paint::{Node, el};
-use protocol::Subject;
+use super::Controls;
+use crate::views::rows::Rows;
+use leptos::{either::Either, prelude::*};
 use protocol::objects::{Card, CardRole, Health, METER_SECONDS, Meter, TRAFFIC_RATE, TRAFFIC_RATES, traffic_minutes};
 
 /// The families of kinds: the kinds, the class with their color, and their icon in a square of 16 pixels.
@@ -62,78 +62,6 @@ fn state(health: Health) -> &'static str {
     }
 }
 
-pub(super) fn icon(path: &str) -> Node {
-    el("svg", "object-icon")
-        .with("viewBox", "0 0 16 16")
-        .with("aria-hidden", "true")
-        .kid(el("path", "").with("d", path))
-}
-
-/// A button that shares the view's tab stop.
-pub(super) fn stop(class: &str, does: &str) -> Node {
-    el("button", &format!("{STOP} {class}")).with("type", "button").with("tabindex", "-1").does(does)
-}
-
-/// Draws a card. `opened` is the object whose panel is open.
-pub(super) fn draw(card: &Card, look: Look, opened: Option<&Subject>) -> Node {
-    if let CardRole::Sender(rate) = card.role {
-        return sender(card, rate);
-    }
-    let (kind, name) = (card.subject.kind.as_str(), card.subject.name.as_str());
-    let (_, colour, path) =
-        FAMILIES.into_iter().find(|(kinds, ..)| kinds.split(' ').any(|one| one == kind)).unwrap_or(OTHER);
-    let (colour, caption) = match card.role {
-        CardRole::Caller if kind == "Node" => ("c-learner", "Console on"),
-        CardRole::Caller => ("c-learner", "Client"),
-        CardRole::Fold => (colour, "Selector"),
-        _ => (colour, shortened(kind)),
-    };
-    let shape = match look {
-        Look::Box => "object-box",
-        Look::Head => "object-head",
-        Look::Group => "object-group",
-        Look::Row => "object-row",
-    };
-    // Screen readers get the whole kind and name instead of the short ones.
-    let whole = if card.role == CardRole::Fold { card.title.clone() } else { format!("{kind} {name}") };
-    let mut kids = vec![el("span", "visually-hidden").text(&format!("{whole},"))];
-    let title = el("span", "object-name").text(&card.title);
-    match look {
-        Look::Row if card.role == CardRole::Fold => kids.push(title.with("aria-hidden", "true")),
-        Look::Row => {
-            kids.extend([el("span", "object-kind").text(kind), title].map(|part| part.with("aria-hidden", "true")))
-        }
-        Look::Group => kids.extend([el("span", "object-kind").with("aria-hidden", "true").text(kind), title]),
-        Look::Box | Look::Head => kids.extend([
-            el("span", "object-kind").with("aria-hidden", "true").kid(icon(path)).kid(el("span", "").text(caption)),
-            title.with("aria-hidden", "true"),
-        ]),
-    }
-    let is_cluster_wide = card.role == CardRole::Object && card.subject.namespace.is_empty();
-    kids.extend(is_cluster_wide.then(|| el("span", "object-scope").text("cluster-wide")));
-    let has_failure = card.meter.as_ref().is_some_and(|meter| !meter.failure.is_empty());
-    let more = match look {
-        Look::Row if !card.bar.is_empty() => " is-tall is-fold",
-        Look::Row if has_failure => " is-tall",
-        _ if is_cluster_wide => " is-cluster-wide",
-        _ => "",
-    };
-    let lines = card.lines.iter().map(|line| el("span", "").text(line)).collect();
-    kids.push(el("span", "object-facts").kids(lines));
-    kids.extend((!card.bar.is_empty()).then(|| bar(card)));
-    kids.extend((!card.trouble.is_empty()).then(|| el("span", "object-trouble").text(&card.trouble)));
-    kids.extend(card.meter.iter().flat_map(|meter| traffic(card, meter, look)));
-    stop(&format!("object-card {shape} {colour} {}{more}", state(card.health)), &format!("card {}", card.id))
-        .key(card.id)
-        .with(CARD, &card.id.to_string())
-        .with("title", &whole)
-        .with(
-            "aria-expanded",
-            if opened == Some(&card.subject) && card.role != CardRole::Fold { "true" } else { "false" },
-        )
-        .kids(kids)
-}
-
 /// The kinds whose names do not fit on a card, as people say them.
 fn shortened(kind: &str) -> &str {
     match kind {
@@ -146,91 +74,238 @@ fn shortened(kind: &str) -> &str {
     }
 }
 
+/// The class of a card's color, the path of its icon, and what it calls its kind.
+fn family(card: &Card) -> (&'static str, &'static str, &str) {
+    let kind = card.subject.kind.as_str();
+    let (_, color, path) =
+        FAMILIES.into_iter().find(|(kinds, ..)| kinds.split(' ').any(|one| one == kind)).unwrap_or(OTHER);
+
+    match card.role {
+        CardRole::Caller if kind == "Node" => ("c-learner", path, "Console on"),
+        CardRole::Caller => ("c-learner", path, "Client"),
+        CardRole::Fold => (color, path, "Selector"),
+        _ => (color, path, shortened(kind)),
+    }
+}
+
+fn is_cluster_wide(card: &Card) -> bool {
+    card.role == CardRole::Object && card.subject.namespace.is_empty()
+}
+
+fn whole_name(card: &Card) -> String {
+    if card.role == CardRole::Fold {
+        card.title.clone()
+    } else {
+        format!("{} {}", card.subject.kind, card.subject.name)
+    }
+}
+
+fn class(card: &Card, look: Look) -> String {
+    let shape = match look {
+        Look::Box => "object-box",
+        Look::Head => "object-head",
+        Look::Group => "object-group",
+        Look::Row => "object-row",
+    };
+    let has_failure = card.meter.as_ref().is_some_and(|meter| !meter.failure.is_empty());
+    let more = match look {
+        Look::Row if !card.bar.is_empty() => " is-tall is-fold",
+        Look::Row if has_failure => " is-tall",
+        _ if is_cluster_wide(card) => " is-cluster-wide",
+        _ => "",
+    };
+    format!("object-stop object-card {shape} {} {}{more}", family(card).0, state(card.health))
+}
+
+pub(super) fn icon(path: &'static str) -> impl IntoView {
+    view! { <svg class="object-icon" viewBox="0 0 16 16" aria-hidden="true"><path d=path /></svg> }
+}
+
+/// Cards with the same look, one after the other.
+#[component]
+pub(super) fn Cards(#[prop(into)] cards: Signal<Vec<Card>>, look: Look, controls: Controls) -> impl IntoView {
+    view! {
+        <Rows each=move || cards.get() key=|card: &Card| card.id let:card>
+            <AnyCard card look controls />
+        </Rows>
+    }
+}
+
+#[component]
+pub(super) fn AnyCard(card: Memo<Card>, look: Look, controls: Controls) -> impl IntoView {
+    match card.read_untracked().role {
+        CardRole::Sender(_) => Either::Left(view! { <Sender card controls /> }),
+        _ => Either::Right(view! { <ObjectCard card look controls /> }),
+    }
+}
+
+/// A button that opens the panel of its object.
+#[component]
+fn ObjectCard(card: Memo<Card>, look: Look, controls: Controls) -> impl IntoView {
+    let is_open = move || {
+        let card = card.read();
+        controls.opened.read().as_ref() == Some(&card.subject) && card.role != CardRole::Fold
+    };
+
+    view! {
+        <button
+            type="button"
+            class=move || class(&card.read(), look)
+            tabindex="-1"
+            data-card=card.read_untracked().id
+            title=move || whole_name(&card.read())
+            aria-expanded=move || is_open().to_string()
+            on:click=move |_| controls.toggle(&card.get_untracked().subject)
+        >
+            {move || heading(&card.read(), look)}
+            {move || facts(&card.read())}
+            {move || card.with(|card| card.meter.as_ref().map(|meter| traffic(card, meter, look)))}
+        </button>
+    }
+}
+
+fn heading(card: &Card, look: Look) -> impl IntoView + use<> {
+    let (_, path, caption) = family(card);
+    let kind = match look {
+        Look::Row if card.role == CardRole::Fold => None,
+        Look::Row | Look::Group => Some(Either::Left(card.subject.kind.clone())),
+        Look::Box | Look::Head => Some(Either::Right(view! { {icon(path)}<span>{caption.to_owned()}</span> })),
+    };
+
+    // Screen readers get the whole kind and name instead of the short ones.
+    view! {
+        <span class="visually-hidden">{format!("{},", whole_name(card))}</span>
+        {kind.map(|kind| view! { <span class="object-kind" aria-hidden="true">{kind}</span> })}
+        <span class="object-name" aria-hidden=(look != Look::Group).then_some("true")>{card.title.clone()}</span>
+        {is_cluster_wide(card).then(|| view! { <span class="object-scope">"cluster-wide"</span> })}
+    }
+}
+
+fn facts(card: &Card) -> impl IntoView + use<> {
+    let lines = card.lines.iter().map(|line| view! { <span>{line.clone()}</span> }).collect_view();
+
+    view! {
+        <span class="object-facts">{lines}</span>
+        {(!card.bar.is_empty()).then(|| bar(card))}
+        {(!card.trouble.is_empty()).then(|| view! { <span class="object-trouble">{card.trouble.clone()}</span> })}
+    }
+}
+
+fn bar(card: &Card) -> impl IntoView + use<> {
+    let mut parts = Vec::new();
+    let mut x = 0;
+    for (health, size) in &card.bar {
+        parts.push(view! { <path class=state(*health) d=format!("M{x} 1h{size}v3H{x}z") /> });
+        x += u64::from(*size);
+    }
+
+    view! {
+        <svg class="object-bar" viewBox=format!("0 0 {} 5", x.max(1)) preserveAspectRatio="none" aria-hidden="true">
+            {parts}
+            {card.mark.map(|mark| view! { <path class="object-mark" d=format!("M{mark} 0v5") /> })}
+        </svg>
+    }
+}
+
+/// What a card shows of its requests.
+fn traffic(card: &Card, meter: &Meter, look: Look) -> impl IntoView + use<> {
+    let count = |class: &'static str, number: u32, sign: &str, word: &'static str| {
+        let content = match look {
+            Look::Row => Either::Left(view! {
+                <span>{format!("{sign}{number}")}</span>
+                <span class="visually-hidden">{word}</span>
+            }),
+            _ => Either::Right(format!("{number} {word}")),
+        };
+        (number > 0).then(|| view! { <span class=class>{content}</span> })
+    };
+
+    let failure = if card.subject.kind == "NetworkPolicy" { "blocked" } else { "failed" };
+    let span = match meter.span {
+        METER_SECONDS => "in the last minute".to_owned(),
+        seconds => format!("in the last {seconds} s"),
+    };
+    let title = format!("Requests {span}");
+    let has_span = look != Look::Row && (meter.answered > 0 || meter.failed > 0);
+    let trouble = Some(meter.failure.clone()).filter(|failure| !failure.is_empty());
+
+    view! {
+        {(!meter.seconds.is_empty()).then(|| chart(&meter.seconds))}
+        <span class="object-counts" title=title>
+            {count("object-answered", meter.answered, "✓", "answered")}
+            {count("object-failed", meter.failed, "✕", failure)}
+            {has_span.then(|| view! { <span class="object-span">{span}</span> })}
+        </span>
+        {trouble.map(|trouble| view! { <span class="object-trouble object-failed">{trouble}</span> })}
+    }
+}
+
+/// A bar for each second: answered requests rise from the axis, and failed ones hang below it.
+fn chart(seconds: &[(u16, u16)]) -> impl IntoView + use<> {
+    let most = seconds.iter().map(|(answered, failed)| u64::from(*answered.max(failed))).fold(TRAFFIC_RATE, u64::max);
+    let area = format!("0 -{most} {} {}", seconds.len(), 2 * most);
+    let bars = |height: fn(&(u16, u16)) -> i32| {
+        let drawn = seconds.iter().map(height).enumerate().filter(|(_, height)| *height != 0);
+        drawn.map(|(x, height)| format!("M{x} 0h1v{height}h-1z")).collect::<String>()
+    };
+
+    view! {
+        <svg class="object-chart" viewBox=area preserveAspectRatio="none" aria-hidden="true">
+            <path class="is-good" d=bars(|(answered, _)| -i32::from(*answered)) />
+            <path class="is-bad" d=bars(|(_, failed)| i32::from(*failed)) />
+            <path class="object-axis" d=format!("M0 0H{}", seconds.len()) />
+        </svg>
+    }
+}
+
 /// The button that sends traffic to a Service, and the choice of a rate while it does.
-fn sender(card: &Card, rate: Option<u64>) -> Node {
-    let name = &card.subject.name;
+#[component]
+fn Sender(card: Memo<Card>, controls: Controls) -> impl IntoView {
+    let service = move || card.read_untracked().subject.clone();
+    let rate = Memo::new(move |_| if let CardRole::Sender(rate) = card.read().role { rate } else { None });
+    let is_on = move || rate.get().is_some();
+    let verb = move || if is_on() { "Stop traffic" } else { "Send traffic" };
+
     let about = |rate: u64| {
         let minutes = traffic_minutes(rate);
         format!(
             "Sends {rate} HTTP requests a second from the console's node to the Service, for up to {minutes} minutes"
         )
     };
-    let (verb, path, class) = match rate {
-        Some(_) => ("Stop traffic", "M4 4h8v8H4z", "object-sender is-on"),
-        None => ("Send traffic", "M4.5 3v10L13 8z", "object-sender"),
+    let choice = move |one: u64| {
+        view! {
+            <button
+                type="button"
+                class="object-stop object-rate"
+                tabindex="-1"
+                title=about(one)
+                aria-pressed=move || (rate.get() == Some(one)).to_string()
+                on:click=move |_| controls.set_rate(service(), one)
+            >
+                {format!("{one}/s")}
+            </button>
+        }
     };
-    let switch = stop(class, &format!("send {}", card.id))
-        .with("title", &about(rate.unwrap_or(TRAFFIC_RATE)))
-        .with("aria-label", &format!("{verb} to {name}"))
-        .kid(icon(path))
-        .kid(el("span", "").text(verb));
-    let choice = |one: u64| {
-        stop("object-rate", &format!("rate {} {one}", card.id))
-            .with("title", &about(one))
-            .with("aria-pressed", if rate == Some(one) { "true" } else { "false" })
-            .text(&format!("{one}/s"))
-    };
-    let rates = rate.map(|_| {
-        let group = el("div", "object-rates").with("role", "group");
-        group.with("aria-label", &format!("Requests a second to {name}")).kids(TRAFFIC_RATES.map(choice).into())
-    });
-    el("div", "object-traffic").key(card.id).with(CARD, &card.id.to_string()).kid(switch).kids_after(rates)
-}
 
-/// A drawing that is stretched to its box.
-pub(super) fn stretched(class: &str, width: u64, top: i64, height: u64) -> Node {
-    let area = format!("0 {top} {width} {height}");
-    el("svg", class).with("viewBox", &area).with("preserveAspectRatio", "none").with("aria-hidden", "true")
-}
-
-fn bar(card: &Card) -> Node {
-    let (mut parts, mut x) = (Vec::new(), 0);
-    for (health, size) in &card.bar {
-        parts.push(el("path", state(*health)).with("d", &format!("M{x} 1h{size}v3H{x}z")));
-        x += u64::from(*size);
+    view! {
+        <div class="object-traffic" data-card=card.read_untracked().id>
+            <button
+                type="button"
+                class="object-stop object-sender"
+                class:is-on=is_on
+                tabindex="-1"
+                title=move || about(rate.get().unwrap_or(TRAFFIC_RATE))
+                aria-label=move || format!("{} to {}", verb(), service().name)
+                on:click=move |_| controls.switch_traffic(service(), !untrack(is_on))
+            >
+                {move || icon(if is_on() { "M4 4h8v8H4z" } else { "M4.5 3v10L13 8z" })}
+                <span>{verb}</span>
+            </button>
+            <Show when=is_on>
+                <div class="object-rates" role="group" aria-label=format!("Requests a second to {}", service().name)>
+                    {TRAFFIC_RATES.map(choice)}
+                </div>
+            </Show>
+        </div>
     }
-    parts.extend(card.mark.map(|mark| el("path", "object-mark").with("d", &format!("M{mark} 0v5"))));
-    stretched("object-bar", x.max(1), 0, 5).kids(parts)
-}
-
-/// What a card shows of its requests.
-fn traffic(card: &Card, meter: &Meter, look: Look) -> Vec<Node> {
-    let is_policy = card.subject.kind == "NetworkPolicy";
-    let count = |class: &str, number: u32, sign: &str, word: &str| {
-        let node = el("span", class);
-        (number > 0).then(|| match look {
-            Look::Row => {
-                node.kid(el("span", "").text(&format!("{sign}{number}"))).kid(el("span", "visually-hidden").text(word))
-            }
-            _ => node.text(&format!("{number} {word}")),
-        })
-    };
-    let failed = count("object-failed", meter.failed, "✕", if is_policy { "blocked" } else { "failed" });
-    let mut counts: Vec<Node> =
-        count("object-answered", meter.answered, "✓", "answered").into_iter().chain(failed).collect();
-    let span = if meter.span == METER_SECONDS {
-        "in the last minute".to_owned()
-    } else {
-        format!("in the last {} s", meter.span)
-    };
-    if look != Look::Row && !counts.is_empty() {
-        counts.push(el("span", "object-span").text(&span));
-    }
-    let mut all: Vec<Node> = (!meter.seconds.is_empty()).then(|| chart(&meter.seconds)).into_iter().collect();
-    all.push(el("span", "object-counts").with("title", &format!("Requests {span}")).kids(counts));
-    all.extend((!meter.failure.is_empty()).then(|| el("span", "object-trouble object-failed").text(&meter.failure)));
-    all
-}
-
-/// A bar for each second: answered requests rise from the axis, and failed ones hang below it.
-fn chart(seconds: &[(u16, u16)]) -> Node {
-    let most = seconds.iter().map(|(answered, failed)| u64::from(*answered.max(failed))).fold(TRAFFIC_RATE, u64::max);
-    let bars = |class: &str, height: fn(&(u16, u16)) -> i32| {
-        let drawn = seconds.iter().map(height).enumerate().filter(|(_, height)| *height != 0);
-        el("path", class).with("d", &drawn.map(|(x, height)| format!("M{x} 0h1v{height}h-1z")).collect::<String>())
-    };
-    stretched("object-chart", seconds.len() as u64, -most.cast_signed(), 2 * most)
-        .kid(bars("is-good", |(answered, _)| -i32::from(*answered)))
-        .kid(bars("is-bad", |(_, failed)| i32::from(*failed)))
-        .kid(el("path", "object-axis").with("d", &format!("M0 0H{}", seconds.len())))
 }

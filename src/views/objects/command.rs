@@ -1,14 +1,23 @@
 //! Commands that the view and the panel offer for the console.
 
-use crate::base::paint::{Node, el};
-
-/// The flag for a namespace, unless `kubectl` needs none.
-pub fn place(namespace: &str) -> String {
-    if matches!(namespace, "" | "default") { String::new() } else { format!(" -n {namespace}") }
-}
+use crate::base::layout::{Layout, Pane};
+use crate::link::world_link::ObjectsFacet;
+use leptos::prelude::*;
 
 /// A button that puts a command into the console.
-pub fn command(line: &str) -> Node {
-    let button = el("button", "object-command").with("type", "button").with("title", "Put into the console");
-    button.does(&format!("put {line}")).kid(el("code", "").text(line))
+#[component]
+pub fn Command(#[prop(into)] line: Signal<String>) -> impl IntoView {
+    let world = ObjectsFacet::from_context();
+    let layout: Layout = expect_context();
+
+    let put = move |_| {
+        layout.reveal(Pane::Console);
+        world.draft.set(Some(line.get_untracked()));
+    };
+
+    view! {
+        <button type="button" class="object-command" title="Put into the console" on:click=put>
+            <code>{line}</code>
+        </button>
+    }
 }

@@ -1,11 +1,7 @@
 //! Live figures: the objects that a note names, drawn as in the tab Objects.
 
 use super::{Objects, sheet::chain_of};
-use crate::base::{
-    dom,
-    lazy::LazyView,
-    paint::{Node, el},
-};
+use crate::base::{dom, lazy::LazyView};
 use crate::link::world_link::ObjectsFacet;
 use leptos::prelude::*;
 use protocol::Subscription;
@@ -66,14 +62,4 @@ pub(super) fn narrowed(mut view: ObjectsView, names: &[Name]) -> ObjectsView {
     }
     view.spaces.retain(|space| space.cards().next().is_some());
     ObjectsView { more: 0, ..view }
-}
-
-/// What a figure says while none of its objects exists.
-pub(super) fn absence(names: &[Name]) -> Option<Node> {
-    let (kind, name) = names.first()?.split_once('/')?;
-    Some(el("p", "object-note").kids(vec![
-        el("span", "").text(&format!("Your cluster does not have the {kind} ")),
-        el("code", "").text(name),
-        el("span", "").text(" now. Run the commands above to see it here."),
-    ]))
 }

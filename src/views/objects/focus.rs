@@ -7,7 +7,7 @@ use wasm_bindgen::JsCast;
 use web_sys::Element;
 
 /// The class of the buttons that share the tab stop.
-pub(super) const STOP: &str = "object-stop";
+const STOP: &str = "object-stop";
 
 fn focused(host: &Element) -> Option<Element> {
     dom::document()?.active_element().filter(|active| host.contains(Some(active)) && active.class_list().contains(STOP))
@@ -21,6 +21,12 @@ pub(super) fn keep_stop(host: &Element) {
         old.iter().for_each(|old| dom::set(old, "tabindex", "-1"));
         new.iter().for_each(|new| dom::set(new, "tabindex", "0"));
     }
+}
+
+/// Moves the focus from a card that is gone to the same card in another place, or else to the view.
+pub(super) fn restore(host: &Element, gone: &Element) {
+    let same = gone.get_attribute(CARD).and_then(|id| dom::query(host, &format!("[{CARD}=\"{id}\"]")));
+    dom::focus_element(same.as_ref().unwrap_or(host));
 }
 
 /// Moves the focus for a key, and returns whether the key is for that. Up and down go through all cards in order, left

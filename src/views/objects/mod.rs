@@ -9,33 +9,20 @@ mod lines;
 mod rollout;
 mod sheet;
 
-pub use command::{command, place};
+pub use command::Command;
 pub use figure::lazy_figures;
 
-use crate::base::{
-    dom,
-    layout::{Layout, Pane},
-    lazy::LazyView,
-    paint::{Painter, pressed},
-};
+use crate::base::{layout::Layout, lazy::LazyView, paint::html_image};
 use crate::link::world_link::{ObjectsFacet, Phase};
-use leptos::prelude::*;
-use protocol::objects::{CardRole, ObjectsQuery, ObjectsView, Packed};
-use protocol::{Input, Part, ToWorld};
-use wasm_bindgen::{JsCast, closure::Closure};
+use crate::views::hooks::{in_next_frame, on_lost_focus};
+use leptos::{html, prelude::*};
+use leptos_use::use_resize_observer;
+use lines::Lines;
+use protocol::objects::{ObjectsView, Packed};
+use protocol::{Input, Part, Subject, ToWorld};
+use sheet::Sheet;
 use wasm_split_helpers::wasm_split;
-use web_sys::{Element, Event, KeyboardEvent, MouseEvent, ResizeObserver};
-
-/// What the view's controls work with; a handle that can be copied.
-#[derive(Clone, Copy)]
-struct Controls {
-    world: ObjectsFacet,
-    layout: Layout,
-    query: RwSignal<ObjectsQuery>,
-    view: Memo<Option<ObjectsView>>,
-    /// How often an image was asked for.
-    saves: RwSignal<u32>,
-}
+use web_sys::KeyboardEvent;
 
 #[wasm_split(views, fallible)]
 pub fn lazy_objects(shown: Signal<bool>) -> LazyView {
@@ -46,56 +33,61 @@ pub fn lazy_objects(shown: Signal<bool>) -> LazyView {
 #[component]
 pub fn Objects(shown: Signal<bool>, only: Vec<figure::Name>) -> impl IntoView {
     let world = ObjectsFacet::from_context();
-    let absence = figure::absence(&only);
-    let view = Memo::new(move |_| {
-        let all = world.inside.objects.with(|packed| packed.open())?;
+    let layout: Layout = expect_context();
+    let controls = Controls { world, opened: Memo::new(move |_| world.selected.read().as_ref()?.subject()) };
+
+    let named = only.first().cloned();
+    let is_visible = Memo::new(move |_| shown.get() && !world.inside.is_page_hidden.get());
+    let objects = Memo::new(move |last: Option<&Option<ObjectsView>>| {
+        if !is_visible.get() {
+            return last.cloned().flatten();
+        }
+        let all = world.inside.objects.read().open()?;
         Some(if only.is_empty() { all } else { figure::narrowed(all, &only) })
     });
-    let (host, layer) = (NodeRef::<leptos::html::Div>::new(), NodeRef::<leptos::html::Div>::new());
-    let controls =
-        Controls { world, layout: expect_context(), query: world.inside.objects_query, view, saves: RwSignal::new(0) };
-    let size = RwSignal::new((0, 0));
-    Effect::new(move |_| {
-        if let Some(host) = host.get() {
-            follow_size(&host, size);
-        }
-    });
-    let (painter, mut lines) = (Painter::default(), lines::Lines::default());
-    let (mut saved, mut known) = (0, None);
-    let mut flown = Packed::default();
-    Effect::new(move |_| {
-        let (Some(host), Some(layer), true) =
-            (host.get(), layer.get(), shown.get() && !world.inside.is_page_hidden.get())
-        else {
-            return;
-        };
-        size.track();
-        let has_only_etcd = world.phase.get() == Phase::Ready && !world.has_kubernetes();
-        let opened = world.selected.with(|part| part.as_ref()?.subject());
-        view.with(|view| {
-            let drawn = match &absence {
-                Some(note) if view.as_ref().is_none_or(|view| view.spaces.is_empty()) => vec![note.clone()],
-                _ => sheet::draw(view.as_ref(), opened.as_ref(), has_only_etcd),
-            };
-            painter.paint(&host, drawn);
+
+    let host = NodeRef::<html::Div>::new();
+    let layer = NodeRef::<html::Div>::new();
+    let lines = StoredValue::new_local(Lines::default());
+    let flown = StoredValue::new(Packed::default());
+    let draw_lines = move || {
+        let (Some(host), Some(layer)) = (host.get_untracked(), layer.get_untracked()) else { return };
+        let objects = objects.read_untracked();
+        let (links, flights) = objects.as_ref().map(|view| (&view.links[..], &view.flights[..])).unwrap_or_default();
+
+        // The requests of a view start only once, however often it is drawn.
+        let packed = world.inside.objects.get_untracked();
+        let is_new = std::mem::replace(&mut *flown.write_value(), packed.clone()) != packed;
+        lines.write_value().draw(&host, &layer, links, if is_new { flights } else { &[] });
+    };
+
+    // The cards move when the size changes.
+    let resized = Trigger::new();
+    use_resize_observer(host, move |_, _| resized.notify());
+
+    let known_apps = StoredValue::new(None);
+    Effect::new(move || {
+        let Some(host) = host.get().filter(|_| is_visible.get()) else { return };
+        let is_playground = layout.is_playground();
+        objects.track();
+        resized.track();
+
+        in_next_frame(move || {
             focus::keep_stop(&host);
-            if controls.layout.is_playground() {
-                focus::show_new(&host, view.as_ref(), &mut known);
+            if is_playground {
+                focus::show_new(&host, objects.read_untracked().as_ref(), &mut known_apps.write_value());
             }
-            let (links, flights) = view.as_ref().map(|view| (&view.links[..], &view.flights[..])).unwrap_or_default();
-            if std::mem::replace(&mut saved, controls.saves.get()) != saved {
-                let pane = host.closest(".object-pane").ok().flatten();
-                pane.and_then(|pane| {
-                    crate::base::paint::html_image::save(&pane, || lines.draw(&host, &layer, links, &[]))
-                });
-            }
-            // The requests of a view start only once, however often it is drawn.
-            let packed = world.inside.objects.get_untracked();
-            lines.draw(&host, &layer, links, if flown == packed { &[] } else { flights });
-            flown = packed;
+            draw_lines();
         });
     });
-    let click = move |event: MouseEvent| pressed(event.target()).into_iter().for_each(|does| controls.act(&does));
+    on_lost_focus(host, move || objects.track(), focus::restore);
+
+    let on_save = Callback::new(move |()| {
+        if let Some(pane) = host.get_untracked().and_then(|host| host.closest(".object-pane").ok()?) {
+            html_image::save(&pane, draw_lines);
+            draw_lines();
+        }
+    });
     let key = move |event: KeyboardEvent| {
         let is_handled = match event.key().as_str() {
             _ if event.alt_key() || event.ctrl_key() || event.meta_key() => false,
@@ -107,56 +99,52 @@ pub fn Objects(shown: Signal<bool>, only: Vec<figure::Name>) -> impl IntoView {
             event.stop_propagation();
         }
     };
-    let focused = move |_: Event| host.get_untracked().into_iter().for_each(|host| focus::keep_stop(&host));
-    Effect::new(move |_| host.get().into_iter().for_each(|host| dom::listen(&host, "focusin", focused)));
+
+    let has_only_etcd = Memo::new(move |_| world.phase.get() == Phase::Ready && !world.has_kubernetes());
     view! {
-        <div class="object-view" on:click=click on:keydown=key>
-            <div class="object-sheet" tabindex="-1" role="group" aria-label="Objects. The arrow keys move between them." node_ref=host></div>
+        <div class="object-view" on:keydown=key>
+            <div
+                class="object-sheet"
+                tabindex="-1"
+                role="group"
+                aria-label="Objects. The arrow keys move between them."
+                node_ref=host
+                on:focusin=move |_| host.get_untracked().iter().for_each(|host| focus::keep_stop(host))
+            >
+                <Sheet objects named has_only_etcd controls on_save />
+            </div>
             <div class="object-layer" aria-hidden="true" node_ref=layer></div>
         </div>
     }
 }
 
-impl Controls {
-    /// Carries out the action of a button.
-    fn act(self, does: &str) {
-        let (verb, object) = does.split_once(' ').unwrap_or((does, ""));
-        let number = object.parse::<u64>().unwrap_or_default();
-        match verb {
-            "space" => self.fold(object),
-            "card" => self.open(number, false),
-            "why" => self.open(number, true),
-            "send" => self.send(number, None),
-            "rate" => {
-                if let Some((Ok(card), Ok(rate))) =
-                    object.split_once(' ').map(|(card, rate)| (card.parse(), rate.parse()))
-                {
-                    self.send(card, Some(rate));
-                }
-            }
-            "save" => self.saves.update(|count| *count += 1),
-            "put" => {
-                self.layout.reveal(Pane::Console);
-                self.world.draft.set(Some(object.to_owned()));
-            }
-            _ => {}
-        }
-    }
+/// What the buttons of the view do; a handle that can be copied.
+#[derive(Clone, Copy)]
+struct Controls {
+    world: ObjectsFacet,
+    /// The object whose panel is open.
+    opened: Memo<Option<Subject>>,
+}
 
-    fn fold(self, name: &str) {
-        let is_open = |view: &ObjectsView| view.spaces.iter().any(|space| space.name == name && space.is_open);
-        let is_open = self.view.with_untracked(|view| view.as_ref().is_some_and(is_open));
-        self.query.update(|query| {
-            query.open.retain(|(known, _)| known != name);
-            query.open.push((name.to_owned(), !is_open));
+impl Controls {
+    fn set_open(self, namespace: String, is_open: bool) {
+        self.world.inside.objects_query.update(|query| {
+            query.open.retain(|(known, _)| *known != namespace);
+            query.open.push((namespace, is_open));
         });
     }
 
-    /// Opens the panel of a card, or closes it if it is open.
-    fn open(self, id: u64, asks_why: bool) {
-        let part = self.view.with_untracked(|view| Some(Part::of(&sheet::find(view.as_ref()?, id)?.subject)));
-        self.world.inside.asks_why.set(asks_why);
-        self.world.selected.update(|selected| *selected = if *selected == part && !asks_why { None } else { part });
+    /// Opens the panel of an object, or closes it if it is open.
+    fn toggle(self, subject: &Subject) {
+        let part = Some(Part::of(subject));
+        self.world.inside.asks_why.set(false);
+        self.world.selected.update(|selected| *selected = if *selected == part { None } else { part });
+    }
+
+    /// Opens the panel of an object with its causes.
+    fn ask_why(self, subject: &Subject) {
+        self.world.inside.asks_why.set(true);
+        self.world.selected.set(Some(Part::of(subject)));
     }
 
     /// Closes the panel, and returns whether it was open.
@@ -166,26 +154,13 @@ impl Controls {
         is_open
     }
 
-    /// Changes the rate of the traffic to a Service. Without a rate, starts or stops it.
-    fn send(self, id: u64, rate: Option<u64>) {
-        let found = self.view.with_untracked(|view| Some(sheet::find(view.as_ref()?, id)?.clone()));
-        if let Some((CardRole::Sender(current), subject)) = found.map(|card| (card.role, card.subject)) {
-            let (namespace, service) = (subject.namespace, subject.name);
-            self.world.send(&ToWorld::Input(match rate {
-                Some(rate) => Input::TrafficRate { namespace, service, rate },
-                None => Input::Traffic { namespace, service, is_on: current.is_none() },
-            }));
-        }
+    /// Starts or stops the traffic to a Service.
+    fn switch_traffic(self, Subject { namespace, name, .. }: Subject, is_on: bool) {
+        self.world.send(&ToWorld::Input(Input::Traffic { namespace, service: name, is_on }));
     }
-}
 
-/// Keeps a signal at the size of an element, whose cards move when it changes.
-fn follow_size(host: &Element, size: RwSignal<(i32, i32)>) {
-    let target = host.clone();
-    let callback = Closure::<dyn FnMut()>::new(move || size.set((target.client_width(), target.client_height())));
-    if let Ok(observer) = ResizeObserver::new(callback.as_ref().unchecked_ref()) {
-        observer.observe(host);
+    /// Sends so many requests a second to a Service.
+    fn set_rate(self, Subject { namespace, name, .. }: Subject, rate: u64) {
+        self.world.send(&ToWorld::Input(Input::TrafficRate { namespace, service: name, rate }));
     }
-    // The browser drops it together with the element.
-    callback.into_js_value();
 }

@@ -1,174 +1,294 @@
 //! Arranges the cards. A namespace has a row for each application: where requests come from, its Services, its workloads
 //! with their pods, and what these use. Applications that call each other form a chain instead, with a column for each tier.
 
-use super::card::{self, Look, stop};
-use super::{command, place, rollout};
-use crate::base::paint::{Node, el};
-use protocol::Subject;
-use protocol::objects::{App, Card, Health, ObjectsView, Space, Workload};
+use super::card::{AnyCard, Cards, Look, icon};
+use super::{Command, Controls, figure::Name, rollout::Rollout};
+use crate::views::rows::Rows;
+use leptos::{either::Either, prelude::*};
+use picture::panel::commands::place;
+use protocol::objects::{App, Card, Health, ObjectsView, PodGroup, Space, Workload};
 
-/// The key of a space among its siblings.
-fn key(space: &Space) -> u64 {
-    space.name.bytes().fold(1, |key: u64, byte| key.wrapping_mul(131).wrapping_add(byte.into()))
-}
-
-/// The card with this id.
-pub(super) fn find(view: &ObjectsView, id: u64) -> Option<&Card> {
-    view.spaces.iter().flat_map(Space::cards).find(|card| card.id == id)
-}
+const ONLY_ETCD: &str =
+    "This cluster has no Kubernetes, so it has no objects. Start a new cluster with Kubernetes to see them.";
+const NO_OBJECTS: &str = "There are no objects yet. They appear here as soon as an API server stores them in etcd.";
+const STALE: &str = "etcd is not running. These are the objects that it had last.";
 
 /// The chain that an application is part of.
 pub(super) fn chain_of(app: &App) -> Option<u64> {
     app.tier.map(|tier| tier.chain)
 }
 
-pub(super) fn note(words: &str) -> Node {
-    el("p", "object-note").text(words)
+/// A part of a value, which only notifies its readers if that part changes.
+fn select<T, Part>(whole: Memo<T>, part: fn(&T) -> Part) -> Memo<Part>
+where
+    T: Send + Sync + 'static,
+    Part: PartialEq + Send + Sync + 'static,
+{
+    Memo::new(move |_| whole.with(part))
 }
 
 /// The contents of the view.
-pub(super) fn draw(view: Option<&ObjectsView>, opened: Option<&Subject>, has_only_etcd: bool) -> Vec<Node> {
-    let view = match view {
-        _ if has_only_etcd => {
-            return vec![note(
-                "This cluster has no Kubernetes, so it has no objects. Start a new cluster with Kubernetes to see them.",
-            )];
-        }
-        Some(view) if view.spaces.is_empty() => {
-            return vec![note(
-                "There are no objects yet. They appear here as soon as an API server stores them in etcd.",
-            )];
-        }
-        Some(view) => view,
-        None => return Vec::new(),
+#[component]
+pub(super) fn Sheet(
+    /// `None` until the world has reported.
+    objects: Memo<Option<ObjectsView>>,
+    /// The first object of a figure.
+    named: Option<Name>,
+    has_only_etcd: Memo<bool>,
+    controls: Controls,
+    on_save: Callback<()>,
+) -> impl IntoView {
+    let spaces = select(objects, |view| view.as_ref().map_or_else(Vec::new, |view| view.spaces.clone()));
+    let is_empty = select(spaces, Vec::is_empty);
+    let has_cards = select(spaces, |spaces| spaces.iter().any(|space| space.cards().next().is_some()));
+    let is_stale = select(objects, |view| view.as_ref().is_some_and(|view| view.is_stale));
+    let more = select(objects, |view| view.as_ref().map_or(0, |view| view.more));
+    let has_report = select(objects, Option::is_some);
+
+    let absence = move || match named.as_ref().and_then(|named| named.split_once('/')) {
+        Some((kind, name)) => Some(Either::Left(view! {
+            <p class="object-note">
+                {format!("Your cluster does not have the {kind} ")}
+                <code>{name.to_owned()}</code>
+                " now. Run the commands above to see it here."
+            </p>
+        })),
+        None if has_only_etcd.get() => Some(Either::Right(note(ONLY_ETCD.into()))),
+        None => has_report.get().then(|| Either::Right(note(NO_OBJECTS.into()))),
     };
-    let sheet = Sheet { opened };
-    let stale = view.is_stale.then(|| note("etcd is not running. These are the objects that it had last."));
-    let mut all: Vec<Node> = stale.into_iter().chain(view.spaces.iter().map(|space| sheet.space(space))).collect();
-    all.extend((view.more > 0).then(|| note(&format!("There is no room for {} more namespaces.", view.more))));
-    if view.spaces.iter().any(|space| space.cards().next().is_some()) {
-        let icon = card::icon("M8 2v8M4.5 7 8 10.5 11.5 7M2.5 13.5h11");
-        all.push(
-            stop("object-save", "save")
-                .with("title", "Save as image")
-                .kid(icon)
-                .kid(el("span", "").text("Save as image")),
-        );
+
+    view! {
+        <Show when=move || !is_empty.get() && !has_only_etcd.get() fallback=move || absence.clone()>
+            {move || is_stale.get().then(|| note(STALE.into()))}
+            <Rows each=move || spaces.get() key=|space: &Space| space.name.clone() let:space>
+                <Namespace space controls />
+            </Rows>
+            {move || (more.get() > 0).then(|| note(format!("There is no room for {} more namespaces.", more.get())))}
+            <Show when=move || has_cards.get()>
+                <button
+                    type="button"
+                    class="object-stop object-save"
+                    tabindex="-1"
+                    title="Save as image"
+                    on:click=move |_| on_save.run(())
+                >
+                    {icon("M8 2v8M4.5 7 8 10.5 11.5 7M2.5 13.5h11")}
+                    <span>"Save as image"</span>
+                </button>
+            </Show>
+        </Show>
     }
-    all
 }
 
-struct Sheet<'a> {
-    opened: Option<&'a Subject>,
+fn note(words: String) -> impl IntoView {
+    view! { <p class="object-note">{words}</p> }
 }
 
-impl Sheet<'_> {
-    fn cards(&self, class: &str, cards: &[Card], look: Look) -> Node {
-        el("div", class).kids(cards.iter().map(|card| card::draw(card, look, self.opened)).collect())
-    }
+fn class_of_space(space: &Space) -> String {
+    let rows = || space.apps.iter().filter(|app| app.tier.is_none());
+    let has_front = rows().any(|app| !app.entries.is_empty() || !app.services.is_empty());
+    let has_uses = rows().flat_map(|app| &app.workloads).any(|workload| !workload.uses.is_empty());
 
-    fn space(&self, space: &Space) -> Node {
-        let (kind, name) =
-            if space.name.is_empty() { ("Cluster-wide, in no namespace", "") } else { ("Namespace", &*space.name) };
-        let head = stop("object-space-head", &format!("space {}", space.name))
-            .with("aria-expanded", if space.is_open { "true" } else { "false" })
-            .kid(el("span", "object-kind").text(kind))
-            .kid(el("span", "object-name").text(name))
-            .kid(el("span", "object-facts").text(&space.summary));
-        let mut class = String::from("object-space");
-        let rows = || space.apps.iter().filter(|app| app.tier.is_none());
-        let has_front = rows().any(|app| !app.entries.is_empty() || !app.services.is_empty());
-        let has_uses = rows().flat_map(|app| &app.workloads).any(|workload| !workload.uses.is_empty());
-        for (is_so, word) in [
-            (space.is_open, " is-open"),
-            (has_front, " has-front"),
-            (has_uses, " has-uses"),
-            (space.cards().next().is_none(), " is-empty"),
-        ] {
-            class.push_str(if is_so { word } else { "" });
-        }
-        let mut kids = vec![head];
-        for apps in space.apps.chunk_by(|one, next| chain_of(one).is_some() && chain_of(one) == chain_of(next)) {
-            kids.push(match chain_of(&apps[0]) {
-                Some(chain) => self.chain(apps).key(chain),
-                None => self.app("object-app", &apps[0]),
-            });
-        }
-        if !space.shelf.is_empty() {
-            let chain = |chain: &Vec<Card>| {
-                let tiers = chain.chunks(1).map(|card| self.cards("object-tier", card, Look::Box)).collect();
-                el("div", if chain.len() > 1 { "object-chain" } else { "" })
-                    .kids(tiers)
-                    .key(chain.first().map_or(0, |card| card.id))
-            };
-            kids.push(el("div", "object-shelf").key(1).kids(space.shelf.iter().map(chain).collect()));
-        }
-        if space.more > 0 {
-            kids.push(note(&format!("There is no room for {} more. Use kubectl get to list them.", space.more)));
-        } else if space.is_open && kids.len() == 1 {
-            kids.push(note("Nothing runs in this namespace. What you create appears here, for example:"));
-            kids.push(command(&format!("kubectl create deployment hello --image=nginx{}", place(&space.name))));
-        }
-        el("div", &class).key(key(space)).kids(kids)
-    }
+    let classes = [
+        (true, "object-space"),
+        (space.is_open, " is-open"),
+        (has_front, " has-front"),
+        (has_uses, " has-uses"),
+        (space.cards().next().is_none(), " is-empty"),
+    ];
+    classes.into_iter().filter_map(|(is_so, class)| is_so.then_some(class)).collect()
+}
 
-    fn chain(&self, apps: &[App]) -> Node {
-        let tier =
-            |apps: &[App]| el("div", "object-tier").kids(apps.iter().map(|app| self.app("object-part", app)).collect());
-        let tiers: Vec<Node> = apps.chunk_by(|one, next| one.tier == next.tier).map(tier).collect();
-        el("div", if tiers.len() > 2 { "object-chain is-long" } else { "object-chain" }).kids(tiers)
-    }
+#[component]
+fn Namespace(space: Memo<Space>, controls: Controls) -> impl IntoView {
+    let name = space.read_untracked().name.clone();
+    let kind = if name.is_empty() { "Cluster-wide, in no namespace" } else { "Namespace" };
+    let example = format!("kubectl create deployment hello --image=nginx{}", place(&name));
 
-    fn app(&self, class: &str, app: &App) -> Node {
-        let mut services = Vec::new();
-        for service in &app.services {
-            services.push(card::draw(service, Look::Box, self.opened));
-            if service.meter.as_ref().is_some_and(|meter| meter.failed > 0 && !meter.seconds.is_empty()) {
-                let label = format!("Why? Requests to {} have failed", service.subject.name);
-                let why = stop("button small object-why", &format!("why {}", service.id)).with("aria-label", &label);
-                services.push(why.key(!service.id).text("Why?"));
-            }
-        }
-        el("div", class)
-            .key(app.id)
-            .kid(self.cards("object-column object-entries", &app.entries, Look::Box))
-            .kid(el("div", "object-column object-services").kids(services))
-            .kid(el("div", "object-workloads").kids(app.workloads.iter().map(|one| self.workload(one)).collect()))
-    }
+    let class = select(space, class_of_space);
+    let more = select(space, |space| space.more);
+    let shelf = select(space, |space| space.shelf.clone());
+    let is_unused =
+        select(space, |space| space.is_open && space.more == 0 && space.apps.is_empty() && space.shelf.is_empty());
 
-    /// A workload contains what it owns, and its policies form a fence around the pods.
-    fn workload(&self, workload: &Workload) -> Node {
-        let mut inner = Vec::new();
-        for group in &workload.groups {
-            let head = group.card.as_ref().map(|card| card::draw(card, Look::Group, self.opened));
-            let pods = group.pods.iter().map(|pod| card::draw(pod, Look::Row, self.opened));
-            let class = match &group.card {
-                Some(card) if card.health != Health::Idle || !group.pods.is_empty() => "object-pods is-grouped",
-                Some(_) => "object-pods is-over",
-                None => "object-pods",
-            };
-            let key = group.card.as_ref().map_or(1, |card| card.id);
-            inner.push(el("div", class).key(key).kids(head.into_iter().chain(pods).collect()));
-        }
-        inner.extend(workload.policies.iter().map(|policy| card::draw(policy, Look::Head, self.opened)));
-        let inner = el("div", if workload.policies.is_empty() { "object-inner" } else { "object-inner object-fence" })
-            .kids(inner);
-        let frame = match &workload.card {
-            Some(card) if card.health == Health::Missing => {
-                el("div", "object-column").kid(card::draw(card, Look::Box, self.opened))
-            }
-            Some(card) => {
-                el("div", if card.health == Health::Bad { "object-frame is-troubled" } else { "object-frame" })
-                    .kid(card::draw(card, Look::Head, self.opened))
-                    .kid(inner)
-                    .kids_after(rollout::draw(&workload.rollout))
-            }
-            None => el("div", "object-bare").kid(inner),
-        };
-        el("div", "object-workload").key(workload.id).kid(frame).kid(self.cards(
-            "object-column object-uses",
-            &workload.uses,
-            Look::Box,
-        ))
+    // Each is a single application, or the applications of a chain.
+    let blocks = move || {
+        let space = space.read();
+        let blocks = space.apps.chunk_by(|one, next| chain_of(one).is_some() && chain_of(one) == chain_of(next));
+        blocks.map(<[App]>::to_vec).collect()
+    };
+    let block = move |apps: Memo<Vec<App>>| match chain_of(&apps.get_untracked()[0]) {
+        Some(_) => Either::Left(view! { <Chain apps controls /> }),
+        None => Either::Right(
+            view! { <Application class="object-app" app=select(apps, |apps| apps[0].clone()) controls /> },
+        ),
+    };
+    let toggle = move |_| {
+        let Space { name, is_open, .. } = space.get_untracked();
+        controls.set_open(name, !is_open);
+    };
+
+    view! {
+        <div class=class>
+            <button
+                type="button"
+                class="object-stop object-space-head"
+                tabindex="-1"
+                aria-expanded=move || space.read().is_open.to_string()
+                on:click=toggle
+            >
+                <span class="object-kind">{kind}</span>
+                <span class="object-name">{(!name.is_empty()).then_some(name)}</span>
+                <span class="object-facts">{move || space.read().summary.clone()}</span>
+            </button>
+            <Rows each=blocks key={|apps: &Vec<App>| chain_of(&apps[0]).ok_or(apps[0].id)} children=block />
+            <Show when=move || !shelf.read().is_empty()>
+                <Shelf shelf controls />
+            </Show>
+            <Show when=move || { more.get() > 0 }>
+                {move || note(format!("There is no room for {} more. Use kubectl get to list them.", more.get()))}
+            </Show>
+            <Show when=move || is_unused.get()>
+                {note("Nothing runs in this namespace. What you create appears here, for example:".into())}
+                <Command line=example.clone() />
+            </Show>
+        </div>
+    }
+}
+
+/// The objects that belong to no application, each with those that it refers to.
+#[component]
+fn Shelf(shelf: Memo<Vec<Vec<Card>>>, controls: Controls) -> impl IntoView {
+    view! {
+        <div class="object-shelf">
+            <Rows each=move || shelf.get() key={|chain: &Vec<Card>| chain.first().map(|card| card.id)} let:chain>
+                <div class:object-chain=move || { chain.read().len() > 1 }>
+                    <Rows each=move || chain.get() key=|card: &Card| card.id let:card>
+                        <div class="object-tier"><AnyCard card look=Look::Box controls /></div>
+                    </Rows>
+                </div>
+            </Rows>
+        </div>
+    }
+}
+
+/// Applications that call each other, with a column for each tier.
+#[component]
+fn Chain(apps: Memo<Vec<App>>, controls: Controls) -> impl IntoView {
+    let tiers: Memo<Vec<Vec<App>>> =
+        select(apps, |apps| apps.chunk_by(|one, next| one.tier == next.tier).map(<[App]>::to_vec).collect());
+
+    view! {
+        <div class="object-chain" class:is-long=move || { tiers.read().len() > 2 }>
+            <Rows each=move || tiers.get() key={|apps: &Vec<App>| apps[0].tier.map(|tier| tier.depth)} let:tier>
+                <div class="object-tier">
+                    <Rows each=move || tier.get() key=|app: &App| app.id let:app>
+                        <Application class="object-part" app controls />
+                    </Rows>
+                </div>
+            </Rows>
+        </div>
+    }
+}
+
+#[component]
+fn Application(class: &'static str, app: Memo<App>, controls: Controls) -> impl IntoView {
+    view! {
+        <div class=class>
+            <div class="object-column object-entries">
+                <Cards cards=select(app, |app| app.entries.clone()) look=Look::Box controls />
+            </div>
+            <div class="object-column object-services">
+                <Rows each=move || app.read().services.clone() key=|card: &Card| card.id let:card>
+                    <Service card controls />
+                </Rows>
+            </div>
+            <div class="object-workloads">
+                <Rows each=move || app.read().workloads.clone() key=|workload: &Workload| workload.id let:workload>
+                    <div class="object-workload">
+                        <Frame workload controls />
+                        <div class="object-column object-uses">
+                            <Cards cards=select(workload, |workload| workload.uses.clone()) look=Look::Box controls />
+                        </div>
+                    </div>
+                </Rows>
+            </div>
+        </div>
+    }
+}
+
+/// The card of a Service, and "Why?" while requests to it fail.
+#[component]
+fn Service(card: Memo<Card>, controls: Controls) -> impl IntoView {
+    let is_failing =
+        move || card.read().meter.as_ref().is_some_and(|meter| meter.failed > 0 && !meter.seconds.is_empty());
+
+    view! {
+        <AnyCard card look=Look::Box controls />
+        <Show when=is_failing>
+            <button
+                type="button"
+                class="object-stop button small object-why"
+                tabindex="-1"
+                aria-label=format!("Why? Requests to {} have failed", card.read_untracked().subject.name)
+                on:click=move |_| controls.ask_why(&card.get_untracked().subject)
+            >
+                "Why?"
+            </button>
+        </Show>
+    }
+}
+
+/// A workload contains what it owns, and its policies form a fence around the pods.
+#[component]
+fn Frame(workload: Memo<Workload>, controls: Controls) -> impl IntoView {
+    let head = select(workload, |workload| Vec::from_iter(workload.card.clone()));
+    let health = select(workload, |workload| workload.card.as_ref().map(|card| card.health));
+    let policies = select(workload, |workload| workload.policies.clone());
+    let steps = select(workload, |workload| workload.card.iter().flat_map(|_| workload.rollout.clone()).collect());
+
+    let class = move || match health.get() {
+        Some(Health::Bad) => "object-frame is-troubled",
+        Some(_) => "object-frame",
+        None => "object-bare",
+    };
+
+    view! {
+        <Show
+            when=move || health.get() != Some(Health::Missing)
+            fallback=move || view! { <div class="object-column"><Cards cards=head look=Look::Box controls /></div> }
+        >
+            <div class=class>
+                <Cards cards=head look=Look::Head controls />
+                <div class="object-inner" class:object-fence=move || !policies.read().is_empty()>
+                    <Rows
+                        each=move || workload.read().groups.clone()
+                        key=|group: &PodGroup| group.card.as_ref().map(|card| card.id)
+                        let:group
+                    >
+                        <Pods group controls />
+                    </Rows>
+                    <Cards cards=policies look=Look::Head controls />
+                </div>
+                <Rollout steps />
+            </div>
+        </Show>
+    }
+}
+
+/// The pods of a workload, or of one of its revisions.
+#[component]
+fn Pods(group: Memo<PodGroup>, controls: Controls) -> impl IntoView {
+    let class = select(group, |group| match &group.card {
+        Some(card) if card.health != Health::Idle || !group.pods.is_empty() => "object-pods is-grouped",
+        Some(_) => "object-pods is-over",
+        None => "object-pods",
+    });
+
+    view! {
+        <div class=class>
+            <Cards cards=select(group, |group| Vec::from_iter(group.card.clone())) look=Look::Group controls />
+            <Cards cards=select(group, |group| group.pods.clone()) look=Look::Row controls />
+        </div>
     }
 }

@@ -3,27 +3,8 @@
 use crate::base::layout::{Layout, Pane};
 use crate::link::world_link::PanelFacet;
 use leptos::prelude::*;
+use picture::panel::commands::commands;
 use protocol::Part;
-
-/// The commands that show more about a pod, a Service or a node; none for anything else.
-fn commands(part: &Part) -> Vec<String> {
-    let (Part::Pod { namespace, name } | Part::Service { namespace, name }) = part else {
-        let Part::Node(name) = part else { return Vec::new() };
-        return vec![format!("kubectl describe node {name}")];
-    };
-    let at = crate::views::objects::place(namespace);
-    match part {
-        Part::Pod { .. } => vec![
-            format!("kubectl describe pod {name}{at}"),
-            format!("kubectl logs {name}{at}"),
-            format!("kubectl exec -it {name}{at} -- sh"),
-        ],
-        _ => vec![
-            format!("kubectl describe service {name}{at}"),
-            format!("kubectl get endpointslices -l kubernetes.io/service-name={name}{at}"),
-        ],
-    }
-}
 
 #[component]
 pub fn Commands(name: Part) -> impl IntoView {
@@ -40,7 +21,9 @@ pub fn Commands(name: Part) -> impl IntoView {
             world.draft.set(Some(typed.clone()));
         };
         let title = format!("Put into the console: {line}");
-        view! { <button type="button" class="button" aria-label=line title=title on:click=put><code>{label}</code></button> }
+        view! {
+            <button type="button" class="button" aria-label=line title=title on:click=put><code>{label}</code></button>
+        }
     };
     let terminal = shell.map(|line| {
         let open = move |_| {
@@ -58,17 +41,4 @@ pub fn Commands(name: Part) -> impl IntoView {
             </div>
         }
     })
-}
-
-#[cfg(test)]
-mod tests {
-    use super::commands;
-
-    #[test]
-    fn commands_contain_the_namespace_unless_it_is_the_default() {
-        assert_eq!(commands(&"pod default/web-1".into())[1], "kubectl logs web-1");
-        assert_eq!(commands(&"pod kube-system/dns".into())[0], "kubectl describe pod dns -n kube-system");
-        assert_eq!(commands(&"service shop/cart".into())[0], "kubectl describe service cart -n shop");
-        assert_eq!(commands(&"kubelet worker1".into()), Vec::<String>::new());
-    }
 }

@@ -19,15 +19,16 @@ use crate::link::{
     catalog::{Catalog, Loaded},
     world_link::{PanelFacet, Scene},
 };
-use crate::views::diagram::State;
+use crate::views::{diagram::State, hooks::after};
 use actions::Actions;
 use commands::Commands;
-use leptos::prelude::*;
+use leptos::{either::EitherOf3, html, prelude::*};
 use now::Now;
-use object::{Details, Section, Sections};
+use object::{Causes, Details, Sections};
 use partners::Partners;
+use picture::panel::{away, commands::Section};
 use pods::Pods;
-use protocol::{Part, Setup};
+use protocol::Part;
 use wasm_split_helpers::wasm_split;
 use watches::Watches;
 use web_sys::KeyboardEvent;
@@ -55,66 +56,68 @@ pub fn lazy_open(name: Part) -> LazyView {
     Ok(ViewFn::from(move || view! { <Open name=name.clone() /> }))
 }
 
+/// The open panel of a part.
 #[component]
 fn Open(name: Part) -> impl IntoView {
     let world = PanelFacet::from_context();
-    let catalog: Catalog = expect_context();
-    catalog.fetch_components();
-    let shown = title(&name);
-    let close = {
-        let name = name.clone();
-        move || {
-            sight::opener(&name).iter().for_each(dom::focus_element);
-            world.selected.set(None);
-        }
-    };
-    let close_by_key = {
-        let close = close.clone();
-        move |event: KeyboardEvent| {
-            if event.key() == "Escape" {
-                event.prevent_default();
-                close();
-            }
-        }
-    };
-    // Whether there are actions or data for it.
-    let live = {
-        let name = name.clone();
-        Memo::new(move |_| {
-            let is_member = world.members.with(|members| members.iter().any(|member| member.part() == name));
-            let [acts, tells] = world.kubernetes.with(|known| [known.component(&name).is_some(), known.knows(&name)]);
-            (is_member || acts || actions::has_power_switch(world, &name), is_member || tells)
-        })
-    };
+    let layout: Layout = expect_context();
+    expect_context::<Catalog>().fetch_components();
+
+    let part = StoredValue::new(name.clone());
+    let is_member = move || world.members.read().iter().any(|member| member.part() == *part.read_value());
+    let is_known = Memo::new(move |_| is_member() || world.kubernetes.read().knows(&part.read_value()));
+    let has_faults = Memo::new(move |_| {
+        let part = part.read_value();
+        is_member() || world.kubernetes.read().component(&part).is_some() || actions::has_power_switch(world, &part)
+    });
+
     let subject = name.subject().filter(|_| untrack(|| world.has_kubernetes()));
     let section = RwSignal::new(if world.inside.asks_why.get_untracked() { Section::Why } else { Section::Status });
     world.inside.asks_why.set(false);
-    let (acting, opened, is_object) = (name.clone(), name.clone(), subject.is_some());
-    let layout: Layout = expect_context();
-    let way_in = crate::base::inside::target_of(&name).filter(|_| live.get_untracked().1).map(|target| {
+
+    let way_in = crate::base::inside::target_of(&name).filter(|_| is_known.get_untracked()).map(|target| {
         let enter = move |_| layout.inside.set(Some(target.clone()));
         view! { <button type="button" class="button small look-inside" on:click=enter>"Look inside"</button> }
     });
-    let class = format!("panel {}", Family::of(&name).class());
-    let label = format!("{shown} details");
-    dom::after(0, move || {
-        sight::keep(&opened);
+    let sections = subject.is_some().then(|| view! { <Sections chosen=section /> });
+    let content = move || match (subject.clone(), section.get()) {
+        (Some(subject), Section::Why) => EitherOf3::A(view! { <Causes subject /> }),
+        (Some(subject), section) if section != Section::Status || matches!(*part.read_value(), Part::Object(_)) => {
+            EitherOf3::B(view! { <Details subject section /> })
+        }
+        _ => EitherOf3::C(view! { <Status name=part.get_value() is_known /> }),
+    };
+
+    let body = NodeRef::<html::Div>::new();
+    after(0, move || {
+        sight::keep(&part.read_value());
         // The panel can be far from the diagram in the order of the Tab key. A partner's button is gone by now.
-        let by_key = dom::document()
-            .and_then(|page| page.query_selector(":is(.diagram, .ring, .object-view) :focus-visible").ok()?);
-        if by_key.is_some() || dom::nobody_has_focus() {
-            dom::focus(BODY);
+        let by_key = document().query_selector(":is(.diagram, .ring, .object-view) :focus-visible");
+        if let Some(body) = body.get_untracked().filter(|_| matches!(by_key, Ok(Some(_))) || dom::nobody_has_focus()) {
+            dom::focus_element(&body);
         }
     });
+
+    let close = move || {
+        sight::opener(&part.get_value()).iter().for_each(dom::focus_element);
+        world.selected.set(None);
+    };
+    let close_by_key = move |event: KeyboardEvent| {
+        if event.key() == "Escape" {
+            event.prevent_default();
+            close();
+        }
+    };
+
     view! {
         <section
-            class=class
+            class=format!("panel {}", Family::of(&name).class())
             role="region"
-            aria-label=label
+            aria-label=format!("{} details", title(&name))
             on:keydown=close_by_key
         >
             <div class="panel-head">
-                <h3>{shown}</h3>
+                <h3>{title(&name)}</h3>
                 {way_in}
                 <button type="button" class="icon-button" aria-label="Close the details" on:click=move |_| close()>
                     <svg viewBox="0 0 20 20" width="16" height="16" aria-hidden="true">
@@ -122,68 +125,51 @@ fn Open(name: Part) -> impl IntoView {
                     </svg>
                 </button>
             </div>
-            {is_object.then(|| view! { <Sections chosen=section /> })}
-            <div class="panel-body" id=BODY tabindex="0" role="group" aria-label="What it is and does">
-                {move || match subject.clone() {
-                    Some(subject) if section.get() != Section::Status || matches!(name, Part::Object(_)) => {
-                        view! { <Details subject=subject section=section.get() /> }.into_any()
-                    }
-                    _ => view! { <Status name=name.clone() is_known=Signal::derive(move || live.get().1) /> }.into_any(),
-                }}
+            {sections}
+            <div class="panel-body" id=BODY tabindex="0" role="group" aria-label="What it is and does" node_ref=body>
+                {content}
             </div>
-            {move || live.get().0.then(|| view! { <Actions name=acting.clone() /> })}
+            <Show when=move || has_faults.get()>
+                <Actions name=part.get_value() />
+            </Show>
         </section>
     }
 }
 
 /// What a part of the diagram is and does. For an object, its state comes first; for a component, its description.
 #[component]
-fn Status(name: Part, is_known: Signal<bool>) -> impl IntoView {
+fn Status(name: Part, is_known: Memo<bool>) -> impl IntoView {
     let world = PanelFacet::from_context();
-    let (told, is_object) = (name.clone(), matches!(name, Part::Pod { .. } | Part::Service { .. }));
+    let is_object = matches!(name, Part::Pod { .. } | Part::Service { .. });
     let is_log_first = world.inside.asks_log.get_untracked();
     world.inside.asks_log.set(false);
+
+    let pods = if let Part::Node(node) = &name { Some(view! { <Pods node=node.clone() /> }) } else { None };
+    let part = StoredValue::new(name);
+    let introduction = move || view! { <About name=part.get_value() /><Partners name=part.get_value() /> };
+
     view! {
-        <Commands name=name.clone() />
-        {(!is_object && !is_log_first).then(|| view! { <About name=name.clone() /><Partners name=name.clone() /> })}
-        {move || {
-            if is_known.get() {
-                view! { <Now name=told.clone() /> }.into_any()
-            } else {
-                let scene = Scene { members: Vec::new(), known: world.kubernetes.get_untracked() };
-                view! {
-                    <p class="quiet">{away(&told, world.setup(), State::of(&told, &scene))}</p>
-                    {offers_kubernetes(&told, world).then(|| begin_kubernetes(told.clone(), world))}
-                }
-                .into_any()
-            }
-        }}
-        {(!is_object && is_log_first).then(|| view! { <About name=name.clone() /><Partners name=name.clone() /> })}
-        <Watches name=name.clone() />
-        <Pods name=name.clone() />
-        {is_object.then(|| view! { <About name=name /> })}
+        <Commands name=part.get_value() />
+        {(!is_object && !is_log_first).then(introduction)}
+        <Show when=move || is_known.get() fallback=move || view! { <Away name=part.get_value() /> }>
+            <Now name=part.get_value() />
+        </Show>
+        {(!is_object && is_log_first).then(introduction)}
+        <Watches name=part.get_value() />
+        {pods}
+        {is_object.then(|| view! { <About name=part.get_value() /> })}
     }
 }
 
-/// Explains why there is no data about a component.
-fn away(name: &Part, setup: Setup, state: State) -> &'static str {
-    let is_set_up = matches!(setup, Setup::Kubernetes(_) | Setup::AtWork(_) | Setup::Serving(_));
-    match Family::of(name) {
-        Family::Etcd => "This cluster does not have this member. The diagram shows the members that it has.",
-        Family::Kubelet if setup == Setup::ControlPlane && name.node() == Some(protocol::Nodes::FIRST) => {
-            "In this cluster, the kubelet does only one thing: it starts the static pods in \
-             /etc/kubernetes/manifests."
-        }
-        _ if state == State::Missing => "It should run on this node, but it does not. Find out why in the console.",
-        Family::Learner => "Its console is beside the diagram.",
-        _ if matches!(name, Part::Pod { .. }) => "This pod is gone.",
-        _ if matches!(name, Part::Service { .. }) => "This Service does not exist.",
-        Family::Node if matches!(setup, Setup::BareNodes(_)) => {
-            "This machine becomes a node when its kubelet registers with an API server."
-        }
-        Family::Node if is_set_up => "The API server does not know this node yet.",
-        _ if setup.nodes().is_some() => "It is not running here yet. The notes describe it.",
-        _ => "It does not run here, because this cluster has only etcd. Start a Kubernetes cluster to see it at work.",
+/// Why there is no data about a component, and the way to a cluster that has it.
+#[component]
+fn Away(name: Part) -> impl IntoView {
+    let world = PanelFacet::from_context();
+    let scene = Scene { members: Vec::new(), known: world.kubernetes.get_untracked() };
+
+    view! {
+        <p class="quiet">{away(&name, world.setup(), State::of(&name, &scene))}</p>
+        {offers_kubernetes(&name, world).then(|| begin_kubernetes(name.clone(), world))}
     }
 }
 
@@ -210,26 +196,25 @@ fn begin_kubernetes(name: Part, world: PanelFacet) -> impl IntoView {
 #[component]
 fn About(name: Part) -> impl IntoView {
     let catalog: Catalog = expect_context();
-    let html = move || match catalog.components.get() {
-        Loaded::Loading => "<div class=\"bone\"></div>".to_owned(),
-        Loaded::Failed(_) => "<p class=\"quiet\">The description could not be loaded.</p>".to_owned(),
-        Loaded::Here(words) => content_ids(&name)
-            .iter()
-            .find_map(|id| section(&words, id))
-            .unwrap_or("<p class=\"quiet\">The notes do not describe it yet.</p>")
-            .to_owned(),
-    };
-    let prose = NodeRef::<leptos::html::Div>::new();
-    Effect::new(move |_| {
-        let Some(prose) = prose.get() else { return };
-        prose.set_inner_html(&html());
-        // A link has the color of the component that it leads to.
-        for link in dom::all(&prose, "a[data-component]") {
+    let prose = NodeRef::<html::Div>::new();
+    let quiet = |words: &'static str| view! { <div class="prose"><p class="quiet">{words}</p></div> };
+
+    // A link has the color of the component that it leads to.
+    Effect::new(move || {
+        for link in prose.get().iter().flat_map(|prose| dom::all(prose, "a[data-component]")) {
             let id = link.get_attribute("data-component").unwrap_or_default();
             let _ = link.class_list().add_1(Family::of(&named(&id)).class());
         }
     });
-    view! { <div class="prose" node_ref=prose></div> }
+
+    move || match catalog.components.get() {
+        Loaded::Loading => EitherOf3::A(view! { <div class="prose"><div class="bone"></div></div> }),
+        Loaded::Failed(_) => EitherOf3::B(quiet("The description could not be loaded.")),
+        Loaded::Here(words) => match content_ids(&name).iter().find_map(|id| section(&words, id)) {
+            Some(html) => EitherOf3::C(view! { <div class="prose" node_ref=prose inner_html=html.to_owned()></div> }),
+            None => EitherOf3::B(quiet("The notes do not describe it yet.")),
+        },
+    }
 }
 
 /// The description of a component in the build's output. Sections are not nested.
@@ -240,16 +225,7 @@ fn section<'a>(words: &'a str, id: &str) -> Option<&'a str> {
 
 #[cfg(test)]
 mod tests {
-    use super::{Part, Setup, State, away, section};
-
-    #[test]
-    fn the_reason_for_an_absent_component_fits_the_cluster() {
-        let reason = |setup, state| away(&Part::from("kubelet worker1"), setup, state);
-        let bare = Setup::BareNodes(protocol::Nodes::FEW);
-        assert!(reason(Setup::default(), State::Absent).contains("has only etcd"));
-        assert!(reason(bare, State::Absent).contains("not running here yet"));
-        assert!(reason(bare, State::Missing).contains("should run on this node"));
-    }
+    use super::section;
 
     #[test]
     fn the_description_of_a_component_is_found_by_its_id() {

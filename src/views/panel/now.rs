@@ -2,43 +2,35 @@
 
 use crate::link::world_link::PanelFacet;
 use leptos::prelude::*;
-use protocol::{Details, Fact, Part};
+use protocol::{Fact, Part};
 
 #[component]
 pub fn Now(name: Part) -> impl IntoView {
     let world = PanelFacet::from_context();
+    let details = Memo::new(move |_| world.details.get().filter(|details| details.component == name));
+
     // The parts are compared individually, so that a heartbeat does not redraw the log.
-    let part = move |name: Part| move || world.details.get().filter(|details| details.component == name);
-    let details = part(name);
-    let details = Memo::new(move |_| details());
-    let facts = Memo::new(move |_| details.with(|found| found.as_ref().map(|found| found.facts.clone())));
-    let flags = Memo::new(move |_| take(&details, |found| found.flags.clone()));
-    let lines = Memo::new(move |_| take(&details, |found| found.lines.clone()));
+    let facts = Memo::new(move |_| details.read().as_ref().map(|details| details.facts.clone()));
+    let flags = Memo::new(move |_| details.read().as_ref().map(|details| details.flags.join("\n")).unwrap_or_default());
+    let log = Memo::new(move |_| details.read().as_ref().map(|details| details.lines.join("\n")).unwrap_or_default());
+
     view! {
         <h4>"Now"</h4>
-        {move || match facts.get() {
-            None => view! { <p class="quiet">"Waiting for data from the cluster…"</p> }.into_any(),
-            Some(facts) => view! { <dl class="facts">{facts.into_iter().map(fact).collect_view()}</dl> }.into_any(),
-        }}
-        {move || {
-            let lines = lines.get();
-            (!lines.is_empty())
-                .then(|| {
-                    view! {
-                        <h4>"Its own log"</h4>
-                        <pre class="component-log" translate="no" tabindex="0">{lines.join("\n")}</pre>
-                    }
-                })
-        }}
-        {move || {
-            let flags = flags.get();
-            (!flags.is_empty()).then(|| view! { <h4>"Flags"</h4><pre class="component-flags" translate="no">{flags.join("\n")}</pre> })
-        }}
+        <Show
+            when=move || facts.read().is_some()
+            fallback=|| view! { <p class="quiet">"Waiting for data from the cluster…"</p> }
+        >
+            <dl class="facts">{move || facts.get().into_iter().flatten().map(fact).collect_view()}</dl>
+        </Show>
+        <Show when=move || !log.read().is_empty()>
+            <h4>"Its own log"</h4>
+            <pre class="component-log" translate="no" tabindex="0">{log}</pre>
+        </Show>
+        <Show when=move || !flags.read().is_empty()>
+            <h4>"Flags"</h4>
+            <pre class="component-flags" translate="no">{flags}</pre>
+        </Show>
     }
-}
-
-fn take<T>(details: &Memo<Option<Details>>, part: impl FnOnce(&Details) -> Vec<T>) -> Vec<T> {
-    details.with(|found| found.as_ref().map(part).unwrap_or_default())
 }
 
 fn fact(fact: Fact) -> impl IntoView {

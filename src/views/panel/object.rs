@@ -1,189 +1,147 @@
 //! The details of an object. Each section begins with the command that shows the same.
 
-use crate::base::{
-    layout::{Layout, Pane},
-    paint::{Node, Painter, button, el, pressed},
-};
 use crate::link::world_link::PanelFacet;
-use crate::views::objects::{command, place};
-use leptos::prelude::*;
-use page::words::quoted;
+use crate::views::{hooks::keep_focus, objects::Command};
+use leptos::{
+    either::{Either, EitherOf3},
+    html,
+    prelude::*,
+};
+use picture::panel::commands::Section;
 use protocol::objects::{ObjectDetails, ObjectEvent};
-use protocol::{Step, Subject, Subscription, ToWorld, Why};
-
-/// How `etcdctl` reaches the member on a control plane node that kubeadm has set up.
-const ETCDCTL: &str = "etcdctl --endpoints https://127.0.0.1:2379 --cacert /etc/kubernetes/pki/etcd/ca.crt \
-    --cert /etc/kubernetes/pki/etcd/server.crt --key /etc/kubernetes/pki/etcd/server.key";
-
-/// A section of the details.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Section {
-    Status,
-    Events,
-    Yaml,
-    Key,
-    Why,
-}
-
-impl Section {
-    pub const ALL: [Self; 5] = [Self::Status, Self::Events, Self::Yaml, Self::Key, Self::Why];
-
-    pub fn label(self) -> &'static str {
-        match self {
-            Self::Status => "Status",
-            Self::Events => "Events",
-            Self::Yaml => "YAML",
-            Self::Key => "In etcd",
-            Self::Why => "Why?",
-        }
-    }
-}
-
-fn quiet(words: &str) -> Node {
-    el("p", "quiet").text(words)
-}
+use protocol::{Step, Subject, Subscription, ToWorld};
 
 /// The buttons that choose a section.
 #[component]
 pub fn Sections(chosen: RwSignal<Section>) -> impl IntoView {
     let tab = move |section: Section| {
-        let class = if section == Section::Why { "button small object-why" } else { "button small" };
-        let is_chosen = move || (chosen.get() == section).to_string();
-        view! { <button type="button" class=class aria-pressed=is_chosen on:click=move |_| chosen.set(section)>{section.label()}</button> }
+        view! {
+            <button
+                type="button"
+                class="button small"
+                class:object-why=section == Section::Why
+                aria-pressed=move || (chosen.get() == section).to_string()
+                on:click=move |_| chosen.set(section)
+            >
+                {section.label()}
+            </button>
+        }
     };
-    view! { <div class="object-sections" role="group" aria-label="Sections">{Section::ALL.map(tab).collect_view()}</div> }
+
+    view! { <div class="object-sections" role="group" aria-label="Sections">{Section::ALL.map(tab)}</div> }
 }
 
-/// One section. It follows the changes of the object, except for the causes, which are found once.
+/// What the page knows of an object.
+#[derive(Clone, PartialEq)]
+enum Found {
+    Details(Box<ObjectDetails>),
+    /// Why there are none.
+    Excuse(String),
+    NothingYet,
+}
+
+fn find(world: PanelFacet, subject: &Subject) -> Found {
+    if !matches!(*world.inside.subscription.read(), Subscription::Objects(_)) {
+        return Found::Excuse("This section pauses while the tab etcd is open.".into());
+    }
+
+    let view = world.inside.objects.read().open().filter(|view| view.selected.as_ref() == Some(subject));
+    match view.map(|view| (view.details, view.is_stale)) {
+        Some((Some(details), _)) => Found::Details(Box::new(details)),
+        Some((None, true)) => Found::Excuse("etcd is not running, so the object cannot be read.".into()),
+        Some((None, false)) => Found::Excuse(format!("This {} does not exist.", subject.kind)),
+        None => Found::NothingYet,
+    }
+}
+
+/// A section that follows the changes of the object.
 #[component]
 pub fn Details(subject: Subject, section: Section) -> impl IntoView {
     let world = PanelFacet::from_context();
-    let layout: Layout = expect_context();
-    let (inside, host, painter) = (world.inside, NodeRef::<leptos::html::Div>::new(), Painter::default());
-    if section == Section::Why {
-        world.send(&ToWorld::Why(subject.clone()));
-    }
-    let drawn = Memo::new(move |_| {
-        if section == Section::Why {
-            return inside.why.with(|why| causes(&subject, why.as_ref()));
-        }
-        if !inside.subscription.with(|now| matches!(now, Subscription::Objects(_))) {
-            return vec![quiet("This section pauses while the tab etcd is open.")];
-        }
-        let view = inside.objects.with(|packed| packed.open()).filter(|view| view.selected.as_ref() == Some(&subject));
-        match view.map(|view| (view.details, view.is_stale)) {
-            Some((Some(details), _)) => body(section, &details),
-            Some((None, true)) => vec![quiet("etcd is not running, so the object cannot be read.")],
-            Some((None, false)) => vec![quiet(&format!("This {} does not exist.", subject.kind))],
-            None => Vec::new(),
-        }
+    let found = Memo::new(move |_| find(world, &subject));
+    let command = Memo::new(move |_| match &*found.read() {
+        Found::Details(details) => Some(section.command(details)),
+        Found::Excuse(_) | Found::NothingYet => None,
     });
-    Effect::new(move |_| host.get().into_iter().for_each(|host| painter.paint(&host, drawn.get())));
-    let click = move |event: web_sys::MouseEvent| match pressed(event.target())
-        .as_deref()
-        .and_then(|does| does.split_once(' '))
-    {
-        Some(("put", line)) => {
-            layout.reveal(Pane::Console);
-            world.draft.set(Some(line.to_owned()));
+
+    let host = NodeRef::<html::Div>::new();
+    keep_focus(host, move || command.track());
+
+    view! {
+        <div class="object-details" tabindex="-1" node_ref=host>
+            <Show when=move || command.read().is_some()>
+                <Command line=Signal::derive(move || command.get().unwrap_or_default()) />
+            </Show>
+            {move || match found.get() {
+                Found::Details(details) => Some(Either::Left(content(section, *details))),
+                Found::Excuse(words) => Some(Either::Right(view! { <p class="quiet">{words}</p> })),
+                Found::NothingYet => None,
+            }}
+        </div>
+    }
+}
+
+fn content(section: Section, details: ObjectDetails) -> impl IntoView {
+    let quiet = |words: &'static str| EitherOf3::A(view! { <p class="quiet">{words}</p> });
+    let list = |rows: Vec<_>| EitherOf3::B(view! { <dl>{rows}</dl> });
+    let fact = |name: String, value: String| Either::Left(view! { <dt>{name}</dt><dd>{value}</dd> });
+
+    match section {
+        Section::Status | Section::Why => list(details.facts.into_iter().map(|it| fact(it.name, it.value)).collect()),
+        Section::Events if details.events.is_empty() => {
+            quiet("No component has reported an event about it in the last hour.")
         }
-        Some(("back", at)) => {
-            if let Some(input) = world.inputs().iter().position(|logged| at.parse() == Ok(logged.at)) {
-                world.rewind(input);
-            }
+        Section::Events => list(details.events.into_iter().map(event).map(Either::Right).collect()),
+        Section::Yaml if details.yaml.is_empty() => {
+            quiet("The object is encrypted in etcd. Only the API server can read it.")
         }
-        _ => {}
-    };
-    view! { <div class="object-details" tabindex="-1" node_ref=host on:click=click></div> }
-}
-
-fn body(section: Section, details: &ObjectDetails) -> Vec<Node> {
-    let (resource, name, at) = (&details.resource, quoted(&details.subject.name), place(&details.subject.namespace));
-    let facts = |pairs: Vec<(&str, &str)>| {
-        let pair = |(name, value): (&str, &str)| [el("dt", "").text(name), el("dd", "").text(value)];
-        el("dl", "").kids(pairs.into_iter().flat_map(pair).collect())
-    };
-    let (line, content) = match section {
-        Section::Status | Section::Why => (
-            format!("kubectl describe {resource} {name}{at}"),
-            facts(details.facts.iter().map(|fact| (&*fact.name, &*fact.value)).collect()),
-        ),
-        Section::Events => (format!("kubectl events --for {resource}/{name}{at}"), events(&details.events)),
-        Section::Yaml => (
-            format!("kubectl get {resource} {name}{at} -o yaml"),
-            match details.yaml.as_str() {
-                "" => quiet("The object is encrypted in etcd. Only the API server can read it."),
-                yaml => el("pre", "").text(yaml),
-            },
-        ),
-        Section::Key => (
-            format!("{ETCDCTL} get {}", quoted(&details.key)),
-            facts(vec![("Key", &details.key), ("Last changed in revision", &details.revision.to_string())]),
-        ),
-    };
-    vec![command(&line), content]
-}
-
-fn events(events: &[ObjectEvent]) -> Node {
-    if events.is_empty() {
-        return quiet("No component has reported an event about it in the last hour.");
-    }
-    let row = |event: &ObjectEvent| {
-        let times = if event.count > 1 { format!(", {} times", event.count) } else { String::new() };
-        let reason = if event.is_warning { format!("Warning: {}", event.reason) } else { event.reason.clone() };
-        let message = el("dd", "").kid(el("span", "").text(&event.message));
-        let from = el("span", "object-source").text(&format!(" ({}{times})", event.from));
-        [el("dt", if event.is_warning { "object-failed" } else { "" }).text(&reason), message.kid(from)]
-    };
-    el("dl", "").kids(events.iter().flat_map(row).collect())
-}
-
-/// The chain of causes, each with its command.
-fn causes(subject: &Subject, why: Option<&Why>) -> Vec<Node> {
-    let step = |step: &Step| {
-        let back = step.input.map(|at| button("button small", &format!("back {at}"), "Go back to before it"));
-        el("li", "").kid(el("p", "").text(&step.text)).kids_after(step.command.as_deref().map(command)).kids_after(back)
-    };
-    let question = el("p", "object-question").with("role", "status");
-    match why.filter(|why| why.subject == *subject) {
-        Some(why) => vec![question.text(&why.question), el("ol", "").kids(why.steps.iter().map(step).collect())],
-        None => vec![question.text("Looking for the causes…")],
+        Section::Yaml => EitherOf3::C(view! { <pre>{details.yaml}</pre> }),
+        Section::Key => list(vec![
+            fact("Key".into(), details.key),
+            fact("Last changed in revision".into(), details.revision.to_string()),
+        ]),
     }
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
+fn event(event: ObjectEvent) -> impl IntoView {
+    let times = if event.count > 1 { format!(", {} times", event.count) } else { String::new() };
+    let reason = if event.is_warning { format!("Warning: {}", event.reason) } else { event.reason };
+    let source = format!(" ({}{times})", event.from);
 
-    fn subject(name: &str) -> Subject {
-        Subject { kind: "Role".into(), namespace: "shop".into(), name: name.into() }
+    view! {
+        <dt class:object-failed=event.is_warning>{reason}</dt>
+        <dd><span>{event.message}</span><span class="object-source">{source}</span></dd>
     }
+}
 
-    #[test]
-    fn a_command_names_its_object_in_one_word() {
-        let (facts, events, yaml, key) = Default::default();
-        let details = ObjectDetails {
-            subject: subject("it's mine"),
-            resource: "role".into(),
-            facts,
-            events,
-            yaml,
-            key,
-            revision: 1,
-        };
-        assert_eq!(body(Section::Yaml, &details)[0].words(), r"kubectl get role 'it'\''s mine' -n shop -o yaml");
-    }
+/// The chain of causes, each with its command. They are found once, when the section opens.
+#[component]
+pub fn Causes(subject: Subject) -> impl IntoView {
+    let world = PanelFacet::from_context();
+    world.send(&ToWorld::Why(subject.clone()));
 
-    #[test]
-    fn only_the_causes_of_the_open_object_are_shown() {
-        let steps = vec![
-            Step { text: "It has no rules.".into(), command: Some("kubectl get roles".into()), input: None },
-            Step { text: "You created it.".into(), command: None, input: Some(7) },
-        ];
-        let why = Why { subject: subject("reader"), question: "Why is it empty?".into(), steps };
-        let words = |name: &str| el("div", "").kids(causes(&subject(name), Some(&why))).words();
-        let expected = "Why is it empty? It has no rules. kubectl get roles You created it. Go back to before it";
-        assert!(words("reader").ends_with(expected), "{}", words("reader"));
-        assert!(words("writer").ends_with("Looking for the causes…"));
+    let why = Memo::new(move |_| world.inside.why.get().filter(|why| why.subject == subject));
+    let host = NodeRef::<html::Div>::new();
+    keep_focus(host, move || why.track());
+
+    let go_back = move |at: u64| {
+        if let Some(input) = world.inputs().iter().position(|logged| logged.at == at) {
+            world.rewind(input);
+        }
+    };
+    let cause = move |step: Step| {
+        let back = step.input.map(|at| {
+            view! { <button type="button" class="button small" on:click=move |_| go_back(at)>"Go back to before it"</button> }
+        });
+        view! { <li><p>{step.text}</p>{step.command.map(|line| view! { <Command line /> })}{back}</li> }
+    };
+
+    view! {
+        <div class="object-details" tabindex="-1" node_ref=host>
+            <p class="object-question" role="status">
+                {move || why.get().map_or("Looking for the causes…".into(), |why| why.question)}
+            </p>
+            {move || why.get().map(|why| view! { <ol>{why.steps.into_iter().map(cause).collect_view()}</ol> })}
+        </div>
     }
 }

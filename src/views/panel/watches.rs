@@ -1,9 +1,6 @@
 //! The watch streams from and to a component.
 
-use crate::base::{
-    component::title,
-    paint::{Painter, el},
-};
+use crate::base::component::title;
 use crate::link::world_link::PanelFacet;
 use leptos::prelude::*;
 use protocol::{Part, WatchView};
@@ -12,30 +9,33 @@ use protocol::{Part, WatchView};
 #[component]
 pub fn Watches(name: Part) -> impl IntoView {
     let world = PanelFacet::from_context();
-    let host = NodeRef::<leptos::html::Div>::new();
-    let painter = <Painter>::default();
-    Effect::new(move |_| {
-        let Some(host) = host.get() else { return };
-        let mine = |watch: &&WatchView| name.member() == Some(&watch.member) || watch.client == name;
-        let line = |watch: &WatchView| {
-            let events = format!("{} {}", watch.events, if watch.events == 1 { "event" } else { "events" });
-            el("li", "")
-                .kid(el("span", "of c-learner").text(&title(&watch.client)))
-                .kid(el("span", "").text(" watches "))
-                .kid(el("code", "").text(&watch.keys))
-                .kid(el("span", "").text(" at "))
-                .kid(el("span", "of c-etcd").text(&watch.member))
-                .kid(el("span", "quiet").text(&format!(" · {events} so far")))
-        };
-        let lines: Vec<_> = world.inside.watches.with(|all| all.iter().filter(mine).map(line).collect());
-        let kids = match lines.is_empty() {
-            true => Vec::new(),
-            false => vec![
-                el("h4", "").text("Watch streams"),
-                el("ul", "watch-list").with("aria-label", "Watch streams").kids(lines),
-            ],
-        };
-        painter.paint(&host, kids);
+    let watches = Memo::new(move |_| {
+        let is_own = |watch: &&WatchView| name.member() == Some(&watch.member) || watch.client == name;
+        world.inside.watches.read().iter().filter(is_own).cloned().collect::<Vec<_>>()
     });
-    view! { <div node_ref=host></div> }
+
+    let line = |watch: WatchView| {
+        let events = format!(" · {} {} so far", watch.events, if watch.events == 1 { "event" } else { "events" });
+        view! {
+            <li>
+                <span class="of c-learner">{title(&watch.client)}</span>
+                " watches "
+                <code>{watch.keys}</code>
+                " at "
+                <span class="of c-etcd">{watch.member}</span>
+                <span class="quiet">{events}</span>
+            </li>
+        }
+    };
+
+    view! {
+        <div>
+            <Show when=move || !watches.read().is_empty()>
+                <h4>"Watch streams"</h4>
+                <ul class="watch-list" aria-label="Watch streams">
+                    {move || watches.get().into_iter().map(line).collect_view()}
+                </ul>
+            </Show>
+        </div>
+    }
 }

@@ -7,12 +7,13 @@ use crate::base::{
     lazy::LazyView,
 };
 use crate::link::world_link::{Known, Scene, Shot, StoryFacet};
-use leptos::prelude::*;
+use crate::views::hooks::{after, closest};
+use leptos::{ev, prelude::*};
+use leptos_use::use_event_listener;
 use page::follow::{self, Hop};
 use protocol::{Story, decisions::Target};
-use wasm_bindgen::JsCast;
 use wasm_split_helpers::wasm_split;
-use web_sys::{Element, KeyboardEvent};
+use web_sys::KeyboardEvent;
 
 /// The id of the timeline's track, which gets the focus after a story.
 pub const TRACK: &str = "timeline-track";
@@ -33,7 +34,7 @@ fn scenes(story: &Story, now: &Known) -> Vec<Scene> {
 }
 
 /// Opens the inside of each step's component, and returns the button that switches between that and the diagram.
-fn open_insides(world: StoryFacet, layout: Layout, hops: &[Option<Hop>]) -> AnyView {
+fn open_insides(world: StoryFacet, layout: Layout, hops: &[Option<Hop>]) -> impl IntoView + use<> {
     let target = |hop: &Hop| Some(Target { focus: Some(hop.focus.clone()), ..inside::target_of(&hop.actor)? });
     let targets: Vec<_> = hops.iter().map(|hop| target(hop.as_ref()?)).collect();
     let targets = StoredValue::new(targets);
@@ -54,7 +55,6 @@ fn open_insides(world: StoryFacet, layout: Layout, hops: &[Option<Hop>]) -> AnyV
             {move || if layout.inside.with(Option::is_some) { "Show the diagram" } else { "Look inside" }}
         </button>
     }
-    .into_any()
 }
 
 #[wasm_split(views, fallible)]
@@ -105,10 +105,8 @@ fn Replay(story: Story) -> impl IntoView {
         world.end_story();
         dom::after(0, || dom::focus(TRACK));
     };
-    let key = move |event: web_sys::Event| {
-        let event: KeyboardEvent = event.unchecked_into();
-        let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
-        let is_here = target.is_some_and(|target| target.closest(".replay").is_ok_and(|replay| replay.is_some()));
+    let key = move |event: KeyboardEvent| {
+        let is_here = closest(&event, ".replay").is_some();
         // A presentation fills the page, so its keys also work after a click on the diagram.
         if event.default_prevented() || !(is_here || world.playback.is_presented.get_untracked()) {
             return;
@@ -126,8 +124,7 @@ fn Replay(story: Story) -> impl IntoView {
         }
         event.prevent_default();
     };
-    let listener = window_event_listener_untyped("keydown", key);
-    on_cleanup(move || listener.remove());
+    let _ = use_event_listener(window(), ev::keydown, key);
     let shown = captions.clone();
     let dots = captions.into_iter().enumerate().map(|(index, caption)| {
         let label = format!("Step {}: {caption}", index + 1);
@@ -146,7 +143,7 @@ fn Replay(story: Story) -> impl IntoView {
             </li>
         }
     });
-    dom::after(0, || dom::focus("replay-caption"));
+    after(0, || dom::focus("replay-caption"));
     view! {
         <section class="replay" aria-label=label>
             <p class="replay-caption" id="replay-caption" tabindex="-1" aria-live="polite">

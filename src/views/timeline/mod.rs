@@ -1,18 +1,13 @@
 //! The timeline below the views: the clock, what you did and what followed, and the ways back and ahead.
 
-mod axis;
 mod drawer;
-mod picture;
-mod speed;
 mod track;
-pub mod words;
 
-use crate::base::{
-    dom,
-    lazy::{Lazy, LazyView},
-};
+use crate::base::lazy::{Lazy, LazyView};
 use crate::link::world_link::{History, Phase, TimelineFacet, clock_text, seconds_text};
+use crate::views::hooks::after;
 use leptos::prelude::*;
+use picture::timeline::{speed, words};
 use protocol::ClockControl;
 use protocol::timeline::{self, SKIP_LIMIT, Skipped, TimelineRequest};
 use wasm_split_helpers::wasm_split;
@@ -21,7 +16,7 @@ use web_sys::KeyboardEvent;
 /// The id of the button that opens the drawer.
 const CLOCK: &str = "timeline-clock";
 /// For how many milliseconds the timeline says that a skip has found nothing.
-const NOTE_MS: i32 = 4_000;
+const NOTE_MS: u64 = 4_000;
 
 /// The timeline's place. Its content loads once there is a world.
 #[component]
@@ -34,8 +29,15 @@ pub fn Timeline() -> impl IntoView {
         }
     });
     view! {
-        <div class="timeline" class:looks-back=move || world.history.looked_at.get().is_some() role="group" aria-label="Timeline">
-            {move || has_begun.get().then(|| view! { <Lazy view=lazy_bar fallback=|| () /> })}
+        <div
+            class="timeline"
+            class:looks-back=move || world.history.looked_at.get().is_some()
+            role="group"
+            aria-label="Timeline"
+        >
+            <Show when=move || has_begun.get()>
+                <Lazy view=lazy_bar fallback=|| () />
+            </Show>
         </div>
     }
 }
@@ -114,7 +116,9 @@ fn Bar() -> impl IntoView {
             // The children of a button cannot have roles.
             <span class="visually-hidden" role="timer" aria-label="Time in the cluster">{move || time.get()}</span>
         </div>
-        {move || is_open.get().then(|| view! { <div class="timeline-drawer"><Lazy view=move || drawer::lazy_drawer(is_open) /></div> })}
+        <Show when=move || is_open.get()>
+            <div class="timeline-drawer"><Lazy view=move || drawer::lazy_drawer(is_open) /></div>
+        </Show>
     }
 }
 
@@ -137,7 +141,7 @@ fn Skip(report: Memo<timeline::Timeline>) -> impl IntoView {
                 None => format!("It is {}.", seconds_text(report.now)),
             });
         });
-        dom::after(NOTE_MS, move || is_in_vain.set(false));
+        after(NOTE_MS, move || is_in_vain.set(false));
     });
     let skip = move |_| {
         asked_at.set(Some(report.with_untracked(|report| report.now)));
@@ -145,7 +149,14 @@ fn Skip(report: Memo<timeline::Timeline>) -> impl IntoView {
         world.timeline(TimelineRequest::Skip(SKIP_LIMIT));
     };
     view! {
-        <button type="button" class="button small timeline-skip" aria-label="Skip ahead" title="Skip ahead to the next event" disabled=move || world.phase.get() != Phase::Ready on:click=skip>
+        <button
+            type="button"
+            class="button small timeline-skip"
+            aria-label="Skip ahead"
+            title="Skip ahead to the next event"
+            disabled=move || world.phase.get() != Phase::Ready
+            on:click=skip
+        >
             <span>"Skip ahead"</span>
             {icon(|| "M2 4.5v11l8-5.5zM10 4.5v11l8-5.5z")}
         </button>
@@ -155,6 +166,6 @@ fn Skip(report: Memo<timeline::Timeline>) -> impl IntoView {
     }
 }
 
-fn icon(path: impl Fn() -> &'static str + Send + 'static) -> AnyView {
-    view! { <svg viewBox="0 0 20 20" width="16" height="16" aria-hidden="true"><path d=path fill="currentColor" /></svg> }.into_any()
+fn icon(path: impl Fn() -> &'static str + Send + 'static) -> impl IntoView {
+    view! { <svg viewBox="0 0 20 20" width="16" height="16" aria-hidden="true"><path d=path fill="currentColor" /></svg> }
 }

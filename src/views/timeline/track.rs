@@ -1,16 +1,14 @@
 //! The track: a slider over the marks, and what you can do at an earlier moment.
 
-use super::{axis::Axis, picture, words};
-use crate::base::{
-    dom,
-    paint::{self, Painter},
-};
+use crate::base::{dom, paint::use_painter};
 use crate::link::world_link::{TimelineFacet, seconds_text};
 use crate::views::story::TRACK;
-use leptos::prelude::*;
+use leptos::{html, prelude::*, svg};
+use leptos_use::use_resize_observer;
+use picture::timeline::track::{self, Action, moved};
+use picture::timeline::{axis::Axis, words};
 use protocol::timeline::Timeline;
-use wasm_bindgen::{JsCast, closure::Closure};
-use web_sys::{KeyboardEvent, MouseEvent, PointerEvent, ResizeObserver};
+use web_sys::{KeyboardEvent, MouseEvent, PointerEvent};
 
 /// Within this many pixels, a mark attracts the pointer.
 const REACH: f64 = 9.0;
@@ -21,27 +19,12 @@ pub fn back_to_now(world: TimelineFacet) {
     dom::focus(TRACK);
 }
 
-/// Where a key moves the cursor, which is `None` at the present; `None` if the key means nothing here.
-fn moved(timeline: &Timeline, cursor: Option<u64>, key: &str) -> Option<Option<u64>> {
-    let (mut times, at) = (timeline.marks.iter().map(|mark| mark.at), cursor.unwrap_or(u64::MAX));
-    Some(match key {
-        "ArrowLeft" | "ArrowDown" => times.rfind(|time| *time < at).or(Some(timeline.since)),
-        "ArrowRight" | "ArrowUp" => times.find(|time| *time > at),
-        "Home" => Some(timeline.since),
-        "End" => None,
-        _ => return None,
-    })
-}
-
 /// The width of an element, now and after each change.
-fn width_of(element: NodeRef<leptos::html::Div>) -> RwSignal<f64> {
+fn width_of(element: NodeRef<html::Div>) -> RwSignal<f64> {
     let width = RwSignal::new(0.0);
-    Effect::new(move |_| {
-        let Some(element) = element.get() else { return };
-        let measured = element.clone();
-        let callback = Closure::<dyn FnMut()>::new(move || width.set(measured.client_width().into()));
-        if let Ok(observer) = ResizeObserver::new(callback.into_js_value().unchecked_ref()) {
-            observer.observe(&element);
+    use_resize_observer(element, move |entries, _| {
+        if let Some(entry) = entries.last() {
+            width.set(entry.target().client_width().into());
         }
     });
     width
@@ -52,8 +35,7 @@ pub fn Track(report: Memo<Timeline>) -> impl IntoView {
     let world = TimelineFacet::from_context();
     let cursor = world.history.looked_at;
     let report = Memo::new(move |_| page::timeline::for_track(report.get(), world.history.undrawn_since.get()));
-    let (slider, line, labels) =
-        (NodeRef::new(), NodeRef::<leptos::svg::Svg>::new(), NodeRef::<leptos::svg::Svg>::new());
+    let slider = NodeRef::new();
     let width = width_of(slider);
     let axis = Memo::new(move |_| {
         report.with(|report| {
@@ -61,15 +43,16 @@ pub fn Track(report: Memo<Timeline>) -> impl IntoView {
             Axis::new((report.since, report.now), &times, cursor.get(), width.get())
         })
     });
-    let painters = (Painter::default(), Painter::default());
-    Effect::new(move |_| {
-        let (Some(line), Some(labels)) = (line.get(), labels.get()) else { return };
-        let (axis, latest) = (axis.get(), world.playback.latest.with(|latest| latest.as_ref().map(|(id, _)| *id)));
-        report.with(|report| {
-            painters.0.paint(&line, picture::line(report, &axis, cursor.get(), width.get()));
-            painters.1.paint(&labels, picture::labels(report, &axis, latest, width.get()));
-        });
+
+    let line = NodeRef::<svg::Svg>::new();
+    use_painter(line, move || Some(track::line(&report.read(), &axis.read(), cursor.get(), width.get())));
+
+    let labels = NodeRef::<svg::Svg>::new();
+    let painted_labels = use_painter(labels, move || {
+        let latest = world.playback.latest.read().as_ref().map(|(id, _)| *id);
+        Some(track::labels(&report.read(), &axis.read(), latest, width.get()))
     });
+
     let drag = move |event: PointerEvent| {
         let Some(slider) = slider.get_untracked() else { return };
         if event.type_() == "pointerdown" && event.button() == 0 {
@@ -97,11 +80,10 @@ pub fn Track(report: Memo<Timeline>) -> impl IntoView {
         event.prevent_default();
     };
     let press = move |event: &web_sys::Event| {
-        let does = paint::pressed(event.target());
-        match does.as_ref().and_then(|does| does.split_once(' ')).map(|(verb, number)| (verb, number.parse())) {
-            Some(("follow", Ok(id))) => world.replay(id),
-            Some(("look", Ok(at))) => world.look_at(Some(at)),
-            _ => return,
+        match painted_labels.pressed(event) {
+            Some(Action::Follow(id)) => world.replay(id),
+            Some(Action::LookAt(at)) => world.look_at(Some(at)),
+            None => return,
         }
         event.prevent_default();
     };
@@ -144,26 +126,20 @@ pub fn Track(report: Memo<Timeline>) -> impl IntoView {
         </div>
         <div class="timeline-past" role="group" aria-label="Earlier moment" hidden=move || cursor.get().is_none()>
             <p>{move || said.get()}</p>
-            <button type="button" class="button small" hidden=move || command.get().is_none() on:click=move |_| follow()>"Follow"</button>
-            <button type="button" class="button small" title="What came later is put aside, and you can bring it back" on:click=resume>"Continue from here"</button>
-            <button type="button" class="button small primary" on:click=move |_| back_to_now(world)>"Back to now"</button>
+            <button type="button" class="button small" hidden=move || command.get().is_none() on:click=move |_| follow()>
+                "Follow"
+            </button>
+            <button
+                type="button"
+                class="button small"
+                title="What came later is put aside, and you can bring it back"
+                on:click=resume
+            >
+                "Continue from here"
+            </button>
+            <button type="button" class="button small primary" on:click=move |_| back_to_now(world)>
+                "Back to now"
+            </button>
         </div>
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::moved;
-    use protocol::timeline::{Event, Mark, Timeline};
-
-    #[test]
-    fn arrows_move_from_mark_to_mark_between_the_start_and_the_present() {
-        let mark = |at| Mark { at, event: Event::Node { name: "worker1".into(), is_ready: true } };
-        let timeline = Timeline { since: 1, marks: vec![mark(5), mark(9)], ..Timeline::default() };
-        for (earlier, later) in [(Some(1), Some(5)), (Some(5), Some(9)), (Some(9), None)] {
-            assert_eq!(moved(&timeline, earlier, "ArrowRight"), Some(later));
-            assert_eq!(moved(&timeline, later, "ArrowLeft"), Some(earlier));
-        }
-        assert_eq!(["Home", "End", "Tab"].map(|key| moved(&timeline, Some(5), key)), [Some(Some(1)), Some(None), None]);
     }
 }

@@ -1,15 +1,16 @@
 //! The history of a key: its versions, newest first, each with its changes.
 
 use super::{
+    Action, Node,
     diff::{Line, between},
     json,
     tree::shown,
 };
-use crate::base::paint::{Node, button, el};
+use picture::element::{button, el};
 use protocol::{History, KeysView, VersionView};
 
 /// The history of the selected key.
-pub fn draw(view: &KeysView) -> Vec<Node> {
+pub(super) fn draw(view: &KeysView) -> Vec<Node> {
     let Some(history) = &view.history else {
         return vec![el("p", "quiet").text("Choose a key to see all its versions that are still in the store.")];
     };
@@ -94,7 +95,11 @@ fn row(line: &Line<'_>) -> Node {
 /// Describes what comes before the oldest visible version.
 fn end(view: &KeysView, history: &History) -> Option<Node> {
     if history.older > 0 {
-        return Some(button("button small", "older", &format!("Show older versions ({} more)", history.older)));
+        return Some(button(
+            "button small",
+            Action::OlderVersions,
+            &format!("Show older versions ({} more)", history.older),
+        ));
     }
     let oldest = history.versions.last()?;
     (oldest.version > 1).then(|| {

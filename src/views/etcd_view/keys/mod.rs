@@ -6,9 +6,9 @@ mod json;
 mod leases;
 mod tree;
 
-use crate::base::paint::{Node, Painter, el, pressed};
+use crate::base::paint::{self, use_painter};
 use crate::link::world_link::EtcdFacet;
-use leptos::prelude::*;
+use leptos::{html, prelude::*};
 use protocol::{KeysQuery, KeysView as View, Power, Role};
 use web_sys::MouseEvent;
 
@@ -16,6 +16,18 @@ use web_sys::MouseEvent;
 const CHILDREN: u32 = 50;
 /// The number of versions of a key shown at first, and added with each request for more.
 const VERSIONS: u32 = 10;
+
+/// What a press in the view of the keys asks for.
+#[derive(Clone, Debug, PartialEq, Eq)]
+enum Action {
+    /// Opens or closes the folder with this prefix.
+    ToggleFolder(Vec<u8>),
+    ShowKey(Vec<u8>),
+    MoreKeys,
+    OlderVersions,
+}
+
+type Node = paint::Node<Action>;
 
 /// The initial query.
 pub fn first_query() -> KeysQuery {
@@ -27,13 +39,6 @@ pub fn first_query() -> KeysQuery {
 pub fn KeyView(shown: Signal<bool>, query: RwSignal<KeysQuery>) -> impl IntoView {
     let world = EtcdFacet::from_context();
     let keys = world.inside.keys;
-    let (picker, facts, branches, versions, running) = (
-        NodeRef::<leptos::html::Select>::new(),
-        NodeRef::<leptos::html::P>::new(),
-        NodeRef::<leptos::html::Div>::new(),
-        NodeRef::<leptos::html::Div>::new(),
-        NodeRef::<leptos::html::Div>::new(),
-    );
     let root = Memo::new(move |_| query.with(|query| query.open.first().cloned().unwrap_or_default()));
     // By default, the view shows the leader's store.
     Effect::new(move |_| {
@@ -49,41 +54,20 @@ pub fn KeyView(shown: Signal<bool>, query: RwSignal<KeysQuery>) -> impl IntoView
             query.update(|query| query.member = member);
         }
     });
-    let painter = <Painter>::default();
-    Effect::new(move |_| {
-        let Some(host) = picker.get() else { return };
-        let member = query.with(|query| query.member.clone());
-        painter.paint(
-            &host,
-            world.members.with(|members| {
-                members
-                    .iter()
-                    .map(|found| {
-                        let option = el("option", "").text(&found.name);
-                        if found.name == member { option.with("selected", "") } else { option }
-                    })
-                    .collect()
-            }),
-        );
-    });
-    let paint = move |host: NodeRef<leptos::html::Div>,
-                      draw: fn(&View, &[u8], u64) -> Vec<Node>,
-                      more: fn(EtcdFacet) -> u64| {
-        let painter = <Painter>::default();
-        Effect::new(move |_| {
-            let (Some(host), true) = (host.get(), shown.get()) else { return };
-            let more = more(world);
-            painter.paint(&host, keys.with(|view| root.with(|root| draw(view, root, more))));
-        });
+    let names = Memo::new(move |_| world.members.read().iter().map(|member| member.name.clone()).collect::<Vec<_>>());
+    let option = move |name: String| {
+        let text = name.clone();
+        view! { <option prop:selected=move || query.read().member == name>{text}</option> }
     };
-    paint(branches, |view, root, nobody| tree::draw(view, root, nobody > 0), |world| u64::from(world.has_no_members()));
-    paint(versions, |view, _, _| history::draw(view), |_| 0);
-    paint(running, |view, _, now| leases::draw(view, now), |world| world.clock.get().now);
-    Effect::new(move |_| {
-        if let Some(line) = facts.get() {
-            line.set_text_content(Some(&keys.with(summary)));
-        }
+
+    let branches = NodeRef::<html::Div>::new();
+    let versions = NodeRef::<html::Div>::new();
+    let running = NodeRef::<html::Div>::new();
+    let painted_tree = use_painter(branches, move || {
+        shown.get().then(|| tree::draw(&keys.read(), &root.read(), world.has_no_members()))
     });
+    let painted_history = use_painter(versions, move || shown.get().then(|| history::draw(&keys.read())));
+    use_painter(running, move || shown.get().then(|| leases::draw(&keys.read(), world.clock.get().now)));
 
     // Another world has other members.
     world.on_reset(move || query.update(|query| query.member.clear()));
@@ -93,29 +77,35 @@ pub fn KeyView(shown: Signal<bool>, query: RwSignal<KeysQuery>) -> impl IntoView
         query.update(|query| query.open = vec![prefix]);
     };
     let click = move |event: MouseEvent| {
-        let Some(does) = pressed(event.target()) else { return };
-        let (verb, object) = does.split_once(' ').unwrap_or((&does, ""));
-        let bytes = tree::bytes(object);
-        query.update(|query| match verb {
-            "open" => match query.open.iter().position(|open| *open == bytes) {
+        let Some(action) = painted_tree.pressed(&event).or_else(|| painted_history.pressed(&event)) else { return };
+        query.update(|query| match action {
+            Action::ToggleFolder(prefix) => match query.open.iter().position(|open| *open == prefix) {
                 Some(at) => drop(query.open.remove(at)),
-                None => query.open.push(bytes),
+                None => query.open.push(prefix),
             },
-            "key" => {
-                query.key = Some(bytes);
+            Action::ShowKey(key) => {
+                query.key = Some(key);
                 query.versions = VERSIONS;
             }
-            "more" => query.children += CHILDREN,
-            "older" => query.versions += VERSIONS,
-            _ => {}
+            Action::MoreKeys => query.children += CHILDREN,
+            Action::OlderVersions => query.versions += VERSIONS,
         });
     };
+
     view! {
         <div class="inside-body" on:click=click>
             <div class="key-bar">
-                <label>"Store of " <select translate="no" node_ref=picker on:change=choose></select></label>
-                <label>"Keys that begin with " <input type="text" placeholder="everything" autocomplete="off" spellcheck="false" on:input=begin /></label>
-                <p class="quiet" node_ref=facts></p>
+                <label>
+                    "Store of "
+                    <select translate="no" on:change=choose>
+                        <For each=move || names.get() key=String::clone children=option />
+                    </select>
+                </label>
+                <label>
+                    "Keys that begin with "
+                    <input type="text" placeholder="everything" autocomplete="off" spellcheck="false" on:input=begin />
+                </label>
+                <p class="quiet">{move || keys.with(summary)}</p>
             </div>
             <div class="key-columns">
                 <div>

@@ -1,7 +1,8 @@
 //! The store as a tree: the slashes in the keys determine the folders.
 
-use crate::base::paint::{Node, button, el};
+use super::{Action, Node};
 use crate::views::diagram::NOBODY;
+use picture::element::{button, el};
 use protocol::{Child, KeysView};
 
 /// Bytes in readable form.
@@ -9,20 +10,8 @@ pub fn shown(bytes: &[u8]) -> String {
     String::from_utf8_lossy(bytes).into_owned()
 }
 
-/// Encodes bytes for `data-do`, which must support any key.
-pub fn word(bytes: &[u8]) -> String {
-    const DIGITS: [char; 16] = ['0', '1', '2', '3', '4', '5', '6', '7', '8', '9', 'a', 'b', 'c', 'd', 'e', 'f'];
-    bytes.iter().flat_map(|byte| [DIGITS[usize::from(byte >> 4)], DIGITS[usize::from(byte & 15)]]).collect()
-}
-
-/// Decodes such bytes.
-pub fn bytes(word: &str) -> Vec<u8> {
-    let digit = |byte: u8| char::from(byte).to_digit(16).unwrap_or(0) as u8;
-    word.as_bytes().chunks_exact(2).map(|pair| digit(pair[0]) << 4 | digit(pair[1])).collect()
-}
-
 /// The tree below `root`. If no member was ever started (`nobody`), explains how to start one.
-pub fn draw(view: &KeysView, root: &[u8], nobody: bool) -> Vec<Node> {
+pub(super) fn draw(view: &KeysView, root: &[u8], nobody: bool) -> Vec<Node> {
     if nobody {
         return vec![el("p", "quiet").text(&NOBODY.join(" "))];
     }
@@ -47,7 +36,7 @@ fn folder(view: &KeysView, prefix: &[u8], chosen: Option<&[u8]>) -> Option<Node>
     let folder = view.folders.iter().find(|folder| folder.prefix == prefix)?;
     let mut kids: Vec<Node> = folder.children.iter().map(|child| item(view, prefix, child, chosen)).collect();
     if folder.more > 0 {
-        let more = button("button small", "more", &format!("Show more ({} keys)", folder.more));
+        let more = button("button small", Action::MoreKeys, &format!("Show more ({} keys)", folder.more));
         kids.push(el("li", "").kid(more));
     }
     (!kids.is_empty()).then(|| el("ul", "").kids(kids))
@@ -62,7 +51,7 @@ fn item(view: &KeysView, prefix: &[u8], child: &Child, chosen: Option<&[u8]>) ->
     if child.keys > 0 {
         let inner = if child.key == prefix { None } else { folder(view, &child.key, chosen) };
         let count = if child.keys == 1 { "1 key".to_owned() } else { format!("{} keys", child.keys) };
-        let head = button("branch", &format!("open {}", word(&child.key)), "")
+        let head = button("branch", Action::ToggleFolder(child.key.clone()), "")
             .with("aria-expanded", if inner.is_some() { "true" } else { "false" })
             .kid(name)
             .kid(el("span", "quiet").text(&count));
@@ -73,7 +62,7 @@ fn item(view: &KeysView, prefix: &[u8], child: &Child, chosen: Option<&[u8]>) ->
         about.push_str(" · leased");
     }
     let is_chosen = chosen == Some(&child.key);
-    let head = button("leaf", &format!("key {}", word(&child.key)), "").kid(name).kid(el("span", "quiet").text(&about));
+    let head = button("leaf", Action::ShowKey(child.key.clone()), "").kid(name).kid(el("span", "quiet").text(&about));
     el("li", "").kid(if is_chosen { head.with("aria-current", "true") } else { head })
 }
 
@@ -102,12 +91,5 @@ mod tests {
         check("", "/registry/ 2 keys a revision 7 b revision 7 flat revision 7 Show more (40 keys)");
         check("/registry/", "a revision 7 b revision 7");
         check("nowhere", "No key begins with this text.");
-    }
-
-    #[test]
-    fn any_key_can_be_encoded_as_a_word() {
-        for key in [b"\x00\xff/\"]".as_slice(), b"", "schlüssel".as_bytes()] {
-            assert_eq!(bytes(&word(key)), key);
-        }
     }
 }

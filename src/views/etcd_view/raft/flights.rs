@@ -1,17 +1,20 @@
 //! A list of the messages in flight, with actions for each: for keyboard users, and for those who cannot see the
 //! diagram.
 
-use crate::base::paint::{Node, button, el};
+use super::{Action, Node};
 use crate::link::world_link::duration;
 use crate::views::diagram::mark;
+use picture::element::{button, el};
 use protocol::{RaftView, WireMessage};
 
 /// The most messages in the list, which are the same as on the diagram.
 const LISTED: usize = 12;
+/// The delays for a message, in microseconds: one is shorter than an election timeout, the other one longer.
+const DELAYS: [u64; 2] = [200_000, 2_000_000];
 
 /// The list, or a hint on how to catch a message while the clock is too fast.
-pub fn list(raft: &RaftView, now: u64, slow: bool, chosen: Option<u64>) -> Vec<Node> {
-    let next = button("button small", "catch", "Stop at the next message");
+pub(super) fn list(raft: &RaftView, now: u64, slow: bool, chosen: Option<u64>) -> Vec<Node> {
+    let next = button("button small", Action::Catch, "Stop at the next message");
     if !slow {
         let hint =
             "A message takes half a millisecond. Stop at the next one, or slow the clock down, to drop or delay it.";
@@ -35,9 +38,9 @@ fn row(flight: &WireMessage, now: u64, chosen: bool) -> Node {
     let what = flight.label.split(" (").next().unwrap_or_default();
     let who = format!("{} from {} to {}", what, flight.from, flight.to);
     let mark = mark(flight.kind);
-    let act = |verb: &str, text: &str| {
+    let act = |action, text: &str| {
         // The accessible name begins with the label, followed by the message.
-        button("button small", &format!("{verb} {}", flight.id), text).with("aria-label", &format!("{text}: {who}"))
+        button("button small", action, text).with("aria-label", &format!("{text}: {who}"))
     };
     let arrives = match flight.arrives_at.checked_sub(now) {
         None | Some(0) => "waits".to_owned(),
@@ -58,9 +61,9 @@ fn row(flight: &WireMessage, now: u64, chosen: bool) -> Node {
                 .kid(el("b", "").text(&who))
                 .kid(el("span", "quiet").text(&format!("{arrives} · {}", detail(&flight.label)))),
         )
-        .kid(act("drop", "Drop"))
-        .kid(act("delay", "Delay 0.2 s"))
-        .kid(act("hold", "Delay 2 s"))
+        .kid(act(Action::Drop(flight.id), "Drop"))
+        .kid(act(Action::Delay { message: flight.id, by: DELAYS[0] }, "Delay 0.2 s"))
+        .kid(act(Action::Delay { message: flight.id, by: DELAYS[1] }, "Delay 2 s"))
 }
 
 /// The text in a label's parentheses: Raft's own name of the message, with its numbers.

@@ -1,6 +1,7 @@
 //! The logs side by side, with a row for each entry and a column for each member, so that differences are obvious.
 
-use crate::base::paint::{Node, el, table};
+use super::Node;
+use crate::base::paint::{el, table};
 use protocol::{LogEntry, MemberView, Power, RaftMember, RaftView};
 use std::collections::BTreeMap;
 
@@ -95,7 +96,7 @@ fn held(entry: &LogEntry, member: &MemberView, log: &RaftMember) -> Held {
 }
 
 /// The logs of all members.
-pub fn side_by_side(members: &[MemberView], raft: &RaftView) -> Node {
+pub(super) fn side_by_side(members: &[MemberView], raft: &RaftView) -> Node {
     let mut columns = vec!["Index", "Term", "Entry"];
     columns.extend(members.iter().map(|member| member.name.as_str()));
     let row = |row: Row| {

@@ -6,20 +6,33 @@ mod logs;
 mod ring;
 mod told;
 
-use crate::base::{
-    dom,
-    paint::{Painter, el, focus_on, pressed},
-};
+use crate::base::paint::{self, el, use_painter};
 use crate::link::world_link::EtcdFacet;
 use crate::views::diagram::Packets;
-use leptos::prelude::*;
+use crate::views::hooks::in_next_frame;
+use leptos::{html, prelude::*, svg};
+use leptos_use::use_timeout_fn;
 use protocol::{ClockControl, Frame, Input, Part, SLOW};
 use ring::Ring;
-use std::rc::Rc;
-use web_sys::{KeyboardEvent, MouseEvent};
+use web_sys::{Event, KeyboardEvent, MouseEvent};
 
-/// The delays for a message, in microseconds: one is shorter than an election timeout, the other one longer.
-const DELAYS: [u64; 2] = [200_000, 2_000_000];
+/// What a press in the view of Raft asks for. A message is named by its id.
+#[derive(Clone, Debug, PartialEq, Eq)]
+enum Action {
+    /// Opens or closes the panel of a member.
+    Member(String),
+    Choose(u64),
+    Drop(u64),
+    /// Delays a message by so many microseconds.
+    Delay {
+        message: u64,
+        by: u64,
+    },
+    /// Stops the clock at the next message.
+    Catch,
+}
+
+type Node = paint::Node<Action>;
 
 /// Whether the clock is paused or slow enough to show messages at their real positions.
 fn is_slow(world: EtcdFacet) -> bool {
@@ -28,92 +41,91 @@ fn is_slow(world: EtcdFacet) -> bool {
 }
 
 /// The shortest pause between two drawings, in milliseconds.
-const PAUSE: i32 = 80;
+const PAUSE: f64 = 80.0;
 
 /// A copy of a signal that changes at most once for each frame that the browser draws. The world reports up to 60 times a
 /// second, which is more than a slow machine can draw.
 fn paced<T: Clone + Send + Sync + 'static>(source: RwSignal<T>, shown: Signal<bool>) -> RwSignal<T> {
-    let (copy, is_waiting) = (RwSignal::new(source.get_untracked()), Rc::new(std::cell::Cell::new(false)));
-    Effect::new(move |_| {
+    let copy = RwSignal::new(source.get_untracked());
+    let is_waiting = StoredValue::new(false);
+
+    let update = move || {
+        if is_waiting.try_set_value(false).is_none() {
+            copy.set(source.get_untracked());
+        }
+    };
+    let pause = use_timeout_fn(move |()| request_animation_frame(update), PAUSE).start;
+
+    Effect::new(move || {
         source.track();
-        if shown.get() && !is_waiting.replace(true) {
-            let is_waiting = is_waiting.clone();
-            let update = move |_| {
-                is_waiting.set(false);
-                copy.set(source.get_untracked());
-            };
-            dom::after(PAUSE, move || dom::on_next_frame(update));
+        if shown.get() && !is_waiting.get_value() {
+            is_waiting.set_value(true);
+            pause(());
         }
     });
     copy
 }
 
-/// The members, then `between`, then the logs.
+/// The members, then the children, then the logs.
 #[component]
-pub fn RaftView(shown: Signal<bool>, between: AnyView) -> impl IntoView {
+pub fn RaftView(shown: Signal<bool>, #[prop(optional)] children: Option<Children>) -> impl IntoView {
     let world = EtcdFacet::from_context();
     let (members, raft) = (paced(world.members, shown), paced(world.inside.raft, shown));
     let is_alone = Memo::new(move |_| world.members.with(Vec::len) == 1);
     let chosen = RwSignal::new(None::<u64>);
-    let (picture, layer, side, tables) = (
-        NodeRef::<leptos::svg::G>::new(),
-        NodeRef::<leptos::svg::G>::new(),
-        NodeRef::<leptos::html::Div>::new(),
-        NodeRef::<leptos::html::Div>::new(),
-    );
     let slow = Memo::new(move |_| is_slow(world));
+    let layer = NodeRef::<svg::G>::new();
     let packets = Packets::default();
 
-    let painter = Painter::default();
-    Effect::new(move |_| {
-        let (Some(host), true) = (picture.get(), shown.get()) else { return };
-        let now = world.clock.get().now;
-        let mut kids = members.with(|members| {
-            raft.with(|raft| {
-                ring::draw(
-                    members,
-                    raft,
-                    now,
-                    slow.get(),
-                    world.selected.get().as_ref().and_then(Part::member),
-                    chosen.get(),
-                )
-            })
-        });
-        if world.has_no_members() {
-            kids.extend(ring::nobody());
-        }
-        painter.paint(&host, kids);
-    });
-    let painter = Painter::default();
-    Effect::new(move |_| {
-        let (Some(host), true) = (side.get(), shown.get()) else { return };
-        // The time is only read while the clock is paused or very slow, so that a fast one does not redraw the list.
-        let now = if slow.get() { world.clock.get().now } else { 0 };
-        let kids = raft.with(|raft| {
-            if is_alone.get() {
-                return members.with(|members| members.iter().map(told::alone).collect());
+    let picture = NodeRef::<svg::G>::new();
+    let painted_ring = use_painter(picture, move || {
+        shown.get().then(|| {
+            let now = world.clock.get().now;
+            let selected = world.selected.get();
+            let selected = selected.as_ref().and_then(Part::member);
+
+            let mut kids = ring::draw(&members.read(), &raft.read(), now, slow.get(), selected, chosen.get());
+            if world.has_no_members() {
+                kids.extend(ring::nobody());
             }
-            let mut kids = vec![told::happened(raft, slow.get()), el("h3", "").text("Messages on their way")];
-            kids.extend(flights::list(raft, now, slow.get(), chosen.get()));
             kids
-        });
-        painter.paint(&host, kids);
+        })
     });
+
+    let side = NodeRef::<html::Div>::new();
+    let painted_side = use_painter(side, move || {
+        shown.get().then(|| {
+            if is_alone.get() {
+                return members.read().iter().map(told::alone).collect();
+            }
+            // The time is only read while the clock is paused or very slow, so that a fast one does not redraw the list.
+            let now = if slow.get() { world.clock.get().now } else { 0 };
+
+            let mut kids = vec![told::happened(&raft.read(), slow.get()), el("h3", "").text("Messages on their way")];
+            kids.extend(flights::list(&raft.read(), now, slow.get(), chosen.get()));
+            kids
+        })
+    });
+
     // Timers have a resolution of a tenth of a second, and the logs are only laid out again when one of them changes.
     let tenths = Memo::new(move |_| world.clock.get().now / 100_000);
-    let logs = Memo::new(move |_| {
-        shown.get().then(|| members.with(|members| raft.with(|raft| logs::side_by_side(members, raft))))
+    let logs = Memo::new(move |_| shown.get().then(|| logs::side_by_side(&members.read(), &raft.read())));
+    let tables = NodeRef::<html::Div>::new();
+    use_painter(tables, move || {
+        let logs = logs.get()?;
+        Some(vec![
+            logs,
+            told::members(&members.read(), &raft.read(), tenths.get() * 100_000),
+            told::peers(&raft.read()),
+        ])
     });
-    let painter = Painter::default();
-    Effect::new(move |_| {
-        let (Some(host), true) = (tables.get(), shown.get()) else { return };
-        let now = tenths.get() * 100_000;
-        let logs = logs.get().unwrap_or_default();
-        let kids =
-            members.with(|members| raft.with(|raft| vec![logs, told::members(members, raft, now), told::peers(raft)]));
-        painter.paint(&host, kids);
+
+    Effect::new(move || {
+        if let Some(message) = chosen.get() {
+            in_next_frame(move || _ = painted_side.focus(&Action::Drop(message)));
+        }
     });
+
     // In a fast cluster, messages are replayed as on the diagram; in a slow one, they are at their real positions.
     {
         let packets = packets.clone();
@@ -123,7 +135,7 @@ pub fn RaftView(shown: Signal<bool>, between: AnyView) -> impl IntoView {
             }
         });
     }
-    let ring = StoredValue::new_local(Rc::new(Ring::default()));
+    let ring = StoredValue::new_local(Ring::default());
     world.on_frame(move |frame: &Frame| {
         if shown.get_untracked() && !slow.get_untracked() {
             let names: Vec<&str> = frame.members.iter().map(|member| member.name.as_str()).collect();
@@ -133,41 +145,34 @@ pub fn RaftView(shown: Signal<bool>, between: AnyView) -> impl IntoView {
         }
     });
 
-    let act = move |word: Option<String>| {
-        let Some(word) = word else { return };
-        let (verb, object) = word.split_once(' ').unwrap_or((&word, ""));
-        let message = object.parse().unwrap_or(0);
-        match verb {
-            "member" => {
-                let name = Some(Part::Member(object.to_owned()));
-                world.selected.update(|selected| *selected = if *selected == name { None } else { name });
-            }
-            "choose" => {
-                // To select a message, it has to stay where it is.
-                world.clock(ClockControl::Pause);
-                chosen.set(Some(message));
-                focus_on(&format!("drop {message}"));
-            }
-            "drop" => world.affect_message(Input::Drop { message }),
-            "delay" => world.affect_message(Input::Delay { message, by: DELAYS[0] }),
-            "hold" => world.affect_message(Input::Delay { message, by: DELAYS[1] }),
-            "catch" => world.clock(ClockControl::Catch),
-            _ => {}
+    let pressed = move |event: &Event| painted_ring.pressed(event).or_else(|| painted_side.pressed(event));
+    let act = move |action| match action {
+        Action::Member(name) => {
+            let part = Some(Part::Member(name));
+            world.selected.update(|selected| *selected = if *selected == part { None } else { part });
         }
+        Action::Choose(message) => {
+            // To select a message, it has to stay where it is.
+            world.clock(ClockControl::Pause);
+            chosen.set(Some(message));
+        }
+        Action::Drop(message) => world.affect_message(Input::Drop { message }),
+        Action::Delay { message, by } => world.affect_message(Input::Delay { message, by }),
+        Action::Catch => world.clock(ClockControl::Catch),
     };
     // A running cluster would cause endless announcements; when it is stepped, each step is announced.
     let latest = move || {
         let standing = !world.clock.get().playing;
         raft.with(|raft| raft.happened.last().filter(|_| standing).map(|happening| happening.text.clone()))
     };
-    let click = move |event: MouseEvent| act(pressed(event.target()));
+    let click = move |event: MouseEvent| pressed(&event).into_iter().for_each(act);
     let key = move |event: KeyboardEvent| {
         // Buttons handle these keys themselves, but the members are drawn elements.
         if matches!(event.key().as_str(), "Enter" | " ")
-            && let Some(word) = pressed(event.target()).filter(|word| word.starts_with("member "))
+            && let Some(action @ Action::Member(_)) = pressed(&event)
         {
             event.prevent_default();
-            act(Some(word));
+            act(action);
         }
     };
     view! {
@@ -183,7 +188,7 @@ pub fn RaftView(shown: Signal<bool>, between: AnyView) -> impl IntoView {
                     <div node_ref=side tabindex="-1"></div>
                 </div>
             </div>
-            {between}
+            {children.map(|children| children())}
             <div class="raft-tables" id=super::LOG.0 tabindex="-1" node_ref=tables></div>
         </div>
     }

@@ -1,6 +1,7 @@
 //! The members on a ring, each with its remaining timeout, and the messages between them.
 
-use crate::base::paint::{Node, el};
+use super::{Action, Node};
+use crate::base::paint::el;
 use crate::views::diagram::{Edge, NOBODY, Picture, Point, along, cut, letters, mark, role_word, tenths};
 use protocol::{MemberView, Part, Power, RaftView, Role};
 use std::cell::RefCell;
@@ -69,7 +70,7 @@ fn ways(names: &[&str]) -> Picture {
 }
 
 /// Draws the current state. Messages are only drawn if the clock is `slow` enough to catch one.
-pub fn draw(
+pub(super) fn draw(
     members: &[MemberView],
     raft: &RaftView,
     now: u64,
@@ -108,7 +109,7 @@ pub fn draw(
             el("g", class)
                 .key(flight.id)
                 .with("transform", &format!("translate({} {})", tenths(x), tenths(y)))
-                .does(&format!("choose {}", flight.id))
+                .on_press(Action::Choose(flight.id))
                 .kid(el("circle", "hit").with("r", "15"))
                 .kid(el("path", &format!("packet {}", mark.class)).with("d", mark.shape)),
         );
@@ -121,7 +122,7 @@ pub fn draw(
 }
 
 /// Shown while no member was ever started.
-pub fn nobody() -> Vec<Node> {
+pub(super) fn nobody() -> Vec<Node> {
     let (x, y) = CENTER;
     let line = |(line, words): (u8, &str)| {
         let text = el("text", "nobody").with("x", &tenths(x)).text(words);
@@ -172,7 +173,7 @@ fn circle(member: &MemberView, (x, y): Point, left: Option<u64>, (votes, of): (u
         .with("aria-pressed", if selected { "true" } else { "false" })
         .with("data-component", &member.name)
         .with("transform", &format!("translate({} {})", tenths(x), tenths(y)))
-        .does(&format!("member {}", member.name))
+        .on_press(Action::Member(member.name.clone()))
         .kids(kids)
 }
 

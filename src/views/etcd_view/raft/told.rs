@@ -1,15 +1,14 @@
 //! Recent events as text, and the members and their progress as tables.
 
-use crate::base::{
-    component::Family,
-    paint::{Node, button, el, table},
-};
+use super::{Action, Node};
+use crate::base::{component::Family, paint::table};
 use crate::link::world_link::{clock_text, duration};
 use crate::views::diagram::role_word;
+use picture::element::{button, el};
 use protocol::{MemberView, PeerView, Power, RaftMember, RaftView, Role};
 
 /// The events, latest first. Their times only matter while the clock is `slow`.
-pub fn happened(raft: &RaftView, slow: bool) -> Node {
+pub(super) fn happened(raft: &RaftView, slow: bool) -> Node {
     let line = |happening: &protocol::Happening| {
         let text = happening.text.strip_prefix(happening.component.as_str()).unwrap_or(&happening.text);
         el("li", "")
@@ -34,18 +33,18 @@ pub fn happened(raft: &RaftView, slow: bool) -> Node {
 }
 
 /// The only member of a cluster, in place of the ring.
-pub fn alone(member: &MemberView) -> Node {
+pub(super) fn alone(member: &MemberView) -> Node {
     let words = match member.power {
         Power::Running => "is the only member. It is its own majority, so it commits each entry without a message.",
         Power::Paused => "is the only member, and it is paused. No request is answered.",
         Power::Stopped => "is the only member, and it is stopped. No request is answered.",
     };
-    let name = button("partner c-etcd", &format!("member {}", member.name), &member.name);
+    let name = button("partner c-etcd", Action::Member(member.name.clone()), &member.name);
     el("p", "").kid(name.with("data-component", &member.name)).kid(el("span", "").text(&format!(" {words}")))
 }
 
 /// The members, one per row; empty if there are none.
-pub fn members(members: &[MemberView], raft: &RaftView, now: u64) -> Node {
+pub(super) fn members(members: &[MemberView], raft: &RaftView, now: u64) -> Node {
     if members.is_empty() {
         return el("div", "");
     }
@@ -82,7 +81,7 @@ fn acts(member: &MemberView, timer: &RaftMember, now: u64) -> String {
 }
 
 /// The peers' progress as tracked by the leader; empty without a leader.
-pub fn peers(raft: &RaftView) -> Node {
+pub(super) fn peers(raft: &RaftView) -> Node {
     let row = |peer: &PeerView| {
         el("tr", "")
             .kid(el("th", "of c-etcd").with("scope", "row").text(&peer.name))

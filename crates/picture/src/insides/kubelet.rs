@@ -1,8 +1,7 @@
 //! The pods of a kubelet on their way from volumes to readiness.
 
 use super::elements::{ago, count, div, duration, excerpt, heading, is_system, not_shown, qualified, selector, span};
-use super::{Picture, selected};
-use crate::base::paint::Node;
+use super::{Node, Picture, selected};
 use protocol::decisions::{PodProgress, PodStep, PodWorkers, ProbeResults};
 
 const STEPS: [(PodStep, &str); 5] = [

@@ -1,8 +1,8 @@
 //! A name passing the search domains of its client, as CoreDNS sees it: one query after another.
 
 use super::elements::{arrow, card, count, div, heading, not_shown, span};
-use super::{Picture, selected};
-use crate::base::paint::{Node, el};
+use super::{Node, Picture, selected};
+use crate::element::el;
 use calendar::micros::SECOND;
 use protocol::decisions::{DnsAnswer, DnsQuery, NameService};
 

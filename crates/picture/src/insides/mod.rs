@@ -1,20 +1,36 @@
-//! A picture for each component: pure functions from its decisions to elements.
+//! The inside of each component: pure functions from its decisions to a picture and a sentence.
 
 mod api_server;
 mod controllers;
 mod dns;
-pub mod elements;
+mod elements;
 mod etcd;
 mod kubelet;
+pub mod profile;
 mod proxy;
 mod runtime;
 mod scheduler;
+pub mod slide;
+pub mod suggestions;
+#[cfg(test)]
+mod tests;
 
-pub use etcd::{connection_flags, has_majority};
+pub use elements::split_at_names;
 
-use crate::base::paint::{Node, el};
+use crate::element::{self, el};
 use protocol::Power;
 use protocol::decisions::{ApiOutcome, Decisions, Focus, Report};
+
+/// What a press on the picture of an inside asks for.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Action {
+    /// Shows the decision with this id.
+    Select(String),
+    /// Runs a command in the console.
+    Run(String),
+}
+
+pub type Node = element::Node<Action>;
 
 /// One decision, drawn and told.
 #[derive(Default)]

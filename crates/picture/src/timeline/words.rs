@@ -1,7 +1,7 @@
 //! Events and inputs in words.
 
-use crate::base::component::{short_title, title};
-pub use page::words::count;
+use crate::component::{short_title, title};
+use page::words::count;
 use protocol::timeline::{Event, Mark, PodChange, Pods};
 use protocol::{CommandView, Fault, Input, Part};
 

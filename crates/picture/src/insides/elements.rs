@@ -1,8 +1,9 @@
 //! The shapes and phrases that the pictures share.
 
-use crate::base::paint::{Node, button, el};
-use crate::views::{insides::profile::profile, timeline::words};
+use super::{Action, Node, profile::profile};
+use crate::element::{button, el};
 use calendar::micros::SECOND;
+use page::words;
 use protocol::Part;
 use protocol::decisions::{Component, FieldChange, ObjectName};
 
@@ -18,22 +19,28 @@ pub fn div(class: &str, kids: Vec<Node>) -> Node {
     el("div", class).kids(kids)
 }
 
-/// A text whose lines do not break inside a name such as `web-1`, unless the name is longer than a line.
-pub fn prose(text: &str) -> Vec<Node> {
-    let mut spans = Vec::new();
+/// Splits a text at names such as `web-1`, in which a line should not break, and says of each piece whether it is one.
+pub fn split_at_names(text: &str) -> Vec<(String, bool)> {
+    let mut pieces = Vec::new();
     let mut plain = String::new();
 
     for word in text.split_inclusive(' ') {
         let name = word.trim_end();
         if name.contains('-') {
-            spans.extend([span("", &plain), span("in-word", name)]);
+            pieces.extend([(plain, false), (name.to_owned(), true)]);
             plain = word[name.len()..].to_owned();
         } else {
             plain.push_str(word);
         }
     }
-    spans.push(span("", &plain));
-    spans
+    pieces.push((plain, false));
+    pieces
+}
+
+/// A text whose lines do not break inside a name, unless the name is longer than a line.
+pub fn prose(text: &str) -> Vec<Node> {
+    let piece = |(piece, is_name): (String, bool)| span(if is_name { "in-word" } else { "" }, &piece);
+    split_at_names(text).into_iter().map(piece).collect()
 }
 
 /// Shortens a message to about `length` characters, at the end of a word.
@@ -66,7 +73,7 @@ pub fn selector(class: &str, id: &str, text: &str, is_shown: bool) -> Node {
     let tail = text.char_indices().nth_back(TAIL_LENGTH - 1).filter(|_| text.chars().count() > SHORT_NAME_MAX);
     let (head, tail) = text.split_at(tail.map_or(text.len(), |(at, _)| at));
 
-    button(class, &format!("select {id}"), "")
+    button(class, Action::Select(id.to_owned()), "")
         .with("aria-label", text)
         .with("aria-pressed", &is_shown.to_string())
         .kids(vec![span("in-clipped", head), span("", tail)])

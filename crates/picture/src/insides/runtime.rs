@@ -1,8 +1,7 @@
 //! The images of a node, and its sandboxes with their containers.
 
 use super::elements::{arrow, card, count, div, heading, is_system, not_shown, qualified, selector, span};
-use super::{Picture, selected};
-use crate::base::paint::Node;
+use super::{Node, Picture, selected};
 use protocol::decisions::{ContainerState, RuntimeState, SandboxState};
 
 const IMAGES_MAX: usize = 5;

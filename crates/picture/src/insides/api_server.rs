@@ -1,11 +1,8 @@
 //! A request passing the stages of the API server.
 
 use super::elements::{client_name, count, div, excerpt, prose, span};
-use super::{Picture, selected};
-use crate::base::{
-    component::Family,
-    paint::{Node, el},
-};
+use super::{Node, Picture, selected};
+use crate::{component::Family, element::el};
 use protocol::Part;
 use protocol::decisions::{ApiOutcome, ApiRequest, ApiRequests, ApiStage, FieldChange, Grant, Report};
 

@@ -1,8 +1,7 @@
 //! A scheduling cycle: the pod, the filters, the scores and the binding.
 
 use super::elements::{arrow, bar, card, count, div, heading, not_shown, qualified, span};
-use super::{Picture, selected};
-use crate::base::paint::Node;
+use super::{Node, Picture, selected};
 use protocol::decisions::{FeasibleNode, NodeLoad, Placement, RejectedNode, Resources, Scheduling, SchedulingCycle};
 
 const ROWS_MAX: usize = 4;
@@ -109,7 +108,7 @@ fn pod_card(cycle: &SchedulingCycle) -> Node {
 /// `disk=ssd, zone=a`
 fn node_selector(cycle: &SchedulingCycle) -> Option<String> {
     let labels: Vec<String> = cycle.node_selector.iter().map(|(label, value)| format!("{label}={value}")).collect();
-    (!labels.is_empty()).then(|| crate::views::diagram::cut(&labels.join(", "), SELECTOR_MAX))
+    (!labels.is_empty()).then(|| crate::labels::cut(&labels.join(", "), SELECTOR_MAX))
 }
 
 fn cpu(millicores: i64) -> String {

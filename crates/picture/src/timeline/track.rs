@@ -1,7 +1,7 @@
 //! Draws the track: requests as bars, marks on a line, and the labels for which there is room.
 
 use super::{axis::Axis, words};
-use crate::base::paint::{Node, el};
+use crate::element::{self, el};
 use calendar::micros::SECOND;
 use protocol::timeline::{Event, Mark, Timeline};
 use std::fmt::Write;
@@ -13,6 +13,29 @@ const PITCH: usize = 5;
 /// The estimated width of a letter, and the least room between two labels.
 const LETTER: f64 = 6.3;
 const GAP: f64 = 8.0;
+
+/// What a press on a label asks for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Action {
+    /// Shows the moment at this world time.
+    LookAt(u64),
+    /// Replays the command with this id.
+    Follow(u64),
+}
+
+type Node = element::Node<Action>;
+
+/// Where a key moves the cursor, which is `None` at the present; `None` if the key means nothing here.
+pub fn moved(timeline: &Timeline, cursor: Option<u64>, key: &str) -> Option<Option<u64>> {
+    let (mut times, at) = (timeline.marks.iter().map(|mark| mark.at), cursor.unwrap_or(u64::MAX));
+    Some(match key {
+        "ArrowLeft" | "ArrowDown" => times.rfind(|time| *time < at).or(Some(timeline.since)),
+        "ArrowRight" | "ArrowUp" => times.find(|time| *time > at),
+        "Home" => Some(timeline.since),
+        "End" => None,
+        _ => return None,
+    })
+}
 
 /// The class that gives a mark its shape and color.
 pub fn class(event: &Event) -> &'static str {
@@ -107,10 +130,10 @@ pub fn labels(timeline: &Timeline, axis: &Axis, latest: Option<u64>, width: f64)
         let pixels = |length: f64| (length as i32).to_string();
         let label = |x: f64| el("text", class(&mark.event)).with("x", &pixels(x)).with("y", "15").text(&text);
         nodes.push(match followed {
-            None => label(left + length / 2.0).with("aria-hidden", "true").does(&format!("look {}", mark.at)),
+            None => label(left + length / 2.0).with("aria-hidden", "true").on_press(Action::LookAt(mark.at)),
             Some(command) => el("g", "track-follow")
                 .key(command.id)
-                .does(&format!("follow {}", command.id))
+                .on_press(Action::Follow(command.id))
                 .with("role", "button")
                 .with("aria-label", &format!("Follow {}", command.text.trim()))
                 .with("tabindex", if Some(command.id) == latest { "0" } else { "-1" })
@@ -138,4 +161,21 @@ pub fn labels(timeline: &Timeline, axis: &Axis, latest: Option<u64>, width: f64)
         nodes.push(el("text", "track-hint").with("y", "15").text(hint));
     }
     nodes
+}
+
+#[cfg(test)]
+mod tests {
+    use super::moved;
+    use protocol::timeline::{Event, Mark, Timeline};
+
+    #[test]
+    fn arrows_move_from_mark_to_mark_between_the_start_and_the_present() {
+        let mark = |at| Mark { at, event: Event::Node { name: "worker1".into(), is_ready: true } };
+        let timeline = Timeline { since: 1, marks: vec![mark(5), mark(9)], ..Timeline::default() };
+        for (earlier, later) in [(Some(1), Some(5)), (Some(5), Some(9)), (Some(9), None)] {
+            assert_eq!(moved(&timeline, earlier, "ArrowRight"), Some(later));
+            assert_eq!(moved(&timeline, later, "ArrowLeft"), Some(earlier));
+        }
+        assert_eq!(["Home", "End", "Tab"].map(|key| moved(&timeline, Some(5), key)), [Some(Some(1)), Some(None), None]);
+    }
 }

@@ -1,10 +1,10 @@
 //! The latest keys of etcd, with a dot for each revision in the color of its writer.
 
 use super::elements::{arrow, card, client_name, count, div, field_change, heading, selector, span};
-use super::{Picture, selected};
-use crate::base::{
+use super::{Action, Node, Picture, selected};
+use crate::{
     component::Family,
-    paint::{Node, button, el},
+    element::{button, el},
 };
 use page::words::quoted;
 use protocol::decisions::{KeyWrite, PendingWrite, Revisions};
@@ -59,7 +59,7 @@ pub fn draw(store: &Revisions, selection: Option<&str>) -> Picture {
                 &format!("in-write {} {}", color(write), if Some(at) == marked { "in-shown" } else { "" }),
                 if write.version == 0 { "✕" } else { "" },
             )
-            .does(&format!("select {}", pages[at]))
+            .on_press(Action::Select(pages[at].clone()))
             .with("title", &format!("Revision {}", write.revision)),
             false => span("", ""),
         };
@@ -135,7 +135,7 @@ fn details(store: &Revisions, write: &KeyWrite) -> Node {
         vec![
             el("strong", "").text(&format!("Revision {}", write.revision)),
             el("code", "").text(&summary).with("title", &summary),
-            button("in-command", &format!("read {command}"), &format!("▶ {get} …")).with("title", &command),
+            button("in-command", Action::Run(command.clone()), &format!("▶ {get} …")).with("title", &command),
         ],
     )
 }
@@ -228,5 +228,5 @@ fn sentence(store: &Revisions, write: &KeyWrite) -> String {
     };
     let lesson =
         if store.voters > 1 { "etcd committed the write once a majority had it." } else { "Each dot is one write." };
-    format!("{writer} {verb} {}. {lesson}", crate::views::diagram::cut(&write.key, 100))
+    format!("{writer} {verb} {}. {lesson}", crate::labels::cut(&write.key, 100))
 }

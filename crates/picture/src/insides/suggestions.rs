@@ -1,11 +1,10 @@
 //! Commands that make a component act.
 
-use crate::link::world_link::InsidesFacet;
 use calendar::micros::SECOND;
-use leptos::prelude::*;
-use protocol::Program;
+use page::cluster::Known;
 use protocol::decisions::{Component, Decisions, Report};
 use protocol::timeline::{DEPLOYMENT, NAMESPACE};
+use protocol::{Nodes, Program};
 
 /// The label of a button, and its command.
 pub type Suggestion = (&'static str, String);
@@ -32,17 +31,15 @@ pub struct Situation {
 }
 
 impl Situation {
-    /// Reactive.
-    pub fn read(world: InsidesFacet) -> Self {
-        // A new world begins with a new phase.
-        world.phase.track();
-        world.kubernetes.with(|known| Self {
-            has_kubernetes: world.has_kubernetes(),
-            is_exercise: world.lab.with(Option::is_some),
-            allows_stories: world.nodes().is_some_and(|nodes| !nodes.is_plain()) && world.prepared_for().is_none(),
+    /// `is_prepared` says that a lab or a note has set up the cluster, and `is_exercise` that it belongs to a lab.
+    pub fn new(known: &Known, nodes: Option<Nodes>, is_prepared: bool, is_exercise: bool) -> Self {
+        Self {
+            has_kubernetes: nodes.is_some(),
+            is_exercise,
+            allows_stories: nodes.is_some_and(|nodes| !nodes.is_plain()) && !is_prepared,
             has_web: known.pods.iter().any(|pod| pod.namespace == NAMESPACE && pod.workload == DEPLOYMENT),
             has_leftovers: known.pods.iter().any(|pod| pod.name.starts_with(PREFIX)),
-        })
+        }
     }
 }
 
@@ -63,7 +60,7 @@ pub fn commands(report: &Report, situation: Situation) -> Vec<Suggestion> {
 
 fn for_etcd_alone(report: &Report) -> Vec<Suggestion> {
     let Some(Decisions::Etcd(store)) = &report.decisions else { return Vec::new() };
-    let flags = super::pictures::connection_flags(store);
+    let flags = super::etcd::connection_flags(store);
 
     vec![
         ("Put a key", format!("etcdctl put demo/color red{flags}")),
@@ -147,5 +144,5 @@ fn connect(report: &Report) -> Option<Suggestion> {
     let curl = format!("curl -sSI -m 3 {}:{}", port.address, port.port);
 
     let node = &report.process.as_ref()?.instance;
-    Some(("Send a request", if node == protocol::Nodes::FIRST { curl } else { format!("ssh {node} {curl}") }))
+    Some(("Send a request", if node == Nodes::FIRST { curl } else { format!("ssh {node} {curl}") }))
 }

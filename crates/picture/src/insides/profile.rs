@@ -1,6 +1,6 @@
 //! What is always true of a component.
 
-use crate::base::component::Family;
+use crate::component::Family;
 use protocol::Program;
 use protocol::decisions::Component;
 

@@ -1,8 +1,7 @@
 //! The address of a Service becoming that of a pod.
 
 use super::elements::{arrow, bar, card, div, heading, is_system, not_shown, span};
-use super::{Picture, selected};
-use crate::base::paint::Node;
+use super::{Node, Picture, selected};
 use protocol::decisions::{Backend, ServicePort, ServiceRules};
 
 const ROWS_MAX: usize = 4;

@@ -1,8 +1,7 @@
 //! The control loops: what each wanted, what it saw, and what it did about the difference.
 
-use super::Picture;
 use super::elements::{ago, count, div, excerpt, heading, selector, span};
-use crate::base::paint::Node;
+use super::{Node, Picture};
 use calendar::micros::SECOND;
 use protocol::decisions::{Action, Comparison, ControlLoop, ControlLoops, ObjectName, Reconciliation};
 

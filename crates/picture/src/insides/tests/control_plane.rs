@@ -1,0 +1,206 @@
+//! The API server, etcd, the scheduler and the controllers.
+
+use super::*;
+use crate::insides::Action;
+use crate::poster::healthy_member;
+use protocol::{MemberView, Part};
+
+fn creation() -> ApiRequest {
+    ApiRequest {
+        at: NOW,
+        command: 1,
+        client: Part::Learner,
+        verb: "create".into(),
+        resource: "pods".into(),
+        object: object("web"),
+        is_write: true,
+        user: Some("ada".into()),
+        grant: Some(Grant::Role { kind: "ClusterRole".into(), name: "edit".into() }),
+        mutations: Some(vec![FieldChange { path: vec!["priority".into()], before: None, after: Some("0".into()) }]),
+        stage: ApiStage::Storage,
+        outcome: ApiOutcome::Stored { revision: 42 },
+        watchers: vec![Program::Scheduler.all(), Program::Kubelet.on("worker1"), Program::Kubelet.on("worker2")],
+    }
+}
+
+fn api_server(requests: Vec<ApiRequest>) -> Picture {
+    picture(Decisions::ApiServer(ApiRequests { requests, others: 7 }))
+}
+
+#[test]
+fn the_api_server_shows_the_write_of_a_command_rather_than_its_last_read() {
+    let read =
+        ApiRequest { at: NOW + 1, verb: "get".into(), is_write: false, outcome: ApiOutcome::Answered, ..creation() };
+    let picture = api_server(vec![creation(), read]);
+
+    assert_shows(&picture, &["create pods web", "by ClusterRole edit", "+ priority", "revision 42", "→ kubelet ×2"]);
+    assert_eq!(
+        picture.sentence,
+        "The request passed every check. The API server stored the change as revision 42, and told 3 watchers."
+    );
+    assert!(!picture.is_trouble);
+}
+
+#[test]
+fn a_forbidden_request_ends_at_authorization() {
+    let outcome = ApiOutcome::Refused { code: 403, message: "forbidden".into() };
+    let request = ApiRequest { stage: ApiStage::Authorization, outcome, watchers: Vec::new(), ..creation() };
+    let picture = api_server(vec![request]);
+
+    assert_shows(&picture, &["May they? ✕ fails with 403", "Write to etcd not reached", "403 forbidden"]);
+    assert_eq!(picture.sentence, "No rule allows ada to create pods, so the request ends at authorization.");
+    assert!(picture.is_trouble);
+}
+
+/// Three members, of which the last `stopped` ones are down, and a key that was created and deleted.
+fn store(stopped: usize) -> Revisions {
+    let member = |index: usize| MemberView {
+        name: format!("etcd-{index}"),
+        power: if index + stopped < 3 { Power::Running } else { Power::Stopped },
+        revision: 3,
+        ..healthy_member()
+    };
+    let write = |revision, version| KeyWrite {
+        key: "my color".into(),
+        revision,
+        version,
+        writer: None,
+        changes: Vec::new(),
+        is_compacted: false,
+    };
+
+    Revisions {
+        revision: 3,
+        key_count: 0,
+        writes: vec![write(2, 1), write(3, 0)],
+        members: (0..3).map(member).collect(),
+        voters: 3,
+        pending: None,
+        alarms: Vec::new(),
+        endpoint: "localhost:2379".into(),
+        has_kubeadm_certificates: false,
+    }
+}
+
+#[test]
+fn etcd_offers_to_read_a_deleted_key_at_the_revision_before() {
+    let picture = picture(Decisions::Etcd(store(0)));
+    let read = Action::Run("etcdctl get 'my color' --rev=2 --endpoints=localhost:2379".into());
+
+    assert_shows(&picture, &["Revision 3 deleted", "Committed needs 2 of 3"]);
+    assert_eq!(picture.sentence, "A client deleted my color. etcd committed the write once a majority had it.");
+    assert!(picture.body.actions().contains(&&read));
+}
+
+#[test]
+fn a_dot_of_etcd_selects_its_write() {
+    let report = report(Decisions::Etcd(store(0)));
+    let latest = picture(Decisions::Etcd(store(0)));
+    let Action::Select(first_dot) = latest.body.actions()[1] else { panic!("the dots follow the name of their key") };
+
+    let selected = draw(&report, Some(first_dot)).expect("etcd runs");
+    assert_shows(&selected, &["Revision 2 created"]);
+}
+
+#[test]
+fn without_a_majority_a_write_stays_uncommitted() {
+    let pending = Some(PendingWrite { description: "put size".into(), holders: vec!["etcd-0".into()] });
+    let picture = picture(Decisions::Etcd(Revisions { pending, ..store(2) }));
+
+    assert_shows(&picture, &["no revision yet put size", "✓ etcd-0 leader etcd-1 stopped", "Not committed"]);
+    assert_eq!(picture.sentence, "No majority of the members is reachable, so etcd commits no more writes.");
+    assert!(picture.is_trouble);
+}
+
+fn load(name: &str) -> NodeLoad {
+    let resources = |millicores| Resources { millicores, memory_bytes: 1 << 30 };
+    NodeLoad { name: name.into(), requested: resources(500), allocatable: resources(2_000) }
+}
+
+/// A cycle in which the control plane is rejected, and the workers have these scores for spreading.
+fn cycle(scores: &[i64], outcome: Placement) -> Scheduling {
+    let feasible = |(number, score): (u8, &i64)| FeasibleNode {
+        node: load(&format!("worker{number}")),
+        scores: vec![("NodeResourcesFit".into(), 90), ("PodTopologySpread".into(), *score)],
+    };
+    let cycle = SchedulingCycle {
+        at: NOW,
+        pod: object("web"),
+        requests: Resources { millicores: 250, memory_bytes: 0 },
+        priority: 0,
+        node_selector: Vec::new(),
+        has_node_affinity: false,
+        feasible: (1..).zip(scores).map(feasible).collect(),
+        feasible_count: scores.len(),
+        rejected: vec![RejectedNode { node: load("controlplane"), plugin: "TaintToleration".into(), reasons: vec![] }],
+        rejected_count: 1,
+        outcome,
+    };
+    Scheduling { is_leader: true, queue: [0; 3], cycles: vec![cycle] }
+}
+
+#[test]
+fn the_scheduler_names_the_score_that_has_decided() {
+    let won = picture(Decisions::Scheduler(cycle(&[200, 120], Placement::Bound)));
+    assert_shows(&won, &["2 of 3 nodes left", "requests 250m CPU", "290 worker1 bound", "does not tolerate its taint"]);
+    assert!(won.sentence.starts_with("worker1 wins by 80 points, mostly for spreading the replicas."));
+
+    let tied = picture(Decisions::Scheduler(cycle(&[200, 200], Placement::Bound)));
+    assert!(tied.sentence.starts_with("The best nodes tie, and worker1 is picked at random."));
+}
+
+#[test]
+fn a_pod_without_a_feasible_node_stays_pending_or_preempts() {
+    let pending = picture(Decisions::Scheduler(cycle(&[], Placement::Unschedulable)));
+    assert_shows(&pending, &["0 of 1 node left", "Nothing to score"]);
+    assert!(pending.sentence.starts_with("No node passes the filters, so web stays Pending."));
+    assert!(pending.is_trouble);
+
+    let outcome = Placement::Preempts { node: "controlplane".into(), victims: vec![(object("batch"), -5)] };
+    let preempting = picture(Decisions::Scheduler(cycle(&[], outcome)));
+    assert_shows(&preempting, &["Evict 1 pod priority -5"]);
+    assert!(preempting.sentence.ends_with("evicts 1 pod of lower priority from controlplane: batch."));
+}
+
+#[test]
+fn a_scheduler_without_the_lease_stands_by() {
+    let picture = picture(Decisions::Scheduler(Scheduling { is_leader: false, ..cycle(&[1], Placement::Bound) }));
+    assert_eq!(picture.body.words(), "Standing by");
+}
+
+/// A Deployment that was scaled from 3 to 5, with the error that its ReplicaSet has got.
+fn scaling(error: Option<&str>) -> Picture {
+    let pass = |name: &str, at, verb: &'static str, resource: &'static str, count| Reconciliation {
+        at,
+        object: object(name),
+        comparison: Some(Comparison { desired: 5, current: 3 }),
+        latest: None,
+        actions: vec![protocol::decisions::Action { verb: verb.into(), resource: resource.into(), count }],
+        error: None,
+    };
+    let control_loop = |name: &str, pass| ControlLoop { name: name.into(), is_enabled: true, pass };
+
+    let creation = Reconciliation { error: error.map(String::from), ..pass("web-1", NOW - 1, "create", "pods", 2) };
+    let loops = vec![
+        control_loop("deployment-controller", Some(pass("web", NOW, "patch", "replicasets", 1))),
+        control_loop("replicaset-controller", Some(creation)),
+        control_loop("job-controller", None),
+    ];
+    picture(Decisions::Controllers(ControlLoops { is_leader: true, loops }))
+}
+
+#[test]
+fn of_a_chain_of_controllers_the_one_that_changes_pods_is_told() {
+    let picture = scaling(None);
+
+    assert_shows(&picture, &["web 5 3 updated 1 ReplicaSet", "web-1 5 3 created 2 pods", "Job no work on record"]);
+    assert_eq!(picture.sentence, "The ReplicaSet controller wanted 5 pods for web-1 and saw 3, so it created 2 pods.");
+}
+
+#[test]
+fn a_refused_action_of_a_controller_is_only_a_try() {
+    let picture = scaling(Some("exceeded quota"));
+
+    assert!(picture.sentence.ends_with("so it tried to create 2 pods. That failed: exceeded quota"));
+    assert!(picture.is_trouble);
+}

@@ -1,0 +1,143 @@
+//! What each inside shows and says.
+
+mod control_plane;
+mod node;
+
+use super::slide::{Body, Slide, switch};
+use super::suggestions::{Situation, commands};
+use super::*;
+use crate::poster::first_scene;
+use calendar::micros::SECOND;
+use protocol::decisions::*;
+use protocol::{Fault, Nodes, Program};
+
+const NOW: u64 = 100 * SECOND;
+
+fn object(name: &str) -> ObjectName {
+    ObjectName::new("default", name)
+}
+
+/// The report of a running process on `worker1`.
+fn report(decisions: Decisions) -> Report {
+    let component = match decisions {
+        Decisions::ApiServer(_) => Component::Program(Program::ApiServer),
+        Decisions::Etcd(_) => Component::Etcd,
+        Decisions::Scheduler(_) => Component::Program(Program::Scheduler),
+        Decisions::Controllers(_) => Component::Program(Program::ControllerManager),
+        Decisions::Kubelet(_) => Component::Program(Program::Kubelet),
+        Decisions::Runtime(_) => Component::Program(Program::Runtime),
+        Decisions::Proxy(_) => Component::Program(Program::KubeProxy),
+        Decisions::Dns(_) => Component::Dns,
+    };
+    let process = Process {
+        part: Program::Kubelet.on("worker1"),
+        instance: "worker1".into(),
+        power: Power::Running,
+        is_cut_off: false,
+        is_node_off: false,
+    };
+
+    Report {
+        target: Target::new(component),
+        now: NOW,
+        is_past: false,
+        instances: vec!["worker1".into()],
+        process: Some(process),
+        decisions: Some(decisions),
+    }
+}
+
+fn picture(decisions: Decisions) -> Picture {
+    draw(&report(decisions), None).expect("a running process has a picture")
+}
+
+#[track_caller]
+fn assert_shows(picture: &Picture, expected: &[&str]) {
+    let words = picture.body.words().split_whitespace().collect::<Vec<_>>().join(" ");
+    for part in expected {
+        assert!(words.contains(part), "{part:?} is not in {words:?}");
+    }
+}
+
+fn kubelet_with(names: &[&str]) -> Report {
+    let pods = names.iter().map(|name| node::pod(name, PodStep::Ready)).collect();
+    report(Decisions::Kubelet(PodWorkers { pods, heartbeat_at: None, has_runtime: true }))
+}
+
+fn with_process(mut report: Report, change: fn(&mut Process)) -> Report {
+    report.process.iter_mut().for_each(change);
+    report
+}
+
+#[test]
+fn the_pager_leads_to_the_neighbors_of_the_selected_decision() {
+    let report = kubelet_with(&["a", "b", "c"]);
+    let pager = |selection| Slide::new(Some(&report), selection).pager.expect("there are three pods");
+
+    let newest = pager(None);
+    assert_eq!((newest.position.as_str(), newest.previous), ("pod 1 of 3", None));
+
+    let middle = pager(newest.next.as_deref());
+    assert_eq!(middle.position, "pod 2 of 3");
+    assert_eq!([middle.previous, middle.next], [Some("default/c".into()), Some("default/a".into())]);
+
+    assert_eq!(pager(Some("default/gone")).position, "pod 1 of 3");
+    assert_eq!(Slide::new(Some(&kubelet_with(&["a"])), None).pager, None);
+}
+
+#[test]
+fn a_focus_selects_the_pod_that_a_replay_is_about() {
+    let mut report = kubelet_with(&["a", "b"]);
+    report.target.focus = Some(Focus { at: NOW, object: Some(object("a")), revision: None });
+
+    assert_eq!(draw(&report, None).and_then(|picture| picture.shown).as_deref(), Some("default/a"));
+}
+
+#[test]
+fn a_stopped_process_keeps_its_picture_and_tells_the_consequence() {
+    let report = with_process(kubelet_with(&["a"]), |process| process.power = Power::Stopped);
+    let slide = Slide::new(Some(&report), None);
+    let sentence = slide.sentence.expect("an outage has a sentence");
+
+    assert!(matches!(slide.body, Body::Drawn { is_down: true, .. }));
+    assert!(sentence.is_trouble);
+    assert_eq!(
+        sentence.text,
+        "It is stopped. Its containers keep running, but its heartbeats end, so the node becomes NotReady."
+    );
+    assert_eq!(switch(&report, true), Some(Fault::Restart));
+}
+
+#[test]
+fn a_node_without_power_has_neither_a_picture_nor_a_switch() {
+    let report = with_process(kubelet_with(&["a"]), |process| {
+        process.power = Power::Stopped;
+        process.is_node_off = true;
+    });
+    let slide = Slide::new(Some(&report), None);
+
+    assert_eq!(slide.body, Body::Absent("There is nothing to see until it runs.".into()));
+    assert!(slide.sentence.is_some_and(|sentence| sentence.text.starts_with("Its node has no power.")));
+    assert_eq!(switch(&report, true), None);
+}
+
+#[test]
+fn only_a_supervised_process_is_stopped_instead_of_killed() {
+    let report = kubelet_with(&[]);
+    assert_eq!([switch(&report, true), switch(&report, false)], [Some(Fault::Stop), Some(Fault::Kill)]);
+}
+
+#[test]
+fn suggestions_fit_the_cluster_and_leave_a_lab_alone() {
+    let report = report(Decisions::Controllers(ControlLoops { is_leader: true, loops: Vec::new() }));
+    let (scene, _) = first_scene();
+    let labels = |known, is_exercise| {
+        let situation = Situation::new(known, Some(Nodes::FEW), is_exercise, is_exercise);
+        commands(&report, situation).into_iter().map(|(label, _)| label).collect::<Vec<_>>()
+    };
+    let empty = Default::default();
+
+    assert_eq!(labels(&scene.known, false), ["Scale to 5", "Scale to 2", "Run a Job"]);
+    assert_eq!(labels(&empty, false), ["Deploy a website"]);
+    assert!(labels(&scene.known, true).is_empty());
+}

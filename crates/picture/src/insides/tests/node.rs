@@ -1,0 +1,173 @@
+//! The kubelet, the runtime, kube-proxy and CoreDNS.
+
+use super::*;
+
+pub fn pod(name: &str, step: PodStep) -> PodProgress {
+    PodProgress {
+        pod: object(name),
+        is_static: false,
+        step,
+        obstacle: None,
+        retry_at: None,
+        restarts: 0,
+        probes: Vec::new(),
+    }
+}
+
+fn kubelet(pods: Vec<PodProgress>) -> Picture {
+    picture(Decisions::Kubelet(PodWorkers { pods, heartbeat_at: Some(NOW - 5 * SECOND), has_runtime: true }))
+}
+
+#[test]
+fn the_kubelet_puts_a_pod_in_trouble_before_newer_ones() {
+    let message = "rpc error: failed to pull: nginx:nope: not found".into();
+    let obstacle = Some(Obstacle { reason: "ImagePullBackOff".into(), message });
+    let stuck = PodProgress { obstacle, retry_at: Some(NOW + 20 * SECOND), ..pod("typo", PodStep::Image) };
+    let picture = kubelet(vec![stuck, pod("web", PodStep::Ready)]);
+
+    assert_shows(&picture, &["typo ✓ ✓ ✕ ImagePullBackOff next check in 20 s web ✓ ✓ ✓ ✓ ✓ ready", "Lease 5 s ago"]);
+    assert_eq!(picture.sentence, "The kubelet cannot get an image for typo: nginx:nope: not found");
+    assert!(picture.is_trouble);
+}
+
+#[test]
+fn the_consequence_of_a_failing_probe_depends_on_its_kind() {
+    let sentence = |kind: &str| {
+        let probes = vec![ProbeResults { kind: kind.into(), streak: 2, failure: Some("404".into()) }];
+        kubelet(vec![PodProgress { probes, ..pod("web", PodStep::Readiness) }]).sentence
+    };
+
+    assert_eq!(
+        sentence("Readiness"),
+        "web fails its readiness probe (404). It keeps running, but Services leave it out."
+    );
+    assert!(sentence("Liveness").ends_with("the kubelet stops the container."));
+}
+
+/// A sandbox with containers, each with its name, its attempt and its exit code.
+fn runtime(containers: &[(&str, i64, Option<i64>)]) -> Picture {
+    let container = |&(name, attempt, exit_code): &(&str, i64, Option<i64>)| ContainerState {
+        id: "0123".into(),
+        name: name.into(),
+        image: "docker.io/library/nginx".into(),
+        attempt,
+        started_at: 0,
+        exit_code,
+    };
+    let sandbox = SandboxState {
+        pod: object("web"),
+        address: Some("10.244.1.5".into()),
+        is_ready: true,
+        containers: containers.iter().map(container).collect(),
+    };
+
+    let images = vec!["docker.io/library/redis".into(), "docker.io/library/nginx".into()];
+    picture(Decisions::Runtime(RuntimeState { images, pulling: Vec::new(), sandboxes: vec![sandbox] }))
+}
+
+#[test]
+fn the_containers_of_a_sandbox_share_its_address() {
+    let picture = runtime(&[("app", 0, None), ("cache", 0, None)]);
+
+    assert_shows(&picture, &["2 images on this node nginx redis", "web 10.244.1.5 app running cache running"]);
+    assert_eq!(
+        picture.sentence,
+        "The runtime runs 2 containers in the sandbox of web, where they share the address 10.244.1.5."
+    );
+}
+
+#[test]
+fn the_runtime_only_shows_the_latest_attempt_of_a_container() {
+    let restarted = runtime(&[("app", 0, Some(1)), ("app", 1, None)]);
+    assert_shows(&restarted, &["10.244.1.5 app running, after 1 restart"]);
+    assert!(restarted.sentence.starts_with("The runtime replaced app with a new container."));
+    assert!(!restarted.is_trouble);
+
+    let crashed = runtime(&[("app", 0, Some(137))]);
+    assert!(crashed.sentence.starts_with("The container app exited with 137."));
+    assert!(crashed.is_trouble);
+}
+
+fn proxy(ready: &[&str], unready: &[&str]) -> Picture {
+    let backend =
+        |pod: &&str| Backend { address: "10.244.1.5".into(), port: 8080, pod: Some((*pod).into()), connections: 0 };
+    let website = ServicePort {
+        service: object("website"),
+        address: "10.96.0.20".into(),
+        port: 80,
+        protocol: "TCP".into(),
+        is_sticky: false,
+        backends: ready.iter().map(backend).collect(),
+        omitted: unready.iter().map(|pod| ((*pod).into(), false)).collect(),
+        used_at: None,
+    };
+
+    let own = ServicePort { service: object("kubernetes"), address: "10.96.0.1".into(), ..website.clone() };
+    picture(Decisions::Proxy(ServiceRules { ports: vec![website, own] }))
+}
+
+#[test]
+fn kube_proxy_shows_your_service_with_its_ready_pods() {
+    let picture = proxy(&["web-1", "web-2"], &["web-3"]);
+
+    assert_shows(&picture, &["website 10.96.0.20:80/TCP", "pick 1 of 2 at random", "web-3 not ready, so no rule"]);
+    assert!(picture.sentence.ends_with("send each connection to one of 2 endpoints."));
+}
+
+#[test]
+fn a_service_without_endpoints_blocks_connections() {
+    let picture = proxy(&[], &[]);
+
+    assert_shows(&picture, &["✕ let nothing through", "No endpoint"]);
+    assert!(picture.sentence.ends_with("a rule that blocks connections to 10.96.0.20."));
+    assert!(picture.is_trouble);
+}
+
+fn dns(queries: Vec<(&str, DnsAnswer)>) -> Picture {
+    let query = |(name, answer): (&str, DnsAnswer)| DnsQuery {
+        at: NOW,
+        source: "10.244.1.5".into(),
+        pod: Some("web".into()),
+        name: name.into(),
+        kind: "A".into(),
+        answer,
+    };
+
+    picture(Decisions::Dns(NameService {
+        servers: vec![ObjectName::new("kube-system", "coredns-1")],
+        records: vec![(object("website"), "10.96.0.20".into())],
+        queries: queries.into_iter().map(query).collect(),
+    }))
+}
+
+#[test]
+fn coredns_joins_the_queries_of_one_lookup() {
+    let picture = dns(vec![
+        ("db.shop.default.svc.cluster.local", DnsAnswer::NoSuchName),
+        ("db.shop.svc.cluster.local", DnsAnswer::Records(vec!["10.96.0.30".into()])),
+    ]);
+
+    assert_eq!(picture.pages.len(), 1);
+    assert_shows(&picture, &["✕ No such name NXDOMAIN", "✓ 10.96.0.30 1 record"]);
+    assert_eq!(
+        picture.sentence,
+        "The client tried db.shop with one search domain after another, until CoreDNS knew db.shop.svc.cluster.local."
+    );
+}
+
+#[test]
+fn a_name_with_a_typo_fails_with_every_search_domain() {
+    let names = ["websiet.default.svc.cluster.local", "websiet.svc.cluster.local", "websiet.cluster.local"];
+    let picture = dns(names.map(|name| (name, DnsAnswer::NoSuchName)).into());
+
+    assert_eq!(picture.sentence, "The client tried 3 names for websiet, and CoreDNS found none of them.");
+    assert!(picture.is_trouble);
+}
+
+#[test]
+fn before_any_query_coredns_shows_what_it_knows() {
+    let picture = dns(Vec::new());
+
+    assert_shows(&picture, &["runs in 1 pod", "10.96.0.20"]);
+    assert!(picture.sentence.starts_with("Nobody has asked yet."));
+}

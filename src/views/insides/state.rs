@@ -1,0 +1,75 @@
+//! The state of one inside on the page: its subscription, its report, and the decision that you have selected.
+
+use crate::base::layout::{Layout, Pane};
+use crate::link::world_link::InsidesFacet;
+use leptos::prelude::*;
+use protocol::ToWorld;
+use protocol::decisions::{Report, Target};
+use protocol::objects::Packed;
+
+/// A handle that can be copied.
+#[derive(Clone, Copy)]
+pub struct Inside {
+    /// `None` until the world has answered.
+    pub report: Memo<Option<Report>>,
+    /// The id of the decision that you have selected, until the component makes another.
+    pub selection: RwSignal<Option<String>>,
+    pub target: RwSignal<Option<Target>>,
+}
+
+impl Inside {
+    /// The world reports on `target` while `pane` is visible.
+    pub fn new(target: RwSignal<Option<Target>>, pane: Pane) -> Self {
+        let world = InsidesFacet::from_context();
+        let layout: Layout = expect_context();
+
+        let visible = Memo::new(move |_| target.get().filter(|_| layout.shows(pane)));
+        Effect::new(move |_| {
+            let Some(target) = visible.get() else { return };
+            change_targets(world, |targets| targets.push(target.clone()));
+            on_cleanup(move || {
+                change_targets(world, |targets| {
+                    if let Some(index) = targets.iter().position(|other| *other == target) {
+                        targets.remove(index);
+                    }
+                });
+            });
+        });
+
+        // The last report stays until the next arrives, so that a control keeps the focus when it chooses another node.
+        let received = RwSignal::new(None::<Report>);
+        Effect::new(move |_| {
+            let target = target.get();
+            let Some(reports) = world.inside.decisions.with(|packed| packed.as_ref()?.open()) else {
+                return received.set(None);
+            };
+            if let Some(report) = reports.into_iter().find(|report| Some(&report.target) == target.as_ref()) {
+                received.set(Some(report));
+            }
+        });
+        let report = Memo::new(move |_| {
+            let component = target.get()?.component;
+            received.get().filter(|report| report.target.component == component)
+        });
+
+        let selection = RwSignal::new(None);
+        let latest = Memo::new(move |_| report.with(|report| picture::insides::draw(report.as_ref()?, None)?.shown));
+        Effect::new(move |_| latest.with(|_| selection.set(None)));
+
+        Self { report, selection, target }
+    }
+
+    /// Turns to the process on another node, or to another member.
+    pub fn choose_instance(self, instance: String) {
+        self.target.set(self.target.get_untracked().map(|target| Target { instance: Some(instance), ..target }));
+    }
+}
+
+fn change_targets(world: InsidesFacet, change: impl FnOnce(&mut Vec<Target>)) {
+    let mut targets = world.inside.targets.get_untracked().and_then(|packed| packed.open()).unwrap_or_default();
+    change(&mut targets);
+
+    let packed = Packed::of(&targets);
+    world.inside.targets.set(Some(packed.clone()));
+    world.send(&ToWorld::Insides(packed));
+}
