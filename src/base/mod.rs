@@ -5,6 +5,7 @@ pub mod dom;
 pub mod fetch;
 pub mod inbox;
 pub mod inside;
+pub mod island;
 pub mod layout;
 pub mod lazy;
 pub mod paint;

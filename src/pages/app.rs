@@ -19,7 +19,7 @@ use crate::pages::{
     author,
     dialogs::OpenDialog,
     header::{BrandMark, Header},
-    notes::worlds,
+    notes,
     workbench::Workbench,
 };
 use crate::views::{breakage::preload_captions, diagram::preload_diagram};
@@ -61,7 +61,7 @@ fn Site() -> impl IntoView {
     if router.route.get_untracked() == Route::Write {
         return view! { <Lazy view=author::lazy_write /> }.into_any();
     }
-    world_link::provide(WorldLink::new(router, worlds::arrival(router)));
+    world_link::provide(WorldLink::new(router, notes::arrival(router, expect_context())));
     piece(|| view! { <Page /> }.into_any())
 }
 

@@ -18,6 +18,7 @@ use std::path::Path;
 
 use crate::sh;
 use anyhow::Result;
+use lesson::data::{Island, PageData};
 use lesson::drill::Drill;
 use lesson::folder::Content;
 use lesson::html::{Context, blocks, escape, href};
@@ -34,7 +35,7 @@ const CONTENTS_FROM: usize = 3;
 /// under the path `base`.
 pub fn write(content: &Content, base: &str, folder: &Path) -> Result<()> {
     sh::files().create_dir(folder)?;
-    let context = Context { base, glossary: &content.glossary };
+    let context = Context::new(base, &content.glossary);
     let index = content.index();
     for (_, note) in &content.notes {
         let drills = content.drills.of_note(&note.slug, &lesson::plain_text(&note.body));
@@ -42,10 +43,10 @@ pub fn write(content: &Content, base: &str, folder: &Path) -> Result<()> {
         sh::files().write_file(folder.join(format!("{}.html", note.slug)), page)?;
     }
     lab::write(&context, content, &index, &folder.join("labs"))?;
-    lists::write(content, &index, base, &folder.join("lists"))?;
-    tracks::write(content, &index, base, folder)?;
+    lists::write(&context, content, &index, &folder.join("lists"))?;
+    tracks::write(&context, content, &index, folder)?;
     sh::files().write_file(folder.join("tour.html"), tour(&context, &content.tour))?;
-    sh::files().write_file(folder.join("front.html"), front::page(content, base))?;
+    sh::files().write_file(folder.join("front.html"), with_islands(&context, |page| front::page(page, content)))?;
     sh::files().create_dir(folder.join("docs"))?;
     sh::files().write_file(folder.join("lists/etcd.html"), etcd::page(base))?;
     cheat_sheet::write(&content.drills, base, folder)?;
@@ -57,7 +58,8 @@ pub fn write(content: &Content, base: &str, folder: &Path) -> Result<()> {
 }
 
 fn note(context: &Context<'_>, note: &Note, drills: &[&Drill], index: &Index) -> String {
-    let mut page = head(&note.section, &note.title, &note.summary, &note.focus, &note.view);
+    let context = context.for_page();
+    let mut page = head(&note.section, &note.title, &note.summary);
     let headings = note.headings();
     if headings.len() >= CONTENTS_FROM {
         page.push_str("<details class=\"contents\"><summary>On this page</summary><ul>");
@@ -68,9 +70,10 @@ fn note(context: &Context<'_>, note: &Note, drills: &[&Drill], index: &Index) ->
     }
     let _ = write!(
         page,
-        "{}{}<footer class=\"note-footer\">",
-        lesson::html::body(context, note),
-        drills::of_note(context.base, drills)
+        "{}{}<footer class=\"note-footer\"{}>",
+        lesson::html::body(&context, note),
+        drills::of_note(&context, drills),
+        context.island(Island::Footer)
     );
     if !note.since.is_empty() {
         let _ = write!(page, "<p class=\"since\">Checked against {}</p>", escape(&note.since));
@@ -81,7 +84,7 @@ fn note(context: &Context<'_>, note: &Note, drills: &[&Drill], index: &Index) ->
     let before = before.filter(|_| lesson::site::ESSAY.strip_prefix("notes/") != Some(&note.slug));
     page.push_str(&neighbours(context.base, (before, after), address));
     page.extend([REPORT, "</footer>"]);
-    page
+    context.finish(page, note.data())
 }
 
 /// Links to the previous and the next page.
@@ -97,11 +100,17 @@ fn neighbours(
     format!("<nav class=\"neighbours\" aria-label=\"Reading order\">{links}</nav>")
 }
 
-/// The head of a page, with the components that the diagram highlights and the view that it opens, if any.
-fn head(section: &str, title: &str, summary: &str, focus: &[String], view: &str) -> String {
+/// Renders a page that has no data besides its islands.
+fn with_islands(context: &Context<'_>, render: impl FnOnce(&Context<'_>) -> String) -> String {
+    let context = context.for_page();
+    let html = render(&context);
+    context.finish(html, PageData::default())
+}
+
+/// The head of a page.
+fn head(section: &str, title: &str, summary: &str) -> String {
     format!(
-        "<header data-focus=\"{}\" data-view=\"{view}\"><p class=\"eyebrow\">{}</p><h1>{}</h1><p class=\"summary\">{}</p></header>",
-        escape(&focus.join(" ")),
+        "<header><p class=\"eyebrow\">{}</p><h1>{}</h1><p class=\"summary\">{}</p></header>",
         escape(section),
         escape(title),
         escape(summary)
@@ -148,15 +157,16 @@ fn neighbour(base: &str, target: &Target, title: &str, class: &str, direction: &
 }
 
 fn tour(context: &Context<'_>, tour: &Tour) -> String {
-    let mut page = head("Tour", &tour.title, &tour.summary, &[], "diagram");
-    let _ = write!(page, "<div class=\"prose\">{}</div>", blocks(context, &tour.intro));
+    let context = context.for_page();
+    let mut page = head("Tour", &tour.title, &tour.summary);
+    let _ = write!(page, "<div class=\"prose\">{}</div>", blocks(&context, &tour.intro));
     for (number, step) in (1..).zip(&tour.steps) {
         let _ = write!(
             page,
             "<section class=\"step\" aria-labelledby=\"step-{number}\"><h2 id=\"step-{number}\"><span class=\"number\" \
              aria-hidden=\"true\">{number}</span> {}</h2><div class=\"prose\">{}</div></section>",
             escape(&step.title),
-            blocks(context, &step.body)
+            blocks(&context, &step.body)
         );
     }
     let _ = write!(
@@ -165,7 +175,7 @@ fn tour(context: &Context<'_>, tour: &Tour) -> String {
          href=\"{}tracks\"><span class=\"direction\">Next</span><span>Choose a track</span></a></nav></footer>",
         escape(context.base)
     );
-    page
+    context.finish(page, PageData { title: tour.title.clone(), view: "diagram".to_owned(), ..PageData::default() })
 }
 
 /// The description of a component in the diagram's panel. The page selects it by its id.
@@ -173,7 +183,7 @@ fn component(base: &str, component: &Component) -> String {
     // The panel is small, so glossary terms are plain text in it.
     let glossary = Glossary::default();
     let mut part = format!("<section data-about=\"{}\">", escape(&component.id));
-    part.push_str(&blocks(&Context { base, glossary: &glossary }, &component.body));
+    part.push_str(&blocks(&Context::new(base, &glossary), &component.body));
     part.push_str("<p class=\"ports\">");
     if !component.ports.is_empty() {
         let _ = write!(part, "Ports: {}. ", escape(&component.ports.join(", ")));
@@ -188,7 +198,7 @@ mod tests {
     use super::*;
 
     fn context(glossary: &Glossary) -> Context<'_> {
-        Context { base: "/x/", glossary }
+        Context::new("/x/", glossary)
     }
 
     #[test]

@@ -1,7 +1,10 @@
 //! Renders blocks as static HTML for the prerendered pages. Every string is escaped; all tags come from this file
 //! and from the renderer of figures.
 
-use crate::block::{Align, Block, Choice, Inline, Quiz, Run, Target};
+use std::cell::RefCell;
+
+use crate::block::{Align, Block, Choice, Inline, Prediction, Quiz, Run, Target};
+use crate::data::{Answer, Html, ISLAND, Island, PageData, Question, QuizData, RunBlock, RunWorld};
 use crate::figure;
 use crate::glossary::Glossary;
 use crate::hints::HintGroup;
@@ -14,6 +17,39 @@ pub struct Context<'a> {
     /// The base path of the site, which begins and ends with a slash.
     pub base: &'a str,
     pub glossary: &'a Glossary,
+    opens_new_tabs: bool,
+    /// Those rendered so far; `None` unless it renders a whole page.
+    islands: Option<RefCell<Vec<Island>>>,
+}
+
+impl<'a> Context<'a> {
+    /// Renders pieces of text, which have no islands.
+    pub fn new(base: &'a str, glossary: &'a Glossary) -> Self {
+        Self { base, glossary, opens_new_tabs: false, islands: None }
+    }
+
+    /// Makes links to other sites open a new tab.
+    pub fn with_new_tabs(self) -> Self {
+        Self { opens_new_tabs: true, ..self }
+    }
+
+    /// Renders one page, and collects its islands for [`Self::finish`].
+    pub fn for_page(&self) -> Self {
+        Self { islands: Some(RefCell::default()), ..*self }
+    }
+
+    /// Adds an island to the page. Returns the attribute for its element, with a space before it.
+    pub fn island(&self, island: Island) -> String {
+        let Some(mut islands) = self.islands.as_ref().map(RefCell::borrow_mut) else { return String::new() };
+        islands.push(island);
+        format!(" {ISLAND}=\"{}\"", islands.len() - 1)
+    }
+
+    /// Ends the page with its data, to which it adds the islands.
+    pub fn finish(self, html: Html, data: PageData) -> Html {
+        let islands = self.islands.unwrap_or_default().into_inner();
+        html + &PageData { islands, ..data }.to_block()
+    }
 }
 
 /// Renders blocks.
@@ -148,7 +184,7 @@ fn write_block(context: &Context<'_>, out: &mut String, block: &Block) {
             out.push_str(&escape(text));
             out.push_str("</code></pre>\n");
         }
-        Block::Run(run) => write_run(out, run),
+        Block::Run(run) => write_run(context, out, run),
         Block::Step(step) => out.push_str(&step::html::render(context, step)),
         Block::Proof(_) => {}
         Block::Quiz(quiz) => write_quiz(context, out, quiz),
@@ -165,22 +201,23 @@ fn write_block(context: &Context<'_>, out: &mut String, block: &Block) {
             figure::write(out, drawing, &captions);
         }
         Block::Experiment { subject, caption } => out.push_str(&format!(
-            "<figure class=\"experiment\"><div data-experiment=\"{}\"></div><figcaption>{}</figcaption></figure>\n",
+            "<figure class=\"experiment\"><div data-experiment=\"{}\"{}></div><figcaption>{}</figcaption></figure>\n",
             subject.name(),
+            context.island(Island::Experiment(*subject)),
             inlines(context, caption)
         )),
         Block::Live(crate::Live { inside: Some(target), caption, .. }) => out.push_str(&format!(
-            "<figure class=\"live live-inside\"><div data-inside=\"{}\"></div>\
+            "<figure class=\"live live-inside\"><div{}></div>\
              <figcaption><b>Live.</b> {}</figcaption></figure>\n",
-            escape(&target.address()),
+            context.island(Island::Inside(target.clone())),
             inlines(context, caption)
         )),
         Block::Live(live) => {
             let objects: Vec<String> = live.objects.iter().map(|one| format!("{}/{}", one.kind, one.name)).collect();
             out.push_str(&format!(
-                "<figure class=\"live\"><div class=\"object-pane\" data-objects=\"{}\"></div>\
+                "<figure class=\"live\"><div class=\"object-pane\"{}></div>\
                  <figcaption><b>Live.</b> {}</figcaption></figure>\n",
-                escape(&objects.join(" ")),
+                context.island(Island::Objects(objects)),
                 inlines(context, &live.caption)
             ));
         }
@@ -254,14 +291,15 @@ fn write_table(
     out.push_str("</tbody></table></div>\n");
 }
 
-fn write_run(out: &mut String, run: &Run) {
+fn write_run(context: &Context<'_>, out: &mut String, run: &Run) {
+    let island = context.island(Island::Run(run_block(run)));
     let world = match run.kubernetes {
         None => "",
         Some(_) if run.with_pods => " data-world=\"web\"",
         Some(nodes) if nodes.is_highly_available() => " data-world=\"ha\"",
         Some(_) => " data-world=\"kubernetes\"",
     };
-    out.push_str(&format!("<figure class=\"run\"{world}>{}", commands(&run.script)));
+    out.push_str(&format!("<figure class=\"run\"{island}{world}>{}", commands(&run.script)));
     if let (Some(prediction), Some(expect)) = (&run.prediction, &run.expect) {
         let choice = |(text, is_right): &(String, bool)| {
             format!("<li{}>{}</li>", if *is_right { " data-right" } else { "" }, escape(text))
@@ -284,11 +322,48 @@ fn write_run(out: &mut String, run: &Run) {
     out.push_str("</figure>\n");
 }
 
+fn run_block(run: &Run) -> RunBlock {
+    let world = match run.kubernetes {
+        None => RunWorld::Etcd,
+        Some(_) if run.with_pods => RunWorld::Web,
+        Some(nodes) if nodes.is_highly_available() => RunWorld::HighlyAvailable,
+        Some(_) => RunWorld::Kubernetes,
+    };
+    let answer =
+        |(text, is_right): &(String, bool)| Answer { text: escape(text), is_right: *is_right, feedback: Html::new() };
+    let question = |prediction: &Prediction| Question {
+        text: escape(&prediction.question),
+        choices: prediction.choices.iter().map(answer).collect(),
+    };
+
+    RunBlock {
+        script: run.script.clone(),
+        expected: run.expect.clone(),
+        clean_up: run.clean_up.clone(),
+        world,
+        prediction: run.prediction.as_ref().filter(|_| run.expect.is_some()).map(question),
+    }
+}
+
+/// The question of a quiz, as the site asks it.
+pub(crate) fn question_data(context: &Context<'_>, quiz: &Quiz) -> Question {
+    let answer = |choice: &Choice| Answer {
+        text: inlines(context, &choice.text),
+        is_right: choice.right,
+        feedback: inlines(context, &choice.feedback),
+    };
+    Question { text: inlines(context, &quiz.question), choices: quiz.choices.iter().map(answer).collect() }
+}
+
 fn write_quiz(context: &Context<'_>, out: &mut String, quiz: &Quiz) {
-    out.push_str(&format!("<section class=\"quiz\" data-question=\"{}\">", quiz.id));
+    let explanation = inlines(context, &quiz.explanation);
+    let data = QuizData { id: quiz.id, question: question_data(context, quiz), explanation };
+    out.push_str(&format!("<section class=\"quiz\"{}>", context.island(Island::Quiz(data))));
     wrap(out, "p", |out| write_inlines(context, out, &quiz.question));
     out.push_str("<ul>");
-    out.extend(quiz.choices.iter().map(|choice| choice_item(context, choice, false)));
+    for Choice { text, .. } in &quiz.choices {
+        wrap(out, "li", |out| write_inlines(context, out, text));
+    }
     out.push_str("</ul><details><summary>Answer</summary><ul>");
     for Choice { text, .. } in quiz.choices.iter().filter(|c| c.right) {
         wrap(out, "li", |out| write_inlines(context, out, text));
@@ -332,7 +407,10 @@ fn write_link(context: &Context<'_>, out: &mut String, target: &Target, text: &s
             let id = escape(id);
             out.push_str(&format!("<a class=\"component\" data-component=\"{id}\" href=\"{address}\">{text}</a>"));
         }
-        Target::External(_) => out.push_str(&format!("<a href=\"{address}\" rel=\"noopener\">{text}</a>")),
+        Target::External(_) => {
+            let tab = if context.opens_new_tabs { " target=\"_blank\"" } else { "" };
+            out.push_str(&format!("<a{tab} href=\"{address}\" rel=\"noopener\">{text}</a>"));
+        }
         _ => out.push_str(&format!("<a href=\"{address}\">{text}</a>")),
     }
 }

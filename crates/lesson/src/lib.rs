@@ -14,6 +14,7 @@ mod anchors;
 mod attempt;
 mod block;
 mod component;
+pub mod data;
 pub mod drill;
 mod error;
 pub mod exam;

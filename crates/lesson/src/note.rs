@@ -4,6 +4,7 @@ use protocol::LabSetup;
 use serde::{Deserialize, Serialize};
 
 use crate::block::{Block, Reference, Run};
+use crate::data::PageData;
 use crate::error::ParseError;
 use crate::step::{self, Step};
 use crate::{MAX_FILE_BYTES, front, markdown};
@@ -50,6 +51,17 @@ pub struct FormerId {
 }
 
 impl Note {
+    /// The data of its page, without the islands.
+    pub fn data(&self) -> PageData {
+        PageData {
+            title: self.title.clone(),
+            focus: self.focus.clone(),
+            view: self.view.clone(),
+            setup: self.setup.clone(),
+            ..PageData::default()
+        }
+    }
+
     /// The run blocks of the page in order, including those in lists and callouts.
     pub fn runs(&self) -> Vec<&Run> {
         runs(&self.body)

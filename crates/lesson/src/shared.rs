@@ -36,5 +36,5 @@ pub fn world(name: &str, nodes: Nodes) -> LabSetup {
 /// The first mistake, with its line.
 pub fn figure(text: &str, line: u32) -> Result<String, ParseError> {
     let body = markdown::parse(&format!("```figure\n{text}\n```"), line)?;
-    Ok(html::blocks(&html::Context { base: "", glossary: &Glossary::default() }, &body.blocks))
+    Ok(html::blocks(&html::Context::new("", &Glossary::default()), &body.blocks))
 }

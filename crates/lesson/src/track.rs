@@ -3,6 +3,8 @@
 #[cfg(not(target_family = "wasm"))]
 pub mod pace;
 
+use serde::{Deserialize, Serialize};
+
 use crate::block::{Reference, Target};
 use crate::error::ParseError;
 use crate::index::{Index, IndexEntry};
@@ -54,7 +56,7 @@ impl Page {
 }
 
 /// What the site needs to know about a track on other pages.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Outline {
     pub slug: String,
     pub title: String,
@@ -62,7 +64,7 @@ pub struct Outline {
 }
 
 /// A step of an [`Outline`].
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Step {
     /// Its name in the learner's progress. For notes and labs, that is the path, so they count for all tracks.
     pub id: String,

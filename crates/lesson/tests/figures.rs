@@ -14,7 +14,7 @@ fn parse(figure: &str) -> Result<Note, ParseError> {
 fn render(figure: &str) -> String {
     let note = parse(figure).unwrap();
     assert_eq!(note.warnings, []);
-    html::blocks(&Context { base: "/", glossary: &Glossary::default() }, &note.body)
+    html::blocks(&Context::new("/", &Glossary::default()), &note.body)
 }
 
 const TWO: &str = "box a 0,0 10x4 pod: A\nbox b 24,0 10x4: B\n";
@@ -94,7 +94,7 @@ fn what_cannot_be_read_is_a_warning() {
 #[test]
 fn the_notes_have_figures_that_can_be_read() {
     let content = folder::read(Path::new("../../content")).unwrap_or_else(|problems| panic!("{problems:#?}"));
-    let context = Context { base: "/", glossary: &content.glossary };
+    let context = Context::new("/", &content.glossary);
     let (mut sheet, mut without) = (String::new(), Vec::new());
     for (_, note) in &content.notes {
         let figures: Vec<Block> = note.body.iter().filter(|block| matches!(block, Block::Figure(_))).cloned().collect();

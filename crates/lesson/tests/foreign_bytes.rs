@@ -56,7 +56,7 @@ impl Random {
 /// Passes a text to every parser, and accepted values to every formatter.
 fn read(text: &str) {
     let glossary = parse_glossary(text).unwrap_or_default();
-    let context = html::Context { base: "/", glossary: &glossary };
+    let context = html::Context::new("/", &glossary);
     for file in [text.to_string(), format!("{HEADER}{text}")] {
         if let Ok(note) = parse_note("notes/01-t.md", &file) {
             let written = html::blocks(&context, &note.body);

@@ -13,7 +13,7 @@ fn body(markdown: &str) -> Vec<Block> {
 /// Checks the static HTML of a body.
 fn check_html(markdown: &str, expected: &str) {
     let glossary = parse_glossary("Raft: How members agree on \"one\" log.\n").unwrap();
-    let context = html::Context { base: "/", glossary: &glossary };
+    let context = html::Context::new("/", &glossary);
     assert_eq!(html::blocks(&context, &body(markdown)).trim_end(), expected, "{markdown}");
 }
 

@@ -37,7 +37,7 @@ fn pages_written_for_the_first_release_are_read_whole() {
 fn every_anchor_of_a_release_is_on_its_page_once() {
     let content = folder::read(&Path::new(env!("CARGO_MANIFEST_DIR")).join("../../content"));
     let content = content.unwrap_or_else(|problems| panic!("{problems:#?}"));
-    let context = html::Context { base: "/", glossary: &content.glossary };
+    let context = html::Context::new("/", &content.glossary);
     let page = |slug: &str| {
         let (_, note) = content.notes.iter().find(|(_, note)| note.slug == slug).expect("the note exists");
         html::body(&context, note)

@@ -101,7 +101,7 @@ fn remedy<'a>(store: &dyn Records, syllabus: &'a Syllabus, history: &History) ->
 /// What the learner has read and solved.
 pub struct History {
     pub learning: learning::Record,
-    solved_labs: Vec<String>,
+    pub(crate) solved_labs: Vec<String>,
 }
 
 impl History {
@@ -120,9 +120,13 @@ impl History {
         }
     }
 
+    /// The track that the learner follows.
+    pub fn followed<'a>(&self, tracks: &'a [Outline]) -> Option<TrackProgress<'a>> {
+        tracks.iter().find(|track| track.slug == self.learning.track).map(|track| TrackProgress::new(track, self))
+    }
+
     fn continuation<'a>(&self, tracks: &'a [Outline]) -> Option<Suggestion<'a>> {
-        if let Some(track) = tracks.iter().find(|track| track.slug == self.learning.track) {
-            let progress = TrackProgress::new(track, self);
+        if let Some(progress) = self.followed(tracks) {
             let step = progress.current(self);
             return Some(Suggestion::Track(progress, step));
         }

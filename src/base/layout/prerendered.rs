@@ -2,6 +2,7 @@
 
 use crate::base::dom;
 use leptos::prelude::*;
+use lesson::data::PageData;
 use web_sys::Element;
 
 /// A page that the build wrote into the document (`xtask/src/prerender.rs`); a handle that can be copied.
@@ -51,6 +52,11 @@ impl Prerendered {
     /// The HTML of a page, if it is the prerendered one.
     pub fn html(self, name: &str) -> Option<String> {
         self.0.with_value(|page| page.as_ref().filter(|page| page.name == name).map(|page| page.html.clone()))
+    }
+
+    /// The data of the prerendered page, if there is one.
+    pub fn data(self) -> Option<PageData> {
+        self.0.with_value(|page| page.as_ref().map(|page| PageData::of(&page.html)))
     }
 
     /// How far the reader had scrolled in a page before the script took over. Returns 0 from the second call on.

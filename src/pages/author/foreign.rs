@@ -7,7 +7,7 @@ use crate::link::{
     store::{Entry, Origin},
     world_link::AuthorFacet,
 };
-use crate::pages::notes::{Body, CONTROLS, PageWithControls};
+use crate::pages::notes::{CONTROLS, Page};
 use base64::{Engine, engine::general_purpose::STANDARD};
 use leptos::prelude::*;
 use lesson::html::{Context, blocks, escape, hints, solution};
@@ -86,12 +86,12 @@ fn ForeignLab() -> impl IntoView {
         Ok(Foreign::Steps(scenario)) => Some(view! { <Steps scenario /> }.into_any()),
         Ok(Foreign::Task(lab)) => {
             let base = router.asset("");
-            let html = page(&Context { base: &base, glossary: &glossary.get()? }, &lab).ok()?;
-            Some(view! { <PageWithControls html /> }.into_any())
+            let html = page(&Context::new(&base, &glossary.get()?), &lab).ok()?;
+            Some(view! { <Page html /> }.into_any())
         }
         Ok(Foreign::Note(note)) => {
-            let html = note_page(&Context { base: &router.asset(""), glossary: &glossary.get()? }, &note);
-            Some(view! { <Body html class="note" /> }.into_any())
+            let html = note_page(&Context::new(&router.asset(""), &glossary.get()?), &note);
+            Some(view! { <Page html /> }.into_any())
         }
         Err(reason) => Some(
             view! {
@@ -158,8 +158,9 @@ fn complain(reason: &str) {
     }
 }
 
-/// Renders a lab for [`PageWithControls`], without the parts that place it among the site's own labs.
+/// Renders a lab for [`Page`], without the parts that place it among the site's own labs.
 fn page(context: &Context<'_>, lab: &Lab) -> Result<String, String> {
+    let context = page_context(context);
     let minutes = (lab.minutes > 0).then(|| format!("{} minutes", lab.minutes));
     let facts: Vec<String> = minutes.into_iter().chain((!lab.level.is_empty()).then(|| lab.level.clone())).collect();
     let html = format!(
@@ -171,29 +172,31 @@ fn page(context: &Context<'_>, lab: &Lab) -> Result<String, String> {
         escape(&lab.title),
         escape(&lab.summary),
         escape(&facts.join(" · ")),
-        blocks(context, &lab.situation),
+        blocks(&context, &lab.situation),
         STANDARD.encode(lab.encoded_setup()?),
         escape(&lab.check),
-        blocks(context, &lab.goal),
-        hints(context, &lab.hints),
+        blocks(&context, &lab.goal),
+        hints(&context, &lab.hints),
         solution(&lab.solution),
-        blocks(context, &lab.explanation),
+        blocks(&context, &lab.explanation),
     );
-    Ok(with_links_to_new_tabs(&lab.with_marked_values(&html)))
+    Ok(context.finish(lab.with_marked_values(&html), lab.data()))
 }
 
 fn note_page(context: &Context<'_>, note: &Note) -> String {
-    with_links_to_new_tabs(&format!(
+    let context = page_context(context);
+    let html = format!(
         "<header><h1>{}</h1><p class=\"summary\">{}</p></header>{}",
         escape(&note.title),
         escape(&note.summary),
-        lesson::html::body(context, note)
-    ))
+        lesson::html::body(&context, note)
+    );
+    context.finish(html, note.data())
 }
 
-/// Another site would replace the cluster, which is not stored. Escaped text cannot contain this pattern.
-fn with_links_to_new_tabs(html: &str) -> String {
-    html.replace("<a href=\"https://", "<a target=\"_blank\" href=\"https://")
+/// Another site in this tab would replace the cluster, which is not stored.
+fn page_context<'a>(context: &Context<'a>) -> Context<'a> {
+    context.for_page().with_new_tabs()
 }
 
 #[cfg(test)]
@@ -204,7 +207,7 @@ mod tests {
     #[test]
     fn markup_in_any_part_of_a_lab_stays_text() {
         let text = EXAMPLE.replace("shop", "<img src=x>\"<!--controls-->").replace("term:pod", "https://a.example");
-        let html = page(&Context { base: "/", glossary: &Glossary::default() }, &source::read(&text).unwrap()).unwrap();
+        let html = page(&Context::new("/", &Glossary::default()), &source::read(&text).unwrap()).unwrap();
         assert!(!html.contains("<img") && html.contains("&lt;img src=x&gt;&quot;"), "{html}");
         assert_eq!(html.matches(CONTROLS).count(), 1);
         assert!(html.contains("<a target=\"_blank\" href=\"https://a.example\" rel=\"noopener\">"), "{html}");

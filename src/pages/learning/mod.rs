@@ -1,109 +1,85 @@
 //! The learner's path: Today, tracks, the next step, quizzes with their review, and the steps of notes.
 //!
-//! All of it is a part of its own, which works on the elements of a page. Without it, the page stays as the build has
-//! written it, and answers are folded away.
+//! All but [`Learning`] is the part `learning`. Without it, the page stays as the build has written it, and answers are
+//! folded away.
 
+mod choices;
+mod links;
+mod next_step;
 mod quiz;
 mod reading;
 mod review;
-mod steps;
 mod today;
 mod tracks;
 
+pub use next_step::NextStep;
+
 use crate::base::{
-    dom,
-    layout::Layout,
-    lazy,
-    paint::{Create, el},
+    island::{Mount, Text},
+    lazy::{Lazy, LazyView},
     route::Route,
     router::Router,
 };
-use crate::link::{progress::Progress, store, world_link::ReadingFacet};
+use crate::link::{note::Run, store};
 use leptos::prelude::*;
+use lesson::data::Island;
+use next_step::Footer;
 use page::today::is_returning;
-use wasm_bindgen_futures::spawn_local;
-use wasm_split_helpers::{SplitLoaderError, wasm_split};
-use web_sys::Element;
+use quiz::QuizIslands;
+use reading::Reading;
+use today::{ResumeCard, TodayPlan};
+use tracks::{TrackCards, TrackSteps};
+use wasm_split_helpers::wasm_split;
 
-/// What is added to, and for whom.
-struct Page {
-    body: Element,
-    route: Route,
-    router: Router,
-    progress: Progress,
-    world: ReadingFacet,
-    layout: Layout,
-}
-
-/// Adds the learner's path to a page, or to a piece of it.
-pub fn add_to(body: &Element) {
-    let (Some(router), Some(progress)) = (use_context::<Router>(), use_context::<Progress>()) else { return };
-    let route = router.route.get_untracked();
-    let is_needed = match route {
+/// Adds the learner's path to a text that has places for it.
+#[component]
+pub fn Learning(text: Text, runs: Vec<Run>) -> impl IntoView {
+    let router: Router = expect_context();
+    let needs_part = |island: &Island| match island {
         // A first visit does not need the part.
-        Route::Front | Route::Notes => is_returning(store::get()) && dom::query(body, ".resume-place").is_some(),
-        // The tour is also shown behind the cluster and the console.
-        Route::Tour | Route::Cluster | Route::Console => false,
-        _ => dom::query(body, ".note-footer, .note-step, .quiz, .predict, .learning, .step-place").is_some(),
+        Island::Resume { .. } => is_returning(store::get()),
+        // The blocks of the tour do without verdicts.
+        Island::Run(block) => block.prediction.is_some(),
+        Island::Step(_) | Island::Quiz(_) | Island::Footer => true,
+        Island::Today | Island::TrackCard(_) | Island::Track(_) => true,
+        _ => false,
     };
-    if is_needed {
-        let page = Page {
-            body: body.clone(),
-            route,
-            router,
-            progress,
-            world: ReadingFacet::from_context(),
-            layout: expect_context(),
-        };
-        lazy::enable_styles();
-        // The next page tries again if the part cannot be fetched.
-        spawn_local(async move { _ = build(page).await });
-    }
+    let is_tour = matches!(router.route.get_untracked(), Route::Tour | Route::Cluster | Route::Console);
+    let is_needed = !is_tour && !text.islands(|island| needs_part(island).then_some(())).is_empty();
+
+    is_needed.then(|| view! { <Lazy view=move || lazy_learning(text, runs.clone()) fallback=|| () /> })
 }
 
 #[wasm_split(learning, fallible)]
-fn build(page: Page) -> Result<(), SplitLoaderError> {
-    let note = if let Route::Note(slug) = &page.route { Some(slug.as_str()) } else { None };
-    for section in dom::all(&page.body, ".quiz") {
-        quiz::build(&section, note.filter(|_| !page.router.embedded));
-    }
-    if page.body.is_connected() {
-        reading::build(&page);
-    }
-    if !page.router.embedded && page.body.is_connected() {
-        spawn_local(async move {
-            today::build_card(&page).await;
-            match &page.route {
-                Route::Learn | Route::Tracks => tracks::build_list(&page).await,
-                Route::Track(slug) => tracks::build_track(&page, slug).await,
-                Route::Today => today::build_page(&page).await,
-                Route::Note(_) | Route::Lab(_) => steps::build(&page).await,
-                _ => None,
-            };
-        });
-    }
-    Ok(())
+fn lazy_learning(text: Text, runs: Vec<Run>) -> LazyView {
+    Ok(ViewFn::from(move || {
+        let router: Router = expect_context();
+        view! {
+            <QuizIslands text />
+            <Reading text runs=runs.clone() />
+            {(!router.embedded).then(|| view! { <Progress text /> })}
+        }
+    }))
 }
 
-/// Creates an element with a text in `parent`.
-fn add(parent: &Element, tag: &'static str, class: &str, text: &str) -> Option<Element> {
-    el(tag, class).text(text).add_to(parent)
-}
+/// The islands that show the stored progress, which an embedded page does not have.
+#[component]
+fn Progress(text: Text) -> impl IntoView {
+    let resume = text.islands(|island| match island {
+        Island::Resume { offers_tour } if is_returning(store::get()) => Some(*offers_tour),
+        _ => None,
+    });
+    let today = text.islands(|island| matches!(island, Island::Today).then_some(()));
+    let cards = text.islands(|island| if let Island::TrackCard(slug) = island { Some(slug.clone()) } else { None });
+    let track = text.islands(|island| if let Island::Track(track) = island { Some(track.clone()) } else { None });
+    let footer = text.islands(|island| matches!(island, Island::Footer).then(|| text.data().title.clone()));
 
-impl Page {
-    /// Creates a link to an address below the site's base.
-    fn link(&self, parent: &Element, class: &str, path: &str, text: &str) -> Option<Element> {
-        let link = add(parent, "a", class, text)?;
-        dom::set(&link, "href", &self.router.asset(path));
-        Some(link)
-    }
-
-    /// Creates a large link with a small line above its title.
-    fn signpost(&self, parent: &Element, path: &str, above: &str, title: &str) -> Option<Element> {
-        let link = self.link(parent, "signpost", path, "")?;
-        add(&link, "span", "direction", above)?;
-        add(&link, "span", "", title)?;
-        Some(link)
+    view! {
+        {resume.into_iter().next().map(|(place, offers_tour)| view! { <ResumeCard place offers_tour /> })}
+        {today.into_iter().next().map(|(at, ())| view! { <Mount at replace=true><TodayPlan /></Mount> })}
+        {(!cards.is_empty()).then(|| view! { <TrackCards cards /> })}
+        {track.into_iter().next().map(|(place, track)| view! { <TrackSteps place track /> })}
+        {footer.into_iter().next().map(|(place, title)| view! { <Footer place title /> })}
     }
 }
 

@@ -1,143 +1,77 @@
-//! A quiz: select an answer, check it, and read the explanation. The static page contains the question, the choices and
-//! a collapsed answer, which are converted to a form.
+//! A quiz: select an answer, check it, and read the explanation. It draws [`page::quiz::Quizzes`].
 
-use super::add;
-use crate::base::dom::today;
+use super::choices::{Choices, Reasons};
 use crate::base::{
-    dom::{self, all},
-    paint::{Create, el},
+    dom,
+    island::{Mount, Text},
+    route::Route,
+    router::Router,
 };
-use crate::link::store;
-use crate::link::store::kinds::learning::Record;
-use std::cell::Cell;
-use wasm_bindgen::JsCast;
-use web_sys::{Element, Event, HtmlInputElement};
+use crate::link::store::{self, kinds::learning::Record};
+use leptos::prelude::*;
+use lesson::data::{Island, QuizData};
+use page::quiz::{Effect, Event, Quizzes, Repetition, Setting, Verdict};
 
-thread_local! {
-    /// The choices of a question share a name, which contains a number to distinguish it from others on the page.
-    static NEXT: Cell<u32> = const { Cell::new(0) };
+/// Replaces the quizzes of a text, whose answers are folded away, with forms.
+#[component]
+pub fn QuizIslands(text: Text) -> impl IntoView {
+    let router: Router = expect_context();
+    let setting = match router.route.get_untracked() {
+        Route::Note(slug) if !router.embedded => Setting::Note(slug),
+        _ => Setting::Unrecorded,
+    };
+
+    let islands = text.islands(|island| if let Island::Quiz(quiz) = island { Some(quiz.clone()) } else { None });
+    let quizzes = RwSignal::new(Quizzes::new(setting, islands.iter().map(|(_, quiz)| quiz.clone())));
+    let form = |(index, (at, quiz))| view! { <Mount at replace=true><Quiz quiz quizzes index /></Mount> };
+    islands.into_iter().enumerate().map(form).collect_view()
 }
 
-/// The inputs of a question.
-pub struct Choices(Vec<Choice>);
+/// The content of a `section.quiz`.
+#[component]
+pub fn Quiz(
+    quiz: QuizData,
+    quizzes: RwSignal<Quizzes>,
+    /// Its position among `quizzes`.
+    index: usize,
+) -> impl IntoView {
+    let QuizData { question, explanation, .. } = quiz;
+    let chosen = RwSignal::new(Vec::new());
+    let verdict = Memo::new(move |_| quizzes.read().verdict(index).clone());
+    let repetition = Memo::new(move |_| quizzes.read().repetition(index));
 
-struct Choice {
-    input: HtmlInputElement,
-    is_right: bool,
-    /// Why it is wrong, as HTML.
-    feedback: Option<String>,
-}
-
-impl Choices {
-    /// Replaces the content of `parent` with a question and its choices in random order. All texts are HTML from the
-    /// site's build.
-    pub fn ask(
-        parent: &Element,
-        question: &str,
-        mut choices: Vec<Element>,
-        is_right: &dyn Fn(&Element) -> bool,
-    ) -> Option<Self> {
-        for last in (1..choices.len()).rev() {
-            choices.swap(last, ((js_sys::Math::random() * (last + 1) as f64) as usize).min(last));
-        }
-        // Such a choice refers to those above it.
-        if let Some(at) = choices.iter().position(|item| item.inner_html().ends_with("one of these")) {
-            choices[at..].rotate_left(1);
-        }
-        parent.set_text_content(None);
-        let number = NEXT.replace(NEXT.get() + 1);
-        let several = choices.iter().filter(|item| is_right(item)).count() > 1;
-        // A fieldset, so that screen readers announce the question with its choices.
-        let set = el("fieldset", "").add_to(parent)?;
-        el("legend", "").add_to(&set)?.set_inner_html(question);
-        if several {
-            add(&set, "p", "quiz-hint", "More than one answer is correct.")?;
-        }
-        let mut inputs = Vec::new();
-        for item in choices {
-            let label = el("label", "").add_to(&set)?;
-            let input: HtmlInputElement = el("input", "").add_to(&label)?.dyn_into().ok()?;
-            input.set_type(if several { "checkbox" } else { "radio" });
-            input.set_name(&format!("quiz-{number}"));
-            el("span", "").add_to(&label)?.set_inner_html(&item.inner_html());
-            inputs.push(Choice { input, is_right: is_right(&item), feedback: item.get_attribute("data-feedback") });
-        }
-        Some(Self(inputs))
-    }
-
-    /// Whether exactly the right choices are selected; `None` if nothing is.
-    pub fn are_right(&self) -> Option<bool> {
-        let is_answered = self.0.iter().any(|choice| choice.input.checked());
-        is_answered.then(|| self.0.iter().all(|choice| choice.input.checked() == choice.is_right))
-    }
-
-    /// Adds to a verdict why the selected choices are wrong.
-    pub fn add_feedback(&self, verdict: &Element) {
-        let mistakes = self.0.iter().filter(|choice| choice.input.checked() && !choice.is_right);
-        for feedback in mistakes.filter_map(|choice| choice.feedback.as_ref()) {
-            el("span", "why").add_to(verdict).iter().for_each(|why| why.set_inner_html(feedback));
-        }
-    }
-}
-
-/// Identifies a static quiz within its note: see [`lesson::Quiz::id`].
-pub fn id(section: &Element) -> Option<u32> {
-    section.get_attribute("data-question")?.parse().ok()
-}
-
-/// Replaces the static elements with a form. The answers are recorded if the quiz belongs to a note.
-pub fn build(section: &Element, note: Option<&str>) -> Option<()> {
-    let html = |selector: &str| -> Vec<String> { all(section, selector).iter().map(Element::inner_html).collect() };
-    let (id, right, explanation) = (id(section)?, html("details li"), html("details p").join(" "));
-    let is_right = |item: &Element| right.contains(&item.inner_html());
-    let choices = Choices::ask(section, &html(":scope > p").join(" "), all(section, ":scope > ul > li"), &is_right)?;
-    let button = add(section, "button", "button", "Check the answer")?;
-    dom::set(&button, "type", "button");
-    let verdict = el("p", "verdict").with("role", "status").add_to(section)?;
-    let (section, note, mut is_first) = (section.clone(), note.map(str::to_owned), true);
-    dom::listen(&button, "click", move |_: Event| {
-        let are_right = choices.are_right();
-        let (class, text) = match are_right {
-            None => ("verdict", "Choose an answer first."),
-            Some(true) => ("verdict right", "Right."),
-            Some(false) => ("verdict wrong", "Not quite. Think again and check once more."),
-        };
-        verdict.set_class_name(class);
-        verdict.set_text_content(Some(text));
-        choices.add_feedback(&verdict);
-        let Some(is_right) = are_right else { return };
-        if is_right && let Some(why) = el("span", "why").add_to(&verdict) {
-            why.set_inner_html(&explanation);
-        }
-        if let Some(note) = &note {
-            // A second try may be a guess among the remaining choices.
-            if std::mem::take(&mut is_first) {
-                schedule(&section, note, id, is_right);
+    let check = move |_| {
+        let send = |event| quizzes.write().handle(event, &Record::read(store::get()), dom::today());
+        for Effect::Store(record) in send(Event::Check { quiz: index, chosen: chosen.get_untracked() }) {
+            if !Record::change(store::get(), |stored| *stored = record) {
+                send(Event::StoreFailed { quiz: index });
             }
-            finish_note(&section, note);
         }
-    });
-    Some(())
+    };
+    let judgment = move || {
+        let (sentence, reasons) = match verdict.get() {
+            Verdict::Unchecked => return None,
+            Verdict::NothingChosen => ("Choose an answer first.", Vec::new()),
+            Verdict::Right => ("Right.", vec![explanation.clone()]),
+            Verdict::Wrong(feedback) => ("Not quite. Think again and check once more.", feedback),
+        };
+        Some(view! { {sentence}<Reasons reasons /> })
+    };
+    let is_right = move || verdict.get() == Verdict::Right;
+    let is_wrong = move || matches!(verdict.get(), Verdict::Wrong(_));
+
+    view! {
+        <Choices question chosen />
+        <button type="button" class="button" on:click=check>"Check the answer"</button>
+        <p class="verdict" class:right=is_right class:wrong=is_wrong role="status">{judgment}</p>
+        {move || repetition.get().map(|when| view! { <p class="quiz-hint comes-back">{describe(when)}</p> })}
+    }
 }
 
-/// Records an answer, and says when the question comes back.
-fn schedule(section: &Element, note: &str, id: u32, is_right: bool) {
-    let mut days = None;
-    let is_stored = Record::change(store::get(), |record| days = record.answer(note, id, is_right, today()));
-    let Some(days) = days else { return };
-    if !is_stored {
-        add(section, "p", "quiz-hint comes-back", page::words::NOT_STORED);
-        return;
+fn describe(repetition: Repetition) -> String {
+    match repetition {
+        Repetition::InDays(1) => "This question comes back in your review tomorrow.".to_owned(),
+        Repetition::InDays(days) => format!("This question comes back in your review in {days} days."),
+        Repetition::NotStored => page::words::NOT_STORED.to_owned(),
     }
-    let when = if days == 1 { "tomorrow".to_owned() } else { format!("in {days} days") };
-    add(section, "p", "quiz-hint comes-back", &format!("This question comes back in your review {when}."));
-}
-
-/// A note is finished when all its quizzes are answered correctly.
-fn finish_note(section: &Element, note: &str) -> Option<()> {
-    let page = section.closest(".note").ok()?.filter(|page| dom::query(page, ".note-footer").is_some())?;
-    if all(&page, ".quiz .verdict.right").len() == all(&page, ".quiz").len() {
-        Record::change(store::get(), |record| record.finish(&format!("notes/{note}")));
-    }
-    Some(())
 }

@@ -1,49 +1,86 @@
 //! Asks the quiz questions that are due again. They are taken from the pages of their notes.
 
-use super::{Page, add, quiz};
-use crate::base::dom::today;
-use crate::base::{
-    dom, fetch,
-    paint::{Create, el},
+use super::{links::Link, quiz::Quiz};
+use crate::base::{dom, fetch, router::Router};
+use crate::link::store::{
+    self,
+    kinds::learning::{Card, Record},
 };
-use crate::link::store;
-use crate::link::store::kinds::learning::Record;
-use web_sys::Element;
+use leptos::{either::EitherOf3, prelude::*};
+use lesson::data::{PageData, QuizData};
+use page::quiz::{Quizzes, Setting, review};
 
-/// The most questions at a time, so that a long break does not end in a wall of them.
-const QUESTIONS_MAX: usize = 10;
+/// What has become of a question that is due.
+#[derive(Clone)]
+enum Due {
+    Found { note: String, title: String, quiz: QuizData },
+    Gone,
+    Failed(String),
+}
 
-/// Adds the questions to `place`.
-pub(super) async fn ask(page: &Page, place: &Element) -> Option<()> {
-    let record = Record::read(store::get());
-    for card in record.due(today()).take(QUESTIONS_MAX) {
-        let note = el("div", "").build()?;
-        match fetch::text(&page.router.asset(&format!("content/pages/{}.html", card.note))).await {
-            Ok(html) => note.set_inner_html(&html),
-            Err(reason) if reason.contains("404") => {}
+#[component]
+pub fn Review() -> impl IntoView {
+    let router: Router = expect_context();
+    let (cards, has_more) = review(&Record::read(store::get()), dom::today());
+    let questions = LocalResource::new(move || fetch_questions(router, cards.clone()));
+
+    view! {
+        <div class="prose">
+            <Suspense>
+                {move || questions.get().map(|all| all.into_iter().map(|due| view! { <DueQuestion due /> }).collect_view())}
+                {has_more.then(|| view! { <p>"When you have answered these, open this page again for more."</p> })}
+            </Suspense>
+        </div>
+    }
+}
+
+#[component]
+fn DueQuestion(due: Due) -> impl IntoView {
+    match due {
+        Due::Found { note, title, quiz } => {
+            let path = format!("notes/{note}");
+            let quizzes = RwSignal::new(Quizzes::new(Setting::Review(note), [quiz.clone()]));
+            EitherOf3::A(view! {
+                <section class="quiz"><Quiz quiz quizzes index=0 /></section>
+                <p class="quiz-source">"From the note " <Link path text=title /></p>
+            })
+        }
+        Due::Gone => EitherOf3::B(view! {
+            <p class="quiz-source">"One of your questions is no longer in the notes, so it has left your review."</p>
+        }),
+        Due::Failed(reason) => {
+            EitherOf3::C(view! { <p class="verdict wrong">{format!("A question could not be loaded: {reason}.")}</p> })
+        }
+    }
+}
+
+/// Stops at the first failure, and removes the cards whose questions are gone from the record.
+async fn fetch_questions(router: Router, cards: Vec<Card>) -> Vec<Due> {
+    let mut questions = Vec::new();
+    for card in cards {
+        let note = match fetch_note(router, &card.note).await {
+            Ok(note) => note,
             Err(reason) => {
-                add(place, "p", "verdict wrong", &format!("A question could not be loaded: {reason}."))?;
+                questions.push(Due::Failed(reason));
                 break;
             }
-        }
-        let Some(section) = dom::all(&note, ".quiz").into_iter().find(|it| quiz::id(it) == Some(card.question)) else {
-            add(
-                place,
-                "p",
-                "quiz-source",
-                "One of your questions is no longer in the notes, so it has left your review.",
-            )?;
-            Record::change(store::get(), |record| record.cards.retain(|other| other != card));
-            continue;
         };
-        place.append_child(&section).ok()?;
-        quiz::build(&section, Some(&card.note))?;
-        let source = add(place, "p", "quiz-source", "From the note ")?;
-        page.link(&source, "", &format!("notes/{}", card.note), &dom::query(&note, "h1")?.text_content()?)?;
+
+        if let Some(quiz) = note.quizzes().find(|quiz| quiz.id == card.question) {
+            questions.push(Due::Found { note: card.note, title: note.title.clone(), quiz: quiz.clone() });
+        } else {
+            Record::change(store::get(), |record| record.cards.retain(|other| *other != card));
+            questions.push(Due::Gone);
+        }
     }
-    let record = Record::read(store::get());
-    if record.due(today()).count() > QUESTIONS_MAX {
-        add(place, "p", "", "When you have answered these, open this page again for more.")?;
+    questions
+}
+
+/// The data of a note; empty if the site no longer has it.
+async fn fetch_note(router: Router, slug: &str) -> Result<PageData, String> {
+    match fetch::text(&router.asset(&format!("content/pages/{slug}.html"))).await {
+        Ok(html) => PageData::read(&html),
+        Err(reason) if reason.contains("404") => Ok(PageData::default()),
+        Err(reason) => Err(reason),
     }
-    Some(())
 }

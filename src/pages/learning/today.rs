@@ -1,77 +1,135 @@
 //! Draws [`Today`]: as the page `/today`, and as a card on the front page and the indexes.
 
-use super::{Page, add, count, review, steps};
+use super::links::{Link, Signpost};
+use super::{count, review::Review, tracks::fetch_outlines};
 use crate::base::{
     dom, fetch,
-    paint::{Create, el},
+    island::{Mount, Place},
     route::Route,
+    router::Router,
 };
 use crate::link::store;
-use lesson::{drill::TOOLS, syllabus::Syllabus, track::Outline};
+use leptos::{either::Either, prelude::*};
+use lesson::{drill::TOOLS, syllabus::Syllabus};
 use page::drills::ToolProgress;
-use page::today::{Suggestion, Today, is_returning};
-use web_sys::Element;
+use page::today::{Suggestion, Today};
+use page::track::Following;
 
-/// What the plan needs to know about the content; `None` if it cannot be fetched.
-async fn load(page: &Page) -> Option<(Syllabus, Vec<Outline>)> {
-    let text = fetch::text(&page.router.asset("content/today.txt")).await.ok()?;
-    Some((Syllabus::from_text(&text)?, steps::outlines(page).await?))
+/// [`Today`] in words.
+#[derive(Clone)]
+struct Plan {
+    due: String,
+    rounds: Vec<Item>,
+    /// The number of quiz questions that are due.
+    questions: usize,
+    next: Vec<Item>,
+}
+
+/// A link with its reason.
+#[derive(Clone)]
+struct Item {
+    path: String,
+    reason: String,
+    title: String,
+    following: Following,
+}
+
+impl Item {
+    fn new(path: &str, reason: &str, title: &str) -> Self {
+        Self {
+            path: path.to_owned(),
+            reason: reason.to_owned(),
+            title: title.to_owned(),
+            following: Following::default(),
+        }
+    }
+}
+
+/// `None` if the files about the content cannot be fetched.
+async fn fetch_plan(router: Router) -> Option<Plan> {
+    let syllabus = Syllabus::from_text(&fetch::text(&router.asset("content/today.txt")).await.ok()?)?;
+    let tracks = fetch_outlines(router).await?;
+    let today = Today::new(store::get(), &syllabus, &tracks, dom::today());
+
+    Some(Plan {
+        due: describe_due(&today),
+        rounds: today.rounds.iter().map(round_item).collect(),
+        questions: today.questions,
+        next: today.next.iter().map(suggestion_item).collect(),
+    })
 }
 
 /// The card for a returning visitor. Without its files, the page stays as it is for a newcomer.
-pub(super) async fn build_card(page: &Page) -> Option<()> {
-    let place = dom::query(&page.body, ".resume-place").filter(|_| is_returning(store::get()))?;
-    let (syllabus, tracks) = load(page).await?;
-    let today = Today::new(store::get(), &syllabus, &tracks, dom::today());
+#[component]
+pub fn ResumeCard(place: Place, offers_tour: bool) -> impl IntoView {
+    let router: Router = expect_context();
+    let plan = LocalResource::new(move || fetch_plan(router));
 
-    let offers_tour = dom::query(&place, "a[href$=tour]").is_some();
-    place.set_text_content(None);
-    // The first screen of the front page ends with its heading, so Today goes before that.
-    if page.route == Route::Front {
-        place.parent_element()?.insert_adjacent_element("afterbegin", &place).ok()?;
+    move || {
+        let Plan { due, rounds, questions, next } = plan.get()??;
+        let review = (questions > 0).then(|| {
+            let title = format!("Review {}", count(questions, "question"));
+            Item::new("today", "From the quizzes that you got wrong", &title)
+        });
+        let items = rounds.into_iter().chain(review).chain(next).collect();
+
+        // The first screen of the front page ends with its heading, so Today goes before that.
+        if let Some(parent) = place.element().parent_element().filter(|_| router.route.get_untracked() == Route::Front)
+        {
+            let _ = parent.insert_adjacent_element("afterbegin", &place.element());
+        }
+        Some(view! {
+            <Mount at=place replace=true>
+                <section class="resume" aria-label="Where you were">
+                    <h2><Link path="today" text="Today" /><span>" " {due}</span></h2>
+                    <Items items />
+                    {offers_tour.then(|| view! { <p><Link path="tour" text="Take the tour" /></p> })}
+                </section>
+            </Mount>
+        })
     }
-
-    let card = el("section", "resume").with("aria-label", "Where you were").add_to(&place)?;
-    let heading = el("h2", "").add_to(&card)?;
-    page.link(&heading, "", "today", "Today")?;
-    add(&heading, "span", "", &format!(" {}", describe_due(&today)))?;
-
-    let list = el("ul", "today-list").add_to(&card)?;
-    today.rounds.iter().try_for_each(|tool| add_round(page, &list, tool))?;
-    if today.questions > 0 {
-        let title = format!("Review {}", count(today.questions, "question"));
-        add_item(page, &list, "today", "From the quizzes that you got wrong", &title)?;
-    }
-    today.next.iter().try_for_each(|suggestion| add_suggestion(page, &list, suggestion))?;
-
-    if offers_tour {
-        page.link(&el("p", "").add_to(&card)?, "", "tour", "Take the tour")?;
-    }
-    Some(())
 }
 
-pub(super) async fn build_page(page: &Page) -> Option<()> {
-    let place = dom::query(&page.body, ".learning")?;
-    let content = load(page).await;
-    place.set_text_content(None);
-    let Some((syllabus, tracks)) = content else {
-        let alert = el("p", "late").with("role", "alert");
-        return alert.text("Your plan could not be loaded. Reload the page to try again.").add_to(&place).map(drop);
-    };
-    let today = Today::new(store::get(), &syllabus, &tracks, dom::today());
+/// The content of the page `/today`.
+#[component]
+pub fn TodayPlan() -> impl IntoView {
+    let router: Router = expect_context();
+    let plan = LocalResource::new(move || fetch_plan(router));
 
-    add(&place, "h2", "index-title", "Practice")?;
-    add(&place, "p", "today-due", &describe_due(&today))?;
-    let rounds = el("ul", "today-list").add_to(&place)?;
-    today.rounds.iter().try_for_each(|tool| add_round(page, &rounds, tool))?;
-    if today.rounds.is_empty() {
-        add_item(page, &rounds, "drills", "One task, one command", &format!("Practice {}", TOOLS.join(" or ")))?;
+    view! {
+        <Suspense fallback=|| view! { <p class="late" role="status">"Loading your plan…"</p> }>
+            {move || plan.get().map(|plan| match plan {
+                Some(plan) => Either::Left(view! { <Sections plan /> }),
+                None => Either::Right(view! {
+                    <p class="late" role="alert">"Your plan could not be loaded. Reload the page to try again."</p>
+                }),
+            })}
+        </Suspense>
     }
-    review::ask(page, &el("div", "prose").add_to(&place)?).await;
+}
 
-    add(&place, "h2", "index-title", "Your next step")?;
-    let list = el("ul", "today-list").add_to(&place)?;
-    today.next.iter().try_for_each(|suggestion| add_suggestion(page, &list, suggestion))
+#[component]
+fn Sections(plan: Plan) -> impl IntoView {
+    let Plan { due, mut rounds, next, .. } = plan;
+    if rounds.is_empty() {
+        rounds.push(Item::new("drills", "One task, one command", &format!("Practice {}", TOOLS.join(" or "))));
+    }
+
+    view! {
+        <h2 class="index-title">"Practice"</h2>
+        <p class="today-due">{due}</p>
+        <Items items=rounds />
+        <Review />
+        <h2 class="index-title">"Your next step"</h2>
+        <Items items=next />
+    }
+}
+
+#[component]
+fn Items(items: Vec<Item>) -> impl IntoView {
+    let item =
+        |Item { path, reason, title, following }| view! { <li><Signpost path above=reason title following /></li> };
+    view! { <ul class="today-list">{items.into_iter().map(item).collect_view()}</ul> }
 }
 
 fn describe_due(today: &Today<'_>) -> String {
@@ -88,21 +146,16 @@ fn describe_due(today: &Today<'_>) -> String {
     }
 }
 
-/// Adds a link with its reason to a list.
-fn add_item(page: &Page, list: &Element, path: &str, reason: &str, title: &str) -> Option<Element> {
-    page.signpost(&el("li", "").add_to(list)?, path, reason, title)
-}
-
-fn add_round(page: &Page, list: &Element, progress: &ToolProgress) -> Option<()> {
+fn round_item(progress: &ToolProgress) -> Item {
     let tool = progress.tool;
     let title = match progress.due {
         0 => format!("Learn the next {tool} commands"),
         due => format!("Review {}", count(due, &format!("{tool} drill"))),
     };
-    add_item(page, list, &format!("drills#{tool}"), &progress.summary(), &title).map(drop)
+    Item::new(&format!("drills#{tool}"), &progress.summary(), &title)
 }
 
-fn add_suggestion(page: &Page, list: &Element, suggestion: &Suggestion<'_>) -> Option<()> {
+fn suggestion_item(suggestion: &Suggestion<'_>) -> Item {
     let (path, reason, title): (&str, String, &str) = match suggestion {
         Suggestion::MissedTask(lab) => {
             (&lab.path, format!("You lost points on “{}” in your last exam", lab.subject), &lab.title)
@@ -124,9 +177,9 @@ fn add_suggestion(page: &Page, list: &Element, suggestion: &Suggestion<'_>) -> O
         Suggestion::ChooseTrack => ("tracks", "Notes and labs in small steps".to_owned(), "Choose a track"),
     };
 
-    let link = add_item(page, list, path, &reason, title)?;
-    if let Suggestion::Track(progress, Some(step)) = suggestion {
-        steps::follow(progress, &link, step);
-    }
-    Some(())
+    let following = match suggestion {
+        Suggestion::Track(progress, Some(step)) => Following::step(progress.track, step),
+        _ => Following::default(),
+    };
+    Item { following, ..Item::new(path, &reason, title) }
 }

@@ -1,68 +1,108 @@
 //! The learner's progress on the list of tracks and on the page of a track (`xtask/src/pages/tracks.rs`).
 
-use super::{
-    Page, add,
-    steps::{draw_progress, follow, outlines},
+use super::links::{Signpost, record};
+use crate::base::{
+    dom, fetch,
+    island::{Mount, Place},
+    router::Router,
 };
-use crate::base::dom::{self, all};
 use crate::link::store;
-use crate::link::store::kinds::learning::Record;
+use leptos::{either::Either, ev, prelude::*};
+use leptos_use::use_event_listener;
+use lesson::track::{Outline, read_outlines};
 use page::today::{History, TrackProgress};
-use wasm_bindgen::JsCast;
-use web_sys::{Element, Event};
+use page::track::Following;
 
-pub(super) async fn build_list(page: &Page) -> Option<()> {
-    let tracks = outlines(page).await?;
-    let history = History::read(store::get());
-    for track in &tracks {
-        let item = dom::query(&page.body, &format!("[data-track='{}']", track.slug))?;
-        if track.slug == history.learning.track {
-            let mark = add(&item, "span", "lab-state your-track", "Your track")?;
-            dom::query(&item, "a")?.insert_adjacent_element("afterend", &mark).ok()?;
-        }
-        let way = TrackProgress::new(track, &history);
-        if way.finished() > 0 {
-            draw_progress(&way, &item)?;
-        }
-    }
-    Some(())
+/// The outlines of all tracks; `None` if they cannot be fetched.
+pub async fn fetch_outlines(router: Router) -> Option<Vec<Outline>> {
+    fetch::text(&router.asset("content/pages/tracks.txt")).await.ok().map(|text| read_outlines(&text))
 }
 
-pub(super) async fn build_track(page: &Page, slug: &str) -> Option<()> {
-    // The first link may be followed before the outlines have arrived.
-    let (track, steps) = (slug.to_owned(), dom::query(&page.body, ".learning")?);
-    dom::listen(&steps, "click", move |event: Event| {
-        let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
-        if target
-            .is_some_and(|target| matches!(target.closest("[data-step] a, .track-state.neighbours a"), Ok(Some(_))))
-        {
-            Record::change(store::get(), |record| record.track.clone_from(&track));
-        }
-    });
-    let tracks = outlines(page).await?;
+#[component]
+pub fn TrackCards(
+    /// Each with the slug of its track.
+    cards: Vec<(Place, String)>,
+) -> impl IntoView {
+    let router: Router = expect_context();
+    let tracks = LocalResource::new(move || fetch_outlines(router));
+
+    move || {
+        let tracks = tracks.get()??;
+        let history = History::read(store::get());
+        let card = |(place, slug): &(Place, String)| {
+            let progress = TrackProgress::new(tracks.iter().find(|track| track.slug == *slug)?, &history);
+            let (finished, count) = (progress.finished(), progress.done.len());
+            let is_followed = *slug == history.learning.track;
+            Some(view! { <TrackCard place=*place is_followed finished count /> })
+        };
+        Some(cards.iter().filter_map(card).collect_view())
+    }
+}
+
+#[component]
+fn TrackCard(place: Place, is_followed: bool, finished: usize, count: usize) -> impl IntoView {
+    let mark = |at| view! { <Mount at after=true><span class="lab-state your-track">"Your track"</span></Mount> };
+    view! {
+        {place.find("a").filter(|_| is_followed).map(mark)}
+        {(finished > 0).then(|| view! { <Mount at=place><ProgressBar finished count /></Mount> })}
+    }
+}
+
+/// Marks the steps on the page of a track, and says where to go on.
+#[component]
+pub fn TrackSteps(place: Place, track: Outline) -> impl IntoView {
     let history = History::read(store::get());
-    let way = TrackProgress::new(tracks.iter().find(|track| track.slug == slug)?, &history);
-    let current = way.current(&history);
-    for ((item, step), is_done) in all(&page.body, "[data-step]").iter().zip(&way.track.steps).zip(&way.done) {
-        let link = dom::query(item, "a")?;
-        follow(&way, &link, step);
-        if *is_done {
-            item.set_class_name("done");
-            add(item, "span", "visually-hidden", "Done")?;
-        } else if current == Some(step) {
-            dom::set(item, "aria-current", "step");
-        }
-    }
-    let state = dom::query(&page.body, ".track-state")?;
-    state.set_class_name("track-state");
-    state.set_text_content(None);
-    match current {
+    let progress = TrackProgress::new(&track, &history);
+    let current = progress.current(&history);
+    let (finished, count) = (progress.finished(), progress.done.len());
+
+    let items = place.all("[data-step]").into_iter().zip(&track.steps).zip(&progress.done);
+    let items = items.map(|((place, step), &is_done)| {
+        view! { <StepItem place is_done is_current=current == Some(step) following=Following::step(&track, step) /> }
+    });
+
+    let signpost = match current {
         Some(step) => {
-            let above =
-                if way.finished() > 0 || history.learning.track == slug { "Continue" } else { "Start the track" };
-            follow(&way, &page.signpost(&state, &step.path, above, &step.title)?, step);
+            let has_begun = finished > 0 || history.learning.track == track.slug;
+            let above = if has_begun { "Continue" } else { "Start the track" };
+            let following = Following::step(&track, step);
+            Either::Left(view! { <Signpost path=step.path.clone() above title=step.title.clone() following /> })
         }
-        None => _ = page.signpost(&state, "tracks", "You have finished this track", "Choose another track")?,
+        None => Either::Right(view! {
+            <Signpost path="tracks" above="You have finished this track" title="Choose another track" />
+        }),
+    };
+    let state = place.find(".track-state").map(|at| {
+        at.element().set_class_name("track-state");
+        view! { <Mount at replace=true>{signpost}<ProgressBar finished count /></Mount> }
+    });
+
+    (items.collect_view(), state)
+}
+
+#[component]
+fn StepItem(place: Place, is_done: bool, is_current: bool, following: Following) -> impl IntoView {
+    if let Some(link) = place.find("a") {
+        let follow = move |_| record(&following);
+        let _ = use_event_listener(link.element(), ev::click, follow.clone());
+        let _ = use_event_listener(link.element(), ev::auxclick, follow);
     }
-    draw_progress(&way, &state)
+    if is_done {
+        place.element().set_class_name("done");
+    } else if is_current {
+        dom::set(&place.element(), "aria-current", "step");
+    }
+
+    is_done.then(|| view! { <Mount at=place><span class="visually-hidden">"Done"</span></Mount> })
+}
+
+#[component]
+fn ProgressBar(finished: usize, count: usize) -> impl IntoView {
+    // The text beside the bar says the same.
+    view! {
+        <p class="track-progress">
+            <progress max=count value=finished aria-hidden="true"></progress>
+            <span>{format!("{finished} of {count} steps done")}</span>
+        </p>
+    }
 }

@@ -8,22 +8,28 @@ use crate::base::{
 };
 use crate::pages::practice;
 use leptos::prelude::*;
+use lesson::data::PageData;
 use protocol::LabSetup;
+use std::sync::Arc;
 
 /// The placeholder in a lab's page for the parts that need the script.
 pub const CONTROLS: &str = "<!--controls-->";
 
 /// A lab or the list of labs, with the interactive parts inserted into the text.
 #[component]
-pub fn PageWithControls(html: String) -> impl IntoView {
+pub fn PageWithControls(html: String, data: Arc<PageData>) -> impl IntoView {
     let (before, after) = html.split_once(CONTROLS).unwrap_or((&html, ""));
-    let is_list = before.contains("class=\"filters\"");
-    let (before, after) = (before.to_owned(), after.to_owned());
+    let is_list = data.lab.is_none();
+    let part = |html: &str| {
+        let (html, data) = (html.to_owned(), data.clone());
+        piece(move || view! { <Body html=html.clone() class="lab-part" data=data.clone() /> }.into_any())
+    };
+
     view! {
         <div class="note lab-page">
-            {piece(move || view! { <Body html=before.clone() class="lab-part" /> }.into_any())}
+            {part(before)}
             {once_built(move || view! { <Lazy view=move || controls(is_list) /> }.into_any())}
-            {piece(move || view! { <Body html=after.clone() class="lab-part" /> }.into_any())}
+            {part(after)}
         </div>
     }
 }

@@ -1,6 +1,5 @@
 //! Ctrl-K: searches the site's pages, notes, labs and terms.
 
-use super::all;
 use crate::base::{
     dialog::{SiteDialog, opened_dialog, use_dialogs},
     dom, fetch,
@@ -94,7 +93,7 @@ fn Search() -> impl IntoView {
             _ => return,
         };
         let Some(dialog) = dialog.get_untracked() else { return };
-        let stops = all(&dialog, "input, li a");
+        let stops = dom::all(&dialog, "input, li a");
         let focused = dom::document().and_then(|page| page.active_element());
         let at = stops.iter().position(|stop| Some(stop) == focused.as_ref()).unwrap_or(0);
         if step == 0 {

@@ -1,6 +1,7 @@
 //! `/labs`: filters, the learner's progress with each lab, and the progress as a file. The list itself is a page
 //! created by the build (`xtask/src/pages/lists.rs`).
 
+use crate::base::dom::all;
 use crate::base::{dom, lazy::LazyView, paint};
 use crate::link::{
     opening::{ACCEPT, Chosen},
@@ -8,7 +9,6 @@ use crate::link::{
     store::{self, Kind},
     world_link::PracticeFacet,
 };
-use crate::pages::notes::all;
 use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 use wasm_split_helpers::wasm_split;

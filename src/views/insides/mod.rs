@@ -8,17 +8,18 @@ mod state;
 use crate::base::lazy::LazyView;
 use crate::base::{
     dom,
+    island::{Mount, Text},
     layout::{ClusterView, Layout, Pane, mark_page},
 };
 use crate::link::world_link::InsidesFacet;
 use crate::views::hooks::keep_focus;
 use actions::Actions;
 use leptos::{html, prelude::*};
+use lesson::data::Island;
 use picture::insides::{profile::profile, slide::part_of, suggestions::Situation};
 use protocol::decisions::{COMPONENTS, Component, Target};
 use slide::Slide;
 use state::Inside;
-use wasm_bindgen::JsCast;
 use wasm_split_helpers::wasm_split;
 use web_sys::KeyboardEvent;
 
@@ -154,24 +155,15 @@ fn EtcdSections() -> impl IntoView {
 }
 
 #[wasm_split(insides, fallible)]
-pub fn lazy_inside_figures(body: NodeRef<leptos::html::Div>) -> LazyView {
-    Ok(ViewFn::from(move || view! { <InsideFigures body /> }))
+pub fn lazy_inside_figures(text: Text) -> LazyView {
+    Ok(ViewFn::from(move || view! { <InsideFigures text /> }))
 }
 
-/// Fills the figures of insides in the body of a page.
+/// Fills the figures of insides in a text.
 #[component]
-fn InsideFigures(body: NodeRef<leptos::html::Div>) -> impl IntoView {
-    let mut mounted = Vec::new();
-    Effect::new(move |_| {
-        let Some(body) = body.get() else { return };
-        mounted.clear();
-        for place in dom::all(&body, "[data-inside]") {
-            let Some(target) = place.get_attribute("data-inside").and_then(|address| Target::parse(&address)) else {
-                continue;
-            };
-            mounted.push(leptos::mount::mount_to(place.unchecked_into(), move || view! { <InsideFigure target /> }));
-        }
-    });
+fn InsideFigures(text: Text) -> impl IntoView {
+    let figures = text.islands(|island| if let Island::Inside(target) = island { Some(target.clone()) } else { None });
+    figures.into_iter().map(|(at, target)| view! { <Mount at><InsideFigure target /></Mount> }).collect_view()
 }
 
 /// An inside as a figure in a note.

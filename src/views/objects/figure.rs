@@ -1,50 +1,53 @@
 //! Live figures: the objects that a note names, drawn as in the tab Objects.
 
 use super::{Objects, sheet::chain_of};
-use crate::base::{dom, lazy::LazyView};
+use crate::base::{
+    island::{Mount, Text},
+    lazy::LazyView,
+};
 use crate::link::world_link::ObjectsFacet;
 use leptos::prelude::*;
+use lesson::data::Island;
 use protocol::Subscription;
 use protocol::objects::{App, Card, ObjectsView};
-use wasm_bindgen::JsCast;
 use wasm_split_helpers::wasm_split;
 
 /// An object as the content format names it: `Deployment/web`.
 pub type Name = String;
 
 #[wasm_split(views, fallible)]
-pub fn lazy_figures(body: NodeRef<leptos::html::Div>) -> LazyView {
-    Ok(ViewFn::from(move || view! { <Figures body /> }))
+pub fn lazy_figures(text: Text) -> LazyView {
+    Ok(ViewFn::from(move || view! { <Figures text /> }))
 }
 
-/// Fills the live figures in the body of a page.
+/// Fills the live figures of a text.
 #[component]
-fn Figures(body: NodeRef<leptos::html::Div>) -> impl IntoView {
+fn Figures(text: Text) -> impl IntoView {
     let world = ObjectsFacet::from_context();
     world.inside.figures.update(|count| *count += 1);
     on_cleanup(move || world.inside.figures.update(|count| *count = count.saturating_sub(1)));
-    let mut mounted = Vec::new();
-    Effect::new(move |_| {
-        let Some(body) = body.get() else { return };
-        mounted.clear();
-        for pane in dom::all(&body, ".live [data-objects]") {
-            let only = pane.get_attribute("data-objects").unwrap_or_default().split(' ').map(Name::from).collect();
-            mounted.push(leptos::mount::mount_to(pane.unchecked_into(), move || figure(world, only).into_any()));
-        }
-    });
+
+    let figures = text.islands(|island| if let Island::Objects(names) = island { Some(names.clone()) } else { None });
+    figures.into_iter().map(|(at, only)| view! { <Mount at><Figure only /></Mount> }).collect_view()
 }
 
-fn figure(world: ObjectsFacet, only: Vec<Name>) -> impl IntoView {
+#[component]
+fn Figure(only: Vec<Name>) -> impl IntoView {
+    let world = ObjectsFacet::from_context();
     // The world reports on one view at a time.
-    let is_live = Memo::new(move |_| world.inside.subscription.with(|now| matches!(now, Subscription::Objects(_))));
-    move || {
-        match is_live.get() {
-        true => view! { <Objects shown=Signal::derive(|| true) only=only.clone() /> }.into_any(),
-        false => view! {
-            <div class="object-sheet"><p class="object-note">"This figure pauses while the members or the keys of etcd are shown."</p></div>
+    let is_live = move || world.inside.subscription.with(|now| matches!(now, Subscription::Objects(_)));
+    let paused = || {
+        view! {
+            <div class="object-sheet">
+                <p class="object-note">"This figure pauses while the members or the keys of etcd are shown."</p>
+            </div>
         }
-        .into_any(),
-    }
+    };
+
+    view! {
+        <Show when=is_live fallback=paused>
+            <Objects shown=Signal::stored(true) only=only.clone() />
+        </Show>
     }
 }
 

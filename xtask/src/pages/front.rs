@@ -1,6 +1,8 @@
 //! The text and the buttons of the front page. The cluster and the console take the place of [`CONTROLS`].
 
+use lesson::data::Island;
 use lesson::folder::Content;
+use lesson::html::Context;
 use lesson::site::{ESSAY, FRONT};
 
 use super::{CONTROLS, card, footer};
@@ -30,7 +32,8 @@ pub fn buttons(buttons: Buttons) -> String {
     buttons.concat()
 }
 
-pub fn page(content: &Content, base: &str) -> String {
+pub fn page(context: &Context<'_>, content: &Content) -> String {
+    let base = context.base;
     let notes =
         format!("{} notes beside a live cluster, from your first command to the inside of etcd.", content.notes.len());
     let labs = format!("{} tasks with a goal that the site checks, however you reach it.", content.labs.len());
@@ -62,10 +65,11 @@ pub fn page(content: &Content, base: &str) -> String {
          cluster\">{}</div><p class=\"front-hint\"><span>New here? Start with <a href=\"{base}{ESSAY}\">How Kubernetes \
          works</a>. Or press a button, click any component, or type <code>kubectl get pods</code> below.</span><span>The cluster is starting. Your choice runs as soon as it is \
          ready.</span></p>{CONTROLS}<div class=\"front-more\"><h2>There is more to do below</h2><div \
-         class=\"resume-place\"></div><ul class=\"tiles\">{}</ul>{}</div>",
+         class=\"resume-place\"{}></div><ul class=\"tiles\">{}</ul>{}</div>",
         FRONT.title,
         FRONT.summary,
         buttons(BUTTONS),
+        context.island(Island::Resume { offers_tour: false }),
         doors.map(|(path, title, about)| card("", &format!("{base}{path}"), title, about, "")).concat(),
         footer(base),
     )

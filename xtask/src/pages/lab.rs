@@ -7,6 +7,7 @@ use std::path::Path;
 use crate::sh;
 use anyhow::{Error, Result};
 use base64::{Engine, engine::general_purpose::STANDARD};
+use lesson::data::Island;
 use lesson::folder::Content;
 use lesson::html::{Context, blocks, escape, hints, href, solution};
 use lesson::{Index, IndexEntry, Lab, Note, Target};
@@ -24,31 +25,32 @@ pub fn write(context: &Context<'_>, content: &Content, index: &Index, folder: &P
 }
 
 fn page(context: &Context<'_>, lab: &Lab, note: Option<&Note>, index: &Index) -> Result<String> {
-    let mut page = head(&lab.section, &lab.title, &lab.summary, &lab.focus, "");
+    let context = context.for_page();
+    let mut page = head(&lab.section, &lab.title, &lab.summary);
     let facts = lists::facts(lab);
     if !facts.is_empty() {
         let drawn =
             if lab.placeholders.is_empty() { "" } else { "<span data-drawn> · new values at each start</span>" };
         let _ = write!(page, "<p class=\"lab-facts\">{facts}{drawn}</p>");
     }
-    let _ = write!(page, "<div class=\"prose\">{}</div>", blocks(context, &lab.situation));
+    let _ = write!(page, "<div class=\"prose\">{}</div>", blocks(&context, &lab.situation));
     let world = STANDARD.encode(lab.encoded_setup().map_err(Error::msg)?);
     let _ = write!(
         page,
         "<section class=\"goal\" aria-labelledby=\"goal\" data-world=\"{world}\" data-check=\"{}\"><h2 \
          id=\"goal\">Goal</h2><div class=\"prose\">{}</div></section>{CONTROLS}",
         escape(&lab.check),
-        blocks(context, &lab.goal)
+        blocks(&context, &lab.goal)
     );
-    page.push_str(&hints(context, &lab.hints));
+    page.push_str(&hints(&context, &lab.hints));
     page.push_str("<details class=\"solution\"><summary>Solution</summary>");
     page.push_str(&solution(&lab.solution));
-    page.push_str(&explanation(context, lab, note));
-    page.push_str("</details><footer class=\"note-footer\">");
+    page.push_str(&explanation(&context, lab, note));
+    let _ = write!(page, "</details><footer class=\"note-footer\"{}>", context.island(Island::Footer));
     let address = |entry: &IndexEntry| Target::Lab(entry.slug.clone());
     page.push_str(&neighbours(context.base, index.lab_neighbours(&lab.slug), address));
     page.extend([super::REPORT, "</footer>"]);
-    Ok(lab.with_marked_values(&page))
+    Ok(context.finish(lab.with_marked_values(&page), lab.data()))
 }
 
 /// The explanation of the solution, and what to read next. The page shows it again once the lab is solved.
@@ -76,7 +78,7 @@ mod tests {
                     etcd-1\n```\n";
         let lab = lesson::parse_lab("labs/03-first.md", text).unwrap();
         let glossary = Glossary::default();
-        let context = Context { base: "/x/", glossary: &glossary };
+        let context = Context::new("/x/", &glossary);
         let labs = [("labs/03-first.md".to_owned(), lab.clone())];
         let page = page(&context, &lab, None, &Index::new(&[], &labs)).unwrap();
         for part in [

@@ -7,11 +7,11 @@ use crate::sh;
 use anyhow::Result;
 use lesson::exam::{DOMAINS, LEVELS};
 use lesson::folder::Content;
-use lesson::html::escape;
+use lesson::html::{Context, escape};
 use lesson::site::{LABS, LEARN, NOTES};
 use lesson::{Index, IndexEntry, Lab};
 
-use super::{CONTROLS, card, footer, index_head, signpost, tracks};
+use super::{CONTROLS, card, footer, index_head, signpost, tracks, with_islands};
 
 /// How many labs of a subject are visible before you unfold it.
 const UNFOLDED: usize = 4;
@@ -22,19 +22,26 @@ const MINUTES: [u32; 3] = [5, 10, 20];
 const MAIN_NOTES: [&str; 5] = ["cluster-architecture", "pods", "deployments", "services", "key-value-store"];
 
 /// Writes `learn.html`, `notes.html`, `drills.html` and `labs.html` to `folder`.
-pub fn write(content: &Content, index: &Index, base: &str, folder: &Path) -> Result<()> {
+pub fn write(context: &Context<'_>, content: &Content, index: &Index, folder: &Path) -> Result<()> {
+    let base = context.base;
+    let learn = with_islands(context, |page| {
+        format!(
+            "{}{}{}<h2 class=\"index-title\">Or look up a subject <a href=\"{base}notes\">All notes with summaries</a></h2>{}",
+            index_head(&LEARN) + &main_notes(index, base),
+            tracks::resume(page),
+            tracks::list(page, content),
+            subjects(index, base) + &footer(base)
+        )
+    });
+    let notes = with_islands(context, |page| {
+        [index_head(&NOTES), tracks::resume(page), notes(index, base), footer(base)].concat()
+    });
+    let drills = with_islands(context, |page| super::drills::page(page, &content.drills));
+
     sh::files().create_dir(folder)?;
-    let learn = format!(
-        "{}{}{}<h2 class=\"index-title\">Or look up a subject <a href=\"{base}notes\">All notes with summaries</a></h2>{}",
-        index_head(&LEARN) + &main_notes(index, base),
-        tracks::resume(base),
-        tracks::list(content, base),
-        subjects(index, base)
-    );
-    let notes = index_head(&NOTES) + &tracks::resume(base) + &notes(index, base);
-    sh::files().write_file(folder.join("learn.html"), learn + &footer(base))?;
-    sh::files().write_file(folder.join("notes.html"), notes + &footer(base))?;
-    sh::files().write_file(folder.join("drills.html"), super::drills::page(&content.drills))?;
+    sh::files().write_file(folder.join("learn.html"), learn)?;
+    sh::files().write_file(folder.join("notes.html"), notes)?;
+    sh::files().write_file(folder.join("drills.html"), drills)?;
     Ok(sh::files().write_file(folder.join("labs.html"), labs(content, index, base))?)
 }
 

@@ -1,5 +1,5 @@
-//! The pages of the tracks, their list, and Today. The page's script adds the learner's progress to the elements
-//! with the class `learning` (`src/pages/learning`).
+//! The pages of the tracks, their list, and Today. The page's script adds the learner's progress to their
+//! islands (`src/pages/learning`).
 
 use std::fmt::Write as _;
 use std::path::Path;
@@ -7,25 +7,33 @@ use std::path::Path;
 use crate::sh;
 use anyhow::Result;
 use lesson::Index;
+use lesson::data::Island;
 use lesson::folder::Content;
-use lesson::html::escape;
+use lesson::html::{Context, escape};
 use lesson::site::{TODAY, TRACKS};
-use lesson::track::{Page, Track, pace};
+use lesson::track::{Outline, Page, Track, pace};
 
-use super::{card, footer, head, index_head, signpost};
+use super::{card, footer, head, index_head, signpost, with_islands};
 
 /// Writes `tracks/SLUG.html`, `lists/tracks.html`, `lists/today.html` and the outlines in `tracks.txt` to `folder`.
-pub fn write(content: &Content, index: &Index, base: &str, folder: &Path) -> Result<()> {
+pub fn write(context: &Context<'_>, content: &Content, index: &Index, folder: &Path) -> Result<()> {
     sh::files().create_dir(folder.join("tracks"))?;
     let mut outlines = String::new();
     for (_, track) in &content.tracks {
         let file = folder.join(format!("tracks/{}.html", track.slug));
-        sh::files().write_file(file, page(content, index, base, track))?;
+        sh::files().write_file(file, with_islands(context, |context| page(context, content, index, track)))?;
         outlines.push_str(&track.outline_text(index));
     }
-    let list = [index_head(&TRACKS), resume(base), list(content, base), footer(base)].concat();
-    let today =
-        index_head(&TODAY) + "<div class=\"learning\"><p class=\"late\" role=\"status\">Loading your plan…</p></div>";
+    let list = with_islands(context, |page| {
+        [index_head(&TRACKS), resume(page), list(page, content), footer(page.base)].concat()
+    });
+    let today = with_islands(context, |page| {
+        format!(
+            "{}<div class=\"learning\"{}><p class=\"late\" role=\"status\">Loading your plan…</p></div>",
+            index_head(&TODAY),
+            page.island(Island::Today)
+        )
+    });
     for (name, text) in [("lists/tracks.html", list), ("lists/today.html", today), ("tracks.txt", outlines)] {
         sh::files().write_file(folder.join(name), text)?;
     }
@@ -33,31 +41,38 @@ pub fn write(content: &Content, index: &Index, base: &str, folder: &Path) -> Res
 }
 
 /// Where a newcomer begins. The page's script replaces it with where the learner was.
-pub fn resume(base: &str) -> String {
+pub fn resume(context: &Context<'_>) -> String {
+    let base = context.base;
     let tour = signpost(&format!("{base}tour"), "New here? Start with the tour", "Six steps with a running cluster");
-    format!("<div class=\"resume-place\">{tour}</div>")
+    format!("<div class=\"resume-place\"{}>{tour}</div>", context.island(Island::Resume { offers_tour: true }))
 }
 
 /// The cards of the tracks and of Today.
-pub fn list(content: &Content, base: &str) -> String {
+pub fn list(context: &Context<'_>, content: &Content) -> String {
+    let base = context.base;
     let track = |(_, track): &(String, Track)| {
         let facts = format!("<p class=\"lab-facts\">{}</p>", extent(content, track));
         let address = format!("{base}tracks/{}", track.slug);
-        card(&format!(" data-track=\"{}\"", track.slug), &address, &track.title, &track.summary, &facts)
+        card(&context.island(Island::TrackCard(track.slug.clone())), &address, &track.title, &track.summary, &facts)
     };
     let tracks: String = content.tracks.iter().map(track).collect();
     let today = card(" class=\"to-today\"", &format!("{base}today"), TODAY.title, TODAY.summary, "");
     format!("<h2 class=\"index-title\">Choose a track</h2><ul class=\"learning tiles\">{tracks}{today}</ul>")
 }
 
-fn page(content: &Content, index: &Index, base: &str, track: &Track) -> String {
-    let mut out = head("Track", &track.title, &track.summary, &[], "");
-    let first = track.pages().next().map(|page| track.step(page, index).path).unwrap_or_default();
+fn page(context: &Context<'_>, content: &Content, index: &Index, track: &Track) -> String {
+    let base = context.base;
+    let steps: Vec<_> = track.pages().map(|page| track.step(page, index)).collect();
+    let first = steps.first().map(|step| step.path.clone()).unwrap_or_default();
+    let outline = Outline { slug: track.slug.clone(), title: track.title.clone(), steps };
+
+    let mut out = head("Track", &track.title, &track.summary);
     let _ = write!(
         out,
-        "<p class=\"lab-facts\">{}</p><div class=\"learning stages\"><div class=\"track-state neighbours\"><a \
+        "<p class=\"lab-facts\">{}</p><div class=\"learning stages\"{}><div class=\"track-state neighbours\"><a \
          href=\"{}\">Start the track</a></div>",
         extent(content, track) + &prerequisites(content, base, track),
+        context.island(Island::Track(outline)),
         escape(&format!("{base}{first}"))
     );
     for stage in &track.stages {

@@ -128,7 +128,7 @@ pub fn parse_task(path: &str, text: &str) -> Result<Task, ParseError> {
     Values::check(&task.placeholders, body).map_err(|what| of_key("values", &what))?;
     let of_body = |what: String| ParseError::new(first_line, what);
     let glossary = Glossary::default();
-    let render = |blocks: &[Block]| html::blocks(&html::Context { base: "", glossary: &glossary }, blocks);
+    let render = |blocks: &[Block]| html::blocks(&html::Context::new("", &glossary), blocks);
     for part in sections::split(markdown::parse(body, first_line)?.blocks).1 {
         match part.title.as_str() {
             "Task" => task.text = render(&part.body),

@@ -87,7 +87,7 @@ pub(crate) fn folder(shape: &str) -> String {
 }
 
 fn render(blocks: &[Block]) -> String {
-    html::blocks(&html::Context { base: "", glossary: &Glossary::default() }, blocks)
+    html::blocks(&html::Context::new("", &Glossary::default()), blocks)
 }
 
 pub(crate) fn system(shape: &str, text: &str) -> Result<System, ParseError> {

@@ -2,13 +2,16 @@
 
 use super::{Step, Task, to_attribute};
 use crate::block::Quiz;
-use crate::html::{Context, blocks, choice_item, commands, escape, inlines};
+use crate::data::{Island, StepData};
+use crate::html::{Context, blocks, choice_item, commands, escape, inlines, question_data};
 use crate::lab::Move;
 
 pub(crate) fn render(context: &Context<'_>, step: &Step) -> String {
     let id = escape(&step.task.id);
+    let prediction = step.prediction.as_ref().map(|quiz| question_data(context, quiz));
+    let island = context.island(Island::Step(StepData { task: step.task.clone(), prediction }));
     let mut out = format!(
-        "<section class=\"note-step\" id=\"step-{id}\" role=\"group\" aria-labelledby=\"title-of-{id}\" data-task=\"{}\">\
+        "<section class=\"note-step\"{island} id=\"step-{id}\" role=\"group\" aria-labelledby=\"title-of-{id}\" data-task=\"{}\">\
          <p class=\"step-title\" id=\"title-of-{id}\">{}</p>{}",
         to_attribute(&step.task),
         inlines(context, &step.title),

@@ -4,10 +4,11 @@ mod blocks;
 mod predict;
 mod steps;
 
-use super::Page;
-use crate::base::dom;
 use crate::base::paint::{self, Node, Painter, el};
+use crate::base::{dom, island::Text};
+use crate::link::{note::Run, world_link::ReadingFacet};
 use leptos::prelude::*;
+use leptos::prelude::{IntoView, component, expect_context};
 use page::reading::{Outage, Repair, Trouble, outages};
 use predict::Prediction;
 use protocol::Frame;
@@ -33,8 +34,14 @@ thread_local! {
 }
 
 /// Starts to follow the reader through a text, if it has steps or run blocks.
-pub(super) fn build(page: &Page) -> Option<()> {
-    let Page { ref body, world, layout, router, .. } = *page;
+#[component]
+pub fn Reading(text: Text, runs: Vec<Run>) -> impl IntoView {
+    drop(runs);
+    build(&text.root().element());
+}
+
+fn build(body: &Element) -> Option<()> {
+    let (world, layout, router) = (ReadingFacet::from_context(), expect_context(), expect_context());
     let view: Box<dyn View> = match steps::StepsView::build(body, world, layout, router) {
         Some(steps) => Box::new(steps),
         None => Box::new(blocks::BlocksView::build(body, world, layout)?),

@@ -1,13 +1,12 @@
 //! The question of a step or a run block about what will happen. It is judged once that has happened.
 
-use super::super::{add, quiz::Choices};
 use crate::base::{
     dom::{self, all},
     paint::{Create, el},
 };
 use std::{cell::Cell, rc::Rc};
 use wasm_bindgen::JsCast;
-use web_sys::{Element, Event};
+use web_sys::{Element, Event, HtmlInputElement};
 
 pub struct Prediction {
     choices: Choices,
@@ -85,4 +84,75 @@ impl Prediction {
             add(&self.verdict, "span", "why", &format!("The answer: {}", self.answer));
         }
     }
+}
+
+thread_local! {
+    /// The choices of a question share a name, which contains a number to distinguish it from others on the page.
+    static NEXT: Cell<u32> = const { Cell::new(0) };
+}
+
+/// The inputs of a question.
+pub struct Choices(Vec<Choice>);
+
+struct Choice {
+    input: HtmlInputElement,
+    is_right: bool,
+    /// Why it is wrong, as HTML.
+    feedback: Option<String>,
+}
+
+impl Choices {
+    /// Replaces the content of `parent` with a question and its choices in random order. All texts are HTML from the
+    /// site's build.
+    pub fn ask(
+        parent: &Element,
+        question: &str,
+        mut choices: Vec<Element>,
+        is_right: &dyn Fn(&Element) -> bool,
+    ) -> Option<Self> {
+        for last in (1..choices.len()).rev() {
+            choices.swap(last, ((js_sys::Math::random() * (last + 1) as f64) as usize).min(last));
+        }
+        // Such a choice refers to those above it.
+        if let Some(at) = choices.iter().position(|item| item.inner_html().ends_with("one of these")) {
+            choices[at..].rotate_left(1);
+        }
+        parent.set_text_content(None);
+        let number = NEXT.replace(NEXT.get() + 1);
+        let several = choices.iter().filter(|item| is_right(item)).count() > 1;
+        // A fieldset, so that screen readers announce the question with its choices.
+        let set = el("fieldset", "").add_to(parent)?;
+        el("legend", "").add_to(&set)?.set_inner_html(question);
+        if several {
+            add(&set, "p", "quiz-hint", "More than one answer is correct.")?;
+        }
+        let mut inputs = Vec::new();
+        for item in choices {
+            let label = el("label", "").add_to(&set)?;
+            let input: HtmlInputElement = el("input", "").add_to(&label)?.dyn_into().ok()?;
+            input.set_type(if several { "checkbox" } else { "radio" });
+            input.set_name(&format!("prediction-{number}"));
+            el("span", "").add_to(&label)?.set_inner_html(&item.inner_html());
+            inputs.push(Choice { input, is_right: is_right(&item), feedback: item.get_attribute("data-feedback") });
+        }
+        Some(Self(inputs))
+    }
+
+    /// Whether exactly the right choices are selected; `None` if nothing is.
+    pub fn are_right(&self) -> Option<bool> {
+        let is_answered = self.0.iter().any(|choice| choice.input.checked());
+        is_answered.then(|| self.0.iter().all(|choice| choice.input.checked() == choice.is_right))
+    }
+
+    /// Adds to a verdict why the selected choices are wrong.
+    pub fn add_feedback(&self, verdict: &Element) {
+        let mistakes = self.0.iter().filter(|choice| choice.input.checked() && !choice.is_right);
+        for feedback in mistakes.filter_map(|choice| choice.feedback.as_ref()) {
+            el("span", "why").add_to(verdict).iter().for_each(|why| why.set_inner_html(feedback));
+        }
+    }
+}
+
+fn add(parent: &Element, tag: &'static str, class: &str, text: &str) -> Option<Element> {
+    el(tag, class).text(text).add_to(parent)
 }

@@ -1,0 +1,227 @@
+//! What the site needs to know about a page, which travels beside its HTML so that no rule has to read markup.
+//!
+//! The renderer numbers each interactive place of the text, an [`Island`], and ends the page with a block of data that
+//! browsers neither show nor run.
+
+use protocol::{LabSetup, decisions};
+use serde::{Deserialize, Serialize};
+
+use crate::experiment::Experiment;
+use crate::step::Task;
+use crate::track::Outline;
+
+/// The attribute whose value is the position of an element's island in [`PageData::islands`].
+pub const ISLAND: &str = "data-island";
+
+const BLOCK_START: &str = "<script type=\"application/x-page-data\">";
+const BLOCK_END: &str = "</script>";
+
+/// Markup from [`crate::html`], in which all strings of the content are escaped.
+pub type Html = String;
+
+/// The data of one page.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PageData {
+    pub title: String,
+    /// The ids of the components that the diagram highlights.
+    pub focus: Vec<String>,
+    /// The name of the view that opens beside it; empty if the open one stays.
+    pub view: String,
+    /// The starting state of a note with steps.
+    pub setup: Option<LabSetup>,
+    pub lab: Option<LabData>,
+    /// In reading order.
+    pub islands: Vec<Island>,
+}
+
+/// What it takes to start and to check a lab. Its placeholders are not filled in.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LabData {
+    pub setup: LabSetup,
+    pub check: String,
+    /// See [`crate::Lab::placeholders`].
+    pub placeholders: String,
+}
+
+/// A place in the text that the site brings to life.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Island {
+    Run(RunBlock),
+    Step(StepData),
+    Quiz(QuizData),
+    /// A live figure of the objects with these names, such as `Deployment/web`.
+    Objects(Vec<String>),
+    /// A live figure of the inside of a component.
+    Inside(decisions::Target),
+    Experiment(Experiment),
+    /// A round of the drills with these ids; without any, the map of all drills.
+    Drills(Vec<String>),
+    /// Where a returning visitor sees what to do next. A newcomer may be offered the tour there.
+    Resume {
+        offers_tour: bool,
+    },
+    /// The plan on the page Today.
+    Today,
+    /// The card of the track with this slug, in the list of tracks.
+    TrackCard(String),
+    /// The steps on the page of a track.
+    Track(Outline),
+    /// The end of a note or a lab, which leads to the next page.
+    Footer,
+}
+
+/// Commands with a button that runs them.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RunBlock {
+    pub script: String,
+    /// See [`crate::Run::expect`].
+    pub expected: Option<String>,
+    /// The commands that remove what the script has created.
+    pub clean_up: Option<String>,
+    pub world: RunWorld,
+    pub prediction: Option<Question>,
+}
+
+/// The cluster for which a run block is written.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub enum RunWorld {
+    /// Three etcd members.
+    #[default]
+    Etcd,
+    Kubernetes,
+    /// Kubernetes with the Deployment `web` of the tour.
+    Web,
+    HighlyAvailable,
+}
+
+/// A step of a note, without its texts.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct StepData {
+    pub task: Task,
+    pub prediction: Option<Question>,
+}
+
+/// A quiz with its answer.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct QuizData {
+    /// See [`crate::Quiz::id`].
+    pub id: u32,
+    pub question: Question,
+    pub explanation: Html,
+}
+
+/// The question of a quiz or a prediction.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Question {
+    pub text: Html,
+    pub choices: Vec<Answer>,
+}
+
+/// One choice of a question.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Answer {
+    pub text: Html,
+    pub is_right: bool,
+    /// Why it is wrong; may be empty.
+    pub feedback: Html,
+}
+
+impl PageData {
+    /// The data of a page; empty if it has none that this build can read.
+    pub fn of(html: &str) -> Self {
+        Self::read(html).unwrap_or_default()
+    }
+
+    /// The data of a page; empty if it has none.
+    ///
+    /// # Errors
+    /// The block is damaged, or another build of the site has written it.
+    pub fn read(html: &str) -> Result<Self, String> {
+        let Some((_, rest)) = html.rsplit_once(BLOCK_START) else { return Ok(Self::default()) };
+        let bytes = rest.split_once(BLOCK_END).and_then(|(block, _)| percent_decoded(block));
+        protocol::decode(&bytes.ok_or("the data of the page is damaged")?)
+    }
+
+    /// The element that carries the data in a page.
+    pub(crate) fn to_block(&self) -> Html {
+        let bytes = protocol::encode(self).expect("plain data can be encoded");
+        [BLOCK_START, &percent_encoded(&bytes), BLOCK_END].concat()
+    }
+
+    /// Its run blocks, in reading order.
+    pub fn runs(&self) -> impl Iterator<Item = &RunBlock> {
+        self.islands.iter().filter_map(|island| if let Island::Run(block) = island { Some(block) } else { None })
+    }
+
+    /// Its quizzes, in reading order.
+    pub fn quizzes(&self) -> impl Iterator<Item = &QuizData> {
+        self.islands.iter().filter_map(|island| if let Island::Quiz(quiz) = island { Some(quiz) } else { None })
+    }
+}
+
+/// Unlike Base64, this leaves text as it is, so compression finds most of it again in the HTML of the page.
+fn percent_encoded(bytes: &[u8]) -> String {
+    let mut text = String::with_capacity(bytes.len());
+    for &byte in bytes {
+        if matches!(byte, b' '..=b'~' | b'\n') && !matches!(byte, b'%' | b'<') {
+            text.push(char::from(byte));
+        } else {
+            text.push_str(&format!("%{byte:02X}"));
+        }
+    }
+    text
+}
+
+fn percent_decoded(text: &str) -> Option<Vec<u8>> {
+    let mut pieces = text.split('%');
+    let mut bytes = pieces.next()?.as_bytes().to_vec();
+    for piece in pieces {
+        let (digits, rest) = piece.split_at_checked(2)?;
+        bytes.push(u8::from_str_radix(digits, 16).ok()?);
+        bytes.extend(rest.bytes());
+    }
+    Some(bytes)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::Glossary;
+    use crate::html::{Context, body};
+
+    fn page(markdown: &str) -> Html {
+        let text = format!("---\ntitle: T\nsummary: S.\nsection: A\n---\n{markdown}");
+        let note = crate::parse_note("notes/1-short.md", &text).unwrap();
+        let glossary = Glossary::default();
+        let context = Context::new("/", &glossary).for_page();
+        let html = body(&context, &note);
+        context.finish(html, note.data())
+    }
+
+    #[test]
+    fn each_island_has_its_number_in_the_text_and_its_data_beside_it() {
+        let html = page("```run\nls\n```\n\n> [!NOTE]\n> ```run\n> echo “100%”\n> ```\n");
+        let data = PageData::read(&html).unwrap();
+
+        assert_eq!(data.title, "T");
+        assert_eq!(data.runs().map(|block| block.script.as_str()).collect::<Vec<_>>(), ["ls", "echo “100%”"]);
+        assert!(html.contains("<p class=\"label\">Note</p><figure class=\"run\" data-island=\"1\""), "{html}");
+    }
+
+    #[test]
+    fn no_text_can_end_the_block_or_begin_another() {
+        let script = format!("echo '{BLOCK_END}<!--{BLOCK_START}'");
+        let html = page(&format!("```run\n{script}\n```\n"));
+
+        assert_eq!((html.matches("<script").count(), html.matches("</script").count()), (1, 1), "{html}");
+        assert_eq!(PageData::of(&html).runs().next().unwrap().script, script);
+    }
+
+    #[test]
+    fn a_page_without_data_is_empty_and_a_damaged_block_is_an_error() {
+        assert_eq!(PageData::read("<p>Text</p>"), Ok(PageData::default()));
+        for block in ["%0", "%zz", "%é", "%05ab"] {
+            assert!(PageData::read(&[BLOCK_START, block, BLOCK_END].concat()).is_err(), "{block}");
+        }
+    }
+}

@@ -1,0 +1,102 @@
+//! The buttons beside commands. They take the commands as they are shown, so they also work in a text without data, and
+//! with the values of a lab filled in.
+
+use crate::base::{
+    dom,
+    island::{Mount, Place},
+    layout::{Layout, Pane},
+    lazy::use_downloads,
+};
+use crate::link::world_link::NoteFacet;
+use leptos::{ev, prelude::*, task::spawn_local};
+use leptos_use::use_event_listener;
+use std::time::Duration;
+use wasm_bindgen_futures::JsFuture;
+
+/// How long a button shows whether it has copied.
+const RESULT_SHOWN: Duration = Duration::from_secs(2);
+const COPY: &str = "Copy";
+
+/// Adds the buttons to all commands below `root` that are not run blocks.
+#[component]
+pub fn CommandButtons(root: Place) -> impl IntoView {
+    let written = root.all(".copy-button").into_iter().map(|button| view! { <WrittenCopyButton button /> });
+    let beside_commands = root.all(".commands").into_iter().map(|block| {
+        view! { <Mount at=block><CopyButton block /><ExplainButton /></Mount> }
+    });
+    let beside_solutions = root.all(".typed").into_iter().map(|block| {
+        view! { <Mount at=block><PutButton block /><ExplainButton /></Mount> }
+    });
+    (written.collect_view(), beside_commands.collect_view(), beside_solutions.collect_view())
+}
+
+/// Copies the commands of a block.
+#[component]
+pub fn CopyButton(block: Place) -> impl IntoView {
+    let label = RwSignal::new(COPY);
+    view! {
+        <button type="button" class="button small copy-button" on:click=move |_| copy(commands(block), label)>
+            {label}
+        </button>
+    }
+}
+
+/// Makes a button work that is part of the markup, beside its commands.
+#[component]
+fn WrittenCopyButton(button: Place) -> impl IntoView {
+    let label = RwSignal::new(COPY);
+    if let Some(block) = button.element().parent_element().map(Place::new) {
+        let _ = use_event_listener(button.element(), ev::click, move |_| copy(commands(block), label));
+    }
+    view! { <Mount at=button replace=true>{label}</Mount> }
+}
+
+/// Puts the commands of a block at the prompt, without running them.
+#[component]
+fn PutButton(block: Place) -> impl IntoView {
+    let world = NoteFacet::from_context();
+    let layout: Layout = expect_context();
+    let put = move |_| {
+        layout.reveal(Pane::Console);
+        world.draft.set(Some(commands(block)));
+    };
+    view! { <button type="button" class="button small put-button" on:click=put>"Put into the console"</button> }
+}
+
+/// Opens and closes the explanation of its block, which the console's help draws.
+#[component]
+pub fn ExplainButton() -> impl IntoView {
+    let downloads = use_downloads();
+    let is_open = RwSignal::new(false);
+    let toggle = move |_| {
+        is_open.update(|is_open| *is_open = !*is_open);
+        downloads.start_background();
+    };
+    view! {
+        <button
+            type="button"
+            class="button small explain-button"
+            aria-expanded=move || is_open.get().to_string()
+            on:click=toggle
+        >
+            "Explain"
+        </button>
+    }
+}
+
+fn commands(block: Place) -> String {
+    dom::query(&block.element(), "code").and_then(|code| code.text_content()).unwrap_or_default()
+}
+
+/// Copies a text, and shows the result in `label` for a moment.
+fn copy(text: String, label: RwSignal<&'static str>) {
+    let clipboard = window().navigator().clipboard();
+    // A page that is served without HTTPS has no clipboard.
+    let copying = (!clipboard.is_undefined()).then(|| JsFuture::from(clipboard.write_text(&text)));
+
+    spawn_local(async move {
+        let is_copied = if let Some(copying) = copying { copying.await.is_ok() } else { false };
+        label.try_set(if is_copied { "Copied" } else { "Not allowed" });
+        set_timeout(move || _ = label.try_set(COPY), RESULT_SHOWN);
+    });
+}

@@ -1,0 +1,42 @@
+//! Which component each island of a text gets.
+
+use super::run::RunButtons;
+use crate::base::{island::Text, layout::Stage, lazy::Lazy};
+use crate::link::{note::Run, world_link::NoteFacet};
+use crate::pages::learning::Learning;
+use crate::views::{insides::lazy_inside_figures, objects::lazy_figures};
+use leptos::prelude::*;
+use lesson::data::Island;
+
+#[component]
+pub fn Islands(text: Text) -> impl IntoView {
+    let runs = Run::all_in(text);
+    let run_buttons = runs.iter().enumerate().map(|(index, run)| {
+        view! { <RunButtons run=run.clone() is_first=index == 0 /> }
+    });
+
+    crate::pages::drills::add_to(&text.root().element());
+    crate::pages::experiments::add_to(&text.root().element());
+
+    view! {
+        {run_buttons.collect_view()}
+        <Learning text runs=runs.clone() />
+        <LiveFigures text />
+    }
+}
+
+/// The figures that show the reader's cluster. Their code waits until the console can answer, which matters more.
+#[component]
+fn LiveFigures(text: Text) -> impl IntoView {
+    let world = NoteFacet::from_context();
+    let stage: Stage = expect_context();
+    let has_insides = text.data().islands.iter().any(|island| matches!(island, Island::Inside(_)));
+    let has_objects = text.data().islands.iter().any(|island| matches!(island, Island::Objects(_)));
+
+    view! {
+        <Show when=move || stage.is_built() && world.can_answer.get()>
+            {has_insides.then(|| view! { <Lazy view=move || lazy_inside_figures(text) /> })}
+            {has_objects.then(|| view! { <Lazy view=move || lazy_figures(text) /> })}
+        </Show>
+    }
+}

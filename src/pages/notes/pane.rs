@@ -1,0 +1,176 @@
+//! The pane of the notes, which shows the page of the address.
+
+use super::messages::{Failed, Loading, Missing};
+use super::{Page, nav::NotesNav, scroll::Scroll};
+use crate::base::{
+    component::named,
+    fetch, inside,
+    layout::{ClusterView, Layout, piece, prerendered::Prerendered},
+    lazy::Lazy,
+    route::Route,
+    router::{Router, TEXT},
+};
+use crate::link::{
+    catalog::{Catalog, Loaded},
+    embed::{self, Event},
+    world_link::{NoteFacet, REPLAY_PARAMETER},
+};
+use crate::pages::{author, practice};
+use leptos::either::{Either, EitherOf7};
+use leptos::prelude::*;
+use lesson::data::PageData;
+use page::{cluster::Need, note::Shown};
+
+/// What the pane shows, once the index and the prerendered page are taken into account.
+#[derive(Clone, PartialEq)]
+enum Content {
+    Loading,
+    /// The text with this name.
+    Text(String),
+    Exam,
+    Incidents,
+    /// A lab from the address.
+    Foreign,
+    Missing,
+    /// The index has not arrived, for this reason.
+    NoIndex(String),
+}
+
+#[component]
+pub fn NotesPane() -> impl IntoView {
+    let router: Router = expect_context();
+    let catalog: Catalog = expect_context();
+    let content = use_content(router, catalog);
+    let scroll = Scroll::new(router);
+
+    let page = move || {
+        let content = content.get();
+        if !matches!(content, Content::Loading | Content::Text(_)) {
+            scroll.follow(|| 0);
+        }
+        match content {
+            Content::Loading => EitherOf7::A(Loading),
+            Content::Text(name) => EitherOf7::B(view! { <NamedPage name scroll /> }),
+            Content::Exam => EitherOf7::C(view! { <Lazy view=practice::exam::lazy_page /> }),
+            Content::Incidents => EitherOf7::D(view! { <Lazy view=practice::incidents::lazy_page /> }),
+            Content::Foreign => EitherOf7::E(view! { <Lazy view=author::lazy_foreign_lab /> }),
+            Content::Missing => EitherOf7::F(Missing),
+            Content::NoIndex(reason) => {
+                EitherOf7::G(view! { <Failed reason try_again=move || catalog.fetch_index() /> })
+            }
+        }
+    };
+
+    view! {
+        <div class="notes" hidden=move || router.route.get() == Route::Playground>
+            {piece(|| view! { <NotesNav /> }.into_any())}
+            <div class="note-scroll" id=TEXT tabindex="-1" node_ref=scroll.pane on:scroll=move |_| scroll.remember()>
+                {page}
+            </div>
+        </div>
+    }
+}
+
+/// Follows the address.
+fn use_content(router: Router, catalog: Catalog) -> Memo<Content> {
+    let world = NoteFacet::from_context();
+    let prerendered: Prerendered = expect_context();
+
+    let content = Memo::new(move |previous: Option<&Content>| {
+        let route = router.route.get();
+        // The page stays behind a pane that fills the screen.
+        if let (Route::Cluster | Route::Console, Some(previous)) = (&route, previous)
+            && *previous != Content::Loading
+        {
+            return previous.clone();
+        }
+        if router.is_foreign(&route) {
+            return Content::Foreign;
+        }
+
+        match catalog.look(|index| Some(Shown::at(&route, Some(index)))).unwrap_or_else(|| Shown::at(&route, None)) {
+            Shown::Nothing => Content::Loading,
+            Shown::Text(name) => Content::Text(name),
+            Shown::Unconfirmed(name) if prerendered.html(&name).is_some() => Content::Text(name),
+            Shown::Unconfirmed(_) => match catalog.index.get() {
+                Loaded::Failed(reason) => Content::NoIndex(reason),
+                _ => Content::Loading,
+            },
+            Shown::Exam => Content::Exam,
+            Shown::Incidents => Content::Incidents,
+            Shown::Missing => Content::Missing,
+        }
+    });
+
+    Effect::new(move || match (router.route.get(), content.get()) {
+        (Route::Front | Route::Etcd | Route::Playground, _) => world.highlighted.set(Vec::new()),
+        (Route::Cluster | Route::Console, _) => {}
+        (_, Content::Missing) => untrack(|| {
+            embed::tell(router, Event::Missing);
+            world.require(Need::Any);
+        }),
+        _ => {}
+    });
+    content
+}
+
+/// The page in `content/pages/NAME.html`, which is fetched unless the visit has begun with it.
+#[component]
+fn NamedPage(name: String, scroll: Scroll) -> impl IntoView {
+    let router: Router = expect_context();
+    let prerendered: Prerendered = expect_context();
+    if let Some(html) = prerendered.html(&name) {
+        return Either::Left(view! { <OpenedPage html scroll /> });
+    }
+
+    let fetched = LocalResource::new(move || fetch_page(router.asset(&format!("content/pages/{name}.html"))));
+    let try_again = move || {
+        fetched.set(None);
+        fetched.refetch();
+    };
+
+    // The page itself is outside of the `Suspense`, which would hide it again whenever one of its islands is loading.
+    Either::Right(view! {
+        <Suspense fallback=Loading>
+            {move || fetched.get()?.err().map(|reason| view! { <Failed reason try_again /> })}
+        </Suspense>
+        {move || fetched.get()?.ok().map(|html| view! { <OpenedPage html scroll /> })}
+    })
+}
+
+async fn fetch_page(address: String) -> Result<String, String> {
+    let html = fetch::text(&address).await?;
+    PageData::read(&html).map_err(|_| "the site has been updated, so reload it")?;
+    Ok(html)
+}
+
+/// A page of the site, which also sets up the view beside it.
+#[component]
+fn OpenedPage(html: String, scroll: Scroll) -> impl IntoView {
+    let world = NoteFacet::from_context();
+    let router: Router = expect_context();
+    let layout: Layout = expect_context();
+    let prerendered: Prerendered = expect_context();
+    let PageData { focus, view, .. } = PageData::of(&html);
+
+    Effect::new(move |previous: Option<()>| {
+        let route = router.route.get();
+        if matches!(route, Route::Front | Route::Etcd | Route::Playground) {
+            return;
+        }
+        world.highlighted.set(focus.iter().map(|id| named(id)).collect());
+
+        // An embedded page may have been asked for a view, and a replay needs the diagram.
+        let is_asked = [inside::PARAMETER, "view=", REPLAY_PARAMETER].iter().any(|name| router.asked(name).is_some());
+        let may_choose = previous.is_none() && matches!(route, Route::Tour | Route::Note(_)) && !is_asked;
+        if let Some(view) = ClusterView::named(&view).filter(|_| may_choose) {
+            layout.view.set(view);
+        }
+    });
+
+    // A reader of the prerendered copy keeps their place.
+    let own_html = html.clone();
+    scroll.follow(move || prerendered.take_scrolled(&own_html));
+
+    view! { <Page html /> }
+}

@@ -1,0 +1,50 @@
+//! A whole page: the tour, a note, a lab or a list.
+
+use super::{Body, CONTROLS, lab::PageWithControls};
+use crate::base::{layout::prerendered::Prerendered, route::Route, router::Router};
+use crate::link::{session::TOUR, world_link::NoteFacet};
+use leptos::{either::Either, prelude::*};
+use lesson::data::PageData;
+use page::cluster::Arrival;
+use protocol::Setup;
+use std::sync::Arc;
+
+/// Draws a page, and provides its data as the context `Arc<PageData>`.
+#[component]
+pub fn Page(
+    /// As for [`Body`], with the data at its end.
+    html: String,
+) -> impl IntoView {
+    let world = NoteFacet::from_context();
+    let router: Router = expect_context();
+    let data = Arc::new(PageData::of(&html));
+    provide_context(data.clone());
+
+    if let note @ Route::Note(_) = router.route.get_untracked() {
+        let need = page::note::need(&data);
+        // The note stays behind a pane that fills the screen, so the reader can return to it.
+        Effect::new(move || {
+            if router.route.get() == note {
+                untrack(|| world.require(need.clone()));
+            }
+        });
+    }
+
+    if html.contains(CONTROLS) {
+        Either::Left(view! { <PageWithControls html data /> })
+    } else {
+        Either::Right(view! { <Body html class="note" data /> })
+    }
+}
+
+/// What the prerendered page says about its cluster.
+pub fn arrival(router: Router, prerendered: Prerendered) -> Arrival {
+    let route = router.route.get_untracked();
+    let data = prerendered.data();
+    let need = data.as_ref().filter(|_| matches!(route, Route::Note(_))).map(page::note::need);
+
+    // The author of an embedded page expects etcd. Beside a lab, the worker loads the module that the lab will need.
+    let is_lab_of_etcd = data.and_then(|data| data.lab).is_some_and(|lab| lab.setup.kubernetes.is_none());
+    let fallback = if router.embedded || is_lab_of_etcd { Setup::default() } else { TOUR };
+    Arrival { route, need, fallback, is_embedded: router.embedded }
+}
