@@ -1,8 +1,10 @@
 //! The foundations: the DOM, addresses and the layout. Nothing here talks to a world.
 
+pub mod clipboard;
 pub mod dialog;
 pub mod dom;
 pub mod fetch;
+pub mod flow;
 pub mod inbox;
 pub mod inside;
 pub mod island;

@@ -19,7 +19,7 @@ use crate::pages::{
     author,
     dialogs::OpenDialog,
     header::{BrandMark, Header},
-    notes,
+    notes, practice,
     workbench::Workbench,
 };
 use crate::views::{breakage::preload_captions, diagram::preload_diagram};
@@ -108,6 +108,7 @@ fn Page() -> impl IntoView {
     let downloads = use_downloads();
     let layout = Layout::new(router);
     provide_context(layout);
+    practice::provide_desk();
     start_when_shown(router, world, layout);
     Effect::new(move |_| {
         if world.phase.get() == Phase::Ready {

@@ -17,9 +17,6 @@ pub fn OpenDialog() -> impl IntoView {
     // Markup from the build and painted lines of the console have no listeners of their own.
     _ = use_event_listener(document(), ev::click, move |event| {
         let target = event_target::<Element>(&event);
-        if target.has_attribute("data-backup") {
-            dialogs.open(SiteDialog::Clusters);
-        }
         if let Ok(Some(button)) = target.closest("[data-report]") {
             let quote = button.get_attribute("data-report").filter(|quote| !quote.is_empty());
             dialogs.open(SiteDialog::Report { quote });

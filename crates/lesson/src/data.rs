@@ -7,6 +7,8 @@ use protocol::{LabSetup, decisions};
 use serde::{Deserialize, Serialize};
 
 use crate::experiment::Experiment;
+use crate::hints::HintLadder;
+use crate::lab_list::Subject;
 use crate::step::Task;
 use crate::track::Outline;
 
@@ -34,13 +36,21 @@ pub struct PageData {
     pub islands: Vec<Island>,
 }
 
-/// What it takes to start and to check a lab. Its placeholders are not filled in.
+/// What it takes to run a lab. Its placeholders are not filled in.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LabData {
     pub setup: LabSetup,
     pub check: String,
     /// See [`crate::Lab::placeholders`].
     pub placeholders: String,
+    /// The items of the goal as plain text. A goal without a list has its paragraphs as items.
+    pub items: Vec<String>,
+    pub hints: Vec<HintLadder>,
+    /// What you read once the lab is solved.
+    pub explanation: Html,
+    /// The situation, the goal and the code of the solution as plain text. The debrief doubts changes to objects that it
+    /// does not name.
+    pub subject: String,
 }
 
 /// A place in the text that the site brings to life.
@@ -60,6 +70,10 @@ pub enum Island {
     Resume {
         offers_tour: bool,
     },
+    /// The goal of a lab, which its controls follow. See [`PageData::lab`].
+    Goal,
+    /// The list of all labs.
+    Labs(Vec<Subject>),
     /// The plan on the page Today.
     Today,
     /// The card of the track with this slug, in the list of tracks.

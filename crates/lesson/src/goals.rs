@@ -65,10 +65,15 @@ pub fn read(says: &str) -> (&str, Vec<usize>) {
     }
 }
 
-/// For each item of a goal whether it is reached. A check that names no items applies to all of them.
-pub fn marks(verdict: &Verdict, item_count: usize) -> Vec<bool> {
+/// Whether the item of a goal with this number, from 1, is reached. A check that names no items applies to all of them.
+pub fn is_reached(verdict: &Verdict, item: usize) -> bool {
     let (_, missing) = read(&verdict.says);
-    (1..=item_count).map(|item| verdict.reached || !missing.is_empty() && !missing.contains(&item)).collect()
+    verdict.reached || !missing.is_empty() && !missing.contains(&item)
+}
+
+/// For each item of a goal whether it [is reached](is_reached).
+pub fn marks(verdict: &Verdict, item_count: usize) -> Vec<bool> {
+    (1..=item_count).map(|item| is_reached(verdict, item)).collect()
 }
 
 /// Whether the check has found that no further command can reach the goal.

@@ -6,6 +6,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::block::{Block, Inline};
+use crate::exam::Values;
 use crate::lab::{Move, moves};
 use crate::text::inline_text;
 
@@ -19,6 +20,32 @@ pub struct HintGroup {
     pub hints: Vec<Vec<Block>>,
     /// The part of the solution for these items. Empty for an item that only has to stay as it is.
     pub commands: Vec<Move>,
+}
+
+/// The hints for one piece of work in a lab or an incident, as the site shows them one by one.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct HintLadder {
+    /// Empty if there is no other ladder.
+    pub title: String,
+    /// See [`HintGroup::items`].
+    pub items: Vec<usize>,
+    /// See [`HintGroup::why`].
+    pub why: Option<String>,
+    /// As HTML.
+    pub hints: Vec<String>,
+    /// Whether the last hint gives the answer away.
+    pub ends_with_commands: bool,
+}
+
+impl HintLadder {
+    /// The ladder with values in place of its placeholders.
+    pub fn filled(&self, values: &Values) -> Self {
+        Self {
+            why: self.why.as_ref().map(|command| values.fill(command)),
+            hints: self.hints.iter().map(|hint| values.fill(hint)).collect(),
+            ..self.clone()
+        }
+    }
 }
 
 /// The numbers in a text such as `Goal 1, 3`; `None` unless the goal has all of these items.

@@ -7,7 +7,6 @@ use crate::block::{Align, Block, Choice, Inline, Prediction, Quiz, Run, Target};
 use crate::data::{Answer, Html, ISLAND, Island, PageData, Question, QuizData, RunBlock, RunWorld};
 use crate::figure;
 use crate::glossary::Glossary;
-use crate::hints::HintGroup;
 use crate::lab::Move;
 use crate::note::Note;
 use crate::step;
@@ -45,6 +44,14 @@ impl<'a> Context<'a> {
         format!(" {ISLAND}=\"{}\"", islands.len() - 1)
     }
 
+    /// Renders a piece of text that the site shows on its own. It only ends with data if it has islands.
+    pub(crate) fn piece(&self, render: impl FnOnce(&Self) -> Html) -> Html {
+        let context = self.for_page();
+        let html = render(&context);
+        let has_islands = context.islands.as_ref().is_some_and(|islands| !islands.borrow().is_empty());
+        if has_islands { context.finish(html, PageData::default()) } else { html }
+    }
+
     /// Ends the page with its data, to which it adds the islands.
     pub fn finish(self, html: Html, data: PageData) -> Html {
         let islands = self.islands.unwrap_or_default().into_inner();
@@ -78,48 +85,6 @@ pub fn body(context: &Context<'_>, note: &Note) -> String {
         }
     }
     out + "</div>"
-}
-
-/// Renders the hints of a lab. The site reads the items and the `why` command of each group from this markup.
-pub fn hints(context: &Context<'_>, groups: &[HintGroup]) -> String {
-    let render = |group: &HintGroup| {
-        let numbers: Vec<String> = group.items.iter().map(usize::to_string).collect();
-        let title = match &numbers[..] {
-            [earlier @ .., last] if groups.len() > 1 && !earlier.is_empty() => {
-                format!("For items {} and {last} of the goal", earlier.join(", "))
-            }
-            [only] if groups.len() > 1 => format!("For item {only} of the goal"),
-            _ => String::new(),
-        };
-        let hints: Vec<String> = group.hints.iter().map(|hint| blocks(context, hint)).collect();
-        let why = group.why.as_ref().map(|why| format!("<code data-why hidden>{}</code>", escape(why)));
-
-        let list = hint_list(&title, &hints, &group.commands);
-        format!(
-            "<div class=\"hint-group\" data-items=\"{}\">{}{list}</div>",
-            numbers.join(" "),
-            why.unwrap_or_default()
-        )
-    };
-    hint_section(&groups.iter().map(render).collect::<String>())
-}
-
-/// The title of a group unless it is empty, its hints, which are HTML, and the commands as the last hint.
-pub(crate) fn hint_list(title: &str, hints: &[String], commands: &[Move]) -> String {
-    let mut out = if title.is_empty() { String::new() } else { format!("<h3>{}</h3>", escape(title)) };
-    out.push_str("<ol class=\"prose\">");
-    out.extend(hints.iter().flat_map(|hint| ["<li>", hint, "</li>"]));
-    if !commands.is_empty() {
-        out.extend(["<li data-commands>", &solution(commands), "</li>"]);
-    }
-    out + "</ol>"
-}
-
-pub(crate) fn hint_section(groups: &str) -> String {
-    format!(
-        "<section class=\"hints\" aria-labelledby=\"hints\"><h2 id=\"hints\">Hints</h2><div \
-         aria-live=\"polite\">{groups}</div></section>"
-    )
 }
 
 /// Renders the solution of a lab: the commands, and the buttons on the diagram.

@@ -5,7 +5,6 @@ use serde::{Deserialize, Serialize};
 
 use crate::attempt::{self, Attempt};
 use crate::block::{Block, Reference};
-use crate::data::{LabData, PageData};
 use crate::error::ParseError;
 use crate::hints::{self, HintGroup};
 use crate::note::{normalize, number_and_name};
@@ -105,24 +104,6 @@ impl Lab {
     pub fn items(&self) -> usize {
         let items = |block: &Block| if let Block::List { items, .. } = block { items.len() } else { 0 };
         self.goal.iter().map(items).sum::<usize>().max(1)
-    }
-
-    /// Encodes the world for the simulation.
-    ///
-    /// # Errors
-    /// Only if the data cannot be represented, which does not happen with plain data.
-    pub fn encoded_setup(&self) -> Result<Vec<u8>, String> {
-        protocol::encode(&self.lab_setup)
-    }
-
-    /// The data of its page, without the islands.
-    pub fn data(&self) -> PageData {
-        let lab = LabData {
-            setup: self.lab_setup.clone(),
-            check: self.check.clone(),
-            placeholders: self.placeholders.clone(),
-        };
-        PageData { title: self.title.clone(), focus: self.focus.clone(), lab: Some(lab), ..PageData::default() }
     }
 
     /// Begins the preparation with the setup and the solution of an earlier lab.

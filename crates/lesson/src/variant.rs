@@ -56,7 +56,7 @@ impl Lab {
     }
 
     /// Puts the first values into the text of the lab's page, in elements where the site can replace them. Attributes
-    /// keep their placeholders, and the goal gets the declarations.
+    /// keep their placeholders.
     pub fn with_marked_values(&self, html: &str) -> String {
         let Values(values) = Values::of_lab(&self.placeholders, None);
         if values.is_empty() {
@@ -69,9 +69,7 @@ impl Lab {
         let marked = Values(values.into_iter().map(mark).collect());
         // All other angle brackets are escaped.
         let pieces = html.split_inclusive('>').map(|piece| piece.split_at(piece.find('<').unwrap_or(piece.len())));
-        let html: String = pieces.map(|(text, tag)| marked.fill(text) + tag).collect();
-        let goal = "<section class=\"goal\"";
-        html.replace(goal, &format!("{goal} data-values=\"{}\"", crate::html::escape(&self.placeholders)))
+        pieces.map(|(text, tag)| marked.fill(text) + tag).collect()
     }
 }
 

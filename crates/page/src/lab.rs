@@ -18,6 +18,10 @@ pub enum Event {
         item_count: usize,
         ladders: Vec<Ladder>,
     },
+    /// The goal now has this number of items, because a session can keep the goal of an earlier version.
+    GoalChanged {
+        item_count: usize,
+    },
     /// The snapshot has changed, a command has begun or ended, or something in the cluster has changed.
     ClusterChanged,
     /// The time of [`Effect::SetTimer`] is over.
@@ -122,11 +126,6 @@ impl Lab {
         Self { status: cluster.status(&name), name, exam_session, ..Self::default() }
     }
 
-    /// Sets the number of the goal's items, which differs from the page's if the session has kept an earlier goal.
-    pub fn set_item_count(&mut self, item_count: usize) {
-        self.item_count = item_count;
-    }
-
     pub fn status(&self) -> Status {
         self.status
     }
@@ -210,6 +209,7 @@ impl Lab {
                     effects.extend([Effect::RecordProgress { is_solved: false }, Effect::Open]);
                 }
             }
+            Event::GoalChanged { item_count } => self.item_count = item_count,
             Event::ClusterChanged => self.attempt.is_current = false,
             Event::Timer => {
                 self.has_timer = false;

@@ -15,6 +15,7 @@ pub mod help;
 pub mod incident;
 pub mod kept;
 pub mod lab;
+pub mod lab_list;
 pub mod note;
 pub mod provenance;
 pub mod quiz;

@@ -5,7 +5,7 @@ mod stage;
 mod tabs;
 
 pub use page::breakage::Breakage;
-pub use stage::{Stage, once_built, piece};
+pub use stage::{Stage, piece};
 pub use tabs::{Tab, TabList, Tabs};
 
 use crate::base::{dom, route::Route, router::Router};

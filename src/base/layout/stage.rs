@@ -55,9 +55,3 @@ pub fn piece(mut draw: impl FnMut() -> AnyView + Send + 'static) -> AnyView {
     let is_due = Memo::new(move |_| stage.turns.get() >= turn);
     (move || is_due.get().then(|| untrack(&mut draw))).into_any()
 }
-
-/// A part of the page that needs the other pieces, so it is drawn when all of them are built.
-pub fn once_built(mut draw: impl FnMut() -> AnyView + Send + 'static) -> AnyView {
-    let stage: Stage = expect_context();
-    (move || stage.is_built().then(|| untrack(&mut draw))).into_any()
-}

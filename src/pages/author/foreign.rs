@@ -7,11 +7,10 @@ use crate::link::{
     store::{Entry, Origin},
     world_link::AuthorFacet,
 };
-use crate::pages::notes::{CONTROLS, Page};
-use base64::{Engine, engine::general_purpose::STANDARD};
+use crate::pages::notes::Page;
 use leptos::prelude::*;
-use lesson::html::{Context, blocks, escape, hints, solution};
-use lesson::{Glossary, Lab, Note, exam::Values};
+use lesson::html::{Context, escape};
+use lesson::{Glossary, Lab, Note, exam::Values, lab_page::Frame};
 use protocol::LabSetup;
 use std::sync::Arc;
 use tutorial::scenario::{Format, Scenario};
@@ -86,7 +85,7 @@ fn ForeignLab() -> impl IntoView {
         Ok(Foreign::Steps(scenario)) => Some(view! { <Steps scenario /> }.into_any()),
         Ok(Foreign::Task(lab)) => {
             let base = router.asset("");
-            let html = page(&Context::new(&base, &glossary.get()?), &lab).ok()?;
+            let html = page(&Context::new(&base, &glossary.get()?), &lab);
             Some(view! { <Page html /> }.into_any())
         }
         Ok(Foreign::Note(note)) => {
@@ -159,28 +158,16 @@ fn complain(reason: &str) {
 }
 
 /// Renders a lab for [`Page`], without the parts that place it among the site's own labs.
-fn page(context: &Context<'_>, lab: &Lab) -> Result<String, String> {
-    let context = page_context(context);
+fn page(context: &Context<'_>, lab: &Lab) -> String {
     let minutes = (lab.minutes > 0).then(|| format!("{} minutes", lab.minutes));
     let facts: Vec<String> = minutes.into_iter().chain((!lab.level.is_empty()).then(|| lab.level.clone())).collect();
-    let html = format!(
-        "<header><h1>{}</h1><p class=\"summary\">{}</p></header><p class=\"lab-facts\">{}</p><div \
-         class=\"prose\">{}</div><section class=\"goal\" aria-labelledby=\"goal\" data-world=\"{}\" \
-         data-check=\"{}\"><h2 id=\"goal\">Goal</h2><div class=\"prose\">{}</div></section>{CONTROLS}{}<details \
-         class=\"solution\"><summary>Solution</summary>{}<div class=\"explanation\"><div \
-         class=\"prose\">{}</div></div></details>",
+    let head = format!(
+        "<header><h1>{}</h1><p class=\"summary\">{}</p></header><p class=\"lab-facts\">{}</p>",
         escape(&lab.title),
         escape(&lab.summary),
         escape(&facts.join(" · ")),
-        blocks(&context, &lab.situation),
-        STANDARD.encode(lab.encoded_setup()?),
-        escape(&lab.check),
-        blocks(&context, &lab.goal),
-        hints(&context, &lab.hints),
-        solution(&lab.solution),
-        blocks(&context, &lab.explanation),
     );
-    Ok(context.finish(lab.with_marked_values(&html), lab.data()))
+    lab.to_page(page_context(context), &Frame { head, ..Frame::default() })
 }
 
 fn note_page(context: &Context<'_>, note: &Note) -> String {
@@ -206,10 +193,10 @@ mod tests {
 
     #[test]
     fn markup_in_any_part_of_a_lab_stays_text() {
-        let text = EXAMPLE.replace("shop", "<img src=x>\"<!--controls-->").replace("term:pod", "https://a.example");
-        let html = page(&Context::new("/", &Glossary::default()), &source::read(&text).unwrap()).unwrap();
+        let text = EXAMPLE.replace("shop", "<img src=x>\"<p data-island=0>").replace("term:pod", "https://a.example");
+        let html = page(&Context::new("/", &Glossary::default()), &source::read(&text).unwrap());
         assert!(!html.contains("<img") && html.contains("&lt;img src=x&gt;&quot;"), "{html}");
-        assert_eq!(html.matches(CONTROLS).count(), 1);
+        assert!(!html.contains("<p data-island"), "{html}");
         assert!(html.contains("<a target=\"_blank\" href=\"https://a.example\" rel=\"noopener\">"), "{html}");
     }
 }

@@ -1,146 +1,142 @@
 //! The page between rounds: a way into each tool, and the map of the commands that you know.
 
-use super::screen::Screen;
-use crate::base::dom::today;
-use crate::base::paint::{Node, el};
-use crate::link::store;
-use crate::link::store::kinds::drills::Record;
+use super::{backup::BackupReminder, progress::Streak};
+use crate::base::{dom, route::Route, router::Router};
+use crate::link::store::{self, kinds::drills::Record};
+use leptos::prelude::*;
 use lesson::drill::{Deck, Drill, Drills, TOOLS};
 use lesson::site::{CHEAT_SHEETS, DRILLS};
 use page::drills::{Mastery, ToolProgress};
+use std::sync::Arc;
 
-/// The states of a drill, for the styles and in words.
-const STATES: [(&str, &str); 4] =
-    [("known", "known"), ("due", "due again"), ("missed", "missed"), ("new", "not tried")];
-
-/// The whole page. `unknown` has the names in the address, if no drill has them.
-pub fn page(screen: &Screen, drills: &Drills, unknown: &str) -> Vec<Node> {
-    let map = Map { screen, drills, record: Record::read(store::get()), today: today() };
-    let mut page = vec![
-        el("div", "drill-top").kid(el("h1", "").text(DRILLS.title)).kid(streak()),
-        el("p", "summary").text(DRILLS.summary),
-    ];
-    if !unknown.is_empty() {
-        page.push(
-            el("p", "drill-verdict")
-                .with("role", "alert")
-                .text(&format!("There are no drills with the name “{unknown}”.")),
-        );
+/// A standing as the styles name it, and in words.
+fn look(mastery: Mastery) -> (&'static str, &'static str) {
+    match mastery {
+        Mastery::Known => ("known", "known"),
+        Mastery::Due => ("due", "due again"),
+        Mastery::Missed => ("missed", "missed"),
+        Mastery::New => ("new", "not tried"),
     }
-    page.push(el("div", "drill-tools").kids(TOOLS.map(|tool| map.door(tool)).into()));
-    if store::is_lasting() {
-        page.push(super::backup::reminder());
-    }
-    for tool in TOOLS {
-        let legend = STATES.map(|(state, words)| el("span", "").with("data-state", state).text(words));
-        let everyday = el("span", "is-core").with("data-state", "new").text("everyday");
-        let title = el("h2", "").text(&format!("Your map of {tool}"));
-        page.push(
-            el("div", "drill-top drill-legend")
-                .kid(title)
-                .kid(el("p", "drill-chips").kids(legend.into()).kid(everyday)),
-        );
-        page.push(
-            el("div", "drill-map")
-                .kids(drills.decks.iter().filter(|deck| deck.tool == tool).map(|deck| map.deck(deck)).collect()),
-        );
-    }
-
-    let sheets = CHEAT_SHEETS.map(|sheet| el("a", "").with("href", sheet.path).text(sheet.title));
-    page.push(el("p", "site-footer").kids(sheets.into()));
-    page
 }
 
-/// The last seven days, and how many in a row had a drill.
-pub fn streak() -> Node {
-    let (record, today) = (Record::read(store::get()), today());
-    let words = match record.streak(today) {
-        0 => return el("p", ""),
-        1 => "Day 1 of your streak".to_owned(),
-        days => format!("{days} days in a row"),
+/// The address of a round of the named drills.
+fn round_href(router: Router, names: &str) -> String {
+    format!("{}#{names}", router.href(&Route::Drills))
+}
+
+#[component]
+pub fn Map(
+    drills: Arc<Drills>,
+    /// The names in the address, which no drill has; empty if the address has none.
+    unknown: String,
+) -> impl IntoView {
+    let record = Arc::new(Record::read(store::get()));
+    let cards = TOOLS.map(|tool| view! { <ToolCard tool drills=drills.clone() record=record.clone() /> });
+    let maps = TOOLS.map(|tool| view! { <ToolMap tool drills=drills.clone() record=record.clone() /> });
+    let sheets = CHEAT_SHEETS.map(|sheet| view! { <a href=sheet.path>{sheet.title}</a> });
+
+    view! {
+        <div class="drill-top"><h1>{DRILLS.title}</h1><Streak /></div>
+        <p class="summary">{DRILLS.summary}</p>
+        {(!unknown.is_empty()).then(|| view! {
+            <p class="drill-verdict" role="alert">{format!("There are no drills with the name “{unknown}”.")}</p>
+        })}
+        <div class="drill-tools">{cards}</div>
+        {store::is_lasting().then(|| view! { <BackupReminder /> })}
+        {maps}
+        <p class="site-footer">{sheets}</p>
+    }
+}
+
+/// The card from which the rounds of a tool start, with a square for each of its everyday commands.
+#[component]
+fn ToolCard(tool: &'static str, drills: Arc<Drills>, record: Arc<Record>) -> impl IntoView {
+    let router: Router = expect_context();
+    let today = dom::today();
+    let progress = ToolProgress::new(tool, &drills.entries(), &record, today);
+    let words = match progress {
+        ToolProgress { last_day: None, core, .. } => format!("{core} everyday commands, each with an example"),
+        ToolProgress { due: 0, .. } => progress.summary(),
+        ToolProgress { due, .. } => format!("{} · {due} due today", progress.summary()),
     };
-    let day = |day| el("i", "").with("data-state", if record.has_day(day) { "known" } else { "new" });
-    el("p", "drill-streak").kids((today.saturating_sub(6)..=today).map(day).collect()).kid(el("span", "").text(&words))
+    let beyond = match progress.others_known {
+        0 => format!("{} more drills follow.", progress.others),
+        known => format!("You also know {known} of {} other drills.", progress.others),
+    };
+
+    let square = |(_, drill): (&Deck, &Drill)| {
+        let (state, _) = look(Mastery::new(&record, &drill.id, today));
+        view! { <i data-state=state title=drill.command.clone()></i> }
+    };
+    let core = drills.core.iter().flat_map(|id| drills.named(id)).filter(|(deck, _)| deck.tool == tool);
+    let squares = core.map(square).collect_view();
+
+    view! {
+        <section>
+            <div class="drill-top">
+                <div><h2>{tool}</h2><p>{words}</p></div>
+                <a class="button primary" href=round_href(router, tool) aria-label=format!("Start a round of {tool}")>
+                    "Start a round"
+                </a>
+            </div>
+            <div class="drill-squares" aria-hidden="true">{squares}</div>
+            <p class="drill-beyond">{beyond}</p>
+        </section>
+    }
 }
 
-/// How much of a tool's core the learner knows.
-pub fn core_bar(drills: &Drills, tool: &'static str) -> Node {
-    let progress = ToolProgress::new(tool, &drills.entries(), &Record::read(store::get()), today());
-    let bar = el("progress", "")
-        .with("max", &progress.core.to_string())
-        .with("value", &progress.core_known.to_string())
-        .with("aria-hidden", "true");
-    el("p", "track-progress").kid(bar).kid(el("span", "").text(&format!("{} of {tool}", progress.summary())))
+/// The decks of a tool, below a legend.
+#[component]
+fn ToolMap(tool: &'static str, drills: Arc<Drills>, record: Arc<Record>) -> impl IntoView {
+    let legend = [Mastery::Known, Mastery::Due, Mastery::Missed, Mastery::New].map(|mastery| {
+        let (state, words) = look(mastery);
+        view! { <span data-state=state>{words}</span> }
+    });
+    let decks = drills.decks.iter().filter(|deck| deck.tool == tool);
+    let decks = decks.map(|deck| view! { <DeckCard deck core=&drills.core record=&record /> }).collect_view();
+
+    view! {
+        <div class="drill-top drill-legend">
+            <h2>{format!("Your map of {tool}")}</h2>
+            <p class="drill-chips">{legend}<span class="is-core" data-state="new">"everyday"</span></p>
+        </div>
+        <div class="drill-map">{decks}</div>
+    }
 }
 
-struct Map<'a> {
-    screen: &'a Screen,
-    drills: &'a Drills,
-    record: Record,
-    today: u32,
-}
-
-impl Map<'_> {
-    fn state(&self, drill: &Drill) -> (&'static str, &'static str) {
-        let [known, due, missed, new] = STATES;
-        match Mastery::new(&self.record, &drill.id, self.today) {
-            Mastery::Known => known,
-            Mastery::Due => due,
-            Mastery::Missed => missed,
-            Mastery::New => new,
+/// A deck, with a link for each of its drills.
+#[component]
+fn DeckCard<'a>(
+    deck: &'a Deck,
+    /// The ids of the everyday commands.
+    core: &'a [String],
+    record: &'a Record,
+) -> impl IntoView + use<> {
+    let router: Router = expect_context();
+    let today = dom::today();
+    let chip = |drill: &Drill| {
+        let (state, words) = look(Mastery::new(record, &drill.id, today));
+        let is_core = core.contains(&drill.id);
+        let label = format!("{}: {words}{}", drill.command, if is_core { ", everyday" } else { "" });
+        let href = round_href(router, &drill.id);
+        view! {
+            <a class:is-core=is_core href=href aria-label=label data-state=state translate="no">
+                {drill.command.clone()}
+            </a>
         }
-    }
+    };
+    let age = deck.old_release().map(|release| {
+        format!("Only for old clusters. These drills run etcd {}, outside the rounds above.", release.name())
+    });
 
-    /// The card from which the rounds of a tool start, with a square for each drill of its core.
-    fn door(&self, tool: &'static str) -> Node {
-        let progress = ToolProgress::new(tool, &self.drills.entries(), &self.record, self.today);
-        let words = match progress {
-            ToolProgress { last_day: None, core, .. } => format!("{core} everyday commands, each with an example"),
-            ToolProgress { due: 0, .. } => progress.summary(),
-            ToolProgress { due, .. } => format!("{} · {due} due today", progress.summary()),
-        };
-        let beyond = match progress.others_known {
-            0 => format!("{} more drills follow.", progress.others),
-            known => format!("You also know {known} of {} other drills.", progress.others),
-        };
-
-        let core = self.drills.core.iter().flat_map(|id| self.drills.named(id)).filter(|(deck, _)| deck.tool == tool);
-        let squares =
-            core.map(|(_, drill)| el("i", "").with("data-state", self.state(drill).0).with("title", &drill.command));
-        let start = self
-            .screen
-            .link("button primary", tool)
-            .with("aria-label", &format!("Start a round of {tool}"))
-            .text("Start a round");
-        el("section", "")
-            .kid(
-                el("div", "drill-top")
-                    .kid(el("div", "").kid(el("h2", "").text(tool)).kid(el("p", "").text(&words)))
-                    .kid(start),
-            )
-            .kid(el("div", "drill-squares").with("aria-hidden", "true").kids(squares.collect()))
-            .kid(el("p", "drill-beyond").text(&beyond))
-    }
-
-    fn deck(&self, deck: &Deck) -> Node {
-        let chip = |drill: &Drill| {
-            let (state, words) = self.state(drill);
-            let (class, remark) =
-                if self.drills.core.contains(&drill.id) { ("is-core", ", everyday") } else { ("", "") };
-            let link =
-                self.screen.link(class, &drill.id).with("aria-label", &format!("{}: {words}{remark}", drill.command));
-            link.with("data-state", state).with("translate", "no").text(&drill.command)
-        };
-        let start =
-            self.screen.link("", &deck.slug).with("aria-label", &format!("Practice {}", deck.title)).text("Practice");
-        let age = deck.old_release().map(|release| {
-            let words =
-                format!("Only for old clusters. These drills run etcd {}, outside the rounds above.", release.name());
-            el("p", "drill-beyond").text(&words)
-        });
-        el("section", "")
-            .kid(el("div", "drill-top").kid(el("h3", "").text(&deck.title)).kid(start))
-            .kid(el("p", "drill-chips").kids(deck.drills.iter().map(chip).collect()))
-            .kids_after(age)
+    view! {
+        <section>
+            <div class="drill-top">
+                <h3>{deck.title.clone()}</h3>
+                <a href=round_href(router, &deck.slug) aria-label=format!("Practice {}", deck.title)>"Practice"</a>
+            </div>
+            <p class="drill-chips">{deck.drills.iter().map(chip).collect_view()}</p>
+            {age.map(|words| view! { <p class="drill-beyond">{words}</p> })}
+        </section>
     }
 }

@@ -3,62 +3,79 @@
 //! All but this file is the part `drills`. A round has a worker of its own, so it never touches the learner's cluster.
 
 mod backup;
+mod changes;
+mod link;
+mod log;
 mod map;
+mod progress;
 mod prompt;
-mod round;
 mod screen;
 mod summary;
+mod text;
+mod turn;
 mod verdict;
-mod view;
 mod world;
 
+use crate::base::island::{Mount, Place};
+use crate::base::lazy::Lazy;
 use crate::base::router::{MAIN, Router};
-use crate::base::{
-    dom, lazy,
-    paint::{Create, el},
-};
-use leptos::prelude::*;
-use wasm_bindgen_futures::spawn_local;
-use wasm_split_helpers::{SplitLoaderError, wasm_split};
-use web_sys::{Element, Event};
+use leptos::{either::Either, ev, prelude::*};
+use leptos_use::use_event_listener;
+use screen::lazy_screen;
 
-/// Brings the drills of a page to life, if it has any.
-pub fn add_to(body: &Element) -> Option<()> {
-    let (host, router) = (dom::query(body, ".drills")?, use_context::<Router>()?);
-    if let Some(link) = dom::query(&host, "[data-drills]") {
-        let names = link.get_attribute("data-drills")?;
-        dom::listen(&link, "click", move |event: Event| {
-            event.prevent_default();
-            open(host.clone(), router, names.clone());
-        });
-    } else {
-        // The link that skips to the content must not end a round.
-        let mut is_first = true;
-        Effect::new(move |_| {
-            let names = router.fragment.get();
-            if std::mem::take(&mut is_first) || names != MAIN {
-                open(host.clone(), router, names);
-            }
-        });
-    }
-    Some(())
+/// Where drills are shown.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Setting {
+    /// They have the page to themselves.
+    Page,
+    /// They end a note.
+    Note,
 }
 
-fn open(host: Element, router: Router, names: String) {
-    lazy::enable_styles();
-    spawn_local(async move {
-        if show(host.clone(), router, names).await.is_err() {
-            host.set_text_content(None);
-            el("p", "late")
-                .with("role", "alert")
-                .text("The drills could not be loaded. Reload the page to try again.")
-                .add_to(&host);
-        }
+/// Brings a place for drills to life. What the build has written there stands in for them until they have loaded.
+#[component]
+pub fn Drills(
+    place: Place,
+    /// The drills at the end of a note; empty on the page of the drills.
+    ids: Vec<String>,
+) -> impl IntoView {
+    let stand_in = place.find(".drills-stand-in")?;
+    Some(view! {
+        <Mount at=place>
+            {if ids.is_empty() {
+                Either::Left(view! { <OnPage stand_in /> })
+            } else {
+                Either::Right(view! { <InNote link=stand_in names=ids.join(",") /> })
+            }}
+        </Mount>
+    })
+}
+
+/// Shows the drills that the address names, or the map.
+#[component]
+fn OnPage(stand_in: Place) -> impl IntoView {
+    let router: Router = expect_context();
+    // The link that skips to the content must not end a round.
+    let names = Memo::new(move |last: Option<&String>| match router.fragment.get() {
+        fragment if fragment == MAIN => last.cloned().unwrap_or_default(),
+        fragment => fragment,
     });
+    view! { <Lazy view=move || lazy_screen(names.into(), Setting::Page, stand_in) fallback=|| () /> }
 }
 
-#[wasm_split(drills, fallible)]
-fn show(host: Element, router: Router, names: String) -> Result<(), SplitLoaderError> {
-    spawn_local(async move { _ = screen::show(&host, router, &names).await });
-    Ok(())
+/// Starts a round in place of a link, once that is followed.
+#[component]
+fn InNote(link: Place, names: String) -> impl IntoView {
+    let names = Signal::stored(names);
+    let is_started = RwSignal::new(false);
+    let _ = use_event_listener(link.element(), ev::click, move |event| {
+        event.prevent_default();
+        is_started.set(true);
+    });
+
+    view! {
+        <Show when=move || is_started.get()>
+            <Lazy view=move || lazy_screen(names, Setting::Note, link) fallback=|| () />
+        </Show>
+    }
 }

@@ -1,156 +1,158 @@
 //! The line in which you type an answer.
 
-use super::screen::Action;
 use crate::base::dom;
-use crate::base::paint::{Node, button, el};
 use crate::views::console::field;
+use leptos::{attr::custom::custom_attribute, html::Textarea, prelude::*};
 use page::console::{
     keyboard::Chord,
-    line::{Line, common_prefix},
+    line::Line,
     readline::{Outcome, Readline},
 };
-use page::drills::Command;
-use protocol::{TerminalId, ToWorld};
-use std::cell::RefCell;
-use wasm_bindgen::JsCast;
-use web_sys::{HtmlTextAreaElement, KeyboardEvent};
+use page::drills::{Command, Event};
+use web_sys::KeyboardEvent;
 
-pub const ID: &str = "drill-input";
-/// The action of an element that inserts the text after this.
-pub const INSERT: &str = "insert ";
+/// The characters that a phone's keyboard hides behind another key.
+const SYMBOLS: [&str; 6] = ["-", "/", "=", ":", "'", "|"];
 
-thread_local! {
-    /// A page has one such prompt.
-    static READLINE: RefCell<Readline> = RefCell::default();
+/// The text of a [`Prompt`]; a handle that can be copied. Without a prompt on the page, it is empty.
+#[derive(Clone, Copy)]
+pub struct Field {
+    area: NodeRef<Textarea>,
+    readline: StoredValue<Readline>,
+}
+
+impl Field {
+    pub fn new() -> Self {
+        Self { area: NodeRef::new(), readline: StoredValue::default() }
+    }
+
+    pub fn line(self) -> Line {
+        self.area.get_untracked().map(|area| field::read(&area)).unwrap_or_default()
+    }
+
+    pub fn show(self, line: &Line) {
+        if let Some(area) = self.area.get_untracked() {
+            field::write(&area, line);
+        }
+    }
+
+    pub fn focus(self) {
+        if let Some(area) = self.area.get_untracked() {
+            dom::focus_element(&area);
+        }
+    }
+
+    /// Types a text at the cursor.
+    pub fn insert(self, text: &str) {
+        let line = self.line();
+        self.show(&line.replaced(line.cursor, text));
+    }
+
+    /// Empties the prompt, and returns its text.
+    pub fn take(self) -> String {
+        let text = self.line().text.trim().to_owned();
+        self.show(&self.readline.write_value().next_line(text.clone()));
+        text
+    }
+
+    /// Empties the prompt, and returns the event that tries its line.
+    pub fn submit(self) -> Event {
+        Event::Command(Command::Submit(self.take()))
+    }
+
+    /// Edits the line, and returns what else the key asks for.
+    fn press(self, event: &KeyboardEvent) -> Option<Event> {
+        let area = self.area.get_untracked()?;
+        let key = field::key_event(event);
+        let mut line = field::read(&area);
+
+        let asked = match key.chord() {
+            Chord::Named("F1") => Some(Event::Command(Command::Explain(line.text))),
+            Chord::Named("Escape") => {
+                self.take();
+                None
+            }
+            Chord::Named("ArrowUp") if line.text.is_empty() => Some(Event::Recall),
+            Chord::Named("Enter") if !key.shift => Some(self.submit()),
+            Chord::Control('c' | 'x') if field::selected(&area).is_some() => return None,
+            // There is no place to show a search, and Up and Down move in a long answer.
+            Chord::Control('r' | 's') => None,
+            Chord::Named("ArrowUp" | "ArrowDown") => return None,
+            _ => {
+                let outcome = self.readline.write_value().press(&key, &mut line);
+                if matches!(outcome, Outcome::Default | Outcome::Suspend) {
+                    return None;
+                }
+
+                field::write(&area, &line);
+                match outcome {
+                    Outcome::Accept => Some(self.submit()),
+                    Outcome::Complete(_) => Some(Event::Complete(line)),
+                    _ => None,
+                }
+            }
+        };
+        event.prevent_default();
+        asked
+    }
 }
 
 /// The prompt. It stays the same element for a whole round, so it keeps the focus.
-pub fn view(placeholder: &str) -> Node {
-    let attributes = [
-        ("id", ID),
-        ("aria-label", "Your command"),
-        ("aria-describedby", "drill-task drill-example drill-hint"),
-        ("placeholder", placeholder),
-        ("rows", "1"),
-        ("maxlength", "2000"),
-        ("enterkeyhint", "go"),
-        ("autocapitalize", "off"),
-        ("autocomplete", "off"),
-        ("autocorrect", "off"),
-        ("spellcheck", "false"),
-    ];
-    el("div", "drill-prompt")
-        .kid(attributes.into_iter().fold(el("textarea", ""), |area, (name, value)| area.with(name, value)))
+#[component]
+pub fn Prompt(
+    field: Field,
+    #[prop(into)] placeholder: Signal<&'static str>,
+    /// Gets what a key asks of the round.
+    on_event: Callback<Event>,
+) -> impl IntoView {
+    let press = move |event: KeyboardEvent| {
+        if let Some(asked) = field.press(&event) {
+            on_event.run(asked);
+        }
+    };
+    view! {
+        <div class="drill-prompt">
+            <textarea
+                id="drill-input"
+                node_ref=field.area
+                aria-label="Your command"
+                aria-describedby="drill-task drill-example drill-hint"
+                placeholder=placeholder
+                rows="1"
+                maxlength="2000"
+                enterkeyhint="go"
+                autocapitalize="off"
+                autocomplete="off"
+                spellcheck="false"
+                {..custom_attribute("autocorrect", "off")}
+                on:keydown=press
+            />
+        </div>
+    }
 }
 
 /// The keys that are hard to reach on a phone.
-pub fn keys(tool: &str) -> Node {
-    let insert = |text: &str| button("", &format!("{INSERT}{text}"), text);
-    let recall = button("", "recall", "↑").with("aria-label", "Previous command");
-    let first = [insert(&format!("{tool} ")), button("", "complete", "Tab"), recall];
-    el("div", "drill-keys").kids(first.into_iter().chain(["-", "/", "=", ":", "'", "|"].map(insert)).collect())
-}
-
-fn area() -> Option<HtmlTextAreaElement> {
-    dom::document()?.get_element_by_id(ID)?.dyn_into().ok()
-}
-
-pub fn line() -> Option<Line> {
-    Some(field::read(&area()?))
-}
-
-pub fn show(line: &Line) {
-    if let Some(area) = area() {
-        field::write(&area, line);
-    }
-}
-
-/// Replaces the line, and runs nothing.
-pub fn fill(text: &str) {
-    show(&Line { text: text.to_owned(), cursor: text.len() });
-}
-
-/// Empties the prompt, and returns its text.
-pub fn take() -> Option<String> {
-    let text = line()?.text.trim().to_owned();
-    show(&READLINE.with_borrow_mut(|readline| readline.next_line(text.clone())));
-    Some(text)
-}
-
-fn submit() -> Option<Action> {
-    take().map(Command::Submit).map(Action::Command)
-}
-
-/// Handles a key in the prompt.
-pub fn press(event: &KeyboardEvent) -> Option<Action> {
-    let area = event.target()?.dyn_into::<HtmlTextAreaElement>().ok()?;
-    let is_empty = area.value().is_empty();
-    let key = field::key_event(event);
-    let action = match key.chord() {
-        Chord::Named("F1") => Some(Action::Command(Command::Explain(area.value()))),
-        Chord::Named("Escape") => take().and(None),
-        Chord::Named("ArrowUp") if is_empty => Some(Action::Recall),
-        Chord::Named("Enter") if !key.shift => submit(),
-        Chord::Control('c' | 'x') if field::selected(&area).is_some() => return None,
-        // There is no place to show a search, and Up and Down move in a long answer.
-        Chord::Control('r' | 's') => None,
-        Chord::Named("ArrowUp" | "ArrowDown") => return None,
-        _ => {
-            let mut line = field::read(&area);
-            let outcome = READLINE.with_borrow_mut(|readline| readline.press(&key, &mut line));
-            if matches!(outcome, Outcome::Default | Outcome::Suspend) {
-                return None;
-            }
-
-            field::write(&area, &line);
-            match outcome {
-                Outcome::Accept => submit(),
-                Outcome::Complete(_) => Some(Action::Complete),
-                _ => None,
-            }
-        }
+#[component]
+pub fn Keys(
+    field: Field,
+    /// The program of the drill, whose name has a key.
+    #[prop(into)]
+    tool: Signal<String>,
+    on_insert: Callback<String>,
+    on_event: Callback<Event>,
+) -> impl IntoView {
+    let tool_word = move || format!("{} ", tool.read());
+    let symbol = |symbol: &'static str| {
+        view! { <button type="button" on:click=move |_| on_insert.run(symbol.to_owned())>{symbol}</button> }
     };
-    event.prevent_default();
-    action
-}
-
-/// Completes the word before the cursor as the shell does, or else with a value from the task.
-#[derive(Default)]
-pub struct Completion {
-    asked: Option<Line>,
-    /// The id of the latest request.
-    pub id: u64,
-    /// The choices, if the latest completion has several.
-    pub candidates: Vec<String>,
-}
-
-impl Completion {
-    /// The question for the world, which answers it on the stage of the current drill.
-    pub fn request(&mut self) -> Option<ToWorld> {
-        self.id += 1;
-        let line = self.asked.insert(line()?);
-        Some(ToWorld::Complete {
-            id: self.id,
-            terminal: TerminalId(0),
-            line: line.text.clone(),
-            cursor: line.cursor as u32,
-        })
-    }
-
-    /// Takes the world's candidates for the word that begins at `start`, unless the line has changed since.
-    pub fn finish(&mut self, mut start: usize, mut candidates: Vec<String>, task: &str) {
-        let Some(asked) = self.asked.take().filter(|asked| line().as_ref() == Some(asked)) else { return };
-        if candidates.is_empty() {
-            let head = &asked.text[..asked.cursor];
-            start = head.rfind([' ', '=']).map_or(0, |at| at + 1);
-            let values = task.split('`').skip(1).step_by(2);
-            candidates = values.filter(|value| value.starts_with(&head[start..])).map(str::to_owned).collect();
-        }
-
-        let common = common_prefix(candidates.iter().map(String::as_str));
-        if start + common.len() > asked.cursor {
-            show(&asked.replaced(start, common));
-        }
-        self.candidates = if candidates.len() > 1 { candidates } else { Vec::new() };
+    view! {
+        <div class="drill-keys">
+            <button type="button" on:click=move |_| on_insert.run(tool_word())>{tool_word}</button>
+            <button type="button" on:click=move |_| on_event.run(Event::Complete(field.line()))>"Tab"</button>
+            <button type="button" aria-label="Previous command" on:click=move |_| on_event.run(Event::Recall)>
+                "↑"
+            </button>
+            {SYMBOLS.map(symbol)}
+        </div>
     }
 }

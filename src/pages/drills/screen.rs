@@ -1,122 +1,114 @@
-//! The element in which the map or a round is drawn, and what the learner does there.
+//! Loads the drills, and shows their map or a round.
 
-use super::{map, prompt, round};
-use crate::base::inbox::Inbox;
-use crate::base::paint::{self, Create, Node, Painter, button, el};
-use crate::base::{dom, fetch, route::Route, router::Router};
-use crate::link::embed::{self, Event};
-use crate::link::world_link::Report;
-use crate::views::help;
-use leptos::prelude::*;
-use lesson::drill::Drills;
-use page::drills::Command;
-use std::rc::Rc;
-use web_sys::{Element, KeyboardEvent, MouseEvent};
+use super::{Setting, link::RoundLink, map::Map, summary::Summary, turn::CurrentTurn};
+use crate::base::{dom, fetch, flow::FlowLink, island::Place, lazy::LazyView, router::Router};
+use crate::link::embed;
+use leptos::{either::Either, html::Div, prelude::*};
+use lesson::{drill::Drills, site::DRILLS};
+use std::sync::Arc;
+use wasm_split_helpers::wasm_split;
 
-/// What the task of a round waits for.
-pub enum Action {
-    Command(Command),
-    Complete,
-    /// Shows the previous line again.
-    Recall,
-    /// From the worker with this cluster module.
-    Report(&'static str, Report),
+async fn load(router: Router) -> Result<Arc<Drills>, String> {
+    let text = fetch::text(&router.asset("content/drills.txt")).await?;
+    Drills::from_text(&text).map(Arc::new).ok_or_else(|| "their file could not be read".to_owned())
 }
 
-pub struct Screen {
-    pub root: Element,
-    pub router: Router,
-    pub actions: Rc<Inbox<Action>>,
-    painter: Painter,
+#[wasm_split(drills, fallible)]
+pub fn lazy_screen(names: Signal<String>, setting: Setting, stand_in: Place) -> LazyView {
+    Ok(ViewFn::from(move || view! { <Screen names setting stand_in /> }))
 }
 
-/// Replaces the content of `host` with rounds of the named drills, or with the map. That also ends the task that has
-/// drawn the previous content.
-pub async fn show(host: &Element, router: Router, names: &str) -> Option<()> {
-    let mut text = fetch::text(&router.asset(FILE)).await;
-    host.set_text_content(None);
-    let screen = Screen::new(el("div", "").with("tabindex", "-1").add_to(host)?, router);
-    while let Err(reason) = screen.run(text, names).await {
-        let alert = el("p", "").with("role", "alert").text(&format!("The drills have stopped: {reason}."));
-        screen.paint(el("div", "late").kid(alert).kid(button("button", "start", "Try again")));
-        while !matches!(screen.actions.next().await.ok()?, Action::Command(Command::Start)) {}
-        text = fetch::text(&router.asset(FILE)).await;
-    }
-    Some(())
-}
-
-const FILE: &str = "content/drills.txt";
-
-impl Screen {
-    fn new(root: Element, router: Router) -> Self {
-        let actions = Inbox::new(&root);
-        let (keys, clicks) = (actions.clone(), actions.clone());
-        dom::listen(&root, "keydown", move |event: KeyboardEvent| {
-            prompt::press(&event).into_iter().for_each(|action| keys.push(action))
-        });
-        dom::listen(&root, "click", move |event: MouseEvent| {
-            paint::pressed(event.target())
-                .and_then(|word| click(&word))
-                .into_iter()
-                .for_each(|action| clicks.push(action));
-        });
-        // A phone closes its keyboard when the prompt loses the focus.
-        dom::listen(&root, "mousedown", |event: MouseEvent| {
-            if paint::pressed(event.target()).is_some() {
-                event.prevent_default();
-            }
-        });
-        Self { root, router, actions, painter: Painter::default() }
-    }
-
-    async fn run(&self, text: Result<String, String>, names: &str) -> Result<(), String> {
-        let drills = Drills::from_text(&text?).ok_or("their file could not be read")?;
-        if !drills.named(names).is_empty() {
-            return round::play(self, &drills, names).await;
+/// Rounds of the named drills, or the map if the names match none.
+#[component]
+fn Screen(
+    /// Tools, decks and ids, with commas.
+    names: Signal<String>,
+    setting: Setting,
+    /// Is removed when the file of the drills has loaded, or failed to.
+    stand_in: Place,
+) -> impl IntoView {
+    let router: Router = expect_context();
+    let drills = LocalResource::new(move || load(router));
+    Effect::new(move || {
+        if drills.read().is_some() {
+            stand_in.element().remove();
         }
+    });
+
+    let root = NodeRef::<Div>::new();
+    // The element with the focus is about to disappear.
+    let keep_focus = move || {
+        if let Some(root) = root.get_untracked().filter(|root| root.matches(":focus-within") == Ok(true)) {
+            dom::focus_element(&root);
+        }
+    };
+    let failure = RwSignal::new(None::<String>);
+    let on_stop = Callback::new(move |reason| {
+        keep_focus();
+        failure.set(Some(reason));
+    });
+    let on_retry = Callback::new(move |()| {
+        keep_focus();
+        match failure.get_untracked() {
+            Some(_) => failure.set(None),
+            None => drills.refetch(),
+        }
+    });
+
+    let content = move || {
+        let names = names.get();
+        let failure = failure.get();
+        Suspend::new(async move {
+            match failure.map_or(drills.await, Err) {
+                Ok(drills) => Either::Left(view! { <RoundsOrMap drills names setting on_stop /> }),
+                Err(reason) => Either::Right(view! { <Stopped reason setting on_retry /> }),
+            }
+        })
+    };
+    view! {
+        <div tabindex="-1" node_ref=root>
+            <Suspense>{content}</Suspense>
+        </div>
+    }
+}
+
+#[component]
+fn RoundsOrMap(drills: Arc<Drills>, names: String, setting: Setting, on_stop: Callback<String>) -> impl IntoView {
+    if drills.named(&names).is_empty() {
         if !names.is_empty() {
-            embed::tell(self.router, Event::Missing);
+            embed::tell(expect_context(), embed::Event::Missing);
         }
-        self.painter.paint(&self.root, map::page(self, &drills, names));
-        Ok(())
+        return Either::Left(view! { <Map drills unknown=names /> });
     }
 
-    /// Whether the drills have the page to themselves, instead of ending a note.
-    pub fn is_page(&self) -> bool {
-        self.router.route.with_untracked(|route| *route == Route::Drills)
-    }
+    let link = RoundLink::start(drills, names, setting, on_stop);
+    let is_running = link.select(|round| round.current().is_some());
+    Either::Right(view! {
+        <HiddenTitle setting />
+        <Show when=move || is_running.get() fallback=move || view! { <Summary link /> }>
+            <CurrentTurn link />
+        </Show>
+    })
+}
 
-    pub fn paint(&self, content: Node) {
-        let title = self.is_page().then(|| el("h1", "visually-hidden").text(lesson::site::DRILLS.title));
-        self.painter.paint(&self.root, title.into_iter().chain([content]).collect());
-    }
-
-    /// A link to a round of the named drills, or to the map.
-    pub fn link(&self, class: &str, names: &str) -> Node {
-        let address = format!("{}#{names}", self.router.href(&Route::Drills));
-        el("a", class).with("href", address.trim_end_matches('#'))
+#[component]
+fn Stopped(
+    /// The end of a sentence.
+    reason: String,
+    setting: Setting,
+    on_retry: Callback<()>,
+) -> impl IntoView {
+    view! {
+        <HiddenTitle setting />
+        <div class="late">
+            <p role="alert">{format!("The drills have stopped: {reason}.")}</p>
+            <button type="button" class="button" on:click=move |_| on_retry.run(())>"Try again"</button>
+        </div>
     }
 }
 
-fn click(word: &str) -> Option<Action> {
-    dom::focus(prompt::ID);
-    Some(Action::Command(match word {
-        "run" => Command::Submit(prompt::take()?),
-        "complete" => return Some(Action::Complete),
-        "recall" => return Some(Action::Recall),
-        "reveal" => Command::Reveal,
-        "explain" => Command::Explain(prompt::line()?.text),
-        "next" => Command::Next,
-        "skip-examples" => Command::SkipExamples,
-        "start" => Command::Start,
-        "repeat" => Command::RepeatMissed,
-        other => {
-            let line = prompt::line()?;
-            match other.strip_prefix(help::FILL) {
-                Some(correction) => prompt::fill(correction),
-                None => prompt::show(&line.replaced(line.cursor, other.strip_prefix(prompt::INSERT)?)),
-            }
-            return None;
-        }
-    }))
+/// The page's title for screen readers. A note has its own.
+#[component]
+fn HiddenTitle(setting: Setting) -> impl IntoView {
+    (setting == Setting::Page).then(|| view! { <h1 class="visually-hidden">{DRILLS.title}</h1> })
 }

@@ -1,52 +1,91 @@
-//! Draws the end of a round.
+//! The end of a round.
 
-use super::view::{command, dots, words};
-use super::{map, screen::Screen, verdict::NOT_STORED};
-use crate::base::paint::{Node, button, el};
-use crate::base::route::Route;
-use lesson::drill::{Drills, TOOLS};
-use page::drills::{Round, Turn};
+use super::progress::{CoreBar, Dots, Streak};
+use super::text::{CommandLine, Heading, Prose};
+use super::{backup::BackupReminder, link::RoundLink};
+use crate::base::{dom, flow::FlowLink, route::Route};
+use leptos::{html::Button, prelude::*};
+use lesson::drill::TOOLS;
+use page::drills::{Command, Event, Round, Turn};
+use page::words::NOT_STORED;
 
-pub fn view(screen: &Screen, drills: &Drills, round: &Round<'_>) -> Node {
-    let asked = round.questions().count();
-    let missed = round.questions().filter(|turn| turn.is_missed()).count();
-    let title = el(if screen.is_page() { "h2" } else { "h3" }, "drill-task")
-        .with("id", "drill-score")
-        .text(&format!("{} of {asked} from memory", asked - missed));
+/// The score and the answers of the round that is over. Its first button takes the focus.
+#[component]
+pub fn Summary(link: RoundLink) -> impl IntoView {
+    let asked = link.peek(|round| round.questions().count());
+    let missed = link.peek(|round| round.questions().filter(|turn| turn.is_missed()).count());
+    let rows = link.peek(|round| round.questions().filter_map(row).collect_view());
+    // An embedded round remembers nothing, and has no map.
+    let has_record = !link.router.embedded;
+    let is_saved = has_record && !link.peek(Round::is_unsaved);
 
-    let mut top = el("div", "drill-top").kid(dots(round));
-    let mut progress = Vec::new();
-    let mut buttons = el("div", "drill-buttons")
-        .kids_after((missed > 0).then(|| button("button primary", "repeat", "Repeat what you missed")))
-        .kid(button(if missed > 0 { "button" } else { "button primary" }, "start", "Start another round"));
+    let repeat_button = NodeRef::<Button>::new();
+    let start_button = NodeRef::<Button>::new();
+    Effect::new(move || {
+        if let Some(button) = repeat_button.get().or(start_button.get()) {
+            dom::focus_element(&button);
+        }
+    });
+    let repeat = move |_| link.send(Event::Command(Command::RepeatMissed));
+    let start = move |_| link.send(Event::Command(Command::Start));
 
-    if !screen.router.embedded {
-        let remark = match missed {
-            _ if round.is_unsaved() => NOT_STORED,
-            0 => "Not a single miss.",
-            _ => "What you missed comes back tomorrow, with other values.",
-        };
-        let tools = TOOLS.into_iter().filter(|tool| round.questions().any(|turn| turn.deck.tool == *tool));
-        progress.push(el("p", "summary").text(remark));
-        progress.extend(tools.map(|tool| map::core_bar(drills, tool)));
-
-        let today = el("a", "").with("href", &screen.router.href(&Route::Today)).text("Go to Today");
-        buttons = buttons.kid(screen.link("", "").text("See your map")).kid(today);
-        top = top.kid(map::streak());
+    view! {
+        <div class="drill-summary" role="group" aria-labelledby="drill-score">
+            <div class="drill-top"><Dots link />{has_record.then(|| view! { <Streak /> })}</div>
+            <Heading setting=link.setting attr:id="drill-score">
+                {format!("{} of {asked} from memory", asked - missed)}
+            </Heading>
+            <div>{has_record.then(|| view! { <Standing link missed /> })}</div>
+            <div class="drill-buttons">
+                {(missed > 0).then(|| view! {
+                    <button type="button" class="button primary" node_ref=repeat_button on:click=repeat>
+                        "Repeat what you missed"
+                    </button>
+                })}
+                <button type="button" class="button" class:primary=missed == 0 node_ref=start_button on:click=start>
+                    "Start another round"
+                </button>
+                {has_record.then(|| view! {
+                    <a href=link.router.href(&Route::Drills)>"See your map"</a>
+                    <a href=link.router.href(&Route::Today)>"Go to Today"</a>
+                })}
+            </div>
+            <ol>{rows}</ol>
+            {is_saved.then(|| view! { <BackupReminder /> })}
+        </div>
     }
-
-    let rows = el("ol", "").kids(round.questions().filter_map(row).collect());
-    let summary = el("div", "drill-summary").key(2).with("role", "group").with("aria-labelledby", "drill-score");
-    summary
-        .kids(vec![top, title, el("div", "").kids(progress), buttons, rows])
-        .kids_after((!screen.router.embedded && !round.is_unsaved()).then(super::backup::reminder))
 }
 
-fn row(turn: &Turn<'_>) -> Option<Node> {
+/// What becomes of the misses, and the progress with each tool of the round.
+#[component]
+fn Standing(link: RoundLink, missed: usize) -> impl IntoView {
+    let remark = match missed {
+        _ if link.peek(Round::is_unsaved) => NOT_STORED,
+        0 => "Not a single miss.",
+        _ => "What you missed comes back tomorrow, with other values.",
+    };
+
+    let drills = link.peek(|round| round.drills().clone());
+    let was_asked = |tool: &&str| link.peek(|round| round.questions().any(|turn| turn.deck.tool == *tool));
+    let bars = TOOLS.into_iter().filter(was_asked).map(|tool| view! { <CoreBar drills=drills.clone() tool /> });
+    view! {
+        <p class="summary">{remark}</p>
+        {bars.collect_view()}
+    }
+}
+
+/// A question with the learner's right answer, or else the model.
+fn row(turn: &Turn) -> Option<impl IntoView + use<>> {
     let question = turn.question.as_ref()?;
+    let text = question.task();
+    let line = turn.solution().map_or_else(|| question.model(), |answer| answer.line.clone());
     let (state, label) = if turn.is_missed() { ("missed", "Missed") } else { ("known", "Known") };
 
-    let mark = el("i", "").with("data-state", state).with("role", "img").with("aria-label", label);
-    let line = turn.solution().map_or_else(|| question.model(), |answer| answer.line.clone());
-    Some(el("li", "").kid(mark).kid(el("p", "").kids(words(&question.task(), false))).kid(command(&line)))
+    Some(view! {
+        <li>
+            <i data-state=state role="img" aria-label=label></i>
+            <p><Prose text /></p>
+            <CommandLine line />
+        </li>
+    })
 }

@@ -1,11 +1,11 @@
 //! The worlds of a round. Their clocks stand still: all drills run in forks.
 
-use super::screen::{Action, Screen};
-use crate::base::dom;
+use crate::base::{dom, router::Router};
 use crate::link::world_link::{Report, WorldWorker};
 use protocol::{ClockControl, FromWorld, LabSetup, Session, ToWorld};
 
-/// A worker for each cluster module, because a round can alternate between them. The last one is in use.
+/// A worker for each cluster module, because a round can alternate between them. The last one is in use. Dropping
+/// this ends them.
 #[derive(Default)]
 pub struct Worlds(Vec<World>);
 
@@ -16,10 +16,18 @@ struct World {
 
 impl Worlds {
     /// Changes to the world of a deck. Returns whether it is ready; if not, [`FromWorld::Ready`] follows.
-    pub fn open(&mut self, screen: &Screen, setup: LabSetup) -> Result<bool, String> {
+    /// A new worker gives its cluster module and its reports to `on_report`.
+    pub fn open(
+        &mut self,
+        router: Router,
+        setup: LabSetup,
+        on_report: impl Fn(&str, Report) + 'static,
+    ) -> Result<bool, String> {
         let modules = if setup.kubernetes.is_some() { "kubernetes" } else { "etcd" };
         let Some(position) = self.0.iter().position(|world| world.worker.modules == modules) else {
-            self.0.push(World { worker: spawn(screen, modules)?, setup });
+            let script = router.asset(&dom::meta("kubarium-worker").ok_or("the page does not name its worker")?);
+            let worker = WorldWorker::spawn(&script, modules, move |report| on_report(modules, report))?;
+            self.0.push(World { worker, setup });
             return Ok(false);
         };
 
@@ -60,11 +68,4 @@ impl World {
         self.worker.send(&ToWorld::Start(Session::of_lab(dom::random_seed(), self.setup.clone())))?;
         self.worker.send(&ToWorld::Clock(ClockControl::Pause))
     }
-}
-
-fn spawn(screen: &Screen, modules: &'static str) -> Result<WorldWorker, String> {
-    let script = screen.router.asset(&dom::meta("kubarium-worker").ok_or("the page does not name its worker")?);
-    let actions = screen.actions.clone();
-
-    WorldWorker::spawn(&script, modules, move |report| actions.push(Action::Report(modules, report)))
 }

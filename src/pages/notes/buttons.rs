@@ -2,7 +2,7 @@
 //! with the values of a lab filled in.
 
 use crate::base::{
-    dom,
+    clipboard, dom,
     island::{Mount, Place},
     layout::{Layout, Pane},
     lazy::use_downloads,
@@ -11,7 +11,6 @@ use crate::link::world_link::NoteFacet;
 use leptos::{ev, prelude::*, task::spawn_local};
 use leptos_use::use_event_listener;
 use std::time::Duration;
-use wasm_bindgen_futures::JsFuture;
 
 /// How long a button shows whether it has copied.
 const RESULT_SHOWN: Duration = Duration::from_secs(2);
@@ -90,13 +89,9 @@ fn commands(block: Place) -> String {
 
 /// Copies a text, and shows the result in `label` for a moment.
 fn copy(text: String, label: RwSignal<&'static str>) {
-    let clipboard = window().navigator().clipboard();
-    // A page that is served without HTTPS has no clipboard.
-    let copying = (!clipboard.is_undefined()).then(|| JsFuture::from(clipboard.write_text(&text)));
-
+    let copying = clipboard::copy(&text);
     spawn_local(async move {
-        let is_copied = if let Some(copying) = copying { copying.await.is_ok() } else { false };
-        label.try_set(if is_copied { "Copied" } else { "Not allowed" });
+        label.try_set(if copying.await { "Copied" } else { "Not allowed" });
         set_timeout(move || _ = label.try_set(COPY), RESULT_SHOWN);
     });
 }

@@ -6,7 +6,6 @@
 mod body;
 mod buttons;
 mod islands;
-pub mod lab;
 mod messages;
 mod nav;
 mod pane;
@@ -17,6 +16,5 @@ mod terms;
 mod whole_page;
 
 pub use body::Body;
-pub use lab::CONTROLS;
 pub use pane::NotesPane;
 pub use whole_page::{Page, arrival};

@@ -1,9 +1,9 @@
 //! A whole page: the tour, a note, a lab or a list.
 
-use super::{Body, CONTROLS, lab::PageWithControls};
+use super::Body;
 use crate::base::{layout::prerendered::Prerendered, route::Route, router::Router};
 use crate::link::{session::TOUR, world_link::NoteFacet};
-use leptos::{either::Either, prelude::*};
+use leptos::prelude::*;
 use lesson::data::PageData;
 use page::cluster::Arrival;
 use protocol::Setup;
@@ -30,11 +30,8 @@ pub fn Page(
         });
     }
 
-    if html.contains(CONTROLS) {
-        Either::Left(view! { <PageWithControls html data /> })
-    } else {
-        Either::Right(view! { <Body html class="note" data /> })
-    }
+    let class = if data.lab.is_some() { "note lab-page" } else { "note" };
+    view! { <Body html class data /> }
 }
 
 /// What the prerendered page says about its cluster.

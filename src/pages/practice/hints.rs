@@ -1,92 +1,16 @@
-//! Draws the hints of a lab or an incident. The page has all of them (`lesson::html::hints`), and the style sheet hides
-//! those that are not marked as shown.
+//! The hints of a lab or an incident.
 
-use crate::base::{
-    dom,
-    paint::{Create, el},
-};
+use crate::base::dom;
+use crate::pages::notes::Body;
+use crate::views::hooks::in_next_frame;
+use leptos::html::{Button, Li};
 use leptos::prelude::*;
-use page::exercise::{HintOffer, Ladder};
-use web_sys::{Element, Event};
+use lesson::HintLadder;
+use page::exercise::HintOffer;
 
-/// The hints in a group. A hint can have lists of its own.
-const HINTS: &str = ":scope > ol > li";
-
-/// What the section shows.
-#[derive(Clone, PartialEq)]
-pub struct HintsView {
-    /// The number of visible hints in each group.
-    pub shown: Vec<usize>,
-    pub offer: HintOffer,
-    pub can_ask_why: bool,
-}
-
-fn section() -> Option<Element> {
-    dom::query(&super::list::page()?, ".hints")
-}
-
-fn groups() -> Vec<Element> {
-    section().iter().flat_map(|section| dom::all(section, ".hint-group")).collect()
-}
-
-/// The groups of hints on the page of a lab.
-pub fn ladders() -> Vec<Ladder> {
-    let ladder = |group: &Element| Ladder {
-        items: group
-            .get_attribute("data-items")
-            .iter()
-            .flat_map(|items| items.split(' '))
-            .flat_map(str::parse)
-            .collect(),
-        length: dom::all(group, HINTS).len(),
-        ends_with_commands: dom::query(group, "[data-commands]").is_some(),
-    };
-    groups().iter().map(ladder).collect()
-}
-
-/// The `why` command of the group at a position, with the values of the session.
-pub fn why_command(group: usize) -> Option<String> {
-    dom::query(groups().get(group)?, "[data-why]")?.text_content()
-}
-
-/// Adds the buttons to the section, and keeps it up to date.
-pub fn draw(state: Memo<HintsView>, ask_hint: impl Fn() + 'static, ask_why: impl Fn() + 'static) {
-    let has_buttons = RwSignal::new(false);
-    // The section gets into the page after this call.
-    dom::after(0, move || {
-        has_buttons.update(|has| *has = add_buttons(Box::new(ask_hint), Box::new(ask_why)).is_some())
-    });
-    Effect::new(move |_| {
-        if has_buttons.get() {
-            state.with(update);
-        }
-    });
-}
-
-fn add_buttons(ask_hint: Box<dyn Fn()>, ask_why: Box<dyn Fn()>) -> Option<()> {
-    let actions = el("div", "actions").add_to(&section()?)?;
-    for (label, ask) in [("Show a hint", ask_hint), ("Ask Why?", ask_why)] {
-        let button = el("button", "button").with("type", "button").text(label).add_to(&actions)?;
-        dom::listen(&button, "click", move |_: Event| ask());
-    }
-    Some(())
-}
-
-fn update(state: &HintsView) {
-    let mut newest = None;
-    for (group, count) in groups().iter().zip(&state.shown) {
-        let _ = group.class_list().toggle_with_force("shown", *count > 0);
-        for (at, hint) in dom::all(group, HINTS).into_iter().enumerate() {
-            let was_shown = hint.class_list().contains("shown");
-            if hint.class_list().toggle_with_force("shown", at < *count) == Ok(true) && !was_shown {
-                newest = Some(hint);
-            }
-        }
-    }
-
-    let buttons = section().map(|section| dom::all(&section, ":scope > .actions > button"));
-    let Some([hint_button, why_button]) = buttons.as_deref() else { return };
-    let (label, is_enabled) = match state.offer {
+/// The label of the button for hints, and whether a press does anything.
+fn describe(offer: HintOffer) -> (&'static str, bool) {
+    match offer {
         HintOffer::First => ("Show a hint", true),
         HintOffer::Another => ("Show another hint", true),
         HintOffer::Commands => ("Show the commands", true),
@@ -94,15 +18,80 @@ fn update(state: &HintsView) {
         HintOffer::Exhausted => ("That was the last hint", false),
         HintOffer::Done => ("No hint is needed now", false),
         HintOffer::DeadEnd => ("Go back to get more hints", false),
-    };
-    dom::text_if_changed(hint_button, label);
-    // Disabling the button would lose the focus.
-    dom::set_if_changed(hint_button, "aria-disabled", &(!is_enabled).to_string());
-    let _ = why_button.toggle_attribute_with_force("hidden", !state.can_ask_why);
-
-    // A hint that comes back because its item is missed again must not move the page.
-    if let Some(hint) = newest.filter(|_| hint_button.matches(":focus") == Ok(true)) {
-        dom::keep_in_sight(hint_button);
-        dom::keep_in_sight(&hint);
     }
+}
+
+/// The content of the section `.hints`: the hints that are shown so far, and the buttons that ask for more.
+#[component]
+pub fn Hints(
+    /// With their values filled in.
+    #[prop(into)]
+    ladders: Signal<Vec<HintLadder>>,
+    /// For each ladder, the number of visible hints.
+    #[prop(into)]
+    shown: Signal<Vec<usize>>,
+    #[prop(into)] offer: Signal<HintOffer>,
+    #[prop(into)] can_ask_why: Signal<bool>,
+    #[prop(into)] on_hint: Callback<()>,
+    #[prop(into)] on_why: Callback<()>,
+) -> impl IntoView {
+    let button = NodeRef::<Button>::new();
+    let begun = move || (0..shown.read().len()).filter(|position| shown.read()[*position] > 0).collect::<Vec<_>>();
+    let group = move |position: usize| {
+        let visible = Memo::new(move |_| {
+            let mut ladder = ladders.read().get(position).cloned().unwrap_or_default();
+            ladder.hints.truncate(shown.read().get(position).copied().unwrap_or(0));
+            ladder
+        });
+        view! { <Group ladder=visible button /> }
+    };
+
+    view! {
+        <h2 id="hints">"Hints"</h2>
+        <div aria-live="polite"><For each=begun key=|position| *position children=group /></div>
+        <div class="actions">
+            // Disabling the button would lose the focus.
+            <button
+                type="button"
+                class="button"
+                node_ref=button
+                aria-disabled=move || (!describe(offer.get()).1).to_string()
+                on:click=move |_| on_hint.run(())
+            >
+                {move || describe(offer.get()).0}
+            </button>
+            <button type="button" class="button" hidden=move || !can_ask_why.get() on:click=move |_| on_why.run(())>
+                "Ask Why?"
+            </button>
+        </div>
+    }
+}
+
+#[component]
+fn Group(ladder: Memo<HintLadder>, button: NodeRef<Button>) -> impl IntoView {
+    let title = move || Some(ladder.read().title.clone()).filter(|title| !title.is_empty());
+    view! {
+        <div class="hint-group">
+            {move || title().map(|title| view! { <h3>{title}</h3> })}
+            <ol class="prose">
+                <For each=move || ladder.get().hints.into_iter().enumerate() key=Clone::clone let((_, html))>
+                    <Hint html button />
+                </For>
+            </ol>
+        </div>
+    }
+}
+
+/// Scrolls into view if `button` has asked for it. A hint that comes back because its item is missed again does not.
+#[component]
+fn Hint(html: String, button: NodeRef<Button>) -> impl IntoView {
+    let item = NodeRef::<Li>::new();
+    in_next_frame(move || {
+        let pressed = button.get_untracked().filter(|button| button.matches(":focus") == Ok(true));
+        if let Some((button, item)) = pressed.zip(item.get_untracked()) {
+            dom::keep_in_sight(&button);
+            dom::keep_in_sight(&item);
+        }
+    });
+    view! { <li node_ref=item><Body html class="hint" /></li> }
 }

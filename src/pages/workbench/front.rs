@@ -8,12 +8,15 @@ use crate::base::{
     router::Router,
 };
 use crate::link::world_link::{Phase, WorkbenchFacet};
-use crate::pages::notes::{Body, CONTROLS};
+use crate::pages::notes::Body;
 use crate::views::{breakage::lazy_captions, diagram::preload_diagram, etcd_page::lazy_choices};
 use leptos::prelude::*;
 use page::breakage::{EtcdStory, FRONT_STORIES};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, MouseEvent};
+
+/// Where the cluster and the console go in the text.
+const CONTROLS: &str = "<!--controls-->";
 
 /// The attribute that names a button. `js/start.js` copies it to the root element after a press that comes before
 /// this code.

@@ -43,19 +43,19 @@ async function solve(site: Site, page: Page) {
   }
 }
 
-/** The titles of the labs that use a Kubernetes cluster, according to their files. */
-function titlesWithKubernetes(): Set<string> {
+/** The titles of the labs whose files have this line in their header. */
+function titlesWith(line: RegExp): Set<string> {
   const folder = new URL('../../../content/labs/', import.meta.url);
   const files = readdirSync(folder).filter((name) => name.endsWith('.md'));
   const texts = files.map((name) => readFileSync(new URL(name, folder), 'utf8'));
-  const front = texts.map((text) => text.split('---')[1]).filter((front) => /^world: (kubernetes|ha)$/m.test(front));
+  const front = texts.map((text) => text.split('---')[1]).filter((front) => line.test(front));
   return new Set(front.map((front) => /^title: (.*)$/m.exec(front)?.[1] ?? ''));
 }
 
 /** The titles in the list of all labs, in order. `kubernetes` selects the kind of cluster. */
 async function titles(site: Site, page: Page, kubernetes: boolean): Promise<string[]> {
   await site.open('labs');
-  const known = titlesWithKubernetes();
+  const known = titlesWith(/^world: (kubernetes|ha)$/m);
   // The site's code redraws the prerendered list when it starts.
   let found: string[] = [];
   await expect(async () => {
@@ -202,7 +202,7 @@ test('labs are chosen by exam, level and time, and the choice stays', async ({ s
   const ofStorage = await shown.count();
   expect(ofStorage).toBeGreaterThan(0);
   expect(ofStorage).toBeLessThan(all);
-  await expect(shown.and(page.locator(':not([data-marks~=cka-storage])'))).toHaveCount(0);
+  expect(new Set(await shown.locator('a').allTextContents())).toEqual(titlesWith(/^exam: .*cka-storage/m));
   await page.reload();
   await expect(shown).toHaveCount(ofStorage);
   await choices.getByLabel('Exam').selectOption({ label: 'Any' });
@@ -364,7 +364,11 @@ test.describe('when the page of a lab changes', () => {
 
     await page.route(/labs\/first-steps/, async (route) => {
       const response = await route.fetch();
-      const body = (await response.text()).replace(/data-check="[^"]*"(.*?<ul>)/s, 'data-check="true"$1<li>A new item.</li>');
+      // In the page's data, each list and each text begins with its length. So the check that always passes keeps its length.
+      const body = (await response.text())
+        .replace('test -z "$_not"', 'test -z ""     ')
+        .replace(/%03(.The key \/pay\/currency has)/, '%04%0BA new item.$1')
+        .replace(/class="goal".*?<ul>/s, '$&<li>A new item.</li>');
       await route.fulfill({ body, contentType: 'text/html; charset=utf-8' });
     });
     await page.reload();

@@ -13,7 +13,8 @@ pub fn page(context: &Context<'_>, drills: &Drills) -> String {
     };
 
     format!(
-        "<div class=\"drills\"{}>{}<p class=\"late\" role=\"status\">Loading the drills…</p><ul class=\"tiles\">{}</ul></div>",
+        "<div class=\"drills\"{}><div class=\"drills-stand-in\">{}<p class=\"late\" role=\"status\">Loading the \
+         drills…</p><ul class=\"tiles\">{}</ul></div></div>",
         context.island(Island::Drills(Vec::new())),
         super::index_head(&DRILLS),
         drills.decks.iter().map(subject).collect::<String>(),
@@ -31,7 +32,8 @@ pub fn of_note(context: &Context<'_>, drills: &[&Drill]) -> String {
     let island = context.island(Island::Drills(ids.clone()));
     let (base, ids) = (context.base, escape(&ids.join(",")));
     format!(
-        "<h2 class=\"index-title\">Type it from memory</h2><div class=\"drills\"{island}><a class=\"signpost\" href=\"{base}drills#{ids}\" \
-         data-drills=\"{ids}\"><span class=\"direction\">One task, one command</span><span>{count} on this subject</span></a></div>"
+        "<h2 class=\"index-title\">Type it from memory</h2><div class=\"drills\"{island}><a class=\"signpost \
+         drills-stand-in\" href=\"{base}drills#{ids}\"><span class=\"direction\">One task, one command</span>\
+         <span>{count} on this subject</span></a></div>"
     )
 }

@@ -5,18 +5,15 @@ use std::path::Path;
 
 use crate::sh;
 use anyhow::Result;
-use lesson::exam::{DOMAINS, LEVELS};
+use lesson::data::Island;
+use lesson::exam::DOMAINS;
 use lesson::folder::Content;
 use lesson::html::{Context, escape};
+use lesson::lab_list::{self, ListedLab, Subject, UNFOLDED};
 use lesson::site::{LABS, LEARN, NOTES};
 use lesson::{Index, IndexEntry, Lab};
 
-use super::{CONTROLS, card, footer, index_head, signpost, tracks, with_islands};
-
-/// How many labs of a subject are visible before you unfold it.
-const UNFOLDED: usize = 4;
-/// The choices for the maximum duration of a lab, in minutes.
-const MINUTES: [u32; 3] = [5, 10, 20];
+use super::{card, footer, index_head, signpost, tracks, with_islands};
 
 /// The notes that most people come to look up.
 const MAIN_NOTES: [&str; 5] = ["cluster-architecture", "pods", "deployments", "services", "key-value-store"];
@@ -42,7 +39,7 @@ pub fn write(context: &Context<'_>, content: &Content, index: &Index, folder: &P
     sh::files().write_file(folder.join("learn.html"), learn)?;
     sh::files().write_file(folder.join("notes.html"), notes)?;
     sh::files().write_file(folder.join("drills.html"), drills)?;
-    Ok(sh::files().write_file(folder.join("labs.html"), labs(content, index, base))?)
+    Ok(sh::files().write_file(folder.join("labs.html"), with_islands(context, |page| labs(page, content, index)))?)
 }
 
 fn main_notes(index: &Index, base: &str) -> String {
@@ -81,35 +78,22 @@ fn notes(index: &Index, base: &str) -> String {
     out
 }
 
-fn labs(content: &Content, index: &Index, base: &str) -> String {
-    let mut out = index_head(&LABS);
-    if let Some(first) = index.labs.first() {
-        let next = signpost(&format!("{base}labs/{}", first.slug), "Next for you", &first.title);
-        let _ = write!(out, "<div class=\"next-for-you\">{next}</div>");
-    }
-    let _ = write!(out, "{}<div class=\"all-labs\">", filters(&content.labs));
-    let row = |entry: &IndexEntry| {
-        let (_, lab) = content.labs.iter().find(|(_, lab)| lab.slug == entry.slug)?;
-        let minutes = if lab.minutes > 0 { format!("{} min", lab.minutes) } else { String::new() };
-        let link = link(&format!("{base}labs"), entry);
-        Some(format!("<li{}>{link}<span class=\"lab-state\"></span><span>{minutes}</span></li>", marks(lab)))
-    };
-    for labs in index.labs.chunk_by(|one, next| one.subject() == next.subject()) {
-        let rows: Vec<String> = labs.iter().filter_map(row).collect();
-        let (count, (first, others)) = (rows.len(), rows.split_at(UNFOLDED.min(rows.len())));
-        let _ = write!(
-            out,
-            "<section><h2>{}</h2><p class=\"track-progress\"><progress max=\"{count}\" value=\"0\" \
-             aria-hidden=\"true\"></progress><span>0 of {count}</span></p><ul>{}</ul>",
-            escape(labs[0].subject()),
-            first.concat()
-        );
-        if !others.is_empty() {
-            let _ =
-                write!(out, "<details><summary>{} more</summary><ul>{}</ul></details>", others.len(), others.concat());
-        }
-        out.push_str("</section>");
-    }
+/// The site replaces the list with one that has the learner's progress, and whose filters work.
+fn labs(context: &Context<'_>, content: &Content, index: &Index) -> String {
+    let base = context.base;
+    let subjects = lab_list::subjects(index, &content.labs);
+    let next = index.labs.first().map(|lab| signpost(&format!("{base}labs/{}", lab.slug), "Next for you", &lab.title));
+    let sections: String = subjects.iter().map(|subject| labs_about(subject, base)).collect();
+    let filters = ["Exam", "Level", "Time", "State"]
+        .map(|name| format!("<label>{name} <select><option value=\"\">Any</option></select></label>"));
+    let list = format!(
+        "<div{}><div class=\"next-for-you\">{}</div><div class=\"filters\" role=\"group\" aria-label=\"Choose labs\">{}\
+         <p class=\"solved-count\"></p></div><div class=\"all-labs\">{sections}</div></div>",
+        context.island(Island::Labs(subjects)),
+        next.unwrap_or_default(),
+        filters.concat(),
+    );
+
     let after = [
         ("incident", "incidents", "Take an incident", "Find faults without being told the subject."),
         ("mock-exam", "exam", "Take a mock exam", "Solve tasks that you have not seen, against the clock."),
@@ -119,17 +103,36 @@ fn labs(content: &Content, index: &Index, base: &str) -> String {
         .map(|(id, path, title, about)| card(&format!(" id=\"{id}\""), &format!("{base}{path}"), title, about, ""));
     let after = after.concat();
     format!(
-        "{out}</div><h2 class=\"index-title\">After the labs</h2><ul class=\"tiles\">{after}</ul>{CONTROLS}{}",
+        "{}{list}<h2 class=\"index-title\">After the labs</h2><ul class=\"tiles after-labs\">{after}</ul>{}",
+        index_head(&LABS),
         footer(base)
     )
 }
 
-/// The attributes that the page's filters compare: keywords for the choices, and the minutes.
-fn marks(lab: &Lab) -> String {
-    let exams = lab.exam.iter().filter_map(|id| id.split_once('-')).map(|(exam, _)| exam);
-    let mut words: Vec<&str> = exams.chain(lab.exam.iter().map(String::as_str)).chain([lab.level.as_str()]).collect();
-    words.dedup();
-    format!(" data-marks=\"{}\" data-minutes=\"{}\"", escape(&words.join(" ")), lab.minutes)
+fn labs_about(Subject { title, labs }: &Subject, base: &str) -> String {
+    let row = |lab: &ListedLab| {
+        format!(
+            "<li><a href=\"{base}labs/{}\" title=\"{}\">{}</a><span class=\"lab-state\"></span><span>{}</span></li>",
+            lab.slug,
+            escape(&lab.summary),
+            escape(&lab.title),
+            lab.duration(),
+        )
+    };
+    let rows: Vec<String> = labs.iter().map(row).collect();
+    let count = rows.len();
+    let (first, others) = rows.split_at(UNFOLDED.min(count));
+
+    let mut out = format!(
+        "<section><h2>{}</h2><p class=\"track-progress\"><progress max=\"{count}\" value=\"0\" \
+         aria-hidden=\"true\"></progress><span>0 of {count}</span></p><ul>{}</ul>",
+        escape(title),
+        first.concat()
+    );
+    if !others.is_empty() {
+        let _ = write!(out, "<details><summary>{} more</summary><ul>{}</ul></details>", others.len(), others.concat());
+    }
+    out + "</section>"
 }
 
 /// The level, minutes and domains of a lab, if its file contains them.
@@ -144,47 +147,21 @@ pub fn facts(lab: &Lab) -> String {
     escape(&facts.join(" · "))
 }
 
-/// The filter controls, which the page's script activates.
-fn filters(labs: &[(String, Lab)]) -> String {
-    let choice = |name: &str, options: String| {
-        format!("<label>{name} <select><option value=\"\">Any</option>{options}</select></label>")
-    };
-    let option = |value: &str, words: &str| format!("<option value=\"{value}\">{}</option>", escape(words));
-    let mut exams = String::new();
-    for exam in ["CKA", "CKAD"] {
-        let _ = write!(exams, "<optgroup label=\"{exam}\">{}", option(&exam.to_lowercase(), &format!("All of {exam}")));
-        for domain in DOMAINS.iter().filter(|domain| domain.exam == exam) {
-            if labs.iter().any(|(_, lab)| lab.exam.iter().any(|id| id == domain.id)) {
-                exams.push_str(&option(domain.id, domain.name));
-            }
-        }
-        exams.push_str("</optgroup>");
-    }
-    let levels = LEVELS.map(|level| option(level, level)).concat();
-    let minutes = MINUTES.map(|most| option(&most.to_string(), &format!("up to {most} minutes"))).concat();
-    format!(
-        "<div class=\"filters\" role=\"group\" aria-label=\"Choose labs\">{}{}{}{}<p class=\"solved-count\" \
-         aria-live=\"polite\"></p></div>",
-        choice("Exam", exams),
-        choice("Level", levels),
-        choice("Time", minutes),
-        choice("State", option("unsolved", "not solved"))
-    )
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
 
     #[test]
-    fn the_list_of_labs_has_the_attributes_for_its_filters() {
+    fn the_list_of_labs_has_the_data_for_its_filters() {
         let text = "---\ntitle: T\nsummary: S.\nexam: cka-storage, ckad-build\nminutes: 5\nlevel: easy\n---\n## Situation\n\ns\n\n\
                     ## Goal\n\ng\n\n## Hints\n\n- one\n\n## Check\n\n```sh\ntrue\n```\n\n## Solution\n\n```sh\nls\n```\n";
         let lab = lesson::parse_lab("labs/03-first.md", text).unwrap();
         assert_eq!(facts(&lab), "5 minutes · easy · CKA: Storage · CKAD: Application Design and Build");
-        assert_eq!(marks(&lab), " data-marks=\"cka ckad cka-storage ckad-build easy\" data-minutes=\"5\"");
-        let filters = filters(&[("labs/03-first.md".to_owned(), lab)]);
-        assert!(filters.contains("<option value=\"cka-storage\">Storage</option>"), "{filters}");
-        assert!(!filters.contains("cka-cluster"), "a domain without a lab is no choice: {filters}");
+
+        let labs = [("labs/03-first.md".to_owned(), lab)];
+        let [subject] = &lab_list::subjects(&Index::new(&[], &labs), &labs)[..] else { panic!("not one subject") };
+        let ListedLab { exam, level, minutes, .. } = &subject.labs[0];
+        assert_eq!((exam.join(" ").as_str(), level.as_str(), *minutes), ("cka-storage ckad-build", "easy", 5));
+        assert!(labs_about(subject, "/x/").contains("<a href=\"/x/labs/first\" title=\"S.\">T</a>"));
     }
 }

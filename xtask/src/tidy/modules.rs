@@ -8,7 +8,10 @@ use anyhow::Result;
 type Floors = [(&'static str, &'static str)];
 
 const SITE: &Floors = &[
-    ("base", "dom inbox paint fetch route router component inside island layout screen_output lazy dialog"),
+    (
+        "base",
+        "dom clipboard flow inbox paint fetch route router component inside island layout screen_output lazy dialog",
+    ),
     ("link", "session store theme progress note catalog world_link opening embed"),
     (
         "views",

@@ -63,6 +63,18 @@ impl Task {
         self.values(seed).fill(&(self.host.as_ref().map(line).unwrap_or_default() + &self.text))
     }
 
+    /// The [wording](Self::wording) with each piece of code as a button of the class `copyable`.
+    pub fn wording_with_buttons(&self, seed: u64) -> String {
+        let start = "<button type=\"button\" class=\"copyable\" title=\"Copy\"><code>";
+        self.wording(seed).replace("<code>", start).replace("</code>", "</code></button>")
+    }
+
+    /// The commands of the solution and its explanation, as HTML.
+    pub fn explained_solution(&self, seed: u64) -> String {
+        let commands = crate::html::solution(&[crate::Move::Commands(self.typed(&self.solution, seed))]);
+        format!("{commands}<div class=\"prose\">{}</div>", self.values(seed).fill(&self.explanation))
+    }
+
     /// A solution as you type it into a new terminal.
     pub fn typed(&self, commands: &str, seed: u64) -> String {
         let on_host = self.host.as_ref().map(|host| format!("ssh {host}\n{commands}\nexit"));

@@ -60,6 +60,11 @@ impl Values {
         self.0.push((name.to_owned(), value.to_owned()));
     }
 
+    /// The value of a placeholder.
+    pub fn get(&self, name: &str) -> Option<&str> {
+        self.0.iter().find(|(own, _)| own == name).map(|(_, value)| value.as_str())
+    }
+
     /// Replaces each `{{name}}` in a text with its value.
     pub fn fill(&self, text: &str) -> String {
         self.0.iter().fold(text.to_owned(), |text, (name, value)| text.replace(&["{{", name, "}}"].concat(), value))

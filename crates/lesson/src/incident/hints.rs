@@ -1,8 +1,8 @@
-//! The hints of an incident, and the check that finds out which faults still need them.
+//! The reports and hints of an incident, and the check that finds out which faults still need hints.
 
 use super::{Fault, Incident, PartCheck};
 use crate::lab::{AS_ADMINISTRATOR, Move};
-use crate::{goals, html};
+use crate::{HintLadder, goals, html};
 
 impl Incident {
     /// The faults in the order of their repair. The deepest comes first, because it may hide the others.
@@ -27,20 +27,34 @@ impl Incident {
         self.fill(&format!("{AS_ADMINISTRATOR}{}\n{check}", self.system.functions))
     }
 
-    /// The hints for a fault that come before its commands, as HTML with placeholders.
-    pub fn hints(&self, fault: &Fault) -> Vec<String> {
-        let question = self.part_check(fault).map(|check| &check.question);
-        question.into_iter().chain(&fault.hints).cloned().collect()
+    /// A ladder for each fault, in the order of [`Self::deepest_first`]. Each ends with the commands of the repair.
+    pub fn hint_ladders(&self) -> Vec<HintLadder> {
+        let count = self.faults.len();
+        let ladder = |(number, fault): (usize, &Fault)| {
+            let question = self.part_check(fault).map(|check| &check.question);
+            let commands = html::solution(&[Move::Commands(fault.solution.clone())]);
+            HintLadder {
+                title: if count > 1 { format!("For fault {number} of {count}") } else { String::new() },
+                items: vec![number],
+                why: None,
+                hints: question
+                    .into_iter()
+                    .chain(&fault.hints)
+                    .chain([&commands])
+                    .map(|hint| self.fill(hint))
+                    .collect(),
+                ends_with_commands: true,
+            }
+        };
+        (1..).zip(self.deepest_first()).map(ladder).collect()
     }
 
-    /// The section with a group of hints for each fault, as on the page of a lab.
-    pub fn hint_section(&self) -> String {
-        let count = self.faults.len();
-        let group = |(number, fault): (usize, &Fault)| {
-            let title = if count > 1 { format!("For fault {number} of {count}") } else { String::new() };
-            let list = html::hint_list(&title, &self.hints(fault), &[Move::Commands(fault.solution.clone())]);
-            format!("<div class=\"hint-group\">{list}</div>")
-        };
-        self.fill(&html::hint_section(&(1..).zip(self.deepest_first()).map(group).collect::<String>()))
+    /// The symptoms that the learner is told about, as HTML. Faults with the same symptom share a report.
+    pub fn reports(&self) -> String {
+        let mut reports: Vec<String> = Vec::new();
+        for report in self.faults.iter().map(|fault| self.fill(&fault.symptom)) {
+            reports.extend((!reports.contains(&report)).then_some(report));
+        }
+        reports.concat()
     }
 }

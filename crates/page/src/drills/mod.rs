@@ -1,10 +1,12 @@
 //! Drills: which of them a round asks, how the round goes on after each answer, and how far the learner has come.
 
+mod completion;
 mod progress;
 mod round;
 mod schedule;
 mod turn;
 
+pub use completion::Candidates;
 pub use progress::{Mastery, ToolProgress};
 pub use round::{Command, Context, Effect, Event, Round};
 pub use schedule::{Entry, Mode, Purpose, plan};

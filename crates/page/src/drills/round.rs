@@ -1,12 +1,14 @@
 //! The flow of rounds. Each turn opens its world, prepares its stage, rehearses, and then judges the learner's lines.
 
-use super::{Answer, Comeback, Entry, Grade, Mode, Purpose, Turn, plan};
+use super::completion::{Candidates, Completion};
+use super::{Answer, Comeback, Grade, Mode, Purpose, Turn, plan};
+use crate::console::line::Line;
 use crate::store::Records;
 use crate::store::kinds::drills::{Recall, Record};
 use lesson::drill::{AnswerKind, Drills, Question, Staging};
 use protocol::trial::{Outcome, Trial};
 use protocol::{LabSetup, help};
-use std::collections::VecDeque;
+use std::{collections::VecDeque, sync::Arc};
 
 /// What a step may read besides its event.
 #[derive(Clone, Copy)]
@@ -39,6 +41,15 @@ pub enum Command {
 #[derive(Debug)]
 pub enum Event {
     Command(Command),
+    /// The learner wants the latest answer at the prompt again.
+    Recall,
+    /// The learner wants the word before the cursor completed.
+    Complete(Line),
+    /// The answer to [`Effect::Complete`], with the line that is at the prompt now.
+    Completed {
+        candidates: Candidates,
+        typed: Line,
+    },
     /// The answer to [`Effect::Open`].
     Opened,
     /// The answer to [`Effect::Try`].
@@ -54,10 +65,19 @@ pub enum Effect {
     Open(LabSetup),
     Try(Trial),
     Ask(help::Request),
+    /// Ask the world's shell for candidates, on the stage of the current drill.
+    Complete {
+        id: u64,
+        line: Line,
+    },
+    /// Replace the line at the prompt, and run nothing.
+    ShowLine(Line),
     /// The round is over. It is solved if each question has got a right answer.
     Finish {
         is_solved: bool,
     },
+    /// The round cannot go on: a drill's scripts fail, or the world answers unasked. The reason ends a sentence.
+    Stop(String),
 }
 
 /// What the current turn waits for.
@@ -72,23 +92,24 @@ enum Phase {
 }
 
 /// One round after another, from the same choice of drills.
-pub struct Round<'a> {
-    drills: &'a Drills,
-    names: &'a str,
+pub struct Round {
+    drills: Arc<Drills>,
+    names: String,
     mode: Mode,
-    turns: Vec<Turn<'a>>,
+    turns: Vec<Turn>,
     position: usize,
     phase: Phase,
     /// What the learner has asked of this turn while its world was busy.
     typed_ahead: VecDeque<Command>,
     /// The id of the latest request for an explanation.
     explanation_id: u64,
+    completion: Completion,
     effects: Vec<Effect>,
 }
 
-impl<'a> Round<'a> {
+impl Round {
     /// Waits for [`Command::Start`]. `names` is a list of tools, decks and ids, with commas.
-    pub fn new(drills: &'a Drills, names: &'a str, mode: Mode) -> Self {
+    pub fn new(drills: Arc<Drills>, names: String, mode: Mode) -> Self {
         Self {
             drills,
             names,
@@ -98,12 +119,23 @@ impl<'a> Round<'a> {
             phase: Phase::Finished,
             typed_ahead: VecDeque::new(),
             explanation_id: 0,
+            completion: Completion::default(),
             effects: Vec::new(),
         }
     }
 
+    /// All drills, also those that the round does not ask.
+    pub fn drills(&self) -> &Arc<Drills> {
+        &self.drills
+    }
+
+    /// The words to choose from, if the latest completion has several.
+    pub fn completions(&self) -> &[String] {
+        &self.completion.choices
+    }
+
     /// All turns of the round, also the future ones.
-    pub fn turns(&self) -> &[Turn<'a>] {
+    pub fn turns(&self) -> &[Turn] {
         &self.turns
     }
 
@@ -113,12 +145,12 @@ impl<'a> Round<'a> {
     }
 
     /// `None` when the round is over.
-    pub fn current(&self) -> Option<&Turn<'a>> {
+    pub fn current(&self) -> Option<&Turn> {
         self.turns.get(self.position)
     }
 
     /// The turns that are graded.
-    pub fn questions(&self) -> impl Iterator<Item = &Turn<'a>> {
+    pub fn questions(&self) -> impl Iterator<Item = &Turn> {
         self.turns.iter().filter(|turn| turn.purpose != Purpose::Example)
     }
 
@@ -127,13 +159,34 @@ impl<'a> Round<'a> {
         self.turns.iter().rev().find_map(|turn| turn.grade).is_some_and(|grade| grade.comeback == Comeback::NotStored)
     }
 
-    /// Takes one step.
-    ///
-    /// # Errors
-    /// Why the round cannot go on, as the end of a sentence: a drill's scripts fail, or the world answers unasked.
-    pub fn handle(&mut self, event: Event, context: Context<'_>) -> Result<Vec<Effect>, String> {
+    /// Takes one step. If it ends the round with [`Effect::Stop`], that is its only effect.
+    pub fn handle(&mut self, event: Event, context: Context<'_>) -> Vec<Effect> {
+        if let Err(reason) = self.react(event, context) {
+            self.effects = vec![Effect::Stop(reason)];
+        }
+        std::mem::take(&mut self.effects)
+    }
+
+    fn react(&mut self, event: Event, context: Context<'_>) -> Result<(), String> {
         match event {
-            Event::Command(command) => self.typed_ahead.push_back(command),
+            Event::Command(command) => {
+                self.completion.choices.clear();
+                self.typed_ahead.push_back(command);
+            }
+            Event::Recall => {
+                let latest = self.current().and_then(|turn| turn.answers.last()).map(|answer| answer.line.clone());
+                self.effects.extend(latest.map(Line::at_end).map(Effect::ShowLine));
+            }
+            Event::Complete(line) => {
+                if self.task().is_some() {
+                    let id = self.completion.request(line.clone());
+                    self.effects.push(Effect::Complete { id, line });
+                }
+            }
+            Event::Completed { candidates, typed } => {
+                let longer = self.task().and_then(|task| self.completion.finish(candidates, &typed, &task));
+                self.effects.extend(longer.map(Effect::ShowLine));
+            }
             Event::Help(answer) => self.take_help(answer),
             Event::Opened => self.advance(None, context)?,
             Event::Tried(outcome) => self.advance(Some(outcome), context)?,
@@ -147,10 +200,15 @@ impl<'a> Round<'a> {
                 _ => self.obey(command, context)?,
             }
         }
-        Ok(std::mem::take(&mut self.effects))
+        Ok(())
     }
 
-    fn turn(&mut self) -> &mut Turn<'a> {
+    /// The text of the current turn, once its stage is prepared.
+    fn task(&self) -> Option<String> {
+        Some(self.current()?.question.as_ref()?.task())
+    }
+
+    fn turn(&mut self) -> &mut Turn {
         &mut self.turns[self.position]
     }
 
@@ -159,13 +217,13 @@ impl<'a> Round<'a> {
     }
 
     fn restart(&mut self, command: &Command, context: Context<'_>) {
-        let planned: Vec<(Entry<'a>, Purpose)> = match command {
+        let planned = match command {
             Command::Start => {
-                plan(self.drills, self.names, self.mode, &Record::read(context.store), context.today, context.seed)
+                plan(&self.drills, &self.names, self.mode, &Record::read(context.store), context.today, context.seed)
             }
             Command::RepeatMissed => {
                 let missed = self.turns.iter().filter(|turn| turn.is_missed());
-                missed.map(|turn| ((turn.deck, turn.drill), Purpose::Question)).collect()
+                missed.map(|turn| ((&turn.deck, &turn.drill), Purpose::Question)).collect()
             }
             _ => Vec::new(),
         };
@@ -194,7 +252,7 @@ impl<'a> Round<'a> {
     fn advance(&mut self, outcome: Option<Outcome>, context: Context<'_>) -> Result<(), String> {
         self.phase = match (std::mem::replace(&mut self.phase, Phase::Finished), outcome) {
             (Phase::Opening, None) => {
-                let staging = Staging::new(self.drills, self.turn().drill, context.seed)?;
+                let staging = Staging::new(&self.drills, &self.turns[self.position].drill, context.seed)?;
                 self.effects.push(Effect::Try(staging.trial()));
                 Phase::Staging(Box::new(staging))
             }

@@ -2,15 +2,15 @@
 
 use super::{Entry, Purpose};
 use crate::store::kinds::drills::Recall;
-use lesson::drill::{AnswerKind, Deck, Drill, Judgment, Question};
+use lesson::drill::{AnswerKind, Deck, Drill, Item, Judgment, Question};
 use protocol::help::{Tip, Word};
 use protocol::trial::Outcome;
 
 /// A drill of the round, and what has become of it.
 #[derive(Debug)]
-pub struct Turn<'a> {
-    pub deck: &'a Deck,
-    pub drill: &'a Drill,
+pub struct Turn {
+    pub deck: Deck,
+    pub drill: Drill,
     pub purpose: Purpose,
     /// `None` until its stage is prepared.
     pub question: Option<Question>,
@@ -74,11 +74,11 @@ pub enum Feedback<'a> {
     Wrong(&'a str),
 }
 
-impl<'a> Turn<'a> {
-    pub(super) fn new(((deck, drill), purpose): (Entry<'a>, Purpose)) -> Self {
+impl Turn {
+    pub(super) fn new(((deck, drill), purpose): (Entry<'_>, Purpose)) -> Self {
         Self {
-            deck,
-            drill,
+            deck: deck.clone(),
+            drill: drill.clone(),
             purpose,
             question: None,
             answers: Vec::new(),
@@ -120,6 +120,17 @@ impl<'a> Turn<'a> {
             AnswerKind::Slip => Feedback::Slipped(reason),
             _ => Feedback::Wrong(reason),
         })
+    }
+
+    /// The tips on the answer that has the [`Self::feedback`].
+    pub fn tips(&self) -> &[Tip] {
+        self.answers.last().filter(|_| self.pending.is_none()).map_or(&[], |answer| &answer.tips)
+    }
+
+    /// The state of the cluster, with what the latest answer has changed; empty until the stage is prepared.
+    pub fn state(&self) -> Vec<Item<'_>> {
+        let Some(question) = &self.question else { return Vec::new() };
+        self.answers.last().map_or(&question.before, |answer| &answer.judgment.after).since(&question.before)
     }
 
     /// What an answer of this kind shows about the learner's memory, if anything.

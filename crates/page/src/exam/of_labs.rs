@@ -79,28 +79,28 @@ impl Sitting {
         self.is_confirming
     }
 
-    pub fn handle(&mut self, event: Event, store: &dyn Records, now: u64) -> Option<Effect> {
+    pub fn handle(&mut self, event: Event, store: &dyn Records, now: u64) -> Vec<Effect> {
         // Another tab may have solved a task, or ended the exam.
         let stored = Exam::restore(store).filter(|exam| exam.ends_at == self.exam.ends_at);
-        let Some((mut exam, seconds_left)) = stored.zip(self.exam.left(now)) else { return Some(Effect::ShowResult) };
+        let Some((mut exam, seconds_left)) = stored.zip(self.exam.left(now)) else { return vec![Effect::ShowResult] };
         self.seconds_left = seconds_left;
 
         match event {
-            Event::Tick => None,
+            Event::Tick => Vec::new(),
             Event::Marked(marks) => {
                 exam.record(&self.lab, &marks);
                 exam.keep(store);
-                None
+                Vec::new()
             }
             Event::End if self.is_confirming => {
                 exam.end(now);
                 exam.keep(store);
-                Some(Effect::ShowResult)
+                vec![Effect::ShowResult]
             }
             Event::End => {
                 self.is_confirming = true;
                 // What was done in the last second counts, too.
-                Some(Effect::CheckLab)
+                vec![Effect::CheckLab]
             }
         }
     }

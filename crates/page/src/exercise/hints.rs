@@ -1,5 +1,7 @@
 //! Chooses the next hint, and skips those for work that is done.
 
+use lesson::HintLadder;
+
 /// The hints for one piece of work, from a question to the commands.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Ladder {
@@ -8,6 +10,12 @@ pub struct Ladder {
     /// The number of hints, including the one with the commands.
     pub length: usize,
     pub ends_with_commands: bool,
+}
+
+impl From<&HintLadder> for Ladder {
+    fn from(ladder: &HintLadder) -> Self {
+        Self { items: ladder.items.clone(), length: ladder.hints.len(), ends_with_commands: ladder.ends_with_commands }
+    }
 }
 
 /// What the button for hints offers.

@@ -113,12 +113,7 @@ pub fn typed_commands(log: &[Logged]) -> Vec<&str> {
 
 impl Case {
     pub fn new(incident: Incident, stock: &Stock, cluster: &Snapshot) -> Self {
-        let ladder = |(item, fault)| Ladder {
-            items: vec![item],
-            length: incident.hints(fault).len() + 1,
-            ends_with_commands: true,
-        };
-        let hints = Hints::new((1..).zip(incident.deepest_first()).map(ladder).collect());
+        let hints = Hints::new(incident.hint_ladders().iter().map(Ladder::from).collect());
 
         let status = cluster.status(&incident.ticket.address());
         let new_world =

@@ -1,6 +1,8 @@
 //! A lab's session keeps its goal and its check, beside its world and its values.
 
-use protocol::{LabSetup, Preparation};
+use crate::route::FOREIGN;
+use lesson::{data::LabData, exam::Values};
+use protocol::{LabSetup, Preparation, Session};
 
 /// What a lab asks for, with its values filled in.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -11,6 +13,10 @@ pub struct Goal {
 }
 
 impl Goal {
+    fn published(lab: &LabData, values: &Values) -> Self {
+        Self { items: lab.items.iter().map(|item| values.fill(item)).collect(), check: values.fill(&lab.check) }
+    }
+
     /// The goal with which a session began; `None` if it is from a link or an earlier release.
     pub fn kept_in(setup: &LabSetup) -> Option<Self> {
         setup.steps.iter().find_map(|step| match step {
@@ -26,6 +32,58 @@ impl Goal {
         setup.steps.push(Preparation::Goal { items: self.items, check: self.check });
         if setup.check().is_err() {
             setup.steps.pop();
+        }
+    }
+}
+
+/// The world for a new session of a lab, with the values of a seed or else the first ones.
+pub fn new_world(lab: &LabData, seed: Option<u64>) -> LabSetup {
+    let values = Values::of_lab(&lab.placeholders, seed);
+    let mut world = values.fill_setup(lab.setup.clone());
+
+    // An author wants an edited check to apply at once.
+    if world.name != FOREIGN {
+        Goal::published(lab, &values).keep_in(&mut world);
+    }
+    world
+}
+
+/// How a session differs from the lab that the site has now.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Outdated {
+    /// The lab has another world or other items.
+    Goal,
+    /// The session reads objects from etcd as JSON, not as Protobuf.
+    Encoding,
+}
+
+/// A lab as it applies to the open session.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Version {
+    pub values: Values,
+    /// The items to show, and the check to run.
+    pub goal: Goal,
+    pub outdated: Option<Outdated>,
+}
+
+impl Version {
+    /// If the open session belongs to something else, this is the published lab with its first values.
+    pub fn new(lab: &LabData, open: &Session) -> Self {
+        let Some(world) = open.lab.as_ref().filter(|world| world.name == lab.setup.name) else {
+            let values = Values::of_lab(&lab.placeholders, None);
+            return Self { goal: Goal::published(lab, &values), values, outdated: None };
+        };
+
+        let values = Values::of_session(&lab.placeholders, world);
+        let mut goal = Goal::published(lab, &values);
+        if let Some(kept) = Goal::kept_in(world) {
+            goal.check = kept.check;
+        }
+
+        match outdated_goal(world, &values.fill_setup(lab.setup.clone()), &goal.items) {
+            _ if open.reads_objects_as_json() => Self { values, goal, outdated: Some(Outdated::Encoding) },
+            Some(kept) => Self { values, goal: kept, outdated: Some(Outdated::Goal) },
+            None => Self { values, goal, outdated: None },
         }
     }
 }

@@ -1,14 +1,14 @@
 //! The bar above every page while the cluster of a task is open. During the exam, it replaces the site's header.
 
-use super::clock;
-use super::link::DeskLink;
+use super::{clock, link::DeskLink};
 use crate::base::{
     dialog::{SiteDialog, use_dialogs},
+    flow::FlowLink,
     layout::{Layout, Pane, Purpose},
     lazy::LazyView,
     route::Route,
 };
-use crate::link::world_link::PracticeFacet;
+use crate::link::{store::kinds::exams::Sheet, world_link::PracticeFacet};
 use leptos::prelude::*;
 use page::exam::{Assignment, Desk, Event, Scorer};
 use wasm_split_helpers::wasm_split;
@@ -23,30 +23,36 @@ pub fn lazy_bar() -> LazyView {
 
 #[component]
 fn Bar() -> impl IntoView {
-    let link = DeskLink::get();
+    let link = DeskLink::from_context();
     let is_sitting = link.select(Desk::is_sitting);
     let is_scoring = link.select(|desk| matches!(desk.scorer(), Scorer::Claiming | Scorer::ThisTab));
-    let is_retry = link.select(|desk| desk.open_session().and_then(Assignment::from_retry_session).is_some());
+    view! {
+        <Show when=move || is_sitting.get()><Running /></Show>
+        <Show when=move || !is_sitting.get() && !is_scoring.get()><AfterExam /></Show>
+    }
+}
 
-    let either = move |retried: &'static str, scored| move || if is_retry.get() { retried } else { scored };
-    move || match (is_sitting.get(), is_scoring.get()) {
-        (true, _) => view! { <Running /> }.into_any(),
-        (false, true) => ().into_any(),
-        (false, false) => view! {
-            <section class="banner away" aria-label="The exam task you are at">
-                <p>
-                    {either("You are retrying a task of ", "This is the cluster of a task in ")}
-                    <a href=link.router.href(&Route::Exam)>"your mock exam"</a>
-                    {either(", without a clock or a score.", ". Changes no longer affect its score.")}
-                </p>
-                <div class="actions">
-                    <button type="button" class="button small" on:click=move |_| link.send(Event::Leave)>
-                        "Leave the task"
-                    </button>
-                </div>
-            </section>
-        }
-        .into_any(),
+/// Says that the open cluster belongs to an exam that is over, or to a retry.
+#[component]
+fn AfterExam() -> impl IntoView {
+    let link = DeskLink::from_context();
+    let around_link = link.select(|desk| match desk.open_session().and_then(Assignment::from_retry_session) {
+        Some(_) => ("You are retrying a task of ", ", without a clock or a score."),
+        None => ("This is the cluster of a task in ", ". Changes no longer affect its score."),
+    });
+    view! {
+        <section class="banner away" aria-label="The exam task you are at">
+            <p>
+                {move || around_link.get().0}
+                <a href=link.router.href(&Route::Exam)>"your mock exam"</a>
+                {move || around_link.get().1}
+            </p>
+            <div class="actions">
+                <button type="button" class="button small" on:click=move |_| link.send(Event::Leave)>
+                    "Leave the task"
+                </button>
+            </div>
+        </section>
     }
 }
 
@@ -73,31 +79,12 @@ fn keep_to_the_console(link: DeskLink) {
 
 #[component]
 fn Running() -> impl IntoView {
-    let link = DeskLink::get();
-    let dialogs = use_dialogs();
+    let link = DeskLink::from_context();
     keep_to_the_console(link);
-    // The link to the notes leads back to the one that was open.
-    let notes = RwSignal::new(Route::Notes);
-    Effect::new(move |_| {
-        if let route @ (Route::Notes | Route::Note(_)) = link.router.route.get() {
-            notes.set(route);
-        }
-    });
 
+    let name = link.select(|desk| desk.running().map(|exam| exam.name.clone()));
+    let count = link.select(|desk| desk.running().map_or(0, |exam| exam.sheets.len()));
     let left = link.select(|desk| desk.seconds_left().unwrap_or(0));
-    let (name, count) =
-        link.peek(|desk| desk.running().map(|exam| (exam.name.clone(), exam.sheets.len()))).unwrap_or_default();
-    let asking = RwSignal::new(false);
-    let end = move |_| if asking.get_untracked() { link.send(Event::End) } else { asking.set(true) };
-
-    let unfinished = link.select(|desk| {
-        let sheets = || desk.running().into_iter().flat_map(|exam| &exam.sheets);
-        let flagged = sheets().filter(|sheet| sheet.is_flagged).count();
-        let unopened = sheets().filter(|sheet| !sheet.was_opened).count();
-        format!("Flagged: {flagged}. Not opened: {unopened}.")
-    });
-    let warning = move || if asking.get() { unfinished.get() } else { String::new() };
-
     view! {
         <section class="exam-top" aria-label="Mock exam">
             <p>
@@ -106,44 +93,69 @@ fn Running() -> impl IntoView {
                     {move || clock(left.get())}
                 </span>
             </p>
-            <ol aria-label="Tasks">{(0..count).map(|at| task(link, at)).collect_view()}</ol>
-            <div class="actions">
-                <span role="status" class="quiet">{warning}</span>
-                <a class="button small" hidden=move || asking.get() href=move || link.router.href(&notes.get())>"Notes"</a>
-                <button type="button" class="button small" hidden=move || asking.get() on:click=move |_| dialogs.open(SiteDialog::Search)>
-                    "Search"
-                </button>
-                <button type="button" class="button small" class:danger=move || asking.get() on:click=end>
-                    {move || if asking.get() { "Yes, end the exam" } else { "End the exam" }}
-                </button>
-                <button type="button" class="button small" hidden=move || !asking.get() on:click=move |_| asking.set(false)>
-                    "Go on"
-                </button>
-            </div>
+            <ol aria-label="Tasks"><For each=move || 0..count.get() key=|at| *at let(at)><TaskLink at /></For></ol>
+            <Actions />
         </section>
     }
 }
 
-/// The link to a task.
-fn task(link: DeskLink, at: usize) -> AnyView {
-    let state = link.select(move |desk| {
-        let exam = desk.running();
-        exam.and_then(|exam| exam.sheets.get(at).map(|sheet| (exam.at == at, sheet.is_flagged, sheet.was_opened)))
-            .unwrap_or_default()
-    });
+/// The link to the task at a position.
+#[component]
+fn TaskLink(at: usize) -> impl IntoView {
+    let link = DeskLink::from_context();
+    let is_current = link.select(move |desk| desk.running().is_some_and(|exam| exam.at == at));
+    let is_flagged = link.select(move |desk| sheets(desk).get(at).is_some_and(|sheet| sheet.is_flagged));
+    let was_opened = link.select(move |desk| sheets(desk).get(at).is_some_and(|sheet| sheet.was_opened));
     view! {
         <li>
             <a
                 href=link.router.href(&Route::Exam)
-                class:flagged=move || state.get().1
-                class:opened=move || state.get().2
-                aria-current=move || state.get().0.then_some("page")
-                aria-label=move || format!("Task {}{}", at + 1, if state.get().1 { ", flagged" } else { "" })
+                class:flagged=is_flagged
+                class:opened=was_opened
+                aria-current=move || is_current.get().then_some("page")
+                aria-label=move || format!("Task {}{}", at + 1, if is_flagged.get() { ", flagged" } else { "" })
                 on:click=move |_| link.send(Event::TurnTo(at))
             >
-                {(at + 1).to_string()}
+                {at + 1}
             </a>
         </li>
     }
-    .into_any()
+}
+
+fn sheets(desk: &Desk) -> &[Sheet] {
+    desk.running().map_or(&[], |exam| &exam.sheets)
+}
+
+/// The ways to the notes, and the button that ends the exam if you press it twice.
+#[component]
+fn Actions() -> impl IntoView {
+    let link = DeskLink::from_context();
+    let dialogs = use_dialogs();
+    // The link to the notes leads back to the one that was open.
+    let notes = Memo::new(move |last: Option<&Route>| match link.router.route.get() {
+        route @ (Route::Notes | Route::Note(_)) => route,
+        _ => last.cloned().unwrap_or(Route::Notes),
+    });
+
+    let is_asking = RwSignal::new(false);
+    let end = move |_| if is_asking.get() { link.send(Event::End) } else { is_asking.set(true) };
+    let unfinished = link.select(|desk| {
+        let flagged = sheets(desk).iter().filter(|sheet| sheet.is_flagged).count();
+        let unopened = sheets(desk).iter().filter(|sheet| !sheet.was_opened).count();
+        format!("Flagged: {flagged}. Not opened: {unopened}.")
+    });
+    let search = move |_| dialogs.open(SiteDialog::Search);
+    let go_on = move |_| is_asking.set(false);
+
+    view! {
+        <div class="actions">
+            <span role="status" class="quiet">{move || is_asking.get().then(|| unfinished.get())}</span>
+            <a class="button small" hidden=is_asking href=move || link.router.href(&notes.get())>"Notes"</a>
+            <button type="button" class="button small" hidden=is_asking on:click=search>"Search"</button>
+            <button type="button" class="button small" class:danger=is_asking on:click=end>
+                {move || if is_asking.get() { "Yes, end the exam" } else { "End the exam" }}
+            </button>
+            <button type="button" class="button small" hidden=move || !is_asking.get() on:click=go_on>"Go on"</button>
+        </div>
+    }
 }

@@ -9,14 +9,19 @@ mod page;
 mod result;
 mod retry;
 mod scoring;
+mod sheet;
 mod start;
+mod task;
 
 pub use self::page::lazy_page;
 pub use crate::link::store::kinds::exams::SESSIONS;
 pub use bar::lazy_bar;
-pub use start::EarlierExam;
+pub use link::provide_desk;
 
 use ::page::exam::{PASS, Trouble};
+
+/// The pause between two ticks of an exam's clock, in milliseconds.
+const TICK: u64 = 1_000;
 
 fn trouble_text(trouble: &Trouble) -> String {
     match trouble {
@@ -36,6 +41,11 @@ fn now() -> u64 {
 fn clock(seconds: u64) -> String {
     let (hours, minutes, seconds) = (seconds / 3600, seconds / 60 % 60, seconds % 60);
     if hours > 0 { format!("{hours}:{minutes:02}:{seconds:02}") } else { format!("{minutes}:{seconds:02}") }
+}
+
+/// A time in seconds, with its units.
+fn duration(seconds: u64) -> String {
+    if seconds < 60 { format!("{seconds} s") } else { format!("{} min {} s", seconds / 60, seconds % 60) }
 }
 
 #[cfg(test)]

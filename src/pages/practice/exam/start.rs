@@ -1,8 +1,7 @@
 //! Starts an exam.
 
-use super::link::DeskLink;
-use super::{of_labs, trouble_text};
-use crate::base::dom::random_seed;
+use super::{link::DeskLink, trouble_text};
+use crate::base::{dom::random_seed, flow::FlowLink};
 use leptos::prelude::*;
 use page::exam::{Choice, Event};
 
@@ -10,21 +9,10 @@ use page::exam::{Choice, Event};
 const REAL_LENGTH: u32 = 120;
 const LENGTHS: [u32; 3] = [30, 60, REAL_LENGTH];
 
-/// An exam of labs that an earlier release has begun, if there is one.
-#[component]
-pub fn EarlierExam() -> impl IntoView {
-    let is_kept = RwSignal::new(of_labs::exists());
-    move || {
-        is_kept
-            .get()
-            .then(|| view! { <section class="exam" aria-label="Mock exam"><of_labs::Offer is_kept /></section> })
-    }
-}
-
 /// The choices and the button.
 #[component]
 pub fn Start() -> impl IntoView {
-    let link = DeskLink::get();
+    let link = DeskLink::from_context();
     let choice = RwSignal::new(Choice { name: "CKA".to_owned(), minutes: REAL_LENGTH, is_hard: false });
     let trouble = link.select(|desk| desk.trouble().map(trouble_text).unwrap_or_default());
 
@@ -59,6 +47,6 @@ pub fn Start() -> impl IntoView {
             <button type="button" class="button primary" on:click=start>"Start the exam"</button>
             <span class="quiet">{tasks}</span>
         </div>
-        <p role="status">{move || trouble.get()}</p>
+        <p role="status">{trouble}</p>
     }
 }

@@ -1,128 +1,172 @@
 //! After an incident: you name the cause, and then see the explanation, the chain of causes and a short repair.
 
-use super::record::{date, result_text};
+use super::record::share_line;
 use super::{href, link::CaseLink};
-use crate::base::{dom, route::Route, router::Router};
-use crate::link::{catalog::Catalog, store};
-use crate::pages::{learning::count, notes::Body};
-use leptos::prelude::*;
-use lesson::html::escape;
-use lesson::incident::{Fault, Incident, Stock, Ticket};
+use crate::base::{clipboard, dom, flow::FlowLink, router::Router};
+use crate::link::store;
+use crate::pages::notes::Body;
+use crate::pages::practice::{findings::FindingItem, titles::LinkToNote};
+use crate::views::hooks::after;
+use leptos::either::Either;
+use leptos::{prelude::*, task::spawn_local};
+use lesson::incident::{Fault, Incident, Stock};
+use lesson::{Move, html};
 use page::incident::{Case, Event, Record, Stage};
 use protocol::{Cause, Postmortem, SideEffect};
+use std::sync::Arc;
 
-pub fn view(incident: &Incident, stock: &Stock, link: CaseLink, stage: Stage) -> AnyView {
-    match stage {
-        Stage::Repairing => ().into_any(),
-        Stage::Naming => question(incident, link),
-        Stage::GivenUp => report(incident, stock, link, "The solution", String::new()),
-        Stage::Named { wrong, .. } if wrong.is_empty() => report(incident, stock, link, "Resolved", String::new()),
-        Stage::Named { right, wrong } => {
-            let mut text = format!("You named {right} of {} correctly.", incident.faults.len());
-            text.extend(wrong.iter().map(|title| format!(" Not a cause: “{title}”.")));
-            report(incident, stock, link, "Repaired, but the cause was different", text)
-        }
+/// How long the button shows whether it has copied, in milliseconds.
+const COPY_RESULT_SHOWN: u64 = 2_000;
+
+/// Empty until the cluster is repaired, or the learner gives up.
+#[component]
+pub fn Debrief(link: CaseLink, stock: Arc<Stock>) -> impl IntoView {
+    let stage = link.select(Case::stage);
+    let fault_count = link.peek(|case| case.incident().faults.len());
+
+    move || {
+        let (title, remark) = match stage.get() {
+            Stage::Repairing => return None,
+            Stage::Naming => return Some(Either::Left(view! { <Question link /> })),
+            Stage::GivenUp => ("The solution", None),
+            Stage::Named { wrong, .. } if wrong.is_empty() => ("Resolved", None),
+            Stage::Named { right, wrong } => {
+                let mut text = format!("You named {right} of {fault_count} correctly.");
+                text.extend(wrong.iter().map(|title| format!(" Not a cause: “{title}”.")));
+                ("Repaired, but the cause was different", Some(text))
+            }
+        };
+        Some(Either::Right(view! { <Report link stock=stock.clone() title remark /> }))
     }
 }
 
-fn question(incident: &Incident, link: CaseLink) -> AnyView {
-    let count = incident.faults.len();
-    let choice = |(choice, (title, _)): (usize, &(String, bool))| {
-        let choose = move |event| link.send(Event::Select { choice, is_selected: event_target_checked(&event) });
-        let kind = if count == 1 { "radio" } else { "checkbox" };
-        view! { <label><input type=kind name="cause" on:change=choose /><span>{title.clone()}</span></label> }
-    };
-    let ask = if count == 1 { "What was the cause?".to_owned() } else { format!("What were the {count} causes?") };
+#[component]
+fn Question(link: CaseLink) -> impl IntoView {
+    let Incident { faults, choices, .. } = link.incident();
+    let count = faults.len();
+    let legend = if count == 1 { "What was the cause?".to_owned() } else { format!("What were the {count} causes?") };
+    let kind = if count == 1 { "radio" } else { "checkbox" };
     let has_wrong_count = link.select(Case::has_wrong_count);
-    let name = move |_| link.send(Event::NameCauses);
+
+    let choice = |(choice, (title, _)): (usize, (String, bool))| {
+        let choose = move |event| link.send(Event::Select { choice, is_selected: event_target_checked(&event) });
+        view! { <label><input type=kind name="cause" on:change=choose /><span>{title}</span></label> }
+    };
     view! {
         <fieldset class="incident-question">
-            <legend>{ask}</legend>
-            {incident.choices.iter().enumerate().map(choice).collect_view()}
-            <div class="actions"><button type="button" class="button primary" on:click=name>"Name the cause"</button></div>
-            <p role="status">{move || if has_wrong_count.get() { format!("Select exactly {count}.") } else { String::new() }}</p>
+            <legend>{legend}</legend>
+            {choices.into_iter().enumerate().map(choice).collect_view()}
+            <div class="actions">
+                <button type="button" class="button primary" on:click=move |_| link.send(Event::NameCauses)>
+                    "Name the cause"
+                </button>
+            </div>
+            <p role="status">{move || has_wrong_count.get().then(|| format!("Select exactly {count}."))}</p>
         </fieldset>
     }
-    .into_any()
 }
 
-fn report(incident: &Incident, stock: &Stock, link: CaseLink, title: &'static str, words: String) -> AnyView {
-    let (router, catalog): (Router, Catalog) = (expect_context(), expect_context());
+#[component]
+fn Report(link: CaseLink, stock: Arc<Stock>, title: &'static str, remark: Option<String>) -> impl IntoView {
+    let router: Router = expect_context();
+    let incident = link.incident();
+    let ticket = &incident.ticket;
+    let record = Record::read(store::get());
+    let shared = share_line(&record, ticket, &router.with_fragment("", &ticket.to_string()));
+    let next = record.next(&stock, ticket.level(), ticket.area, dom::random_seed());
+
     let fault = |fault: &Fault| {
-        let note = catalog.title(&fault.note).unwrap_or_else(|| fault.note.clone());
         view! {
             <h4>{incident.fill(&fault.title)}</h4>
             <div class="prose" inner_html=incident.fill(&fault.explanation)></div>
-            <p class="quiet">"Read more: " <a href=router.href(&Route::Note(fault.note.clone()))>{note}</a></p>
+            <p class="quiet">"Read more: " <LinkToNote slug=fault.note.clone() /></p>
         }
     };
+    let faults = incident.faults.iter().map(fault).collect_view();
     let harmless: String = incident.distractions.iter().map(|one| incident.fill(&one.explanation)).collect();
-    let (record, ticket) = (Record::read(store::get()), &incident.ticket);
-    let next = record.next(stock, ticket.level(), ticket.area, dom::random_seed());
-    let yours = match link.typed_commands().as_str() {
-        "" => "<p class=\"quiet\">You have not typed any.</p>".to_owned(),
-        typed => format!("<pre tabindex=\"0\"><code>{}</code></pre>", escape(typed)),
-    };
     let repair: Vec<String> = incident.deepest_first().map(|fault| incident.fill(&fault.solution)).collect();
-    let repair = format!("<figure class=\"typed\"><pre><code>{}</code></pre></figure>", escape(&repair.join("\n")));
+
     view! {
         <section class="incident-debrief" aria-labelledby="debrief">
-            <h2 id="debrief" tabindex="-1">{title}</h2>
-            {(!words.is_empty()).then(|| view! { <p>{words}</p> })}
-            {result(&record, ticket, router)}
+            <h2 id="debrief" tabindex="-1" node_ref=link.report_title>{title}</h2>
+            {remark.map(|remark| view! { <p>{remark}</p> })}
+            {shared.map(|line| view! { <SharedResult line /> })}
             <h3>"What was wrong"</h3>
-            {incident.faults.iter().map(fault).collect_view()}
-            {(!harmless.is_empty()).then(|| view! { <h3>"What did not matter"</h3><div class="prose" inner_html=harmless></div> })}
-            {move || link.postmortem.get().map(postmortem)}
+            {faults}
+            {(!harmless.is_empty()).then(|| view! {
+                <h3>"What did not matter"</h3>
+                <div class="prose" inner_html=harmless></div>
+            })}
+            {move || link.postmortem.get().map(|postmortem| view! { <Causes postmortem /> })}
             <div class="incident-paths">
-                <div><h3>"Your commands"</h3><div inner_html=yours></div></div>
-                <div class="solution"><h3>"A short repair"</h3><Body html=repair class="lab-part" /></div>
+                <div><h3>"Your commands"</h3><TypedCommands typed=link.typed_commands() /></div>
+                <div class="solution">
+                    <h3>"A short repair"</h3>
+                    <Body html=html::solution(&[Move::Commands(repair.join("\n"))]) class="lab-part" />
+                </div>
             </div>
             <div class="actions">
                 {next.map(|next| view! { <a class="button primary" href=href(router, &next)>"Next incident"</a> })}
             </div>
         </section>
     }
-    .into_any()
+}
+
+#[component]
+fn TypedCommands(typed: String) -> impl IntoView {
+    if typed.is_empty() {
+        Either::Left(view! { <p class="quiet">"You have not typed any."</p> })
+    } else {
+        Either::Right(view! { <pre tabindex="0"><code>{typed}</code></pre> })
+    }
 }
 
 /// The line to share, with a button that copies it.
-fn result(record: &Record, ticket: &Ticket, router: Router) -> Option<AnyView> {
-    let (result, link, day) =
-        (result_text(record.repair(ticket)?), router.with_fragment("", &ticket.to_string()), ticket.seed);
-    // You may have begun before midnight.
-    let line = if ticket.is_of_day(date(0)) || ticket.is_of_day(date(1)) {
-        let (year, month, streak) = (day / 10_000, day / 100 % 100, count(record.streak(date), "day"));
-        format!("Kubarium incident of {year}-{month:02}-{:02}: {result} Streak: {streak}. {link}", day % 100)
-    } else {
-        format!("Kubarium incident: {result} {link}")
-    };
-    let html = format!(
-        "<code>{}</code><button type=\"button\" class=\"button copy-button\" aria-live=\"polite\">Copy</button>",
-        escape(&line)
-    );
-    Some(view! { <Body html=html class="incident-result" /> }.into_any())
-}
+#[component]
+fn SharedResult(line: String) -> impl IntoView {
+    let result = RwSignal::new(None);
+    Effect::new(move || {
+        if result.read().is_some() {
+            after(COPY_RESULT_SHOWN, move || result.set(None));
+        }
+    });
 
-fn postmortem(Postmortem { causes, side_effects, .. }: Postmortem) -> AnyView {
-    let item = |text: String, command: Option<String>| {
-        view! { <li>{text}{command.map(|command| view! { <code>{command}</code> })}</li> }
-    };
-    let chain = |Cause { why, .. }| {
-        view! { <h4>{why.question}</h4><ol>{why.steps.into_iter().map(|step| item(step.text, step.command)).collect_view()}</ol> }
-    };
-    let effect = |SideEffect { finding, is_reckless }| {
-        item(finding.text + if is_reckless { " That is reckless." } else { "" }, finding.command)
-    };
-    let effects = match side_effects.is_empty() {
-        true => view! { <p class="quiet">"Kubarium has found nothing."</p> }.into_any(),
-        false => view! { <ul>{side_effects.into_iter().map(effect).collect_view()}</ul> }.into_any(),
+    let copied = line.clone();
+    let copy = move |_| {
+        let copying = clipboard::copy(&copied);
+        spawn_local(async move { _ = result.try_set(Some(if copying.await { "Copied" } else { "Not allowed" })) });
     };
     view! {
-        <h3>"The chain of causes"</h3>
-        {causes.into_iter().map(chain).collect_view()}
-        <h3>"What you opened or removed"</h3>
-        {effects}
+        <div class="incident-result">
+            <code translate="no">{line}</code>
+            <button type="button" class="button copy-button" aria-live="polite" on:click=copy>
+                {move || result.get().unwrap_or("Copy")}
+            </button>
+        </div>
     }
-    .into_any()
+}
+
+/// What the world has found out about the faults, and about the side effects of the repair.
+#[component]
+fn Causes(postmortem: Postmortem) -> impl IntoView {
+    let chain = |Cause { why, .. }| {
+        let steps = why.steps.into_iter().map(|step| view! { <FindingItem text=step.text command=step.command /> });
+        view! { <h4>{why.question}</h4><ol>{steps.collect_view()}</ol> }
+    };
+    let side_effect = |SideEffect { finding, is_reckless }| {
+        let text = finding.text + if is_reckless { " That is reckless." } else { "" };
+        view! { <FindingItem text command=finding.command /> }
+    };
+    let side_effects = if postmortem.side_effects.is_empty() {
+        Either::Left(view! { <p class="quiet">"Kubarium has found nothing."</p> })
+    } else {
+        Either::Right(view! { <ul>{postmortem.side_effects.into_iter().map(side_effect).collect_view()}</ul> })
+    };
+
+    view! {
+        <h3>"The chain of causes"</h3>
+        {postmortem.causes.into_iter().map(chain).collect_view()}
+        <h3>"What you opened or removed"</h3>
+        {side_effects}
+    }
 }

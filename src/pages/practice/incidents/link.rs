@@ -1,16 +1,16 @@
 //! Gives [`page::incident::Case`] its events, and carries out its effects.
 
-use crate::base::{dom, layout::Layout};
+use crate::base::{dom, flow::FlowLink, layout::Layout};
 use crate::link::{
     store::{self, Entry, Origin},
     world_link::PracticeFacet,
 };
 use crate::pages::practice::cluster;
 use crate::views::console::type_on_after_click;
-use leptos::prelude::*;
+use leptos::{html::H2, prelude::*};
 use lesson::incident::{Incident, Stock};
 use page::cluster::Need;
-use page::incident::{Case, Effect, Event, Record, typed_commands};
+use page::incident::{self, Case, Event, Record, typed_commands};
 use protocol::{Postmortem, ToWorld};
 
 /// The incident of this page; a handle that can be copied.
@@ -19,6 +19,8 @@ pub struct CaseLink {
     case: RwSignal<Case>,
     /// As of the last check.
     pub postmortem: Memo<Option<Postmortem>>,
+    /// Takes the focus when the report appears.
+    pub report_title: NodeRef<H2>,
     world: PracticeFacet,
     layout: Layout,
 }
@@ -28,50 +30,59 @@ impl CaseLink {
         let world = PracticeFacet::from_context();
         world.require(Need::Exercise(incident.ticket.address()));
 
-        let case = RwSignal::new(Case::new(incident, stock, &cluster::snapshot(world)));
-        let postmortem = Memo::new(move |_| world.inside.debrief.get()?.incident.open());
-        let link = Self { case, postmortem, world, layout: expect_context() };
-
-        cluster::follow(
+        let link = Self {
+            case: RwSignal::new(Case::new(incident, stock, &cluster::snapshot(world))),
+            postmortem: Memo::new(move |_| world.inside.debrief.get()?.incident.open()),
+            report_title: NodeRef::new(),
             world,
-            move || link.send(Event::ClusterChanged),
-            move |verdict| link.send(Event::Judged(verdict)),
-        );
-        leptos::prelude::Effect::new(move |_| {
-            if let Some(Postmortem { began, .. }) = postmortem.get() {
-                untrack(|| link.send(Event::OutageBegan(began)));
+            layout: expect_context(),
+        };
+
+        let changed = move || link.send(Event::ClusterChanged);
+        cluster::follow(world, changed, move |verdict| link.send(Event::Judged(verdict)));
+        Effect::new(move || {
+            if let Some(Postmortem { began, .. }) = link.postmortem.get() {
+                link.send(Event::OutageBegan(began));
             }
         });
         link
     }
 
-    /// The part of the state that a view shows.
-    pub fn select<T: PartialEq + Send + Sync + 'static>(self, part: fn(&Case) -> T) -> Memo<T> {
-        Memo::new(move |_| self.case.with(part))
+    /// A copy of the incident, which never changes.
+    pub fn incident(self) -> Incident {
+        self.peek(|case| case.incident().clone())
     }
 
     pub fn outage_seconds(self) -> Memo<Option<u32>> {
-        Memo::new(move |_| self.case.with(|case| case.outage_seconds(self.world.clock.get().now)))
+        self.select(move |case| case.outage_seconds(self.world.clock.get().now))
     }
 
     /// What the learner has typed, with a line break between two commands.
     pub fn typed_commands(self) -> String {
         typed_commands(&self.world.inputs()).join("\n")
     }
+}
 
-    pub fn send(self, event: Event) {
-        let cluster = cluster::snapshot(self.world);
-        let log = self.world.inputs();
-        let mut effects = Vec::new();
-        self.case.update(|case| effects = case.handle(event, &cluster, &log));
-        effects.into_iter().for_each(|effect| self.carry_out(effect));
+impl FlowLink for CaseLink {
+    type Flow = Case;
+    type Event = Event;
+    type Effect = incident::Effect;
+
+    fn flow(self) -> RwSignal<Case> {
+        self.case
     }
 
-    fn carry_out(self, effect: Effect) {
+    fn handle(self, case: &mut Case, event: Event) -> Vec<incident::Effect> {
+        case.handle(event, &cluster::snapshot(self.world), &self.world.inputs())
+    }
+
+    fn carry_out(self, effect: incident::Effect) {
+        use incident::Effect;
+
         let world = self.world;
         match effect {
             Effect::Open(setup) => {
-                let title = self.case.with_untracked(|case| format!("Incident {}", case.incident().ticket));
+                let title = self.peek(|case| format!("Incident {}", case.incident().ticket));
                 let entry = Entry::new(setup.name.clone(), title, Origin::Lab);
                 world.start_lab(setup, entry);
                 type_on_after_click();
@@ -84,7 +95,11 @@ impl CaseLink {
                 world.run(command);
             }
             Effect::Record(outcome) => Record::add(store::get(), &outcome),
-            Effect::FocusReport => dom::on_next_frame(|_| dom::focus("debrief")),
+            Effect::FocusReport => request_animation_frame(move || {
+                if let Some(title) = self.report_title.try_get_untracked().flatten() {
+                    dom::focus_element(&title);
+                }
+            }),
         }
     }
 }

@@ -8,10 +8,13 @@ mod link;
 mod offer;
 mod record;
 
-use crate::base::{fetch, layout::Layout, lazy::LazyView, router::Router};
-use crate::link::{catalog::Loaded, world_link::PracticeFacet};
-use leptos::prelude::*;
+use crate::base::{dom, fetch, layout::Layout, lazy::LazyView, route::Route, router::Router};
+use crate::link::world_link::PracticeFacet;
+use crate::views::hooks::in_next_frame;
+use case::CasePage;
+use leptos::{either::Either, html::H1, prelude::*};
 use lesson::incident::{Stock, Ticket};
+use offer::Offer;
 use std::sync::Arc;
 use wasm_split_helpers::wasm_split;
 
@@ -28,7 +31,12 @@ fn named(fragment: &str) -> Option<String> {
 
 /// The address of an incident.
 fn href(router: Router, ticket: &Ticket) -> String {
-    format!("{}#{ticket}", router.href(&crate::base::route::Route::Incidents))
+    format!("{}#{ticket}", router.href(&Route::Incidents))
+}
+
+async fn load(router: Router) -> Result<Arc<Stock>, String> {
+    let text = fetch::text(&router.asset("content/incidents.txt")).await?;
+    Stock::from_text(&text).map(Arc::new).ok_or_else(|| "the file is damaged".to_owned())
 }
 
 #[wasm_split(views, fallible)]
@@ -39,55 +47,58 @@ pub fn lazy_page() -> LazyView {
 #[component]
 fn Page() -> impl IntoView {
     let router: Router = expect_context();
-    let ticket = RwSignal::new(named(&router.fragment.get_untracked()));
     let layout: Layout = expect_context();
-    Effect::new(move |_| layout.set_working(ticket.with(Option::is_some)));
-    Effect::new(move |_| {
-        let fragment = router.fragment.get();
-        let named = named(&fragment);
-        // The skip links have fragments of their own, and stay in the incident.
-        if (named.is_some() || fragment.is_empty()) && named != ticket.get_untracked() {
-            ticket.set(named);
-            crate::base::dom::on_next_frame(|_| crate::base::dom::focus("incident-title"));
-        }
+    // The skip links have fragments of their own, and stay in the incident.
+    let name = Memo::new(move |last: Option<&Option<String>>| {
+        let fragment = router.fragment.read();
+        named(&fragment).or_else(|| last.filter(|_| !fragment.is_empty())?.clone())
     });
-    let stock = RwSignal::new(Loaded::<Arc<Stock>>::Loading);
-    let load = move || {
-        wasm_bindgen_futures::spawn_local(async move {
-            let text = fetch::text(&router.asset("content/incidents.txt")).await;
-            let read = text.and_then(|text| Stock::from_text(&text).ok_or_else(|| "the file is damaged".to_owned()));
-            stock.set(read.map_or_else(Loaded::Failed, |read| Loaded::Here(Arc::new(read))));
-        });
-    };
-    load();
+    Effect::new(move || layout.set_working(name.read().is_some()));
 
-    // Midnight must not replace the open incident.
-    let today = Memo::new(move |_| ticket.with(|_| record::date(0)));
+    let stock = LocalResource::new(move || load(router));
+    let content = move || {
+        Suspend::new(async move {
+            match stock.await {
+                Ok(stock) => Either::Left(view! { <CaseOrOffer stock name /> }),
+                Err(reason) => Either::Right(view! { <NotLoaded reason on_retry=move || stock.refetch() /> }),
+            }
+        })
+    };
+    let loading = || view! { <h1>"Incidents"</h1><p role="status">"The incidents are loading."</p> };
+
+    view! { <div class="note lab-page incidents"><Suspense fallback=loading>{content}</Suspense></div> }
+}
+
+#[component]
+fn NotLoaded(reason: String, #[prop(into)] on_retry: Callback<()>) -> impl IntoView {
+    view! {
+        <h1>"Incidents"</h1>
+        <p role="alert">{format!("The incidents could not be loaded: {reason}.")}</p>
+        <p><button type="button" class="button" on:click=move |_| on_retry.run(())>"Try again"</button></p>
+    }
+}
+
+/// The incident in the address, or else those to choose from. When the address changes, the title takes the focus.
+#[component]
+fn CaseOrOffer(stock: Arc<Stock>, name: Memo<Option<String>>) -> impl IntoView {
     let world = PracticeFacet::from_context();
+    let stock = StoredValue::new(stock);
+    // Midnight must not replace the open incident, so the date is read only when the name changes.
+    let ticket = Memo::new(move |_| {
+        Some(Ticket::parse(&name.get()?).unwrap_or_else(|| stock.read_value().of_day(record::date(0))))
+    });
     let incident = Memo::new(move |_| {
         world.lab.track();
         world.phase.track();
-        let name = ticket.get()?;
-        let Loaded::Here(stock) = stock.get() else { return None };
-        let ticket = Ticket::parse(&name).unwrap_or_else(|| stock.of_day(today.get()));
-        page::kept::incident::draw(&stock, ticket, world.session().lab.as_ref())
+        page::kept::incident::draw(&stock.read_value(), ticket.get()?, world.session().lab.as_ref())
     });
 
-    let shown = move || match stock.get() {
-        Loaded::Loading => view! { <h1>"Incidents"</h1><p role="status">"The incidents are loading."</p> }.into_any(),
-        Loaded::Failed(reason) => view! {
-            <h1>"Incidents"</h1>
-            <p role="alert">{format!("The incidents could not be loaded: {reason}.")}</p>
-            <p><button type="button" class="button" on:click=move |_| load()>"Try again"</button></p>
-        }
-        .into_any(),
-        Loaded::Here(stock) => match incident.get() {
-            Some(incident) => untrack(|| case::view(incident, stock)),
-            None => {
-                let is_unknown = ticket.with(Option::is_some);
-                untrack(|| offer::view(stock, is_unknown))
-            }
-        },
-    };
-    view! { <div class="note lab-page incidents">{shown}</div> }
+    let title = NodeRef::<H1>::new();
+    let focus_title = move || title.get_untracked().iter().for_each(|title| dom::focus_element(title));
+    Effect::watch(move || name.get(), move |_, _, _| in_next_frame(focus_title), false);
+
+    move || match incident.get() {
+        Some(incident) => Either::Left(view! { <CasePage incident stock=stock.get_value() title /> }),
+        None => Either::Right(view! { <Offer stock=stock.get_value() is_unknown=name.read().is_some() title /> }),
+    }
 }

@@ -5,61 +5,66 @@ use super::{LEVELS, href};
 use crate::base::{dom, route::INCIDENT, router::Router};
 use crate::link::{store, world_link::PracticeFacet};
 use crate::pages::learning::count;
-use leptos::prelude::*;
+use leptos::{html::H1, prelude::*};
 use lesson::incident::{AREAS, Stock, Ticket};
 use page::incident::Record;
 use std::sync::Arc;
 
-/// `is_unknown` says that the address names an incident that does not exist.
-pub fn view(stock: Arc<Stock>, is_unknown: bool) -> AnyView {
+#[component]
+pub fn Offer(
+    stock: Arc<Stock>,
+    /// Whether the address names an incident that does not exist.
+    is_unknown: bool,
+    title: NodeRef<H1>,
+) -> impl IntoView {
     let router: Router = expect_context();
     let world = PracticeFacet::from_context();
-    let record = Record::read(store::get());
-    let card = move |ticket: &Ticket, title: &str, about: String| {
-        view! { <li><a href=href(router, ticket)>{title.to_owned()}</a><p>{about}</p></li> }.into_any()
+    let record = Arc::new(Record::read(store::get()));
+
+    let asked_area = move || {
+        router.visits.track();
+        AREAS.into_iter().find(|area| router.asked("area=").as_deref() == Some(area))
     };
-    let open = move || {
+    let area = RwSignal::new(asked_area());
+    Effect::new(move || area.set(asked_area()));
+
+    let taken = move || {
         let ticket = Ticket::parse(world.taken_incident()?.strip_prefix(INCIDENT)?)?;
-        Some(card(&ticket, "Continue your incident", format!("The cluster of {ticket} is as you left it.")))
+        let about = format!("The cluster of {ticket} is as you left it.");
+        Some(view! { <Card ticket title="Continue your incident" about /> })
     };
-    let asked = move || AREAS.into_iter().find(|area| router.asked("area=").as_deref() == Some(area));
-    let (area, today) = (RwSignal::new(asked()), stock.of_day(date(0)));
-    Effect::new(move |_| {
-        router.visits.track();
-        area.set(asked());
-    });
-    let (about_today, areas) = (about_day(&record, &today), areas(&stock, &record, area));
-    // A track sends you here for one area, and the incident of the day can be from any.
-    let daily = move || {
-        router.visits.track();
-        asked().is_none().then(|| card(&today, "Incident of the day", about_today.clone()))
-    };
-    let levels = move || {
-        let level = |(at, (name, faults)): (usize, (&str, &str))| {
-            let about = match record.resolved.iter().filter(|ticket| ticket.level() == at).count() {
-                0 => format!("{faults}."),
-                count => format!("{faults}. You have resolved {count}."),
-            };
-            Some(card(&record.next(&stock, at, area.get(), dom::random_seed())?, name, about))
-        };
-        LEVELS.into_iter().enumerate().filter_map(level).collect_view().into_any()
-    };
+    let today = stock.of_day(date(0));
+    let about_today = about_day(&record, &today);
+
     view! {
-        <h1 id="incident-title" tabindex="-1">"Incidents"</h1>
+        <h1 id="incident-title" tabindex="-1" node_ref=title>"Incidents"</h1>
         <p class="summary">"You are on call. You get a symptom and a cluster, and nobody tells you what is wrong."</p>
-        {is_unknown.then(|| view! { <p role="alert" class="verdict wrong">"This link names no incident. Check it, or choose one below."</p> })}
+        {is_unknown.then(|| view! {
+            <p role="alert" class="verdict wrong">"This link names no incident. Check it, or choose one below."</p>
+        })}
         <div class="prose">
             <p>
-                "Find the cause, repair it without breaking anything else, and name it. You may get four Deployments, a Helm "
-                "release behind an Ingress, or three etcd members with their clients. Not everything that looks wrong matters."
+                "Find the cause, repair it without breaking anything else, and name it. You may get four Deployments, \
+                 a Helm release behind an Ingress, or three etcd members with their clients. Not everything that looks \
+                 wrong matters."
             </p>
         </div>
-        <ul class="tiles leading">{open}{daily}</ul>
+        <ul class="tiles leading">
+            {taken}
+            // A track sends you here for one area, and the incident of the day can be from any.
+            <Show when=move || asked_area().is_none()>
+                <Card ticket=today.clone() title="Incident of the day" about=about_today.clone() />
+            </Show>
+        </ul>
         <h2 class="index-title">"New incident"</h2>
-        {areas}
-        <ul class="tiles incident-levels">{levels}</ul>
+        <Areas stock=stock.clone() met=record.met(&stock) chosen=area />
+        <Levels stock record area />
     }
-    .into_any()
+}
+
+#[component]
+fn Card(ticket: Ticket, title: &'static str, about: String) -> impl IntoView {
+    view! { <li><a href=href(expect_context(), &ticket)>{title}</a><p>{about}</p></li> }
 }
 
 fn about_day(record: &Record, today: &Ticket) -> String {
@@ -75,9 +80,30 @@ fn about_day(record: &Record, today: &Ticket) -> String {
     }
 }
 
+/// A new incident for each level that the area has enough faults for.
+#[component]
+fn Levels(stock: Arc<Stock>, record: Arc<Record>, #[prop(into)] area: Signal<Option<&'static str>>) -> impl IntoView {
+    let card = move |(level, (title, faults)): (usize, (&'static str, &str))| {
+        let ticket = record.next(&stock, level, area.get(), dom::random_seed())?;
+        let about = match record.resolved.iter().filter(|ticket| ticket.level() == level).count() {
+            0 => format!("{faults}."),
+            count => format!("{faults}. You have resolved {count}."),
+        };
+        Some(view! { <Card ticket title about /> })
+    };
+    let cards = move || LEVELS.into_iter().enumerate().filter_map(&card).collect_view();
+    view! { <ul class="tiles incident-levels">{cards}</ul> }
+}
+
 /// The choice of an area, with the number of its faults that you have met.
-fn areas(stock: &Stock, record: &Record, chosen: RwSignal<Option<&'static str>>) -> AnyView {
-    let met = record.met(stock);
+#[component]
+fn Areas(
+    stock: Arc<Stock>,
+    /// The names of the faults that you have met.
+    met: Vec<String>,
+    /// `None` stands for all areas.
+    chosen: RwSignal<Option<&'static str>>,
+) -> impl IntoView {
     let choice = |area: Option<&'static str>| {
         let all: Vec<_> = stock.faults.iter().filter(|fault| fault.is_in(area)).collect();
         let known = all.iter().filter(|fault| met.contains(&fault.slug)).count();
@@ -86,19 +112,24 @@ fn areas(stock: &Stock, record: &Record, chosen: RwSignal<Option<&'static str>>)
             Some("etcd") => "etcd".to_owned(),
             Some(area) => area[..1].to_uppercase() + &area[1..].replace('-', " "),
         };
-        (!all.is_empty()).then(|| view! {
-            <label>
-                <input type="radio" name="area" prop:checked=move || chosen.get() == area on:change=move |_| chosen.set(area) />
-                {name}
-                <span>{format!(" {known} of {}", all.len())}</span>
-            </label>
+
+        let is_chosen = move || chosen.get() == area;
+        (!all.is_empty()).then(|| {
+            view! {
+                <label>
+                    <input type="radio" name="area" prop:checked=is_chosen on:change=move |_| chosen.set(area) />
+                    {name}
+                    <span>{format!(" {known} of {}", all.len())}</span>
+                </label>
+            }
         })
     };
+    let choices = std::iter::once(None).chain(AREAS.map(Some)).filter_map(choice).collect_view();
+
     view! {
         <fieldset class="incident-areas">
             <legend>"Choose an area. The numbers count the faults that you have met; new ones come first."</legend>
-            {std::iter::once(None).chain(AREAS.map(Some)).filter_map(choice).collect_view()}
+            {choices}
         </fieldset>
     }
-    .into_any()
 }

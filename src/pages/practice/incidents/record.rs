@@ -2,7 +2,8 @@
 
 use crate::link::world_link::seconds_text;
 use crate::pages::learning::count;
-use page::incident::Repair;
+use lesson::incident::Ticket;
+use page::incident::{Record, Repair};
 
 /// The date some days ago in the learner's time zone, such as 20260309.
 pub fn date(days_ago: i32) -> u32 {
@@ -24,4 +25,17 @@ pub fn result_text(Repair { outcome, named, has_seen_solution }: Repair<'_>) -> 
         if has_seen_solution { " after a look at the solution" } else { "" },
         count(outcome.faults.len(), "cause"),
     )
+}
+
+/// The result of a repaired incident as a line to share, which ends with its `address`.
+pub fn share_line(record: &Record, ticket: &Ticket, address: &str) -> Option<String> {
+    let result = result_text(record.repair(ticket)?);
+    // You may have begun before midnight.
+    if !ticket.is_of_day(date(0)) && !ticket.is_of_day(date(1)) {
+        return Some(format!("Kubarium incident: {result} {address}"));
+    }
+
+    let day = format!("{}-{:02}-{:02}", ticket.seed / 10_000, ticket.seed / 100 % 100, ticket.seed % 100);
+    let streak = count(record.streak(date), "day");
+    Some(format!("Kubarium incident of {day}: {result} Streak: {streak}. {address}"))
 }

@@ -1,39 +1,27 @@
 //! The debrief of a lab: the requests that failed, and what the learner's commands have changed.
 
-use crate::base::dom;
+use crate::pages::practice::findings::FindingItem;
 use leptos::prelude::*;
 use protocol::{Debrief, Finding};
 
-/// What the lab is about: the situation, the goal with its check, and the solution.
-pub fn text_of_lab(check: String) -> String {
-    let page = crate::pages::practice::list::page();
-    let parts = page.iter().flat_map(|page| dom::all(page, ".lab-part > .prose, .goal, .solution code"));
-    parts.filter_map(|part| part.text_content()).chain([check]).collect::<Vec<_>>().join("\n")
+#[component]
+pub fn CommandsDebrief(debrief: Debrief) -> impl IntoView {
+    let Debrief { traffic, outages, needless, changes, .. } = debrief;
+    let title_of_changes = if needless.is_empty() { "Your changes" } else { "Your other changes" };
+    view! {
+        <section class="debrief" aria-labelledby="debrief">
+            <h2 id="debrief">"What your commands did"</h2>
+            {(!traffic.is_empty()).then(|| view! { <p>{traffic}</p> })}
+            <Findings title="Failed requests" findings=outages />
+            <Findings title="Probably not needed" findings=needless />
+            <Findings title=title_of_changes findings=changes />
+        </section>
+    }
 }
 
-fn list(findings: &[Finding]) -> AnyView {
-    let item = |finding: &Finding| {
-        let command = finding.command.clone().map(|command| view! { <code>{command}</code> });
-        view! { <li>{finding.text.clone()}{command}</li> }
-    };
-    view! { <ul>{findings.iter().map(item).collect_view()}</ul> }.into_any()
-}
-
-fn section(title: &'static str, findings: &[Finding]) -> Option<AnyView> {
-    (!findings.is_empty()).then(|| view! { <h3>{title}</h3>{list(findings)} }.into_any())
-}
-
-pub fn view(shown: Memo<Option<Debrief>>) -> AnyView {
-    (move || {
-        let debrief = shown.get()?;
-        Some(view! {
-            <section class="debrief" aria-labelledby="debrief">
-                <h2 id="debrief">"What your commands did"</h2>
-                {(!debrief.traffic.is_empty()).then(|| view! { <p>{debrief.traffic.clone()}</p> })}
-                {section("Failed requests", &debrief.outages)}
-                {section("Probably not needed", &debrief.needless)}
-                {section(if debrief.needless.is_empty() { "Your changes" } else { "Your other changes" }, &debrief.changes)}
-            </section>
-        })
-    }).into_any()
+/// A list with its title, unless it is empty.
+#[component]
+fn Findings(title: &'static str, findings: Vec<Finding>) -> impl IntoView {
+    let item = |finding: Finding| view! { <FindingItem text=finding.text command=finding.command /> };
+    (!findings.is_empty()).then(|| view! { <h3>{title}</h3><ul>{findings.into_iter().map(item).collect_view()}</ul> })
 }

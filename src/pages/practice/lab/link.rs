@@ -1,7 +1,6 @@
 //! Gives [`page::lab::Lab`] its events, and carries out its effects.
 
-use super::{debrief, values};
-use crate::base::{dom, layout::Layout, router::Router};
+use crate::base::{dom, flow::FlowLink, layout::Layout, router::Router};
 use crate::link::{
     catalog::Catalog,
     embed,
@@ -9,18 +8,27 @@ use crate::link::{
     store::{Entry, Origin},
     world_link::PracticeFacet,
 };
-use crate::pages::practice::{cluster, exam::of_labs::SittingLink, hints, ticks};
+use crate::pages::practice::{cluster, exam::of_labs::SittingLink};
 use crate::views::console::type_on_after_click;
 use leptos::prelude::*;
-use page::lab::{Effect, Event, Lab};
+use lesson::data::LabData;
+use page::exam::of_labs::{self, Sitting};
+use page::exercise::Ladder;
+use page::kept::lab::{Version, new_world};
+use page::lab::{self, Event, Lab};
 use protocol::{Debrief, ToWorld};
+use std::time::Duration;
 
 /// The lab of this page; a handle that can be copied.
 #[derive(Clone, Copy)]
 pub struct LabLink {
     lab: RwSignal<Lab>,
-    slug: StoredValue<String>,
-    sitting: Option<SittingLink>,
+    pub data: StoredValue<LabData>,
+    /// The values and the goal of the open session.
+    pub version: Memo<Version>,
+    /// The exam of labs in which this lab is a task.
+    pub sitting: Option<SittingLink>,
+    timer: StoredValue<Option<TimeoutHandle>>,
     world: PracticeFacet,
     router: Router,
     layout: Layout,
@@ -29,12 +37,25 @@ pub struct LabLink {
 }
 
 impl LabLink {
-    pub fn new(slug: String, sitting: Option<SittingLink>) -> Self {
+    pub fn new(data: LabData) -> Self {
         let world = PracticeFacet::from_context();
+        let slug = data.setup.name.clone();
+        let data = StoredValue::new(data);
+        let version = Memo::new(move |_| {
+            world.phase.track();
+            world.lab.track();
+            Version::new(&data.read_value(), &world.session())
+        });
+
+        let check_requests = Trigger::new();
+        let sitting = SittingLink::at_lab(&slug, Callback::new(move |()| check_requests.notify()));
+        let exam_session = sitting.map(|sitting| sitting.peek(Sitting::session_id));
         let link = Self {
-            lab: RwSignal::new(Lab::new(slug.clone(), sitting.map(SittingLink::id), &cluster::snapshot(world))),
-            slug: StoredValue::new(slug),
+            lab: RwSignal::new(Lab::new(slug, exam_session, &cluster::snapshot(world))),
+            data,
+            version,
             sitting,
+            timer: StoredValue::new(None),
             world,
             router: expect_context(),
             layout: expect_context(),
@@ -42,71 +63,104 @@ impl LabLink {
             progress: expect_context(),
         };
 
-        let changed = move || link.send(Event::ClusterChanged);
-        cluster::follow(world, changed, move |verdict| link.send(Event::Judged { verdict, log: world.inputs() }));
-        cluster::follow_work(world, changed);
-        values::follow(world, move || link.lab.update(|lab| lab.set_item_count(ticks::items().len())));
-        if !values::are_drawn(link.router) {
-            dom::after(0, values::hide_drawing_note);
-        }
-        // On a page that has just been opened, the text is added after the controls.
-        dom::after(0, move || link.send(Event::Loaded { item_count: ticks::items().len(), ladders: hints::ladders() }));
+        link.follow_cluster();
+        Effect::watch(move || check_requests.track(), move |(), _, _| link.send(Event::Check), false);
+        on_cleanup(move || link.timer.get_value().iter().for_each(TimeoutHandle::clear));
         link
     }
 
-    /// The part of the state that a view shows.
-    pub fn select<T: PartialEq + Send + Sync + 'static>(self, part: fn(&Lab) -> T) -> Memo<T> {
-        Memo::new(move |_| self.lab.with(part))
+    fn follow_cluster(self) {
+        let changed = move || self.send(Event::ClusterChanged);
+        let judged = move |verdict| self.send(Event::Judged { verdict, log: self.world.inputs() });
+        cluster::follow(self.world, changed, judged);
+        cluster::follow_work(self.world, changed);
+
+        Effect::new(move |has_loaded: Option<()>| {
+            let item_count = self.version.read().goal.items.len();
+            if has_loaded.is_some() {
+                self.send(Event::GoalChanged { item_count });
+            } else {
+                let ladders = self.data.read_value().hints.iter().map(Ladder::from).collect();
+                self.send(Event::Loaded { item_count, ladders });
+            }
+        });
+    }
+
+    pub fn slug(self) -> String {
+        self.data.read_value().setup.name.clone()
+    }
+
+    /// Whether a start draws new values. The page around one of our labs may quote the first ones.
+    pub fn draws_values(self) -> bool {
+        let router = self.router;
+        !router.embedded || router.is_foreign(&router.route.get_untracked()) || router.asks_for("values=drawn")
     }
 
     pub fn debrief(self) -> Memo<Option<Debrief>> {
-        Memo::new(move |_| {
-            self.world.inside.debrief.get().and_then(|all| self.lab.with(|lab| lab.visible_debrief(all)))
-        })
-    }
-
-    /// Does nothing once the page shows something else.
-    pub fn send(self, event: Event) {
-        let cluster = cluster::snapshot(self.world);
-        let mut effects = Vec::new();
-        self.lab.update(|lab| effects = lab.handle(event, &cluster, dom::now() as u64));
-        effects.into_iter().for_each(|effect| self.carry_out(effect));
-    }
-
-    fn carry_out(self, effect: Effect) {
-        let world = self.world;
-        match effect {
-            Effect::Open => self.open(),
-            Effect::Leave => world.leave_lab(),
-            Effect::Check => {
-                // An empty script would succeed. It means that the text of the lab has just left the page.
-                let script = values::check(world);
-                if !script.is_empty() {
-                    world.check(script);
-                }
-            }
-            Effect::SetTimer(milliseconds) => dom::after(milliseconds as i32, move || self.send(Event::Timer)),
-            Effect::AskForDebrief => world.send(&ToWorld::Debrief(debrief::text_of_lab(values::check(world)))),
-            Effect::AskWhy(group) => {
-                self.layout.reveal_result();
-                world.run(group.and_then(hints::why_command).unwrap_or_else(|| "why".to_owned()));
-            }
-            Effect::Rewind(input) => world.rewind(input),
-            Effect::RecordProgress { is_solved } => self.progress.note(&self.slug.get_value(), is_solved),
-            Effect::RecordMarks(marks) => self.sitting.iter().for_each(|sitting| sitting.record(&marks)),
-            Effect::AnnounceSolved => embed::tell(self.router, embed::Event::Solved),
-        }
+        self.select(move |lab| lab.visible_debrief(self.world.inside.debrief.get()?))
     }
 
     fn open(self) {
-        let Some(setup) = values::new_setup(self.router) else { return };
+        let setup = new_world(&self.data.read_value(), self.draws_values().then(dom::random_seed));
         let title = self.catalog.lab_title(&setup.name).unwrap_or_else(|| setup.name.clone());
         let entry = match self.sitting {
-            Some(sitting) => Entry::new(sitting.id(), title, Origin::Exam),
+            Some(sitting) => Entry::new(sitting.peek(Sitting::session_id), title, Origin::Exam),
             None => Entry::new(format!("lab/{}", setup.name), title, Origin::Lab),
         };
 
         self.world.start_lab(setup, entry);
         type_on_after_click();
+    }
+
+    fn ask_for_debrief(self) {
+        let Version { values, goal, .. } = self.version.get();
+        let subject = values.fill(&self.data.read_value().subject);
+        self.world.send(&ToWorld::Debrief([goal.items.join("\n"), subject, goal.check].join("\n")));
+    }
+
+    fn ask_why(self, ladder: Option<usize>) {
+        let command = ladder.and_then(|position| self.data.read_value().hints.get(position)?.why.clone());
+        let command = self.version.read().values.fill(command.as_deref().unwrap_or("why"));
+        self.layout.reveal_result();
+        self.world.run(command);
+    }
+}
+
+impl FlowLink for LabLink {
+    type Flow = Lab;
+    type Event = Event;
+    type Effect = lab::Effect;
+
+    fn flow(self) -> RwSignal<Lab> {
+        self.lab
+    }
+
+    fn handle(self, lab: &mut Lab, event: Event) -> Vec<lab::Effect> {
+        lab.handle(event, &cluster::snapshot(self.world), dom::now() as u64)
+    }
+
+    fn carry_out(self, effect: lab::Effect) {
+        use lab::Effect;
+
+        match effect {
+            Effect::Open => self.open(),
+            Effect::Leave => self.world.leave_lab(),
+            Effect::Check => self.world.check(self.version.get().goal.check),
+            Effect::SetTimer(milliseconds) => {
+                let timer =
+                    set_timeout_with_handle(move || self.send(Event::Timer), Duration::from_millis(milliseconds));
+                self.timer.set_value(timer.ok());
+            }
+            Effect::AskForDebrief => self.ask_for_debrief(),
+            Effect::AskWhy(ladder) => self.ask_why(ladder),
+            Effect::Rewind(input) => self.world.rewind(input),
+            Effect::RecordProgress { is_solved } => self.progress.note(&self.slug(), is_solved),
+            Effect::RecordMarks(marks) => {
+                if let Some(sitting) = self.sitting {
+                    sitting.send(of_labs::Event::Marked(marks));
+                }
+            }
+            Effect::AnnounceSolved => embed::tell(self.router, embed::Event::Solved),
+        }
     }
 }

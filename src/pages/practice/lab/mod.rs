@@ -1,29 +1,42 @@
 //! The controls on the page of a lab. They draw the state of [`page::lab::Lab`].
 
 mod debrief;
-mod kept_goal;
 mod link;
-mod values;
+mod text;
 
-use super::exam::of_labs::{Bar, SittingLink};
-use super::hints::{self, HintsView};
-use super::ticks;
+use super::{controls::Controls, exam::of_labs::Bar};
 use crate::base::{
     dom,
-    layout::{Invitation, Layout},
+    flow::FlowLink,
+    island::Place,
     lazy::LazyView,
     route::{FOREIGN, Route},
     router::Router,
 };
 use crate::link::{catalog::Catalog, progress::Progress};
-use crate::pages::notes::Body;
-use leptos::prelude::*;
-use lesson::html::escape;
+use crate::pages::{learning::NextStep, notes::Body};
+use crate::views::hooks::in_next_frame;
+use debrief::CommandsDebrief;
+use leptos::{html::Button, prelude::*};
+use lesson::data::LabData;
 use link::LabLink;
 use page::exercise::Status;
 use page::lab::{Event, Feedback, Lab, WayBack};
-use std::sync::Arc;
+use text::LiveText;
 use wasm_split_helpers::wasm_split;
+
+/// The controls of the lab whose whole text is at `text`.
+#[wasm_split(views, fallible)]
+pub fn lazy_controls(data: LabData, text: Place) -> LazyView {
+    Ok(ViewFn::from(move || {
+        let link = LabLink::new(data.clone());
+        view! {
+            {link.sitting.map(|link| view! { <Bar link /> })}
+            <Work link />
+            <LiveText link text />
+        }
+    }))
+}
 
 fn status_text(status: Status) -> &'static str {
     match status {
@@ -34,9 +47,17 @@ fn status_text(status: Status) -> &'static str {
     }
 }
 
+fn start_label(lab: &Lab) -> &'static str {
+    match lab.status() {
+        _ if lab.is_confirming() => "Yes, give it up",
+        Status::Closed => "Start the lab",
+        _ => "Start over",
+    }
+}
+
 /// The class and the text of the line with the result of the last check.
-fn verdict_line(feedback: &Feedback) -> (&'static str, String) {
-    match feedback {
+fn verdict_line(lab: &Lab) -> (&'static str, String) {
+    match lab.feedback() {
         Feedback::Nothing => ("verdict", String::new()),
         Feedback::Checking => ("verdict", "Checking…".to_owned()),
         Feedback::Solved(text) => ("verdict right", format!("Solved. {text}")),
@@ -48,130 +69,89 @@ fn verdict_line(feedback: &Feedback) -> (&'static str, String) {
     }
 }
 
-/// The explanation from the collapsed solution, and a link to the next lab.
-fn after_lab(slug: &str, router: Router, catalog: Catalog, progress: Progress) -> Option<impl IntoView + use<>> {
-    let why = dom::document()?.query_selector(".solution .explanation").ok()?.map(|why| why.inner_html());
-    let next = catalog.lab_after(slug, progress).map(|(name, title)| {
-        let (href, title) = (escape(&router.href(&Route::Lab(name))), escape(&title));
-        format!("<a class=\"signpost next-lab\" href=\"{href}\"><span class=\"direction\">Next lab</span><span>{title}</span></a>")
-    });
-    // In a track, its next step takes the place of the next lab.
-    let html = format!("<div class=\"step-place\">{}</div>{}", next.unwrap_or_default(), why.unwrap_or_default());
-    Some(view! {
-        <section class="solved-card" aria-label="After the lab">
-            <Body html class="lab-part" />
-        </section>
-    })
-}
-
-#[wasm_split(views, fallible)]
-pub fn lazy_lab_controls() -> LazyView {
-    Ok(ViewFn::from(LabControls))
-}
-
+/// The state of the cluster, the buttons, and what the last check has found.
 #[component]
-fn LabControls() -> impl IntoView {
-    let router: Router = expect_context();
-    let catalog: Catalog = expect_context();
-    let progress: Progress = expect_context();
-    let layout: Layout = expect_context();
-    let Route::Lab(slug) = router.route.get_untracked() else { return ().into_any() };
-
-    let sitting = SittingLink::at_lab(&slug);
-    let link = LabLink::new(slug.clone(), sitting);
+fn Work(link: LabLink) -> impl IntoView {
     let status = link.select(Lab::status);
-    let feedback = link.select(Lab::feedback);
-    let is_solved = link.select(Lab::is_solved);
     let is_confirming = link.select(Lab::is_confirming);
-
-    let marks = link.select(|lab| lab.hints().marks().to_vec());
-    Effect::new(move |_| marks.with(|marks| ticks::draw(marks)));
-
-    let hints = link.select(|lab| HintsView {
-        shown: lab.hints().shown(),
-        offer: lab.hint_offer(),
-        can_ask_why: lab.status() == Status::Ready,
-    });
-    hints::draw(hints, move || link.send(Event::Hint), move || link.send(Event::Why));
-
-    let is_closed = move || status.get() == Status::Closed;
-    Effect::new(move |_| {
-        let text = "This lab has its own cluster. Yours is kept, and comes back when you leave.".to_owned();
-        let accept = Arc::new(move || link.send(Event::Start));
-        layout.invite(is_closed().then_some(Invitation { text, accept }));
+    let is_solved = link.select(Lab::is_solved);
+    let suggests_check = link.select(|lab| !lab.is_solved() && !matches!(lab.feedback(), Feedback::DeadEnd { .. }));
+    let line = link.select(verdict_line);
+    let debrief = link.debrief();
+    let way_back = link.select(|lab| match lab.feedback() {
+        Feedback::DeadEnd { way_back, .. } => way_back,
+        _ => None,
     });
 
-    let start_label = move || match (is_confirming.get(), is_closed()) {
-        (true, _) => "Yes, give it up",
-        (false, false) => "Start over",
-        (false, true) => "Start the lab",
-    };
-    let question = move || {
-        is_confirming
-            .get()
-            .then(|| view! { <p>"The lab starts from the beginning. This attempt stays in Your clusters."</p> })
-    };
-    let can_leave = slug != FOREIGN;
+    let check_button = NodeRef::<Button>::new();
+    let on_go_back = Callback::new(move |()| {
+        // The button that was pressed disappears.
+        check_button.get().iter().for_each(|button| dom::focus_element(button));
+        link.send(Event::GoBack);
+    });
 
-    // Disabling a button while the world is prepared would lose the focus.
     view! {
-        {sitting.map(|sitting| view! { <Bar link=sitting check_lab=Box::new(move || link.send(Event::Check)) /> })}
         <section class="lab-controls" aria-label="Your work">
             <p class="lab-controls-state">{move || status_text(status.get())}</p>
-            <div role="alert">{question}</div>
-            <div class="actions">
-                <button
-                    type="button"
-                    class="button check"
-                    class:primary=move || !is_solved.get() && !matches!(feedback.get(), Feedback::DeadEnd { .. })
-                    hidden=is_closed
-                    aria-disabled=move || (status.get() != Status::Ready).to_string()
-                    on:click=move |_| link.send(Event::Check)
-                >
-                    "Check"
-                </button>
-                <button
-                    type="button"
-                    class="button"
-                    class:primary=is_closed
-                    aria-disabled=move || (status.get() == Status::Preparing).to_string()
-                    on:click=move |_| link.send(Event::Start)
-                >
-                    {start_label}
-                </button>
-                <button type="button" class="button" hidden=move || is_closed() || !can_leave on:click=move |_| link.send(Event::Leave)>
-                    "Leave the lab"
-                </button>
+            <div role="alert">
+                <Show when=move || is_confirming.get()>
+                    <p>"The lab starts from the beginning. This attempt stays in Your clusters."</p>
+                </Show>
             </div>
-            <p role="status" class=move || feedback.with(verdict_line).0>
-                {move || feedback.with(verdict_line).1}
-            </p>
-            {way_back(feedback, link)}
-            {move || is_solved.get().then(|| after_lab(&slug, router, catalog, progress)).flatten()}
-            {debrief::view(link.debrief())}
+            <Controls
+                status
+                invitation="This lab has its own cluster. Yours is kept, and comes back when you leave."
+                start_label=link.select(start_label)
+                leave_label=(link.slug() != FOREIGN).then_some("Leave the lab")
+                suggests_check
+                check_button
+                on_check=move || link.send(Event::Check)
+                on_start=move || link.send(Event::Start)
+                on_leave=move || link.send(Event::Leave)
+            />
+            <p role="status" class=move || line.get().0>{move || line.get().1}</p>
+            {move || way_back.get().map(|way_back| view! { <WayBackButton way_back on_go_back /> })}
+            <Show when=move || is_solved.get()><AfterLab link /></Show>
+            {move || debrief.get().map(|debrief| view! { <CommandsDebrief debrief /> })}
         </section>
     }
-    .into_any()
 }
 
 /// The button that leads out of a dead end.
-fn way_back(feedback: Memo<Feedback>, link: LabLink) -> AnyView {
-    let label = Memo::new(move |_| match feedback.get() {
-        Feedback::DeadEnd { way_back: Some(WayBack { label, .. }), .. } => Some(label),
-        _ => None,
-    });
-    let go_back = move |_| {
-        // This button disappears.
-        dom::focus_first(".lab-controls .check");
-        link.send(Event::GoBack);
-    };
+#[component]
+fn WayBackButton(way_back: WayBack, on_go_back: Callback<()>) -> impl IntoView {
+    let button = NodeRef::<Button>::new();
+    // The learner is looking at the console, and would go on in vain.
+    in_next_frame(move || button.get_untracked().iter().for_each(|button| dom::keep_in_sight(button)));
 
-    let button = move |label: String| {
-        // The learner is looking at the console, and would go on in vain.
-        dom::on_next_frame(|_| {
-            super::list::page().and_then(|page| dom::query(&page, ".way-back")).iter().for_each(dom::keep_in_sight)
-        });
-        view! { <button type="button" class="button primary way-back" on:click=go_back>"Go back to before " <code>{label}</code></button> }
+    view! {
+        <button type="button" class="button primary way-back" node_ref=button on:click=move |_| on_go_back.run(())>
+            "Go back to before " <code>{way_back.label}</code>
+        </button>
+    }
+}
+
+/// A link to the next lab or step, and the explanation from the folded solution.
+#[component]
+fn AfterLab(link: LabLink) -> impl IntoView {
+    let router: Router = expect_context();
+    let catalog: Catalog = expect_context();
+    let progress: Progress = expect_context();
+    let explanation = link.version.read_untracked().values.fill(&link.data.read_value().explanation);
+
+    let next_lab = move || {
+        let (slug, title) = catalog.lab_after(&link.slug(), progress)?;
+        Some(view! {
+            <a class="signpost next-lab" href=router.href(&Route::Lab(slug))>
+                <span class="direction">"Next lab"</span>
+                <span>{title}</span>
+            </a>
+        })
     };
-    (move || label.get().map(button)).into_any()
+    view! {
+        <section class="solved-card" aria-label="After the lab">
+            <NextStep>{next_lab}</NextStep>
+            <Body html=explanation class="lab-part" />
+        </section>
+    }
 }

@@ -4,15 +4,17 @@ mod round;
 mod schedule;
 
 use crate::worker::Worker;
-use lesson::folder::Content;
+use lesson::{drill::Drills, folder::Content};
 use page::drills::{Command, Context, Effect, Event, Mode, Round, Turn};
 use page::store::Records;
 use protocol::trial::{End, Outcome, Trial};
 use protocol::{ClockControl, FromWorld, LabSetup, Session, ToWorld, Verdict, help, objects::Packed};
-use std::{path::Path, sync::LazyLock};
+use std::path::Path;
+use std::sync::{Arc, LazyLock};
 
 pub static CONTENT: LazyLock<Content> =
     LazyLock::new(|| lesson::folder::read(&Path::new(env!("CARGO_MANIFEST_DIR")).join("../../content")).unwrap());
+static DRILLS: LazyLock<Arc<Drills>> = LazyLock::new(|| Arc::new(CONTENT.drills.clone()));
 
 const TODAY: u32 = 100;
 /// A line that fails in every drill, and is no typo.
@@ -20,7 +22,7 @@ const WRONG: &str = "etcdctl frobnicate";
 
 /// Carries out the effects of a round.
 struct Learner<'a> {
-    round: Round<'static>,
+    round: Round,
     context: Context<'a>,
     has_real_world: bool,
     worker: Option<Worker>,
@@ -32,7 +34,7 @@ struct Learner<'a> {
 impl<'a> Learner<'a> {
     fn new(store: &'a dyn Records, names: &'static str, mode: Mode) -> Self {
         Self {
-            round: Round::new(&CONTENT.drills, names, mode),
+            round: Round::new(DRILLS.clone(), names.to_owned(), mode),
             context: Context { store, today: TODAY, seed: 1, wants_tips: true },
             has_real_world: false,
             worker: None,
@@ -46,7 +48,7 @@ impl<'a> Learner<'a> {
         self
     }
 
-    fn turn(&self) -> &Turn<'static> {
+    fn turn(&self) -> &Turn {
         self.round.current().unwrap()
     }
 
@@ -69,7 +71,7 @@ impl<'a> Learner<'a> {
     }
 
     fn handle(&mut self, event: Event) {
-        for effect in self.round.handle(event, self.context).unwrap() {
+        for effect in self.round.handle(event, self.context) {
             match effect {
                 Effect::Open(setup) => {
                     self.worker = self.has_real_world.then(|| open(setup));
@@ -81,6 +83,8 @@ impl<'a> Learner<'a> {
                 }
                 Effect::Ask(request) => self.requests.push(request),
                 Effect::Finish { is_solved } => self.results.push(is_solved),
+                Effect::Stop(reason) => panic!("the round has stopped: {reason}"),
+                Effect::Complete { .. } | Effect::ShowLine(_) => panic!("a learner has no prompt for {effect:?}"),
             }
         }
     }

@@ -2,7 +2,8 @@
 
 use super::{Learner, WRONG};
 use lesson::drill::AnswerKind;
-use page::drills::{Comeback, Command, Event, Feedback, Grade, Mode, Purpose};
+use page::console::line::Line;
+use page::drills::{Candidates, Comeback, Command, Effect, Event, Feedback, Grade, Mode, Purpose};
 use page::store::{Kind, Records, Store, kinds::drills::Recall, memory::Profile};
 use protocol::TerminalId;
 use protocol::help::{Answer, LineTips, Request, Role, Tip, Word};
@@ -204,16 +205,54 @@ fn a_line_waits_for_its_world_but_a_double_click_does_not() {
     let profile = Profile::default();
     let store = Store::new(&profile);
     let mut learner = Learner::new(&store, "keys/version", Mode::Teaching);
-    learner.round.handle(Event::Command(Command::Start), learner.context).unwrap();
+    learner.round.handle(Event::Command(Command::Start), learner.context);
 
     learner.command(Command::Next);
     learner.command(Command::Submit("etcdctl version".into()));
     learner.handle(Event::Opened);
     assert_eq!(learner.turn().feedback(), right(false, Comeback::ThisRound));
 
-    learner.round.handle(Event::Command(Command::Submit("ls".into())), learner.context).unwrap();
+    learner.round.handle(Event::Command(Command::Submit("ls".into())), learner.context);
     assert_eq!(learner.turn().feedback(), None);
-    assert!(learner.round.handle(Event::Opened, learner.context).is_err());
+    assert!(matches!(learner.round.handle(Event::Opened, learner.context)[..], [Effect::Stop(_)]));
+}
+
+#[test]
+fn the_latest_answer_comes_back_to_the_prompt() {
+    let profile = Profile::default();
+    let store = Store::new(&profile);
+    let mut learner = Learner::new(&store, "keys/get", Mode::Asking).start();
+    assert_eq!(learner.round.handle(Event::Recall, learner.context), []);
+
+    learner.enter("ls");
+    learner.enter(WRONG);
+    assert_eq!(learner.round.handle(Event::Recall, learner.context), [Effect::ShowLine(Line::at_end(WRONG.into()))]);
+}
+
+/// Asks to complete `asked`. The shell's `words` for its last word arrive when the prompt has `typed`.
+fn complete(learner: &mut Learner<'_>, asked: &str, words: &[&str], typed: &str) -> Vec<Effect> {
+    let request = learner.round.handle(Event::Complete(Line::at_end(asked.into())), learner.context);
+    let [Effect::Complete { id, .. }] = request[..] else { panic!("{request:?}") };
+
+    let start = asked.rfind(' ').map_or(0, |at| at + 1);
+    let candidates = Candidates { id, start, words: words.iter().map(|word| (*word).to_owned()).collect() };
+    learner.round.handle(Event::Completed { candidates, typed: Line::at_end(typed.into()) }, learner.context)
+}
+
+#[test]
+fn a_word_is_completed_by_the_shell_or_else_from_the_task() {
+    let profile = Profile::default();
+    let store = Store::new(&profile);
+    let mut learner = Learner::new(&store, "keys/get", Mode::Asking).start();
+    let shows = |text: String| [Effect::ShowLine(Line::at_end(text))];
+
+    assert_eq!(complete(&mut learner, "etcdctl l", &["lease"], "etcdctl lo"), []);
+    assert_eq!(complete(&mut learner, "e", &["etcdctl", "etcdutl"], "e"), shows("etcd".into()));
+    assert_eq!(learner.round.completions(), ["etcdctl", "etcdutl"]);
+
+    learner.enter("ls");
+    assert!(learner.round.completions().is_empty());
+    assert_eq!(complete(&mut learner, "etcdctl get /", &[], "etcdctl get /"), shows(learner.model()));
 }
 
 #[test]

@@ -34,13 +34,13 @@ fn nothing_counts_once_the_time_is_up() {
     let profile = Profile::default();
     let store = store_with_exam(&profile);
     let mut sitting = Sitting::at_lab("one", &store, 0).unwrap();
-    assert_eq!(sitting.handle(Event::Tick, &store, 30_500), None);
+    assert_eq!(sitting.handle(Event::Tick, &store, 30_500), []);
     assert_eq!(sitting.seconds_left(), 60);
 
-    assert_eq!(sitting.handle(Event::Marked(vec![true, false]), &store, ENDS_AT - 1), None);
+    assert_eq!(sitting.handle(Event::Marked(vec![true, false]), &store, ENDS_AT - 1), []);
     assert_eq!(summary(&store, ENDS_AT - 1), Summary::Running { next_lab: "one".into(), minutes_left: 1 });
 
-    assert_eq!(sitting.handle(Event::Marked(vec![true, true]), &store, ENDS_AT), Some(Effect::ShowResult));
+    assert_eq!(sitting.handle(Event::Marked(vec![true, true]), &store, ENDS_AT), [Effect::ShowResult]);
     assert_eq!(summary(&store, ENDS_AT), Summary::Ended { percent: 25, is_passed: false });
 }
 
@@ -56,11 +56,11 @@ fn two_tabs_share_their_marks_and_the_end() {
     second.handle(Event::Marked(vec![false]), &store, 2);
 
     assert!(!second.is_confirming());
-    assert_eq!(second.handle(Event::End, &store, 3), Some(Effect::CheckLab));
+    assert_eq!(second.handle(Event::End, &store, 3), [Effect::CheckLab]);
     assert!(second.is_confirming());
     second.handle(Event::Marked(vec![true]), &store, 4);
 
-    assert_eq!(second.handle(Event::End, &store, 5), Some(Effect::ShowResult));
-    assert_eq!(first.handle(Event::Tick, &store, 6), Some(Effect::ShowResult));
+    assert_eq!(second.handle(Event::End, &store, 5), [Effect::ShowResult]);
+    assert_eq!(first.handle(Event::Tick, &store, 6), [Effect::ShowResult]);
     assert_eq!(summary(&store, 6), Summary::Ended { percent: 100, is_passed: true });
 }

@@ -5,12 +5,4 @@ mod bar;
 mod offer;
 
 pub use bar::{Bar, SittingLink};
-pub use offer::Offer;
-
-use crate::link::store;
-use crate::link::store::kinds::lab_exam::{Exam, Task};
-
-/// Whether the browser has stored such an exam.
-pub fn exists() -> bool {
-    Exam::restore(store::get()).is_some()
-}
+pub use offer::EarlierExam;

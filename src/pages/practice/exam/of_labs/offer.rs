@@ -1,20 +1,34 @@
 //! The exam on the list of labs: the way back to it, or its result.
 
-use super::{Exam, Task};
 use crate::base::{route::Route, router::Router};
-use crate::link::catalog::Catalog;
 use crate::link::store;
+use crate::link::store::kinds::lab_exam::{Exam, Task};
 use crate::pages::practice::exam::{PASS, now};
-use leptos::prelude::*;
+use crate::pages::practice::titles::LinkToLab;
+use leptos::{either::Either, prelude::*};
 use page::exam::of_labs::Summary;
 
-/// `is_kept` becomes false when the learner gives up the result.
+/// An exam of labs that an earlier release has begun, if there is one.
 #[component]
-pub fn Offer(is_kept: RwSignal<bool>) -> impl IntoView {
-    Exam::restore(store::get()).map(|exam| match Summary::new(&exam, now()) {
-        Summary::Running { next_lab, minutes_left } => view! { <Running exam next_lab minutes_left /> }.into_any(),
-        Summary::Ended { percent, is_passed } => view! { <Outcome ended=exam percent is_passed is_kept /> }.into_any(),
-    })
+pub fn EarlierExam() -> impl IntoView {
+    let stored = RwSignal::new(Exam::restore(store::get()));
+    let on_forget = Callback::new(move |()| {
+        Exam::forget(store::get());
+        stored.set(None);
+    });
+
+    move || {
+        let exam = stored.get()?;
+        let content = match Summary::new(&exam, now()) {
+            Summary::Running { next_lab, minutes_left } => {
+                Either::Left(view! { <Running exam next_lab minutes_left /> })
+            }
+            Summary::Ended { percent, is_passed } => {
+                Either::Right(view! { <Outcome exam percent is_passed on_forget /> })
+            }
+        };
+        Some(view! { <section class="exam" aria-label="Mock exam">{content}</section> })
+    }
 }
 
 #[component]
@@ -29,28 +43,23 @@ fn Running(exam: Exam, next_lab: String, minutes_left: u64) -> impl IntoView {
 }
 
 #[component]
-fn Outcome(ended: Exam, percent: u32, is_passed: bool, is_kept: RwSignal<bool>) -> impl IntoView {
-    let router: Router = expect_context();
-    let catalog: Catalog = expect_context();
+fn Outcome(exam: Exam, percent: u32, is_passed: bool, on_forget: Callback<()>) -> impl IntoView {
     let words = if is_passed { "You passed." } else { "You did not pass this time." };
     let task = |task: &Task| {
-        let (lab, (reached, all)) = (task.lab.clone(), task.points());
-        let href = router.href(&Route::Lab(lab.clone()));
-        let title = move || catalog.lab_title(&lab).unwrap_or_else(|| lab.clone());
-        let points = if all == 0 { "not started".to_owned() } else { format!("{reached} of {all} goals") };
-        view! { <li><a href=href>{title}</a> {format!(": {points}")}</li> }
+        let points = match task.points() {
+            (_, 0) => ": not started".to_owned(),
+            (reached, all) => format!(": {reached} of {all} goals"),
+        };
+        view! { <li><LinkToLab slug=task.lab.clone() />{points}</li> }
     };
-    let tasks = ended.tasks.iter().map(task).collect_view();
-    let again = move |_| {
-        Exam::forget(store::get());
-        is_kept.set(false);
-    };
+    let tasks = exam.tasks.iter().map(task).collect_view();
+
     view! {
-        <h2>{format!("Mock {} exam: {percent} %", ended.name)}</h2>
+        <h2>{format!("Mock {} exam: {percent} %", exam.name)}</h2>
         <p>{format!("{words} The real exam requires {PASS} %. Each lab now shows its hints and its solution.")}</p>
         <ol>{tasks}</ol>
         <div class="actions">
-            <button type="button" class="button" on:click=again>"New exam"</button>
+            <button type="button" class="button" on:click=move |_| on_forget.run(())>"New exam"</button>
         </div>
     }
 }

@@ -1,0 +1,120 @@
+//! One task after the exam: its goals, its solution, and the ways to try it again.
+
+use super::{duration, link::DeskLink};
+use crate::base::layout::{Layout, Pane};
+use crate::base::{dom, flow::FlowLink};
+use crate::link::store::kinds::exams::Exam;
+use crate::pages::notes::Body;
+use leptos::{either::Either, prelude::*};
+use lesson::exam::Task;
+use page::exam::{Assignment, Event, Misses, Practice};
+use std::sync::Arc;
+
+/// The task at a position of a scored exam. It is unfolded if a goal was missed.
+#[component]
+pub fn SheetResult(exam: Arc<Exam>, at: usize) -> impl IntoView {
+    let link = DeskLink::from_context();
+    let layout: Layout = expect_context();
+    let began_at = exam.began_at;
+    let sheet = exam.sheets.get(at)?.clone();
+    let task = link.pool_of_exam(began_at).task(&sheet.task)?.clone();
+    let assignment = Assignment::in_exam(&exam, at)?;
+
+    let (reached, all) = sheet.goals();
+    let points = match all {
+        0 => "not attempted".to_owned(),
+        1 => format!("{reached} of 1 goal"),
+        _ => format!("{reached} of {all} goals"),
+    };
+    let flagged = if sheet.is_flagged { " · flagged" } else { "" };
+    let facts = format!("{points} · weight {} % · {}{flagged}", exam.share(&sheet), duration(sheet.spent / 1000));
+
+    let can_retry = link.peek(|desk| desk.pool().is_some_and(|current| current.task(&sheet.task).is_some()));
+    let open = move |_| {
+        link.send(Event::OpenTask { began_at, at });
+        layout.reveal(Pane::Console);
+    };
+
+    Some(view! {
+        <li>
+            <details open={reached < all} class:solved=sheet.is_solved()>
+                <summary>
+                    <span class="exam-number">{at + 1}</span>
+                    <strong>{task.title.clone()}</strong>
+                    <span class="quiet">{facts}</span>
+                </summary>
+                <div class="prose" inner_html=task.wording(sheet.seed)></div>
+                <Goals task=task.clone() seed=sheet.seed misses=sheet.misses.clone().unwrap_or_default() />
+                <div class="actions">
+                    <button type="button" class="button small" on:click=open>
+                        {if all == 0 { "Try this task now" } else { "Open my cluster as I left it" }}
+                    </button>
+                    {can_retry.then(|| view! { <RetryButton assignment=assignment.clone() /> })}
+                </div>
+                <CheckAgain task=task.clone() assignment />
+                <Solution task seed=sheet.seed />
+            </details>
+        </li>
+    })
+}
+
+/// Each goal, with the reason if it was missed.
+#[component]
+fn Goals(task: Task, seed: u64, misses: Misses) -> impl IntoView {
+    let values = task.values(seed);
+    let item = |(at, goal): (usize, &String)| {
+        let is_reached = misses.get(at) == Some(&None);
+        let (mark, label) = if is_reached { ("✓", "Reached") } else { ("✗", "Missed") };
+        let reason = misses.get(at).cloned().flatten();
+        view! {
+            <li class:missed=!is_reached>
+                <span role="img" aria-label=label>{mark}</span>
+                <p>{values.fill(goal)}{reason.map(|reason| view! { <span class="exam-reason">{reason}</span> })}</p>
+            </li>
+        }
+    };
+    let items = task.goals.iter().enumerate().map(item).collect_view();
+    view! { <ul class="exam-goals">{items}</ul> }
+}
+
+/// Checks a task again, for practice. It is hidden unless the task's cluster is open.
+#[component]
+pub fn CheckAgain(task: Task, assignment: Assignment) -> impl IntoView {
+    let link = DeskLink::from_context();
+    let Assignment { session, seed, .. } = assignment.clone();
+    let practice = link.select(move |desk| (desk.open_session() == Some(&session)).then(|| desk.practice(&session)));
+
+    let check = move |_| link.send(Event::Practice(assignment.clone()));
+    let outcome = move || match practice.get()? {
+        Practice::Unchecked => None,
+        Practice::Checking => {
+            Some(Either::Left(view! { <p class="quiet">"The cluster runs on for a minute of its time."</p> }))
+        }
+        Practice::Checked(misses) => Some(Either::Right(view! { <Goals task=task.clone() seed misses /> })),
+    };
+    view! {
+        <div class="exam-again" hidden=move || practice.read().is_none()>
+            <button type="button" class="button small" on:click=check>"Check it as it is now"</button>
+            <div role="status">{outcome}</div>
+        </div>
+    }
+}
+
+/// The folded solution of a task, with its explanation.
+#[component]
+pub fn Solution(task: Task, seed: u64) -> impl IntoView {
+    view! {
+        <details class="solution">
+            <summary>"Solution"</summary>
+            <Body html=task.explained_solution(seed) class="lab-part" />
+        </details>
+    }
+}
+
+/// Opens a new cluster for a task, with other values.
+#[component]
+pub fn RetryButton(assignment: Assignment) -> impl IntoView {
+    let link = DeskLink::from_context();
+    let retry = move |_| link.send(Event::Retry { assignment: assignment.clone(), random: dom::random_seed() });
+    view! { <button type="button" class="button small" on:click=retry>"Retry with new values"</button> }
+}

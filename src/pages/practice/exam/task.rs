@@ -1,0 +1,118 @@
+//! A task while you work on it.
+
+use super::link::DeskLink;
+use crate::base::{clipboard, dom, flow::FlowLink};
+use crate::views::console::type_on_after_click;
+use crate::views::hooks::{after, closest};
+use leptos::{either::Either, html::H1, prelude::*, task::spawn_local};
+use lesson::exam::Task;
+use page::exam::Event;
+use web_sys::MouseEvent;
+
+/// The task at a position of the running exam, which began at this time.
+#[component]
+pub fn OpenTask(began_at: u64, at: usize) -> impl IntoView {
+    let link = DeskLink::from_context();
+    let exam = link.peek(|desk| desk.running().cloned())?;
+    let sheet = exam.sheets.get(at)?;
+    let count = exam.sheets.len();
+    let weight = format!("Weight: {} %", exam.share(sheet));
+    let wording = match link.pool_of_exam(began_at).task(&sheet.task).cloned() {
+        Some(task) => Either::Left(view! { <Wording task seed=sheet.seed /> }),
+        None => Either::Right(view! { <Gone /> }),
+    };
+
+    let session = exam.session(at);
+    let is_open = link.select(move |desk| desk.open_session() == Some(&session));
+    let is_flagged = link.select(|desk| desk.running().is_some_and(|exam| exam.sheets[exam.at].is_flagged));
+    let is_waiting = link.select(|desk| desk.running().is_some_and(|exam| exam.is_waiting()));
+
+    let turn_button = move |label: &'static str, to: usize| {
+        view! { <button type="button" class="button" on:click=move |_| link.send(Event::TurnTo(to))>{label}</button> }
+    };
+    Some(view! {
+        <header class="exam-task-head">
+            <Title text=format!("Task {} of {count}", at + 1) />
+            <span class="quiet">{weight}</span>
+            <button
+                type="button"
+                class="button small exam-flag"
+                aria-pressed=move || is_flagged.get().to_string()
+                on:click=move |_| link.send(Event::ToggleFlag)
+            >
+                "Flag"
+            </button>
+        </header>
+        {wording}
+        <div class="actions">
+            {(at > 0).then(|| turn_button("Previous task", at - 1))}
+            {(at + 1 < count).then(|| turn_button("Next task", at + 1))}
+            <button
+                type="button"
+                class="button primary"
+                hidden=is_open
+                on:click=move |_| link.send(Event::OpenTask { began_at, at })
+            >
+                "Open the task's cluster"
+            </button>
+        </div>
+        <Help />
+        <p class="quiet" hidden=move || !is_waiting.get()>"The clock starts when the console is ready."</p>
+    })
+}
+
+/// The title of a task that has just been opened. The focus moves to the console after a click, and otherwise here.
+#[component]
+pub fn Title(text: String, #[prop(optional)] scrolls_into_view: bool) -> impl IntoView {
+    let title = NodeRef::<H1>::new();
+    after(0, move || {
+        let Some(title) = title.get_untracked() else { return };
+        if scrolls_into_view {
+            dom::keep_in_sight(&title);
+        }
+
+        type_on_after_click();
+        if dom::nobody_has_focus() {
+            dom::focus_element(&title);
+        }
+    });
+    view! { <h1 id="exam-title" tabindex="-1" node_ref=title>{text}</h1> }
+}
+
+/// The text of a task, in which a click copies a name.
+#[component]
+pub fn Wording(task: Task, seed: u64) -> impl IntoView {
+    let status = RwSignal::new("Click a name to copy it.".to_owned());
+    let copy = move |event: MouseEvent| {
+        let Some(name) = closest(&event, ".copyable").and_then(|button| button.text_content()) else { return };
+        let copying = clipboard::copy(&name);
+        spawn_local(async move {
+            let is_copied = copying.await;
+            let text = if is_copied { format!("Copied: {name}") } else { "The browser does not allow copying.".into() };
+            status.try_set(text);
+        });
+        type_on_after_click();
+    };
+
+    view! {
+        <div class="prose exam-task" inner_html=task.wording_with_buttons(seed) on:click=copy></div>
+        <p class="quiet exam-said" role="status">{status}</p>
+    }
+}
+
+/// Stands in for a task that a later release has removed.
+#[component]
+pub fn Gone() -> impl IntoView {
+    view! { <p>"This version of the site no longer has this task."</p> }
+}
+
+/// What applies to every task.
+#[component]
+pub fn Help() -> impl IntoView {
+    view! {
+        <p class="quiet exam-help">
+            "On the host, " <code>"k"</code> " stands for " <code>"kubectl"</code> ", Tab completes, and "
+            <code>"sudo -i"</code> " makes you root. Return with " <code>"exit"</code> "."
+        </p>
+    }
+}

@@ -1,0 +1,131 @@
+//! `/labs`: the labs by subject, with filters and the learner's progress. Until this code has loaded, the page shows
+//! the same list without them (`xtask/src/pages/lists.rs`).
+
+mod filters;
+mod transfer;
+
+use super::exam::of_labs::EarlierExam;
+use crate::base::island::{Mount, Place};
+use crate::base::{lazy::LazyView, route::Route, router::Router};
+use crate::link::progress::Progress;
+use crate::link::store::{self, Kind};
+use filters::FilterChoices;
+use leptos::prelude::*;
+use lesson::lab_list::{ListedLab, Subject, UNFOLDED};
+use page::lab_list::{Filters, Overview, Standing, exam_choices};
+use transfer::Transfer;
+use wasm_split_helpers::wasm_split;
+
+/// Replaces the list at `place`, and shows what comes below it.
+#[wasm_split(views, fallible)]
+pub fn lazy_list(place: Place, subjects: Vec<Subject>) -> LazyView {
+    Ok(ViewFn::from(move || {
+        let subjects = subjects.clone();
+        view! {
+            <Mount at=place replace=true><List subjects /></Mount>
+            <EarlierExam />
+            <Transfer />
+        }
+    }))
+}
+
+#[component]
+fn List(subjects: Vec<Subject>) -> impl IntoView {
+    let router: Router = expect_context();
+    let progress: Progress = expect_context();
+    let filters = RwSignal::new(Filters::from_text(&store::read(Kind::Filters), &subjects));
+    let on_change = Callback::new(move |chosen: Filters| {
+        store::change(Kind::Filters, |_| chosen.to_text());
+        filters.set(chosen);
+    });
+
+    let exams = exam_choices(&subjects);
+    let sections = subjects.iter().cloned().map(|subject| view! { <Section subject filters /> }).collect_view();
+    let overview = Memo::new(move |_| Overview::new(&subjects, &filters.read(), &progress.labs.read()));
+
+    let next = move || {
+        let ListedLab { slug, title, .. } = overview.get().next?;
+        Some(view! {
+            <a class="signpost" href=router.href(&Route::Lab(slug))>
+                <span class="direction">"Next for you"</span>
+                <span>{title}</span>
+            </a>
+        })
+    };
+    let counts = move || {
+        let Overview { total, solved, matching, .. } = overview.get();
+        let matches = if filters.read().is_set() { format!("Labs that match: {matching} · ") } else { String::new() };
+        format!("{matches}{solved} of {total} solved")
+    };
+
+    view! {
+        <div class="next-for-you">{next}</div>
+        <div class="filters" role="group" aria-label="Choose labs">
+            <FilterChoices filters exams on_change />
+            <p class="solved-count" aria-live="polite">{counts}</p>
+        </div>
+        <div class="all-labs">{sections}</div>
+    }
+}
+
+/// The labs of a subject. All but the first few are folded, unless a filter is set.
+#[component]
+fn Section(subject: Subject, #[prop(into)] filters: Signal<Filters>) -> impl IntoView {
+    let progress: Progress = expect_context();
+    let Subject { title, labs } = subject;
+    let count = labs.len();
+    let rows = |labs: &[ListedLab]| labs.iter().cloned().map(|lab| view! { <Row lab filters /> }).collect_view();
+    let (first, others) = labs.split_at(UNFOLDED.min(count));
+    let first = rows(first);
+    let others = rows(others);
+
+    let subject = [Subject { title: title.clone(), labs }];
+    let overview = Memo::new(move |_| Overview::new(&subject, &filters.read(), &progress.labs.read()));
+    let solved = move || overview.read().solved;
+    let is_filtered = Memo::new(move |_| filters.read().is_set());
+
+    view! {
+        <section hidden=move || overview.read().matching == 0>
+            <h2>{title}</h2>
+            <p class="track-progress">
+                <progress max=count value=solved aria-hidden="true"></progress>
+                <span>{move || format!("{} of {count}", solved())}</span>
+            </p>
+            <ul>{first}</ul>
+            {(!others.is_empty()).then(|| view! {
+                <details prop:open=is_filtered>
+                    <summary hidden=is_filtered>{format!("{} more", others.len())}</summary>
+                    <ul>{others}</ul>
+                </details>
+            })}
+        </section>
+    }
+}
+
+#[component]
+fn Row(lab: ListedLab, filters: Signal<Filters>) -> impl IntoView {
+    let router: Router = expect_context();
+    let progress: Progress = expect_context();
+    let href = router.href(&Route::Lab(lab.slug.clone()));
+    let link = view! { <a href=href title=lab.summary.clone()>{lab.title.clone()}</a> };
+    let duration = lab.duration();
+
+    let lab = StoredValue::new(lab);
+    let standing = Memo::new(move |_| Standing::of(&lab.read_value(), &progress.labs.read()));
+    let state = move || match standing.get() {
+        Standing::New => None,
+        Standing::Started => Some("Started"),
+        Standing::Solved => Some("Solved"),
+    };
+
+    view! {
+        <li
+            class:solved=move || standing.get() == Standing::Solved
+            hidden=move || !filters.read().matches(&lab.read_value(), standing.get())
+        >
+            {link}
+            <span class="lab-state">{state}</span>
+            <span>{duration}</span>
+        </li>
+    }
+}
