@@ -183,10 +183,3 @@ impl Run {
         self.expect.as_ref().is_none_or(|expect| output::fits(expect, output, &output::line_fits))
     }
 }
-
-impl Quiz {
-    /// Whether exactly the right choices were selected; `chosen` contains their positions.
-    pub fn is_right(&self, chosen: &[u32]) -> bool {
-        (0u32..).zip(&self.choices).all(|(i, c)| c.right == chosen.contains(&i))
-    }
-}

@@ -3,9 +3,10 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
+use lesson::data::{ISLAND, Island, PageData};
 use lesson::folder::{self, Content};
 use lesson::search::Library;
-use lesson::{Block, Inline, Lab, Note, Target};
+use lesson::{Block, Glossary, Inline, Lab, Note, Target, html};
 
 fn content() -> Content {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../content");
@@ -31,6 +32,22 @@ fn every_file_parses_without_warning_and_every_link_resolves() {
     let content = content();
     let problems = content.check();
     assert!(problems.is_empty(), "\n{}", list(&problems));
+}
+
+#[test]
+fn the_page_of_every_note_has_its_data_and_a_place_for_each_island() {
+    let glossary = Glossary::default();
+    check_notes("its data", |note| {
+        let context = html::Context::new("/", &glossary).for_page();
+        let text = html::body(&context, note);
+        let page = context.finish(text, note.data());
+        let data = PageData::of(&page);
+
+        let steps = data.islands.iter().filter(|island| matches!(island, Island::Step(_))).count();
+        let has_place = |index: usize| page.matches(&format!(" {ISLAND}=\"{index}\"")).count() == 1;
+        (&data.title, &data.setup, steps) == (&note.title, &note.setup, note.steps().len())
+            && (0..data.islands.len()).all(has_place)
+    });
 }
 
 #[test]

@@ -185,16 +185,12 @@ fn an_expectation_leaves_room_where_it_has_an_ellipsis() {
 }
 
 #[test]
-fn a_quiz_is_right_only_with_all_and_no_other_choices() {
+fn a_quiz_can_have_several_right_choices() {
     let blocks = body("```quiz\nWhich of `a`\nand b?\n\n- [x] a\n- [ ] b\n- [x] c\n\nBecause.\n```");
     let [Block::Quiz(quiz)] = blocks.as_slice() else { panic!("{blocks:?}") };
     assert_eq!(lesson::inline_text(&quiz.question), "Which of a and b?");
     assert_eq!(lesson::inline_text(&quiz.explanation), "Because.");
-    let given: [(&[u32], bool); 5] =
-        [(&[0, 2], true), (&[2, 0], true), (&[0], false), (&[0, 1, 2], false), (&[], false)];
-    for (chosen, right) in given {
-        assert_eq!(quiz.is_right(chosen), right, "{chosen:?}");
-    }
+    assert_eq!(quiz.choices.iter().map(|choice| choice.right).collect::<Vec<_>>(), [true, false, true]);
 }
 
 #[test]
