@@ -2,6 +2,7 @@
 // The build writes the folder of the two files into the page.
 import { transfer } from './transfer.js';
 import { retryStyles, superviseDownloads, withDeadline } from './page-downloads.js';
+import { showPanic } from './panic.js';
 
 const site = document.querySelector('meta[name="kubarium-site"]');
 const shell = document.querySelector('#shell');
@@ -72,6 +73,9 @@ globalThis.loadScript = (path) =>
   withDeadline(importScript(path))
     .catch(() => withDeadline(importScript(`${path}?again`)))
     .catch(notLoaded);
+
+// For the panic hook (src/base/panic.rs).
+globalThis.showPanic = showPanic;
 
 retryStyles().catch(() => warn(document.body));
 

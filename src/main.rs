@@ -8,18 +8,11 @@ mod link;
 mod pages;
 mod views;
 
-use base::{dom, layout};
-use pages::app;
+use leptos::prelude::*;
+use std::time::Duration;
 
 fn main() {
-    console_error_panic_hook::set_once();
+    base::panic::set_hook();
     // Instantiating the module already takes a while on a slow phone, so the page is built in another task.
-    dom::after(0, build_page);
-}
-
-fn build_page() {
-    leptos::mount::mount_to_body(|| {
-        let prerendered = layout::prerendered::Prerendered::read();
-        leptos::view! { <app::App prerendered=prerendered /> }
-    });
+    set_timeout(|| mount_to_body(pages::App), Duration::ZERO);
 }

@@ -1,6 +1,5 @@
 //! Helpers for the browser's document: events, timers, focus and queries. Elements come from `view!` or `paint`.
 
-use leptos::prelude::*;
 use wasm_bindgen::{JsCast, JsValue, closure::Closure};
 use web_sys::{Document, Element, EventTarget, Window};
 
@@ -77,15 +76,6 @@ pub fn now() -> f64 {
 /// Whether a media query matches.
 pub fn matches_media(query: &str) -> bool {
     window().and_then(|window| window.match_media(query).ok().flatten()).is_some_and(|media| media.matches())
-}
-
-/// Whether a media query matches, now and after each change.
-pub fn follow_media(query: &str) -> RwSignal<bool> {
-    let matches = RwSignal::new(matches_media(query));
-    if let Some(media) = window().and_then(|window| window.match_media(query).ok().flatten()) {
-        listen(&media, "change", move |event: web_sys::MediaQueryListEvent| matches.set(event.matches()));
-    }
-    matches
 }
 
 /// Whether the user prefers reduced motion.

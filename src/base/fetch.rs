@@ -1,6 +1,6 @@
 //! Fetches files of the site.
 
-use crate::base::dom;
+use leptos::prelude::window;
 use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::Response;
@@ -10,8 +10,7 @@ use web_sys::Response;
 /// # Errors
 /// If the file does not exist or the network is down.
 pub async fn text(address: &str) -> Result<String, String> {
-    let window = dom::window().ok_or("there is no window")?;
-    let answer = JsFuture::from(window.fetch_with_str(address))
+    let answer = JsFuture::from(window().fetch_with_str(address))
         .await
         .map_err(|_| "the server cannot be reached; check your network connection".to_owned())?;
     let response: Response = answer.dyn_into().map_err(|_| "the browser gave no response".to_owned())?;

@@ -11,6 +11,7 @@ pub mod island;
 pub mod layout;
 pub mod lazy;
 pub mod paint;
+pub mod panic;
 pub mod router;
 pub mod screen_output;
 

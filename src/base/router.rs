@@ -1,16 +1,39 @@
 //! The router: tracks the current route, and handles links without reloading the page.
+//!
+//! `leptos_router` matches only the path of an address, but an embedded page has its route in the query
+//! (`embed.htm?page=`). Routes also do not swap views here: they rearrange one workbench, whose cluster keeps running.
+
+pub use page::query::Parameter;
 
 use crate::base::{
     dom,
     route::{self, FOREIGN, FRAME, Route, below_base, directory},
 };
-use leptos::prelude::*;
+use leptos::{ev, prelude::*};
+use leptos_use::use_event_listener;
 use wasm_bindgen::{JsCast, JsValue};
-use web_sys::{Element, Event, MouseEvent, Url};
+use web_sys::{Element, MouseEvent, Url};
 
 /// The IDs of the page's main element and of the text in it.
 pub const MAIN: &str = "main";
 pub const TEXT: &str = "text-pane";
+
+/// Where in the browser's history an address goes.
+#[derive(Clone, Copy)]
+pub enum HistoryEntry {
+    New,
+    Current,
+}
+
+impl HistoryEntry {
+    fn write(self, address: &str) {
+        // If the browser refuses, only its address bar is outdated.
+        let _ = window().history().and_then(|history| match self {
+            Self::New => history.push_state_with_url(&JsValue::NULL, "", Some(address)),
+            Self::Current => history.replace_state_with_url(&JsValue::NULL, "", Some(address)),
+        });
+    }
+}
 
 /// The router of the page; a handle that can be copied.
 #[derive(Clone, Copy)]
@@ -37,22 +60,15 @@ impl Router {
     /// Reads the address, and follows its changes from now on.
     pub fn start() -> Self {
         // `<base href>` contains the site's base path. It is read once, before any address is pushed.
-        let base = dom::document()
-            .and_then(|document| document.base_uri().ok().flatten())
-            .and_then(|uri| Url::new(&uri).ok())
-            .map_or_else(|| "/".to_owned(), |url| directory(&url.pathname()));
-        let location = dom::window().map(|window| window.location());
-        let pathname = location.and_then(|location| location.pathname().ok()).unwrap_or_default();
+        let base = document().base_uri().ok().flatten().and_then(|uri| Url::new(&uri).ok());
+        let base = base.map_or_else(|| "/".to_owned(), |url| directory(&url.pathname()));
+        let pathname = location().pathname().unwrap_or_default();
         let query = query();
         let path = below_base(&base, &pathname).unwrap_or_default();
         let embedded = route::embedded(path, &query).is_some();
         let start = match path {
             // The other parameters apply to all pages in this frame.
-            FRAME => {
-                let others = query.split('&').filter(|part| !part.is_empty() && !part.starts_with("page="));
-                let others: String = others.flat_map(|part| [part, "&"]).collect();
-                format!("{base}{FRAME}?{others}page=")
-            }
+            FRAME => format!("{base}{FRAME}?{}", Parameter::Page.replace_in(&query, Some(""))),
             _ if embedded => format!("{base}embed/"),
             _ => base.clone(),
         };
@@ -67,15 +83,12 @@ impl Router {
             carried: RwSignal::new(String::new()),
         };
         router.read_address();
-        if let Some(window) = dom::window() {
-            dom::listen(&window, "popstate", move |_: Event| {
-                router.has_returned.set(true);
-                router.read_address();
-            });
-        }
-        if let Some(document) = dom::document() {
-            dom::listen(&document, "click", move |event: MouseEvent| router.follow_click(&event));
-        }
+
+        _ = use_event_listener(window(), ev::popstate, move |_| {
+            router.has_returned.set(true);
+            router.read_address();
+        });
+        _ = use_event_listener(document(), ev::click, move |event| router.follow_click(&event));
         router
     }
 
@@ -108,7 +121,7 @@ impl Router {
 
     /// The full address of the current page outside a frame, with a different query and a different part after `#`.
     pub fn with_fragment(self, query: &str, fragment: &str) -> String {
-        let origin = dom::window().and_then(|window| window.location().origin().ok()).unwrap_or_default();
+        let origin = location().origin().unwrap_or_default();
         let carried = self.carried.get_untracked();
         // The session of a foreign lab only opens together with it, in a page that stores nothing.
         if !carried.is_empty() {
@@ -118,14 +131,23 @@ impl Router {
         format!("{origin}{}{query}#{fragment}", untrack(|| self.own_page()))
     }
 
-    /// Whether the query contains a parameter.
-    pub fn asks_for(self, word: &str) -> bool {
-        query().split('&').any(|asked| asked == word)
+    /// Whether the address has a parameter without a value. Not reactive.
+    pub fn has_flag(self, parameter: Parameter) -> bool {
+        parameter.is_flag_in(&query())
     }
 
-    /// The value of a query parameter.
-    pub fn asked(self, word: &str) -> Option<String> {
-        query().split('&').find_map(|asked| asked.strip_prefix(word).map(str::to_owned))
+    /// The value of a parameter of the address, still percent-encoded. Not reactive.
+    pub fn parameter(self, parameter: Parameter) -> Option<String> {
+        parameter.value_in(&query()).map(str::to_owned)
+    }
+
+    /// Changes or removes a parameter of the address, without a visit.
+    pub fn set_parameter(self, parameter: Parameter, value: Option<&str>, entry: HistoryEntry) {
+        let query = parameter.replace_in(&query(), value);
+        let separator = if query.is_empty() { "" } else { "?" };
+        let path = location().pathname().unwrap_or_default();
+        let fragment = location().hash().unwrap_or_default();
+        entry.write(&format!("{path}{separator}{query}{fragment}"));
     }
 
     /// The route of an address on this host.
@@ -137,10 +159,7 @@ impl Router {
     /// Removes the part after `#` from the address, without a new history entry.
     pub fn drop_fragment(self) {
         self.fragment.set(String::new());
-        if let Some(history) = dom::window().and_then(|window| window.history().ok()) {
-            let here = self.href(&self.route.get_untracked());
-            let _ = history.replace_state_with_url(&JsValue::NULL, "", Some(&here));
-        }
+        HistoryEntry::Current.write(&self.href(&self.route.get_untracked()));
     }
 
     /// The address of a file of the site.
@@ -159,16 +178,14 @@ impl Router {
     }
 
     fn push(self, address: &str) {
-        if let Some(history) = dom::window().and_then(|window| window.history().ok()) {
-            let _ = history.push_state_with_url(&JsValue::NULL, "", Some(address));
-        }
+        HistoryEntry::New.write(address);
         self.has_returned.set(false);
         self.read_address();
         self.visits.update(|visits| *visits += 1);
     }
 
     fn read_address(self) {
-        let Some(location) = dom::window().map(|window| window.location()) else { return };
+        let location = location();
         let pathname = location.pathname().unwrap_or_default();
         let fragment = location.hash().unwrap_or_default().trim_start_matches('#').to_owned();
         let route = match self.route_of(&pathname, &query()) {
@@ -210,7 +227,7 @@ impl Router {
             return;
         }
         let Some(link) = link.dyn_ref::<web_sys::HtmlAnchorElement>() else { return };
-        let origin = dom::window().and_then(|window| window.location().origin().ok()).unwrap_or_default();
+        let origin = location().origin().unwrap_or_default();
         let route = self.route_of(&link.pathname(), link.search().trim_start_matches('?'));
         // The editor has no world, so the browser loads a new page on the way there and back.
         let stays = !matches!(route, Route::NotFound | Route::Write) && self.route.get_untracked() != Route::Write;
@@ -222,7 +239,6 @@ impl Router {
 }
 
 /// The query of the page's address.
-pub fn query() -> String {
-    let search = dom::window().and_then(|window| window.location().search().ok()).unwrap_or_default();
-    search.trim_start_matches('?').to_owned()
+fn query() -> String {
+    location().search().unwrap_or_default().trim_start_matches('?').to_owned()
 }

@@ -3,17 +3,15 @@
 //! `docs/embed.md` describes both sides; `npm/elements.js` is the outer side.
 
 use crate::base::{
-    dom::{self, random_seed},
-    route::{Route, parameter},
-    router::{Router, query},
+    dom::random_seed,
+    route::Route,
+    router::{Parameter, Router},
 };
-use crate::link::{
-    theme,
-    world_link::{Notice, Phase, WorldLink},
-};
-use leptos::prelude::*;
+use crate::link::world_link::{Notice, Phase, WorldLink};
+use leptos::{ev, prelude::*};
+use leptos_use::use_event_listener;
+use page::theme::Theme;
 use protocol::{ClockControl, EtcdRelease, Nodes, Session, Setup};
-use web_sys::MessageEvent;
 
 /// An event for the outer page.
 #[derive(Clone, Copy)]
@@ -49,45 +47,59 @@ pub fn tell(router: Router, event: Event) {
         _ => String::new(),
     };
     let message = format!("{{\"type\":\"kubarium-{event}\",\"version\":1,\"name\":\"{name}\"}}");
-    if let (Some(parent), Ok(message)) =
-        (dom::window().and_then(|window| window.parent().ok().flatten()), js_sys::JSON::parse(&message))
-    {
+    if let (Some(parent), Ok(message)) = (window().parent().ok().flatten(), js_sys::JSON::parse(&message)) {
         // This only fails if the target is not a valid origin.
         let _ = parent.post_message(&message, "*");
     }
 }
 
-/// Handles the requests in the address, and later ones of the outer page. Returns whether that page has asked to run
-/// commands.
-pub fn start(router: Router, world: WorldLink) -> RwSignal<bool> {
-    let query = query();
-    let (remote, is_away) = (RwSignal::new(false), RwSignal::new(false));
+/// What the outer page has asked for, in the address or in messages.
+#[derive(Clone, Copy)]
+pub struct Requests {
+    /// The theme that matches its own.
+    pub theme: Signal<Theme>,
+    /// Whether it wants to run commands.
+    pub wants_remote: Signal<bool>,
+}
+
+/// Opens the cluster that the address asks for, and follows the messages of the outer page.
+pub fn use_outer_page(router: Router, world: WorldLink) -> Requests {
+    let theme = router.parameter(Parameter::Theme).and_then(|name| name.parse().ok());
+    let theme = RwSignal::new(theme.unwrap_or(Theme::Auto));
+    let wants_remote = RwSignal::new(false);
+    let is_away = RwSignal::new(false);
     pause_while(world, is_away);
-    query.split('&').for_each(theme::ask);
-    if let Some(window) = dom::window() {
-        dom::listen(&window, "message", move |event: MessageEvent| match event.data().as_string() {
-            Some(word) if word == "listen" && !remote.get_untracked() => remote.set(true),
-            Some(word) if word == "away" || word == "back" => is_away.set(word == "away"),
-            Some(word) => theme::ask(&word),
-            None => {}
-        });
-    }
-    let release = parameter(&query, "etcd");
-    if let Some(name) = parameter(&query, "world").or(release.map(|_| "etcd")) {
-        let opened = setup_of(name, parameter(&query, "workers")).and_then(|setup| {
-            let release = release.map(|name| EtcdRelease::requested(name, setup.has_fixed_etcd())).transpose()?;
-            let session = Session::fresh(random_seed(), setup).with_alias_k().with_etcd(release);
-            session.check()?;
-            world.open_session(session);
-            Ok(())
-        });
-        if let Err(reason) = opened {
-            let text = format!("This is not the cluster that the page requested: {reason}.");
-            world.notify(Some(Notice::plain(text)));
+
+    _ = use_event_listener(window(), ev::message, move |event| match event.data().as_string().as_deref() {
+        Some("listen") => wants_remote.set(true),
+        Some("away") => is_away.set(true),
+        Some("back") => is_away.set(false),
+        Some(message) => {
+            if let Some(Ok(requested)) = Parameter::Theme.value_in(message).map(str::parse) {
+                theme.set(requested);
+            }
         }
+        None => {}
+    });
+
+    if let Err(reason) = open_requested_cluster(router, world) {
+        world.notify(Some(Notice::plain(format!("This is not the cluster that the page requested: {reason}."))));
     }
     tell(router, Event::Loaded);
-    remote
+    Requests { theme: theme.into(), wants_remote: wants_remote.into() }
+}
+
+fn open_requested_cluster(router: Router, world: WorldLink) -> Result<(), String> {
+    let release = router.parameter(Parameter::Etcd);
+    let name = router.parameter(Parameter::World);
+    let Some(name) = name.as_deref().or(release.is_some().then_some("etcd")) else { return Ok(()) };
+
+    let setup = setup_of(name, router.parameter(Parameter::Workers).as_deref())?;
+    let release = release.map(|name| EtcdRelease::requested(&name, setup.has_fixed_etcd())).transpose()?;
+    let session = Session::fresh(random_seed(), setup).with_alias_k().with_etcd(release);
+    session.check()?;
+    world.open_session(session);
+    Ok(())
 }
 
 /// Holds the clock while the frame is out of view. A clock that the reader has paused stays paused afterward.

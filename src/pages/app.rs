@@ -1,137 +1,100 @@
-//! The page: header, landmarks and workbench.
+//! The root of the page: it provides the contexts, and frames the workbench.
 
 use crate::base::{
     dialog::Dialogs,
-    dom,
-    layout::{Layout, Stage, piece, prerendered::Prerendered},
-    lazy::{Downloads, Lazy, use_downloads},
+    layout::{Layout, MarkedBody, Piece, Stage, mark_page, prerendered::Prerendered},
+    lazy::{Downloads, Lazy},
     route::Route,
-    router::Router,
+    router::{Parameter, Router},
 };
 use crate::link::{
     catalog::{Catalog, Loaded},
-    embed::{self, Event},
+    embed,
     progress::Progress,
     session, store,
-    world_link::{self, AppFacet, Phase, REPLAY_PARAMETER, WorldLink},
+    theme::DocumentTheme,
+    world_link::{self, WorldLink},
 };
 use crate::pages::{
     author,
     dialogs::OpenDialog,
     header::{BrandMark, Header},
-    notes, practice,
+    notes, practice, startup,
     workbench::Workbench,
 };
-use crate::views::{breakage::preload_captions, diagram::preload_diagram};
-use leptos::prelude::*;
-use leptos::task::spawn_local;
-use wasm_bindgen::JsCast;
-use web_sys::{Element, MouseEvent};
-
-/// The delay before the worker loads, so that its code does not slow down the first paint.
-const WORKER_DELAY_MS: i32 = 50;
-/// The pause before everything else is downloaded, so that it does not slow down a command that was typed ahead.
-const PREFETCH_DELAY_MS: i32 = 1_000;
-/// How long a page without a cluster has the line to itself.
-const OFFLINE_DELAY_MS: i32 = 15_000;
+use leptos::{html, prelude::*};
+use leptos_meta::{Title, provide_meta_context};
 
 #[component]
-pub fn App(prerendered: Prerendered) -> impl IntoView {
-    let stage = Stage::new();
-    provide_context(stage);
-    provide_context(prerendered);
+pub fn App() -> impl IntoView {
     let router = Router::start();
     if router.embedded {
         store::forget_with_the_page();
     } else {
         store::watch_for_races();
     }
+
+    let prerendered = Prerendered::read();
+    let stage = Stage::default();
+    stage.build(prerendered);
+
+    provide_meta_context();
     provide_context(router);
+    provide_context(prerendered);
+    provide_context(stage);
     provide_context(Downloads::default());
     provide_context(Dialogs::default());
-    let site = piece(|| view! { <Site /> }.into_any());
-    stage.build(prerendered);
-    site
+
+    // The editor for labs has no world. The router loads a new page on the way there and back.
+    let has_world = router.route.get_untracked() != Route::Write;
+    view! {
+        <MarkedBody>
+            {router.embedded.then(|| mark_page("embedded"))}
+            <Piece>
+                <Show when=move || has_world fallback=|| view! { <Lazy view=author::lazy_write /> }>
+                    <Site />
+                </Show>
+            </Piece>
+        </MarkedBody>
+    }
 }
 
-/// Connects the page to the world.
+/// Everything that has a world. It stays the same from route to route, so that the cluster keeps running.
 #[component]
 fn Site() -> impl IntoView {
     let router: Router = expect_context();
-    if router.route.get_untracked() == Route::Write {
-        return view! { <Lazy view=author::lazy_write /> }.into_any();
-    }
-    world_link::provide(WorldLink::new(router, notes::arrival(router, expect_context())));
-    piece(|| view! { <Page /> }.into_any())
-}
+    let world = WorldLink::new(router, notes::arrival(router, expect_context()));
+    world_link::provide(world);
 
-/// Starts the worker once a page shows a cluster.
-fn start_when_shown(router: Router, world: AppFacet, layout: Layout) {
-    let stage: Stage = expect_context();
-    Effect::new(move |_| {
-        // The page around an embedded one waits for its cluster. A foreign lab starts it when it knows its world.
-        let is_shown = if router.embedded { !router.is_foreign(&router.route.get()) } else { !layout.is_wide() };
-        if stage.is_built() && is_shown && world.is_decided.get() {
-            dom::after(WORKER_DELAY_MS, move || world.wake());
-        }
-    });
-
-    dom::after(OFFLINE_DELAY_MS, move || {
-        if world.phase.get_untracked() == Phase::Waiting {
-            keep_offline(router);
-        }
-    });
-}
-
-/// Downloads what the first answer does not need.
-fn prefetch(router: Router, world: AppFacet) {
-    world.prefetch();
-    keep_offline(router);
-}
-
-/// Has start.js let the browser cache the site. Visitors of another site did not ask for that.
-fn keep_offline(router: Router) {
-    if !router.embedded
-        && let (Some(window), Ok(event)) = (dom::window(), web_sys::Event::new("kubarium-stands"))
-    {
-        let _ = window.dispatch_event(&event);
-    }
-}
-
-#[component]
-fn Page() -> impl IntoView {
-    let router: Router = expect_context();
-    let world = AppFacet::from_context();
-    let catalog = Catalog::fetch(router);
-    provide_context(catalog);
-    provide_context(Progress::restore());
-    let downloads = use_downloads();
     let layout = Layout::new(router);
     provide_context(layout);
+    provide_context(Catalog::fetch(router));
+    provide_context(Progress::restore());
     practice::provide_desk();
-    start_when_shown(router, world, layout);
-    Effect::new(move |_| {
-        if world.phase.get() == Phase::Ready {
-            spawn_local(async { _ = preload_diagram().await });
-            embed::tell(router, Event::Ready);
-        }
-    });
-    Effect::new(move |_| {
-        if world.phase.get() == Phase::Ready && world.can_answer.get() {
-            dom::after(PREFETCH_DELAY_MS, move || prefetch(router, world));
-        }
-    });
-    Effect::new(move |_| {
-        if world.has_common_code.get() {
-            spawn_local(async { _ = preload_captions().await });
-            downloads.start_background();
-        }
-    });
-    // A link can lead to a step of a replay, and can contain a session.
-    if let Some(moment) = router.asked(REPLAY_PARAMETER) {
+
+    startup::schedule_downloads();
+    open_linked_session(router, world, layout);
+
+    view! {
+        <PageTitle />
+        <Show when=move || !router.embedded>
+            <Piece><Header /></Piece>
+        </Show>
+        <Piece><Workbench /></Piece>
+        <Show when=move || router.embedded>
+            <EmbedBar />
+        </Show>
+        <OpenDialog />
+    }
+}
+
+/// A link can contain a session, and can lead to a step of a replay in it.
+fn open_linked_session(router: Router, world: WorldLink, layout: Layout) {
+    if let Some(moment) = router.parameter(Parameter::Replay) {
         world.follow_link(&moment);
     }
-    Effect::new(move |_| {
+
+    Effect::new(move || {
         let fragment = router.fragment.get();
         // An embedded page opens its session again after a reload.
         if fragment.starts_with(session::LINK) && !router.embedded {
@@ -140,74 +103,60 @@ fn Page() -> impl IntoView {
         }
         world.open_link(&fragment);
     });
-    title(router, catalog);
-    let workbench = piece(|| view! { <Workbench /> }.into_any());
-    if router.embedded {
-        let remote = embed::start(router, *world);
-        if let Some(body) = dom::document().and_then(|page| page.body()) {
-            let _ = body.class_list().add_1("embedded");
+}
+
+/// The title of the document.
+#[component]
+fn PageTitle() -> impl IntoView {
+    let router: Router = expect_context();
+    let catalog: Catalog = expect_context();
+    let prerendered_title = document().title();
+
+    let title = Memo::new(move |shown: Option<&String>| {
+        let route = router.route.get();
+        let keep = || shown.unwrap_or(&prerendered_title).clone();
+        match &*catalog.index.read() {
+            // A foreign lab sets its own title.
+            _ if router.is_foreign(&route) => keep(),
+            Loaded::Loading if matches!(route, Route::Note(_) | Route::Lab(_) | Route::Track(_)) => keep(),
+            Loaded::Here(index) => route.title(Some(index)),
+            _ => route.title(None),
         }
-        return view! { {workbench}<EmbedBar remote /><OpenDialog /> }.into_any();
-    }
-    view! {
-        {piece(|| view! { <Header /> }.into_any())}
-        {workbench}
-        <OpenDialog />
-    }
-    .into_any()
+    });
+    view! { <Title text=move || title.get() /> }
 }
 
 /// The title bar of an embedded page, with a link to the full site that includes the current session.
 #[component]
-fn EmbedBar(remote: RwSignal<bool>) -> impl IntoView {
+fn EmbedBar() -> impl IntoView {
     let router: Router = expect_context();
-    let world = AppFacet::from_context();
-    let href = move || router.own_page();
+    let world: WorldLink = expect_context();
+    let requests = embed::use_outer_page(router, world);
+
     // The session changes with every command, so the address is updated when the link is followed.
-    let follow = move |event: MouseEvent| {
-        if let Some(link) = event.current_target().and_then(|link| link.dyn_into::<Element>().ok()) {
-            dom::set(&link, "href", &world.address());
-        }
-    };
+    let link = NodeRef::<html::A>::new();
+    let add_session = move |_| link.get_untracked().iter().for_each(|link| link.set_href(&world.address()));
+
     view! {
+        <DocumentTheme theme=requests.theme />
         <footer class="embed-bar">
             <BrandMark />
             <span>"Kubarium"</span>
-            <div class="late-dialog">{move || remote.get().then(|| view! { <Lazy view=author::lazy_remote /> })}</div>
-            <a href=href target="_blank" rel="noopener" on:click=follow on:auxclick=follow>
+            <div class="late-dialog">
+                <Show when=move || requests.wants_remote.get()>
+                    <Lazy view=author::lazy_remote />
+                </Show>
+            </div>
+            <a
+                href=move || router.own_page()
+                target="_blank"
+                rel="noopener"
+                node_ref=link
+                on:click=add_session
+                on:auxclick=add_session
+            >
                 "Open in Kubarium"
             </a>
         </footer>
     }
-}
-
-/// Keeps the document's title in sync with the current page.
-fn title(router: Router, catalog: Catalog) {
-    Effect::new(move |_| {
-        let place = match router.route.get() {
-            Route::Front | Route::Write => None,
-            route if router.is_foreign(&route) => return,
-            // Until the index has loaded, the prerendered title is the better one.
-            Route::Note(_) | Route::Lab(_) | Route::Track(_)
-                if catalog.index.with(|index| *index == Loaded::Loading) =>
-            {
-                return;
-            }
-            Route::Track(slug) => Some(catalog.track_title(&slug).unwrap_or(slug)),
-            Route::Note(slug) => Some(catalog.look(|index| Some(index.note(&slug)?.document_title())).unwrap_or(slug)),
-            Route::Lab(slug) => Some(catalog.look(|index| Some(index.lab(&slug)?.document_title())).unwrap_or(slug)),
-            Route::Tour => Some("Tour".to_owned()),
-            route => {
-                let title = lesson::site::document_title(&route.path()).filter(|_| route != Route::NotFound);
-                Some(title.unwrap_or("Not found").to_owned())
-            }
-        };
-        let title = match place {
-            Some(place) => format!("{place} · Kubarium"),
-            None => "Kubarium: a Kubernetes cluster in your browser".to_owned(),
-        };
-        if let Some(document) = dom::document().filter(|document| document.title() != title) {
-            document.set_title(&title);
-        }
-    });
 }

@@ -2,27 +2,26 @@
 
 use crate::base::{
     dialog::{SiteDialog, use_dialogs},
-    layout::{Layout, Purpose, piece},
+    dom,
+    layout::{Layout, Piece, Purpose},
     route::Route,
     router::Router,
 };
 use crate::link::{theme::ThemeButton, world_link::HeaderFacet};
 use crate::pages::notes::search::SearchButton;
-use leptos::prelude::*;
-use wasm_bindgen::JsCast;
-use web_sys::{HtmlElement, MouseEvent};
+use leptos::{html, prelude::*};
 
 #[component]
 pub fn Header() -> impl IntoView {
     let layout: Layout = expect_context();
+
     view! {
         <a class="skip-link" href="#main">"Skip to the content"</a>
         <a class="skip-link" href="#console-input" hidden=move || layout.is_wide()>"Skip to the console"</a>
         <header class="site-header">
-            {piece(|| view! { <Doors /> }.into_any())}
-            {piece(layout_menu)}
-            {piece(cluster_menu)}
-            {piece(|| view! { <SearchButton /><ThemeButton /> }.into_any())}
+            <Doors />
+            <Piece><LayoutMenu /><ClusterMenu /></Piece>
+            <Piece><SearchButton /><ThemeButton /></Piece>
         </header>
     }
 }
@@ -34,130 +33,146 @@ pub fn Doors() -> impl IntoView {
     let door = move |(path, label): (&str, &'static str)| {
         let route = Route::parse(path);
         let href = router.href(&route);
-        let current = move || (door_of(router.route.get()) == route).then_some("page");
+        let current = move || (router.route.get().door() == route).then_some("page");
         view! { <a href=href aria-current=current>{label}</a> }
     };
+
+    // Hiding fails on a wide screen, where the links are not a menu.
+    let menu = NodeRef::<html::Nav>::new();
+    let close = move |_| _ = menu.get_untracked().map(|menu| menu.hide_popover());
+
     view! {
         <a class="brand" href=router.href(&Route::Front)><BrandMark />"Kubarium"</a>
         <button type="button" class="header-button nav-button" popovertarget="site-nav">"Menu"</button>
-        <nav class="site-nav" id="site-nav" popover="auto" aria-label="Site" on:click=close>
+        <nav class="site-nav" id="site-nav" popover="auto" aria-label="Site" node_ref=menu on:click=close>
             {lesson::site::DOORS.map(door).collect_view()}
         </nav>
     }
 }
 
-/// The link of the header that leads to a page.
-fn door_of(route: Route) -> Route {
-    match route {
-        Route::Tour | Route::Tracks | Route::Track(_) | Route::Today | Route::Notes | Route::Note(_) => Route::Learn,
-        Route::Etcd => Route::Playground,
-        Route::Lab(_) => Route::Labs,
-        route => route,
+/// A button, and the menu that it opens. The menu closes when something in it is chosen.
+#[component]
+fn Menu(
+    id: &'static str,
+    label: &'static str,
+    #[prop(optional, into)] hidden: Signal<bool>,
+    /// Gets the button.
+    #[prop(optional)]
+    button: NodeRef<html::Button>,
+    children: Children,
+) -> impl IntoView {
+    let menu = NodeRef::<html::Div>::new();
+    let close = move |_| _ = menu.get_untracked().map(|menu| menu.hide_popover());
+
+    view! {
+        <button type="button" class="header-button opens" popovertarget=id hidden=hidden node_ref=button>{label}</button>
+        <div class="header-menu" id=id popover="auto" node_ref=menu on:click=close>{children()}</div>
     }
 }
 
-/// Closes the menu in which something was chosen.
-fn close(event: MouseEvent) {
-    if let Some(menu) = event.current_target().and_then(|menu| menu.dyn_into::<HtmlElement>().ok()) {
-        // It fails if the menu is not open, like the links on a wide screen.
-        let _ = menu.hide_popover();
-    }
-}
-
-fn cluster_menu() -> AnyView {
+#[component]
+fn ClusterMenu() -> impl IntoView {
     let world = HeaderFacet::from_context();
-    let dialogs = use_dialogs();
     let layout: Layout = expect_context();
     let router: Router = expect_context();
-    let is_lab = move || world.lab.with(Option::is_some);
-    let name = move || world.name.get();
-    let item = move |(dialog, label): (SiteDialog, &'static str)| {
-        // A lab has its own button to start again.
-        let is_new_cluster = dialog == SiteDialog::NewCluster;
-        let is_hidden = move || is_new_cluster && is_lab();
-        let open = move |_| {
-            // An index would not show the cluster that the dialog is about.
-            if untrack(|| layout.is_wide()) {
-                if dialog == SiteDialog::Share { world.go_to_cluster() } else { router.go(&Route::Playground) }
+    let dialogs = use_dialogs();
+    let button = NodeRef::<html::Button>::new();
+
+    let open = move |dialog: SiteDialog| {
+        // An index would not show the cluster that the dialog is about.
+        if untrack(|| layout.is_wide()) {
+            match dialog {
+                SiteDialog::Share => world.go_to_cluster(),
+                SiteDialog::NewCluster | SiteDialog::Clusters => router.go(&Route::Playground),
+                SiteDialog::Search | SiteDialog::Report { .. } => {}
             }
-            // The dialog gives the focus back to where it was, and this item is hidden by then.
-            crate::base::dom::focus_first("[popovertarget=cluster-menu]");
-            dialogs.open(dialog.clone());
-        };
-        view! { <button type="button" hidden=is_hidden on:click=open>{label}</button> }
+        }
+        // The dialog gives the focus back to where it was, and the chosen item is hidden by then.
+        if let Some(button) = button.get_untracked() {
+            dom::focus_element(&button);
+        }
+        dialogs.open(dialog);
     };
-    let items = [
-        (SiteDialog::NewCluster, "New cluster"),
-        (SiteDialog::Clusters, "Your clusters"),
-        (SiteDialog::Share, "Share"),
-    ];
+    // A lab has its own button to start again.
+    let is_lab = move || world.lab.with(Option::is_some);
+
     view! {
-        <button type="button" class="header-button opens" popovertarget="cluster-menu">"Clusters"</button>
-        <div class="header-menu" id="cluster-menu" popover="auto" on:click=close>
-            <p>"Open now: "<strong class="world-name">{name}</strong></p>
-            {items.map(item).collect_view()}
-            <button type="button" data-report="">"Report a mistake"</button>
-        </div>
+        <Menu id="cluster-menu" label="Clusters" button>
+            <p>"Open now: "<strong class="world-name">{world.name}</strong></p>
+            <button type="button" hidden=is_lab on:click=move |_| open(SiteDialog::NewCluster)>"New cluster"</button>
+            <button type="button" on:click=move |_| open(SiteDialog::Clusters)>"Your clusters"</button>
+            <button type="button" on:click=move |_| open(SiteDialog::Share)>"Share"</button>
+            <button type="button" on:click=move |_| open(SiteDialog::Report { quote: None })>"Report a mistake"</button>
+        </Menu>
     }
-    .into_any()
 }
 
 /// An item of the menu Layout.
-#[derive(Clone, PartialEq)]
+#[derive(Clone, Copy, PartialEq)]
 enum Arrangement {
     For(Purpose),
-    Text,
-    /// A single pane that has an address.
-    At(Route),
+    OnlyText,
+    OnlyCluster,
+    OnlyConsole,
 }
 
-fn layout_menu() -> AnyView {
-    let (layout, router): (Layout, Router) = (expect_context(), expect_context());
-    let is_single = |route: &Route| matches!(route, Route::Cluster | Route::Console);
-    // The page to return to from a single pane.
-    let page = StoredValue::new(Route::Tour);
-    Effect::new(move |_| {
-        Some(router.route.get()).into_iter().filter(|route| !is_single(route)).for_each(|route| page.set_value(route))
+const ARRANGEMENTS: [(Arrangement, &str, &str); 6] = [
+    (Arrangement::For(Purpose::Read), "Read", "Text, cluster and console"),
+    (Arrangement::For(Purpose::Practice), "Practice", "Text beside a tall console"),
+    (Arrangement::For(Purpose::Teach), "Teach", "Large cluster and console"),
+    (Arrangement::OnlyText, "Only the text", ""),
+    (Arrangement::OnlyCluster, "Only the cluster", ""),
+    (Arrangement::OnlyConsole, "Only the console", ""),
+];
+
+#[component]
+fn LayoutMenu() -> impl IntoView {
+    let layout: Layout = expect_context();
+    let router: Router = expect_context();
+    let is_single_pane = |route: &Route| matches!(route, Route::Cluster | Route::Console);
+
+    let page_to_return_to = StoredValue::new(Route::Tour);
+    Effect::new(move || {
+        let route = router.route.get();
+        if !is_single_pane(&route) {
+            page_to_return_to.set_value(route);
+        }
     });
-    let current = move || match (router.route.get(), layout.purpose.get()) {
+
+    let current = Memo::new(move |_| match (router.route.get(), layout.purpose.get()) {
         (_, Purpose::Teach) => Arrangement::For(Purpose::Teach),
-        (route, _) if is_single(&route) => Arrangement::At(route),
-        _ if layout.notes_fill.get() => Arrangement::Text,
+        (Route::Cluster, _) => Arrangement::OnlyCluster,
+        (Route::Console, _) => Arrangement::OnlyConsole,
+        _ if layout.notes_fill.get() => Arrangement::OnlyText,
         (_, purpose) => Arrangement::For(purpose),
-    };
-    let choose = move |chosen: &Arrangement| {
+    });
+    let choose = move |chosen: Arrangement| {
         match chosen {
-            Arrangement::At(route) => router.go(route),
+            Arrangement::OnlyCluster => router.go(&Route::Cluster),
+            Arrangement::OnlyConsole => router.go(&Route::Console),
             Arrangement::For(Purpose::Teach) => {}
-            _ if router.route.with_untracked(is_single) => router.go(&page.get_value()),
+            _ if router.route.with_untracked(is_single_pane) => router.go(&page_to_return_to.get_value()),
             _ => {}
         }
-        layout.notes_fill.set(*chosen == Arrangement::Text);
-        layout.purpose.set(if let Arrangement::For(purpose) = chosen { *purpose } else { Purpose::Read });
+        layout.notes_fill.set(chosen == Arrangement::OnlyText);
+        layout.purpose.set(if let Arrangement::For(purpose) = chosen { purpose } else { Purpose::Read });
     };
-    let item = move |(own, label, about): (Arrangement, &'static str, &'static str)| {
-        let chosen = own.clone();
+
+    let item = move |(arrangement, label, about): (Arrangement, &'static str, &'static str)| {
         view! {
-            <button type="button" data-about=about aria-description=about aria-pressed=move || (current() == own).to_string() on:click=move |_| choose(&chosen)>
+            <button
+                type="button"
+                data-about=about
+                aria-description=about
+                aria-pressed=move || (current.get() == arrangement).to_string()
+                on:click=move |_| choose(arrangement)
+            >
                 {label}
             </button>
         }
     };
-    let items = [
-        (Arrangement::For(Purpose::Read), "Read", "Text, cluster and console"),
-        (Arrangement::For(Purpose::Practice), "Practice", "Text beside a tall console"),
-        (Arrangement::For(Purpose::Teach), "Teach", "Large cluster and console"),
-        (Arrangement::Text, "Only the text", ""),
-        (Arrangement::At(Route::Cluster), "Only the cluster", ""),
-        (Arrangement::At(Route::Console), "Only the console", ""),
-    ];
-    view! {
-        <button type="button" class="header-button opens" popovertarget="layout-menu" hidden=move || layout.narrow.get() || !layout.has_panes()>
-            "Layout"
-        </button>
-        <div class="header-menu" id="layout-menu" popover="auto" on:click=close>{items.map(item).collect_view()}</div>
-    }
-    .into_any()
+    let hidden = Signal::derive(move || layout.narrow.get() || !layout.has_panes());
+    view! { <Menu id="layout-menu" label="Layout" hidden>{ARRANGEMENTS.map(item).collect_view()}</Menu> }
 }
 
 /// The logo: three members.

@@ -1,6 +1,6 @@
 //! The pages, which decide what stands beside their text.
 
-pub mod app;
+mod app;
 mod author;
 mod dialogs;
 mod drills;
@@ -9,5 +9,9 @@ mod header;
 mod learning;
 mod notes;
 mod practice;
+mod routes;
 mod shelf;
+mod startup;
 mod workbench;
+
+pub use app::App;

@@ -77,7 +77,7 @@ const KUBECTL_SHEET: Page = page(
 );
 
 /// All of them but the tour, whose title is in its file.
-pub static PAGES: [Page; 26] = [
+pub static PAGES: &[Page] = &[
     FRONT,
     LEARN,
     DRILLS,
@@ -125,16 +125,5 @@ pub static PAGES: [Page; 26] = [
 
 /// The [`Page::document_title`] of the page with this address; `None` if there is no such page.
 pub fn document_title(path: &str) -> Option<&'static str> {
-    // A table of its own keeps the summaries out of the site's first download.
-    static TITLES: [(&str, &str); PAGES.len()] = {
-        let mut titles = [("", ""); PAGES.len()];
-        let mut index = 0;
-        while index < titles.len() {
-            titles[index] = (PAGES[index].path, PAGES[index].document_title);
-            index += 1;
-        }
-        titles
-    };
-
-    TITLES.iter().find(|(own_path, _)| *own_path == path).map(|(_, title)| *title)
+    PAGES.iter().find(|page| page.path == path).map(|page| page.document_title)
 }

@@ -21,8 +21,8 @@ pub enum Shown {
     Text(String),
     /// A text that only exists if the index lists it, which has not arrived.
     Unconfirmed(String),
-    Exam,
-    Incidents,
+    /// A component, which `src/pages/routes.rs` chooses.
+    Component,
     Missing,
 }
 
@@ -50,9 +50,8 @@ impl Shown {
             Route::Notes => list("notes"),
             Route::Drills => list("drills"),
             Route::Labs => list("labs"),
-            Route::Incidents => Self::Incidents,
-            Route::Exam => Self::Exam,
             Route::NotFound | Route::Write => Self::Missing,
+            _ => Self::Component,
         }
     }
 }

@@ -13,6 +13,8 @@ pub struct Report {
     pub page: String,
     /// The tip or notice that it is about.
     pub quote: Option<String>,
+    /// The latest panic of the simulation. `js/panic.js` writes the same line for one of the page.
+    pub panic: Option<String>,
     /// Only if the reader has agreed.
     pub session_link: Option<String>,
 }
@@ -21,7 +23,7 @@ impl Report {
     /// The report as Markdown.
     pub fn text(&self) -> String {
         let mut text = format!("{}\n\n- Kubarium: {}\n- Page: /{}\n", self.description.trim(), self.version, self.page);
-        for (label, value) in [("Message", &self.quote), ("Session", &self.session_link)] {
+        for (label, value) in [("Message", &self.quote), ("Panic", &self.panic), ("Session", &self.session_link)] {
             if let Some(value) = value {
                 text.extend(["- ", label, ": ", value, "\n"]);
             }

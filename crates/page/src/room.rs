@@ -4,6 +4,7 @@
 //! place. A size that you chose only gives way to an editor or a pager, and returns afterward.
 
 use std::ops::RangeInclusive;
+use std::{convert::Infallible, fmt, str::FromStr};
 
 /// The shares that a separator can give a pane, in percent.
 pub const SHARES: RangeInclusive<i32> = 15..=85;
@@ -40,16 +41,20 @@ pub struct Sizes {
     pub cluster_height: Option<i32>,
 }
 
-impl Sizes {
-    /// Reads the stored form, such as `40,` or `40,55`. An invalid share counts as not chosen.
-    pub fn parse(text: &str) -> Self {
-        let mut shares = text.split(',').map(|share| share.parse().ok().filter(|share| SHARES.contains(share)));
-        Self { notes_width: shares.next().flatten(), cluster_height: shares.next().flatten() }
-    }
+impl FromStr for Sizes {
+    type Err = Infallible;
 
-    pub fn to_text(self) -> String {
+    /// Reads the stored form, such as `40,` or `40,55`. An invalid share counts as not chosen.
+    fn from_str(text: &str) -> Result<Self, Infallible> {
+        let mut shares = text.split(',').map(|share| share.parse().ok().filter(|share| SHARES.contains(share)));
+        Ok(Self { notes_width: shares.next().flatten(), cluster_height: shares.next().flatten() })
+    }
+}
+
+impl fmt::Display for Sizes {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         let text = |share: Option<i32>| share.map_or_else(String::new, |share| share.to_string());
-        format!("{},{}", text(self.notes_width), text(self.cluster_height))
+        write!(formatter, "{},{}", text(self.notes_width), text(self.cluster_height))
     }
 }
 

@@ -1,48 +1,86 @@
 //! The addresses of the site, relative to its base path.
 
-/// A page of the site.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Route {
-    /// `/`: a cluster to break, and the ways to everything else.
-    Front,
-    /// `/etcd`: the same for etcd alone.
-    Etcd,
-    /// `/tour`: the first steps.
-    Tour,
-    /// `/learn`: the tour, the tracks and the notes.
-    Learn,
-    /// `/playground`: the editor beside the cluster.
-    Playground,
-    /// `/docs/SLUG`: the manual, or another document.
-    Document(String),
-    /// `/tracks`: every track.
-    Tracks,
-    /// `/tracks/SLUG`: one track.
-    Track(String),
-    /// `/today`, formerly `/review`: what is due, and the next step.
-    Today,
-    /// `/notes`: every note by section.
-    Notes,
-    /// `/notes/SLUG`: one note.
-    Note(String),
-    /// `/incidents`: the incidents, or the one that the part after `#` names.
-    Incidents,
-    /// `/drills`: the map of the drills, or a round of those that the part after `#` names.
-    Drills,
-    /// `/labs`: every lab by section.
-    Labs,
-    /// `/labs/SLUG`: one lab.
-    Lab(String),
-    /// `/exam`: the mock exam.
-    Exam,
-    /// `/cluster`: the diagram fills the screen.
-    Cluster,
-    /// `/console`: the console fills the screen.
-    Console,
-    /// `/write`: the editor for labs.
-    Write,
-    /// Anything else.
-    NotFound,
+use crate::query::Parameter;
+use lesson::{Index, site};
+
+/// Declares [`Route`] together with its paths, so that a page takes one line.
+macro_rules! routes {
+    (
+        pages { $($(#[$doc:meta])* $page:ident: $path:literal,)* }
+        folders { $($(#[$item_doc:meta])* $item:ident: $folder:literal,)* }
+    ) => {
+        /// A page of the site.
+        #[derive(Clone, Debug, PartialEq, Eq)]
+        pub enum Route {
+            $($(#[$doc])* $page,)*
+            $($(#[$item_doc])* $item(String),)*
+            /// Anything else.
+            NotFound,
+        }
+
+        impl Route {
+            /// The routes without a slug.
+            pub const PAGES: &[Self] = &[$(Self::$page),*];
+
+            fn in_folder(folder: &str, slug: &str) -> Self {
+                match folder {
+                    $($folder => Self::$item(slug.to_owned()),)*
+                    _ => Self::NotFound,
+                }
+            }
+
+            /// The path relative to the base, which ends with a slash.
+            pub fn path(&self) -> String {
+                match self {
+                    $(Self::$page => $path.to_owned(),)*
+                    $(Self::$item(slug) => format!("{}/{slug}", $folder),)*
+                    Self::NotFound => String::new(),
+                }
+            }
+        }
+    };
+}
+
+routes! {
+    pages {
+        /// A cluster to break, and the ways to everything else.
+        Front: "",
+        /// The same for etcd alone.
+        Etcd: "etcd",
+        /// The first steps.
+        Tour: "tour",
+        /// The tour, the tracks and the notes.
+        Learn: "learn",
+        /// The editor beside the cluster.
+        Playground: "playground",
+        /// Every track.
+        Tracks: "tracks",
+        /// What is due, and the next step. Its former path, `review`, still works.
+        Today: "today",
+        /// Every note by section.
+        Notes: "notes",
+        /// The incidents, or the one that the part after `#` names.
+        Incidents: "incidents",
+        /// The map of the drills, or a round of those that the part after `#` names.
+        Drills: "drills",
+        /// Every lab by section.
+        Labs: "labs",
+        /// The mock exam.
+        Exam: "exam",
+        /// The diagram fills the screen.
+        Cluster: "cluster",
+        /// The console fills the screen.
+        Console: "console",
+        /// The editor for labs.
+        Write: "write",
+    }
+    folders {
+        /// The manual, or another document, by its slug.
+        Document: "docs",
+        Track: "tracks",
+        Note: "notes",
+        Lab: "labs",
+    }
 }
 
 /// The beginning of the names of the incidents' sessions.
@@ -59,24 +97,11 @@ impl Route {
         let mut parts = path.split('/').filter(|part| !part.is_empty() && *part != "index");
         match (parts.next(), parts.next(), parts.next()) {
             (None, ..) => Self::Front,
-            (Some("etcd"), None, _) => Self::Etcd,
-            (Some("learn"), None, _) => Self::Learn,
-            (Some("playground"), None, _) => Self::Playground,
-            (Some("docs"), Some(slug), None) if is_slug(slug) => Self::Document(slug.to_owned()),
-            (Some("tour"), None, _) => Self::Tour,
-            (Some("tracks"), None, _) => Self::Tracks,
-            (Some("tracks"), Some(slug), None) if is_slug(slug) => Self::Track(slug.to_owned()),
-            (Some("today" | "review"), None, _) => Self::Today,
-            (Some("notes"), None, _) => Self::Notes,
-            (Some("notes"), Some(slug), None) if is_slug(slug) => Self::Note(slug.to_owned()),
-            (Some("incidents"), None, _) => Self::Incidents,
-            (Some("drills"), None, _) => Self::Drills,
-            (Some("labs"), None, _) => Self::Labs,
-            (Some("labs"), Some(slug), None) if is_slug(slug) => Self::Lab(slug.to_owned()),
-            (Some("exam"), None, _) => Self::Exam,
-            (Some("cluster"), None, _) => Self::Cluster,
-            (Some("console"), None, _) => Self::Console,
-            (Some("write"), None, _) => Self::Write,
+            (Some("review"), None, _) => Self::Today,
+            (Some(name), None, _) => {
+                Self::PAGES.iter().find(|page| page.path() == name).map_or(Self::NotFound, Self::clone)
+            }
+            (Some(folder), Some(slug), None) if is_slug(slug) => Self::in_folder(folder, slug),
             _ => Self::NotFound,
         }
     }
@@ -96,29 +121,29 @@ impl Route {
         )
     }
 
-    /// The path relative to the base, which ends with a slash.
-    pub fn path(&self) -> String {
+    /// The link of the header that leads to the page.
+    pub fn door(self) -> Self {
         match self {
-            Self::Front | Self::NotFound => String::new(),
-            Self::Etcd => "etcd".to_owned(),
-            Self::Tour => "tour".to_owned(),
-            Self::Learn => "learn".to_owned(),
-            Self::Playground => "playground".to_owned(),
-            Self::Document(slug) => format!("docs/{slug}"),
-            Self::Tracks => "tracks".to_owned(),
-            Self::Track(slug) => format!("tracks/{slug}"),
-            Self::Today => "today".to_owned(),
-            Self::Notes => "notes".to_owned(),
-            Self::Note(slug) => format!("notes/{slug}"),
-            Self::Incidents => "incidents".to_owned(),
-            Self::Drills => "drills".to_owned(),
-            Self::Labs => "labs".to_owned(),
-            Self::Lab(slug) => format!("labs/{slug}"),
-            Self::Exam => "exam".to_owned(),
-            Self::Cluster => "cluster".to_owned(),
-            Self::Console => "console".to_owned(),
-            Self::Write => "write".to_owned(),
+            Self::Tour | Self::Tracks | Self::Track(_) | Self::Today | Self::Notes | Self::Note(_) => Self::Learn,
+            Self::Etcd => Self::Playground,
+            Self::Lab(_) => Self::Labs,
+            route => route,
         }
+    }
+
+    /// The title of the browser's tab. A note, a lab or a track that is not in the index goes by its slug.
+    pub fn title(&self, index: Option<&Index>) -> String {
+        let listed = |slug: &str, title: Option<String>| title.unwrap_or_else(|| slug.to_owned());
+        let name = match self {
+            Self::Front | Self::Write => return "Kubarium: a Kubernetes cluster in your browser".to_owned(),
+            Self::Tour => "Tour".to_owned(),
+            Self::Track(slug) => listed(slug, index.and_then(|index| Some(index.track(slug)?.title.clone()))),
+            Self::Note(slug) => listed(slug, index.and_then(|index| Some(index.note(slug)?.document_title()))),
+            Self::Lab(slug) => listed(slug, index.and_then(|index| Some(index.lab(slug)?.document_title()))),
+            Self::NotFound => "Not found".to_owned(),
+            page => site::document_title(&page.path()).unwrap_or("Not found").to_owned(),
+        };
+        format!("{name} · Kubarium")
     }
 }
 
@@ -136,15 +161,10 @@ pub const FOREIGN: &str = "foreign";
 /// The page that an address below the base embeds in another site's page; `None` for a normal page.
 pub fn embedded<'a>(path: &'a str, query: &'a str) -> Option<&'a str> {
     if path == FRAME {
-        return Some(parameter(query, "page").unwrap_or_default());
+        return Some(Parameter::Page.value_in(query).unwrap_or_default());
     }
     let rest = path.strip_suffix(".html").unwrap_or(path).strip_prefix(EMBED)?;
     if rest.is_empty() { Some(rest) } else { rest.strip_prefix('/') }
-}
-
-/// The value of a query parameter.
-pub fn parameter<'a>(query: &'a str, name: &str) -> Option<&'a str> {
-    query.split('&').find_map(|part| part.strip_prefix(name)?.strip_prefix('='))
 }
 
 /// The route of an address below the base, for normal and embedded pages. For embedded pages, the default is the
@@ -165,7 +185,7 @@ pub fn of_page(path: &str, query: &str) -> Route {
 
 /// Whether an address of the front page is meant for the tour, which earlier releases show at `/`.
 pub fn asks_for_tour(query: &str, fragment: &str) -> bool {
-    fragment.starts_with("step-") || parameter(query, "layout").is_some()
+    fragment.starts_with("step-") || Parameter::Layout.value_in(query).is_some()
 }
 
 /// A slug becomes part of a request's path, so only the characters of a note's file name are allowed.
@@ -223,8 +243,24 @@ mod tests {
 
     #[test]
     fn each_page_of_the_site_has_a_route() {
-        for page in &lesson::site::PAGES {
-            assert_eq!(Route::parse(page.path).path(), page.path);
+        for page in site::PAGES {
+            assert_eq!(Route::parse(page.path).path(), page.path, "add the page to `routes!`");
+        }
+    }
+
+    #[test]
+    fn each_route_is_a_page_of_the_site() {
+        for route in Route::PAGES.iter().filter(|route| **route != Route::Tour) {
+            assert!(site::document_title(&route.path()).is_some(), "add {route:?} to `lesson::site::PAGES`");
+        }
+    }
+
+    #[test]
+    fn a_title_names_the_page_and_the_site() {
+        assert_eq!(Route::Exam.title(None), "CKA and CKAD mock exam · Kubarium");
+        assert_eq!(Route::Note("pods".into()).title(None), "pods · Kubarium");
+        for missing in [Route::NotFound, Route::Document("nothing".into())] {
+            assert_eq!(missing.title(None), "Not found · Kubarium");
         }
     }
 

@@ -1,15 +1,22 @@
 //! What is visible: the panes, and the view of the cluster. Pages and views change it, and the workbench draws it.
 
+mod body;
 pub mod prerendered;
 mod stage;
 mod tabs;
 
+pub use body::{MarkedBody, mark_page};
 pub use page::breakage::Breakage;
-pub use stage::{Stage, piece};
-pub use tabs::{Tab, TabList, Tabs};
+pub use stage::{Piece, Stage, piece};
+pub use tabs::{PaneTabs, Tab, TabList};
 
-use crate::base::{dom, route::Route, router::Router};
+use crate::base::{
+    dom,
+    route::Route,
+    router::{Parameter, Router},
+};
 use leptos::prelude::*;
+use leptos_use::use_media_query;
 use page::room::{self, Room};
 
 /// Below this width, there is room for only one pane.
@@ -70,9 +77,6 @@ pub enum ClusterView {
 }
 
 impl ClusterView {
-    /// In the order of their tabs.
-    pub const ALL: [Self; 4] = [Self::Diagram, Self::Objects, Self::Raft, Self::Files];
-
     /// The view whose tab shows this one.
     pub fn tab(self) -> Self {
         if self == Self::Keys { Self::Raft } else { self }
@@ -128,7 +132,7 @@ pub struct Layout {
 
 impl Layout {
     pub fn new(router: Router) -> Self {
-        let narrow = dom::follow_media(NARROW);
+        let narrow = use_media_query(NARROW);
         // Embedded pages without notes need no tabs, regardless of their width.
         let alone = move || router.embedded && matches!(router.route.get(), Route::Cluster | Route::Console);
         let layout = Self {
@@ -139,7 +143,7 @@ impl Layout {
             notes_fill: RwSignal::new(false),
             working: RwSignal::new(None),
             invitation: RwSignal::new(None),
-            with_console: router.embedded && router.asks_for("console"),
+            with_console: router.embedded && router.has_flag(Parameter::Console),
             purpose: RwSignal::new(Purpose::Read),
             view: RwSignal::new(ClusterView::Diagram),
             inside: crate::base::inside::follow_address(router),
@@ -172,7 +176,7 @@ impl Layout {
 
     /// Begins with the layout that the address asks for.
     fn follow_address(self) {
-        if let Some(name) = self.router.asked("layout=") {
+        if let Some(name) = self.router.parameter(Parameter::Layout) {
             self.set_working(true);
             self.purpose.set(match name.as_str() {
                 "practice" => Purpose::Practice,
@@ -180,14 +184,14 @@ impl Layout {
                 _ => Purpose::Read,
             });
         }
-        let mut seen = self.router.visits.get_untracked();
-        Effect::new(move |_| {
-            // A link leads to a page, which this layout would hide.
-            let visits = self.router.visits.get();
-            if std::mem::replace(&mut seen, visits) != visits && self.purpose.get_untracked() == Purpose::Teach {
+
+        // A link leads to a page, which this layout would hide.
+        let stop_teaching = move || {
+            if self.purpose.get_untracked() == Purpose::Teach {
                 self.purpose.set(Purpose::Read);
             }
-        });
+        };
+        Effect::watch(move || self.router.visits.track(), move |_, _, _| stop_teaching(), false);
     }
 
     /// Which pane has the room.
@@ -349,23 +353,4 @@ impl Layout {
             }
         }
     }
-}
-
-/// Gives the document's body a class while the calling view exists, for styles that reach beyond that view.
-pub fn mark_page(class: &'static str) {
-    thread_local! {
-        // A new view is drawn before or after the one that it replaces is cleaned up.
-        static MARKS: std::cell::RefCell<Vec<&'static str>> = const { std::cell::RefCell::new(Vec::new()) };
-    }
-    let apply = move || {
-        if let Some(body) = dom::document().and_then(|page| page.body()) {
-            let _ = body.class_list().toggle_with_force(class, MARKS.with_borrow(|marks| marks.contains(&class)));
-        }
-    };
-    MARKS.with_borrow_mut(|marks| marks.push(class));
-    apply();
-    on_cleanup(move || {
-        MARKS.with_borrow_mut(|marks| marks.iter().position(|mark| *mark == class).map(|at| marks.remove(at)));
-        apply();
-    });
 }

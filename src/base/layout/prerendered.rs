@@ -23,7 +23,7 @@ struct Page {
 impl Prerendered {
     /// Reads the prerendered page, if there is one. Routes that the script draws have none.
     pub fn read() -> Self {
-        let element = dom::document().and_then(|page| page.query_selector("#shell [data-page]").ok().flatten());
+        let element = document().query_selector("#shell [data-page]").ok().flatten();
         Self(StoredValue::new_local(element.and_then(|element| {
             let name = element.get_attribute("data-page")?;
             Some(Page { name, html: element.inner_html(), element: Some(element), scrolled: 0 })
@@ -32,13 +32,13 @@ impl Prerendered {
 
     /// Whether a tap or a click on the prerendered copy is under way (`js/start.js`).
     pub fn is_pressed(self) -> bool {
-        let shell = dom::document().and_then(|page| page.get_element_by_id("shell"));
+        let shell = document().get_element_by_id("shell");
         shell.is_some_and(|shell| shell.has_attribute("data-pressed"))
     }
 
     /// Removes the prerendered copy from the document, and remembers how far the reader has scrolled in it.
     pub fn remove(self) {
-        let Some(shell) = dom::document().and_then(|page| page.get_element_by_id("shell")) else { return };
+        let Some(shell) = document().get_element_by_id("shell") else { return };
         let scrolled = dom::query(&shell, ".note-scroll, .front").map_or(0, |pane| pane.scroll_top());
         self.0.update_value(|page| page.iter_mut().for_each(|page| page.scrolled = scrolled));
         shell.remove();

@@ -6,7 +6,7 @@ use crate::base::{dom, layout::prerendered::Prerendered};
 use leptos::prelude::*;
 
 /// The progress of building the page; a handle that can be copied.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, Default)]
 pub struct Stage {
     /// The number of pieces that have asked for a turn.
     pieces: StoredValue<u32>,
@@ -16,10 +16,6 @@ pub struct Stage {
 }
 
 impl Stage {
-    pub fn new() -> Self {
-        Self { pieces: StoredValue::new(0), turns: RwSignal::new(0), is_built: RwSignal::new(false) }
-    }
-
     /// Whether all pieces are built and visible. Before, they have no size and cannot get the focus.
     pub fn is_built(self) -> bool {
         self.is_built.get()
@@ -34,24 +30,35 @@ impl Stage {
             }
             // The browser drops a tap whose element leaves the document.
             if prerendered.is_pressed() {
-                return dom::on_next_frame(move |_| self.build(prerendered));
+                return request_animation_frame(move || self.build(prerendered));
             }
             // The text moves from the prerendered copy to the notes before the browser paints again.
             prerendered.remove();
             self.is_built.set(true);
         });
     }
+
+    /// The turn of a new piece. Once the page is built, that is one that has already come.
+    fn next_turn(self) -> u32 {
+        if !self.is_built.get_untracked() {
+            self.pieces.update_value(|pieces| *pieces += 1);
+        }
+        self.pieces.get_value()
+    }
+}
+
+/// Builds its children in a task of their own while the page is being built, and at once afterward.
+#[component]
+pub fn Piece(children: ChildrenFn) -> impl IntoView {
+    let stage: Stage = expect_context();
+    let turn = stage.next_turn();
+    view! { <Show when=move || { stage.turns.get() >= turn }>{untrack(|| children())}</Show> }
 }
 
 /// A piece of the page that is drawn in a task of its own while the page is being built, and at once afterwards.
 pub fn piece(mut draw: impl FnMut() -> AnyView + Send + 'static) -> AnyView {
     let stage: Stage = expect_context();
-    if stage.is_built.get_untracked() {
-        return draw();
-    }
-    stage.pieces.update_value(|pieces| *pieces += 1);
-    let turn = stage.pieces.get_value();
-    // A memo, so that a piece is not rebuilt at the turn of the next one.
+    let turn = stage.next_turn();
     let is_due = Memo::new(move |_| stage.turns.get() >= turn);
     (move || is_due.get().then(|| untrack(&mut draw))).into_any()
 }

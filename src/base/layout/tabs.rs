@@ -5,69 +5,84 @@ use crate::base::dom;
 use leptos::prelude::*;
 use web_sys::KeyboardEvent;
 
-/// A tab: the id of its panel, and its label.
-pub type Tab = (&'static str, &'static str);
+/// A tab that selects a value.
+#[derive(Clone, Copy)]
+pub struct Tab<T> {
+    pub value: T,
+    /// The id of the element that it shows.
+    pub panel: &'static str,
+    pub label: &'static str,
+}
 
+impl<T> Tab<T> {
+    /// The id of its button.
+    pub fn id(&self) -> String {
+        format!("tab-{}", self.panel)
+    }
+}
+
+/// The tabs of a screen that has room for only one pane.
 #[component]
-pub fn Tabs(layout: Layout) -> impl IntoView {
-    static PANES: [Tab; 3] = [
-        (Pane::Notes.id(), Pane::Notes.label()),
-        (Pane::Cluster.id(), Pane::Cluster.label()),
-        (Pane::Console.id(), Pane::Console.label()),
-    ];
-    static WITH_EDITOR: [Tab; 3] = [(Pane::Notes.id(), "Editor"), PANES[1], PANES[2]];
-    let chosen = Signal::derive(move || Pane::ALL.iter().position(|pane| *pane == layout.tab.get()).unwrap_or(0));
-    let choose = Callback::new(move |index: usize| layout.tab.set(Pane::ALL[index]));
+pub fn PaneTabs() -> impl IntoView {
+    let layout: Layout = expect_context();
+    let tab = move |pane: Pane| {
+        let label = if pane == Pane::Notes && layout.is_playground() { "Editor" } else { pane.label() };
+        Tab { value: pane, panel: pane.id(), label }
+    };
+    let tabs = Signal::derive(move || Pane::ALL.map(tab).to_vec());
+    let on_choose = Callback::new(move |pane| layout.tab.set(pane));
+
     view! {
         <div class="pane-tabs" hidden=move || !layout.has_tabs()>
-            {move || {
-                let tabs: &[Tab] = if layout.is_playground() { &WITH_EDITOR } else { &PANES };
-                view! { <TabList label="Panes" tabs chosen choose /> }.into_any()
-            }}
+            <TabList label="Panes" tabs chosen=layout.tab on_choose />
         </div>
     }
 }
 
 /// A list of tabs, with arrow key navigation. The owner of `chosen` shows the panel.
 #[component]
-pub fn TabList(
+pub fn TabList<T>(
+    /// The accessible name of the list.
     label: &'static str,
-    tabs: &'static [Tab],
-    chosen: Signal<usize>,
-    choose: Callback<usize>,
-) -> impl IntoView {
-    let key = move |event: KeyboardEvent| {
-        let (now, count) = (chosen.get_untracked(), tabs.len());
+    #[prop(into)] tabs: Signal<Vec<Tab<T>>>,
+    #[prop(into)] chosen: Signal<T>,
+    on_choose: Callback<T>,
+) -> impl IntoView
+where
+    T: Copy + PartialEq + Send + Sync + 'static,
+{
+    let handle_key = move |event: KeyboardEvent| {
+        let tabs = tabs.get_untracked();
+        let place = tabs.iter().position(|tab| tab.value == chosen.get_untracked()).unwrap_or(0);
         let next = match event.key().as_str() {
-            "ArrowLeft" => (now + count - 1) % count,
-            "ArrowRight" => (now + 1) % count,
-            "Home" => 0,
-            "End" => count - 1,
-            _ => return,
+            "ArrowLeft" => tabs[..place].last().or(tabs.last()),
+            "ArrowRight" => tabs.get(place + 1).or(tabs.first()),
+            "Home" => tabs.first(),
+            "End" => tabs.last(),
+            _ => None,
         };
-        event.prevent_default();
-        choose.run(next);
-        dom::focus(&format!("tab-{}", tabs[next].0));
-    };
-    let tab = move |(index, (panel, words)): (usize, &'static Tab)| {
-        let selected = move || chosen.get() == index;
-        view! {
-            <button
-                type="button"
-                role="tab"
-                id=format!("tab-{panel}")
-                aria-controls=*panel
-                aria-selected=move || selected().to_string()
-                tabindex=move || if selected() { "0" } else { "-1" }
-                on:click=move |_| choose.run(index)
-            >
-                {*words}
-            </button>
+        if let Some(next) = next {
+            event.prevent_default();
+            on_choose.run(next.value);
+            dom::focus(&next.id());
         }
     };
+
     view! {
-        <div class="tabs" role="tablist" aria-label=label on:keydown=key>
-            {tabs.iter().enumerate().map(tab).collect_view()}
+        <div class="tabs" role="tablist" aria-label=label on:keydown=handle_key>
+            <For each=move || tabs.get() key=|tab| tab.label let:tab>
+                <button
+                    type="button"
+                    role="tab"
+                    id=tab.id()
+                    aria-controls=tab.panel
+                    aria-selected=move || (chosen.get() == tab.value).to_string()
+                    tabindex=move || if chosen.get() == tab.value { "0" } else { "-1" }
+                    on:click=move |_| on_choose.run(tab.value)
+                >
+                    {tab.label}
+                </button>
+            </For>
         </div>
     }
 }

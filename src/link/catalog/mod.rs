@@ -67,11 +67,6 @@ impl Catalog {
         self.look(|index| index.lab(slug).map(|lab| lab.title.clone())).or_else(incident)
     }
 
-    /// The title of a track, in the same way.
-    pub fn track_title(self, slug: &str) -> Option<String> {
-        self.look(|index| index.track(slug).map(|track| track.title.clone()))
-    }
-
     /// The name and title of the next lab that is not solved yet.
     pub fn lab_after(self, slug: &str, progress: Progress) -> Option<(String, String)> {
         self.look(|index| {

@@ -4,7 +4,7 @@
 //! An embedded page (`/embed`) keeps everything in memory instead: it always starts in the state that its author
 //! defined, and never changes the visitor's own session.
 
-use crate::base::dom;
+use leptos::prelude::window;
 use std::cell::RefCell;
 
 thread_local! {
@@ -18,7 +18,7 @@ pub fn forget_with_the_page() {
 }
 
 fn local() -> Option<web_sys::Storage> {
-    dom::window().and_then(|window| window.local_storage().ok().flatten())
+    window().local_storage().ok().flatten()
 }
 
 /// The value of a key.
@@ -66,7 +66,7 @@ pub fn is_lasting() -> bool {
 }
 
 fn of_tab() -> Option<web_sys::Storage> {
-    dom::window().filter(|_| is_lasting())?.session_storage().ok().flatten()
+    is_lasting().then(window)?.session_storage().ok().flatten()
 }
 
 /// The value of a key for this tab, or else the one that any tab has stored last.

@@ -3,12 +3,13 @@
 mod database;
 mod local;
 pub mod locks;
+mod setting;
 
 pub use database::Web;
 pub use local::{forget_with_the_page, is_lasting};
 pub use page::store::*;
+pub use setting::use_setting;
 
-use crate::base::dom;
 use leptos::{ev, prelude::window};
 use leptos_use::use_event_listener;
 use wasm_split_helpers::{SplitLoaderError, wasm_split};
@@ -40,8 +41,8 @@ pub fn watch(changed: impl Fn() + 'static) {
 
 /// Calls the functions of [`watch`]. The browser only does so for changes in other tabs.
 pub fn announce() {
-    if let (Some(window), Ok(event)) = (dom::window(), Event::new("storage")) {
-        let _ = window.dispatch_event(&event);
+    if let Ok(event) = Event::new("storage") {
+        let _ = window().dispatch_event(&event);
     }
 }
 
@@ -67,10 +68,13 @@ fn settle_race(at: u64) -> Result<(), SplitLoaderError> {
 /// Leaves unwritten work for the next page whenever this one may end, and has the browser ask before work is lost.
 /// `post` hands over the latest changes.
 pub fn guard(post: impl Fn() + Copy + 'static) {
-    let Some(window) = dom::window().filter(|_| is_lasting()) else { return };
+    if !is_lasting() {
+        return;
+    }
+
     // A phone may end a hidden page without another event.
     for name in ["visibilitychange", "pagehide", "beforeunload"] {
-        dom::listen(&window, name, move |event: Event| {
+        _ = use_event_listener(window(), ev::Custom::<Event>::new(name), move |event| {
             post();
             if !get().leave() || get().has_unwritten_work() {
                 event.prevent_default();

@@ -52,6 +52,7 @@ impl WorldLink {
         show(self.phase, &state.phase);
         show(self.notice, &state.notice);
         show(self.unsaved, &state.unsaved);
+        show(self.last_panic, &state.last_panic);
         show(self.is_elsewhere, &state.is_elsewhere);
         show(self.restored, &state.restored);
         show(self.fetching, &state.is_fetching);

@@ -99,6 +99,7 @@ facets! {
     BannerFacet {
         phase: Signal<Phase>,
         notice: Signal<Option<Notice>>,
+        last_panic: Signal<Option<String>>,
         unsaved: Signal<Option<String>>,
         is_elsewhere: Signal<bool>,
     }
@@ -219,8 +220,9 @@ facets! {
         draft: RwSignal<Option<String>>,
     }
 
-    /// The dialog for sharing.
+    /// The dialogs for sharing and for reports.
     ShareFacet {
+        last_panic: Signal<Option<String>>,
         playback: Playback,
         lab: Signal<Option<String>>,
     }

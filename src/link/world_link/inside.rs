@@ -1,10 +1,11 @@
 //! The cluster's internals as known to the page; updated while a view shows them.
 
-use crate::base::dom;
 use leptos::prelude::*;
+use leptos_use::use_document_visibility;
 use protocol::decisions::{Report, Target};
 use protocol::objects::{ObjectsQuery, ObjectsView, Packed};
 use protocol::{Debrief, Inside, KeysView, RaftView, Subscription, WatchView, Why};
+use web_sys::VisibilityState;
 
 /// The signals for the views of the internals; a handle that can be copied.
 #[derive(Clone, Copy)]
@@ -12,7 +13,7 @@ pub struct InsideSignals {
     /// The current subscription.
     pub subscription: RwSignal<Subscription>,
     /// Whether the browser shows something else, so that the views need not draw.
-    pub is_page_hidden: RwSignal<bool>,
+    pub is_page_hidden: Signal<bool>,
     pub raft: RwSignal<RaftView>,
     pub keys: RwSignal<KeysView>,
     /// The insides on the page, once for each view that shows one; `None` until the first opens.
@@ -38,12 +39,9 @@ pub struct InsideSignals {
 
 impl InsideSignals {
     pub fn new() -> Self {
-        let is_page_hidden = RwSignal::new(dom::document().is_some_and(|page| page.hidden()));
-        if let Some(page) = dom::document() {
-            dom::listen(&page.clone(), "visibilitychange", move |_: web_sys::Event| is_page_hidden.set(page.hidden()));
-        }
+        let visibility = use_document_visibility();
         Self {
-            is_page_hidden,
+            is_page_hidden: Signal::derive(move || visibility.get() == VisibilityState::Hidden),
             subscription: RwSignal::default(),
             raft: RwSignal::default(),
             keys: RwSignal::default(),

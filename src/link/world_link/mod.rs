@@ -14,7 +14,7 @@ mod terminals;
 mod time;
 mod worker;
 
-use crate::base::{dom, router::Router};
+use crate::base::router::Router;
 use crate::link::{
     session,
     store::{self, Web, locks::Lock},
@@ -22,7 +22,8 @@ use crate::link::{
 pub use facets::*;
 pub use history::History;
 use inside::InsideSignals;
-use leptos::prelude::*;
+use leptos::{ev, prelude::*};
+use leptos_use::use_event_listener;
 use listeners::Listeners;
 use page::cluster::{Arrival, Cluster};
 pub use page::cluster::{Known, Notice, Offer, Phase, Scene};
@@ -32,7 +33,7 @@ use protocol::{
 };
 use std::cell::RefCell;
 use story::Playback;
-pub use story::{REPLAY_PARAMETER, Shot};
+pub use story::Shot;
 use terminals::Terminals;
 pub use time::{clock_text, duration, seconds_text};
 pub use worker::{Report, WorldWorker};
@@ -97,6 +98,8 @@ pub struct Shared {
     notice: RwSignal<Option<Notice>>,
     /// Why the last write to the store failed.
     unsaved: RwSignal<Option<String>>,
+    /// The message and the place of the latest panic of a worker.
+    last_panic: RwSignal<Option<String>>,
     /// Whether another tab writes the session.
     pub(super) is_elsewhere: RwSignal<bool>,
     /// Incremented when a session has been read from the store.
@@ -160,6 +163,7 @@ impl WorldLink {
             phase: RwSignal::new(Phase::Waiting),
             notice: RwSignal::default(),
             unsaved: RwSignal::default(),
+            last_panic: RwSignal::default(),
             is_elsewhere: RwSignal::default(),
             restored: RwSignal::default(),
             clock: RwSignal::new(Clock { now: 0, playing: true, speed: 1000 }),
@@ -210,12 +214,11 @@ impl WorldLink {
             router.route.track();
             world.follow_route();
         });
-        if let Some(window) = dom::window() {
-            dom::listen(&window, "focus", move |_: web_sys::Event| world.act(Core::take_over_if_free));
-        }
-        if let Some(page) = dom::document() {
-            dom::listen(&page, "visibilitychange", move |_: web_sys::Event| world.tell_visibility());
-        }
+        _ = use_event_listener(window(), ev::focus, move |_| world.act(Core::take_over_if_free));
+        Effect::new(move |_| {
+            world.inside.is_page_hidden.track();
+            untrack(|| world.tell_visibility());
+        });
         Effect::new(move |_| world.send(&ToWorld::Subscribe(world.inside.subscription.get())));
         // The frames contain the facts for the component with an open panel.
         Effect::new(move |_| {
@@ -239,7 +242,7 @@ impl WorldLink {
     }
 
     fn tell_visibility(self) {
-        self.send(&ToWorld::Hidden(dom::document().is_some_and(|page| page.hidden())));
+        self.send(&ToWorld::Hidden(document().hidden()));
     }
 
     /// Checks whether the lab's goal is reached.

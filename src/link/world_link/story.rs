@@ -1,12 +1,9 @@
 //! The story of a command: which commands have one, and the step that the diagram shows.
 
 use super::{Notice, Phase, Scene, WorldLink};
+use crate::base::router::Parameter;
 use leptos::prelude::*;
 use protocol::{Frame, Part, Story, ToWorld, WireMessage};
-
-/// The prefix in an address that leads to a step of a story, followed by the number of the command, a dot, and the
-/// step.
-pub const REPLAY_PARAMETER: &str = "replay=";
 
 /// A step on the diagram: its initial state, the moving messages, and the resulting state.
 #[derive(Clone, Debug, PartialEq)]
@@ -140,7 +137,8 @@ impl WorldLink {
     pub fn moment(self) -> String {
         let at = self.playback.at.get_untracked();
         self.playback.story.with_untracked(|story| {
-            story.as_ref().map_or_else(String::new, |story| format!("?{REPLAY_PARAMETER}{}.{at}", story.command))
+            let moment = story.as_ref().map(|story| format!("{}.{at}", story.command));
+            moment.map_or_else(String::new, |moment| format!("?{}", Parameter::Replay.replace_in("", Some(&moment))))
         })
     }
 

@@ -4,6 +4,7 @@
 use super::{message, property, with};
 use crate::base::{dom, router::Router};
 use js_sys::{Array, Promise, Uint8Array};
+use page::query::Parameter;
 use tutorial::scenario::{self, Scenario};
 use tutorial::{Folder, Mistake};
 use wasm_bindgen::{JsCast, JsValue};
@@ -66,7 +67,7 @@ pub async fn open(router: Router, text: &str) -> Result<Scenario, Mistake> {
 fn ask(router: Router, kind: &str, path: &str) -> impl Future<Output = JsValue> + use<> {
     let send = || {
         let (window, channel) =
-            (dom::window().filter(|_| router.asks_for("folder"))?, web_sys::MessageChannel::new().ok()?);
+            (dom::window().filter(|_| router.has_flag(Parameter::Folder))?, web_sys::MessageChannel::new().ok()?);
         let parent = window.parent().ok()?.filter(|parent| *parent != window)?;
         let question = with(with(message("type", kind), "version", 1), "path", path);
         parent.post_message_with_transfer(&question, "*", &Array::of1(&channel.port2())).ok()?;

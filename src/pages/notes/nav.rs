@@ -2,7 +2,7 @@
 
 use crate::base::{
     dom,
-    layout::{Layout, Stage, piece},
+    layout::{Layout, Piece, Stage},
     route::Route,
     router::Router,
 };
@@ -10,7 +10,9 @@ use crate::link::{
     catalog::{Catalog, Loaded},
     progress::{Progress, Trail},
 };
-use leptos::prelude::*;
+use crate::views::hooks::in_next_frame;
+use leptos::{either::EitherOf3, html, prelude::*};
+use leptos_use::use_media_query;
 use lesson::Index;
 
 /// On a screen of this width, the notes are too narrow for a list beside the text (`style/notes.css`).
@@ -28,15 +30,20 @@ enum Listed {
 
 #[component]
 pub fn NotesNav() -> impl IntoView {
-    let (catalog, router, progress): (Catalog, Router, Progress) =
-        (expect_context(), expect_context(), expect_context());
+    let catalog: Catalog = expect_context();
+    let router: Router = expect_context();
+    let progress: Progress = expect_context();
+    let layout: Layout = expect_context();
+    let stage: Stage = expect_context();
+
     // In a narrow pane, the list is collapsed when a page opens.
     let open = RwSignal::new(false);
     Effect::new(move |_| {
         router.route.track();
         open.set(false);
     });
-    let is_collapsed = dom::follow_media(COLLAPSED);
+
+    let is_collapsed = use_media_query(COLLAPSED);
     let listed = Memo::new(move |_| {
         let route = router.route.get();
         let trail = progress.trail.get().filter(|trail| trail.steps.iter().any(|(step, ..)| *step == route.path()));
@@ -56,24 +63,44 @@ pub fn NotesNav() -> impl IntoView {
     };
     // A phone only shows the list on request.
     let is_needed = Memo::new(move |_| open.get() || !is_collapsed.get());
-    let (nav, stage) = (NodeRef::<leptos::html::Nav>::new(), expect_context::<Stage>());
+
+    let nav = NodeRef::<html::Nav>::new();
     Effect::new(move |_| {
         router.route.track();
         catalog.index.track();
         if stage.is_built() && is_needed.get() && listed.get() != Listed::Nothing {
-            dom::on_next_frame(move |_| _ = nav.get_untracked().and_then(|nav| show_current(&nav)));
+            in_next_frame(move || _ = nav.get_untracked().and_then(|nav| show_current(&nav)));
         }
     });
-    let layout: Layout = expect_context();
     let unfold = move |_| {
         layout.report(page::room::Event::SidebarOpened);
-        dom::on_next_frame(|_| {
+        request_animation_frame(|| {
             dom::focus_first(".notes-list a");
             dom::focus_first(".notes-list [aria-current]");
         });
     };
+
+    let list = move || match catalog.index.get() {
+        Loaded::Loading => EitherOf3::A(view! { <p class="quiet">"Loading the list…"</p> }),
+        Loaded::Failed(reason) => EitherOf3::B(view! {
+            <p class="quiet">{format!("The list could not be loaded: {reason}.")}</p>
+            <button type="button" class="button" on:click=move |_| catalog.fetch_index()>"Fetch it again"</button>
+        }),
+        Loaded::Here(index) => {
+            let groups = if is_needed.get() { groups(&index, listed.get()) } else { Vec::new() };
+            let piece = |group: Group| view! { <Piece><LinkGroup group=group.clone() /></Piece> };
+            EitherOf3::C(groups.into_iter().map(piece).collect_view())
+        }
+    };
+
     view! {
-        <nav node_ref=nav class="notes-nav" aria-label=label class:open=move || open.get() hidden=move || listed.get() == Listed::Nothing>
+        <nav
+            node_ref=nav
+            class="notes-nav"
+            class:open=open
+            aria-label=label
+            hidden=move || listed.get() == Listed::Nothing
+        >
             <button
                 type="button"
                 class="notes-nav-toggle"
@@ -83,23 +110,10 @@ pub fn NotesNav() -> impl IntoView {
             >
                 "Contents"
             </button>
-            <button type="button" class="notes-nav-rail" aria-expanded="false" aria-controls="notes-list" on:click=unfold>"Contents"</button>
-            <div class="notes-list" id="notes-list">
-                {move || match catalog.index.get() {
-                    Loaded::Loading => view! { <p class="quiet">"Loading the list…"</p> }.into_any(),
-                    Loaded::Failed(reason) => {
-                        view! {
-                            <p class="quiet">{format!("The list could not be loaded: {reason}.")}</p>
-                            <button type="button" class="button" on:click=move |_| catalog.fetch_index()>
-                                "Fetch it again"
-                            </button>
-                        }
-                            .into_any()
-                    }
-                    Loaded::Here(_) if !is_needed.get() => ().into_any(),
-                    Loaded::Here(index) => groups(&index, listed.get()).into_iter().map(draw).collect_view().into_any(),
-                }}
-            </div>
+            <button type="button" class="notes-nav-rail" aria-expanded="false" aria-controls="notes-list" on:click=unfold>
+                "Contents"
+            </button>
+            <div class="notes-list" id="notes-list">{list}</div>
         </nav>
     }
 }
@@ -140,22 +154,33 @@ fn groups(index: &Index, listed: Listed) -> Vec<Group> {
     std::iter::once((None, top)).chain(sections).collect()
 }
 
-fn draw((heading, pages): Group) -> AnyView {
-    let (router, progress): (Router, Progress) = (expect_context(), expect_context());
-    progress.labs.track();
-    let link = move |(path, title, is_read): (String, String, bool)| {
-        let route = Route::parse(&path);
-        let state = match &route {
-            Route::Lab(slug) => (progress.of(slug) == Some(true)).then_some("solved"),
-            _ => is_read.then_some("done"),
+#[component]
+fn LinkGroup(group: Group) -> impl IntoView {
+    let (heading, pages) = group;
+    let link = |(path, title, is_read)| view! { <PageLink path title is_read /> };
+
+    view! {
+        {heading.map(|heading| view! { <p class="nav-section">{heading}</p> })}
+        <ul>{pages.into_iter().map(link).collect_view()}</ul>
+    }
+}
+
+#[component]
+fn PageLink(path: String, title: String, is_read: bool) -> impl IntoView {
+    let router: Router = expect_context();
+    let progress: Progress = expect_context();
+    let route = Route::parse(&path);
+    let href = router.href_like(&route, &path);
+
+    let lab = if let Route::Lab(slug) = &route { Some(slug.clone()) } else { None };
+    let mark = move || {
+        let state = match &lab {
+            Some(slug) => (progress.of(slug) == Some(true)).then_some("solved"),
+            None => is_read.then_some("done"),
         };
-        let mark = state.map(|state| view! { <span class="solved-mark" role="img" aria-label=state>"✓"</span> });
-        let href = router.href_like(&route, &path);
-        let current = move || (router.route.get() == route).then_some("page");
-        view! { <li><a href=href aria-current=current>{title}</a>{mark}</li> }
+        state.map(|state| view! { <span class="solved-mark" role="img" aria-label=state>"✓"</span> })
     };
-    piece(move || {
-        let heading = heading.clone().map(|heading| view! { <p class="nav-section">{heading}</p> });
-        view! { {heading}<ul>{pages.iter().cloned().map(link).collect_view()}</ul> }.into_any()
-    })
+    let current = move || (router.route.get() == route).then_some("page");
+
+    view! { <li><a href=href aria-current=current>{title}</a>{mark}</li> }
 }

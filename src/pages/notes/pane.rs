@@ -4,19 +4,17 @@ use super::messages::{Failed, Loading, Missing};
 use super::{Page, nav::NotesNav, scroll::Scroll};
 use crate::base::{
     component::named,
-    fetch, inside,
-    layout::{ClusterView, Layout, piece, prerendered::Prerendered},
-    lazy::Lazy,
+    fetch,
+    layout::{ClusterView, Layout, Piece, prerendered::Prerendered},
     route::Route,
-    router::{Router, TEXT},
+    router::{Parameter, Router, TEXT},
 };
 use crate::link::{
     catalog::{Catalog, Loaded},
     embed::{self, Event},
-    world_link::{NoteFacet, REPLAY_PARAMETER},
+    world_link::NoteFacet,
 };
-use crate::pages::{author, practice};
-use leptos::either::{Either, EitherOf7};
+use leptos::either::{Either, EitherOf5};
 use leptos::prelude::*;
 use lesson::data::PageData;
 use page::{cluster::Need, note::Shown};
@@ -27,17 +25,18 @@ enum Content {
     Loading,
     /// The text with this name.
     Text(String),
-    Exam,
-    Incidents,
-    /// A lab from the address.
-    Foreign,
+    /// The component of this route.
+    Component(Route),
     Missing,
     /// The index has not arrived, for this reason.
     NoIndex(String),
 }
 
 #[component]
-pub fn NotesPane() -> impl IntoView {
+pub fn NotesPane(
+    /// Draws a page that is not a text from the build.
+    component_of: fn(&Route) -> AnyView,
+) -> impl IntoView {
     let router: Router = expect_context();
     let catalog: Catalog = expect_context();
     let content = use_content(router, catalog);
@@ -49,21 +48,19 @@ pub fn NotesPane() -> impl IntoView {
             scroll.follow(|| 0);
         }
         match content {
-            Content::Loading => EitherOf7::A(Loading),
-            Content::Text(name) => EitherOf7::B(view! { <NamedPage name scroll /> }),
-            Content::Exam => EitherOf7::C(view! { <Lazy view=practice::exam::lazy_page /> }),
-            Content::Incidents => EitherOf7::D(view! { <Lazy view=practice::incidents::lazy_page /> }),
-            Content::Foreign => EitherOf7::E(view! { <Lazy view=author::lazy_foreign_lab /> }),
-            Content::Missing => EitherOf7::F(Missing),
+            Content::Loading => EitherOf5::A(Loading),
+            Content::Text(name) => EitherOf5::B(view! { <NamedPage name scroll /> }),
+            Content::Component(route) => EitherOf5::C(untrack(|| component_of(&route))),
+            Content::Missing => EitherOf5::D(Missing),
             Content::NoIndex(reason) => {
-                EitherOf7::G(view! { <Failed reason try_again=move || catalog.fetch_index() /> })
+                EitherOf5::E(view! { <Failed reason try_again=move || catalog.fetch_index() /> })
             }
         }
     };
 
     view! {
         <div class="notes" hidden=move || router.route.get() == Route::Playground>
-            {piece(|| view! { <NotesNav /> }.into_any())}
+            <Piece><NotesNav /></Piece>
             <div class="note-scroll" id=TEXT tabindex="-1" node_ref=scroll.pane on:scroll=move |_| scroll.remember()>
                 {page}
             </div>
@@ -85,7 +82,7 @@ fn use_content(router: Router, catalog: Catalog) -> Memo<Content> {
             return previous.clone();
         }
         if router.is_foreign(&route) {
-            return Content::Foreign;
+            return Content::Component(route);
         }
 
         match catalog.look(|index| Some(Shown::at(&route, Some(index)))).unwrap_or_else(|| Shown::at(&route, None)) {
@@ -96,8 +93,7 @@ fn use_content(router: Router, catalog: Catalog) -> Memo<Content> {
                 Loaded::Failed(reason) => Content::NoIndex(reason),
                 _ => Content::Loading,
             },
-            Shown::Exam => Content::Exam,
-            Shown::Incidents => Content::Incidents,
+            Shown::Component => Content::Component(route),
             Shown::Missing => Content::Missing,
         }
     });
@@ -161,7 +157,9 @@ fn OpenedPage(html: String, scroll: Scroll) -> impl IntoView {
         world.highlighted.set(focus.iter().map(|id| named(id)).collect());
 
         // An embedded page may have been asked for a view, and a replay needs the diagram.
-        let is_asked = [inside::PARAMETER, "view=", REPLAY_PARAMETER].iter().any(|name| router.asked(name).is_some());
+        let is_asked = [Parameter::Inside, Parameter::View, Parameter::Replay]
+            .into_iter()
+            .any(|name| router.parameter(name).is_some());
         let may_choose = previous.is_none() && matches!(route, Route::Tour | Route::Note(_)) && !is_asked;
         if let Some(view) = ClusterView::named(&view).filter(|_| may_choose) {
             layout.view.set(view);

@@ -1,19 +1,19 @@
 //! Ctrl-K: searches the site's pages, notes, labs and terms.
 
 use crate::base::{
-    dialog::{SiteDialog, opened_dialog, use_dialogs},
+    dialog::{Dialog, SiteDialog, use_dialogs},
     dom, fetch,
     lazy::LazyView,
     router::Router,
 };
-use crate::link::catalog::Loaded;
 use crate::views::console::PROMPT;
-use leptos::prelude::*;
+use leptos::{either::Either, ev, html, prelude::*};
+use leptos_use::use_event_listener;
 use lesson::search::{Hit, Library};
 use std::sync::Arc;
 use wasm_bindgen::JsCast;
 use wasm_split_helpers::wasm_split;
-use web_sys::{Event, HtmlElement, KeyboardEvent};
+use web_sys::{Element, HtmlElement, KeyboardEvent};
 
 /// The most results.
 const LIMIT: usize = 12;
@@ -26,18 +26,17 @@ pub fn SearchButton() -> impl IntoView {
             dialogs.open(SiteDialog::Search);
         }
     };
-    if let Some(window) = dom::window() {
-        dom::listen(&window, "keydown", move |event: KeyboardEvent| {
-            // At the prompt, Ctrl-K belongs to the shell.
-            let at_prompt =
-                || dom::document().and_then(|page| page.active_element()).is_some_and(|at| at.id() == PROMPT);
-            let asks = event.meta_key() || event.ctrl_key() && !at_prompt();
-            if asks && event.key().eq_ignore_ascii_case("k") {
-                event.prevent_default();
-                open();
-            }
-        });
-    }
+
+    _ = use_event_listener(window(), ev::keydown, move |event| {
+        // At the prompt, Ctrl-K belongs to the shell.
+        let is_at_prompt = || document().active_element().is_some_and(|focused| focused.id() == PROMPT);
+        let has_modifier = event.meta_key() || event.ctrl_key() && !is_at_prompt();
+        if has_modifier && event.key().eq_ignore_ascii_case("k") {
+            event.prevent_default();
+            open();
+        }
+    });
+
     view! {
         <button type="button" class="header-button search-button" on:click=move |_| open()>
             <svg viewBox="0 0 20 20" width="16" height="16" aria-hidden="true">
@@ -51,83 +50,47 @@ pub fn SearchButton() -> impl IntoView {
 
 #[wasm_split(views, fallible)]
 pub fn lazy_search() -> LazyView {
-    Ok(ViewFn::from(Search))
+    Ok(ViewFn::from(SearchDialog))
 }
 
-/// The search dialog, which opens when it is created.
 #[component]
-fn Search() -> impl IntoView {
+fn SearchDialog() -> impl IntoView {
     let router: Router = expect_context();
     let dialogs = use_dialogs();
-    let dialog = opened_dialog();
     let query = RwSignal::new(String::new());
-    let library: RwSignal<Loaded<Arc<Library>>> = RwSignal::new(Loaded::Loading);
-    let address = router.asset("content/search.txt");
-    wasm_bindgen_futures::spawn_local(async move {
-        let found = fetch::text(&address).await;
-        library.set(found.map_or_else(Loaded::Failed, |text| Loaded::Here(Arc::new(Library::read(&text)))));
+    let library = LocalResource::new(move || read_library(router.asset("content/search.txt")));
+
+    let hits = Memo::new(move |_| match library.get() {
+        Some(Ok(library)) => library.find(&query.read(), LIMIT),
+        _ => Vec::new(),
     });
-    let close = move || {
-        if let Some(dialog) = dialog.get_untracked() {
-            dialog.close();
+    let excuse = Memo::new(move |_| match library.get() {
+        None => Some("Loading the text of all pages…".to_owned()),
+        Some(Err(reason)) => Some(format!("The text of the pages could not be loaded: {reason}.")),
+        Some(Ok(_)) if hits.read().is_empty() => {
+            Some("Nothing found. Try fewer or other words, such as quorum, pod or snapshot.".to_owned())
         }
-    };
-    let hits = Memo::new(move |_| {
-        let query = query.get();
-        library.with(|library| match library {
-            Loaded::Here(library) => library.find(&query, LIMIT),
-            _ => Vec::new(),
-        })
+        Some(Ok(_)) => None,
     });
-    // Enter opens the first page, and the arrow keys move between the field and the results.
-    let walk = move |event: KeyboardEvent| {
-        let step: isize = match &*event.key() {
-            "ArrowDown" => 1,
-            "ArrowUp" => -1,
-            "Enter" => 0,
+
+    let field = NodeRef::<html::Input>::new();
+    let results = NodeRef::<html::Ul>::new();
+    let handle_key = move |event: KeyboardEvent| {
+        if event.key() == "Escape" {
             // In a field with text, browsers clear the text by default.
-            "Escape" => {
-                event.prevent_default();
-                return close();
-            }
-            _ => return,
-        };
-        let Some(dialog) = dialog.get_untracked() else { return };
-        let stops = dom::all(&dialog, "input, li a");
-        let focused = dom::document().and_then(|page| page.active_element());
-        let at = stops.iter().position(|stop| Some(stop) == focused.as_ref()).unwrap_or(0);
-        if step == 0 {
-            // Links and buttons handle Enter themselves.
-            if focused.as_ref() == stops.first()
-                && let Some(first) = stops.get(1).and_then(|first| first.dyn_ref::<HtmlElement>())
-            {
-                event.prevent_default();
-                first.click();
-            }
-            return;
-        }
-        event.prevent_default();
-        if let Some(stop) = stops.get(at.saturating_add_signed(step)) {
-            dom::focus_element(stop);
+            event.prevent_default();
+            dialogs.close();
+        } else if let (Some(field), Some(results)) = (field.get_untracked(), results.get_untracked()) {
+            walk(&event, &field, &results);
         }
     };
-    let state = move || {
-        library.with(|library| match library {
-            Loaded::Loading => "Loading the text of all pages…".to_owned(),
-            Loaded::Failed(reason) => format!("The text of the pages could not be loaded: {reason}."),
-            Loaded::Here(_) if hits.with(Vec::is_empty) => {
-                "Nothing found. Try fewer or other words, such as quorum, pod or snapshot.".to_owned()
-            }
-            Loaded::Here(_) => String::new(),
-        })
-    };
+
     view! {
-        <dialog
+        <Dialog
             class="search"
-            aria-label="Search the site: search notes and labs"
-            node_ref=dialog
-            on:close=move |_: Event| dialogs.close()
-            on:keydown=walk
+            attr:aria-label="Search the site: search notes and labs"
+            on:keydown=handle_key
+            on_close=move || dialogs.close()
         >
             <div class="search-line">
                 <input
@@ -135,46 +98,77 @@ fn Search() -> impl IntoView {
                     aria-label="Search for"
                     placeholder="Search the site"
                     autofocus
-                    prop:value=move || query.get()
-                    on:input=move |event| query.set(event_target_value(&event))
+                    node_ref=field
+                    bind:value=query
                 />
-                <button type="button" class="button" on:click=move |_| close()>"Close"</button>
+                <button type="button" class="button" on:click=move |_| dialogs.close()>"Close"</button>
             </div>
-            <p class="visually-hidden" role="status">
-                {move || format!("{} pages found", hits.with(Vec::len))}
-            </p>
-            <p class="quiet nothing" hidden=move || state().is_empty()>{state}</p>
-            <ul>{move || hits.get().into_iter().map(|hit| found(router, hit, close)).collect_view()}</ul>
-        </dialog>
+            <p class="visually-hidden" role="status">{move || format!("{} pages found", hits.read().len())}</p>
+            <p class="quiet nothing" hidden=move || excuse.read().is_none()>{excuse}</p>
+            <ul node_ref=results>
+                {move || hits.get().into_iter().map(|hit| view! { <li><Found hit /></li> }).collect_view()}
+            </ul>
+        </Dialog>
+    }
+}
+
+async fn read_library(address: String) -> Result<Arc<Library>, String> {
+    Ok(Arc::new(Library::read(&fetch::text(&address).await?)))
+}
+
+/// Enter in the field opens the first page, and the arrow keys move between the field and the results.
+fn walk(event: &KeyboardEvent, field: &Element, results: &Element) {
+    let links = dom::all(results, "a");
+    let stops: Vec<&Element> = std::iter::once(field).chain(&links).collect();
+    let focused = document().active_element();
+    let place = stops.iter().position(|stop| Some(*stop) == focused.as_ref());
+
+    let next = match event.key().as_str() {
+        "ArrowDown" => place.unwrap_or(0) + 1,
+        "ArrowUp" => place.unwrap_or(0).saturating_sub(1),
+        "Enter" if place == Some(0) => {
+            if let Some(first) = links.first().and_then(Element::dyn_ref::<HtmlElement>) {
+                event.prevent_default();
+                first.click();
+            }
+            return;
+        }
+        _ => return,
+    };
+    event.prevent_default();
+    if let Some(stop) = stops.get(next) {
+        dom::focus_element(stop);
     }
 }
 
 /// A search result: a page with a link to the matching passage, or a term with its explanation.
-fn found(router: Router, hit: Hit, close: impl Fn() + Copy + 'static) -> impl IntoView {
+#[component]
+fn Found(hit: Hit) -> impl IntoView {
+    let router: Router = expect_context();
+    let dialogs = use_dialogs();
     let Hit { passage, sentence } = hit;
-    let page = passage.page.map(|page| {
-        let anchor = if passage.anchor.is_empty() { String::new() } else { format!("#{}", passage.anchor) };
-        let kind = match page.split_once('/') {
-            Some(("notes", _)) => None,
-            Some(("labs", _)) => Some("Lab"),
-            Some(("tracks", _)) => Some("Track"),
-            _ => Some("Page"),
-        };
-        (kind, router.asset(&page) + &anchor)
-    });
-    let kind = page.as_ref().map_or(Some("Term"), |(kind, _)| *kind);
-    let words = view! {
+
+    let kind = match passage.page.as_deref().map(|page| page.split_once('/')) {
+        None => Some("Term"),
+        Some(Some(("notes", _))) => None,
+        Some(Some(("labs", _))) => Some("Lab"),
+        Some(Some(("tracks", _))) => Some("Track"),
+        Some(_) => Some("Page"),
+    };
+    let anchor = if passage.anchor.is_empty() { String::new() } else { format!("#{}", passage.anchor) };
+    let highlight = |(words, is_match): (String, bool)| match is_match {
+        true => Either::Left(view! { <mark>{words}</mark> }),
+        false => Either::Right(words),
+    };
+    let summary = view! {
         <strong>{passage.title}</strong>
         {(!passage.heading.is_empty()).then(|| view! { <span class="heading">{passage.heading}</span> })}
         {kind.map(|kind| view! { <em class="kind">{kind}</em> })}
-        <span class="sentence">
-            {sentence.into_iter().map(|(part, is_found)| {
-                if is_found { view! { <mark>{part}</mark> }.into_any() } else { part.into_any() }
-            }).collect_view()}
-        </span>
+        <span class="sentence">{sentence.into_iter().map(highlight).collect_view()}</span>
     };
-    match page {
-        Some((_, address)) => view! { <li><a href=address on:click=move |_| close()>{words}</a></li> }.into_any(),
-        None => view! { <li><div class="term">{words}</div></li> }.into_any(),
+
+    match passage.page.map(|page| router.asset(&page) + &anchor) {
+        Some(address) => Either::Left(view! { <a href=address on:click=move |_| dialogs.close()>{summary}</a> }),
+        None => Either::Right(view! { <div class="term">{summary}</div> }),
     }
 }

@@ -1,105 +1,161 @@
 //! Notices about the cluster as a whole: that it died, or what happened to the stored session.
 
-use crate::base::lazy::ReloadButton;
-use crate::base::paint;
-use crate::link::world_link::{BannerFacet, Notice, Offer, Phase};
+use crate::base::{
+    dialog::{SiteDialog, use_dialogs},
+    lazy::ReloadButton,
+    paint,
+};
+use crate::link::{
+    store::Draft,
+    world_link::{BannerFacet, Notice, Offer, Phase},
+};
 use crate::pages::practice::ExamBar;
 use crate::views::{console::type_on, share::FILE};
-use leptos::prelude::*;
-use page::cluster::wording;
+use leptos::{either::Either, prelude::*};
+use page::cluster::{Stage, wording};
 
 #[component]
-pub fn Banner() -> impl IntoView {
+pub fn Banners() -> impl IntoView {
     let world = BannerFacet::from_context();
+    let failure = move || match world.phase.get() {
+        Phase::Failed { reason, during } => Some(view! { <Stopped reason during /> }),
+        _ => None,
+    };
+    // A cluster that has stopped gives the panic as its reason.
+    let survived_panic = Memo::new(move |_| {
+        world.last_panic.get().filter(|_| world.phase.with(|phase| !matches!(phase, Phase::Failed { .. })))
+    });
+
     view! {
         <ExamBar />
-        {move || match world.phase.get() {
-            Phase::Failed { reason, during } => {
-                let (title, promise) = wording::failure(during);
-                Some(
-                    view! {
-                        <section class="banner failed" role="alert" aria-label="The cluster stopped">
-                            <h2>{title}</h2>
-                            <p>{format!("The reason given: {reason}.")}</p>
-                            <p>{promise}</p>
-                            <div class="actions">
-                                <button type="button" class="button primary" on:click=move |_| world.load()>
-                                    "Start again"
-                                </button>
-                                <ReloadButton />
-                                <button type="button" class="button" on:click=move |_| world.start_fresh(world.setup())>
-                                    "Start fresh"
-                                </button>
-                            </div>
-                        </section>
-                    },
-                )
-            }
-            _ => None,
-        }}
-        {move || {
-            let take_over = move |_| {
-                world.take_over();
-                type_on();
-            };
-            world.is_elsewhere.get().then(|| view! {
-                <section class="banner" role="status" aria-label="Open in another tab">
-                    <p>"This cluster is open in another tab, so what you see here may be outdated. When you type a command, this tab catches up and takes over."</p>
-                    <div class="actions">
-                        <button type="button" class="button" on:click=take_over>"Take over"</button>
-                    </div>
-                </section>
-            })
-        }}
-        {move || {
-            let reason = world.unsaved.get()?;
-            let download = move |_| world.unwritten().iter().for_each(|draft| paint::download(FILE, &draft.to_text()));
-            Some(view! {
-                <section class="banner failed" role="alert" aria-label="Your work is not stored">
-                    <p>{format!("The browser cannot store this session: {reason}. You may lose it when you close this tab.")}</p>
-                    <div class="actions">
-                        <button type="button" class="button" on:click=download>"Download what is not stored"</button>
-                    </div>
-                </section>
-            })
-        }}
-        {move || {
-            world.notice
-                .get()
-                .map(|notice| {
-                    view! {
-                        <section class="banner" role="status" aria-label="About your session">
-                            <p>{notice.text}</p>
-                            <div class="actions">
-                                {notice.offer.map(|offer| offered(world, offer))}
-                                <button type="button" class="button" on:click=move |_| world.notify(None)>
-                                    "Dismiss"
-                                </button>
-                            </div>
-                        </section>
-                    }
-                })
-        }}
+        {failure}
+        {move || survived_panic.get().map(|panic| view! { <Panicked panic /> })}
+        <Show when=move || world.is_elsewhere.get()>
+            <OpenElsewhere />
+        </Show>
+        {move || world.unsaved.get().map(|reason| view! { <NotStored reason /> })}
+        {move || world.notice.get().map(|notice| view! { <SessionNotice notice /> })}
     }
 }
 
-/// The buttons for the session that a notice offers.
-fn offered(world: BannerFacet, offer: Offer) -> AnyView {
-    let download = |words: &'static str, text: Box<dyn Fn() -> String>| {
-        view! { <button type="button" class="button" on:click=move |_| paint::download(FILE, &text())>{words}</button> }
+#[component]
+fn Stopped(reason: String, during: Stage) -> impl IntoView {
+    let world = BannerFacet::from_context();
+    let (title, promise) = wording::failure(during);
+
+    view! {
+        <section class="banner failed" role="alert" aria-label="The cluster stopped">
+            <h2>{title}</h2>
+            <p>{format!("The reason given: {reason}.")}</p>
+            <p>{promise}</p>
+            <div class="actions">
+                <button type="button" class="button primary" on:click=move |_| world.load()>"Start again"</button>
+                <ReloadButton />
+                <button type="button" class="button" on:click=move |_| world.start_fresh(world.setup())>
+                    "Start fresh"
+                </button>
+                <Show when=move || world.last_panic.with(Option::is_some)>
+                    <ReportButton />
+                </Show>
+            </div>
+        </section>
+    }
+}
+
+/// A panic of the worker, from which the page has recovered or is recovering.
+#[component]
+fn Panicked(panic: String) -> impl IntoView {
+    let is_dismissed = RwSignal::new(false);
+
+    view! {
+        <section class="banner failed panic" role="alert" aria-label="The simulation failed" hidden=is_dismissed>
+            <p>"The simulation failed because of a mistake in Kubarium: "<code translate="no">{panic}</code></p>
+            <div class="actions">
+                <ReportButton />
+                <button type="button" class="button" on:click=move |_| is_dismissed.set(true)>"Dismiss"</button>
+            </div>
+        </section>
+    }
+}
+
+#[component]
+fn ReportButton() -> impl IntoView {
+    let dialogs = use_dialogs();
+    let open = move |_| dialogs.open(SiteDialog::Report { quote: None });
+    view! { <button type="button" class="button" on:click=open>"Report a mistake"</button> }
+}
+
+#[component]
+fn OpenElsewhere() -> impl IntoView {
+    let world = BannerFacet::from_context();
+    let take_over = move |_| {
+        world.take_over();
+        type_on();
     };
-    match (offer, world.aside()) {
-        (Offer::File(text), _) => download("Download it", Box::new(move || text.to_string())).into_any(),
-        (Offer::Aside, Some(aside)) => {
-            let old = aside.clone();
-            let file = download("Download the old session", Box::new(move || old.to_text()));
-            let bring_back = move |_| {
-                if let Err(reason) = world.open_stored(aside.clone()) {
-                    world.notify(Some(Notice::plain(format!("The old session was not opened: {reason}."))));
-                }
-            };
-            view! { {file}<button type="button" class="button" on:click=bring_back>"Bring it back"</button> }.into_any()
+
+    view! {
+        <section class="banner" role="status" aria-label="Open in another tab">
+            <p>
+                "This cluster is open in another tab, so what you see here may be outdated. When you type a command, \
+                this tab catches up and takes over."
+            </p>
+            <div class="actions">
+                <button type="button" class="button" on:click=take_over>"Take over"</button>
+            </div>
+        </section>
+    }
+}
+
+#[component]
+fn NotStored(reason: String) -> impl IntoView {
+    let world = BannerFacet::from_context();
+    let download = move |_| world.unwritten().iter().for_each(|draft| paint::download(FILE, &draft.to_text()));
+
+    view! {
+        <section class="banner failed" role="alert" aria-label="Your work is not stored">
+            <p>{format!("The browser cannot store this session: {reason}. You may lose it when you close this tab.")}</p>
+            <div class="actions">
+                <button type="button" class="button" on:click=download>"Download what is not stored"</button>
+            </div>
+        </section>
+    }
+}
+
+#[component]
+fn SessionNotice(notice: Notice) -> impl IntoView {
+    let world = BannerFacet::from_context();
+    let offer = notice.offer.map(|offer| match offer {
+        Offer::File(text) => Either::Left(view! {
+            <button type="button" class="button" on:click=move |_| paint::download(FILE, &text)>"Download it"</button>
+        }),
+        Offer::Aside => Either::Right(world.aside().map(|draft| view! { <OldSessionButtons draft /> })),
+    });
+
+    view! {
+        <section class="banner" role="status" aria-label="About your session">
+            <p>{notice.text}</p>
+            <div class="actions">
+                {offer}
+                <button type="button" class="button" on:click=move |_| world.notify(None)>"Dismiss"</button>
+            </div>
+        </section>
+    }
+}
+
+/// Offers the session that was put aside.
+#[component]
+fn OldSessionButtons(draft: Draft) -> impl IntoView {
+    let world = BannerFacet::from_context();
+    let draft = StoredValue::new_local(draft);
+    let download = move |_| paint::download(FILE, &draft.read_value().to_text());
+    let bring_back = move |_| {
+        if let Err(reason) = world.open_stored(draft.get_value()) {
+            world.notify(Some(Notice::plain(format!("The old session was not opened: {reason}."))));
         }
-        (Offer::Aside, None) => ().into_any(),
+    };
+
+    view! {
+        <button type="button" class="button" on:click=download>"Download the old session"</button>
+        <button type="button" class="button" on:click=bring_back>"Bring it back"</button>
     }
 }

@@ -9,10 +9,9 @@ use crate::base::{
 };
 use crate::link::world_link::{Phase, WorkbenchFacet};
 use crate::pages::notes::Body;
-use crate::views::{breakage::lazy_captions, diagram::preload_diagram, etcd_page::lazy_choices};
+use crate::views::{breakage::lazy_captions, diagram::preload_diagram, etcd_page::lazy_choices, hooks::closest};
 use leptos::prelude::*;
 use page::breakage::{EtcdStory, FRONT_STORIES};
-use wasm_bindgen::JsCast;
 use web_sys::{Element, MouseEvent};
 
 /// Where the cluster and the console go in the text.
@@ -37,37 +36,56 @@ fn breakage(element: &Element) -> Option<Breakage> {
     })
 }
 
-/// What comes before the cluster and the console, and what comes after them.
-pub fn views(layout: Layout) -> (AnyView, AnyView) {
-    let is_front = Memo::new(move |_| layout.is_front());
+/// The HTML of the page that is open, if it is one of the two.
+pub fn use_front_text() -> Signal<Option<String>> {
+    let layout: Layout = expect_context();
     let is_etcd = Memo::new(move |_| layout.is_etcd());
     let is_kubernetes = Memo::new(move |_| layout.is_front() && !layout.is_etcd());
     let kubernetes_html = text("front", is_kubernetes);
     let etcd_html = text("lists/etcd", is_etcd);
     follow_presses(layout, is_kubernetes, is_etcd);
     WorkbenchFacet::from_context().welcome_visitors(is_kubernetes);
-    let part = move |at: usize| {
-        move || {
-            let html = if is_etcd.get() { etcd_html } else { kubernetes_html };
-            let html = html.get().filter(|_| is_front.get())?.split(CONTROLS).nth(at)?.to_owned();
-            Some(view! { <Body html class="front-part" /> })
-        }
-    };
+
+    Signal::derive(move || match (is_kubernetes.get(), is_etcd.get()) {
+        (true, _) => kubernetes_html.get(),
+        (_, true) => etcd_html.get(),
+        _ => None,
+    })
+}
+
+/// What comes before the cluster and the console.
+#[component]
+pub fn FrontHead(text: Signal<Option<String>>) -> impl IntoView {
+    let layout: Layout = expect_context();
+    let is_telling = move || layout.pressed.with(Option::is_some) && untrack(|| layout.is_front());
     let press = move |event: MouseEvent| {
-        let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
-        if let Some(pressed) = target.and_then(|target| breakage(&target.closest(BUTTONS).ok()??)) {
+        if let Some(pressed) = closest(&event, BUTTONS).as_ref().and_then(breakage) {
             layout.pressed.set(Some(pressed));
         }
     };
-    let is_telling = Memo::new(move |_| layout.pressed.with(Option::is_some) && is_front.get_untracked());
-    let above = view! {
-        <div class="front-part" class:telling=move || is_telling.get() on:click=press>
-            {part(0)}
-            {move || is_etcd.get().then(|| view! { <Lazy view=lazy_choices fallback=|| () /> })}
-            {move || is_telling.get().then(|| view! { <div class="front-story"><Lazy view=lazy_captions /></div> })}
+
+    view! {
+        <div class="front-part" class:telling=is_telling on:click=press>
+            {move || part(text, 0)}
+            <Show when=move || layout.is_etcd()>
+                <Lazy view=lazy_choices fallback=|| () />
+            </Show>
+            <Show when=is_telling>
+                <div class="front-story"><Lazy view=lazy_captions /></div>
+            </Show>
         </div>
-    };
-    (above.into_any(), part(1).into_any())
+    }
+}
+
+/// What comes after them.
+#[component]
+pub fn FrontTail(text: Signal<Option<String>>) -> impl IntoView {
+    move || part(text, 1)
+}
+
+fn part(text: Signal<Option<String>>, place: usize) -> Option<impl IntoView> {
+    let html = text.get()?.split(CONTROLS).nth(place)?.to_owned();
+    Some(view! { <Body html class="front-part" /> })
 }
 
 /// The page's HTML, which is fetched unless the visit has begun here.
@@ -94,7 +112,7 @@ fn text(name: &'static str, is_shown: Memo<bool>) -> RwSignal<Option<String>> {
 /// Takes up an early press, marks the pressed button, and ends its story when the visitor leaves.
 fn follow_presses(layout: Layout, is_kubernetes: Memo<bool>, is_etcd: Memo<bool>) {
     let stage: Stage = expect_context();
-    let root = || dom::document().and_then(|page| page.document_element());
+    let root = || document().document_element();
     Effect::new(move |_| {
         let Some(root) = root().filter(|_| stage.is_built()) else { return };
         let early = breakage(&root);
@@ -110,7 +128,8 @@ fn follow_presses(layout: Layout, is_kubernetes: Memo<bool>, is_etcd: Memo<bool>
 }
 
 /// The picture of the first paint, until the live diagram replaces it.
-pub fn poster() -> AnyView {
+#[component]
+pub fn Poster() -> impl IntoView {
     let world = WorkbenchFacet::from_context();
     let layout: Layout = expect_context();
     let is_ready = Memo::new(move |_| world.phase.get() == Phase::Ready);
@@ -123,7 +142,7 @@ pub fn poster() -> AnyView {
             is_ready
         }
     });
-    let poster = dom::document().and_then(|page| page.query_selector("#shell .poster").ok()?);
+    let poster = document().query_selector("#shell .poster").ok().flatten();
     // It shows the cluster of a first visit.
     let html =
         RwSignal::new(poster.filter(|_| world.setup() == crate::link::session::TOUR).map(|poster| poster.inner_html()));
@@ -135,8 +154,8 @@ pub fn poster() -> AnyView {
         };
         if html.with_untracked(Option::is_some) && !(layout.is_front() && !layout.is_etcd() && is_starting()) {
             // The diagram is measured in one frame, and drawn in the next.
-            dom::on_next_frame(move |_| dom::on_next_frame(move |_| html.set(None)));
+            request_animation_frame(move || request_animation_frame(move || html.set(None)));
         }
     });
-    (move || html.get().map(|html| view! { <div class="poster" inner_html=html></div> })).into_any()
+    move || html.get().map(|html| view! { <div class="poster" inner_html=html></div> })
 }

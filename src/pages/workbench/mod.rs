@@ -7,71 +7,49 @@ mod front;
 mod inside;
 mod room;
 mod separator;
+mod status;
 
 use crate::base::{
     dom,
-    layout::{Layout, Pane, Purpose, Stage, Tabs, piece},
+    layout::{Invitation, Layout, Pane, PaneTabs, Piece, Purpose, Stage},
     lazy::InBackground,
-    router::Router,
+    router::{MAIN, Router},
 };
 use crate::link::world_link::WorkbenchFacet;
-use crate::pages::notes::NotesPane;
+use crate::pages::{notes::NotesPane, routes::component_of};
 use crate::views::{
     console::{Console, PROMPT},
+    diagram::Surface,
     files::lazy_transfers,
+    hooks::in_next_frame,
     panel::Panel,
+    timeline::Timeline,
 };
-use banner::Banner;
+use banner::Banners;
 use cluster::ClusterPane;
+use editor::Editor;
+use front::{FrontHead, FrontTail};
 use leptos::prelude::*;
 use separator::{Axis, Separator};
 
 #[component]
 pub fn Workbench() -> impl IntoView {
-    let router: Router = expect_context();
     let layout: Layout = expect_context();
-    crate::views::diagram::Surface::provide();
-    // The link that skips to the console works in any pane.
-    let stage: Stage = expect_context();
-    Effect::new(move |_| {
-        if stage.is_built() && router.fragment.get() == PROMPT {
-            layout.reveal(Pane::Console);
-            dom::on_next_frame(|_| dom::focus(PROMPT));
-        }
-    });
-    // The panel belongs to the page on which it was opened.
     let world = WorkbenchFacet::from_context();
-    let mut page = router.route.get_untracked();
-    Effect::new(move |_| {
-        if std::mem::replace(&mut page, router.route.get()) != page {
-            world.selected.set(None);
-        }
-    });
-    piece(move || panes(layout))
-}
-
-fn panes(layout: Layout) -> AnyView {
-    let world = WorkbenchFacet::from_context();
+    Surface::provide();
+    let front_text = front::use_front_text();
+    follow_address();
     room::follow(layout);
-    let is_practice = Memo::new(move |_| layout.is_practice());
-    let hidden = move |pane: Pane| move || !layout.shows(pane);
-    let role = move || layout.has_tabs().then_some("tabpanel");
-    let labelled = move |pane: Pane| move || layout.has_tabs().then(|| format!("tab-{}", pane.id()));
+
     let teaches = move || layout.is_for(Purpose::Teach);
-    let split = move || !layout.narrow.get() && layout.has_panes() && layout.filled().is_none() && !teaches();
-    // Without the notes, there is no heading above those of the panes.
-    let alone = move || {
-        (!layout.shows(Pane::Notes) && !layout.is_front())
-            .then(|| if layout.shows(Pane::Cluster) { Pane::Cluster } else { Pane::Console })
-    };
-    let both = move || layout.shows(Pane::Cluster) && layout.shows(Pane::Console);
+    let is_split = move || !layout.narrow.get() && layout.has_panes() && layout.filled().is_none() && !teaches();
     // The panes stay in place while a note is loading.
     let is_about_another_cluster = move || world.is_decided.get() && !world.has_prompt.get();
-    let (above, below) = front::views(layout);
+
     view! {
-        {piece(|| view! { <Banner /> }.into_any())}
+        <Piece><Banners /></Piece>
         <main
-            id="main"
+            id=MAIN
             class="workbench"
             tabindex="-1"
             class:front=move || layout.is_front()
@@ -80,7 +58,7 @@ fn panes(layout: Layout) -> AnyView {
             class:playground=move || layout.is_playground()
             class:without-cluster=move || is_about_another_cluster() || layout.invitation().is_some()
             class:inspects=move || world.selected.with(Option::is_some)
-            class:split=split
+            class:split=is_split
             class:teach=teaches
             class:practice=move || layout.is_for(Purpose::Practice)
             class:essay=move || layout.is_essay()
@@ -91,48 +69,111 @@ fn panes(layout: Layout) -> AnyView {
             style:--across=move || format!("{}%", Axis::Across.share(layout))
             style:--down=move || format!("{}%", Axis::Down.share(layout))
         >
-            {piece(move || view! { <Tabs layout=layout /> }.into_any())}
-            {move || alone().map(|pane| view! { <h1 class="visually-hidden">{pane.label()}</h1> })}
-            {above}
+            <Piece><PaneTabs /></Piece>
+            <Show when=move || !layout.shows(Pane::Notes) && !layout.is_front()>
+                // Without the notes, there is no heading above those of the panes.
+                <h1 class="visually-hidden">
+                    {move || if layout.shows(Pane::Cluster) { Pane::Cluster } else { Pane::Console }.label()}
+                </h1>
+            </Show>
+            <FrontHead text=front_text />
             <Panel />
-            <div class="pane pane-notes" id=Pane::Notes.id() role=role aria-labelledby=labelled(Pane::Notes) hidden=hidden(Pane::Notes)>
-                {piece(|| view! { <NotesPane /> }.into_any())}
-                {piece(move || editor::view(layout))}
+            <PaneFrame pane=Pane::Notes>
+                <Piece><NotesPane component_of /></Piece>
+                <Piece><Editor /></Piece>
                 <Panel beside=Pane::Notes />
+            </PaneFrame>
+            <div class="separator-slot" hidden=move || !is_split()>
+                <Separator axis=Axis::Across label="Width of the notes" controls=Pane::Notes />
             </div>
-            <div class="separator-slot" hidden=move || !split()>
-                {piece(move || view! { <Separator axis=Axis::Across label="Width of the notes" controls=Pane::Notes.id() /> }.into_any())}
-            </div>
-            <div class="column" hidden=move || !layout.shows(Pane::Cluster) && !layout.shows(Pane::Console)>
-                {move || layout.has_more_below().then(|| {
-                    view! {
-                        <button type="button" class="icon-button close-below" aria-label="Close cluster and console" on:click=move |_| layout.below.set(false)>
-                            "✕"
-                        </button>
-                    }
-                })}
-                {move || layout.invitation().map(|invitation| {
-                    view! {
-                        <section class="invitation" aria-label="This page has its own cluster">
-                            <p>{invitation.text}</p>
-                            <button type="button" class="button primary" on:click=move |_| (invitation.accept)()>"Start it"</button>
-                        </section>
-                    }
-                })}
-                <div class="pane pane-cluster" class:replaying=move || world.playback.story.with(Option::is_some) || layout.pressed.with(Option::is_some) class:alone=move || !both() id=Pane::Cluster.id() role=role aria-labelledby=labelled(Pane::Cluster) hidden=hidden(Pane::Cluster)>
-                    {piece(|| view! { <ClusterPane /> }.into_any())}
-                </div>
-                <div class="separator-slot" hidden=move || !both() || teaches()>
-                    {piece(move || view! { <Separator axis=Axis::Down label="Height of the diagram" controls=Pane::Cluster.id() /> }.into_any())}
-                </div>
-                <div class="pane pane-console" id=Pane::Console.id() role=role aria-labelledby=labelled(Pane::Console) hidden=hidden(Pane::Console)>
-                    {piece(|| view! { <Console><InBackground view=lazy_transfers /></Console> }.into_any())}
-                    <Panel beside=Pane::Console />
-                    {move || is_practice.get().then(|| view! { <crate::views::timeline::Timeline /> })}
-                </div>
-            </div>
-            {below}
+            <Piece><Column /></Piece>
+            <FrontTail text=front_text />
         </main>
     }
-    .into_any()
+}
+
+fn follow_address() {
+    let router: Router = expect_context();
+    let layout: Layout = expect_context();
+    let stage: Stage = expect_context();
+    let world = WorkbenchFacet::from_context();
+
+    // The link that skips to the console works in any pane.
+    Effect::new(move || {
+        if stage.is_built() && router.fragment.get() == PROMPT {
+            layout.reveal(Pane::Console);
+            in_next_frame(|| dom::focus(PROMPT));
+        }
+    });
+
+    // The panel belongs to the page on which it was opened.
+    Effect::watch(move || router.route.track(), move |_, _, _| world.selected.set(None), false);
+}
+
+/// The cluster above the console.
+#[component]
+fn Column() -> impl IntoView {
+    let layout: Layout = expect_context();
+    let world = WorkbenchFacet::from_context();
+    let shows_both = move || layout.shows(Pane::Cluster) && layout.shows(Pane::Console);
+    let is_replaying = move || world.playback.story.with(Option::is_some) || layout.pressed.with(Option::is_some);
+
+    view! {
+        <div class="column" hidden=move || !layout.shows(Pane::Cluster) && !layout.shows(Pane::Console)>
+            <Show when=move || layout.has_more_below()>
+                <button
+                    type="button"
+                    class="icon-button close-below"
+                    aria-label="Close cluster and console"
+                    on:click=move |_| layout.below.set(false)
+                >
+                    "✕"
+                </button>
+            </Show>
+            {move || layout.invitation().map(|invitation| view! { <InvitationCard invitation /> })}
+            <PaneFrame pane=Pane::Cluster class:replaying=is_replaying class:alone=move || !shows_both()>
+                <Piece><ClusterPane /></Piece>
+            </PaneFrame>
+            <div class="separator-slot" hidden=move || !shows_both() || layout.is_for(Purpose::Teach)>
+                <Separator axis=Axis::Down label="Height of the diagram" controls=Pane::Cluster />
+            </div>
+            <PaneFrame pane=Pane::Console>
+                <Piece>
+                    <Console><InBackground view=lazy_transfers /></Console>
+                </Piece>
+                <Panel beside=Pane::Console />
+                <Show when=move || layout.is_practice()>
+                    <Timeline />
+                </Show>
+            </PaneFrame>
+        </div>
+    }
+}
+
+/// The element of a pane, which is the panel of a tab on a narrow screen.
+#[component]
+fn PaneFrame(pane: Pane, children: Children) -> impl IntoView {
+    let layout: Layout = expect_context();
+
+    view! {
+        <div
+            class=format!("pane {}", pane.id())
+            id=pane.id()
+            role=move || layout.has_tabs().then_some("tabpanel")
+            aria-labelledby=move || layout.has_tabs().then(|| format!("tab-{}", pane.id()))
+            hidden=move || !layout.shows(pane)
+        >
+            {children()}
+        </div>
+    }
+}
+
+#[component]
+fn InvitationCard(invitation: Invitation) -> impl IntoView {
+    view! {
+        <section class="invitation" aria-label="This page has its own cluster">
+            <p>{invitation.text}</p>
+            <button type="button" class="button primary" on:click=move |_| (invitation.accept)()>"Start it"</button>
+        </section>
+    }
 }

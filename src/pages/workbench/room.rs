@@ -1,14 +1,14 @@
-//! Tells `page::room` where you point and what you use, and stores the sizes that you choose.
+//! Tells `page::room` where you point and what you use.
 
-use crate::base::{dom, layout::Layout, router::Router};
+use crate::base::{layout::Layout, router::Router};
 use crate::link::{
-    store::{self, Kind},
+    store::{Kind, use_setting},
     world_link::WorkbenchFacet,
 };
-use leptos::prelude::*;
+use crate::views::hooks::closest;
+use leptos::{ev, prelude::*};
+use leptos_use::use_event_listener;
 use page::room::{Emphasis, Event, Pointer, Sizes};
-use wasm_bindgen::JsCast;
-use web_sys::{Element, KeyboardEvent, PointerEvent};
 
 /// The parts of the cluster's pane that are laid out from its top, and so stay in place when it grows.
 const ANCHORED: &str = ".cluster > .pane-bar, .object-pane, .stage > .inside";
@@ -25,15 +25,12 @@ pub fn name(emphasis: Emphasis) -> &'static str {
     }
 }
 
-pub fn store_sizes(layout: Layout) {
-    // Without storage, they last until the page is closed.
-    store::change(Kind::Panes, |_| untrack(|| layout.room().sizes().to_text()));
-}
-
 pub fn follow(layout: Layout) {
     let router: Router = expect_context();
     let world = WorkbenchFacet::from_context();
-    layout.report(Event::Resized(Sizes::parse(&store::read(Kind::Panes))));
+    // The panes do not move when another tab stores its sizes.
+    let (stored_sizes, _) = use_setting(Kind::Panes, Sizes::default());
+    layout.report(Event::Resized(stored_sizes.get_untracked()));
 
     let mut had_sidebar = false;
     Effect::new(move |_| {
@@ -59,9 +56,9 @@ pub fn follow(layout: Layout) {
 }
 
 fn listen(layout: Layout) {
-    let Some(document) = dom::document() else { return };
+    let is_in = |event: &web_sys::Event, selector: &str| closest(event, selector).is_some();
 
-    dom::listen(&document, "pointerover", move |event: PointerEvent| {
+    _ = use_event_listener(document(), ev::pointerover, move |event| {
         let pointer = if is_in(&event, ".pane-notes") {
             Pointer::Notes
         } else if is_in(&event, ".column") && !is_in(&event, ANCHORED) {
@@ -72,21 +69,17 @@ fn listen(layout: Layout) {
         layout.report(Event::PointerMoved(pointer));
     });
 
-    dom::listen(&document, "pointerup", move |event: PointerEvent| {
+    _ = use_event_listener(document(), ev::pointerup, move |event| {
         if is_in(&event, CLUSTER_VIEWS) {
             layout.report(Event::ClusterUsed);
         }
     });
 
-    dom::listen(&document, "keydown", move |event: KeyboardEvent| {
+    _ = use_event_listener(document(), ev::keydown, move |event| {
         // Tab only passes through. With any other key, the mouse is not in use.
         if is_in(&event, CLUSTER_VIEWS) && !matches!(event.key().as_str(), "Tab" | "Shift") {
             layout.report(Event::PointerMoved(Pointer::Elsewhere));
             layout.report(Event::ClusterUsed);
         }
     });
-}
-
-fn is_in(event: &web_sys::Event, selector: &str) -> bool {
-    event.target().and_then(|target| target.dyn_into::<Element>().ok()?.closest(selector).ok()?).is_some()
 }

@@ -2,10 +2,11 @@
 
 use crate::base::{
     dom,
-    layout::{HIGH, Layout},
+    layout::{HIGH, Layout, Pane},
 };
+use crate::link::store::{Kind, use_setting};
 use leptos::prelude::*;
-use page::room::{Event, SHARES};
+use page::room::{Event, SHARES, Sizes};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, KeyboardEvent, PointerEvent};
 
@@ -76,11 +77,14 @@ fn moved(axis: Axis, key: &str, now: i32) -> Option<i32> {
 }
 
 #[component]
-pub fn Separator(axis: Axis, label: &'static str, controls: &'static str) -> impl IntoView {
+pub fn Separator(axis: Axis, label: &'static str, controls: Pane) -> impl IntoView {
     let layout: Layout = expect_context();
+    let (_, set_stored_sizes) = use_setting(Kind::Panes, Sizes::default());
+    let store_sizes = move || set_stored_sizes.set(untrack(|| layout.room().sizes()));
+
     let choose = move |share| {
         axis.choose(layout, share);
-        super::room::store_sizes(layout);
+        store_sizes();
     };
     let key = move |event: KeyboardEvent| {
         let next = axis.measure(&event, None).and_then(|share| moved(axis, &event.key(), share));
@@ -105,7 +109,7 @@ pub fn Separator(axis: Axis, label: &'static str, controls: &'static str) -> imp
     };
     let up = move |_: PointerEvent| {
         dragging.set(false);
-        super::room::store_sizes(layout);
+        store_sizes();
     };
     // A separator between panes side by side is vertical.
     let orientation = if axis == Axis::Across { "vertical" } else { "horizontal" };
@@ -117,7 +121,7 @@ pub fn Separator(axis: Axis, label: &'static str, controls: &'static str) -> imp
             class:dragging=move || dragging.get()
             aria-label=label
             aria-orientation=orientation
-            aria-controls=controls
+            aria-controls=controls.id()
             aria-valuemin=LEAST.to_string()
             aria-valuemax=MOST.to_string()
             aria-valuenow=move || axis.share(layout).to_string()

@@ -1,6 +1,6 @@
 //! The HTML that puts a session or a lab into another page.
 
-use crate::base::{dom, route::FOREIGN, router::Router};
+use crate::base::{route::FOREIGN, router::Router};
 use crate::link::world_link::ShareFacet;
 use crate::views::share::CopyField;
 use leptos::prelude::*;
@@ -8,7 +8,7 @@ use lesson::html::escape;
 
 /// The full address of a file of the site.
 pub fn address(router: Router, file: &str) -> String {
-    dom::window().and_then(|window| window.location().origin().ok()).unwrap_or_default() + &router.asset(file)
+    location().origin().unwrap_or_default() + &router.asset(file)
 }
 
 /// The script of the elements, and one of them with its attributes. An empty value stands for an attribute without one.
@@ -38,7 +38,9 @@ pub fn SessionSnippet(link: String, said: RwSignal<String>) -> impl IntoView {
     view! {
         <details class="embed-snippet">
             <summary>"Embed it in your page"</summary>
-            <p class="quiet">"Paste this HTML into a page. Its readers continue from where you are now, each in their own copy."</p>
+            <p class="quiet">
+                "Paste this HTML into a page. Its readers continue from where you are now, each in their own copy."
+            </p>
             <CopyField text what="snippet" label="HTML for your page" said />
         </details>
     }

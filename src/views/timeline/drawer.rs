@@ -17,7 +17,10 @@ use protocol::{ClockControl, Part, WireFate, WireMessage};
 use wasm_split_helpers::wasm_split;
 use web_sys::Event;
 
-static LISTS: [Tab; 2] = [("timeline-events", "Events"), ("timeline-messages", "Messages")];
+const LISTS: [Tab<usize>; 2] = [
+    Tab { value: 0, panel: "timeline-events", label: "Events" },
+    Tab { value: 1, panel: "timeline-messages", label: "Messages" },
+];
 
 #[wasm_split(views, fallible)]
 pub fn lazy_drawer(is_open: RwSignal<bool>) -> LazyView {
@@ -36,15 +39,15 @@ fn Drawer(is_open: RwSignal<bool>) -> impl IntoView {
 
     view! {
         <div class="drawer-head">
-            <TabList label="The past" tabs=&LISTS chosen=chosen.into() choose=Callback::new(move |at| chosen.set(at)) />
+            <TabList label="The past" tabs=LISTS.to_vec() chosen on_choose=Callback::new(move |at| chosen.set(at)) />
             <Speed />
         </div>
         <div
             class="drawer-list"
             role="tabpanel"
             tabindex="0"
-            id=move || LISTS[chosen.get()].0
-            aria-label=move || LISTS[chosen.get()].1
+            id=move || LISTS[chosen.get()].panel
+            aria-label=move || LISTS[chosen.get()].label
         >
             <Show when=move || chosen.get() == 0 fallback=Messages>
                 <Events on_choice=leave />

@@ -8,17 +8,15 @@ use anyhow::Result;
 type Floors = [(&'static str, &'static str)];
 
 const SITE: &Floors = &[
-    (
-        "base",
-        "dom clipboard flow inbox paint fetch route router component inside island layout screen_output lazy dialog",
-    ),
+    ("base", "dom panic clipboard flow inbox paint fetch route router component inside island layout screen_output"),
+    ("base", "lazy dialog"),
     ("link", "session store theme progress note catalog world_link opening embed"),
     (
         "views",
         "hooks rows help console diagram objects etcd_page etcd_view files story panel timeline insides breakage",
     ),
     ("views", "new_cluster share report"),
-    ("pages", "learning drills experiments notes header practice shelf author workbench dialogs app"),
+    ("pages", "learning drills experiments notes header practice shelf author routes workbench dialogs startup app"),
 ];
 
 const API_SERVER: &Floors = &[

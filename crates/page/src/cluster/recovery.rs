@@ -17,10 +17,13 @@ const AHEAD: u64 = 2 * REPLAY_REPORT_INTERVAL;
 /// How far the world must get past the moment of a failure before the omitted input is named, in microseconds.
 const PROOF: u64 = 2 * SECOND;
 
+/// How the worker begins the message of a panic. Browsers put words of their own before it.
+const PANIC: &str = "panicked at ";
+
 /// Whether the simulation itself stopped, because of a panic or a lack of memory. Code that did not load causes other
 /// errors.
 fn is_panic(reason: &str) -> bool {
-    ["RuntimeError", "RangeError", "InternalError"].iter().any(|name| reason.contains(name))
+    [PANIC, "RuntimeError", "RangeError", "InternalError"].iter().any(|name| reason.contains(name))
 }
 
 /// The state of the worker when the wait for its answer to Ctrl-C began.
@@ -151,6 +154,10 @@ fn is_under_way(session: &Session, place: usize) -> bool {
 impl<B: Browser> Cluster<'_, B> {
     /// The worker has ended with an error, or did not load.
     pub fn worker_died(&mut self, reason: &str) {
+        if let Some(start) = reason.find(PANIC) {
+            self.state.last_panic = Some(reason[start..].to_owned());
+        }
+
         let is_recovering = is_panic(reason) && (self.tell_disks(Event::Failed) || self.recover(Failure::of(reason)));
         if !is_recovering {
             self.fail(reason);

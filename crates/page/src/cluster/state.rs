@@ -10,6 +10,8 @@ pub struct State {
     pub notice: Option<Notice>,
     /// Why the last write to the store failed, as the end of a sentence.
     pub unsaved: Option<String>,
+    /// The latest panic of a worker, as `panicked at FILE:LINE:COLUMN: MESSAGE`. It outlasts the recovery, for reports.
+    pub last_panic: Option<String>,
     /// Whether another tab writes the session.
     pub is_elsewhere: bool,
     /// Incremented when a session has been read from the store.

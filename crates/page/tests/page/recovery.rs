@@ -72,6 +72,17 @@ fn if_no_trial_opens_all_inputs_are_kept() {
 }
 
 #[test]
+fn the_message_of_a_panic_outlasts_the_recovery() {
+    let tab = Browser::start().ready_tab();
+    tab.enter("echo cause");
+    tab.idle();
+
+    tab.act(|core| core.worker_died("Uncaught Error: panicked at lib/a.rs:1:2: planned"));
+    wait_for_finding(&tab);
+    assert_eq!(tab.core().state().last_panic.as_deref(), Some("panicked at lib/a.rs:1:2: planned"));
+}
+
+#[test]
 fn any_other_failure_waits_for_the_learner() {
     let tab = Browser::start().ready_tab();
     tab.enter("echo a");

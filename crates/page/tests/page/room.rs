@@ -46,7 +46,7 @@ fn a_change_waits_until_the_pointer_has_left() {
 #[test]
 fn only_an_editor_overrides_a_chosen_size_and_it_gives_it_back() {
     check(&[
-        (Resized(Sizes::parse(",50")), Emphasis::Neither),
+        (Resized(",50".parse::<Sizes>().unwrap()), Emphasis::Neither),
         (Typed, Emphasis::Neither),
         (ClusterUsed, Emphasis::Neither),
         (Document(true), Emphasis::Document),
@@ -56,7 +56,7 @@ fn only_an_editor_overrides_a_chosen_size_and_it_gives_it_back() {
         (Navigated { keeps_sidebar: false }, Emphasis::Neither),
         (Typed, Emphasis::Document),
         (Document(false), Emphasis::Neither),
-        (Resized(Sizes::parse("50,")), Emphasis::Console),
+        (Resized("50,".parse::<Sizes>().unwrap()), Emphasis::Console),
     ]);
 }
 
@@ -73,6 +73,6 @@ fn the_sidebar_folds_while_you_type_unless_you_want_it() {
 #[test]
 fn stored_sizes_return_unless_they_are_invalid() {
     for (stored, kept) in [("15,85", "15,85"), (",40", ",40"), ("14,86", ","), ("", ","), ("x,50,9", ",50")] {
-        assert_eq!(Room::default().after(Resized(Sizes::parse(stored))).sizes().to_text(), kept);
+        assert_eq!(Room::default().after(Resized(stored.parse::<Sizes>().unwrap())).sizes().to_string(), kept);
     }
 }

@@ -8,6 +8,7 @@ use crate::pages::learning::count;
 use leptos::{html::H1, prelude::*};
 use lesson::incident::{AREAS, Stock, Ticket};
 use page::incident::Record;
+use page::query::Parameter;
 use std::sync::Arc;
 
 #[component]
@@ -23,7 +24,7 @@ pub fn Offer(
 
     let asked_area = move || {
         router.visits.track();
-        AREAS.into_iter().find(|area| router.asked("area=").as_deref() == Some(area))
+        AREAS.into_iter().find(|area| router.parameter(Parameter::Area).as_deref() == Some(area))
     };
     let area = RwSignal::new(asked_area());
     Effect::new(move || area.set(asked_area()));

@@ -16,6 +16,7 @@ use page::exam::of_labs::{self, Sitting};
 use page::exercise::Ladder;
 use page::kept::lab::{Version, new_world};
 use page::lab::{self, Event, Lab};
+use page::query::Parameter;
 use protocol::{Debrief, ToWorld};
 use std::time::Duration;
 
@@ -93,7 +94,9 @@ impl LabLink {
     /// Whether a start draws new values. The page around one of our labs may quote the first ones.
     pub fn draws_values(self) -> bool {
         let router = self.router;
-        !router.embedded || router.is_foreign(&router.route.get_untracked()) || router.asks_for("values=drawn")
+        !router.embedded
+            || router.is_foreign(&router.route.get_untracked())
+            || router.parameter(Parameter::Values).as_deref() == Some("drawn")
     }
 
     pub fn debrief(self) -> Memo<Option<Debrief>> {

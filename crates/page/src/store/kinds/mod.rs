@@ -1,5 +1,5 @@
-//! The kinds of small records, with their formats. To add one, give it a line in the table and a rule in [`Kind::merge`].
-//! Export and import then include it.
+//! The kinds of small records, with their formats. To add a setting, give it a line in the table. Any other record also
+//! needs a rule in [`Kind::merge`]. Export and import then include it.
 
 pub mod drills;
 pub mod edits;
@@ -11,20 +11,30 @@ pub mod learning;
 pub mod texts;
 
 macro_rules! kinds {
-    ($($(#[$doc:meta])* $name:ident: $key:literal, $noun:literal;)*) => {
+    (
+        work { $($(#[$doc:meta])* $name:ident: $key:literal, $noun:literal;)* }
+        settings { $($(#[$setting_doc:meta])* $setting:ident: $setting_key:literal;)* }
+    ) => {
+        /// A pattern that matches all settings.
+        macro_rules! any_setting {
+            () => { $(Kind::$setting)|* };
+        }
+
         /// A kind of small record. The store has one text of each.
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
         pub enum Kind {
             $($(#[$doc])* $name,)*
+            $($(#[$setting_doc])* $setting,)*
         }
 
         impl Kind {
-            pub(super) const ALL: &[Self] = &[$(Self::$name),*];
+            pub(super) const ALL: &[Self] = &[$(Self::$name,)* $(Self::$setting,)*];
 
             /// Its name in `localStorage` and in backups, which never changes.
             pub(super) fn key(self) -> &'static str {
                 match self {
                     $(Self::$name => $key,)*
+                    $(Self::$setting => $setting_key,)*
                 }
             }
 
@@ -32,6 +42,7 @@ macro_rules! kinds {
             pub(super) fn noun(self) -> &'static str {
                 match self {
                     $(Self::$name => $noun,)*
+                    any_setting!() => "settings",
                 }
             }
         }
@@ -39,34 +50,38 @@ macro_rules! kinds {
 }
 
 kinds! {
-    /// See [`labs`].
-    Labs: "kubarium.progress", "progress in labs";
-    /// See [`learning`].
-    Learning: "kubarium.learning", "progress in tracks";
-    /// See [`drills`].
-    Drills: "kubarium.drills", "progress in drills";
-    /// The tickets of the resolved incidents, one on each line. Those of the days make the streak.
-    Incidents: "kubarium.incidents", "resolved incidents";
-    /// See [`incidents`].
-    IncidentResults: "kubarium.incident-results", "results of incidents";
-    /// See [`exams`].
-    Exams: "kubarium.exams", "exams";
-    /// See [`crate::kept::exam`].
-    ExamTasks: "kubarium.exam-tasks", "exams";
-    /// [`texts`] in the format of [`lab_exam`].
-    LabExam: "kubarium.exam", "exams";
-    /// The [`texts`] of `/write`.
-    LabDrafts: "kubarium.draft", "drafts of labs";
-    /// See [`edits`].
-    Edits: "kubarium.edits", "unsaved files";
-    /// See `room::Sizes`.
-    Panes: "kubarium.panes", "settings";
-    /// The selected filters of `/labs`, one on each line.
-    Filters: "kubarium.labs", "settings";
-    /// `light` or `dark`.
-    Theme: "kubarium.theme", "settings";
-    /// `on` or `off`.
-    Tips: "kubarium.tips", "settings";
+    work {
+        /// See [`labs`].
+        Labs: "kubarium.progress", "progress in labs";
+        /// See [`learning`].
+        Learning: "kubarium.learning", "progress in tracks";
+        /// See [`drills`].
+        Drills: "kubarium.drills", "progress in drills";
+        /// The tickets of the resolved incidents, one on each line. Those of the days make the streak.
+        Incidents: "kubarium.incidents", "resolved incidents";
+        /// See [`incidents`].
+        IncidentResults: "kubarium.incident-results", "results of incidents";
+        /// See [`exams`].
+        Exams: "kubarium.exams", "exams";
+        /// See [`crate::kept::exam`].
+        ExamTasks: "kubarium.exam-tasks", "exams";
+        /// [`texts`] in the format of [`lab_exam`].
+        LabExam: "kubarium.exam", "exams";
+        /// The [`texts`] of `/write`.
+        LabDrafts: "kubarium.draft", "drafts of labs";
+        /// See [`edits`].
+        Edits: "kubarium.edits", "unsaved files";
+    }
+    settings {
+        /// See `room::Sizes`.
+        Panes: "kubarium.panes";
+        /// The selected filters of `/labs`, one on each line.
+        Filters: "kubarium.labs";
+        /// `light` or `dark`.
+        Theme: "kubarium.theme";
+        /// `on` or `off`.
+        Tips: "kubarium.tips";
+    }
 }
 
 impl Kind {
@@ -83,16 +98,14 @@ impl Kind {
             Self::Incidents | Self::IncidentResults => Ok(texts::union(ours, theirs, "\n") + "\n"),
             Self::Exams => exams::merge(ours, theirs),
             Self::ExamTasks | Self::LabExam | Self::LabDrafts | Self::Edits => Ok(texts::merge(ours, theirs)),
-            Self::Panes | Self::Filters | Self::Theme | Self::Tips => {
-                Ok(if ours.is_empty() { theirs } else { ours }.to_owned())
-            }
+            any_setting!() => Ok(if ours.is_empty() { theirs } else { ours }.to_owned()),
         }
     }
 
     /// Whether the page asks before it closes with this text unwritten.
     pub(super) fn is_work(self, text: &str) -> bool {
         match self {
-            Self::Panes | Self::Filters | Self::Theme | Self::Tips => false,
+            any_setting!() => false,
             // Merely opening a note also changes this record.
             Self::Learning => learning::has_results(text),
             _ => true,

@@ -1,0 +1,34 @@
+//! The components of the pages whose content is not a text from the build.
+
+use crate::base::{lazy::Lazy, route::Route};
+use crate::pages::{author, practice};
+use leptos::prelude::*;
+
+/// What the pane of the notes shows at a route.
+pub fn component_of(route: &Route) -> AnyView {
+    match route {
+        Route::Exam => view! { <Lazy view=practice::exam::lazy_page /> }.into_any(),
+        Route::Incidents => view! { <Lazy view=practice::incidents::lazy_page /> }.into_any(),
+        // Any other lab is a text.
+        Route::Lab(_) => view! { <Lazy view=author::lazy_foreign_lab /> }.into_any(),
+
+        // For these, `page::note::Shown` chooses a text or nothing. They are listed so that a new route is not forgotten.
+        Route::Front
+        | Route::Etcd
+        | Route::Tour
+        | Route::Learn
+        | Route::Playground
+        | Route::Tracks
+        | Route::Today
+        | Route::Notes
+        | Route::Drills
+        | Route::Labs
+        | Route::Cluster
+        | Route::Console
+        | Route::Write
+        | Route::Document(_)
+        | Route::Track(_)
+        | Route::Note(_)
+        | Route::NotFound => ().into_any(),
+    }
+}

@@ -1,0 +1,116 @@
+//! What you can do with the stored clusters.
+
+use crate::base::{dialog::Dialogs, dom, paint};
+use crate::link::{
+    opening::Chosen,
+    store::{self, backup},
+    world_link::WorldLink,
+};
+use crate::views::share::FILE;
+use leptos::{html, prelude::*, task::spawn_local};
+
+/// A sentence about what an action has done, which may be empty, or the end of one about why it has failed.
+type Outcome = Result<String, String>;
+
+/// What the parts of the dialog share; a handle that can be copied.
+#[derive(Clone, Copy)]
+pub struct Shelf {
+    pub world: WorldLink,
+    dialogs: Dialogs,
+    /// Takes the focus from a row that is about to be replaced.
+    pub heading: NodeRef<html::H2>,
+    /// Notified when the list may have changed.
+    pub changes: Trigger,
+    /// The result of the last action.
+    pub said: RwSignal<Option<String>>,
+}
+
+impl Shelf {
+    pub fn new(world: WorldLink, dialogs: Dialogs) -> Self {
+        Self { world, dialogs, heading: NodeRef::new(), changes: Trigger::new(), said: RwSignal::new(None) }
+    }
+
+    /// Runs an action to its end, even if the dialog closes, and reports its result.
+    pub fn run(self, action: impl Future<Output = Outcome> + 'static) {
+        spawn_local(async move {
+            let said = action.await.unwrap_or_else(|reason| format!("That did not work: {reason}."));
+            self.said.try_set(Some(said));
+        });
+    }
+
+    /// The same for an action that changes the list.
+    pub fn change(self, action: impl Future<Output = Outcome> + 'static) {
+        self.run(async move {
+            let outcome = action.await;
+            self.changes.notify();
+            outcome
+        });
+    }
+
+    pub fn focus_heading(self) {
+        if let Some(heading) = self.heading.get_untracked() {
+            dom::focus_element(&heading);
+        }
+    }
+
+    pub async fn open(self, id: String) -> Outcome {
+        let draft = store::get().open(&id).await?.ok_or("another tab has deleted it")?;
+        self.world.open_stored(draft)?;
+        self.dialogs.close();
+        Ok(String::new())
+    }
+
+    pub async fn export(self) -> Outcome {
+        self.world.saved().await;
+        let lines = js_sys::Array::new();
+        let report = store::get().export(&mut |line| _ = lines.push(&line.into())).await;
+        paint::download_parts(backup::FILE, &lines);
+        Ok(report.words("The file has", "The file is empty, because nothing is stored yet."))
+    }
+
+    pub async fn import(self, chosen: Chosen) -> Outcome {
+        let said = chosen.open(self.world).await?;
+        if said.is_none() {
+            self.dialogs.close();
+        }
+        Ok(said.unwrap_or_default())
+    }
+
+    pub async fn delete(self, id: String) -> Outcome {
+        self.world.deleted(&id);
+        store::get().delete(&id).await?;
+        // There may now be room for what was refused.
+        self.world.saved().await;
+        Ok("The cluster is deleted.".to_owned())
+    }
+
+    pub async fn rename(self, id: String, name: String) -> Outcome {
+        store::get().rename(&id, name.clone()).await?;
+        self.world.renamed(&id, name);
+        Ok("The cluster is renamed.".to_owned())
+    }
+}
+
+pub async fn download_session(id: String) -> Outcome {
+    if let Some(draft) = store::get().session(&id).await? {
+        paint::download(FILE, &draft.to_text());
+    }
+    Ok(String::new())
+}
+
+/// Offers the files on the stored disks of a session, which needs no running world.
+pub async fn download_files(id: String) -> Outcome {
+    let Some(disks) = store::get().disks(&id).await? else {
+        return Ok(
+            "No files are stored for this cluster yet. They are stored while it is open, up to 48 MB.".to_owned()
+        );
+    };
+
+    let archive = disks.to_tar().ok_or("its stored files are damaged")?;
+    paint::download_parts("kubarium-files.tar", &js_sys::Array::of1(&js_sys::Uint8Array::from(archive.as_slice())));
+
+    let course = store::get().session(&id).await.ok().flatten().and_then(|draft| draft.course.ok());
+    let is_complete = course.is_some_and(|course| disks.header.is_complete(&course));
+    let gap = if is_complete { "" } else { " The work of the latest commands may be missing." };
+    Ok(format!("The archive has the files of each machine and volume.{gap}"))
+}

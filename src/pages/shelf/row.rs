@@ -1,0 +1,129 @@
+//! A stored cluster in the list.
+
+use super::actions::{Shelf, download_files, download_session};
+use crate::base::dom;
+use crate::link::store::{Entry, Origin};
+use crate::views::hooks::after;
+use leptos::{html, prelude::*};
+use page::words::count;
+use wasm_bindgen::JsValue;
+use web_sys::SubmitEvent;
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Mode {
+    Showing,
+    Renaming,
+    Deleting,
+}
+
+#[component]
+pub fn Row(shelf: Shelf, entry: Entry) -> impl IntoView {
+    let is_open = shelf.world.entry().id == entry.id;
+    let is_readable = entry.origin != Origin::Damaged;
+    let facts = facts(&entry);
+    let last_command = Some(entry.last_command).filter(|line| !line.is_empty());
+    let id = StoredValue::new(entry.id);
+    let name = StoredValue::new(entry.name);
+
+    // The button that had the focus is gone after a switch.
+    let mode = RwSignal::new(Mode::Showing);
+    let switches = Trigger::new();
+    let actions = NodeRef::<html::Div>::new();
+    let focus_first_control = move || {
+        let first = actions.get_untracked().and_then(|actions| dom::query(&actions, "input, button"));
+        first.iter().for_each(dom::focus_element);
+    };
+    Effect::watch(move || switches.track(), move |_, _, _| after(0, focus_first_control), false);
+    let switch = move |to: Mode| {
+        mode.set(to);
+        switches.notify();
+    };
+
+    let finish = move || {
+        shelf.focus_heading();
+        mode.set(Mode::Showing);
+    };
+    let delete = move |_| {
+        shelf.change(shelf.delete(id.get_value()));
+        finish();
+    };
+    let rename = move |new_name: String| {
+        shelf.change(shelf.rename(id.get_value(), new_name));
+        finish();
+    };
+
+    view! {
+        <li aria-current=is_open.then_some("true")>
+            <p>
+                <strong>{name.get_value()}</strong>
+                {is_open.then(|| view! { <em class="kind">"open"</em> })}
+                <span>{facts}</span>
+                {last_command.map(|line| view! { <span class="last-command">"Last command: "<code>{line}</code></span> })}
+            </p>
+            <div class="actions" node_ref=actions>
+                <Show when=move || mode.get() == Mode::Showing>
+                    <Show when=move || is_readable && !is_open>
+                        <Action verb="Open" name on:click=move |_| shelf.run(shelf.open(id.get_value())) />
+                    </Show>
+                    <Action verb="Rename" name on:click=move |_| switch(Mode::Renaming) />
+                    <Action verb="Download" name on:click=move |_| shelf.run(download_session(id.get_value())) />
+                    <Show when=move || is_readable>
+                        <Action verb="Save files" name on:click=move |_| shelf.run(download_files(id.get_value())) />
+                    </Show>
+                    <Show when=move || !is_open>
+                        <Action verb="Delete" name on:click=move |_| switch(Mode::Deleting) />
+                    </Show>
+                </Show>
+                <Show when=move || mode.get() == Mode::Renaming>
+                    <NameForm name=name.get_value() on_save=rename />
+                    <Action verb="Keep" name on:click=move |_| switch(Mode::Showing) />
+                </Show>
+                <Show when=move || mode.get() == Mode::Deleting>
+                    <Action verb="Keep" name on:click=move |_| switch(Mode::Showing) />
+                    <Action verb="Yes, delete" name on:click=delete />
+                </Show>
+            </div>
+        </li>
+    }
+}
+
+/// A button whose accessible name says which cluster it is for.
+#[component]
+fn Action(verb: &'static str, name: StoredValue<String>) -> impl IntoView {
+    view! { <button type="button" class="button small" aria-label=format!("{verb} {}", name.get_value())>{verb}</button> }
+}
+
+#[component]
+fn NameForm(name: String, #[prop(into)] on_save: Callback<(String,)>) -> impl IntoView {
+    let name = RwSignal::new(name);
+    let save = move |event: SubmitEvent| {
+        event.prevent_default();
+        on_save.run((name.get_untracked(),));
+    };
+
+    view! {
+        <form class="share-link" on:submit=save>
+            <input type="text" required maxlength="100" aria-label="Name" bind:value=name />
+            <button class="button small primary">"Save"</button>
+        </form>
+    }
+}
+
+fn size(bytes: u64) -> String {
+    if bytes < 1_000_000 { format!("{} kB", bytes.div_ceil(1000)) } else { format!("{} MB", bytes.div_ceil(1_000_000)) }
+}
+
+/// The line below a name.
+fn facts(entry: &Entry) -> String {
+    let origin = match entry.origin {
+        Origin::Own => "Your cluster",
+        Origin::Lab => "Lab",
+        Origin::Exam => "Exam task",
+        Origin::Opened => "From a link or a file",
+        Origin::Damaged => "Damaged",
+    };
+    let date = js_sys::Date::new(&JsValue::from(entry.changed_at as f64));
+    let (year, month, day) = (date.get_full_year(), date.get_month() + 1, date.get_date());
+    let time = format!("{year}-{month:02}-{day:02} {:02}:{:02}", date.get_hours(), date.get_minutes());
+    format!("{origin} · {time} · {} · {}", count(entry.inputs, "input"), size(entry.size))
+}

@@ -1,0 +1,75 @@
+//! The order in which a visit downloads its code: first what the visitor sees, then what the first answer needs.
+
+use crate::base::{
+    layout::{Layout, Stage},
+    lazy::use_downloads,
+    router::Router,
+};
+use crate::link::{
+    embed::{self, Event},
+    world_link::{AppFacet, Phase},
+};
+use crate::views::{breakage::preload_captions, diagram::preload_diagram, hooks::after};
+use leptos::{prelude::*, task::spawn_local};
+
+/// The delay before the worker loads, so that its code does not slow down the first paint.
+const WORKER_DELAY_MS: u64 = 50;
+/// The pause before everything else is downloaded, so that it does not slow down a command that was typed ahead.
+const PREFETCH_DELAY_MS: u64 = 1_000;
+/// How long a page without a cluster has the line to itself.
+const OFFLINE_DELAY_MS: u64 = 15_000;
+
+/// Starts each download when its turn comes. One that fails is tried again by the view that needs it.
+pub fn schedule_downloads() {
+    let router: Router = expect_context();
+    let layout: Layout = expect_context();
+    let stage: Stage = expect_context();
+    let world = AppFacet::from_context();
+    let downloads = use_downloads();
+
+    Effect::new(move || {
+        // The page around an embedded one waits for its cluster. A foreign lab starts it when it knows its world.
+        let is_shown = if router.embedded { !router.is_foreign(&router.route.get()) } else { !layout.is_wide() };
+        if stage.is_built() && is_shown && world.is_decided.get() {
+            after(WORKER_DELAY_MS, move || world.wake());
+        }
+    });
+
+    Effect::new(move || {
+        if world.phase.get() == Phase::Ready {
+            spawn_local(async { _ = preload_diagram().await });
+            embed::tell(router, Event::Ready);
+        }
+    });
+
+    Effect::new(move || {
+        if world.phase.get() == Phase::Ready && world.can_answer.get() {
+            after(PREFETCH_DELAY_MS, move || {
+                world.prefetch();
+                keep_offline(router);
+            });
+        }
+    });
+
+    Effect::new(move || {
+        if world.has_common_code.get() {
+            spawn_local(async { _ = preload_captions().await });
+            downloads.start_background();
+        }
+    });
+
+    after(OFFLINE_DELAY_MS, move || {
+        if world.phase.get_untracked() == Phase::Waiting {
+            keep_offline(router);
+        }
+    });
+}
+
+/// Has `js/start.js` let the browser cache the site. Visitors of another site did not ask for that.
+fn keep_offline(router: Router) {
+    if !router.embedded
+        && let Ok(event) = web_sys::Event::new("kubarium-stands")
+    {
+        let _ = window().dispatch_event(&event);
+    }
+}
