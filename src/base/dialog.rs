@@ -67,13 +67,6 @@ pub fn Dialog(
     }
 }
 
-/// A dialog that opens when it is created. Its owner handles the close event.
-pub fn opened_dialog() -> NodeRef<html::Dialog> {
-    let dialog = NodeRef::<html::Dialog>::new();
-    Effect::new(move || _ = dialog.get().map(|dialog| dialog.show_modal()));
-    dialog
-}
-
 /// The small button that reports a painted line of the console. Its text is in the styles, so that it is not copied with
 /// the log.
 pub fn report_button(message: &str) -> Node {

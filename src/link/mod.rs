@@ -6,6 +6,7 @@ pub mod embed;
 pub mod note;
 pub mod opening;
 pub mod progress;
+pub mod reading;
 pub mod store;
 pub mod theme;
 pub mod world_link;

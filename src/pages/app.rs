@@ -71,6 +71,7 @@ fn Site() -> impl IntoView {
     provide_context(Catalog::fetch(router));
     provide_context(Progress::restore());
     practice::provide_desk();
+    author::provide_typist();
 
     startup::schedule_downloads();
     open_linked_session(router, world, layout);

@@ -74,8 +74,7 @@ pub fn body(context: &Context<'_>, note: &Note) -> String {
         let ids = note.former_ids.iter().filter(|former| former.heading.as_ref() == heading);
         ids.map(|former| format!("<span id=\"{}\"></span>", escape(&former.id))).collect()
     };
-    let setup = note.setup.as_ref().map(|setup| format!(" data-setup=\"{}\"", step::to_attribute(setup)));
-    let mut out = format!("{}<div class=\"prose\"{}>", former(None), setup.unwrap_or_default());
+    let mut out = format!("{}<div class=\"prose\">", former(None));
     for block in &note.body {
         match block {
             Block::Heading { level, id, text } => {
@@ -258,17 +257,9 @@ fn write_table(
 
 fn write_run(context: &Context<'_>, out: &mut String, run: &Run) {
     let island = context.island(Island::Run(run_block(run)));
-    let world = match run.kubernetes {
-        None => "",
-        Some(_) if run.with_pods => " data-world=\"web\"",
-        Some(nodes) if nodes.is_highly_available() => " data-world=\"ha\"",
-        Some(_) => " data-world=\"kubernetes\"",
-    };
-    out.push_str(&format!("<figure class=\"run\"{island}{world}>{}", commands(&run.script)));
+    out.push_str(&format!("<figure class=\"run\"{island}>{}", commands(&run.script)));
     if let (Some(prediction), Some(expect)) = (&run.prediction, &run.expect) {
-        let choice = |(text, is_right): &(String, bool)| {
-            format!("<li{}>{}</li>", if *is_right { " data-right" } else { "" }, escape(text))
-        };
+        let choice = |(text, _): &(String, bool)| format!("<li>{}</li>", escape(text));
         out.push_str(&format!(
             "<div class=\"predict\"><p>{}</p><ul>{}</ul></div><details class=\"outcome\"><summary>It prints</summary><pre \
              class=\"expect\"><samp>{}</samp></pre></details>",
@@ -336,15 +327,6 @@ fn write_quiz(context: &Context<'_>, out: &mut String, quiz: &Quiz) {
     out.push_str("</ul>");
     wrap(out, "p", |out| write_inlines(context, out, &quiz.explanation));
     out.push_str("</details></section>\n");
-}
-
-/// A choice as an item of a list. Its feedback is HTML in an attribute, until the reader has chosen it.
-pub(crate) fn choice_item(context: &Context<'_>, choice: &Choice, is_marked_right: bool) -> String {
-    let mut attributes = String::from(if is_marked_right { " data-right" } else { "" });
-    if !choice.feedback.is_empty() {
-        attributes += &format!(" data-feedback=\"{}\"", escape(&inlines(context, &choice.feedback)));
-    }
-    format!("<li{attributes}>{}</li>\n", inlines(context, &choice.text))
 }
 
 fn write_inlines(context: &Context<'_>, out: &mut String, spans: &[Inline]) {

@@ -3,10 +3,9 @@
 pub(crate) mod html;
 pub(crate) mod parse;
 
-use base64::{Engine, engine::general_purpose::STANDARD};
 use calendar::micros::SECOND;
 use protocol::{Fault, MemberView, Power, Role};
-use serde::{Deserialize, Serialize, de::DeserializeOwned};
+use serde::{Deserialize, Serialize};
 
 use crate::block::{Block, Inline, Quiz};
 use crate::lab::Move;
@@ -106,16 +105,6 @@ pub fn press_targets(target: &str, fault: Fault, members: &[MemberView]) -> Vec<
     }
 }
 
-/// Encodes a task or a starting state for an attribute of the page.
-pub(crate) fn to_attribute(value: &impl Serialize) -> String {
-    STANDARD.encode(protocol::encode(value).expect("plain data can be encoded"))
-}
-
-/// Reads the attribute `data-task` of a step, or `data-setup` of its note; `None` if it is damaged.
-pub fn from_attribute<T: DeserializeOwned>(text: &str) -> Option<T> {
-    protocol::decode(&STANDARD.decode(text).ok()?).ok()
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -133,7 +122,6 @@ mod tests {
         assert_eq!(task.mismatch("NAME  READY\nother\ncart   1/1   Running  3s"), None);
         assert_eq!(task.mismatch("cart 1/1 Running\nNAME").unwrap(), "The output lacks “cart … Running”.");
         assert!(task.mismatch("NAME\ncart 1/1 Running\nweb").unwrap().contains("should not contain"));
-        assert_eq!(from_attribute(&to_attribute(task)).as_ref(), Some(task));
     }
 
     #[test]

@@ -8,9 +8,11 @@
 pub mod blocks;
 pub mod compare;
 mod folder;
+pub mod foreign;
 mod killercoda;
 mod markdown;
 mod names;
+pub mod play;
 mod render;
 pub mod runner;
 pub mod scenario;

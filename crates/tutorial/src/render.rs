@@ -4,7 +4,7 @@
 use crate::blocks::{self, Block, Role};
 use crate::folder::{Files, Mistake, resolve};
 use crate::markdown::{self, Code, Piece};
-use crate::scenario::{Action, Script, Step};
+use crate::scenario::{ACTION, Action, Script, Step};
 use crate::{scripts, tags};
 use base64::{Engine, engine::general_purpose::STANDARD};
 use lesson::html::escape;
@@ -129,10 +129,11 @@ impl Renderer<'_, '_> {
         }
     }
 
-    /// The opening tag of the button for a block.
-    fn button(&mut self, class: &str, block: Block, is_link: bool) -> String {
-        self.step.actions.push(Action { block, is_link });
-        format!("<button type=\"button\" class=\"{class}\" data-do=\"{}\">", self.step.actions.len() - 1)
+    /// The opening tag of the button for an action.
+    fn button(&mut self, action: Action) -> String {
+        let class = if action.is_inline { "step-inline" } else { "button small primary" };
+        self.step.actions.push(action);
+        format!("<button type=\"button\" class=\"{class}\" {ACTION}=\"{}\">", self.step.actions.len() - 1)
     }
 
     fn code(&mut self, code: &Code, role: Role) -> Result<String, Mistake> {
@@ -153,7 +154,7 @@ impl Renderer<'_, '_> {
                 .map_err(|error| Mistake::new(&self.step.file, error.line as usize, error.what))?,
             (Some(_), action) => self.block(&code.text, action, mark == Some("copy")),
             (None, Some((verb, block))) => {
-                let button = self.button("step-inline", block, mark == Some("open"));
+                let button = self.button(Action { block, is_link: mark == Some("open"), is_inline: true });
                 format!("{button}<span class=\"visually-hidden\">{verb} </span>{html}</button>")
             }
             (None, None) if mark == Some("copy") => format!("<span class=\"step-copy\">{html}{COPY}</span>"),
@@ -167,7 +168,7 @@ impl Renderer<'_, '_> {
         let code = format!("<pre{focus}><code>{}</code></pre>", escape(text.trim_end()));
         let button = match action {
             Some((words, block)) => {
-                let button = self.button("button small primary", block, false);
+                let button = self.button(Action { block, is_link: false, is_inline: false });
                 format!("{button}{}</button><span role=\"status\"></span>", escape(&words))
             }
             None if is_copied => String::new(),
@@ -196,7 +197,7 @@ impl Renderer<'_, '_> {
     fn link(&mut self, address: &str) -> (String, &'static str) {
         if let Some(address) = node_address(address) {
             let block = Block::of_own(format!("xdg-open {}", scripts::quoted(&address)), self.line);
-            (self.button("step-inline", block, true), "</button>")
+            (self.button(Action { block, is_link: true, is_inline: true }), "</button>")
         } else if is_on_the_web(address) {
             (format!("<a href=\"{}\" target=\"_blank\" rel=\"noopener noreferrer\">", escape(address)), "</a>")
         } else {

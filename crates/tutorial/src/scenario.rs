@@ -13,6 +13,8 @@ use pulldown_cmark::{Event, Tag};
 pub const INDEX: &str = "index.json";
 /// The name of the world, which is the address of all foreign labs.
 pub(crate) const WORLD: &str = "foreign";
+/// The attribute with which a button names its [`Action`].
+pub const ACTION: &str = "data-action";
 pub(crate) const STEPS_MAX: usize = 100;
 const STEP: &str = "## Step:";
 
@@ -59,7 +61,7 @@ pub struct Step {
     pub title: String,
     /// The path of its text.
     pub file: String,
-    /// Its text. A button has the index of its action in `data-do`.
+    /// Its text. A button has the index of its action in the attribute [`ACTION`].
     pub html: String,
     pub actions: Vec<Action>,
     /// What runs unseen when the step begins, and what then runs in the reader's terminal.
@@ -83,6 +85,8 @@ pub struct Action {
     pub block: Block,
     /// Whether it only opens something to look at.
     pub is_link: bool,
+    /// Whether the button is part of a sentence. Otherwise, it is followed by an empty element for its progress.
+    pub is_inline: bool,
 }
 
 /// Commands, with the place where the author has written them.

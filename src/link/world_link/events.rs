@@ -4,16 +4,16 @@ use super::{Core, Notice, ReadingFacet, WorldLink};
 use crate::link::session;
 use crate::link::store::{Draft, Entry};
 use leptos::prelude::*;
-use page::cluster::Need;
+use page::{cluster::Need, reading};
 use protocol::{EtcdRelease, Fault, Input, LabSetup, Logged, Part, Session, Setup, TerminalId};
 
 impl ReadingFacet {
-    /// Lets a flow of [`page::reading`] act on the core.
-    pub fn drive(self, flow: impl FnOnce(&mut Core)) {
-        self.act(flow);
+    /// Carries out an effect of a flow in [`page::reading`]. An order is returned instead.
+    pub fn apply(self, effect: reading::Effect) -> Option<reading::Order> {
+        self.act(|core| effect.apply(core))
     }
 
-    /// Lets it look at the core.
+    /// Lets such a flow look at the core.
     pub fn inspect<T>(self, flow: impl FnOnce(&Core) -> T) -> T {
         flow(&self.core())
     }

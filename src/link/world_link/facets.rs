@@ -75,10 +75,11 @@ facets! {
         draft: RwSignal<Option<String>>,
     }
 
-    /// The steps of a note, and the verdicts on its run blocks.
+    /// The steps of a note or a lab, and the verdicts on run blocks.
     ReadingFacet {
+        phase: Signal<Phase>,
         kubernetes: Signal<Known>,
-        last_verdict: RwSignal<Option<Verdict>>,
+        last_verdict: Signal<Option<Verdict>>,
     }
 
     /// Labs, incidents and exams.

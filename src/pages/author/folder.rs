@@ -1,17 +1,19 @@
 //! The files of a lab in steps. The frame has no connection to the author's host, so it asks the page around it: the
 //! element (`npm/elements/files.js`), or the dialog for a dropped folder (`js/files/scenario.js`).
 
-use super::{message, property, with};
-use crate::base::{dom, router::Router};
+use super::{message, outer_page, property, with};
+use crate::base::router::Router;
 use js_sys::{Array, Promise, Uint8Array};
 use page::query::Parameter;
-use tutorial::scenario::{self, Scenario};
-use tutorial::{Folder, Mistake};
+use tutorial::{Folder, foreign::Foreign, scenario::Format};
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
 
-/// The name of a lab's own text in messages.
-const TEXT: &str = "lab";
+/// What the outer page is asked for.
+enum Question<'a> {
+    Names,
+    File(&'a str),
+}
 
 /// The files that have arrived. Any other one seems empty, and is noted.
 #[derive(Default)]
@@ -35,42 +37,50 @@ impl Folder for Fetched {
     }
 }
 
-/// Reads a lab without looking at its files.
-pub fn outline(text: &str) -> Result<Scenario, Mistake> {
-    scenario::open(TEXT, text, &mut Fetched::default())
-}
-
 /// Reads a lab again and again, until all the files that it names have arrived.
-pub async fn open(router: Router, text: &str) -> Result<Scenario, Mistake> {
-    let names = property(&ask(router, "kubarium-list", "").await, "names").dyn_into::<Array>().ok();
-    let assets = names.map(|names| names.iter().filter_map(|name| name.as_string()).collect());
-    let mut folder = Fetched { assets, ..Fetched::default() };
+///
+/// # Errors
+/// The first mistake that keeps it from running.
+pub async fn open(router: Router, text: &str) -> Result<Foreign, String> {
+    let mut folder = Fetched::default();
+    if Format::of(text) != Format::Page {
+        let names = property(&ask(router, Question::Names).await, "names").dyn_into::<Array>().ok();
+        folder.assets = names.map(|names| names.iter().filter_map(|name| name.as_string()).collect());
+    }
+
     loop {
-        let result = scenario::open(TEXT, text, &mut folder);
+        let lab = Foreign::open(text, &mut folder);
         if folder.wanted.is_empty() {
-            return result;
+            return lab;
         }
-        let asked: Vec<_> = folder.wanted.drain(..).map(|path| (ask(router, "kubarium-fetch", &path), path)).collect();
+
+        let asked: Vec<_> = folder.wanted.drain(..).map(|path| (ask(router, Question::File(&path)), path)).collect();
         for (answer, path) in asked {
-            let answer = answer.await;
-            let why =
-                |_| property(&answer, "error").as_string().unwrap_or("a link only has the text of a lab".to_owned());
-            folder.files.push((
-                path,
-                property(&answer, "bytes").dyn_into().map(|bytes: Uint8Array| bytes.to_vec()).map_err(why),
-            ));
+            folder.files.push((path, content(&answer.await)));
         }
     }
 }
 
+/// The bytes of a file, or why the outer page has none.
+fn content(answer: &JsValue) -> Result<Vec<u8>, String> {
+    match property(answer, "bytes").dyn_into::<Uint8Array>() {
+        Ok(bytes) => Ok(bytes.to_vec()),
+        Err(_) => Err(property(answer, "error").as_string().unwrap_or("a link only has the text of a lab".to_owned())),
+    }
+}
+
 /// Sends a question at once. The answer is undefined if the outer page has not offered files.
-fn ask(router: Router, kind: &str, path: &str) -> impl Future<Output = JsValue> + use<> {
+fn ask(router: Router, question: Question<'_>) -> impl Future<Output = JsValue> + use<> {
+    let (kind, path) = match question {
+        Question::Names => ("kubarium-list", ""),
+        Question::File(path) => ("kubarium-fetch", path),
+    };
+    let question = with(with(message("type", kind), "version", 1), "path", path);
+
     let send = || {
-        let (window, channel) =
-            (dom::window().filter(|_| router.has_flag(Parameter::Folder))?, web_sys::MessageChannel::new().ok()?);
-        let parent = window.parent().ok()?.filter(|parent| *parent != window)?;
-        let question = with(with(message("type", kind), "version", 1), "path", path);
-        parent.post_message_with_transfer(&question, "*", &Array::of1(&channel.port2())).ok()?;
+        let outer_page = outer_page().filter(|_| router.has_flag(Parameter::Folder))?;
+        let channel = web_sys::MessageChannel::new().ok()?;
+        outer_page.post_message_with_transfer(&question, "*", &Array::of1(&channel.port2())).ok()?;
         Some(Promise::new(&mut |resolve, _| channel.port1().set_onmessage(Some(&resolve))))
     };
     let event = JsFuture::from(send().unwrap_or_else(|| Promise::resolve(&JsValue::UNDEFINED)));

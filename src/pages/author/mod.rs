@@ -3,13 +3,10 @@
 //! `docs/embed.md` describes them. The editor and foreign labs are in the part `author`, with the parser of the content
 //! format; everything else is in `views`.
 
-mod draft;
-mod editor;
 mod folder;
 mod foreign;
-mod proof;
 mod remote;
-mod source;
+mod step_bar;
 mod steps;
 mod typist;
 mod walk;
@@ -17,10 +14,33 @@ mod write;
 
 pub use foreign::lazy_foreign_lab;
 pub use remote::lazy_remote;
+pub use typist::provide_typist;
 pub use write::lazy_write;
 
+use crate::base::{fetch, router::Router};
 use js_sys::{Object, Reflect};
+use leptos::prelude::*;
+use lesson::Glossary;
 use wasm_bindgen::JsValue;
+
+/// The site's glossary; empty if it cannot be fetched, which only leaves terms without their explanation.
+fn use_glossary() -> LocalResource<Glossary> {
+    let router: Router = expect_context();
+    let address = router.asset("content/glossary.md");
+
+    LocalResource::new(move || {
+        let address = address.clone();
+        async move {
+            let text = fetch::text(&address).await;
+            text.ok().and_then(|text| lesson::parse_glossary(&text).ok()).unwrap_or_default()
+        }
+    })
+}
+
+/// The page around this one; `None` unless this one is in a frame.
+fn outer_page() -> Option<web_sys::Window> {
+    window().parent().ok()?.filter(|parent| *parent != window())
+}
 
 /// A message with one property, for `postMessage`.
 fn message(name: &str, value: impl Into<JsValue>) -> Object {

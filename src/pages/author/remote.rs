@@ -2,18 +2,19 @@
 //!
 //! Each request brings a port for its answers. `npm/elements/requests.js` is the other side.
 
-use super::{message, property, typist::Typist, with};
-use crate::base::{dom, lazy::LazyView, route::Route, router::Router};
+use super::typist::{Typist, use_typist};
+use super::{message, property, with};
+use crate::base::{layout::mark_page, lazy::LazyView, route::Route, router::Router};
 use crate::link::{
     embed::{self, Event},
     world_link::{AuthorFacet, Phase},
 };
 use js_sys::{Array, Object};
-use leptos::prelude::*;
-use std::{cell::RefCell, rc::Rc};
+use leptos::{ev, prelude::*};
+use leptos_use::use_event_listener;
 use tutorial::blocks::{self, Item, Role};
 use tutorial::runner::{ENDLESS, End, News, Order, Stay, Ticket};
-use tutorial::scripts;
+use tutorial::{play::INTERRUPTED, scripts};
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_split_helpers::wasm_split;
 use web_sys::{MessageEvent, MessagePort};
@@ -23,13 +24,33 @@ const WAITING_MAX: usize = 200;
 /// The most bytes of a command or a file.
 const BYTES_MAX: usize = 1 << 20;
 
-struct Requests {
-    router: Router,
-    typist: Rc<Typist>,
-    /// The unfinished ones, each with the id that the outer page has given it.
-    open: RefCell<Vec<(JsValue, MessagePort, Ticket)>>,
-    /// The page to return to when the console leaves the dock.
-    undocked: RefCell<Option<Route>>,
+/// What the outer page asks for.
+enum Request {
+    /// Press Ctrl-C for the order with this id.
+    Interrupt(JsValue),
+    /// Show only the console, or the page again.
+    Dock(bool),
+    /// Describe these roles of its blocks.
+    Read(Vec<Role>, MessagePort),
+    /// Run an order, or say why the message is none.
+    Run { id: JsValue, order: Result<Order, &'static str>, port: MessagePort },
+}
+
+impl Request {
+    /// `None` for a message that is meant for another listener.
+    fn of(event: &MessageEvent) -> Option<Self> {
+        let data = event.data();
+        let kind = property(&data, "type").as_string().unwrap_or_default();
+        let id = property(&data, "id");
+        let port = event.ports().get(0).dyn_into::<MessagePort>().ok();
+
+        Some(match kind.as_str() {
+            "kubarium-interrupt" => Self::Interrupt(id),
+            "kubarium-dock" => Self::Dock(property(&data, "isDocked").is_truthy()),
+            "kubarium-read" => Self::Read(roles(&data), port?),
+            _ => Self::Run { id, port: port?, order: order(&kind, &data) },
+        })
+    }
 }
 
 #[wasm_split(views, fallible)]
@@ -42,28 +63,99 @@ pub fn lazy_remote() -> LazyView {
 fn Remote() -> impl IntoView {
     let router: Router = expect_context();
     let world = AuthorFacet::from_context();
-    let sender = RwSignal::new(String::new());
-    let requests =
-        Rc::new(Requests { router, typist: Typist::of(world), open: RefCell::default(), undocked: RefCell::default() });
-    if let Some(window) = dom::window() {
-        let parent = property(&window, "parent");
-        dom::listen(&window, "message", move |event: MessageEvent| {
-            if property(&event, "source") == parent && requests.hear(&event) {
-                let origin = event.origin();
-                sender.set(origin.split_once("://").map_or("this page", |(_, host)| host).to_owned());
+    let orders = Orders { typist: use_typist(), open: StoredValue::new_local(Vec::new()) };
+    let dock = use_dock(router);
+    // The host of the page that has sent the latest order.
+    let sender = RwSignal::new(None::<String>);
+
+    let _ = use_event_listener(window(), ev::message, move |event| {
+        if property(&event, "source") != property(&window(), "parent") {
+            return;
+        }
+
+        match Request::of(&event) {
+            None => {}
+            Some(Request::Interrupt(id)) => orders.interrupt(&id),
+            Some(Request::Dock(is_docked)) => dock(is_docked),
+            Some(Request::Read(roles, port)) => {
+                let roles: Array = roles.iter().map(described).collect();
+                answer(&port, &with(message("roles", roles), "code", 0));
             }
-        });
-    }
-    Effect::new(move |_| {
+            Some(Request::Run { id, order, port }) => match order.and_then(|order| orders.start(id, order, &port)) {
+                Ok(()) => {
+                    sender.set(Some(event.origin().split_once("://").map_or("this page", |(_, host)| host).into()))
+                }
+                Err(reason) => answer(&port, &message("error", reason)),
+            },
+        }
+    });
+    Effect::new(move || {
+        // An order can also arrive after the failure.
         sender.track();
         if matches!(world.phase.get(), Phase::Failed { .. }) {
-            Typist::of(world).fail("The cluster is not running.");
+            orders.typist.fail("The cluster is not running.");
         }
     });
     embed::tell(router, Event::Listening);
-    let words =
-        move || sender.with(|host| if host.is_empty() { String::new() } else { format!("with commands from {host}") });
-    view! { <span class="sender">{words}</span> }
+
+    view! { <span class="sender">{move || sender.get().map(|host| format!("with commands from {host}"))}</span> }
+}
+
+/// Returns a function that puts the page into the dock, which only has room for the console, or takes it out.
+fn use_dock(router: Router) -> impl Fn(bool) + Copy {
+    // While the page is docked, the route to return to.
+    let undocked_route = RwSignal::new(None::<Route>);
+    Effect::new(move || {
+        if undocked_route.read().is_some() {
+            mark_page("docked");
+        }
+    });
+
+    move |is_docked| {
+        let route = undocked_route.get_untracked().unwrap_or(router.route.get_untracked());
+        undocked_route.set(is_docked.then(|| route.clone()));
+        router.route.set(if is_docked { Route::Console } else { route });
+    }
+}
+
+/// The orders of the outer page; a handle that can be copied.
+#[derive(Clone, Copy)]
+struct Orders {
+    typist: Typist,
+    /// The unfinished ones, each with the id that the outer page has given it.
+    open: StoredValue<Vec<(JsValue, Ticket)>, LocalStorage>,
+}
+
+impl Orders {
+    fn start(self, id: JsValue, order: Order, port: &MessagePort) -> Result<(), &'static str> {
+        if self.open.read_value().len() >= WAITING_MAX {
+            return Err("200 commands are already waiting.");
+        }
+        if let Order::Block(block) = &order {
+            answer(port, &message("command", block.text()));
+        }
+
+        let is_hidden = matches!(order, Order::Hidden(_));
+        let ticket = self.typist.order(order);
+        self.open.write_value().push((id, ticket));
+
+        let port = port.clone();
+        self.typist.listen(ticket, move |news| {
+            if matches!(news, News::Ended(_)) {
+                self.open.write_value().retain(|(_, other)| *other != ticket);
+            }
+            if let Some(message) = report(news, is_hidden) {
+                answer(&port, &message);
+            }
+        });
+        Ok(())
+    }
+
+    fn interrupt(self, id: &JsValue) {
+        if let Some((_, ticket)) = self.open.read_value().iter().find(|(other, _)| other == id) {
+            self.typist.stop(*ticket);
+        }
+    }
 }
 
 fn answer(port: &MessagePort, message: &Object) {
@@ -71,75 +163,22 @@ fn answer(port: &MessagePort, message: &Object) {
     let _ = port.post_message(message);
 }
 
-impl Requests {
-    /// Takes a message of the outer page. Returns whether it was a request to run something.
-    fn hear(self: &Rc<Self>, event: &MessageEvent) -> bool {
-        let data = event.data();
-        let (kind, id) = (property(&data, "type").as_string().unwrap_or_default(), property(&data, "id"));
-        match (kind.as_str(), event.ports().get(0).dyn_into::<MessagePort>()) {
-            ("kubarium-interrupt", _) => {
-                let ticket = self.open.borrow().iter().find(|(of, ..)| *of == id).map(|(.., ticket)| *ticket);
-                ticket.into_iter().for_each(|ticket| self.typist.stop(ticket));
-            }
-            ("kubarium-dock", _) => self.dock(property(&data, "isDocked").is_truthy()),
-            ("kubarium-read", Ok(port)) => {
-                answer(
-                    &port,
-                    &with(message("roles", roles(&data).iter().map(described).collect::<Array>()), "code", 0),
-                );
-            }
-            (_, Ok(port)) => match order(&kind, &data) {
-                Err(reason) => answer(&port, &message("error", reason)),
-                Ok(_) if self.open.borrow().len() >= WAITING_MAX => {
-                    answer(&port, &message("error", "200 commands are already waiting."));
-                }
-                Ok(order) => {
-                    self.start(order, id, port);
-                    return true;
-                }
-            },
-            _ => {}
-        }
-        false
-    }
-
-    /// The dock only has room for the console.
-    fn dock(&self, is_docked: bool) {
-        let route = self.undocked.take().unwrap_or(self.router.route.get_untracked());
-        self.undocked.replace(is_docked.then(|| route.clone()));
-        self.router.route.set(if is_docked { Route::Console } else { route });
-        if let Some(body) = dom::document().and_then(|page| page.body()) {
-            let _ = body.class_list().toggle_with_force("docked", is_docked);
-        }
-    }
-
-    fn start(self: &Rc<Self>, order: Order, id: JsValue, port: MessagePort) {
-        if let Order::Block(block) = &order {
-            answer(&port, &message("command", block.text()));
-        }
-        let (requests, own, is_hidden) = (self.clone(), port.clone(), matches!(order, Order::Hidden(_)));
-        let ticket = self.typist.order(order, move |news| {
-            if matches!(news, News::Ended(_)) {
-                requests.open.borrow_mut().retain(|(_, port, _)| *port != own);
-            }
-            let status = message("status", news.status());
-            let message = match news {
-                News::Typed(..) => with(status, "started", true),
-                News::Output(text) => message("output", text),
-                News::Notice(text) => message("notice", text),
-                News::Prompted => message("prompted", true),
-                News::Exited(..) => return,
-                News::Stays(Stay::Slow, _) if is_hidden => message("error", ENDLESS),
-                News::Behind(_) | News::Stays(..) => status,
-                News::Ended(End::Refused(reason)) => message("error", reason),
-                News::Ended(End::Code(code)) => with(status, "code", *code),
-                News::Ended(End::Open(_)) => with(status, "code", 0),
-                News::Ended(End::Replaced) => with(status, "code", 130),
-            };
-            answer(&own, &message);
-        });
-        self.open.borrow_mut().push((id, port, ticket));
-    }
+/// The message that tells the outer page of news about its order.
+fn report(news: &News, is_hidden: bool) -> Option<Object> {
+    let status = message("status", news.status());
+    Some(match news {
+        News::Typed(..) => with(status, "started", true),
+        News::Output(text) => message("output", text),
+        News::Notice(text) => message("notice", text),
+        News::Prompted => message("prompted", true),
+        News::Exited(..) => return None,
+        News::Stays(Stay::Slow, _) if is_hidden => message("error", ENDLESS),
+        News::Behind(_) | News::Stays(..) => status,
+        News::Ended(End::Refused(reason)) => message("error", reason),
+        News::Ended(End::Code(code)) => with(status, "code", *code),
+        News::Ended(End::Open(_)) => with(status, "code", 0),
+        News::Ended(End::Replaced) => with(status, "code", INTERRUPTED),
+    })
 }
 
 /// What a request asks to run.

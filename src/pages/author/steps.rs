@@ -1,190 +1,115 @@
 //! A lab in steps: one text at a time, above a bar with its state and its buttons.
 
-use super::walk::Walk;
+use super::step_bar::StepBar;
+use super::walk::{Scripts, use_walk};
 use crate::base::{
     dom,
+    island::{Mount, Place, Text},
     layout::{Layout, Pane},
-    paint,
-    router::{Router, TEXT},
-};
-use crate::link::{
-    embed::{self, Event},
-    world_link::Phase,
+    router::TEXT,
 };
 use crate::pages::notes::Body;
-use leptos::prelude::*;
-use page::reading::{Cause, LabRequest, LabStatus, Progress, StepState};
+use crate::views::hooks::in_next_frame;
+use leptos::{ev, html::H1, prelude::*};
+use leptos_use::use_event_listener;
+use page::reading::{Request, StepsStatus};
 use std::sync::Arc;
-use tutorial::{compare::plain, scenario::Scenario};
-use web_sys::MouseEvent;
+use tutorial::scenario::{ACTION, Scenario};
 
-const TITLE: &str = "step-title";
-const STATUS: &str = "step-status";
-
-/// The label of a button in the bar, and what it asks for.
-type Offer = (&'static str, LabRequest);
-
+/// The page of a lab in steps.
 #[component]
 pub fn Steps(scenario: Arc<Scenario>) -> impl IntoView {
-    let router: Router = expect_context();
     let layout: Layout = expect_context();
-    let count = scenario.steps.len();
+    let (reading, scripts) = use_walk(scenario.clone());
+    let scenario = StoredValue::new(scenario);
+    let status = reading.status();
+    let current = Memo::new(move |_| status.read().current);
 
-    let walk = RwSignal::new(Walk::start(scenario));
-    let Walk { status, remarks, .. } = walk.get_untracked();
-    let scenario = move || walk.get_untracked().scenario;
-    let shown = Memo::new(move |_| status.with(|status| status.shown));
+    let title = NodeRef::<H1>::new();
+    let show_beginning = move || {
+        title.get_untracked().iter().for_each(|title| dom::focus_element(title));
+        document().get_element_by_id(TEXT).iter().for_each(|pane| pane.set_scroll_top(0));
+    };
+    let turned = Trigger::new();
+    Effect::watch(move || turned.track(), move |_, _, _| in_next_frame(show_beginning), false);
 
-    let is_solved = Memo::new(move |_| status.with(|status| !status.done.contains(&false)));
-    Effect::new(move |_| {
-        if is_solved.get() {
-            embed::tell(router, Event::Solved);
+    let on_request = Callback::new(move |request| {
+        reading.ask(request);
+        match request {
+            Request::TurnTo(_) => turned.notify(),
+            Request::Solve | Request::Repair => reveal_console(layout),
+            _ => {}
         }
     });
 
-    let segment = move |index: usize| {
-        let is_done = move || status.with(|status| status.done[index]);
-        view! { <span class:done=is_done class:here=move || shown.get() == index></span> }
-    };
-    let remarks = move || {
-        let all = scenario().notices.clone().into_iter().map(|text| (0, text)).chain(remarks.get());
-        let visible = all.filter(|(index, _)| *index == shown.get());
-        visible.map(|(_, text)| view! { <p class="console-notice">{text}</p> }).collect_view()
-    };
-    let place = move || match shown.get() {
-        0 => format!("1 of {count}"),
-        index => format!("{} of {count} · {}", index + 1, scenario().title),
-    };
-    let press = move |event: MouseEvent| {
-        if let Some(action) = paint::pressed(event.target()).and_then(|index| index.parse().ok()) {
-            reveal_console(layout);
-            walk.get_untracked().run_action(shown.get_untracked(), action, |_| {});
+    let position = move || {
+        let scenario = scenario.read_value();
+        match current.get() {
+            0 => format!("1 of {}", scenario.steps.len()),
+            index => format!("{} of {} · {}", index + 1, scenario.steps.len(), scenario.title),
         }
     };
+    let remark = |text: String| view! { <p class="console-notice">{text}</p> };
+    let remarks = move || scripts.remarks(current.get()).into_iter().map(remark).collect_view();
+    let text = move || {
+        let step = current.get();
+        let html = scenario.read_value().steps[step].html.clone();
+        let islands = Callback::new(move |text| view! { <Actions text step scripts /> }.into_any());
+        view! { <Body html class="prose" islands /> }
+    };
+    let has_check = Signal::derive(move || scenario.read_value().steps[current.get()].check.is_some());
 
     view! {
-        <div class="note step-page" on:click=press>
-            <div class="step-track" aria-hidden="true">{(0..count).map(segment).collect_view()}</div>
-            <p class="eyebrow">{place}</p>
-            <h1 id=TITLE tabindex="-1">{move || scenario().steps[shown.get()].title.clone()}</h1>
+        <div class="note step-page">
+            <StepTrack status />
+            <p class="eyebrow">{position}</p>
+            <h1 id="step-title" tabindex="-1" node_ref=title>
+                {move || scenario.read_value().steps[current.get()].title.clone()}
+            </h1>
             <div class="step-remarks" role="status">{remarks}</div>
-            {move || view! { <Body html=scenario().steps[shown.get()].html.clone() class="prose" /> }.into_any()}
+            {text}
         </div>
-        {bar(walk, layout)}
+        <StepBar status has_check is_preparing=Signal::derive(move || scripts.is_preparing()) on_request />
     }
+}
+
+/// A segment for each step. The text below it says the same.
+#[component]
+fn StepTrack(status: ReadSignal<StepsStatus>) -> impl IntoView {
+    let segment = move |index: usize| {
+        let is_done = move || status.read().done[index];
+        view! { <span class:done=is_done class:here=move || status.read().current == index></span> }
+    };
+    let count = status.read_untracked().done.len();
+
+    view! { <div class="step-track" aria-hidden="true">{(0..count).map(segment).collect_view()}</div> }
+}
+
+/// Brings the buttons in the text of a step to life.
+#[component]
+fn Actions(text: Text, step: usize, scripts: Scripts) -> impl IntoView {
+    let action = |button: Place| {
+        let action = button.element().get_attribute(ACTION)?.parse().ok()?;
+        Some(view! { <ActionButton button step action scripts /> })
+    };
+    text.root().all(&format!("[{ACTION}]")).into_iter().filter_map(action).collect::<Vec<_>>()
+}
+
+/// Runs the block of a button, and says beside the button how far it is.
+#[component]
+fn ActionButton(button: Place, step: usize, action: usize, scripts: Scripts) -> impl IntoView {
+    let layout: Layout = expect_context();
+    let _ = use_event_listener(button.element(), ev::click, move |_| {
+        reveal_console(layout);
+        scripts.run_action(step, action);
+    });
+
+    let status = button.element().next_element_sibling().filter(|next| next.matches("[role=status]") == Ok(true));
+    status.map(|status| view! { <Mount at=Place::new(status)>{move || scripts.progress(step, action)}</Mount> })
 }
 
 fn reveal_console(layout: Layout) {
     if !untrack(|| layout.shows(Pane::Console)) {
         layout.reveal_result();
-    }
-}
-
-/// The state of the step and the buttons that lead on, which stay in view.
-fn bar(walk: RwSignal<Walk>, layout: Layout) -> AnyView {
-    let Walk { world, status, preparing, scenario, .. } = walk.get_untracked();
-    let obstacle = move || match world.phase.get() {
-        Phase::Ready => (preparing.get() > 0).then_some("Preparing this step…"),
-        Phase::Failed { .. } => Some("The cluster is not running."),
-        _ => Some("Starting the cluster…"),
-    };
-    let text = move || obstacle().map_or_else(|| status.with(|status| describe(status, &scenario)), str::to_owned);
-
-    let button = move |class: &'static str, offer: fn(&LabStatus) -> Option<Offer>| {
-        let press = move |_: MouseEvent| {
-            if let Some((_, request)) = status.with_untracked(offer).filter(|_| untrack(obstacle).is_none()) {
-                send(&walk.get_untracked(), layout, request);
-            }
-        };
-        view! {
-            <button type="button" class=class hidden=move || status.with(offer).is_none() aria-disabled=move || obstacle().is_some().to_string() on:click=press>
-                {move || status.with(offer).map_or("", |(label, _)| label)}
-            </button>
-        }
-        .into_any()
-    };
-
-    view! {
-        <div class="step-bar" role="group" aria-label="Steps">
-            <p id=STATUS role="status" tabindex="0" class:wrong=move || status.with(has_failed)>{text}</p>
-            <div class="actions">
-                {button("button", back_offer)}
-                {button("button", skip_offer)}
-                {button("button", help_offer)}
-                {button("button primary", |status| Some(main_offer(status)))}
-            </div>
-        </div>
-    }
-    .into_any()
-}
-
-fn send(walk: &Walk, layout: Layout, request: LabRequest) {
-    walk.request(request);
-
-    match request {
-        LabRequest::Show(_) => dom::on_next_frame(|_| {
-            dom::focus(TITLE);
-            dom::document().and_then(|page| page.get_element_by_id(TEXT)).inspect(|pane| pane.set_scroll_top(0));
-        }),
-        LabRequest::Solve | LabRequest::Repair => {
-            // The button is about to disappear.
-            dom::focus(STATUS);
-            reveal_console(layout);
-        }
-        LabRequest::Check | LabRequest::Cancel | LabRequest::StartAgain => {}
-    }
-}
-
-fn is_last(status: &LabStatus) -> bool {
-    status.shown + 1 == status.done.len()
-}
-
-fn has_failed(status: &LabStatus) -> bool {
-    status.is_rejected || matches!(status.state, StepState::Troubled(_))
-}
-
-fn describe(status: &LabStatus, scenario: &Scenario) -> String {
-    match &status.state {
-        StepState::Current(Progress::Open(missing)) if status.is_rejected => format!("Not yet. {}", plain(missing)),
-        StepState::Current(Progress::Open(_)) => "Your turn.".to_owned(),
-        StepState::Current(Progress::Running) => "Running…".to_owned(),
-        StepState::Current(Progress::Waiting(missing)) if missing.is_empty() => "Checking…".to_owned(),
-        StepState::Current(Progress::Waiting(missing)) => format!("Waiting. {}", plain(missing)),
-        // Nobody has promised that the blocks of a foreign step are its whole solution.
-        StepState::Troubled(trouble) if trouble.cause == Cause::OtherState => {
-            format!("The commands of this step were not enough. Its text may ask for more. {}", plain(&trouble.symptom))
-        }
-        StepState::Troubled(trouble) => format!("{} {}", trouble.explanation(), plain(&trouble.symptom)),
-        _ if is_last(status) && status.done.contains(&false) => {
-            "This is the end, but an earlier check has not passed.".to_owned()
-        }
-        _ if is_last(status) => "You have finished this lab.".to_owned(),
-        _ if scenario.steps[status.shown].check.is_some() => "This step is solved.".to_owned(),
-        _ => String::new(),
-    }
-}
-
-fn back_offer(status: &LabStatus) -> Option<Offer> {
-    Some(("Back", LabRequest::Show(status.shown.checked_sub(1)?)))
-}
-
-/// A foreign check can ask for something that is not simulated.
-fn skip_offer(status: &LabStatus) -> Option<Offer> {
-    (has_failed(status) && !is_last(status)).then_some(("Skip", LabRequest::Show(status.shown + 1)))
-}
-
-fn help_offer(status: &LabStatus) -> Option<Offer> {
-    match &status.state {
-        StepState::Troubled(trouble) => Some((trouble.offer(), LabRequest::Repair)),
-        _ => status.can_solve.then_some(("Do it for me", LabRequest::Solve)),
-    }
-}
-
-fn main_offer(status: &LabStatus) -> Offer {
-    match status.state {
-        StepState::Current(Progress::Running) => ("Cancel", LabRequest::Cancel),
-        StepState::Done if is_last(status) => ("Start again", LabRequest::StartAgain),
-        StepState::Done => ("Next", LabRequest::Show(status.shown + 1)),
-        _ => ("Check", LabRequest::Check),
     }
 }

@@ -1,215 +1,140 @@
-//! Connects a lab in steps to [`page::reading`], which decides, and to the typist, which runs its scripts.
+//! Runs the scripts of a lab in steps: those that [`page::reading`] orders, and those behind the buttons of its text.
 
-use super::typist::Typist;
-use crate::base::dom;
-use crate::link::world_link::{AuthorFacet, Core, Phase, ReadingFacet};
+use super::typist::{Typist, use_typist};
+use crate::link::reading::{FlowHandle, use_steps};
+use crate::link::world_link::{AuthorFacet, Phase};
 use leptos::prelude::*;
-use page::reading::{LabOrder, LabRequest, LabStatus, LabSteps, bookmark, lab_task, outages};
-use std::cell::{Cell, RefCell};
-use std::sync::{Arc, Mutex, PoisonError};
-use tutorial::runner::{ENDLESS, End, News, Order, Stay};
+use page::reading::{Event, Order, Request, Steps, Text, bookmark, lab_task};
+use std::{collections::BTreeMap, sync::Arc};
+use tutorial::play::{INTERRUPTED, SetupReport};
+use tutorial::runner::{self, End, News, Ticket};
 use tutorial::scenario::{Scenario, Script, Step};
 
-/// How much of the output of a failed setup is shown, in bytes.
-const OUTPUT_MAX: usize = 400;
-/// The exit code after Ctrl-C.
-const INTERRUPTED: i32 = 130;
-
-/// A reader's way through a lab.
-#[derive(Clone)]
-pub struct Walk {
-    pub world: AuthorFacet,
-    pub scenario: Arc<Scenario>,
-    pub status: RwSignal<LabStatus>,
+/// The scripts of a lab, and what has become of them in the open world; a handle that can be copied.
+#[derive(Clone, Copy)]
+pub struct Scripts {
+    scenario: StoredValue<Arc<Scenario>>,
+    typist: Typist,
     /// The number of hidden scripts that are running.
-    pub preparing: RwSignal<usize>,
+    preparing: RwSignal<usize>,
     /// What the scripts of each step have met, by the step's index.
-    pub remarks: RwSignal<Vec<(usize, String)>>,
-    reading: ReadingFacet,
-    /// `None` once the reader has left, since the listeners of the typist outlast the page.
-    flow: Arc<Mutex<Option<LabSteps>>>,
+    remarks: RwSignal<Vec<(usize, String)>>,
+    /// How far each block is, by the index of its step and of its action.
+    progress: RwSignal<BTreeMap<(usize, usize), String>>,
 }
 
-thread_local! {
-    /// The world keeps its listeners forever, so one of them serves the latest lab.
-    static LATEST: RefCell<Option<Walk>> = const { RefCell::new(None) };
+/// Leads through a lab for as long as the calling component exists.
+pub fn use_walk(scenario: Arc<Scenario>) -> (FlowHandle<Steps>, Scripts) {
+    let task = |(index, step): (usize, &Step)| {
+        let blocks = step.solution().map(|(_, block)| block.text()).collect();
+        lab_task(index, step.check.as_ref().map(|check| check.text.clone()), blocks)
+    };
+    let tasks = scenario.steps.iter().enumerate().map(task).collect();
+
+    let scripts = Scripts {
+        scenario: StoredValue::new(scenario),
+        typist: use_typist(),
+        preparing: RwSignal::default(),
+        remarks: RwSignal::default(),
+        progress: RwSignal::default(),
+    };
+    let world = AuthorFacet::from_context();
+    Effect::new(move || {
+        if world.phase.get() == Phase::Ready {
+            scripts.remarks.write().clear();
+            scripts.progress.write().clear();
+        }
+    });
+
+    let on_order = Callback::new(move |(steps, order)| scripts.carry_out(order, steps));
+    (use_steps(Text::Lab, tasks, Some(on_order)), scripts)
 }
 
-impl Walk {
-    /// Follows the world for as long as the calling component exists.
-    pub fn start(scenario: Arc<Scenario>) -> Self {
-        let task = |(index, step): (usize, &Step)| {
-            let blocks = step.solution().map(|(_, block)| block.text()).collect();
-            lab_task(index, step.check.as_ref().map(|check| check.text.clone()), blocks)
+impl Scripts {
+    /// Whether a hidden script is running. Reactive.
+    pub fn is_preparing(self) -> bool {
+        self.preparing.get() > 0
+    }
+
+    /// What the reader should know about a step, oldest first. Reactive.
+    pub fn remarks(self, step: usize) -> Vec<String> {
+        let mut remarks = if step == 0 { self.scenario.read_value().notices.clone() } else { Vec::new() };
+        remarks.extend(self.remarks.read().iter().filter(|(index, _)| *index == step).map(|(_, text)| text.clone()));
+        remarks
+    }
+
+    /// How far the block of an action is; `None` unless it was run. Reactive.
+    pub fn progress(self, step: usize, action: usize) -> Option<String> {
+        self.progress.read().get(&(step, action)).cloned()
+    }
+
+    /// Runs the block behind a button of the text; `None` if the step has no action with this index.
+    pub fn run_action(self, step: usize, index: usize) -> Option<Ticket> {
+        let action = self.scenario.read_value().steps[step].actions.get(index)?.clone();
+        let ticket = self.typist.order(runner::Order::Block(action.block));
+
+        let show = move |progress: String| _ = self.progress.write().insert((step, index), progress);
+        show("Waiting for the cluster…".to_owned());
+        self.typist.listen(ticket, move |news| match news {
+            // A button within a sentence has no room for its progress.
+            News::Ended(End::Refused(reason)) if action.is_inline => self.remarks.write().push((step, reason.clone())),
+            _ => news.status().into_iter().for_each(show),
+        });
+        Some(ticket)
+    }
+
+    fn carry_out(self, order: Order, steps: FlowHandle<Steps>) {
+        let scenario = self.scenario.get_value();
+        let started = match order {
+            Order::Prepare(index) => {
+                let step = &scenario.steps[index];
+                Some((self.prepare(index, step), step.wait_for_setup()))
+            }
+            Order::Run { step, block } => scenario.steps[step]
+                .solution_block(block)
+                .and_then(|(action, wait)| Some((self.run_action(step, action)?, wait))),
         };
-        let flow = LabSteps::new(scenario.steps.iter().enumerate().map(task).collect());
+        let Some((ticket, wait)) = started else { return };
 
-        let reading = ReadingFacet::from_context();
-        let walk = Self {
-            world: AuthorFacet::from_context(),
-            scenario,
-            status: RwSignal::new(reading.inspect(|cluster| flow.status(cluster))),
-            preparing: RwSignal::default(),
-            remarks: RwSignal::default(),
-            reading,
-            flow: Arc::new(Mutex::new(Some(flow))),
-        };
-        walk.listen();
-        walk
-    }
-
-    fn listen(&self) {
-        if LATEST.replace(Some(self.clone())).is_none() {
-            self.world.on_frame(|frame| {
-                let Some(walk) = LATEST.with_borrow(Clone::clone) else { return };
-                let outages = walk.reading.kubernetes.with_untracked(|known| outages(&frame.members, known));
-                walk.update(&|flow, cluster| flow.observe(cluster, frame, &outages));
-            });
-        }
-
-        let walk = self.clone();
-        Effect::new(move |_| {
-            if walk.world.phase.get() == Phase::Ready {
-                walk.remarks.set(Vec::new());
-                untrack(|| walk.update(&|flow, cluster| flow.follow_world(cluster)));
-            }
-        });
-
-        let walk = self.clone();
-        Effect::new(move |_| {
-            if let Some(verdict) = walk.reading.last_verdict.get() {
-                untrack(|| walk.update(&|flow, cluster| flow.take_verdict(cluster, &verdict)));
-            }
-        });
-
-        let walk = self.clone();
-        on_cleanup(move || {
-            let flow = walk.flow.lock().unwrap_or_else(PoisonError::into_inner).take();
-            if let Some(mut flow) = flow {
-                walk.reading.drive(|cluster| flow.leave(cluster));
-            }
-        });
-    }
-
-    pub fn request(&self, request: LabRequest) {
-        self.update(&|flow, cluster| flow.request(cluster, request));
-    }
-
-    /// Gives the flow an event, shows its status, and carries out its orders.
-    fn update(&self, event: &dyn Fn(&mut LabSteps, &mut Core)) {
-        let mut outcome = None;
-        self.reading.drive(|cluster| {
-            if let Some(flow) = &mut *self.flow.lock().unwrap_or_else(PoisonError::into_inner) {
-                event(flow, cluster);
-                outcome = Some((flow.status(cluster), flow.take_orders()));
-            }
-        });
-        let Some((status, orders)) = outcome else { return };
-
-        if self.status.with_untracked(|shown| *shown != status) {
-            self.status.set(status);
-        }
-        for order in orders {
-            match order {
-                LabOrder::Prepare(step) => self.prepare(step),
-                LabOrder::Run { step, block } => self.play(step, block),
-            }
-        }
-    }
-
-    /// A listener that tells the flow when an order is over. A slow command only is if it `may_stay`.
-    fn completion(&self, order: LabOrder, may_stay: bool) -> impl Fn(&News) + use<> {
-        let walk = self.clone();
-        let is_reported = Cell::new(false);
-
-        move |news| {
-            let is_over = match news {
-                News::Ended(_) | News::Stays(Stay::Lasting, _) => true,
-                News::Stays(..) => may_stay,
-                _ => false,
-            };
-            if !is_over || is_reported.replace(true) {
+        let mut wait = Some(wait);
+        self.typist.listen(ticket, move |news| {
+            if wait.take_if(|wait| wait.is_over(news)).is_none() {
                 return;
             }
 
-            walk.update(&|flow, _| flow.complete(order));
+            steps.tell(Event::Completed(order));
             if *news == News::Ended(End::Code(INTERRUPTED)) {
-                walk.request(LabRequest::Cancel);
+                steps.ask(Request::Cancel);
             }
-        }
+        });
     }
 
-    fn prepare(&self, index: usize) {
-        let step = &self.scenario.steps[index];
-        let typist = Typist::of(self.world);
-
-        let mut last_ticket = typist.order(Order::Hidden(bookmark(index)), |_| {});
+    /// Runs the setup of a step. Returns the ticket of its last script.
+    fn prepare(self, index: usize, step: &Step) -> Ticket {
+        let mut ticket = self.typist.order(runner::Order::Hidden(bookmark(index)));
         for script in &step.setup {
-            last_ticket = typist.order(Order::Hidden(script.text.clone()), self.setup_listener(index, script));
+            ticket = self.run_hidden(index, script);
         }
         if let Some(script) = &step.foreground {
-            last_ticket = typist.order(Order::Block(script.block()), |_| {});
+            ticket = self.typist.order(runner::Order::Block(script.block()));
         }
-        typist.listen(last_ticket, self.completion(LabOrder::Prepare(index), step.foreground.is_none()));
+        ticket
     }
 
-    /// Counts a hidden script while it runs, and turns its failure into a remark.
-    fn setup_listener(&self, index: usize, script: &Script) -> impl Fn(&News) + use<> {
-        let Self { preparing, remarks, .. } = *self;
-        let place = format!("{}:{}", script.file, script.line);
-        let remark = move |text: String| remarks.update(|all| all.push((index, text)));
-        // `None` once nothing waits for the script.
-        let output = RefCell::new(Some(String::new()));
-        preparing.update(|count| *count += 1);
+    fn run_hidden(self, step: usize, script: &Script) -> Ticket {
+        let ticket = self.typist.order(runner::Order::Hidden(script.text.clone()));
+        *self.preparing.write() += 1;
 
-        move |news| {
-            let trouble = match news {
-                News::Notice(text) => return remark(text.clone()),
-                News::Output(text) => {
-                    return output.borrow_mut().iter_mut().for_each(|output| {
-                        *output += text;
-                        output.drain(..output.ceil_char_boundary(output.len().saturating_sub(OUTPUT_MAX)));
-                    });
-                }
-                News::Stays(..) => Some(ENDLESS.to_owned()),
-                News::Ended(End::Code(0)) => None,
-                News::Ended(End::Code(code)) => Some(format!("The setup has ended with exit code {code}.")),
-                News::Ended(_) => news.status(),
-                _ => return,
-            };
-            let Some(output) = output.take() else { return };
-
-            preparing.update(|count| *count = count.saturating_sub(1));
-            if let Some(trouble) = trouble {
-                remark(format!("{place}: {trouble}\n{}", tutorial::compare::plain(&output)));
+        let mut report = SetupReport::new(script);
+        self.typist.listen(ticket, move |news| {
+            let was_over = report.is_over();
+            if let Some(remark) = report.take(news) {
+                self.remarks.write().push((step, remark));
             }
-        }
-    }
-
-    fn play(&self, step: usize, block: usize) {
-        let mut remaining = self.scenario.steps[step].solution().skip(block);
-        let Some((action, _)) = remaining.next() else { return };
-
-        let may_stay = remaining.next().is_none_or(|(_, next)| next.interrupts || next.terminal.is_some());
-        self.run_action(step, action, self.completion(LabOrder::Run { step, block }, may_stay));
-    }
-
-    /// Runs the block of a button in the visible step, and says beside the button how far it is.
-    pub fn run_action(&self, step: usize, action: usize, listener: impl Fn(&News) + 'static) {
-        let Some(block) = self.scenario.steps[step].actions.get(action).map(|it| it.block.clone()) else { return };
-
-        let selector = format!(".step-block > [data-do='{action}'] + [role=status]");
-        let status = dom::document().and_then(|page| page.query_selector(&selector).ok()?);
-        status.iter().for_each(|status| dom::text_if_changed(status, "Waiting for the cluster…"));
-
-        let remarks = self.remarks;
-        Typist::of(self.world).order(Order::Block(block), move |news| {
-            match (&status, news) {
-                (Some(status), news) => news.status().iter().for_each(|text| dom::text_if_changed(status, text)),
-                (None, News::Ended(End::Refused(reason))) => remarks.update(|all| all.push((step, reason.clone()))),
-                (None, _) => {}
+            if report.is_over() && !was_over {
+                *self.preparing.write() -= 1;
             }
-            listener(news);
         });
+        ticket
     }
 }

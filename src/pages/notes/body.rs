@@ -26,6 +26,9 @@ pub fn Body(
     /// The data of the whole page; by default, that at the end of `html`.
     #[prop(optional)]
     data: Option<Arc<PageData>>,
+    /// Draws components for places of the text that only the caller knows.
+    #[prop(optional)]
+    islands: Option<Callback<Text, AnyView>>,
 ) -> impl IntoView {
     let world = NoteFacet::from_context();
     let layout: Layout = expect_context();
@@ -66,6 +69,7 @@ pub fn Body(
             <CommandButtons root=text.root() />
             <Terms root=text.root() />
             <Islands text />
+            {islands.map(|islands| untrack(|| islands.run(text)))}
         })
     };
 

@@ -10,7 +10,7 @@ type Floors = [(&'static str, &'static str)];
 const SITE: &Floors = &[
     ("base", "dom panic clipboard flow inbox paint fetch route router component inside island layout screen_output"),
     ("base", "lazy dialog"),
-    ("link", "session store theme progress note catalog world_link opening embed"),
+    ("link", "session store theme progress note catalog world_link opening embed reading"),
     (
         "views",
         "hooks rows help console diagram objects etcd_page etcd_view files story panel timeline insides breakage",

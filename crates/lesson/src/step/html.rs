@@ -1,9 +1,9 @@
 //! Renders a step so that it can be read without scripts. The site adds its buttons and its state.
 
-use super::{Step, Task, to_attribute};
-use crate::block::Quiz;
+use super::{Step, Task};
+use crate::block::{Choice, Quiz};
 use crate::data::{Island, StepData};
-use crate::html::{Context, blocks, choice_item, commands, escape, inlines, question_data};
+use crate::html::{Context, blocks, commands, escape, inlines, question_data};
 use crate::lab::Move;
 
 pub(crate) fn render(context: &Context<'_>, step: &Step) -> String {
@@ -11,9 +11,8 @@ pub(crate) fn render(context: &Context<'_>, step: &Step) -> String {
     let prediction = step.prediction.as_ref().map(|quiz| question_data(context, quiz));
     let island = context.island(Island::Step(StepData { task: step.task.clone(), prediction }));
     let mut out = format!(
-        "<section class=\"note-step\"{island} id=\"step-{id}\" role=\"group\" aria-labelledby=\"title-of-{id}\" data-task=\"{}\">\
+        "<section class=\"note-step\"{island} id=\"step-{id}\" role=\"group\" aria-labelledby=\"title-of-{id}\">\
          <p class=\"step-title\" id=\"title-of-{id}\">{}</p>{}",
-        to_attribute(&step.task),
         inlines(context, &step.title),
         blocks(context, &step.text)
     );
@@ -40,7 +39,8 @@ pub(crate) fn render(context: &Context<'_>, step: &Step) -> String {
 }
 
 fn question(context: &Context<'_>, quiz: &Quiz) -> String {
-    let choices: String = quiz.choices.iter().map(|choice| choice_item(context, choice, choice.right)).collect();
+    let item = |choice: &Choice| format!("<li>{}</li>\n", inlines(context, &choice.text));
+    let choices: String = quiz.choices.iter().map(item).collect();
     format!("<div class=\"predict\"><p>{}</p><ul>{choices}</ul></div>", inlines(context, &quiz.question))
 }
 

@@ -1,11 +1,14 @@
 //! Compares what the run blocks of a note print with what its text says.
 
 use super::fast_forward::FastForward;
+use super::flow::{Effect, Event, Flow};
 use super::transcript::{Entry, Transcript};
 use super::trouble::{Cause, Outage, Repair, Trouble, quoted};
 use crate::cluster::Cluster;
+use crate::note::setup_of;
 use crate::store::Browser;
 use calendar::micros::SECOND;
+use lesson::data::RunBlock;
 use lesson::output::{AFTERMATH, BLOCK_LIMIT, fits, line_fits};
 use protocol::{Frame, Setup};
 
@@ -35,6 +38,10 @@ pub enum BlockState {
     Differs(Trouble),
 }
 
+/// Asks for the repair that the block with this index offers, which also runs the block again.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct RepairBlock(pub usize);
+
 #[derive(Clone, Default)]
 struct Run {
     state: BlockState,
@@ -55,33 +62,45 @@ pub struct Blocks {
     fast_forward: FastForward,
 }
 
+impl Flow for Blocks {
+    type Request = RepairBlock;
+    /// The state of each block.
+    type Status = Vec<BlockState>;
+
+    fn handle(&mut self, event: Event<'_, RepairBlock>, cluster: &Cluster<impl Browser>) -> Vec<Effect> {
+        // The runs end with their world.
+        if self.transcript.world != cluster.ready_world() {
+            *self = Self::new(std::mem::take(&mut self.blocks), cluster);
+        }
+
+        match event {
+            Event::Frame { frame, outages } => self.observe(cluster, frame, outages),
+            Event::Asked(RepairBlock(index)) => self.repair(cluster, index),
+            Event::Leave => Vec::from_iter(self.fast_forward.stop()),
+            Event::WorldChanged | Event::Judged(_) | Event::Completed(_) => Vec::new(),
+        }
+    }
+
+    fn status(&self, _: &Cluster<impl Browser>) -> Vec<BlockState> {
+        self.runs.iter().map(|run| run.state.clone()).collect()
+    }
+}
+
 impl Blocks {
     pub fn new(blocks: Vec<Block>, cluster: &Cluster<impl Browser>) -> Self {
         let runs = vec![Run::default(); blocks.len()];
         Self { blocks, runs, transcript: Transcript::new(cluster), fast_forward: FastForward::default() }
     }
 
-    /// The state of each block.
-    pub fn states(&self) -> Vec<BlockState> {
-        self.runs.iter().map(|run| run.state.clone()).collect()
-    }
-
-    /// Forgets the runs if another world has begun.
-    pub fn follow_world(&mut self, cluster: &Cluster<impl Browser>) {
-        if self.transcript.world != cluster.ready_world() {
-            *self = Self::new(std::mem::take(&mut self.blocks), cluster);
-        }
-    }
-
-    /// Takes a frame that the cluster has received.
-    pub fn observe(&mut self, cluster: &mut Cluster<impl Browser>, frame: &Frame, outages: &[Outage]) {
-        self.follow_world(cluster);
+    fn observe(&mut self, cluster: &Cluster<impl Browser>, frame: &Frame, outages: &[Outage]) -> Vec<Effect> {
         self.transcript.observe(cluster, frame);
 
+        let mut effects = Vec::new();
         for (block, run) in self.blocks.iter().zip(&mut self.runs) {
             if run.retry_at.take_if(|retry_at| frame.now >= *retry_at).is_some() {
-                cluster.run_block(block.script.clone(), block.clean_up.clone());
+                effects.push(Effect::RunBlock { script: block.script.clone(), clean_up: block.clean_up.clone() });
                 run.state = BlockState::Idle;
+                continue;
             }
 
             if cluster.is_queued(&block.script) {
@@ -100,34 +119,24 @@ impl Blocks {
 
         // The verdict on these is final.
         self.transcript.entries.retain(|entry| !entry.has_ended(frame.now.saturating_sub(AFTERMATH)));
-        self.fast_forward.set(cluster, frame, self.runs.iter().any(|run| run.retry_at.is_some()));
+        effects.extend(self.fast_forward.set(frame, self.runs.iter().any(|run| run.retry_at.is_some())));
+        effects
     }
 
-    /// Carries out the repair that a block offers, and runs the block again.
-    pub fn repair(&mut self, cluster: &mut Cluster<impl Browser>, index: usize) {
-        let Some((block, run)) = self.blocks.get(index).zip(self.runs.get_mut(index)) else { return };
-        let BlockState::Differs(trouble) = &run.state else { return };
-
-        match trouble.repair {
-            Repair::InPlace => {
-                run.retry_at = Some(self.transcript.now + trouble.remove_cause(cluster));
-                run.was_repaired = true;
-                run.state = BlockState::Repairing;
-                self.transcript.entries.retain(|entry| entry.script != block.script);
-            }
-            Repair::NewCluster => {
-                cluster.leave_lab();
-                cluster.start_fresh(block.setup);
-                cluster.run(block.script.clone());
-                self.follow_world(cluster);
-            }
+    fn repair(&mut self, cluster: &Cluster<impl Browser>, index: usize) -> Vec<Effect> {
+        let Some((block, run)) = self.blocks.get(index).zip(self.runs.get_mut(index)) else { return Vec::new() };
+        let BlockState::Differs(trouble) = &run.state else { return Vec::new() };
+        if trouble.repair == Repair::NewCluster {
+            let run_again = Effect::RunBlock { script: block.script.clone(), clean_up: None };
+            return vec![Effect::StartFresh(block.setup), run_again];
         }
-    }
 
-    /// The reader has left the note.
-    pub fn leave(&mut self, cluster: &mut Cluster<impl Browser>) {
-        self.follow_world(cluster);
-        self.fast_forward.stop(cluster);
+        let remedies = trouble.remedies(cluster);
+        run.retry_at = Some(self.transcript.now + trouble.recovery_time(cluster));
+        run.was_repaired = true;
+        run.state = BlockState::Repairing;
+        self.transcript.entries.retain(|entry| entry.script != block.script);
+        remedies
     }
 }
 
@@ -172,6 +181,12 @@ impl Run {
 }
 
 impl Block {
+    /// The one for a block of a page.
+    pub fn of(block: &RunBlock) -> Self {
+        let RunBlock { script, expected, clean_up, world, .. } = block.clone();
+        Self { script, expected, clean_up, setup: setup_of(world) }
+    }
+
     /// A sentence on how a run differs from the text; `None` if it fits.
     fn mismatch(&self, entry: &Entry) -> Option<String> {
         let Some(expected) = &self.expected else {

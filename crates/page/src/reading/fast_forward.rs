@@ -1,7 +1,6 @@
 //! Speeds the clock up while the page waits for the cluster on the reader's behalf.
 
-use crate::cluster::Cluster;
-use crate::store::Browser;
+use super::flow::Effect;
 use protocol::{ClockControl, Frame};
 
 /// In thousandths of real time. The gap between two frames has to stay far below the pauses that the prover tries.
@@ -16,24 +15,22 @@ pub(super) struct FastForward {
 }
 
 impl FastForward {
-    pub fn set(&mut self, cluster: &mut Cluster<impl Browser>, frame: &Frame, is_wanted: bool) {
+    /// Takes a frame. Returns the change of the speed, if it needs one.
+    pub fn set(&mut self, frame: &Frame, is_wanted: bool) -> Option<Effect> {
         // A frame can be older than the latest change of the speed.
         if frame.speed != SPEED {
             self.usual_speed = Some(frame.speed);
         }
-
         if !is_wanted {
-            self.stop(cluster);
-        } else if !std::mem::replace(&mut self.is_on, true) {
-            cluster.control_clock(ClockControl::Speed(SPEED));
+            return self.stop();
         }
+
+        let was_on = std::mem::replace(&mut self.is_on, true);
+        (!was_on).then_some(Effect::Clock(ClockControl::Speed(SPEED)))
     }
 
-    pub fn stop(&mut self, cluster: &mut Cluster<impl Browser>) {
-        if std::mem::take(&mut self.is_on)
-            && let Some(speed) = self.usual_speed
-        {
-            cluster.control_clock(ClockControl::Speed(speed));
-        }
+    pub fn stop(&mut self) -> Option<Effect> {
+        let was_on = std::mem::take(&mut self.is_on);
+        self.usual_speed.filter(|_| was_on).map(|speed| Effect::Clock(ClockControl::Speed(speed)))
     }
 }

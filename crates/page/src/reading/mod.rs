@@ -1,19 +1,18 @@
-//! Follows a reader through a note, so that its text and the cluster never disagree in silence.
+//! Follows a reader through a note or a lab in steps, so that its text and the cluster never disagree in silence.
 //!
-//! [`Steps`] ticks the steps of a note, [`LabSteps`] those of a lab, and [`Blocks`] compares the output of run blocks.
-//! They take every frame of the world, act on the [`Cluster`](crate::cluster::Cluster), and report a [`Trouble`] with
-//! its repair.
+//! [`Steps`] ticks steps, and [`Blocks`] compares the output of run blocks. Both are a [`Flow`]: they take every frame
+//! of the world as an [`Event`], answer with [`Effect`]s, and report a [`Trouble`] with its repair.
 
-mod attempt;
 mod blocks;
 mod fast_forward;
-mod lab_steps;
+mod flow;
+mod prediction;
 mod steps;
 mod transcript;
 mod trouble;
 
-pub use attempt::Progress;
-pub use blocks::{Block, BlockState, Blocks};
-pub use lab_steps::{LabOrder, LabRequest, LabStatus, LabSteps, bookmark, lab_task};
-pub use steps::{Request, StepState, Steps};
+pub use blocks::{Block, BlockState, Blocks, RepairBlock};
+pub use flow::{Effect, Event, Flow, Order};
+pub use prediction::{Judgment, Prediction};
+pub use steps::{Progress, Request, StepState, Steps, StepsStatus, Text, bookmark, lab_task};
 pub use trouble::{Cause, Outage, Repair, Trouble, outages};

@@ -1,5 +1,6 @@
 //! Why a step or a block has not turned out as its text says, and what repairs that.
 
+use super::flow::Effect;
 use super::transcript::is_prompt_free;
 use crate::cluster::{Cluster, Known};
 use crate::store::Browser;
@@ -127,22 +128,30 @@ impl Trouble {
         }
     }
 
-    /// Frees the prompt and ends the outages. Returns how long the cluster needs to recover, in microseconds.
-    pub(super) fn remove_cause(&self, cluster: &mut Cluster<impl Browser>) -> u64 {
-        cluster.control_clock(ClockControl::Play);
+    /// What frees the prompt and ends the outages.
+    pub(super) fn remedies(&self, cluster: &Cluster<impl Browser>) -> Vec<Effect> {
+        let mut effects = vec![Effect::Clock(ClockControl::Play)];
         if !is_prompt_free(cluster) {
-            cluster.interrupt();
+            effects.push(Effect::Interrupt);
         }
 
-        let Cause::Outages(outages) = &self.cause else { return SECOND };
-        for outage in outages {
-            if outage.is_from_button(cluster.session()) {
-                cluster.input(Input::Fault { component: outage.component.clone(), fault: outage.remedy });
-            }
+        if let Cause::Outages(outages) = &self.cause {
+            let pressed = outages.iter().filter(|outage| outage.is_from_button(cluster.session()));
+            effects.extend(
+                pressed.map(|outage| Effect::Press { component: outage.component.clone(), fault: outage.remedy }),
+            );
         }
+        effects
+    }
 
-        // A restarted scheduler waits for its old Lease to expire, and clients back off.
-        if cluster.setup().nodes().is_some() { 45 * SECOND } else { 10 * SECOND }
+    /// How long the cluster needs to recover after the remedies, in microseconds.
+    pub(super) fn recovery_time(&self, cluster: &Cluster<impl Browser>) -> u64 {
+        match self.cause {
+            // A restarted scheduler waits for its old Lease to expire, and clients back off.
+            Cause::Outages(_) if cluster.setup().nodes().is_some() => 45 * SECOND,
+            Cause::Outages(_) => 10 * SECOND,
+            _ => SECOND,
+        }
     }
 }
 

@@ -206,6 +206,11 @@ impl Runner {
         self.jobs.iter().any(|job| job.ticket == ticket && job.is_aside)
     }
 
+    /// Whether there is no order to follow, and no effect to take.
+    pub fn is_idle(&self) -> bool {
+        self.jobs.is_empty() && self.effects.is_empty()
+    }
+
     /// Whether everything else waits for hidden setup.
     pub fn is_preparing(&self) -> bool {
         self.jobs.iter().find(|job| !job.is_aside).is_some_and(|job| job.kind == Kind::Hidden)

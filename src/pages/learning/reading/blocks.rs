@@ -1,90 +1,80 @@
 //! Says below each run block whether its output fits.
 
-use super::{Card, View, explanation, sentence};
-use crate::base::paint::{Create, button, el};
-use crate::base::{dom, layout::Layout};
-use crate::link::{note, world_link::ReadingFacet};
-use page::reading::{Block, BlockState, Blocks, Outage};
-use protocol::Frame;
-use web_sys::Element;
+use super::predict::Predict;
+use super::status::{Sentence, StatusLine, mark_state};
+use crate::base::{dom, island::Mount, layout::Layout};
+use crate::link::{note::Run, reading::FlowHandle};
+use leptos::{html::Button, prelude::*};
+use page::reading::{Block, BlockState, Blocks, RepairBlock};
 
-pub struct BlocksView {
-    world: ReadingFacet,
-    layout: Layout,
-    flow: Blocks,
-    cards: Vec<Card<BlockState>>,
+/// The verdicts on all run blocks of a note.
+#[component]
+pub fn BlockVerdicts(runs: Vec<Run>) -> impl IntoView {
+    let layout: Layout = expect_context();
+    let blocks = runs.iter().map(|run| Block::of(&run.block)).collect();
+    let reading = FlowHandle::follow(|cluster| Blocks::new(blocks, cluster), None);
+
+    let verdict = |(index, run): (usize, Run)| {
+        let state = Memo::new(move |_| reading.status().read()[index].clone());
+        let repair = move || {
+            layout.reveal_result();
+            reading.ask(RepairBlock(index));
+        };
+        view! { <BlockVerdict run state on_repair=repair /> }
+    };
+    runs.into_iter().enumerate().map(verdict).collect::<Vec<_>>()
 }
 
-impl BlocksView {
-    /// `None` without run blocks.
-    pub fn build(body: &Element, world: ReadingFacet, layout: Layout) -> Option<Self> {
-        let mut blocks = Vec::new();
-        let mut cards = Vec::new();
+#[component]
+fn BlockVerdict(run: Run, state: Memo<BlockState>, #[prop(into)] on_repair: Callback<()>) -> impl IntoView {
+    let Run { place, block, button: run_button, gate } = run;
+    let has_output = block.expected.is_some();
 
-        for root in dom::all(body, ".run") {
-            let text = |selector| dom::query(&root, selector)?.text_content();
-            blocks.push(Block {
-                script: text("code")?,
-                expected: text(".expect"),
-                clean_up: text(note::CLEAN_UP),
-                setup: note::setup_of_block(&root),
-            });
+    mark_state(place, move || match *state.read() {
+        BlockState::Idle => "idle",
+        BlockState::Queued | BlockState::Running | BlockState::Repairing => "running",
+        BlockState::Fits => "done",
+        BlockState::Differs(_) => "troubled",
+    });
+    let sentence = Memo::new(move |_| match &*state.read() {
+        BlockState::Idle => Sentence::default(),
+        BlockState::Queued => Sentence::plain("Waiting for the console…"),
+        BlockState::Running => Sentence::plain("Running…"),
+        BlockState::Repairing => Sentence::plain("Waiting for the cluster to recover…"),
+        BlockState::Fits => Sentence::plain(if has_output { "Your output matches." } else { "Done." }),
+        BlockState::Differs(trouble) => Sentence::of_trouble(trouble),
+    });
+    let offer =
+        Memo::new(move |_| if let BlockState::Differs(trouble) = state.get() { Some(trouble.offer()) } else { None });
+    let has_happened = Memo::new(move |_| *state.read() == BlockState::Fits);
 
-            let controls = el("div", "step-controls").add_to(&root)?;
-            cards.push(Card::new(root, controls));
-        }
-
-        let flow = world.inspect(|cluster| Blocks::new(blocks, cluster));
-        (!cards.is_empty()).then_some(Self { world, layout, flow, cards })
-    }
-}
-
-impl View for BlocksView {
-    fn observe(&mut self, frame: &Frame, outages: &[Outage]) {
-        self.world.drive(|cluster| self.flow.observe(cluster, frame, outages));
-    }
-
-    fn press(&mut self, _: &str, button: &Element) {
-        if let Some(index) = self.cards.iter().position(|card| card.controls.contains(Some(button))) {
-            self.layout.reveal_result();
-            self.world.drive(|cluster| self.flow.repair(cluster, index));
-        }
-    }
-
-    fn draw(&mut self) {
-        self.world.inspect(|cluster| self.flow.follow_world(cluster));
-
-        for (card, state) in self.cards.iter_mut().zip(self.flow.states()) {
-            if card.shown.as_ref() != Some(&state) {
-                draw_block(card, &state);
-                card.shown = Some(state);
-            }
-        }
-    }
-
-    fn leave(&mut self) {
-        self.world.drive(|cluster| self.flow.leave(cluster));
+    view! {
+        {block.prediction.map(|question| view! { <Predict place question has_happened gate /> })}
+        <Mount at=place>
+            <div class="step-controls">
+                <StatusLine sentence />
+                <Show when=move || offer.get().is_some()>
+                    <RepairButton offer on_repair run_button />
+                </Show>
+            </div>
+        </Mount>
     }
 }
 
-fn draw_block(card: &Card<BlockState>, state: &BlockState) {
-    // The button of the repair is about to disappear.
-    if card.has_focus() && !matches!(state, BlockState::Differs(_)) {
-        dom::query(&card.root, ".run-button").iter().for_each(dom::focus_element);
-    }
+#[component]
+fn RepairButton(
+    offer: Memo<Option<&'static str>>,
+    on_repair: Callback<()>,
+    /// Gets the focus when this button disappears with it.
+    run_button: NodeRef<Button>,
+) -> impl IntoView {
+    let button = NodeRef::<Button>::new();
+    on_cleanup(move || {
+        let has_focus = button.get_untracked().is_some_and(|button| button.matches(":focus") == Ok(true));
+        if let Some(run_button) = run_button.try_get_untracked().flatten().filter(|_| has_focus) {
+            dom::focus_element(&run_button);
+        }
+    });
 
-    match state {
-        BlockState::Idle => card.paint("idle", vec![], vec![]),
-        BlockState::Queued => card.paint("running", sentence("Waiting for the console…"), vec![]),
-        BlockState::Running => card.paint("running", sentence("Running…"), vec![]),
-        BlockState::Repairing => card.paint("running", sentence("Waiting for the cluster to recover…"), vec![]),
-        BlockState::Fits => {
-            let has_output = dom::query(&card.root, ".expect").is_some();
-            card.paint("done", sentence(if has_output { "Your output matches." } else { "Done." }), vec![]);
-        }
-        BlockState::Differs(trouble) => {
-            card.paint("troubled", explanation(trouble), vec![button("button", "repair", trouble.offer())]);
-        }
-    }
-    card.prediction.iter().for_each(|prediction| prediction.show(*state == BlockState::Fits));
+    view! { <button type="button" class="button" node_ref=button on:click=move |_| on_repair.run(())>{offer}</button> }
 }

@@ -1,153 +1,194 @@
 //! Gives each step of a note its status and its buttons.
 
-use super::{Card, View, explanation, sentence};
-use crate::base::paint::{button, el};
-use crate::base::{dom, layout::Layout, route::Route, router::Router};
-use crate::link::{embed, note, world_link::ReadingFacet};
-use leptos::prelude::*;
-use lesson::step::from_attribute;
-use page::reading::{Outage, Progress, Request, StepState, Steps};
-use protocol::Frame;
-use web_sys::Element;
+use super::predict::Predict;
+use super::status::{Sentence, StatusLine, mark_state};
+use crate::base::island::{Mount, Place};
+use crate::base::{dom, layout::Layout};
+use crate::link::reading::use_steps;
+use crate::views::hooks::{in_next_frame, keep_focus};
+use leptos::{html::Div, prelude::*, tachys::html::node_ref::NodeRefContainer};
+use lesson::data::{Question, StepData};
+use page::cluster::NoteCluster;
+use page::reading::{Progress, Request, StepState, Text};
 
-pub struct StepsView {
-    world: ReadingFacet,
-    layout: Layout,
-    router: Router,
-    flow: Steps,
-    cards: Vec<Card<StepState>>,
+/// The element of a step that the build has left empty for its status and its buttons.
+const CONTROLS: &str = ".step-controls";
+
+/// All steps of a note, each with its place in the text.
+#[component]
+pub fn NoteSteps(note: NoteCluster, steps: Vec<(Place, StepData)>) -> impl IntoView {
+    let tasks = steps.iter().map(|(_, step)| step.task.clone()).collect();
+    let reading = use_steps(Text::Note(note), tasks, None);
+    let status = reading.status();
+    let on_request = Callback::new(move |request| reading.ask(request));
+
+    let places: Vec<Place> = steps.iter().map(|(place, _)| *place).collect();
+    let on_show_current = Callback::new(move |()| {
+        let Some(place) = places.get(status.read_untracked().current) else { return };
+        dom::query(&place.element(), CONTROLS).iter().for_each(dom::focus_element);
+        dom::keep_in_sight(&place.element());
+    });
+
+    let count = steps.len();
+    let step = |(index, (place, step)): (usize, (Place, StepData))| {
+        let state = Memo::new(move |_| status.read().states[index].clone());
+        view! { <Step place index count state prediction=step.prediction on_request on_show_current /> }
+    };
+    steps.into_iter().enumerate().map(step).collect::<Vec<_>>()
 }
 
-impl StepsView {
-    /// `None` without steps.
-    pub fn build(body: &Element, world: ReadingFacet, layout: Layout, router: Router) -> Option<Self> {
-        let note = note::own_cluster(body)?;
-        let mut tasks = Vec::new();
-        let mut cards = Vec::new();
+#[component]
+fn Step(
+    place: Place,
+    /// Its position among the `count` steps of the note.
+    index: usize,
+    count: usize,
+    state: Memo<StepState>,
+    prediction: Option<Question>,
+    on_request: Callback<Request>,
+    /// Leads the reader to the step that is to be done.
+    on_show_current: Callback<()>,
+) -> impl IntoView {
+    let layout: Layout = expect_context();
+    let controls = place.find(CONTROLS)?;
+    dom::set(&controls.element(), "tabindex", "-1");
 
-        for root in dom::all(body, ".note-step") {
-            tasks.push(from_attribute(&root.get_attribute("data-task")?)?);
-            let controls = dom::query(&root, ".step-controls")?;
-            dom::set(&controls, "tabindex", "-1");
-            cards.push(Card::new(root, controls));
+    mark_state(place, move || state_name(&state.read()));
+    Effect::new(move || {
+        if state.read().is_open() {
+            dom::set(&place.element(), "aria-current", "step");
+        } else {
+            let _ = place.element().remove_attribute("aria-current");
         }
+    });
 
-        let flow = world.inspect(|cluster| Steps::new(note, tasks, cluster));
-        Some(Self { world, layout, router, flow, cards })
-    }
+    let sentence = Memo::new(move |_| sentence(&state.read(), index, count));
+    let offers = Memo::new(move |_| offers(&state.read(), index));
+    let has_happened = Memo::new(move |_| *state.read() == StepState::Done);
 
-    fn show_open_step(&self) {
-        let is_open = |card: &&Card<StepState>| card.root.has_attribute("aria-current");
-        if let Some(card) = self.cards.iter().find(is_open) {
-            dom::focus_element(&card.controls);
-            dom::keep_in_sight(&card.root);
+    let host = NodeRef::<Div>::new();
+    host.load(&controls.element());
+    keep_focus(host, move || offers.track());
+
+    // The result may take some of the space, so the step is brought into view again after each press.
+    let pressed = Trigger::new();
+    let show_again = move |_: &(), _: Option<&()>, _| in_next_frame(move || dom::keep_in_sight(&controls.element()));
+    Effect::watch(move || pressed.track(), show_again, false);
+
+    let gate = StoredValue::new(None::<Callback<(), bool>>);
+    let press = move |offer: Offer| {
+        let Some(request) = offer.request(index) else { return on_show_current.run(()) };
+        if offer == Offer::Solve && gate.get_value().is_some_and(|may_run| !may_run.run(())) {
+            return;
         }
-    }
-}
-
-impl View for StepsView {
-    fn observe(&mut self, frame: &Frame, outages: &[Outage]) {
-        if let Some(verdict) = self.world.last_verdict.get_untracked() {
-            self.world.last_verdict.set(None);
-            self.flow.take_verdict(&verdict);
-        }
-        self.world.drive(|cluster| self.flow.observe(cluster, frame, outages));
-    }
-
-    fn press(&mut self, action: &str, button: &Element) {
-        let Some(index) = self.cards.iter().position(|card| card.controls.contains(Some(button))) else { return };
-        let request = match action {
-            "solve" | "fast-forward" => Request::Solve,
-            "go" => Request::GoTo(index),
-            "cancel" => Request::Cancel,
-            "repair" => Request::Repair,
-            "open" => Request::OpenCluster,
-            _ => return self.show_open_step(),
-        };
 
         // Another button takes its place, which a second Enter must not press.
-        let controls = self.cards[index].controls.clone();
-        dom::focus_element(&controls);
-        self.world.drive(|cluster| self.flow.request(cluster, request));
+        dom::focus_element(&controls.element());
+        on_request.run(request);
+        layout.reveal_result();
+        pressed.notify();
+    };
 
-        // The result may take some of the space.
-        self.layout.reveal_result();
-        dom::on_next_frame(move |_| dom::keep_in_sight(&controls));
+    Some(view! {
+        {prediction.map(|question| view! { <Predict place question has_happened gate /> })}
+        <Mount at=controls>
+            <StatusLine sentence />
+            <For each=move || offers.get() key=|offer| *offer let:offer>
+                <button type="button" class=offer.class() on:click=move |_| press(offer)>{offer.label()}</button>
+            </For>
+        </Mount>
+    })
+}
+
+/// A button of a step.
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
+enum Offer {
+    Solve,
+    FastForward,
+    /// With its label.
+    Repair(&'static str),
+    OpenCluster,
+    StartAgain,
+    GoBack,
+    Skip,
+    Cancel,
+    ShowCurrent,
+}
+
+impl Offer {
+    fn label(self) -> &'static str {
+        match self {
+            Self::Solve => "Do it for me",
+            Self::FastForward => "Fast-forward",
+            Self::Repair(label) => label,
+            Self::OpenCluster => "Open their cluster",
+            Self::StartAgain => "Start again",
+            Self::GoBack => "Go back to here",
+            Self::Skip => "Skip to here",
+            Self::Cancel => "Cancel",
+            Self::ShowCurrent => "Show that step",
+        }
     }
 
-    fn draw(&mut self) {
-        let states = self.world.inspect(|cluster| {
-            self.flow.follow_world(cluster);
-            self.flow.states(cluster)
-        });
-
-        let was_solved = self.cards.last().is_some_and(|card| card.shown == Some(StepState::Done));
-        let is_lab = self.router.route.with_untracked(|route| matches!(route, Route::Lab(_)));
-        if is_lab && !was_solved && states.last() == Some(&StepState::Done) {
-            embed::tell(self.router, embed::Event::Solved);
-        }
-
-        let count = states.len();
-        for (index, (card, state)) in self.cards.iter_mut().zip(states).enumerate() {
-            if card.shown.as_ref() != Some(&state) {
-                draw_step(card, index, count, &state);
-                card.shown = Some(state);
-            }
+    fn class(self) -> &'static str {
+        match self {
+            Self::Solve | Self::Repair(_) | Self::OpenCluster => "button primary",
+            Self::FastForward | Self::ShowCurrent => "button",
+            Self::StartAgain | Self::GoBack | Self::Skip | Self::Cancel => "button step-jump",
         }
     }
 
-    fn leave(&mut self) {
-        self.world.drive(|cluster| self.flow.leave(cluster));
+    /// What it asks for at the step with this index; `None` if it only scrolls.
+    fn request(self, index: usize) -> Option<Request> {
+        match self {
+            Self::Solve | Self::FastForward => Some(Request::Solve),
+            Self::Repair(_) => Some(Request::Repair),
+            Self::OpenCluster => Some(Request::OpenCluster),
+            Self::StartAgain | Self::GoBack | Self::Skip => Some(Request::GoTo(index)),
+            Self::Cancel => Some(Request::Cancel),
+            Self::ShowCurrent => None,
+        }
     }
 }
 
-fn draw_step(card: &Card<StepState>, index: usize, count: usize, state: &StepState) {
-    let had_focus = card.has_focus();
-    let go_back = button("button step-jump", "go", if index == 0 { "Start again" } else { "Go back to here" }).key(1);
-    let skip = button("button step-jump", "go", "Skip to here").key(2);
-
-    let (name, status, actions) = match state {
-        StepState::Done if index + 1 == count => ("done", sentence("Done. That was the last step."), vec![go_back]),
-        StepState::Done => ("done", sentence(&format!("Step {} of {count} is done.", index + 1)), vec![go_back]),
-        StepState::Skipped => ("skipped", sentence("Skipped"), vec![go_back]),
-        StepState::Current(Progress::Open(missing)) => {
-            ("current", sentence(missing), vec![button("button primary", "solve", "Do it for me")])
-        }
-        StepState::Current(Progress::Running) => ("current", sentence("Running…"), vec![]),
-        StepState::Current(Progress::Waiting(missing)) if missing.is_empty() => {
-            ("current", sentence("Checking…"), vec![])
-        }
-        StepState::Current(Progress::Waiting(missing)) => {
-            let status = vec![el("strong", "").text("Waiting. "), el("span", "").text(missing)];
-            ("current", status, vec![button("button", "fast-forward", "Fast-forward")])
-        }
-        StepState::Troubled(trouble) => {
-            ("troubled", explanation(trouble), vec![button("button primary", "repair", trouble.offer()).key(3)])
-        }
-        StepState::OtherCluster => {
-            let status = sentence("These steps have a cluster of their own, and another one is open.");
-            ("current", status, vec![button("button primary", "open", "Open their cluster")])
-        }
-        StepState::Later => ("later", vec![], vec![skip]),
-        StepState::TooEarly => {
-            let status = sentence("This step builds on an earlier one that is not done yet.");
-            ("early", status, vec![button("button", "show", "Show that step"), skip])
-        }
-        StepState::Approaching(left) => {
-            let status = format!("Doing the earlier steps for you: {left} to go…");
-            ("later", sentence(&status), vec![button("button step-jump", "cancel", "Cancel")])
-        }
-    };
-    card.paint(name, status, actions);
-
-    if matches!(state, StepState::Current(_) | StepState::Troubled(_) | StepState::OtherCluster) {
-        dom::set(&card.root, "aria-current", "step");
-    } else {
-        let _ = card.root.remove_attribute("aria-current");
+fn offers(state: &StepState, index: usize) -> Vec<Offer> {
+    match state {
+        StepState::Done | StepState::Skipped => vec![if index == 0 { Offer::StartAgain } else { Offer::GoBack }],
+        StepState::Current(Progress::Open(_)) => vec![Offer::Solve],
+        StepState::Current(Progress::Waiting(missing)) if !missing.is_empty() => vec![Offer::FastForward],
+        StepState::Current(_) => Vec::new(),
+        StepState::Troubled(trouble) => vec![Offer::Repair(trouble.offer())],
+        StepState::OtherCluster => vec![Offer::OpenCluster],
+        StepState::Later => vec![Offer::Skip],
+        StepState::TooEarly => vec![Offer::ShowCurrent, Offer::Skip],
+        StepState::Approaching(_) => vec![Offer::Cancel],
     }
-    card.prediction.iter().for_each(|prediction| prediction.show(*state == StepState::Done));
+}
 
-    if had_focus && !card.has_focus() {
-        dom::focus_element(&card.controls);
+fn sentence(state: &StepState, index: usize, count: usize) -> Sentence {
+    match state {
+        StepState::Done if index + 1 == count => Sentence::plain("Done. That was the last step."),
+        StepState::Done => Sentence::plain(format!("Step {} of {count} is done.", index + 1)),
+        StepState::Skipped => Sentence::plain("Skipped"),
+        StepState::Current(Progress::Open(missing)) => Sentence::plain(missing),
+        StepState::Current(Progress::Running) => Sentence::plain("Running…"),
+        StepState::Current(Progress::Waiting(missing)) if missing.is_empty() => Sentence::plain("Checking…"),
+        StepState::Current(Progress::Waiting(missing)) => Sentence::with_lead("Waiting.", missing),
+        StepState::Troubled(trouble) => Sentence::of_trouble(trouble),
+        StepState::OtherCluster => Sentence::plain("These steps have a cluster of their own, and another one is open."),
+        StepState::Later => Sentence::default(),
+        StepState::TooEarly => Sentence::plain("This step builds on an earlier one that is not done yet."),
+        StepState::Approaching(left) => Sentence::plain(format!("Doing the earlier steps for you: {left} to go…")),
+    }
+}
+
+fn state_name(state: &StepState) -> &'static str {
+    match state {
+        StepState::Done => "done",
+        StepState::Skipped => "skipped",
+        StepState::Current(_) | StepState::OtherCluster => "current",
+        StepState::Troubled(_) => "troubled",
+        StepState::Later | StepState::Approaching(_) => "later",
+        StepState::TooEarly => "early",
     }
 }

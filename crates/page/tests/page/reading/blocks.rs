@@ -63,7 +63,7 @@ fn a_block_that_hangs_names_a_component_that_a_command_has_stopped() {
     reader.start_block(0);
     reader.pause(20);
 
-    let BlockState::Differs(trouble) = &reader.blocks.states()[0] else { panic!("{:?}", reader.kubernetes.components) };
+    let BlockState::Differs(trouble) = &reader.block_states()[0] else { panic!("{:?}", reader.kubernetes.components) };
     assert!(trouble.explanation().contains("kube-apiserver is stopped."), "{trouble:?}");
     assert_eq!(reader.repair_block(0), BlockState::Fits);
 }

@@ -1,7 +1,7 @@
 //! The steps of a lab tick themselves, are done on request, and are repaired.
 
 use super::*;
-use page::reading::{LabOrder, LabRequest, LabStatus, Repair, bookmark, lab_task};
+use page::reading::{Repair, StepsStatus, bookmark, lab_task};
 
 /// The setup, the blocks and the check of each step. The first check also holds before its setup.
 const STEPS: [(&str, &[&str], &str); 2] = [
@@ -14,37 +14,42 @@ impl Reader {
         let tasks = STEPS.iter().enumerate().map(|(index, (_, blocks, check))| {
             lab_task(index, Some(check.to_string()), blocks.iter().map(ToString::to_string).collect())
         });
-        self.steps = None;
-        self.lab = Some(LabSteps::new(tasks.collect()));
+        self.steps = Some(Steps::new(Text::Lab, tasks.collect(), &self.tab.core()));
     }
 
     /// Carries out the orders of the lab for ten seconds, and then until it is the reader's turn.
-    fn follow_lab(&mut self) -> LabStatus {
+    fn follow_lab(&mut self) -> StepsStatus {
         for second in 0..WAIT_MAX {
             self.pause(1);
-            for order in self.lab.as_mut().unwrap().take_orders() {
+            for order in std::mem::take(&mut self.orders) {
                 match order {
-                    LabOrder::Prepare(step) => {
+                    Order::Prepare(step) => {
                         self.enter(&bookmark(step));
                         self.enter(STEPS[step].0);
                     }
-                    LabOrder::Run { step, block } => self.enter(STEPS[step].1[block]),
+                    Order::Run { step, block } => self.enter(STEPS[step].1[block]),
                 }
-                self.lab.as_mut().unwrap().complete(order);
+                self.tell_steps(Event::Completed(order));
             }
 
-            let status = self.lab.as_ref().unwrap().status(&self.tab.core());
-            if second >= 10 && !matches!(status.state, StepState::Current(Progress::Running | Progress::Waiting(_))) {
+            let status = self.steps.as_ref().unwrap().status(&self.tab.core());
+            let is_busy = matches!(shown(&status), StepState::Current(Progress::Running | Progress::Waiting(_)));
+            if second >= 10 && !is_busy {
                 return status;
             }
         }
         panic!("the lab stays busy: {}", self.situation());
     }
 
-    fn ask_lab(&mut self, request: LabRequest) -> LabStatus {
-        self.tab.act(|core| self.lab.as_mut().unwrap().request(core, request));
+    fn ask_lab(&mut self, request: Request) -> StepsStatus {
+        self.click(request);
         self.follow_lab()
     }
+}
+
+/// The state of the visible step.
+fn shown(status: &StepsStatus) -> StepState {
+    status.states[status.current].clone()
 }
 
 fn reader() -> Reader {
@@ -57,36 +62,81 @@ fn reader() -> Reader {
 #[test]
 fn a_step_ticks_itself_after_its_setup_and_stays_done() {
     let mut reader = reader();
-    let status = reader.ask_lab(LabRequest::Check);
+    let status = reader.ask_lab(Request::Check);
     assert!(status.is_rejected);
-    assert_eq!(status.state, StepState::Current(Progress::Open("Locked.".into())));
+    assert_eq!(shown(&status), StepState::Current(Progress::Open("Locked.".into())));
 
     reader.enter("rm lock");
-    assert_eq!(reader.follow_lab().state, StepState::Done);
+    assert_eq!(shown(&reader.follow_lab()), StepState::Done);
 
-    reader.ask_lab(LabRequest::Show(1));
+    reader.ask_lab(Request::TurnTo(1));
     reader.reload();
     reader.open_lab();
     let status = reader.follow_lab();
-    assert_eq!((status.shown, status.done), (1, vec![true, false]));
+    assert_eq!((status.current, status.done), (1, vec![true, false]));
 
-    assert_eq!(reader.ask_lab(LabRequest::StartAgain).done, [false, false]);
+    assert_eq!(reader.ask_lab(Request::GoTo(0)).done, [false, false]);
 }
 
 #[test]
 fn blocks_that_miss_the_goal_get_a_repair_that_works() {
     for repair in [Repair::InPlace, Repair::NewCluster] {
         let mut reader = reader();
-        assert_eq!(reader.ask_lab(LabRequest::Solve).state, StepState::Done);
+        assert_eq!(shown(&reader.ask_lab(Request::Solve)), StepState::Done);
 
-        reader.ask_lab(LabRequest::Show(1));
+        reader.ask_lab(Request::TurnTo(1));
         match repair {
             Repair::InPlace => reader.press("etcd-0", Fault::Kill),
             Repair::NewCluster => reader.enter("rm key"),
         }
-        let state = reader.ask_lab(LabRequest::Solve).state;
+        let state = shown(&reader.ask_lab(Request::Solve));
         assert!(matches!(&state, StepState::Troubled(trouble) if trouble.repair == repair), "{state:?}");
 
-        assert_eq!(reader.ask_lab(LabRequest::Repair).done, [true, true]);
+        assert_eq!(reader.ask_lab(Request::Repair).done, [true, true]);
     }
+}
+
+#[test]
+fn a_solved_step_stays_visible_until_the_reader_turns_the_page() {
+    let mut reader = reader();
+    let status = reader.ask_lab(Request::Solve);
+    assert_eq!(status.states, [StepState::Done, StepState::Later]);
+    assert!(!status.can_solve && !status.is_solved);
+
+    reader.ask_lab(Request::TurnTo(1));
+    assert!(reader.ask_lab(Request::Solve).is_solved);
+
+    let (lines, checks) = (reader.tab.lines(), reader.checks);
+    assert_eq!(reader.ask_lab(Request::TurnTo(0)).current, 0);
+    assert_eq!((reader.tab.lines(), reader.checks), (lines, checks), "a step is only prepared and checked once");
+}
+
+#[test]
+fn canceling_leaves_out_the_remaining_blocks() {
+    let mut reader = reader();
+    reader.ask_lab(Request::Solve);
+    reader.ask_lab(Request::TurnTo(1));
+
+    reader.click(Request::Solve);
+    reader.until(|reader| !reader.orders.is_empty());
+    assert!(reader.ask_lab(Request::Cancel).can_solve);
+    assert_eq!(reader.tab.lines().last().map(String::as_str), Some(STEPS[1].1[0]));
+}
+
+#[test]
+fn a_check_counts_while_the_world_is_paused() {
+    let mut reader = reader();
+    // Automatic checks have ended by then.
+    reader.enter("(sleep 200; rm lock) &");
+    reader.pause(220);
+    assert_eq!(reader.follow_lab().done, [false, false]);
+
+    reader.tab.act(|core| core.control_clock(protocol::ClockControl::Pause));
+    assert_eq!(reader.ask_lab(Request::Check).done, [true, false]);
+}
+
+#[test]
+fn stored_sessions_find_their_steps_by_these_texts() {
+    assert_eq!(bookmark(2), "# Step 2 begins.");
+    assert_eq!(lab_task(2, Some("a".into()), Vec::new()).id, "2-3826002220");
 }

@@ -1,4 +1,4 @@
-//! A reader with a note open, against a real world. It connects the flows as `src/pages/learning/reading` does.
+//! A reader with a note open, against a real world. It connects the flows as `src/link/reading.rs` does.
 
 mod blocks;
 mod lab_steps;
@@ -8,7 +8,9 @@ mod steps;
 use crate::tab::{Browser, Core, Tab, note};
 use lesson::Note;
 use page::cluster::{Known, Need, NoteCluster, Phase};
-use page::reading::{Block, BlockState, Blocks, LabSteps, Progress, Request, StepState, Steps, outages};
+use page::reading::{
+    Block, BlockState, Blocks, Event, Flow, Order, Progress, RepairBlock, Request, StepState, Steps, Text, outages,
+};
 use page::session::TOUR;
 use protocol::{Fault, FromWorld, Input, MemberView, Setup};
 use std::rc::Rc;
@@ -22,7 +24,8 @@ struct Reader {
     tab: Rc<Tab>,
     note: Note,
     steps: Option<Steps>,
-    lab: Option<LabSteps>,
+    /// What the steps of a lab have asked of the runner.
+    orders: Vec<Order>,
     blocks: Blocks,
     members: Vec<MemberView>,
     kubernetes: Known,
@@ -57,6 +60,17 @@ fn need_of(note: &Note) -> Need {
     own_cluster(note).map_or_else(|| Need::of_setup(blocks_of(note)[0].setup), Need::Note)
 }
 
+/// Gives a flow an event, and carries out its effects. Returns the orders for the runner.
+fn drive<F: Flow>(flow: &mut F, tab: &Tab, event: Event<'_, F::Request>) -> Vec<Order> {
+    let mut orders = Vec::new();
+    // An effect can replace the world.
+    for event in [event, Event::WorldChanged] {
+        let effects = flow.handle(event, &tab.core());
+        orders.extend(effects.into_iter().filter_map(|effect| tab.act(|core| effect.apply(core))));
+    }
+    orders
+}
+
 impl Reader {
     fn arrive(browser: &'static Browser, text: &Note) -> Self {
         let tab = browser.load(note(&text.slug), Some(need_of(text)));
@@ -68,7 +82,7 @@ impl Reader {
             tab,
             note: text.clone(),
             steps: None,
-            lab: None,
+            orders: Vec::new(),
             blocks,
             members: Vec::new(),
             kubernetes: Known::default(),
@@ -84,7 +98,7 @@ impl Reader {
         self.note = text.clone();
 
         let tasks = text.steps().iter().map(|step| step.task.clone()).collect();
-        self.steps = own_cluster(text).map(|cluster| Steps::new(cluster, tasks, &self.tab.core()));
+        self.steps = own_cluster(text).map(|cluster| Steps::new(Text::Note(cluster), tasks, &self.tab.core()));
         self.blocks = Blocks::new(blocks_of(text), &self.tab.core());
         self.until(|reader| reader.tab.phase() == Phase::Ready);
     }
@@ -108,23 +122,26 @@ impl Reader {
                 FromWorld::Kubernetes(news) => self.kubernetes.take(news),
                 FromWorld::Verdict { verdict, .. } => {
                     self.checks += 1;
-                    self.steps.iter_mut().for_each(|steps| steps.take_verdict(&verdict));
-                    if let Some(lab) = &mut self.lab {
-                        self.tab.act(|core| lab.take_verdict(core, &verdict));
-                    }
+                    self.tell_steps(Event::Judged(&verdict));
                 }
                 FromWorld::Frame(frame) => {
                     let outages = outages(&frame.members, &self.kubernetes);
-                    self.tab.act(|core| match (&mut self.steps, &mut self.lab) {
-                        (Some(steps), _) => steps.observe(core, &frame, &outages),
-                        (_, Some(lab)) => lab.observe(core, &frame, &outages),
-                        _ => self.blocks.observe(core, &frame, &outages),
-                    });
+                    if self.steps.is_some() {
+                        self.tell_steps(Event::Frame { frame: &frame, outages: &outages });
+                    } else {
+                        drive(&mut self.blocks, &self.tab, Event::Frame { frame: &frame, outages: &outages });
+                    }
                     self.console.extend(frame.console.into_iter().map(|chunk| chunk.text));
                     self.members = frame.members;
                 }
                 _ => {}
             }
+        }
+    }
+
+    fn tell_steps(&mut self, event: Event<'_, Request>) {
+        if let Some(steps) = &mut self.steps {
+            self.orders.extend(drive(steps, &self.tab, event));
         }
     }
 
@@ -146,7 +163,7 @@ impl Reader {
     /// For the message of a failure.
     fn situation(&self) -> String {
         let console = &self.console[self.console.ceil_char_boundary(self.console.len().saturating_sub(1_000))..];
-        format!("{}: {:?} {:?}\n{console}", self.note.slug, self.states(), self.blocks.states())
+        format!("{}: {:?} {:?}\n{console}", self.note.slug, self.states(), self.block_states())
     }
 
     fn enter(&mut self, line: &str) {
@@ -160,11 +177,16 @@ impl Reader {
     }
 
     fn states(&self) -> Vec<StepState> {
-        self.steps.iter().flat_map(|steps| steps.states(&self.tab.core())).collect()
+        self.steps.iter().flat_map(|steps| steps.status(&self.tab.core()).states).collect()
+    }
+
+    fn block_states(&self) -> Vec<BlockState> {
+        self.blocks.status(&self.tab.core())
     }
 
     fn click(&mut self, request: Request) {
-        self.tab.act(|core| self.steps.as_mut().expect("the note has steps").request(core, request));
+        assert!(self.steps.is_some(), "the note has steps");
+        self.tell_steps(Event::Asked(request));
     }
 
     /// Waits until it is the reader's turn.
@@ -186,14 +208,14 @@ impl Reader {
     fn verdict_on_block(&mut self, index: usize) -> BlockState {
         self.until(|reader| {
             let core = reader.tab.core();
-            match reader.blocks.states()[index] {
+            match reader.block_states()[index] {
                 _ if core.is_submitting(core.state().terminals.active) => false,
                 BlockState::Fits => core.queued() == 0,
                 BlockState::Differs(_) => true,
                 _ => false,
             }
         });
-        self.blocks.states().swap_remove(index)
+        self.block_states().swap_remove(index)
     }
 
     fn run_block(&mut self, index: usize) -> BlockState {
@@ -202,7 +224,7 @@ impl Reader {
     }
 
     fn repair_block(&mut self, index: usize) -> BlockState {
-        self.tab.act(|core| self.blocks.repair(core, index));
+        drive(&mut self.blocks, &self.tab, Event::Asked(RepairBlock(index)));
         self.verdict_on_block(index)
     }
 }

@@ -1,11 +1,8 @@
 //! The text in the editor, and the draft that the browser keeps.
 
-use super::source;
 use crate::link::store::{self, Kind, kinds::texts};
 use leptos::prelude::*;
-
-/// The lab that the editor shows first.
-pub const EXAMPLE: &str = include_str!("example.md");
+use tutorial::foreign::{self, EXAMPLE};
 
 /// How the text in the editor relates to the stored draft.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -35,15 +32,15 @@ pub struct Draft {
 impl Draft {
     /// The latest stored draft, or the example.
     pub fn restore() -> Self {
-        let [text, refusal, imported, own] = [(); 4].map(|()| RwSignal::default());
         let draft = Self {
-            text,
+            text: RwSignal::default(),
             standing: RwSignal::new(Standing::Stored),
-            refusal,
-            imported,
+            refusal: RwSignal::default(),
+            imported: RwSignal::default(),
             others: RwSignal::default(),
-            own,
+            own: RwSignal::default(),
         };
+
         draft.turn_to(texts::all(&store::read(Kind::LabDrafts)).next().unwrap_or_default());
         store::watch(move || draft.find_others());
         store::guard(|| {});
@@ -115,6 +112,6 @@ impl Draft {
 
     /// Shows the lab in the part of an address after `#`, if it has one.
     pub fn open_link(self, fragment: &str) -> bool {
-        source::split(fragment).map(|(lab, _)| self.open("a link", source::from_fragment(lab))).is_some()
+        foreign::split(fragment).map(|(lab, _)| self.open("a link", foreign::from_fragment(lab))).is_some()
     }
 }

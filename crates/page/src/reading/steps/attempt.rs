@@ -1,13 +1,15 @@
 //! The work on one step: plays its solution on request, and decides when to check it and when to give up.
 
-use super::transcript::{Entry, News, Transcript, is_prompt_free};
-use super::trouble::{Cause, quoted};
+use super::text::Text;
 use crate::cluster::Cluster;
+use crate::reading::flow::{Effect, Order};
+use crate::reading::transcript::{Entry, News, Transcript, is_prompt_free};
+use crate::reading::trouble::{Cause, quoted};
 use crate::store::Browser;
 use calendar::micros::SECOND;
 use lesson::step::{Task, check_interval, press_targets, single_spaced};
 use lesson::{Move, goals};
-use protocol::{Frame, Input, Verdict};
+use protocol::{Frame, Verdict};
 
 /// How long a move waits for the prompt or for a leader, and a step for a cluster with a known defect.
 const SHORT_TIMEOUT: u64 = 8 * SECOND;
@@ -27,6 +29,25 @@ pub enum Progress {
     Waiting(String),
 }
 
+/// The step of an attempt.
+#[derive(Clone, Copy)]
+pub(super) struct Step<'a> {
+    pub index: usize,
+    pub task: &'a Task,
+    pub text: &'a Text,
+}
+
+/// What happens during an attempt.
+#[derive(Clone, Copy)]
+pub(super) enum Event<'a> {
+    /// A frame that the transcript has taken, with what was new in it.
+    Frame { frame: &'a Frame, news: News },
+    /// The reader asks for a check.
+    Check,
+    /// The verdict of the latest check.
+    Judged(&'a Verdict),
+}
+
 /// How far the step's own solution is, whether the page or the reader has typed it. All times are world times.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
 enum Solution {
@@ -42,9 +63,20 @@ enum Solution {
         next: usize,
         since: u64,
     },
+    /// The runner has the move with this index.
+    Ordered(usize),
     Ended {
         at: u64,
     },
+}
+
+/// What has become of a check that the reader has asked for.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+enum AskedCheck {
+    #[default]
+    None,
+    Pending,
+    Answered,
 }
 
 #[derive(Default)]
@@ -55,6 +87,7 @@ pub(super) struct Attempt {
     /// When the latest check began; `None` if one is due.
     checked_at: Option<u64>,
     is_checking: bool,
+    asked_check: AskedCheck,
     is_reached: bool,
     /// What the check has found missing.
     objection: String,
@@ -66,75 +99,101 @@ pub(super) struct Attempt {
 impl Attempt {
     /// One that plays the solution from this time on.
     pub fn playing(at: u64) -> Self {
-        Self { solution: Solution::Due { index: 0, at }, ..Self::default() }
+        Self::continuing(0, at)
     }
 
-    /// One whose solution has ended at this time.
-    pub fn played(at: u64) -> Self {
-        Self { solution: Solution::Ended { at }, active_at: Some(at), ..Self::default() }
-    }
-
-    pub fn is_reached(&self) -> bool {
-        self.is_reached
+    /// The same, from the move with this index.
+    pub fn continuing(index: usize, at: u64) -> Self {
+        Self { solution: Solution::Due { index, at }, ..Self::default() }
     }
 
     pub fn is_untried(&self) -> bool {
         self.solution == Solution::Untried
     }
 
+    pub fn is_running(&self) -> bool {
+        matches!(self.solution, Solution::Due { .. } | Solution::Running { .. } | Solution::Ordered(_))
+    }
+
+    pub fn has_ended(&self) -> bool {
+        matches!(self.solution, Solution::Ended { .. })
+    }
+
+    /// Whether a move of the solution is the next thing to happen.
+    pub fn has_due_move(&self, task: &Task) -> bool {
+        matches!(self.solution, Solution::Due { index, .. } if index < task.solution.len())
+    }
+
+    /// The index of the move that the runner has.
+    pub fn ordered(&self) -> Option<usize> {
+        if let Solution::Ordered(index) = self.solution { Some(index) } else { None }
+    }
+
+    /// Whether the reader has asked for a check, and its verdict has arrived.
+    pub fn is_answered(&self) -> bool {
+        self.asked_check == AskedCheck::Answered
+    }
+
     pub fn is_output_accepted(&self) -> bool {
         self.is_output_accepted
     }
 
+    pub fn is_solved(&self, task: &Task, text: &Text) -> bool {
+        !self.is_running() && !self.lacks_output(task, text) && (task.check.is_none() || self.is_reached)
+    }
+
+    fn lacks_output(&self, task: &Task, text: &Text) -> bool {
+        text.is_proved() && (task.reads_output() || task.check.is_none()) && !self.is_output_accepted
+    }
+
     pub fn progress(&self) -> Progress {
         match self.solution {
+            Solution::Untried if self.asked_check == AskedCheck::Pending => Progress::Waiting(String::new()),
             Solution::Untried => Progress::Open(self.objection.clone()),
-            Solution::Due { .. } | Solution::Running { .. } => Progress::Running,
+            Solution::Due { .. } | Solution::Running { .. } | Solution::Ordered(_) => Progress::Running,
             Solution::Ended { .. } => Progress::Waiting(self.objection.clone()),
         }
     }
 
-    pub fn take_verdict(&mut self, verdict: &Verdict) {
-        if std::mem::take(&mut self.is_checking) {
-            self.is_reached = verdict.reached;
-            self.objection = if verdict.reached { "" } else { goals::read(&verdict.says).0 }.to_owned();
-        }
-    }
-
-    /// Takes a frame. Returns whether the step is done.
-    pub fn advance(
+    pub fn handle(
         &mut self,
-        task: &Task,
-        cluster: &mut Cluster<impl Browser>,
-        frame: &Frame,
+        event: Event<'_>,
+        step: Step<'_>,
         transcript: &Transcript,
-        news: News,
-    ) -> bool {
-        if news.has_activity {
-            self.notice_activity(frame.now);
-        }
-        if self.is_untried() && (task.solution.is_empty() || news.has_activity && has_typed(task, transcript)) {
-            self.solution = Solution::Running { next: task.solution.len(), since: frame.now };
-        }
+        cluster: &Cluster<impl Browser>,
+    ) -> Vec<Effect> {
+        let Step { task, text, .. } = step;
+        let mut effects = Vec::new();
 
-        let was_running = self.progress() == Progress::Running;
-        self.play(task, cluster, frame, transcript);
-        if self.progress() == Progress::Running {
-            return false;
-        }
-
-        let needs_output = task.reads_output() || task.check.is_none();
-        if needs_output && !self.is_output_accepted {
-            if was_running || news.has_activity || news.has_output {
-                self.compare_output(task, transcript);
+        match event {
+            Event::Judged(verdict) => self.take_verdict(verdict),
+            Event::Check => {
+                self.asked_check = AskedCheck::Pending;
+                self.notice_activity(transcript.now);
+                effects.extend(self.check_if_due(task, transcript.now));
             }
-            if !self.is_output_accepted {
-                return false;
+            Event::Frame { frame, news } => {
+                let is_typed = || task.solution.is_empty() || news.has_activity && has_typed(task, transcript);
+                if self.is_untried() && text.is_proved() && is_typed() {
+                    self.solution = Solution::Running { next: task.solution.len(), since: frame.now };
+                }
+
+                let has_news = self.is_running() || news.has_activity || news.has_output;
+                self.follow_commands(task, transcript, cluster);
+                self.play(step, frame, cluster, &mut effects);
+                if self.is_running() {
+                    return effects;
+                }
+
+                if has_news && self.lacks_output(task, text) {
+                    self.compare_output(task, transcript);
+                }
+                if !self.lacks_output(task, text) {
+                    effects.extend(self.check_if_due(task, frame.now));
+                }
             }
         }
-
-        self.check_if_due(task, cluster, frame.now);
-        task.check.is_none() || self.is_reached
+        effects
     }
 
     /// The cluster may have changed, so a check is due.
@@ -143,13 +202,27 @@ impl Attempt {
         self.checked_at = None;
     }
 
-    pub fn check_if_due(&mut self, task: &Task, cluster: &mut Cluster<impl Browser>, now: u64) {
-        let Some(script) = task.check.as_ref().filter(|_| !self.is_reached) else { return };
-        if !self.is_checking && self.next_check(task).is_some_and(|due_at| now >= due_at) {
-            self.is_checking = true;
-            self.checked_at = Some(now);
-            cluster.check(script.clone());
+    fn take_verdict(&mut self, verdict: &Verdict) {
+        if !std::mem::take(&mut self.is_checking) {
+            return;
         }
+
+        self.is_reached = verdict.reached;
+        self.objection = if verdict.reached { "" } else { goals::read(&verdict.says).0 }.to_owned();
+        if self.asked_check == AskedCheck::Pending {
+            self.asked_check = AskedCheck::Answered;
+        }
+    }
+
+    fn check_if_due(&mut self, task: &Task, now: u64) -> Option<Effect> {
+        let script = task.check.as_ref()?;
+        if self.is_reached || self.is_checking || now < self.next_check(task)? {
+            return None;
+        }
+
+        self.is_checking = true;
+        self.checked_at = Some(now);
+        Some(Effect::Check(script.clone()))
     }
 
     /// A check forks the world, so it is repeated less and less often, and only for a while after each activity.
@@ -159,8 +232,9 @@ impl Attempt {
         (waited < task.timeout).then(|| checked_at + check_interval(waited))
     }
 
-    fn play(&mut self, task: &Task, cluster: &mut Cluster<impl Browser>, frame: &Frame, transcript: &Transcript) {
-        let now = frame.now;
+    /// Makes the next move due once the commands in the console have ended.
+    fn follow_commands(&mut self, task: &Task, transcript: &Transcript, cluster: &Cluster<impl Browser>) {
+        let now = transcript.now;
         if let Solution::Running { next, .. } = self.solution
             && !cluster.is_submitting(cluster.state().terminals.active)
             && !cluster.is_catching_up()
@@ -169,13 +243,22 @@ impl Attempt {
             let is_interrupted = transcript.entries.iter().any(|entry| entry.is_interrupted);
             self.solution = Solution::Due { index: if is_interrupted { task.solution.len() } else { next }, at: now };
         }
+    }
 
+    /// Makes the move that is due.
+    fn play(&mut self, step: Step<'_>, frame: &Frame, cluster: &Cluster<impl Browser>, effects: &mut Vec<Effect>) {
+        let now = frame.now;
         let Solution::Due { index, at } = self.solution else { return };
-        match task.solution.get(index) {
+
+        match step.task.solution.get(index) {
             _ if now < at => {}
-            None => *self = Self::played(now),
+            None => *self = Self { solution: Solution::Ended { at: now }, active_at: Some(now), ..Self::default() },
+            Some(Move::Commands(_)) if step.text.has_runner() => {
+                effects.push(Effect::Order(Order::Run { step: step.index, block: index }));
+                self.solution = Solution::Ordered(index);
+            }
             Some(Move::Commands(script)) if is_prompt_free(cluster) => {
-                cluster.submit(script.clone());
+                effects.push(Effect::Submit(script.clone()));
                 self.solution = Solution::Running { next: index + 1, since: now };
             }
             Some(Move::Commands(_)) => {}
@@ -185,7 +268,7 @@ impl Attempt {
                 if !targets.is_empty() || now > at + SHORT_TIMEOUT {
                     self.solution = Solution::Due { index: index + 1, at: now + PRESS_PAUSE };
                 }
-                targets.into_iter().for_each(|component| cluster.input(Input::Fault { component, fault: *fault }));
+                effects.extend(targets.into_iter().map(|component| Effect::Press { component, fault: *fault }));
             }
         }
     }
@@ -223,7 +306,7 @@ impl Attempt {
         };
 
         match self.solution {
-            Solution::Untried => None,
+            Solution::Untried | Solution::Ordered(_) => None,
             Solution::Due { at, .. } => is_late(at, SHORT_TIMEOUT).then(|| (String::new(), Cause::Busy)),
             Solution::Running { since, .. } => {
                 is_late(since, COMMAND_TIMEOUT).then(|| ("The commands have not ended yet.".into(), Cause::OtherState))

@@ -1,12 +1,77 @@
 //! The text of a lab from elsewhere, which is untrusted: its form in an address, and its mistakes.
 
-use crate::base::{fetch, route::FOREIGN, router::Router};
-use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
-use lesson::{Glossary, Index, Lab, MAX_FILE_BYTES, Note, ParseError, Target};
-use tutorial::scenario::Format;
+mod page;
 
+pub use page::{lab_page, note_page};
+
+use crate::folder::{Folder, Mistake};
+use crate::scenario::{self, Format, Scenario, WORLD};
+use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
+use lesson::{Glossary, Index, Lab, MAX_FILE_BYTES, Note, ParseError, Target, exam::Values};
+use protocol::LabSetup;
+use std::sync::Arc;
+
+/// The lab that the editor shows first.
+pub const EXAMPLE: &str = include_str!("example.md");
+/// The name of a lab's own text in messages.
+const TEXT: &str = "lab";
 /// The prefix of the part after `#` in an address with a lab.
 const LINK: &str = "lab=";
+
+/// A lab in one of its formats.
+#[derive(Clone, Debug)]
+pub enum Foreign {
+    Task(Arc<Lab>),
+    Steps(Arc<Scenario>),
+    Note(Arc<Note>),
+}
+
+impl Foreign {
+    /// Reads a text, and the files that it names.
+    ///
+    /// # Errors
+    /// The first mistake that keeps it from running, with its place.
+    pub fn open(text: &str, folder: &mut dyn Folder) -> Result<Self, String> {
+        match Format::of(text) {
+            Format::Killercoda => scenario::open(TEXT, text, folder)
+                .map(|scenario| Self::Steps(Arc::new(scenario)))
+                .map_err(|mistake| mistake.to_string()),
+            _ => Self::open_markdown(text, folder).map_err(|error| format!("Line {}: {}", error.line, error.what)),
+        }
+    }
+
+    fn open_markdown(text: &str, folder: &mut dyn Folder) -> Result<Self, ParseError> {
+        if Format::of(text) == Format::Steps {
+            let in_text = |mistake: Mistake| ParseError { line: mistake.line as u32, what: mistake.what };
+            Ok(Self::Steps(Arc::new(scenario::open(TEXT, text, folder).map_err(in_text)?)))
+        } else if is_note(text) {
+            Ok(Self::Note(Arc::new(read_note(text)?)))
+        } else {
+            Ok(Self::Task(Arc::new(read(text)?)))
+        }
+    }
+
+    pub fn title(&self) -> &str {
+        match self {
+            Self::Task(lab) => &lab.title,
+            Self::Steps(scenario) => &scenario.title,
+            Self::Note(note) => &note.title,
+        }
+    }
+
+    /// The world to start; `None` if the open one is already that of the lab. `seed` draws the values of a task.
+    pub fn new_world(&self, open: Option<&LabSetup>, seed: u64) -> Option<LabSetup> {
+        match self {
+            Self::Task(lab) => {
+                let filled = |values: Values| values.fill_setup(lab.lab_setup.clone());
+                let is_open = open.is_some_and(|open| *open == filled(Values::of_session(&lab.placeholders, open)));
+                (!is_open).then(|| filled(Values::of_lab(&lab.placeholders, Some(seed))))
+            }
+            Self::Steps(scenario) => scenario.world.clone().filter(|world| Some(world) != open),
+            Self::Note(note) => note.setup.clone().filter(|world| Some(world) != open),
+        }
+    }
+}
 
 /// Encodes a lab as the part of an address after `#`.
 pub fn to_fragment(text: &str) -> String {
@@ -31,13 +96,10 @@ pub fn from_fragment(fragment: &str) -> Result<String, String> {
     text.ok_or_else(|| "The link is damaged. Check that you have copied all of it".to_owned())
 }
 
-/// Parses a lab.
-///
-/// # Errors
-/// The first mistake that keeps it from running.
-pub fn read(text: &str) -> Result<Lab, ParseError> {
+/// Parses a lab with one task.
+fn read(text: &str) -> Result<Lab, ParseError> {
     // Some editors begin a file with a byte order mark.
-    let lab = lesson::parse_lab(FOREIGN, text.strip_prefix('\u{feff}').unwrap_or(text))?;
+    let lab = lesson::parse_lab(WORLD, text.strip_prefix('\u{feff}').unwrap_or(text))?;
     if lab.after.is_some() {
         let what = "`after` names a lab of the Kubarium project: put its commands in `## Setup` instead".to_owned();
         return Err(ParseError { line: line_of(text, "after:"), what });
@@ -52,18 +114,15 @@ pub fn read(text: &str) -> Result<Lab, ParseError> {
 }
 
 /// Whether a text is a note with `step` blocks, in contrast to the formats with fixed sections.
-pub fn is_note(text: &str) -> bool {
+fn is_note(text: &str) -> bool {
     let has_line = |beginning: &str| text.lines().any(|line| line.starts_with(beginning));
     Format::of(text) == Format::Page && has_line("```step ") && !has_line("## Situation")
 }
 
 /// Parses such a note. Its cluster has the same name as that of any foreign lab.
-///
-/// # Errors
-/// The first mistake that keeps it from running.
-pub fn read_note(text: &str) -> Result<Note, ParseError> {
-    let mut note = lesson::parse_note(FOREIGN, text)?;
-    note.setup.iter_mut().for_each(|setup| FOREIGN.clone_into(&mut setup.name));
+fn read_note(text: &str) -> Result<Note, ParseError> {
+    let mut note = lesson::parse_note(WORLD, text)?;
+    note.setup.iter_mut().for_each(|setup| WORLD.clone_into(&mut setup.name));
     Ok(note)
 }
 
@@ -72,33 +131,36 @@ pub fn read_note(text: &str) -> Result<Note, ParseError> {
 pub struct Written {
     pub title: String,
     /// `None` for a lab in steps.
-    pub task: Option<Lab>,
+    pub task: Option<Arc<Lab>>,
 }
 
-/// Parses a lab with one task or in steps.
+/// A folder in which every file is empty.
+struct Unread;
+
+impl Folder for Unread {
+    fn read(&mut self, _: &str) -> Result<Vec<u8>, String> {
+        Ok(Vec::new())
+    }
+
+    fn assets(&mut self) -> Option<Vec<String>> {
+        None
+    }
+}
+
+/// Parses a lab in Markdown, without looking at its files.
 ///
 /// # Errors
 /// The first mistake that keeps it from running.
 pub fn written(text: &str) -> Result<Written, ParseError> {
-    if is_note(text) {
-        return read_note(text).map(|note| Written { title: note.title, task: None });
-    }
-    if Format::of(text) != Format::Steps {
-        return read(text).map(|lab| Written { title: lab.title.clone(), task: Some(lab) });
-    }
-    let scenario = super::folder::outline(text).map_err(|it| ParseError { line: it.line as u32, what: it.what })?;
-    Ok(Written { title: scenario.title, task: None })
+    let lab = Foreign::open_markdown(text, &mut Unread)?;
+    let title = lab.title().to_owned();
+    let task = if let Foreign::Task(task) = lab { Some(task) } else { None };
+    Ok(Written { title, task })
 }
 
 /// The number of the first line with this beginning; 1 if there is none.
 pub fn line_of(text: &str, beginning: &str) -> u32 {
     (1..).zip(text.lines()).find(|(_, line)| line.starts_with(beginning)).map_or(1, |(number, _)| number)
-}
-
-/// The site's glossary; empty if it cannot be fetched, which only leaves terms without their explanation.
-pub async fn glossary(router: Router) -> Glossary {
-    let text = fetch::text(&router.asset("content/glossary.md")).await;
-    text.ok().and_then(|text| lesson::parse_glossary(&text).ok()).unwrap_or_default()
 }
 
 /// The mistakes with which a lab still runs, by line. Links are only checked against what has loaded.
@@ -123,7 +185,6 @@ pub fn warnings(lab: &Lab, glossary: &Glossary, index: Option<&Index>) -> Vec<Pa
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::pages::author::draft::EXAMPLE;
 
     #[test]
     fn a_link_carries_any_text_and_a_session() {
@@ -131,6 +192,15 @@ mod tests {
         let (lab, rest) = split(&fragment).unwrap();
         assert_eq!((from_fragment(lab).as_deref(), rest), (Ok("¿?~ÿ> & #"), "s=abc"));
         assert_eq!(split("goal"), None);
+    }
+
+    #[test]
+    fn an_edited_lab_keeps_its_world_unless_its_setup_has_changed() {
+        let open = |text: &str| Foreign::open(text, &mut Unread).unwrap();
+        let world = open(EXAMPLE).new_world(None, 1).unwrap();
+
+        assert_eq!(open(&EXAMPLE.replace("A colleague", "A friend")).new_world(Some(&world), 2), None);
+        assert!(open(&EXAMPLE.replace("shop", "store")).new_world(Some(&world), 2).is_some());
     }
 
     #[test]
@@ -158,7 +228,7 @@ mod tests {
 
     #[test]
     fn html_and_links_without_a_target_are_warnings() {
-        let glossary = lesson::parse_glossary(include_str!("../../../content/glossary.md")).unwrap();
+        let glossary = lesson::parse_glossary(include_str!("../../../../content/glossary.md")).unwrap();
         let found = |text: &str| warnings(&read(text).unwrap(), &glossary, Some(&Index::default()));
         assert_eq!(found(EXAMPLE), []);
         let text = EXAMPLE.replace("term:pod", "term:pud").replace("The tag", "The <b>tag</b> [x](note:x)");

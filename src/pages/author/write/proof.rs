@@ -1,12 +1,9 @@
 //! Proves a lab with the prover of `kubarium labs`, whose actions run in a worker of their own.
 
-use crate::base::{
-    dom::{self, random_seed},
-    router::Router,
-};
+use crate::base::{dom, router::Router};
 use crate::link::world_link::{Report, WorldWorker};
 use gloo_timers::future::TimeoutFuture;
-use leptos::prelude::*;
+use leptos::{prelude::*, task::spawn_local_scoped_with_cancellation};
 use lesson::Lab;
 use lesson::proof::{self, Action, Claim, Failure, Prover, SEEDS};
 use protocol::{FromWorld, Session, Setup, ToWorld, objects::Packed};
@@ -18,8 +15,6 @@ const CONSOLE_MAX: usize = 4_000;
 /// The state of a proof.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Proof {
-    /// Distinguishes it from a proof that was canceled.
-    id: u64,
     pub claims: Arc<[Claim]>,
     /// For each claim that holds so far, why the check has rightly failed.
     pub held: Vec<Option<String>>,
@@ -27,7 +22,7 @@ pub struct Proof {
 }
 
 impl Proof {
-    pub fn is_running(&self) -> bool {
+    fn is_running(&self) -> bool {
         self.failure.is_none() && self.held.len() < self.claims.len()
     }
 }
@@ -37,61 +32,92 @@ pub fn claims_of(lab: &Lab) -> Arc<[Claim]> {
     [lab.claims(SEEDS[0]), lab.other_claims(SEEDS[0])].concat().into()
 }
 
-/// Starts to prove a lab, and reports in `state`. The proof ends when someone else changes that signal.
-pub fn start(router: Router, lab: Lab, state: RwSignal<Option<Proof>>) {
-    let (id, claims) = (random_seed(), claims_of(&lab));
-    state.set(Some(Proof { id, claims: claims.clone(), held: Vec::new(), failure: None }));
-    let reporter = Reporter { id, state };
-    wasm_bindgen_futures::spawn_local(async move {
-        if let Err(Failure { reason, output }) = prove(router, &lab, &claims, reporter).await {
-            let end = &output[output.ceil_char_boundary(output.len().saturating_sub(CONSOLE_MAX))..];
-            reporter.update(|proof| proof.failure = Some(Failure { reason, output: end.trim_end().to_owned() }));
+/// Proves one lab at a time; a handle that can be copied.
+#[derive(Clone, Copy)]
+pub struct Proofs {
+    wanted: RwSignal<Option<Arc<Lab>>>,
+    latest: RwSignal<Option<Proof>>,
+}
+
+/// A proof ends with the calling component, or when the next one starts.
+pub fn use_proofs() -> Proofs {
+    let router: Router = expect_context();
+    let proofs = Proofs { wanted: RwSignal::default(), latest: RwSignal::default() };
+
+    Effect::new(move || {
+        let lab = proofs.wanted.get();
+        let proof = lab.as_deref().map(|lab| Proof { claims: claims_of(lab), held: Vec::new(), failure: None });
+        proofs.latest.set(proof);
+
+        if let Some(lab) = lab {
+            spawn_local_scoped_with_cancellation(async move {
+                if let Err(failure) = proofs.prove(router, &lab).await {
+                    proofs.update(|proof| proof.failure = Some(shortened(failure)));
+                }
+            });
         }
     });
+    proofs
 }
 
-#[derive(Clone, Copy)]
-struct Reporter {
-    id: u64,
-    state: RwSignal<Option<Proof>>,
-}
+impl Proofs {
+    /// The proof that is running or has ended. Reactive.
+    pub fn latest(self) -> Option<Proof> {
+        self.latest.get()
+    }
 
-impl Reporter {
-    fn is_wanted(self) -> bool {
-        self.state.with_untracked(|proof| proof.as_ref().is_some_and(|proof| proof.id == self.id))
+    /// Reactive.
+    pub fn is_running(self) -> bool {
+        self.latest.read().as_ref().is_some_and(Proof::is_running)
+    }
+
+    pub fn start(self, lab: Arc<Lab>) {
+        self.wanted.set(Some(lab));
+    }
+
+    /// Ends the proof, and forgets its result.
+    pub fn cancel(self) {
+        self.wanted.set(None);
+    }
+
+    async fn prove(self, router: Router, lab: &Lab) -> Result<(), Failure> {
+        let bench = Bench::spawn(router, lab).await?;
+        let mut prover = Prover(async |action| bench.act(&action).await);
+
+        for claim in claims_of(lab).iter() {
+            let reason = prover.prove(claim).await?;
+            self.update(|proof| proof.held.push(reason));
+        }
+        Ok(())
     }
 
     fn update(self, change: impl FnOnce(&mut Proof)) {
-        self.state.update(|proof| proof.as_mut().filter(|proof| proof.id == self.id).map_or((), change));
+        if let Some(proof) = &mut *self.latest.write() {
+            change(proof);
+        }
     }
 }
 
-async fn prove(router: Router, lab: &Lab, claims: &[Claim], reporter: Reporter) -> Result<(), Failure> {
-    let bench = Bench::spawn(router, lab, reporter).await?;
-    let mut prover = Prover(async |action| bench.act(&action).await);
-    for claim in claims {
-        let reason = prover.prove(claim).await?;
-        reporter.update(|proof| proof.held.push(reason));
-    }
-    Ok(())
+fn shortened(Failure { reason, output }: Failure) -> Failure {
+    let end = &output[output.ceil_char_boundary(output.len().saturating_sub(CONSOLE_MAX))..];
+    Failure { reason, output: end.trim_end().to_owned() }
 }
 
 /// A worker that only the proof sees. Dropping it ends it.
 struct Bench {
     worker: WorldWorker,
     inbox: Rc<RefCell<VecDeque<Report>>>,
-    reporter: Reporter,
 }
 
 impl Bench {
-    async fn spawn(router: Router, lab: &Lab, reporter: Reporter) -> Result<Self, String> {
+    async fn spawn(router: Router, lab: &Lab) -> Result<Self, String> {
         let inbox = Rc::<RefCell<VecDeque<Report>>>::default();
         let script = router.asset(&dom::meta("kubarium-worker").unwrap_or_default());
         let modules = if lab.lab_setup.kubernetes.is_some() { "kubernetes" } else { "etcd" };
         let posted = inbox.clone();
         let worker = WorldWorker::spawn(&script, modules, move |report| posted.borrow_mut().push_back(report))?;
         worker.prefetch();
-        let bench = Self { worker, inbox, reporter };
+        let bench = Self { worker, inbox };
         while !matches!(bench.next().await?, FromWorld::Loaded) {}
         // A worker only takes other messages once it has a world.
         bench.worker.send(&ToWorld::Start(Session::fresh(0, Setup::Bare)))?;
@@ -99,7 +125,7 @@ impl Bench {
     }
 
     async fn next(&self) -> Result<FromWorld, String> {
-        while self.reporter.is_wanted() {
+        loop {
             let report = self.inbox.borrow_mut().pop_front();
             match report {
                 None | Some(Report::CanAnswer | Report::HasCommonCode | Report::CanServe) => {
@@ -109,7 +135,6 @@ impl Bench {
                 Some(Report::Message(message)) => return protocol::decode(&message),
             }
         }
-        Err("The proof was canceled.".to_owned())
     }
 
     async fn act(&self, action: &Action) -> proof::Report {

@@ -1,0 +1,101 @@
+//! What steps and run blocks have in common: the events that they take, and the effects that they return.
+
+use super::trouble::Outage;
+use crate::cluster::{Cluster, NoteCluster};
+use crate::store::Browser;
+use protocol::{ClockControl, Fault, Frame, Input, LabSetup, Setup, Verdict};
+
+/// Follows a reader through one text. It only looks at the cluster, and changes it through its effects.
+pub trait Flow {
+    /// What the reader can ask for.
+    type Request;
+    /// What the page draws.
+    type Status;
+
+    /// Takes an event. Carry out the effects in order, before the next event and before you read the status.
+    fn handle(&mut self, event: Event<'_, Self::Request>, cluster: &Cluster<impl Browser>) -> Vec<Effect>;
+
+    fn status(&self, cluster: &Cluster<impl Browser>) -> Self::Status;
+}
+
+/// What happens while a text is open.
+#[derive(Clone, Copy, Debug)]
+pub enum Event<'a, Request> {
+    /// A world may have ended or become ready.
+    WorldChanged,
+    /// A frame that the cluster has received, with the components that do not work in it.
+    Frame { frame: &'a Frame, outages: &'a [Outage] },
+    /// The verdict of [`Effect::Check`].
+    Judged(&'a Verdict),
+    /// An order has ended, or no longer holds up the next one.
+    Completed(Order),
+    /// The reader has pressed a button.
+    Asked(Request),
+    /// The reader has left the text.
+    Leave,
+}
+
+/// What has to be done for a flow.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Effect {
+    /// Turn to the cluster of a note.
+    OpenNote(NoteCluster),
+    /// Return the open cluster to this starting state, and keep a copy of the work in it.
+    StartOver(LabSetup),
+    /// Leave an exercise, and begin a cluster of the reader's own.
+    StartFresh(Setup),
+    /// Store with the session that the step with this id is done.
+    FinishStep(String),
+    /// Run this script in a fork of the world, and send [`Event::Judged`].
+    Check(String),
+    /// Enter a script at the visible terminal, whose prompt is free.
+    Submit(String),
+    /// Run the script of a block as soon as the prompt is free.
+    RunBlock {
+        script: String,
+        clean_up: Option<String>,
+    },
+    /// Press a button of the diagram.
+    Press {
+        component: String,
+        fault: Fault,
+    },
+    /// Press Ctrl-C.
+    Interrupt,
+    Clock(ClockControl),
+    /// Give an order to the runner behind the Run buttons of a lab, and send [`Event::Completed`].
+    Order(Order),
+}
+
+/// Scripts of a lab in steps. They can be watches or need other terminals, so `tutorial::runner` types them.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Order {
+    /// The [`bookmark`](super::bookmark) and the setup of the step with this index.
+    Prepare(usize),
+    /// One block of a step's solution.
+    Run { step: usize, block: usize },
+}
+
+impl Effect {
+    /// Carries the effect out on the cluster. An order is returned instead, because it is for the runner.
+    #[must_use]
+    pub fn apply(self, cluster: &mut Cluster<impl Browser>) -> Option<Order> {
+        match self {
+            Self::OpenNote(note) => cluster.open_note(&note),
+            Self::StartOver(setup) => cluster.restart_steps(setup),
+            Self::StartFresh(setup) => {
+                cluster.leave_lab();
+                cluster.start_fresh(setup);
+            }
+            Self::FinishStep(id) => cluster.finish_step(&id),
+            Self::Check(script) => cluster.check(script),
+            Self::Submit(script) => cluster.submit(script),
+            Self::RunBlock { script, clean_up } => cluster.run_block(script, clean_up),
+            Self::Press { component, fault } => cluster.input(Input::Fault { component, fault }),
+            Self::Interrupt => cluster.interrupt(),
+            Self::Clock(control) => cluster.control_clock(control),
+            Self::Order(order) => return Some(order),
+        }
+        None
+    }
+}

@@ -1,0 +1,486 @@
+//! Leads through the steps of a note or a lab: which one is current, and how the cluster gets to any other.
+//!
+//! [`attempt`] plays and checks the current step, and [`Text`] has the rules in which notes and labs differ.
+
+mod attempt;
+mod status;
+mod text;
+
+pub use attempt::Progress;
+pub use status::{StepState, StepsStatus};
+pub use text::{Text, bookmark, lab_task};
+
+use super::fast_forward::FastForward;
+use super::flow::{Effect, Event, Flow, Order};
+use super::transcript::Transcript;
+use super::trouble::{Cause, Outage, Repair, Trouble};
+use crate::cluster::Cluster;
+use crate::store::Browser;
+use attempt::{Attempt, Step, has_typed, is_part_of};
+use lesson::Move;
+use lesson::step::{Task, is_role};
+use protocol::{ClockControl, Frame, Part, Session};
+
+/// What the reader can ask for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Request {
+    /// Do the current step, or fast-forward if it only waits.
+    Solve,
+    /// Bring the cluster to the beginning of the step with this index. Going back takes a new cluster.
+    GoTo(usize),
+    /// Stop doing either.
+    Cancel,
+    /// Turn to the step of a lab with this index, and leave the cluster as it is. The step can be any that has begun,
+    /// or the one after those.
+    TurnTo(usize),
+    /// Check the current step now.
+    Check,
+    /// Carry out the repair of the current step.
+    Repair,
+    OpenCluster,
+}
+
+/// The steps that the page does by itself.
+#[derive(Clone, Copy)]
+struct Plan {
+    /// It fast-forwards through the steps before this one.
+    target: usize,
+    /// Whether it then does that step too.
+    solves_target: bool,
+    /// Whether it starts over in a new cluster if a step on the way fails.
+    may_restart: bool,
+}
+
+/// The steps of the open note or lab.
+pub struct Steps {
+    text: Text,
+    tasks: Vec<Task>,
+    plan: Option<Plan>,
+    /// The seed of a cluster that is about to be replaced. The plan is meant for the next one.
+    replaced_seed: Option<u64>,
+    transcript: Transcript,
+    fast_forward: FastForward,
+    /// In a note, the index of the first step after all that are done. In a lab, that of the visible step.
+    current: usize,
+    /// The number of steps of a lab that have begun, and the one whose setup is running.
+    begun: usize,
+    preparing: Option<usize>,
+    /// The world time at which the latest order has ended, or at which the cluster has recovered from a repair.
+    changed_at: u64,
+    turn: Turn,
+}
+
+/// What lasts as long as one step is current.
+#[derive(Default)]
+struct Turn {
+    attempt: Attempt,
+    trouble: Option<Trouble>,
+    /// The outages that the reader has caused without being asked to.
+    stray_outages: Vec<Outage>,
+    /// Whether there was a repair in place.
+    was_repaired: bool,
+    /// Whether the reader may have worked on the step before it became current.
+    has_earlier_work: bool,
+    /// The index of a later step that the reader has tried.
+    too_early: Option<usize>,
+}
+
+impl Flow for Steps {
+    type Request = Request;
+    type Status = StepsStatus;
+
+    fn handle(&mut self, event: Event<'_, Request>, cluster: &Cluster<impl Browser>) -> Vec<Effect> {
+        self.follow_world(cluster);
+        if matches!(event, Event::Leave) {
+            return Vec::from_iter(self.fast_forward.stop());
+        }
+
+        // A step is new after a change of the world, and again after an event that moves on.
+        let mut effects = Vec::new();
+        self.prepare_if_new(&mut effects);
+        match event {
+            Event::WorldChanged | Event::Leave => {}
+            Event::Frame { frame, outages } => self.observe(cluster, frame, outages, &mut effects),
+            Event::Judged(verdict) => {
+                effects.extend(self.tell_attempt(attempt::Event::Judged(verdict), cluster));
+                // The reader waits for this verdict, and a paused world sends no frame.
+                if self.turn.attempt.is_answered() && self.is_step_solved() {
+                    self.finish_step(cluster.session(), &mut effects);
+                }
+            }
+            Event::Completed(order) => self.complete(order),
+            Event::Asked(request) => self.request(cluster, request, &mut effects),
+        }
+
+        self.prepare_if_new(&mut effects);
+        effects
+    }
+
+    fn status(&self, cluster: &Cluster<impl Browser>) -> StepsStatus {
+        self.describe(cluster.session())
+    }
+}
+
+impl Steps {
+    /// Continues where the open session is. A lab needs at least one task.
+    pub fn new(text: Text, tasks: Vec<Task>, cluster: &Cluster<impl Browser>) -> Self {
+        let mut steps = Self {
+            text,
+            tasks,
+            plan: None,
+            replaced_seed: None,
+            transcript: Transcript::default(),
+            fast_forward: FastForward::default(),
+            current: 0,
+            begun: 0,
+            preparing: None,
+            changed_at: 0,
+            turn: Turn::default(),
+        };
+        steps.follow_world(cluster);
+        steps
+    }
+
+    /// Continues where the session is, if another world has begun.
+    fn follow_world(&mut self, cluster: &Cluster<impl Browser>) {
+        if self.transcript.world == cluster.ready_world() {
+            return;
+        }
+
+        // The reader has rewound, or has chosen another cluster.
+        if self.transcript.world.is_some() && self.replaced_seed.is_none() {
+            self.plan = None;
+        }
+        self.transcript = Transcript::new(cluster);
+        self.fast_forward = FastForward::default();
+        self.preparing = None;
+        self.changed_at = 0;
+
+        let session = cluster.session();
+        let indexes = 0..self.tasks.len();
+        if self.text.has_pages() {
+            self.begun = indexes.take_while(|index| text::has_bookmark(session, *index)).count();
+            self.current = self.begun.saturating_sub(1);
+        } else {
+            let last_done = indexes.rev().find(|index| self.is_done(session, *index));
+            self.current = last_done.map_or(0, |index| index + 1);
+        }
+
+        let last_input_at = session.log.last().map(|logged| logged.at);
+        let last_tick_at = session.finished_steps().map(|(at, _)| at).max();
+        self.turn =
+            Turn { has_earlier_work: last_input_at.is_some() && last_input_at >= last_tick_at, ..Turn::default() };
+    }
+
+    fn is_done(&self, session: &Session, index: usize) -> bool {
+        let task = &self.tasks[index];
+        let is_stored = session.finished_steps().any(|(_, id)| id == task.id);
+
+        // A page without a check only has to be opened.
+        if self.text.has_pages() {
+            index < self.begun && (is_stored || task.check.is_none())
+        } else {
+            is_stored && self.text.missing_cluster(session).is_none()
+        }
+    }
+
+    /// Whether the page is to do the current step.
+    fn is_planned(&self) -> bool {
+        self.plan.is_some_and(|plan| self.current < plan.target + usize::from(plan.solves_target))
+    }
+
+    /// Whether the page is on its way to a later step.
+    fn is_catching_up(&self) -> bool {
+        self.plan.is_some_and(|plan| self.current < plan.target)
+    }
+
+    /// Whether the attempt has reached the goal of the current step.
+    fn is_step_solved(&self) -> bool {
+        self.tasks.get(self.current).is_some_and(|task| self.turn.attempt.is_solved(task, &self.text))
+    }
+
+    fn tell_attempt(&mut self, event: attempt::Event<'_>, cluster: &Cluster<impl Browser>) -> Vec<Effect> {
+        let Some(task) = self.tasks.get(self.current) else { return Vec::new() };
+        let step = Step { index: self.current, task, text: &self.text };
+        self.turn.attempt.handle(event, step, &self.transcript, cluster)
+    }
+
+    fn request(&mut self, cluster: &Cluster<impl Browser>, request: Request, effects: &mut Vec<Effect>) {
+        let session = cluster.session();
+        if let Some(note) = self.text.missing_cluster(session) {
+            self.replaced_seed = Some(session.seed);
+            effects.push(Effect::OpenNote(note.clone()));
+        }
+
+        let solving = Plan { target: self.current, solves_target: true, may_restart: false };
+        let going_to = |target| Plan { target, solves_target: false, may_restart: false };
+        let only_waits = self.turn.attempt.has_ended() && self.turn.trouble.is_none();
+        match request {
+            Request::OpenCluster => {}
+            Request::Solve if only_waits && !self.text.has_pages() => {
+                if !self.is_catching_up() {
+                    self.plan = Some(going_to(self.current + 1));
+                }
+            }
+            Request::Solve => self.plan = self.plan.or(Some(solving)),
+            Request::GoTo(target) if target <= self.current => self.restart(session, going_to(target), effects),
+            Request::GoTo(target) => self.plan = Some(Plan { may_restart: true, ..going_to(target) }),
+            Request::Repair => self.repair(cluster, solving, effects),
+
+            // The commands of a note's step run to their end, so that the step is not left half done.
+            Request::Cancel if !self.text.has_pages() => self.plan = None,
+            Request::Cancel => self.take_over(self.current, effects),
+            Request::TurnTo(index) => self.take_over(index.min(self.begun), effects),
+            Request::Check => {
+                self.take_over(self.current, effects);
+                effects.extend(self.tell_attempt(attempt::Event::Check, cluster));
+            }
+        }
+
+        if !matches!(request, Request::Cancel | Request::TurnTo(_) | Request::Check) {
+            effects.push(Effect::Clock(ClockControl::Play));
+        }
+    }
+
+    /// Ends what the page does by itself, and leaves a step to the reader.
+    fn take_over(&mut self, index: usize, effects: &mut Vec<Effect>) {
+        self.plan = None;
+        self.turn = Turn::default();
+        if index < self.tasks.len() {
+            self.current = index;
+        }
+        effects.extend(self.fast_forward.stop());
+    }
+
+    fn repair(&mut self, cluster: &Cluster<impl Browser>, plan: Plan, effects: &mut Vec<Effect>) {
+        let Some(trouble) = self.turn.trouble.take() else { return };
+        if trouble.repair == Repair::NewCluster {
+            return self.restart(cluster.session(), plan, effects);
+        }
+
+        effects.extend(trouble.remedies(cluster));
+        self.changed_at = self.transcript.now + trouble.recovery_time(cluster);
+        self.plan = Some(plan);
+        self.turn.was_repaired = true;
+        self.play_from(self.changed_at);
+    }
+
+    fn restart(&mut self, session: &Session, plan: Plan, effects: &mut Vec<Effect>) {
+        if let Some(setup) = self.text.setup(session) {
+            self.plan = Some(Plan { may_restart: false, ..plan });
+            self.replaced_seed = Some(session.seed);
+            effects.push(Effect::StartOver(setup));
+        }
+    }
+
+    fn play_from(&mut self, time: u64) {
+        self.transcript.entries.clear();
+        self.turn.attempt = Attempt::playing(time);
+        self.turn.trouble = None;
+    }
+
+    /// Runs the setup of a lab's step when the reader first gets there.
+    fn prepare_if_new(&mut self, effects: &mut Vec<Effect>) {
+        if self.text.has_runner() && self.transcript.world.is_some() && self.current == self.begun {
+            self.begun += 1;
+            self.preparing = Some(self.current);
+            effects.push(Effect::Order(Order::Prepare(self.current)));
+        }
+    }
+
+    fn complete(&mut self, order: Order) {
+        match order {
+            Order::Prepare(step) if self.preparing == Some(step) => self.preparing = None,
+            Order::Run { step, block } if step == self.current && self.turn.attempt.ordered() == Some(block) => {
+                // The runner presses Ctrl-C for some blocks, which is no mistake of the reader.
+                self.transcript.entries.clear();
+                self.turn.attempt = Attempt::continuing(block + 1, self.transcript.now);
+            }
+            _ => return,
+        }
+        self.changed_at = self.transcript.now;
+    }
+
+    fn observe(
+        &mut self,
+        cluster: &Cluster<impl Browser>,
+        frame: &Frame,
+        outages: &[Outage],
+        effects: &mut Vec<Effect>,
+    ) {
+        let session = cluster.session();
+        self.replaced_seed.take_if(|seed| *seed != session.seed);
+        let is_elsewhere = self.replaced_seed.is_some() || self.text.missing_cluster(session).is_some();
+        if is_elsewhere || self.transcript.world.is_none() {
+            return;
+        }
+
+        if !self.is_planned() {
+            self.plan = None;
+        }
+        if self.current < self.tasks.len() {
+            self.work(cluster, frame, outages, effects);
+        }
+
+        // After a restart, the change of the speed would reach the next world.
+        if self.replaced_seed.is_none() {
+            effects.extend(self.fast_forward.set(frame, self.is_in_a_hurry()));
+        }
+    }
+
+    /// Whether the page fast-forwards. A reader watches the step of a note at normal speed, but a lab has pauses.
+    fn is_in_a_hurry(&self) -> bool {
+        if !self.text.has_runner() {
+            return self.is_catching_up() || self.transcript.now < self.changed_at;
+        }
+
+        // The runner chooses the speed of its own scripts.
+        let is_new = self.current == self.begun;
+        let is_runner_busy = is_new || self.preparing.is_some() || self.turn.attempt.ordered().is_some();
+        self.plan.is_some() && !is_runner_busy
+    }
+
+    /// Takes a frame for the current step.
+    fn work(&mut self, cluster: &Cluster<impl Browser>, frame: &Frame, outages: &[Outage], effects: &mut Vec<Effect>) {
+        let session = cluster.session();
+        let mut news = self.transcript.observe(cluster, frame);
+        news.has_activity |= std::mem::take(&mut self.turn.has_earlier_work);
+
+        if self.turn.attempt.is_untried() {
+            if self.plan.is_some() {
+                self.play_from(frame.now);
+            } else if self.is_done(session, self.current) {
+                return;
+            } else if news.has_activity && self.text.is_proved() {
+                self.notice_later_step();
+            }
+        }
+        if news.has_activity {
+            self.turn.attempt.notice_activity(frame.now);
+        }
+        if !self.is_settled(cluster) {
+            return;
+        }
+
+        effects.extend(self.tell_attempt(attempt::Event::Frame { frame, news }, cluster));
+        if self.is_step_solved() {
+            self.finish_step(session, effects);
+        } else {
+            self.look_for_trouble(session, outages, effects);
+        }
+    }
+
+    /// Whether the latest setup, block or repair has had time to take effect.
+    fn is_settled(&self, cluster: &Cluster<impl Browser>) -> bool {
+        let is_before_block = self.turn.attempt.has_due_move(&self.tasks[self.current]);
+        let pause = self.text.pause(is_before_block && cluster.setup().nodes().is_some());
+        self.preparing.is_none() && self.transcript.now >= self.changed_at + pause
+    }
+
+    /// Follows a reader who types the commands of a later step.
+    fn notice_later_step(&mut self) {
+        let Some(entry) = self.transcript.entries.last() else { return };
+        let is_tried = |task: &Task| !is_look(task) && has_typed(task, &self.transcript);
+        if self.tasks[..=self.current].iter().any(|task| is_part_of(task, entry)) {
+            return;
+        }
+
+        let Some(index) = (self.current + 1..self.tasks.len()).find(|index| is_tried(&self.tasks[*index])) else {
+            return;
+        };
+        if self.tasks[self.current..index].iter().all(is_look) {
+            self.current = index;
+            self.turn = Turn::default();
+        } else {
+            self.turn.too_early = Some(index);
+        }
+    }
+
+    fn finish_step(&mut self, session: &Session, effects: &mut Vec<Effect>) {
+        if !self.is_done(session, self.current) {
+            effects.push(Effect::FinishStep(self.tasks[self.current].id.clone()));
+        }
+        self.turn.trouble = None;
+        self.move_on();
+    }
+
+    /// Goes to the next step, unless it is up to the reader to turn the page.
+    fn move_on(&mut self) {
+        let has_next = self.current + 1 < self.tasks.len();
+        if self.text.has_pages() && !(has_next && self.is_catching_up()) {
+            self.plan = None;
+            return;
+        }
+
+        let finished = &self.tasks[self.current];
+        self.current += 1;
+
+        // A quick reader types the next commands while the cluster is still at work. A look would have come too soon.
+        let next = self.tasks.get(self.current).filter(|next| !is_look(next));
+        let entries = &mut self.transcript.entries;
+        entries.retain(|entry| next.is_some_and(|next| is_part_of(next, entry)) && !is_part_of(finished, entry));
+        self.turn = Turn { has_earlier_work: !entries.is_empty(), ..Turn::default() };
+
+        if !self.is_planned() {
+            self.plan = None;
+        }
+    }
+
+    fn look_for_trouble(&mut self, session: &Session, outages: &[Outage], effects: &mut Vec<Effect>) {
+        let is_stray = |outage: &&Outage| !self.asks_for(outage) && outage.is_from_button(session);
+        self.turn.stray_outages = outages.iter().filter(is_stray).cloned().collect();
+
+        let failure = self.turn.attempt.failure(&self.tasks[self.current], &self.transcript, self.has_defect());
+        self.turn.trouble = failure.map(|(symptom, cause)| {
+            let cause = match &self.turn.stray_outages[..] {
+                [] => cause,
+                stray_outages => Cause::Outages(stray_outages.to_vec()),
+            };
+            Trouble::new(symptom, cause, session, self.turn.was_repaired)
+        });
+
+        match self.plan.filter(|_| self.turn.trouble.is_some()) {
+            // A step of a lab that fails holds nothing up, because the reader can skip it too.
+            Some(_) if !self.text.is_proved() => self.move_on(),
+            Some(plan) if plan.may_restart => self.restart(session, plan, effects),
+            Some(plan) => {
+                self.plan = None;
+                self.turn.too_early = Some(plan.target);
+            }
+            None => {}
+        }
+    }
+
+    /// Whether something is known to be wrong, so that waiting for the goal is unlikely to help.
+    fn has_defect(&self) -> bool {
+        // A command can be meant to fail, so a plan waits as long as the prover does.
+        let has_failed_command = self.transcript.entries.iter().any(|entry| entry.last_failure().is_some());
+        let is_unexpected = !self.tasks[self.current].solution.is_empty() && !self.turn.attempt.is_output_accepted();
+        let has_bad_command = has_failed_command && is_unexpected && !self.is_catching_up();
+
+        self.text.is_proved() && (has_bad_command || !self.turn.stray_outages.is_empty())
+    }
+
+    /// Whether the steps so far leave this component broken, or the current one is about it.
+    fn asks_for(&self, outage: &Outage) -> bool {
+        let is_member = Part::from(outage.component.as_str()).member().is_some();
+        let last_press = |task: &Task| {
+            task.solution.iter().rev().find_map(|action| match action {
+                Move::Press { component, fault }
+                    if *component == outage.component || is_member && is_role(component) =>
+                {
+                    Some(*fault)
+                }
+                _ => None,
+            })
+        };
+
+        let earlier_press = self.tasks[..self.current].iter().rev().find_map(last_press);
+        last_press(&self.tasks[self.current]).is_some() || earlier_press.is_some_and(|fault| fault != outage.remedy)
+    }
+}
+
+/// Whether a step only looks at something. Its command is in place at any time.
+fn is_look(task: &Task) -> bool {
+    task.check.is_none() && task.reads_output()
+}

@@ -1,0 +1,98 @@
+//! What the page draws of the steps.
+
+use super::attempt::Progress;
+use super::{Steps, Trouble};
+use protocol::Session;
+
+/// What a step shows.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum StepState {
+    Done,
+    /// The reader has gone on without it.
+    Skipped,
+    Current(Progress),
+    /// It is current, and has not turned out as the text says.
+    Troubled(Trouble),
+    /// It is the first one, and the open cluster is not that of the note.
+    OtherCluster,
+    Later,
+    /// The reader has tried it, although an earlier step is open.
+    TooEarly,
+    /// The page is bringing the cluster here, and has this many steps left.
+    Approaching(usize),
+}
+
+impl StepState {
+    /// Whether this is the step that waits for the reader or for the cluster.
+    pub fn is_open(&self) -> bool {
+        matches!(self, Self::Current(_) | Self::Troubled(_) | Self::OtherCluster)
+    }
+}
+
+/// What the steps of a text show.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct StepsStatus {
+    /// The state of each step.
+    pub states: Vec<StepState>,
+    /// For each step whether it has its tick. In a lab, a step keeps its tick while its blocks run.
+    pub done: Vec<bool>,
+    /// The index of the current step. After the last step of a note, it is the number of steps.
+    pub current: usize,
+    /// Whether the check of the current step has failed when the reader asked for it.
+    pub is_rejected: bool,
+    /// Whether the page can still do the current step.
+    pub can_solve: bool,
+    /// Whether the whole text is solved.
+    pub is_solved: bool,
+}
+
+impl Steps {
+    pub(super) fn describe(&self, session: &Session) -> StepsStatus {
+        let indexes = 0..self.tasks.len();
+        let done: Vec<bool> = indexes.clone().map(|index| self.is_done(session, index)).collect();
+        let states = indexes.map(|index| self.state(session, index, done[index])).collect();
+
+        let unsolved = self.tasks.get(self.current).filter(|task| task.check.is_none() || !done[self.current]);
+        let open = unsolved.filter(|_| !self.is_planned());
+        // A note only lets the reader pass over steps that change nothing.
+        let is_solved = if self.text.has_pages() { !done.contains(&false) } else { done.last() == Some(&true) };
+
+        StepsStatus {
+            states,
+            done,
+            current: self.current,
+            is_rejected: open.is_some() && self.turn.attempt.is_answered(),
+            can_solve: open.is_some_and(|task| !task.solution.is_empty()) && self.turn.attempt.is_untried(),
+            is_solved,
+        }
+    }
+
+    fn state(&self, session: &Session, index: usize, is_done: bool) -> StepState {
+        match index.checked_sub(self.current) {
+            Some(0) if self.text.missing_cluster(session).is_some() => StepState::OtherCluster,
+            Some(0) => self.current_state(is_done),
+            _ if is_done => StepState::Done,
+            None => StepState::Skipped,
+            Some(left) if self.plan.is_some_and(|plan| plan.target == index) => StepState::Approaching(left),
+            Some(_) if self.turn.too_early == Some(index) => StepState::TooEarly,
+            Some(_) => StepState::Later,
+        }
+    }
+
+    fn current_state(&self, is_done: bool) -> StepState {
+        if let Some(trouble) = &self.turn.trouble {
+            return StepState::Troubled(trouble.clone());
+        }
+
+        let attempt = &self.turn.attempt;
+        let stray_outage = self.turn.stray_outages.first().filter(|_| self.text.is_proved());
+        match (attempt.progress(), stray_outage) {
+            _ if attempt.is_running() || attempt.is_untried() && self.is_planned() => {
+                StepState::Current(Progress::Running)
+            }
+            _ if is_done => StepState::Done,
+            (Progress::Open(_), Some(outage)) => StepState::Current(Progress::Open(outage.sentence())),
+            (progress, _) => StepState::Current(progress),
+        }
+    }
+}
