@@ -1,6 +1,5 @@
 //! Modal dialogs: the element that they share, and which of the site's own is open.
 
-use crate::base::paint::{Node, el};
 use leptos::{html, prelude::*};
 
 /// A dialog that any view can open. `pages::dialogs` shows it.
@@ -65,10 +64,4 @@ pub fn Dialog(
             {children()}
         </dialog>
     }
-}
-
-/// The small button that reports a painted line of the console. Its text is in the styles, so that it is not copied with
-/// the log.
-pub fn report_button(message: &str) -> Node {
-    el("button", "report").with("type", "button").with("aria-label", "Report this message").with("data-report", message)
 }

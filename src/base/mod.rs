@@ -5,7 +5,6 @@ pub mod dialog;
 pub mod dom;
 pub mod fetch;
 pub mod flow;
-pub mod inbox;
 pub mod inside;
 pub mod island;
 pub mod layout;

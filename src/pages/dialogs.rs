@@ -14,12 +14,11 @@ use web_sys::Element;
 pub fn OpenDialog() -> impl IntoView {
     let dialogs = use_dialogs();
 
-    // Markup from the build and painted lines of the console have no listeners of their own.
+    // Markup from the build has no listeners of its own.
     _ = use_event_listener(document(), ev::click, move |event| {
         let target = event_target::<Element>(&event);
-        if let Ok(Some(button)) = target.closest("[data-report]") {
-            let quote = button.get_attribute("data-report").filter(|quote| !quote.is_empty());
-            dialogs.open(SiteDialog::Report { quote });
+        if target.has_attribute("data-report") {
+            dialogs.open(SiteDialog::Report { quote: None });
         }
     });
 

@@ -34,7 +34,7 @@ fn Choices() -> impl IntoView {
     });
     // The styles add the variable to the command that the page suggests.
     Effect::new(move |_| {
-        if let Some(root) = dom::document().and_then(|page| page.document_element()) {
+        if let Some(root) = document().document_element() {
             let _ = root.toggle_attribute_with_force("data-api-variable", needs_api_variable(open.get().1));
         }
     });

@@ -2,9 +2,6 @@
 
 use std::convert::Infallible;
 
-/// The attribute with the word of [`Node::does`].
-pub const DOES: &str = "data-do";
-
 /// An element, with either text or children. `A` is what a press on its picture can ask for.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Node<A = Infallible> {
@@ -65,11 +62,6 @@ impl<A> Node<A> {
     pub fn kids_after(mut self, kid: Option<Self>) -> Self {
         self.kids.extend(kid);
         self
-    }
-
-    /// Passes `word` to the painter's owner when the element is pressed (`paint::pressed`).
-    pub fn does(self, word: &str) -> Self {
-        self.with(DOES, word)
     }
 
     pub fn on_press(mut self, action: A) -> Self {

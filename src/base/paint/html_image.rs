@@ -5,6 +5,7 @@ use crate::base::{
     paint::{Create, el, image},
 };
 use js_sys::{Array, Reflect};
+use leptos::prelude::document;
 use wasm_bindgen::JsValue;
 use web_sys::Element;
 
@@ -20,7 +21,7 @@ pub fn save(pane: &Element, draw_lines: impl FnOnce()) -> Option<()> {
     let copy = pane.clone_node_with_deep(true);
     pane.class_list().remove_1(POSING).ok()?;
     pane.set_scroll_top(scrolled);
-    let (page, size) = (dom::document()?, (bounds.width().ceil(), bounds.height().ceil()));
+    let (page, size) = (document(), (bounds.width().ceil(), bounds.height().ceil()));
     let theme = page.document_element()?.get_attribute("data-theme");
     let preferred = if dom::matches_media("(prefers-color-scheme: dark)") { "dark" } else { "light" };
     let svg = el("svg", "")

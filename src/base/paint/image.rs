@@ -2,6 +2,7 @@
 
 use super::{Create, el};
 use crate::base::dom;
+use leptos::prelude::{document, window};
 use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 use web_sys::{CanvasRenderingContext2d, Element, HtmlCanvasElement, HtmlImageElement, XmlSerializer};
@@ -40,11 +41,11 @@ pub fn save(svg: &Element, (width, height): (f64, f64)) -> Option<()> {
 }
 
 fn report_failure() -> Option<()> {
-    dom::window()?.alert_with_message("This browser could not draw the image. Take a screenshot instead.").ok()
+    window().alert_with_message("This browser could not draw the image. Take a screenshot instead.").ok()
 }
 
 fn download(image: &HtmlImageElement, (width, height): (f64, f64)) -> Option<()> {
-    let (window, page) = (dom::window()?, dom::document()?);
+    let (window, page) = (window(), document());
     let style = |of: &Element, name: &str| window.get_computed_style(of).ok()??.get_property_value(name).ok();
     let (root, body) = (page.document_element()?, page.body()?);
     let canvas: HtmlCanvasElement = el("canvas", "").build()?.dyn_into().ok()?;

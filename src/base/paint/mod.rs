@@ -5,9 +5,7 @@ pub mod html_image;
 pub mod image;
 mod painter;
 
-use crate::base::dom;
 use painter::{create, is_svg, make};
-use picture::element::DOES;
 use web_sys::{Blob, BlobPropertyBag, Element, Url};
 
 pub use painter::{Painter, use_painter};
@@ -31,21 +29,6 @@ impl Create for Node {
     }
 }
 
-/// Creates a button in the standard style.
-pub fn button(class: &str, does: &str, text: &str) -> Node {
-    el("button", class).with("type", "button").does(does).text(text)
-}
-
-/// Creates a table with a caption, columns and rows. If it is wider than the page, it scrolls on its own.
-pub fn table<A>(caption: &str, columns: &[&str], rows: Vec<Node<A>>) -> Node<A> {
-    let heads = columns.iter().map(|name| el("th", "").with("scope", "col").text(name)).collect();
-    let table = el("table", "")
-        .kid(el("caption", "").text(caption))
-        .kid(el("thead", "").kid(el("tr", "").kids(heads)))
-        .kid(el("tbody", "").kids(rows));
-    el("div", "scroll").with("tabindex", "0").with("role", "group").with("aria-label", caption).kid(table)
-}
-
 /// Offers a text as a file download.
 pub fn download(name: &str, text: &str) {
     download_parts(name, &js_sys::Array::of1(&text.into()));
@@ -66,20 +49,4 @@ fn download_from(name: &str, address: &str) -> Option<()> {
     let link = el("a", "").with("href", address).with("download", name).build()?;
     wasm_bindgen::JsCast::dyn_ref::<web_sys::HtmlElement>(&link)?.click();
     Some(())
-}
-
-/// The action of the element that triggered an event, or of its nearest ancestor with one.
-pub fn pressed(target: Option<web_sys::EventTarget>) -> Option<String> {
-    use wasm_bindgen::JsCast;
-    let element = target?.dyn_into::<Element>().ok()?;
-    element.closest("[data-do]").ok()??.get_attribute(DOES)
-}
-
-/// Moves the focus to the element with this action, anywhere on the page. Returns whether it exists.
-pub fn focus_on(does: &str) -> bool {
-    let found = dom::document().and_then(|page| page.query_selector(&format!("[data-do=\"{does}\"]")).ok().flatten());
-    found.is_some_and(|element| {
-        dom::focus_element(&element);
-        true
-    })
 }

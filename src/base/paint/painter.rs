@@ -2,7 +2,7 @@
 
 use crate::base::dom;
 use leptos::{html::ElementType, prelude::*};
-use picture::element::{DOES, Node, action_at};
+use picture::element::{Node, action_at};
 use std::{cell::RefCell, convert::Infallible, iter::successors, rc::Rc};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, Event};
@@ -40,8 +40,7 @@ impl<A: Clone + PartialEq> Painter<A> {
         patch_kids(host, is_svg(host), &before, &kids);
         self.shown.replace(kids);
 
-        if let Some(before) = focused.filter(|before| !host.contains(Some(before)))
-            && !before.get_attribute(DOES).is_some_and(|does| super::focus_on(&does))
+        if focused.is_some_and(|before| !host.contains(Some(&before)))
             && !action.is_some_and(|action| self.focus(&action))
         {
             dom::focus_element(host);
@@ -198,7 +197,7 @@ pub(super) fn make<A>(parent: &Element, svg: bool, node: &Node<A>) -> Option<Ele
 
 #[expect(clippy::disallowed_methods, reason = "this is where nodes become elements")]
 pub(super) fn create<A>(svg: bool, node: &Node<A>) -> Option<Element> {
-    let page = dom::document()?;
+    let page = document();
     let svg = svg || node.tag == "svg";
     let element = if svg { page.create_element_ns(Some(SVG), node.tag) } else { page.create_element(node.tag) }.ok()?;
     for (name, value) in &node.attributes {

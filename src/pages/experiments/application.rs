@@ -1,7 +1,7 @@
 //! The Deployment and the Service of a figure, with steady requests.
 
-use super::figure::{Orders, WIDTH, group, label, path, tile};
-use crate::base::paint::{Node, el};
+use super::figure::{Node, Orders, WIDTH, group, label, path, tile};
+use crate::base::paint::el;
 use calendar::micros::SECOND;
 use protocol::{FromWorld, Input, PodState, PodView};
 

@@ -2,8 +2,7 @@
 
 use super::application::Application;
 use super::chart::{self, COLUMNS, Chart, PITCH, Series, Stack};
-use super::figure::{Figure, Orders, canvas, counted, slider};
-use crate::base::paint::Node;
+use super::figure::{Control, Figure, Node, Orders, Slider, canvas, counted, slider};
 use calendar::micros::SECOND;
 use protocol::objects::{ObjectsQuery, Space};
 use protocol::{FromWorld, Inside, Subscription, ToWorld};
@@ -18,7 +17,6 @@ const RATE_MAX: usize = 16;
 const INTERVAL: u64 = 360 * SECOND / COLUMNS as u64;
 /// The time in which a new load has been measured and acted on.
 const REACTION_SECONDS: u64 = 90;
-const LOAD: &str = "Load";
 const REQUESTS: Chart = Chart { base: 160, height: 2 * RATE_MAX };
 const CPU: Chart = Chart { base: 238, height: 50 };
 const PERCENT_PER_UNIT: usize = 4;
@@ -98,14 +96,18 @@ impl Figure for Autoscaler {
         }
     }
 
-    fn control(&mut self, name: &str, value: usize, orders: &mut Orders) {
+    fn control(&mut self, control: Control, orders: &mut Orders) {
         self.application.touch();
-        if name == LOAD {
-            self.rate = value;
-            self.application.send_traffic(value, orders);
-        } else {
-            self.window = value;
-            orders.run(self.set_window());
+        match control {
+            Control::Set(Slider::Load, rate) => {
+                self.rate = rate;
+                self.application.send_traffic(rate, orders);
+            }
+            Control::Set(Slider::Window, minutes) => {
+                self.window = minutes;
+                orders.run(self.set_window());
+            }
+            _ => {}
         }
     }
 
@@ -152,8 +154,8 @@ impl Figure for Autoscaler {
 
     fn controls(&self) -> Vec<Node> {
         vec![
-            slider(LOAD, (1, RATE_MAX), self.rate, &format!("{} requests/s", self.rate)),
-            slider("Scale down after", (0, 5), self.window, &format!("{} min", self.window)),
+            slider(Slider::Load, "Load", (1, RATE_MAX), self.rate, &format!("{} requests/s", self.rate)),
+            slider(Slider::Window, "Scale down after", (0, 5), self.window, &format!("{} min", self.window)),
         ]
     }
 }

@@ -1,8 +1,8 @@
 //! Charts of the recent past, with a column for each sample.
 
 use super::application::{Application, COLORS, color};
-use super::figure::{label, path};
-use crate::base::paint::{Node, el};
+use super::figure::{Node, label, path};
+use crate::base::paint::el;
 use protocol::PodState;
 use std::collections::VecDeque;
 

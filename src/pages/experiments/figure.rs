@@ -1,12 +1,46 @@
 //! What a figure is made of. It knows neither the document nor the worker: reports and controls go in, and orders and
 //! elements come out.
 
-use crate::base::paint::{Node, button, el};
+use picture::element::{self, button, el};
 use protocol::{CommandState, Frame, FromWorld, Input, TerminalId, ToWorld};
 use std::collections::VecDeque;
 
 /// The width of every drawing, in its own units.
 pub const WIDTH: usize = 400;
+
+pub type Node = element::Node<Action>;
+
+/// What an element of a figure does.
+#[derive(Clone, Copy, PartialEq)]
+pub enum Action {
+    Control(Control),
+    Slide(Slider),
+    /// Pauses or resumes the clock.
+    Pause,
+    Reset,
+}
+
+/// What the reader does to the cluster of a figure. A figure ignores the controls of the others.
+#[derive(Clone, Copy, PartialEq)]
+pub enum Control {
+    Set(Slider, usize),
+    ToggleProbe,
+    Release {
+        is_broken: bool,
+    },
+    /// Each with the index of a member or a link.
+    ToggleMember(usize),
+    ToggleLink(usize),
+    WriteTo(usize),
+}
+
+#[derive(Clone, Copy, PartialEq)]
+pub enum Slider {
+    Surge,
+    Unavailable,
+    Load,
+    Window,
+}
 
 /// The state of an experiment.
 pub trait Figure {
@@ -15,8 +49,7 @@ pub trait Figure {
     /// The speed of its clock in thousandths, and in words.
     fn speed(&self) -> (u32, &'static str);
     fn observe(&mut self, report: &FromWorld, orders: &mut Orders);
-    /// Takes the value of a slider or a switch, or the number of a button.
-    fn control(&mut self, name: &str, value: usize, orders: &mut Orders);
+    fn control(&mut self, control: Control, orders: &mut Orders);
 
     /// Takes the result of its oldest command.
     ///
@@ -94,23 +127,22 @@ pub fn tile(width: usize, height: usize) -> Node {
     corner.with("width", &width.to_string()).with("height", &height.to_string()).with("rx", &(height / 4).to_string())
 }
 
-/// A slider, which passes its title and its value to [`Figure::control`].
-pub fn slider(title: &str, (least, most): (usize, usize), value: usize, shown: &str) -> Node {
+pub fn slider(slider: Slider, title: &str, (least, most): (usize, usize), value: usize, shown: &str) -> Node {
     let input = el("input", "").with("type", "range").with("min", &least.to_string()).with("max", &most.to_string());
     el("label", "x-slider")
         .kid(el("span", "").text(title))
         .kid(el("b", "").with("aria-hidden", "true").text(shown))
-        .kid(input.with("value", &value.to_string()).with("aria-valuetext", shown).with("name", title))
+        .kid(input.with("value", &value.to_string()).with("aria-valuetext", shown).on_press(Action::Slide(slider)))
 }
 
-/// A button, which passes a name and a number to [`Figure::control`]. It keeps the focus while it is not available.
-pub fn action(class: &str, (name, number): (&str, usize), text: &str, is_available: bool) -> Node {
-    button(class, &format!("{name} {number}"), text).with("aria-disabled", &(!is_available).to_string())
+/// A button, which keeps the focus while it is not available.
+pub fn action(class: &str, control: Control, text: &str, is_available: bool) -> Node {
+    button(class, Action::Control(control), text).with("aria-disabled", &(!is_available).to_string())
 }
 
 /// Makes a switch of an element.
-pub fn switch(node: Node, (name, number): (&str, usize), is_on: bool) -> Node {
-    node.does(&format!("{name} {number}")).with("role", "switch").with("aria-checked", &is_on.to_string())
+pub fn switch(node: Node, control: Control, is_on: bool) -> Node {
+    node.on_press(Action::Control(control)).with("role", "switch").with("aria-checked", &is_on.to_string())
 }
 
 /// A number with its noun: `1 pod`, `2 pods`.

@@ -11,29 +11,24 @@ mod rollout;
 mod stage;
 
 use crate::base::{
-    dom, lazy,
-    paint::{Create, el},
-    router::Router,
+    island::{Mount, Text},
+    lazy::{Lazy, LazyView},
 };
-use leptos::prelude::use_context;
-use wasm_bindgen_futures::spawn_local;
-use wasm_split_helpers::{SplitLoaderError, wasm_split};
-use web_sys::Element;
+use leptos::prelude::*;
+use lesson::{Experiment, data::Island};
+use stage::Stage;
+use wasm_split_helpers::wasm_split;
 
-/// Brings the experiment of a page to life, if it has one.
-pub fn add_to(body: &Element) -> Option<()> {
-    let (host, router) = (dom::query(body, "[data-experiment]")?, use_context::<Router>()?);
-    lazy::enable_styles();
-    spawn_local(async move {
-        if show_experiment(host.clone(), router).await.is_err() {
-            el("p", "late").text("This figure could not be loaded. Reload the page to try again.").add_to(&host);
-        }
-    });
-    Some(())
+/// Brings the experiments of a text to life.
+#[component]
+pub fn Experiments(text: Text) -> impl IntoView {
+    let figures = text.islands(|island| if let Island::Experiment(subject) = island { Some(*subject) } else { None });
+    let figure = |(at, subject)| view! { <Mount at><Lazy view=move || lazy_stage(subject) fallback=|| () /></Mount> };
+
+    figures.into_iter().map(figure).collect_view()
 }
 
 #[wasm_split(experiments, fallible)]
-fn show_experiment(host: Element, router: Router) -> Result<(), SplitLoaderError> {
-    spawn_local(async move { _ = stage::show(&host, router).await });
-    Ok(())
+fn lazy_stage(subject: Experiment) -> LazyView {
+    Ok(ViewFn::from(move || view! { <Stage subject /> }))
 }

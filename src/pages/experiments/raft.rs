@@ -1,7 +1,7 @@
 //! Three etcd members, whose processes and links the reader can break.
 
-use super::figure::{Figure, Orders, action, canvas, group, label, path, switch, tile};
-use crate::base::paint::{Node, el};
+use super::figure::{Control, Figure, Node, Orders, action, canvas, group, label, path, switch, tile};
+use crate::base::paint::el;
 use crate::views::diagram::role_word;
 use calendar::micros::SECOND;
 use protocol::{
@@ -95,7 +95,7 @@ impl Raft {
             .kid(label("x-middle", 0, 1, role))
             .kids_after(self.running(at).map(|member| label("x-middle", 0, 16, &format!("term {}", member.term))))
             .kids_after(timer);
-        switch(node, ("member", at), self.running(at).is_some())
+        switch(node, Control::ToggleMember(at), self.running(at).is_some())
     }
 
     fn link(&self, at: usize) -> Node {
@@ -106,7 +106,7 @@ impl Raft {
             .kid(circle("x-reach", "22"))
             .kid(circle("x-body", "11"))
             .kid(path("", if self.is_cut[at] { "M-4-4l8 8m0-8l-8 8" } else { "M-4.5 0l3 3.5 6-7" }));
-        switch(node, ("link", at), !self.is_cut[at])
+        switch(node, Control::ToggleLink(at), !self.is_cut[at])
     }
 
     /// A dot that travels to the receiver, or to the cut. Answers are left out, to keep the drawing calm.
@@ -171,13 +171,13 @@ impl Figure for Raft {
         }
     }
 
-    fn control(&mut self, name: &str, at: usize, orders: &mut Orders) {
-        match name {
-            "member" => {
+    fn control(&mut self, control: Control, orders: &mut Orders) {
+        match control {
+            Control::ToggleMember(at) => {
                 let fault = if self.running(at).is_some() { Fault::Kill } else { Fault::Restart };
                 orders.give(Input::Fault { component: NAMES[at].into(), fault });
             }
-            "link" => {
+            Control::ToggleLink(at) => {
                 self.is_cut[at] = !self.is_cut[at];
                 let (one, other) = LINKS[at];
                 orders.give(Input::Link {
@@ -186,12 +186,12 @@ impl Figure for Raft {
                     is_cut: self.is_cut[at],
                 });
             }
-            _ if self.is_writing() => {}
-            _ => {
+            Control::WriteTo(at) if !self.is_writing() => {
                 let key = (self.write.as_ref().map_or('A', |write| write.key)..='Z').nth(1).unwrap_or('A');
                 self.write = Some(Write { key, member: at, has_succeeded: None });
                 orders.run(format!("etcdctl --endpoints=127.0.0.1:{} --command-timeout=1s put {key} 1", PORTS[at]));
             }
+            _ => {}
         }
     }
 
@@ -247,7 +247,8 @@ impl Figure for Raft {
 
     fn controls(&self) -> Vec<Node> {
         let write = |(at, name)| {
-            action("button", ("write", at), name, !self.is_writing()).with("aria-label", &format!("Write to {name}"))
+            action("button", Control::WriteTo(at), name, !self.is_writing())
+                .with("aria-label", &format!("Write to {name}"))
         };
         [el("span", "").text("Write to")].into_iter().chain(NAMES.into_iter().enumerate().map(write)).collect()
     }

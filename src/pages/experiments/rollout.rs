@@ -2,8 +2,8 @@
 
 use super::application::Application;
 use super::chart::{self, COLUMNS, Chart, PITCH, Series, Stack};
-use super::figure::{Figure, Orders, action, canvas, counted, slider, switch};
-use crate::base::paint::{Node, el};
+use super::figure::{Control, Figure, Node, Orders, Slider, action, canvas, counted, slider, switch};
+use crate::base::paint::el;
 use calendar::micros::SECOND;
 use protocol::timeline::{Requests, TimelineRequest};
 use protocol::{FromWorld, PodState, ToWorld};
@@ -112,20 +112,21 @@ impl Figure for Rollout {
         }
     }
 
-    fn control(&mut self, name: &str, value: usize, orders: &mut Orders) {
-        match name {
-            SURGE => self.chosen.surge = value,
-            UNAVAILABLE => self.chosen.unavailable = value.min(REPLICAS),
-            "probe" => return self.has_probe = !self.has_probe,
-            _ => {}
+    fn control(&mut self, control: Control, orders: &mut Orders) {
+        match control {
+            Control::Set(Slider::Surge, value) => self.chosen.surge = value,
+            Control::Set(Slider::Unavailable, value) => self.chosen.unavailable = value.min(REPLICAS),
+            Control::ToggleProbe => return self.has_probe = !self.has_probe,
+            Control::Release { .. } => {}
+            _ => return,
         }
         if self.chosen == (Strategy { surge: 0, unavailable: 0 }) {
             return;
         }
         self.applied = self.chosen;
-        let field = if name == "release" {
+        let field = if let Control::Release { is_broken } = control {
             (self.releases, self.released_at) = (self.releases + 1, self.application.now / SECOND);
-            self.template(value == 1)
+            self.template(is_broken)
         } else {
             self.applied.yaml()
         };
@@ -185,15 +186,15 @@ impl Figure for Rollout {
     }
 
     fn controls(&self) -> Vec<Node> {
-        let limit = |name, value: usize| slider(name, (0, REPLICAS), value, &value.to_string());
+        let limit = |limit, name, value: usize| slider(limit, name, (0, REPLICAS), value, &value.to_string());
         let probe = el("button", "x-switch").with("type", "button").text("Readiness probe in the next version");
         let is_valid = self.chosen == self.applied;
         vec![
-            limit(SURGE, self.chosen.surge),
-            limit(UNAVAILABLE, self.chosen.unavailable),
-            switch(probe, ("probe", 0), self.has_probe),
-            action("button primary", ("release", 0), "Roll out a good version", is_valid),
-            action("button", ("release", 1), "Roll out a broken version", is_valid),
+            limit(Slider::Surge, SURGE, self.chosen.surge),
+            limit(Slider::Unavailable, UNAVAILABLE, self.chosen.unavailable),
+            switch(probe, Control::ToggleProbe, self.has_probe),
+            action("button primary", Control::Release { is_broken: false }, "Roll out a good version", is_valid),
+            action("button", Control::Release { is_broken: true }, "Roll out a broken version", is_valid),
         ]
     }
 }

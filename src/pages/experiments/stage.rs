@@ -1,42 +1,19 @@
 //! Runs a figure: its element, its worker and its clock. The cluster starts when the figure first comes into view.
 
-use super::figure::{Figure, Orders};
+use super::figure::{Action, Control, Figure, Node, Orders};
 use super::{autoscaler::Autoscaler, raft::Raft, rollout::Rollout};
-use crate::base::paint::{self, Create, Painter, button, el};
-use crate::base::{dom, inbox::Inbox, router::Router};
+use crate::base::{dom, paint::use_painter, router::Router};
 use crate::link::world_link::{Report, WorldWorker};
+use leptos::{html, prelude::*};
+use leptos_use::{use_document_visibility, use_intersection_observer};
 use lesson::Experiment;
+use picture::element::{button, el};
 use protocol::{ClockControl, FromWorld, Session, ToWorld};
-use std::rc::Rc;
-use wasm_bindgen::prelude::*;
-use web_sys::{Element, Event, HtmlInputElement, KeyboardEvent};
+use wasm_bindgen::JsCast;
+use web_sys::{Event, HtmlInputElement, KeyboardEvent, MouseEvent, SvgElement, VisibilityState};
 
 /// Every reader begins with the same cluster.
 const SEED: u64 = 1;
-const PAUSE: &str = "pause";
-const RESET: &str = "reset";
-
-#[wasm_bindgen]
-extern "C" {
-    type IntersectionObserver;
-    #[wasm_bindgen(constructor)]
-    fn new(callback: &JsValue) -> IntersectionObserver;
-    #[wasm_bindgen(method)]
-    fn observe(this: &IntersectionObserver, target: &Element);
-
-    type IntersectionObserverEntry;
-    #[wasm_bindgen(method, getter, js_name = isIntersecting)]
-    fn is_intersecting(this: &IntersectionObserverEntry) -> bool;
-}
-
-enum News {
-    Worker(Report),
-    Press(String),
-    Slide(String, usize),
-    InView(bool),
-    /// The tab was hidden or shown.
-    Tab,
-}
 
 #[derive(PartialEq)]
 enum Phase {
@@ -55,84 +32,104 @@ struct Run {
     phase: Phase,
     worker: Option<WorldWorker>,
     is_ticking: bool,
+    /// The number of runs before this one.
+    resets: u64,
 }
 
-/// Shows the experiment that `host` names, until it leaves the page.
-pub async fn show(host: &Element, router: Router) -> Option<()> {
-    let subject = Experiment::named(&host.get_attribute("data-experiment")?)?;
-    let script = router.asset(&dom::meta("kubarium-worker")?);
-    host.set_text_content(None);
-    let root = el("div", "x-stage").add_to(host)?;
-    let (inbox, painter) = (listen(&root), Painter::default());
-    let (mut run, mut resets, mut is_in_view) = (Run::new(subject), 0, false);
-    loop {
-        painter.paint(&root, run.view(resets));
-        let mut result = Ok(());
-        match inbox.next().await.ok()? {
-            News::Press(word) if word == RESET => (run, resets) = (Run::new(subject), resets + 1),
-            News::Press(word) => run.press(&word),
-            News::Slide(name, value) => run.control(&name, value),
-            News::Worker(Report::Message(message)) => result = run.receive(&message),
-            News::Worker(Report::Died(reason)) => result = Err(reason),
-            News::InView(is) => is_in_view = is,
-            News::Worker(_) | News::Tab => {}
+/// An experiment, whose worker ends with it.
+#[component]
+pub fn Stage(subject: Experiment) -> impl IntoView {
+    let script = expect_context::<Router>().asset(&dom::meta("kubarium-worker").unwrap_or_default());
+    let root = NodeRef::<html::Div>::new();
+    let run = RwSignal::new_local(Run::new(subject, 0));
+
+    // Unlike `use_element_visibility`, this also notices that the figure's pane is hidden.
+    let is_in_view = RwSignal::new(false);
+    use_intersection_observer(root, move |entries, _| {
+        is_in_view.set(entries.last().is_some_and(|entry| entry.is_intersecting()));
+    });
+    let visibility = use_document_visibility();
+    let is_seen = Memo::new(move |_| is_in_view.get() && visibility.get() == VisibilityState::Visible);
+
+    let on_report = Callback::new(move |report| {
+        let is_seen = is_seen.get_untracked();
+        run.update(|run| {
+            let result = match report {
+                Report::Message(message) => run.receive(&message),
+                Report::Died(reason) => Err(reason),
+                _ => Ok(()),
+            };
+            run.go_on(result, is_seen);
+        });
+    });
+
+    let resets = Memo::new(move |_| run.read().resets);
+    Effect::new(move || {
+        resets.track();
+        let is_seen = is_seen.get();
+        run.update(|run| {
+            let is_due = is_seen && run.phase == Phase::Starting && run.worker.is_none();
+            let result = if is_due { run.spawn(&script, on_report) } else { Ok(()) };
+            run.go_on(result, is_seen);
+        });
+    });
+
+    let painted = use_painter(root, move || Some(run.read().view()));
+    let act = move |action| {
+        let is_seen = is_seen.get_untracked();
+        run.update(|run| {
+            run.act(action);
+            run.go_on(Ok(()), is_seen);
+        });
+    };
+    let key = move |event: KeyboardEvent| {
+        // Only the switches in a drawing are not buttons.
+        let is_drawn = event.target().is_some_and(|target| target.has_type::<SvgElement>());
+        if let Some(action) = painted.pressed(&event).filter(|_| is_drawn && matches!(&*event.key(), "Enter" | " ")) {
+            event.prevent_default();
+            act(action);
         }
-        let is_seen = is_in_view && !dom::document()?.hidden();
-        if result.is_ok() && is_seen && run.phase == Phase::Starting && run.worker.is_none() {
-            result = run.spawn(&script, inbox.clone());
+    };
+    let slide = move |event: Event| {
+        if let Some(Action::Slide(slider)) = painted.pressed(&event) {
+            let value = event_target::<HtmlInputElement>(&event).value_as_number();
+            act(Action::Control(Control::Set(slider, value as usize)));
         }
-        if let Err(reason) = result.and_then(|()| run.send(is_seen)) {
-            (run.phase, run.worker, run.is_ticking) = (Phase::Failed(reason), None, false);
-        }
-        dom::set_if_changed(&root, "data-clock", if run.is_ticking { "running" } else { "stopped" });
+    };
+
+    view! {
+        <div
+            class="x-stage"
+            data-clock=move || if run.read().is_ticking { "running" } else { "stopped" }
+            node_ref=root
+            on:click=move |event: MouseEvent| painted.pressed(&event).into_iter().for_each(act)
+            on:keydown=key
+            on:input=slide
+        ></div>
     }
 }
 
-fn listen(root: &Element) -> Rc<Inbox<News>> {
-    let inbox = Inbox::new(root);
-    let on = |target: &web_sys::EventTarget, name: &str, read: fn(Event) -> Option<News>| {
-        // A listener outlives the figure, and must not keep its elements.
-        let inbox = Rc::downgrade(&inbox);
-        dom::listen(target, name, move |event| {
-            inbox.upgrade().zip(read(event)).into_iter().for_each(|(inbox, news)| inbox.push(news));
-        });
-    };
-    on(root, "click", |event| paint::pressed(event.target()).map(News::Press));
-    on(root, "keydown", |event| {
-        // Only the switches in a drawing are not buttons.
-        let key = event.dyn_ref::<KeyboardEvent>()?.key();
-        let target = event.target().filter(|target| target.has_type::<web_sys::SvgElement>());
-        let word = paint::pressed(target).filter(|_| key == "Enter" || key == " ")?;
-        event.prevent_default();
-        Some(News::Press(word))
-    });
-    on(root, "input", |event| {
-        let slider: HtmlInputElement = event.target()?.dyn_into().ok()?;
-        Some(News::Slide(slider.get_attribute("name")?, slider.value().parse().ok()?))
-    });
-    dom::document().iter().for_each(|page| on(page, "visibilitychange", |_| Some(News::Tab)));
-    let told = Rc::downgrade(&inbox);
-    let callback = Closure::<dyn FnMut(js_sys::Array)>::new(move |entries: js_sys::Array| {
-        let latest: IntersectionObserverEntry = entries.at(-1).unchecked_into();
-        told.upgrade().iter().for_each(|inbox| inbox.push(News::InView(latest.is_intersecting())));
-    });
-    IntersectionObserver::new(&callback.into_js_value()).observe(root);
-    inbox
-}
-
 impl Run {
-    fn new(subject: Experiment) -> Self {
+    fn new(subject: Experiment, resets: u64) -> Self {
         let figure: Box<dyn Figure> = match subject {
             Experiment::Rollout => Box::new(Rollout::new()),
             Experiment::Raft => Box::new(Raft::default()),
             Experiment::Autoscaler => Box::new(Autoscaler::new()),
         };
-        Self { subject, figure, orders: Orders::default(), phase: Phase::Starting, worker: None, is_ticking: false }
+        Self {
+            subject,
+            figure,
+            orders: Orders::default(),
+            phase: Phase::Starting,
+            worker: None,
+            is_ticking: false,
+            resets,
+        }
     }
 
-    fn spawn(&mut self, script: &str, inbox: Rc<Inbox<News>>) -> Result<(), String> {
+    fn spawn(&mut self, script: &str, on_report: Callback<Report>) -> Result<(), String> {
         let modules = if self.subject == Experiment::Raft { "etcd" } else { "kubernetes" };
-        let worker = WorldWorker::spawn(script, modules, move |report| inbox.push(News::Worker(report)))?;
+        let worker = WorldWorker::spawn(script, modules, move |report| _ = on_report.try_run(report))?;
         self.worker.insert(worker).prefetch();
         Ok(())
     }
@@ -160,18 +157,22 @@ impl Run {
         Ok(())
     }
 
-    fn press(&mut self, word: &str) {
-        match (word.split_once(' '), &self.phase) {
-            (Some((name, number)), _) => number.parse().into_iter().for_each(|number| self.control(name, number)),
-            (None, Phase::Running) if word == PAUSE => self.phase = Phase::Paused,
-            (None, Phase::Paused) if word == PAUSE => self.phase = Phase::Running,
+    fn act(&mut self, action: Action) {
+        match (action, &self.phase) {
+            (Action::Reset, _) => *self = Self::new(self.subject, self.resets + 1),
+            (Action::Pause, Phase::Running) => self.phase = Phase::Paused,
+            (Action::Pause, Phase::Paused) => self.phase = Phase::Running,
+            (Action::Control(control), _) if self.is_ready() => self.figure.control(control, &mut self.orders),
             _ => {}
         }
     }
 
-    fn control(&mut self, name: &str, value: usize) {
-        if self.is_ready() {
-            self.figure.control(name, value, &mut self.orders);
+    /// Carries out what a step has ordered, or ends the run if the step has failed.
+    fn go_on(&mut self, step: Result<(), String>, is_seen: bool) {
+        if let Err(reason) = step.and_then(|()| self.send(is_seen)) {
+            self.phase = Phase::Failed(reason);
+            self.worker = None;
+            self.is_ticking = false;
         }
     }
 
@@ -185,7 +186,7 @@ impl Run {
         self.orders.messages.drain(..).try_for_each(|message| worker.send(&message))
     }
 
-    fn view(&self, resets: u64) -> Vec<paint::Node> {
+    fn view(&self) -> Vec<Node> {
         let (clock, status) = match &self.phase {
             Phase::Starting => ("starting", "This figure is starting a cluster of its own…".to_owned()),
             Phase::Failed(reason) => {
@@ -195,13 +196,13 @@ impl Run {
             Phase::Running if self.figure.is_at_rest() => ("waiting for you", self.figure.status()),
             Phase::Running => (self.figure.speed().1, self.figure.status()),
         };
-        let tool = |word, text| button("", word, text).with("aria-label", &format!("{text} the figure"));
+        let tool = |action, text| button("", action, text).with("aria-label", &format!("{text} the figure"));
         let bar = el("div", "x-bar")
             .kid(el("span", "").text(&format!("Live · {clock}")))
-            .kid(tool(PAUSE, if self.phase == Phase::Paused { "Resume" } else { "Pause" }))
-            .kid(tool(RESET, "Reset"));
+            .kid(tool(Action::Pause, if self.phase == Phase::Paused { "Resume" } else { "Pause" }))
+            .kid(tool(Action::Reset, "Reset"));
         // A slider that was moved ignores its attribute, so a reset needs new elements.
-        let controls = el("fieldset", "x-controls").key(resets + 1).kids(self.figure.controls());
+        let controls = el("fieldset", "x-controls").key(self.resets + 1).kids(self.figure.controls());
         let controls = if self.is_ready() { controls } else { controls.with("disabled", "") };
         vec![bar, self.figure.drawing(), el("p", "x-status").with("role", "status").text(&status), controls]
     }

@@ -5,9 +5,10 @@ use crate::base::{
     clipboard, dom,
     island::{Mount, Place},
     layout::{Layout, Pane},
-    lazy::use_downloads,
+    lazy::{Lazy, use_downloads},
 };
 use crate::link::world_link::NoteFacet;
+use crate::views::console::lazy_explanation;
 use leptos::{ev, prelude::*, task::spawn_local};
 use leptos_use::use_event_listener;
 use std::time::Duration;
@@ -21,10 +22,10 @@ const COPY: &str = "Copy";
 pub fn CommandButtons(root: Place) -> impl IntoView {
     let written = root.all(".copy-button").into_iter().map(|button| view! { <WrittenCopyButton button /> });
     let beside_commands = root.all(".commands").into_iter().map(|block| {
-        view! { <Mount at=block><CopyButton block /><ExplainButton /></Mount> }
+        view! { <Mount at=block><CopyButton block /><ExplainButton block /></Mount> }
     });
     let beside_solutions = root.all(".typed").into_iter().map(|block| {
-        view! { <Mount at=block><PutButton block /><ExplainButton /></Mount> }
+        view! { <Mount at=block><PutButton block /><ExplainButton block /></Mount> }
     });
     (written.collect_view(), beside_commands.collect_view(), beside_solutions.collect_view())
 }
@@ -62,9 +63,9 @@ fn PutButton(block: Place) -> impl IntoView {
     view! { <button type="button" class="button small put-button" on:click=put>"Put into the console"</button> }
 }
 
-/// Opens and closes the explanation of its block, which the console's help draws.
+/// Opens and closes the explanation of its block.
 #[component]
-pub fn ExplainButton() -> impl IntoView {
+pub fn ExplainButton(block: Place) -> impl IntoView {
     let downloads = use_downloads();
     let is_open = RwSignal::new(false);
     let toggle = move |_| {
@@ -80,6 +81,11 @@ pub fn ExplainButton() -> impl IntoView {
         >
             "Explain"
         </button>
+        <Show when=move || is_open.get()>
+            <Mount at=block.find("pre").unwrap_or(block) after=true>
+                <Lazy view=move || lazy_explanation(commands(block)) fallback=|| () />
+            </Mount>
+        </Show>
     }
 }
 

@@ -3,7 +3,7 @@
 use super::run::RunButtons;
 use crate::base::{island::Text, layout::Stage, lazy::Lazy};
 use crate::link::{note::Run, world_link::NoteFacet};
-use crate::pages::{drills::Drills, learning::Learning, practice::Labs};
+use crate::pages::{drills::Drills, experiments::Experiments, learning::Learning, practice::Labs};
 use crate::views::{insides::lazy_inside_figures, objects::lazy_figures};
 use leptos::prelude::*;
 use lesson::data::Island;
@@ -17,13 +17,13 @@ pub fn Islands(text: Text) -> impl IntoView {
 
     let drills = text.islands(|island| if let Island::Drills(ids) = island { Some(ids.clone()) } else { None });
     let drills = drills.into_iter().map(|(place, ids)| view! { <Drills place ids /> });
-    crate::pages::experiments::add_to(&text.root().element());
 
     view! {
         {run_buttons.collect_view()}
         <Learning text runs=runs.clone() />
         {drills.collect_view()}
         <Labs text />
+        <Experiments text />
         <LiveFigures text />
     }
 }

@@ -72,7 +72,7 @@ pub fn RunButtons(
         <Mount at=place>
             <button type="button" class="run-button" node_ref=button on:click=press>"Run in console"</button>
             <CopyButton block=place />
-            <ExplainButton />
+            <ExplainButton block=place />
             <Show when=move || advice.with(Option::is_some)>
                 <Hint advice=Memo::new(move |_| advice.get().unwrap_or_default()) is_waiting refusals accept />
             </Show>

@@ -19,7 +19,6 @@ use crate::link::world_link::WorkbenchFacet;
 use crate::pages::{notes::NotesPane, routes::component_of};
 use crate::views::{
     console::{Console, PROMPT},
-    diagram::Surface,
     files::lazy_transfers,
     hooks::in_next_frame,
     panel::Panel,
@@ -36,7 +35,7 @@ use separator::{Axis, Separator};
 pub fn Workbench() -> impl IntoView {
     let layout: Layout = expect_context();
     let world = WorkbenchFacet::from_context();
-    Surface::provide();
+    crate::views::provide_contexts();
     let front_text = front::use_front_text();
     follow_address();
     room::follow(layout);

@@ -25,7 +25,7 @@ use theater::PageTheater;
 use wasm_split_helpers::wasm_split;
 
 fn close(layout: Layout) {
-    let focused = dom::document().and_then(|page| page.active_element());
+    let focused = document().active_element();
     if focused.is_some_and(|focused| matches!(focused.closest(".captions"), Ok(Some(_)))) {
         dom::focus_first(".diagram [tabindex='0']");
         dom::focus_first("[data-break][aria-current='true']");

@@ -22,7 +22,7 @@ pub struct PageTheater {
 
 /// The number of captions of the recording that is playing (`js/files/recording.js`).
 fn recorded_captions() -> Option<usize> {
-    dom::document()?.document_element()?.get_attribute("data-recorded")?.parse().ok()
+    document().document_element()?.get_attribute("data-recorded")?.parse().ok()
 }
 
 impl Theater for PageTheater {

@@ -1,6 +1,6 @@
 //! Converts between a text field of the browser and the types of `page::console`.
 
-use crate::base::dom;
+use leptos::prelude::window;
 use page::console::{keyboard::KeyEvent, line::Line};
 use web_sys::{HtmlTextAreaElement, KeyboardEvent};
 
@@ -8,7 +8,7 @@ use web_sys::{HtmlTextAreaElement, KeyboardEvent};
 const INPUT_METHOD_CODE: u32 = 229;
 
 pub fn key_event(event: &KeyboardEvent) -> KeyEvent {
-    let platform = dom::window().and_then(|window| window.navigator().platform().ok());
+    let platform = window().navigator().platform().ok();
     KeyEvent {
         key: event.key(),
         code: event.code(),

@@ -1,35 +1,30 @@
-//! Displays the screen of a full-screen program as HTML elements. This module is in a separate part together with the
-//! terminal parser (`src/pages/linker.rs`).
+//! Displays the screen of a full-screen program as HTML elements. It loads later, together with the terminal parser.
 
 use super::preview::{Page, Preview};
 use crate::base::{
-    dom,
     lazy::LazyView,
     paint::{Create, el},
     screen_output::ScreenOutput,
 };
 use crate::link::world_link::ConsoleFacet;
-use leptos::prelude::*;
-use std::cell::{Cell, RefCell};
+use leptos::{html, prelude::*};
+use leptos_use::{UseTimeoutFnReturn, use_resize_observer, use_timeout_fn};
 use std::num::NonZeroU16;
-use std::rc::Rc;
 use vt100::{Color, Parser, Screen};
-use wasm_bindgen::{JsCast, prelude::Closure};
+use wasm_bindgen::JsCast;
 use wasm_split_helpers::wasm_split;
-use web_sys::{Element, HtmlElement, ResizeObserver};
+use web_sys::{Element, HtmlElement};
 
 /// The size of a terminal before it has been measured.
-const ROWS: u16 = 24;
-const COLUMNS: u16 = 80;
+const ROWS: NonZeroU16 = NonZeroU16::new(24).unwrap();
+const COLUMNS: NonZeroU16 = NonZeroU16::new(80).unwrap();
 /// The number of characters measured at once, because the width of a single one is less precise than a pixel.
 const MEASURED: usize = 100;
 /// How long the cursor must be still before a screen reader is informed, in milliseconds.
-const PAUSE: i32 = 400;
+const PAUSE: f64 = 400.0;
 
 struct Sheet {
     parser: Parser,
-    rows: Element,
-    caret: HtmlElement,
     /// The displayed content of each row, with styles.
     shown: Vec<Vec<Span>>,
     /// The row that was announced last, and the bottom row.
@@ -52,89 +47,74 @@ pub fn lazy_full_screen(drawn: ScreenOutput) -> LazyView {
 #[component]
 fn FullScreen(drawn: ScreenOutput) -> impl IntoView {
     let world = ConsoleFacet::from_context();
-    let root = NodeRef::<leptos::html::Div>::new();
-    let told = RwSignal::new(String::new());
-    let sheet: Rc<RefCell<Option<Sheet>>> = Rc::default();
-    let pending = Rc::new(Cell::new(false));
+    let root = NodeRef::<html::Div>::new();
+    let rows = NodeRef::<html::Div>::new();
+    let caret = NodeRef::<html::Span>::new();
+    let measure = NodeRef::<html::Span>::new();
     let page = Page::new();
-    Effect::new(move |_| {
+    let sheet = StoredValue::new_local(Sheet::new());
+
+    let told = RwSignal::new(String::new());
+    let tell = move |()| sheet.write_value().news().into_iter().for_each(|words| told.set(words));
+    let UseTimeoutFnReturn { start: tell_soon, is_pending, .. } = use_timeout_fn(tell, PAUSE);
+
+    Effect::new(move || {
         drawn.turn.track();
-        let Some(root) = root.get() else { return };
-        let root: &Element = &root;
-        if sheet.borrow().is_none() {
-            *sheet.borrow_mut() = begin(root);
-            follow_size(root, world, drawn, sheet.clone());
-        }
+        let (Some(rows), Some(caret)) = (rows.get(), caret.get()) else { return };
+
         let codes = drawn.codes();
         page.take(&codes);
-        if let Some(sheet) = &mut *sheet.borrow_mut() {
+        sheet.update_value(|sheet| {
             sheet.parser.process(codes.as_bytes());
-            sheet.paint();
-        }
-        if !pending.replace(true) {
-            let (sheet, pending) = (sheet.clone(), pending.clone());
-            dom::after(PAUSE, move || {
-                pending.set(false);
-                if let Some(words) = sheet.borrow_mut().as_mut().and_then(Sheet::news) {
-                    told.set(words);
-                }
-            });
+            sheet.paint(&rows, &caret);
+        });
+        if !is_pending.get_untracked() {
+            tell_soon(());
         }
     });
-    view! {
-        <Preview page=page />
-        <div class="screen" translate="no" node_ref=root></div>
-        <p class="visually-hidden" role="status">{move || told.get()}</p>
-    }
-}
 
-fn begin(root: &Element) -> Option<Sheet> {
-    let (rows, columns) = (NonZeroU16::new(ROWS)?, NonZeroU16::new(COLUMNS)?);
-    Some(Sheet {
-        parser: Parser::new(rows, columns, 0),
-        rows: el("div", "screen-rows").add_to(root)?,
-        caret: el("span", "caret").add_to(root)?.dyn_into().ok()?,
-        shown: Vec::new(),
-        told: Default::default(),
-    })
-}
-
-/// Sends the size of the display to the terminal, now and whenever it changes while a program draws.
-fn follow_size(root: &Element, world: ConsoleFacet, drawn: ScreenOutput, sheet: Rc<RefCell<Option<Sheet>>>) {
-    let Some(measure) = el("span", "measure").with("aria-hidden", "true").text(&"0".repeat(MEASURED)).add_to(root)
-    else {
-        return;
-    };
-    let room = root.clone();
     // The session may have been recorded with a different size.
-    let told = Rc::new(Cell::new(None));
-    let forgotten = told.clone();
-    world.on_reset(move || forgotten.set(None));
-    let callback = Closure::<dyn FnMut()>::new(move || {
-        let cell = measure.get_bounding_client_rect();
-        if cell.width() <= 0.0 || !drawn.is_on.get_untracked() {
-            return;
-        }
-        let columns = f64::from(room.client_width()) / cell.width() * MEASURED as f64;
-        let rows = f64::from(room.client_height()) / cell.height();
-        let size = |many: f64, least: f64| NonZeroU16::new(many.clamp(least, 500.0) as u16).unwrap_or(NonZeroU16::MIN);
-        let (rows, columns) = (size(rows, 4.0), size(columns, 20.0));
-        if let Some(sheet) = &mut *sheet.borrow_mut()
-            && told.replace(Some((rows, columns))) != Some((rows, columns))
+    let sent_size = StoredValue::new(None);
+    world.on_reset(move || sent_size.set_value(None));
+    use_resize_observer(root, move |_, _| {
+        let size =
+            root.get_untracked().zip(measure.get_untracked()).and_then(|(root, measure)| size_of(&root, &measure));
+        if let Some((rows, columns)) = size.filter(|_| drawn.is_on.get_untracked())
+            && sent_size.get_value() != size
         {
-            sheet.parser.screen_mut().set_size(rows, columns);
+            sent_size.set_value(size);
+            sheet.write_value().parser.screen_mut().set_size(rows, columns);
             world.resize(drawn.terminal, rows.get(), columns.get());
         }
     });
-    if let Ok(observer) = ResizeObserver::new(callback.as_ref().unchecked_ref()) {
-        observer.observe(root);
+
+    view! {
+        <Preview page />
+        <div class="screen" translate="no" node_ref=root>
+            <div class="screen-rows" node_ref=rows></div>
+            <span class="caret" node_ref=caret></span>
+            <span class="measure" aria-hidden="true" node_ref=measure>{"0".repeat(MEASURED)}</span>
+        </div>
+        <p class="visually-hidden" role="status">{told}</p>
     }
-    // The display is reused for the next program.
-    callback.forget();
+}
+
+/// The rows and columns that fit into the display; `None` while it is hidden.
+fn size_of(room: &Element, measure: &Element) -> Option<(NonZeroU16, NonZeroU16)> {
+    let cell = Some(measure.get_bounding_client_rect()).filter(|cell| cell.width() > 0.0)?;
+    let columns = f64::from(room.client_width()) / cell.width() * MEASURED as f64;
+    let rows = f64::from(room.client_height()) / cell.height();
+
+    let size = |many: f64, least: f64| NonZeroU16::new(many.clamp(least, 500.0) as u16);
+    size(rows, 4.0).zip(size(columns, 20.0))
 }
 
 impl Sheet {
-    fn paint(&mut self) {
+    fn new() -> Self {
+        Self { parser: Parser::new(ROWS, COLUMNS, 0), shown: Vec::new(), told: Default::default() }
+    }
+
+    fn paint(&mut self, host: &Element, caret: &HtmlElement) {
         let screen = self.parser.screen();
         let (rows, _) = screen.size();
         for at in 0..rows.get() {
@@ -143,7 +123,7 @@ impl Sheet {
             if self.shown.get(place) == Some(&spans) {
                 continue;
             }
-            let row = self.rows.children().item(at.into()).or_else(|| el("div", "").add_to(&self.rows));
+            let row = host.children().item(at.into()).or_else(|| el("div", "").add_to(host));
             if let Some(row) = row {
                 draw(&row, &spans);
             }
@@ -154,16 +134,16 @@ impl Sheet {
         }
         while self.shown.len() > rows.get().into() {
             self.shown.pop();
-            if let Some(last) = self.rows.last_element_child() {
+            if let Some(last) = host.last_element_child() {
                 last.remove();
             }
         }
         let (row, column) = screen.cursor_position();
-        let style = self.caret.style();
+        let style = caret.style();
         // The stylesheet expects numbers there.
         let _ = style.set_property("--row", &row.to_string());
         let _ = style.set_property("--column", &column.to_string());
-        self.caret.set_hidden(screen.hide_cursor());
+        caret.set_hidden(screen.hide_cursor());
     }
 
     /// The text for screen readers: the cursor's line, if it has changed, and new text in the bottom row.

@@ -20,7 +20,7 @@ use web_sys::Element;
 const SCROLL_BACK: usize = 2_000;
 /// The most lines added per frame.
 const BATCH: usize = 150;
-/// The number of commands that keep their "Follow" button.
+/// The number of commands that are remembered until they end.
 const COMMANDS: usize = 400;
 /// The maximum length of a command in accessible names.
 const QUOTED: usize = 60;
@@ -28,6 +28,14 @@ const QUOTED: usize = 60;
 /// The log, and the text that is waiting to be added.
 #[derive(Clone)]
 pub struct Log(Rc<RefCell<Sheet>>);
+
+/// What a button in the log asks for.
+#[derive(Clone)]
+pub enum Action {
+    Follow(CommandView),
+    /// Reports a notice as a mistake.
+    Report(String),
+}
 
 /// A change to the element with the lines.
 type Addition = Box<dyn FnOnce(&Element)>;
@@ -41,6 +49,8 @@ struct Sheet {
     /// The echoed line of each command, which contains its button.
     places: BTreeMap<u64, Element>,
     commands: BTreeMap<u64, CommandView>,
+    /// The buttons in the lines, oldest first.
+    buttons: VecDeque<(Element, Action)>,
     /// Echoed lines not assigned to a command yet, with their text.
     echoes: VecDeque<(Element, String)>,
     /// Commands with changes to process after all waiting text has been added.
@@ -64,6 +74,7 @@ impl Log {
             asked_for_frame: false,
             places: BTreeMap::new(),
             commands: BTreeMap::new(),
+            buttons: VecDeque::new(),
             echoes: VecDeque::new(),
             news: Vec::new(),
             additions: Vec::new(),
@@ -151,8 +162,9 @@ impl Log {
         sheet.additions.clear();
     }
 
-    pub fn command(&self, id: u64) -> Option<CommandView> {
-        self.0.borrow().commands.get(&id).cloned()
+    /// What a press on an element of the log asks for.
+    pub fn action_of(&self, element: &Element) -> Option<Action> {
+        self.0.borrow().buttons.iter().find(|(button, _)| button == element).map(|(_, action)| action.clone())
     }
 
     fn wake(&self) {
@@ -202,6 +214,7 @@ impl Sheet {
         self.root.set_text_content(None);
         self.open = None;
         self.places.clear();
+        self.buttons.clear();
         self.echoes.clear();
     }
 
@@ -243,6 +256,7 @@ impl Sheet {
         for _ in SCROLL_BACK..self.root.child_element_count() as usize {
             self.root.first_element_child().iter().for_each(Element::remove);
         }
+        while self.buttons.pop_front_if(|(button, _)| !button.is_connected()).is_some() {}
         self.tell_begun();
     }
 
@@ -296,7 +310,11 @@ impl Sheet {
         let notice = el("div", "console-notice").with("role", "note").with("aria-label", "Not simulated");
         let Some(notice) = notice.add_to(&self.root) else { return };
         add_words(&notice, text);
-        crate::base::dialog::report_button(text).add_to(&notice);
+
+        // Its text is in the styles, so that it is not copied with the log.
+        let report = el("button", "report").with("type", "button").with("aria-label", "Report this message");
+        self.buttons.extend(report.add_to(&notice).map(|button| (button, Action::Report(text.to_owned()))));
+
         if let Some((line, _)) = &self.open {
             let _ = self.root.append_child(line);
         }
@@ -383,12 +401,11 @@ impl Sheet {
         if command.has_messages {
             let (quoted, missing) = clipped(command.text.trim(), QUOTED);
             let dots = if missing > 0 { "…" } else { "" };
-            el("button", "follow")
+            let follow = el("button", "follow")
                 .with("type", "button")
-                .with("data-command", &id.to_string())
                 .with("aria-label", &format!("Follow: {quoted}{dots}"))
-                .text("Follow")
-                .add_to(&slot);
+                .text("Follow");
+            self.buttons.extend(follow.add_to(&slot).map(|button| (button, Action::Follow(command.clone()))));
         }
     }
 }

@@ -15,25 +15,26 @@ mod tabs;
 pub mod waterfall;
 
 use crate::base::{
+    dialog::{SiteDialog, use_dialogs},
     dom,
-    layout::{Layout, piece},
+    layout::{Layout, Pane, Piece},
     lazy::{InBackground, Lazy},
     screen_output::{Document, ScreenOutput},
 };
 use crate::link::world_link::{ConsoleFacet, Phase};
 use crate::views::console::waterfall::WaterfallPane;
+pub use help::{Explanations, lazy_explanation};
 pub use input::ID as PROMPT;
 
 use input::InputLine;
 use key_row::KeyRow;
 use keys::Keys;
-use leptos::prelude::*;
-use log::Log;
+use leptos::{ev, html, prelude::*};
+use leptos_use::use_event_listener;
+use log::{Action, Log};
 use page::room;
 use protocol::{ConsoleChunk, Frame, PromptState, TerminalId};
-use std::sync::Arc;
-use tabs::{TerminalTabs, each_terminal, log_id};
-use wasm_bindgen::JsCast;
+use tabs::{TerminalTabs, log_id};
 use web_sys::{Element, KeyboardEvent, MouseEvent};
 
 /// The logs of the terminals, which are created when their elements are in the document.
@@ -188,30 +189,39 @@ pub fn Console(
     });
     Effect::new(move |_| output.closed(&world.terminals.open.get()));
 
+    let dialogs = use_dialogs();
     let click = move |event: MouseEvent| {
-        let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
-        let Some(button) = target.and_then(|target| target.closest("[data-command]").ok().flatten()) else {
-            return type_on();
-        };
-        let id = button.get_attribute("data-command").and_then(|id| id.parse().ok());
         let log = output.of(world.terminals.active.get_untracked());
-        if let Some(command) = log.zip(id).and_then(|(log, id)| log.command(id)) {
-            if untrack(|| layout.filled()) == Some(crate::base::layout::Pane::Console) {
+        match log.and_then(|log| log.action_of(&event_target(&event))) {
+            Some(Action::Follow(command)) if untrack(|| layout.filled()) == Some(Pane::Console) => {
                 world.follow(command.id, command.text);
-            } else {
-                world.replay_or_trace(command.id, command.text);
             }
+            Some(Action::Follow(command)) => world.replay_or_trace(command.id, command.text),
+            Some(Action::Report(notice)) => {
+                type_on();
+                dialogs.open(SiteDialog::Report { quote: Some(notice) });
+            }
+            None => type_on(),
         }
     };
+
     let running = Memo::new(move |_| {
         world.prompt.with(|prompt| prompt.as_ref().is_some_and(|prompt| prompt.state == PromptState::Running))
     });
     let playing = Memo::new(move |_| world.clock.get().playing);
+
+    let open = world.terminals.open;
+
     view! {
-        <section class="console" aria-label="Console" on:keydown=move |event: KeyboardEvent| keys.down_beside_prompt(&event) on:dblclick=|event: MouseEvent| _ = selection::extend_to_name(&event)>
+        <section
+            class="console"
+            aria-label="Console"
+            on:keydown=move |event: KeyboardEvent| keys.down_beside_prompt(&event)
+            on:dblclick=|event: MouseEvent| _ = selection::extend_to_name(&event)
+        >
             <div class="pane-bar">
                 <h2 class="pane-title visually-hidden">"Console"</h2>
-                {piece(|| view! { <TerminalTabs /> }.into_any())}
+                <Piece><TerminalTabs /></Piece>
                 <span class="running" class:on={move || running.get() || world.queued.get() > 0} aria-live="off">
                     {move || match (running.get(), world.queued.get()) {
                         (false, 0) => String::new(),
@@ -240,16 +250,24 @@ pub fn Console(
                     "Clear"
                 </button>
             </div>
-            {piece(|| view! { <WaterfallPane /> }.into_any())}
+            <Piece><WaterfallPane /></Piece>
             {children()}
             <div class="flow" on:click=click>
                 <div class="flow-text" class:asked=move || running.get() && !output.begun().is_empty()>
-                    {piece(move || each_terminal(world, Arc::new(move |terminal| terminal_log(terminal, output))))}
-                    {piece(|| view! { <InputLine /> }.into_any())}
+                    <Piece>
+                        <For each=move || open.get() key=|terminal| terminal.0 let:terminal>
+                            <TerminalLog terminal />
+                        </For>
+                    </Piece>
+                    <Piece><InputLine /></Piece>
                 </div>
             </div>
-            {piece(move || each_terminal(world, Arc::new(move |terminal| full_screen_view(terminal, output))))}
-            {piece(|| view! { <KeyRow /> }.into_any())}
+            <Piece>
+                <For each=move || open.get() key=|terminal| terminal.0 let:terminal>
+                    <Screen terminal />
+                </For>
+            </Piece>
+            <Piece><KeyRow /></Piece>
         </section>
     }
 }
@@ -272,8 +290,7 @@ fn ask_for_room(world: ConsoleFacet, layout: Layout) {
 
 /// Ctrl-W deletes a word in an editor, but closes the page in a browser.
 fn ask_before_closing(world: ConsoleFacet, output: Output) {
-    let Some(window) = dom::window() else { return };
-    dom::listen(&window, "beforeunload", move |event: web_sys::Event| {
+    let _ = use_event_listener(window(), ev::beforeunload, move |event| {
         if world.terminals.open.get_untracked().into_iter().any(|terminal| output.has_unsaved_text(terminal)) {
             event.prevent_default();
         }
@@ -283,10 +300,10 @@ fn ask_before_closing(world: ConsoleFacet, output: Output) {
 /// Moves the focus to the prompt after a click into the console, unless text was selected. Not on touch screens, where
 /// this would open the keyboard.
 pub fn type_on() {
-    let marks = dom::window().and_then(|window| window.get_selection().ok().flatten());
+    let marks = window().get_selection().ok().flatten();
     if marks.is_none_or(|marks| marks.is_collapsed()) && dom::matches_media("(pointer: fine)") {
         // The focus scrolls to the prompt, so the second half of a double click would land on another line.
-        let flow = dom::document().and_then(|page| page.query_selector(".console .flow").ok()?);
+        let flow = document().query_selector(".console .flow").ok().flatten();
         let scrolled = flow.map(|flow| (flow.scroll_top(), flow));
         dom::focus(PROMPT);
         if let Some((top, flow)) = scrolled {
@@ -298,7 +315,7 @@ pub fn type_on() {
 /// Moves the focus to the prompt after a button that starts another world, unless it was pressed with a key.
 pub fn type_on_after_click() {
     dom::on_next_frame(|_| {
-        let focused = dom::document().and_then(|page| page.active_element());
+        let focused = document().active_element();
         if focused.is_none_or(|focused| !focused.matches(":focus-visible").unwrap_or(true)) {
             type_on();
         }
@@ -306,12 +323,14 @@ pub fn type_on_after_click() {
 }
 
 /// The log of a terminal. Only the visible terminal's log is available to screen readers.
-fn terminal_log(terminal: TerminalId, output: Output) -> AnyView {
+#[component]
+fn TerminalLog(terminal: TerminalId) -> impl IntoView {
+    let output: Output = expect_context();
     let world = ConsoleFacet::from_context();
-    let root = NodeRef::<leptos::html::Div>::new();
+    let root = NodeRef::<html::Div>::new();
     Effect::new(move |_| {
         if let Some(root) = root.get() {
-            output.stands(terminal, (*root).clone().unchecked_into());
+            output.stands(terminal, root.into());
         }
     });
     view! {
@@ -326,11 +345,12 @@ fn terminal_log(terminal: TerminalId, output: Output) -> AnyView {
             <div class="lines" node_ref=root></div>
         </div>
     }
-    .into_any()
 }
 
 /// The display for full-screen programs, which covers everything else in the terminal. Created for the first one.
-fn full_screen_view(terminal: TerminalId, output: Output) -> AnyView {
+#[component]
+fn Screen(terminal: TerminalId) -> impl IntoView {
+    let output: Output = expect_context();
     let world = ConsoleFacet::from_context();
     let drawn = output.drawn(terminal);
     let layout: Layout = expect_context();
@@ -342,12 +362,8 @@ fn full_screen_view(terminal: TerminalId, output: Output) -> AnyView {
         }
     });
 
-    let was_on = StoredValue::new(false);
-    let is_made = Memo::new(move |_| {
-        let is_on = drawn.is_on.get() || was_on.get_value();
-        was_on.set_value(is_on);
-        is_on
-    });
+    let is_made = Memo::new(move |was_made: Option<&bool>| drawn.is_on.get() || was_made == Some(&true));
+
     view! {
         <div
             class="full"
@@ -362,13 +378,16 @@ fn full_screen_view(terminal: TerminalId, output: Output) -> AnyView {
                 }
             }
         >
-            {move || is_made.get().then(|| view! { <Lazy view=move || full_screen::lazy_full_screen(drawn) /> })}
-            <p class="composition" translate="no" hidden=move || keys.composition.with(String::is_empty)>{move || keys.composition.get()}</p>
+            <Show when=move || is_made.get()>
+                <Lazy view=move || full_screen::lazy_full_screen(drawn) />
+            </Show>
+            <p class="composition" translate="no" hidden=move || keys.composition.with(String::is_empty)>
+                {move || keys.composition.get()}
+            </p>
             <p class="full-hint">
                 "Ctrl-Alt-C leaves this program. Ctrl-Shift-V pastes. "
                 <span>"Ctrl-Alt-W, -N and -T stand for Ctrl-W, -N and -T, which browsers keep."</span>
             </p>
         </div>
     }
-    .into_any()
 }

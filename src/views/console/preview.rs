@@ -4,14 +4,14 @@
 //! creates the elements and attributes that it knows, in a frame that can neither run scripts nor load anything.
 
 use crate::base::dom;
-use crate::base::paint::{Create, el};
 use crate::link::world_link::ConsoleFacet;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use js_sys::{Array, Function, Reflect};
-use leptos::prelude::*;
+use leptos::{ev, html, prelude::*};
+use leptos_use::use_event_listener;
 use wasm_bindgen::{JsCast, JsValue};
-use web_sys::{Document, Element, HtmlElement};
+use web_sys::{Document, HtmlElement};
 
 const START: &str = "\x1b]7787;";
 /// The sequence with which the screen of each program begins and ends.
@@ -37,12 +37,12 @@ const LINE: i32 = 40;
 pub struct Page {
     /// The address, the status and the pieces of the page, separated by NUL; empty without a page.
     records: RwSignal<String>,
-    frame: StoredValue<Option<Element>, LocalStorage>,
+    frame: NodeRef<html::Iframe>,
 }
 
 impl Page {
     pub fn new() -> Self {
-        Self { records: RwSignal::new(String::new()), frame: StoredValue::new_local(None) }
+        Self { records: RwSignal::new(String::new()), frame: NodeRef::new() }
     }
 
     /// Follows the control sequences in the output of a full-screen program.
@@ -67,33 +67,18 @@ impl Page {
     }
 
     fn document(self) -> Option<Document> {
-        let document = Reflect::get(self.frame.get_value()?.as_ref(), &"contentDocument".into()).ok()?;
-        // The frame has its own classes, so a checked cast would fail.
-        document.is_object().then(|| document.unchecked_into())
+        self.frame.get_untracked()?.content_document()
     }
 }
 
 #[component]
 pub fn Preview(page: Page) -> impl IntoView {
     let world = ConsoleFacet::from_context();
-    let root = NodeRef::<leptos::html::Div>::new();
+    let has_page = Memo::new(move |_| !page.records.read().is_empty());
     let is_loaded = RwSignal::new(false);
-    Effect::new(move |_| {
-        let Some(root) = root.get() else { return };
-        if page.records.with(String::is_empty) {
-            if let Some(frame) = page.frame.try_update_value(Option::take).flatten() {
-                frame.remove();
-                is_loaded.set(false);
-            }
-        } else if page.frame.with_value(Option::is_none) {
-            is_loaded.track();
-            page.frame.set_value(add_frame(&root, page, world, is_loaded));
-        } else if let Some(document) = page.document().filter(|_| is_loaded.get()) {
-            page.records.with(|records| fill(&document, records));
-        }
-    });
+
     view! {
-        <div class="preview" node_ref=root role="group" aria-label="Preview" hidden=move || !is_loaded.get()>
+        <div class="preview" role="group" aria-label="Preview" hidden=move || !is_loaded.get()>
             <div class="preview-bar">
                 <span class="preview-address">{move || page.record(0)}</span>
                 <span class="preview-status">{move || page.record(1)}</span>
@@ -104,33 +89,44 @@ pub fn Preview(page: Page) -> impl IntoView {
                     "Close "<kbd aria-hidden="true">"q"</kbd>
                 </button>
             </div>
+            <Show when=move || has_page.get()>
+                <Frame page is_loaded />
+            </Show>
         </div>
     }
 }
 
-fn add_frame(root: &Element, page: Page, world: ConsoleFacet, is_loaded: RwSignal<bool>) -> Option<Element> {
-    // The same origin lets this module fill the frame. Without `allow-scripts`, nothing in the frame can use it.
-    let frame = el("iframe", "")
-        .with("sandbox", "allow-same-origin")
-        .with("title", "The page")
-        .with("srcdoc", FRAME)
-        .build()?;
-    dom::listen(&frame, "load", move |_: web_sys::Event| {
-        // After a click into the frame, the keys arrive there.
-        if let Some(document) = page.document() {
-            dom::listen(&document, "keydown", move |event: web_sys::KeyboardEvent| {
-                let key = event.key();
-                if matches!(key.as_str(), "q" | "r") && !event.ctrl_key() && !event.meta_key() {
-                    event.prevent_default();
-                    dom::focus(super::PROMPT);
-                    world.press(&key);
-                }
-            });
-        }
-        is_loaded.set(true);
+#[component]
+fn Frame(page: Page, is_loaded: RwSignal<bool>) -> impl IntoView {
+    let world = ConsoleFacet::from_context();
+    let document = move || is_loaded.get().then(|| page.document()).flatten();
+    on_cleanup(move || _ = is_loaded.try_set(false));
+
+    Effect::new(move || _ = document().and_then(|document| fill(&document, &page.records.read())));
+
+    // After a click into the frame, the keys arrive there.
+    Effect::new(move || {
+        let Some(document) = document() else { return };
+        let _ = use_event_listener(document, ev::keydown, move |event| {
+            let key = event.key();
+            if matches!(key.as_str(), "q" | "r") && !event.ctrl_key() && !event.meta_key() {
+                event.prevent_default();
+                dom::focus(super::PROMPT);
+                world.press(&key);
+            }
+        });
     });
-    root.append_child(&frame).ok()?;
-    Some(frame)
+
+    // The same origin lets this module fill the frame. Without `allow-scripts`, nothing in the frame can use it.
+    view! {
+        <iframe
+            sandbox="allow-same-origin"
+            title="The page"
+            srcdoc=FRAME
+            node_ref=page.frame
+            on:load=move |_| is_loaded.set(true)
+        ></iframe>
+    }
 }
 
 fn is_in(names: &str, name: &str) -> bool {

@@ -5,7 +5,6 @@ use crate::base::dom;
 use crate::link::world_link::{ConsoleFacet, Phase};
 use leptos::prelude::*;
 use protocol::{TERMINALS_MAX, TerminalId};
-use std::sync::Arc;
 use web_sys::{KeyboardEvent, MouseEvent};
 
 fn tab_id(terminal: TerminalId) -> String {
@@ -17,12 +16,6 @@ pub fn log_id(terminal: TerminalId) -> String {
     format!("terminal-log-{}", terminal.0)
 }
 
-/// Creates a view for every open terminal. Existing views are kept when others are added or removed.
-pub fn each_terminal(world: ConsoleFacet, draw: Arc<dyn Fn(TerminalId) -> AnyView + Send + Sync>) -> AnyView {
-    view! { <For each=move || world.terminals.open.get() key=|terminal| terminal.0 children=move |terminal| draw(terminal) /> }
-        .into_any()
-}
-
 #[component]
 pub fn TerminalTabs() -> impl IntoView {
     let world = ConsoleFacet::from_context();
@@ -31,7 +24,7 @@ pub fn TerminalTabs() -> impl IntoView {
     let output: super::Output = expect_context();
     let close = move |terminal| {
         let question = "An editor in this terminal has unsaved text. Close the terminal anyway?";
-        let is_confirmed = || dom::window().is_some_and(|window| window.confirm_with_message(question) == Ok(true));
+        let is_confirmed = || window().confirm_with_message(question) == Ok(true);
         if !output.has_unsaved_text(terminal) || is_confirmed() {
             world.close_terminal(terminal);
         }
@@ -82,7 +75,7 @@ pub fn TerminalTabs() -> impl IntoView {
     view! {
         <div class="terminal-tabs">
             <div role="tablist" aria-label="Terminals" on:keydown=key>
-                {each_terminal(world, Arc::new(move |terminal| tab(terminal).into_any()))}
+                <For each=move || terminals.open.get() key=|terminal| terminal.0 children=tab />
             </div>
             <button
                 type="button"

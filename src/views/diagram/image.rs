@@ -1,6 +1,7 @@
 //! Saves the diagram as a PNG file, in the current theme.
 
 use crate::base::{dom, paint::image};
+use leptos::prelude::window;
 use wasm_bindgen::JsCast;
 use web_sys::Element;
 
@@ -23,7 +24,7 @@ const PROPERTIES: [&str; 13] = [
 
 /// Offers the diagram, without its moving messages, as a download.
 pub fn save(root: &Element, (width, height): (f32, f32)) -> Option<()> {
-    let window = dom::window()?;
+    let window = window();
     let copy: Element = root.clone_node_with_deep(true).ok()?.dyn_into().ok()?;
     for (original, copy) in dom::all(root, "*").iter().zip(dom::all(&copy, "*")) {
         let style = window.get_computed_style(original).ok()??;

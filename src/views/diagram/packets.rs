@@ -14,6 +14,7 @@ use crate::base::{
     dom,
     paint::{Painter, el},
 };
+use leptos::prelude::document;
 use picture::press::{Control, Node};
 use protocol::{Part, Visit, WireFate, WireKind, WireMessage};
 use std::cell::RefCell;
@@ -79,7 +80,7 @@ impl Traffic {
 
 /// Whether anyone would see motion, and wants it.
 fn may_move() -> bool {
-    dom::document().is_some_and(|page| !page.hidden()) && !dom::reduced_motion()
+    !document().hidden() && !dom::reduced_motion()
 }
 
 /// Returns when to show a message, given its index.

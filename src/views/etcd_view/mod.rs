@@ -74,7 +74,7 @@ fn EtcdView(shown: Signal<bool>, query: RwSignal<KeysQuery>, only: Option<Cluste
 
 /// Scrolls the view, and nothing around it, until a section is right below the buttons.
 fn scroll_to(id: &str) -> Option<()> {
-    let section = dom::document()?.get_element_by_id(id)?;
+    let section = document().get_element_by_id(id)?;
     let pane = section.closest(".inside").ok()??;
     let buttons = dom::query(&pane, ".etcd-sections")?.get_bounding_client_rect();
     pane.scroll_by_with_x_and_y(0.0, section.get_bounding_client_rect().top() - buttons.bottom());

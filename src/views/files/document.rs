@@ -9,7 +9,7 @@ use crate::base::{
     layout::{Layout, Pane},
 };
 use js_sys::{Array, Uint8Array};
-use leptos::prelude::*;
+use leptos::{html, prelude::*};
 use protocol::Input;
 use protocol::files::{FileAnswer, FileEntry, FileQuery, Parcel, ParcelFile};
 use wasm_bindgen::{JsCast, JsValue};
@@ -17,7 +17,6 @@ use wasm_bindgen_futures::{future_to_promise, spawn_local};
 
 /// The largest file that the editor opens, in bytes.
 const EDITED_MAX: u64 = 2 << 20;
-const PLACE: &str = "file-editor";
 
 /// A file as it was last read.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -40,6 +39,7 @@ pub struct Documents {
     /// What went wrong last with the open file.
     trouble: RwSignal<String>,
     editor: StoredValue<Option<Editor>, LocalStorage>,
+    place: NodeRef<html::Div>,
 }
 
 impl Documents {
@@ -51,7 +51,7 @@ impl Documents {
                 open.set(None);
             }
         });
-        Self { hub, open, edits, trouble, editor: StoredValue::new_local(None) }
+        Self { hub, open, edits, trouble, editor: StoredValue::new_local(None), place: NodeRef::new() }
     }
 
     /// Whether a file has changes that are not saved. Reactive.
@@ -149,7 +149,7 @@ impl Documents {
 
     async fn load_editor(self) -> Result<(), String> {
         let script = scripts::editing().await?;
-        let place = dom::document().and_then(|page| page.get_element_by_id(PLACE));
+        let place = self.place.get_untracked();
         let Some(place) = place.filter(|_| self.editor.with_value(Option::is_none)) else { return Ok(()) };
         let changed = scripts::listener(move |_| self.note_change());
         let save = scripts::listener(move |_| self.save(None));
@@ -238,68 +238,108 @@ impl Documents {
         });
         Ok(())
     }
+}
 
-    /// The closed files with changes. A new one is nowhere else.
-    pub fn unsaved(self) -> AnyView {
-        let paths = Memo::new(move |_| {
-            self.open.track();
-            Vec::from_iter(self.edits.paths().into_iter().filter(|path| self.path().as_ref() != Some(path)))
-        });
-        let item = move |path: String| {
-            let words = path.clone();
-            view! { <li><button type="button" class="button small" on:click=move |_| self.show(path.clone())>{words}</button></li> }
-        };
-        let list = move |paths: Vec<String>| view! { <h3>"Not saved"</h3><ul class="addresses">{paths.into_iter().map(item).collect_view()}</ul> };
-        (move || Some(paths.get()).filter(|paths| !paths.is_empty()).map(list)).into_any()
+/// The closed files with changes. A new one is nowhere else.
+#[component]
+pub fn Unsaved(documents: Documents) -> impl IntoView {
+    let paths = Memo::new(move |_| {
+        documents.open.track();
+        Vec::from_iter(documents.edits.paths().into_iter().filter(|path| documents.path().as_ref() != Some(path)))
+    });
+
+    let item = move |path: String| {
+        let words = path.clone();
+        let show = move |_| documents.show(path.clone());
+        view! { <li><button type="button" class="button small" on:click=show>{words}</button></li> }
+    };
+
+    view! {
+        <Show when=move || !paths.read().is_empty()>
+            <h3>"Not saved"</h3>
+            <ul class="addresses"><For each=move || paths.get() key=String::clone children=item /></ul>
+        </Show>
     }
+}
 
-    pub fn view(self) -> AnyView {
-        let layout: Layout = expect_context();
-        let about =
-            move |tell: fn(&Document) -> String| self.open.with(|open| open.as_ref().map(tell).unwrap_or_default());
-        let path = Memo::new(move |_| about(|open| open.path.clone()));
-        let refusal =
-            Memo::new(move |_| about(|open| open.text.as_ref().err().copied().unwrap_or_default().to_owned()));
-        let is_new = move || self.open.with(|open| open.as_ref().is_some_and(|open| open.entry.is_none()));
-        let is_text = move || refusal.with(String::is_empty);
-        let is_saved = move || !is_new() && !self.is_edited(&path.get());
-        let state = move || match is_saved() {
-            true => about(|open| size(open.entry.as_ref().map_or(0, |entry| entry.size))),
-            false => "not saved".to_owned(),
-        };
-        let can_apply = move || is_text() && self.hub.world.has_kubernetes() && suggestion::is_manifest(&path.get());
-        let is_asking = RwSignal::new(false);
-        let discard = move |_| {
-            is_asking.update(|is_asking| *is_asking ^= true);
-            if !is_asking.get_untracked() {
-                self.discard();
-            }
-        };
-        let close = move |_| {
-            self.open.set(None);
-            dom::on_next_frame(|_| dom::focus("new-file"));
-        };
-        view! {
-            <div class="files-empty">
-                <p><strong>"Bring your own files"</strong></p>
-                <p>"Drop manifests, a folder or an archive anywhere on this page. They land in the home directory and stay in your browser."</p>
-                <p>"Choose a file to edit or download it."</p>
-            </div>
-            <div class="document">
-                <div class="files-bar">
-                    <h3 class="document-name"><code>{move || path.get()}</code>" "<span class="meaning">{state}</span></h3>
-                    <button type="button" class="button small" title="Ctrl-S" hidden=move || !is_text() aria-disabled=move || is_saved().to_string() on:click=move |_| self.save(None)>"Save"</button>
-                    <button type="button" class="button small primary" title="Saves the file and runs kubectl apply" hidden=move || !can_apply() on:click=move |_| self.save(Some(layout))>"Apply"</button>
-                    <button type="button" class="button small" title="Gives up the changes that are not saved" hidden=move || !self.is_edited(&path.get()) on:click=discard on:blur=move |_| is_asking.set(false)>
-                        {move || if is_asking.get() { "Yes, discard" } else { "Discard" }}
-                    </button>
-                    <button type="button" class="button small" title="Downloads the file as it is saved" disabled=is_new on:click=move |_| self.hub.download(path.get_untracked(), false)>"Download"</button>
-                    <button type="button" class="icon-button" aria-label="Close the file" on:click=close>"✕"</button>
-                </div>
-                <p class="document-trouble" aria-live="polite">{move || self.trouble.get() + &refusal.get()}</p>
-                <div class="file-editor" id=PLACE hidden=move || !is_text()></div>
-            </div>
+/// The open file with its buttons. The editor stays in the document while none is open.
+#[component]
+pub fn OpenDocument(documents: Documents) -> impl IntoView {
+    let layout: Layout = expect_context();
+    let Documents { hub, open, trouble, place, .. } = documents;
+
+    let path = Memo::new(move |_| open.read().as_ref().map(|open| open.path.clone()).unwrap_or_default());
+    let refusal = Memo::new(move |_| open.read().as_ref()?.text.as_ref().err().copied());
+    let is_new = move || open.read().as_ref().is_some_and(|open| open.entry.is_none());
+    let is_text = move || refusal.get().is_none();
+    let is_edited = move || documents.is_edited(&path.read());
+    let is_saved = move || !is_new() && !is_edited();
+    let can_apply = move || is_text() && hub.world.has_kubernetes() && suggestion::is_manifest(&path.read());
+    let state = move || match is_saved() {
+        true => open.read().as_ref().and_then(|open| open.entry.as_ref()).map(|entry| size(entry.size)),
+        false => Some("not saved".to_owned()),
+    };
+
+    let is_asking = RwSignal::new(false);
+    let discard = move |_| {
+        is_asking.update(|is_asking| *is_asking ^= true);
+        if !is_asking.get_untracked() {
+            documents.discard();
         }
-        .into_any()
+    };
+    let close = move |_| {
+        open.set(None);
+        request_animation_frame(|| dom::focus("new-file"));
+    };
+
+    view! {
+        <div class="document">
+            <div class="files-bar">
+                <h3 class="document-name"><code>{path}</code>" "<span class="meaning">{state}</span></h3>
+                <button
+                    type="button"
+                    class="button small"
+                    title="Ctrl-S"
+                    hidden=move || !is_text()
+                    aria-disabled=move || is_saved().to_string()
+                    on:click=move |_| documents.save(None)
+                >
+                    "Save"
+                </button>
+                <button
+                    type="button"
+                    class="button small primary"
+                    title="Saves the file and runs kubectl apply"
+                    hidden=move || !can_apply()
+                    on:click=move |_| documents.save(Some(layout))
+                >
+                    "Apply"
+                </button>
+                <button
+                    type="button"
+                    class="button small"
+                    title="Gives up the changes that are not saved"
+                    hidden=move || !is_edited()
+                    on:click=discard
+                    on:blur=move |_| is_asking.set(false)
+                >
+                    {move || if is_asking.get() { "Yes, discard" } else { "Discard" }}
+                </button>
+                <button
+                    type="button"
+                    class="button small"
+                    title="Downloads the file as it is saved"
+                    disabled=is_new
+                    on:click=move |_| hub.download(path.get_untracked(), false)
+                >
+                    "Download"
+                </button>
+                <button type="button" class="icon-button" aria-label="Close the file" on:click=close>"✕"</button>
+            </div>
+            <p class="document-trouble" aria-live="polite">
+                {move || Some(trouble.get() + refusal.get().unwrap_or_default()).filter(|words| !words.is_empty())}
+            </p>
+            <div class="file-editor" id="file-editor" hidden=move || !is_text() node_ref=place></div>
+        </div>
     }
 }

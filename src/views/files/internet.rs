@@ -1,8 +1,8 @@
 //! Files from the real Internet. Only a click on one of these buttons fetches anything.
 
 use super::hub::{Address, Hub, Report};
-use super::scripts;
-use leptos::prelude::*;
+use super::{scripts, transfers::CloseButton};
+use leptos::{either::Either, prelude::*};
 use protocol::Input;
 use protocol::files::{Bytes, Wanted};
 use wasm_bindgen::JsValue;
@@ -47,39 +47,45 @@ impl Hub {
 }
 
 /// What the console offers for the addresses that a command has missed.
-pub fn offer(hub: Hub, all: Vec<Wanted>) -> Option<AnyView> {
-    let close = super::transfers::close("Close the offer", move || hub.offer.set(Vec::new()));
+pub fn offer(hub: Hub, all: Vec<Wanted>) -> Option<impl IntoView> {
+    let close = view! { <CloseButton label="Close the offer" on_close=move || hub.offer.set(Vec::new()) /> };
+
     if let Some(address) = all.iter().find(|wanted| wanted.source.is_none()).map(|wanted| wanted.address.clone()) {
         let chosen = address.clone();
-        let offer = view! {
+        return Some(Either::Left(view! {
             <div class="transfer asks" data-address=address.clone()>
                 <p>
                     "Kubarium cannot fetch "
                     <a href=format!("https://{address}") target="_blank" rel="noopener noreferrer">{address.clone()}</a>
                     " for you. Download the file, and drop it on this message."
                 </p>
-                <button type="button" class="button small" on:click=move |_| hub.choose(false, Some(chosen.clone()))>"Choose the download"</button>
+                <button type="button" class="button small" on:click=move |_| hub.choose(false, Some(chosen.clone()))>
+                    "Choose the download"
+                </button>
                 {close}
             </div>
-        };
-        return Some(offer.into_any());
+        }));
     }
+
     let command = hub.command(all.first()?.command);
-    let (words, title) = (if command.is_some() { "Fetch and run again" } else { "Fetch" }, command.clone());
+    let words = if command.is_some() { "Fetch and run again" } else { "Fetch" };
+    let title = command.clone();
     let source = |wanted: &Wanted| view! { <code>{wanted.source.clone().unwrap_or_default()}</code> };
     let sources = all.iter().map(source).collect_view();
-    let offer = view! {
+    let fetch = move |_| hub.fetch(all.clone(), command.clone());
+
+    Some(Either::Right(view! {
         <div class="transfer asks">
             <p>"Fetch from the Internet? Your browser then asks GitHub for " {sources}</p>
-            <button type="button" class="button small primary" title=title on:click=move |_| hub.fetch(all.clone(), command.clone())>{words}</button>
+            <button type="button" class="button small primary" title=title on:click=fetch>{words}</button>
             {close}
         </div>
-    };
-    Some(offer.into_any())
+    }))
 }
 
 /// The addresses that commands have asked for. Here, a published file can replace a built-in one.
-pub fn addresses(hub: Hub) -> AnyView {
+#[component]
+pub fn Addresses(hub: Hub) -> impl IntoView {
     let row = move |Address { wanted, is_fetched }: Address| {
         let state = match (is_fetched, wanted.is_built_in) {
             (true, _) => "Stored with this session",
@@ -97,13 +103,17 @@ pub fn addresses(hub: Hub) -> AnyView {
             <li>
                 <code>{address}</code>
                 <span class="quiet">{state}</span>
-                <button type="button" class="button small" hidden=is_fetched aria-label=label on:click=act>{action}</button>
+                <button type="button" class="button small" hidden=is_fetched aria-label=label on:click=act>
+                    {action}
+                </button>
             </li>
         }
     };
-    (move || {
-        let all = hub.addresses.get();
-        (!all.is_empty()).then(|| view! { <h3>"Addresses in your commands"</h3><ul class="addresses">{all.into_iter().map(row).collect_view()}</ul> })
-    })
-    .into_any()
+
+    view! {
+        <Show when=move || !hub.addresses.read().is_empty()>
+            <h3>"Addresses in your commands"</h3>
+            <ul class="addresses">{move || hub.addresses.get().into_iter().map(row).collect_view()}</ul>
+        </Show>
+    }
 }

@@ -19,11 +19,13 @@ use crate::base::{
 };
 use crate::link::world_link::Phase;
 use calendar::micros::SECOND;
-use document::Documents;
+use document::{Documents, OpenDocument, Unsaved};
 use gloo_timers::future::TimeoutFuture;
 use hub::Hub;
-use leptos::prelude::*;
-use tree::Tree;
+use internet::Addresses;
+use leptos::{html, prelude::*, task::spawn_local_scoped_with_cancellation};
+use transfers::LatestTransfer;
+use tree::{Folders, Tree};
 use wasm_bindgen_futures::spawn_local;
 use wasm_split_helpers::wasm_split;
 
@@ -33,7 +35,6 @@ const HOME: &str = "/root";
 const PAUSE: u32 = 1_000;
 /// The world time by which a new cluster can check a manifest, if it ever can, in microseconds.
 const STARTED: u64 = 3 * SECOND;
-const NAME_FIELD: &str = "new-file-name";
 
 #[wasm_split(views, fallible)]
 pub fn lazy_files(shown: Signal<bool>) -> LazyView {
@@ -67,7 +68,7 @@ fn Files(shown: Signal<bool>) -> impl IntoView {
         }
     });
     // Any program can change files at any time.
-    spawn_local(async move {
+    spawn_local_scoped_with_cancellation(async move {
         loop {
             TimeoutFuture::new(PAUSE).await;
             if untrack(is_visible) {
@@ -75,62 +76,103 @@ fn Files(shown: Signal<bool>) -> impl IntoView {
             }
         }
     });
+
     let is_naming = RwSignal::new(false);
+    let new_file = NodeRef::<html::Button>::new();
+    let create = move |path| {
+        is_naming.set(false);
+        documents.show(path);
+    };
+    let cancel = move || {
+        is_naming.set(false);
+        new_file.get_untracked().iter().for_each(|button| dom::focus_element(button));
+    };
+    let field = NodeRef::<html::Input>::new();
     let name = move |_| {
         is_naming.set(true);
-        dom::on_next_frame(|_| dom::focus(NAME_FIELD));
+        request_animation_frame(move || {
+            field.try_get_untracked().flatten().iter().for_each(|it| dom::focus_element(it))
+        });
     };
+
     view! {
         <div class="files" class:has-document=move || documents.open.with(Option::is_some)>
             <div class="files-alone" aria-live="polite">
-                {move || (!layout.shows(Pane::Console)).then(|| transfers::reports(hub, layout))}
+                <Show when=move || !layout.shows(Pane::Console)>
+                    <LatestTransfer hub />
+                </Show>
             </div>
             <div class="files-side">
                 <div class="files-bar">
-                    <button type="button" class="button small" on:click=move |_| hub.choose(false, None)>"Add files"</button>
-                    <button type="button" class="button small" on:click=move |_| hub.choose(true, None)>"Add a folder"</button>
-                    <button type="button" class="button small" id="new-file" on:click=name>"New file"</button>
+                    <button type="button" class="button small" on:click=move |_| hub.choose(false, None)>
+                        "Add files"
+                    </button>
+                    <button type="button" class="button small" on:click=move |_| hub.choose(true, None)>
+                        "Add a folder"
+                    </button>
+                    <button type="button" class="button small" id="new-file" node_ref=new_file on:click=name>
+                        "New file"
+                    </button>
                 </div>
-                {move || is_naming.get().then(|| name_form(documents, is_naming))}
+                <Show when=move || is_naming.get()>
+                    <NameForm field on_create=create on_cancel=cancel />
+                </Show>
                 <div class="files-list">
-                    {tree.view(documents)}
-                    {documents.unsaved()}
-                    {internet::addresses(hub)}
+                    <Folders tree documents />
+                    <Unsaved documents />
+                    <Addresses hub />
                 </div>
             </div>
-            {documents.view()}
+            <div class="files-empty">
+                <p><strong>"Bring your own files"</strong></p>
+                <p>
+                    "Drop manifests, a folder or an archive anywhere on this page. They land in the home directory \
+                     and stay in your browser."
+                </p>
+                <p>"Choose a file to edit or download it."</p>
+            </div>
+            <OpenDocument documents />
         </div>
     }
 }
 
 /// Asks for the name of a new file.
-fn name_form(documents: Documents, is_naming: RwSignal<bool>) -> AnyView {
-    let field = NodeRef::<leptos::html::Input>::new();
-    let create = move |_| {
-        let name = field.get_untracked().map(|field| field.value()).unwrap_or_default();
-        if let Some(path) = path_of(&name) {
-            is_naming.set(false);
-            documents.show(path);
+#[component]
+fn NameForm(
+    field: NodeRef<html::Input>,
+    /// Gets the absolute path.
+    #[prop(into)]
+    on_create: Callback<String>,
+    #[prop(into)] on_cancel: Callback<()>,
+) -> impl IntoView {
+    let create = move || {
+        if let Some(path) = field.get_untracked().and_then(|field| path_of(&field.value())) {
+            on_create.run(path);
         }
     };
     let key = move |event: web_sys::KeyboardEvent| match event.key().as_str() {
         "Enter" => {
             event.prevent_default();
-            create(());
+            create();
         }
-        "Escape" => {
-            is_naming.set(false);
-            dom::focus("new-file");
-        }
+        "Escape" => on_cancel.run(()),
         _ => {}
     };
+
     view! {
         <div class="files-bar">
-            <input id=NAME_FIELD node_ref=field aria-label="Name of the new file" placeholder="pod.yaml" spellcheck="false" autocapitalize="off" autocomplete="off" on:keydown=key />
-            <button type="button" class="button small primary" on:click=move |_| create(())>"Create"</button>
+            <input
+                aria-label="Name of the new file"
+                placeholder="pod.yaml"
+                spellcheck="false"
+                autocapitalize="off"
+                autocomplete="off"
+                node_ref=field
+                on:keydown=key
+            />
+            <button type="button" class="button small primary" on:click=move |_| create()>"Create"</button>
         </div>
     }
-    .into_any()
 }
 
 /// The absolute path for a name as the shell would read it in the home directory; `None` if it is not that of a file.

@@ -2,7 +2,7 @@
 
 use super::document::Documents;
 use super::{HOME, hub::Hub};
-use leptos::prelude::*;
+use leptos::{either::Either, prelude::*};
 use protocol::files::{FileAnswer, FileQuery};
 
 /// The most entries that a folder shows.
@@ -39,81 +39,106 @@ impl Tree {
             self.listed.set(listed);
         }
     }
+}
 
-    pub fn view(self, documents: Documents) -> AnyView {
-        view! {
-            <div class="tree">
-                <ul aria-label="Files of the machine">
-                    {self.folder(HOME.to_owned(), "~".to_owned(), documents)}
-                    {self.folder("/".to_owned(), "/".to_owned(), documents)}
-                </ul>
-            </div>
-        }
-        .into_any()
-    }
-
-    fn folder(self, path: String, name: String, documents: Documents) -> AnyView {
-        let path = StoredValue::new(path);
-        let is_open = Memo::new(move |_| self.open.with(|open| open.contains(&path.get_value())));
-        let names = Memo::new(move |_| {
-            let find = |all: &Vec<(String, Names)>| all.iter().find(|(of, _)| *of == path.get_value()).cloned();
-            self.listed.with(find).filter(|_| is_open.get()).map(|(_, names)| names)
-        });
-        let toggle = move |_| {
-            let was_open = is_open.get_untracked();
-            self.open.update(|open| match was_open {
-                true => open.retain(|other| *other != path.get_value()),
-                false => open.push(path.get_value()),
-            });
-        };
-        let entry = move |(name, is_folder): (String, bool)| {
-            let inner = format!("{}/{name}", path.get_value().trim_end_matches('/'));
-            if is_folder { self.folder(inner, name, documents) } else { file(inner, name, documents) }
-        };
-        let entries = move |names: Names| {
-            let remark = match names.len() {
-                0 => Some("Empty".to_owned()),
-                count => (count > SHOWN_MAX).then(|| format!("{} more: use ls", count - SHOWN_MAX)),
-            };
-            let remark = remark.map(|words| view! { <li class="remark">{words}</li> });
-            view! { <ul>{names.into_iter().take(SHOWN_MAX).map(entry).collect_view()}{remark}</ul> }
-        };
-        let meaning = match name.as_str() {
-            "~" => "Home",
-            "/" => "Whole machine",
-            _ => "",
-        };
-        let is_root = name == "/";
-        let label = format!("Download {} as an archive", path.get_value());
-        view! {
-            <li>
-                <div class="folder-row">
-                    <button type="button" class="branch" aria-expanded=move || is_open.get().to_string() on:click=toggle>
-                        <span class="name">{name}" "<span class="meaning">{meaning}</span></span>
-                    </button>
-                    <button type="button" class="icon-button" title=label.clone() aria-label=label hidden=move || is_root || !is_open.get() on:click=move |_| self.hub.download(path.get_value(), true)>
-                        <svg viewBox="0 0 20 20" width="15" height="15" aria-hidden="true">
-                            <path d="M10 3v10M6 9l4 4 4-4M4 16.5h12" fill="none" stroke="currentColor" stroke-width="1.6" />
-                        </svg>
-                    </button>
-                </div>
-                {move || names.get().map(entries)}
-            </li>
-        }
-        .into_any()
+/// The home directory and the whole machine.
+#[component]
+pub fn Folders(tree: Tree, documents: Documents) -> impl IntoView {
+    view! {
+        <div class="tree">
+            <ul aria-label="Files of the machine">
+                <Folder path=HOME.into() name="~".into() meaning="Home" tree documents />
+                <Folder path="/".into() name="/".into() meaning="Whole machine" tree documents />
+            </ul>
+        </div>
     }
 }
 
-fn file(path: String, name: String, documents: Documents) -> AnyView {
+#[component]
+fn Folder(
+    path: String,
+    name: String,
+    #[prop(optional)] meaning: &'static str,
+    tree: Tree,
+    documents: Documents,
+) -> AnyView {
+    let is_root = path == "/";
+    let label = format!("Download {path} as an archive");
     let path = StoredValue::new(path);
-    let is_shown = move || documents.open.with(|open| open.as_ref().is_some_and(|open| open.path == path.get_value()));
+
+    let is_open = Memo::new(move |_| tree.open.read().contains(&path.read_value()));
+    let names = Memo::new(move |_| {
+        let listed = tree.listed.read();
+        let (_, names) = listed.iter().find(|(of, _)| *of == *path.read_value()).filter(|_| is_open.get())?;
+        Some(names.clone())
+    });
+    let remark = move || match names.read().as_ref()?.len() {
+        0 => Some("Empty".to_owned()),
+        count => (count > SHOWN_MAX).then(|| format!("{} more: use ls", count - SHOWN_MAX)),
+    };
+
+    let toggle = move |_| {
+        let was_open = is_open.get_untracked();
+        tree.open.update(|open| match was_open {
+            true => open.retain(|other| *other != *path.read_value()),
+            false => open.push(path.get_value()),
+        });
+    };
+    let entry = move |(name, is_folder): (String, bool)| {
+        let path = format!("{}/{name}", path.read_value().trim_end_matches('/'));
+        match is_folder {
+            true => Either::Left(view! { <Folder path name tree documents /> }),
+            false => Either::Right(view! { <File path name documents /> }),
+        }
+    };
+
+    // The type of a recursive view would have no end.
     view! {
         <li>
-            <button type="button" class="leaf" aria-current=move || is_shown().then_some("true") on:click=move |_| documents.show(path.get_value())>
-                <span class="name">{name}</span>
-                <span class="meaning">{move || if documents.is_edited(&path.get_value()) { "not saved" } else { "" }}</span>
-            </button>
+            <div class="folder-row">
+                <button type="button" class="branch" aria-expanded=move || is_open.get().to_string() on:click=toggle>
+                    <span class="name">{name}" "<span class="meaning">{meaning}</span></span>
+                </button>
+                <button
+                    type="button"
+                    class="icon-button"
+                    title=label.clone()
+                    aria-label=label
+                    hidden=move || is_root || !is_open.get()
+                    on:click=move |_| tree.hub.download(path.get_value(), true)
+                >
+                    <svg viewBox="0 0 20 20" width="15" height="15" aria-hidden="true">
+                        <path d="M10 3v10M6 9l4 4 4-4M4 16.5h12" fill="none" stroke="currentColor" stroke-width="1.6" />
+                    </svg>
+                </button>
+            </div>
+            <Show when=move || names.read().is_some()>
+                <ul>
+                    <For each=move || names.get().into_iter().flatten().take(SHOWN_MAX) key=Clone::clone children=entry />
+                    {move || remark().map(|words| view! { <li class="remark">{words}</li> })}
+                </ul>
+            </Show>
         </li>
     }
     .into_any()
+}
+
+#[component]
+fn File(path: String, name: String, documents: Documents) -> impl IntoView {
+    let path = StoredValue::new(path);
+    let is_shown = move || documents.open.read().as_ref().is_some_and(|open| open.path == *path.read_value());
+
+    view! {
+        <li>
+            <button
+                type="button"
+                class="leaf"
+                aria-current=move || is_shown().then_some("true")
+                on:click=move |_| documents.show(path.get_value())
+            >
+                <span class="name">{name}</span>
+                <span class="meaning">{move || documents.is_edited(&path.read_value()).then_some("not saved")}</span>
+            </button>
+        </li>
+    }
 }

@@ -2,6 +2,7 @@
 
 use super::{geometry::Rect, lines::CARD};
 use crate::base::dom;
+use leptos::prelude::document;
 use protocol::objects::ObjectsView;
 use wasm_bindgen::JsCast;
 use web_sys::Element;
@@ -10,7 +11,7 @@ use web_sys::Element;
 const STOP: &str = "object-stop";
 
 fn focused(host: &Element) -> Option<Element> {
-    dom::document()?.active_element().filter(|active| host.contains(Some(active)) && active.class_list().contains(STOP))
+    document().active_element().filter(|active| host.contains(Some(active)) && active.class_list().contains(STOP))
 }
 
 /// Gives the tab stop to the focused card. Otherwise it stays where it is, or goes to the first card.

@@ -5,6 +5,7 @@ use crate::base::{
     dom,
     paint::{Create, Node, Painter, el},
 };
+use leptos::prelude::document;
 use protocol::objects::{Flight, Link, LinkState};
 use web_sys::Element;
 
@@ -57,7 +58,7 @@ impl Lines {
         // Measuring after a change of the document would lay it out again.
         let drawn = links.iter().filter_map(measure).collect();
         // A live figure can be far away on its page.
-        let height = dom::document().and_then(|page| page.document_element()).map_or(0, |root| root.client_height());
+        let height = document().document_element().map_or(0, |root| root.client_height());
         let is_out_of_sight = cards.origin.bottom < 0.0 || cards.origin.top > height.into();
         let room = if is_out_of_sight || dom::reduced_motion() {
             0

@@ -4,12 +4,13 @@ use crate::base::{
     component::{is_meant, named},
     dom,
 };
+use leptos::prelude::document;
 use protocol::Part;
 use web_sys::Element;
 
 /// The elements that match a selector and are not hidden.
 fn drawn(selector: &str) -> impl Iterator<Item = Element> {
-    let all = dom::document().and_then(|page| page.body()).map(|body| dom::all(&body, selector));
+    let all = document().body().map(|body| dom::all(&body, selector));
     all.into_iter().flatten().filter(|element| element.get_bounding_client_rect().width() > 0.0)
 }
 

@@ -174,7 +174,7 @@ fn Replay(story: Story) -> impl IntoView {
 /// Expands diagram and captions to the whole page, and to the whole screen if the browser allows it; or restores the
 /// layout.
 fn present(world: StoryFacet) {
-    let Some(page) = dom::document() else { return };
+    let page = document();
     let is_presented = !world.playback.is_presented.get_untracked();
     world.playback.is_presented.set(is_presented);
     if !is_presented {

@@ -8,7 +8,7 @@ use anyhow::Result;
 type Floors = [(&'static str, &'static str)];
 
 const SITE: &Floors = &[
-    ("base", "dom panic clipboard flow inbox paint fetch route router component inside island layout screen_output"),
+    ("base", "dom panic clipboard flow paint fetch route router component inside island layout screen_output"),
     ("base", "lazy dialog"),
     ("link", "session store theme progress note catalog world_link opening embed reading"),
     (

@@ -1,21 +1,24 @@
 //! Tips below the output, and lines word by word. This code is in the part `views`.
 
+mod cards;
 mod explanations;
 mod tips;
 
-use super::{Output, PROMPT};
-use crate::base::{dom, lazy::LazyView, paint};
+pub use explanations::{Explanations, lazy_explanation};
+
+use super::{Output, keys::Keys, type_on};
+use crate::base::{dom, lazy::LazyView};
 use crate::link::world_link::ConsoleFacet;
-use crate::views::help::FILL;
-use explanations::Explanations;
-use leptos::prelude::*;
+use cards::Cards;
+use explanations::Explanation;
+use leptos::{either::Either, ev, prelude::*};
+use leptos_use::use_event_listener;
 use protocol::ToWorld;
 use protocol::help::{Answer, Request};
 use protocol::objects::Packed;
-use tips::Tips;
-use wasm_bindgen::JsCast;
+use tips::{TipSwitch, Tips};
 use wasm_split_helpers::wasm_split;
-use web_sys::{Element, KeyboardEvent, MouseEvent};
+use web_sys::Element;
 
 #[wasm_split(views, fallible)]
 pub fn lazy_help() -> LazyView {
@@ -27,8 +30,10 @@ pub fn lazy_help() -> LazyView {
 fn Help() -> impl IntoView {
     let world = ConsoleFacet::from_context();
     let output: Output = expect_context();
-    let tips = Tips::new(world, output);
-    let explanations = Explanations::new(world, output);
+    let prompt = expect_context::<Keys>().area;
+    let explanations: Explanations = expect_context();
+    let cards = Cards::new();
+    let tips = Tips::new(world, output, cards);
 
     Effect::new(move |_| {
         let answers = world.help.get();
@@ -39,42 +44,40 @@ fn Help() -> impl IntoView {
         for answer in answers.iter().filter_map(Packed::open) {
             match answer {
                 Answer::Tips(found) => tips.show(found),
-                Answer::Words { id, words } => explanations.show(id, &words),
+                Answer::Words { id, words } => explanations.answer(id, words),
             }
         }
     });
 
-    let click = move |event: MouseEvent| {
-        if is_inside(&event, ".explain-button") {
-            return explanations.follow_buttons();
-        }
-
-        let Some(action) = paint::pressed(event.target()).filter(|_| is_inside(&event, ".console-log")) else { return };
-        match action.strip_prefix(FILL) {
-            Some(command) => world.draft.set(Some(command.to_owned())),
-            None if action == tips::SWITCH => tips.switch(),
-            None if action == explanations::CLOSE => explanations.close(),
-            None => {}
-        }
+    let open_card = StoredValue::new_local(None::<Element>);
+    let close = move || {
+        open_card.write_value().take().inspect(Element::remove);
+        type_on();
     };
 
-    let key = move |event: KeyboardEvent| {
-        if !is_inside(&event, &format!("#{PROMPT}")) || is_exam_running() || untrack(|| world.takes_keys()) {
-            return;
-        }
+    // Explains the line at the prompt, or else the last command.
+    let explain_prompt = move || {
+        close();
+        let terminal = world.terminals.active.get_untracked();
+        let Some((log, prompt)) = output.of(terminal).zip(prompt.get_untracked()) else { return };
+        let line = page::help::line_to_explain(prompt.value(), world.past_lines(terminal));
 
+        log.after_output(Box::new(move |root| {
+            let card = cards.insert(root, None, || view! { <PromptCard line tips on_close=close /> });
+            std::mem::replace(&mut *open_card.write_value(), card).inspect(Element::remove);
+        }));
+        log.to_end();
+    };
+
+    let _ = use_event_listener(prompt, ev::keydown, move |event| {
         match event.key().as_str() {
-            "F1" => explanations.explain_prompt(),
-            "Enter" if event.alt_key() => tips.take_command(),
+            _ if untrack(|| world.takes_keys()) => return,
+            "F1" if !is_exam_running() => explain_prompt(),
+            "Enter" if event.alt_key() && !is_exam_running() => tips.take_command(),
             _ => return,
         }
         event.prevent_default();
-    };
-
-    if let Some(page) = dom::document() {
-        dom::listen(&page, "click", click);
-        dom::listen(&page, "keydown", key);
-    }
+    });
 
     view! {
         <button
@@ -83,21 +86,42 @@ fn Help() -> impl IntoView {
             title="Explains the line at the prompt, or your last command, word by word (F1)"
             aria-label="Explain"
             aria-keyshortcuts="F1"
-            on:click=move |_| explanations.explain_prompt()
+            on:click=move |_| explain_prompt()
         >
             "Explain"
         </button>
     }
 }
 
-fn is_inside(event: &web_sys::Event, selector: &str) -> bool {
-    let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
-    target.is_some_and(|target| matches!(target.closest(selector), Ok(Some(_))))
+/// The explanation at the end of the log.
+#[component]
+fn PromptCard(
+    /// `None` if nothing was typed yet.
+    line: Option<String>,
+    tips: Tips,
+    #[prop(into)] on_close: Callback<()>,
+) -> impl IntoView {
+    let content = match line {
+        Some(line) => Either::Left(view! { <Explanation line /> }),
+        None => Either::Right(view! {
+            <div>"Type a command, and select Explain to see what each word does. Nothing runs."</div>
+        }),
+    };
+
+    view! {
+        <div class="gloss-card" role="group" aria-label="Word by word">
+            {content}
+            <p class="gloss-controls">
+                <TipSwitch tips />
+                <button type="button" class="gloss-close" on:click=move |_| on_close.run(())>"Close"</button>
+            </p>
+        </div>
+    }
 }
 
 /// The elements of the page that match a selector.
 fn on_page(selector: &str) -> Vec<Element> {
-    let root = dom::document().and_then(|page| page.document_element());
+    let root = document().document_element();
     root.map_or_else(Vec::new, |root| dom::all(&root, selector))
 }
 

@@ -1,22 +1,19 @@
 //! Puts tips into the log, each below the output of its line.
 
-use super::{ask, is_exam_running, on_page};
+use super::{ask, cards::Cards, is_exam_running, on_page};
 use crate::base::{
-    dialog::report_button,
+    dialog::{SiteDialog, use_dialogs},
     dom,
-    paint::{Create, Node, button, el},
+    paint::{Create, el},
 };
 use crate::link::{store, world_link::ConsoleFacet};
 use crate::views::console::{Output, log::add_words};
-use crate::views::help::{self, tips_are_on};
-use leptos::prelude::*;
+use crate::views::help::{TipCard, tips_are_on};
+use leptos::{either::Either, prelude::*};
 use page::help::{ShownTips, place, set_tips, subscription};
 use protocol::help::{LineTips, Tip};
 use std::ops::Range;
 use web_sys::Element;
-
-/// The action of the button that turns tips off or on.
-pub const SWITCH: &str = "switch-tips";
 
 /// The tips of all terminals; a handle that can be copied.
 #[derive(Clone, Copy)]
@@ -25,10 +22,13 @@ pub struct Tips {
     output: Output,
     are_on: RwSignal<bool>,
     shown: StoredValue<ShownTips>,
+    cards: Cards,
+    /// The cards in the logs, each with its tip.
+    placed: StoredValue<Vec<(Element, Tip)>, LocalStorage>,
 }
 
 impl Tips {
-    pub fn new(world: ConsoleFacet, output: Output) -> Self {
+    pub fn new(world: ConsoleFacet, output: Output, cards: Cards) -> Self {
         let are_on = RwSignal::new(tips_are_on());
         store::watch(move || are_on.set(tips_are_on()));
 
@@ -38,10 +38,6 @@ impl Tips {
             }
         });
         Effect::new(move |_| {
-            let label = switch_label(are_on.get());
-            on_page(".tip-switch").iter().for_each(|switch| dom::text_if_changed(switch, label));
-        });
-        Effect::new(move |_| {
             if !world.takes_keys() {
                 on_page(".full .tip-card").iter().for_each(Element::remove);
             }
@@ -49,11 +45,11 @@ impl Tips {
 
         let shown = StoredValue::new(ShownTips::default());
         world.on_reset(move || shown.update_value(|shown| *shown = ShownTips::default()));
-        Self { world, output, are_on, shown }
+        Self { world, output, are_on, shown, cards, placed: StoredValue::new_local(Vec::new()) }
     }
 
     /// Turns tips off, or on again.
-    pub fn switch(self) {
+    fn switch(self) {
         let are_on = !self.are_on.get_untracked();
         set_tips(store::get(), are_on);
         self.are_on.set(are_on);
@@ -64,8 +60,10 @@ impl Tips {
         let Some(log) = self.output.of(self.world.terminals.active.get_untracked()) else { return };
         let last = dom::all(&log.root(), "[data-typed], .tip-command").into_iter().rfind(|row| typed_text(row) != "^C");
 
-        if let Some(correction) = last.filter(|last| last.class_list().contains("tip-command")) {
-            self.world.draft.set(correction.text_content());
+        let placed = self.placed.read_value();
+        let tip = last.and_then(|last| placed.iter().find(|(card, _)| card.contains(Some(&last))));
+        if let Some((_, tip)) = tip {
+            self.world.draft.set(tip.command.clone());
         }
     }
 
@@ -90,48 +88,67 @@ impl Tips {
         let is_covered = next_row.is_none() && is_visible_terminal && untrack(|| self.world.takes_keys());
         let screen_hint = on_page(".full:not([hidden]) .full-hint").pop().filter(|_| is_covered);
 
+        self.placed.write_value().retain(|(card, _)| card.is_connected());
         for tip in &found.tips {
             if let Some(hint) = &screen_hint {
                 dom::set(hint, "aria-live", "polite");
-                help::tip(&Tip { command: None, ..tip.clone() }).add_to(hint);
-            } else if let Some(card) = earlier_card(root, next_row, tip) {
+                let tip = Tip { command: None, ..tip.clone() };
+                self.cards.insert(hint, None, || view! { <TipCard tip on_fill=|_| () /> });
+            } else if let Some(card) = self.earlier_card(root, next_row, tip) {
                 // The line has hung and then failed, and its error has pushed the tip out of sight.
                 dom::set(&card, "aria-live", "off");
                 let _ = root.insert_before(&card, next_row.map(|row| &**row));
-            } else if let Some(card) = self.card(tip).build() {
-                dom::set(&card, "data-tip", &tip.text);
-                let _ = root.insert_before(&card, next_row.map(|row| &**row));
+            } else {
+                let is_repeated = self.shown.write_value().repeats(tip);
+                let card =
+                    self.cards.insert(root, next_row, || view! { <LoggedTip tips=self tip=tip.clone() is_repeated /> });
+                self.placed.write_value().extend(card.map(|card| (card, tip.clone())));
             }
         }
     }
 
-    fn card(self, tip: &Tip) -> Node {
-        let key = tip.command.is_some().then(|| el("span", "tip-key").text("Alt-Enter"));
-        let card = help::tip(tip).kids_after(key).kid(switch()).kid(report_button(&tip.text));
+    /// The card with this tip in the output above `next_row`, or at the end of the log.
+    fn earlier_card(self, root: &Element, next_row: Option<&Element>, tip: &Tip) -> Option<Element> {
+        let last = next_row.map_or_else(|| root.last_element_child(), Element::previous_element_sibling);
+        let placed = self.placed.read_value();
 
-        match self.shown.try_update_value(|shown| shown.repeats(tip)) {
-            Some(true) => el("details", "tip-repeat").kid(el("summary", "").text("The same tip again")).kid(card),
-            _ => card,
-        }
+        std::iter::successors(last, Element::previous_element_sibling)
+            .take_while(|row| !row.has_attribute("data-typed") || typed_text(row) == "^C")
+            .find(|row| placed.iter().any(|(card, other)| card == row && other.text == tip.text))
     }
 }
 
-/// The card with this tip in the output above `next_row`, or at the end of the log.
-fn earlier_card(root: &Element, next_row: Option<&Element>, tip: &Tip) -> Option<Element> {
-    let last = next_row.map_or_else(|| root.last_element_child(), Element::previous_element_sibling);
+/// A tip in the log, which is folded if you have just seen it.
+#[component]
+fn LoggedTip(tips: Tips, tip: Tip, is_repeated: bool) -> impl IntoView {
+    let dialogs = use_dialogs();
+    let quote = tip.text.clone();
+    let report = move |_| dialogs.open(SiteDialog::Report { quote: Some(quote.clone()) });
+    let key = tip.command.is_some().then(|| view! { <span class="tip-key">"Alt-Enter"</span> });
 
-    std::iter::successors(last, Element::previous_element_sibling)
-        .take_while(|row| !row.has_attribute("data-typed") || typed_text(row) == "^C")
-        .find(|row| row.get_attribute("data-tip").as_ref() == Some(&tip.text))
+    let card = view! {
+        <TipCard tip on_fill=move |command| tips.world.draft.set(Some(command))>
+            {key}
+            <TipSwitch tips />
+            <button type="button" class="report" aria-label="Report this message" on:click=report></button>
+        </TipCard>
+    };
+    match is_repeated {
+        true => {
+            Either::Left(view! { <details class="tip-repeat"><summary>"The same tip again"</summary>{card}</details> })
+        }
+        false => Either::Right(card),
+    }
 }
 
 /// The button that turns tips off or on.
-pub fn switch() -> Node {
-    button("tip-switch", SWITCH, switch_label(tips_are_on()))
-}
-
-fn switch_label(are_on: bool) -> &'static str {
-    if are_on { "Turn tips off" } else { "Turn tips on" }
+#[component]
+pub fn TipSwitch(tips: Tips) -> impl IntoView {
+    view! {
+        <button type="button" class="tip-switch" on:click=move |_| tips.switch()>
+            {move || if tips.are_on.get() { "Turn tips off" } else { "Turn tips on" }}
+        </button>
+    }
 }
 
 /// The prompt and the input in a row, without the exit code and the button after them.

@@ -9,8 +9,9 @@ use crate::base::{
     lazy::{Lazy, LazyView},
 };
 use crate::link::world_link::{Followed, WaterfallFacet, duration};
+use crate::views::hooks::after;
 use layout::{Row, rows};
-use leptos::prelude::*;
+use leptos::{either::Either, html, prelude::*};
 use protocol::{Waterfall, WaterfallSpan};
 use wasm_split_helpers::wasm_split;
 use web_sys::KeyboardEvent;
@@ -33,45 +34,48 @@ pub fn WaterfallPane() -> impl IntoView {
             close();
         }
     };
-    move || {
-        let followed = world.followed.get();
-        let command = match &followed {
-            Followed::Nothing => return ().into_any(),
-            Followed::Asked(text) => text.clone(),
-            Followed::Found(waterfall) => waterfall.text.clone(),
-            Followed::Forgotten => "a command".to_owned(),
-        };
-        let label = format!("Trace of {command}");
-        layout.report(page::room::Event::TraceOpened);
-        // The view covers the button that was pressed.
-        dom::after(0, || {
-            dom::focus("back-to-output");
+    let command = move || match &*world.followed.read() {
+        Followed::Asked(text) => text.clone(),
+        Followed::Found(waterfall) => waterfall.text.clone(),
+        Followed::Nothing | Followed::Forgotten => "a command".to_owned(),
+    };
+    let is_open = move || *world.followed.read() != Followed::Nothing;
+
+    let back = NodeRef::<html::Button>::new();
+    Effect::new(move || {
+        if !is_open() {
+            return;
+        }
+        untrack(|| layout.report(page::room::Event::TraceOpened));
+        after(0, move || {
+            // The view covers the button that was pressed.
+            back.get_untracked().iter().for_each(|back| dom::focus_element(back));
             // On the front page, the console may have grown beyond the window.
-            dom::document().and_then(|page| page.get_element_by_id(Pane::Console.id())).inspect(dom::keep_in_sight);
+            document().get_element_by_id(Pane::Console.id()).inspect(dom::keep_in_sight);
         });
-        view! {
-            <section class="waterfall" aria-label=label on:keydown=key>
+    });
+
+    let remark = |words: &'static str| Either::Right(view! { <p class="quiet" role="status">{words}</p> });
+    let content = move || match world.followed.get() {
+        Followed::Found(waterfall) => Either::Left(view! { <Lazy view=move || lazy_tree(waterfall.clone()) /> }),
+        Followed::Forgotten => {
+            remark("Only the latest traces are kept, and this one is gone. Run the command again to follow it.")
+        }
+        Followed::Nothing | Followed::Asked(_) => remark("Collecting the steps…"),
+    };
+
+    view! {
+        <Show when=is_open>
+            <section class="waterfall" aria-label=move || format!("Trace of {}", command()) on:keydown=key>
                 <div class="waterfall-head">
                     <h3>"Trace of " <code>{command}</code></h3>
-                    <button type="button" class="button small" id="back-to-output" on:click=move |_| close()>
+                    <button type="button" class="button small" node_ref=back on:click=move |_| close()>
                         "Back to the output"
                     </button>
                 </div>
-                {match followed {
-                    Followed::Found(waterfall) => view! { <Lazy view=move || lazy_tree(waterfall.clone()) /> }.into_any(),
-                    Followed::Forgotten => {
-                        view! {
-                            <p class="quiet" role="status">
-                                "Only the latest traces are kept, and this one is gone. Run the command again to follow it."
-                            </p>
-                        }
-                            .into_any()
-                    }
-                    _ => view! { <p class="quiet" role="status">"Collecting the steps…"</p> }.into_any(),
-                }}
+                {content}
             </section>
-        }
-        .into_any()
+        </Show>
     }
 }
 
@@ -151,16 +155,11 @@ fn Tree(waterfall: Waterfall) -> impl IntoView {
                     }}
                 </tbody>
             </table>
-            {move || {
-                (!everything.get())
-                    .then(|| {
-                        view! {
-                            <button type="button" class="button" on:click=move |_| everything.set(true)>
-                                {format!("Show {} more steps", count - FIRST)}
-                            </button>
-                        }
-                    })
-            }}
+            <Show when=move || !everything.get()>
+                <button type="button" class="button" on:click=move |_| everything.set(true)>
+                    {format!("Show {} more steps", count - FIRST)}
+                </button>
+            </Show>
         </div>
     }
 }

@@ -1,7 +1,7 @@
 //! The logs side by side, with a row for each entry and a column for each member, so that differences are obvious.
 
-use super::Node;
-use crate::base::paint::{el, table};
+use super::{Node, table};
+use crate::base::paint::el;
 use protocol::{LogEntry, MemberView, Power, RaftMember, RaftView};
 use std::collections::BTreeMap;
 

@@ -34,6 +34,16 @@ enum Action {
 
 type Node = paint::Node<Action>;
 
+/// Creates a table with a caption, columns and rows. If it is wider than the page, it scrolls on its own.
+fn table(caption: &str, columns: &[&str], rows: Vec<Node>) -> Node {
+    let heads = columns.iter().map(|name| el("th", "").with("scope", "col").text(name)).collect();
+    let table = el("table", "")
+        .kid(el("caption", "").text(caption))
+        .kid(el("thead", "").kid(el("tr", "").kids(heads)))
+        .kid(el("tbody", "").kids(rows));
+    el("div", "scroll").with("tabindex", "0").with("role", "group").with("aria-label", caption).kid(table)
+}
+
 /// Whether the clock is paused or slow enough to show messages at their real positions.
 fn is_slow(world: EtcdFacet) -> bool {
     let clock = world.clock.get();

@@ -1,7 +1,7 @@
 //! Recent events as text, and the members and their progress as tables.
 
-use super::{Action, Node};
-use crate::base::{component::Family, paint::table};
+use super::{Action, Node, table};
+use crate::base::component::Family;
 use crate::link::world_link::{clock_text, duration};
 use crate::views::diagram::role_word;
 use picture::element::{button, el};
