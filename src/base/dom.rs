@@ -1,7 +1,7 @@
 //! Helpers for the browser's document: events, timers, focus and queries. Elements come from `view!` or `paint`.
 
-use wasm_bindgen::{JsCast, JsValue, closure::Closure};
-use web_sys::{Document, Element, EventTarget, Window};
+use wasm_bindgen::{JsCast, closure::Closure};
+use web_sys::{Document, Element, Window};
 
 /// The page's window; `None` outside a browser.
 pub fn window() -> Option<Window> {
@@ -23,20 +23,6 @@ pub fn set_if_changed(element: &Element, name: &str, value: &str) {
     if element.get_attribute(name).as_deref() != Some(value) {
         set(element, name, value);
     }
-}
-
-/// Sets the text only if it differs.
-pub fn text_if_changed(element: &Element, value: &str) {
-    if element.text_content().as_deref() != Some(value) {
-        element.set_text_content(Some(value));
-    }
-}
-
-/// Adds an event listener that is never removed.
-pub fn listen<E: JsCast>(target: &EventTarget, name: &str, mut handler: impl FnMut(E) + 'static) {
-    let closure = Closure::<dyn FnMut(JsValue)>::new(move |event: JsValue| handler(event.unchecked_into()));
-    let _ = target.add_event_listener_with_callback(name, closure.as_ref().unchecked_ref());
-    closure.forget();
 }
 
 /// Calls a function once after `milliseconds`.

@@ -1,7 +1,6 @@
 //! What the page `/etcd` adds to the view of etcd.
 
 use crate::base::{
-    dom,
     layout::{Breakage, ClusterView, Layout},
     lazy::LazyView,
 };

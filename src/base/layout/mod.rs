@@ -7,7 +7,7 @@ mod tabs;
 
 pub use body::{MarkedBody, mark_page};
 pub use page::breakage::Breakage;
-pub use stage::{Piece, Stage, piece};
+pub use stage::{Piece, Stage};
 pub use tabs::{PaneTabs, Tab, TabList};
 
 use crate::base::{

@@ -54,11 +54,3 @@ pub fn Piece(children: ChildrenFn) -> impl IntoView {
     let turn = stage.next_turn();
     view! { <Show when=move || { stage.turns.get() >= turn }>{untrack(|| children())}</Show> }
 }
-
-/// A piece of the page that is drawn in a task of its own while the page is being built, and at once afterwards.
-pub fn piece(mut draw: impl FnMut() -> AnyView + Send + 'static) -> AnyView {
-    let stage: Stage = expect_context();
-    let turn = stage.next_turn();
-    let is_due = Memo::new(move |_| stage.turns.get() >= turn);
-    (move || is_due.get().then(|| untrack(&mut draw))).into_any()
-}
