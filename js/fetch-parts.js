@@ -1,5 +1,5 @@
 // Fetches the parts of a wasm module, which share its memory and its function table. The build adds the files of each
-// part (`parts`) before this text, and a loader for each part after it (xtask/src/split.rs).
+// part (`parts`) before this text, and a loader for each part after it (xtask/ship/src/split.rs).
 import start from './module.js';
 
 // Maps the names that the parts import to the module's exports, whose names the build may shorten.

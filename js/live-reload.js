@@ -1,44 +1,89 @@
-// Reloads a page of the local site after each build, or shows why the content could not be built (xtask/src/live_reload.rs).
-const POLL_INTERVAL_MS = 300;
+// Shows what the build of the local site is doing, and reloads the page after each one (xtask/src/local).
+const POLL_INTERVAL_MS = 150;
 const SCROLL_KEY = 'kubarium.live-reload.scroll';
 const STATUS = new URL('live-reload.json', import.meta.url);
+const SHOWN_BUILD = new URL(import.meta.url).searchParams.get('build');
 
-const textPane = () => document.querySelector('.note-scroll');
+/**
+ * @typedef {{ step: 'starting' | 'binding' } | { step: 'compiling', done: number, total: number, crates: string }} Progress
+ * @typedef {{ build: string, progress: Progress | null, problem: string | null }} Status
+ */
 
-const problemBox = Object.assign(document.createElement('pre'), { popover: 'manual', role: 'alert' });
-Object.assign(problemBox.style, { maxWidth: '80ch', padding: '1rem', whiteSpace: 'pre-wrap' });
+const hasCode = document.querySelector('script[src^="start-"]') !== null;
+const textPane = () => document.querySelector('.note-scroll, .workbench.front');
 
-/** @param {string} problem */
-const show = (problem) => {
-  if (problemBox.textContent === problem) return;
-  problemBox.textContent = problem;
-  document.body.append(problemBox);
-  problemBox.showPopover();
+const problemBox = Object.assign(document.createElement('pre'), { className: 'build-problem', role: 'alert', tabIndex: 0 });
+const progressBox = Object.assign(document.createElement('aside'), { className: 'build-progress', ariaLabel: 'Build' });
+const bar = Object.assign(document.createElement('progress'), { ariaLabel: 'Compiled crates' });
+const detail = document.createElement('small');
+const heading = Object.assign(document.createElement('span'), {
+  role: 'status',
+  textContent: hasCode
+    ? 'Compiling your change…'
+    : 'The cluster and its console are still compiling. You can read already, and this page starts them when they are ready.',
+});
+progressBox.append(heading, bar, detail);
+
+/**
+ * Puts a box outside the body, which the site hides and rebuilds.
+ * @param {HTMLElement} box
+ * @param {boolean} isShown
+ */
+const toggle = (box, isShown) => {
+  if (!isShown) box.remove();
+  else if (!box.isConnected) document.documentElement.append(box);
+};
+
+/** @param {Progress} progress */
+const drawProgress = (progress) => {
+  if (progress.step === 'compiling') {
+    Object.assign(bar, { max: progress.total, value: progress.done });
+    detail.textContent = `${progress.done} of ${progress.total}: ${progress.crates}`;
+  } else {
+    bar.removeAttribute('value');
+    detail.textContent = progress.step === 'binding' ? 'Preparing the WebAssembly modules' : 'Starting the compiler';
+  }
+};
+
+/** @param {Status} status */
+const draw = ({ progress, problem }) => {
+  if (progress) drawProgress(progress);
+  if (problem && problemBox.textContent !== problem) problemBox.textContent = problem;
+
+  toggle(progressBox, progress !== null);
+  toggle(problemBox, problem !== null && progress === null);
 };
 
 const reload = () => {
-  sessionStorage.setItem(SCROLL_KEY, String(textPane()?.scrollTop ?? 0));
+  try {
+    sessionStorage.setItem(SCROLL_KEY, String(textPane()?.scrollTop ?? 0));
+  } catch {
+    // The storage is disabled, so the page opens at its top.
+  }
   location.reload();
 };
 
-/** @param {string} [shownBuild] */
-const poll = async (shownBuild) => {
-  /** @type {{ build: string, problem: string | null } | undefined} There is none while the server restarts. */
-  const status = document.hidden ? undefined : await fetch(STATUS, { cache: 'no-store' }).then((response) => response.json()).catch(() => {});
-
-  if (status?.problem) show(status.problem);
-  else if (status && shownBuild && status.build !== shownBuild) reload();
-
-  setTimeout(poll, POLL_INTERVAL_MS, status?.build ?? shownBuild);
+/** The site takes this position over from the prerendered text. */
+const restoreScroll = () => {
+  try {
+    const scrolled = sessionStorage.getItem(SCROLL_KEY);
+    if (scrolled) textPane()?.scrollTo({ top: Number(scrolled), behavior: 'instant' });
+    sessionStorage.removeItem(SCROLL_KEY);
+  } catch {
+    // The storage is disabled.
+  }
 };
 
-try {
-  // The site takes this position over from the prerendered text.
-  const scrolled = sessionStorage.getItem(SCROLL_KEY);
-  if (scrolled) textPane()?.scrollTo({ top: Number(scrolled), behavior: 'instant' });
-  sessionStorage.removeItem(SCROLL_KEY);
+const poll = async () => {
+  /** @type {Status | undefined} There is none while the server restarts. */
+  const status = document.hidden ? undefined : await fetch(STATUS, { cache: 'no-store' }).then((response) => response.json()).catch(() => {});
 
-  void poll();
-} catch {
-  // The storage is disabled, so you reload by hand.
-}
+  if (status && status.build !== SHOWN_BUILD) return reload();
+  if (status) draw(status);
+  setTimeout(poll, POLL_INTERVAL_MS);
+};
+
+// Without this mark, the styles report that the site's script has not arrived.
+if (!hasCode) document.querySelector('#shell')?.setAttribute('data-started', '');
+restoreScroll();
+void poll();

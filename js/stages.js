@@ -1,5 +1,5 @@
 // Fetches the later files of the worker's modules, into which the build has moved the code that the first commands do
-// not call (xtask/src/stages). A build for development has none.
+// not call (xtask/ship/src/stages). A build for development has none.
 
 /** The stages, in the order in which visitors need them. */
 export const STAGE = { first: 0, common: 1, lessons: 2, rest: 3 };

@@ -8,7 +8,7 @@
 // import some of its exports by name. The script that fetches the parts (FETCHES) then maps the old names to the new
 // ones; without it, all names are kept.
 //
-// With --names, the names of functions stay in the module, so that its data can be divided (xtask/src/stages).
+// With --names, the names of functions stay in the module, so that its data can be divided (xtask/ship/src/stages).
 import { readFileSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { wasmOpt } from "./wasm-opt.mjs";

@@ -1,7 +1,7 @@
 // Runs a cluster's module and the machine without a page. Usage: node trial.mjs FOLDER CLUSTER MACHINE
 //
-// The modules in FOLDER count their calls (xtask/src/stages/counting.rs). Each line of the input is a request of
-// xtask/src/stages/trial.rs, and gets one line as its answer.
+// The modules in FOLDER count their calls (xtask/ship/src/stages/counting.rs). Each line of the input is a request of
+// xtask/ship/src/stages/trial.rs, and gets one line as its answer.
 import { readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { createInterface } from 'node:readline';

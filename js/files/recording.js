@@ -1,4 +1,4 @@
-// Plays a recorded story on the front page while the cluster is loading. xtask/src/stages/recording.rs makes the files.
+// Plays a recorded story on the front page while the cluster is loading. xtask/ship/src/stages/recording.rs makes the files.
 //
 // Meanwhile, the live story starts out of sight. It reads `data-recorded` from the root element, hurries to that
 // caption, and takes over there.

@@ -1,7 +1,7 @@
 //! Views whose code is downloaded when they are first shown.
 //!
 //! A function with `#[wasm_split(PART, fallible)]` marks where the code of a part begins, and the release build cuts the
-//! site's module there (`xtask/src/split.rs`). Any other reference to the view would add its code to the first load.
+//! site's module there (`xtask/ship/src/split.rs`). Any other reference to the view would add its code to the first load.
 //!
 //! ```ignore
 //! #[wasm_split(views, fallible)]

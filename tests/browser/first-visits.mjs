@@ -2,7 +2,7 @@
 // or if the tab takes too much memory.
 // Usage: node first-visits.mjs [--files] [NAME…]
 //
-// The build divides the code by the same visits (xtask/src/stages/visits.rs).
+// The build divides the code by the same visits (xtask/ship/src/stages/visits.rs).
 import { chromium } from '@playwright/test';
 import { parseArgs } from 'node:util';
 import { CHROMIUM } from './support/chromium.mjs';

@@ -5,12 +5,13 @@ use fnv1a::Fnv64;
 use std::path::Path;
 
 use crate::postbuild::{read, write};
-use crate::{setup, sh, site};
+use crate::{cache, setup, sh, site};
 
 /// The beginning of their folder's name. With `site-`, hosts and the service worker treat it as immutable.
 const FOLDER: &str = "site-files-";
 /// The folder's name in `index.html`.
 const PLACEHOLDER: &str = "content=\"files/\"";
+const EDITOR: &str = "js/editor";
 const BUNDLE: &str = "codemirror.js";
 
 /// Writes the scripts to a folder with a hash in its name, and returns the page with that name. During development,
@@ -34,8 +35,14 @@ pub fn write_all(out: &Path, page: &str, dev: bool) -> Result<String> {
 }
 
 fn bundle() -> Result<String> {
-    setup::for_editor()?;
-    Ok(sh::command_in("js/editor", "node").arg("bundle.mjs").read()?)
+    let cache = sh::target_dir().join("editor");
+    let sources = ["bundle.mjs", "codemirror.ts", "package-lock.json"].map(|name| sh::root().join(EDITOR).join(name));
+
+    cache::update(&cache, &sources, |_, files| {
+        setup::for_editor()?;
+        write(&files.join(BUNDLE), &sh::command_in(EDITOR, "node").arg("bundle.mjs").read()?)
+    })?;
+    read(&cache::files(&cache).join(BUNDLE))
 }
 
 /// Whether a file in the finished folder is one of these scripts.

@@ -2,8 +2,8 @@
 
 use std::path::{Path, PathBuf};
 
-use crate::modules::For;
-use crate::{sh, site, split, worker};
+use crate::modules::{For, parts_script};
+use crate::{sh, site, worker};
 use anyhow::Result;
 
 /// Optimizes the files of a module in their folder. If it has parts, they are all other wasm files in the folder.
@@ -17,7 +17,7 @@ pub fn shrink(folder: &Path, module: &str, runs: For) -> Result<()> {
         // The console's parts refer to the names of their module, which are therefore kept. The script that loads the
         // site's parts gets the new names.
         if module == site::MODULE {
-            tool = tool.arg(folder.join(split::script_name(module)));
+            tool = tool.arg(folder.join(parts_script(module)));
         }
         let is_part = |file: &&PathBuf| file.extension().is_some_and(|end| end == "wasm") && !file.ends_with(&pair[1]);
         tool = tool.args(site::files(folder)?.iter().filter(is_part).map(|file| folder.join(file)));

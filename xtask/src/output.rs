@@ -45,6 +45,27 @@ pub fn replace<T>(folder: &Path, fill: impl FnOnce() -> Result<T>) -> Result<T> 
     result
 }
 
+/// Lets `fill` write a new folder beside this one, and puts it in its place if that succeeds.
+///
+/// # Errors
+/// Those of `fill` and of the file system.
+pub fn swap(folder: &Path, fill: impl FnOnce(&Path) -> Result<()>) -> Result<()> {
+    let files = sh::files();
+    let next = folder.with_added_extension("next");
+    let last = folder.with_added_extension("last");
+
+    files.remove_path(&next)?;
+    files.remove_path(&last)?;
+    files.create_dir(&next)?;
+    fill(&next)?;
+
+    if folder.exists() {
+        fs::rename(folder, &last).with_context(|| folder.display().to_string())?;
+    }
+    fs::rename(&next, folder).with_context(|| folder.display().to_string())?;
+    Ok(files.remove_path(&last)?)
+}
+
 fn foreign_entry(folder: &Path) -> io::Result<Option<String>> {
     let inventory = fs::read_to_string(folder.join(INVENTORY)).ok();
     let is_unlisted_build = match &inventory {

@@ -79,6 +79,11 @@ pub fn without(page: &str, words: &str) -> String {
     page.lines().filter(|line| !line.contains(words)).flat_map(|line| [line, "\n"]).collect()
 }
 
+/// The page without the scripts that start the site, for the time in which it is being compiled.
+pub fn without_code(page: &str) -> String {
+    without(&without(page, "rel=\"modulepreload\""), "src=\"start-")
+}
+
 /// The page without its comments, for which the first paint would wait. The end of the shell stays marked.
 fn without_html_comments(page: &str) -> String {
     let mut markup = String::new();

@@ -7,12 +7,13 @@ use anyhow::{Context, Result};
 use fnv1a::Fnv64;
 use static_server::{ELEMENTS, ancestors, policy};
 
+use crate::local::live_reload;
 use crate::minify::Minifier;
-use crate::{content, file_scripts, live_reload, offline, page, prerender, sh, site, worker};
+use crate::{cache, content, file_scripts, offline, page, prerender, sh, site, worker};
 
 /// Finishes the folder with the page and the modules, for a site under the path `base`. During development, browsers do
-/// not cache anything.
-pub fn finish(out: &Path, base: &str, dev: bool) -> Result<()> {
+/// not keep a copy for offline use.
+pub fn finish(out: &Path, base: &str, dev: bool, has_modules: bool) -> Result<()> {
     let content = content::write(&out.join("content"), base)?;
     let index = out.join("index.html");
     let mut page = read(&index)?;
@@ -21,10 +22,14 @@ pub fn finish(out: &Path, base: &str, dev: bool) -> Result<()> {
     if !keeps {
         page = page::without(&page, "name=\"kubarium-offline\"");
     }
-    for (kind, is_of) in [("worker", worker::is_built as fn(&Path) -> bool), ("site", site::owns)] {
-        page = move_into_folder(out, kind, is_of, &page)?;
+    if has_modules {
+        for (kind, is_of) in [("worker", worker::is_built as fn(&Path) -> bool), ("site", site::owns)] {
+            page = move_into_folder(out, kind, is_of, &page, dev)?;
+        }
+        page = file_scripts::write_all(out, &page, dev)?;
+    } else {
+        page = page::without_code(&page);
     }
-    page = file_scripts::write_all(out, &page, dev)?;
     if dev {
         page = live_reload::install(out, &page)?;
     }
@@ -42,13 +47,17 @@ pub fn finish(out: &Path, base: &str, dev: bool) -> Result<()> {
 
 /// Moves files to a folder named after their content, and returns the page with the new names. The files have no hashes
 /// of their own, and a browser could otherwise mix those of two releases.
-fn move_into_folder(out: &Path, kind: &str, is_of: fn(&Path) -> bool, page: &str) -> Result<String> {
+fn move_into_folder(out: &Path, kind: &str, is_of: fn(&Path) -> bool, page: &str, dev: bool) -> Result<String> {
     let names: Vec<PathBuf> =
         site::files(out)?.into_iter().filter(|file| file.iter().count() == 1 && is_of(file)).collect();
     let mut hash = Fnv64::EMPTY;
     for name in &names {
         let path = out.join(name);
-        hash = hash.bytes(&sh::files().read_binary_file(&path)?);
+        // Reading the modules of the local site would take a second.
+        let is_large = dev && name.extension().is_some_and(|extension| extension == "wasm");
+        let content =
+            if is_large { cache::fingerprint(&[path])?.into() } else { sh::files().read_binary_file(&path)? };
+        hash = hash.bytes(&content);
     }
     let folder = format!("{kind}-{:016x}", hash.0);
     let place = || folder.clone();

@@ -1,7 +1,8 @@
-//! `cargo xtask serve`: runs the setup and the build, and serves the site locally.
+//! `cargo xtask serve`: serves the site locally, and builds it unless a folder is given.
 
+use crate::local::{self, LocalSite};
 use crate::site::Build;
-use crate::{live_reload, setup, sh};
+use crate::{setup, sh};
 use anyhow::{Context, Error, Result, bail};
 use lexopt::{Parser, prelude::*};
 use static_server::Server;
@@ -31,16 +32,14 @@ pub fn main(words: Vec<String>) -> Result<()> {
     let dir = match built {
         // A folder built by `dist` is served as it is.
         Some(dir) => sh::root().join(dir),
+        None if dev => {
+            LocalSite::start(&base)?;
+            local::folder()
+        }
         None => {
-            if dev { setup::for_build() } else { setup::for_release() }?;
-            let build = Build { out: sh::target_dir().join("site"), base: base.clone(), dev };
-            build.run()?;
-
-            let out = build.out.clone();
-            if dev {
-                std::thread::spawn(move || live_reload::watch(&build.out, &build.base));
-            }
-            out
+            setup::for_release()?;
+            Build { out: local::folder(), base: base.clone(), dev }.run()?;
+            local::folder()
         }
     };
     let server = Server::new(listener, &dir, &base).map_err(Error::msg)?;

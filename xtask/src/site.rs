@@ -37,23 +37,44 @@ impl Build {
         }
     }
 
+    /// Builds the modules, and lays out the site with them.
     pub fn run(&self) -> Result<()> {
-        let Build { out, base, dev } = self;
-        output::check(out)?;
+        output::check(&self.out)?;
 
         // The longest step comes first: until it has succeeded, the folder of the last build is unchanged.
-        let modules = modules::build(*dev)?;
+        if self.dev { modules::build_quickly(&|_| {}) } else { modules::build_for_release() }?;
+        self.lay_out(&modules::folders(self.dev))
+    }
+
+    /// Writes the site with the modules in these folders. Without any, its pages have only their text.
+    pub fn lay_out(&self, modules: &[PathBuf]) -> Result<()> {
+        let Build { out, base, dev } = self;
+
         output::replace(out, || {
             page::lay_out(out, base, Minifier::of_build(*dev))?;
             for folder in modules {
-                for file in files(&folder)? {
-                    let from = folder.join(&file);
-                    sh::files().copy_file(&from, out.join(&file))?;
-                }
+                files(folder)?.iter().try_for_each(|file| self.add(&folder.join(file), &out.join(file)))?;
             }
-            postbuild::finish(out, base, *dev)?;
+            postbuild::finish(out, base, *dev, !modules.is_empty())?;
             ["LICENSE", "NOTICE"].iter().try_for_each(|name| package::copy(&sh::root().join(name), &out.join(name)))
         })
+    }
+
+    /// The same for a folder that is being served, which stays as it is until the new site is complete.
+    pub fn swap_in(&self, modules: &[PathBuf]) -> Result<()> {
+        output::check(&self.out)?;
+
+        output::swap(&self.out, |next| {
+            Build { out: next.to_owned(), base: self.base.clone(), ..*self }.lay_out(modules)
+        })
+    }
+
+    /// The modules of the local site are too large to copy after each change.
+    fn add(&self, from: &Path, to: &Path) -> Result<()> {
+        if !self.dev || std::fs::hard_link(from, to).is_err() {
+            sh::files().copy_file(from, to)?;
+        }
+        Ok(())
     }
 }
 

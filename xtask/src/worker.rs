@@ -1,6 +1,8 @@
 //! The Web Worker's files: the script that starts it and the wasm modules that run in it.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
+
+use crate::sh;
 
 /// The script that the page starts. It loads the modules beside it by these names.
 pub const START: &str = "start-worker.js";
@@ -19,6 +21,11 @@ pub const MACHINE: &str = "kubarium-machine";
 /// The script and the wasm file of a module, with wasm-bindgen's names.
 pub fn pair(module: &str) -> [String; 2] {
     [format!("{module}.js"), format!("{module}_bg.wasm")]
+}
+
+/// The cache with the worker's files for a release.
+pub fn divided_folder() -> PathBuf {
+    sh::target_dir().join("modules/stages")
 }
 
 /// Whether a file in the build output belongs to the worker.

@@ -150,6 +150,9 @@ pub fn resume(message: &[u8]) {
 
 /// Tells the page that the module is loaded. `kubernetes` adds support for worlds with Kubernetes.
 pub fn start(kubernetes: Option<Kubernetes>) {
+    // The page gets the message of an error that the worker throws. A trap would have none.
+    std::panic::set_hook(Box::new(|panic| wasm_bindgen::throw_str(&panic.to_string())));
+
     WORKER.with_borrow_mut(|worker| worker.kubernetes = kubernetes);
     post(vec![FromWorld::Loaded]);
 }

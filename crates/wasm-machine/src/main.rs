@@ -19,4 +19,7 @@ pub fn answer(question: &[u8]) -> Vec<u8> {
     SERVER.with_borrow_mut(|server| server.answer(question))
 }
 
-fn main() {}
+fn main() {
+    // The page gets the message of an error that the worker throws. A trap would have none.
+    std::panic::set_hook(Box::new(|panic| wasm_bindgen::throw_str(&panic.to_string())));
+}

@@ -1,7 +1,7 @@
 //! Which code of the machine is downloaded when. Each part is a file of its own, which loads on the first call.
 //!
 //! `#[wasm_split]` marks where a part begins; `cargo xtask` cuts the module there after it has been linked
-//! (xtask/src/split.rs). A part shares memory and function table with the module, so no code is duplicated.
+//! (xtask/ship/src/split.rs). A part shares memory and function table with the module, so no code is duplicated.
 
 use cmd_kubectl::extras::{Extras, Loader};
 use machine::{Code, ContainerCode, DiskCode, Receive};

@@ -14,7 +14,6 @@ use xshell::Cmd;
 mod chromium;
 mod components;
 mod node;
-mod small_std;
 mod wasm_target;
 
 pub use chromium::path as chromium;
@@ -40,7 +39,6 @@ pub fn for_build() -> Result<()> {
 /// Installs the tools for the shipped site, which is optimized for size.
 pub fn for_release() -> Result<()> {
     for_build()?;
-    part("small std", small_std::ensure)?;
     for_editor()?;
     part("wasm-opt", node::for_release)
 }
@@ -65,17 +63,15 @@ const SMALL_FUNCTIONS: [&str; 7] = [
 ];
 
 /// Sets the environment variables that Cargo needs for a browser build with this profile.
-pub fn for_browser<'a>(mut cargo: Cmd<'a>, profile: &str) -> Result<Cmd<'a>> {
-    let fallback = wasm_target::environment()?;
-    // The toolchain of the fallback already has its own standard library.
-    if fallback.is_empty() && profile != modules::QUICK {
-        cargo = cargo.envs(small_std::environment());
-    }
+pub fn for_browser<'a>(cargo: Cmd<'a>, profile: &str) -> Result<Cmd<'a>> {
     // Flags set for native programs would override these.
-    cargo = cargo.envs(fallback).env_remove("RUSTFLAGS").env_remove("CARGO_ENCODED_RUSTFLAGS");
+    let cargo = cargo.envs(wasm_target::environment()?).env_remove("RUSTFLAGS").env_remove("CARGO_ENCODED_RUSTFLAGS");
+
     // With this setting, Leptos handles all elements and components as a single type instead of generating drawing code
-    // for each, which saves a tenth of the download. The relocations show which part of a module uses which code.
-    let mut flags = "--cfg erase_components -C link-arg=--emit-relocs".to_string();
+    // for each, which compiles much faster and saves a tenth of the download.
+    let mut flags = "--cfg erase_components".to_string();
+    // Parts report their arrival through the function table. The relocations show which part uses which code.
+    flags += if profile == modules::QUICK { " -C link-arg=--export-table" } else { " -C link-arg=--emit-relocs" };
     if profile == modules::FAST {
         flags.extend(SMALL_FUNCTIONS.map(|option| format!(" -Cllvm-args=-{option}")));
     }

@@ -62,11 +62,9 @@ const FLOORS: &[&[(&[&str], May)]] = &[
     &[
         (&["conformance"], May::Any),
         (&["site"], May::Only(&["calendar", "fnv1a", "lesson", "page", "picture", "protocol", "tutorial"])),
-        (
-            &["xtask"],
-            May::Only(&["calendar", "fnv1a", "lesson", "page", "picture", "protocol", "static-server", "tar"]),
-        ),
+        (&["xtask"], May::Only(&["fnv1a", "lesson", "page", "picture", "protocol", "static-server", "tar"])),
     ],
+    &[(&["xtask-bindgen", "xtask-ship"], May::Only(&["calendar", "lesson", "page", "picture", "protocol", "xtask"]))],
 ];
 
 /// Crates that are only useful in a browser, and the crates that can depend on them. Tests and examples of any crate

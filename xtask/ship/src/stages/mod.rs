@@ -24,8 +24,8 @@ use division::{Calls, Division, SMALL_FILE};
 use symbols::Symbols;
 use visits::Cluster;
 
-use crate::postbuild::{plain_files, read, write};
-use crate::{sh, worker};
+use xtask::postbuild::{plain_files, read, write};
+use xtask::{sh, worker};
 
 type Error = wasm_encoder::reencode::Error;
 

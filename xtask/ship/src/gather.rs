@@ -5,8 +5,10 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use crate::{postbuild, sh, split::Part};
 use anyhow::{Context, Result};
+use xtask::{postbuild, sh};
+
+use crate::split::Part;
 
 /// The module that the split files import from, and the one that the merged file imports from.
 const CUT: &str = "__wasm_split";

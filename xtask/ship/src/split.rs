@@ -1,13 +1,15 @@
-//! Splits modules into parts at `#[wasm_split]` (`crates/wasm-machine/src/parts.rs`, `src/pages/linker.rs`). A script loads the
-//! parts when they are first needed.
+//! Splits modules into parts at `#[wasm_split]`. A script loads the parts when they are first needed.
 
 use std::path::Path;
 
 use anyhow::{Result, anyhow, bail};
 use wasm_split_cli_support::{Options, transform};
 
-use crate::postbuild::read;
-use crate::{gather, sh};
+use xtask::modules::parts_script;
+use xtask::postbuild::{read, write};
+use xtask::sh;
+
+use crate::gather;
 
 /// The template of the scripts that load parts, without the text that depends on module and build.
 const TEXT: &str = "js/fetch-parts.js";
@@ -26,8 +28,7 @@ pub type Hosts = &'static [(&'static str, &'static [&'static str])];
 /// Where the code goes that several parts share.
 #[derive(Clone, Copy)]
 pub enum Sharing {
-    /// Into a file for each set of parts. That needs no tools.
-    Apart,
+    /// Into the part that the others load after.
     Hosted(Hosts),
     /// Into one file for each part, in the order in which visitors need the parts.
     Bundled(&'static [&'static str]),
@@ -38,7 +39,7 @@ pub enum Sharing {
 pub fn cut(name: &str, linked: &Path, main: &Path, out: &Path, sharing: Sharing) -> Result<()> {
     let folder = main.parent().unwrap_or(out);
     let input = sh::files().read_binary_file(linked)?;
-    let link = format!("./{}", script_name(name));
+    let link = format!("./{}", parts_script(name));
     let mut options = Options::new(&input);
     (options.output_dir, options.main_out_path, options.link_name) = (folder, main, &link);
     let cut =
@@ -49,24 +50,18 @@ pub fn cut(name: &str, linked: &Path, main: &Path, out: &Path, sharing: Sharing)
         bail!("{} has no parts", linked.display());
     }
     match sharing {
-        Sharing::Apart => {}
         Sharing::Hosted(hosts) => {
             hosts.iter().try_for_each(|(host, guests)| gather::gather(&mut parts, host, guests, folder))?;
         }
         Sharing::Bundled(order) => gather::bundle(&mut parts, order, folder)?,
     }
     let text = read(&sh::root().join(TEXT))?;
-    crate::postbuild::write(&out.join(script_name(name)), &script(name, &text, &parts))?;
+    write(&out.join(parts_script(name)), &script(name, &text, &parts))?;
     for file in parts.iter().flat_map(|part| &part.files) {
         let (from, to) = (folder.join(format!("{file}.wasm")), out.join(file_name(name, file)));
         sh::files().copy_file(&from, to)?;
     }
     Ok(())
-}
-
-/// The name of the script that loads the parts. It is beside the module, which imports its loaders from it.
-pub fn script_name(module: &str) -> String {
-    format!("{module}_parts.js")
 }
 
 /// The name of a part's file beside the module.

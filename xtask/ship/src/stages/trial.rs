@@ -11,7 +11,7 @@ use protocol::trial::{Outcome, Trial};
 use protocol::{CommandState, FromWorld, Input, MemberView, Session, TerminalId, ToWorld, objects::Packed};
 use serde_json::{Value, json};
 
-use crate::{sh, worker};
+use xtask::{sh, worker};
 
 pub(super) const TERMINAL: TerminalId = TerminalId(0);
 /// How long anything may take, in milliseconds of the trial's clock.

@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 
 use super::trial::Worker;
 use super::visits;
-use crate::postbuild::write;
+use xtask::postbuild::write;
 
 /// How long a caption stands, and within how much of that time its pictures follow each other, in milliseconds.
 const CAPTION_TIME: usize = 3_500;
