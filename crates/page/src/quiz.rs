@@ -59,8 +59,8 @@ pub enum Event {
 /// What the site has to do.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Effect {
-    /// Replace the stored record.
-    Store(Record),
+    /// Replace the stored record, which the answer to a quiz has changed.
+    Store { quiz: usize, record: Record },
 }
 
 /// The result of the latest check.
@@ -114,15 +114,18 @@ impl Quizzes {
 
     /// `stored` is the learner's record, and `today` is in days since 1970 in their time zone.
     pub fn handle(&mut self, event: Event, stored: &Record, today: u32) -> Vec<Effect> {
-        let mut record = stored.clone();
         match event {
-            Event::Check { quiz, chosen } => self.check(quiz, &chosen, &mut record, today),
+            Event::Check { quiz, chosen } => {
+                let mut record = stored.clone();
+                self.check(quiz, &chosen, &mut record, today);
+                Vec::from_iter((record != *stored).then_some(Effect::Store { quiz, record }))
+            }
             Event::StoreFailed { quiz } => {
                 let asked = &mut self.asked[quiz];
                 asked.repetition = asked.repetition.and(Some(Repetition::NotStored));
+                Vec::new()
             }
         }
-        Vec::from_iter((record != *stored).then_some(Effect::Store(record)))
     }
 
     fn check(&mut self, quiz: usize, chosen: &[usize], record: &mut Record, today: u32) {
@@ -170,7 +173,9 @@ mod tests {
     }
 
     fn check(quizzes: &mut Quizzes, record: &mut Record, quiz: usize, chosen: &[usize]) {
-        for Effect::Store(changed) in quizzes.handle(Event::Check { quiz, chosen: chosen.to_vec() }, record, TODAY) {
+        for Effect::Store { record: changed, .. } in
+            quizzes.handle(Event::Check { quiz, chosen: chosen.to_vec() }, record, TODAY)
+        {
             *record = changed;
         }
     }

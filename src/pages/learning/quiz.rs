@@ -3,6 +3,7 @@
 use super::choices::{Choices, Reasons};
 use crate::base::{
     dom,
+    flow::FlowLink,
     island::{Mount, Text},
     route::Route,
     router::Router,
@@ -11,6 +12,36 @@ use crate::link::store::{self, kinds::learning::Record};
 use leptos::prelude::*;
 use lesson::data::{Island, QuizData};
 use page::quiz::{Effect, Event, Quizzes, Repetition, Setting, Verdict};
+
+/// Connects quizzes to the learner's record; a handle that can be copied.
+#[derive(Clone, Copy)]
+pub struct QuizLink(RwSignal<Quizzes>);
+
+impl QuizLink {
+    pub fn new(quizzes: Quizzes) -> Self {
+        Self(RwSignal::new(quizzes))
+    }
+}
+
+impl FlowLink for QuizLink {
+    type Flow = Quizzes;
+    type Event = Event;
+    type Effect = Effect;
+
+    fn flow(self) -> RwSignal<Quizzes> {
+        self.0
+    }
+
+    fn handle(self, quizzes: &mut Quizzes, event: Event) -> Vec<Effect> {
+        quizzes.handle(event, &Record::read(store::get()), dom::today())
+    }
+
+    fn carry_out(self, Effect::Store { quiz, record }: Effect) {
+        if !Record::change(store::get(), |stored| *stored = record) {
+            self.send(Event::StoreFailed { quiz });
+        }
+    }
+}
 
 /// Replaces the quizzes of a text, whose answers are folded away, with forms.
 #[component]
@@ -22,8 +53,8 @@ pub fn QuizIslands(text: Text) -> impl IntoView {
     };
 
     let islands = text.islands(|island| if let Island::Quiz(quiz) = island { Some(quiz.clone()) } else { None });
-    let quizzes = RwSignal::new(Quizzes::new(setting, islands.iter().map(|(_, quiz)| quiz.clone())));
-    let form = |(index, (at, quiz))| view! { <Mount at replace=true><Quiz quiz quizzes index /></Mount> };
+    let link = QuizLink::new(Quizzes::new(setting, islands.iter().map(|(_, quiz)| quiz.clone())));
+    let form = |(index, (at, quiz))| view! { <Mount at replace=true><Quiz quiz link index /></Mount> };
     islands.into_iter().enumerate().map(form).collect_view()
 }
 
@@ -31,23 +62,16 @@ pub fn QuizIslands(text: Text) -> impl IntoView {
 #[component]
 pub fn Quiz(
     quiz: QuizData,
-    quizzes: RwSignal<Quizzes>,
-    /// Its position among `quizzes`.
+    link: QuizLink,
+    /// Its position among the quizzes of `link`.
     index: usize,
 ) -> impl IntoView {
     let QuizData { question, explanation, .. } = quiz;
     let chosen = RwSignal::new(Vec::new());
-    let verdict = Memo::new(move |_| quizzes.read().verdict(index).clone());
-    let repetition = Memo::new(move |_| quizzes.read().repetition(index));
+    let verdict = link.select(move |quizzes| quizzes.verdict(index).clone());
+    let repetition = link.select(move |quizzes| quizzes.repetition(index));
 
-    let check = move |_| {
-        let send = |event| quizzes.write().handle(event, &Record::read(store::get()), dom::today());
-        for Effect::Store(record) in send(Event::Check { quiz: index, chosen: chosen.get_untracked() }) {
-            if !Record::change(store::get(), |stored| *stored = record) {
-                send(Event::StoreFailed { quiz: index });
-            }
-        }
-    };
+    let check = move |_| link.send(Event::Check { quiz: index, chosen: chosen.get_untracked() });
     let judgment = move || {
         let (sentence, reasons) = match verdict.get() {
             Verdict::Unchecked => return None,

@@ -1,6 +1,7 @@
 //! Asks the quiz questions that are due again. They are taken from the pages of their notes.
 
-use super::{links::Link, quiz::Quiz};
+use super::links::Link;
+use super::quiz::{Quiz, QuizLink};
 use crate::base::{dom, fetch, router::Router};
 use crate::link::store::{
     self,
@@ -39,9 +40,9 @@ fn DueQuestion(due: Due) -> impl IntoView {
     match due {
         Due::Found { note, title, quiz } => {
             let path = format!("notes/{note}");
-            let quizzes = RwSignal::new(Quizzes::new(Setting::Review(note), [quiz.clone()]));
+            let link = QuizLink::new(Quizzes::new(Setting::Review(note), [quiz.clone()]));
             EitherOf3::A(view! {
-                <section class="quiz"><Quiz quiz quizzes index=0 /></section>
+                <section class="quiz"><Quiz quiz link index=0 /></section>
                 <p class="quiz-source">"From the note " <Link path text=title /></p>
             })
         }
