@@ -27,9 +27,9 @@ impl Lab {
         let listed_hints = self.hint_ladders(|hint| blocks(&context, hint));
 
         let html = format!(
-            "{}<div class=\"prose\">{}</div><section class=\"goal\" aria-labelledby=\"goal\"{}><h2 id=\"goal\">Goal</h2>\
-             <div class=\"prose\">{}</div></section>{}<details class=\"solution\"><summary>Solution</summary>{}{}\
-             </details>{}",
+            "{}<div class=\"prose\">{}</div><section class=\"goal\" aria-labelledby=\"goal\"{}>\
+             <h2 id=\"goal\">Goal</h2><div class=\"prose\">{}</div></section>{}<details class=\"solution\">\
+             <summary>Solution</summary>{}{}</details>{}",
             frame.head,
             blocks(&context, &self.situation),
             context.island(Island::Goal),
@@ -127,8 +127,8 @@ fn all_hints(ladders: &[HintLadder]) -> Html {
         format!("{title}<ol class=\"prose\">{items}</ol>")
     };
     format!(
-        "<section class=\"hints\" aria-labelledby=\"hints\"><h2 id=\"hints\">Hints</h2><div class=\"all-hints\">{}</div>\
-         </section>",
+        "<section class=\"hints\" aria-labelledby=\"hints\"><h2 id=\"hints\">Hints</h2>\
+         <div class=\"all-hints\">{}</div></section>",
         ladders.iter().map(list).collect::<String>()
     )
 }

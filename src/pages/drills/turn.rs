@@ -10,8 +10,8 @@ use leptos::{html::Div, prelude::*};
 use page::drills::{Command, Event, Purpose, Turn};
 use web_sys::MouseEvent;
 
-const HINT: &str = "`Tab` completes, also names from the task. `↑` repeats. `Esc` clears. `F1` explains your line. `?` \
-                    and `Enter` show an answer.";
+const HINT: &str = "`Tab` completes, also names from the task. `↑` repeats. `Esc` clears. `F1` explains your line. \
+                    `?` and `Enter` show an answer.";
 
 fn placeholder(turn: &Turn) -> &'static str {
     match turn.solution() {

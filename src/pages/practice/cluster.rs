@@ -31,13 +31,8 @@ pub fn snapshot(world: PracticeFacet) -> Snapshot {
 
 /// Calls `changed` at first and whenever another cluster or phase begins, and `judged` with each verdict from now on.
 pub fn follow(world: PracticeFacet, changed: impl Fn() + 'static, judged: impl Fn(Verdict) + 'static) {
-    let mut is_first = true;
-    Effect::new(move |_| {
-        let is_new = !std::mem::take(&mut is_first);
-        if let Some(verdict) = world.last_verdict.get().filter(|_| is_new) {
-            untrack(|| judged(verdict));
-        }
-    });
+    let pass_on = move |verdict: &Option<Verdict>, _: Option<&_>, _| verdict.iter().cloned().for_each(&judged);
+    Effect::watch(move || world.last_verdict.get(), pass_on, false);
 
     let has_prompt = Memo::new(move |_| world.prompt.with(Option::is_some));
     Effect::new(move |_| {

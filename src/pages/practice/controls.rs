@@ -52,7 +52,9 @@ pub fn Controls(
                 {start_label}
             </button>
             {leave_label.map(|label| view! {
-                <button type="button" class="button" hidden=is_closed on:click=move |_| on_leave.run(())>{label}</button>
+                <button type="button" class="button" hidden=is_closed on:click=move |_| on_leave.run(())>
+                    {label}
+                </button>
             })}
         </div>
     }

@@ -1,5 +1,5 @@
-//! Practice: labs, incidents and the mock exam. The crate `page` has their flows. Each has a `link` here, which connects
-//! it to the browser and the cluster, and views that draw its state.
+//! Practice: labs, incidents and the mock exam. The crate `page` has their flows. Each has a `link` here, which
+//! connects it to the browser and the cluster, and components that draw its state.
 
 mod cluster;
 mod controls;

@@ -54,8 +54,8 @@ fn Goal(link: LabLink, published: Place) -> impl IntoView {
     };
     let explanation = |outdated| match outdated {
         Outdated::Goal => {
-            "This lab has changed since you started it. Your attempt keeps its cluster, its goal and its check, but the \
-             other texts describe the new version. To get that version, start over."
+            "This lab has changed since you started it. Your attempt keeps its cluster, its goal and its check, but \
+             the other texts describe the new version. To get that version, start over."
         }
         Outdated::Encoding => {
             "You started this lab in an earlier version, so etcdctl prints objects as JSON here. A real cluster stores \

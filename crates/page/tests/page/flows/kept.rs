@@ -5,6 +5,7 @@ use super::played::{CONTENT, Cluster};
 use super::{ready, typed};
 use calendar::micros::SECOND;
 use lesson::Block;
+use lesson::data::LabData;
 use lesson::exam::{Pool, SETTLE};
 use lesson::incident::{AREAS, Stock, Ticket};
 use page::exam::{Effect, Event};
@@ -60,6 +61,44 @@ fn kept_content_does_not_lengthen_a_link() {
         link(incident::new_world(&stock(), ticket.clone()).unwrap()),
         link(stock().draw(ticket).unwrap().world())
     );
+}
+
+fn published_lab(name: &str) -> LabData {
+    LabData {
+        setup: LabSetup { name: name.into(), members: 1, ..LabSetup::default() },
+        check: "open {{port}}".into(),
+        placeholders: "port=80|1000..9999".into(),
+        items: vec!["Port {{port}} is open.".into()],
+        ..LabData::default()
+    }
+}
+
+#[test]
+fn a_session_of_a_lab_keeps_its_values_its_check_and_its_items() {
+    let published = published_lab("lab");
+    let session = Session::of_lab(1, lab::new_world(&published, Some(7)));
+    let begun = lab::Version::new(&published, &session);
+    let port = begun.values.get("port").unwrap();
+    assert_ne!(port, "80");
+    assert_eq!(begun.goal, lab::Goal { items: vec![format!("Port {port} is open.")], check: format!("open {port}") });
+    assert_eq!(begun.outdated, None);
+
+    let with_new_check = LabData { check: "false".into(), ..published.clone() };
+    assert_eq!(lab::Version::new(&with_new_check, &session), begun);
+
+    let with_new_items = LabData { items: vec!["One.".into(), "Two.".into()], ..published };
+    let outdated = Some(lab::Outdated::Goal);
+    assert_eq!(lab::Version::new(&with_new_items, &session), lab::Version { outdated, ..begun });
+
+    assert_eq!(lab::Version::new(&published_lab("other"), &session).goal.check, "open 80");
+}
+
+#[test]
+fn an_edited_check_of_a_foreign_lab_applies_at_once() {
+    let published = published_lab(page::route::FOREIGN);
+    let session = Session::of_lab(1, lab::new_world(&published, None));
+    let edited = LabData { check: "close {{port}}".into(), ..published };
+    assert_eq!(lab::Version::new(&edited, &session).goal.check, "close 80");
 }
 
 #[test]

@@ -254,6 +254,14 @@ fn without_such_a_command_it_leads_back_to_the_last_action() {
 }
 
 #[test]
+fn a_kept_goal_has_a_mark_for_each_of_its_own_items() {
+    let mut page = Page::new(ready("lab"));
+    page.send(Event::GoalChanged { item_count: 2 });
+    page.work(&[], missing("2"));
+    assert_eq!(page.lab.hints().marks(), [true, false]);
+}
+
+#[test]
 fn a_task_of_an_exam_starts_by_itself_and_offers_no_way_back() {
     let mut page = Page::new(preparing("lab"));
     page.lab = Lab::new("lab".into(), Some("exam/1/lab".into()), &page.cluster);
