@@ -1,6 +1,6 @@
 //! Joins the stylesheets. They are separate files in `style/`, but the page cannot be painted before the last
 //! stylesheet has loaded, so the browser gets only one. Those for views that are opened later have `media="not all"`
-//! and form a second one, which does not block the page (`src/pages/linker.rs`).
+//! and form a second one, which does not block the page (`src/base/lazy.rs`).
 
 use anyhow::{Context, Result};
 use fnv1a::Fnv64;

@@ -5,12 +5,12 @@ use crate::base::{
     dom, fetch,
     layout::{Breakage, Layout, Stage, prerendered::Prerendered},
     lazy::Lazy,
-    router::Router,
+    router::{MAIN, Router},
 };
 use crate::link::world_link::{Phase, WorkbenchFacet};
 use crate::pages::notes::Body;
 use crate::views::{breakage::lazy_captions, diagram::preload_diagram, etcd_page::lazy_choices, hooks::closest};
-use leptos::prelude::*;
+use leptos::{prelude::*, task::spawn_local};
 use page::breakage::{EtcdStory, FRONT_STORIES};
 use web_sys::{Element, MouseEvent};
 
@@ -90,18 +90,20 @@ fn part(text: Signal<Option<String>>, place: usize) -> Option<impl IntoView> {
 
 /// The page's HTML, which is fetched unless the visit has begun here.
 fn text(name: &'static str, is_shown: Memo<bool>) -> RwSignal<Option<String>> {
-    let (router, prerendered, stage): (Router, Prerendered, Stage) =
-        (expect_context(), expect_context(), expect_context());
+    let router: Router = expect_context();
+    let prerendered: Prerendered = expect_context();
+    let stage: Stage = expect_context();
+
     let html = RwSignal::new(prerendered.html(name));
     Effect::new(move |_| match html.get_untracked() {
         _ if !is_shown.get() || !stage.is_built() => {}
         Some(html) => {
             let top = prerendered.take_scrolled(&html);
-            if let Some(main) = dom::document().filter(|_| top > 0).and_then(|page| page.get_element_by_id("main")) {
+            if let Some(main) = document().get_element_by_id(MAIN).filter(|_| top > 0) {
                 main.set_scroll_top(top);
             }
         }
-        None => wasm_bindgen_futures::spawn_local(async move {
+        None => spawn_local(async move {
             let found = fetch::text(&router.asset(&format!("content/pages/{name}.html"))).await;
             html.set(Some(found.unwrap_or_else(|_| UNAVAILABLE.to_owned())));
         }),
@@ -142,6 +144,7 @@ pub fn Poster() -> impl IntoView {
             is_ready
         }
     });
+
     let poster = document().query_selector("#shell .poster").ok().flatten();
     // It shows the cluster of a first visit.
     let html =
