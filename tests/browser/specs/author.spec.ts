@@ -98,6 +98,33 @@ test('a lab is written, proved, embedded in another site and solved there', asyn
   expect(stored).toEqual([['kubarium.draft'], [], []]);
 });
 
+test('the editor leads to a mistake, cancels a proof, and replaces the lab in its preview', async ({ page, site: _ }) => {
+  await page.goto('write');
+  const editor = page.getByRole('textbox', { name: 'The lab in Markdown' });
+  await editor.fill(LAB.replace('## Hints', '## Tips'));
+  await expect(page.locator('.source-lines .marked')).toHaveText('## Tips');
+  await expect(page.locator('.source-lines')).toContainText('The door is <b>shut</b>.');
+  await button(page, 'Line 10').click();
+  await expect(editor).toBeFocused();
+  await expect(editor).toHaveJSProperty('selectionStart', LAB.indexOf('## Hints'));
+
+  await editor.fill(LAB);
+  await button(page, 'Prove the lab').click();
+  await button(page, 'Cancel the proof').click();
+  await expect(page.getByRole('status', { name: 'Proof' })).toBeEmpty();
+
+  const frame = page.frameLocator('iframe');
+  for (const word of ['first', 'second']) {
+    await editor.fill(`---\ntitle: Doors\nsummary: Knock.\nmembers: 1\n---\n${sh(`echo ${word}`)}\n## Step: Rest`);
+    await expect(frame.locator('.step-block code')).toHaveText(`echo ${word}`, { timeout: 60_000 });
+    await frame.getByRole('button', { name: 'Run', exact: true }).click();
+    await expect(frame.locator('.step-block').getByRole('status')).toHaveText('Done', { timeout: 60_000 });
+  }
+  await expect(frame.getByRole('log')).toContainText(/echo first\s*first[^]*echo second\s*second/);
+  await frame.getByRole('button', { name: 'Next' }).click();
+  await expect(frame.getByRole('heading', { name: 'Rest' })).toBeFocused();
+});
+
 test('a tutorial gets its manifest, Run buttons, a live figure and run()', async ({ page, baseURL, site: _ }) => {
   files.set('/app.yaml', 'apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: menu\ndata:\n  price: $5\n');
   await publish(page, `${script(baseURL)}

@@ -55,3 +55,22 @@ test('a note skips to a step, and is still there after a reload', async ({ site,
   await page.reload();
   await expect(third).toHaveAttribute('aria-current', 'step', { timeout: 60_000 });
 });
+
+test('a step reminds of its prediction once, and keeps the focus when its button goes', async ({ site: _, page }) => {
+  await page.goto(`embed.htm?page=labs/foreign#lab=${Buffer.from(NOTE).toString('base64url')}`);
+  const put = page.getByRole('group', { name: 'Store a key' });
+  const get = page.getByRole('group', { name: 'Read it' });
+  await put.getByRole('button', { name: 'Do it for me' }).press('Enter', { timeout: 60_000 });
+  await expect(put).toHaveAttribute('data-state', 'done', { timeout: 60_000 });
+  await expect(put.locator('.step-controls')).toBeFocused();
+
+  await get.getByRole('button', { name: 'Do it for me' }).click();
+  await expect(get.locator('.verdict')).toHaveText(/^Choose what you expect/);
+  await get.getByRole('button', { name: 'Do it for me' }).click();
+  await expect(get.locator('.verdict')).toHaveText('The answer: key and value');
+
+  await put.getByRole('button', { name: 'Start again' }).click();
+  await expect(put).toHaveAttribute('aria-current', 'step');
+  await expect(get.locator('.verdict')).toBeEmpty();
+  await expect(get.locator('.step-outcome')).toHaveJSProperty('open', false);
+});
