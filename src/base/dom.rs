@@ -1,17 +1,9 @@
-//! Helpers for the browser's document: events, timers, focus and queries. Elements come from `view!` or `paint`.
+//! Helpers for the browser's document: timers, focus and queries. Elements come from `view!` or `paint`.
 
+use leptos::prelude::{document, set_timeout, window};
+use std::time::Duration;
 use wasm_bindgen::{JsCast, closure::Closure};
-use web_sys::{Document, Element, Window};
-
-/// The page's window; `None` outside a browser.
-pub fn window() -> Option<Window> {
-    web_sys::window()
-}
-
-/// The page's document; `None` outside a browser.
-pub fn document() -> Option<Document> {
-    window().and_then(|window| window.document())
-}
+use web_sys::Element;
 
 /// Sets an attribute. All names are valid, so the browser never refuses one.
 pub fn set(element: &Element, name: &str, value: &str) {
@@ -25,12 +17,9 @@ pub fn set_if_changed(element: &Element, name: &str, value: &str) {
     }
 }
 
-/// Calls a function once after `milliseconds`.
+/// Calls a function once after `milliseconds`, even if the current owner is gone by then.
 pub fn after(milliseconds: i32, call: impl FnOnce() + 'static) {
-    if let Some(window) = window() {
-        let callback = Closure::once_into_js(call);
-        let _ = window.set_timeout_with_callback_and_timeout_and_arguments_0(callback.unchecked_ref(), milliseconds);
-    }
+    set_timeout(call, Duration::from_millis(milliseconds.try_into().unwrap_or(0)));
 }
 
 /// Calls a function in a new task. Unlike a timer, which browsers delay by at least 4 ms when timers start each other,
@@ -46,22 +35,14 @@ pub fn in_next_task(call: impl FnOnce() + 'static) {
     let _ = channel.port2().post_message(&wasm_bindgen::JsValue::NULL);
 }
 
-/// Calls a function once in the next frame.
-pub fn on_next_frame(call: impl FnOnce(f64) + 'static) {
-    if let Some(window) = window() {
-        let callback = Closure::once_into_js(call);
-        let _ = window.request_animation_frame(callback.unchecked_ref());
-    }
-}
-
 /// Milliseconds since the page was opened.
 pub fn now() -> f64 {
-    window().and_then(|window| window.performance()).map_or(0.0, |performance| performance.now())
+    window().performance().map_or(0.0, |performance| performance.now())
 }
 
 /// Whether a media query matches.
 pub fn matches_media(query: &str) -> bool {
-    window().and_then(|window| window.match_media(query).ok().flatten()).is_some_and(|media| media.matches())
+    window().match_media(query).ok().flatten().is_some_and(|media| media.matches())
 }
 
 /// Whether the user prefers reduced motion.
@@ -71,27 +52,27 @@ pub fn reduced_motion() -> bool {
 
 /// The content of a `<meta name>` element.
 pub fn meta(name: &str) -> Option<String> {
-    let found = document()?.query_selector(&format!("meta[name=\"{name}\"]")).ok()??;
+    let found = document().query_selector(&format!("meta[name=\"{name}\"]")).ok()??;
     found.get_attribute("content")
 }
 
 /// Moves the focus to the element with this id.
 pub fn focus(id: &str) {
-    if let Some(element) = document().and_then(|document| document.get_element_by_id(id)) {
+    if let Some(element) = document().get_element_by_id(id) {
         focus_element(&element);
     }
 }
 
 /// Moves the focus to the first element that matches a selector.
 pub fn focus_first(selector: &str) {
-    if let Some(element) = document().and_then(|document| document.query_selector(selector).ok().flatten()) {
+    if let Some(element) = document().query_selector(selector).ok().flatten() {
         focus_element(&element);
     }
 }
 
 /// Whether no element has the focus, or only a skip link.
 pub fn nobody_has_focus() -> bool {
-    let focused = document().and_then(|page| page.active_element());
+    let focused = document().active_element();
     focused.is_none_or(|element| element.tag_name() == "BODY" || element.class_list().contains("skip-link"))
 }
 

@@ -70,6 +70,7 @@ fn Site() -> impl IntoView {
     provide_context(layout);
     provide_context(Catalog::fetch(router));
     provide_context(Progress::restore());
+    provide_context(notes::LabIslands(|text| view! { <practice::Labs text /> }.into_any()));
     practice::provide_desk();
     author::provide_typist();
 

@@ -4,20 +4,33 @@ use crate::cluster::Phase;
 use crate::store::{Kind, Records};
 use protocol::help::{LineTips, Place, Request, Tip};
 use std::collections::VecDeque;
-use std::ops::Range;
+use std::{convert::Infallible, fmt, ops::Range, str::FromStr};
 
 const OFF: &str = "off";
 /// A tip folds if it is among this many of the latest ones.
 const REMEMBERED_MAX: usize = 20;
 
-/// Whether the visitor wants tips. They are on until they are turned off.
-pub fn tips_are_on(store: &dyn Records) -> bool {
-    store.record(Kind::Tips) != OFF
+/// The setting [`Kind::Tips`]: whether the visitor wants tips. They are on until they are turned off.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct WantsTips(pub bool);
+
+impl FromStr for WantsTips {
+    type Err = Infallible;
+
+    fn from_str(text: &str) -> Result<Self, Infallible> {
+        Ok(Self(text != OFF))
+    }
 }
 
-/// Stores whether the visitor wants tips.
-pub fn set_tips(store: &dyn Records, are_on: bool) {
-    store.set_record(Kind::Tips, if are_on { "on" } else { OFF }.to_owned());
+impl fmt::Display for WantsTips {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.write_str(if self.0 { "on" } else { OFF })
+    }
+}
+
+/// Whether the visitor wants tips now.
+pub fn tips_are_on(store: &dyn Records) -> bool {
+    store.record(Kind::Tips).parse() == Ok(WantsTips(true))
 }
 
 /// What to tell a world about tips in this phase, if anything.

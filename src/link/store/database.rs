@@ -88,8 +88,10 @@ impl Browser for Web {
 
     fn persist(&self) {
         // A page without HTTPS cannot ask.
-        let storage = crate::base::dom::window().map(|window| window.navigator().storage());
-        let _ = storage.filter(|storage| !storage.is_undefined()).map(|storage| storage.persist());
+        let storage = leptos::prelude::window().navigator().storage();
+        if !storage.is_undefined() {
+            let _ = storage.persist();
+        }
     }
 }
 

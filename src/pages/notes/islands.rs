@@ -3,10 +3,14 @@
 use super::run::RunButtons;
 use crate::base::{island::Text, layout::Stage, lazy::Lazy};
 use crate::link::{note::Run, world_link::NoteFacet};
-use crate::pages::{drills::Drills, experiments::Experiments, learning::Learning, practice::Labs};
+use crate::pages::{drills::Drills, experiments::Experiments, learning::Learning};
 use crate::views::{insides::lazy_inside_figures, objects::lazy_figures};
 use leptos::prelude::*;
 use lesson::data::Island;
+
+/// Draws the islands of labs. It is a context, because labs are built on the notes.
+#[derive(Clone, Copy)]
+pub struct LabIslands(pub fn(Text) -> AnyView);
 
 #[component]
 pub fn Islands(text: Text) -> impl IntoView {
@@ -22,7 +26,7 @@ pub fn Islands(text: Text) -> impl IntoView {
         {run_buttons.collect_view()}
         <Learning text runs=runs.clone() />
         {drills.collect_view()}
-        <Labs text />
+        {use_context::<LabIslands>().map(|LabIslands(draw)| draw(text))}
         <Experiments text />
         <LiveFigures text />
     }

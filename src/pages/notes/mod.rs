@@ -16,5 +16,6 @@ mod terms;
 mod whole_page;
 
 pub use body::Body;
+pub use islands::LabIslands;
 pub use pane::NotesPane;
 pub use whole_page::{Page, arrival};

@@ -174,7 +174,7 @@ impl Log {
             return;
         }
         let log = self.clone();
-        dom::on_next_frame(move |_| {
+        request_animation_frame(move || {
             let mut sheet = log.0.borrow_mut();
             sheet.asked_for_frame = false;
             sheet.write_batch();

@@ -314,7 +314,7 @@ pub fn type_on() {
 
 /// Moves the focus to the prompt after a button that starts another world, unless it was pressed with a key.
 pub fn type_on_after_click() {
-    dom::on_next_frame(|_| {
+    request_animation_frame(|| {
         let focused = document().active_element();
         if focused.is_none_or(|focused| !focused.matches(":focus-visible").unwrap_or(true)) {
             type_on();

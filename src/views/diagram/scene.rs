@@ -89,7 +89,7 @@ impl Stage {
     pub fn redraw(&self) {
         if self.is_seen.get() && !self.is_stale.replace(true) {
             let stage = self.clone();
-            dom::on_next_frame(move |_| stage.draw());
+            request_animation_frame(move || stage.draw());
         }
     }
 

@@ -53,7 +53,7 @@ fn EtcdView(shown: Signal<bool>, query: RwSignal<KeysQuery>, only: Option<Cluste
     // The front page has no tabs.
     let leave = move |_| {
         layout.view.set(ClusterView::Diagram);
-        dom::on_next_frame(|_| dom::focus_first(".diagram [tabindex='0']"));
+        request_animation_frame(|| dom::focus_first(".diagram [tabindex='0']"));
     };
     let jump = |(id, name): (&'static str, &'static str)| {
         let go = move |_| {

@@ -95,7 +95,7 @@ impl Documents {
             let Some(document) = self.prepare(path).await else { return };
             self.present(document);
             // The editor is hidden until the page is drawn again.
-            dom::on_next_frame(move |_| self.editor.with_value(|editor| editor.iter().for_each(Editor::focus)));
+            request_animation_frame(move || self.editor.with_value(|editor| editor.iter().for_each(Editor::focus)));
         });
     }
 

@@ -27,7 +27,7 @@ test('a dialog that replaces another one stays open, and then gives the focus ba
 });
 
 test('a view whose code is here never shows that it is loading', async ({ site, page }) => {
-  await site.ready();
+  await site.ready('etcd');
   // This button is in the same part as the search.
   await expect(button(page, 'Explain')).toBeAttached();
 

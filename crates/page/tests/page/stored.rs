@@ -180,7 +180,7 @@ fn tips_are_on_until_they_are_turned_off() {
     assert!(help::tips_are_on(&Store::new(&profile)));
 
     for are_on in [false, true] {
-        help::set_tips(&Store::new(&profile), are_on);
+        Store::new(&profile).set_record(Kind::Tips, help::WantsTips(are_on).to_string());
         assert_eq!(help::tips_are_on(&Store::new(&profile)), are_on);
     }
 }

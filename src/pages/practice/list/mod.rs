@@ -33,9 +33,11 @@ pub fn lazy_list(place: Place, subjects: Vec<Subject>) -> LazyView {
 fn List(subjects: Vec<Subject>) -> impl IntoView {
     let router: Router = expect_context();
     let progress: Progress = expect_context();
-    let filters = RwSignal::new(Filters::from_text(&store::read(Kind::Filters), &subjects));
+    let (stored, set_stored) = store::use_setting(Kind::Filters, String::new());
+    // Each tab keeps its own filters while it is open.
+    let filters = RwSignal::new(Filters::from_text(&stored.get_untracked(), &subjects));
     let on_change = Callback::new(move |chosen: Filters| {
-        store::change(Kind::Filters, |_| chosen.to_text());
+        set_stored.set(chosen.to_text());
         filters.set(chosen);
     });
 

@@ -8,9 +8,9 @@ use crate::base::{
 };
 use crate::link::{store, world_link::ConsoleFacet};
 use crate::views::console::{Output, log::add_words};
-use crate::views::help::{TipCard, tips_are_on};
+use crate::views::help::TipCard;
 use leptos::{either::Either, prelude::*};
-use page::help::{ShownTips, place, set_tips, subscription};
+use page::help::{ShownTips, WantsTips, place, subscription};
 use protocol::help::{LineTips, Tip};
 use std::ops::Range;
 use web_sys::Element;
@@ -20,7 +20,8 @@ use web_sys::Element;
 pub struct Tips {
     world: ConsoleFacet,
     output: Output,
-    are_on: RwSignal<bool>,
+    are_on: Signal<bool>,
+    set_wanted: SignalSetter<WantsTips>,
     shown: StoredValue<ShownTips>,
     cards: Cards,
     /// The cards in the logs, each with its tip.
@@ -29,8 +30,8 @@ pub struct Tips {
 
 impl Tips {
     pub fn new(world: ConsoleFacet, output: Output, cards: Cards) -> Self {
-        let are_on = RwSignal::new(tips_are_on());
-        store::watch(move || are_on.set(tips_are_on()));
+        let (wanted, set_wanted) = store::use_setting(store::Kind::Tips, WantsTips(true));
+        let are_on = Signal::derive(move || wanted.get().0);
 
         Effect::new(move |_| {
             if let Some(request) = subscription(&world.phase.get(), are_on.get(), is_exam_running()) {
@@ -45,14 +46,12 @@ impl Tips {
 
         let shown = StoredValue::new(ShownTips::default());
         world.on_reset(move || shown.update_value(|shown| *shown = ShownTips::default()));
-        Self { world, output, are_on, shown, cards, placed: StoredValue::new_local(Vec::new()) }
+        Self { world, output, are_on, set_wanted, shown, cards, placed: StoredValue::new_local(Vec::new()) }
     }
 
     /// Turns tips off, or on again.
     fn switch(self) {
-        let are_on = !self.are_on.get_untracked();
-        set_tips(store::get(), are_on);
-        self.are_on.set(are_on);
+        self.set_wanted.set(WantsTips(!self.are_on.get_untracked()));
     }
 
     /// Fills the prompt with the correction of the last line, if it has one.
