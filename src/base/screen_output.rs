@@ -85,6 +85,7 @@ impl ScreenOutput {
 #[cfg(test)]
 mod tests {
     use super::ScreenOutput;
+    use leptos::prelude::*;
     use protocol::TerminalId;
 
     #[test]

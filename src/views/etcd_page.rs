@@ -56,8 +56,12 @@ fn Choices() -> impl IntoView {
 
     view! {
         <div class="etcd-choices">
-            <div role="group" aria-label="Release of etcd"><span aria-hidden="true">"Release"</span>{releases.collect_view()}</div>
-            <div role="group" aria-label="Number of members"><span aria-hidden="true">"Members"</span>{sizes.collect_view()}</div>
+            <div role="group" aria-label="Release of etcd">
+                <span aria-hidden="true">"Release"</span>{releases.collect_view()}
+            </div>
+            <div role="group" aria-label="Number of members">
+                <span aria-hidden="true">"Members"</span>{sizes.collect_view()}
+            </div>
         </div>
     }
 }

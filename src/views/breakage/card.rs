@@ -154,7 +154,8 @@ fn Refusal(obstacle: Obstacle, on_choice: Callback<Choice>) -> impl IntoView {
         <p>{reason + " If you use a new cluster, your work in this one is kept."}</p>
         <div class="captions-actions">
             {repair.map(|repair| {
-                view! { <Button label=repair.label() choice=Choice::RepairAndRetry(repair) is_primary=true on_choice /> }
+                let label = repair.label();
+                view! { <Button label choice=Choice::RepairAndRetry(repair) is_primary=true on_choice /> }
             })}
             <Button label="Use a new cluster" choice=Choice::RetryElsewhere is_primary=!has_repair on_choice />
             <Button label="Cancel" choice=Choice::Close on_choice />
@@ -170,7 +171,12 @@ fn Button(
     on_choice: Callback<Choice>,
 ) -> impl IntoView {
     view! {
-        <button type="button" class="button small" class:primary=is_primary on:click=move |_| on_choice.run(choice.clone())>
+        <button
+            type="button"
+            class="button small"
+            class:primary=is_primary
+            on:click=move |_| on_choice.run(choice.clone())
+        >
             {label}
         </button>
     }

@@ -3,7 +3,7 @@
 use super::keys::Keys;
 use crate::link::world_link::{ConsoleFacet, Phase};
 use leptos::prelude::*;
-use protocol::PromptState;
+use protocol::{Candidate, PromptState};
 
 /// The element's id, for links.
 pub const ID: &str = "console-input";
@@ -47,6 +47,8 @@ pub fn InputLine() -> impl IntoView {
         (true, None) => "The console is loading; what you enter runs when it is ready",
         (true, Some(_)) => "",
     };
+    let candidate = |Candidate { text, hint, .. }| view! { <li>{text} <span>{hint}</span></li> };
+
     view! {
         <div class="console-line" translate="no">
             <span class="prompt" aria-hidden="true">{move || prompt.get()}</span>
@@ -71,11 +73,13 @@ pub fn InputLine() -> impl IntoView {
             <p class="search-hit" hidden=move || keys.search_result.with(Option::is_none) role="status">
                 {move || keys.search_result.get()}
             </p>
-            <ul class="candidates" translate="no" aria-label="Completions" hidden=move || keys.candidates.with(Vec::is_empty)>
-                {move || {
-                    let candidates = keys.candidates.get().into_iter();
-                    candidates.map(|candidate| view! { <li>{candidate.text} <span>{candidate.hint}</span></li> }).collect_view()
-                }}
+            <ul
+                class="candidates"
+                translate="no"
+                aria-label="Completions"
+                hidden=move || keys.candidates.with(Vec::is_empty)
+            >
+                {move || keys.candidates.get().into_iter().map(candidate).collect_view()}
             </ul>
             <p class="visually-hidden" role="status">
                 {move || {

@@ -65,7 +65,9 @@ fn EtcdView(shown: Signal<bool>, query: RwSignal<KeysQuery>, only: Option<Cluste
     EitherOf3::C(view! {
         <div class="etcd-sections" role="group" aria-label="Go to" hidden=move || world.members.with(Vec::is_empty)>
             <button type="button" class="etcd-back" on:click=leave>"← Diagram"</button>
-            <button type="button" on:click=move |_| layout.inside.set(Some(Target::new(Component::Etcd)))>"Writes"</button>
+            <button type="button" on:click=move |_| layout.inside.set(Some(Target::new(Component::Etcd)))>
+                "Writes"
+            </button>
             {[MEMBERS, KEYS, LOG].map(jump).collect_view()}
         </div>
         <RaftView shown>{keys()}</RaftView>

@@ -72,6 +72,7 @@ fn Folder(
         let (_, names) = listed.iter().find(|(of, _)| *of == *path.read_value()).filter(|_| is_open.get())?;
         Some(names.clone())
     });
+    let shown = move || names.get().into_iter().flatten().take(SHOWN_MAX);
     let remark = move || match names.read().as_ref()?.len() {
         0 => Some("Empty".to_owned()),
         count => (count > SHOWN_MAX).then(|| format!("{} more: use ls", count - SHOWN_MAX)),
@@ -114,7 +115,7 @@ fn Folder(
             </div>
             <Show when=move || names.read().is_some()>
                 <ul>
-                    <For each=move || names.get().into_iter().flatten().take(SHOWN_MAX) key=Clone::clone children=entry />
+                    <For each=shown key=Clone::clone children=entry />
                     {move || remark().map(|words| view! { <li class="remark">{words}</li> })}
                 </ul>
             </Show>

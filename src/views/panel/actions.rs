@@ -63,7 +63,12 @@ pub fn Actions(name: Part) -> impl IntoView {
                 <div class="actions">
                     <h4>"Repair it"</h4>
                     <For each=repairs key=|fault| *fault as u8 let:fault>
-                        <button type="button" class="button primary" title=words(fault).1 on:click=move |_| impose(fault)>
+                        <button
+                            type="button"
+                            class="button primary"
+                            title=words(fault).1
+                            on:click=move |_| impose(fault)
+                        >
                             {words(fault).0}
                         </button>
                     </For>

@@ -131,7 +131,8 @@ pub fn Causes(subject: Subject) -> impl IntoView {
     };
     let cause = move |step: Step| {
         let back = step.input.map(|at| {
-            view! { <button type="button" class="button small" on:click=move |_| go_back(at)>"Go back to before it"</button> }
+            let press = move |_| go_back(at);
+            view! { <button type="button" class="button small" on:click=press>"Go back to before it"</button> }
         });
         view! { <li><p>{step.text}</p>{step.command.map(|line| view! { <Command line /> })}{back}</li> }
     };

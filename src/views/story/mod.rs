@@ -151,18 +151,42 @@ fn Replay(story: Story) -> impl IntoView {
                 {move || shown.get(at.get()).cloned().unwrap_or_default()}
             </p>
             <div class="replay-steps">
-                <button type="button" class="button" aria-label="Previous step" disabled=move || at.get() == 0 on:click=move |_| at.update(|at| *at = at.saturating_sub(1))>
+                <button
+                    type="button"
+                    class="button"
+                    aria-label="Previous step"
+                    disabled=move || at.get() == 0
+                    on:click=move |_| at.update(|at| *at = at.saturating_sub(1))
+                >
                     "←"
                 </button>
                 <ol>{dots.collect_view()}</ol>
-                <button type="button" class="button primary" aria-label="Next step" disabled=move || at.get() == last on:click=move |_| at.update(|at| *at = (*at + 1).min(last))>
+                <button
+                    type="button"
+                    class="button primary"
+                    aria-label="Next step"
+                    disabled=move || at.get() == last
+                    on:click=move |_| at.update(|at| *at = (*at + 1).min(last))
+                >
                     "→"
                 </button>
             </div>
             <div class="replay-actions">
                 {switch}
-                <button type="button" class="button replay-trace" title="Every message of this command, with its times" on:click=trace>"Trace"</button>
-                <button type="button" class="button" title="Picture and captions on the full screen (F)" on:click=move |_| present(world)>
+                <button
+                    type="button"
+                    class="button replay-trace"
+                    title="Every message of this command, with its times"
+                    on:click=trace
+                >
+                    "Trace"
+                </button>
+                <button
+                    type="button"
+                    class="button"
+                    title="Picture and captions on the full screen (F)"
+                    on:click=move |_| present(world)
+                >
                     {move || if world.playback.is_presented.get() { "Leave the presentation" } else { "Present" }}
                 </button>
                 <button type="button" class="button" on:click=move |_| close()>"Back to now"</button>

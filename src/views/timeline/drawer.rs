@@ -194,7 +194,9 @@ fn message_row(message: WireMessage) -> impl IntoView {
             <svg viewBox="-9 -9 18 18" aria-hidden="true">
                 <path class=format!("packet {}", mark.class) d=mark.shape />
             </svg>
-            <span class="grow">{end(&message.from)} " → " {end(&message.to)} {format!(" {}{fate}", message.label)}</span>
+            <span class="grow">
+                {end(&message.from)} " → " {end(&message.to)} {format!(" {}{fate}", message.label)}
+            </span>
         </li>
     }
 }

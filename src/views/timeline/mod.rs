@@ -167,5 +167,7 @@ fn Skip(report: Memo<timeline::Timeline>) -> impl IntoView {
 }
 
 fn icon(path: impl Fn() -> &'static str + Send + 'static) -> impl IntoView {
-    view! { <svg viewBox="0 0 20 20" width="16" height="16" aria-hidden="true"><path d=path fill="currentColor" /></svg> }
+    view! {
+        <svg viewBox="0 0 20 20" width="16" height="16" aria-hidden="true"><path d=path fill="currentColor" /></svg>
+    }
 }

@@ -87,6 +87,11 @@ pub fn Track(report: Memo<Timeline>) -> impl IntoView {
         }
         event.prevent_default();
     };
+    let press_by_key = move |event: KeyboardEvent| {
+        if matches!(event.key().as_str(), "Enter" | " ") {
+            press(&event);
+        }
+    };
     let said = Memo::new(move |_| match cursor.get() {
         Some(at) => format!("{} · {}", seconds_text(at), report.with(|report| words::moment(&report.marks, at))),
         None => "Now".to_owned(),
@@ -121,12 +126,17 @@ pub fn Track(report: Memo<Timeline>) -> impl IntoView {
                 aria-label="Marks"
                 node_ref=labels
                 on:click=move |event: MouseEvent| press(&event)
-                on:keydown=move |event: KeyboardEvent| if matches!(event.key().as_str(), "Enter" | " ") { press(&event) }
+                on:keydown=press_by_key
             ></svg>
         </div>
         <div class="timeline-past" role="group" aria-label="Earlier moment" hidden=move || cursor.get().is_none()>
             <p>{move || said.get()}</p>
-            <button type="button" class="button small" hidden=move || command.get().is_none() on:click=move |_| follow()>
+            <button
+                type="button"
+                class="button small"
+                hidden=move || command.get().is_none()
+                on:click=move |_| follow()
+            >
                 "Follow"
             </button>
             <button
