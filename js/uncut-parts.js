@@ -8,6 +8,8 @@ const MODULE = './module.js';
 
 /** @type {Exports} Set by the first load, which comes before any call into a part. */
 let exports;
+/** @type {Promise<Exports> | undefined} */
+let started;
 
 /**
  * Tells the module that a part has arrived.
@@ -15,8 +17,9 @@ let exports;
  * @param {number} data
  */
 const load = async (callback, data) => {
-  const { default: start } = await import(MODULE);
-  exports = await start();
+  // Even a repeated import takes a task, in which the page could paint that it is loading.
+  started ??= import(MODULE).then(({ default: start }) => start());
+  exports = await started;
   exports.__indirect_function_table.get(callback)(data, 1);
 };
 
