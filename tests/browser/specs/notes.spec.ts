@@ -49,3 +49,25 @@ test('on a phone, commands are not cut off and figures have readable text', asyn
   expect(Math.min(...sizes)).toBeGreaterThanOrEqual(11);
   expect(await page.locator('.script').evaluateAll((all) => all.filter((pre) => pre.scrollWidth > pre.clientWidth).length)).toBe(0);
 });
+
+test('a page that fails to load can be tried again, and then its terms and its quiz work', async ({ site, page }) => {
+  await page.route('**/content/pages/pods.html', (route) => route.fulfill({ body: '<script type="application/x-page-data">%0</script>' }));
+  await site.open('notes');
+  await expect(page.locator('#shell')).toHaveCount(0);
+  await page.locator('.tiles a[href$="notes/pods"]').click();
+  await expect(page.locator('.note').getByRole('alert')).toContainText('the site has been updated');
+  await page.unroute('**/content/pages/pods.html');
+  await page.getByRole('button', { name: 'Try again' }).click();
+
+  const term = page.locator('.term').first();
+  await term.click();
+  await expect(page.locator('.term + .term-note')).toHaveText((await term.getAttribute('title')) ?? '');
+  await expect(term).toHaveAttribute('aria-expanded', 'true');
+  await term.press('Enter');
+  await expect(page.locator('.term-note')).toHaveCount(0);
+  await expect(term).toHaveAttribute('aria-expanded', 'false');
+
+  const quiz = page.locator('.quiz').first();
+  await quiz.getByRole('button', { name: 'Check the answer' }).click();
+  await expect(quiz.getByRole('status')).toHaveText('Choose an answer first.');
+});
