@@ -16,7 +16,13 @@
 
 use leptos::either::EitherOf3;
 use leptos::prelude::*;
+use std::pin::Pin;
 use wasm_split_helpers::SplitLoaderError;
+
+#[cfg(feature = "uncut")]
+pub use uncut::wasm_split;
+#[cfg(not(feature = "uncut"))]
+pub use wasm_split_helpers::wasm_split;
 
 /// The code of a part could not be downloaded. The browser's console has the reason.
 #[derive(Clone, Copy, Debug)]
@@ -65,7 +71,10 @@ pub fn Lazy<Loading>(
 where
     Loading: Future<Output = LazyView> + 'static,
 {
-    let code = use_code(view);
+    show_when_loaded(use_code(boxed(view)), fallback)
+}
+
+fn show_when_loaded(code: LocalResource<LazyView>, fallback: ViewFn) -> impl IntoView {
     let try_again = Callback::new(move |()| {
         code.set(None);
         code.refetch();
@@ -89,17 +98,21 @@ where
 {
     let has_started = use_downloads().has_background_started;
     let load = move || {
-        let code = use_code(view);
+        let code = use_code(boxed(view));
         move || code.get().and_then(Result::ok).map(|view| untrack(|| view.run()))
     };
 
     view! { <Show when=move || has_started.get()>{untrack(load)}</Show> }
 }
 
-fn use_code<Loading>(view: impl Fn() -> Loading + 'static) -> LocalResource<LazyView>
-where
-    Loading: Future<Output = LazyView> + 'static,
-{
+type Loader = Box<dyn Fn() -> Pin<Box<dyn Future<Output = LazyView>>>>;
+
+/// Gives all loaders one type, so that their resource is compiled once.
+fn boxed<Loading: Future<Output = LazyView> + 'static>(view: impl Fn() -> Loading + 'static) -> Loader {
+    Box::new(move || Box::pin(view()))
+}
+
+fn use_code(view: Loader) -> LocalResource<LazyView> {
     let arrivals = use_downloads().arrivals;
     let code = LocalResource::new(view);
     enable_styles();

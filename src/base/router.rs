@@ -10,7 +10,7 @@ use crate::base::{
     route::{self, FOREIGN, FRAME, Route, below_base, directory},
 };
 use leptos::{ev, prelude::*};
-use leptos_use::use_event_listener;
+use leptos_use_event_listener::use_event_listener;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{Element, MouseEvent, Url};
 

@@ -9,7 +9,7 @@ use crate::base::{
 };
 use crate::link::world_link::{Notice, Phase, WorldLink};
 use leptos::{ev, prelude::*};
-use leptos_use::use_event_listener;
+use leptos_use_event_listener::use_event_listener;
 use page::theme::Theme;
 use protocol::{ClockControl, EtcdRelease, Nodes, Session, Setup};
 

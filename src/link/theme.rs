@@ -3,7 +3,7 @@
 use crate::link::store::{Kind, use_setting};
 use leptos::prelude::*;
 use leptos_meta::Html;
-use leptos_use::use_media_query;
+use leptos_use_media_query::use_media_query;
 use page::theme::Theme;
 
 /// Gives the document a theme.

@@ -7,7 +7,7 @@ use crate::base::{
 use crate::pages::{notes::search::lazy_search, shelf::lazy_clusters};
 use crate::views::{new_cluster::lazy_new_cluster, report::lazy_report, share::lazy_share};
 use leptos::{ev, prelude::*};
-use leptos_use::use_event_listener;
+use leptos_use_event_listener::use_event_listener;
 use web_sys::Element;
 
 #[component]

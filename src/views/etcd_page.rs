@@ -2,13 +2,12 @@
 
 use crate::base::{
     layout::{Breakage, ClusterView, Layout},
-    lazy::LazyView,
+    lazy::{LazyView, wasm_split},
 };
 use crate::link::world_link::{EtcdFacet, WorkbenchFacet};
 use leptos::prelude::*;
 use page::breakage::{STORY_KEY, leader, needs_api_variable};
 use protocol::{EtcdRelease, KeysQuery, Setup};
-use wasm_split_helpers::wasm_split;
 
 const SIZES: [u8; 3] = [1, 3, 5];
 

@@ -2,7 +2,7 @@
 
 use crate::base::dom;
 use leptos::{ev, html::ElementType, prelude::*};
-use leptos_use::use_event_listener;
+use leptos_use_event_listener::use_event_listener;
 use std::time::Duration;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, Event};

@@ -2,14 +2,13 @@
 
 use crate::base::{
     dialog::{Dialog, SiteDialog, use_dialogs},
-    lazy::LazyView,
+    lazy::{LazyView, wasm_split},
 };
 use crate::link::world_link::NewClusterFacet;
 use crate::views::console::type_on_after_click;
 use leptos::{html, prelude::*};
 use page::new_cluster::{Choice, Form};
 use protocol::WORKERS_MAX;
-use wasm_split_helpers::wasm_split;
 use web_sys::SubmitEvent;
 
 /// The button of an embedded page, which has no header with a menu.

@@ -3,7 +3,7 @@
 use crate::base::{
     dialog::{Dialog, use_dialogs},
     dom,
-    lazy::LazyView,
+    lazy::{LazyView, wasm_split},
     panic::version,
     router::Router,
 };
@@ -11,7 +11,6 @@ use crate::link::{session, world_link::ShareFacet};
 use crate::views::share::CopyField;
 use leptos::{either::Either, prelude::*};
 use page::report::{Report, issue_address};
-use wasm_split_helpers::wasm_split;
 
 #[wasm_split(views, fallible)]
 pub fn lazy_report(quote: Option<String>) -> LazyView {

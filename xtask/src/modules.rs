@@ -6,10 +6,9 @@
 use std::env::consts::EXE_SUFFIX;
 use std::path::{Path, PathBuf};
 
-use anyhow::{Result, anyhow, ensure};
+use anyhow::{Result, anyhow};
 use xshell::Cmd;
 
-use crate::postbuild::{read, write};
 use crate::progress::{self, Progress};
 use crate::{cache, setup, sh, site, worker};
 
@@ -24,8 +23,6 @@ const SMALL: &str = "wasm";
 const BINDGEN: &str = "xtask-bindgen";
 /// What takes the place of the script that loads a module's parts, if the module is not cut.
 const UNCUT_SCRIPT: &str = "js/uncut-parts.js";
-/// The name under which a module imports its parts until it is cut (`wasm_split_macros`).
-const PARTS_IMPORT: &str = "__wasm_split_placeholder__";
 
 /// A module of the site.
 pub struct Module {
@@ -98,6 +95,9 @@ fn cargo_build(profile: &str) -> Result<Cmd<'static>> {
     for module in MODULES.iter().filter(|module| profile == QUICK || module.profile == profile) {
         cargo = cargo.args(["--package", module.package, "--bin", module.name]);
     }
+    if profile == QUICK {
+        cargo = cargo.args(["--features", "uncut"]);
+    }
     setup::for_browser(cargo, profile)
 }
 
@@ -127,37 +127,16 @@ impl Module {
 
     /// Writes the module with all its parts in it, because cutting it takes seconds and gains nothing on this machine.
     fn bind_uncut(&self, files: &Path) -> Result<()> {
-        if !self.has_parts {
-            return bindgen(self.name, &self.linked(QUICK), files, For::Browser);
+        if self.has_parts {
+            sh::files().copy_file(sh::root().join(UNCUT_SCRIPT), files.join(parts_script(self.name)))?;
         }
-        bindgen(self.name, &self.linked(QUICK), files, For::BrowserWithParts)?;
-
-        let [script, _] = worker::pair(self.name);
-        let parts = parts_script(self.name);
-        let forwarding = read(&sh::root().join(UNCUT_SCRIPT))?.replace("./module.js", &format!("./{script}"));
-        write(&files.join(&parts), &forwarding)?;
-
-        let bindings = with_parts_from(&read(&files.join(&script))?, &parts)?;
-        write(&files.join(script), &bindings)
+        bindgen(self.name, &self.linked(QUICK), files, For::Browser)
     }
 }
 
 /// The name of the script that loads a module's parts. It is beside the module's own script.
 pub fn parts_script(module: &str) -> String {
     format!("{module}_parts.js")
-}
-
-/// wasm-bindgen's script, with the default export of `parts` for what the module imports from its parts.
-fn with_parts_from(bindings: &str, parts: &str) -> Result<String> {
-    let source = format!(" from \"{PARTS_IMPORT}\"");
-    let redirect = |line: &str| match line.strip_prefix("import * as ").and_then(|rest| rest.split_once(&source)) {
-        Some((name, _)) => format!("import {name} from \"./{parts}\";\n"),
-        None => line.to_owned(),
-    };
-
-    let redirected: String = bindings.split_inclusive('\n').map(redirect).collect();
-    ensure!(redirected != bindings, "wasm-bindgen's script does not import {PARTS_IMPORT}");
-    Ok(redirected)
 }
 
 /// The environment of a module.
@@ -186,18 +165,4 @@ pub fn bindgen(name: &str, linked: &Path, out: &Path, runs: For) -> Result<()> {
         For::BrowserWithNames => Some("--no-demangle"),
     };
     Ok(sh::command(bindgen_program()).args(option).arg(name).args([linked, out]).run()?)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::with_parts_from;
-
-    #[test]
-    fn only_the_imports_of_parts_are_redirected() {
-        let bindings = "import * as import1 from \"__wasm_split_placeholder__\"\nimport * as other from \"./a.js\"\n";
-        let expected = "import import1 from \"./parts.js\";\nimport * as other from \"./a.js\"\n";
-
-        assert_eq!(with_parts_from(bindings, "parts.js").unwrap(), expected);
-        assert!(with_parts_from(expected, "parts.js").is_err());
-    }
 }

@@ -10,6 +10,9 @@ use program::{Tool, package};
 use shell::{Interpreter, Lazy, LocalBoxFuture, Toolbox, Utilities};
 use std::cell::RefCell;
 use std::task::{Context, Poll, Waker};
+#[cfg(feature = "uncut")]
+use uncut::wasm_split;
+#[cfg(not(feature = "uncut"))]
 use wasm_split_helpers::wasm_split;
 
 /// The machine's code, by the part that contains it.

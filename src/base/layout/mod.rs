@@ -16,7 +16,7 @@ use crate::base::{
     router::{Parameter, Router},
 };
 use leptos::prelude::*;
-use leptos_use::use_media_query;
+use leptos_use_media_query::use_media_query;
 use page::room::{self, Room};
 
 /// Below this width, there is room for only one pane.

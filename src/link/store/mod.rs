@@ -10,9 +10,10 @@ pub use local::{forget_with_the_page, is_lasting};
 pub use page::store::*;
 pub use setting::use_setting;
 
+use crate::base::lazy::wasm_split;
 use leptos::{ev, prelude::window};
-use leptos_use::use_event_listener;
-use wasm_split_helpers::{SplitLoaderError, wasm_split};
+use leptos_use_event_listener::use_event_listener;
+use wasm_split_helpers::SplitLoaderError;
 use web_sys::Event;
 
 /// The store of this page.

@@ -1,7 +1,7 @@
 //! The cluster's internals as known to the page; updated while a view shows them.
 
 use leptos::prelude::*;
-use leptos_use::use_document_visibility;
+use leptos_use_document_visibility::use_document_visibility;
 use protocol::decisions::{Report, Target};
 use protocol::objects::{ObjectsQuery, ObjectsView, Packed};
 use protocol::{Debrief, Inside, KeysView, RaftView, Subscription, WatchView, Why};

@@ -2,12 +2,13 @@
 
 use super::worker::NOT_LOADED;
 use super::{Clock, Completion, Followed, WorldLink};
+use crate::base::lazy::wasm_split;
 use leptos::prelude::*;
 use leptos::prelude::{UpdateValue, WithValue};
 use protocol::{Frame, FromWorld};
 use std::task::{Context, Poll, Waker};
 use wasm_bindgen_futures::spawn_local;
-use wasm_split_helpers::{SplitLoaderError, wasm_split};
+use wasm_split_helpers::SplitLoaderError;
 
 #[wasm_split(messages, preload(fetch_messages), fallible)]
 fn decode_and_handle(world: WorldLink, worker: u32, bytes: Vec<u8>) -> Result<(), SplitLoaderError> {

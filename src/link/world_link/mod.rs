@@ -23,7 +23,7 @@ pub use facets::*;
 pub use history::History;
 use inside::InsideSignals;
 use leptos::{ev, prelude::*};
-use leptos_use::use_event_listener;
+use leptos_use_event_listener::use_event_listener;
 use listeners::Listeners;
 use page::cluster::{Arrival, Cluster};
 pub use page::cluster::{Known, Notice, Offer, Phase, Scene};

@@ -1,6 +1,7 @@
 //! Runs the task of [`page::cluster::saving`] with the browser's timers and locks.
 
 use super::{Core, Phase, WorldLink};
+use crate::base::lazy::wasm_split;
 use crate::link::store::{self, Draft, Web, locks};
 use gloo_timers::future::TimeoutFuture;
 use leptos::prelude::*;
@@ -9,7 +10,7 @@ use page::cluster::Claim;
 use page::cluster::saving::{self, Next, Round, Tab};
 use std::{pin::Pin, rc::Rc};
 use wasm_bindgen_futures::spawn_local;
-use wasm_split_helpers::{SplitLoaderError, wasm_split};
+use wasm_split_helpers::SplitLoaderError;
 
 /// The pause between two rounds, in milliseconds.
 const PAUSE: u32 = 300;

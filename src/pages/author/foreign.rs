@@ -2,7 +2,13 @@
 //! visitor's sessions or progress.
 
 use super::{folder, message, outer_page, steps::Steps, use_glossary, with};
-use crate::base::{component::named, dom, lazy::LazyView, route::FOREIGN, router::Router};
+use crate::base::{
+    component::named,
+    dom,
+    lazy::{LazyView, wasm_split},
+    route::FOREIGN,
+    router::Router,
+};
 use crate::link::{
     store::{Entry, Origin},
     world_link::AuthorFacet,
@@ -13,7 +19,6 @@ use leptos_meta::Title;
 use lesson::html::Context;
 use tutorial::foreign::{self, Foreign};
 use tutorial::scenario::Format;
-use wasm_split_helpers::wasm_split;
 
 /// The attribute of the document's body from which the styles know the kind of the lab.
 const LAYOUT: &str = "data-foreign";

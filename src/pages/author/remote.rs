@@ -4,19 +4,23 @@
 
 use super::typist::{Typist, use_typist};
 use super::{message, property, with};
-use crate::base::{layout::mark_page, lazy::LazyView, route::Route, router::Router};
+use crate::base::{
+    layout::mark_page,
+    lazy::{LazyView, wasm_split},
+    route::Route,
+    router::Router,
+};
 use crate::link::{
     embed::{self, Event},
     world_link::{AuthorFacet, Phase},
 };
 use js_sys::{Array, Object};
 use leptos::{ev, prelude::*};
-use leptos_use::use_event_listener;
+use leptos_use_event_listener::use_event_listener;
 use tutorial::blocks::{self, Item, Role};
 use tutorial::runner::{ENDLESS, End, News, Order, Stay, Ticket};
 use tutorial::{play::INTERRUPTED, scripts};
 use wasm_bindgen::{JsCast, JsValue};
-use wasm_split_helpers::wasm_split;
 use web_sys::{MessageEvent, MessagePort};
 
 /// The most requests that can wait.

@@ -11,7 +11,7 @@ use crate::base::{
 use crate::pages::notes::Body;
 use crate::views::hooks::in_next_frame;
 use leptos::{ev, html::H1, prelude::*};
-use leptos_use::use_event_listener;
+use leptos_use_event_listener::use_event_listener;
 use page::reading::{Request, StepsStatus};
 use std::sync::Arc;
 use tutorial::scenario::{ACTION, Scenario};

@@ -20,7 +20,7 @@ use crate::base::island::{Mount, Place};
 use crate::base::lazy::Lazy;
 use crate::base::router::{MAIN, Router};
 use leptos::{either::Either, ev, prelude::*};
-use leptos_use::use_event_listener;
+use leptos_use_event_listener::use_event_listener;
 use screen::lazy_screen;
 
 /// Where drills are shown.

@@ -1,12 +1,17 @@
 //! Loads the drills, and shows their map or a round.
 
 use super::{Setting, link::RoundLink, map::Map, summary::Summary, turn::CurrentTurn};
-use crate::base::{dom, fetch, flow::FlowLink, island::Place, lazy::LazyView, router::Router};
+use crate::base::{
+    dom, fetch,
+    flow::FlowLink,
+    island::Place,
+    lazy::{LazyView, wasm_split},
+    router::Router,
+};
 use crate::link::embed;
 use leptos::{either::Either, html::Div, prelude::*};
 use lesson::{drill::Drills, site::DRILLS};
 use std::sync::Arc;
-use wasm_split_helpers::wasm_split;
 
 async fn load(router: Router) -> Result<Arc<Drills>, String> {
     let text = fetch::text(&router.asset("content/drills.txt")).await?;

@@ -12,12 +12,11 @@ mod stage;
 
 use crate::base::{
     island::{Mount, Text},
-    lazy::{Lazy, LazyView},
+    lazy::{Lazy, LazyView, wasm_split},
 };
 use leptos::prelude::*;
 use lesson::{Experiment, data::Island};
 use stage::Stage;
-use wasm_split_helpers::wasm_split;
 
 /// Brings the experiments of a text to life.
 #[component]

@@ -16,7 +16,7 @@ pub use next_step::NextStep;
 
 use crate::base::{
     island::{Mount, Text},
-    lazy::{Lazy, LazyView},
+    lazy::{Lazy, LazyView, wasm_split},
     route::Route,
     router::Router,
 };
@@ -29,7 +29,6 @@ use quiz::QuizIslands;
 use reading::Reading;
 use today::{ResumeCard, TodayPlan};
 use tracks::{TrackCards, TrackSteps};
-use wasm_split_helpers::wasm_split;
 
 /// Adds the learner's path to a text that has places for it.
 #[component]

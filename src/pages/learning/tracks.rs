@@ -8,7 +8,7 @@ use crate::base::{
 };
 use crate::link::store;
 use leptos::{either::Either, ev, prelude::*};
-use leptos_use::use_event_listener;
+use leptos_use_event_listener::use_event_listener;
 use lesson::track::{Outline, read_outlines};
 use page::today::{History, TrackProgress};
 use page::track::Following;

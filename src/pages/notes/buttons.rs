@@ -10,7 +10,7 @@ use crate::base::{
 use crate::link::world_link::NoteFacet;
 use crate::views::console::lazy_explanation;
 use leptos::{ev, prelude::*, task::spawn_local};
-use leptos_use::use_event_listener;
+use leptos_use_event_listener::use_event_listener;
 use std::time::Duration;
 
 /// How long a button shows whether it has copied.

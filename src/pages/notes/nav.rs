@@ -12,7 +12,7 @@ use crate::link::{
 };
 use crate::views::hooks::in_next_frame;
 use leptos::{either::EitherOf3, html, prelude::*};
-use leptos_use::use_media_query;
+use leptos_use_media_query::use_media_query;
 use lesson::Index;
 
 /// On a screen of this width, the notes are too narrow for a list beside the text (`style/notes.css`).

@@ -3,16 +3,15 @@
 use crate::base::{
     dialog::{Dialog, SiteDialog, use_dialogs},
     dom, fetch,
-    lazy::LazyView,
+    lazy::{LazyView, wasm_split},
     router::Router,
 };
 use crate::views::console::PROMPT;
 use leptos::{either::Either, ev, html, prelude::*};
-use leptos_use::use_event_listener;
+use leptos_use_event_listener::use_event_listener;
 use lesson::search::{Hit, Library};
 use std::sync::Arc;
 use wasm_bindgen::JsCast;
-use wasm_split_helpers::wasm_split;
 use web_sys::{Element, HtmlElement, KeyboardEvent};
 
 /// The most results.

@@ -6,7 +6,7 @@ use crate::base::{
 };
 use crate::views::hooks::closest;
 use leptos::{ev, prelude::*};
-use leptos_use::use_event_listener;
+use leptos_use_event_listener::use_event_listener;
 use web_sys::Element;
 
 const TERM: &str = ".term[title]";

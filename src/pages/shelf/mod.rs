@@ -5,7 +5,7 @@ mod row;
 
 use crate::base::{
     dialog::{Dialog, use_dialogs},
-    lazy::LazyView,
+    lazy::{LazyView, wasm_split},
 };
 use crate::link::{
     opening::Chosen,
@@ -17,7 +17,6 @@ use actions::Shelf;
 use leptos::prelude::*;
 use row::Row;
 use wasm_bindgen_futures::JsFuture;
-use wasm_split_helpers::wasm_split;
 use web_sys::Event;
 
 #[wasm_split(views, fallible)]

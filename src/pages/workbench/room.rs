@@ -7,7 +7,7 @@ use crate::link::{
 };
 use crate::views::hooks::closest;
 use leptos::{ev, prelude::*};
-use leptos_use::use_event_listener;
+use leptos_use_event_listener::use_event_listener;
 use page::room::{Emphasis, Event, Pointer, Sizes};
 
 /// The parts of the cluster's pane that are laid out from its top, and so stay in place when it grows.

@@ -7,7 +7,7 @@ mod why;
 use crate::base::{
     dom,
     layout::{Breakage, Layout},
-    lazy::LazyView,
+    lazy::{LazyView, wasm_split},
 };
 use crate::link::{
     session::TOUR,
@@ -22,7 +22,6 @@ use leptos::{html, prelude::*};
 use page::breakage::{Card, Director, Ending};
 use std::sync::{Arc, Weak};
 use theater::PageTheater;
-use wasm_split_helpers::wasm_split;
 
 fn close(layout: Layout) {
     let focused = document().active_element();

@@ -2,17 +2,17 @@
 
 use super::preview::{Page, Preview};
 use crate::base::{
-    lazy::LazyView,
+    lazy::{LazyView, wasm_split},
     paint::{Create, el},
     screen_output::ScreenOutput,
 };
 use crate::link::world_link::ConsoleFacet;
 use leptos::{html, prelude::*};
-use leptos_use::{UseTimeoutFnReturn, use_resize_observer, use_timeout_fn};
+use leptos_use_resize_observer::use_resize_observer;
+use leptos_use_timeout_fn::{UseTimeoutFnReturn, use_timeout_fn};
 use std::num::NonZeroU16;
 use vt100::{Color, Parser, Screen};
 use wasm_bindgen::JsCast;
-use wasm_split_helpers::wasm_split;
 use web_sys::{Element, HtmlElement};
 
 /// The size of a terminal before it has been measured.

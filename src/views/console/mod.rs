@@ -30,7 +30,7 @@ use input::InputLine;
 use key_row::KeyRow;
 use keys::Keys;
 use leptos::{ev, html, prelude::*};
-use leptos_use::use_event_listener;
+use leptos_use_event_listener::use_event_listener;
 use log::{Action, Log};
 use page::room;
 use protocol::{ConsoleChunk, Frame, PromptState, TerminalId};

@@ -3,13 +3,12 @@
 use super::callout::{Anchor, Callout};
 use super::{Surface, tools};
 use crate::base::dom;
-use crate::base::lazy::LazyView;
+use crate::base::lazy::{LazyView, wasm_split};
 use crate::link::world_link::DiagramFacet;
 use leptos::{either::Either, html, prelude::*};
-use leptos_use::use_interval_fn;
+use leptos_use_interval_fn::use_interval_fn;
 use picture::explanation::{self, Explanation, Message, Traffic};
 use picture::press::Arrow;
-use wasm_split_helpers::wasm_split;
 use web_sys::KeyboardEvent;
 
 /// The attribute of the arrow that is explained.

@@ -5,7 +5,7 @@ use super::layout::{Point, Rect};
 use crate::base::{component::is_meant, dom};
 use crate::views::hooks::in_next_frame;
 use leptos::{html, portal::Portal, prelude::*};
-use leptos_use::use_interval_fn;
+use leptos_use_interval_fn::use_interval_fn;
 use picture::bubble::{best_place, leader};
 use protocol::Part;
 use wasm_bindgen::JsCast;

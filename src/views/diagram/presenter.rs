@@ -8,7 +8,7 @@ use crate::link::world_link::DiagramFacet;
 use crate::views::hooks::closest;
 use leptos::ev;
 use leptos::prelude::*;
-use leptos_use::use_event_listener;
+use leptos_use_event_listener::use_event_listener;
 use protocol::ClockControl;
 
 /// Page Down replays the latest change and steps through it, and Page Up goes back. Space pauses the cluster, and so

@@ -17,16 +17,15 @@ use crate::base::{
     component::is_meant,
     dom,
     layout::Layout,
-    lazy::{Lazy, LazyView},
+    lazy::{Lazy, LazyView, wasm_split},
 };
 use crate::link::world_link::{DiagramFacet, Known, Scene};
 use crate::views::hooks::{closest, in_next_frame};
 use leptos::{html, prelude::*};
-use leptos_use::use_resize_observer;
+use leptos_use_resize_observer::use_resize_observer;
 use picture::press::{self, Control};
 use protocol::{Flow, Frame, MemberView, Nodes, Part, PodView, Power, Program};
 use std::{rc::Rc, sync::Arc};
-use wasm_split_helpers::wasm_split;
 use web_sys::{Element, Event, FocusEvent, KeyboardEvent, MouseEvent, PointerEvent};
 
 /// The padding around the diagram in the stylesheet, in pixels.

@@ -9,7 +9,7 @@ pub use keys::first_query;
 use crate::base::{
     dom,
     layout::{ClusterView, Layout},
-    lazy::LazyView,
+    lazy::{LazyView, wasm_split},
 };
 use crate::link::world_link::EtcdFacet;
 use crate::views::hooks::in_next_frame;
@@ -18,7 +18,6 @@ use leptos::{either::EitherOf3, prelude::*};
 use protocol::KeysQuery;
 use protocol::decisions::{Component, Target};
 use raft::RaftView;
-use wasm_split_helpers::wasm_split;
 
 /// The sections: their ids and their names.
 const MEMBERS: (&str, &str) = ("etcd-members", "Members");

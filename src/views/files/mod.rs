@@ -15,7 +15,7 @@ pub use transfers::lazy_transfers;
 use crate::base::{
     dom,
     layout::{Layout, Pane},
-    lazy::LazyView,
+    lazy::{LazyView, wasm_split},
 };
 use crate::link::world_link::Phase;
 use calendar::micros::SECOND;
@@ -27,7 +27,6 @@ use leptos::{html, prelude::*, task::spawn_local_scoped_with_cancellation};
 use transfers::LatestTransfer;
 use tree::{Folders, Tree};
 use wasm_bindgen_futures::spawn_local;
-use wasm_split_helpers::wasm_split;
 
 /// The learner's home directory.
 const HOME: &str = "/root";

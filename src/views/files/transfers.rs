@@ -4,14 +4,13 @@ use super::hub::{Hub, Report};
 use super::{internet, scripts};
 use crate::base::{
     layout::{Layout, Pane},
-    lazy::LazyView,
+    lazy::{LazyView, wasm_split},
 };
 use crate::views::console;
 use js_sys::Array;
 use leptos::{either::EitherOf3, portal::Portal, prelude::*};
 use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::spawn_local;
-use wasm_split_helpers::wasm_split;
 
 #[wasm_split(views, fallible)]
 pub fn lazy_transfers() -> LazyView {

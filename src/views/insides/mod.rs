@@ -5,7 +5,7 @@ mod actions;
 mod slide;
 mod state;
 
-use crate::base::lazy::LazyView;
+use crate::base::lazy::{LazyView, wasm_split};
 use crate::base::{
     dom,
     island::{Mount, Text},
@@ -20,7 +20,6 @@ use picture::insides::{profile::profile, slide::part_of, suggestions::Situation}
 use protocol::decisions::{COMPONENTS, Component, Target};
 use slide::Slide;
 use state::Inside;
-use wasm_split_helpers::wasm_split;
 use web_sys::KeyboardEvent;
 
 #[wasm_split(insides, fallible)]

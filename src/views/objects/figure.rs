@@ -3,14 +3,13 @@
 use super::{Objects, sheet::chain_of};
 use crate::base::{
     island::{Mount, Text},
-    lazy::LazyView,
+    lazy::{LazyView, wasm_split},
 };
 use crate::link::world_link::ObjectsFacet;
 use leptos::prelude::*;
 use lesson::data::Island;
 use protocol::Subscription;
 use protocol::objects::{App, Card, ObjectsView};
-use wasm_split_helpers::wasm_split;
 
 /// An object as the content format names it: `Deployment/web`.
 pub type Name = String;

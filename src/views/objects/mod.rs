@@ -12,16 +12,19 @@ mod sheet;
 pub use command::Command;
 pub use figure::lazy_figures;
 
-use crate::base::{layout::Layout, lazy::LazyView, paint::html_image};
+use crate::base::{
+    layout::Layout,
+    lazy::{LazyView, wasm_split},
+    paint::html_image,
+};
 use crate::link::world_link::{ObjectsFacet, Phase};
 use crate::views::hooks::{in_next_frame, on_lost_focus};
 use leptos::{html, prelude::*};
-use leptos_use::use_resize_observer;
+use leptos_use_resize_observer::use_resize_observer;
 use lines::Lines;
 use protocol::objects::{ObjectsView, Packed};
 use protocol::{Input, Part, Subject, ToWorld};
 use sheet::Sheet;
-use wasm_split_helpers::wasm_split;
 use web_sys::KeyboardEvent;
 
 #[wasm_split(views, fallible)]

@@ -13,7 +13,7 @@ use crate::base::{
     component::{Family, content_ids, named, title},
     dom,
     layout::{Layout, Pane},
-    lazy::{Lazy, LazyView},
+    lazy::{Lazy, LazyView, wasm_split},
 };
 use crate::link::{
     catalog::{Catalog, Loaded},
@@ -29,7 +29,6 @@ use partners::Partners;
 use picture::panel::{away, commands::Section};
 use pods::Pods;
 use protocol::Part;
-use wasm_split_helpers::wasm_split;
 use watches::Watches;
 use web_sys::KeyboardEvent;
 

@@ -7,7 +7,7 @@ pub use fields::{CopyField, FileButton};
 
 use crate::base::{
     dialog::{Dialog, SiteDialog, use_dialogs},
-    lazy::LazyView,
+    lazy::{LazyView, wasm_split},
     paint,
     router::Router,
 };
@@ -19,7 +19,6 @@ use crate::link::{
 };
 use leptos::{either::Either, prelude::*, task::spawn_local};
 use snippet::SessionSnippet;
-use wasm_split_helpers::wasm_split;
 use web_sys::Event;
 
 /// The name of a session's file.

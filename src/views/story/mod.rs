@@ -4,15 +4,14 @@ use crate::base::{
     component::{Family, short_title},
     dom, inside,
     layout::{ClusterView, Layout, Pane, mark_page},
-    lazy::LazyView,
+    lazy::{LazyView, wasm_split},
 };
 use crate::link::world_link::{Known, Scene, Shot, StoryFacet};
 use crate::views::hooks::{after, closest};
 use leptos::{ev, prelude::*};
-use leptos_use::use_event_listener;
+use leptos_use_event_listener::use_event_listener;
 use page::follow::{self, Hop};
 use protocol::{Story, decisions::Target};
-use wasm_split_helpers::wasm_split;
 use web_sys::KeyboardEvent;
 
 /// The id of the timeline's track, which gets the focus after a story.

@@ -1,7 +1,7 @@
 //! What the clock's button opens: the speed, and the past as lists of events and of messages.
 
 use super::CLOCK;
-use crate::base::lazy::LazyView;
+use crate::base::lazy::{LazyView, wasm_split};
 use crate::base::{
     component::{Family, title},
     dom,
@@ -10,11 +10,10 @@ use crate::base::{
 use crate::link::world_link::{Phase, TimelineFacet, clock_text, seconds_text};
 use crate::views::{diagram, hooks::closest, rows::Rows, story::TRACK};
 use leptos::{either::Either, ev, prelude::*};
-use leptos_use::use_event_listener;
+use leptos_use_event_listener::use_event_listener;
 use picture::timeline::events::{self, Entry, Kind};
 use picture::timeline::speed;
 use protocol::{ClockControl, Part, WireFate, WireMessage};
-use wasm_split_helpers::wasm_split;
 use web_sys::Event;
 
 const LISTS: [Tab<usize>; 2] = [

@@ -3,14 +3,13 @@
 mod drawer;
 mod track;
 
-use crate::base::lazy::{Lazy, LazyView};
+use crate::base::lazy::{Lazy, LazyView, wasm_split};
 use crate::link::world_link::{History, Phase, TimelineFacet, clock_text, seconds_text};
 use crate::views::hooks::after;
 use leptos::prelude::*;
 use picture::timeline::{speed, words};
 use protocol::ClockControl;
 use protocol::timeline::{self, SKIP_LIMIT, Skipped, TimelineRequest};
-use wasm_split_helpers::wasm_split;
 use web_sys::KeyboardEvent;
 
 /// The id of the button that opens the drawer.

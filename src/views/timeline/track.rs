@@ -4,7 +4,7 @@ use crate::base::{dom, paint::use_painter};
 use crate::link::world_link::{TimelineFacet, seconds_text};
 use crate::views::story::TRACK;
 use leptos::{html, prelude::*, svg};
-use leptos_use::use_resize_observer;
+use leptos_use_resize_observer::use_resize_observer;
 use picture::timeline::track::{self, Action, moved};
 use picture::timeline::{axis::Axis, words};
 use protocol::timeline::Timeline;

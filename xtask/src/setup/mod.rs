@@ -70,8 +70,10 @@ pub fn for_browser<'a>(cargo: Cmd<'a>, profile: &str) -> Result<Cmd<'a>> {
     // With this setting, Leptos handles all elements and components as a single type instead of generating drawing code
     // for each, which compiles much faster and saves a tenth of the download.
     let mut flags = "--cfg erase_components".to_string();
-    // Parts report their arrival through the function table. The relocations show which part uses which code.
-    flags += if profile == modules::QUICK { " -C link-arg=--export-table" } else { " -C link-arg=--emit-relocs" };
+    if profile != modules::QUICK {
+        // The relocations show which part of a module uses which code.
+        flags += " -C link-arg=--emit-relocs";
+    }
     if profile == modules::FAST {
         flags.extend(SMALL_FUNCTIONS.map(|option| format!(" -Cllvm-args=-{option}")));
     }

@@ -30,7 +30,7 @@ const FLOORS: &[&[(&[&str], May)]] = &[
             &["calendar", "editor", "getopt", "json", "shared-bytes", "sorted", "static-server", "tar", "wasm-alloc"],
             LIBRARIES,
         ),
-        (&["cidr", "fnv1a", "protowire"], LIBRARIES),
+        (&["cidr", "fnv1a", "protowire", "uncut"], LIBRARIES),
     ],
     &[(&["certificate", "go-compat", "protocol", "raft", "sim", "yaml"], LIBRARIES)],
     &[
@@ -56,12 +56,12 @@ const FLOORS: &[&[(&[&str], May)]] = &[
     &[
         (&["picture"], May::Only(&["calendar", "fnv1a", "page", "protocol"])),
         (&["wasm-cluster"], May::Only(&["machine-api", "protocol", "wasm-alloc", "world"])),
-        (&["wasm-machine"], May::Only(&["cmd-", "internet", "machine", "machine-api", "program", "shell"])),
+        (&["wasm-machine"], May::Only(&["cmd-", "internet", "machine", "machine-api", "program", "shell", "uncut"])),
         (&["bench", "chaos", "cli", "fuzz", "mutants", "storm"], May::Any),
     ],
     &[
         (&["conformance"], May::Any),
-        (&["site"], May::Only(&["calendar", "fnv1a", "lesson", "page", "picture", "protocol", "tutorial"])),
+        (&["site"], May::Only(&["calendar", "fnv1a", "lesson", "page", "picture", "protocol", "tutorial", "uncut"])),
         (&["xtask"], May::Only(&["fnv1a", "lesson", "page", "picture", "protocol", "static-server", "tar"])),
     ],
     &[(&["xtask-bindgen", "xtask-ship"], May::Only(&["calendar", "lesson", "page", "picture", "protocol", "xtask"]))],

@@ -11,7 +11,10 @@ mod publish;
 mod report;
 mod tools;
 
-use crate::base::{lazy::LazyView, router::Router};
+use crate::base::{
+    lazy::{LazyView, wasm_split},
+    router::Router,
+};
 use crate::link::{
     catalog::{Catalog, Loaded},
     theme::ThemeButton,
@@ -28,7 +31,6 @@ use publish::Publish;
 use report::{FormatSummary, Mistakes, ProofReport};
 use tools::Tools;
 use tutorial::foreign::{self, EXAMPLE, Written};
-use wasm_split_helpers::wasm_split;
 
 /// The lab in the editor, or the mistake that keeps it from running.
 type Parsed = Memo<Result<Written, ParseError>>;

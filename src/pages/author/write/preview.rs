@@ -5,7 +5,7 @@ use crate::base::router::Router;
 use crate::link::store::{Kind, use_setting};
 use crate::views::{hooks::after, share::snippet};
 use leptos::{ev, html::Iframe, prelude::*};
-use leptos_use::use_event_listener;
+use leptos_use_event_listener::use_event_listener;
 use page::theme::Theme;
 use tutorial::foreign;
 

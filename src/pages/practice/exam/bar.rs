@@ -5,13 +5,12 @@ use crate::base::{
     dialog::{SiteDialog, use_dialogs},
     flow::FlowLink,
     layout::{Layout, Pane, Purpose},
-    lazy::LazyView,
+    lazy::{LazyView, wasm_split},
     route::Route,
 };
 use crate::link::{store::kinds::exams::Sheet, world_link::PracticeFacet};
 use leptos::prelude::*;
 use page::exam::{Assignment, Desk, Event, Scorer};
-use wasm_split_helpers::wasm_split;
 
 /// The seconds from which the clock warns.
 const SHORT: u64 = 300;

@@ -9,7 +9,7 @@ use crate::link::{
 };
 use crate::pages::practice::cluster;
 use leptos::{prelude::*, task::spawn_local};
-use leptos_use::use_interval_fn;
+use leptos_use_interval_fn::use_interval_fn;
 use lesson::exam::Pool;
 use page::exam::{self, Context, Desk, Event};
 use page::exercise::Snapshot;

@@ -3,11 +3,13 @@
 use super::{PASS, link::DeskLink, trouble_text};
 use super::{result::Results, retry::Retry, scoring::Scoring, start::Start, task::OpenTask};
 use crate::base::layout::{Layout, Purpose};
-use crate::base::{flow::FlowLink, lazy::LazyView};
+use crate::base::{
+    flow::FlowLink,
+    lazy::{LazyView, wasm_split},
+};
 use crate::views::hooks::after;
 use leptos::{either::EitherOf6, prelude::*};
 use page::exam::{Desk, Event, Stage};
-use wasm_split_helpers::wasm_split;
 
 #[wasm_split(views, fallible)]
 pub fn lazy_page() -> LazyView {

@@ -8,7 +8,13 @@ mod link;
 mod offer;
 mod record;
 
-use crate::base::{dom, fetch, layout::Layout, lazy::LazyView, route::Route, router::Router};
+use crate::base::{
+    dom, fetch,
+    layout::Layout,
+    lazy::{LazyView, wasm_split},
+    route::Route,
+    router::Router,
+};
 use crate::link::world_link::PracticeFacet;
 use crate::views::hooks::in_next_frame;
 use case::CasePage;
@@ -16,7 +22,6 @@ use leptos::{either::Either, html::H1, prelude::*};
 use lesson::incident::{Stock, Ticket};
 use offer::Offer;
 use std::sync::Arc;
-use wasm_split_helpers::wasm_split;
 
 /// The name of each level, and its number of faults.
 const LEVELS: [(&str, &str); 3] = [("Easy", "One fault"), ("Medium", "Two faults"), ("Hard", "Three faults")];

@@ -9,7 +9,7 @@ use crate::base::{
     dom,
     flow::FlowLink,
     island::Place,
-    lazy::LazyView,
+    lazy::{LazyView, wasm_split},
     route::{FOREIGN, Route},
     router::Router,
 };
@@ -23,7 +23,6 @@ use link::LabLink;
 use page::exercise::Status;
 use page::lab::{Event, Feedback, Lab, WayBack};
 use text::LiveText;
-use wasm_split_helpers::wasm_split;
 
 /// The controls of the lab whose whole text is at `text`.
 #[wasm_split(views, fallible)]

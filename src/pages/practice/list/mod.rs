@@ -6,7 +6,11 @@ mod transfer;
 
 use super::exam::of_labs::EarlierExam;
 use crate::base::island::{Mount, Place};
-use crate::base::{lazy::LazyView, route::Route, router::Router};
+use crate::base::{
+    lazy::{LazyView, wasm_split},
+    route::Route,
+    router::Router,
+};
 use crate::link::progress::Progress;
 use crate::link::store::{self, Kind};
 use filters::FilterChoices;
@@ -14,7 +18,6 @@ use leptos::prelude::*;
 use lesson::lab_list::{ListedLab, Subject, UNFOLDED};
 use page::lab_list::{Filters, Overview, Standing, exam_choices};
 use transfer::Transfer;
-use wasm_split_helpers::wasm_split;
 
 /// Replaces the list at `place`, and shows what comes below it.
 #[wasm_split(views, fallible)]

@@ -1,13 +1,15 @@
 //! Shows a line word by word: at the end of the log, or in a block of a page.
 
 use super::ask;
-use crate::base::{dom, lazy::LazyView};
+use crate::base::{
+    dom,
+    lazy::{LazyView, wasm_split},
+};
 use crate::link::world_link::{ConsoleFacet, Phase};
 use crate::views::help::WordByWord;
 use crate::views::hooks::in_next_frame;
 use leptos::{either::Either, html, prelude::*};
 use protocol::help::{Request, Word};
-use wasm_split_helpers::wasm_split;
 
 /// The explanations that wait for the world's answer; a context that the console and the page's text share.
 #[derive(Clone, Copy, Default)]

@@ -7,17 +7,19 @@ mod tips;
 pub use explanations::{Explanations, lazy_explanation};
 
 use super::{Output, keys::Keys, type_on};
-use crate::base::{dom, lazy::LazyView};
+use crate::base::{
+    dom,
+    lazy::{LazyView, wasm_split},
+};
 use crate::link::world_link::ConsoleFacet;
 use cards::Cards;
 use explanations::Explanation;
 use leptos::{either::Either, ev, prelude::*};
-use leptos_use::use_event_listener;
+use leptos_use_event_listener::use_event_listener;
 use protocol::ToWorld;
 use protocol::help::{Answer, Request};
 use protocol::objects::Packed;
 use tips::{TipSwitch, Tips};
-use wasm_split_helpers::wasm_split;
 use web_sys::Element;
 
 #[wasm_split(views, fallible)]

@@ -6,14 +6,13 @@ use crate::base::{
     component::{Family, title},
     dom,
     layout::{Layout, Pane},
-    lazy::{Lazy, LazyView},
+    lazy::{Lazy, LazyView, wasm_split},
 };
 use crate::link::world_link::{Followed, WaterfallFacet, duration};
 use crate::views::hooks::after;
 use layout::{Row, rows};
 use leptos::{either::Either, html, prelude::*};
 use protocol::{Waterfall, WaterfallSpan};
-use wasm_split_helpers::wasm_split;
 use web_sys::KeyboardEvent;
 
 /// The number of rows drawn before the reader requests more.

@@ -11,7 +11,7 @@ use crate::link::world_link::EtcdFacet;
 use crate::views::diagram::Packets;
 use crate::views::hooks::in_next_frame;
 use leptos::{html, prelude::*, svg};
-use leptos_use::use_timeout_fn;
+use leptos_use_timeout_fn::use_timeout_fn;
 use protocol::{ClockControl, Frame, Input, Part, SLOW};
 use ring::Ring;
 use web_sys::{Event, KeyboardEvent, MouseEvent};

@@ -5,7 +5,7 @@ use crate::link::store::kinds::lab_exam::Task;
 use crate::link::{catalog::Catalog, store};
 use crate::pages::practice::exam::{TICK, clock, now};
 use leptos::prelude::*;
-use leptos_use::use_interval_fn;
+use leptos_use_interval_fn::use_interval_fn;
 use page::exam::of_labs::{Effect, Event, Sitting};
 
 /// Gives a [`Sitting`] its events; a handle that can be copied.
