@@ -2,16 +2,12 @@
 // part (`parts`) before this text, and a loader for each part after it (xtask/ship/src/split.rs).
 import start from './module.js';
 
-// Maps the names that the parts import to the module's exports, whose names the build may shorten.
-const shared = (module) => module;
-
 // Files import from `__wasm_split`, or from `console` if the build has moved what the parts share.
 const imports = (name, module) => ({ __wasm_split: module, console: module, stages: globalThis.stages?.importsFor(name) });
 
 const fetched = {};
 const file = (name, options) => {
   fetched[name] ??= start()
-    .then(shared)
     .then((module) => WebAssembly.instantiateStreaming(fetch(new URL(name, import.meta.url), options), imports(name, module)))
     // In the worker, a part can have later files (stages.js).
     .then(({ instance }) => globalThis.stages?.add(name, instance.exports))
@@ -25,7 +21,7 @@ const file = (name, options) => {
 
 // Fetches a part and calls back. From a worker, the page only receives errors outside of promises.
 const loader = (part) => (callback, data) => {
-  const tell = (came) => start().then((module) => shared(module).__indirect_function_table.get(callback)(data, came));
+  const tell = (came) => start().then((module) => module.__indirect_function_table.get(callback)(data, came));
   Promise.all(parts[part].map((name) => file(name)))
     .then(() => tell(1))
     .catch((error) => {

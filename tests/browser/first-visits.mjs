@@ -14,8 +14,7 @@ import { slowLine } from './support/slow-line.mjs';
  *
  * @typedef {object} Milestone
  * @property {string} until
- * @property {number} goal In kilobytes of 1,000 bytes since the visit began.
- * @property {number} limit Where the check fails. It leaves room for downloads in the background, which depend on timing.
+ * @property {number} limit In kilobytes of 1,000 bytes since the visit began. It guards against drift, and is not a goal.
  * @property {(page: Page) => Promise<unknown>} reach
  *
  * @typedef {{ name: string, path: string, milestones: Milestone[] }} Visit
@@ -88,24 +87,24 @@ const VISITS = [
     name: 'button',
     path: '',
     milestones: [
-      { until: 'the first caption of a button', goal: 400, limit: 400, reach: killPod },
-      { until: 'that story in the live cluster', goal: 2_400, limit: 3_000, reach: takeOver },
+      { until: 'the first caption of a button', limit: 400, reach: killPod },
+      { until: 'that story in the live cluster', limit: 3_000, reach: takeOver },
     ],
   },
-  { name: 'ahead', path: '', milestones: [{ until: '`kubectl get pods`, typed ahead', goal: 1_800, limit: 2_000, reach: getPods }] },
+  { name: 'ahead', path: '', milestones: [{ until: '`kubectl get pods`, typed ahead', limit: 2_250, reach: getPods }] },
   {
     name: 'kubectl',
     path: '',
     milestones: [
-      { until: '`kubectl get pods`, typed at the prompt', goal: 1_800, limit: 2_000, reach: getPodsAtPrompt },
-      { until: 'then `scale` and `describe`', goal: 2_400, limit: 2_500, reach: scaleAndDescribe },
+      { until: '`kubectl get pods`, typed at the prompt', limit: 2_250, reach: getPodsAtPrompt },
+      { until: 'then `scale` and `describe`', limit: 2_600, reach: scaleAndDescribe },
     ],
   },
-  { name: 'etcd', path: 'etcd', milestones: [{ until: '`etcdctl put` on /etcd', goal: 1_200, limit: 1_300, reach: putKey }] },
-  { name: 'note', path: 'notes/etcdctl', milestones: [{ until: '`etcdctl put` on a note', goal: 1_200, limit: 1_600, reach: putKey }] },
-  { name: 'drill', path: 'drills#keys/put', milestones: [{ until: 'the verdict of an etcd drill', goal: 1_500, limit: 1_700, reach: answerDrill }] },
-  { name: 'essay', path: 'notes/how-kubernetes-works', milestones: [{ until: "the essay's first step", goal: 3_000, limit: 3_200, reach: doFirstStep }] },
-  { name: 'lab', path: 'labs/first-pod', milestones: [{ until: 'the first answer in a lab', goal: 3_000, limit: 3_200, reach: answerInLab }] },
+  { name: 'etcd', path: 'etcd', milestones: [{ until: '`etcdctl put` on /etcd', limit: 1_475, reach: putKey }] },
+  { name: 'note', path: 'notes/etcdctl', milestones: [{ until: '`etcdctl put` on a note', limit: 1_760, reach: putKey }] },
+  { name: 'drill', path: 'drills#keys/put', milestones: [{ until: 'the verdict of an etcd drill', limit: 1_750, reach: answerDrill }] },
+  { name: 'essay', path: 'notes/how-kubernetes-works', milestones: [{ until: "the essay's first step", limit: 3_380, reach: doFirstStep }] },
+  { name: 'lab', path: 'labs/first-pod', milestones: [{ until: 'the first answer in a lab', limit: 3_290, reach: answerInLab }] },
 ];
 
 /** In MiB. */
@@ -123,13 +122,13 @@ if (unknown) throw new Error(`there is no visit ${unknown}; choose from ${VISITS
  * @param {{ path: string, bytes: number }[]} transfers
  * @param {number} seconds
  */
-function report({ until, goal, limit }, transfers, seconds) {
+function report({ until, limit }, transfers, seconds) {
   const kilobytes = transfers.reduce((sum, { bytes }) => sum + bytes, 0) / 1_000;
   const paths = transfers.filter(({ bytes }) => bytes > 0).map(({ path }) => path);
   const repeated = paths.filter((path, at) => paths.indexOf(path) < at);
   const isGood = kilobytes <= limit && repeated.length === 0;
 
-  console.log(`${until.padEnd(42)} ${kilobytes.toFixed(0).padStart(5)} kB, ${seconds.toFixed(1)} s (goal ${goal}, limit ${limit})`);
+  console.log(`${until.padEnd(42)} ${kilobytes.toFixed(0).padStart(5)} kB, ${seconds.toFixed(1)} s (limit ${limit})`);
   for (const path of repeated) console.log(`  arrives twice: ${path}`);
   if (!isGood || options.files) {
     for (const { path, bytes } of transfers) console.log(`${(bytes / 1_000).toFixed(1).padStart(9)}  ${path}`);

@@ -30,6 +30,14 @@ impl Minifier {
         }
     }
 
+    /// A script that keeps its imports.
+    pub fn module(self, text: String) -> Result<String> {
+        match self {
+            Self::Off => Ok(text),
+            Self::Esbuild => Ok(esbuild().args(["--minify", "--format=esm"]).stdin(text).read()?),
+        }
+    }
+
     /// A script with the modules that it imports, as one file. That loads sooner, and other pages can copy it.
     pub fn script(self, file: &Path) -> Result<String> {
         match self {

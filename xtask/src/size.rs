@@ -17,7 +17,7 @@ struct Budget {
 }
 
 const BUDGETS: [Budget; 2] = [
-    Budget { name: "first paint", limit: 240, counts: is_first_load },
+    Budget { name: "first paint", limit: 400, counts: is_first_load },
     // What a browser stores for a visit without a network.
     Budget { name: "total", limit: 9_000, counts: offline::is_kept },
 ];

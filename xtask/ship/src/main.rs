@@ -11,7 +11,7 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result};
 use xtask::modules::{self, For, MODULES, Module};
-use xtask::{cache, glue, postbuild, sh, site, worker};
+use xtask::{cache, optimize, postbuild, sh, site, worker};
 
 use split::Sharing;
 
@@ -46,9 +46,9 @@ const MACHINE_PARTS: split::Hosts = &[
 const TOOLS: [&str; 8] = [
     "Cargo.lock",
     "js/fetch-parts.js",
-    "xtask/glue.mjs",
+    "xtask/optimize.mjs",
     "xtask/compress.mjs",
-    "xtask/src/glue.rs",
+    "xtask/src/optimize.rs",
     "xtask/ship/src/main.rs",
     "xtask/ship/src/split.rs",
     "xtask/ship/src/gather.rs",
@@ -85,7 +85,7 @@ fn optimize(module: &Module) -> Result<()> {
         };
 
         modules::bindgen(module.name, &main, files, runs)?;
-        glue::shrink(files, module.name, runs)
+        optimize::shrink(files, module.name, runs)
     })
 }
 

@@ -1,0 +1,24 @@
+// Optimizes wasm files in place with wasm-opt. Usage: node optimize.mjs [--names] WASM…
+//
+// With --names, the names of functions stay in the module, so that its data can be divided (xtask/ship/src/stages).
+import { parseArgs } from 'node:util';
+import { wasmOpt } from './wasm-opt.mjs';
+
+const { values, positionals: files } = parseArgs({ options: { names: { type: 'boolean' } }, allowPositionals: true });
+
+const FEATURES = ['bulk-memory', 'nontrapping-float-to-int', 'sign-ext', 'mutable-globals', 'reference-types', 'multivalue'];
+
+const options = [
+  ...FEATURES.map((feature) => `--enable-${feature}`),
+  // Addresses below 1024 are at the far end of the stack, and no pointer refers to them.
+  '--low-memory-unused',
+  // The compiler has already optimized for size. These passes save more bytes, but the result after brotli is larger.
+  ...['local-cse', 'simplify-locals', 'inlining-optimizing'].map((pass) => `--skip-pass=${pass}`),
+  '-Os',
+  // wasm-bindgen sorts functions by size. Those of the same Rust module are more similar, so they compress better.
+  '--reorder-functions-by-name',
+  values.names ? '--debuginfo' : '--strip-debug',
+  '--strip-producers',
+];
+
+for (const file of files) await wasmOpt([...options, file, '-o', file]);
