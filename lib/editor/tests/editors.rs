@@ -155,13 +155,29 @@ fn a_pager_finds_its_way_in_a_long_text() {
 }
 
 #[test]
+fn the_ruler_fits_into_its_row_while_a_command_has_wide_characters() {
+    let disk = Disk::with("f", "one\n");
+    let mut vi = vi(&["f"], &disk);
+    for key in key::decode("d/日本語日本語日本語") {
+        vi.key(key, &disk);
+    }
+
+    let picture = vi.draw(24, 80);
+    assert!(
+        picture.text().contains("d/日本語") && picture.rows.iter().all(|row| row.width <= 80),
+        "{}",
+        picture.text()
+    );
+}
+
+#[test]
 fn whatever_is_pressed_there_is_a_screen_with_a_cursor_on_it() {
     let pieces: Vec<&str> = "d y c w b e 0 $ G gg { } % iw a( i\" ip x p P J r ~ u <C-r> . v V <C-v> o O i a A I <Esc> <Esc> <CR> : / ? n * \
         %s/ s/ /g /gc g/ norm ! 1,3 '<,'> 99 日 <Tab> q @a <C-a> <C-x> <C-w> <C-u> <C-k> <C-o> <C-d> > < gU gn ma 'a fe ; z. \
         <BS> R set~nowrap<CR> set~et~sw=3<CR> \\( \\zs \\n [ * e!<CR> \x1b[A \x1b[B \x1b[C \x1b[D \x1b[3~ \x1b[200~ \x1b[201~"
         .split_whitespace()
         .collect();
-    let mut random = 7_u64;
+    let mut random = sample::seed();
     let mut next = |below: usize| {
         random = random.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
         (random >> 33) as usize % below

@@ -217,7 +217,7 @@ impl Vi {
         let at = columns.saturating_sub(30);
         if columns >= 50 && row.width < at {
             row.extend(&" ".repeat(at - row.width), Look::Plain);
-            row.extend(&ruler.chars().take(columns - at).collect::<String>(), Look::Plain);
+            row.append(Row::of(&ruler, Look::Plain, columns - at));
         }
         picture.rows.push(row);
     }
