@@ -10,6 +10,7 @@ A simulated Kubernetes cluster that runs on your machine.
 usage: kubarium [CLUSTER] [FILES] [--seed N]
        kubarium run [CLUSTER] [FILES] [--seed N] [--json] FILE
        kubarium check [CLUSTER] [FILES] [--update] PAGE...
+       kubarium replay [OPTION...] FILE
        kubarium serve [--port N] [--site DIR]
        kubarium up [CLUSTER] [OPTION...] [-- COMMAND...]
 
@@ -20,6 +21,7 @@ usage: kubarium [CLUSTER] [FILES] [--seed N]
                command, with cmd, stdout, stderr and code, and with tips after a mistake.
   check PAGE   runs the commands of a Markdown page, a lab in steps or a Killercoda folder, and compares their output.
                `kubarium check --help` lists its options.
+  replay FILE  replays a session from the site, and continues it in the console. `kubarium replay --help` says more.
   serve        serves the Kubarium site at http://127.0.0.1:8080, for this machine only. --port chooses another port,
                --site the folder of a site that you built yourself.
   up           serves a cluster to your own kubectl, Helm, k9s and etcdctl. `kubarium up --help` lists its options.
@@ -84,6 +86,23 @@ and a load balancer.
   --verbose      also prints each command with its output
 
 The exit code is 0 if all pages pass, 1 if one fails, and 2 for a mistake in the options.
+";
+
+/// `replay --help`.
+pub const REPLAY: &str = "\
+Replays a session from the site, and prints its commands with their output. If the simulator panics, it prints the
+message, the place in the code and the last input. In a terminal, it then opens the console of that cluster.
+
+usage: kubarium replay [OPTION...] FILE
+
+FILE is the file from Share, a file with a link or the text of a report, or an export from Your clusters. You can also
+give the link itself, in quotes, or `-` for standard input. Nothing in a session runs on this machine.
+
+  --before N     stops before the input with this number, such as the one that panics
+  --cluster N    chooses a cluster of an export; without it, you get their list
+  --memory MIB   the program ends if the cluster needs more memory than this (default 768)
+
+The exit code is 101 after a panic, and 2 for a wrong option or file. Otherwise it is 0, or that of the console.
 ";
 
 /// `up --help`.

@@ -18,6 +18,7 @@ mod options;
 mod output;
 mod parallel;
 mod reader;
+mod replay;
 mod run;
 mod runs;
 mod serve;
@@ -48,6 +49,7 @@ fn command(words: &[String], otherwise: fn(&[String]) -> Result<ExitCode, String
     let outcome = match command.as_str() {
         "run" => return run::run(rest),
         "check" => return check::run(rest),
+        "replay" => return replay::run(rest),
         "up" => return up::run(rest),
         "fault" | "skip" | "save" => up::order(command, rest),
         "serve" => serve::run(rest),

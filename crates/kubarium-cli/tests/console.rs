@@ -72,6 +72,28 @@ fn console_prints_output_and_exits_with_the_code_of_exit() {
 }
 
 #[test]
+fn replay_continues_in_the_console_although_the_shell_of_the_session_has_ended() {
+    use protocol::{Input, Logged, Session, Setup, TerminalId};
+
+    let line = |second: u64, text: &str| Logged {
+        at: second * 1_000_000,
+        input: Input::Submit { terminal: TerminalId(0), text: text.to_owned() },
+    };
+    let log = vec![line(3, "etcdctl put greeting hello"), line(5, "exit")];
+    let session = Session { log, now: 6_000_000, ..Session::fresh(1, Setup::default()) };
+    let link = format!("https://example.org/#{}", page::session::to_link(&session).unwrap());
+
+    let home = Home::new("replay");
+    let mut console = home.console(&["replay", &link]);
+    console.exp_string("etcdctl put greeting hello\r\nOK\r\n").unwrap();
+    console.exp_string("The session ends here").unwrap();
+    console.exp_regex(PROMPT).unwrap();
+    assert_eq!(answer(&mut console, "etcdctl get greeting"), "greeting\nhello\n");
+    console.send_line("exit").unwrap();
+    console.exp_eof().unwrap();
+}
+
+#[test]
 fn a_mistake_gets_a_tip_whose_command_tab_types() {
     let home = Home::new("tips");
     let mut console = home.console(&[]);

@@ -277,3 +277,29 @@ fn up_reports_why_it_cannot_start() {
     assert!(ended.complaint.contains("leaves it alone"), "{}", ended.complaint);
     assert_eq!(std::fs::read_to_string(foreign).unwrap(), "mine");
 }
+
+#[test]
+fn replay_prints_a_stored_session_up_to_an_input() {
+    let stored = concat!(env!("CARGO_MANIFEST_DIR"), "/../world/testdata/sessions/leader-killed.json");
+    let link = std::fs::read_to_string(stored).unwrap();
+    let whole = start(PROGRAM, &["replay", stored], "");
+    assert_eq!((whole.code, whole.complaint.as_str()), (Some(0), ""));
+    assert!(whole.out.contains("# etcdctl put ") && whole.out.contains("\nOK\n"), "{}", whole.out);
+    assert!(whole.out.contains("fault: Kill"), "{}", whole.out);
+
+    let beginning = start(PROGRAM, &["replay", "--before", "2", "-"], &link);
+    assert_eq!(beginning.code, Some(0));
+    assert!(beginning.out.contains("# ") && whole.out.starts_with(&beginning.out), "{}", beginning.out);
+    assert!(!beginning.out.contains("fault: Kill"), "{}", beginning.out);
+    check(PROGRAM, "replay --before 0 -", &link, (2, "", "there is no input 0; the session has "));
+}
+
+#[test]
+fn replay_says_what_is_wrong_with_its_operand() {
+    check(PROGRAM, "replay --help", "", (0, "usage: kubarium replay", ""));
+    check(PROGRAM, "replay", "", (2, "", "which session?"));
+    check(PROGRAM, "replay a b", "", (2, "", "`kubarium replay --help`"));
+    check(PROGRAM, "replay /nowhere", "", (2, "", "replay: /nowhere: "));
+    check(PROGRAM, "replay -", "echo a script!", (2, "", "standard input: it has no session"));
+    check(PROGRAM, "replay https://example.org/etcd#leases", "", (2, "", "this link has no session"));
+}

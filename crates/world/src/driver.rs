@@ -5,6 +5,7 @@ mod capture;
 mod help;
 mod proof;
 mod serving;
+mod stepping;
 mod timeline;
 
 use crate::{

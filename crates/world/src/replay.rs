@@ -142,6 +142,19 @@ impl Replay {
         self.stored.now + self.delay
     }
 
+    /// The number of inputs that it has not begun to apply.
+    pub fn inputs_left(&self) -> usize {
+        self.stored.log.len()
+    }
+
+    /// Takes the output so far. Until the first input, the terminals belong to the preparation.
+    pub fn take_output(&mut self, world: &mut World) -> Vec<protocol::ConsoleChunk> {
+        if self.preparation.is_none() && !self.recorded.log.is_empty() {
+            self.collect_output(world);
+        }
+        std::iter::from_fn(|| self.printed.pop()).collect()
+    }
+
     /// Continues as long as `in_time` returns true. Returns whether the replay is finished. Its result does not depend
     /// on where it is interrupted. `may_continue` sees the world before each input and at the end, and can interrupt too.
     pub fn advance(

@@ -121,8 +121,8 @@ fn history_file() -> Option<PathBuf> {
     Some(folder.join("kubarium/history"))
 }
 
-/// Removes control sequences from a prompt to get its visible width, because `PS1` may contain colors.
-fn without_escapes(text: &str) -> String {
+/// Removes colors and cursor movements, for instance from a prompt to get its visible width.
+pub fn without_escapes(text: &str) -> String {
     let mut out = String::new();
     let mut parts = text.split("\x1b[");
     out.extend(parts.next());

@@ -1,11 +1,12 @@
 //! Runs the world in a thread of its own, in real time.
 #![expect(clippy::disallowed_types, reason = "the world's clock follows the wall's")]
 
-use super::TERMINAL;
 use super::keyboard::{Raw, Typed, typed};
 use super::screen::Screen;
-use super::tips;
+use super::{Origin, TERMINAL, tips};
 use crate::exchange::Exchange;
+use crate::output;
+use crate::replay::{self, Failure};
 use page::help::ShownTips;
 use protocol::files::FileNews;
 use protocol::help::{Answer, Request};
@@ -66,7 +67,7 @@ struct News {
     completion: Option<(u64, u32, Vec<Candidate>)>,
     /// Whether the thread has ended, which only happens because of a bug.
     is_gone: bool,
-    /// Why files could not be copied in or out.
+    /// Why a session could not be opened, or files could not be copied in or out.
     failure: Option<String>,
 }
 
@@ -97,14 +98,14 @@ impl Live {
     ///
     /// # Errors
     /// If a file to copy cannot be read, or the system refuses to create a thread or to handle the signal.
-    pub fn begin(session: Session, exchange: Exchange, screen: &Arc<Screen>) -> Result<Self, String> {
+    pub fn begin(origin: Origin, exchange: Exchange, screen: &Arc<Screen>) -> Result<Self, String> {
         let files = exchange.input()?;
         let (lab, inbox) = channel();
         let shared = Arc::new(Shared::default());
         let (ours, shown) = (shared.clone(), screen.clone());
         let thread = std::thread::Builder::new().name("world".into());
         thread
-            .spawn(move || live(session, (&exchange, files), &inbox, &ours, &shown))
+            .spawn(move || live(origin, (&exchange, files), &inbox, &ours, &shown))
             .map_err(|error| format!("no thread: {error}"))?;
         let live = Self { lab, shared };
         live.pass_interrupts_on(screen)?;
@@ -243,19 +244,12 @@ impl Drop for Gone<'_> {
     }
 }
 
-/// Runs the world until the handle is dropped.
-fn live(
-    session: Session,
-    (exchange, files): (&Exchange, Option<Input>),
-    inbox: &Receiver<ToWorld>,
-    shared: &Shared,
-    screen: &Screen,
-) {
-    let _gone = Gone(shared);
+/// Starts the cluster of a new session as fast as possible, and always in the same way.
+fn start(session: Session, exchange: &Exchange, shared: &Shared, screen: &Screen) -> Driver {
     let mut readiness = Readiness::of(session.setup);
     let mut out = Vec::new();
     let mut driver = Driver::open(session, &exchange.machines(), Some(Kubernetes::kubeadm()), &mut out);
-    // The cluster starts as fast as possible, and always in the same way.
+
     let mut is_there = false;
     while !is_there || readiness.lacks().is_some() {
         driver.pump(STRIDE, &mut || true, &mut out);
@@ -268,6 +262,48 @@ fn live(
         }
         shared.tell(|news| news.lacks = readiness.lacks().unwrap_or_default());
     }
+    driver
+}
+
+/// Replays a reported session on the screen, and opens a new shell if its own has ended. A panic ends the program.
+fn resume(session: Session, exchange: &Exchange, shared: &Shared, screen: &Screen) -> Result<Driver, String> {
+    let mut driver = match replay::play(session, &exchange.machines(), &mut |stream, text| screen.print(stream, text)) {
+        Ok(driver) => driver,
+        Err(Failure::Refused(reason)) => return Err(reason),
+        Err(Failure::Crashed(report)) => {
+            output::complain(&report);
+            std::process::exit(replay::CRASHED.into());
+        }
+    };
+
+    let is_open = |prompt: &PromptView| prompt.terminal == TERMINAL && prompt.state != PromptState::Closed;
+    if !driver.world().prompts().iter().any(is_open) {
+        for input in [Input::CloseTerminal { terminal: TERMINAL }, Input::OpenTerminal { terminal: TERMINAL }] {
+            shared.given.fetch_add(1, Ordering::SeqCst);
+            driver.handle(ToWorld::Input(input), &mut Vec::new());
+        }
+    }
+    Ok(driver)
+}
+
+/// Runs the world until the handle is dropped.
+fn live(
+    origin: Origin,
+    (exchange, files): (&Exchange, Option<Input>),
+    inbox: &Receiver<ToWorld>,
+    shared: &Shared,
+    screen: &Screen,
+) {
+    let _gone = Gone(shared);
+    let mut driver = match origin {
+        Origin::New(session) => start(session, exchange, shared, screen),
+        Origin::Reported(session) => match resume(session, exchange, shared, screen) {
+            Ok(driver) => driver,
+            Err(reason) => return shared.tell(|news| news.failure = Some(reason)),
+        },
+    };
+
+    let mut out = Vec::new();
     if let Some(files) = files {
         shared.given.fetch_add(1, Ordering::SeqCst);
         driver.handle(ToWorld::Input(files), &mut out);
@@ -351,8 +387,10 @@ impl News {
     }
 }
 
-/// Prints the output in a frame and returns its size in bytes.
+/// Prints the console's output in a frame. Returns the size in bytes of all output, because programs of a reported
+/// session may still run in other terminals.
 fn show(frame: &Frame, screen: &Screen) -> usize {
-    frame.console.iter().for_each(|chunk| screen.print(chunk.stream, &chunk.text));
+    let own = frame.console.iter().filter(|chunk| chunk.terminal == TERMINAL);
+    own.for_each(|chunk| screen.print(chunk.stream, &chunk.text));
     frame.console.iter().map(|chunk| chunk.text.len()).sum()
 }

@@ -6,18 +6,28 @@ mod live;
 mod screen;
 mod tips;
 
+pub use editor::without_escapes;
+pub use screen::Screen;
+
 use crate::{memory, options, run};
 use editor::{Editor, Entered};
 use lexopt::{Arg, Parser};
 use live::Live;
 use protocol::{Input, PromptState, Session, Setup, TerminalId};
-use screen::Screen;
 use std::io::{IsTerminal, stdin, stdout};
 use std::process::ExitCode;
 use std::sync::Arc;
 
-/// The only terminal of the world.
+/// The terminal of the world that the console shows.
 const TERMINAL: TerminalId = TerminalId(0);
+
+/// Where the world of a console comes from.
+pub enum Origin {
+    /// A session without inputs, whose cluster has to start.
+    New(Session),
+    /// A session that is replayed on the screen first.
+    Reported(Session),
+}
 
 /// `kubarium [CLUSTER] [--seed N]`: starts the console, or runs a script if standard input is not a terminal.
 ///
@@ -47,19 +57,26 @@ pub fn console(words: &[String]) -> Result<ExitCode, String> {
                 .to_string(),
         );
     }
-    talk(session, world)
+    talk(Origin::New(session), world)
 }
 
 /// Reads lines and sends them to the world until its shell ends. Returns the shell's exit code.
-fn talk(session: Session, world: options::World) -> Result<ExitCode, String> {
+///
+/// # Errors
+/// If the world cannot start or has crashed, or the terminal cannot be used.
+pub fn talk(origin: Origin, world: options::World) -> Result<ExitCode, String> {
     let screen = Arc::new(Screen::new());
-    let setup = session.setup;
+    let greeting = match &origin {
+        Origin::New(session) => greeting(session.setup),
+        Origin::Reported(_) => "The session ends here, and its cluster keeps running. `exit` ends both.\n".to_owned(),
+    };
     keyboard::restore_at_termination();
     memory::limit(world.memory, keyboard::restorer());
-    let live = Live::begin(session, world.exchange, &screen)?;
+    let live = Live::begin(origin, world.exchange, &screen)?;
     let mut editor = Editor::new(&live, &screen)?;
     live.wait_until_begun(&screen)?;
-    screen.say(&greeting(setup));
+    screen.end_line();
+    screen.say(&greeting);
     let mut size = None;
     let mut resize = |editor: &mut Editor| {
         let now = editor.size();

@@ -119,6 +119,13 @@ impl Screen {
         self.write(&format!("{start}{}", self.painted(CYAN, text)));
     }
 
+    /// Ends the current line, if one has begun.
+    pub fn end_line(&self) {
+        if self.state().is_within_line {
+            self.write("\n");
+        }
+    }
+
     /// Prints a message of the program itself.
     pub fn say(&self, text: &str) {
         self.write(text);

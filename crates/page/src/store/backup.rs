@@ -49,6 +49,20 @@ fn session_line(draft: &Draft) -> String {
     format!("session {} {text}\n", STANDARD.encode(session::encode(&draft.entry)))
 }
 
+/// The session in a line of a backup; `None` if the line is damaged, or about something else.
+pub fn session_in(line: &str) -> Option<Draft> {
+    let (entry, text) = line.strip_prefix("session ")?.split_once(' ')?;
+    let entry: Entry = protocol::decode(&STANDARD.decode(entry).ok()?).ok()?;
+    match entry.origin {
+        Origin::Damaged => Some(Draft::of_text(entry, &decoded(text)?, None)),
+        _ => Some(Draft::of_text(entry, text, None)).filter(|draft| draft.course.is_ok()),
+    }
+}
+
+fn decoded(text: &str) -> Option<String> {
+    String::from_utf8(STANDARD.decode(text).ok()?).ok()
+}
+
 fn disks_line(disks: &Snapshot) -> String {
     let blobs: Vec<String> = disks.blobs.values().map(|blob| STANDARD.encode(&blob.0)).collect();
     format!("disks {} {}\n", STANDARD.encode(disks.header.to_bytes()), blobs.join(" "))
@@ -149,7 +163,6 @@ impl<B: Browser> Import<'_, B> {
     }
 
     async fn add_line(&mut self, line: &str) -> Option<()> {
-        let decoded = |text: &str| String::from_utf8(STANDARD.decode(text).ok()?).ok();
         let disks = self.disks.take();
         let (word, rest) = line.split_once(' ')?;
         let (name, text) = rest.split_once(' ')?;
@@ -159,14 +172,7 @@ impl<B: Browser> Import<'_, B> {
                 let values = rest.split(' ').map(|value| STANDARD.decode(value).ok()).collect::<Option<_>>()?;
                 self.disks = Some(Arc::new(Snapshot::from_values(values)?));
             }
-            ("session", _) => {
-                let entry: Entry = protocol::decode(&STANDARD.decode(name).ok()?).ok()?;
-                let draft = match entry.origin {
-                    Origin::Damaged => Draft::of_text(entry, &decoded(text)?, None),
-                    _ => Some(Draft::of_text(entry, text, None)).filter(|draft| draft.course.is_ok())?,
-                };
-                self.add_session(&Draft { disks, ..draft }).await;
-            }
+            ("session", _) => self.add_session(&Draft { disks, ..session_in(line)? }).await,
             _ => self.report.troubles.push(format!("Line {} needs a later version of this site.", self.lines)),
         }
         Some(())
