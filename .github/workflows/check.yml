@@ -27,9 +27,9 @@ jobs:
           - name: lints
             steps: format scripts clippy tidy deny
           - name: tests
-            steps: tests storms
+            steps: tests
           - name: program
-            steps: real-etcd clients labs drills
+            steps: real-etcd clients labs
             packages: etcd-server etcd-client
           - name: site
             steps: set-up chromium build size browser package first-answer stutter lighthouse

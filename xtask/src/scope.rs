@@ -2,12 +2,11 @@
 
 use std::sync::OnceLock;
 
-use crate::{schedule::ALONE, sh};
+use crate::schedule::ALONE;
 use anyhow::{Context, Result, bail, ensure};
 use lexopt::{Parser, prelude::*};
+use sample::{ALL, SEED};
 
-const SEED: &str = "KUBARIUM_SEED";
-const ALL: &str = "KUBARIUM_ALL";
 const STRICT: &str = "KUBARIUM_STRICT";
 
 static CHOSEN: OnceLock<Scope> = OnceLock::new();
@@ -45,8 +44,7 @@ impl Scope {
 
         let seed = match seed {
             Some(text) => text.parse().with_context(|| format!("a seed is a number up to {}", u32::MAX))?,
-            // An archive of the sources has no commit.
-            None => seed_of_commit().unwrap_or(1),
+            None => sample::seed_of_commit(),
         };
         ensure!(CHOSEN.set(Scope { seed, is_all, is_strict }).is_ok(), "a process runs only one check");
         Ok(others)
@@ -68,9 +66,4 @@ impl Scope {
     pub fn command(self, steps: &[&str]) -> String {
         format!("cargo xtask test --seed {}{} {}", self.seed, if self.is_all { " --all" } else { "" }, steps.join(" "))
     }
-}
-
-fn seed_of_commit() -> Option<u32> {
-    let commit = sh::command("git").args(["rev-parse", "HEAD"]).ignore_stderr().read().ok()?;
-    u32::from_str_radix(commit.get(..5)?, 16).ok()
 }

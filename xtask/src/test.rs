@@ -16,26 +16,22 @@ use crate::schedule::{self, Lane, Outcome, Step, Tally, step};
 use crate::scope::Scope;
 use crate::site::{self, Build};
 use crate::{
-    browser_sample, clients, install, mutants, package, postbuild, real_etcd, scripts, setup, sh, size, storm, tidy,
-    worker,
+    browser_sample, clients, install, mutants, package, postbuild, real_etcd, scripts, setup, sh, size, tidy, worker,
 };
 use static_server::Server;
 
 /// The steps in the order of the table. Each one comes after those that it needs.
-static STEPS: [Step; 25] = [
+static STEPS: [Step; 23] = [
     step(Lane::First, "set-up", &[], set_up, "the tools for building and checking"),
     step(Lane::Code, "chromium", &["set-up"], browser_tools, "the tools for browser tests"),
     step(Lane::Code, "format", &[], format, "rustfmt"),
     step(Lane::Code, "scripts", &[], scripts::step, "types and lints of JavaScript and TypeScript"),
     step(Lane::Code, "clippy", &[], clippy, "no warning from the compiler or Clippy"),
-    step(Lane::Code, "tests", &[], tests, "the tests of all crates")
-        .sampling("edits of a node's files, flags, and seeds of fuzzing and chaos"),
+    step(Lane::Code, "tests", &[], tests, "`cargo test`: all native tests, with samples of the content")
+        .sampling("seeds, exam tasks, incidents, drills, other solutions of labs, and edits of a node's files"),
     step(Lane::Code, "real-etcd", &[], real_etcd::step, "the same answers as from a real etcd, if it is installed"),
     step(Lane::Code, "clients", &[], clients::step, "the real kubectl, Helm and etcdctl on `kubarium up`"),
-    step(Lane::Code, "labs", &[], labs, "each lab is solved by its solution, and only by it")
-        .sampling("exam tasks, incidents, and the other solutions of labs"),
-    step(Lane::Code, "drills", &[], drills, "drills accept right answers, and no wrong ones").sampling("drills"),
-    step(Lane::Code, "storms", &[], storms, "random faults against etcd find planted bugs, and no others"),
+    step(Lane::Code, "labs", &[], labs, "the labs outside the sample of `tests` are solved by their solutions"),
     step(Lane::Code, "tidy", &[], project_rules, "the rules of this repository"),
     step(Lane::Code, "deny", &[], deny, "the licenses and sources of dependencies, by cargo-deny"),
     step(Lane::Site, "build", &["set-up"], build, "the site as it is shipped, for the tests below"),
@@ -67,15 +63,17 @@ static STEPS: [Step; 25] = [
 
 const BROWSER_TESTS: &str = "tests/browser";
 
+/// The example of `world` that prints its messages to the page.
+const PARITY: &str = "parity";
+
 /// The steps that compile the whole program once more, which takes too long for every change.
 const BY_NAME: [&str; 2] = ["cargo-install", "mutants"];
 
 /// The steps of `cargo xtask check`. None of them needs Node, a browser or a system package.
 const QUICK: [&str; 4] = ["format", "clippy", "tests", "tidy"];
 
-/// All packages except xtask. Cargo unifies the features of the packages in one build, so with xtask, the libraries
-/// that it uses would be compiled again.
-pub const WORKSPACE: [&str; 4] = ["--workspace", "--exclude", "xtask", "--locked"];
+/// Names a file with the output of `cargo test`, if that has already run, so that the step `tests` only counts it.
+const TEST_LOG: &str = "KUBARIUM_TEST_LOG";
 
 const USAGE: &str = "\
 usage: cargo xtask test [--all] [--seed N] [--strict] [STEP...]
@@ -128,63 +126,54 @@ fn clippy() -> Result<Outcome> {
 }
 
 fn tests() -> Result<Outcome> {
+    let Some(log) = std::env::var_os(TEST_LOG) else { return cargo_test(&[]) };
+    outcome_of_log(&sh::files().read_file(log)?)
+}
+
+/// Reads the output of an earlier `cargo test`, whose last line must be `exit code N`.
+fn outcome_of_log(log: &str) -> Result<Outcome> {
     let mut tally = Tally::default();
-    let mut broken = None;
-    for packages in [&WORKSPACE[..], &["--package", "xtask", "--locked"]] {
-        let before = tally.failures.len();
-        let result = sh::run_lines(sh::cargo().args(["test", "--no-fail-fast"]).args(packages), |line| {
-            add_test(&mut tally, line)
-        });
-        // It failed without a failed test, so there was a compile error.
-        broken = broken.or(result.err().filter(|_| tally.failures.len() == before));
+    log.lines().for_each(|line| add_test(&mut tally, line));
+
+    let end = log.lines().last().unwrap_or_default();
+    ensure!(end == "exit code 0" || !tally.failures.is_empty(), "`cargo test` has failed outside a test: {end}");
+    Ok(Outcome::Done(tally))
+}
+
+/// Runs `cargo test` with these arguments. They must not name a package: with fewer of them, Cargo would compile some
+/// libraries of the program again.
+pub fn cargo_test(arguments: &[&str]) -> Result<Outcome> {
+    let mut tally = Tally::default();
+    let cargo = sh::cargo().args(["test", "--locked", "--no-fail-fast"]).args(arguments);
+    match sh::run_lines(cargo, |line| add_test(&mut tally, line)) {
+        // It failed without a failed test, so there was a compile error or a crash.
+        Err(error) if tally.failures.is_empty() => Err(error),
+        _ => Ok(Outcome::Done(tally)),
     }
-    broken.map_or(Ok(Outcome::Done(tally)), Err)
 }
 
 /// Counts a line such as `test sessions::an_old_session_opens ... FAILED`.
 fn add_test(tally: &mut Tally, line: &str) {
     match line.strip_prefix("test ").and_then(|test| test.rsplit_once(" ... ")) {
         Some((_, "ok")) => tally.passed += 1,
-        Some((name, "FAILED")) => tally.failures.push(name.to_string()),
+        Some((name, "FAILED")) => tally.failures.push(name.trim_end().to_string()),
         _ => {}
     }
 }
 
-/// Proves the labs, and prints one line for each.
 fn labs() -> Result<Outcome> {
-    prove("labs", 3)
+    cargo_test(&["--test", "content", "--", "--ignored", "labs::"])
 }
 
-fn drills() -> Result<Outcome> {
-    prove("drills", 24)
+/// Compiles the example `parity`, and these targets. An example makes Cargo resolve features as for the tests, so
+/// there is nothing to do after `cargo test`.
+fn compile_like_tests(targets: &[&str]) -> Result<()> {
+    Ok(sh::cargo().args(["build", "--locked", "--quiet", "--example", PARITY]).args(targets).run()?)
 }
 
-/// Runs a command of the program that proves the content, or a sample of this size.
-fn prove(command: &str, sample: u32) -> Result<Outcome> {
-    let mut tally = Tally::default();
-    let scope = Scope::get();
-    let mut proofs =
-        sh::command(program("kubarium-cli")?).args([command, "content", "--from", &scope.seed.to_string()]);
-    if !scope.is_all {
-        proofs = proofs.args(["--sample", &sample.to_string()]);
-    }
-    let result = sh::run_lines(proofs, |line| tally.add_line(line));
-    match result {
-        // It failed without a failed lab, so there was a compile error, or the content is invalid.
-        Err(error) if tally.failures.is_empty() => Err(error),
-        _ => Ok(Outcome::Done(tally)),
-    }
-}
-
-/// Compiles the tests, with all programs and examples. For fewer packages or targets, Cargo would give some libraries
-/// other features or profiles, and compile everything again.
-fn compile_tests() -> Result<()> {
-    Ok(sh::cargo().arg("test").args(WORKSPACE).args(["--no-run", "--quiet"]).run()?)
-}
-
-/// The path of a program of kubarium-cli, as compiled for the tests.
+/// The path of a program of the workspace, as compiled for the tests.
 pub fn program(name: &str) -> Result<PathBuf> {
-    compile_tests()?;
+    compile_like_tests(&["--bin", name])?;
     Ok(built("").join(format!("{name}{EXE_SUFFIX}")))
 }
 
@@ -193,15 +182,10 @@ fn built(folder: &str) -> PathBuf {
     sh::target_dir().join("debug").join(folder)
 }
 
-fn storms() -> Result<Outcome> {
-    one(storm::test())
-}
-
 /// Replays sessions natively and with the shipped worker in Chromium. Both must send the same bytes to the page.
 fn parity() -> Result<Outcome> {
-    const EXAMPLE: &str = "parity";
-    compile_tests()?;
-    let native = sh::command(built("examples").join(format!("{EXAMPLE}{EXE_SUFFIX}"))).read()?;
+    compile_like_tests(&[])?;
+    let native = sh::command(built("examples").join(format!("{PARITY}{EXE_SUFFIX}"))).read()?;
     let messages = sh::target_dir().join("parity.txt");
     postbuild::write(&messages, &format!("{native}\n"))?;
     let files = site::files(&site::dist_dir())?;
@@ -377,7 +361,7 @@ pub fn browser_script(name: &str) -> Result<Cmd<'static>> {
 
 #[cfg(test)]
 mod tests {
-    use super::{BY_NAME, Lane, QUICK, STEPS, Tally, add_test, playwright_tally};
+    use super::{BY_NAME, Lane, Outcome, QUICK, STEPS, Tally, add_test, outcome_of_log, playwright_tally};
 
     #[test]
     fn steps_only_need_earlier_steps() {
@@ -408,6 +392,18 @@ mod tests {
         for name in QUICK {
             let step = STEPS.iter().find(|step| step.name == name).unwrap_or_else(|| panic!("no step {name}"));
             assert!(step.lane == Lane::Code && step.needs.is_empty(), "{name}");
+        }
+    }
+
+    #[test]
+    fn an_earlier_run_of_the_tests_only_passes_if_cargo_has_succeeded() {
+        let done = |failures: &[&str]| {
+            Some(Outcome::Done(Tally { passed: 1, failures: failures.iter().map(ToString::to_string).collect() }))
+        };
+        assert_eq!(outcome_of_log("test a ... ok\nexit code 0\n").ok(), done(&[]));
+        assert_eq!(outcome_of_log("test a ... ok\ntest b    ... FAILED\nexit code 101\n").ok(), done(&["b"]));
+        for log in ["test a ... ok\nexit code 101\n", "test a ... ok\n", ""] {
+            assert!(outcome_of_log(log).is_err(), "{log}");
         }
     }
 

@@ -17,10 +17,10 @@ runs:
         node-version: 20.20.2
     - uses: mamba-org/setup-micromamba@v2.0.4
     - shell: bash
-      # Nothing is built twice or debugged here, and the runner has a browser.
+      # Nothing is built twice here, and the runner has a browser.
       run: |
         rustup toolchain install
-        printf '%s\n' CARGO_INCREMENTAL=0 CARGO_PROFILE_DEV_DEBUG=0 CHROMIUM=/usr/bin/google-chrome >> "$GITHUB_ENV"
+        printf '%s\n' CARGO_INCREMENTAL=0 CHROMIUM=/usr/bin/google-chrome >> "$GITHUB_ENV"
     - if: inputs.packages
       shell: bash
       run: sudo apt-get update && sudo apt-get install --yes ${{ inputs.packages }}

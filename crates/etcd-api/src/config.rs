@@ -116,7 +116,7 @@ pub struct Config {
     /// The addresses of host names on this member's machine.
     pub hosts: Vec<(String, String)>,
     /// The bug planted in this member.
-    #[cfg(feature = "planted-bugs")]
+    #[cfg(debug_assertions)]
     #[serde(skip)]
     pub planted: Option<super::PlantedBug>,
 }
@@ -154,7 +154,7 @@ impl Default for Config {
             addresses: SortedMap::new(),
             peer_failures: Vec::new(),
             hosts: Vec::new(),
-            #[cfg(feature = "planted-bugs")]
+            #[cfg(debug_assertions)]
             planted: None,
         }
     }

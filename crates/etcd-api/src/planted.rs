@@ -12,11 +12,11 @@ pub enum PlantedBug {
 }
 
 impl super::Config {
-    /// Whether this member has the planted bug; always false without the feature.
+    /// Whether this member has the planted bug; always false in a release build.
     pub fn has_planted(&self, bug: PlantedBug) -> bool {
-        #[cfg(feature = "planted-bugs")]
+        #[cfg(debug_assertions)]
         let planted = self.planted == Some(bug);
-        #[cfg(not(feature = "planted-bugs"))]
+        #[cfg(not(debug_assertions))]
         let planted = false;
         let _ = bug;
         planted

@@ -1,4 +1,4 @@
-//! Compares the store with a plain list of all versions, using random operations from fixed seeds.
+//! Compares the store with a plain list of all versions, using random operations.
 
 use etcd::Bytes;
 use etcd::apply::{Command, Op, StateMachine};
@@ -190,12 +190,12 @@ fn compare(random: &mut Random, keys: u64, store: &Store, model: &Model, context
 
 #[test]
 fn few_keys_with_long_histories_agree_with_the_list_of_versions() {
-    (0..8).for_each(|seed| check(seed, 8, 250));
+    sample::seeds(8).for_each(|seed| check(seed, 8, 250));
 }
 
 #[test]
 fn many_keys_agree_with_the_list_of_versions() {
-    (100..102).for_each(|seed| check(seed, 300, 400));
+    sample::seeds(2).for_each(|seed| check(seed, 300, 400));
 }
 
 /// The key and the value in the stores of two members that apply the same entry.

@@ -172,14 +172,4 @@ mod tests {
             disks::prove(&proofs[0].claims).unwrap_or_else(|problem| panic!("{file}: {problem}"));
         }
     }
-
-    // `cargo xtask labs` proves all labs, each in several worlds, with an optimized build.
-    #[test]
-    fn every_seventh_lab_can_be_proved() {
-        let labs = content("").labs;
-        assert!(labs.len() >= 15, "{} labs", labs.len());
-        for (path, lab) in labs.iter().step_by(7) {
-            prove(&lab.drawn(None).claims_in(SEEDS[0])).unwrap_or_else(|problem| panic!("{path}: {problem}"));
-        }
-    }
 }

@@ -12,7 +12,7 @@ fn pool() -> Pool {
 fn exams_in_a_row_share_few_tasks_and_no_values() {
     let pool = pool();
     let mut seen: Vec<(&str, u64)> = Vec::new();
-    for (seed, exam) in (0..200).zip(["CKA", "CKA", "CKAD", "CKAD", "CKAD"].into_iter().cycle()) {
+    for (seed, exam) in sample::seeds(200).zip(["CKA", "CKA", "CKAD", "CKAD", "CKAD"].into_iter().cycle()) {
         let drawn = draw(&pool, exam, false, 16, seed, &seen);
         assert!(drawn.iter().all(|one| !one.task.is_hard));
         assert_eq!(drawn.len(), 16);

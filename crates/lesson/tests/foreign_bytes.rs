@@ -71,7 +71,7 @@ fn read(text: &str) {
 
 #[test]
 fn random_bytes_are_read_or_refused() {
-    let mut random = Random(0x9e37_79b9_7f4a_7c15);
+    let mut random = Random(0x9e37_79b9_7f4a_7c15 ^ sample::seed());
     for _ in 0..400 {
         let bytes: Vec<u8> = (0..random.below(300)).map(|_| u8::try_from(random.below(256)).unwrap_or(0)).collect();
         read(&String::from_utf8_lossy(&bytes));
@@ -80,7 +80,7 @@ fn random_bytes_are_read_or_refused() {
 
 #[test]
 fn spliced_constructs_are_read_or_refused() {
-    let mut random = Random(0x2545_f491_4f6c_dd1d);
+    let mut random = Random(0x2545_f491_4f6c_dd1d ^ sample::seed());
     for _ in 0..1500 {
         let text: String = (0..random.below(40)).map(|_| PIECES[random.below(PIECES.len())]).collect();
         read(&text);

@@ -30,7 +30,7 @@ fn the_hints_of_each_part_begin_with_a_question_and_know_when_it_works() {
 #[test]
 fn the_level_sets_the_number_of_faults_and_every_placeholder_has_a_value() {
     let stock = stock();
-    for seed in 0..60 {
+    for seed in sample::seeds(60).map(|seed| seed as u32) {
         let incident = stock.draw(stock.in_turn(seed)).unwrap();
         let count = seed as usize % 3 + 1;
         assert_eq!((incident.faults.len(), incident.choices.len()), (count, 4 * count));

@@ -16,7 +16,7 @@ fn fields(map: &Map) -> Vec<(String, Value)> {
 
 #[test]
 fn a_map_behaves_like_a_list_of_fields_and_leaves_its_copies_alone() {
-    for (seed, names) in [(1, 6), (2, 30), (3, 45), (4, 120)] {
+    for (seed, names) in sample::seeds(4).zip([6, 30, 45, 120].into_iter().cycle()) {
         let mut below = numbers(seed);
         // Short and long names, many of them with the same length and the same ends.
         let name = |at: usize| format!("{}{at:03}-the-same-", "x".repeat([0, 12, 24, 0, 12, 130][at % 6]));

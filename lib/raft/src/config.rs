@@ -70,7 +70,7 @@ pub struct Config {
     /// How many log lines, and how many events, are kept until they are drained. The oldest are dropped first.
     pub trace_capacity: usize,
     /// The bug planted in this member.
-    #[cfg(feature = "planted-bugs")]
+    #[cfg(debug_assertions)]
     pub planted: Option<crate::PlantedBug>,
 }
 
@@ -97,7 +97,7 @@ impl Default for Config {
             log_level: None,
             record_events: false,
             trace_capacity: 256,
-            #[cfg(feature = "planted-bugs")]
+            #[cfg(debug_assertions)]
             planted: None,
         }
     }

@@ -1,8 +1,5 @@
-//! Planted bugs, which prove that the tests that search for bugs find them. No shipped build can contain one: the
-//! feature does not compile for the browser, and tidy allows only the storm tests to enable it.
-
-#[cfg(all(feature = "planted-bugs", target_arch = "wasm32"))]
-compile_error!("planted bugs must not be shipped");
+//! Planted bugs, which prove that the tests that search for bugs find them. They only exist in builds with debug
+//! assertions, so no shipped build can contain one. A Cargo feature would compile the simulator a second time.
 
 /// The planted bugs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -16,11 +13,11 @@ pub enum PlantedBug {
 }
 
 impl crate::Config {
-    /// Whether this member has the planted bug; always false without the feature.
+    /// Whether this member has the planted bug; always false in a release build.
     pub(crate) fn has_planted(&self, bug: PlantedBug) -> bool {
-        #[cfg(feature = "planted-bugs")]
+        #[cfg(debug_assertions)]
         let planted = self.planted == Some(bug);
-        #[cfg(not(feature = "planted-bugs"))]
+        #[cfg(not(debug_assertions))]
         let planted = false;
         let _ = bug;
         planted

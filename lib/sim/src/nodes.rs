@@ -72,7 +72,7 @@ mod tests {
 
     #[test]
     fn every_node_is_found_while_the_table_grows() {
-        let (mut nodes, mut random) = (Nodes::new(), crate::Random::new(1));
+        let (mut nodes, mut random) = (Nodes::new(), crate::Random::new(sample::seed()));
         let mut model = std::collections::BTreeMap::new();
         for step in 0..2_000 {
             let [id, other] = [(); 2].map(|()| NodeId((random.below(5) * 20_000 + random.below(300)) as u32));

@@ -337,7 +337,7 @@ mod tests {
     #[test]
     fn does_what_the_standard_map_does() {
         let (mut ours, mut theirs) = (SortedMap::new(), BTreeMap::new());
-        let mut state = 1u64;
+        let mut state = sample::seed();
         for step in 0..4000u64 {
             state = state.wrapping_mul(6364136223846793005).wrapping_add(1442695040888963407);
             let (key, choice) = ((state >> 33) % 40, (state >> 50) % 6);

@@ -91,7 +91,7 @@ async function solveEach(site: Site, page: Page, kubernetes: boolean, { first, o
   await expect(page.getByText(new RegExp(`^${labs.length} of \\d+ solved$`))).toBeVisible();
 }
 
-/** `cargo xtask test labs` proves each lab without a browser. One in eight shows that the site plays them the same way. */
+/** `cargo xtask labs` proves each lab without a browser. One in eight shows that the site plays them the same way. */
 const EVERY = 8;
 
 /** The labs are divided into several tests, which can run in parallel. */

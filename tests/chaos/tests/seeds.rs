@@ -22,6 +22,6 @@ fn a_cluster_holds_its_promises_and_comes_to_rest() {
 }
 
 #[test]
-fn it_does_so_with_the_seed_of_the_check() {
-    check(std::env::var("KUBARIUM_SEED").map_or(1, |seed| seed.parse().expect("a seed is a number")));
+fn it_does_so_with_the_seed_of_the_commit() {
+    check(sample::seed());
 }

@@ -1,12 +1,11 @@
-//! Runs some inputs for every target by the seed of the check; `cargo xtask fuzz` runs many more.
+//! Runs some inputs for every target by the seed of the commit; `cargo xtask fuzz` runs many more.
 
 use fuzz::{Finding, TARGETS, hunt};
 
 #[track_caller]
 fn check(name: &str) {
     let target = TARGETS.iter().find(|target| target.name == name).expect("a target");
-    let check: u64 = std::env::var("KUBARIUM_SEED").map_or(0, |seed| seed.parse().expect("a seed is a number"));
-    let before = check * target.quick;
+    let before = sample::seed() * target.quick;
     if let Some(Finding { seed, input, what }) = hunt(target, before + 1..=before + target.quick) {
         panic!("{what}\n{:?}\nagain: cargo xtask fuzz --from {seed} --runs 1 {name}", String::from_utf8_lossy(&input));
     }

@@ -11,7 +11,7 @@ use crate::{Result, process};
 
 /// Packages whose tests do not run the mutated code, or only run in a browser.
 const EXCLUDED: [&str; 5] =
-    ["xtask", "kubarium-wasm-cluster", "kubarium-wasm-machine", "kubarium-bench", "kubarium-mutants"];
+    ["xtask*", "kubarium-wasm-cluster", "kubarium-wasm-machine", "kubarium-bench", "kubarium-mutants"];
 
 /// A compiled test program.
 pub struct Program {
@@ -37,7 +37,7 @@ pub fn tests(workspace: &Workspace, listing: &mut Listing, package: Option<&str>
             None => cargo.arg("--workspace").args(EXCLUDED.map(|package| format!("--exclude={package}"))),
         };
         cargo.current_dir(workspace.copy());
-        cargo.env("CARGO_TARGET_DIR", workspace.out.join("build")).env("CARGO_PROFILE_DEV_DEBUG", "0");
+        cargo.env("CARGO_TARGET_DIR", workspace.out.join("build"));
         let output = cargo.env("RUSTFLAGS", "--cap-lints=allow").output()?;
         let stdout = String::from_utf8_lossy(&output.stdout);
         let messages: Vec<Value> = stdout.lines().filter_map(|line| serde_json::from_str(line).ok()).collect();

@@ -14,7 +14,7 @@ pub mod linearize;
 mod machines;
 pub mod model;
 pub mod plan;
-#[cfg(feature = "planted-bugs")]
+#[cfg(debug_assertions)]
 pub mod planted;
 pub mod run;
 mod scene;

@@ -37,7 +37,7 @@ impl Machines {
             snapshot_count: SNAPSHOT_COUNT,
             snapshot_catch_up_entries: CATCH_UP,
             keep_log: false,
-            #[cfg(feature = "planted-bugs")]
+            #[cfg(debug_assertions)]
             planted: options.planted,
             ..config
         };

@@ -39,7 +39,7 @@ fn args(mut words: impl Iterator<Item = String>) -> Result<Args, String> {
     Ok(args)
 }
 
-#[cfg(feature = "planted-bugs")]
+#[cfg(debug_assertions)]
 fn plant(options: &mut Options, name: &str) -> Result<(), String> {
     let known = storm::planted::BUGS.iter().find(|(known, _)| *known == name);
     let names: Vec<&str> = storm::planted::BUGS.iter().map(|(name, _)| *name).collect();
@@ -50,9 +50,9 @@ fn plant(options: &mut Options, name: &str) -> Result<(), String> {
     Ok(())
 }
 
-#[cfg(not(feature = "planted-bugs"))]
+#[cfg(not(debug_assertions))]
 fn plant(_options: &mut Options, _name: &str) -> Result<(), String> {
-    Err("bugs can be planted only where the feature planted-bugs is on".to_owned())
+    Err("bugs can only be planted in a build with debug assertions".to_owned())
 }
 
 /// Totals of all storms.

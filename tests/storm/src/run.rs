@@ -34,7 +34,7 @@ pub struct Options {
     /// How many states the search for an order of the calls may examine.
     pub most_states: usize,
     /// A bug to plant in every member.
-    #[cfg(feature = "planted-bugs")]
+    #[cfg(debug_assertions)]
     pub planted: Option<etcd::server::PlantedBug>,
 }
 
@@ -45,7 +45,7 @@ impl Default for Options {
             trace: false,
             hash: true,
             most_states: MOST_STATES,
-            #[cfg(feature = "planted-bugs")]
+            #[cfg(debug_assertions)]
             planted: None,
         }
     }

@@ -8,7 +8,7 @@ use storm::run::{Options, run};
 fn no_storm_breaks_a_promise() {
     let options = Options::default();
     let (mut answered, mut unknown) = (0, 0);
-    for seed in 1..=12 {
+    for seed in sample::seeds(30) {
         let course = run(&Plan::new(seed), &options);
         if let Some(violation) = &course.violation {
             panic!("seed {seed}: {violation}\nTo see it told: cargo xtask storm --seeds 1 --from {seed}");

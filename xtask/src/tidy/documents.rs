@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use super::manifests::workspace;
+use super::native_tests::SAME_FEATURES;
 use super::{read, short_path, sources};
 use crate::sh;
 use anyhow::Result;
@@ -11,8 +12,10 @@ use anyhow::Result;
 /// Every dependency must have a documented reason; otherwise, it should be removed.
 pub fn dependencies_explained() -> Result<Vec<String>> {
     let text = read(&sh::root().join("ARCHITECTURE.md"))?;
+    // That crate only repeats what other dependencies need.
+    let packages = workspace()?.into_iter().filter(|package| package.name != SAME_FEATURES);
     let all: BTreeSet<String> =
-        workspace()?.into_iter().flat_map(|package| [package.others, package.tested_with_others].concat()).collect();
+        packages.flat_map(|package| [package.others, package.tested_with_others].concat()).collect();
     let missing = all.into_iter().filter(|name| !text.contains(&format!("`{name}`")));
     Ok(missing.map(|name| format!("ARCHITECTURE.md does not say what `{name}` is for")).collect())
 }

@@ -25,6 +25,7 @@ const PROGRAMS: May =
 
 /// The floors from the bottom, each with its crates and what they can use.
 const FLOORS: &[&[(&[&str], May)]] = &[
+    &[(&["same-features", "sample"], May::Only(&[]))],
     &[
         (
             &["calendar", "editor", "getopt", "json", "shared-bytes", "sorted", "static-server", "tar", "wasm-alloc"],
@@ -62,7 +63,20 @@ const FLOORS: &[&[(&[&str], May)]] = &[
     &[
         (&["conformance"], May::Any),
         (&["site"], May::Only(&["calendar", "fnv1a", "lesson", "page", "picture", "protocol", "tutorial", "uncut"])),
-        (&["xtask"], May::Only(&["fnv1a", "lesson", "page", "picture", "protocol", "static-server", "tar"])),
+        (
+            &["xtask"],
+            May::Only(&[
+                "fnv1a",
+                "lesson",
+                "page",
+                "picture",
+                "protocol",
+                "same-features",
+                "sample",
+                "static-server",
+                "tar",
+            ]),
+        ),
     ],
     &[(&["xtask-bindgen", "xtask-ship"], May::Only(&["calendar", "lesson", "page", "picture", "protocol", "xtask"]))],
 ];
@@ -87,28 +101,6 @@ pub fn lower_floors_only() -> Result<Vec<String>> {
 
 pub fn browser_only_on_top() -> Result<Vec<String>> {
     Ok(workspace()?.iter().flat_map(browser_below).collect())
-}
-
-/// The bugs planted for the storm tests must not be in any shipped program: only the allowed crates can enable them,
-/// and no default feature does. (They do not compile for the browser either; see `lib/raft/src/planted.rs`.)
-pub fn planted_bugs_in_storms_only() -> Result<Vec<String>> {
-    Ok(workspace()?.iter().flat_map(planted_bugs).collect())
-}
-
-const PLANTED: &str = "planted-bugs";
-/// The crates that can have a feature with that name, and refer to it in other features.
-const MAY_PLANT: [&str; 4] = ["kubarium-storm", "kubarium-etcd", "kubarium-etcd-api", "kubarium-raft"];
-
-fn planted_bugs(package: &Package) -> Vec<String> {
-    let name = &package.name;
-    let plants = |(feature, turns_on): &&(String, Vec<String>)| {
-        let named = turns_on.iter().any(|on| on.contains(PLANTED));
-        named && (feature != PLANTED || !MAY_PLANT.contains(&name.as_str()))
-    };
-    let features = package.features.iter().filter(plants);
-    let features = features.map(|(feature, _)| format!("{name}: its feature {feature} plants bugs"));
-    let asked = package.asked_features.iter().filter(|asked| asked.contains(PLANTED));
-    features.chain(asked.map(|_| format!("{name} asks a dependency for planted bugs"))).collect()
 }
 
 fn broken_floors(package: &Package) -> Vec<String> {
@@ -161,23 +153,6 @@ mod tests {
         let package = Package { name: name.to_string(), ours, others, ..Package::default() };
         let offences = [broken_floors(&package), browser_below(&package)].concat();
         assert_eq!(offences.len(), expected, "{package:?}: {offences:?}");
-    }
-
-    #[test]
-    fn only_the_storm_tests_can_enable_planted_bugs() {
-        let owned = |words: &[&str]| words.iter().map(|word| (*word).to_string()).collect::<Vec<_>>();
-        let check = |name: &str, feature: &str, turns_on: &[&str], asked: &[&str], expected: usize| {
-            let features = vec![(feature.to_string(), owned(turns_on))];
-            let package =
-                Package { name: name.to_string(), features, asked_features: owned(asked), ..Package::default() };
-            assert_eq!(planted_bugs(&package).len(), expected, "{package:?}");
-        };
-        check("kubarium-storm", PLANTED, &["etcd/planted-bugs"], &[], 0);
-        check("kubarium-storm", "default", &[PLANTED], &[], 1);
-        check("kubarium-wasm-cluster", "default", &["world/planted-bugs"], &[], 1);
-        check("kubarium-world", PLANTED, &["etcd/planted-bugs"], &[], 1);
-        check("kubarium-world", "default", &[], &["planted-bugs"], 1);
-        check("kubarium-world", "default", &[], &["extras"], 0);
     }
 
     #[test]

@@ -17,10 +17,20 @@ pub struct Package {
     pub others: Vec<String>,
     /// External crates that only its tests and examples use.
     pub tested_with_others: Vec<String>,
-    /// Its features, and the features that each of them enables.
-    pub features: Vec<(String, Vec<String>)>,
-    /// The features of its dependencies that it enables.
-    pub asked_features: Vec<String>,
+    /// Its libraries, programs and test programs.
+    pub targets: Vec<Target>,
+}
+
+/// Something that Cargo compiles from a first file.
+#[derive(Debug)]
+pub struct Target {
+    pub root_file: String,
+    pub is_library: bool,
+    /// Whether it is a test program of its own, such as a file in `tests/`.
+    pub is_test: bool,
+    /// Whether `cargo test` runs its tests, and the examples in its documentation.
+    pub runs_tests: bool,
+    pub runs_doctests: bool,
 }
 
 /// All crates of the workspace.
@@ -31,8 +41,7 @@ pub fn workspace() -> Result<Vec<Package>> {
 }
 
 fn package(value: &Value) -> Package {
-    let (mut ours, mut tested_with, mut others, mut tested_with_others, mut asked_features) =
-        (vec![], vec![], vec![], vec![], vec![]);
+    let (mut ours, mut tested_with, mut others, mut tested_with_others) = (vec![], vec![], vec![], vec![]);
     for dependency in list(&value["dependencies"]) {
         // Crates of this workspace have a path.
         let list = match (dependency["path"].is_string(), dependency["kind"].as_str()) {
@@ -42,18 +51,27 @@ fn package(value: &Value) -> Package {
             (false, _) => &mut others,
         };
         list.push(string(&dependency["name"]));
-        asked_features.extend(self::list(&dependency["features"]).map(string));
     }
-    let features = value["features"].as_object().into_iter().flatten();
-    let features = features.map(|(name, turns_on)| (name.clone(), list(turns_on).map(string).collect())).collect();
-    let library_or_program = |target: &&Value| {
-        let kinds = ["lib", "rlib", "cdylib", "bin"];
-        list(&target["kind"]).any(|kind| kind.as_str().is_some_and(|kind| kinds.contains(&kind)))
-    };
-    let targets = list(&value["targets"]).filter(library_or_program);
-    let root_files = targets.map(|target| string(&target["src_path"])).collect();
+
+    let targets: Vec<Target> = list(&value["targets"]).filter_map(target).collect();
+    let root_files = targets.iter().filter(|target| !target.is_test).map(|target| target.root_file.clone()).collect();
     let name = string(&value["name"]);
-    Package { name, root_files, ours, tested_with, others, tested_with_others, features, asked_features }
+    Package { name, root_files, ours, tested_with, others, tested_with_others, targets }
+}
+
+/// `None` for an example, a benchmark or a build script.
+fn target(value: &Value) -> Option<Target> {
+    let kind = value["kind"][0].as_str()?;
+    let is_library = matches!(kind, "lib" | "rlib" | "cdylib");
+    let is_test = kind == "test";
+
+    (is_library || is_test || kind == "bin").then(|| Target {
+        root_file: string(&value["src_path"]),
+        is_library,
+        is_test,
+        runs_tests: value["test"] == true,
+        runs_doctests: value["doctest"] == true,
+    })
 }
 
 /// The elements of an array; empty for any other value.

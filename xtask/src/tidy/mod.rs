@@ -1,4 +1,4 @@
-//! `cargo xtask tidy`: project rules that the compiler does not check. Each is a test as well (`cargo test -p xtask`).
+//! `cargo xtask tidy`: project rules that the compiler does not check.
 
 use std::path::{Path, PathBuf};
 
@@ -15,6 +15,7 @@ mod licences;
 mod locks;
 pub mod manifests;
 mod modules;
+mod native_tests;
 mod styles;
 mod wording;
 mod words;
@@ -25,11 +26,12 @@ struct Rule {
     check: fn() -> Result<Vec<String>>,
 }
 
-const RULES: [Rule; 20] = [
+const RULES: [Rule; 21] = [
     Rule { claim: "a crate uses only crates on lower floors", check: floors::lower_floors_only },
     Rule { claim: "modules of the site and the API server form no cycle", check: modules::lower_modules_only },
     Rule { claim: "only the modules for the browser use its interfaces", check: floors::browser_only_on_top },
-    Rule { claim: "only the storm tests can enable planted bugs", check: floors::planted_bugs_in_storms_only },
+    Rule { claim: "every test build gives the simulator the same features", check: native_tests::same_features },
+    Rule { claim: "no manifest turns off a test that exists", check: native_tests::none_is_left_out },
     Rule { claim: "no file is longer than 600 lines", check: files::short },
     Rule { claim: "every crate starts with its purpose and forbids unsafe code", check: files::crate_headers },
     Rule { claim: "no macro marks unfinished code", check: words::nothing_left_open },
@@ -101,21 +103,4 @@ fn read(path: &Path) -> Result<String> {
 /// A path relative to the project's root.
 fn short_path(path: &Path) -> String {
     path.strip_prefix(sh::root()).unwrap_or(path).display().to_string()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::RULES;
-
-    #[test]
-    fn all_project_rules_are_followed() {
-        let broken: Vec<String> = RULES
-            .iter()
-            .flat_map(|rule| {
-                let offences = (rule.check)().unwrap_or_else(|error| vec![format!("{error:#}")]);
-                offences.into_iter().map(|offence| format!("{}: {offence}", rule.claim))
-            })
-            .collect();
-        assert!(broken.is_empty(), "\n{}", broken.join("\n"));
-    }
 }

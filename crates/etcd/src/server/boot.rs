@@ -90,7 +90,7 @@ fn raft_config(config: &Config, member: u64, applied: u64) -> raft::Config {
         log_level: config.keep_log.then_some(raft::LogLevel::Info),
         record_events: true,
         trace_capacity: TRACE_CAPACITY,
-        #[cfg(feature = "planted-bugs")]
+        #[cfg(debug_assertions)]
         planted: match config.planted {
             Some(super::PlantedBug::Raft(bug)) => Some(bug),
             _ => None,

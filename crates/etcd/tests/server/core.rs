@@ -9,7 +9,7 @@ use sim::Micros;
 #[test]
 fn a_fresh_cluster_is_led_by_its_first_member_at_term_2() {
     for (members, index) in [(1, 4), (3, 8), (5, 12)] {
-        for seed in 0..20 {
+        for seed in sample::seeds(20) {
             let mut cluster = cluster(members, seed);
             assert_eq!(cluster.raft(0), (true, 2, index, index), "{members} members, seed {seed}");
             for node in 1..members {
@@ -60,17 +60,19 @@ fn what_uses_an_index_of_the_log() {
 
 #[test]
 fn a_new_leader_takes_over_and_nothing_acknowledged_is_lost() {
-    for seed in 0..10 {
+    for seed in sample::seeds(10) {
         let mut cluster = cluster(3, seed);
         cluster.put(0, "a", "1").expect("the cluster is whole");
         cluster.fault(kill(0));
         let leader = cluster.wait_leader();
         assert_eq!(cluster.get(leader, "a"), Ok(Some("1".into())));
         cluster.put(3 - leader, "b", "2").expect("two of three are a majority");
-        assert_eq!(cluster.raft(leader), (true, 3, 11, 11), "one entry for the new leader, one for the put");
+        // A split vote costs a term, but no entry.
+        let term = cluster.raft(leader).1.max(3);
+        assert_eq!(cluster.raft(leader), (true, term, 11, 11), "one entry for the new leader, one for the put");
         cluster.fault(start(0));
         cluster.run(Micros::secs(2));
-        assert_eq!(cluster.raft(0), (false, 3, 12, 12), "who comes back publishes itself again");
+        assert_eq!(cluster.raft(0), (false, term, 12, 12), "who comes back publishes itself again");
         assert_eq!(cluster.get(0, "b"), Ok(Some("2".into())));
     }
 }

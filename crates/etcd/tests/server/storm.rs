@@ -141,7 +141,7 @@ impl Storm {
 
 #[test]
 fn no_storm_breaks_a_promise() {
-    for seed in 0..18 {
+    for seed in sample::seeds(18) {
         let members = [3, 5, 1][(seed % 3) as usize];
         println!("seed {seed}, {members} members");
         Storm::new(members, seed).play();

@@ -64,9 +64,10 @@ mod tests {
         let stored: Vec<Example> = text.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
         assert!(stored.iter().map(|example| &example.id).eq(drills.all().map(|(_, drill)| &drill.id)), "{CURE}");
 
-        let seed = std::env::var("KUBARIUM_SEED").map_or(1, |seed| seed.parse().unwrap());
+        let count = if sample::is_all() { usize::MAX } else { SAMPLE };
         let mut bench = bench();
-        for ((deck, drill), example) in super::super::sampled(drills.all().zip(stored).collect(), SAMPLE, seed) {
+        for ((deck, drill), example) in super::super::sampled(drills.all().zip(stored).collect(), count, sample::seed())
+        {
             assert_eq!(record(&mut bench, &drills, deck, drill), Ok(example), "{CURE}");
         }
     }

@@ -98,8 +98,12 @@ fn named(stock: &Stock, name: &str, from: u32) -> Result<Vec<Ticket>, String> {
     }
 }
 
-/// Returns the symptom, and also the chains of causes and the side effects of the repair if `is_verbose`.
-fn prove(incident: &Incident, is_verbose: bool) -> Result<String, String> {
+/// Proves an incident. Returns the symptom, and also the chains of causes and the side effects of the repair if
+/// `is_verbose`.
+///
+/// # Errors
+/// The first claim that does not hold.
+pub fn prove(incident: &Incident, is_verbose: bool) -> Result<String, String> {
     let mut bench = bench::bench();
     let mut proof = format!("repaired; before: {}", bench::prove(&mut bench, &incident.claims())?.join(" | "));
     let postmortem = bench.world().and_then(|world| world.postmortem()).ok_or("the setup has kept no causes")?;

@@ -46,13 +46,12 @@ fn scripts_print_the_same_as_with_a_real_etcd() {
     assert!(found.is_empty(), "{} answers differ\n{}", found.len(), found.join("\n"));
 }
 
-/// `KUBARIUM_PARITY_REQUESTS` sets the number of requests, `KUBARIUM_PARITY_SEED` the seed.
+/// `KUBARIUM_PARITY_REQUESTS` sets the number of requests.
 #[test]
 fn random_requests_get_the_same_responses_as_from_a_real_etcd() {
     let release = release();
-    let number =
-        |name: &str, default: u64| std::env::var(name).ok().and_then(|text| text.parse().ok()).unwrap_or(default);
-    let (seed, count) = (number("KUBARIUM_PARITY_SEED", 1), number("KUBARIUM_PARITY_REQUESTS", 400));
+    let seed = sample::seed();
+    let count = std::env::var("KUBARIUM_PARITY_REQUESTS").map_or(400, |text| text.parse().expect("it is a number"));
     let (mut real, mut ours) = (Real::new(1), Ours::new(1, &release));
     let mut requests = random::Requests::new(seed);
     for at in 0..count {

@@ -1,6 +1,6 @@
 //! Damages the right answers of drills, and counts how often the offered command solves the drill.
 //!
-//! `KUBARIUM_PROVE_TIPS=SEED` tries every drill with that seed, in place of a sample. `--nocapture` shows the figures.
+//! `KUBARIUM_ALL=1` tries every drill, in place of a sample. `--nocapture` shows the figures.
 
 use crate::{enter, tip};
 use kubarium_cli::labs::bench::{act, bench, finish};
@@ -13,7 +13,7 @@ use std::collections::BTreeMap;
 use world::{Bench, Tact};
 
 /// The sample has one of this many drills.
-const SAMPLE_RATE: u64 = 10;
+const SAMPLE_RATE: usize = 10;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Damage {
@@ -95,17 +95,15 @@ fn solves(bench: &mut Bench, question: &Question, line: &str) -> bool {
 
 #[test]
 fn right_answers_get_no_tip_and_corrections_solve_damaged_ones() {
-    let chosen_seed = std::env::var("KUBARIUM_PROVE_TIPS").ok().map(|seed| seed.parse().expect("a seed"));
+    let is_sampled = sample::one_in(SAMPLE_RATE);
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../content");
     let drills = kubarium_cli::content::of(folder.as_ref()).expect("the content is valid").drills;
     let mut bench = bench();
     let mut counts: BTreeMap<Damage, Counts> = BTreeMap::new();
     let mut false_tips = Vec::new();
 
-    for (deck, drill) in
-        drills.all().filter(|(_, drill)| chosen_seed.is_some() || mix(0, &drill.id).is_multiple_of(SAMPLE_RATE))
-    {
-        let seed = mix(chosen_seed.unwrap_or(1), &drill.id);
+    for (_, (deck, drill)) in drills.all().enumerate().filter(|(position, _)| is_sampled(*position)) {
+        let seed = mix(sample::quiet_seed(), &drill.id);
         assert!(act(&mut bench, Action::Open { seed: 1, setup: deck.world.clone() }).is_ok());
         let question = pose(&mut bench, &drills, drill, seed);
         let stage = bench.stage().expect("the question has one").fork();

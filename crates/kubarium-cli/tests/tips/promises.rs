@@ -83,12 +83,13 @@ fn mangled_lines_never_cause_a_panic() {
     let world = etcd();
     let examples = [include_str!("shell.txt"), include_str!("etcdctl.txt")].concat();
     let pieces = ["é", "“", "–", "'", "\"", " ", " '' ", "=", "-", " -- ", "$", "(", "<", "\\", "{", "/"];
+    let seeds = sample::seeds(3);
 
     for line in examples.lines().filter_map(|line| line.strip_prefix("? ")) {
-        for seed in 0..3 {
+        for seed in seeds.clone() {
             let draw = lesson::exam::mix(seed, line) as usize;
             let (before, after) = line.split_at(line.floor_char_boundary(draw / pieces.len() % (line.len() + 1)));
-            let text = [before, pieces[draw % pieces.len()], if seed == 0 { "" } else { after }].concat();
+            let text = [before, pieces[draw % pieces.len()], if seed % 3 == 0 { "" } else { after }].concat();
 
             println!("{text}");
             if let Some(Place::Word { start, end }) =

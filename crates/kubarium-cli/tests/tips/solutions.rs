@@ -1,4 +1,4 @@
-//! No successful line of a solution gets a tip. The seed of `cargo xtask test` selects a sample, and `--all` takes all.
+//! No successful line of a solution gets a tip.
 
 use kubarium_cli::labs::bench::{act_and_check_tips, bench};
 use lesson::proof::{Action, Claim};
@@ -30,11 +30,10 @@ fn play(actions: Vec<Action>) -> Result<(), String> {
 }
 
 fn check(exercises: impl Iterator<Item = (String, Vec<Claim>)>) {
-    let seed: usize = std::env::var("KUBARIUM_SEED").map_or(0, |seed| seed.parse().expect("a seed is a number"));
-    let rate = if std::env::var_os("KUBARIUM_ALL").is_some() { 1 } else { SAMPLE_RATE };
+    let is_sampled = sample::one_in(SAMPLE_RATE);
     let mut failures = 0;
 
-    for (name, claims) in exercises.skip(seed % rate).step_by(rate) {
+    for (_, (name, claims)) in exercises.enumerate().filter(|(position, _)| is_sampled(*position)) {
         let result = play(solution(claims));
         println!("{name}: {result:?}");
         failures += usize::from(result.is_err());

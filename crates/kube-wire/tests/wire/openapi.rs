@@ -137,7 +137,7 @@ fn damage(value: &mut Value, random: &mut Random) {
 fn damaged_documents_give_json_or_an_error() {
     assert!(complete_openapi(b"", b"").is_err());
     let leases: Vec<_> = kube_api::built_in().into_iter().filter(|one| one.plural == "leases").collect();
-    let (inputs, mut random) = ([custom(), published(&leases)], Random::new(36));
+    let (inputs, mut random) = ([custom(), published(&leases)], Random::new(sample::seed()));
     let mut accepted = 0;
     for round in 0..120 {
         let mut input = inputs[round % 2].clone();

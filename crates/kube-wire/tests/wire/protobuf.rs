@@ -124,7 +124,7 @@ fn depth_and_size_are_limited() {
 
 #[test]
 fn damaged_bodies_give_json_or_an_error() {
-    let (cases, mut random) = (recorded(), Random::new(36));
+    let (cases, mut random) = (recorded(), Random::new(sample::seed()));
     let mut accepted = 0;
     for _ in 0..3000 {
         let mut body = cases[pick(&mut random, cases.len())].1.clone();

@@ -391,5 +391,5 @@ fn reload_at_random(seed: u64) {
 #[test]
 fn a_reload_at_any_moment_of_saving_recovery_or_migration_loses_nothing() {
     let fails = |seed: &u64| std::panic::catch_unwind(|| reload_at_random(*seed)).is_err();
-    assert_eq!(crate::visitor::seeds().filter(fails).collect::<Vec<_>>(), [0; 0], "these seeds fail");
+    assert_eq!(sample::seeds(20).filter(fails).collect::<Vec<_>>(), [0; 0], "these seeds fail");
 }

@@ -2,7 +2,7 @@
 //! the worker or the store. Every command must reach the cluster that its page names, and none that a world has
 //! confirmed may be lost.
 //!
-//! `KUBARIUM_SEEDS=0..2000` plays other seeds than the usual ones.
+//! `KUBARIUM_SEEDS=0..2000` plays other seeds than those of the commit.
 
 use crate::tab::{Browser, Core, Tab, lines, note};
 use page::cluster::{Need, Phase};
@@ -10,10 +10,9 @@ use page::route::Route;
 use protocol::{Session, Setup};
 use sim::Random;
 use std::collections::BTreeMap;
-use std::ops::Range;
 use std::rc::Rc;
 
-const SEEDS: Range<u64> = 0..20;
+const VISITORS: u64 = 20;
 const ACTIONS: usize = 50;
 /// Starting Kubernetes takes longer than a whole visit, so only one visitor in so many waits for it. The others move on.
 const PATIENT_EVERY: u64 = 20;
@@ -261,17 +260,12 @@ impl Visitor {
     }
 }
 
-pub fn seeds() -> Range<u64> {
-    let Ok(range) = std::env::var("KUBARIUM_SEEDS") else { return SEEDS };
-    let parsed = range.split_once("..").and_then(|(first, end)| Some(first.parse().ok()?..end.parse().ok()?));
-    parsed.expect("KUBARIUM_SEEDS is a range such as 0..2000")
-}
-
 #[test]
 fn every_command_reaches_the_cluster_of_its_page_and_is_kept() {
     let mut confirmed = 0;
     let mut failed = Vec::new();
-    for seed in seeds() {
+    let seeds = sample::seeds(VISITORS);
+    for seed in seeds.clone() {
         let visit = || {
             let mut visitor = Visitor::arrive(seed);
             (0..ACTIONS).for_each(|number| visitor.act(number));
@@ -283,7 +277,7 @@ fn every_command_reaches_the_cluster_of_its_page_and_is_kept() {
         }
     }
 
-    println!("{confirmed} commands were confirmed in the seeds {:?}", seeds());
+    println!("{confirmed} commands were confirmed in the seeds {seeds:?}");
     assert!(failed.is_empty(), "these seeds fail: {failed:?}");
     assert!(confirmed > 0);
 }

@@ -34,8 +34,8 @@ fn survive(os: &Os, script: &str) {
 }
 
 /// Runs scripts made of random pieces.
-fn check(seed: u64, count: usize, pieces: &[&str]) {
-    let mut state = seed;
+fn check(count: usize, pieces: &[&str]) {
+    let mut state = sample::seed();
     let mut os = Os::new(Vfs::new(1 << 20), 1);
     for i in 0..count {
         if i % 50 == 0 {
@@ -52,7 +52,7 @@ fn check(seed: u64, count: usize, pieces: &[&str]) {
 
 #[test]
 fn random_bytes_never_break_the_parser() {
-    let mut state = 7;
+    let mut state = sample::seed();
     let os = Os::new(Vfs::new(1 << 20), 1);
     for _ in 0..3000 {
         let length = random(&mut state) % 60;
@@ -141,7 +141,7 @@ fn random_pieces_of_grammar_never_break_the_shell() {
         " ",
         "é",
     ];
-    check(11, 4000, &pieces);
+    check(4000, &pieces);
 }
 
 #[test]
@@ -212,7 +212,7 @@ fn random_pieces_of_filters_never_break_the_tools() {
         "getline",
         "substr(",
     ];
-    check(13, 3000, &pieces);
+    check(3000, &pieces);
 }
 
 #[test]

@@ -282,7 +282,7 @@ fn a_build_with_another_tool_and_other_scheduling_finds_the_same_work() {
 fn a_command_writes_little_beside_large_files_and_idling_is_no_work() {
     let mut tab = Tab::new(CLUSTER);
     let mut stored = BTreeSet::new();
-    let megabytes = if std::env::var_os("KUBARIUM_ALL").is_some() { 10 } else { 1 };
+    let megabytes = if sample::is_all() { 10 } else { 1 };
     tab.succeed(&format!(
         "for n in $(seq {megabytes}00); do printf %20000d $n; done > large; mkdir many; text=$(seq 2222)
         for n in $(seq {megabytes}00); do echo \"$text\" > many/$n; done"

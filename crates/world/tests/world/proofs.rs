@@ -1,7 +1,7 @@
 //! A flag or setting is only marked as simulated if the sweep or a case in `proofs/` runs it absent, right and wrong.
 //! docs/internals/notices.md describes the format of a case.
 
-use crate::sweep::{compare, data, run, sample, write};
+use crate::sweep::{compare, data, run, write};
 use protocol::Nodes;
 use std::cell::OnceCell;
 use std::process::Command;
@@ -126,14 +126,14 @@ fn every_simulated_flag_and_setting_has_a_proof() {
 
 #[test]
 fn cases_have_their_recorded_results() {
-    simulate(&sample(31));
+    simulate(&sample::one_in(31));
 }
 
 #[test]
 fn etcd_has_the_same_results_wherever_it_runs() {
     let recorded = data("proofs/results.txt");
     let world = prepared_world(1);
-    let is_selected = sample(43);
+    let is_selected = sample::one_in(43);
 
     let mut differences = Vec::new();
     let all = ["etcd", "cluster"].into_iter().flat_map(|file| runs(file).into_iter().map(move |run| (file, run)));

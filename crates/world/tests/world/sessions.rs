@@ -6,9 +6,9 @@ use protocol::{Fault, Input, Nodes, Session, Setup};
 use sim::Drift;
 use std::path::{Path, PathBuf};
 
-/// Half the speed and different random numbers; `CHANCE` selects others.
+/// Half the speed and different random numbers.
 fn elsewhere() -> Drift {
-    Drift { chance: std::env::var("CHANCE").ok().and_then(|text| text.parse().ok()).unwrap_or(0x5eed), pace: 2 }
+    Drift { chance: sample::seed() + 1, pace: 2 }
 }
 
 fn files() -> Vec<PathBuf> {
@@ -23,10 +23,10 @@ fn files() -> Vec<PathBuf> {
     files
 }
 
-/// Opens every session, and reports those with different results.
-fn check(drift: Drift) {
+/// Opens these sessions, and reports those with different results.
+fn check(paths: impl IntoIterator<Item = PathBuf>, drift: Drift) {
     let mut wrong = Vec::new();
-    for path in files() {
+    for path in paths {
         let Stored { name, bytes, see, seen } = Stored::read(&path);
         let session = Session::read(&bytes).unwrap_or_else(|reason| panic!("{name}: {reason}"));
         let mut page = Page::open_drifting(session, drift);
@@ -46,12 +46,14 @@ fn check(drift: Drift) {
 
 #[test]
 fn stored_sessions_replay_with_the_same_output() {
-    check(Drift::default());
+    check(files(), Drift::default());
 }
 
 #[test]
 fn stored_sessions_replay_in_a_deviating_simulation() {
-    check(elsewhere());
+    let is_sampled = sample::one_in(if std::env::var_os("SESSION").is_some() { 1 } else { 4 });
+    let sampled = files().into_iter().enumerate().filter(|(position, _)| is_sampled(*position));
+    check(sampled.map(|(_, path)| path), elsewhere());
 }
 
 /// A session of this release in which generated names are typed.

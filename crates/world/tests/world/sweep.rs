@@ -32,13 +32,6 @@ pub(crate) fn data(name: &str) -> String {
     std::fs::read_to_string(format!("{FOLDER}/{name}")).expect("it is part of the project")
 }
 
-/// Selects one in `step` numbers by the seed of `cargo xtask test`, or all of them with its option `--all`.
-pub(crate) fn sample(step: usize) -> impl Fn(usize) -> bool {
-    let seed: usize = std::env::var("KUBARIUM_SEED").map_or(0, |seed| seed.parse().expect("a seed is a number"));
-    let is_all = std::env::var_os("KUBARIUM_ALL").is_some();
-    move |number| is_all || number % step == seed % step
-}
-
 /// Runs the selected cases and the new ones, and compares their results with those in a file.
 pub(crate) fn compare<T>(
     file: &str,
@@ -149,7 +142,7 @@ fn sweep(is_selected: &dyn Fn(usize) -> bool) {
 
 #[test]
 fn edits_have_their_recorded_results() {
-    sweep(&sample(61));
+    sweep(&sample::one_in(61));
 }
 
 #[test]

@@ -6,11 +6,10 @@ mod member;
 
 use cluster::{Cluster, Weather};
 
-/// Runs one storm for each seed. `KUBARIUM_STORMS` requests more than the few that fit into every test run.
-fn check(weather: Weather, first_seed: u64) {
-    let storms = std::env::var("KUBARIUM_STORMS").ok().and_then(|storms| storms.parse().ok()).unwrap_or(15);
+/// Runs one storm for each seed. Each weather has its own `offset`, so that the storms differ in more than that.
+fn check(weather: Weather, offset: u64) {
     let mut progress = 0;
-    for seed in first_seed..first_seed + storms {
+    for seed in sample::seeds(15).map(|seed| seed + offset) {
         let mut cluster = Cluster::new(seed, weather);
         let outcome = cluster.storm(1500).and_then(|()| cluster.calm());
         if let Err(what) = outcome {

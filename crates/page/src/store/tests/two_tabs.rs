@@ -181,6 +181,7 @@ fn play(seed: u64) -> usize {
 
 #[test]
 fn everything_that_was_acknowledged_is_found() {
-    let acknowledged: usize = (0..SEEDS).map(play).sum();
-    assert!(acknowledged as u64 > 20 * SEEDS, "only {acknowledged} acknowledgements");
+    let seeds = sample::seeds(SEEDS);
+    let acknowledged: usize = seeds.clone().map(play).sum();
+    assert!(acknowledged > 20 * seeds.count(), "only {acknowledged} acknowledgements");
 }

@@ -128,6 +128,7 @@ fn two_weeks(tool: &'static str, seed: u64) -> (ToolProgress, String) {
     (ToolProgress::new(tool, &CONTENT.drills.entries(), &Record::read(&store), 14), first_week)
 }
 
+/// The seeds are fixed, because some sample of learners would miss any share that is claimed.
 #[test]
 fn a_beginner_who_recalls_four_in_five_learns_a_core_in_two_weeks() {
     let seeds: usize = std::env::var("BEGINNERS").map_or(10, |count| count.parse().unwrap());

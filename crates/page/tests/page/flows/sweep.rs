@@ -1,5 +1,4 @@
-//! Follows the hints of a sample of labs and faults, which the seed of `cargo xtask test` selects. Its option `--all` takes
-//! all of them, and `KUBARIUM_ONLY=a,b` those with these names.
+//! Follows the hints of a sample of labs and faults. `KUBARIUM_ONLY=a,b` takes those with these names.
 
 use super::played::CONTENT;
 use calendar::micros::SECOND;
@@ -8,12 +7,11 @@ use lesson::{Lab, goals, proof::Action};
 use world::{Bench, Kubernetes};
 
 /// Selects `count` neighbors among the candidates, unless the environment asks for others.
-fn sample<T>(mut candidates: Vec<&T>, count: usize, slug: fn(&T) -> &str) -> Vec<&T> {
+fn choose<T>(mut candidates: Vec<&T>, count: usize, slug: fn(&T) -> &str) -> Vec<&T> {
     if let Ok(names) = std::env::var("KUBARIUM_ONLY") {
         candidates.retain(|candidate| names.split(',').any(|name| name == slug(candidate)));
-    } else if std::env::var_os("KUBARIUM_ALL").is_none() {
-        let seed: usize = std::env::var("KUBARIUM_SEED").map_or(0, |seed| seed.parse().expect("a seed is a number"));
-        let first = seed % candidates.len();
+    } else if !sample::is_all() {
+        let first = sample::seed() as usize % candidates.len();
         candidates.rotate_left(first);
         candidates.truncate(count);
     }
@@ -78,7 +76,7 @@ fn the_last_hint_for_an_item_reaches_it() {
     // The prover covers a hint that is the whole solution.
     let labs = CONTENT.labs.iter().map(|(_, lab)| lab);
     let labs = labs.filter(|lab| lab.hints[0].commands != lab.solution || lab.check.contains("dead_end"));
-    for lab in sample(labs.collect(), 2, |lab: &Lab| &lab.slug) {
+    for lab in choose(labs.collect(), 2, |lab: &Lab| &lab.slug) {
         let result = follow_lab(&mut bench, &lab.drawn(None));
         println!("{}: {result:?}", lab.slug);
         failures += usize::from(result.is_err());
@@ -94,7 +92,7 @@ fn a_fault_has_hints_until_it_is_repaired() {
 
     // Three faults at a time also show that the check of a part does not depend on the earlier parts.
     let incidents = stock.covering().expect("every fault can be drawn");
-    let chosen = sample(stock.faults.iter().collect(), 1, |fault: &Fault| &fault.slug);
+    let chosen = choose(stock.faults.iter().collect(), 1, |fault: &Fault| &fault.slug);
     let first_with = |fault: &Fault| incidents.iter().position(|incident| incident.faults.contains(fault)).unwrap();
     for index in chosen.into_iter().map(first_with).collect::<std::collections::BTreeSet<_>>() {
         let incident = &incidents[index];

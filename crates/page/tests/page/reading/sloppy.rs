@@ -1,7 +1,7 @@
 //! A seeded reader who skips, repeats, interrupts, reloads, comes back and breaks components. After each step or block,
 //! either the result fits, or the page names a cause and its repair works.
 //!
-//! A seed reads one note, and consecutive seeds go through the notes of all tracks. `SLOPPY_SEEDS=0..500` chooses them.
+//! A seed reads one note, and consecutive seeds go through the notes of all tracks. `KUBARIUM_SEEDS=0..500` chooses them.
 
 use super::*;
 use lesson::track::Page;
@@ -11,7 +11,9 @@ use std::collections::BTreeMap;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 /// The number of notes in an ordinary run.
-const SAMPLE_SIZE: usize = 4;
+const SAMPLE_SIZE: u64 = 4;
+/// The number of different worlds in which a note is read.
+const WORLDS: u64 = 1_000;
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 enum Mishap {
@@ -166,31 +168,28 @@ fn a_sloppy_reader_gets_the_result_or_a_repair_that_works() {
     let notes = content.notes.iter().map(|(_, note)| note);
     let notes: Vec<&Note> = notes.filter(|note| pages.contains(&&Page::Note(note.slug.clone()))).collect();
 
-    let seeds: Vec<usize> = match std::env::var("SLOPPY_SEEDS") {
-        Ok(range) => {
-            let (first, end) = range.split_once("..").expect("write FIRST..END");
-            (first.parse().unwrap()..end.parse().unwrap()).collect()
-        }
-        Err(_) => (0..SAMPLE_SIZE).map(|part| (2 * part + 1) * notes.len() / (2 * SAMPLE_SIZE)).collect(),
-    };
+    let mut seeds = sample::seeds(SAMPLE_SIZE);
+    if sample::is_all() {
+        seeds.end = seeds.end.max(seeds.start + notes.len() as u64);
+    }
 
     let mut tally = Tally::new();
     let mut failed = Vec::new();
-    for &seed in &seeds {
-        let note = notes[seed % notes.len()];
+    for seed in seeds.clone() {
+        let note = notes[seed as usize % notes.len()];
         let read = || {
             // This gives the worlds other seeds, too.
             let browser = Browser::start();
-            (0..seed).for_each(|_| _ = page::store::Browser::random(&&browser.profile));
+            (0..seed % WORLDS).for_each(|_| _ = page::store::Browser::random(&&browser.profile));
 
             let reader = Reader::arrive(browser, note);
-            let mut sloppy = SloppyReader { reader, random: Random::new(seed as u64), tally: &mut tally };
+            let mut sloppy = SloppyReader { reader, random: Random::new(seed), tally: &mut tally };
             sloppy.read_steps();
             sloppy.read_blocks();
         };
         failed.extend(catch_unwind(AssertUnwindSafe(read)).err().map(|_| (seed, &note.slug)));
     }
 
-    println!("{} seeds on {} notes: {tally:?}", seeds.len(), notes.len());
+    println!("the seeds {seeds:?} on {} notes: {tally:?}", notes.len());
     assert!(failed.is_empty(), "these seeds fail: {failed:?}");
 }
