@@ -89,7 +89,8 @@ pub fn ExplainButton(block: Place) -> impl IntoView {
     }
 }
 
-fn commands(block: Place) -> String {
+/// The commands of a block, as they are shown.
+pub fn commands(block: Place) -> String {
     dom::query(&block.element(), "code").and_then(|code| code.text_content()).unwrap_or_default()
 }
 

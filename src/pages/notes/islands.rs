@@ -1,7 +1,11 @@
 //! Which component each island of a text gets.
 
-use super::run::RunButtons;
-use crate::base::{island::Text, layout::Stage, lazy::Lazy};
+use super::run::{PlainRunButtons, RunButtons};
+use crate::base::{
+    island::{Place, Text},
+    layout::Stage,
+    lazy::Lazy,
+};
 use crate::link::{note::Run, world_link::NoteFacet};
 use crate::pages::{drills::Drills, experiments::Experiments, learning::Learning};
 use crate::views::{insides::lazy_inside_figures, objects::lazy_figures};
@@ -18,12 +22,16 @@ pub fn Islands(text: Text) -> impl IntoView {
     let run_buttons = runs.iter().enumerate().map(|(index, run)| {
         view! { <RunButtons run=run.clone() is_first=index == 0 /> }
     });
+    let has_data = |block: &Place| runs.iter().any(|run| run.place.element() == block.element());
+    let plain_blocks = text.root().all("figure.run").into_iter().filter(|block| !has_data(block));
+    let plain_buttons = plain_blocks.map(|block| view! { <PlainRunButtons block /> }).collect_view();
 
     let drills = text.islands(|island| if let Island::Drills(ids) = island { Some(ids.clone()) } else { None });
     let drills = drills.into_iter().map(|(place, ids)| view! { <Drills place ids /> });
 
     view! {
         {run_buttons.collect_view()}
+        {plain_buttons}
         <Learning text runs=runs.clone() />
         {drills.collect_view()}
         {use_context::<LabIslands>().map(|LabIslands(draw)| draw(text))}

@@ -1,15 +1,21 @@
 //! The buttons of a run block, and the hint below it if the open cluster does not suit it.
 
-use super::buttons::{CopyButton, ExplainButton};
-use crate::base::{dom, island::Mount, layout::Layout};
+use super::buttons::{CopyButton, ExplainButton, commands};
+use crate::base::{
+    dom,
+    island::{Mount, Place},
+    layout::Layout,
+};
 use crate::link::{
     note::Run,
     world_link::{NoteFacet, Phase},
 };
 use crate::views::hooks::in_next_frame;
 use leptos::{html, prelude::*};
-use lesson::data::{RunBlock, RunWorld};
+use lesson::data::RunWorld;
 use page::note::{Advice, CREATE_WEB, Lack, OpenCluster, has_web, setup_of};
+
+const CLEAN_UP: &str = ".clean-up";
 
 #[component]
 pub fn RunButtons(
@@ -20,8 +26,7 @@ pub fn RunButtons(
     let world = NoteFacet::from_context();
     let layout: Layout = expect_context();
     let Run { place, block, button, gate } = run;
-    let RunBlock { script, clean_up, world: needed, .. } = block;
-    let clean_up_button = place.find(".clean-up").zip(clean_up.clone());
+    let needed = block.world;
 
     // `None` until there is a reason to look at the cluster.
     let advice = RwSignal::new(None::<Advice>);
@@ -39,7 +44,7 @@ pub fn RunButtons(
     let start = Callback::new(move |()| {
         is_waiting.set(needed != RunWorld::Etcd);
         layout.reveal_result();
-        world.run_block(script.clone(), clean_up.clone());
+        run_as_shown(world, place);
         // The result may have taken some of the space.
         in_next_frame(move || dom::keep_in_sight(&place.element()));
     });
@@ -77,8 +82,33 @@ pub fn RunButtons(
                 <Hint advice=Memo::new(move |_| advice.get().unwrap_or_default()) is_waiting refusals accept />
             </Show>
         </Mount>
-        {clean_up_button.map(|(at, script)| view! { <Mount at><CleanUpButton script /></Mount> })}
+        <CleanUpButton block=place />
     }
+}
+
+/// The buttons of a run block without data, such as one in a hint. It runs in the cluster that is open.
+#[component]
+pub fn PlainRunButtons(block: Place) -> impl IntoView {
+    let world = NoteFacet::from_context();
+    let layout: Layout = expect_context();
+    let run = move |_| {
+        layout.reveal_result();
+        run_as_shown(world, block);
+    };
+
+    view! {
+        <Mount at=block>
+            <button type="button" class="run-button" on:click=run>"Run in console"</button>
+            <CopyButton block />
+            <ExplainButton block />
+        </Mount>
+        <CleanUpButton block />
+    }
+}
+
+/// In a lab, the commands on the page have the values of the session, which the build does not know.
+fn run_as_shown(world: NoteFacet, block: Place) {
+    world.run_block(commands(block), block.find(CLEAN_UP).map(commands));
 }
 
 /// Says what a block lacks or waits for.
@@ -121,15 +151,23 @@ fn Hint(
     view! { <p class="run-hint" class:asks=asks role="status" node_ref=hint>{text}{offer}</p> }
 }
 
+/// Nothing if the block has no clean-up.
 #[component]
-fn CleanUpButton(script: String) -> impl IntoView {
+fn CleanUpButton(block: Place) -> impl IntoView {
     let world = NoteFacet::from_context();
     let layout: Layout = expect_context();
-    let clean_up = move |_| {
-        layout.reveal_result();
-        world.run(script.clone());
-    };
-    view! { <button type="button" class="button small clean-button" on:click=clean_up>"Clean up"</button> }
+
+    block.find(CLEAN_UP).map(|at| {
+        let clean_up = move |_| {
+            layout.reveal_result();
+            world.run(commands(at));
+        };
+        view! {
+            <Mount at>
+                <button type="button" class="button small clean-button" on:click=clean_up>"Clean up"</button>
+            </Mount>
+        }
+    })
 }
 
 /// Keeps the advice up to date while the cluster lacks something, or has just stopped lacking it.

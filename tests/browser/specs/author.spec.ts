@@ -125,6 +125,24 @@ test('the editor leads to a mistake, cancels a proof, and replaces the lab in it
   await expect(frame.getByRole('heading', { name: 'Rest' })).toBeFocused();
 });
 
+test("run blocks in a lab's text and hints have the session's values", async ({ page, baseURL, site: _ }) => {
+  const run = (text: string) => `\`\`\`run\n${text}\n\`\`\``;
+  const lab = LAB.replace('members: 1', 'members: 1\nvalues: key=brass|iron')
+    .replace('## Goal', `${run('echo "text $(echo {{key}} | wc -c) bytes"')}\n## Goal`)
+    .replace('- Use `etcdctl put`.', `- Look first.\n\n${run('echo "hint $((6 * 7))"').replaceAll(/^/gm, '  ')}`);
+  files.set('/door.md', lab);
+  await publish(page, `${script(baseURL)}<kubarium-lab src="door.md"></kubarium-lab>`);
+  const frame = page.frameLocator('kubarium-lab iframe');
+  await expect(frame.getByText("now show this lab's cluster")).toBeVisible();
+
+  await frame.getByRole('button', { name: 'Run in console' }).click();
+  await expect(frame.getByRole('log')).toContainText(/text [56] bytes/);
+
+  await frame.getByRole('button', { name: 'Show a hint' }).click();
+  await frame.locator('.hints').getByRole('button', { name: 'Run in console' }).click();
+  await expect(frame.getByRole('log')).toContainText('hint 42');
+});
+
 test('a tutorial gets its manifest, Run buttons, a live figure and run()', async ({ page, baseURL, site: _ }) => {
   files.set('/app.yaml', 'apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: menu\ndata:\n  price: $5\n');
   await publish(page, `${script(baseURL)}
