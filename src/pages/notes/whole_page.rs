@@ -9,7 +9,7 @@ use page::cluster::Arrival;
 use protocol::Setup;
 use std::sync::Arc;
 
-/// Draws a page, and provides its data as the context `Arc<PageData>`.
+/// Draws a page, and asks for the cluster that a note needs.
 #[component]
 pub fn Page(
     /// As for [`Body`], with the data at its end.
@@ -18,7 +18,6 @@ pub fn Page(
     let world = NoteFacet::from_context();
     let router: Router = expect_context();
     let data = Arc::new(PageData::of(&html));
-    provide_context(data.clone());
 
     if let note @ Route::Note(_) = router.route.get_untracked() {
         let need = page::note::need(&data);
