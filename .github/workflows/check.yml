@@ -33,6 +33,8 @@ jobs:
             packages: etcd-server etcd-client
           - name: site
             steps: set-up chromium build size browser package first-answer stutter lighthouse
+          - name: local-site
+            steps: set-up chromium trunk
           - name: native-and-wasm
             steps: set-up chromium build parity install
     steps:

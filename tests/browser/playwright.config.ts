@@ -19,6 +19,7 @@ export default defineConfig({
     { name: 'site', testIgnore: UNDER_LOAD },
     { name: 'load', testMatch: UNDER_LOAD },
     { name: 'bench', testMatch: /\.bench\.ts$/ },
+    { name: 'local', testMatch: /\.local\.ts$/ },
     { name: 'deployment', testMatch: /\.deployment\.ts$/ },
   ],
   forbidOnly: true,

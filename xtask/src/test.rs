@@ -21,7 +21,7 @@ use crate::{
 use static_server::Server;
 
 /// The steps in the order of the table. Each one comes after those that it needs.
-static STEPS: [Step; 23] = [
+static STEPS: [Step; 24] = [
     step(Lane::First, "set-up", &[], set_up, "the tools for building and checking"),
     step(Lane::Code, "chromium", &["set-up"], browser_tools, "the tools for browser tests"),
     step(Lane::Code, "format", &[], format, "rustfmt"),
@@ -34,6 +34,7 @@ static STEPS: [Step; 23] = [
     step(Lane::Code, "labs", &[], labs, "the labs outside the sample of `tests` are solved by their solutions"),
     step(Lane::Code, "tidy", &[], project_rules, "the rules of this repository"),
     step(Lane::Code, "deny", &[], deny, "the licenses and sources of dependencies, by cargo-deny"),
+    step(Lane::Code, "trunk", &["chromium"], trunk, "the local site, built by Trunk, in Chromium"),
     step(Lane::Site, "build", &["set-up"], build, "the site as it is shipped, for the tests below"),
     step(Lane::Site, "size", &["build"], sizes, "the site's downloads are within their budgets"),
     step(Lane::Code, "parity", &["build", "chromium"], parity, "the simulation does the same natively and in wasm"),
@@ -205,6 +206,17 @@ fn deny() -> Result<Outcome> {
     one(sh::command(program).args(["--log-level=error", "check", "bans", "licenses", "sources"]).run())
 }
 
+fn trunk() -> Result<Outcome> {
+    if let Some(skipped) = CONDA.missing() {
+        return Ok(skipped);
+    }
+    let program = CONDA.install("trunk", &["trunk=0.21.14"])?.join("bin/trunk");
+    let out = sh::target_dir().join("dist-trunk");
+    sh::command(program).args(["--skip-version-check", "build", "--dist"]).arg(&out).run()?;
+
+    playwright(&out, "local", |command| command)
+}
+
 /// Builds the site twice: for the root of a host, and for any path.
 pub fn build() -> Result<Outcome> {
     let builds = [(site::dist_dir(), "/"), (elsewhere_dir(), site::ANYWHERE)];
@@ -251,7 +263,7 @@ fn chromium() -> Result<String> {
 fn browser() -> Result<Outcome> {
     let elsewhere = served(&elsewhere_dir(), ELSEWHERE)?;
     let sample = if Scope::get().is_all { Vec::new() } else { sampled_browser_tests()? };
-    playwright(&["--project=site"], |command| command.args(sample).env("KUBARIUM_BASE_URL", elsewhere))
+    playwright(&site::dist_dir(), "site", |command| command.args(sample).env("KUBARIUM_BASE_URL", elsewhere))
 }
 
 fn sampled_browser_tests() -> Result<Vec<String>> {
@@ -270,7 +282,7 @@ fn sampled_browser_tests() -> Result<Vec<String>> {
 
 /// The browser tests that count the work of the page.
 fn stutter() -> Result<Outcome> {
-    playwright(&["--project=load"], |command| command)
+    playwright(&site::dist_dir(), "load", |command| command)
 }
 
 /// Runs the tour in Firefox and WebKit, if they are installed: half a gigabyte is too much to install for a single
@@ -298,20 +310,24 @@ fn npm_package() -> Result<Outcome> {
 
 /// Runs the browser tests of the package that this project has installed.
 pub fn try_package(project: &package::Project) -> Result<Outcome> {
-    playwright(&["--project=site", "package.spec.ts"], |command| command.env("KUBARIUM_PROJECT", &project.folder))
+    playwright(&site::dist_dir(), "site", |command| {
+        command.arg("package.spec.ts").env("KUBARIUM_PROJECT", &project.folder)
+    })
 }
 
-/// Runs the browser tests that the Playwright arguments in `choice` select.
-fn playwright(choice: &[&str], more: impl FnOnce(Cmd) -> Cmd) -> Result<Outcome> {
-    let report = sh::target_dir().join("playwright.json");
+/// Runs the browser tests of a Playwright project on the site in a folder. Two projects can run at the same time.
+fn playwright(folder: &Path, project: &str, more: impl FnOnce(Cmd) -> Cmd) -> Result<Outcome> {
+    let report = sh::target_dir().join(format!("playwright-{project}.json"));
     // The report of an earlier run must not be mistaken for the current one.
     if report.exists() {
         sh::files().remove_path(&report)?;
     }
 
     let words = ["--no-install", "playwright", "test", "--reporter=list,json"];
-    let playwright = more(sh::command_in(BROWSER_TESTS, "npx").args(words).args(choice))
-        .env("KUBARIUM_URL", served(&site::dist_dir(), "/")?)
+    let playwright = more(sh::command_in(BROWSER_TESTS, "npx").args(words))
+        .arg(format!("--project={project}"))
+        .arg(format!("--output=../../test-results/{project}"))
+        .env("KUBARIUM_URL", served(folder, "/")?)
         .env("CHROMIUM", chromium()?)
         .env("PLAYWRIGHT_JSON_OUTPUT_NAME", &report)
         // Without colors, whose codes would be in the summary.
