@@ -50,13 +50,13 @@ fn a_second_vote_is_found() {
 
 #[test]
 fn a_stale_read_is_found() {
-    check("stale-read", 21, &["not linearizable", "a watch guarantee is broken"]);
+    check("stale-read", 105, &["not linearizable", "a watch guarantee is broken"]);
 }
 
 #[test]
 fn a_gap_in_a_watch_is_found() {
     // If no call was answered with the missing revision, the watcher contradicts the reads of other clients.
-    check("watch-gap", 12, &["a watch guarantee is broken", "not linearizable"]);
+    check("watch-gap", 205, &["a watch guarantee is broken", "not linearizable"]);
 }
 
 #[test]

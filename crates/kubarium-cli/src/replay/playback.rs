@@ -176,7 +176,7 @@ mod tests {
             Stream::Notice => all.push_str(&format!("[{text}]\n")),
             _ => all.push_str(text),
         });
-        (all.replace("root@etcd-0:~# ", "$ "), outcome.map(drop))
+        (all.replace("root@kubarium:~# ", "$ "), outcome.map(drop))
     }
 
     #[test]
