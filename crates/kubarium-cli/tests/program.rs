@@ -295,6 +295,13 @@ fn replay_prints_a_stored_session_up_to_an_input() {
 }
 
 #[test]
+fn replay_shows_where_a_program_was_interrupted() {
+    let stored = concat!(env!("CARGO_MANIFEST_DIR"), "/../world/testdata/sessions/two-terminals.json");
+    let Ended { out, .. } = start(PROGRAM, &["replay", stored], "");
+    assert!(out.contains("kubarium: in terminal 2\n^C\n"), "{out}");
+}
+
+#[test]
 fn replay_says_what_is_wrong_with_its_operand() {
     check(PROGRAM, "replay --help", "", (0, "usage: kubarium replay", ""));
     check(PROGRAM, "replay", "", (2, "", "which session?"));

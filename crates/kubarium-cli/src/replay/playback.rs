@@ -89,7 +89,11 @@ impl Playback<'_> {
         if std::mem::replace(&mut self.terminal, chunk.terminal) != chunk.terminal {
             (self.show)(Stream::Notice, &format!("in terminal {}", chunk.terminal.0 + 1));
         }
-        (self.show)(chunk.stream, &harmless(&chunk.text));
+
+        // The screen leaves out the echo of Ctrl-C, because your own terminal usually shows it.
+        let stream =
+            if chunk.text.contains("^C\n") && chunk.stream == Stream::Echo { Stream::Out } else { chunk.stream };
+        (self.show)(stream, &harmless(&chunk.text));
     }
 
     fn warn_about(&mut self, command: &CommandView) {
