@@ -107,7 +107,6 @@ pub fn press_targets(target: &str, fault: Fault, members: &[MemberView]) -> Vec<
 
 #[cfg(test)]
 mod tests {
-    use super::*;
     use crate::{Note, ParseError};
 
     fn parse(body: &str) -> Result<Note, ParseError> {

@@ -178,7 +178,7 @@ pub(crate) fn of_kubelet(files: &Files) -> Found {
 fn paths_in(found: &[(String, Rc<Vec<u8>>)]) -> Vec<String> {
     let texts =
         found.iter().filter_map(|(_, content)| str::from_utf8(content).ok()).filter(|text| !text.starts_with("-----"));
-    let words = texts.flat_map(|text| text.split(|c| matches!(c, ' ' | '\t' | '\r' | '\n' | '"' | '\'' | '=')));
+    let words = texts.flat_map(|text| text.split([' ', '\t', '\r', '\n', '"', '\'', '=']));
     words.filter(|word| word.starts_with('/')).map(str::to_owned).collect()
 }
 

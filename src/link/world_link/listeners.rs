@@ -3,8 +3,10 @@
 use leptos::prelude::*;
 use std::rc::{Rc, Weak};
 
+type Listener<Event> = dyn Fn(&Event);
+
 /// The listeners for one kind of event; a handle that can be copied.
-pub(super) struct Listeners<Event: 'static>(StoredValue<Vec<Weak<dyn Fn(&Event)>>, LocalStorage>);
+pub(super) struct Listeners<Event: 'static>(StoredValue<Vec<Weak<Listener<Event>>>, LocalStorage>);
 
 impl<Event> Listeners<Event> {
     pub(super) fn new() -> Self {

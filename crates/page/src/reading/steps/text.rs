@@ -14,6 +14,7 @@ const POD_START_TIME: u64 = 20 * SECOND;
 
 /// What the steps belong to.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[expect(clippy::large_enum_variant, reason = "a page has only one")]
 pub enum Text {
     /// A note, which has a cluster of its own.
     Note(NoteCluster),
