@@ -17,9 +17,3 @@ pub mod rows;
 pub mod share;
 pub mod story;
 pub mod timeline;
-
-/// Provides what views in different panes share.
-pub fn provide_contexts() {
-    diagram::Surface::provide();
-    leptos::context::provide_context(console::Explanations::default());
-}

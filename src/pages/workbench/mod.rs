@@ -18,7 +18,8 @@ use crate::base::{
 use crate::link::world_link::WorkbenchFacet;
 use crate::pages::{notes::NotesPane, routes::component_of};
 use crate::views::{
-    console::{Console, PROMPT},
+    console::{Console, Explanations, PROMPT},
+    diagram::Surface,
     files::lazy_transfers,
     hooks::in_next_frame,
     panel::Panel,
@@ -35,7 +36,10 @@ use separator::{Axis, Separator};
 pub fn Workbench() -> impl IntoView {
     let layout: Layout = expect_context();
     let world = WorkbenchFacet::from_context();
-    crate::views::provide_contexts();
+    // Views in different panes share these.
+    Surface::provide();
+    provide_context(Explanations::default());
+
     let front_text = front::use_front_text();
     follow_address();
     room::follow(layout);

@@ -2,6 +2,8 @@
 //!
 //! This is a program of its own, so that `cargo xtask serve` can show the text before wasm-bindgen is compiled.
 
+#![forbid(unsafe_code)]
+
 use anyhow::{Result, anyhow, bail};
 use lexopt::{Parser, prelude::*};
 use wasm_bindgen_cli_support::Bindgen;

@@ -3,6 +3,8 @@
 //!
 //! `cargo xtask dist` runs this program. The local site needs none of it, so it is not part of xtask.
 
+#![forbid(unsafe_code)]
+
 mod gather;
 mod split;
 mod stages;
