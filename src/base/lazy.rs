@@ -67,14 +67,29 @@ pub fn Lazy<Loading>(
     /// What is shown during the download; by default, a spinner with a message.
     #[prop(into, default = ViewFn::from(LoadingMessage))]
     fallback: ViewFn,
+    /// Runs when the download has failed.
+    #[prop(optional, into)]
+    on_failure: Option<Callback<()>>,
 ) -> impl IntoView
 where
     Loading: Future<Output = LazyView> + 'static,
 {
-    show_when_loaded(use_code(boxed(view)), fallback)
+    show_when_loaded(use_code(boxed(view)), fallback, on_failure)
 }
 
-fn show_when_loaded(code: LocalResource<LazyView>, fallback: ViewFn) -> impl IntoView {
+fn show_when_loaded(
+    code: LocalResource<LazyView>,
+    fallback: ViewFn,
+    on_failure: Option<Callback<()>>,
+) -> impl IntoView {
+    if let Some(on_failure) = on_failure {
+        Effect::new(move || {
+            if code.with(|code| matches!(code, Some(Err(DownloadFailed)))) {
+                on_failure.run(());
+            }
+        });
+    }
+
     let try_again = Callback::new(move |()| {
         code.set(None);
         code.refetch();

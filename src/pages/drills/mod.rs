@@ -60,7 +60,10 @@ fn OnPage(stand_in: Place) -> impl IntoView {
         fragment if fragment == MAIN => last.cloned().unwrap_or_default(),
         fragment => fragment,
     });
-    view! { <Lazy view=move || lazy_screen(names.into(), Setting::Page, stand_in) fallback=|| () /> }
+    // The stand-in says that the drills are loading.
+    let on_failure = move || stand_in.element().remove();
+
+    view! { <Lazy view=move || lazy_screen(names.into(), Setting::Page, stand_in) fallback=|| () on_failure /> }
 }
 
 /// Starts a round in place of a link, once that is followed.
