@@ -46,6 +46,10 @@ pub struct Downloads {
 }
 
 impl Downloads {
+    pub fn has_background_started(self) -> bool {
+        self.has_background_started.get()
+    }
+
     /// Lets every [`InBackground`] load its view.
     pub fn start_background(self) {
         self.has_background_started.maybe_update(|has_started| !std::mem::replace(has_started, true));

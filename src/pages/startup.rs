@@ -1,7 +1,7 @@
 //! The order in which a visit downloads its code: first what the visitor sees, then what the first answer needs.
 
 use crate::base::{
-    layout::{Layout, Stage},
+    layout::{ClusterView, Layout, Stage},
     lazy::use_downloads,
     router::Router,
 };
@@ -37,7 +37,9 @@ pub fn schedule_downloads() {
 
     Effect::new(move || {
         if world.phase.get() == Phase::Ready {
-            spawn_local(async { _ = preload_diagram().await });
+            if layout.view.get_untracked() == ClusterView::Diagram {
+                spawn_local(async { _ = preload_diagram().await });
+            }
             embed::tell(router, Event::Ready);
         }
     });

@@ -30,11 +30,13 @@ impl Minifier {
         }
     }
 
-    /// A script that keeps its imports.
+    /// A script that keeps its imports. wasm-bindgen repeats keys in its own, so warnings are not shown.
     pub fn module(self, text: String) -> Result<String> {
         match self {
             Self::Off => Ok(text),
-            Self::Esbuild => Ok(esbuild().args(["--minify", "--format=esm"]).stdin(text).read()?),
+            Self::Esbuild => {
+                Ok(esbuild().args(["--minify", "--format=esm", "--log-level=error"]).stdin(text).read()?)
+            }
         }
     }
 

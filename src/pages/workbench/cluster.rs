@@ -5,7 +5,7 @@ use super::inside::visible_target;
 use super::status::{Announcer, Starting};
 use crate::base::{
     layout::{ClusterView, Layout, Pane, Piece, Tab, TabList, mark_page},
-    lazy::Lazy,
+    lazy::{Lazy, use_downloads},
     router::{Parameter, Router},
 };
 use crate::link::world_link::WorkbenchFacet;
@@ -147,6 +147,12 @@ fn Views(
     let shows_objects = Signal::derive(move || shows_pane.get() && is_chosen(ClusterView::Objects));
     let shows_etcd = Signal::derive(move || shows_pane.get() && is_chosen(ClusterView::Raft));
 
+    // Behind another tab, the diagram's code can wait until the console has answered.
+    let downloads = use_downloads();
+    let needs_diagram = Signal::derive(move || {
+        shows_pane.get() && (is_chosen(ClusterView::Diagram) || downloads.has_background_started())
+    });
+
     view! {
         <TabPanel
             tab=DIAGRAM
@@ -155,7 +161,7 @@ fn Views(
             attr:hidden=move || !is_chosen(ClusterView::Diagram) || has_inside()
         >
             // The cluster itself takes longer than this code, and the page already says that it is starting.
-            <OnceShown shown=shows_pane><Lazy view=move || lazy_diagram(shows_diagram) fallback=|| () /></OnceShown>
+            <OnceShown shown=needs_diagram><Lazy view=move || lazy_diagram(shows_diagram) fallback=|| () /></OnceShown>
         </TabPanel>
         <Show when=has_inside>
             <Lazy view=lazy_insides />

@@ -19,7 +19,7 @@ use split::Sharing;
 
 /// The site's parts, in the order in which first visits need them.
 const SITE_PARTS: &[&str] =
-    &["messages", "picture", "timeline", "library", "learning", "stories", "drills", "insides", "views"];
+    &["messages", "picture", "timeline", "library", "stories", "learning", "drills", "labs", "insides", "views"];
 
 /// Code that the first commands do not use stays out of the interpreter's part, which every command needs.
 const MACHINE_PARTS: split::Hosts = &[

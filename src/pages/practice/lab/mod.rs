@@ -25,7 +25,7 @@ use page::lab::{Event, Feedback, Lab, WayBack};
 use text::LiveText;
 
 /// The controls of the lab whose whole text is at `text`.
-#[wasm_split(views, fallible)]
+#[wasm_split(labs, fallible)]
 pub fn lazy_controls(data: LabData, text: Place) -> LazyView {
     Ok(ViewFn::from(move || {
         let link = LabLink::new(data.clone());
