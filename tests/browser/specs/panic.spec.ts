@@ -52,3 +52,14 @@ test('a panic of the worker is shown and reported, also after the cluster has re
   await banner.getByRole('button', { name: 'Dismiss' }).click();
   await expect(banner).toBeHidden();
 });
+
+test("the worker's module gives the message and the place of its panic", async ({ site, page }) => {
+  await site.ready();
+  // A message in the middle of a step finds the world borrowed.
+  await page.workers()[0].evaluate(() => {
+    Object.assign(globalThis, { askMachine: () => void dispatchEvent(new MessageEvent('message', { data: new Uint8Array(1) })) });
+  });
+  await site.run('true');
+
+  await expect(page.getByRole('alert', { name: 'The simulation failed' })).toContainText(/panicked at \S+\.rs:\d+:\d+:\s.*already borrowed/);
+});
