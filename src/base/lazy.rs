@@ -5,12 +5,14 @@
 //!
 //! ```ignore
 //! #[wasm_split(views, fallible)]
-//! pub fn lazy_files(shown: Signal<bool>) -> LazyView {
+//! pub(crate) fn lazy_files(shown: Signal<bool>) -> LazyView {
 //!     Ok(ViewFn::from(move || view! { <Files shown /> }))
 //! }
 //!
 //! view! { <Lazy view=move || lazy_files(shown) /> }
 //! ```
+//!
+//! The function must not be `pub`. rustc compiles every `pub async fn`, so the native tests would wait minutes for the view.
 //!
 //! Leptos's `#[lazy]` wraps the same macro, but it panics if the download fails, and makes a file for each function.
 

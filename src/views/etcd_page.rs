@@ -12,7 +12,7 @@ use protocol::{EtcdRelease, KeysQuery, Setup};
 const SIZES: [u8; 3] = [1, 3, 5];
 
 #[wasm_split(stories, fallible)]
-pub fn lazy_choices() -> LazyView {
+pub(crate) fn lazy_choices() -> LazyView {
     Ok(ViewFn::from(Choices))
 }
 

@@ -36,7 +36,7 @@ pub fn NewClusterButton() -> impl IntoView {
 }
 
 #[wasm_split(views, fallible)]
-pub fn lazy_new_cluster() -> LazyView {
+pub(crate) fn lazy_new_cluster() -> LazyView {
     Ok(ViewFn::from(NewClusterDialog))
 }
 

@@ -13,7 +13,7 @@ use leptos::{either::Either, prelude::*};
 use page::report::{Report, issue_address};
 
 #[wasm_split(views, fallible)]
-pub fn lazy_report(quote: Option<String>) -> LazyView {
+pub(crate) fn lazy_report(quote: Option<String>) -> LazyView {
     Ok(ViewFn::from(move || view! { <ReportDialog quote=quote.clone() /> }))
 }
 

@@ -24,7 +24,7 @@ use tutorial::scenario::Format;
 const LAYOUT: &str = "data-foreign";
 
 #[wasm_split(author, fallible)]
-pub fn lazy_foreign_lab() -> LazyView {
+pub(crate) fn lazy_foreign_lab() -> LazyView {
     Ok(ViewFn::from(ForeignLab))
 }
 

@@ -12,10 +12,10 @@ mod typist;
 mod walk;
 mod write;
 
-pub use foreign::lazy_foreign_lab;
-pub use remote::lazy_remote;
+pub(crate) use foreign::lazy_foreign_lab;
+pub(crate) use remote::lazy_remote;
 pub use typist::provide_typist;
-pub use write::lazy_write;
+pub(crate) use write::lazy_write;
 
 use crate::base::{fetch, router::Router};
 use js_sys::{Object, Reflect};

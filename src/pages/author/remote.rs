@@ -58,7 +58,7 @@ impl Request {
 }
 
 #[wasm_split(views, fallible)]
-pub fn lazy_remote() -> LazyView {
+pub(crate) fn lazy_remote() -> LazyView {
     Ok(ViewFn::from(Remote))
 }
 

@@ -19,7 +19,7 @@ async fn load(router: Router) -> Result<Arc<Drills>, String> {
 }
 
 #[wasm_split(drills, fallible)]
-pub fn lazy_screen(names: Signal<String>, setting: Setting, stand_in: Place) -> LazyView {
+pub(crate) fn lazy_screen(names: Signal<String>, setting: Setting, stand_in: Place) -> LazyView {
     Ok(ViewFn::from(move || view! { <Screen names setting stand_in /> }))
 }
 

@@ -48,7 +48,7 @@ pub fn SearchButton() -> impl IntoView {
 }
 
 #[wasm_split(views, fallible)]
-pub fn lazy_search() -> LazyView {
+pub(crate) fn lazy_search() -> LazyView {
     Ok(ViewFn::from(SearchDialog))
 }
 

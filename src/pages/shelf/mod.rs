@@ -20,7 +20,7 @@ use wasm_bindgen_futures::JsFuture;
 use web_sys::Event;
 
 #[wasm_split(views, fallible)]
-pub fn lazy_clusters() -> LazyView {
+pub(crate) fn lazy_clusters() -> LazyView {
     Ok(ViewFn::from(ClustersDialog))
 }
 

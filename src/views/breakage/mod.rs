@@ -33,7 +33,7 @@ fn close(layout: Layout) {
 }
 
 #[wasm_split(stories, preload(preload_captions), fallible)]
-pub fn lazy_captions() -> LazyView {
+pub(crate) fn lazy_captions() -> LazyView {
     Ok(ViewFn::from(Captions))
 }
 

@@ -40,7 +40,7 @@ struct Span {
 }
 
 #[wasm_split(views, fallible)]
-pub fn lazy_full_screen(drawn: ScreenOutput) -> LazyView {
+pub(crate) fn lazy_full_screen(drawn: ScreenOutput) -> LazyView {
     Ok(ViewFn::from(move || view! { <FullScreen drawn /> }))
 }
 

@@ -23,7 +23,7 @@ use crate::base::{
 };
 use crate::link::world_link::{ConsoleFacet, Phase};
 use crate::views::console::waterfall::WaterfallPane;
-pub use help::{Explanations, lazy_explanation};
+pub(crate) use help::{Explanations, lazy_explanation};
 pub use input::ID as PROMPT;
 
 use input::InputLine;

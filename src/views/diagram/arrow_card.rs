@@ -17,7 +17,7 @@ const MARK: &str = "data-explained";
 const REFRESH_INTERVAL: u64 = 300;
 
 #[wasm_split(views, fallible)]
-pub fn lazy_arrow_card(index: RwSignal<Option<usize>>) -> LazyView {
+pub(crate) fn lazy_arrow_card(index: RwSignal<Option<usize>>) -> LazyView {
     Ok(ViewFn::from(move || view! { <ArrowCard index /> }))
 }
 

@@ -28,4 +28,4 @@ pub use layout::{Edge, Picture, Point, along, tenths};
 pub use packets::Packets;
 pub use state::{State, role_word};
 pub use surface::Surface;
-pub use svg::{lazy_diagram, preload_diagram};
+pub(crate) use svg::{lazy_diagram, preload_diagram};

@@ -34,7 +34,7 @@ const PADDING: Point = (8.0, 8.0);
 type Root = NodeRef<leptos::svg::Svg>;
 
 #[wasm_split(picture, preload(preload_diagram), fallible)]
-pub fn lazy_diagram(shown: Signal<bool>) -> LazyView {
+pub(crate) fn lazy_diagram(shown: Signal<bool>) -> LazyView {
     Ok(ViewFn::from(move || view! { <Diagram shown /> }))
 }
 

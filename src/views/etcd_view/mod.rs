@@ -25,7 +25,7 @@ const KEYS: (&str, &str) = ("etcd-keys", "Keys");
 const LOG: (&str, &str) = ("etcd-log", "Raft log");
 
 #[wasm_split(stories, fallible)]
-pub fn lazy_etcd_view(shown: Signal<bool>, query: RwSignal<KeysQuery>, only: Option<ClusterView>) -> LazyView {
+pub(crate) fn lazy_etcd_view(shown: Signal<bool>, query: RwSignal<KeysQuery>, only: Option<ClusterView>) -> LazyView {
     Ok(ViewFn::from(move || view! { <EtcdView shown query only /> }))
 }
 

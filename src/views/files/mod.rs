@@ -10,7 +10,7 @@ mod suggestion;
 mod transfers;
 mod tree;
 
-pub use transfers::lazy_transfers;
+pub(crate) use transfers::lazy_transfers;
 
 use crate::base::{
     dom,
@@ -36,7 +36,7 @@ const PAUSE: u32 = 1_000;
 const STARTED: u64 = 3 * SECOND;
 
 #[wasm_split(views, fallible)]
-pub fn lazy_files(shown: Signal<bool>) -> LazyView {
+pub(crate) fn lazy_files(shown: Signal<bool>) -> LazyView {
     Ok(ViewFn::from(move || view! { <Files shown /> }))
 }
 

@@ -13,7 +13,7 @@ use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::spawn_local;
 
 #[wasm_split(views, fallible)]
-pub fn lazy_transfers() -> LazyView {
+pub(crate) fn lazy_transfers() -> LazyView {
     Ok(ViewFn::from(Transfers))
 }
 

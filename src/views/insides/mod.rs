@@ -23,7 +23,7 @@ use state::Inside;
 use web_sys::KeyboardEvent;
 
 #[wasm_split(insides, fallible)]
-pub fn lazy_insides() -> LazyView {
+pub(crate) fn lazy_insides() -> LazyView {
     Ok(ViewFn::from(Insides))
 }
 
@@ -154,7 +154,7 @@ fn EtcdSections() -> impl IntoView {
 }
 
 #[wasm_split(insides, fallible)]
-pub fn lazy_inside_figures(text: Text) -> LazyView {
+pub(crate) fn lazy_inside_figures(text: Text) -> LazyView {
     Ok(ViewFn::from(move || view! { <InsideFigures text /> }))
 }
 

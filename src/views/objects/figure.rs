@@ -15,7 +15,7 @@ use protocol::objects::{App, Card, ObjectsView};
 pub type Name = String;
 
 #[wasm_split(views, fallible)]
-pub fn lazy_figures(text: Text) -> LazyView {
+pub(crate) fn lazy_figures(text: Text) -> LazyView {
     Ok(ViewFn::from(move || view! { <Figures text /> }))
 }
 

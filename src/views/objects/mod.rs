@@ -10,7 +10,7 @@ mod rollout;
 mod sheet;
 
 pub use command::Command;
-pub use figure::lazy_figures;
+pub(crate) use figure::lazy_figures;
 
 use crate::base::{
     layout::Layout,
@@ -28,7 +28,7 @@ use sheet::Sheet;
 use web_sys::KeyboardEvent;
 
 #[wasm_split(views, fallible)]
-pub fn lazy_objects(shown: Signal<bool>) -> LazyView {
+pub(crate) fn lazy_objects(shown: Signal<bool>) -> LazyView {
     Ok(ViewFn::from(move || view! { <Objects shown only=Vec::new() /> }))
 }
 

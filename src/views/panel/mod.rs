@@ -51,7 +51,7 @@ pub fn Panel(#[prop(optional)] beside: Option<Pane>) -> impl IntoView {
 }
 
 #[wasm_split(views, fallible)]
-pub fn lazy_open(name: Part) -> LazyView {
+pub(crate) fn lazy_open(name: Part) -> LazyView {
     Ok(ViewFn::from(move || view! { <Open name=name.clone() /> }))
 }
 

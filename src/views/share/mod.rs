@@ -49,7 +49,7 @@ pub fn ShareButton() -> impl IntoView {
 }
 
 #[wasm_split(views, fallible)]
-pub fn lazy_share() -> LazyView {
+pub(crate) fn lazy_share() -> LazyView {
     Ok(ViewFn::from(ShareDialog))
 }
 

@@ -57,7 +57,7 @@ fn open_insides(world: StoryFacet, layout: Layout, hops: &[Option<Hop>]) -> impl
 }
 
 #[wasm_split(views, fallible)]
-pub fn lazy_replay(story: Story) -> LazyView {
+pub(crate) fn lazy_replay(story: Story) -> LazyView {
     Ok(ViewFn::from(move || view! { <Replay story=story.clone() /> }))
 }
 

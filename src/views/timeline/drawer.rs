@@ -22,7 +22,7 @@ const LISTS: [Tab<usize>; 2] = [
 ];
 
 #[wasm_split(views, fallible)]
-pub fn lazy_drawer(is_open: RwSignal<bool>) -> LazyView {
+pub(crate) fn lazy_drawer(is_open: RwSignal<bool>) -> LazyView {
     Ok(ViewFn::from(move || view! { <Drawer is_open /> }))
 }
 

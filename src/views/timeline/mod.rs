@@ -47,7 +47,7 @@ pub fn report(history: History) -> Memo<timeline::Timeline> {
 }
 
 #[wasm_split(timeline, fallible)]
-pub fn lazy_bar() -> LazyView {
+pub(crate) fn lazy_bar() -> LazyView {
     Ok(ViewFn::from(Bar))
 }
 

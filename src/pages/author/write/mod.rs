@@ -36,7 +36,7 @@ use tutorial::foreign::{self, EXAMPLE, Written};
 type Parsed = Memo<Result<Written, ParseError>>;
 
 #[wasm_split(author, fallible)]
-pub fn lazy_write() -> LazyView {
+pub(crate) fn lazy_write() -> LazyView {
     Ok(ViewFn::from(Write))
 }
 

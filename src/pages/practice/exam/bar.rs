@@ -16,7 +16,7 @@ use page::exam::{Assignment, Desk, Event, Scorer};
 const SHORT: u64 = 300;
 
 #[wasm_split(views, fallible)]
-pub fn lazy_bar() -> LazyView {
+pub(crate) fn lazy_bar() -> LazyView {
     Ok(ViewFn::from(Bar))
 }
 

@@ -13,9 +13,9 @@ mod sheet;
 mod start;
 mod task;
 
-pub use self::page::lazy_page;
+pub(crate) use self::page::lazy_page;
 pub use crate::link::store::kinds::exams::SESSIONS;
-pub use bar::lazy_bar;
+pub(crate) use bar::lazy_bar;
 pub use link::provide_desk;
 
 use ::page::exam::{PASS, Trouble};

@@ -12,7 +12,7 @@ use leptos::{either::EitherOf6, prelude::*};
 use page::exam::{Desk, Event, Stage};
 
 #[wasm_split(views, fallible)]
-pub fn lazy_page() -> LazyView {
+pub(crate) fn lazy_page() -> LazyView {
     Ok(ViewFn::from(Page))
 }
 

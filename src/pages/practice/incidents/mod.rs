@@ -45,7 +45,7 @@ async fn load(router: Router) -> Result<Arc<Stock>, String> {
 }
 
 #[wasm_split(views, fallible)]
-pub fn lazy_page() -> LazyView {
+pub(crate) fn lazy_page() -> LazyView {
     Ok(ViewFn::from(Page))
 }
 

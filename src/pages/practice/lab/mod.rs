@@ -26,7 +26,7 @@ use text::LiveText;
 
 /// The controls of the lab whose whole text is at `text`.
 #[wasm_split(labs, fallible)]
-pub fn lazy_controls(data: LabData, text: Place) -> LazyView {
+pub(crate) fn lazy_controls(data: LabData, text: Place) -> LazyView {
     Ok(ViewFn::from(move || {
         let link = LabLink::new(data.clone());
         view! {

@@ -21,7 +21,7 @@ use transfer::Transfer;
 
 /// Replaces the list at `place`, and shows what comes below it.
 #[wasm_split(views, fallible)]
-pub fn lazy_list(place: Place, subjects: Vec<Subject>) -> LazyView {
+pub(crate) fn lazy_list(place: Place, subjects: Vec<Subject>) -> LazyView {
     Ok(ViewFn::from(move || {
         let subjects = subjects.clone();
         view! {

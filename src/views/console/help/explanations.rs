@@ -38,7 +38,7 @@ impl Explanations {
 
 /// The card that explains the commands in a block of a page.
 #[wasm_split(views, fallible)]
-pub fn lazy_explanation(script: String) -> LazyView {
+pub(crate) fn lazy_explanation(script: String) -> LazyView {
     Ok(ViewFn::from(move || {
         view! {
             <div class="gloss-card" role="group" aria-label="Word by word" aria-live="polite">

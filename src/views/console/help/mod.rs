@@ -4,7 +4,7 @@ mod cards;
 mod explanations;
 mod tips;
 
-pub use explanations::{Explanations, lazy_explanation};
+pub(crate) use explanations::{Explanations, lazy_explanation};
 
 use super::{Output, keys::Keys, type_on};
 use crate::base::{
@@ -23,7 +23,7 @@ use tips::{TipSwitch, Tips};
 use web_sys::Element;
 
 #[wasm_split(views, fallible)]
-pub fn lazy_help() -> LazyView {
+pub(crate) fn lazy_help() -> LazyView {
     Ok(ViewFn::from(Help))
 }
 

@@ -79,7 +79,7 @@ pub fn WaterfallPane() -> impl IntoView {
 }
 
 #[wasm_split(views, fallible)]
-pub fn lazy_tree(waterfall: Waterfall) -> LazyView {
+pub(crate) fn lazy_tree(waterfall: Waterfall) -> LazyView {
     Ok(ViewFn::from(move || view! { <Tree waterfall=waterfall.clone() /> }))
 }
 
