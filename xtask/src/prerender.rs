@@ -81,9 +81,10 @@ pub fn write_all(content: &Content, page: &str, out: &Path, base: &str) -> Resul
     sitemap.write(out)
 }
 
-/// Keeps a browser's translator away from commands and output, because it can start before the site's code.
+/// Keeps a browser's translator away from commands, output and the page's data, because it can start before the site's code.
 fn with_literal_code(html: &str) -> String {
-    html.replace("<pre", "<pre translate=\"no\"").replace("<code", "<code translate=\"no\"")
+    let html = html.replace("<pre", "<pre translate=\"no\"").replace("<code", "<code translate=\"no\"");
+    html.replace("<script", "<span hidden translate=\"no\"><script").replace("</script>", "</script></span>")
 }
 
 /// Shown until the page's script knows the requested content.
