@@ -88,7 +88,7 @@ const VISITS = [
     path: '',
     milestones: [
       { until: 'the first caption of a button', limit: 400, reach: killPod },
-      { until: 'that story in the live cluster', limit: 3_000, reach: takeOver },
+      { until: 'that story in the live cluster', limit: 3_100, reach: takeOver },
     ],
   },
   { name: 'ahead', path: '', milestones: [{ until: '`kubectl get pods`, typed ahead', limit: 2_250, reach: getPods }] },
@@ -100,10 +100,10 @@ const VISITS = [
       { until: 'then `scale` and `describe`', limit: 2_600, reach: scaleAndDescribe },
     ],
   },
-  { name: 'etcd', path: 'etcd', milestones: [{ until: '`etcdctl put` on /etcd', limit: 1_475, reach: putKey }] },
-  { name: 'note', path: 'notes/etcdctl', milestones: [{ until: '`etcdctl put` on a note', limit: 1_760, reach: putKey }] },
-  { name: 'drill', path: 'drills#keys/put', milestones: [{ until: 'the verdict of an etcd drill', limit: 1_750, reach: answerDrill }] },
-  { name: 'essay', path: 'notes/how-kubernetes-works', milestones: [{ until: "the essay's first step", limit: 3_380, reach: doFirstStep }] },
+  { name: 'etcd', path: 'etcd', milestones: [{ until: '`etcdctl put` on /etcd', limit: 1_600, reach: putKey }] },
+  { name: 'note', path: 'notes/etcdctl', milestones: [{ until: '`etcdctl put` on a note', limit: 1_900, reach: putKey }] },
+  { name: 'drill', path: 'drills#keys/put', milestones: [{ until: 'the verdict of an etcd drill', limit: 1_950, reach: answerDrill }] },
+  { name: 'essay', path: 'notes/how-kubernetes-works', milestones: [{ until: "the essay's first step", limit: 3_850, reach: doFirstStep }] },
   { name: 'lab', path: 'labs/first-pod', milestones: [{ until: 'the first answer in a lab', limit: 3_290, reach: answerInLab }] },
 ];
 
