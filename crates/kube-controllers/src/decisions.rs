@@ -46,6 +46,7 @@ impl Passes {
             object: ObjectName::new(namespace, name),
             comparison: plan.comparison,
             latest: plan.comparison,
+            reason: None,
             actions,
             error: None,
         };

@@ -125,7 +125,9 @@ fn load(node: &Node) -> NodeLoad {
     NodeLoad {
         name: node.name().to_owned(),
         requested: resources(&node.requested),
+        assumed: resources(&node.assumed),
         allocatable: resources(&node.allocatable),
+        pod_count: node.pods.len(),
     }
 }
 

@@ -38,7 +38,7 @@ pub fn first_scene() -> (Scene, Flow) {
         name: flow.service.clone(),
         ports: "80/TCP".into(),
         pods: PODS.map(|(name, _)| name.into()).into(),
-        trouble: String::new(),
+        ..ServiceView::default()
     });
     let members = vec![MemberView { name: Nodes::FIRST.into(), ..healthy_member() }];
     let mut scene = Scene { members, ..Scene::default() };
@@ -66,6 +66,7 @@ pub(crate) fn healthy_member() -> MemberView {
         slow_disk: false,
         clock_stopped: false,
         machine: 0,
+        cluster_id: Some(1),
     }
 }
 

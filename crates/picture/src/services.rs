@@ -135,6 +135,7 @@ mod tests {
                 name: name.into(),
                 ports: "80/TCP".into(),
                 pods: pods.iter().map(|name| (*name).to_owned()).collect(),
+                routing: None,
                 trouble: trouble.into(),
             })
         };

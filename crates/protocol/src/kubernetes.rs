@@ -1,5 +1,6 @@
 //! The site's view of Kubernetes: components, nodes, pods and Services.
 
+use crate::decisions::ObjectName;
 use crate::{Part, Power};
 use serde::{Deserialize, Serialize};
 
@@ -71,9 +72,12 @@ pub struct PodView {
     /// The node it is bound to; empty until then.
     pub node: String,
     pub phase: PodPhase,
-    /// The status as `kubectl get pods` prints it: `ContainerCreating`, `CrashLoopBackOff`.
+    /// The status as `kubectl get pods` prints it: `ContainerCreating`, `CrashLoopBackOff`. Where that says `Completed`
+    /// of a container that will be started again, this is `Restarting`.
     pub status: String,
     pub state: PodState,
+    /// Why it is pending, failing or not ready, or why it was last restarted; `None` if all goes as usual.
+    pub cause: Option<PodCause>,
     /// The number of ready containers, and of all containers.
     pub ready: (u16, u16),
     /// The name of the Deployment, StatefulSet, DaemonSet or Job that owns the pod; the pod's own name if there is
@@ -87,17 +91,91 @@ pub struct PodView {
     pub restarts: u32,
 }
 
-/// A Service in the API server's data, with its endpoints.
+/// Why a pod does not work, according to its status and its events.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PodCause {
+    pub kind: CauseKind,
+    /// A few words without a full stop, which can follow the pod's name and a colon: `no node has 64 CPUs free`.
+    pub words: String,
+}
+
+/// The kinds of [`PodCause`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum CauseKind {
+    /// No scheduler has looked at it. Every new pod begins like this.
+    Unseen,
+    /// No node has enough of a resource.
+    NoRoom,
+    /// Something else keeps it from every node: a taint, a selector, an affinity, a gate.
+    NoNode,
+    /// No kubelet has reported on it since it got its node. Every new pod passes through this.
+    Unclaimed,
+    /// Its node has stopped reporting, or is not ready.
+    NodeLost,
+    /// A claim is missing or not bound, or a volume cannot be mounted.
+    Volume,
+    /// A ConfigMap or a Secret is missing, or lacks a key.
+    Configuration,
+    Image,
+    /// Its sandbox or a container cannot be created or started.
+    Start,
+    /// An init container is still running.
+    Init,
+    Exit,
+    OutOfMemory,
+    /// A liveness or a startup probe has failed, so the kubelet has killed a container.
+    Liveness,
+    /// It runs, but a readiness probe, a startup probe or a readiness gate has not passed.
+    Readiness,
+    /// Its kubelet has evicted, refused or ended it.
+    Evicted,
+    /// It is ready now. The words say why a container was last restarted.
+    Restarted,
+}
+
+/// A Service in the API server's data, with its endpoints.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ServiceView {
     pub namespace: String,
     pub name: String,
     /// The ports as `kubectl get services` prints them: `80/TCP`.
     pub ports: String,
-    /// The names of the pods that get its traffic; they are in its namespace.
+    /// The names of its ready endpoints; they are in its namespace. Traffic goes to [`Self::receivers`].
     pub pods: Vec<String>,
+    /// `None` without a cluster IP, and for a time of which no rules are on record.
+    pub routing: Option<Routing>,
     /// A short reason why its traffic reaches no process; empty if it does.
     pub trouble: String,
+}
+
+/// Where the rules in a node's kernel send the connections to a Service. They only follow the endpoints while the node's
+/// kube-proxy works.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Routing {
+    /// The node from which the visitors send their requests.
+    pub node: String,
+    /// Empty if the node has no rule for the Service, or one that rejects connections.
+    pub destinations: Vec<Destination>,
+    /// The other nodes whose rules lead somewhere else.
+    pub differing_nodes: Vec<String>,
+}
+
+/// An address in the rules for a Service.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Destination {
+    /// Without a port: `10.244.1.5`.
+    pub address: String,
+    pub receiver: Receiver,
+}
+
+/// What has an address.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Receiver {
+    Pod(ObjectName),
+    /// An endpoint that is not a pod, such as a server outside the cluster.
+    Other,
+    /// Nothing: its pod is gone, so requests fail.
+    Gone,
 }
 
 /// A pod's phase (`status.phase`).
@@ -149,6 +227,8 @@ pub struct Flow {
 pub struct Visit {
     /// The name of the pod that it was sent on to, if there was one.
     pub pod: Option<String>,
+    /// The [`Destination::address`] that the rules have picked, if they have.
+    pub address: Option<String>,
     pub is_answered: bool,
 }
 
@@ -185,6 +265,30 @@ impl ServiceView {
     /// The Service as a part of the cluster.
     pub fn part(&self) -> Part {
         Part::service(&self.namespace, &self.name)
+    }
+
+    /// The pods that get its traffic: those in the rules, or the ready endpoints if no rules are known.
+    pub fn receivers(&self) -> Vec<ObjectName> {
+        match &self.routing {
+            Some(routing) => routing.pods().cloned().collect(),
+            None => self.pods.iter().map(|pod| ObjectName::new(&self.namespace, pod)).collect(),
+        }
+    }
+}
+
+impl Routing {
+    /// The pods that the rules lead to.
+    pub fn pods(&self) -> impl Iterator<Item = &ObjectName> {
+        self.destinations.iter().filter_map(|destination| match &destination.receiver {
+            Receiver::Pod(pod) => Some(pod),
+            Receiver::Other | Receiver::Gone => None,
+        })
+    }
+
+    /// The addresses in the rules that nothing has any more.
+    pub fn dead_addresses(&self) -> impl Iterator<Item = &str> {
+        let dead = self.destinations.iter().filter(|destination| destination.receiver == Receiver::Gone);
+        dead.map(|destination| destination.address.as_str())
     }
 }
 

@@ -9,6 +9,7 @@ pub mod capture;
 mod debrief;
 pub mod decisions;
 pub mod disks;
+pub mod facts;
 pub mod files;
 pub mod help;
 mod input;
@@ -37,8 +38,8 @@ pub use inside::{
     Subscription, VersionView, WatchView,
 };
 pub use kubernetes::{
-    ComponentView, ContainerView, Election, FLOW_SECONDS, Flow, KubernetesNews, NodeState, NodeView, PodPhase,
-    PodState, PodView, ServiceView, Visit,
+    CauseKind, ComponentView, ContainerView, Destination, Election, FLOW_SECONDS, Flow, KubernetesNews, NodeState,
+    NodeView, PodCause, PodPhase, PodState, PodView, Receiver, Routing, ServiceView, Visit,
 };
 pub use lab::{LabSetup, Preparation, Verdict};
 pub use machines::MachineNames;
@@ -46,7 +47,7 @@ pub use nodes::{Nodes, WORKERS_MAX};
 pub use part::{Part, Program};
 pub use release::EtcdRelease;
 pub use session::{Digest, Ended, Logged, MadeUp, SESSION_LIMITS, SESSION_VERSION, Session, SessionLimits, Setup};
-pub use story::{STEPS_MAX, StepWrite, Story, StoryStep};
+pub use story::{Leg, LegKind, STEPS_MAX, StepWrite, Story, StoryStep};
 pub use view::{
     CommandState, CommandView, ConsoleChunk, Details, Fact, Frame, Gist, LogEntry, MemberView, PeerView, Power,
     PromptState, PromptView, Role, Stream, WireFate, WireKind, WireMessage,

@@ -1,6 +1,7 @@
 //! The view of the objects in a cluster: what belongs together, what refers to what, and the traffic between them. The
 //! world decides what is shown, and the page where.
 
+use crate::facts::{Facts, NameServer};
 use crate::{Fact, Subject};
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use std::marker::PhantomData;
@@ -41,6 +42,9 @@ pub struct ObjectsQuery {
     pub open: Vec<(String, bool)>,
     /// The object whose details are open.
     pub selected: Option<Subject>,
+    /// Leaves out what changes with every request, so that a cluster at rest sends nothing: there are no flights, and only
+    /// cards with failed requests have a [`Meter`], in which only [`Meter::failure`] is set.
+    pub is_calm: bool,
 }
 
 /// The answer to [`crate::Subscription::Objects`].
@@ -52,6 +56,8 @@ pub struct ObjectsView {
     /// The number of further namespaces.
     pub more: u32,
     pub links: Vec<Link>,
+    /// `None` if the cluster has no Service `kube-dns`.
+    pub name_server: Option<NameServer>,
     /// Some of the requests that were answered or failed since the previous view.
     pub flights: Vec<Flight>,
     /// That of the query which this view answers.
@@ -149,6 +155,7 @@ pub struct Card {
     /// The value that is compared with the target. It can lie beyond the end of the bar.
     pub reading: Option<u32>,
     pub meter: Option<Meter>,
+    pub facts: Facts,
 }
 
 /// What a card stands for.
@@ -161,6 +168,8 @@ pub enum CardRole {
     Caller,
     /// The console's machine as a client of the Service that is the subject, with its rate while it sends requests.
     Sender(Option<u64>),
+    /// An address that no pod has any more, but to which the rules for the subject, a Service, still lead.
+    DeadAddress,
 }
 
 /// The state of an object at a glance.
@@ -206,6 +215,8 @@ pub enum LinkState {
     Carries,
     /// They would, if the pod were ready.
     Waits,
+    /// The pod is a ready endpoint, but the rules on the sender's node do not lead there.
+    Unruled,
     /// A reference that is not a path of requests.
     Refers,
     /// The reference leads nowhere, or the last request on this path failed.

@@ -1,7 +1,9 @@
 //! The effects of a command, step by step, for replay on the diagram.
 
 use crate::decisions::ObjectName;
-use crate::{KubernetesNews, MemberView, Part, WireMessage};
+use crate::facts::RouteRule;
+use crate::objects::{ObjectsView, Packed};
+use crate::{KubernetesNews, MemberView, Part, Subject, WireMessage};
 use serde::{Deserialize, Serialize};
 
 /// The most steps in a story; more would be hard to follow.
@@ -15,6 +17,8 @@ pub struct Story {
     pub text: String,
     /// Nodes, pods and Services before the command; empty in a world with only etcd.
     pub before: KubernetesNews,
+    /// All objects before the command, without traffic. It does not open in a world with only etcd.
+    pub objects: Packed<ObjectsView>,
     /// The steps in order: at least one, and at most [`STEPS_MAX`].
     pub steps: Vec<StoryStep>,
 }
@@ -36,6 +40,40 @@ pub struct StoryStep {
     pub news: KubernetesNews,
     /// The etcd members after this step.
     pub members: Vec<MemberView>,
+    /// The objects that the caption says were created, changed or deleted.
+    pub subjects: Vec<Subject>,
+    /// All objects after this step. It does not open if they are the same as before the step.
+    pub objects: Packed<ObjectsView>,
+    /// Set in the steps of a request to an application.
+    pub leg: Option<Leg>,
+}
+
+/// A part of the way of a request to an application, or of its answer.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Leg {
+    pub from: Part,
+    /// `None` for an address that nothing has.
+    pub to: Option<Part>,
+    pub kind: LegKind,
+}
+
+/// What happens on a [`Leg`].
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum LegKind {
+    /// A client asks the name server for this name.
+    Lookup(String),
+    /// A client connects to this address and port.
+    Call(String),
+    /// From a Service to the pod that the rules on a node have picked, at this address and port.
+    Pick { node: String, address: String },
+    /// From the client, or from the Service, to a pod on another node.
+    Cross { from_node: String, to_node: String },
+    /// From an Ingress or a route to the Service of the rule that matches.
+    Route(RouteRule),
+    /// From the server back to its client.
+    Answer,
+    /// The request does not arrive, or gets no answer.
+    Failure,
 }
 
 /// An object of Kubernetes that was stored or deleted.

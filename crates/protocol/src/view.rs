@@ -59,6 +59,8 @@ pub struct MemberView {
     pub clock_stopped: bool,
     /// The index of its machine among the [`Nodes`](crate::Nodes).
     pub machine: u32,
+    /// Members with different IDs form separate clusters. `None` until it has joined one.
+    pub cluster_id: Option<u64>,
 }
 
 impl MemberView {

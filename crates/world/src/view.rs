@@ -49,6 +49,7 @@ fn summarize(cluster: &Cluster, member: &Member) -> MemberView {
         slow_disk: member.condition.slow_disk,
         clock_stopped: member.condition.stopped_clock,
         machine: cluster.machine_of(member),
+        cluster_id: view.cluster,
         role: match view.role.as_str() {
             "leader" => Role::Leader,
             "candidate" => Role::Candidate,

@@ -114,7 +114,7 @@ fn disc((x, y): Point) -> String {
 fn line(Course { start, way, end, heading: (dx, dy) }: &Course, state: LinkState, is_call: bool) -> Node {
     let class = match state {
         LinkState::Carries => "object-line carries",
-        LinkState::Waits => "object-line waiting",
+        LinkState::Waits | LinkState::Unruled => "object-line waiting",
         LinkState::Refers if is_call => "object-line calls",
         LinkState::Refers => "object-line",
         LinkState::Broken | LinkState::Blocked => "object-line severed",

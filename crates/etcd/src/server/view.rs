@@ -77,7 +77,9 @@ pub struct View {
     pub name: String,
     /// Its id, once it has one.
     pub id: MemberId,
-    /// Whether its process is running. If not, only the name, the id and the log are set.
+    /// The id of its cluster, once its data directory has one.
+    pub cluster: Option<u64>,
+    /// Whether its process is running. If not, only the name, the ids and the log are set.
     pub running: bool,
     /// Why its process ended by itself, if it did.
     pub failure: Option<String>,
@@ -163,6 +165,7 @@ impl Server {
     pub fn view(&self) -> View {
         let mut view = View {
             name: self.config.name.clone(),
+            cluster: self.disk.ids().map(|(_, cluster)| cluster),
             running: self.process.is_some(),
             failure: self.failure.clone(),
             log: self.log.kept.iter().cloned().collect(),

@@ -78,6 +78,7 @@ impl Host {
             let received = passages.iter().filter(|passage| passage.to == destination);
             Some(Backend { address: address.clone(), port: *port, pod: None, connections: received.count() })
         };
+        let last_use = passages.iter().rfind(|passage| passage.command != 0);
         let choices = self.rules_behind(rule);
         let random_choices = choices.iter().filter(|choice| choice.recent.is_none());
 
@@ -89,7 +90,8 @@ impl Host {
             is_sticky: choices.iter().any(|choice| choice.recent.is_some()),
             backends: random_choices.flat_map(|choice| self.rules_behind(choice)).filter_map(backend).collect(),
             omitted: Vec::new(),
-            used_at: passages.iter().rfind(|passage| passage.command != 0).map(|passage| passage.at.as_micros()),
+            used_at: last_use.map(|passage| passage.at.as_micros()),
+            picked: last_use.filter(|passage| passage.to != socket).map(|passage| passage.to.ip().to_string()),
         })
     }
 }

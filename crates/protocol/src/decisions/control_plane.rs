@@ -159,7 +159,10 @@ pub struct Resources {
 pub struct NodeLoad {
     pub name: String,
     pub requested: Resources,
+    /// The same as the score for resource fit counts it: a container without a request counts as 100m CPU and 200Mi.
+    pub assumed: Resources,
     pub allocatable: Resources,
+    pub pod_count: usize,
 }
 
 /// A node that has passed all filters.
@@ -223,6 +226,8 @@ pub struct Reconciliation {
     pub comparison: Option<Comparison>,
     /// What its latest pass over the same object has found.
     pub latest: Option<Comparison>,
+    /// What it has gone by, if the numbers do not say: `cpu is at 120% of the requests, and the target is 50%`.
+    pub reason: Option<String>,
     pub actions: Vec<Action>,
     /// Why the API server has refused one of the actions.
     pub error: Option<String>,

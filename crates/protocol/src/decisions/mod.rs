@@ -7,7 +7,7 @@ mod node;
 pub use control_plane::*;
 pub use node::*;
 
-use crate::{Part, Power, Program};
+use crate::{Part, Power, Program, Subject};
 use serde::{Deserialize, Serialize};
 
 /// A component that has an inside.
@@ -90,6 +90,17 @@ pub struct Report {
     pub process: Option<Process>,
     /// `None` if they are not known for this time, or the component does not exist.
     pub decisions: Option<Decisions>,
+    /// What to show instead, until you have given this component something to decide. A report of the past has none.
+    pub example: Option<Box<Example>>,
+}
+
+/// Real decisions about the first ordinary workload of the cluster or, without one, about CoreDNS.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Example {
+    /// What the decisions are about: the Deployment `web`, one of its pods, or its Service.
+    pub subject: Subject,
+    /// Its target has a focus, which selects the decision. Its process can be another one than that of the outer report.
+    pub report: Report,
 }
 
 /// The process that a report is about.

@@ -108,6 +108,8 @@ pub struct ServicePort {
     pub omitted: Vec<(String, bool)>,
     /// When a command has last connected to it from this node.
     pub used_at: Option<u64>,
+    /// The [`Backend::address`] that the rules have picked for that connection.
+    pub picked: Option<String>,
 }
 
 /// A destination in the rules.
@@ -117,7 +119,7 @@ pub struct Backend {
     pub port: u16,
     /// The pod that has this address according to the API.
     pub pod: Option<String>,
-    /// How many of the connections that the node remembers went there.
+    /// How many of the connections that the node remembers went there since the backends last changed.
     pub connections: usize,
 }
 

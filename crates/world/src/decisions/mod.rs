@@ -158,6 +158,7 @@ impl<'a> Reader<'a> {
             instances: processes.iter().map(|(_, process)| process.instance.clone()).collect(),
             process: chosen.map(|(_, process)| process.clone()),
             decisions,
+            example: None,
         }
     }
 

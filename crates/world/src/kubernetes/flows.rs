@@ -55,7 +55,9 @@ fn flow(world: &World, registry: &Registry, load: &Load, reported: u64) -> Flow 
             flow.failing.extend(pod.clone());
         }
         if known_at > reported {
-            flow.visits.push(Visit { pod, is_answered: result.is_ok() });
+            let picked = request.ruled.map(|hop| hop.passage).filter(|passage| passage.to != passage.asked);
+            let address = picked.map(|passage| passage.to.ip().to_string());
+            flow.visits.push(Visit { pod, address, is_answered: result.is_ok() });
         }
     }
     flow.visits.truncate(VISITS_MAX);

@@ -54,6 +54,7 @@ pub(super) fn stored_pod(stored: &[u8]) -> Option<StoredPod> {
         ready: (count(summary.ready), count(summary.total)),
         state: pod_state(&pod, &summary.reason),
         status: summary.reason,
+        cause: None,
         workload: workload(&pod),
         is_stand_in: stand_ins(&pod).next().is_some(),
         revision: 0,

@@ -100,5 +100,5 @@ pub(super) fn view<'a>(
         None => String::new(),
     };
     let (namespace, name, ports) = (spec.namespace.clone(), spec.name.clone(), spec.ports.clone());
-    ServiceView { namespace, name, ports, pods, trouble }
+    ServiceView { namespace, name, ports, pods, routing: None, trouble }
 }

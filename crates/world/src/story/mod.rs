@@ -8,6 +8,7 @@ use crate::{
     wire,
 };
 use kube_runtime::{Msg, Note};
+use protocol::objects::Packed;
 use protocol::{CommandView, STEPS_MAX, StepWrite, Story, StoryStep, WireKind, WireMessage};
 use sim::Record;
 
@@ -78,9 +79,17 @@ pub(crate) fn finish(
         wire: step.wire,
         news,
         members,
+        subjects: Vec::new(),
+        objects: Packed::default(),
+        leg: None,
     });
-    let story =
-        Story { command: command.id, text: command.text.trim_end().into(), before, steps: story_steps.collect() };
+    let story = Story {
+        command: command.id,
+        text: command.text.trim_end().into(),
+        before,
+        objects: Packed::default(),
+        steps: story_steps.collect(),
+    };
     (!story.steps.is_empty()).then_some(story)
 }
 

@@ -100,8 +100,10 @@ fn the_first_cluster_has_a_service_in_front_of_its_pods() {
     assert_eq!(lines(&view, card(&view, "Service", "website")), [(LinkState::Carries, "Pod"); 3]);
     assert_eq!(card(&view, "Deployment", "web").lines, ["3 of 3 ready"]);
     assert_eq!(page.run("kubectl expose deployment web --port=80"), ["service/web exposed"]);
-    let all =
-        ObjectsQuery { open: view.spaces.iter().map(|space| (space.name.clone(), true)).collect(), selected: None };
+    let all = ObjectsQuery {
+        open: view.spaces.iter().map(|space| (space.name.clone(), true)).collect(),
+        ..ObjectsQuery::default()
+    };
     let troubled: Vec<Card> =
         cards(&look_at(&mut page, all)).filter(|card| !card.trouble.is_empty()).cloned().collect();
     assert_eq!(troubled, [], "a healthy cluster has no broken reference");

@@ -134,6 +134,7 @@ mod tests {
             slow_disk: false,
             clock_stopped: false,
             machine: 0,
+            cluster_id: Some(1),
             role: Role::Follower,
             term: 3,
             leader: None,

@@ -114,7 +114,13 @@ fn without_a_majority_a_write_stays_uncommitted() {
 
 fn load(name: &str) -> NodeLoad {
     let resources = |millicores| Resources { millicores, memory_bytes: 1 << 30 };
-    NodeLoad { name: name.into(), requested: resources(500), allocatable: resources(2_000) }
+    NodeLoad {
+        name: name.into(),
+        requested: resources(500),
+        assumed: resources(500),
+        pod_count: 1,
+        allocatable: resources(2_000),
+    }
 }
 
 /// A cycle in which the control plane is rejected, and the workers have these scores for spreading.
@@ -175,6 +181,7 @@ fn scaling(error: Option<&str>) -> Picture {
         object: object(name),
         comparison: Some(Comparison { desired: 5, current: 3 }),
         latest: None,
+        reason: None,
         actions: vec![protocol::decisions::Action { verb: verb.into(), resource: resource.into(), count }],
         error: None,
     };

@@ -44,6 +44,7 @@ fn report(decisions: Decisions) -> Report {
         instances: vec!["worker1".into()],
         process: Some(process),
         decisions: Some(decisions),
+        example: None,
     }
 }
 

@@ -100,6 +100,7 @@ fn proxy(ready: &[&str], unready: &[&str]) -> Picture {
         backends: ready.iter().map(backend).collect(),
         omitted: unready.iter().map(|pod| ((*pod).into(), false)).collect(),
         used_at: None,
+        picked: None,
     };
 
     let own = ServicePort { service: object("kubernetes"), address: "10.96.0.1".into(), ..website.clone() };

@@ -36,8 +36,8 @@ pub(super) fn count(number: usize, noun: &str) -> String {
 /// A card with only a name.
 pub(super) fn blank(subject: Subject, health: Health) -> Card {
     let (id, title, role) = (id(&subject), subject.name.clone(), CardRole::Object);
-    let (lines, trouble, bar) = Default::default();
-    Card { id, subject, role, health, title, lines, trouble, bar, mark: None, reading: None, meter: None }
+    let (lines, trouble, bar, facts) = Default::default();
+    Card { id, subject, role, health, title, lines, trouble, bar, mark: None, reading: None, meter: None, facts }
 }
 
 /// The card of an object that does not exist.
