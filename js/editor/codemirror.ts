@@ -11,7 +11,7 @@ import { EditorView, highlightActiveLine, highlightActiveLineGutter, highlightSp
 import { tags } from '@lezer/highlight';
 import type { CreateField } from '../files/editing.js';
 
-// The variables are those of style/base.css, so the editor follows the page's theme.
+// The variables are those of style/tokens.css, so the editor follows the page's theme.
 const colours = HighlightStyle.define([
   { tag: tags.propertyName, color: 'var(--c-apiserver)' },
   { tag: [tags.string, tags.attributeValue], color: 'var(--good)' },

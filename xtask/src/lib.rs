@@ -18,6 +18,7 @@ mod conformance;
 mod content;
 mod dist;
 mod file_scripts;
+mod fonts;
 mod fuzz;
 mod install;
 mod installer;

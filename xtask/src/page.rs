@@ -8,7 +8,7 @@ use std::path::Path;
 use crate::minify::Minifier;
 use crate::postbuild::{read, write};
 use crate::prerender::SHELL_END;
-use crate::{sh, styles};
+use crate::{fonts, sh, styles};
 
 /// The page's first script. Its name in the finished folder contains a hash, so that browsers can cache it.
 const START: &str = "start.js";
@@ -32,6 +32,7 @@ pub fn lay_out(out: &Path, base: &str, minifier: Minifier) -> Result<()> {
         let name = from.file_name().unwrap_or_default();
         sh::files().copy_file(&from, out.join(name))?;
     }
+    fonts::publish_licenses(out)?;
     let script = |name: &str| minifier.script(&root.join("js").join(name));
     for name in WORKERS {
         write(&out.join(name), &script(name)?)?;

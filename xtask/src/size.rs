@@ -122,6 +122,7 @@ mod tests {
         check(&["index.html", "style-2.css", "content/index.json", "site-1/kubarium-site_bg.wasm"], [true; 2]);
         let later = [
             "style-later-3.css",
+            "style-4/instrument-sans.woff2",
             "site-1/kubarium-site_views.wasm",
             "worker-1/kubarium-cluster-etcd_bg.wasm",
             "worker-1/kubarium-cluster-kubernetes_rest.wasm",

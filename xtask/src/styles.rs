@@ -6,6 +6,7 @@ use anyhow::{Context, Result};
 use fnv1a::Fnv64;
 use std::path::Path;
 
+use crate::fonts;
 use crate::minify::Minifier;
 use crate::postbuild::{read, write};
 
@@ -32,7 +33,7 @@ pub fn join(root: &Path, out: &Path, page: &str, minifier: Minifier) -> Result<S
     let Some((first, others)) = heads.split_first() else { return Ok(page.to_string()) };
     let mut links = String::new();
     for (media, css) in joined {
-        let css = minifier.stylesheet(css)?;
+        let css = minifier.stylesheet(fonts::publish(css, out)?)?;
         let begin = if media.is_some() { LATER } else { "style-" };
         let name = format!("{begin}{:016x}.css", Fnv64::of(css.as_bytes()));
         write(&out.join(&name), &css)?;

@@ -1,4 +1,5 @@
-//! `cargo xtask licenses`: the licenses of the crates in the program and the site, which every release has to carry.
+//! `cargo xtask licenses`: the licenses of the crates and fonts in the program and the site, which every release has
+//! to carry.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
@@ -8,7 +9,7 @@ use anyhow::{Context, Result};
 use serde_json::Value;
 
 use crate::tidy::manifests::{list, string};
-use crate::{archive, sh};
+use crate::{archive, fonts, sh};
 
 /// The name of the file in archives and in the npm package.
 pub const FILE: &str = "THIRD-PARTY-LICENSES";
@@ -59,7 +60,7 @@ pub fn licenses() -> Result<String> {
     for (text, crates) in crates_by_text {
         let _ = writeln!(report, "\n{}\n{}\n\n{text}", "=".repeat(80), crates.join(", "));
     }
-    Ok(report)
+    Ok(report + &fonts::licenses()?)
 }
 
 /// The ids of the shipped packages and of their dependencies, except for those of tests and build scripts.
@@ -101,7 +102,7 @@ mod tests {
     #[test]
     fn shipped_crates_are_listed_and_those_of_tests_are_not() {
         let report = super::licenses().unwrap();
-        for expected in ["\nleptos ", "\nrustls ", "\ntalc ", "Permission is hereby granted"] {
+        for expected in ["\nleptos ", "\nrustls ", "\ntalc ", "Permission is hereby granted", "SIL OPEN FONT"] {
             assert!(report.contains(expected), "{expected}");
         }
         assert!(!report.contains("\nrexpect "));

@@ -107,7 +107,8 @@ fn the_notes_have_figures_that_can_be_read() {
         sheet.push_str(&format!("<h2>{}</h2>{figures}", note.slug));
     }
     if let Some(file) = std::env::var_os("KUBARIUM_SHEET") {
-        let style = ["base", "notes", "figure"].map(|name| std::fs::read_to_string(format!("../../style/{name}.css")));
+        let sheets = ["tokens", "base", "notes", "figure"];
+        let style = sheets.map(|name| std::fs::read_to_string(format!("../../style/{name}.css")));
         let style = style.map(Result::unwrap).concat() + "body { display: block; height: auto; overflow: auto; }";
         let head = format!("<!doctype html><meta charset=\"utf-8\"><title>Figures</title><style>{style}</style>");
         std::fs::write(file, format!("{head}<div class=\"note prose\">{sheet}</div>")).unwrap();

@@ -7,7 +7,7 @@
 
 use std::time::Instant;
 
-use crate::{modules, sh};
+use crate::{fonts, modules, sh};
 use anyhow::Result;
 use xshell::Cmd;
 
@@ -40,7 +40,8 @@ pub fn for_build() -> Result<()> {
 pub fn for_release() -> Result<()> {
     for_build()?;
     for_editor()?;
-    part("wasm-opt", node::for_release)
+    part("wasm-opt, fonts", node::for_release)?;
+    fonts::check_copies()
 }
 
 /// Installs CodeMirror and its bundler.
