@@ -43,6 +43,7 @@ pub mod search;
 mod sections;
 pub mod shared;
 pub mod site;
+pub mod spotlight;
 pub mod step;
 pub mod syllabus;
 mod text;

@@ -1,5 +1,7 @@
 //! The components on the diagram: their names, and the families that determine their colors.
 
+use lesson::spotlight::ETCD;
+pub use lesson::spotlight::{is_meant, named};
 use protocol::decisions::{Component, Target};
 use protocol::{Nodes, Part, Program};
 
@@ -52,20 +54,6 @@ impl Family {
     }
 }
 
-/// The id with which the notes refer to all members.
-const ETCD: &str = "etcd";
-
-/// The part with this id in the notes.
-pub fn named(id: &str) -> Part {
-    match id {
-        "container-runtime" => Program::Runtime.all(),
-        "load-balancer" => Part::Balancer,
-        "machine" => Part::Learner,
-        _ if Nodes::is_name(id) => Part::Node(id.to_owned()),
-        _ => id.into(),
-    }
-}
-
 /// The displayed name.
 pub fn title(part: &Part) -> String {
     match part {
@@ -91,16 +79,6 @@ pub fn short_title(part: &Part) -> String {
         _ => return title(part),
     };
     name.to_owned()
-}
-
-/// Whether `said` is `part`, or stands for it among others: `kubelet` for every kubelet, `etcd` for every member.
-pub fn is_meant(said: &Part, part: &Part) -> bool {
-    match (said, part) {
-        (Part::Process(all, None), Part::Process(program, _)) => all == program,
-        (Part::Member(all), Part::Member(_)) if all == ETCD => true,
-        (Part::Kubectl, Part::Learner) => true,
-        _ => said == part,
-    }
 }
 
 /// The inside of a part of the diagram, if it has one.

@@ -9,6 +9,7 @@ mod inside;
 mod listeners;
 mod messages;
 mod saving;
+mod spotlight;
 mod story;
 mod terminals;
 mod time;
@@ -31,6 +32,7 @@ use protocol::{
     Candidate, ClockControl, Details, Fault, Flow, Frame, Input, MemberView, Nodes, Part, PromptView, TerminalId,
     ToWorld, Verdict, Waterfall,
 };
+pub use spotlight::{Narrator, SpotlightSignals};
 use std::cell::RefCell;
 use story::Playback;
 pub use story::Shot;
@@ -111,6 +113,8 @@ pub struct Shared {
     selected: RwSignal<Option<Part>>,
     /// Components that are highlighted by a note or by the span under the pointer.
     highlighted: RwSignal<Vec<Part>>,
+    /// The subject of the picture. Every facet has it.
+    pub spotlight: SpotlightSignals,
     /// The steady traffic to Services.
     flows: RwSignal<Vec<Flow>>,
     details: RwSignal<Option<Details>>,
@@ -171,6 +175,7 @@ impl WorldLink {
             kubernetes: RwSignal::default(),
             selected: RwSignal::new(None),
             highlighted: RwSignal::new(Vec::new()),
+            spotlight: SpotlightSignals::new(),
             flows: RwSignal::default(),
             details: RwSignal::new(None),
             prompt: RwSignal::new(None),

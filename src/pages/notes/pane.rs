@@ -9,6 +9,7 @@ use crate::base::{
     route::Route,
     router::{Parameter, Router, TEXT},
 };
+use crate::link::world_link::Narrator;
 use crate::link::{
     catalog::{Catalog, Loaded},
     embed::{self, Event},
@@ -17,6 +18,7 @@ use crate::link::{
 use leptos::either::{Either, EitherOf5};
 use leptos::prelude::*;
 use lesson::data::PageData;
+use lesson::spotlight::Spotlight;
 use page::{cluster::Need, note::Shown};
 
 /// What the pane shows, once the index and the prerendered page are taken into account.
@@ -99,7 +101,7 @@ fn use_content(router: Router, catalog: Catalog) -> Memo<Content> {
     });
 
     Effect::new(move || match (router.route.get(), content.get()) {
-        (Route::Front | Route::Etcd | Route::Playground, _) => world.highlighted.set(Vec::new()),
+        (Route::Front | Route::Etcd | Route::Playground, _) => world.spotlight.set(Narrator::Text, None),
         (Route::Cluster | Route::Console, _) => {}
         (_, Content::Missing) => untrack(|| {
             embed::tell(router, Event::Missing);
@@ -154,7 +156,7 @@ fn OpenedPage(html: String, scroll: Scroll) -> impl IntoView {
         if matches!(route, Route::Front | Route::Etcd | Route::Playground) {
             return;
         }
-        world.highlighted.set(focus.iter().map(|id| named(id)).collect());
+        world.spotlight.set(Narrator::Text, Some(Spotlight::on(focus.iter().map(|id| named(id)))));
 
         // An embedded page may have been asked for a view, and a replay needs the diagram.
         let is_asked = [Parameter::Inside, Parameter::View, Parameter::Replay]

@@ -1,0 +1,157 @@
+//! The subject of the picture: what a step, a caption or a lab is about.
+
+use protocol::{Nodes, Part, Program, Subject, decisions};
+use serde::{Deserialize, Serialize};
+
+/// The name with which the notes refer to all etcd members.
+pub const ETCD: &str = "etcd";
+
+/// For each kind of owner and of what it owns, the number of words that a controller appends to the owner's name.
+const GENERATED_NAMES: [(&str, &str, usize); 10] = [
+    ("Deployment", "ReplicaSet", 1),
+    ("Deployment", "Pod", 2),
+    ("ReplicaSet", "Pod", 1),
+    ("StatefulSet", "Pod", 1),
+    ("DaemonSet", "Pod", 1),
+    ("CronJob", "Job", 1),
+    ("CronJob", "Pod", 2),
+    ("Job", "Pod", 1),
+    ("Service", "EndpointSlice", 1),
+    ("Service", "Endpoints", 0),
+];
+
+/// What the picture shows large. Without targets, that is the whole cluster.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Spotlight {
+    /// The view that shows it; `None` for the usual one of the page.
+    pub view: Option<View>,
+    /// The most important one comes first. They need not exist yet.
+    pub targets: Vec<Target>,
+    /// The part that does something now, which is filled with its color.
+    pub acting: Option<Part>,
+}
+
+/// A view of the cluster's pane.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum View {
+    Diagram,
+    Objects,
+    Raft,
+    Keys,
+    Files,
+    Inside(decisions::Target),
+}
+
+/// Something that a [`Spotlight`] is on.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Target {
+    /// A part, or all that it stands for: see [`is_meant`]. A node does not include what runs on it.
+    Part(Part),
+    /// Objects, with those that they own.
+    Objects(Objects),
+    /// A file or folder of the learner's machine. The path is absolute, or relative to the home folder.
+    File(String),
+}
+
+/// Objects of one kind.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Objects {
+    /// As in the API: `Deployment`.
+    pub kind: String,
+    /// `None` for any. Objects outside namespaces fit each.
+    pub namespace: Option<String>,
+    /// `None` for all. A `*` at its end stands for any rest.
+    pub name: Option<String>,
+}
+
+impl Spotlight {
+    /// A spotlight on these parts, in whichever view is open. An object brings those that it owns.
+    pub fn on(parts: impl IntoIterator<Item = Part>) -> Self {
+        Self { targets: parts.into_iter().map(Target::from).collect(), ..Self::default() }
+    }
+
+    /// Whether it names nothing in the cluster, so that the diagram shows all of it.
+    pub fn is_whole_cluster(&self) -> bool {
+        self.acting.is_none() && self.targets.iter().all(|target| matches!(target, Target::File(_)))
+    }
+
+    /// Whether a part is among the targets, is owned by one, or acts.
+    pub fn contains(&self, part: &Part) -> bool {
+        self.is_acting(part) || self.targets.iter().any(|target| target.contains(part))
+    }
+
+    /// Whether this is the part that acts.
+    pub fn is_acting(&self, part: &Part) -> bool {
+        self.acting.as_ref().is_some_and(|acting| is_meant(acting, part))
+    }
+
+    /// The first file among the targets.
+    pub fn file(&self) -> Option<&str> {
+        self.targets.iter().find_map(|target| if let Target::File(path) = target { Some(&**path) } else { None })
+    }
+}
+
+impl Target {
+    /// Whether it is a part, stands for it, or owns it.
+    pub fn contains(&self, part: &Part) -> bool {
+        match self {
+            Self::Part(said) => is_meant(said, part),
+            Self::Objects(objects) => part.subject().is_some_and(|subject| objects.contains(&subject)),
+            Self::File(_) => false,
+        }
+    }
+}
+
+impl From<Part> for Target {
+    fn from(part: Part) -> Self {
+        match part.subject() {
+            Some(Subject { kind, namespace, name }) if !matches!(part, Part::Node(_)) => {
+                Self::Objects(Objects { kind, namespace: Some(namespace), name: Some(name) })
+            }
+            _ => Self::Part(part),
+        }
+    }
+}
+
+impl Objects {
+    /// Whether an object is one of these, or has a name that a controller gives to what one of these owns.
+    pub fn contains(&self, object: &Subject) -> bool {
+        let is_elsewhere = self.namespace.as_ref().is_some_and(|namespace| *namespace != object.namespace);
+        if is_elsewhere && !object.namespace.is_empty() {
+            return false;
+        }
+        if self.kind == object.kind {
+            return self.has_name(&object.name);
+        }
+
+        let generated = GENERATED_NAMES.iter().find(|(owner, owned, _)| *owner == self.kind && *owned == object.kind);
+        let owner = generated.and_then(|&(.., words)| object.name.rsplitn(words + 1, '-').nth(words));
+        owner.is_some_and(|owner| self.has_name(owner))
+    }
+
+    fn has_name(&self, name: &str) -> bool {
+        let fits = |wanted: &str| wanted.strip_suffix('*').map_or(wanted == name, |start| name.starts_with(start));
+        self.name.as_deref().is_none_or(fits)
+    }
+}
+
+/// The part with this id in the notes.
+pub fn named(id: &str) -> Part {
+    match id {
+        "container-runtime" => Program::Runtime.all(),
+        "load-balancer" => Part::Balancer,
+        "machine" => Part::Learner,
+        _ if Nodes::is_name(id) => Part::Node(id.to_owned()),
+        _ => id.into(),
+    }
+}
+
+/// Whether `said` is `part`, or stands for it among others: `kubelet` for every kubelet, `etcd` for every member.
+pub fn is_meant(said: &Part, part: &Part) -> bool {
+    match (said, part) {
+        (Part::Process(all, None), Part::Process(program, _)) => all == program,
+        (Part::Member(all), Part::Member(_)) if all == ETCD => true,
+        (Part::Kubectl, Part::Learner) => true,
+        _ => said == part,
+    }
+}
