@@ -12,6 +12,7 @@ pub mod insides;
 pub mod new_cluster;
 pub mod objects;
 pub mod panel;
+pub mod player;
 pub mod report;
 pub mod rows;
 pub mod share;

@@ -18,6 +18,7 @@ pub mod lab;
 pub mod lab_list;
 pub mod new_cluster;
 pub mod note;
+pub mod player;
 pub mod provenance;
 pub mod query;
 pub mod quiz;

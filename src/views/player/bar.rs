@@ -1,0 +1,149 @@
+//! What you see of a player: its title, its progress, the caption and the buttons.
+
+use super::PlayerLink;
+use crate::base::{component::Family, flow::FlowLink};
+use crate::views::hooks::keep_focus;
+use leptos::{html, prelude::*};
+use page::player::{Direction, Event, Player, Step};
+use picture::insides::split_at_names;
+
+/// A card in a narrow place, and a bar in a wide one.
+#[component]
+pub fn PlayerBar(
+    player: PlayerLink,
+    /// Ends what the player shows. Without it, the bar has no button for that.
+    #[prop(optional, into)]
+    on_close: Option<Callback<()>>,
+    /// More buttons, after Back and Next.
+    #[prop(optional)]
+    children: Option<Children>,
+) -> impl IntoView {
+    let title = Memo::new(move |_| player.script.read().title.clone());
+    let step = Memo::new(move |_| player.script.read().steps.get(player.at.get()).cloned().unwrap_or_default());
+    let has_steps = Memo::new(move |_| player.script.with(|script| script.steps.len() + script.steps_to_come > 1));
+
+    let host = NodeRef::<html::Section>::new();
+    keep_focus(host, move || player.flow().track());
+
+    view! {
+        <section class="player" aria-label=title tabindex="-1" node_ref=host>
+            <div class="player-grid">
+                <p class="player-title eyebrow">{title}</p>
+                <Show when=move || has_steps.get()>
+                    <Progress player />
+                </Show>
+                <Caption step />
+                <div class="player-buttons">
+                    <Show when=move || has_steps.get()>
+                        <Move player direction=Direction::Back />
+                        <Move player direction=Direction::Next />
+                        <PlayByItself player />
+                    </Show>
+                </div>
+                <div class="player-actions">{children.map(|children| children())}</div>
+                <div class="player-tools">
+                    {on_close.map(|on_close| view! {
+                        <button
+                            type="button"
+                            class="icon-button"
+                            aria-label="Close the player"
+                            title="Close (Escape)"
+                            on:click=move |_| on_close.run(())
+                        >
+                            <svg viewBox="0 0 20 20" aria-hidden="true"><path d="M5 5l10 10M15 5L5 15" /></svg>
+                        </button>
+                    })}
+                </div>
+            </div>
+        </section>
+    }
+}
+
+/// A segment for each step. Those that are known lead to their step.
+#[component]
+fn Progress(player: PlayerLink) -> impl IntoView {
+    let count = Memo::new(move |_| player.script.with(|script| script.steps.len() + script.steps_to_come));
+
+    let segment = move |index: usize| {
+        let step = Memo::new(move |_| player.script.read().steps.get(index).cloned());
+        let color = move || Some(Family::of(step.read().as_ref()?.actor.as_ref()?).class());
+        let words = move || step.get().map(|step| if step.title.is_empty() { step.text } else { step.title });
+
+        view! {
+            <li class=color>
+                <button
+                    type="button"
+                    class:is-reached=move || index <= player.at.get()
+                    aria-label=move || format!("Step {}: {}", index + 1, words().as_deref().unwrap_or("still to come"))
+                    title=words
+                    aria-current=move || (index == player.at.get()).then_some("step")
+                    disabled=move || step.read().is_none()
+                    on:click=move |_| player.send(Event::Go(index))
+                ></button>
+            </li>
+        }
+    };
+
+    view! { <ol class="player-progress"><For each=move || 0..count.get() key=|index| *index children=segment /></ol> }
+}
+
+#[component]
+fn Caption(step: Memo<Step>) -> impl IntoView {
+    let piece = |(text, is_name): (String, bool)| view! { <span class:player-name=is_name>{text}</span> };
+
+    view! {
+        <div class="player-caption" aria-live="polite" aria-atomic="true">
+            <Show when=move || !step.read().title.is_empty()>
+                <p class="player-heading">
+                    <strong>{move || step.get().title}</strong>
+                    " "
+                    <span class="player-remark">{move || step.get().remark}</span>
+                </p>
+            </Show>
+            <p class="player-text">{move || split_at_names(&step.read().text).into_iter().map(piece).collect_view()}</p>
+        </div>
+    }
+}
+
+/// Back or Next. It keeps the focus at the end, where a disabled button would lose it.
+#[component]
+fn Move(player: PlayerLink, direction: Direction) -> impl IntoView {
+    let is_next = direction == Direction::Next;
+    let can_move = player.select(move |player| player.can_move(direction));
+    let is_waiting = player.select(move |player| is_next && player.is_waiting());
+
+    view! {
+        <button
+            type="button"
+            class="button"
+            class:primary=move || is_next && can_move.get()
+            class:is-waiting=is_waiting
+            aria-disabled=move || (!can_move.get()).to_string()
+            on:click=move |_| {
+                if can_move.get_untracked() {
+                    player.send(Event::Move(direction));
+                }
+            }
+        >
+            <Show when=move || is_waiting.get()>
+                <span class="spinner"></span>
+            </Show>
+            {if is_next { "Next" } else { "Back" }}
+        </button>
+    }
+}
+
+#[component]
+fn PlayByItself(player: PlayerLink) -> impl IntoView {
+    let is_on = player.select(Player::plays_by_itself);
+
+    view! {
+        <button
+            type="button"
+            class="button plain player-play"
+            on:click=move |_| player.send(Event::PlayByItself(!is_on.get_untracked()))
+        >
+            {move || if is_on.get() { "Stop playing" } else { "Play by itself" }}
+        </button>
+    }
+}
