@@ -1,6 +1,9 @@
 //! The state of Kubernetes as known to the page, combined from the world's updates.
 
-use protocol::{ComponentView, KubernetesNews, MemberView, NodeView, Part, PodPhase, PodView, Program, ServiceView};
+use protocol::objects::{ObjectsView, Packed};
+use protocol::{
+    ComponentView, KubernetesNews, Leg, MemberView, NodeView, Part, PodPhase, PodView, Program, ServiceView,
+};
 use std::{cmp::Ordering, sync::Arc};
 
 /// Components, nodes, pods and Services, each sorted by name; all empty in a world with only etcd. The diagram keeps
@@ -19,6 +22,10 @@ pub struct Known {
     pub more: u64,
     /// Podman's containers on the learner's machine.
     pub containers: Vec<protocol::ContainerView>,
+    /// The other objects. Only the scenes of the diagram have them.
+    pub objects: Arc<Packed<ObjectsView>>,
+    /// In a step of a story: the part of its way that a request to an application takes.
+    pub leg: Option<Leg>,
 }
 
 /// The state of the cluster at a time, as far as the diagram shows it.
@@ -54,6 +61,13 @@ impl Known {
         }
         (self.unpowered, self.more) = (news.unpowered, news.more);
         self.containers = news.containers;
+    }
+
+    /// Replaces the objects, unless the new ones are the default, which stands for "no change".
+    pub fn take_objects(&mut self, objects: Packed<ObjectsView>) {
+        if objects != Packed::default() {
+            self.objects = Arc::new(objects);
+        }
     }
 
     /// Gives a new workload the color that its name suggests, so that it looks the same in every session, unless that
