@@ -9,6 +9,7 @@ pub mod files;
 pub mod help;
 pub mod hooks;
 pub mod insides;
+pub mod map;
 pub mod new_cluster;
 pub mod objects;
 pub mod panel;

@@ -19,6 +19,7 @@ pub mod labels;
 pub mod layers;
 pub mod layout;
 pub mod machines;
+pub mod map;
 pub mod outline;
 pub mod panel;
 pub mod pods;

@@ -13,7 +13,7 @@ const SITE: &Floors = &[
     ("link", "session store theme progress note catalog world_link opening embed reading"),
     (
         "views",
-        "hooks rows help player console diagram objects etcd_page etcd_view files story panel timeline insides breakage",
+        "hooks rows map help player console diagram objects etcd_page etcd_view files story panel timeline insides breakage",
     ),
     ("views", "new_cluster share report"),
     ("pages", "learning drills experiments notes header practice shelf author routes workbench dialogs startup app"),
