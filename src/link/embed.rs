@@ -96,7 +96,7 @@ fn open_requested_cluster(router: Router, world: WorldLink) -> Result<(), String
 
     let setup = setup_of(name, router.parameter(Parameter::Workers).as_deref())?;
     let release = release.map(|name| EtcdRelease::requested(&name, setup.has_fixed_etcd())).transpose()?;
-    let session = Session::fresh(random_seed(), setup).with_alias_k().with_etcd(release);
+    let session = Session::fresh(random_seed(), setup).with_alias_k().with_etcd_variables().with_etcd(release);
     session.check()?;
     world.open_session(session);
     Ok(())

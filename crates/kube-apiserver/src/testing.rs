@@ -131,6 +131,7 @@ fn a_machine() -> machine_api::Setup {
         bare: false,
         has_base: false,
         has_alias_k: false,
+        variables: Vec::new(),
         names_release: false,
         nodes: protocol::Nodes::FEW,
         epoch: 1_767_225_600,

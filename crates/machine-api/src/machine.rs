@@ -31,6 +31,8 @@ pub struct Setup {
     pub has_base: bool,
     /// See [`protocol::Session::has_alias_k`].
     pub has_alias_k: bool,
+    /// The names and values of the variables with which the shells at the terminals begin.
+    pub variables: Vec<(String, String)>,
     /// Whether the session names its release of etcd: see [`protocol::Session::etcd_release`].
     pub names_release: bool,
     /// The nodes of that cluster.

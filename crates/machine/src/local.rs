@@ -160,7 +160,15 @@ impl Local {
         let aliases: shell::Aliases = if self.setup.has_alias_k { &[("k", "kubectl")] } else { &[] };
         act(self.terminals.entry(id).or_insert_with(|| match &self.base {
             Some(base) => ConsoleTerminal::open(base, id, base::login_session).with_aliases(aliases),
-            None => ConsoleTerminal::open(&self.os, id, provision::login_session).with_aliases(aliases),
+            None => {
+                let variables = self.setup.variables.clone();
+                let login = move || {
+                    let mut session = provision::login_session();
+                    variables.iter().for_each(|(name, value)| session.set(name, value));
+                    session
+                };
+                ConsoleTerminal::open(&self.os, id, login).with_aliases(aliases)
+            }
         }));
     }
 

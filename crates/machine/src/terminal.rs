@@ -17,15 +17,15 @@ const NO_CONNECTION: i32 = 255;
 pub(crate) struct ConsoleTerminal {
     id: TerminalId,
     terminal: Terminal,
-    login: fn() -> Session,
+    login: Box<dyn Fn() -> Session>,
     output: VecDeque<ConsoleChunk>,
     commands: VecDeque<CommandView>,
 }
 
 impl ConsoleTerminal {
-    pub fn open(os: &Os, id: TerminalId, login: fn() -> Session) -> Self {
+    pub fn open(os: &Os, id: TerminalId, login: impl Fn() -> Session + 'static) -> Self {
         let terminal = Terminal::new(os, login());
-        Self { id, terminal, login, output: VecDeque::new(), commands: VecDeque::new() }
+        Self { id, terminal, login: Box::new(login), output: VecDeque::new(), commands: VecDeque::new() }
     }
 
     pub fn with_aliases(mut self, aliases: shell::Aliases) -> Self {

@@ -48,12 +48,14 @@ pub struct RaftView {
     pub flights: Vec<WireMessage>,
     /// The number of further messages.
     pub flights_skipped: u64,
+    /// For each message in flight that carries entries: its ID, and the index of the last of them.
+    pub carried: Vec<(u64, u64)>,
     /// Recent events, oldest first: the latest 14, without heartbeats.
     pub happened: Vec<Happening>,
 }
 
 /// A member in the Raft view.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RaftMember {
     pub name: String,
     /// When the member acts if it hears nothing, in world time: a leader sends heartbeats, any other member campaigns.
@@ -65,8 +67,15 @@ pub struct RaftMember {
     pub votes: Vec<(String, bool)>,
     /// The first index still in its log.
     pub first_index: u64,
-    /// The latest entries of its log, newest last; at most 50.
+    /// The latest entries of the log on its disk, newest last; at most 50.
     pub log: Vec<LogEntry>,
+    /// The entries that it is writing to its disk.
+    pub writing: Vec<LogEntry>,
+    /// The uncommitted entries that it last had to replace with those of a new leader.
+    pub discarded: Vec<LogEntry>,
+    pub membership: crate::raft::Membership,
+    /// The names of the members that its messages do not reach, because the network is cut.
+    pub cut_from: Vec<String>,
     /// The leader's view of its peers; empty on other members.
     pub peers: Vec<PeerView>,
 }

@@ -22,6 +22,7 @@ mod nodes;
 pub mod objects;
 mod part;
 pub mod proof;
+pub mod raft;
 pub mod release;
 mod session;
 mod story;

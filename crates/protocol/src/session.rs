@@ -23,6 +23,8 @@ const ALIAS_K: u32 = 2;
 // The tags 3 and 4 belong to `page::provenance`.
 /// The tag of the section with [`Session::etcd_release`].
 const ETCD_RELEASE: u32 = 5;
+/// The tag of the empty section for [`Session::has_etcd_variables`].
+const ETCD_VARIABLES: u32 = 12;
 /// The tag of a section for each of [`Session::finished_steps`]: eight bytes of time, and the ID.
 const FINISHED_STEP: u32 = 16;
 /// The latest epoch: the year 2200.
@@ -211,6 +213,20 @@ impl Session {
     #[must_use]
     pub fn with_alias_k(mut self) -> Self {
         self.more.push((ALIAS_K, Vec::new()));
+        self
+    }
+
+    /// Whether its shells begin with the variables that the tutorials of etcd.io expect, such as `ENDPOINTS`.
+    pub fn has_etcd_variables(&self) -> bool {
+        self.section(ETCD_VARIABLES).is_some()
+    }
+
+    /// Gives a new session these variables, if its world is an etcd cluster without a lab.
+    #[must_use]
+    pub fn with_etcd_variables(mut self) -> Self {
+        if self.lab.is_none() && matches!(self.setup, Setup::Etcd { .. }) {
+            self.more.push((ETCD_VARIABLES, Vec::new()));
+        }
         self
     }
 

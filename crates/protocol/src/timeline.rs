@@ -25,6 +25,10 @@ pub enum TimelineRequest {
     Skip(u64),
     /// Runs in slow motion for this many microseconds of wall time.
     Linger(u64),
+    /// Pauses the clock, and keeps this moment for [`Self::LookAt`]. Counts as a skip.
+    Hold,
+    /// Runs until the [`Timeline::spread`] of etcd's newest log entry changes, and then acts like [`Self::Hold`].
+    HoldAtNextCopy,
 }
 
 /// The recent past. It begins when the preparation of the world has ended.
@@ -41,6 +45,8 @@ pub struct Timeline {
     pub skips: u32,
     pub skip: Skipped,
     pub survey: Option<Survey>,
+    /// As it was at the latest [`TimelineRequest::Hold`].
+    pub spread: crate::raft::Spread,
 }
 
 /// The state of a [`TimelineRequest::Skip`].

@@ -254,6 +254,10 @@ pub struct LogEntry {
     /// A description of the entry: `put greeting`.
     pub text: String,
     pub committed: bool,
+    /// The value that a `put` stores, if it is a short text.
+    pub value: Option<String>,
+    /// `None` until the member has applied it, and if it did so before its data directory was last read.
+    pub outcome: Option<crate::raft::EntryOutcome>,
 }
 
 /// A peer's replication progress, as its leader tracks it.

@@ -3,6 +3,7 @@
 use calendar::micros::SECOND;
 
 use crate::{World, inside, wire};
+use protocol::raft::Spread;
 
 /// The longest step, in microseconds.
 const STEP_LIMIT: u64 = 10_000_000;
@@ -22,12 +23,13 @@ pub(crate) struct ClockStep {
     next: Option<u64>,
 }
 
-#[derive(Clone, Copy)]
 enum Aim {
     /// A message between components was sent and has arrived.
     Arrival,
     /// A message between members is in flight. Heartbeats count only with `heartbeats`.
     Caught { heartbeats: bool },
+    /// The newest log entry has spread beyond this.
+    Copy(Spread),
 }
 
 impl ClockStep {
@@ -40,6 +42,11 @@ impl ClockStep {
     /// heartbeat counts, too.
     pub fn to_message(world: &World) -> Self {
         Self::to(world, Aim::Caught { heartbeats: false }, CATCH_LIMIT)
+    }
+
+    /// Runs until an entry is appended to a log, or the newest one reaches another disk or is committed.
+    pub fn to_copy(world: &World) -> Self {
+        Self::to(world, Aim::Copy(inside::spread(&world.cluster)), CATCH_LIMIT)
     }
 
     fn to(world: &World, aim: Aim, limit: u64) -> Self {
@@ -62,9 +69,10 @@ impl ClockStep {
                 return false;
             }
             self.next = None;
-            let reached = match self.aim {
+            let reached = match &self.aim {
                 Aim::Arrival => wire::arrived_since(&world.cluster, self.before),
-                Aim::Caught { heartbeats } => inside::is_caught(&world.cluster, self.before, heartbeats),
+                Aim::Caught { heartbeats } => inside::is_caught(&world.cluster, self.before, *heartbeats),
+                Aim::Copy(before) => inside::spread(&world.cluster) != *before,
             };
             if reached {
                 return true;

@@ -382,6 +382,7 @@ impl Driver {
             self.continue_trial(out);
         }
         self.behind = !(self.continue_step(in_time) && self.take_inputs(in_time, out));
+        self.finish_hold();
         let speed = u64::from(self.time.pass(wall, self.speed));
         let is_held = self.continue_skip(wall, in_time) || self.time.past.is_some();
         if self.playing && !is_held && !self.behind && !self.is_abandoned() {

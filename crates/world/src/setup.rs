@@ -38,6 +38,8 @@ pub struct WorldSetup {
     pub has_base: bool,
     /// See [`protocol::Session::has_alias_k`].
     pub has_alias_k: bool,
+    /// See [`protocol::Session::has_etcd_variables`].
+    pub has_etcd_variables: bool,
     /// See [`protocol::Session::reads_objects_as_json`].
     pub reads_objects_as_json: bool,
     /// Additional flags of every server: names without dashes, and values.
@@ -65,6 +67,7 @@ impl WorldSetup {
             bare: false,
             has_base: false,
             has_alias_k: false,
+            has_etcd_variables: false,
             reads_objects_as_json: false,
             flags: Vec::new(),
             epoch: EPOCH,
@@ -88,6 +91,7 @@ impl WorldSetup {
             epoch: epoch.unwrap_or(EPOCH),
             serves_outside: epoch.is_some(),
             has_alias_k: session.has_alias_k(),
+            has_etcd_variables: session.has_etcd_variables(),
             reads_objects_as_json: session.reads_objects_as_json(),
             ..setup.with_etcd(session.etcd_release())
         }
@@ -132,6 +136,17 @@ impl WorldSetup {
         Self { bare: true, ..Self::of_nodes(nodes) }
     }
 
+    /// What the tutorials of etcd.io set while they start their cluster. Here, all members share one host.
+    fn etcd_variables(&self) -> Vec<(String, String)> {
+        const HOST: &str = "127.0.0.1";
+        let members = 0..usize::from(self.members);
+        let endpoint = |member| format!("{HOST}:{}", Setup::etcd_ports(member).0);
+        let endpoints: Vec<String> = members.clone().map(endpoint).collect();
+
+        let hosts = members.map(|member| (format!("HOST_{}", member + 1), HOST.to_owned()));
+        hosts.chain([("ENDPOINTS".to_owned(), endpoints.join(","))]).collect()
+    }
+
     /// The learner's machine in such a world.
     pub(crate) fn machine(&self, seed: u64) -> machine_api::Setup {
         let Self { tls, kubelet, kubernetes, nodes, bare, epoch, .. } = *self;
@@ -146,6 +161,7 @@ impl WorldSetup {
             bare,
             has_base: self.has_base,
             has_alias_k: self.has_alias_k,
+            variables: if self.has_etcd_variables { self.etcd_variables() } else { Vec::new() },
             names_release: self.names_release,
             nodes,
             epoch,

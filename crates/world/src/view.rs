@@ -4,7 +4,8 @@ use crate::{
     cluster::{Cluster, Member},
     condition::Condition,
 };
-use etcd::server::View;
+use etcd::server::{EntryView, Outcome, View};
+use protocol::raft::EntryOutcome;
 use protocol::{Details, Fact, LogEntry, MemberView, Part, PeerView, Power, Role};
 use sim::NodeId;
 
@@ -117,15 +118,21 @@ pub(crate) fn peers(view: &View) -> Vec<PeerView> {
     others.map(peer).collect()
 }
 
-/// The latest entries of the member's log.
-pub(crate) fn entries(view: &View) -> Vec<LogEntry> {
-    let entry = |entry: &etcd::server::EntryView| LogEntry {
+/// Entries of a member's log, of which those up to the index `commit` are committed.
+pub(crate) fn entries(entries: &[EntryView], commit: u64) -> Vec<LogEntry> {
+    let entry = |entry: &EntryView| LogEntry {
         index: entry.index,
         term: entry.term,
         text: entry.words.clone(),
-        committed: entry.index <= view.commit,
+        committed: entry.index <= commit,
+        value: entry.value.clone(),
+        outcome: entry.outcome.clone().map(|outcome| match outcome {
+            Outcome::Done => EntryOutcome::Done,
+            Outcome::SecondBranch => EntryOutcome::SecondBranch,
+            Outcome::Refused(reason) => EntryOutcome::Refused(reason),
+        }),
     };
-    view.entries.iter().map(entry).collect()
+    entries.iter().map(entry).collect()
 }
 
 /// World time in log format: minutes, seconds, milliseconds.

@@ -5,6 +5,7 @@ use sim::Cause;
 
 use super::members::MemberChange;
 use super::note::Note;
+use super::outcomes::Outcome;
 use super::process::{Ended, Process};
 use super::proposals::{Caller, Waiter};
 use super::say::minor;
@@ -46,6 +47,7 @@ impl Process {
     /// are.
     fn apply_empty(&mut self, entry: &Entry, out: &mut Effects) {
         self.machine.skip(entry.index, entry.term);
+        self.raft.storage_mut().outcomes.record(entry.index, Outcome::Done);
         if self.leadership.is_leading() && !self.leadership.settled && entry.term == self.term() {
             self.machine.lessor.promote(self.now.as_micros(), self.config.election.as_micros());
             self.first_commit_in_term(out);
@@ -69,7 +71,12 @@ impl Process {
             _ => {}
         }
         let auth_before = self.auth_before(&command.op);
+        let is_new = entry.index > self.machine.consistent_index();
         let applied = self.machine.apply(self.now.as_micros(), entry.index, entry.term, &command);
+        if is_new {
+            let outcome = applied.page.as_ref().map_or_else(|| Outcome::of(applied.result.as_ref()), Outcome::of_page);
+            self.raft.storage_mut().outcomes.record(entry.index, outcome);
+        }
         if !applied.changes.is_empty() {
             self.streams.changed(&applied.changes, &self.machine.store);
             self.http.counts.changed(&applied.changes, &self.machine.store);
@@ -126,6 +133,9 @@ impl Process {
                 Err(status)
             }
         };
+        let outcome = result.as_ref().map_or_else(Outcome::refused, |_| Outcome::Done);
+        self.raft.storage_mut().outcomes.record(entry.index, outcome);
+
         let Some(waiting) = self.proposals.settle(id) else { return };
         if let Waiter::Caller(caller) = waiting.waiter {
             self.answer_member_change(&caller, result, out);

@@ -120,6 +120,11 @@ impl Members {
         self.removed.contains(&id)
     }
 
+    /// The ids of the removed members, in order.
+    pub fn removed(&self) -> impl Iterator<Item = MemberId> {
+        self.removed.iter().copied()
+    }
+
     /// The member with one of these peer URLs.
     pub(crate) fn by_peer_url(&self, urls: &[String]) -> Option<&Member> {
         self.members.values().find(|member| member.peer_urls.iter().any(|url| urls.contains(url)))

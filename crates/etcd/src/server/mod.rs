@@ -24,6 +24,7 @@ mod members;
 mod membership;
 mod msg;
 mod note;
+mod outcomes;
 mod peers;
 mod process;
 mod proposals;
@@ -50,6 +51,7 @@ pub use inspect::Inspection;
 pub use members::{MemberId, Members, cluster_id, member_id};
 pub use msg::{Msg, PeerMessage};
 pub use note::Note;
+pub use outcomes::Outcome;
 pub use streams::WITHOUT_LEADER;
 pub use view::{EntryView, ProgressView, View};
 

@@ -5,16 +5,17 @@ use std::collections::VecDeque;
 use serde::{Deserialize, Serialize};
 use sim::Time;
 
-use super::members::MemberId;
+use super::members::{MemberId, Members};
 use super::membership::membership_words;
+use super::outcomes::{KEPT, Outcome};
 use super::process::Process;
+use super::wal::Wal;
 use super::{LogView, Server};
 use crate::apply::{Command, Op};
-use crate::rpc::RequestOp;
-use crate::rpc::{AlarmMember, AlarmType, Member};
+use crate::rpc::{AlarmMember, AlarmType, Member, RequestOp, TxnRequest};
 
-/// The number of entries from the end of the log in a view.
-const ENTRIES: usize = 50;
+/// The longest value that the description of an entry includes, in bytes.
+const VALUE_MAX: usize = 24;
 /// The number of log lines that a member keeps, and the most in a view.
 const LINES: usize = 200;
 
@@ -55,6 +56,10 @@ pub struct EntryView {
     pub term: u64,
     /// A description of the entry.
     pub words: String,
+    /// The value that a `put` stores, if it is a short text.
+    pub value: Option<String>,
+    /// What happened when this member applied it, if that is known.
+    pub outcome: Option<Outcome>,
 }
 
 /// A member's replication progress, as its leader sees it.
@@ -99,8 +104,12 @@ pub struct View {
     pub first_index: u64,
     /// The last index in its log.
     pub last_index: u64,
-    /// The latest entries of its log.
+    /// The latest durable entries of its log.
     pub entries: Vec<EntryView>,
+    /// The entries that are not durable yet.
+    pub writing: Vec<EntryView>,
+    /// The uncommitted entries that those of a new leader last replaced.
+    pub discarded: Vec<EntryView>,
     /// The progress of the other members, if it is the leader.
     pub progress: Vec<ProgressView>,
     /// The revision of its store.
@@ -119,6 +128,10 @@ pub struct View {
     pub watchers: u64,
     /// The members of the cluster.
     pub members: Vec<Member>,
+    /// The members that were removed from it.
+    pub removed: Vec<MemberId>,
+    /// The index up to which these two lists are current.
+    pub listed_at: u64,
     /// The raised alarms.
     pub alarms: Vec<AlarmMember>,
     /// The ticks since it heard from a leader, and the ticks after which it campaigns.
@@ -127,30 +140,55 @@ pub struct View {
     pub log: Vec<LogView>,
 }
 
-fn words(entry: &raft::Entry) -> String {
-    const LONGEST: usize = 80;
-    let mut words = match entry.kind {
-        raft::EntryKind::Normal if entry.data.is_empty() => "new leader".to_owned(),
-        raft::EntryKind::Normal => Command::decode(&entry.data).map_or_else(|| "?".to_owned(), |c| op_words(&c.op)),
-        _ => membership_words(entry),
-    };
-    if let Some((cut, _)) = words.char_indices().nth(LONGEST) {
-        words.truncate(cut);
-        words.push('…');
+impl EntryView {
+    fn new(entry: &raft::Entry, outcome: Option<&Outcome>) -> Self {
+        const LONGEST: usize = 80;
+        let is_normal = entry.kind == raft::EntryKind::Normal;
+        let op = is_normal.then(|| Command::decode(&entry.data)).flatten().map(|command| command.op);
+
+        let mut words = match &op {
+            _ if !is_normal => membership_words(entry),
+            _ if entry.data.is_empty() => "new leader".to_owned(),
+            Some(op) => op_words(op, outcome),
+            None => "?".to_owned(),
+        };
+        if let Some((cut, _)) = words.char_indices().nth(LONGEST) {
+            words.truncate(cut);
+            words.push('…');
+        }
+
+        let value = op.as_ref().and_then(short_value);
+        Self { index: entry.index, term: entry.term, words, value, outcome: outcome.cloned() }
     }
-    words
 }
 
-fn op_words(op: &Op) -> String {
+fn short_value(op: &Op) -> Option<String> {
+    let Op::Put(put) = op else { return None };
+    let text = str::from_utf8(&put.value).ok().filter(|text| (1..=VALUE_MAX).contains(&text.len()))?;
+    (!text.contains(char::is_control)).then(|| text.to_owned())
+}
+
+/// Names the first write of the branch that has run. Until a transaction is applied, nobody knows which one that is.
+fn transaction_words(request: &TxnRequest, outcome: Option<&Outcome>) -> String {
+    let branch = match outcome {
+        Some(Outcome::Done) => &request.success[..],
+        Some(Outcome::SecondBranch) => &request.failure[..],
+        Some(Outcome::Refused(_)) | None => &[],
+    };
+    let write = branch.iter().find_map(|op| match op {
+        RequestOp::Put(put) => Some(format!("transaction to put {}", put.key.to_lossy())),
+        RequestOp::DeleteRange(range) => Some(format!("transaction to delete {}", range.key.to_lossy())),
+        _ => None,
+    });
+    write.unwrap_or_else(|| "transaction".to_owned())
+}
+
+fn op_words(op: &Op, outcome: Option<&Outcome>) -> String {
     match op {
         Op::Put(r) => format!("put {}", r.key.to_lossy()),
         Op::DeleteRange(r) if r.range_end.is_empty() => format!("delete {}", r.key.to_lossy()),
         Op::DeleteRange(r) => format!("delete from {} to {}", r.key.to_lossy(), r.range_end.to_lossy()),
-        Op::Txn(r) => match r.success.first() {
-            Some(RequestOp::Put(put)) => format!("transaction to put {}", put.key.to_lossy()),
-            Some(RequestOp::DeleteRange(range)) => format!("transaction to delete {}", range.key.to_lossy()),
-            _ => "transaction".to_owned(),
-        },
+        Op::Txn(r) => transaction_words(r, outcome),
         Op::Compact(r) => format!("compact up to revision {}", r.revision),
         Op::LeaseGrant(r) => format!("grant lease {:x} for {} s", r.id, r.ttl),
         Op::LeaseRevoke(r) => format!("revoke lease {:x}", r.id),
@@ -178,26 +216,52 @@ impl Server {
         view
     }
 
-    /// Like [`Self::view`], but a member that is not running shows the Raft log on its disk.
+    /// Like [`Self::view`], but a member that is not running shows the Raft log and the member list on its disk.
     pub fn view_with_disk(&self) -> View {
-        let (view, wal) = (self.view(), &self.disk.wal);
+        let mut view = self.view();
         if view.running {
             return view;
         }
-        let (first_index, last_index) = (raft::Storage::first_index(wal), raft::Storage::last_index(wal));
-        View { first_index, last_index, commit: wal.hard_state().commit, entries: latest(wal.log()), ..view }
+
+        let wal = &self.disk.wal;
+        view.first_index = raft::Storage::first_index(wal);
+        view.last_index = raft::Storage::last_index(wal);
+        view.commit = wal.hard_state().commit;
+        view.set_log(wal);
+        if let Some(image) = self.disk.backend.as_ref().or(wal.image()) {
+            view.set_members(&image.members, image.applied.index);
+        }
+        view
     }
 }
 
-fn latest(log: &[raft::Entry]) -> Vec<EntryView> {
-    let entry = |entry: &raft::Entry| EntryView { index: entry.index, term: entry.term, words: words(entry) };
-    log.iter().skip(log.len().saturating_sub(ENTRIES)).map(entry).collect()
+impl View {
+    fn set_log(&mut self, wal: &Wal) {
+        let latest = |log: &[raft::Entry], outcome_of: &dyn Fn(u64) -> Option<Outcome>| -> Vec<EntryView> {
+            let latest = log.iter().skip(log.len().saturating_sub(KEPT));
+            latest.map(|entry| EntryView::new(entry, outcome_of(entry.index).as_ref())).collect()
+        };
+        // A follower can apply entries before they have replaced those on its disk.
+        let replaced_from = wal.unsynced_entries().first().map_or(u64::MAX, |entry| entry.index);
+        let outcome_of = |index| wal.outcomes.get(index).filter(|_| index < replaced_from).cloned();
+
+        self.entries = latest(wal.log(), &outcome_of);
+        self.writing = latest(wal.unsynced_entries(), &|_| None);
+        self.discarded = latest(&wal.discarded, &|_| None);
+    }
+
+    fn set_members(&mut self, members: &Members, applied: u64) {
+        self.members = members.list();
+        self.removed = members.removed().collect();
+        self.listed_at = applied;
+    }
 }
 
 impl Process {
     fn describe(&self, view: &mut View) {
         let basic = self.raft.basic_status();
         view.id = self.me();
+        view.cluster = Some(self.identity.cluster);
         view.role = match basic.soft_state.role {
             raft::Role::Leader => "leader",
             raft::Role::Candidate => "candidate",
@@ -214,7 +278,7 @@ impl Process {
         view.first_index = basic.first_index;
         view.last_index = basic.last_index;
         view.election = (basic.election_elapsed, basic.election_timeout);
-        view.entries = latest(self.raft.storage().log());
+        view.set_log(self.raft.storage());
         let progress = self.raft.status().progress;
         view.progress = progress
             .iter()
@@ -233,7 +297,7 @@ impl Process {
         view.db_size_in_use = store.db_size_in_use();
         view.leases = self.machine.lessor.len() as u64;
         view.watchers = self.streams.hub.len() as u64;
-        view.members = self.members.list();
+        view.set_members(&self.members, self.applied.index);
         view.alarms = self.machine.alarms().list(AlarmType::None);
     }
 }

@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize};
 
 use super::image::Image;
 use super::members::{MemberChange, MemberId};
+use super::outcomes::{KEPT, Outcomes};
 
 /// The number of snapshot files that a member keeps (etcd: `--max-snapshots`).
 const SNAPSHOTS: usize = 5;
@@ -39,6 +40,11 @@ pub(crate) struct Wal {
     /// The membership at the index from which the process started to apply entries.
     #[serde(skip)]
     start: Option<ConfState>,
+    /// For the views: what became of the latest entries, and those that a new leader's entries last replaced.
+    #[serde(skip)]
+    pub(crate) outcomes: Outcomes,
+    #[serde(skip)]
+    pub(crate) discarded: Vec<Entry>,
 }
 
 impl Wal {
@@ -71,6 +77,11 @@ impl Wal {
     /// The kept entries, oldest first.
     pub(crate) fn log(&self) -> &[Entry] {
         &self.entries
+    }
+
+    /// The entries that are written, but not durable yet.
+    pub(crate) fn unsynced_entries(&self) -> &[Entry] {
+        &self.unsynced.entries
     }
 
     /// Starts with this state already applied, which may be newer than the log's own image. Returns its index.
@@ -195,6 +206,9 @@ impl Wal {
         let at = self.offset(first.index);
         if at > self.entries.len() {
             return Err(StorageError::Gap);
+        }
+        if self.entries.get(at).is_some_and(|own| own.term != first.term) {
+            self.discarded = self.entries.drain(at..).take(KEPT).collect();
         }
         self.entries.truncate(at);
         self.entries.extend(entries);

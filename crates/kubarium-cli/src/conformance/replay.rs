@@ -71,6 +71,7 @@ impl Run {
             bare: false,
             has_base: false,
             has_alias_k: false,
+            variables: Vec::new(),
             names_release: false,
             reads_objects_as_json: false,
             members: setup.members,

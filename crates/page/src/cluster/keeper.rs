@@ -80,7 +80,7 @@ impl Keeper {
     }
 
     fn with_seed(store: &Store<impl Browser>, seed: u64, setup: Setup, release: Option<EtcdRelease>) -> Self {
-        let session = Session::fresh(seed, setup).with_alias_k().with_etcd(release);
+        let session = Session::fresh(seed, setup).with_alias_k().with_etcd_variables().with_etcd(release);
         Self::new(store.new_entry(session::name(&session), Origin::Own), Record::of(session), Standing::Current)
     }
 

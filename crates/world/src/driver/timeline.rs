@@ -1,11 +1,13 @@
 //! What a driver does for the timeline: it reports the history, shows earlier moments, and skips ahead.
 
 use super::{Driver, SPEED_ONE};
+use crate::clock_step::ClockStep;
 use crate::history::{Moment, SAMPLE};
 use calendar::micros::SECOND;
 use protocol::objects::Packed;
+use protocol::raft::Spread;
 use protocol::timeline::{Event, Mark, SKIP_LIMIT, Skipped, Timeline, TimelineRequest};
-use protocol::{FLOW_SECONDS, Flow, FromWorld, PromptState, Subscription};
+use protocol::{ClockControl, FLOW_SECONDS, Flow, FromWorld, PromptState, Subscription};
 use std::sync::Arc;
 
 /// How much faster than real time a skip is at most. Five minutes then take a second, so you see them pass.
@@ -32,6 +34,9 @@ pub(super) struct Timekeeping {
     skip: Option<Skip>,
     skips: u32,
     skipped: Skipped,
+    /// Whether a hold waits for the inputs before it and for its step of the clock, and what the latest one has found.
+    is_hold_due: bool,
+    spread: Spread,
     /// The remaining slow motion, and the time since the page last waited for something, in microseconds of wall time.
     lingering: u64,
     pub unattended: u64,
@@ -89,7 +94,30 @@ impl Driver {
                 (self.time.skip, self.time.skipped, self.time.lingering) = (Some(skip), Skipped::Running, 0);
             }
             TimelineRequest::Linger(wall) => self.time.lingering = wall,
+            TimelineRequest::Hold | TimelineRequest::HoldAtNextCopy => {
+                self.clock(ClockControl::Pause);
+                self.time.is_hold_due = true;
+                if request == TimelineRequest::HoldAtNextCopy {
+                    self.start_step(ClockStep::to_copy(&self.world));
+                }
+            }
         }
+    }
+
+    /// Completes a hold: keeps its moment, which the regular samples would miss, and has it reported.
+    pub(super) fn finish_hold(&mut self) {
+        if self.behind || !std::mem::take(&mut self.time.is_hold_due) {
+            return;
+        }
+
+        let now = self.world.now();
+        if let Some(history) = &mut self.world.history {
+            history.keep(&self.world.cluster, now);
+        }
+        self.time.spread = crate::inside::spread(&self.world.cluster);
+        self.time.skips += 1;
+        self.time.skipped = Skipped::Done;
+        self.time.reported = None;
     }
 
     /// The moment that the views show instead of the present.
@@ -169,6 +197,7 @@ impl Driver {
         let surveyor = self.kubernetes.filter(|_| self.time.with_survey && self.reporter.is_some());
         let survey = surveyor.map(|kubernetes| (kubernetes.survey)(&self.world));
         let (requests, skips, skip) = (history.requests.iter().copied().collect(), self.time.skips, self.time.skipped);
-        out.push(FromWorld::Timeline(Packed::of(&Timeline { since, now, marks, requests, skips, skip, survey })));
+        let timeline = Timeline { since, now, marks, requests, skips, skip, survey, spread: self.time.spread.clone() };
+        out.push(FromWorld::Timeline(Packed::of(&timeline)));
     }
 }

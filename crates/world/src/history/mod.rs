@@ -151,6 +151,10 @@ impl History {
     pub fn note(&mut self, cluster: &Cluster, at: u64, input: &Input) {
         let event = match input {
             Input::Submit { .. } => None,
+            Input::Link { .. } => {
+                self.has_input = true;
+                None
+            }
             Input::Fault { component, fault } => Some(match cluster.switched_node(component, *fault) {
                 Some(node) => Event::Power { node, is_on: *fault == Fault::Restart },
                 None => Event::Fault { component: component.as_str().into(), fault: *fault },
@@ -206,7 +210,8 @@ impl History {
         self.marks.push_back(mark);
     }
 
-    fn keep(&mut self, cluster: &Cluster, at: u64) {
+    /// Keeps the present state as the moment at a time.
+    pub fn keep(&mut self, cluster: &Cluster, at: u64) {
         let moment = Moment::of(cluster, at, self.moments.back().map(Arc::as_ref));
         self.moments.push_back(Arc::new(moment));
         let mut outdated: i64 = self.moments.iter().skip(1).map(|moment| moment.outdates).sum();

@@ -4,8 +4,9 @@ use crate::{
     cluster::{Cluster, Member},
     view, wire,
 };
-use etcd::server::Server;
+use etcd::server::{Msg as EtcdMsg, Server, View};
 use kube_runtime::Msg;
+use protocol::raft::{ListedMember, Membership, Spread};
 use protocol::{Happening, RaftMember, RaftView, WireFate, WireMessage};
 use sim::{InFlight, NodeId};
 
@@ -21,10 +22,36 @@ pub(super) fn view(cluster: &Cluster, happened: Vec<Happening>, slow: bool) -> R
     }
     let mut members: Vec<RaftMember> = cluster.members().iter().map(|found| member(cluster, found)).collect();
     members.sort_by(|a, b| a.name.cmp(&b.name));
-    let all: Vec<WireMessage> = flights(cluster).filter(|_| slow).map(|flight| message(cluster, &flight)).collect();
-    let flights_skipped = all.len().saturating_sub(FLIGHTS_MAX) as u64;
-    let flights = all.into_iter().take(FLIGHTS_MAX).collect();
-    RaftView { members, flights, flights_skipped, happened }
+
+    let all: Vec<InFlight<'_, Msg>> = flights(cluster).filter(|_| slow).collect();
+    let (shown, skipped) = all.split_at(all.len().min(FLIGHTS_MAX));
+    RaftView {
+        members,
+        flights: shown.iter().map(|flight| message(cluster, flight)).collect(),
+        flights_skipped: skipped.len() as u64,
+        carried: shown.iter().filter_map(|flight| Some((flight.sent.0, last_entry(flight.msg)?))).collect(),
+        happened,
+    }
+}
+
+/// The index of the last entry that a leader sends with a message.
+fn last_entry(msg: &Msg) -> Option<u64> {
+    let Msg::Etcd(EtcdMsg::Peer(peer)) = msg else { return None };
+    peer.message.entries.last().filter(|_| peer.message.kind == raft::MessageKind::App).map(|entry| entry.index)
+}
+
+/// How far the entry with the highest index has spread.
+pub(crate) fn spread(cluster: &Cluster) -> Spread {
+    let seen = |member| (member, view::server_view(cluster, member));
+    let views: Vec<(&Member, View)> = cluster.members().iter().map(seen).collect();
+    let index = views.iter().map(|(_, seen)| seen.last_index).max().unwrap_or(0);
+
+    let holders = views.iter().filter(|(_, seen)| seen.entries.last().is_some_and(|entry| entry.index == index));
+    Spread {
+        index,
+        holders: holders.map(|(member, _)| member.name.clone()).collect(),
+        is_committed: views.iter().any(|(_, seen)| seen.commit >= index),
+    }
 }
 
 /// The view without what moves: messages and timers.
@@ -81,14 +108,41 @@ fn member(cluster: &Cluster, member: &Member) -> RaftMember {
     let votes = inside.map(|inside| inside.votes).unwrap_or_default();
     let candidate = seen.role.ends_with("candidate");
     let named = |(voter, granted): (u64, bool)| (view::name_of(&seen, voter).unwrap_or_default(), granted);
+    let is_cut = |other: &&Member| cluster.sim.network().is_cut(member.node, other.node);
+    // The commit index does not apply to entries that are about to be replaced.
+    let settled_commit = seen.writing.first().map_or(seen.commit, |entry| seen.commit.min(entry.index - 1));
+
     RaftMember {
         name: member.name.clone(),
         acts_at,
         patience,
         votes: if candidate { votes.into_iter().map(named).collect() } else { Vec::new() },
         first_index: seen.first_index,
-        log: view::entries(&seen),
+        log: view::entries(&seen.entries, settled_commit),
+        writing: view::entries(&seen.writing, seen.commit),
+        discarded: view::entries(&seen.discarded, 0),
+        membership: membership(cluster, member, &seen),
+        cut_from: cluster.members().iter().filter(is_cut).map(|other| other.name.clone()).collect(),
         peers: view::peers(&seen),
+    }
+}
+
+fn membership(cluster: &Cluster, member: &Member, seen: &View) -> Membership {
+    let listed = |listed: &etcd::rpc::Member| ListedMember {
+        id: listed.id,
+        name: listed.name.clone(),
+        peer_urls: listed.peer_urls.clone(),
+        is_learner: listed.is_learner,
+    };
+    let config = cluster.server(member.node).map(Server::config);
+
+    Membership {
+        id: Some(seen.id).filter(|id| *id != 0),
+        cluster_id: seen.cluster,
+        peer_urls: config.map(|config| config.advertise_peer_urls.clone()).unwrap_or_default(),
+        list: seen.members.iter().map(listed).collect(),
+        removed: seen.removed.clone(),
+        listed_at: seen.listed_at,
     }
 }
 

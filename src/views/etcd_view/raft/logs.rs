@@ -150,10 +150,11 @@ mod tests {
             term: *term,
             text: format!("put {index}.{term}"),
             committed: index <= commit,
+            value: None,
+            outcome: None,
         };
         let log = (1..).zip(terms).map(entry).collect();
-        let (votes, peers) = (Vec::new(), Vec::new());
-        (view, RaftMember { name: name.into(), acts_at: 0, patience: 0, votes, first_index: 1, log, peers })
+        (view, RaftMember { name: name.into(), first_index: 1, log, ..RaftMember::default() })
     }
 
     fn check(all: Vec<(MemberView, RaftMember)>, expected: &[&str]) {

@@ -1,0 +1,50 @@
+//! What an etcd member knows about its cluster, and what became of the entries of its log.
+
+use serde::{Deserialize, Serialize};
+
+/// A process's place in a cluster, according to its own data.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Membership {
+    /// Its member ID; `None` while its data directory is empty.
+    pub id: Option<u64>,
+    /// The ID of its cluster. Servers that start with the same flags have the same one without knowing each other.
+    pub cluster_id: Option<u64>,
+    /// The URLs that it advertises to other members.
+    pub peer_urls: Vec<String>,
+    /// What `member list` would print. Empty if it is stopped, and its disk has no database.
+    pub list: Vec<ListedMember>,
+    /// The IDs of the members that were removed from that list.
+    pub removed: Vec<u64>,
+    /// The log index up to which the list is current.
+    pub listed_at: u64,
+}
+
+/// A row of `member list`.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ListedMember {
+    pub id: u64,
+    /// Empty until the member has started for the first time.
+    pub name: String,
+    pub peer_urls: Vec<String>,
+    pub is_learner: bool,
+}
+
+/// What happened when a member applied an entry.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum EntryOutcome {
+    /// It took effect. For a transaction, all comparisons held.
+    Done,
+    /// A comparison of a transaction failed, so its second branch ran.
+    SecondBranch,
+    /// It changed nothing. With etcd's reason: `permission denied`.
+    Refused(String),
+}
+
+/// How far the newest entry of the logs has spread.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Spread {
+    pub index: u64,
+    /// The names of the members that have it on disk.
+    pub holders: Vec<String>,
+    pub is_committed: bool,
+}
