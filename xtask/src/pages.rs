@@ -23,6 +23,7 @@ use lesson::drill::Drill;
 use lesson::folder::Content;
 use lesson::html::{Context, blocks, escape, href};
 use lesson::{Component, Glossary, Index, IndexEntry, Note, Target, Tour};
+use picture::emblem::Emblem;
 
 /// The placeholder for the parts of a page that need its script (`src/pages/practice`).
 const CONTROLS: &str = "<!--controls-->";
@@ -125,6 +126,16 @@ fn index_head(page: &lesson::site::Page) -> String {
 /// An item of a list with the class `tiles`. `attributes` and `more` are HTML.
 fn card(attributes: &str, address: &str, title: &str, about: &str, more: &str) -> String {
     format!("<li{attributes}><a href=\"{}\">{}</a><p>{}</p>{more}</li>", escape(address), escape(title), escape(about))
+}
+
+/// An item of a list with the classes `tiles pictured`.
+fn pictured_card(attributes: &str, emblem: &Emblem, address: &str, title: &str, about: &str, more: &str) -> String {
+    card(attributes, address, title, about, more).replacen("<a ", &(emblem.markup() + "<a "), 1)
+}
+
+/// The top of an index: its title and its first step as HTML, beside its picture.
+fn opening(words: &str, emblem: &Emblem) -> String {
+    format!("<div class=\"opening\"><div>{words}</div>{}</div>", emblem.markup())
 }
 
 /// The large link that says what to do next, until the page's script knows the learner's progress.

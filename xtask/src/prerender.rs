@@ -4,15 +4,14 @@
 //! Each page is the `index.html` of `page.rs` with a different title and the same notes pane that the site draws. The
 //! site takes the text from there instead of fetching it (`src/base/layout/prerendered.rs`).
 
-use std::fmt::Write as _;
 use std::path::Path;
 
 use crate::sh;
 use anyhow::{Context, Result};
+use lesson::Index;
 use lesson::folder::Content;
 use lesson::html::escape;
 use lesson::site::{DOORS, PAGES, TODAY};
-use lesson::{Index, IndexEntry};
 use static_server::EMBED;
 
 use crate::postbuild::{read, write};
@@ -60,7 +59,7 @@ pub fn write_all(content: &Content, page: &str, out: &Path, base: &str) -> Resul
             }
             None => crate::pages::introduction(content, route.file.trim_end_matches(".html"))?,
         };
-        let shell = header(base) + &main(&index, base, &route, &body, &poster);
+        let shell = header(base) + &main(base, &route, &body, &poster);
         write_page(out, &route.file, base, &sitemap.add(&route.file, fill(page, &route, &shell)?))?;
         // Among the embeddable pages, an address without a name shows the cluster.
         let embedded = match route.file.as_str() {
@@ -188,7 +187,7 @@ fn header(base: &str) -> String {
 }
 
 /// The page itself with the site's classes, so that the layout does not shift when the site takes over.
-fn main(index: &Index, base: &str, route: &Route, body: &str, poster: &str) -> String {
+fn main(base: &str, route: &Route, body: &str, poster: &str) -> String {
     let path = route.file.trim_end_matches(".html");
     if path == "index" || path == "etcd" {
         let (class, picture) = match path {
@@ -201,11 +200,13 @@ fn main(index: &Index, base: &str, route: &Route, body: &str, poster: &str) -> S
              class=\"pane pane-console\"></div></main>"
         );
     }
-    let (class, nav) = if path == "tour" || path.starts_with("notes/") || path.starts_with("labs/") {
+    let (class, nav) = if path == lesson::site::ESSAY {
+        ("split essay", String::new())
+    } else if path == "tour" || path.starts_with("notes/") || path.starts_with("labs/") {
+        let list = if path.starts_with("labs/") { "labs" } else { "notes" };
         let nav = format!(
             "<nav class=\"notes-nav\" aria-label=\"Notes\"><p class=\"notes-nav-toggle\"><a \
-             href=\"{base}notes\">Contents</a></p><div class=\"notes-list\">{}</div></nav>",
-            if path.starts_with("labs/") { String::new() } else { list(index, base, route.fragment.as_deref()) }
+             href=\"{base}{list}\">Contents</a></p></nav>"
         );
         ("split", nav)
     } else {
@@ -223,26 +224,6 @@ const MARK: &str = "<svg class=\"brand-mark\" viewBox=\"0 0 24 24\" width=\"24\"
     <path d=\"M12 8 8 15h8z\" fill=\"none\" stroke=\"currentColor\" stroke-width=\"1.4\"/>\
     <circle class=\"leader\" cx=\"12\" cy=\"7.6\" r=\"2.6\"/><circle cx=\"7.6\" cy=\"15.4\" r=\"2.1\"/>\
     <circle cx=\"16.4\" cy=\"15.4\" r=\"2.1\"/></svg>";
-
-fn list(index: &Index, base: &str, shown: Option<&str>) -> String {
-    let link = |path: &str, title: &str, current: bool| {
-        let current = if current { " aria-current=\"page\"" } else { "" };
-        format!("<li><a href=\"{}{path}\"{current}>{}</a></li>", escape(base), escape(title))
-    };
-    let mut out = format!(
-        "<ul>{}{}</ul>",
-        link("tour", "Tour", shown == Some("tour")),
-        link("notes", "All notes", shown == Some("lists/notes"))
-    );
-    for section in index.sections() {
-        let _ = write!(out, "<p class=\"nav-section\">{}</p><ul>", escape(section.title));
-        for IndexEntry { slug, title, .. } in section.pages {
-            out.push_str(&link(&format!("notes/{slug}"), title, shown == Some(slug)));
-        }
-        out.push_str("</ul>");
-    }
-    out
-}
 
 #[cfg(test)]
 mod tests {

@@ -28,8 +28,6 @@ pub enum Pointer {
     /// Over something that stays in place, or nowhere.
     #[default]
     Elsewhere,
-    /// Over the text or its sidebar, which move when the sidebar folds.
-    Notes,
     /// Over something that moves with the separator between cluster and console.
     Column,
 }
@@ -74,20 +72,11 @@ pub enum Event {
     TallDiagram(bool),
     PointerMoved(Pointer),
     Resized(Sizes),
-    SidebarOpened,
-    /// Another page has opened. `keeps_sidebar` if both pages have a sidebar.
+    /// Another page has opened.
     Navigated {
-        keeps_sidebar: bool,
+        /// Whether both pages are notes or labs, which leave an editor open.
+        is_among_texts: bool,
     },
-}
-
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-enum Sidebar {
-    #[default]
-    Open,
-    Folded,
-    /// You have opened it again, so it stays open.
-    Pinned,
 }
 
 /// The distribution of the room.
@@ -99,7 +88,6 @@ pub struct Room {
     has_document: bool,
     is_diagram_tall: bool,
     pointer: Pointer,
-    sidebar: Sidebar,
     sizes: Sizes,
 }
 
@@ -107,12 +95,7 @@ impl Room {
     #[must_use]
     pub fn after(mut self, event: Event) -> Self {
         match event {
-            Event::Typed => {
-                self.give_to(Emphasis::Console);
-                if self.sidebar == Sidebar::Open && self.pointer != Pointer::Notes {
-                    self.sidebar = Sidebar::Folded;
-                }
-            }
+            Event::Typed | Event::TraceOpened => self.give_to(Emphasis::Console),
             // A command that keeps printing does not take the room back from the cluster.
             Event::Printed(lines) if lines > LINES_AT_REST && self.wanted == Emphasis::Neither => {
                 self.wanted = Emphasis::Console;
@@ -121,7 +104,6 @@ impl Room {
             Event::CommandSent if self.is_diagram_tall => self.wanted = Emphasis::Console,
             Event::CommandSent if self.wanted == Emphasis::Cluster => self.wanted = Emphasis::Neither,
             Event::Printed(_) | Event::CommandSent => {}
-            Event::TraceOpened => self.give_to(Emphasis::Console),
             Event::Document(is_open) => {
                 self.has_document = is_open;
                 if is_open {
@@ -132,15 +114,8 @@ impl Room {
             Event::TallDiagram(is_tall) => self.is_diagram_tall = is_tall,
             Event::PointerMoved(pointer) => self.pointer = pointer,
             Event::Resized(sizes) => self.sizes = sizes,
-            Event::SidebarOpened => self.sidebar = Sidebar::Pinned,
-            Event::Navigated { keeps_sidebar } => {
-                if !(self.has_document && keeps_sidebar) {
-                    self.give_to(Emphasis::Neither);
-                }
-                if !keeps_sidebar && self.is_sidebar_folded() {
-                    self.sidebar = Sidebar::Open;
-                }
-            }
+            Event::Navigated { is_among_texts: true } if self.has_document => {}
+            Event::Navigated { .. } => self.give_to(Emphasis::Neither),
         }
 
         if self.pointer != Pointer::Column {
@@ -161,10 +136,6 @@ impl Room {
             Emphasis::Neither if self.is_diagram_tall => Emphasis::Cluster,
             pane => pane,
         }
-    }
-
-    pub fn is_sidebar_folded(self) -> bool {
-        self.sidebar == Sidebar::Folded
     }
 
     pub fn sizes(self) -> Sizes {

@@ -75,6 +75,16 @@ impl<A> Node<A> {
         if self.kids.is_empty() { self.text.clone() } else { kids.join(" ") }
     }
 
+    /// The element as HTML or SVG, in which its texts and attributes stay text.
+    pub fn markup(&self) -> String {
+        let escaped = |text: &str| text.replace('&', "&amp;").replace('<', "&lt;").replace('"', "&quot;");
+        let attribute = |(name, value): &(&str, String)| format!(" {name}=\"{}\"", escaped(value));
+
+        let attributes: String = self.attributes.iter().map(attribute).collect();
+        let kids: String = self.kids.iter().map(Self::markup).collect();
+        format!("<{0}{attributes}>{1}{kids}</{0}>", self.tag, escaped(&self.text))
+    }
+
     /// The actions of the element and its descendants, in the order of the document.
     pub fn actions(&self) -> Vec<&A> {
         self.action.iter().chain(self.kids.iter().flat_map(Self::actions)).collect()

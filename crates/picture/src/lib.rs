@@ -10,6 +10,7 @@ mod beats;
 pub mod bubble;
 pub mod component;
 pub mod element;
+pub mod emblem;
 pub mod etcd;
 pub mod explanation;
 pub mod insides;

@@ -238,12 +238,6 @@ impl Layout {
         !self.is_front() && !self.is_wide()
     }
 
-    /// Whether the page has a list of pages beside its text.
-    pub fn has_sidebar(self) -> bool {
-        self.router.route.with(|route| matches!(route, Route::Tour | Route::Note(_) | Route::Lab(_)))
-            && !self.is_essay()
-    }
-
     /// Whether the page is "How Kubernetes works".
     pub fn is_essay(self) -> bool {
         self.router.route.with(|route| route.path() == lesson::site::ESSAY)

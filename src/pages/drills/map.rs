@@ -7,6 +7,7 @@ use leptos::prelude::*;
 use lesson::drill::{Deck, Drill, Drills, TOOLS};
 use lesson::site::{CHEAT_SHEETS, DRILLS};
 use page::drills::{Mastery, ToolProgress};
+use picture::emblem::Emblem;
 use std::sync::Arc;
 
 /// A standing as the styles name it, and in words.
@@ -70,9 +71,11 @@ fn ToolCard(tool: &'static str, drills: Arc<Drills>, record: Arc<Record>) -> imp
     };
     let core = drills.core.iter().flat_map(|id| drills.named(id)).filter(|(deck, _)| deck.tool == tool);
     let squares = core.map(square).collect_view();
+    let emblem = if tool == "etcdctl" { Emblem::EtcdctlDrill } else { Emblem::KubectlDrill };
 
     view! {
         <section>
+            <div inner_html=emblem.markup()></div>
             <div class="drill-top">
                 <div><h2>{tool}</h2><p>{words}</p></div>
                 <a class="button primary" href=round_href(router, tool) aria-label=format!("Start a round of {tool}")>

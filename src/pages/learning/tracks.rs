@@ -72,10 +72,8 @@ pub fn TrackSteps(place: Place, track: Outline) -> impl IntoView {
             <Signpost path="tracks" above="You have finished this track" title="Choose another track" />
         }),
     };
-    let state = place.find(".track-state").map(|at| {
-        at.element().set_class_name("track-state");
-        view! { <Mount at replace=true>{signpost}<ProgressBar finished count /></Mount> }
-    });
+    let state = place.find(".track-state");
+    let state = state.map(|at| view! { <Mount at replace=true>{signpost}<ProgressBar finished count /></Mount> });
 
     (items.collect_view(), state)
 }

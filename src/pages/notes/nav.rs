@@ -1,22 +1,13 @@
-//! The list beside a page: the steps of the learner's track, the labs of one subject, or all notes.
+//! The list that unfolds above a page: the steps of the learner's track, the labs of one subject, or all notes.
 
-use crate::base::{
-    dom,
-    layout::{Layout, Piece, Stage},
-    route::Route,
-    router::Router,
-};
+use crate::base::{dom, layout::Piece, route::Route, router::Router};
 use crate::link::{
     catalog::{Catalog, Loaded},
     progress::{Progress, Trail},
 };
 use crate::views::hooks::in_next_frame;
 use leptos::{either::EitherOf3, html, prelude::*};
-use leptos_use_media_query::use_media_query;
 use lesson::Index;
-
-/// On a screen of this width, the notes are too narrow for a list beside the text (`style/notes.css`).
-const COLLAPSED: &str = "(max-width: 36rem)";
 
 /// What the list shows.
 #[derive(Clone, PartialEq)]
@@ -33,22 +24,18 @@ pub fn NotesNav() -> impl IntoView {
     let catalog: Catalog = expect_context();
     let router: Router = expect_context();
     let progress: Progress = expect_context();
-    let layout: Layout = expect_context();
-    let stage: Stage = expect_context();
 
-    // In a narrow pane, the list is collapsed when a page opens.
     let open = RwSignal::new(false);
     Effect::new(move |_| {
         router.route.track();
         open.set(false);
     });
 
-    let is_collapsed = use_media_query(COLLAPSED);
     let listed = Memo::new(move |_| {
         let route = router.route.get();
         let trail = progress.trail.get().filter(|trail| trail.steps.iter().any(|(step, ..)| *step == route.path()));
         match (route, trail) {
-            // The essay stands alone, and its figures need the room.
+            // The essay stands alone.
             (route, _) if route.path() == lesson::site::ESSAY => Listed::Nothing,
             (Route::Note(_) | Route::Lab(_), Some(trail)) => Listed::Track(trail),
             (Route::Lab(slug), _) => Listed::Labs(catalog.look(|index| Some(index.lab(&slug)?.subject().to_owned()))),
@@ -61,24 +48,14 @@ pub fn NotesNav() -> impl IntoView {
         Listed::Track(_) => "Your track",
         Listed::Notes | Listed::Nothing => "Notes",
     };
-    // A phone only shows the list on request.
-    let is_needed = Memo::new(move |_| open.get() || !is_collapsed.get());
 
     let nav = NodeRef::<html::Nav>::new();
     Effect::new(move |_| {
-        router.route.track();
         catalog.index.track();
-        if stage.is_built() && is_needed.get() && listed.get() != Listed::Nothing {
+        if open.get() {
             in_next_frame(move || _ = nav.get_untracked().and_then(|nav| show_current(&nav)));
         }
     });
-    let unfold = move |_| {
-        layout.report(page::room::Event::SidebarOpened);
-        request_animation_frame(|| {
-            dom::focus_first(".notes-list a");
-            dom::focus_first(".notes-list [aria-current]");
-        });
-    };
 
     let list = move || match catalog.index.get() {
         Loaded::Loading => EitherOf3::A(view! { <p class="quiet">"Loading the list…"</p> }),
@@ -87,7 +64,7 @@ pub fn NotesNav() -> impl IntoView {
             <button type="button" class="button" on:click=move |_| catalog.fetch_index()>"Fetch it again"</button>
         }),
         Loaded::Here(index) => {
-            let groups = if is_needed.get() { groups(&index, listed.get()) } else { Vec::new() };
+            let groups = if open.get() { groups(&index, listed.get()) } else { Vec::new() };
             let piece = |group: Group| view! { <Piece><LinkGroup group=group.clone() /></Piece> };
             EitherOf3::C(groups.into_iter().map(piece).collect_view())
         }
@@ -108,9 +85,6 @@ pub fn NotesNav() -> impl IntoView {
                 aria-controls="notes-list"
                 on:click=move |_| open.update(|open| *open = !*open)
             >
-                "Contents"
-            </button>
-            <button type="button" class="notes-nav-rail" aria-expanded="false" aria-controls="notes-list" on:click=unfold>
                 "Contents"
             </button>
             <div class="notes-list" id="notes-list">{list}</div>

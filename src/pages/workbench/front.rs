@@ -12,6 +12,7 @@ use crate::pages::notes::Body;
 use crate::views::{breakage::lazy_captions, diagram::preload_diagram, etcd_page::lazy_choices, hooks::closest};
 use leptos::{prelude::*, task::spawn_local};
 use page::breakage::{EtcdStory, FRONT_STORIES};
+use protocol::Frame;
 use web_sys::{Element, MouseEvent};
 
 /// Where the cluster and the console go in the text.
@@ -64,8 +65,17 @@ pub fn FrontHead(text: Signal<Option<String>>) -> impl IntoView {
         }
     };
 
+    let world = WorkbenchFacet::from_context();
+    let has_output = RwSignal::new(false);
+    world.on_frame(move |frame: &Frame| {
+        if !frame.console.is_empty() && !has_output.get_untracked() {
+            has_output.set(true);
+        }
+    });
+    world.on_reset(move || has_output.set(false));
+
     view! {
-        <div class="front-part" class:telling=is_telling on:click=press>
+        <div class="front-part" class:telling=is_telling class:console-used=has_output on:click=press>
             {move || part(text, 0)}
             <Show when=move || layout.is_etcd()>
                 <Lazy view=lazy_choices fallback=|| () />

@@ -66,7 +66,6 @@ pub fn Workbench() -> impl IntoView {
             class:practice=move || layout.is_for(Purpose::Practice)
             class:essay=move || layout.is_essay()
             class:more-below=move || layout.has_more_below()
-            class:sidebar-folded=move || layout.has_sidebar() && layout.room().is_sidebar_folded()
             class:width-chosen=move || layout.room().sizes().notes_width.is_some()
             data-room=move || room::name(layout.room().emphasis())
             style:--across=move || format!("{}%", Axis::Across.share(layout))

@@ -1,6 +1,6 @@
 //! Tells `page::room` where you point and what you use.
 
-use crate::base::{layout::Layout, router::Router};
+use crate::base::{layout::Layout, route::Route, router::Router};
 use crate::link::{
     store::{Kind, use_setting},
     world_link::WorkbenchFacet,
@@ -32,12 +32,10 @@ pub fn follow(layout: Layout) {
     let (stored_sizes, _) = use_setting(Kind::Panes, Sizes::default());
     layout.report(Event::Resized(stored_sizes.get_untracked()));
 
-    let mut had_sidebar = false;
-    Effect::new(move |_| {
-        router.route.track();
-        let has_sidebar = untrack(|| layout.has_sidebar());
-        layout.report(Event::Navigated { keeps_sidebar: had_sidebar && has_sidebar });
-        had_sidebar = has_sidebar;
+    Effect::new(move |was_text: Option<bool>| {
+        let is_text = matches!(router.route.get(), Route::Tour | Route::Note(_) | Route::Lab(_));
+        layout.report(Event::Navigated { is_among_texts: is_text && was_text == Some(true) });
+        is_text
     });
 
     Effect::new(move |_| {
@@ -59,13 +57,8 @@ fn listen(layout: Layout) {
     let is_in = |event: &web_sys::Event, selector: &str| closest(event, selector).is_some();
 
     _ = use_event_listener(document(), ev::pointerover, move |event| {
-        let pointer = if is_in(&event, ".pane-notes") {
-            Pointer::Notes
-        } else if is_in(&event, ".column") && !is_in(&event, ANCHORED) {
-            Pointer::Column
-        } else {
-            Pointer::Elsewhere
-        };
+        let would_move = is_in(&event, ".column") && !is_in(&event, ANCHORED);
+        let pointer = if would_move { Pointer::Column } else { Pointer::Elsewhere };
         layout.report(Event::PointerMoved(pointer));
     });
 

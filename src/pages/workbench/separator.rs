@@ -28,7 +28,7 @@ impl Axis {
     pub fn share(self, layout: Layout) -> i32 {
         let sizes = layout.room().sizes();
         match self {
-            Self::Across => sizes.notes_width.unwrap_or(46),
+            Self::Across => sizes.notes_width.unwrap_or(38),
             Self::Down => sizes.cluster_height.unwrap_or(if dom::matches_media(HIGH) { 67 } else { 70 }),
         }
     }

@@ -67,8 +67,9 @@ for (let share = 0; share < SHARES; share += 1) {
     const links = (await site.sidebar()).locator('a[href*="/notes/"]');
     await expect(links).toHaveCount(notes.length);
     for (const [at, link] of (await links.all()).filter((_, at) => at % SHARES === share).entries()) {
-      // The essay has no list of notes beside it.
+      // The essay has no list of notes.
       if (page.url().endsWith('/how-kubernetes-works')) await page.goBack();
+      await site.sidebar();
 
       const title = (await link.textContent()) ?? '';
       await link.click();

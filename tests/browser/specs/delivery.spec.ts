@@ -39,7 +39,8 @@ test.describe('without JavaScript', () => {
     await page.goto('notes/quorum-and-raft');
     await expect(page).toHaveTitle(/^Quorum and Raft/);
     await expect(page.getByRole('heading', { level: 1 })).toHaveText('Quorum and Raft');
-    await page.getByRole('navigation', { name: 'Notes' }).getByRole('link', { name: 'Leases and locks' }).click();
+    await page.getByRole('navigation', { name: 'Notes' }).getByRole('link', { name: 'Contents' }).click();
+    await page.getByRole('link', { name: 'Leases and locks' }).click();
     await expect(page.getByRole('heading', { level: 1 })).toHaveText('Leases and locks');
     await page.goto('notes');
     await expect(page.getByRole('main').getByRole('link', { name: 'Quorum and Raft' }).first()).toBeVisible();

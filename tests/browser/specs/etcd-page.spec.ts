@@ -25,9 +25,12 @@ test('the etcd playground starts the release that you choose, and keeps it', asy
   await release('3.3').click();
   await page.getByRole('group', { name: 'Number of members' }).getByRole('button', { name: '1' }).click();
   await expect(page.getByRole('group', { name: 'Members on a ring' }).getByRole('button')).toHaveCount(1);
+  const suggestion = page.locator('.front-starters code').first();
+  await expect(suggestion).toBeVisible();
+  const suggested = await suggestion.innerText();
   await site.answers();
   expect(await site.outputOf('etcdctl --version')).toContainEqual(expect.stringContaining('version: 3.3.'));
-  expect(await site.outputOf(await page.locator('.front-hint code').innerText())).toEqual(['OK']);
+  expect(await site.outputOf(suggested)).toEqual(['OK']);
 
   await page.reload();
   await expect(release('3.3')).toHaveAttribute('aria-pressed', 'true');

@@ -49,7 +49,7 @@ test('what a command of the notes does is seen below them', async ({ site, page 
   await expect(block).toBeVisible();
 });
 
-test('the list of notes opens on request, and stays open beside the text on a wider screen', async ({ site, page }) => {
+test('the list of notes opens and closes on request', async ({ site, page }) => {
   await site.open('notes/pods');
   const link = page.getByRole('navigation', { name: 'Notes' }).getByRole('link', { name: 'Deployments', exact: true });
   const contents = page.getByRole('button', { name: /Contents$/ });
@@ -57,6 +57,4 @@ test('the list of notes opens on request, and stays open beside the text on a wi
   await expect(link).toBeVisible();
   await contents.tap();
   await expect(link).toBeHidden();
-  await page.setViewportSize({ width: 844, height: 390 });
-  await expect(link).toBeVisible();
 });

@@ -53,7 +53,7 @@ test('in a lab, the console has 14 lines and an editor 24', async ({ site, page 
   expect(await site.outputOf('k get namespace default -o name')).toEqual(['namespace/default']);
 });
 
-test('a click moves nothing, and typing folds the sidebar without wrapping the text again', async ({ site, page }) => {
+test('a click moves nothing, and typing leaves the text as it is', async ({ site, page }) => {
   await site.open('tour');
   await expect(site.input).toBeEditable();
   const atRest = await box(page, '#pane-console');
@@ -62,10 +62,8 @@ test('a click moves nothing, and typing folds the sidebar without wrapping the t
   expect(await box(page, '#pane-console')).toEqual(atRest);
 
   await site.answers();
-  const link = page.getByRole('link', { name: 'All notes' });
-  await expect(link).toBeHidden();
   const inUse = await box(page, '#pane-console');
-  expect(inUse.width).toBeGreaterThan(atRest.width + 100);
+  expect(inUse.height).toBeGreaterThan(atRest.height);
   expect((await box(page, '#text-pane')).width).toBeCloseTo(text.width, 0);
   expect(await violations(page, '.notes-nav')).toEqual([]);
   const scale = () => page.locator('svg.diagram').evaluate((svg: SVGSVGElement) => svg.getScreenCTM()?.a);
@@ -79,7 +77,7 @@ test('a click moves nothing, and typing folds the sidebar without wrapping the t
   await button(page, 'Contents').click();
   await site.input.hover();
   await site.answers();
-  await expect(link).toBeVisible();
+  await expect(page.getByRole('link', { name: 'All notes' })).toBeVisible();
 });
 
 test('a size that you chose stays, until you reset it', async ({ site, page }) => {

@@ -13,7 +13,8 @@ test('a track continues where you were, and a wrong answer comes back', async ({
   await expect(page.getByText(/^1 of \d+ steps done$/)).toBeVisible();
   expect(await violations(page, '.note')).toEqual([]);
   await page.getByRole('link', { name: /^Continue/ }).click();
-  await expect(page.getByRole('navigation', { name: 'Your track' }).getByRole('link', { name: 'First steps' })).toBeVisible();
+  await expect((await site.sidebar('Your track')).getByRole('link', { name: 'First steps' })).toBeVisible();
+  await button(page, 'Contents').click();
 
   const quiz = page.locator('.quiz').filter({ hasText: 'Two of three members are down' });
   await quiz.getByRole('radio', { name: /^accept writes/ }).check();

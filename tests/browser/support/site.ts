@@ -61,12 +61,12 @@ export class Site {
     return between.filter((line) => line !== '' && !notices.includes(line));
   }
 
-  /** The list beside the text, which is unfolded if typing has folded it. */
+  /** The list of pages above the text, unfolded. */
   async sidebar(name = 'Notes'): Promise<Locator> {
     const list = this.page.getByRole('navigation', { name });
     await expect(list).toBeVisible();
-    const rail = list.getByRole('button', { name: 'Contents', expanded: false });
-    if (await rail.isVisible()) await rail.click();
+    const toggle = list.getByRole('button', { name: 'Contents' });
+    if ((await toggle.getAttribute('aria-expanded')) === 'false') await toggle.click();
     return list;
   }
 

@@ -2,7 +2,7 @@
 
 use lesson::site::{CHEAT_SHEETS, ETCD};
 
-use super::front::{Buttons, buttons};
+use super::front::{Buttons, buttons, hint, starters};
 use super::{CONTROLS, card, footer};
 
 const BUTTONS: Buttons = [
@@ -12,6 +12,9 @@ const BUTTONS: Buttons = [
     ("restore", "Lose the majority", "How do you restore it?", "M4.5 12a6 6 0 1 0 1-6.5L4 7M4 3v4h4"),
 ];
 
+/// Only shown for releases whose etcdctl needs it.
+const API_VARIABLE: &str = "<span class=\"api-variable\">ETCDCTL_API=3 </span>";
+
 pub fn page(base: &str) -> String {
     let [sheet, _] = CHEAT_SHEETS;
     let doors = [
@@ -20,13 +23,23 @@ pub fn page(base: &str) -> String {
         (sheet.path, sheet.title, "The commands with their output, to look up or to print."),
     ];
     let doors = doors.map(|(path, title, about)| card("", &format!("{base}{path}"), title, about, "")).concat();
+    let hint = hint(
+        "New to etcd?",
+        "Several members, one store",
+        "etcd stores keys, and copies each write to its members. A write counts once most of them have it.",
+        &format!("<a class=\"button primary\" href=\"{base}tracks/etcd\">Start the etcd track</a>"),
+        "Or click a member to break it yourself, or choose a story:",
+    );
+    let starters = starters([
+        (&format!("{API_VARIABLE}etcdctl put color blue"), "stores a key"),
+        (&format!("{API_VARIABLE}etcdctl get color"), "reads it"),
+        (&format!("{API_VARIABLE}etcdctl member list"), "names the members"),
+    ]);
 
     format!(
         "<div class=\"front-head\"><h1>{title}</h1><p>Simulated in this tab. <a href=\"{base}{sheet}#releases\">How do the \
-         releases differ?</a></p></div><div class=\"front-buttons\" role=\"group\" aria-label=\"Stories\">{buttons}</div><p \
-         class=\"front-hint\"><span>Press a button, click a member to break it yourself, or type <code><span \
-         class=\"api-variable\">ETCDCTL_API=3 </span>etcdctl put color blue</code> below.</span><span>The cluster is \
-         starting. Your choice runs as soon as it is ready.</span></p>{CONTROLS}<div class=\"front-more\"><h2>Go on with \
+         releases differ?</a></p></div>{hint}<div class=\"front-buttons\" role=\"group\" \
+         aria-label=\"Stories\">{buttons}</div>{starters}{CONTROLS}<div class=\"front-more\"><h2>Go on with \
          etcd</h2><ul class=\"tiles\">{doors}</ul>{footer}</div>",
         title = ETCD.title,
         sheet = sheet.path,

@@ -4,8 +4,9 @@ use lesson::data::Island;
 use lesson::folder::Content;
 use lesson::html::Context;
 use lesson::site::{ESSAY, FRONT};
+use picture::emblem::{Emblem, Suspects};
 
-use super::{CONTROLS, card, footer};
+use super::{CONTROLS, footer, pictured_card};
 
 /// For each button: its name for the site's code, its label, the line below it, and the path of its icon.
 pub type Buttons = [(&'static str, &'static str, &'static str, &'static str); 4];
@@ -32,45 +33,103 @@ pub fn buttons(buttons: Buttons) -> String {
     buttons.concat()
 }
 
+/// The card that says how to begin, until a story takes its place. All arguments are HTML.
+pub fn hint(eyebrow: &str, title: &str, about: &str, link: &str, otherwise: &str) -> String {
+    format!(
+        "<div class=\"front-hint card-surface\"><p class=\"eyebrow\">{eyebrow}</p><h2>{title}</h2><p>{about}</p>{link}<p><span \
+         class=\"until-pressed\">{otherwise}</span><span class=\"when-pressed\">The cluster is starting. Your choice runs as \
+         soon as it is ready.</span></p></div>"
+    )
+}
+
+/// What the console suggests while it is empty: commands as HTML, each with what it does.
+pub fn starters(commands: [(&str, &str); 3]) -> String {
+    let rows = commands.map(|(command, about)| format!("<dt><code>{command}</code></dt><dd>{about}</dd>"));
+    format!("<div class=\"front-starters\"><p>Type a command, such as</p><dl>{}</dl></div>", rows.concat())
+}
+
 pub fn page(context: &Context<'_>, content: &Content) -> String {
     let base = context.base;
-    let notes =
-        format!("{} notes beside a live cluster, from your first command to the inside of etcd.", content.notes.len());
-    let labs = format!("{} tasks with a goal that the site checks, however you reach it.", content.labs.len());
-    let doors = [
-        (
-            ESSAY,
-            "How Kubernetes works",
-            "Do the job of each component by hand, then start the real one. About half an hour.",
-        ),
-        ("tour", "Take the tour", "Six steps with this cluster, in which you type the commands yourself."),
-        ("learn", "Learn by topic", &notes),
-        (
-            "drills",
-            "Practice etcdctl and kubectl",
-            "See each everyday command once, then type it from memory. One short round a day.",
-        ),
-        ("labs", "Solve a lab", &labs),
-        (
-            "incidents#today",
-            "Incident of the day",
-            "You are on call. You get a symptom, and nobody tells you the cause.",
-        ),
-        ("exam", "Take a mock exam", "CKA or CKAD, against the clock, with a score for each domain."),
-        ("playground", "Bring your own YAML", "Paste a manifest or drop a chart, and see your application."),
-        ("etcd", "etcd playground", "etcd on its own: write a key, kill the leader, and split the network."),
-    ];
+    let hint = hint(
+        "New here?",
+        "Build a cluster, part by part",
+        "Do the job of each component by hand, then start the real one. It takes about half an hour.",
+        &format!("<a class=\"button primary\" href=\"{base}{ESSAY}\">Learn how Kubernetes works</a>"),
+        "Or click any part of this cluster, or break it:",
+    );
+    let starters = starters([
+        ("kubectl get pods", "lists what runs"),
+        ("kubectl describe svc website", "shows the Service"),
+        ("kubectl run db --image=redis", "starts a pod"),
+    ]);
+
     format!(
-        "<div class=\"front-head\"><h1>{}</h1><p>{}</p></div><div class=\"front-buttons\" role=\"group\" aria-label=\"Break the \
-         cluster\">{}</div><p class=\"front-hint\"><span>New here? Start with <a href=\"{base}{ESSAY}\">How Kubernetes \
-         works</a>. Or press a button, click any component, or type <code>kubectl get pods</code> below.</span><span>The cluster is starting. Your choice runs as soon as it is \
-         ready.</span></p>{CONTROLS}<div class=\"front-more\"><h2>There is more to do below</h2><div \
-         class=\"resume-place\"{}></div><ul class=\"tiles\">{}</ul>{}</div>",
+        "<div class=\"front-head\"><h1>{}</h1><p>{}</p></div>{hint}<div class=\"front-buttons\" role=\"group\" \
+         aria-label=\"Break the cluster\">{}</div>{starters}{CONTROLS}<div class=\"front-more\"><h2>Learn it, then \
+         practice</h2><div class=\"resume-place\"{}></div><ul class=\"tiles pictured\">{}</ul>{}</div>",
         FRONT.title,
         FRONT.summary,
         buttons(BUTTONS),
         context.island(Island::Resume { offers_tour: false }),
-        doors.map(|(path, title, about)| card("", &format!("{base}{path}"), title, about, "")).concat(),
+        doors(base, content),
         footer(base),
     )
+}
+
+/// A card for each way to go on.
+fn doors(base: &str, content: &Content) -> String {
+    let notes =
+        format!("{} notes beside a live cluster, from your first command to the inside of etcd.", content.notes.len());
+    let labs = format!("{} tasks with a goal that the site checks, however you reach it.", content.labs.len());
+    let suspects =
+        Suspects::Deployments { chain: ["web", "api", "db"].map(str::to_owned), reporter: "reporter".into() };
+
+    let doors = [
+        (
+            ESSAY,
+            Emblem::Essay,
+            "How Kubernetes works",
+            "Do the job of each component by hand, then start the real one. About half an hour.",
+        ),
+        (
+            "tour",
+            Emblem::FirstPod,
+            "Take the tour",
+            "Six steps with this cluster, in which you type the commands yourself.",
+        ),
+        ("learn", Emblem::Architecture, "Learn by topic", &notes),
+        (
+            "drills",
+            Emblem::KubectlDrill,
+            "Practice etcdctl and kubectl",
+            "See each everyday command once, then type it from memory. One short round a day.",
+        ),
+        ("labs", Emblem::Lab, "Solve a lab", &labs),
+        (
+            "incidents#today",
+            Emblem::Incident(suspects),
+            "Incident of the day",
+            "You are on call. You get a symptom, and nobody tells you the cause.",
+        ),
+        (
+            "exam",
+            Emblem::real_exam(),
+            "Take a mock exam",
+            "CKA or CKAD, against the clock, with a score for each domain.",
+        ),
+        (
+            "playground",
+            Emblem::Playground,
+            "Bring your own YAML",
+            "Paste a manifest or drop a chart, and see your application.",
+        ),
+        (
+            "etcd",
+            Emblem::Etcd,
+            "etcd playground",
+            "etcd on its own: write a key, kill the leader, and split the network.",
+        ),
+    ];
+    let card = |(path, emblem, title, about)| pictured_card("", &emblem, &format!("{base}{path}"), title, about, "");
+    doors.map(card).concat()
 }

@@ -12,8 +12,9 @@ use lesson::html::{Context, escape};
 use lesson::lab_list::{self, ListedLab, Subject, UNFOLDED};
 use lesson::site::{LABS, LEARN, NOTES};
 use lesson::{Index, IndexEntry, Lab};
+use picture::emblem::Emblem;
 
-use super::{card, footer, index_head, signpost, tracks, with_islands};
+use super::{card, footer, index_head, opening, signpost, tracks, with_islands};
 
 /// The notes that most people come to look up.
 const MAIN_NOTES: [&str; 5] = ["cluster-architecture", "pods", "deployments", "services", "key-value-store"];
@@ -23,15 +24,15 @@ pub fn write(context: &Context<'_>, content: &Content, index: &Index, folder: &P
     let base = context.base;
     let learn = with_islands(context, |page| {
         format!(
-            "{}{}{}<h2 class=\"index-title\">Or look up a subject <a href=\"{base}notes\">All notes with summaries</a></h2>{}",
-            index_head(&LEARN) + &main_notes(index, base),
-            tracks::resume(page),
+            "{}{}<h2 class=\"index-title\">Or look up a subject <a href=\"{base}notes\">All notes with summaries</a></h2>{}",
+            opening(&[index_head(&LEARN), tracks::resume(page), main_notes(index, base)].concat(), &Emblem::Essay),
             tracks::list(page, content),
             subjects(index, base) + &footer(base)
         )
     });
     let notes = with_islands(context, |page| {
-        [index_head(&NOTES), tracks::resume(page), notes(index, base), footer(base)].concat()
+        let opening = opening(&(index_head(&NOTES) + &tracks::resume(page)), &Emblem::Architecture);
+        [opening, notes(index, base), footer(base)].concat()
     });
     let drills = with_islands(context, |page| super::drills::page(page, &content.drills));
 
@@ -83,14 +84,15 @@ fn labs(context: &Context<'_>, content: &Content, index: &Index) -> String {
     let base = context.base;
     let subjects = lab_list::subjects(index, &content.labs);
     let next = index.labs.first().map(|lab| signpost(&format!("{base}labs/{}", lab.slug), "Next for you", &lab.title));
+    let next = format!("<div class=\"next-for-you\">{}</div>", next.unwrap_or_default());
     let sections: String = subjects.iter().map(|subject| labs_about(subject, base)).collect();
     let filters = ["Exam", "Level", "Time", "State"]
         .map(|name| format!("<label>{name} <select><option value=\"\">Any</option></select></label>"));
     let list = format!(
-        "<div{}><div class=\"next-for-you\">{}</div><div class=\"filters\" role=\"group\" aria-label=\"Choose labs\">{}\
-         <p class=\"solved-count\"></p></div><div class=\"all-labs\">{sections}</div></div>",
+        "<div{}>{}<div class=\"lab-list\"><div class=\"filters\" role=\"group\" aria-label=\"Choose labs\">{}\
+         <p class=\"solved-count\"></p></div><div class=\"all-labs\">{sections}</div></div></div>",
         context.island(Island::Labs(subjects)),
-        next.unwrap_or_default(),
+        opening(&(index_head(&LABS) + &next), &Emblem::Lab),
         filters.concat(),
     );
 
@@ -103,8 +105,7 @@ fn labs(context: &Context<'_>, content: &Content, index: &Index) -> String {
         .map(|(id, path, title, about)| card(&format!(" id=\"{id}\""), &format!("{base}{path}"), title, about, ""));
     let after = after.concat();
     format!(
-        "{}{list}<h2 class=\"index-title\">After the labs</h2><ul class=\"tiles after-labs\">{after}</ul>{}",
-        index_head(&LABS),
+        "{list}<h2 class=\"index-title\">After the labs</h2><ul class=\"tiles after-labs\">{after}</ul>{}",
         footer(base)
     )
 }

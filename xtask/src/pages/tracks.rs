@@ -10,10 +10,11 @@ use lesson::Index;
 use lesson::data::Island;
 use lesson::folder::Content;
 use lesson::html::{Context, escape};
-use lesson::site::{TODAY, TRACKS};
+use lesson::site::{ESSAY, TODAY, TRACKS};
 use lesson::track::{Outline, Page, Track, pace};
+use picture::emblem::Emblem;
 
-use super::{card, footer, head, index_head, signpost, with_islands};
+use super::{footer, head, index_head, opening, pictured_card, signpost, with_islands};
 
 /// Writes `tracks/SLUG.html`, `lists/tracks.html`, `lists/today.html` and the outlines in `tracks.txt` to `folder`.
 pub fn write(context: &Context<'_>, content: &Content, index: &Index, folder: &Path) -> Result<()> {
@@ -25,7 +26,8 @@ pub fn write(context: &Context<'_>, content: &Content, index: &Index, folder: &P
         outlines.push_str(&track.outline_text(index));
     }
     let list = with_islands(context, |page| {
-        [index_head(&TRACKS), resume(page), list(page, content), footer(page.base)].concat()
+        [opening(&(index_head(&TRACKS) + &resume(page)), &Emblem::Essay), list(page, content), footer(page.base)]
+            .concat()
     });
     let today = with_islands(context, |page| {
         format!(
@@ -43,8 +45,20 @@ pub fn write(context: &Context<'_>, content: &Content, index: &Index, folder: &P
 /// Where a newcomer begins. The page's script replaces it with where the learner was.
 pub fn resume(context: &Context<'_>) -> String {
     let base = context.base;
-    let tour = signpost(&format!("{base}tour"), "New here? Start with the tour", "Six steps with a running cluster");
-    format!("<div class=\"resume-place\"{}>{tour}</div>", context.island(Island::Resume { offers_tour: true }))
+    let essay = signpost(&format!("{base}{ESSAY}"), "New here? Start with this half hour", "How Kubernetes works");
+    format!("<div class=\"resume-place\"{}>{essay}</div>", context.island(Island::Resume { offers_tour: true }))
+}
+
+/// The picture of a track. One that an author has added gets the map of the cluster.
+fn emblem(track: &Track) -> Emblem {
+    match track.slug.as_str() {
+        "from-zero" => Emblem::FirstPod,
+        "etcd" => Emblem::Etcd,
+        "cka" => Emblem::Administration,
+        "ckad" => Emblem::Application,
+        "from-scratch" => Emblem::FromScratch,
+        _ => Emblem::Architecture,
+    }
 }
 
 /// The cards of the tracks and of Today.
@@ -53,27 +67,32 @@ pub fn list(context: &Context<'_>, content: &Content) -> String {
     let track = |(_, track): &(String, Track)| {
         let facts = format!("<p class=\"lab-facts\">{}</p>", extent(content, track));
         let address = format!("{base}tracks/{}", track.slug);
-        card(&context.island(Island::TrackCard(track.slug.clone())), &address, &track.title, &track.summary, &facts)
+        let island = context.island(Island::TrackCard(track.slug.clone()));
+        pictured_card(&island, &emblem(track), &address, &track.title, &track.summary, &facts)
     };
     let tracks: String = content.tracks.iter().map(track).collect();
-    let today = card(" class=\"to-today\"", &format!("{base}today"), TODAY.title, TODAY.summary, "");
-    format!("<h2 class=\"index-title\">Choose a track</h2><ul class=\"learning tiles\">{tracks}{today}</ul>")
+    let today =
+        pictured_card(" class=\"to-today\"", &Emblem::Today, &format!("{base}today"), TODAY.title, TODAY.summary, "");
+    format!("<h2 class=\"index-title\">Choose a track</h2><ul class=\"learning tiles pictured\">{tracks}{today}</ul>")
 }
 
 fn page(context: &Context<'_>, content: &Content, index: &Index, track: &Track) -> String {
     let base = context.base;
     let steps: Vec<_> = track.pages().map(|page| track.step(page, index)).collect();
-    let first = steps.first().map(|step| step.path.clone()).unwrap_or_default();
+    let (first_path, first_title) =
+        steps.first().map(|step| (step.path.clone(), step.title.clone())).unwrap_or_default();
     let outline = Outline { slug: track.slug.clone(), title: track.title.clone(), steps };
 
-    let mut out = head("Track", &track.title, &track.summary);
-    let _ = write!(
-        out,
-        "<p class=\"lab-facts\">{}</p><div class=\"learning stages\"{}><div class=\"track-state neighbours\"><a \
-         href=\"{}\">Start the track</a></div>",
+    let words = format!(
+        "{}<p class=\"lab-facts\">{}</p><div class=\"track-state\">{}</div>",
+        head("Track", &track.title, &track.summary),
         extent(content, track) + &prerequisites(content, base, track),
+        signpost(&format!("{base}{first_path}"), "Start the track", &first_title),
+    );
+    let mut out = format!(
+        "<div class=\"track-page\"{}>{}<div class=\"learning stages\">",
         context.island(Island::Track(outline)),
-        escape(&format!("{base}{first}"))
+        opening(&words, &emblem(track)),
     );
     for stage in &track.stages {
         let (title, about) = (escape(&stage.title), escape(&stage.about));
@@ -95,7 +114,7 @@ fn page(context: &Context<'_>, content: &Content, index: &Index, track: &Track) 
         }
         out.push_str("</ol></section>");
     }
-    out + "</div>"
+    out + "</div></div>"
 }
 
 /// Links to the tracks and notes that a track builds on.

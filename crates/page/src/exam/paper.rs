@@ -13,7 +13,16 @@ pub struct Choice {
     pub is_hard: bool,
 }
 
+impl Default for Choice {
+    fn default() -> Self {
+        Self { name: "CKA".to_owned(), minutes: Self::REAL_LENGTH, is_hard: false }
+    }
+}
+
 impl Choice {
+    /// The length of the real exams, in minutes.
+    pub const REAL_LENGTH: u32 = 120;
+
     /// The real exams have 15 to 20 tasks in two hours.
     pub fn task_count(&self) -> usize {
         let per_hour = if self.is_hard { 6 } else { 8 };

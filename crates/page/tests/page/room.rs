@@ -21,7 +21,7 @@ fn the_pane_in_use_gets_the_room() {
         (Printed(8), Emphasis::Cluster),
         (CommandSent, Emphasis::Neither),
         (Typed, Emphasis::Console),
-        (Navigated { keeps_sidebar: true }, Emphasis::Neither),
+        (Navigated { is_among_texts: true }, Emphasis::Neither),
         (Document(false), Emphasis::Neither),
         (TallDiagram(true), Emphasis::Cluster),
         (CommandSent, Emphasis::Console),
@@ -34,7 +34,7 @@ fn a_change_waits_until_the_pointer_has_left() {
         (PointerMoved(Pointer::Column), Emphasis::Neither),
         (Printed(50), Emphasis::Neither),
         (ClusterUsed, Emphasis::Neither),
-        (PointerMoved(Pointer::Notes), Emphasis::Cluster),
+        (PointerMoved(Pointer::Elsewhere), Emphasis::Cluster),
         (PointerMoved(Pointer::Column), Emphasis::Cluster),
         (TraceOpened, Emphasis::Console),
         (ClusterUsed, Emphasis::Console),
@@ -50,24 +50,14 @@ fn only_an_editor_overrides_a_chosen_size_and_it_gives_it_back() {
         (Typed, Emphasis::Neither),
         (ClusterUsed, Emphasis::Neither),
         (Document(true), Emphasis::Document),
-        (Navigated { keeps_sidebar: true }, Emphasis::Document),
+        (Navigated { is_among_texts: true }, Emphasis::Document),
         (ClusterUsed, Emphasis::Neither),
         (Typed, Emphasis::Document),
-        (Navigated { keeps_sidebar: false }, Emphasis::Neither),
+        (Navigated { is_among_texts: false }, Emphasis::Neither),
         (Typed, Emphasis::Document),
         (Document(false), Emphasis::Neither),
         (Resized("50,".parse::<Sizes>().unwrap()), Emphasis::Console),
     ]);
-}
-
-#[test]
-fn the_sidebar_folds_while_you_type_unless_you_want_it() {
-    let is_folded = |events: &[Event]| events.iter().copied().fold(Room::default(), Room::after).is_sidebar_folded();
-    assert!(is_folded(&[Typed, ClusterUsed, Navigated { keeps_sidebar: true }]));
-    assert!(!is_folded(&[Printed(50), ClusterUsed]));
-    assert!(!is_folded(&[PointerMoved(Pointer::Notes), Typed]));
-    assert!(!is_folded(&[Typed, Navigated { keeps_sidebar: false }]));
-    assert!(!is_folded(&[Typed, SidebarOpened, Navigated { keeps_sidebar: false }, Typed]));
 }
 
 #[test]

@@ -9,7 +9,8 @@ use crate::base::{
 };
 use crate::views::hooks::after;
 use leptos::{either::EitherOf6, prelude::*};
-use page::exam::{Desk, Event, Stage};
+use page::exam::{Choice, Desk, Event, Stage};
+use picture::emblem::Emblem;
 
 #[wasm_split(views, fallible)]
 pub(crate) fn lazy_page() -> LazyView {
@@ -60,10 +61,17 @@ fn Loading() -> impl IntoView {
 
 #[component]
 fn Rules() -> impl IntoView {
+    let choice = RwSignal::new(Choice::default());
+
     view! {
-        <h1>"Mock exam"</h1>
-        <p class="summary">"Find out whether you are ready for the CKA or the CKAD."</p>
-        <div class="exam-offer"><Start /></div>
+        <div class="opening">
+            <div>
+                <h1>"Mock exam"</h1>
+                <p class="summary">"Find out whether you are ready for the CKA or the CKAD."</p>
+                <div class="exam-offer card-surface"><Start choice /></div>
+            </div>
+            <div inner_html=move || Emblem::Exam(choice.get()).markup()></div>
+        </div>
         <h2>"How it works"</h2>
         <ul class="exam-rules">
             <li>

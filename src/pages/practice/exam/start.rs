@@ -5,21 +5,20 @@ use crate::base::{dom::random_seed, flow::FlowLink};
 use leptos::prelude::*;
 use page::exam::{Choice, Event};
 
-/// The length of the real exams, and the lengths to choose from, in minutes.
-const REAL_LENGTH: u32 = 120;
-const LENGTHS: [u32; 3] = [30, 60, REAL_LENGTH];
+/// The lengths to choose from, in minutes.
+const LENGTHS: [u32; 3] = [30, 60, Choice::REAL_LENGTH];
 
 /// The choices and the button.
 #[component]
-pub fn Start() -> impl IntoView {
+pub fn Start(#[prop(default = RwSignal::new(Choice::default()))] choice: RwSignal<Choice>) -> impl IntoView {
     let link = DeskLink::from_context();
-    let choice = RwSignal::new(Choice { name: "CKA".to_owned(), minutes: REAL_LENGTH, is_hard: false });
     let trouble = link.select(|desk| desk.trouble().map(trouble_text).unwrap_or_default());
 
     let start = move |_| link.send(Event::Start { choice: choice.get_untracked(), random: random_seed() });
     let choose_name = move |event| choice.update(|choice| choice.name = event_target_value(&event));
-    let choose_minutes =
-        move |event| choice.update(|choice| choice.minutes = event_target_value(&event).parse().unwrap_or(REAL_LENGTH));
+    let choose_minutes = move |event| {
+        choice.update(|choice| choice.minutes = event_target_value(&event).parse().unwrap_or(Choice::REAL_LENGTH))
+    };
     let choose_level = move |event| choice.update(|choice| choice.is_hard = event_target_value(&event) == "Hard");
 
     let tasks = move || {
@@ -29,7 +28,7 @@ pub fn Start() -> impl IntoView {
     };
     let length = |length: u32| {
         let label = format!("{length} minutes");
-        view! { <option value=length.to_string() selected=length == REAL_LENGTH>{label}</option> }
+        view! { <option value=length.to_string() selected=length == Choice::REAL_LENGTH>{label}</option> }
     };
     view! {
         <div class="actions exam-start">

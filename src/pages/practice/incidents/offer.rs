@@ -6,9 +6,10 @@ use crate::base::{dom, route::INCIDENT, router::Router};
 use crate::link::{store, world_link::PracticeFacet};
 use crate::pages::learning::count;
 use leptos::{html::H1, prelude::*};
-use lesson::incident::{AREAS, Stock, Ticket};
+use lesson::incident::{AREAS, Incident, Stock, Ticket};
 use page::incident::Record;
 use page::query::Parameter;
+use picture::emblem::{Emblem, Suspects};
 use std::sync::Arc;
 
 #[component]
@@ -32,31 +33,39 @@ pub fn Offer(
     let taken = move || {
         let ticket = Ticket::parse(world.taken_incident()?.strip_prefix(INCIDENT)?)?;
         let about = format!("The cluster of {ticket} is as you left it.");
-        Some(view! { <Card ticket title="Continue your incident" about /> })
+        Some(view! { <ul class="tiles"><Card ticket title="Continue your incident" about /></ul> })
     };
-    let today = stock.of_day(date(0));
-    let about_today = about_day(&record, &today);
+    let today = stock.draw(stock.of_day(date(0)));
+    let emblem = today.as_ref().map(|incident| Emblem::Incident(suspects(incident)).markup());
+    let today = today.map(|incident| (about_day(&record, &incident.ticket), incident));
+    // A track sends you here for one area, and the incident of the day can be from any.
+    let today = move || {
+        let (about, incident) = today.clone().filter(|_| asked_area().is_none())?;
+        Some(view! { <Today incident about /> })
+    };
 
     view! {
-        <h1 id="incident-title" tabindex="-1" node_ref=title>"Incidents"</h1>
-        <p class="summary">"You are on call. You get a symptom and a cluster, and nobody tells you what is wrong."</p>
-        {is_unknown.then(|| view! {
-            <p role="alert" class="verdict wrong">"This link names no incident. Check it, or choose one below."</p>
-        })}
-        <div class="prose">
-            <p>
-                "Find the cause, repair it without breaking anything else, and name it. You may get four Deployments, \
-                 a Helm release behind an Ingress, or three etcd members with their clients. Not everything that looks \
-                 wrong matters."
-            </p>
+        <div class="opening">
+            <div>
+                <h1 id="incident-title" tabindex="-1" node_ref=title>"Incidents"</h1>
+                <p class="summary">
+                    "You are on call. You get a symptom and a cluster, and nobody tells you what is wrong."
+                </p>
+                {is_unknown.then(|| view! {
+                    <p role="alert" class="verdict wrong">"This link names no incident. Check it, or choose one below."</p>
+                })}
+                {taken}
+                {today}
+            </div>
+            <div>
+                <div inner_html=emblem></div>
+                <p class="incident-about">
+                    "Find the cause, repair it without breaking anything else, and name it. You may get four \
+                     Deployments, a Helm release behind an Ingress, or three etcd members with their clients. Not \
+                     everything that looks wrong matters."
+                </p>
+            </div>
         </div>
-        <ul class="tiles leading">
-            {taken}
-            // A track sends you here for one area, and the incident of the day can be from any.
-            <Show when=move || asked_area().is_none()>
-                <Card ticket=today.clone() title="Incident of the day" about=about_today.clone() />
-            </Show>
-        </ul>
         <h2 class="index-title">"New incident"</h2>
         <Areas stock=stock.clone() met=record.met(&stock) chosen=area />
         <Levels stock record area />
@@ -66,6 +75,30 @@ pub fn Offer(
 #[component]
 fn Card(ticket: Ticket, title: &'static str, about: String) -> impl IntoView {
     view! { <li><a href=href(expect_context(), &ticket)>{title}</a><p>{about}</p></li> }
+}
+
+/// The incident of the day, with what you are told about it.
+#[component]
+fn Today(incident: Incident, about: String) -> impl IntoView {
+    view! {
+        <section class="incident-today card-surface">
+            <p class="eyebrow">"Today"</p>
+            <h2>{incident.application.title.clone()}</h2>
+            <div class="incident-symptoms" inner_html=incident.reports()></div>
+            <p class="quiet">{about}</p>
+            <a class="button primary" href=href(expect_context(), &incident.ticket)>"Take the incident of the day"</a>
+        </section>
+    }
+}
+
+/// The parts of an incident's system, by the placeholders of its runbook.
+fn suspects(incident: &Incident) -> Suspects {
+    let [web, api, database, worker] = ["{{web}}", "{{api}}", "{{db}}", "{{worker}}"].map(|name| incident.fill(name));
+    match incident.system.shape.as_str() {
+        "etcd" => Suspects::Etcd([api, worker, web]),
+        "helm" => Suspects::Release([web, database]),
+        _ => Suspects::Deployments { chain: [web, api, database], reporter: worker },
+    }
 }
 
 fn about_day(record: &Record, today: &Ticket) -> String {

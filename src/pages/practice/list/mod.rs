@@ -19,13 +19,13 @@ use lesson::lab_list::{ListedLab, Subject, UNFOLDED};
 use page::lab_list::{Filters, Overview, Standing, exam_choices};
 use transfer::Transfer;
 
-/// Replaces the list at `place`, and shows what comes below it.
+/// Replaces the suggestion and the list in `place`, and shows what comes below it.
 #[wasm_split(views, fallible)]
 pub(crate) fn lazy_list(place: Place, subjects: Vec<Subject>) -> LazyView {
     Ok(ViewFn::from(move || {
         let subjects = subjects.clone();
         view! {
-            <Mount at=place replace=true><List subjects /></Mount>
+            <List place subjects />
             <EarlierExam />
             <Transfer />
         }
@@ -33,7 +33,7 @@ pub(crate) fn lazy_list(place: Place, subjects: Vec<Subject>) -> LazyView {
 }
 
 #[component]
-fn List(subjects: Vec<Subject>) -> impl IntoView {
+fn List(place: Place, subjects: Vec<Subject>) -> impl IntoView {
     let router: Router = expect_context();
     let progress: Progress = expect_context();
     let (stored, set_stored) = store::use_setting(Kind::Filters, String::new());
@@ -63,13 +63,16 @@ fn List(subjects: Vec<Subject>) -> impl IntoView {
         format!("{matches}{solved} of {total} solved")
     };
 
-    view! {
-        <div class="next-for-you">{next}</div>
+    let list = view! {
         <div class="filters" role="group" aria-label="Choose labs">
             <FilterChoices filters exams on_change />
             <p class="solved-count" aria-live="polite">{counts}</p>
         </div>
         <div class="all-labs">{sections}</div>
+    };
+    view! {
+        {place.find(".next-for-you").map(|at| view! { <Mount at replace=true>{next}</Mount> })}
+        {place.find(".lab-list").map(|at| view! { <Mount at replace=true>{list}</Mount> })}
     }
 }
 
