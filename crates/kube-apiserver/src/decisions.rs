@@ -2,7 +2,7 @@
 
 use crate::task::Task;
 use kube_api::{Request, Status, Verb, Words};
-use kube_runtime::decisions::{Inquiry, is_routine_key, remember};
+use kube_runtime::decisions::{Exemplar, Familiarity, Inquiry, WORKLOADS, is_routine_key, remember};
 use net::HttpRequest;
 use protocol::decisions::{ApiOutcome, ApiRequest, ApiRequests, ApiStage, ObjectName};
 use protocol::{Part, Program};
@@ -28,6 +28,8 @@ struct Record {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct RequestLog {
     records: VecDeque<Record>,
+    /// The creation of a workload.
+    example: Exemplar<Record>,
     /// Whether the records are of your commands. From then on, those of components are only counted.
     has_commands: bool,
     others: u64,
@@ -40,6 +42,9 @@ pub(crate) struct RequestLog {
 impl RequestLog {
     /// Records the end of a task, with the error that its client gets.
     pub(crate) fn finish(&mut self, task: &Task, error: Option<&Status>) {
+        if error.is_none() {
+            self.offer_example(task);
+        }
         if !task.is_from_command() {
             self.others += 1;
             if self.has_commands
@@ -55,11 +60,20 @@ impl RequestLog {
             (None, Some(revision)) => ApiOutcome::Stored { revision },
             (None, None) => ApiOutcome::Answered,
         };
-        let Some(mut record) = describe(task, outcome) else { return };
+        let Some(record) = describe(task, outcome) else { return };
+        self.add(Record { watchers: notified(&self.notifications, task), ..record }, task.is_from_command());
+    }
 
-        let notified = self.notifications.iter().filter(|(revision, _)| Some(*revision) == task.progress.revision);
-        record.watchers.extend(notified.flat_map(|(_, watchers)| watchers).cloned());
-        self.add(record, task.is_from_command());
+    fn offer_example(&mut self, task: &Task) {
+        let Request { verb, resource, subresource, namespace, body, .. } = &*task.request;
+        let is_workload = || subresource.is_empty() && WORKLOADS.iter().any(|(plural, _)| *plural == &**resource);
+        let Some(revision) = task.progress.revision.filter(|_| *verb == Verb::Create && is_workload()) else { return };
+
+        let name = ObjectName::new(namespace, body.as_ref().map_or("", |body| body.name()));
+        self.example.offer(Familiarity::of(&name), || {
+            let record = describe(task, ApiOutcome::Stored { revision })?;
+            Some(Record { watchers: notified(&self.notifications, task), ..record })
+        });
     }
 
     /// Records that a client has stopped waiting.
@@ -103,7 +117,11 @@ impl RequestLog {
     }
 
     pub(crate) fn record_watchers(&mut self, revision: i64, watchers: Vec<Words>) {
-        match self.records.iter_mut().rfind(|record| record.request.outcome == ApiOutcome::Stored { revision }) {
+        let is_stored = |record: &&mut Record| record.request.outcome == ApiOutcome::Stored { revision };
+        if let Some(example) = self.example.get_mut().filter(is_stored) {
+            example.watchers.extend(watchers.iter().cloned());
+        }
+        match self.records.iter_mut().rfind(is_stored) {
             Some(record) => record.watchers.extend(watchers),
             None => remember(&mut self.notifications, NOTIFICATIONS_MAX, (revision, watchers)),
         }
@@ -123,6 +141,11 @@ impl RequestLog {
             watchers: record.watchers.iter().map(|agent| part_of(agent)).collect(),
             ..record.request
         };
+        if inquiry.wants_example {
+            let requests = self.example.get().cloned().map(with_names).into_iter().collect();
+            return ApiRequests { requests, others: self.others };
+        }
+
         let mut requests: Vec<ApiRequest> = self.records.iter().cloned().chain(waiting).map(with_names).collect();
         requests.retain(|request| request.at <= inquiry.now.as_micros());
 
@@ -130,6 +153,12 @@ impl RequestLog {
         requests.drain(..first_of_yours.max(requests.len().saturating_sub(REPORTED_MAX)));
         ApiRequests { requests, others: self.others }
     }
+}
+
+/// The watchers that have got the write of a task before it has finished.
+fn notified(notifications: &VecDeque<(i64, Vec<Words>)>, task: &Task) -> Vec<Words> {
+    let own = notifications.iter().filter(|(revision, _)| Some(*revision) == task.progress.revision);
+    own.flat_map(|(_, watchers)| watchers).cloned().collect()
 }
 
 /// The sender according to its user agent, because its address may be that of a load balancer.

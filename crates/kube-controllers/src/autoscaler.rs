@@ -90,12 +90,14 @@ fn sync(view: &mut View, place: &str) -> Plan {
         };
         let message = format!("the HPA was able to successfully calculate a replica count from {name}");
         status.set("ScalingActive", true, "ValidMetricFound", message);
+        plan.reason = utilization(scaler, &found);
         measured = Some(found.into_iter().map(|proposal| proposal.status).collect::<Vec<Value>>());
         let wanted = stabilize(view, place, scaler, (current, proposed), &mut status);
         let reason =
             if wanted > current { format!("{name} above target") } else { "All metrics below target".to_owned() };
         (wanted, reason)
     };
+    plan.compared(wanted.max(0) as usize, current.max(0) as usize);
     if wanted != current {
         record(view, format!("{place} changes").into(), Some(wanted - current));
         let message = format!("the HPA controller was able to update the target scale to {wanted}");
@@ -108,6 +110,16 @@ fn sync(view: &mut View, place: &str) -> Plan {
     }
     write(scaler, status, measured, Some((current, wanted, wanted != current)), &mut plan);
     plan
+}
+
+/// The reading of the metric that asks for the most replicas, if its target is a percentage.
+fn utilization(scaler: &Object, proposals: &[Proposal]) -> Option<String> {
+    let metrics = scaler.as_horizontal_pod_autoscaler().spec().metrics();
+    let status = &proposals.iter().max_by_key(|proposal| proposal.replicas)?.status["resource"];
+    let (resource, target) = metrics.iter().map(resource_of).find(|(resource, _)| status["name"] == *resource)?;
+
+    let reading = status["current"]["averageUtilization"].as_i64()?;
+    Some(format!("{resource} is at {reading}% of the requests, and the target is {}%", target.average_utilization()?))
 }
 
 /// The minimum and maximum number of replicas.

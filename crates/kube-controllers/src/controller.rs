@@ -78,6 +78,8 @@ pub(super) struct Plan {
     pub(super) takes: Micros,
     /// The numbers that the plan follows from. They are only shown.
     pub(super) comparison: Option<Comparison>,
+    /// What it has gone by besides those numbers, which is also only shown.
+    pub(super) reason: Option<String>,
 }
 
 /// The number of objects that a worker processes in a millisecond.

@@ -3,37 +3,64 @@
 use crate::controller::Plan;
 use kube_api::{Request, Verb};
 use kube_runtime::client::split;
-use kube_runtime::decisions::remember;
+use kube_runtime::decisions::{Exemplar, Familiarity, Inquiry, remember};
 use protocol::decisions::{Action, ObjectName, Reconciliation};
-use sim::Time;
+use sim::{Micros, Time};
 use std::collections::VecDeque;
 
 const PASSES_MAX: usize = 48;
+/// A little more than a pod's usual grace period.
+const AFTERMATH: Micros = Micros::secs(35);
 
-/// The passes of a controller that are worth showing, oldest first, each with the time at which its
-/// [`Reconciliation::latest`] has changed.
+/// The passes of a controller that are worth showing.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Passes(VecDeque<(Reconciliation, Time)>);
+pub(super) struct Passes {
+    /// Oldest first, each with the time at which its [`Reconciliation::latest`] has changed.
+    latest: VecDeque<(Reconciliation, Time)>,
+    /// A pass in which it has made up for something that was missing.
+    example: Exemplar<Reconciliation>,
+}
+
+/// A pass for each controller. An example is the chain of passes that has led to the first pods of a workload.
+pub(super) fn report(controllers: &[Passes], inquiry: &Inquiry) -> Vec<Option<Reconciliation>> {
+    if !inquiry.wants_example {
+        return controllers.iter().map(|passes| passes.last_until(inquiry.now)).collect();
+    }
+
+    let creates_pods = |pass: &&Reconciliation| pass.actions.iter().any(|action| action.resource == "pods");
+    let creations = controllers.iter().filter_map(|passes| {
+        Some((passes.example.rank()?, std::cmp::Reverse(passes.example.get().filter(creates_pods)?.at)))
+    });
+    let Some((rank, std::cmp::Reverse(end))) = creations.max() else { return vec![None; controllers.len()] };
+
+    let pass = |passes: &Passes| {
+        let example = passes.example.get().filter(|pass| passes.example.rank() == Some(rank) && pass.at <= end);
+        example.cloned().or_else(|| passes.last_until(Time(end)))
+    };
+    controllers.iter().map(pass).collect()
+}
 
 impl Passes {
     /// The last pass up to a time, without what the controller has seen later.
-    pub(super) fn last_until(&self, time: Time) -> Option<Reconciliation> {
-        let (pass, seen_at) = self.0.iter().rfind(|(pass, _)| pass.at <= time.as_micros())?;
+    fn last_until(&self, time: Time) -> Option<Reconciliation> {
+        let (pass, seen_at) = self.latest.iter().rfind(|(pass, _)| pass.at <= time.as_micros())?;
         let latest = if *seen_at <= time { pass.latest } else { pass.comparison };
         Some(Reconciliation { latest, ..pass.clone() })
     }
 
     pub(super) fn record(&mut self, now: Time, key: &str, plan: &Plan) {
         let actions = actions(plan);
-        let has_acted = self.0.back().is_some_and(|(pass, _)| !pass.actions.is_empty());
-        let has_compared = self.0.back().is_some_and(|(pass, _)| pass.comparison.is_some());
+        let has_acted = self.latest.back().is_some_and(|(pass, _)| !pass.actions.is_empty());
+        let has_compared = self.latest.back().is_some_and(|(pass, _)| pass.comparison.is_some());
         let replaces_last = match plan.comparison {
             Some(_) => !actions.is_empty() || !has_acted,
+            None if plan.reason.is_some() => !actions.is_empty() && !self.has_just_acted(key, now),
             // Housekeeping, such as removing a finalizer, must not hide the controller's main work.
             None => !actions.is_empty() && !has_compared,
         };
         if !replaces_last {
-            if let Some((pass, seen_at)) = self.about(key).filter(|(pass, _)| pass.latest != plan.comparison) {
+            let is_news = |pass: &Reconciliation| plan.comparison.is_some() && pass.latest != plan.comparison;
+            if let Some((pass, seen_at)) = self.about(key).filter(|(pass, _)| is_news(pass)) {
                 pass.latest = plan.comparison;
                 *seen_at = now;
             }
@@ -46,11 +73,22 @@ impl Passes {
             object: ObjectName::new(namespace, name),
             comparison: plan.comparison,
             latest: plan.comparison,
-            reason: None,
+            reason: plan.reason.clone(),
             actions,
             error: None,
         };
-        remember(&mut self.0, PASSES_MAX, (pass, now));
+
+        let makes_up = !pass.actions.is_empty() && pass.comparison.is_some_and(|found| found.current < found.desired);
+        self.example.offer(Familiarity::of(&pass.object).filter(|_| makes_up), || Some(pass.clone()));
+        remember(&mut self.latest, PASSES_MAX, (pass, now));
+    }
+
+    /// Whether its last pass has recently closed a gap in the same object, which says more than the tidying after it.
+    fn has_just_acted(&mut self, key: &str, now: Time) -> bool {
+        self.about(key).is_some_and(|(pass, _)| {
+            let has_gap = pass.comparison.is_some_and(|found| found.desired != found.current);
+            has_gap && now.as_micros() < pass.at + AFTERMATH.0
+        })
     }
 
     /// Records that the API server has refused a request of a pass.
@@ -61,7 +99,7 @@ impl Passes {
     }
 
     fn about(&mut self, key: &str) -> Option<&mut (Reconciliation, Time)> {
-        self.0.back_mut().filter(|(pass, _)| split(key) == (&pass.object.namespace, &pass.object.name))
+        self.latest.back_mut().filter(|(pass, _)| split(key) == (&pass.object.namespace, &pass.object.name))
     }
 }
 

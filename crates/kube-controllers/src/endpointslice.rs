@@ -41,7 +41,7 @@ fn sync(view: &mut View, key: &str) -> Plan {
     let is_ready = |endpoint: &&Value| endpoint["conditions"]["ready"] == true;
     let desired = wanted.values().flat_map(|(_, group)| &group.0).map(|(_, endpoint)| endpoint);
     let current = slices.iter().flat_map(|slice| slice.as_endpoint_slice().endpoints().as_slice());
-    plan.compared(desired.filter(is_ready).count(), current.filter(is_ready).count());
+    let (desired, current) = (desired.filter(is_ready).count(), current.filter(is_ready).count());
     let labels = labels(service);
     let trigger = services::trigger_time(view, &Key::from(key));
     let mut calls = Vec::new();
@@ -97,6 +97,13 @@ fn sync(view: &mut View, key: &str) -> Plan {
         }
     }
     calls.extend(more.map(|(ports, group)| create(service, &labels, trigger.as_deref(), group, ports)));
+
+    // Equal numbers would not explain a write.
+    if desired == current && !calls.is_empty() {
+        plan.reason = Some("the slices were out of date, although the number of ready endpoints is the same".into());
+    } else {
+        plan.compared(desired, current);
+    }
     plan.step(calls);
     plan
 }

@@ -1,7 +1,7 @@
 //! The process: takes part in leader election, watches objects, and runs the plans of the controllers.
 
 use crate::controller::{Call, Controller, Memory, Plan, Step, View};
-use crate::decisions::Passes;
+use crate::decisions::{self, Passes};
 use crate::{
     accounts, aggregation, attachments, autoscaler, bootstrap, cronjob, daemonset, deployment, disruption, endpoints,
     endpointslice, endpointslicemirroring, eviction, garbage, job, namespace, nodes, options, pod_gc, quota,
@@ -510,12 +510,8 @@ impl Daemon for ControllerManager {
     }
 
     fn decisions(&self, inquiry: &Inquiry) -> Option<Decisions> {
-        let loops = options::controller_names().zip(&self.is_on).zip(&self.passes);
-        let loops = loops.map(|((name, is_on), pass)| ControlLoop {
-            name: name.into(),
-            is_enabled: *is_on,
-            pass: pass.last_until(inquiry.now),
-        });
+        let loops = options::controller_names().zip(&self.is_on).zip(decisions::report(&self.passes, inquiry));
+        let loops = loops.map(|((name, is_on), pass)| ControlLoop { name: name.into(), is_enabled: *is_on, pass });
         Some(Decisions::Controllers(ControlLoops { is_leader: self.is_leader(), loops: loops.collect() }))
     }
 

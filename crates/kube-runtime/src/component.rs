@@ -4,6 +4,7 @@ use crate::Invocation;
 use crate::connection::Listener;
 use crate::decisions::Inquiry;
 use crate::journal::{Journal, Load};
+use crate::netfilter::Ruleset;
 use crate::{Log, Msg, Note};
 use machine_api::node::{Request, Response, RuntimeVerb};
 use protocol::Part;
@@ -51,6 +52,11 @@ pub trait Daemon {
 
     /// The packets that it has routed and the loads that it sends, if it is a node's host.
     fn traffic(&self) -> Option<(&Journal, Vec<&Load>)> {
+        None
+    }
+
+    /// The rules in its kernel, if it is a node's host. They are replaced as a whole whenever they change.
+    fn rules(&self) -> Option<&Arc<Ruleset>> {
         None
     }
 

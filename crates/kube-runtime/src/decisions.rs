@@ -2,7 +2,7 @@
 //! cluster reads it.
 
 use json::Value;
-use protocol::decisions::{Component, FieldChange};
+use protocol::decisions::{Component, FieldChange, ObjectName};
 use sim::Time;
 use std::collections::VecDeque;
 
@@ -28,6 +28,80 @@ pub struct Inquiry {
     pub component: Component,
     /// A component that keeps a record leaves out what it has decided after this time.
     pub now: Time,
+    /// Asks a component of the control plane for its [`Exemplar`]s instead of its latest decisions.
+    pub wants_example: bool,
+}
+
+/// How well an object suits as an example for a beginner, from worst to best.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Familiarity {
+    System,
+    NameServer,
+    OtherNamespace,
+    DefaultNamespace,
+}
+
+impl Familiarity {
+    /// Ranks a workload, a pod or a Service; `None` for an object without a namespace.
+    pub fn of(ObjectName { namespace, name }: &ObjectName) -> Option<Self> {
+        Some(match namespace.as_str() {
+            "" => return None,
+            "default" if name == "kubernetes" => Self::System,
+            "default" => Self::DefaultNamespace,
+            "kube-system" if name.starts_with("coredns") || name == "kube-dns" => Self::NameServer,
+            _ if is_system_namespace(namespace) => Self::System,
+            _ => Self::OtherNamespace,
+        })
+    }
+}
+
+/// Whether the name is that of a namespace of Kubernetes itself, or one that add-ons use by convention.
+pub fn is_system_namespace(namespace: &str) -> bool {
+    namespace.starts_with("kube-") || namespace.ends_with("-system")
+}
+
+/// The resources that a learner creates to run something, with their kinds.
+pub const WORKLOADS: [(&str, &str); 7] = [
+    ("deployments", "Deployment"),
+    ("statefulsets", "StatefulSet"),
+    ("daemonsets", "DaemonSet"),
+    ("cronjobs", "CronJob"),
+    ("jobs", "Job"),
+    ("replicasets", "ReplicaSet"),
+    ("pods", "Pod"),
+];
+
+/// The first decision of the highest rank, which is kept however many follow.
+#[derive(Clone, Debug)]
+pub struct Exemplar<T, Rank = Familiarity>(Option<(Rank, Box<T>)>);
+
+impl<T, Rank> Default for Exemplar<T, Rank> {
+    fn default() -> Self {
+        Self(None)
+    }
+}
+
+impl<T, Rank: Copy + Ord> Exemplar<T, Rank> {
+    /// Keeps a decision if it outranks the present one. Only then is it described.
+    pub fn offer(&mut self, rank: Option<Rank>, describe: impl FnOnce() -> Option<T>) {
+        if rank > self.rank()
+            && let Some(better) = rank.zip(describe().map(Box::new))
+        {
+            self.0 = Some(better);
+        }
+    }
+
+    pub fn rank(&self) -> Option<Rank> {
+        self.0.as_ref().map(|(rank, _)| *rank)
+    }
+
+    pub fn get(&self) -> Option<&T> {
+        self.0.as_ref().map(|(_, decision)| &**decision)
+    }
+
+    pub fn get_mut(&mut self) -> Option<&mut T> {
+        self.0.as_mut().map(|(_, decision)| &mut **decision)
+    }
 }
 
 /// Appends a record, and drops the oldest beyond `limit`.

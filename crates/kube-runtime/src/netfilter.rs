@@ -3,6 +3,7 @@
 use cidr::is_in;
 use machine_api::node;
 use sorted::SortedMap;
+use std::net::SocketAddrV4;
 
 /// The action for a matching packet.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -66,6 +67,55 @@ pub struct Ruleset {
     pub mode: String,
     /// Its servers for the health checks of load balancers.
     pub health_checks: Vec<HealthCheck>,
+}
+
+/// The rule for a port of a Service at its cluster IP.
+pub struct ServiceEntry<'a> {
+    pub namespace: &'a str,
+    pub name: &'a str,
+    pub socket: SocketAddrV4,
+    pub protocol: &'static str,
+    rule: &'a Rule,
+    nat: &'a Table,
+}
+
+impl Ruleset {
+    /// The ports of Services that have a rule, including those whose connections are rejected.
+    pub fn services(&self) -> impl Iterator<Item = ServiceEntry<'_>> {
+        let translating = self.nat.chains.get("KUBE-SERVICES").into_iter().flatten();
+        let translating = translating.filter(|rule| rule.comment.ends_with(" cluster IP"));
+        let refusing = self.filter.chains.get("KUBE-SERVICES").into_iter().flatten();
+
+        translating.chain(refusing).filter_map(|rule| {
+            // The kernel only knows a Service from the comment: `default/web:http cluster IP`.
+            let (namespace, name) = rule.comment.split([':', ' ']).next()?.split_once('/')?;
+            let socket = SocketAddrV4::new(rule.to.as_ref()?.strip_suffix("/32")?.parse().ok()?, rule.port?);
+            Some(ServiceEntry { namespace, name, socket, protocol: rule.protocol?, rule, nat: &self.nat })
+        })
+    }
+}
+
+impl ServiceEntry<'_> {
+    /// The destinations among which a new connection is sent at random.
+    pub fn backends(&self) -> Vec<SocketAddrV4> {
+        let backend = |rule: &Rule| match &rule.target {
+            Some(Target::Dnat(address, port)) => Some(SocketAddrV4::new(address.parse().ok()?, *port)),
+            _ => None,
+        };
+        let random_choices = self.behind(self.rule).iter().filter(|choice| choice.recent.is_none());
+        random_choices.flat_map(|choice| self.behind(choice)).filter_map(backend).collect()
+    }
+
+    /// Whether a client keeps its backend.
+    pub fn is_sticky(&self) -> bool {
+        self.behind(self.rule).iter().any(|choice| choice.recent.is_some())
+    }
+
+    /// The rules of the chain to which a rule jumps.
+    fn behind(&self, rule: &Rule) -> &[Rule] {
+        let Some(Target::Jump(chain)) = &rule.target else { return &[] };
+        self.nat.chains.get(chain).map_or(&[], Vec::as_slice)
+    }
 }
 
 /// The `healthCheckNodePort` of a Service.

@@ -564,7 +564,7 @@ impl Daemon for Scheduler {
     }
 
     fn decisions(&self, inquiry: &Inquiry) -> Option<Decisions> {
-        let cycles = self.cycles.until(inquiry.now);
+        let cycles = self.cycles.report(inquiry);
         Some(Decisions::Scheduler(Scheduling { is_leader: self.is_leader(), queue: self.queue.lengths(), cycles }))
     }
 

@@ -5,7 +5,7 @@ use crate::nodes::{Node, Nodes};
 use crate::resources::{Amounts, requests};
 use crate::scores::Scores;
 use kube_api::Object;
-use kube_runtime::decisions::remember;
+use kube_runtime::decisions::{Exemplar, Familiarity, Inquiry, remember};
 use protocol::decisions::{FeasibleNode, NodeLoad, ObjectName, Placement, RejectedNode, Resources, SchedulingCycle};
 use sim::Time;
 use sorted::SortedMap;
@@ -18,19 +18,27 @@ const REPORTED_MAX: usize = 5;
 /// The most feasible nodes in a record, and the most rejected ones.
 const NODES_MAX: usize = 3;
 
-/// The latest cycles, oldest first.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Cycles(VecDeque<SchedulingCycle>);
+pub(super) struct Cycles {
+    /// Oldest first.
+    latest: VecDeque<SchedulingCycle>,
+    /// A cycle that has bound its pod, preferably one in which nodes were scored.
+    example: Exemplar<SchedulingCycle, (Familiarity, bool)>,
+}
 
 impl Cycles {
     pub(super) fn add(&mut self, cycle: SchedulingCycle) {
-        remember(&mut self.0, CYCLES_MAX, cycle);
+        remember(&mut self.latest, CYCLES_MAX, cycle);
+    }
+
+    pub(super) fn report(&self, inquiry: &Inquiry) -> Vec<SchedulingCycle> {
+        if inquiry.wants_example { self.example.get().cloned().into_iter().collect() } else { self.until(inquiry.now) }
     }
 
     /// The last cycles up to a time. A retry replaces a fruitless cycle, so that it does not push out other pods.
-    pub(super) fn until(&self, time: Time) -> Vec<SchedulingCycle> {
+    fn until(&self, time: Time) -> Vec<SchedulingCycle> {
         let mut cycles: Vec<SchedulingCycle> = Vec::new();
-        for cycle in self.0.iter().rev().filter(|cycle| cycle.at <= time.as_micros()) {
+        for cycle in self.latest.iter().rev().filter(|cycle| cycle.at <= time.as_micros()) {
             let is_fruitless = matches!(cycle.outcome, Placement::Unschedulable | Placement::Blocked(_));
             let is_replaced = is_fruitless && cycles.iter().any(|later| later.pod == cycle.pod);
             if !is_replaced && cycles.len() < REPORTED_MAX {
@@ -47,11 +55,14 @@ impl Cycles {
 
     /// Sets the outcome of the latest cycle for a pod.
     pub(super) fn conclude(&mut self, pod: &Object, outcome: Placement) {
-        let mut cycles = self.0.iter_mut();
+        let mut cycles = self.latest.iter_mut();
         if let Some(cycle) =
             cycles.rfind(|cycle| cycle.pod.name == pod.name() && cycle.pod.namespace == pod.namespace())
         {
             cycle.outcome = outcome;
+
+            let familiarity = Familiarity::of(&cycle.pod).filter(|_| cycle.outcome == Placement::Bound);
+            self.example.offer(familiarity.zip(Some(cycle.feasible_count > 1)), || Some(cycle.clone()));
         }
     }
 }

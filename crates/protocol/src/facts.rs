@@ -136,6 +136,8 @@ pub struct RouteRule {
 pub struct PolicyFacts {
     /// Empty for all pods of its namespace.
     pub selector: Labels,
+    /// The names of the pods that it selects, among those of the workload that its card is with.
+    pub pods: Vec<String>,
     /// `None` if it does not restrict this direction, and empty if it allows nothing.
     pub ingress: Option<Vec<Allowance>>,
     pub egress: Option<Vec<Allowance>>,

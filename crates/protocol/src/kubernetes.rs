@@ -19,7 +19,12 @@ pub struct KubernetesNews {
     pub more: u64,
     /// All containers that Podman has on the learner's machine.
     pub containers: Vec<ContainerView>,
+    /// All pods that your commands have deleted in the last [`DELETED_SECONDS`], as last seen. They may still be terminating.
+    pub deleted: Vec<PodView>,
 }
+
+/// For how many seconds a pod is in [`KubernetesNews::deleted`].
+pub const DELETED_SECONDS: u64 = 20;
 
 /// A container that belongs to no pod.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -39,8 +39,8 @@ pub use inside::{
     Subscription, VersionView, WatchView,
 };
 pub use kubernetes::{
-    CauseKind, ComponentView, ContainerView, Destination, Election, FLOW_SECONDS, Flow, KubernetesNews, NodeState,
-    NodeView, PodCause, PodPhase, PodState, PodView, Receiver, Routing, ServiceView, Visit,
+    CauseKind, ComponentView, ContainerView, DELETED_SECONDS, Destination, Election, FLOW_SECONDS, Flow,
+    KubernetesNews, NodeState, NodeView, PodCause, PodPhase, PodState, PodView, Receiver, Routing, ServiceView, Visit,
 };
 pub use lab::{LabSetup, Preparation, Verdict};
 pub use machines::MachineNames;

@@ -39,10 +39,21 @@ impl Server {
         if let Some(address) = task.caller.address() {
             self.by_caller.insert(address, number);
         }
-        let can_use_cache = !read::needs_current_revision(&task.request);
+        let can_use_cache = !read::needs_current_revision(&task.request) || self.is_forbidden(&task);
         self.audit(number, &task, Stage::RequestReceived, None, out);
         self.tasks.insert(number, Box::new(task));
         if self.ready && can_use_cache { self.process(number, out) } else { self.need_revision.push(number) }
+    }
+
+    /// Whether a client lacks the permission for a request. Authorizers only use the cache, so it is refused without a
+    /// question to etcd.
+    fn is_forbidden(&mut self, task: &Task) -> bool {
+        let request = &task.request;
+        if !self.ready || !matches!(task.caller, Caller::Http { .. }) {
+            return false;
+        }
+        authz::cache_grants(&mut self.cache, &request.user, &request.namespace);
+        find(&self.resources, request).is_ok_and(|resource| authz::authorize(&self.cache, request, resource).is_err())
     }
 
     /// Sends a request to itself, as its own user.

@@ -4,10 +4,12 @@ use super::Host;
 use super::dns::Reply;
 use container_api::{Answer, Query, QueryKind};
 use kube_runtime::journal::Passage;
-use kube_runtime::netfilter::{Rule, Target};
+use kube_runtime::netfilter::{Ruleset, ServiceEntry};
 use protocol::decisions::{Backend, DnsAnswer, DnsQuery, NameService, ObjectName, ServicePort, ServiceRules};
 use sim::Time;
+use sorted::{SortedMap, SortedSet};
 use std::net::SocketAddrV4;
+use std::sync::Arc;
 
 /// The most queries that a node remembers.
 pub(super) const QUERIES_MAX: usize = 64;
@@ -51,47 +53,52 @@ impl Host {
         report
     }
 
-    pub(super) fn report_rules(&self) -> ServiceRules {
-        let translating = self.rules.nat.chains.get("KUBE-SERVICES").into_iter().flatten();
-        let translating = translating.filter(|rule| rule.comment.ends_with(" cluster IP"));
-        let refusing = self.rules.filter.chains.get("KUBE-SERVICES").into_iter().flatten();
+    /// The present rules, with the connections up to a time.
+    pub(super) fn report_rules(&self, until: Time) -> ServiceRules {
+        let describe = |entry: ServiceEntry| {
+            let counted_after = self.counted_after.get(&entry.socket).copied();
+            let own =
+                self.journal.passages.iter().filter(|passage| passage.asked == entry.socket && passage.at <= until);
+            let passages: Vec<&Passage> = own.collect();
+            let last_use = passages.iter().rfind(|passage| passage.command != 0);
 
-        ServiceRules { ports: translating.chain(refusing).filter_map(|rule| self.service_port(rule)).collect() }
-    }
-
-    /// The rules of the chain to which a rule jumps.
-    fn rules_behind(&self, rule: &Rule) -> &[Rule] {
-        let Some(Target::Jump(chain)) = &rule.target else { return &[] };
-        self.rules.nat.chains.get(chain).map_or(&[], Vec::as_slice)
-    }
-
-    fn service_port(&self, rule: &Rule) -> Option<ServicePort> {
-        // The kernel only knows a Service from the comment: `default/web:http cluster IP`.
-        let (namespace, name) = rule.comment.split([':', ' ']).next()?.split_once('/')?;
-        let address = rule.to.as_ref()?.strip_suffix("/32")?;
-        let socket = SocketAddrV4::new(address.parse().ok()?, rule.port?);
-        let passages: Vec<&Passage> = self.journal.passages.iter().filter(|passage| passage.asked == socket).collect();
-
-        let backend = |rule: &Rule| {
-            let Some(Target::Dnat(address, port)) = &rule.target else { return None };
-            let destination = SocketAddrV4::new(address.parse().ok()?, *port);
-            let received = passages.iter().filter(|passage| passage.to == destination);
-            Some(Backend { address: address.clone(), port: *port, pod: None, connections: received.count() })
+            let backend = |to: &SocketAddrV4| {
+                let received =
+                    passages.iter().filter(|passage| passage.to == *to && Some(passage.flow) > counted_after);
+                Backend { address: to.ip().to_string(), port: to.port(), pod: None, connections: received.count() }
+            };
+            ServicePort {
+                service: ObjectName::new(entry.namespace, entry.name),
+                address: entry.socket.ip().to_string(),
+                port: entry.socket.port(),
+                protocol: entry.protocol.to_owned(),
+                is_sticky: entry.is_sticky(),
+                backends: entry.backends().iter().map(backend).collect(),
+                omitted: Vec::new(),
+                used_at: last_use.map(|passage| passage.at.as_micros()),
+                picked: last_use.filter(|used| used.to != used.asked).map(|used| used.to.ip().to_string()),
+            }
         };
-        let last_use = passages.iter().rfind(|passage| passage.command != 0);
-        let choices = self.rules_behind(rule);
-        let random_choices = choices.iter().filter(|choice| choice.recent.is_none());
+        ServiceRules { ports: self.rules.services().map(describe).collect() }
+    }
 
-        Some(ServicePort {
-            service: ObjectName::new(namespace, name),
-            address: address.to_owned(),
-            port: socket.port(),
-            protocol: rule.protocol?.to_owned(),
-            is_sticky: choices.iter().any(|choice| choice.recent.is_some()),
-            backends: random_choices.flat_map(|choice| self.rules_behind(choice)).filter_map(backend).collect(),
-            omitted: Vec::new(),
-            used_at: last_use.map(|passage| passage.at.as_micros()),
-            picked: last_use.filter(|passage| passage.to != socket).map(|passage| passage.to.ip().to_string()),
-        })
+    /// Installs new rules. Where the backends change, the connections so far say nothing about the new choice.
+    pub(super) fn replace_rules(&mut self, rules: Arc<Ruleset>) {
+        let old = std::mem::replace(&mut self.rules, rules);
+        let Some(last) = self.journal.passages.back().map(|passage| passage.flow) else { return };
+
+        let used: SortedSet<SocketAddrV4> = self.journal.passages.iter().map(|passage| passage.asked).collect();
+        let backends = |rules: &Ruleset| -> SortedMap<SocketAddrV4, Vec<SocketAddrV4>> {
+            let entries = rules.services().filter(|entry| used.contains(&entry.socket));
+            entries.map(|entry| (entry.socket, entry.backends())).collect()
+        };
+        let before = backends(&old);
+
+        self.counted_after.retain(|socket, _| used.contains(socket));
+        for (socket, now) in backends(&self.rules) {
+            if before.get(&socket) != Some(&now) {
+                self.counted_after.insert(socket, last);
+            }
+        }
     }
 }

@@ -167,6 +167,8 @@ pub struct Host {
     recent: SortedMap<(String, String), Time>,
     connections: connections::Connections,
     journal: Journal,
+    /// For the addresses of Services in the journal: the last flow before their backends have changed.
+    counted_after: SortedMap<std::net::SocketAddrV4, u64>,
     /// The latest queries to the name servers on this node.
     queries: VecDeque<DnsQuery>,
     loads: Vec<load::Sending>,
@@ -196,6 +198,7 @@ impl Host {
             recent: SortedMap::new(),
             connections: Default::default(),
             journal: Journal::default(),
+            counted_after: SortedMap::new(),
             queries: VecDeque::new(),
             loads: Vec::new(),
             firewall: Default::default(),
@@ -277,7 +280,7 @@ impl Host {
             HostMsg::CheckPaths { uid, paths } => self.check_paths(&uid, paths, out),
             HostMsg::Report { id, disk } => self.report(from, id, disk, out),
             HostMsg::Measure => self.send_stats(out),
-            HostMsg::Restore(rules) => self.rules = rules,
+            HostMsg::Restore(rules) => self.replace_rules(rules),
             HostMsg::Range { node, range } => self.learn_range(node, range, out),
             HostMsg::Listen { port } => self.read_only_port = Some(port),
             HostMsg::ReadFiles { uid, files } => Self::read_files(&uid, files, out),
@@ -536,12 +539,16 @@ impl Daemon for Host {
     fn decisions(&self, inquiry: &Inquiry) -> Option<Decisions> {
         Some(match inquiry.component {
             Component::Dns => Decisions::Dns(self.report_names(inquiry.now)),
-            _ => Decisions::Proxy(self.report_rules()),
+            _ => Decisions::Proxy(self.report_rules(inquiry.now)),
         })
     }
 
     fn traffic(&self) -> Option<(&Journal, Vec<&Load>)> {
         Some((&self.journal, self.loads.iter().map(|sending| &sending.load).collect()))
+    }
+
+    fn rules(&self) -> Option<&Arc<Ruleset>> {
+        Some(&self.rules)
     }
 
     fn on_disk(&mut self, folder: &str, files: &[(String, Vec<u8>)]) {

@@ -1,5 +1,6 @@
 //! Asks a component for its decisions while the page shows its inside.
 
+mod examples;
 mod network;
 mod revisions;
 
@@ -87,7 +88,8 @@ impl World {
 /// The commands that prepare a note or a lab look like yours to an API server, but you have not typed them.
 fn credit_setup(decisions: &mut Decisions, history: &History) {
     let credit = |client: &mut Part| {
-        if *client == Part::Learner {
+        // The first cluster's workload is created by an actor that calls itself `kubectl-create`.
+        if *client == Part::Learner || matches!(client, Part::Other(agent) if agent.starts_with("kubectl")) {
             *client = Part::Other("Kubarium's setup".into());
         }
     };
@@ -108,7 +110,7 @@ fn credit_setup(decisions: &mut Decisions, history: &History) {
 
 /// The answer of an actor, which may hold the state of two components.
 pub(crate) fn ask(cluster: &Cluster, actor: NodeId, component: Component, now: u64) -> Option<Decisions> {
-    cluster.sim.actor(actor)?.component()?.decisions(&Inquiry { component, now: Time(now) })
+    cluster.sim.actor(actor)?.component()?.decisions(&Inquiry { component, now: Time(now), wants_example: false })
 }
 
 /// The actor that holds the state of one of the programs on every node.
@@ -151,7 +153,7 @@ impl<'a> Reader<'a> {
             credit_setup(decisions, history);
         }
 
-        Report {
+        let report = Report {
             target: self.target.clone(),
             now: self.now.next_multiple_of(SECOND),
             is_past: self.is_past,
@@ -159,7 +161,8 @@ impl<'a> Reader<'a> {
             process: chosen.map(|(_, process)| process.clone()),
             decisions,
             example: None,
-        }
+        };
+        Report { example: self.example(&report, &processes).map(Box::new), ..report }
     }
 
     /// The time of the sample to show. The effect of a decision is only in the one after it.
@@ -220,6 +223,7 @@ impl<'a> Reader<'a> {
             Some(program) if Program::ON_EVERY_NODE.contains(&program) => {
                 let mut state = self.node_state(program, process)?;
                 if let Decisions::Proxy(rules) = &mut state {
+                    self.recount(rules, process);
                     self.name_backends(rules);
                 }
                 Some(state)

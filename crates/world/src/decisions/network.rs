@@ -1,10 +1,32 @@
 //! The rules and the queries of the nodes, with the names of the pods that have their addresses.
 
-use super::Reader;
-use protocol::Nodes;
-use protocol::decisions::{Decisions, NameService, ServiceRules};
+use super::{Reader, state_holder};
+use protocol::decisions::{Decisions, NameService, Process, ServicePort, ServiceRules};
+use protocol::{Nodes, Program};
 
 impl Reader<'_> {
+    /// Gives recorded rules the connections up to the time that is shown, because a connection causes no snapshot.
+    pub(super) fn recount(&self, rules: &mut ServiceRules, process: &Process) {
+        let host = state_holder(self.cluster, Program::KubeProxy, &process.instance).filter(|_| self.is_past);
+        let Some(Decisions::Proxy(present)) = host.and_then(|host| self.ask(host)) else { return };
+
+        for port in &mut rules.ports {
+            let is_same = |other: &&ServicePort| {
+                (&other.address, other.port, &other.protocol) == (&port.address, port.port, &port.protocol)
+            };
+            let Some(counted) = present.ports.iter().find(is_same) else { continue };
+            if counted.used_at > port.used_at {
+                port.used_at = counted.used_at;
+                port.picked.clone_from(&counted.picked);
+            }
+
+            let addresses = |of: &ServicePort| of.backends.iter().map(|to| to.address.clone()).collect::<Vec<_>>();
+            if addresses(counted) == addresses(port) && counted.backends.iter().any(|to| to.connections > 0) {
+                port.backends.clone_from(&counted.backends);
+            }
+        }
+    }
+
     pub(super) fn name_backends(&self, rules: &mut ServiceRules) {
         for backend in rules.ports.iter_mut().flat_map(|port| &mut port.backends) {
             backend.pod = self.pod_at(&backend.address);

@@ -8,8 +8,8 @@ use protocol::decisions::{FieldChange, KeyWrite, PendingWrite, Revisions};
 use protocol::{MemberView, RaftMember, Role};
 
 /// Enough for all that scaling a Deployment by two pods writes.
-const WRITES_MAX: usize = 28;
-const KEYS_MAX: usize = 6;
+pub(super) const WRITES_MAX: usize = 28;
+pub(super) const KEYS_MAX: usize = 6;
 /// The most bytes of a plain value that are shown.
 const VALUE_MAX: usize = 40;
 
@@ -85,7 +85,7 @@ impl Reader<'_> {
         writes
     }
 
-    fn describe_write(&self, store: &Store, record: &Record) -> KeyWrite {
+    pub(super) fn describe_write(&self, store: &Store, record: &Record) -> KeyWrite {
         let key = String::from_utf8_lossy(&record.kv.key).into_owned();
         let revision = record.kv.mod_revision;
 

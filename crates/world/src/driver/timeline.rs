@@ -138,7 +138,10 @@ impl Driver {
 
     fn look_at(&mut self, at: Option<u64>) {
         self.time.past = at;
-        self.reporter.iter_mut().for_each(|reporter| reporter.subscribe(&self.time.view));
+        if let Some(reporter) = &mut self.reporter {
+            reporter.look_at(at);
+            reporter.subscribe(&self.time.view);
+        }
     }
 
     /// Makes the views show the present again.

@@ -49,11 +49,15 @@ pub(crate) struct History {
     /// When the preparation ended, and the lowest revision since then. What came before is not your work.
     pub prepared_at: u64,
     pub prepared_revision: Option<i64>,
+    /// The time of your first command or fault, whether there was a fault, and whether anything was stored since.
+    pub acted_at: Option<u64>,
+    pub has_fault: bool,
+    pub has_effect: bool,
     /// Oldest first, and never empty.
     moments: VecDeque<Arc<Moment>>,
     witness: Option<Box<dyn Witness>>,
     /// Whether the world is a lab's, whose faults you are meant to find yourself.
-    is_lab: bool,
+    pub is_lab: bool,
     pulse: Vec<Pulse>,
     leader: Option<String>,
     /// The time of the last input, and whether it came after the last sample.
@@ -80,6 +84,9 @@ impl History {
             due: (world.now() / SAMPLE + 1) * SAMPLE,
             prepared_at: world.now(),
             prepared_revision: first.store.as_ref().map(|store| store.revision()),
+            acted_at: None,
+            has_fault: false,
+            has_effect: false,
             leader: leader(&first),
             moments: [Arc::new(first)].into(),
             witness,
@@ -122,6 +129,7 @@ impl History {
         let mut has_changed = std::mem::take(&mut self.has_input);
         if let Some(witness) = &mut self.witness {
             has_changed |= witness.events(cluster, &mut events);
+            self.has_effect |= has_changed && self.acted_at.is_some();
             witness.count(cluster, at, &mut self.requests);
 
             let may_differ = !events.is_empty() || has_changed && self.nodes.has_begun();
@@ -170,7 +178,9 @@ impl History {
             self.nodes.record(cluster, at, witness.pods(), self.nodes.has_begun());
         }
         self.input_at = at;
+        self.acted_at.get_or_insert(at);
         if let Some(event) = event {
+            self.has_fault = true;
             self.has_input = true;
             self.add(Mark { at, event });
         }

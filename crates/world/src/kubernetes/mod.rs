@@ -3,13 +3,16 @@
 //! Everything is reached through [`Kubernetes`], which only drivers with support for such worlds have. So the wasm module
 //! for worlds with only etcd is linked without it.
 
+mod causes;
 mod completion;
 mod decisions;
+mod deletions;
 mod flows;
 mod graph;
 mod names;
 mod objects;
 mod registry;
+mod routing;
 mod services;
 mod story;
 mod survey;
@@ -19,9 +22,12 @@ mod visitors;
 mod witness;
 
 use crate::{World, cluster::Cluster, quiet::written, view};
-use protocol::{ComponentView, Details, Fact, Flow, KubernetesNews, MadeUp, Nodes, Part, Power, Program, Session};
+use protocol::{
+    ComponentView, Details, Fact, Flow, KubernetesNews, MadeUp, Nodes, Part, Power, Program, ServiceView, Session,
+};
 use registry::Registry;
 pub(crate) use registry::{store, stored, stored_revision};
+use routing::Rules;
 use sorted::SortedMap;
 pub(crate) use traffic::{keep_traffic, send_traffic};
 use unreported::Corrections;
@@ -118,6 +124,9 @@ pub(crate) trait Reporter {
     /// Notes which view the page shows.
     fn subscribe(&mut self, view: &protocol::Subscription);
 
+    /// Notes the earlier time that the page shows, or that it shows the present again.
+    fn look_at(&mut self, past: Option<u64>);
+
     /// The objects as of the last call of [`Self::changes`].
     fn stored_objects(&self) -> &dyn crate::decisions::Objects;
 
@@ -134,9 +143,47 @@ struct Observer {
     unpowered: Vec<String>,
     containers: Vec<protocol::ContainerView>,
     corrections: Corrections,
+    deletions: deletions::Deletions,
+    deleted: Vec<protocol::PodView>,
+    past: Option<u64>,
+    rules: Rules,
+    /// The Services as the page has them, and the version of the rules in them.
+    services: Vec<ServiceView>,
+    routed: u64,
 }
 
 impl Observer {
+    fn read_rules(&mut self, world: &World) {
+        self.rules.refresh(&world.cluster, world.history.as_ref().zip(self.past));
+    }
+
+    /// Adds the pods that you have just deleted, and returns whether they are others than before.
+    fn add_deleted(&mut self, world: &World, news: &mut KubernetesNews) -> bool {
+        let ending = std::mem::take(&mut self.registry.ending);
+        let prepared_at = world.history.as_ref().map_or(0, |history| history.prepared_at);
+        if self.past.is_none() {
+            self.deletions.note(&world.cluster, prepared_at..=world.now(), &ending);
+        }
+
+        news.deleted = self.deletions.before(self.past.unwrap_or(world.now()));
+        std::mem::replace(&mut self.deleted, news.deleted.clone()) != self.deleted
+    }
+
+    /// Replaces the Services in the news with those whose endpoints or rules have changed.
+    fn route_services(&mut self, world: &World, has_stored: bool, news: &mut KubernetesNews) {
+        if self.registry.services().is_empty() {
+            return self.services.clear();
+        }
+        self.read_rules(world);
+
+        let has_new_rules = std::mem::replace(&mut self.routed, self.rules.version) != self.rules.version;
+        if has_new_rules || has_stored || !news.pods.is_empty() || !news.gone.is_empty() {
+            let services = self.rules.services(&self.registry, &self.corrections.addresses);
+            news.services = services.iter().filter(|service| !self.services.contains(service)).cloned().collect();
+            self.services = services;
+        }
+    }
+
     /// Takes the pods of nodes that cannot report from those nodes. The history only has what was stored.
     fn correct_pods(&mut self, world: &World, news: &mut KubernetesNews) {
         let cluster = &world.cluster;
@@ -166,8 +213,16 @@ impl Reporter for Observer {
         self.flows.refresh();
     }
 
+    fn look_at(&mut self, past: Option<u64>) {
+        self.past = past;
+    }
+
     fn objects(&mut self, world: &World, wall: u64) -> Option<protocol::Inside> {
-        self.viewer.report(world, wall).map(protocol::Inside::Objects)
+        if !self.viewer.is_due(wall) {
+            return None;
+        }
+        self.read_rules(world);
+        self.viewer.report(world, &self.rules, &self.corrections.addresses).map(protocol::Inside::Objects)
     }
 
     fn stored_objects(&self) -> &dyn crate::decisions::Objects {
@@ -216,14 +271,21 @@ impl Reporter for Observer {
 
         let has_switched = std::mem::replace(&mut self.unpowered, changes.unpowered.clone()) != self.unpowered;
         self.correct_pods(world, &mut changes);
-        let has_pods = !changes.pods.is_empty() || !changes.gone.is_empty();
-        (!was_silent || has_pods || has_switched || containers_changed || !changes.components.is_empty())
-            .then_some(changes)
+        self.route_services(world, !was_silent, &mut changes);
+        let has_objects = !changes.pods.is_empty() || !changes.gone.is_empty() || !changes.services.is_empty();
+        let has_deletions = self.add_deleted(world, &mut changes);
+        (!was_silent
+            || has_objects
+            || has_deletions
+            || has_switched
+            || containers_changed
+            || !changes.components.is_empty())
+        .then_some(changes)
     }
 
     fn details(&self, cluster: &Cluster, part: &Part) -> Option<Details> {
         let mut details = component(cluster, part).or_else(|| objects::details(cluster, part))?;
-        if let Some(service) = self.registry.service(part) {
+        if let Some(service) = self.services.iter().find(|service| service.part() == *part) {
             let fact = |name: &str, value: String| Fact { name: name.into(), value };
             details
                 .facts

@@ -1,11 +1,13 @@
 //! Summarizes nodes and pods in the words of `kubectl`.
 
+use super::causes::Diagnosis;
 use super::registry::store;
 use crate::cluster::Cluster;
 use etcd::rpc::KeyValue;
 use etcd::store::{KeyRange, RangeOptions};
 use json::Value;
 use kube_api::{Object, pods};
+use kube_runtime::client::pods::is_done;
 use protocol::{Details, Fact, NodeState, NodeView, Part, PodPhase, PodState, PodView};
 use std::net::Ipv4Addr;
 
@@ -26,11 +28,14 @@ pub(super) fn pod(stored: &[u8]) -> Option<PodView> {
 /// The summary of a pod, with what links it to other objects.
 #[derive(Clone, PartialEq)]
 pub(super) struct StoredPod {
-    /// Its revision is 0, because only the ReplicaSet has one.
+    /// Without its cause and its revision, which depend on other objects.
     pub view: PodView,
+    pub diagnosis: Diagnosis,
     /// The ports that its containers declare.
     pub ports: Vec<u64>,
     pub ip: Option<Ipv4Addr>,
+    /// Whether that address leads to it and to no other pod.
+    pub owns_ip: bool,
     /// The name of its ReplicaSet; empty if it has none.
     pub replica_set: String,
 }
@@ -44,7 +49,7 @@ pub(super) fn revision(stored: &[u8]) -> Option<u32> {
 
 pub(super) fn stored_pod(stored: &[u8]) -> Option<StoredPod> {
     let pod = object(stored)?;
-    let summary = pods::summary(&pod);
+    let summary = summary(&pod);
     let count = |many: usize| u16::try_from(many).unwrap_or(u16::MAX);
     let view = PodView {
         namespace: pod.namespace().into(),
@@ -64,7 +69,29 @@ pub(super) fn stored_pod(stored: &[u8]) -> Option<StoredPod> {
     let ports = ports.filter_map(|port| port["containerPort"].as_u64()).collect();
     let owner = pod.controller().filter(|owner| owner["kind"] == "ReplicaSet");
     let ip = pod.text("/status/podIP").parse().ok();
-    Some(StoredPod { view, ports, ip, replica_set: owner.map_or("", |owner| owner.at("/name").text()).into() })
+    let replica_set = owner.map_or("", |owner| owner.at("/name").text()).into();
+    Some(StoredPod {
+        view,
+        diagnosis: Diagnosis::of(&pod),
+        ports,
+        ip,
+        owns_ip: own_address(&pod).is_some(),
+        replica_set,
+    })
+}
+
+/// The address of a pod, unless it shares that of its node, or has given it back.
+pub(super) fn own_address(pod: &Object) -> Option<Ipv4Addr> {
+    pod.text("/status/podIP").parse().ok().filter(|_| !pod.flag("/spec/hostNetwork") && !is_done(pod))
+}
+
+/// What `kubectl` prints, except that a container that will be started again does not make its pod `Completed`.
+pub(super) fn summary(pod: &Object) -> pods::Summary {
+    let mut summary = pods::summary(pod);
+    if summary.reason == "Completed" && !is_done(pod) && pod.text("/spec/restartPolicy") == "Always" {
+        summary.reason = "Restarting".into();
+    }
+    summary
 }
 
 /// The images of a pod whose programs Kubarium does not have.
@@ -129,7 +156,7 @@ pub(super) fn pod_state(pod: &Object, status: &str) -> PodState {
 
 /// A pod's status as a single word.
 pub(super) fn pod_status(pod: &Object) -> String {
-    pods::summary(pod).reason
+    summary(pod).reason
 }
 
 /// Why a container is waiting, or how it ended; empty while it is running.

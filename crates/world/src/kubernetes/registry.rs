@@ -1,6 +1,7 @@
 //! Stored nodes, pods and Services, read directly from the memory of an etcd member.
 
 use super::{
+    causes::EVENT_READERS_MAX,
     objects::{self, StoredPod},
     services::{self, ServiceEndpoints, ServiceSpec},
 };
@@ -11,7 +12,11 @@ use etcd::{
     server::Server,
     store::{KeyRange, RangeOptions, Store},
 };
-use protocol::{Election, KubernetesNews, NodeView, Part, PodPhase, PodView, Program, ServiceView, WORKERS_MAX};
+use protocol::decisions::ObjectName;
+use protocol::facts::Endpoint;
+use protocol::{
+    Election, KubernetesNews, NodeView, Part, PodPhase, PodState, PodView, Program, ServiceView, WORKERS_MAX,
+};
 use sorted::SortedMap;
 use std::net::Ipv4Addr;
 
@@ -50,6 +55,8 @@ pub(super) struct Registry {
     /// The processes that hold a Lease, if there are several control plane nodes.
     leaders: Vec<Part>,
     pub more: u64,
+    /// The pods that have begun to terminate or have gone with the last update, as last seen.
+    pub ending: Vec<PodView>,
 }
 
 /// The programs of which only one process is active.
@@ -95,7 +102,8 @@ pub(super) fn read(store: &Store, folder: &str, limit: usize) -> (Vec<KeyValue>,
     read_at(store, folder, limit, 0)
 }
 
-fn read_at(store: &Store, folder: &str, limit: usize, revision: i64) -> (Vec<KeyValue>, u64) {
+/// The same at a revision, or now if that is 0 or compacted.
+pub(super) fn read_at(store: &Store, folder: &str, limit: usize, revision: i64) -> (Vec<KeyValue>, u64) {
     let mut end = folder.as_bytes().to_vec();
     if let Some(last) = end.last_mut() {
         *last += 1;
@@ -156,11 +164,11 @@ impl Registry {
         if cluster.setup().nodes.control_planes != 1 {
             self.leaders = ELECTED.into_iter().filter_map(|program| leader(store, program)).collect();
         }
-        self.update(stored_objects(store, 0))
+        self.update(stored_objects(store, 0), store, 0)
     }
 
-    /// Changes since the last call, given the objects that are stored now.
-    pub fn update(&mut self, stored: StoredObjects) -> Option<KubernetesNews> {
+    /// Changes since the last call, given the objects that are stored now. Events are read at the revision.
+    pub fn update(&mut self, stored: StoredObjects, store: &Store, revision: i64) -> Option<KubernetesNews> {
         let ([nodes, pods, service_specs, slices, replica_sets], more) = stored;
         let (nodes, gone_nodes) = update_views(&mut self.nodes, nodes, objects::node);
         let (mut pods, gone_pods) = update_views(&mut self.pods, pods, objects::stored_pod);
@@ -169,7 +177,11 @@ impl Registry {
         if !update_views(&mut self.revisions, replica_sets, objects::revision).0.is_empty() {
             pods = self.pods.values().map(|(_, pod)| pod.clone()).collect();
         }
-        let pods = pods.into_iter().map(|pod| self.with_revision(pod)).collect();
+        let explained = self.read_events(store, revision);
+        pods.retain(|pod| explained.iter().all(|other| other.view != pod.view));
+        let pods: Vec<PodView> = pods.into_iter().chain(explained).map(|pod| self.completed(pod)).collect();
+        let terminating = pods.iter().filter(|pod| pod.state == PodState::Terminating).cloned();
+        self.ending = terminating.chain(gone_pods.into_iter().map(|pod| self.completed(pod))).collect();
         let mut changes = KubernetesNews { nodes, pods, gone, more, ..KubernetesNews::default() };
         let specs = update_views(&mut self.service_specs, service_specs, services::parse_service);
         let slices = update_views(&mut self.slices, slices, services::parse_slice);
@@ -180,9 +192,17 @@ impl Registry {
         (changes != KubernetesNews { more, ..KubernetesNews::default() }).then_some(changes)
     }
 
-    fn with_revision(&self, StoredPod { view, replica_set, .. }: StoredPod) -> PodView {
+    /// The pods whose causes have changed with their events.
+    fn read_events(&mut self, store: &Store, revision: i64) -> Vec<StoredPod> {
+        let readers = self.pods.values_mut().map(|(_, pod)| pod).filter(|pod| pod.diagnosis.needs_events());
+        let readers = readers.take(EVENT_READERS_MAX);
+        readers.filter_map(|pod| pod.diagnosis.refresh(store, revision).then(|| pod.clone())).collect()
+    }
+
+    fn completed(&self, StoredPod { view, diagnosis, replica_set, .. }: StoredPod) -> PodView {
         let key = format!("/registry/replicasets/{}/{replica_set}", view.namespace);
-        PodView { revision: self.revisions.get(key.as_bytes()).map_or(0, |(_, revision)| *revision), ..view }
+        let revision = self.revisions.get(key.as_bytes()).map_or(0, |(_, revision)| *revision);
+        PodView { revision, cause: diagnosis.cause, ..view }
     }
 
     /// Whether one of several schedulers or controller managers is the active one.
@@ -203,13 +223,13 @@ impl Registry {
     pub fn pod(&self, part: &Part) -> Option<PodView> {
         let Part::Pod { namespace, name } = part else { return None };
         let (_, pod) = self.pods.get(format!("/registry/pods/{namespace}/{name}").as_bytes())?;
-        Some(self.with_revision(pod.clone()))
+        Some(self.completed(pod.clone()))
     }
 
     /// The pods that are bound to a node.
     pub fn pods_on(&self, node: &str) -> Vec<PodView> {
         let bound = self.pods.values().filter(|(_, pod)| pod.view.node == node);
-        bound.map(|(_, pod)| self.with_revision(pod.clone())).collect()
+        bound.map(|(_, pod)| self.completed(pod.clone())).collect()
     }
 
     /// Whether a node is registered and ready.
@@ -217,9 +237,22 @@ impl Registry {
         self.nodes.values().any(|(_, node)| node.name == name && node.is_ready())
     }
 
-    /// Finds a Service.
-    pub fn service(&self, part: &Part) -> Option<&ServiceView> {
-        self.services.iter().find(|service| service.part() == *part)
+    /// The Services as the API has them, without their routing.
+    pub fn services(&self) -> &[ServiceView] {
+        &self.services
+    }
+
+    /// The endpoints of a Service; `None` if it has no cluster IP, and so no rules.
+    pub fn routed_endpoints(&self, service: &ServiceView) -> Option<Vec<Endpoint>> {
+        let key = format!("/registry/services/specs/{}/{}", service.namespace, service.name);
+        let (_, spec) = self.service_specs.get(key.as_bytes())?;
+        spec.routed_endpoints(self.slices.values().map(|(_, slice)| slice))
+    }
+
+    /// The pods that have addresses of their own.
+    pub fn addresses(&self) -> impl Iterator<Item = (Ipv4Addr, ObjectName)> {
+        let owners = self.pods.values().map(|(_, pod)| pod).filter(|pod| pod.owns_ip);
+        owners.filter_map(|pod| Some((pod.ip?, ObjectName::new(&pod.view.namespace, &pod.view.name))))
     }
 
     /// Combines the Services with the endpoints in their EndpointSlices.

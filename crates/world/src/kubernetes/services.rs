@@ -5,6 +5,7 @@ use super::objects::object;
 use json::Value;
 use kube_api::Object;
 use protocol::ServiceView;
+use protocol::facts::Endpoint;
 
 /// The specification of a Service.
 #[derive(Clone, Debug, PartialEq)]
@@ -18,6 +19,19 @@ pub(super) struct ServiceSpec {
     selects: bool,
     /// Whether it is an alias for a name outside the cluster.
     is_external: bool,
+    has_cluster_ip: bool,
+}
+
+impl ServiceSpec {
+    fn owns(&self, slice: &ServiceEndpoints) -> bool {
+        slice.namespace == self.namespace && slice.service == self.name
+    }
+
+    /// Its endpoints among all slices; `None` without a cluster IP.
+    pub fn routed_endpoints<'a>(&self, slices: impl Iterator<Item = &'a ServiceEndpoints>) -> Option<Vec<Endpoint>> {
+        let own = slices.filter(|slice| self.owns(slice));
+        self.has_cluster_ip.then(|| own.flat_map(|slice| &slice.endpoints).cloned().collect())
+    }
 }
 
 /// The contents of an EndpointSlice.
@@ -25,8 +39,7 @@ pub(super) struct ServiceSpec {
 pub(super) struct ServiceEndpoints {
     namespace: String,
     service: String,
-    /// The pods, and whether they are ready.
-    pods: Vec<(String, bool)>,
+    endpoints: Vec<Endpoint>,
     has_ports: bool,
 }
 
@@ -48,6 +61,21 @@ pub(super) fn parse_service(stored: &[u8]) -> Option<ServiceSpec> {
         targets: service.list("/spec/ports").iter().filter_map(target).collect(),
         selects: service.map("/spec/selector").is_some_and(|selector| !selector.is_empty()),
         is_external: service.text("/spec/type") == "ExternalName",
+        has_cluster_ip: cluster_ip(&service).is_some(),
+    })
+}
+
+/// `None` for a headless Service, and for an alias.
+pub(super) fn cluster_ip(service: &Object) -> Option<&str> {
+    Some(service.text("/spec/clusterIP")).filter(|address| !matches!(*address, "" | "None"))
+}
+
+/// The entries of an EndpointSlice.
+pub(super) fn endpoints(slice: &Object) -> impl Iterator<Item = Endpoint> {
+    slice.list("/endpoints").iter().map(|endpoint| Endpoint {
+        address: endpoint.at("/addresses/0").text().to_owned(),
+        pod: endpoint["targetRef"]["name"].as_str().map(str::to_owned),
+        is_ready: endpoint["conditions"]["ready"] != false,
     })
 }
 
@@ -66,14 +94,10 @@ pub(super) fn parse_slice(stored: &[u8]) -> Option<ServiceEndpoints> {
     if is_own(slice.namespace(), service) {
         return None;
     }
-    let pod = |endpoint: &Value| {
-        let is_ready = endpoint.pointer("/conditions/ready") != Some(&Value::Bool(false));
-        (endpoint.at("/targetRef/name").text().to_owned(), is_ready)
-    };
     Some(ServiceEndpoints {
         namespace: slice.namespace().into(),
         service: service.into(),
-        pods: slice.list("/endpoints").iter().map(pod).collect(),
+        endpoints: endpoints(&slice).collect(),
         has_ports: !slice.list("/ports").is_empty(),
     })
 }
@@ -84,10 +108,10 @@ pub(super) fn view<'a>(
     slices: impl Iterator<Item = &'a ServiceEndpoints>,
     declared: impl Fn(&str, &str) -> Vec<u64>,
 ) -> ServiceView {
-    let own = |slice: &&ServiceEndpoints| slice.namespace == spec.namespace && slice.service == spec.name;
-    let slices: Vec<&ServiceEndpoints> = slices.filter(own).collect();
-    let all = || slices.iter().flat_map(|slice| &slice.pods);
-    let pods: Vec<String> = all().filter(|(_, ready)| *ready).map(|(pod, _)| pod.clone()).collect();
+    let slices: Vec<&ServiceEndpoints> = slices.filter(|slice| spec.owns(slice)).collect();
+    let all = || slices.iter().flat_map(|slice| &slice.endpoints);
+    let ready = all().filter(|endpoint| endpoint.is_ready);
+    let pods: Vec<String> = ready.map(|endpoint| endpoint.pod.clone().unwrap_or_default()).collect();
     let ports = pods.first().map_or_else(Vec::new, |pod| declared(&spec.namespace, pod));
     let stray = spec.targets.iter().find(|target| !ports.is_empty() && !ports.contains(target));
     let trouble = match stray {

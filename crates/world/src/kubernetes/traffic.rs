@@ -33,7 +33,7 @@ pub(super) fn address_of(cluster: &Cluster, namespace: &str, service: &str) -> O
 }
 
 /// The machine that sends the loads: the first with power, and among plain machines one with kube-proxy.
-fn load_sender(cluster: &Cluster) -> Option<NodeId> {
+pub(super) fn load_sender(cluster: &Cluster) -> Option<NodeId> {
     let nodes = cluster.setup().nodes;
     let is_sending = |host: &NodeId| !loads_of(cluster, *host).is_empty();
     let current = cluster.components().iter().map(|component| component.node).find(is_sending);

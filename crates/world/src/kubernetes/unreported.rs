@@ -1,26 +1,34 @@
 //! The pods of nodes that cannot report to the API. What etcd has of them may be out of date, so the page gets what
 //! their container runtimes hold, as `crictl` does.
 
+use super::causes::because;
 use super::registry::Registry;
 use crate::cluster::Cluster;
 use kube_runtime::decisions::Inquiry;
-use protocol::decisions::{Component, Decisions, SandboxState};
-use protocol::{KubernetesNews, Part, PodPhase, PodState, PodView, Program};
+use protocol::decisions::{Component, Decisions, ObjectName, SandboxState};
+use protocol::{CauseKind, KubernetesNews, Part, PodPhase, PodState, PodView, Program};
 use sim::Time;
 use sorted::SortedMap;
+use std::net::Ipv4Addr;
 
-/// The pods that the page has differently from etcd. `None` stands for a pod that is not on its node.
+/// What the page has differently from etcd.
 #[derive(Default)]
-pub(super) struct Corrections(SortedMap<Part, Option<PodView>>);
+pub(super) struct Corrections {
+    /// `None` stands for a pod that is not on its node.
+    pods: SortedMap<Part, Option<PodView>>,
+    /// The pods that still answer at their addresses, although etcd does not have them.
+    pub addresses: Vec<(Ipv4Addr, ObjectName)>,
+}
 
 impl Corrections {
     pub fn is_empty(&self) -> bool {
-        self.0.is_empty()
+        self.pods.is_empty()
     }
 
     /// Compares the stored pods of some nodes with their sandboxes.
     pub fn find(cluster: &Cluster, now: Time, registry: &Registry, nodes: &[&str]) -> Self {
         let mut corrections = SortedMap::default();
+        let mut addresses = Vec::new();
 
         for node in nodes {
             let Some(mut sandboxes) = sandboxes(cluster, now, node) else { continue };
@@ -43,20 +51,23 @@ impl Corrections {
                 let pod = corrected(unstored(sandbox, node), sandbox);
                 if registry.pod(&pod.part()).is_none() {
                     corrections.insert(pod.part(), Some(pod));
+                    let address = sandbox.address.as_ref().and_then(|address| address.parse().ok());
+                    addresses.extend(address.map(|address| (address, sandbox.pod.clone())));
                 }
             }
         }
-        Self(corrections)
+        Self { pods: corrections, addresses }
     }
 
     /// Changes the news from etcd so that the page ends up with the `next` corrections instead of these.
     pub fn replace(&mut self, next: Self, registry: &Registry, news: &mut KubernetesNews) {
-        let is_affected = |part: &Part| self.0.contains_key(part) || next.0.contains_key(part);
+        let is_affected = |part: &Part| self.pods.contains_key(part) || next.pods.contains_key(part);
         news.pods.retain(|pod| !is_affected(&pod.part()));
         news.gone.retain(|part| !is_affected(part));
 
-        let ended = self.0.keys().filter(|part| !next.0.contains_key(*part)).map(|part| (part, registry.pod(part)));
-        let changed = next.0.iter().filter(|(part, pod)| self.0.get(*part) != Some(*pod));
+        let ended =
+            self.pods.keys().filter(|part| !next.pods.contains_key(*part)).map(|part| (part, registry.pod(part)));
+        let changed = next.pods.iter().filter(|(part, pod)| self.pods.get(*part) != Some(*pod));
         for (part, pod) in ended.chain(changed.map(|(part, pod)| (part, pod.clone()))) {
             match pod {
                 Some(pod) => news.pods.push(pod),
@@ -69,7 +80,7 @@ impl Corrections {
 
 fn sandboxes(cluster: &Cluster, now: Time, node: &str) -> Option<Vec<SandboxState>> {
     let kubelet = cluster.node(&Program::Kubelet.on(node).to_string())?;
-    let inquiry = Inquiry { component: Component::Program(Program::Runtime), now };
+    let inquiry = Inquiry { component: Component::Program(Program::Runtime), now, wants_example: false };
 
     match cluster.sim.actor(kubelet)?.component()?.decisions(&inquiry)? {
         Decisions::Runtime(state) => Some(state.sandboxes),
@@ -104,9 +115,13 @@ fn corrected(mut pod: PodView, sandbox: &SandboxState) -> PodView {
         pod.status = "Exited".into();
         pod.state = PodState::Failing;
         pod.ready.0 = 0;
+
+        let code = sandbox.containers.iter().rev().find_map(|container| container.exit_code);
+        pod.cause = code.map(|code| because(CauseKind::Exit, format!("has exited with code {code}")));
     } else if is_being_created {
         pod.status = "Running".into();
         pod.state = PodState::Ready;
+        pod.cause = None;
         pod.phase = PodPhase::Running;
         pod.ready = (running, running.max(pod.ready.1));
     }

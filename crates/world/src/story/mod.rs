@@ -8,8 +8,8 @@ use crate::{
     wire,
 };
 use kube_runtime::{Msg, Note};
-use protocol::objects::Packed;
-use protocol::{CommandView, STEPS_MAX, StepWrite, Story, StoryStep, WireKind, WireMessage};
+use protocol::objects::{ObjectsView, Packed};
+use protocol::{CommandView, Leg, STEPS_MAX, StepWrite, Story, StoryStep, Subject, WireKind, WireMessage};
 use sim::Record;
 
 /// The most messages in a step; more at once cannot be followed.
@@ -24,6 +24,9 @@ pub(crate) struct Step {
     /// The time up to which the members' logs are shown, in microseconds.
     pub until: u64,
     pub write: Option<StepWrite>,
+    pub subjects: Vec<Subject>,
+    pub objects: Packed<ObjectsView>,
+    pub leg: Option<Leg>,
 }
 
 impl Step {
@@ -79,9 +82,9 @@ pub(crate) fn finish(
         wire: step.wire,
         news,
         members,
-        subjects: Vec::new(),
-        objects: Packed::default(),
-        leg: None,
+        subjects: step.subjects,
+        objects: step.objects,
+        leg: step.leg,
     });
     let story = Story {
         command: command.id,

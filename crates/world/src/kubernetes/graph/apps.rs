@@ -1,17 +1,22 @@
 //! Services with the pods that they select, and the applications that these connections form.
 
-use super::super::traffic;
+use super::super::{routing, services, traffic};
 use super::cards::{self, copy_id, flag};
+use super::facts::ITEMS_MAX;
 use super::space::{Builder, is_standard};
 use super::stock::Stored;
 use super::workloads::Made;
 use json::Value;
 use kube_api::selector;
-use protocol::objects::{App, Card, CardRole, Health, LinkState, Workload};
-use std::collections::BTreeMap;
+use protocol::Routing;
+use protocol::decisions::ObjectName;
+use protocol::facts::{Endpoint, Facts};
+use protocol::objects::{App, Card, CardRole, Health, LinkState, PodGroup, Workload};
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The most workloads, Services and routes of one application; further ones form another.
 const MEMBERS_MAX: usize = 16;
+const DEAD_ADDRESSES_MAX: usize = 4;
 
 /// Workloads, Services and routes. Each begins as an application of its own, and connected ones are joined.
 #[derive(Default)]
@@ -66,6 +71,20 @@ pub(super) fn sender(service: &Card) -> Card {
     Card { id: copy_id(card.id, 0), role: CardRole::Sender(None), ..card }
 }
 
+/// The id of the card for an address to which the rules for a Service lead in vain.
+pub(super) fn dead_address_id(service: u64, address: &str) -> u64 {
+    copy_id(service, cards::id_of("", "", address))
+}
+
+/// The line from a Service to a pod, from weakest to strongest. A card for many pods has the strongest of their lines.
+#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
+enum Reach {
+    #[default]
+    Selected,
+    Listed,
+    Routed,
+}
+
 impl<'a> Builder<'a> {
     /// The applications of the namespace, oldest first.
     pub fn apps(&mut self) -> Vec<App> {
@@ -88,33 +107,53 @@ impl<'a> Builder<'a> {
         let mut app = App { id: card.id, ..App::default() };
         let mut slices = self.all("EndpointSlice");
         slices.retain(|slice| slice.object.label("kubernetes.io/service-name") == Some(&service.subject.name));
-        let is_ready = |endpoint: &Value| endpoint["conditions"]["ready"] != false;
-        let listed = || slices.iter().flat_map(|slice| slice.object.list("/endpoints"));
-        let endpoints: BTreeMap<&str, bool> =
-            listed().map(|one| (one["targetRef"]["name"].text(), is_ready(one))).collect();
+        let endpoints: Vec<Endpoint> = slices.iter().flat_map(|slice| services::endpoints(&slice.object)).collect();
+        let name = ObjectName::new(self.namespace, &service.subject.name);
+        let has_rules = services::cluster_ip(&service.object).is_some();
+        let routing = has_rules.then(|| self.rules.routing(&name, &endpoints, self.addresses)).flatten();
+
+        let listed: BTreeMap<&str, bool> =
+            endpoints.iter().filter_map(|endpoint| Some((endpoint.pod.as_deref()?, endpoint.is_ready))).collect();
+        let routed = routing.iter().flat_map(Routing::pods).filter(|pod| pod.namespace == self.namespace);
+        let routed: BTreeSet<&str> = routed.map(|pod| pod.name.as_str()).collect();
         let has_selector = chosen.as_object().is_some_and(|pairs| !pairs.is_empty());
         let fits = |labels: Option<&json::Map>| has_selector && selector::matches(chosen, labels);
+        // The rules decide, even if kube-proxy has not caught up with the EndpointSlices, or those with the labels.
+        let reach = |pod: &Stored| match listed.get(pod.subject.name.as_str()) {
+            _ if routed.contains(pod.subject.name.as_str()) => Some(Reach::Routed),
+            Some(true) if routing.is_none() => Some(Reach::Routed),
+            Some(true) => Some(Reach::Listed),
+            Some(false) => Some(Reach::Selected),
+            None => fits(pod.object.map("/metadata/labels")).then_some(Reach::Selected),
+        };
+
         let (mut leads_to, mut lines, mut served) = (Vec::new(), BTreeMap::new(), None);
         for (at, made) in made.iter().enumerate() {
             let mut is_target = made.pods.is_empty() && made.matches(fits);
             if is_target {
-                lines.insert(made.workload.id, false);
+                lines.insert(made.workload.id, Reach::Selected);
             }
             for pod in &made.pods {
-                // The EndpointSlices decide, even if their controller has not caught up with the labels.
-                let is_ready = endpoints.get(pod.subject.name.as_str()).copied();
-                let place = self.graph.places.get(&cards::id(&pod.subject));
-                if let Some(place) = place.filter(|_| is_ready.is_some() || fits(pod.object.map("/metadata/labels"))) {
-                    *lines.entry(place.card).or_default() |= is_ready == Some(true);
-                    (is_target, served) = (true, served.or((is_ready == Some(true)).then_some(*pod)));
-                }
+                let Some((place, reach)) = self.graph.places.get(&cards::id(&pod.subject)).zip(reach(pod)) else {
+                    continue;
+                };
+                let line = lines.entry(place.card).or_default();
+                *line = reach.max(*line);
+                is_target = true;
+                served = served.or((reach > Reach::Selected).then_some(*pod));
             }
             leads_to.extend(is_target.then_some(at));
         }
-        for (to, carries) in lines {
-            self.link(card.id, to, if carries { LinkState::Carries } else { LinkState::Waits });
+        for (to, reach) in lines {
+            let state = match reach {
+                Reach::Selected => LinkState::Waits,
+                Reach::Listed => LinkState::Unruled,
+                Reach::Routed => LinkState::Carries,
+            };
+            self.link(card.id, to, state);
         }
-        let ready = listed().filter(|endpoint| is_ready(endpoint)).count();
+
+        let ready = endpoints.iter().filter(|endpoint| endpoint.is_ready).count();
         if service.object.text("/spec/type") != "ExternalName" {
             card.lines.push(cards::count(ready, "ready endpoint"));
             card.health = if ready > 0 { Health::Good } else { Health::Bad };
@@ -129,12 +168,48 @@ impl<'a> Builder<'a> {
         } else if let Some(pod) = served {
             check_ports(&mut card, service, pod);
         }
+        if let Some(routing) = &routing {
+            app.workloads.extend(self.dead_addresses(&card, routing));
+            check_rules(&mut card, routing, ready);
+        }
+        if let Facts::Service(facts) = &mut card.facts {
+            facts.endpoint_count = endpoints.len() as u32;
+            facts.ready_count = ready as u32;
+            facts.endpoints = endpoints.into_iter().take(ITEMS_MAX).collect();
+            facts.routing = routing;
+        }
+
         if traffic::address(&service.object).is_some() {
             app.entries.push(sender(&card));
             self.link(copy_id(card.id, 0), card.id, LinkState::Waits);
         }
         app.services.push(card);
         (app, leads_to)
+    }
+
+    /// A card for each of the first addresses to which the rules lead in vain, in the place of a workload's pods.
+    fn dead_addresses(&mut self, service: &Card, routing: &Routing) -> Option<Workload> {
+        let dead_end = |address: &str| Card {
+            id: dead_address_id(service.id, address),
+            role: CardRole::DeadAddress,
+            title: address.to_owned(),
+            trouble: "No pod has this address any more".into(),
+            ..cards::blank(service.subject.clone(), Health::Missing)
+        };
+        let pods: Vec<Card> = routing.dead_addresses().take(DEAD_ADDRESSES_MAX).map(dead_end).collect();
+        pods.iter().for_each(|card| self.link(service.id, card.id, LinkState::Broken));
+
+        let id = dead_address_id(service.id, "");
+        (!pods.is_empty()).then(|| Workload { id, groups: vec![PodGroup { card: None, pods }], ..Workload::default() })
+    }
+}
+
+/// Flags a Service whose rules are not what its ready endpoints suggest.
+fn check_rules(card: &mut Card, routing: &Routing, ready: usize) {
+    if let Some(trouble) = routing::trouble(routing, ready > 0) {
+        flag(card, Health::Bad, &crate::story::sentence(&trouble));
+    } else if routing.dead_addresses().next().is_some() {
+        flag(card, Health::Busy, &format!("The rules on {} are out of date", routing.node));
     }
 }
 

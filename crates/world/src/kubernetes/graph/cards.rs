@@ -1,10 +1,12 @@
 //! Summarizes an object on a card.
 
-use super::super::objects::{pod_state, stand_ins};
+use super::super::objects::{pod_state, stand_ins, summary};
+use super::facts;
 use super::stock::Stored;
 use fnv1a::Fnv64;
 use json::Value;
-use kube_api::{Object, pods, selector};
+use kube_api::{Object, pods};
+use protocol::facts::{Allowance, AutoscalerFacts, Facts, OwnerFacts};
 use protocol::objects::{Card, CardRole, Health};
 use protocol::{PodState, Subject};
 
@@ -57,18 +59,22 @@ pub(super) fn flag(card: &mut Card, health: Health, trouble: &str) {
 
 /// The card of an object, as far as the object itself shows its state.
 pub(super) fn of(stored: &Stored) -> Card {
+    describe(stored, facts::of(stored, None))
+}
+
+/// The card of an object that owns these pods.
+pub(super) fn of_owner(stored: &Stored, pods: &[&Stored]) -> Card {
+    describe(stored, facts::of(stored, Some(pods)))
+}
+
+fn describe(stored: &Stored, facts: Facts) -> Card {
     let (mut card, object) = (blank(stored.subject.clone(), Health::Plain), &stored.object);
     let number = |pointer: &str| object.number(pointer).unwrap_or(0);
     let size = |pointer: &str| object.map(pointer).map_or(0, |map| map.len());
     match stored.subject.kind.as_str() {
         _ if stored.is_encrypted => card.lines.push("encrypted in etcd".into()),
         "Pod" => pod(&mut card, object),
-        "Deployment" | "StatefulSet" | "ReplicaSet" | "ReplicationController" => {
-            replicas(&mut card, object, number("/status/readyReplicas"), number("/spec/replicas"));
-        }
-        "DaemonSet" => {
-            replicas(&mut card, object, number("/status/numberReady"), number("/status/desiredNumberScheduled"));
-        }
+        _ if matches!(facts, Facts::Owner(_)) => {}
         "Job" => job(&mut card, object),
         "CronJob" => {
             card.lines.push(object.text("/spec/schedule").into());
@@ -103,6 +109,10 @@ pub(super) fn of(stored: &Stored) -> Card {
         }
         _ => conditions(&mut card, object),
     }
+    if let Facts::Owner(numbers) = &facts {
+        replicas(&mut card, object, numbers);
+    }
+    card.facts = facts;
     card.lines.retain(|line| !line.is_empty());
     if object.is_terminating() && stored.subject.kind != "Pod" {
         card.health = Health::Idle;
@@ -146,7 +156,7 @@ fn conditions(card: &mut Card, object: &Object) {
 }
 
 fn pod(card: &mut Card, pod: &Object) {
-    let pods::Summary { ready, total, reason, restarts, .. } = pods::summary(pod);
+    let pods::Summary { ready, total, reason, restarts, .. } = summary(pod);
     let (health, state) = match pod_state(pod, &reason) {
         PodState::Terminating | PodState::Completed => (Health::Idle, reason),
         PodState::Ready if stand_ins(pod).next().is_some() => (Health::Good, "Stand-in".into()),
@@ -168,7 +178,7 @@ pub(super) fn images(workload: &Object) -> String {
     containers.filter_map(|one| one.at("/image").text().rsplit('/').next()).collect::<Vec<_>>().join(", ")
 }
 
-fn replicas(card: &mut Card, workload: &Object, ready: i64, desired: i64) {
+fn replicas(card: &mut Card, workload: &Object, &OwnerFacts { ready, wanted: desired, .. }: &OwnerFacts) {
     card.health = match desired {
         0 => Health::Idle,
         _ if ready < desired => Health::Busy,
@@ -252,34 +262,21 @@ pub(super) fn grantee(binding: &Stored, Subject { kind, namespace, name }: &Subj
 
 /// What a NetworkPolicy allows in each direction.
 fn policy(policy: &Object) -> Vec<String> {
-    let peer = |peer: &Value| {
-        let labels = |field: &str| Some(selector::show(&peer[field])).filter(|shown| shown != "<none>");
-        let pods = labels("podSelector").unwrap_or_else(|| "all pods".into());
-        match (peer["ipBlock"]["cidr"].as_str(), labels("namespaceSelector")) {
-            (Some(range), _) => range.to_owned(),
-            (None, Some(namespaces)) => format!("{pods} in namespaces with {namespaces}"),
-            (None, None) if peer["namespaceSelector"].is_null() => pods,
-            (None, None) => format!("{pods} in any namespace"),
-        }
-    };
-    let rule = |rule: &Value, peers: &str| {
-        let all = |field: &str| rule[field].items().iter();
-        let peers: Vec<String> = all(peers).map(peer).collect();
-        let port = |port: &Value| match (port.get("port"), port.get("endPort")) {
-            (Some(first), Some(last)) => format!("{first}–{last}"),
-            (number, _) => plain(number.unwrap_or(&port["protocol"])),
-        };
-        let ports: Vec<String> = all("ports").map(port).collect();
+    let rule = |Allowance { peers, ports }: &Allowance| {
         let on = if ports.is_empty() { String::new() } else { format!(" on {}", ports.join(", ")) };
         format!("{}{on}", if peers.is_empty() { "anywhere".into() } else { peers.join(" or ") })
     };
-    let direction = |kind: &str| {
-        let (rules, peers, way) =
-            if kind == "Ingress" { ("/spec/ingress", "from", "in") } else { ("/spec/egress", "to", "out") };
-        let rules: Vec<String> = policy.list(rules).iter().map(|one| rule(one, peers)).collect();
-        if rules.is_empty() { format!("allows nothing {way}") } else { format!("allows {peers} {}", rules.join("; ")) }
+    let direction = |(rules, peers, way): (Option<Vec<Allowance>>, &str, &str)| {
+        let rules: Vec<String> = rules?.iter().map(rule).collect();
+        Some(if rules.is_empty() {
+            format!("allows nothing {way}")
+        } else {
+            format!("allows {peers} {}", rules.join("; "))
+        })
     };
-    words(&policy["spec"]["policyTypes"]).into_iter().map(direction).collect()
+
+    let facts = facts::policy(policy);
+    [(facts.ingress, "from", "in"), (facts.egress, "to", "out")].into_iter().filter_map(direction).collect()
 }
 
 fn volume(card: &mut Card, object: &Object, size: &str) {
@@ -294,25 +291,20 @@ fn volume(card: &mut Card, object: &Object, size: &str) {
 }
 
 fn autoscaler(card: &mut Card, scaler: &Object) {
-    let number = |pointer: &str| scaler.number(pointer).unwrap_or(0);
-    let (least, most) = (number("/spec/minReplicas"), number("/spec/maxReplicas"));
+    let AutoscalerFacts { resource, reading, target, min_replicas, max_replicas, .. } = facts::autoscaler(scaler);
     card.health = Health::Good;
-    let name = scaler.text("/spec/metrics/0/resource/name");
-    let used = scaler.list("/status/currentMetrics").iter().find(|metric| metric["resource"]["name"] == name);
-    let used = used.and_then(|metric| metric["resource"]["current"]["averageUtilization"].as_u64());
-    let percent = |number: u64| u32::try_from(number).unwrap_or(u32::MAX);
-    if let Some(target) = scaler.pointer("/spec/metrics/0/resource/target/averageUtilization").and_then(Value::as_u64) {
-        let shown = used.map_or_else(|| "unknown".into(), |used| format!("{used}%"));
-        card.lines.push(format!("{name} {shown}, target {target}%"));
-        card.reading = used.map(percent);
+    if let Some(target) = target {
+        let shown = reading.map_or_else(|| "unknown".into(), |used| format!("{used}%"));
+        card.lines.push(format!("{resource} {shown}, target {target}%"));
+        card.reading = reading;
         // The target is in the middle of the bar.
-        let (target, used) = (percent(target), percent(used.unwrap_or(0)));
+        let used = reading.unwrap_or(0);
         let whole = target.saturating_mul(2);
         let health = if used > target { Health::Busy } else { Health::Good };
         (card.bar, card.mark) =
             (vec![(health, used.min(whole)), (Health::Plain, whole.saturating_sub(used))], Some(target));
     }
-    card.lines.push(format!("keeps {least} to {most} pods"));
+    card.lines.push(format!("keeps {min_replicas} to {max_replicas} pods"));
     if let Some(unmet) = ["AbleToScale", "ScalingActive"].into_iter().find_map(|kind| condition(scaler, kind, "False"))
     {
         let words = match unmet.at("/reason").text() {

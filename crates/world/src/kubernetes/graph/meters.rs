@@ -1,10 +1,10 @@
 //! Adds the recent traffic to the view: counts on the cards, the clients, and the requests to draw.
 
 use super::super::traffic::{self, Request};
-use super::apps::sender;
+use super::apps::{dead_address_id, sender};
 use super::cards::{self, copy_id, id_of};
 use super::stock::Stock;
-use super::{Graph, Place};
+use super::{Graph, Place, name_server, serves};
 use crate::World;
 use calendar::micros::SECOND;
 use kube_runtime::journal::{Fate, Load, Question};
@@ -58,6 +58,10 @@ pub(super) fn add(view: &mut ObjectsView, graph: &Graph, stock: &Stock, world: &
     if requests.is_empty() && loads.is_empty() && calls.is_empty() {
         return;
     }
+    if let Some(server) = &mut view.name_server {
+        server.lookups = name_server::lookups(server, stock, &requests, now);
+    }
+
     let mut homes = BTreeMap::new();
     for (at, space) in view.spaces.iter_mut().enumerate() {
         loads.iter().for_each(|load| keep_sender(space, load));
@@ -75,6 +79,25 @@ pub(super) fn add(view: &mut ObjectsView, graph: &Graph, stock: &Stock, world: &
         counter.count(request, &requests[at.saturating_sub(LOOK_BACK)..at], since);
     }
     counter.finish(&loads);
+}
+
+/// Removes what changes with every request.
+pub(super) fn calm(view: &mut ObjectsView) {
+    view.flights.clear();
+
+    for card in view.spaces.iter_mut().flat_map(|space| &mut space.apps).flat_map(metered_cards) {
+        let failing = card.meter.take().filter(|meter| meter.failed > 0);
+        card.meter = failing.map(|meter| Meter { failure: meter.failure, ..Meter::default() });
+    }
+}
+
+/// The cards of an application that requests can reach.
+fn metered_cards(app: &mut App) -> impl Iterator<Item = &mut Card> {
+    let of_workloads = app.workloads.iter_mut().flat_map(|workload| {
+        let pods = workload.groups.iter_mut().flat_map(|group| &mut group.pods);
+        pods.chain(&mut workload.policies).chain(&mut workload.card)
+    });
+    app.entries.iter_mut().chain(&mut app.services).chain(of_workloads)
 }
 
 /// A Service that was deleted still gets its traffic, so the learner needs a card to stop it.
@@ -171,14 +194,15 @@ impl<'a> Counter<'a> {
         let is_drawn = |id: &u64| self.homes.contains_key(id);
         let service = self.stock.all("Service").iter().find(|service| request.is_for(&service.object));
         let mut service = service.map(|service| cards::id(&service.subject)).filter(is_drawn);
-        let pod = pod.map(|pod| pod.card).filter(is_drawn);
+        let dead_end = || Some(dead_address_id(service?, &request.last.passage.to.ip().to_string()));
+        let pod = pod.map(|pod| pod.card).or_else(dead_end).filter(is_drawn);
         let (mut route, mut origin) = (None, Some(request));
         if let (true, Question::Http { host, .. }) = (request.is_routed(), &request.first.passage.question) {
             // A proxy connects to the pods of a Service directly.
             let leads_there = |from: u64| self.view.links.iter().any(|link| link.from == from && Some(link.to) == pod);
             let mut backends = self.graph.backends.iter().filter(|backend| is_drawn(&backend.route));
-            let found =
-                backends.find(|one| one.serves(host) && (service == Some(one.service) || leads_there(one.service)));
+            let found = backends
+                .find(|one| serves(&one.hosts, host) && (service == Some(one.service) || leads_there(one.service)));
             if let Some(backend) = found {
                 (route, service) = (Some(backend.route), Some(backend.service));
                 origin = earlier.iter().rfind(|outer| outer.has_caused(request));
@@ -250,30 +274,24 @@ impl<'a> Counter<'a> {
                 self.view.links.push(Link { from, to, state: LinkState::Refers });
             }
         }
+        let cards = self.view.spaces.iter().flat_map(Space::cards);
+        let dead_ends: Vec<u64> = cards.filter(|card| card.role == CardRole::DeadAddress).map(|card| card.id).collect();
         for link in &mut self.view.links {
             // A pod that is no longer ready gets no requests, whatever has happened to the last one.
-            let is_open = link.state == LinkState::Carries || !self.graph.places.contains_key(&link.to);
+            // One without a rule can get them from other nodes, and from proxies.
+            let is_open = matches!(link.state, LinkState::Carries | LinkState::Unruled)
+                || !self.graph.places.contains_key(&link.to) && !dead_ends.contains(&link.to);
             let is_caller = !self.homes.contains_key(&link.from) || self.calls.contains(&(link.from, link.to));
             if let Some(state) = self.states.get(&(link.from, link.to)).filter(|_| is_open || is_caller) {
                 link.state = *state;
             }
         }
-        for app in self.view.spaces.iter_mut().flat_map(|space| &mut space.apps) {
-            let of_workloads = app.workloads.iter_mut().flat_map(|workload| {
-                workload
-                    .groups
-                    .iter_mut()
-                    .flat_map(|group| &mut group.pods)
-                    .chain(&mut workload.policies)
-                    .chain(&mut workload.card)
-            });
-            for card in app.entries.iter_mut().chain(&mut app.services).chain(of_workloads) {
-                card.meter = self.meters.remove(&card.id).map(|meter| Meter { span: self.span, ..meter });
-                if let CardRole::Sender(rate) = &mut card.role {
-                    let Subject { namespace, name, .. } = &card.subject;
-                    let load = loads.iter().find(|load| load.namespace == *namespace && load.service == *name);
-                    *rate = load.map(|load| load.rate);
-                }
+        for card in self.view.spaces.iter_mut().flat_map(|space| &mut space.apps).flat_map(metered_cards) {
+            card.meter = self.meters.remove(&card.id).map(|meter| Meter { span: self.span, ..meter });
+            if let CardRole::Sender(rate) = &mut card.role {
+                let Subject { namespace, name, .. } = &card.subject;
+                let load = loads.iter().find(|load| load.namespace == *namespace && load.service == *name);
+                *rate = load.map(|load| load.rate);
             }
         }
     }

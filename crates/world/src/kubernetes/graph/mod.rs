@@ -5,7 +5,9 @@ mod calls;
 mod cards;
 mod chains;
 mod details;
+mod facts;
 mod meters;
+mod name_server;
 mod rollouts;
 mod routes;
 mod space;
@@ -13,19 +15,27 @@ mod stock;
 mod uses;
 mod workloads;
 
+pub(super) use facts::route_rules;
+pub(super) use routes::serves;
+
 use super::registry::store;
+use super::routing::Rules;
 use crate::World;
 use calendar::micros::SECOND;
+use protocol::decisions::ObjectName;
 use protocol::objects::{ObjectsQuery, ObjectsView, Packed};
 use protocol::{Subject, Subscription};
 use std::collections::BTreeMap;
-use stock::Stock;
+use std::net::Ipv4Addr;
+pub(super) use stock::Stock;
 
 /// The shortest interval between two views, in microseconds of wall time.
 const INTERVAL: u64 = 200_000;
 /// Each pod adds this much to the interval, up to a second in all: many pods are folded, so only their numbers change.
 const INTERVAL_OF_POD: u64 = 1_000;
 const INTERVAL_MAX: u64 = SECOND;
+/// A calm view whose objects have not changed is only checked for new traffic this often.
+const CALM_INTERVAL: u64 = SECOND;
 
 /// The objects as cards, without their traffic.
 #[derive(Default)]
@@ -58,6 +68,10 @@ pub(super) struct Viewer {
     /// The wall time since the last look, and the world time of it.
     waited: u64,
     looked_at: Option<u64>,
+    /// The wall time since the traffic was last counted.
+    uncounted: u64,
+    /// The version of the rules in the graph, and the pods in it that etcd does not have.
+    routed: (u64, Vec<(Ipv4Addr, ObjectName)>),
     sent: Packed<ObjectsView>,
     calls: meters::Calls,
     rollouts: rollouts::Rollouts,
@@ -72,15 +86,27 @@ impl Viewer {
         }
     }
 
-    /// The view, if it has changed. `wall` is the wall time since the last call.
-    pub fn report(&mut self, world: &World, wall: u64) -> Option<Packed<ObjectsView>> {
-        let query = self.query.as_ref()?;
+    /// Lets wall time pass, and returns whether it is time for [`Self::report`].
+    pub fn is_due(&mut self, wall: u64) -> bool {
         self.waited = self.waited.saturating_add(wall);
         let interval = INTERVAL + INTERVAL_OF_POD * self.stock.all("Pod").len() as u64;
-        if self.waited < interval.min(INTERVAL_MAX) && self.graph.is_some() {
-            return None;
+        self.query.is_some() && (self.waited >= interval.min(INTERVAL_MAX) || self.graph.is_none())
+    }
+
+    /// The view, if it has changed. `unstored` are the pods that only their nodes know.
+    pub fn report(
+        &mut self,
+        world: &World,
+        rules: &Rules,
+        unstored: &[(Ipv4Addr, ObjectName)],
+    ) -> Option<Packed<ObjectsView>> {
+        let query = self.query.as_ref()?;
+        self.uncounted = self.uncounted.saturating_add(std::mem::take(&mut self.waited));
+        if self.routed.0 != rules.version || self.routed.1 != unstored {
+            self.routed = (rules.version, unstored.to_vec());
+            self.graph = None;
         }
-        self.waited = 0;
+
         let store = store(&world.cluster);
         if store.is_some_and(|store| self.stock.refresh(store)) {
             self.graph = None;
@@ -89,12 +115,20 @@ impl Viewer {
         if peers != self.stock.peers {
             (self.stock.peers, self.graph) = (peers, None);
         }
-        let graph = self.graph.get_or_insert_with(|| space::graph(&self.stock, query));
+        if query.is_calm && self.graph.is_some() && self.uncounted < CALM_INTERVAL {
+            return None;
+        }
+        self.uncounted = 0;
+
+        let graph = self.graph.get_or_insert_with(|| space::graph(&self.stock, query, rules, unstored));
         let mut view =
             ObjectsView { is_stale: store.is_none(), selected: query.selected.clone(), ..graph.view.clone() };
         view.details = query.selected.as_ref().and_then(|subject| details::of(&self.stock, &world.cluster, subject));
         let since = self.looked_at.replace(world.now()).unwrap_or(world.now());
         meters::add(&mut view, graph, &self.stock, world, since, &mut self.calls);
+        if query.is_calm {
+            meters::calm(&mut view);
+        }
         if let Some(store) = store {
             self.rollouts.add(&mut view, &self.stock, store);
         }
@@ -105,4 +139,11 @@ impl Viewer {
             packed
         })
     }
+}
+
+/// The view of some objects without their traffic, for a step of a story.
+pub(super) fn still(stock: &Stock, rules: &Rules) -> Packed<ObjectsView> {
+    let mut view = space::graph(stock, &ObjectsQuery::default(), rules, &[]).view;
+    view.spaces.iter_mut().for_each(|space| chains::arrange(&mut space.apps, &view.links));
+    Packed::of(&view)
 }

@@ -1,10 +1,15 @@
 //! Puts the view together, one namespace after the other.
 
+use super::super::objects::own_address;
+use super::super::routing::{Addresses, Rules};
 use super::Graph;
 use super::cards::{self, count};
 use super::stock::{Stock, Stored};
+use kube_runtime::decisions::is_system_namespace as is_system;
+use protocol::decisions::ObjectName;
 use protocol::objects::{Card, Health, Link, LinkState, ObjectsQuery, Space};
 use std::collections::BTreeSet;
+use std::net::Ipv4Addr;
 
 /// The most namespaces in the view, and how many of them are open at first.
 const SPACES_MAX: usize = 60;
@@ -23,13 +28,20 @@ pub(super) struct Builder<'a> {
     pub stock: &'a Stock,
     pub query: &'a ObjectsQuery,
     pub namespace: &'a str,
+    pub rules: &'a Rules,
+    pub addresses: &'a Addresses,
     pub graph: &'a mut Graph,
     /// The objects that have a card, by the ids of their own.
     pub shown: &'a mut BTreeSet<u64>,
 }
 
 /// The view of all objects.
-pub(super) fn graph(stock: &Stock, query: &ObjectsQuery) -> Graph {
+pub(super) fn graph(stock: &Stock, query: &ObjectsQuery, rules: &Rules, unstored: &[(Ipv4Addr, ObjectName)]) -> Graph {
+    let address =
+        |pod: &Stored| Some((own_address(&pod.object)?, ObjectName::new(&pod.subject.namespace, &pod.subject.name)));
+    let pods = unstored.iter().cloned().chain(stock.all("Pod").iter().filter_map(address)).collect();
+    let addresses = &Addresses { pods, is_partial: false };
+
     let mut names: Vec<&str> = stock.of("Namespace", "").iter().map(|one| one.subject.name.as_str()).collect();
     // The cluster-scoped objects come after the learner's namespaces, which show those that they use.
     names.extend((!names.is_empty()).then_some(""));
@@ -42,7 +54,8 @@ pub(super) fn graph(stock: &Stock, query: &ObjectsQuery) -> Graph {
         let mut space =
             Space { name: namespace.into(), is_open, summary: summary(stock, namespace), ..Space::default() };
         if is_open {
-            let mut builder = Builder { stock, query, namespace, graph: &mut graph, shown: &mut shown };
+            let mut builder =
+                Builder { stock, query, namespace, rules, addresses, graph: &mut graph, shown: &mut shown };
             builder.fill(&mut space, if chosen.is_some() { CARDS_MAX.0 } else { left.min(CARDS_MAX.0) });
             left = left.saturating_sub(space.cards().count());
         }
@@ -52,12 +65,8 @@ pub(super) fn graph(stock: &Stock, query: &ObjectsQuery) -> Graph {
     }
     let drawn: BTreeSet<u64> = graph.view.spaces.iter().flat_map(Space::cards).map(|card| card.id).collect();
     graph.view.links.retain(|link| drawn.contains(&link.from) && drawn.contains(&link.to));
+    graph.view.name_server = super::name_server::of(stock);
     graph
-}
-
-/// Whether the name is that of a namespace of Kubernetes itself, or one that add-ons use by convention.
-fn is_system(namespace: &str) -> bool {
-    namespace.starts_with("kube-") || namespace.ends_with("-system")
 }
 
 /// Whether every cluster or namespace has this object.

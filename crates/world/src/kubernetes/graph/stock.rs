@@ -1,6 +1,7 @@
 //! The stored objects of the kinds in the view. An object is only parsed again when it has changed.
 
-use super::super::{objects::object, registry::read};
+use super::super::causes::{Diagnosis, EVENT_READERS_MAX};
+use super::super::{objects::object, registry::read_at};
 use etcd::{Bytes, rpc::KeyValue, store::Store};
 use json::json;
 use kube_api::{Object, built_in};
@@ -25,6 +26,8 @@ pub(super) struct Stored {
     pub object: Object,
     /// Whether its value is encrypted, so that only its name is known.
     pub is_encrypted: bool,
+    /// Empty, except for a pod.
+    pub diagnosis: Diagnosis,
 }
 
 /// The objects of a kind.
@@ -41,7 +44,7 @@ pub(super) struct Folder {
 
 /// The objects as of the last refresh.
 #[derive(Default)]
-pub(super) struct Stock {
+pub(in crate::kubernetes) struct Stock {
     revision: i64,
     folders: Vec<Folder>,
     /// The servers that programs say they depend on, by the uids of their pods.
@@ -54,6 +57,38 @@ impl Stock {
         if std::mem::replace(&mut self.revision, store.revision()) == store.revision() {
             return false;
         }
+        self.read(store, 0)
+    }
+
+    /// The objects at a revision, or the present ones if that is 0 or compacted.
+    pub fn at(store: &Store, revision: i64) -> Self {
+        let mut stock = Self::default();
+        stock.read(store, revision);
+        stock
+    }
+
+    /// Applies a write to etcd, which has no value if it is a deletion.
+    pub fn put(&mut self, key: &Bytes, value: Option<&Bytes>, revision: i64) {
+        let has_key = |folder: &&mut Folder| key.as_slice().starts_with(folder.prefix.as_bytes());
+        let Some(folder) = self.folders.iter_mut().find(has_key) else { return };
+
+        let place = folder.all.binary_search_by(|stored| stored.key.cmp(key));
+        let create_revision = place.map_or(revision, |at| folder.all.remove(at).created);
+        let written = value.cloned().and_then(|value| {
+            folder.parse(KeyValue {
+                key: key.clone(),
+                value,
+                create_revision,
+                mod_revision: revision,
+                ..KeyValue::default()
+            })
+        });
+        if let (Some(stored), Ok(at) | Err(at)) = (written, place) {
+            folder.all.insert(at, stored);
+        }
+    }
+
+    fn read(&mut self, store: &Store, revision: i64) -> bool {
         if self.folders.is_empty() {
             for resource in built_in().into_iter().filter(|one| KINDS.split(' ').any(|kind| *kind == *one.kind)) {
                 let (kind, prefix) = (resource.kind.to_string(), format!("{}/", resource.prefix));
@@ -63,14 +98,14 @@ impl Stock {
         let mut has_changed = false;
         for at in 0..self.folders.len() {
             let Some(folder) = self.folders.get_mut(at).filter(|folder| !folder.is_custom) else { break };
-            let is_new = folder.refresh(store);
+            let is_new = folder.refresh(store, revision);
             has_changed |= is_new;
             if is_new && folder.kind == DEFINITION {
                 self.define();
             }
         }
         let custom = self.folders.iter_mut().filter(|folder| folder.is_custom);
-        custom.fold(has_changed, |has_changed, folder| folder.refresh(store) | has_changed)
+        custom.fold(has_changed, |has_changed, folder| folder.refresh(store, revision) | has_changed)
     }
 
     fn add(&mut self, folder: Folder) {
@@ -92,27 +127,27 @@ impl Stock {
         }
     }
 
-    pub fn folders(&self) -> &[Folder] {
+    pub(super) fn folders(&self) -> &[Folder] {
         &self.folders
     }
 
-    pub fn folder(&self, kind: &str) -> Option<&Folder> {
+    pub(super) fn folder(&self, kind: &str) -> Option<&Folder> {
         self.folders.iter().find(|folder| folder.kind == kind)
     }
 
     /// All objects of a kind.
-    pub fn all(&self, kind: &str) -> &[Stored] {
+    pub(super) fn all(&self, kind: &str) -> &[Stored] {
         self.folder(kind).map_or(&[], |folder| &folder.all)
     }
 
     /// The objects of a kind in a namespace, oldest first; the cluster-scoped ones for an empty name.
-    pub fn of(&self, kind: &str, namespace: &str) -> Vec<&Stored> {
+    pub(super) fn of(&self, kind: &str, namespace: &str) -> Vec<&Stored> {
         let mut all: Vec<&Stored> = self.all(kind).iter().filter(|one| one.subject.namespace == namespace).collect();
         all.sort_by_key(|stored| stored.created);
         all
     }
 
-    pub fn get(&self, kind: &str, namespace: &str, name: &str) -> Option<&Stored> {
+    pub(super) fn get(&self, kind: &str, namespace: &str, name: &str) -> Option<&Stored> {
         let folder = self.folder(kind)?;
         let key = format!("{}{namespace}{}{name}", folder.prefix, if namespace.is_empty() { "" } else { "/" });
         let at = folder.all.binary_search_by(|stored| stored.key.as_slice().cmp(key.as_bytes())).ok()?;
@@ -121,10 +156,10 @@ impl Stock {
 }
 
 impl Folder {
-    fn refresh(&mut self, store: &Store) -> bool {
+    fn refresh(&mut self, store: &Store, revision: i64) -> bool {
         let mut before = std::mem::take(&mut self.all).into_iter().peekable();
         let mut has_changed = false;
-        for kv in read(store, &self.prefix, OBJECTS_MAX).0 {
+        for kv in read_at(store, &self.prefix, OBJECTS_MAX, revision).0 {
             while before.next_if(|old| old.key < kv.key).is_some() {
                 has_changed = true;
             }
@@ -134,6 +169,11 @@ impl Folder {
                 has_changed |= !is_same;
                 self.all.push(stored);
             }
+        }
+
+        let readers = self.all.iter_mut().filter(|stored| stored.diagnosis.needs_events());
+        for pod in readers.take(EVENT_READERS_MAX) {
+            has_changed |= pod.diagnosis.refresh(store, revision);
         }
         has_changed || before.next().is_some()
     }
@@ -147,6 +187,8 @@ impl Folder {
         let object = if is_encrypted { named() } else { object(&kv.value)? };
         let subject = Subject { kind: self.kind.clone(), namespace: namespace.into(), name: name.into() };
         let (created, revision) = (kv.create_revision, kv.mod_revision);
-        Some(Stored { subject, key: kv.key, created, revision, object, is_encrypted })
+        let is_pod = self.kind == "Pod" && !is_encrypted;
+        let diagnosis = if is_pod { Diagnosis::of(&object) } else { Diagnosis::default() };
+        Some(Stored { subject, key: kv.key, created, revision, object, is_encrypted, diagnosis })
     }
 }

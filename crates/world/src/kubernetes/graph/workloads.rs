@@ -6,6 +6,7 @@ use super::space::Builder;
 use super::stock::Stored;
 use json::Map;
 use kube_api::selector;
+use protocol::facts::{Facts, OwnerFacts};
 use protocol::objects::{Card, CardRole, Health, PodGroup, Workload};
 use std::collections::BTreeMap;
 
@@ -105,7 +106,9 @@ impl<'a> Builder<'a> {
         let pods: Vec<&Stored> = groups.iter().flat_map(|(_, pods)| pods).copied().collect();
         let first = owner.or(pods.first().copied());
         let id = first.map_or(0, |first| cards::id(&first.subject));
-        let mut workload = Workload { id, card: owner.map(|owner| self.card(owner)), ..Workload::default() };
+        let mut workload =
+            Workload { id, card: owner.map(|owner| cards::of_owner(owner, &pods)), ..Workload::default() };
+        self.shown.extend(owner.map(|owner| cards::id(&owner.subject)));
         self.shown.extend(groups.iter().filter_map(|(one, _)| Some(cards::id(&(*one)?.subject))));
         if let Some((card, owner)) = workload.card.as_mut().zip(owner) {
             describe_owner(card, owner, &groups);
@@ -120,7 +123,7 @@ impl<'a> Builder<'a> {
         groups.sort_by_key(|(one, _)| one.map(|one| one.created));
         for (between, pods) in groups {
             let parent = between.or(owner);
-            let card = between.zip(owner).map(|(between, owner)| group_card(between, owner));
+            let card = between.zip(owner).map(|(between, owner)| group_card(between, owner, &pods));
             let cards = self.pods(parent, &pods, is_crowded);
             for pod in &pods {
                 let own = cards::id(&pod.subject);
@@ -175,9 +178,12 @@ impl<'a> Builder<'a> {
             if all.len() < POLICIES_MAX && made.matches(fits) {
                 let mut card = self.card(policy);
                 card.id = copy_id(card.id, made.workload.id);
-                let selected = made.pods.iter().filter(|pod| fits(pod.object.map("/metadata/labels"))).count();
-                if selected < made.pods.len() {
-                    card.lines.push(format!("selects {selected} of these pods"));
+                let selected = || made.pods.iter().filter(|pod| fits(pod.object.map("/metadata/labels")));
+                if selected().count() < made.pods.len() {
+                    card.lines.push(format!("selects {} of these pods", selected().count()));
+                }
+                if let Facts::Policy(facts) = &mut card.facts {
+                    facts.pods = selected().map(|pod| pod.subject.name.clone()).collect();
                 }
                 all.push(card);
             }
@@ -216,13 +222,11 @@ fn describe_owner(card: &mut Card, owner: &Stored, groups: &[(Option<&Stored>, V
 }
 
 /// The card of a Deployment's ReplicaSet or of a CronJob's Job.
-fn group_card(stored: &Stored, owner: &Stored) -> Card {
-    let mut card = cards::of(stored);
-    if stored.subject.kind == "ReplicaSet" {
+fn group_card(stored: &Stored, owner: &Stored, pods: &[&Stored]) -> Card {
+    let mut card = cards::of_owner(stored, pods);
+    if let Facts::Owner(OwnerFacts { ready, wanted, .. }) = card.facts {
         card.title = format!("revision {}", revision(stored));
-        let [ready, desired] =
-            ["/status/readyReplicas", "/spec/replicas"].map(|at| stored.object.number(at).unwrap_or(0));
-        card.lines = vec![format!("{ready}/{desired}"), cards::images(&stored.object)];
+        card.lines = vec![format!("{ready}/{wanted}"), cards::images(&stored.object)];
         // The Deployment repeats it.
         card.trouble.clear();
     } else if let Some(rest) = card.title.strip_prefix(&owner.subject.name) {

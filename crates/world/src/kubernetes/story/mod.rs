@@ -6,7 +6,10 @@ mod requests;
 mod words;
 mod writes;
 
+use super::deletions::SHOWN_MAX;
+use super::graph::{self, Stock};
 use super::registry::{FOLDERS, Registry, StoredObjects, store, stored_objects};
+use super::routing::Rules;
 use crate::{
     cluster::{Cluster, LEARNER_NAME},
     story::{Step, finish, is_learner, number, program, sentence},
@@ -17,11 +20,14 @@ use etcd::{
     store::{KeyRange, RangeOptions, Store},
 };
 use kube_api::{Object, built_in};
-use protocol::{CommandView, KubernetesNews, STEPS_MAX, Story};
+use protocol::{CommandView, KubernetesNews, Part, PodView, STEPS_MAX, ServiceView, Story, Subject};
 use sim::Kind;
 use sorted::SortedMap;
 use words::{Action, ObjectChange};
 use writes::EtcdWrite;
+
+/// The most objects that a step names.
+const SUBJECTS_MAX: usize = 12;
 
 /// Writes that form one step.
 struct StepDraft {
@@ -44,16 +50,23 @@ pub(super) fn of(cluster: &Cluster, command: &CommandView) -> Option<Story> {
         if steps.is_empty() {
             return crate::story::of(cluster, command);
         }
-        let now = Registry::default().update(stored_objects(store(cluster)?, 0)).unwrap_or_default();
+        let (store, rules) = (store(cluster)?, Rules::of(cluster));
+        let now = update(&mut Registry::default(), stored_objects(store, 0), (store, 0), &rules);
         let news = steps.iter().map(|_| KubernetesNews::default()).collect();
-        return finish(cluster, command, steps, now, news);
+        let objects = graph::still(&Stock::at(store, 0), &rules);
+        return finish(cluster, command, steps, now, news).map(|story| Story { objects, ..story });
     }
     let store = store(cluster)?;
     let drafts = group_writes(cluster, store, revision, &writes);
     let mut registry = Registry::default();
     let mut stored = stored_objects(store, revision);
-    let before = registry.update(stored.clone()).unwrap_or_default();
-    let (mut steps, mut news) = (Vec::new(), Vec::new());
+    // The trace does not have the rules. Those of a working kube-proxy have followed the endpoints.
+    let rules = Some(Rules::of(cluster)).filter(|rules| rules.are_frozen(cluster)).unwrap_or_default();
+    let before = update(&mut registry, stored.clone(), (store, revision), &rules);
+    let mut stock = Stock::at(store, revision);
+    let objects = graph::still(&stock, &rules);
+
+    let (mut steps, mut news, mut deleted) = (Vec::new(), Vec::new(), Vec::new());
     let resources = built_in();
     for draft in &drafts {
         let by_learner = draft.actor.0 == LEARNER_NAME;
@@ -90,11 +103,43 @@ pub(super) fn of(cluster: &Cluster, command: &CommandView) -> Option<Story> {
         }
         for write in draft.writes.iter().filter_map(|(write, _)| writes.get(*write)) {
             put(&mut stored, write);
+            stock.put(&write.key, write.value.as_ref(), write.revision);
+        }
+        step.subjects = subjects(draft);
+        step.objects = graph::still(&stock, &rules);
+        let changes = update(&mut registry, stored.clone(), (store, revision), &rules);
+        if by_learner {
+            let is_named = |pod: &&PodView| step.subjects.iter().any(|subject| Part::of(subject) == pod.part());
+            deleted.extend(registry.ending.iter().filter(is_named).cloned());
+            deleted.truncate(SHOWN_MAX);
         }
         steps.push(step);
-        news.push(registry.update(stored.clone()).unwrap_or_default());
+        news.push(KubernetesNews { deleted: deleted.clone(), ..changes });
     }
-    finish(cluster, command, steps, before, news)
+    finish(cluster, command, steps, before, news).map(|story| Story { objects, ..story })
+}
+
+/// The changes that lead to some stored objects, with the events of a store at a revision.
+fn update(registry: &mut Registry, stored: StoredObjects, events: (&Store, i64), rules: &Rules) -> KubernetesNews {
+    let before = rules.services(registry, &[]);
+    let news = registry.update(stored, events.0, events.1).unwrap_or_default();
+    let services = rules.services(registry, &[]);
+    let is_news = |service: &ServiceView| !before.contains(service);
+    KubernetesNews { services: services.into_iter().filter(is_news).collect(), ..news }
+}
+
+/// The first objects that the caption of a step is about.
+fn subjects(draft: &StepDraft) -> Vec<Subject> {
+    let mut subjects = Vec::new();
+    for ObjectChange { action, kind, namespace, name, .. } in &draft.changes {
+        // The change of an EndpointSlice has the name of its Service.
+        let kind = if *action == Action::Leads { "Service" } else { kind };
+        let subject = Subject { kind: kind.into(), namespace: namespace.clone(), name: name.clone() };
+        if subjects.len() < SUBJECTS_MAX && !subjects.contains(&subject) {
+            subjects.push(subject);
+        }
+    }
+    subjects
 }
 
 /// The API server that handled a write.

@@ -29,6 +29,7 @@ pub(super) struct ObjectChange {
     pub action: Action,
     /// `Deployment`
     pub kind: String,
+    pub namespace: String,
     pub name: String,
     /// The node of a binding, the number of replicas, or the state of a pod.
     pub detail: String,
@@ -81,7 +82,7 @@ pub(super) fn compare(old: Option<&Object>, new: Option<&Object>) -> Option<Obje
         _ => return None,
     };
     let is_named = object.text("/metadata/generateName").is_empty() && object.controller().is_none();
-    Some(ObjectChange { action, kind: kind.into(), name, detail, is_named })
+    Some(ObjectChange { action, kind: kind.into(), namespace: object.namespace().into(), name, detail, is_named })
 }
 
 /// The noun for a kind: common ones are plain words, others keep the kind's name.

@@ -1,0 +1,65 @@
+//! The pods that your commands have deleted. The diagram keeps a trace of them, because their replacements look the same.
+
+use crate::cluster::Cluster;
+use crate::decisions::ask;
+use calendar::micros::SECOND;
+use protocol::decisions::{ApiOutcome, ApiRequest, Component, Decisions};
+use protocol::{DELETED_SECONDS, Part, PodView, Program};
+use std::ops::RangeInclusive;
+
+/// The most pods that are remembered, for a look at the past, and the most at one time.
+const KEPT_MAX: usize = 32;
+pub(super) const SHOWN_MAX: usize = 4;
+
+/// Each pod as last seen, with the time of the request, oldest first.
+#[derive(Default)]
+pub(super) struct Deletions(Vec<(u64, PodView)>);
+
+impl Deletions {
+    /// Finds your deletions among some pods that are terminating or have just gone. Earlier commands than those in
+    /// the `session` have prepared the world.
+    pub fn note(&mut self, cluster: &Cluster, session: RangeInclusive<u64>, ending: &[PodView]) {
+        if ending.is_empty() {
+            return;
+        }
+
+        let now = *session.end();
+        for request in
+            requests(cluster, now).filter(|request| session.contains(&request.at) && is_recent(request.at, now))
+        {
+            let is_it = |pod: &&PodView| pod.namespace == request.object.namespace && pod.name == request.object.name;
+            let Some(pod) = ending.iter().find(is_it) else { continue };
+            match self.0.iter_mut().find(|(at, known)| *at == request.at && known.part() == pod.part()) {
+                Some((_, known)) => known.clone_from(pod),
+                None => self.0.push((request.at, pod.clone())),
+            }
+        }
+        self.0.drain(..self.0.len().saturating_sub(KEPT_MAX));
+    }
+
+    /// The pods that were deleted shortly before a time.
+    pub fn before(&self, time: u64) -> Vec<PodView> {
+        let recent = self.0.iter().rev().filter(|(at, _)| is_recent(*at, time));
+        recent.take(SHOWN_MAX).map(|(_, pod)| pod.clone()).collect()
+    }
+}
+
+fn is_recent(at: u64, now: u64) -> bool {
+    (at..at + DELETED_SECONDS * SECOND).contains(&now)
+}
+
+/// Your latest successful requests to delete a pod.
+fn requests(cluster: &Cluster, now: u64) -> impl Iterator<Item = ApiRequest> {
+    let servers = cluster.components().iter().filter(|actor| actor.name.starts_with(Program::ApiServer.name()));
+    let logs = servers.filter_map(move |server| {
+        match ask(cluster, server.node, Component::Program(Program::ApiServer), now)? {
+            Decisions::ApiServer(log) => Some(log.requests),
+            _ => None,
+        }
+    });
+
+    logs.flatten().filter(|request| {
+        let is_done = matches!(request.outcome, ApiOutcome::Stored { .. });
+        is_done && request.client == Part::Learner && request.verb == "delete" && request.resource == "pods"
+    })
+}
