@@ -2,6 +2,7 @@
 //! refuses a request.
 
 use etcd::rpc::{Member, Response};
+use protocol::store::ToolReport;
 
 pub use crate::v2::failure::Failure as V2Failure;
 
@@ -84,6 +85,15 @@ impl Reply {
             _ => Self::Other,
         }
     }
+}
+
+/// What etcd's tools have reported during a line; `None` if none of them has run.
+pub fn reports(line: &shell::record::Line) -> Option<Vec<ToolReport>> {
+    let mut runs = line.runs();
+    runs.retain(|run| run.fact::<Declaration>().is_some() || run.fact::<V2Command>().is_some());
+
+    let reports = runs.iter().flat_map(|run| run.facts::<ToolReport>()).map(|report| (*report).clone());
+    (!runs.is_empty()).then(|| reports.collect())
 }
 
 pub(crate) fn declare(process: &shell::Process, tool: &crate::flags::Tool) {

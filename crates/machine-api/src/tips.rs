@@ -28,6 +28,8 @@ pub struct TypedLine {
     pub state: LineState,
     /// False if it certainly has no tip in this state, so that the rules need not be loaded.
     pub may_have_tips: bool,
+    /// What etcd's tools have reported; `None` if none of them has run.
+    pub etcd_reports: Option<Vec<protocol::store::ToolReport>>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -3,6 +3,7 @@
 
 use crate::decisions::Report;
 use crate::objects::{ObjectsQuery, ObjectsView, Packed};
+use crate::store::{KeysQuery, KeysView};
 use crate::{LogEntry, Part, PeerView, WireMessage};
 use serde::{Deserialize, Serialize};
 
@@ -27,7 +28,7 @@ pub enum Inside {
     /// The answer to [`Subscription::Raft`].
     Raft(RaftView),
     /// The answer to [`Subscription::Keys`].
-    Keys(KeysView),
+    Keys(Packed<KeysView>),
     /// The open watches. Sent regardless of the current view, because the diagram draws them.
     Watches(Vec<WatchView>),
     /// The result of an input that affected a message, described for the learner.
@@ -90,100 +91,6 @@ pub struct Happening {
     pub component: String,
     /// Begins with the component's name: `etcd-1 asks for a pre-vote in term 3`.
     pub text: String,
-}
-
-/// Which part of a member's store to show.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct KeysQuery {
-    /// The name of the member.
-    pub member: String,
-    /// The open folders, each as the prefix of its keys. The empty prefix is the whole store.
-    pub open: Vec<Vec<u8>>,
-    /// The most children to return for each folder.
-    pub children: u32,
-    /// The key whose history to show.
-    pub key: Option<Vec<u8>>,
-    /// The most versions of that key to return.
-    pub versions: u32,
-}
-
-/// A part of a member's store.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct KeysView {
-    pub member: String,
-    /// Whether the member's process is running. If not, there is no data to show.
-    pub running: bool,
-    pub revision: i64,
-    /// The revision up to which superseded versions were compacted; 0 or less if never.
-    pub compacted: i64,
-    /// Those of the open folders that exist.
-    pub folders: Vec<Folder>,
-    pub history: Option<History>,
-    /// The leases that expire first; at most 50.
-    pub leases: Vec<LeaseView>,
-    /// The number of further leases.
-    pub leases_skipped: u64,
-}
-
-/// An open folder: keys with a common prefix.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Folder {
-    pub prefix: Vec<u8>,
-    /// Sorted by key.
-    pub children: Vec<Child>,
-    /// The number of keys in the folder beyond the returned children.
-    pub more: u64,
-}
-
-/// A key, or a folder within a folder.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Child {
-    /// The whole key, or the common prefix of the folder's keys, including its slash.
-    pub key: Vec<u8>,
-    /// The number of keys in a folder; 0 for a key.
-    pub keys: u64,
-    /// The revision of a key's last change.
-    pub revision: i64,
-    /// The lease of a key; 0 for none.
-    pub lease: i64,
-}
-
-/// The history of one key.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct History {
-    pub key: Vec<u8>,
-    /// Newest first.
-    pub versions: Vec<VersionView>,
-    /// The number of older versions that the store still has.
-    pub older: u64,
-}
-
-/// A key at one revision.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct VersionView {
-    pub revision: i64,
-    /// 0 for a deletion, like `version` and `lease`.
-    pub create_revision: i64,
-    pub version: i64,
-    pub lease: i64,
-    /// The beginning of the value, at most 16 KiB, with invalid UTF-8 replaced; `None` for a deletion.
-    pub value: Option<String>,
-    /// The size of the whole value in bytes.
-    pub bytes: u64,
-}
-
-/// A lease, as one member sees it.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct LeaseView {
-    pub id: i64,
-    /// The granted time to live in seconds.
-    pub ttl: i64,
-    /// When it expires, in world time; known only to the leader.
-    pub ends_at: Option<u64>,
-    /// The attached keys, at most 8, with invalid UTF-8 replaced.
-    pub keys: Vec<String>,
-    /// The number of further keys.
-    pub keys_skipped: u64,
 }
 
 /// An open watch.

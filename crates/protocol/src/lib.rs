@@ -25,6 +25,7 @@ pub mod proof;
 pub mod raft;
 pub mod release;
 mod session;
+pub mod store;
 mod story;
 pub mod timeline;
 pub mod trial;
@@ -34,10 +35,7 @@ mod why;
 
 pub use debrief::{Cause, Debrief, Finding, Postmortem, SideEffect};
 pub use input::{Fault, Input, TERMINALS_MAX, TerminalId};
-pub use inside::{
-    Child, Folder, Happening, History, Inside, KeysQuery, KeysView, LeaseView, RaftMember, RaftView, SLOW,
-    Subscription, VersionView, WatchView,
-};
+pub use inside::{Happening, Inside, RaftMember, RaftView, SLOW, Subscription, WatchView};
 pub use kubernetes::{
     CauseKind, ComponentView, ContainerView, DELETED_SECONDS, Destination, Election, FLOW_SECONDS, Flow,
     KubernetesNews, NodeState, NodeView, PodCause, PodPhase, PodState, PodView, Receiver, Routing, ServiceView, Visit,
@@ -48,6 +46,7 @@ pub use nodes::{Nodes, WORKERS_MAX};
 pub use part::{Part, Program};
 pub use release::EtcdRelease;
 pub use session::{Digest, Ended, Logged, MadeUp, SESSION_LIMITS, SESSION_VERSION, Session, SessionLimits, Setup};
+pub use store::{KeysQuery, KeysView};
 pub use story::{Leg, LegKind, STEPS_MAX, StepWrite, Story, StoryStep};
 pub use view::{
     CommandState, CommandView, ConsoleChunk, Details, Fact, Frame, Gist, LogEntry, MemberView, PeerView, Power,

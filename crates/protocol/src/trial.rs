@@ -1,5 +1,7 @@
 //! Command lines that are tried in forks of the world, as the answers to a drill are. None of this is an input.
 
+use crate::objects::Packed;
+use crate::store::StillStore;
 use crate::{ConsoleChunk, Stream, Verdict};
 use serde::{Deserialize, Serialize};
 
@@ -49,6 +51,8 @@ pub struct Outcome {
     pub console: Vec<ConsoleChunk>,
     /// The result of each script.
     pub verdicts: Vec<Verdict>,
+    /// etcd's store right after the line, or on the new stage.
+    pub store: Packed<StillStore>,
 }
 
 impl Outcome {

@@ -3,8 +3,9 @@
 use crate::World;
 use crate::check::{Check, TURNS};
 use machine_api::Job;
+use protocol::objects::Packed;
 use protocol::trial::{ERRORS, End, Line, OUTPUT, Outcome, Trial};
-use protocol::{CommandState, ConsoleChunk, Input, PromptState, Stream, TerminalId};
+use protocol::{CommandState, ConsoleChunk, Input, KeysQuery, PromptState, Stream, TerminalId};
 
 const TERMINAL: TerminalId = TerminalId(0);
 /// How often to look whether a line has ended, in microseconds.
@@ -85,11 +86,14 @@ impl Trials {
         loop {
             let Running { step, outcome, .. } = self.running.as_deref_mut()?;
             match step {
-                Step::Line(typed) => outcome.end = Some(typed.advance(&mut outcome.console)?),
+                Step::Line(typed) => {
+                    outcome.end = Some(typed.advance(&mut outcome.console)?);
+                    outcome.store = Packed::of(&typed.fork.still_store(&KeysQuery::default()));
+                }
                 Step::Script(check) => outcome.verdicts.push(check.advance()?),
                 Step::Idle(_) => {}
             }
-            let Running { step, mut scripts, outcome } = *self.running.take()?;
+            let Running { step, mut scripts, mut outcome } = *self.running.take()?;
             let mut fork = match step {
                 Step::Line(typed) => typed.with_files(&outcome.console),
                 Step::Script(check) => check.fork,
@@ -101,6 +105,7 @@ impl Trials {
                     fork.open_terminal(TERMINAL);
                     fork.run_until(fork.now());
                     fork.take_console(OUTPUT_MAX);
+                    outcome.store = Packed::of(&fork.still_store(&KeysQuery::default()));
                     self.stage = Some(Box::new(fork));
                 }
                 return Some(outcome);

@@ -47,6 +47,8 @@ pub struct World {
     pub(crate) workload_created: Option<u64>,
     /// What was done to the world, for "Why?".
     pub(crate) journal: why::Journal,
+    /// What the learner's programs have asked of etcd, for the picture of its store.
+    pub(crate) etcd_calls: crate::inside::EtcdCalls,
     /// What the etcd members in static pods were started with.
     pub(crate) etcd_pods: sorted::SortedMap<sim::NodeId, std::sync::Arc<kube_runtime::Invocation>>,
     /// Messages for real clients; `None` if nobody takes them.
@@ -82,6 +84,7 @@ impl World {
             open_files: Vec::new(),
             units: Vec::new(),
             journal: why::Journal::default(),
+            etcd_calls: Default::default(),
             etcd_pods: Default::default(),
             outbound: None,
             visitors: None,
@@ -279,6 +282,7 @@ impl World {
                         (supervision.review)(self, &arrival);
                     }
                     self.note_etcd_response(&arrival);
+                    self.etcd_calls.receive(&self.cluster, &arrival);
                     self.review_refusal(&arrival);
                     self.deliver(arrival);
                 }
@@ -362,6 +366,7 @@ impl World {
             }
             self.note_write(&sending.message);
             self.note_request(&sending);
+            self.note_etcd_call(&sending);
             self.cluster.inject(sending);
         }
     }
@@ -447,6 +452,7 @@ impl World {
             open_files: self.open_files.clone(),
             units: self.units.clone(),
             journal: self.journal.clone(),
+            etcd_calls: Default::default(),
             etcd_pods: self.etcd_pods.clone(),
             outbound: None,
             visitors: self.visitors.clone(),

@@ -15,7 +15,7 @@ pub struct InsideSignals {
     /// Whether the browser shows something else, so that the views need not draw.
     pub is_page_hidden: Signal<bool>,
     pub raft: RwSignal<RaftView>,
-    pub keys: RwSignal<KeysView>,
+    pub keys: RwSignal<Packed<KeysView>>,
     /// The insides on the page, once for each view that shows one; `None` until the first opens.
     pub targets: RwSignal<Option<Packed<Vec<Target>>>>,
     pub decisions: RwSignal<Option<Packed<Vec<Report>>>>,
@@ -73,7 +73,7 @@ impl InsideSignals {
     /// Resets the signals for a new world.
     pub fn forget(self) {
         self.raft.set(RaftView::default());
-        self.keys.set(KeysView::default());
+        self.keys.set(Packed::default());
         self.decisions.set(None);
         self.objects.set(Packed::default());
         self.objects_query.set(ObjectsQuery::default());

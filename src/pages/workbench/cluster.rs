@@ -10,15 +10,8 @@ use crate::base::{
 };
 use crate::link::world_link::WorkbenchFacet;
 use crate::views::{
-    breakage::lazy_captions,
-    diagram::lazy_diagram,
-    etcd_view::{first_query, lazy_etcd_view},
-    insides::lazy_insides,
-    new_cluster::NewClusterButton,
-    objects::lazy_objects,
-    panel::Panel,
-    share::ShareButton,
-    story::lazy_replay,
+    breakage::lazy_captions, diagram::lazy_diagram, etcd_view::lazy_etcd_view, insides::lazy_insides,
+    new_cluster::NewClusterButton, objects::lazy_objects, panel::Panel, share::ShareButton, story::lazy_replay,
     timeline::Timeline,
 };
 use leptos::prelude::*;
@@ -137,7 +130,7 @@ fn Views(
     half: Option<ClusterView>,
 ) -> impl IntoView {
     let layout: Layout = expect_context();
-    let query = RwSignal::new(first_query());
+    let query = RwSignal::new(KeysQuery::default());
     subscribe_to_visible_view(query, half);
 
     let is_chosen = move |view| layout.view.get().tab() == view;
@@ -200,7 +193,6 @@ fn subscribe_to_visible_view(query: RwSignal<KeysQuery>, half: Option<ClusterVie
         ClusterView::Objects if layout.shows(Pane::Cluster) => Subscription::Objects(inside.objects_query.get()),
         ClusterView::Raft | ClusterView::Keys if layout.shows(Pane::Cluster) => match half {
             Some(ClusterView::Keys) => Subscription::Keys(query.get()),
-            _ if query.with(|query| query.member.is_empty()) => Subscription::Raft,
             _ => Subscription::Etcd(query.get()),
         },
         _ if inside.figures.get() > 0 || inside.objects_query.with(|query| query.selected.is_some()) => {

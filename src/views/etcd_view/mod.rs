@@ -4,8 +4,6 @@
 mod keys;
 mod raft;
 
-pub use keys::first_query;
-
 use crate::base::{
     dom,
     layout::{ClusterView, Layout},

@@ -11,6 +11,7 @@ use crate::log::{self, file_error};
 use crate::print::{array, json_quote};
 use crate::urls;
 use program::{Feature, Release};
+use protocol::store::ToolReport;
 
 use super::snapshot_file::{HASH_SIZE, database, has_checksum, hash};
 
@@ -155,9 +156,15 @@ pub fn restore(invocation: &Invocation) -> Result<(), Exit> {
     let db_path = datadir::database(&data_dir);
     files.write(&db_path, database).map_err(|e| Exit::error(file_error("write", &db_path, e)))?;
     let made = DataDir::restore(database, &job.options).map_err(Exit::error)?;
-    log_changes(invocation, database, &job);
+    let snapshot = Snapshot::decode(database);
+    log_changes(invocation, snapshot.as_ref(), &job);
     datadir::write(&files, &data_dir, &wal_dir, &made).map_err(|e| Exit::error(file_error("write", &db_path, e)))?;
     say(invocation, ["snapshot/v3_snapshot.go:293", "snapshot/v3_snapshot.go:309"], "restored snapshot", &fields);
+
+    if let Some(store) = snapshot.as_ref().map(Snapshot::store) {
+        let (revision, keys) = (store.last_row_revision(), store.key_count());
+        process.record_fact(|| ToolReport::Restored { path: job.file, data_dir: job.data_dir, revision, keys });
+    }
     Ok(())
 }
 
@@ -188,14 +195,13 @@ fn say(invocation: &Invocation, [at, at_3_4]: [&str; 2], message: &str, fields: 
 }
 
 /// Logs the changes that adapt the database to the new cluster.
-fn log_changes(invocation: &Invocation, database: &[u8], job: &Restore) {
+fn log_changes(invocation: &Invocation, old: Option<&Snapshot>, job: &Restore) {
     let options = &job.options;
     let path = datadir::database(&datadir::clean(&job.data_dir));
     // Each step opens the database again.
     let log_opening = || super::bolt_log::opened(invocation, &path);
 
     log_opening();
-    let old = Snapshot::decode(database);
     let (last, compacted) = old.map_or((0, 0), |old| (old.store().last_row_revision(), old.store().compact_revision()));
     if !invocation.release.has(Feature::Etcdutl) && compacted > 0 {
         let fields = [

@@ -4,6 +4,7 @@ use etcd::apply::Snapshot;
 
 use std::rc::Rc;
 
+use protocol::store::ToolReport;
 use shell::FsError;
 
 use crate::datadir;
@@ -45,6 +46,9 @@ pub async fn show_status(invocation: &Invocation) -> Result<(), Exit> {
         version: release.has(Feature::StorageVersion).then(|| snapshot.storage_version().to_owned()),
     };
     invocation.print(render(format, &status)?);
+
+    let FileStatus { revision, total_size: bytes, .. } = status;
+    invocation.process.record_fact(|| ToolReport::Inspected { path: name, revision, keys: store.key_count(), bytes });
     Ok(())
 }
 

@@ -170,12 +170,16 @@ pub(super) fn run_read_only(store: &Store, r: &TxnRequest) -> Result<TxnResponse
 /// Whether a compare holds, for every key of its range.
 fn holds(store: &Store, c: &Compare) -> bool {
     let keys = KeyRange::new(&c.key, &c.range_end);
-    let Ok(range) = store.range(&keys, RangeOptions::default()) else { return false };
-    if range.kvs.is_empty() {
+    store.range(&keys, RangeOptions::default()).is_ok_and(|range| holds_for_all(c, &range.kvs))
+}
+
+/// Whether a compare holds, given the pairs in its range.
+pub fn holds_for_all(c: &Compare, pairs: &[KeyValue]) -> bool {
+    if pairs.is_empty() {
         // A compare with the value of a key that does not exist always fails; the key's numbers are all zero.
         return !matches!(c.target, CompareTarget::Value(_)) && holds_for(c, &KeyValue::default());
     }
-    range.kvs.iter().all(|kv| holds_for(c, kv))
+    pairs.iter().all(|kv| holds_for(c, kv))
 }
 
 fn holds_for(c: &Compare, kv: &KeyValue) -> bool {

@@ -42,7 +42,8 @@ impl Auth {
         self.kept.roles.get(name).cloned().ok_or_else(errors::role_not_found)
     }
 
-    pub(crate) fn role_names(&self) -> Vec<String> {
+    /// The names of all roles, sorted.
+    pub fn role_names(&self) -> Vec<String> {
         self.kept.roles.keys().cloned().collect()
     }
 

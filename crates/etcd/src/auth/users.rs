@@ -84,7 +84,8 @@ impl Auth {
         self.kept.users.get(name).map(|u| u.roles.clone()).ok_or_else(errors::user_not_found)
     }
 
-    pub(crate) fn user_names(&self) -> Vec<String> {
+    /// The names of all users, sorted.
+    pub fn user_names(&self) -> Vec<String> {
         self.kept.users.keys().cloned().collect()
     }
 }

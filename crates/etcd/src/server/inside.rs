@@ -33,6 +33,8 @@ pub struct Inside<'a> {
 pub struct WatchStream<'a> {
     /// The address of the client.
     pub client: NodeId,
+    /// The id of the call that opened its stream.
+    pub call: u64,
     /// The watched range.
     pub range: &'a KeyRange,
     /// The number of events sent.
@@ -58,11 +60,18 @@ impl Server {
         })
     }
 
+    /// The ID of its cluster; `None` until it has joined one.
+    pub fn cluster_id(&self) -> Option<u64> {
+        let running = self.process.as_ref().map(|process| process.identity.cluster);
+        running.or_else(|| self.disk.ids().map(|(_, cluster)| cluster))
+    }
+
     /// The open watches of clients at this member.
     pub fn watches(&self) -> impl Iterator<Item = WatchStream<'_>> {
         let process = self.process.iter();
-        process.flat_map(|process| process.streams.watches()).map(|(client, range, events)| WatchStream {
+        process.flat_map(|process| process.streams.watches()).map(|((client, call), range, events)| WatchStream {
             client,
+            call,
             range,
             events,
         })

@@ -60,13 +60,13 @@ impl Streams {
         self.pending.extend(self.hub.notify(changes, store));
     }
 
-    /// The open watches: the client, the range, and the number of events sent.
-    pub(crate) fn watches(&self) -> impl Iterator<Item = (NodeId, &KeyRange, u64)> {
-        let look = |(number, stream): (&u64, &Stream)| (*number, stream.node);
+    /// The open watches: the client with its call, the range, and the number of events sent.
+    pub(crate) fn watches(&self) -> impl Iterator<Item = ((NodeId, u64), &KeyRange, u64)> {
+        let look = |(number, stream): (&u64, &Stream)| (*number, (stream.node, stream.call));
         self.open
             .iter()
             .map(look)
-            .flat_map(|(number, node)| self.hub.look(number).map(move |(range, events)| (node, range, events)))
+            .flat_map(|(number, caller)| self.hub.look(number).map(move |(range, events)| (caller, range, events)))
     }
 
     /// Handles the replacement of the state with a snapshot.

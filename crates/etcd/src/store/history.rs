@@ -8,6 +8,11 @@ impl Store {
         self.log.iter()
     }
 
+    /// The kept versions from a revision on, oldest first.
+    pub fn records_since(&self, revision: i64) -> impl Iterator<Item = &Record> {
+        self.log.since(revision)
+    }
+
     /// The kept versions of a key, including deletions, newest first. Returns at most `limit`, and the number of older
     /// ones.
     pub fn history(&self, key: &[u8], limit: usize) -> (Vec<Record>, usize) {

@@ -35,6 +35,7 @@ impl Local {
                 Stage::Ended(code) => LineState::Ended(code),
             },
             may_have_tips: tips::may_have_tips(line),
+            etcd_reports: cmd_etcd::facts::reports(line),
         }
     }
 

@@ -6,9 +6,11 @@ mod raft;
 mod recent_events;
 mod watches;
 
-use crate::cluster::Cluster;
+use crate::World;
+use protocol::objects::Packed;
 use protocol::{FromWorld, Inside, KeysView, RaftView, Subscription, WatchView};
 
+pub(crate) use keys::EtcdCalls;
 pub(crate) use message_faults::{MessageFault, message, outcome, redirect};
 pub(crate) use raft::{is_caught, spread, still_raft};
 
@@ -32,7 +34,8 @@ impl Observer {
     }
 
     /// Reports what changed since the last call. `slow` says whether the clock runs slowly.
-    pub fn report_changes(&mut self, cluster: &Cluster, slow: bool, out: &mut Vec<FromWorld>) {
+    pub fn report_changes(&mut self, world: &World, slow: bool, out: &mut Vec<FromWorld>) {
+        let cluster = &world.cluster;
         let watches = watches::open(cluster);
         if self.watches_shown != watches {
             self.watches_shown.clone_from(&watches);
@@ -47,10 +50,10 @@ impl Observer {
             }
         }
         if let Subscription::Keys(query) | Subscription::Etcd(query) = &self.view {
-            let view = self.keys.view(cluster, query);
+            let view = self.keys.view(world, query);
             if self.keys_shown.as_ref() != Some(&view) {
-                self.keys_shown = Some(view.clone());
-                out.push(FromWorld::Inside(Inside::Keys(view)));
+                out.push(FromWorld::Inside(Inside::Keys(Packed::of(&view))));
+                self.keys_shown = Some(view);
             }
         }
     }

@@ -3,6 +3,7 @@
 use crate::cluster::Cluster;
 use etcd::store::KeyRange;
 use protocol::WatchView;
+use protocol::store::Span;
 
 /// The most watches that are shown.
 const WATCHES_MAX: usize = 64;
@@ -26,15 +27,12 @@ pub(super) fn open(cluster: &Cluster) -> Vec<WatchView> {
 /// Describes a range of keys: a key, a prefix with an ellipsis, or a start and an end.
 fn words(range: &KeyRange) -> String {
     let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
-    let start = range.start();
-    if range.is_single() {
-        return text(start);
-    }
-    match range.bounds() {
-        (_, None) if start.as_slice() <= [0].as_slice() => "every key".into(),
-        (_, None) => format!("from {} on", text(start)),
-        (_, Some(end)) if super::keys::after(start) == end.as_slice() => format!("{}…", text(start)),
-        (_, Some(end)) => format!("from {} to before {}", text(start), text(&end)),
+    match super::keys::span_of(range) {
+        Span::Key(key) => text(&key),
+        Span::Prefix(prefix) if prefix.is_empty() => "every key".into(),
+        Span::Prefix(prefix) => format!("{}…", text(&prefix)),
+        Span::From(start) => format!("from {} on", text(&start)),
+        Span::Between(start, end) => format!("from {} to before {}", text(&start), text(&end)),
     }
 }
 

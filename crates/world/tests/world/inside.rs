@@ -41,7 +41,7 @@ impl Page {
             match message {
                 FromWorld::Logged(entry) => self.log.push(entry),
                 FromWorld::Inside(Inside::Raft(view)) => self.raft = view,
-                FromWorld::Inside(Inside::Keys(view)) => self.keys = view,
+                FromWorld::Inside(Inside::Keys(view)) => self.keys = view.open().expect("a view"),
                 FromWorld::Inside(Inside::Watches(watches)) => self.watches = watches,
                 FromWorld::Inside(Inside::Outcome(words)) => self.outcome = words,
                 _ => {}
@@ -90,15 +90,9 @@ impl Page {
         panic!("no {kind:?} in a hundred messages: {:#?}", self.raft)
     }
 
-    fn keys(&mut self, member: &str, open: &[&str], key: Option<&str>) -> &KeysView {
-        let bytes = |text: &&str| text.as_bytes().to_vec();
-        self.send(ToWorld::Subscribe(Subscription::Keys(KeysQuery {
-            member: member.into(),
-            open: open.iter().map(bytes).collect(),
-            children: 100,
-            key: key.as_ref().map(bytes),
-            versions: 20,
-        })));
+    fn keys(&mut self, member: &str, key: Option<&str>) -> &KeysView {
+        let query = KeysQuery { member: member.into(), key: key.map(Into::into), ..KeysQuery::default() };
+        self.send(ToWorld::Subscribe(Subscription::Keys(query)));
         &self.keys
     }
 
@@ -250,7 +244,7 @@ fn views_do_not_affect_the_world() {
         page.run("etcdctl put a 1");
         page.driver.world().trace_hash()
     };
-    let keys = KeysQuery { member: "etcd-1".into(), open: vec![Vec::new()], children: 9, ..KeysQuery::default() };
+    let keys = KeysQuery { member: "etcd-1".into(), ..KeysQuery::default() };
     assert_eq!(hash(Subscription::Raft), hash(Subscription::Nothing));
     assert_eq!(hash(Subscription::Keys(keys)), hash(Subscription::Nothing));
 }
@@ -263,20 +257,16 @@ fn the_history_of_a_key_has_all_versions() {
         "etcdctl del /registry/pods/default/web; etcdctl put /registry/pods/default/web three; etcdctl put flat x",
     );
     let key = "/registry/pods/default/web";
-    let view = page.keys("etcd-0", &["", "/registry/"], Some(key));
-    let [root, registry] = view.folders.as_slice() else { panic!("{view:#?}") };
-    let names = |folder: &protocol::Folder| -> Vec<String> {
-        folder.children.iter().map(|child| String::from_utf8_lossy(&child.key).into_owned()).collect()
-    };
-    assert_eq!(names(root), ["/registry/", "flat"]);
-    assert_eq!((names(registry), registry.children[0].keys), (vec!["/registry/pods/".to_string()], 1));
+    let view = page.keys("etcd-0", Some(key));
+    let names: Vec<_> = view.rows.iter().map(|row| String::from_utf8_lossy(&row.key)).collect();
+    assert_eq!(names, [key, "flat"]);
     let history = view.history.as_ref().expect("the key has a history");
     let versions: Vec<_> =
         history.versions.iter().map(|seen| (seen.revision, seen.version, seen.value.as_deref())).collect();
     assert_eq!(versions, [(5, 1, Some("three")), (4, 0, None), (3, 2, Some("two")), (2, 1, Some("one"))]);
 
     page.run("etcdctl compact 5");
-    let view = page.keys("etcd-0", &[""], Some(key));
+    let view = page.keys("etcd-0", Some(key));
     assert_eq!((view.revision, view.compacted), (6, 5));
     assert_eq!(view.history.as_ref().map(|history| history.versions.len()), Some(1));
 }
@@ -286,11 +276,11 @@ fn the_keys_view_shows_the_store_of_one_member() {
     let mut page = Page::settled();
     page.press("etcd-2", Fault::CutOff);
     page.run("etcdctl put news 1");
-    let count = |page: &mut Page, member: &str| page.keys(member, &[""], None).folders[0].children.len();
+    let count = |page: &mut Page, member: &str| page.keys(member, None).rows.len();
     assert_eq!((count(&mut page, "etcd-0"), count(&mut page, "etcd-2")), (1, 0));
     page.press("etcd-1", Fault::Kill);
-    assert!(!page.keys("etcd-1", &[""], None).running);
-    assert!(!page.keys("nobody", &[""], None).running);
+    assert!(!page.keys("etcd-1", None).running);
+    assert!(!page.keys("nobody", None).running);
 }
 
 #[test]
@@ -298,14 +288,14 @@ fn an_expired_lease_removes_its_keys() {
     let mut page = Page::settled();
     page.run("id=$(etcdctl lease grant 5 | awk '{print $2}'); etcdctl put lock mine --lease=$id");
     let now = page.driver.world().now();
-    let [lease] = page.keys("etcd-0", &[""], None).leases.as_slice() else { panic!("one lease") };
+    let [lease] = page.keys("etcd-0", None).leases.as_slice() else { panic!("one lease") };
     let left = lease.ends_at.expect("the leader knows") - now;
     assert!(left > 3 * SECOND && left < 5 * SECOND, "{left}");
     assert_eq!((lease.ttl, lease.keys.clone()), (5, vec!["lock".to_string()]));
-    assert_eq!(page.keys("etcd-1", &[""], None).leases[0].ends_at, None, "a follower does not");
+    assert_eq!(page.keys("etcd-1", None).leases[0].ends_at, Some(now + left), "a follower shows the leader's count");
     page.pass(6 * SECOND);
-    let view = page.keys("etcd-0", &[""], Some("lock"));
-    assert!(view.leases.is_empty() && view.folders[0].children.is_empty(), "{view:#?}");
+    let view = page.keys("etcd-0", Some("lock"));
+    assert!(view.leases.is_empty() && view.rows.is_empty(), "{view:#?}");
     let gone = view.history.as_ref().and_then(|history| history.versions.first());
     assert_eq!(gone.map(|version| version.value.as_deref()), Some(None));
 }

@@ -7,7 +7,7 @@ use super::{
     tree::shown,
 };
 use picture::element::{button, el};
-use protocol::{History, KeysView, VersionView};
+use protocol::store::{History, KeysView, VersionView};
 
 /// The history of the selected key.
 pub(super) fn draw(view: &KeysView) -> Vec<Node> {

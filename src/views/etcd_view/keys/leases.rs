@@ -1,7 +1,7 @@
 //! The leases of a member, with their remaining time.
 
 use crate::base::paint::{Node, el};
-use protocol::{KeysView, LeaseView};
+use protocol::store::{KeysView, LeaseView};
 
 /// The leases, earliest expiry first.
 pub fn draw(view: &KeysView, now: u64) -> Vec<Node> {

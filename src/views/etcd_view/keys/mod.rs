@@ -9,19 +9,14 @@ mod tree;
 use crate::base::paint::{self, use_painter};
 use crate::link::world_link::EtcdFacet;
 use leptos::{html, prelude::*};
-use protocol::{KeysQuery, KeysView as View, Power, Role};
+use protocol::{KeysQuery, KeysView as View};
 use web_sys::MouseEvent;
-
-/// The number of children of a folder shown at first, and added with each request for more.
-const CHILDREN: u32 = 50;
-/// The number of versions of a key shown at first, and added with each request for more.
-const VERSIONS: u32 = 10;
 
 /// What a press in the view of the keys asks for.
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Action {
     /// Opens or closes the folder with this prefix.
-    ToggleFolder(Vec<u8>),
+    SetFolder(Vec<u8>, bool),
     ShowKey(Vec<u8>),
     MoreKeys,
     OlderVersions,
@@ -29,43 +24,21 @@ enum Action {
 
 type Node = paint::Node<Action>;
 
-/// The initial query.
-pub fn first_query() -> KeysQuery {
-    let open = vec![Vec::new(), b"/registry/".to_vec()];
-    KeysQuery { member: String::new(), open, children: CHILDREN, key: None, versions: VERSIONS }
-}
-
 #[component]
 pub fn KeyView(shown: Signal<bool>, query: RwSignal<KeysQuery>) -> impl IntoView {
     let world = EtcdFacet::from_context();
-    let keys = world.inside.keys;
-    let root = Memo::new(move |_| query.with(|query| query.open.first().cloned().unwrap_or_default()));
-    // By default, the view shows the leader's store.
-    Effect::new(move |_| {
-        let chosen = query.with(|query| !query.member.is_empty());
-        if chosen || !shown.get() {
-            return;
-        }
-        let leader = world.members.with(|members| {
-            let leads = members.iter().find(|member| member.role == Role::Leader && member.power == Power::Running);
-            leads.or(members.first()).map(|member| member.name.clone())
-        });
-        if let Some(member) = leader {
-            query.update(|query| query.member = member);
-        }
-    });
+    let keys = Memo::new(move |_| world.inside.keys.read().open().unwrap_or_default());
     let names = Memo::new(move |_| world.members.read().iter().map(|member| member.name.clone()).collect::<Vec<_>>());
     let option = move |name: String| {
         let text = name.clone();
-        view! { <option prop:selected=move || query.read().member == name>{text}</option> }
+        view! { <option prop:selected=move || keys.read().member == name>{text}</option> }
     };
 
     let branches = NodeRef::<html::Div>::new();
     let versions = NodeRef::<html::Div>::new();
     let running = NodeRef::<html::Div>::new();
-    let painted_tree = use_painter(branches, move || {
-        shown.get().then(|| tree::draw(&keys.read(), &root.read(), world.has_no_members()))
-    });
+    let painted_tree =
+        use_painter(branches, move || shown.get().then(|| tree::draw(&keys.read(), world.has_no_members())));
     let painted_history = use_painter(versions, move || shown.get().then(|| history::draw(&keys.read())));
     use_painter(running, move || shown.get().then(|| leases::draw(&keys.read(), world.clock.get().now)));
 
@@ -74,21 +47,15 @@ pub fn KeyView(shown: Signal<bool>, query: RwSignal<KeysQuery>) -> impl IntoView
     let choose = move |event| query.update(|query| query.member = event_target_value(&event));
     let begin = move |event| {
         let prefix = event_target_value(&event).into_bytes();
-        query.update(|query| query.open = vec![prefix]);
+        query.update(|query| query.prefix = prefix);
     };
     let click = move |event: MouseEvent| {
         let Some(action) = painted_tree.pressed(&event).or_else(|| painted_history.pressed(&event)) else { return };
         query.update(|query| match action {
-            Action::ToggleFolder(prefix) => match query.open.iter().position(|open| *open == prefix) {
-                Some(at) => drop(query.open.remove(at)),
-                None => query.open.push(prefix),
-            },
-            Action::ShowKey(key) => {
-                query.key = Some(key);
-                query.versions = VERSIONS;
-            }
-            Action::MoreKeys => query.children += CHILDREN,
-            Action::OlderVersions => query.versions += VERSIONS,
+            Action::SetFolder(prefix, is_open) => query.folders.insert(0, (prefix, is_open)),
+            Action::ShowKey(key) => query.key = Some(key),
+            Action::MoreKeys => query.more_keys += 1,
+            Action::OlderVersions => query.more_versions += 1,
         });
     };
 

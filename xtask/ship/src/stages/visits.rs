@@ -99,9 +99,7 @@ impl Cluster {
         worker.wait_for("the world", |seen| seen.is_ready)?;
 
         if self == Self::Etcd {
-            let open = vec![Vec::new(), b"/registry/".to_vec()];
-            let keys = KeysQuery { member: "etcd-0".into(), open, children: 50, key: None, versions: 10 };
-            worker.send(&ToWorld::Subscribe(Subscription::Etcd(keys)))?;
+            worker.send(&ToWorld::Subscribe(Subscription::Etcd(KeysQuery::default())))?;
         }
         worker.send(&ToWorld::Help(Packed::of(&help::Request::Tips(true))))?;
         worker.send(&ToWorld::Timeline(TimelineRequest::Watch))?;

@@ -5,6 +5,7 @@ use etcd::rpc::{AlarmRequest, RangeRequest, errors};
 use crate::client::{Client, ClientConfig, Logger};
 use crate::flags::Command;
 use program::Feature;
+use protocol::store::ToolReport;
 
 use crate::invocation::{Exit, Invocation, RunFuture};
 use crate::print::{EndpointHealth, render};
@@ -33,6 +34,10 @@ async fn run(mut invocation: Invocation) -> Result<(), Exit> {
         Box::pin(check(&invocation, config)) as LocalBoxFuture<'_, EndpointHealth>
     });
     let found: Vec<EndpointHealth> = all(checks.collect()).await;
+    for EndpointHealth { endpoint, error, .. } in &found {
+        invocation.process.record_fact(|| ToolReport::Health { endpoint: endpoint.clone(), error: error.clone() });
+    }
+
     if format.is_simple() {
         for h in found.iter().filter(|h| !h.error.is_empty()) {
             let (endpoint, error) = (&h.endpoint, &h.error);

@@ -1,6 +1,7 @@
 //! `etcdctl snapshot save` (etcd: client/v3/snapshot/v3_snapshot.go).
 
 use etcd::server::Fields;
+use protocol::store::ToolReport;
 use shell::FsError;
 
 use crate::client::{Client, ClientError, Context, Logger, grpc_text};
@@ -100,7 +101,10 @@ async fn save(
         // An incomplete file is useless. If its removal fails, too, the first error is more important.
         let _ = files.remove_file(&part_path);
     }
-    let size = go_compat::humanize_bytes(stored?);
+    let bytes = stored?;
+    process.record_fact(|| ToolReport::Saved { path: name.to_owned(), bytes });
+
+    let size = go_compat::humanize_bytes(bytes);
     let fetched = Fields::default().text("endpoint", &endpoint).text("size", &size).text("took", "now");
     let fetched = if version.is_empty() { fetched } else { fetched.text("etcd-version", &version) };
     info("snapshot/v3_snapshot.go:88", "fetched snapshot", fetched);

@@ -1,0 +1,257 @@
+//! The record of what the learner's programs have asked of etcd. Nothing in the world depends on it.
+
+use super::actions;
+use crate::World;
+use crate::cluster::Cluster;
+use etcd::rpc::{self, Code, Request, Response, Status};
+use machine_api::tips::{LineState, TypedLine};
+use machine_api::{Arrival, Message, Sending};
+use protocol::TerminalId;
+use protocol::store::{Action, Client, Deed, LastCommand, Progress, UserAction};
+use sim::NodeId;
+use sorted::SortedMap;
+use std::collections::VecDeque;
+
+/// The most commands, as many as the shell remembers lines.
+const COMMANDS_MAX: usize = 16;
+/// The most requests of a command.
+const DEEDS_MAX: usize = 32;
+/// The most calls that wait for responses.
+const OPEN_MAX: usize = 1_024;
+/// The most claims of locks, and the most tokens.
+const REMEMBERED_MAX: usize = 64;
+
+#[derive(Default)]
+pub(crate) struct EtcdCalls {
+    /// The one that has sent something last is at the end.
+    commands: VecDeque<Command>,
+    /// By the id of the call.
+    open: SortedMap<u64, OpenCall>,
+    /// The keys of locks and elections, each with its client and whether it is an election.
+    claims: VecDeque<(Vec<u8>, Client, bool)>,
+    /// Tokens, each with its user.
+    logins: VecDeque<(String, String)>,
+}
+
+/// Lines that you type after `ssh` belong to one command, so everything has its world time.
+#[derive(Default)]
+struct Command {
+    id: u64,
+    terminal: Option<TerminalId>,
+    requests: VecDeque<Sent>,
+    /// The latest request that had to make room.
+    dropped_at: Option<u64>,
+    /// The latest HTTP request, and the latest one of version 2 of etcd's API.
+    http_at: Option<u64>,
+    version_2_at: Option<u64>,
+}
+
+struct Sent {
+    call: u64,
+    at: u64,
+    to: NodeId,
+    user: Option<String>,
+    deed: Deed,
+}
+
+struct OpenCall {
+    command: u64,
+    terminal: Option<TerminalId>,
+    to: NodeId,
+    /// `None` for HTTP.
+    request: Option<Request>,
+    /// Of the latest event of a watch.
+    latest_revision: i64,
+}
+
+impl World {
+    /// Notes a message of a program.
+    pub(crate) fn note_etcd_call(&mut self, sending: &Sending) {
+        match &sending.message {
+            Message::Call { id, token, request } => {
+                let now = self.now();
+                let terminal =
+                    || self.machine.commands().iter().find(|it| it.id == sending.command).map(|it| it.terminal);
+                self.etcd_calls.move_to_end(sending.command, terminal);
+                self.etcd_calls.open_call(&self.cluster, now, (sending.to, *id), token.as_deref(), request);
+            }
+            Message::Cancel { id } => self.etcd_calls.close(*id),
+            _ => {}
+        }
+    }
+}
+
+impl EtcdCalls {
+    fn move_to_end(&mut self, id: u64, terminal: impl FnOnce() -> Option<TerminalId>) {
+        let known = self.commands.iter().position(|command| command.id == id).and_then(|at| self.commands.remove(at));
+        let command = known.unwrap_or_else(|| Command { id, terminal: terminal(), ..Command::default() });
+        push_bounded(&mut self.commands, command, COMMANDS_MAX);
+    }
+
+    /// Notes a call of the command at the end.
+    fn open_call(
+        &mut self,
+        cluster: &Cluster,
+        now: u64,
+        (to, call): (NodeId, u64),
+        token: Option<&str>,
+        request: &net::Request,
+    ) {
+        let Some(command) = self.commands.back_mut() else { return };
+        let server = cluster.server(to);
+        if let net::Request::Http(http) = request {
+            command.http_at = Some(now);
+            if server.is_some() && http.target.starts_with("/v2/") {
+                command.version_2_at = Some(now);
+            }
+        }
+
+        let Some(server) = server else { return };
+        let request = if let net::Request::Etcd(request) = request { Some(request.clone()) } else { None };
+        if let Some((request, terminal)) = request.as_ref().zip(command.terminal) {
+            let action = actions::begin(request, server);
+            if let Action::Claim { key, is_election, .. } = &action {
+                push_bounded(&mut self.claims, (key.clone(), Client::Terminal(terminal), *is_election), REMEMBERED_MAX);
+            }
+
+            let logged_in = |token| self.logins.iter().find(|(known, _)| known == token).map(|(_, user)| user.as_str());
+            let has_users = server.inside().is_some_and(|inside| inside.auth.is_enabled());
+            let user = token.filter(|_| has_users).and_then(|token| rpc::certificate_name(token).or(logged_in(token)));
+
+            let deed = Deed { member: cluster.name_of(to).to_owned(), action, progress: Progress::Waiting };
+            let sent = Sent { call, at: now, to, user: user.map(str::to_owned), deed };
+            if let Some(dropped) = push_bounded(&mut command.requests, sent, DEEDS_MAX) {
+                command.dropped_at = Some(dropped.at);
+            }
+        }
+
+        self.open.insert(
+            call,
+            OpenCall { command: command.id, terminal: command.terminal, to, request, latest_revision: 0 },
+        );
+        if self.open.len() > OPEN_MAX {
+            self.open.pop_first();
+        }
+    }
+
+    /// Notes a message for a program.
+    pub fn receive(&mut self, cluster: &Cluster, arrival: &Arrival) {
+        match arrival {
+            Arrival::Answer { id, result } => {
+                match result {
+                    Ok(net::Response::Etcd(response)) => self.answer(cluster, *id, Ok(response)),
+                    Ok(_) => {}
+                    Err(status) => self.answer(cluster, *id, Err(status)),
+                }
+                self.close(*id);
+            }
+            Arrival::Item { id, response: net::Response::Etcd(response) } => self.answer(cluster, *id, Ok(response)),
+            Arrival::End { id, status } => {
+                if status.code != Code::Ok {
+                    self.answer(cluster, *id, Err(status));
+                }
+                self.close(*id);
+            }
+            Arrival::Refused { id } => {
+                // The request has reached nobody.
+                self.open.remove(id);
+                self.commands.iter_mut().for_each(|command| command.requests.retain(|sent| sent.call != *id));
+            }
+            Arrival::Disconnected { peer } => {
+                let lost: Vec<u64> = self.open.iter().filter(|(_, call)| call.to == *peer).map(|(id, _)| *id).collect();
+                lost.into_iter().for_each(|id| self.close(id));
+            }
+            Arrival::Item { .. } | Arrival::Accepted { .. } => {}
+        }
+    }
+
+    fn answer(&mut self, cluster: &Cluster, id: u64, result: Result<&Response, &Status>) {
+        let Some(call) = self.open.get_mut(&id) else { return };
+        let mut error = result.err().cloned();
+        if let Ok(Response::Watch(news)) = result {
+            call.latest_revision = news.events.last().map_or(call.latest_revision, |event| event.kv.mod_revision);
+            error = actions::watch_error(news);
+        }
+
+        let Some((request, server)) = call.request.as_ref().zip(cluster.server(call.to)) else { return };
+        let Some(sent) = find_sent(&mut self.commands, call.command, id) else { return };
+        if let Some(status) = error {
+            sent.deed.progress = actions::refusal(request, &status, server, sent.user.as_deref());
+        } else if let Ok(response) = result {
+            actions::complete(&mut sent.deed.action, request, response, server);
+            sent.deed.progress = Progress::Done(response.header().revision);
+
+            if let (Request::Authenticate(login), Response::Authenticate(answer)) = (request, response) {
+                push_bounded(&mut self.logins, (answer.token.clone(), login.name.clone()), REMEMBERED_MAX);
+            }
+        }
+    }
+
+    fn close(&mut self, id: u64) {
+        let sent = self.open.remove(&id).and_then(|call| find_sent(&mut self.commands, call.command, id));
+        if let Some(sent) = sent.filter(|sent| sent.deed.progress == Progress::Waiting) {
+            sent.deed.progress = Progress::Unanswered;
+        }
+    }
+
+    /// Who reads a stream, and the revision of its latest event; `None` if the program has closed it.
+    pub(super) fn reader_of(&self, call: u64) -> Option<(Client, i64)> {
+        self.open.get(&call).map(|call| (call.terminal.map_or(Client::Other, Client::Terminal), call.latest_revision))
+    }
+
+    /// Who has created the key of a lock or an election, and whether it is an election.
+    pub(super) fn claimant_of(&self, key: &[u8]) -> Option<(Client, bool)> {
+        let (_, client, is_election) = self.claims.iter().rfind(|(claimed, ..)| claimed == key)?;
+        Some((client.clone(), *is_election))
+    }
+
+    /// The learner's latest line for etcd with the member that it has asked last. `None` if a later line has used the
+    /// cluster in another way, such as kubectl, so that the store no longer shows the result.
+    pub(super) fn last_command(&self, world: &World) -> Option<(LastCommand, Option<NodeId>)> {
+        let command_of = |line: &TypedLine| self.commands.iter().find(|command| command.id == line.command);
+        let is_during = |line: &TypedLine, at: Option<u64>| at.is_some_and(|at| at >= line.started_at);
+        let has_asked = |line: &TypedLine| {
+            command_of(line).is_some_and(|it| is_during(line, it.http_at.max(it.requests.back().map(|sent| sent.at))))
+        };
+
+        let mut lines = world.typed_lines(0).into_iter();
+        let line = lines.rfind(|line| line.terminal.is_some() && (line.etcd_reports.is_some() || has_asked(line)))?;
+        let command = command_of(&line);
+        let mut requests: Vec<&Sent> = command.iter().flat_map(|command| &command.requests).collect();
+        requests.retain(|sent| sent.at >= line.started_at);
+        if requests.is_empty() && line.etcd_reports.is_none() {
+            return None;
+        }
+
+        let asked = requests.last().map(|sent| sent.to);
+        let has_followers = requests.iter().any(|sent| !is_login(&sent.deed));
+        let deeds = requests.iter().map(|sent| &sent.deed).filter(|deed| !(has_followers && is_login(deed)));
+        let last = LastCommand {
+            id: line.id,
+            terminal: line.terminal?,
+            exit_code: if let LineState::Ended(code) = line.state { Some(code) } else { None },
+            user: requests.last().and_then(|sent| sent.user.clone()),
+            uses_tls: world.cluster.all_members().any(|member| Some(member.node) == asked && member.tls.is_some()),
+            uses_version_2: command.is_some_and(|command| is_during(&line, command.version_2_at)),
+            is_elsewhere: false,
+            deeds: deeds.cloned().collect(),
+            has_earlier_deeds: command.is_some_and(|command| is_during(&line, command.dropped_at)),
+            reports: line.etcd_reports.unwrap_or_default(),
+        };
+        Some((last, asked))
+    }
+}
+
+fn is_login(deed: &Deed) -> bool {
+    matches!(deed.action, Action::Users(UserAction::LogIn(_)))
+}
+
+fn find_sent(commands: &mut VecDeque<Command>, command: u64, call: u64) -> Option<&mut Sent> {
+    commands.iter_mut().find(|known| known.id == command)?.requests.iter_mut().rfind(|sent| sent.call == call)
+}
+
+/// Returns the oldest item if it has to make room.
+fn push_bounded<T>(items: &mut VecDeque<T>, item: T, limit: usize) -> Option<T> {
+    items.push_back(item);
+    if items.len() > limit { items.pop_front() } else { None }
+}

@@ -1,0 +1,191 @@
+//! Shows a member's store, who uses it, and the learner's last command. Reads that member's own memory, so a lagging
+//! member shows its own state.
+
+mod accounts;
+mod actions;
+mod calls;
+mod clients;
+mod operations;
+mod rows;
+mod values;
+
+pub(crate) use calls::EtcdCalls;
+pub(super) use values::span_of;
+
+use crate::World;
+use crate::cluster::{Cluster, Member};
+use etcd::server::Server;
+use etcd::store::Store;
+use protocol::store::{
+    Action, Changes, History, KeysQuery, KeysView, LastCommand, Operation, Row, Span, StillStore, Version,
+};
+use sim::{NodeId, Power};
+
+/// How far to look back for a write that is not routine, in revisions. Most searches end with the first step.
+const LOOK_BACK: [i64; 3] = [0, 64, 4_096];
+
+/// The last result, so that an unchanged store is not read again in every frame.
+#[derive(Default)]
+pub(super) struct KeysCache {
+    source: Option<Source>,
+    key_count: u64,
+    rows: Vec<Row>,
+    changes: Option<Changes>,
+    history: Option<History>,
+}
+
+/// Everything that the cached parts depend on.
+#[derive(PartialEq)]
+struct Source {
+    query: KeysQuery,
+    member: NodeId,
+    revision: i64,
+    compacted: i64,
+    versions: usize,
+    command_spans: Option<Vec<Span>>,
+}
+
+impl KeysCache {
+    /// The current content of a member's store.
+    pub fn view(&mut self, world: &World, query: &KeysQuery) -> KeysView {
+        let cluster = &world.cluster;
+        let (mut command, asked) = world.etcd_calls.last_command(world).filter(|_| cluster.past.is_none()).unzip();
+        let asked = asked.flatten();
+
+        let chosen = match query.member.as_str() {
+            "" => default_member(cluster, asked, command.as_ref()),
+            name => cluster.find(name),
+        };
+        let Some(member) = chosen else { return KeysView { member: query.member.clone(), ..KeysView::default() } };
+        let peers = peers_of(cluster, member.node);
+        if let Some(command) = &mut command {
+            command.is_elsewhere = asked.is_some_and(|asked| peers.iter().all(|peer| peer.node != asked));
+        }
+        let mut view = KeysView { member: member.name.clone(), command, ..KeysView::default() };
+
+        let server = cluster.server(member.node);
+        let present = server.and_then(Server::inside).filter(|_| cluster.past.is_none());
+        let past = cluster.past.as_ref().and_then(|past| past.stores.get(&member.node));
+        let Some(store) = past.or(present.as_ref().map(|inside| inside.store)) else { return view };
+        self.read_store(store, member.node, query, &mut view);
+
+        if let Some((inside, server)) = present.zip(server) {
+            let state = server.view();
+            view.alarms = actions::alarms(&state.alarms, &state.members);
+            view.members = state.members.iter().map(actions::listed).collect();
+            view.accounts = accounts::list(inside.auth);
+
+            (view.leases, view.leases_skipped) =
+                clients::leases(cluster, inside.lessor, leader(cluster, &peers), &view);
+            view.watchers = clients::watchers(world, &peers);
+            view.queues = clients::queues(world, store, inside.lessor, &view.leases);
+        }
+        view
+    }
+
+    fn read_store(&mut self, store: &Store, member: NodeId, query: &KeysQuery, view: &mut KeysView) {
+        view.running = true;
+        view.revision = store.revision();
+        view.compacted = store.compact_revision();
+        view.earlier = query.revision.map(|wanted| wanted.max(view.compacted).max(1)).filter(|at| *at < view.revision);
+
+        let source = Source {
+            query: query.clone(),
+            member,
+            revision: view.revision,
+            compacted: view.compacted,
+            versions: store.version_count(),
+            command_spans: view.command.as_ref().filter(|_| view.earlier.is_none()).map(spans),
+        };
+        if self.source.as_ref() != Some(&source) {
+            self.changes = view.earlier.map_or_else(|| latest_changes(store), |at| values::changes(store, at));
+            let changed = self.changes.iter().flat_map(|changes| changes.written.iter().chain(&changes.deleted));
+            let mut focus = source.command_spans.clone().unwrap_or_else(|| changed.map(key_span).collect());
+            focus.extend(query.key.clone().map(Span::Key));
+
+            (self.rows, self.key_count) = rows::table(store, query, view.earlier, &focus);
+            self.history = query.key.as_ref().map(|key| values::history(store, key, query.more_versions));
+            self.source = Some(source);
+        }
+
+        view.key_count = self.key_count;
+        view.rows.clone_from(&self.rows);
+        view.changes.clone_from(&self.changes);
+        view.history.clone_from(&self.history);
+    }
+}
+
+impl World {
+    /// The store as the page would show it now.
+    pub fn still_store(&self, query: &KeysQuery) -> StillStore {
+        StillStore { view: KeysCache::default().view(self, query), now: self.now() }
+    }
+}
+
+/// The member whose store says most about the last command: the leader of its cluster, or else the most advanced one.
+fn default_member<'a>(
+    cluster: &'a Cluster,
+    asked: Option<NodeId>,
+    command: Option<&LastCommand>,
+) -> Option<&'a Member> {
+    let asked = cluster.all_members().find(|member| Some(member.node) == asked && cluster.is_running(member.node));
+
+    // A serializable read shows what one member has, however far it lags.
+    let last_action = command.and_then(|command| command.deeds.last()).map(|deed| &deed.action);
+    if asked.is_some() && matches!(last_action, Some(Action::Keys(Operation::Read(read))) if read.is_serializable) {
+        return asked;
+    }
+
+    let first_running = || cluster.members().iter().find(|member| cluster.is_running(member.node));
+    let known = asked.or_else(first_running).or(cluster.members().first())?;
+    let peers = peers_of(cluster, known.node);
+    let applied = |member: &&Member| cluster.server(member.node).and_then(Server::inspect).map(|state| state.applied);
+    leader(cluster, &peers).or_else(|| peers.into_iter().rev().max_by_key(applied))
+}
+
+/// The processes with the same cluster ID as this one, including itself.
+fn peers_of(cluster: &Cluster, node: NodeId) -> Vec<&Member> {
+    let id = |node| cluster.server(node).and_then(Server::cluster_id);
+    let own = id(node);
+    cluster.all_members().filter(|member| member.node == node || own.is_some() && id(member.node) == own).collect()
+}
+
+/// A leader that was cut off may not know about its successor, so the highest term decides.
+fn leader<'a>(cluster: &Cluster, peers: &[&'a Member]) -> Option<&'a Member> {
+    let term = |member: &Member| {
+        let state = cluster.server(member.node)?.inspect()?;
+        (state.leads && cluster.sim.power(member.node) == Some(Power::Running)).then_some(state.term)
+    };
+    peers.iter().copied().filter(|member| term(member).is_some()).max_by_key(|member| term(member))
+}
+
+fn latest_changes(store: &Store) -> Option<Changes> {
+    let latest_since = |back: i64| {
+        let records = store.records_since(store.revision() - back);
+        records.filter(|record| !kube_runtime::decisions::is_routine_key(&record.kv.key)).last()
+    };
+    values::changes(store, LOOK_BACK.into_iter().find_map(latest_since)?.kv.mod_revision)
+}
+
+fn key_span(version: &Version) -> Span {
+    Span::Key(version.key.clone())
+}
+
+/// The keys that a command concerns.
+fn spans(command: &LastCommand) -> Vec<Span> {
+    let mut spans = Vec::new();
+    for deed in &command.deeds {
+        match &deed.action {
+            Action::Keys(operation) => spans.push(operation.span()),
+            Action::Transaction { comparisons, success, failure, .. } => {
+                spans.extend(comparisons.iter().map(|comparison| comparison.span.clone()));
+                spans.extend(success.iter().chain(failure).map(Operation::span));
+            }
+            Action::Claim { name, .. } => spans.push(Span::Prefix([name.as_slice(), b"/"].concat())),
+            Action::Watch { span, .. } => spans.push(span.clone()),
+            Action::RevokeLease { deleted, .. } => spans.extend(deleted.iter().map(key_span)),
+            _ => {}
+        }
+    }
+    spans
+}
