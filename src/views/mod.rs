@@ -1,5 +1,6 @@
 //! The views of a world. None of them knows the text beside it.
 
+pub mod about;
 pub mod breakage;
 pub mod console;
 pub mod diagram;

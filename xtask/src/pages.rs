@@ -23,6 +23,8 @@ use lesson::drill::Drill;
 use lesson::folder::Content;
 use lesson::html::{Context, blocks, escape, href};
 use lesson::{Component, Glossary, Index, IndexEntry, Note, Target, Tour};
+use picture::component::{named, target_of};
+use picture::insides::profile::profile;
 use picture::emblem::Emblem;
 
 /// The placeholder for the parts of a page that need its script (`src/pages/practice`).
@@ -189,18 +191,23 @@ fn tour(context: &Context<'_>, tour: &Tour) -> String {
     context.finish(page, PageData { title: tour.title.clone(), view: "diagram".to_owned(), ..PageData::default() })
 }
 
-/// The description of a component in the diagram's panel. The page selects it by its id.
+/// The introduction of a part, for its inside and its panel. The page selects it by its id.
 fn component(base: &str, component: &Component) -> String {
     // The panel is small, so glossary terms are plain text in it.
     let glossary = Glossary::default();
     let mut part = format!("<section data-about=\"{}\">", escape(&component.id));
     part.push_str(&blocks(&Context::new(base, &glossary), &component.body));
-    part.push_str("<p class=\"ports\">");
-    if !component.ports.is_empty() {
-        let _ = write!(part, "Ports: {}. ", escape(&component.ports.join(", ")));
+
+    let inside = target_of(&named(&component.id)).filter(|_| component.family == component.id);
+    if let Some(inside) = inside {
+        let _ = write!(part, "<p><strong>Without it,</strong> {}</p>", escape(profile(inside.component).outage));
     }
+    if !component.ports.is_empty() {
+        let _ = write!(part, "<p class=\"ports\">Ports: {}</p>", escape(&component.ports.join(", ")));
+    }
+
     let address = href(base, &Target::Note { slug: component.note.clone(), heading: None });
-    let _ = write!(part, "<a href=\"{}\">Read the note</a></p></section>", escape(&address));
+    let _ = write!(part, "<a class=\"button small\" href=\"{}\">Read the note</a></section>", escape(&address));
     part
 }
 
@@ -235,6 +242,7 @@ mod tests {
         let words = lesson::parse_components(source).unwrap();
         let part = component("/x/", &words.components["etcd"]);
         assert!(part.starts_with("<section data-about=\"etcd\"><p>A store.</p>"), "{part}");
-        assert!(part.contains("Ports: 2379 clients. <a href=\"/x/notes/quorum\">"), "{part}");
+        assert!(part.contains("Without it,</strong> nothing can be stored"), "{part}");
+        assert!(part.contains("Ports: 2379 clients</p><a class=\"button small\" href=\"/x/notes/quorum\">"), "{part}");
     }
 }

@@ -13,6 +13,8 @@ pub struct Explanation {
     pub family: Family,
     pub title: String,
     pub meaning: &'static str,
+    /// The slug of the note that explains it.
+    pub note: &'static str,
     pub traffic: Traffic,
 }
 
@@ -60,7 +62,7 @@ pub fn of_call(from: &Part, to: &Part, carried: &[WireMessage], now: u64) -> Exp
     };
 
     let title = format!("{} → {}", short_title(from), short_title(to));
-    Explanation { family: Family::of(from), title, meaning: meaning(from, to), traffic }
+    Explanation { family: Family::of(from), title, meaning: meaning(from, to), note: note(from, to), traffic }
 }
 
 pub fn of_visitors(flow: Option<&Flow>) -> Explanation {
@@ -73,7 +75,23 @@ pub fn of_visitors(flow: Option<&Flow>) -> Explanation {
         title: "Visitors → Service".into(),
         meaning: "Simulated clients call the address of the Service. The rules from kube-proxy send each request to one \
                   of its ready pods.",
+        note: "services",
         traffic: Traffic::Remark(remark),
+    }
+}
+
+fn note(from: &Part, to: &Part) -> &'static str {
+    match (Family::of(from), Family::of(to)) {
+        (Family::Learner, Family::Etcd) => "etcdctl",
+        (Family::Learner, _) => "kubectl",
+        (Family::ApiServer, _) => "what-kubernetes-keeps",
+        (Family::Etcd, _) => "quorum-and-raft",
+        (Family::Scheduler, _) => "kube-scheduler",
+        (Family::ControllerManager, _) => "kube-controller-manager",
+        (Family::Kubelet, Family::Runtime) | (Family::Runtime | Family::Node, _) => "container-runtime",
+        (Family::Kubelet, _) => "kubelet",
+        (Family::KubeProxy, _) => "kube-proxy",
+        (Family::Balancer, _) => "high-availability",
     }
 }
 

@@ -124,6 +124,8 @@ pub struct Layout {
     pub view: RwSignal<ClusterView>,
     /// The component whose inside has the place of the diagram.
     pub inside: RwSignal<Option<protocol::decisions::Target>>,
+    /// The left, top, right and bottom edges in the window of the box that has just opened it.
+    pub inside_origin: StoredValue<Option<[f64; 4]>>,
     /// The button whose story is being told. Each `set` is a press.
     pub pressed: RwSignal<Option<Breakage>>,
     room: RwSignal<Room>,
@@ -147,6 +149,7 @@ impl Layout {
             purpose: RwSignal::new(Purpose::Read),
             view: RwSignal::new(ClusterView::Diagram),
             inside: crate::base::inside::follow_address(router),
+            inside_origin: StoredValue::new(None),
             pressed: RwSignal::new(None),
             room: RwSignal::default(),
             router,
@@ -236,6 +239,13 @@ impl Layout {
     /// Whether the page has panes that you can arrange.
     pub fn has_panes(self) -> bool {
         !self.is_front() && !self.is_wide()
+    }
+
+    /// Opens an inside, which grows out of the box that contains the pressed element.
+    pub fn open_inside_from(self, target: protocol::decisions::Target, pressed: &web_sys::Element) {
+        let bounds = pressed.closest("[data-component]").ok().flatten().map(|part| part.get_bounding_client_rect());
+        self.inside_origin.set_value(bounds.map(|it| [it.left(), it.top(), it.right(), it.bottom()]));
+        self.inside.set(Some(target));
     }
 
     /// Whether the page is "How Kubernetes works".

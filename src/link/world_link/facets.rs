@@ -189,6 +189,7 @@ facets! {
 
     /// The insides of components.
     InsidesFacet {
+        playback: Playback,
         phase: Signal<Phase>,
         kubernetes: Signal<Known>,
         selected: RwSignal<Option<Part>>,

@@ -4,6 +4,7 @@ use super::callout::{Anchor, Callout};
 use super::{Surface, tools};
 use crate::base::dom;
 use crate::base::lazy::{LazyView, wasm_split};
+use crate::base::{route::Route, router::Router};
 use crate::link::world_link::DiagramFacet;
 use leptos::{either::Either, html, prelude::*};
 use leptos_use_interval_fn::use_interval_fn;
@@ -65,6 +66,7 @@ fn mark(surface: Surface, index: Option<usize>) {
 #[component]
 fn Card(index: RwSignal<Option<usize>>, explanation: Memo<Option<Explanation>>) -> impl IntoView {
     let surface: Surface = expect_context();
+    let router: Router = expect_context();
 
     let root = NodeRef::<html::Section>::new();
     Effect::new(move || root.get().iter().for_each(|root| dom::focus_element(root)));
@@ -90,7 +92,13 @@ fn Card(index: RwSignal<Option<usize>>, explanation: Memo<Option<Explanation>>) 
         >
             <div aria-live="polite">
                 <strong>{move || explanation.get().map(|it| it.title)}</strong>
-                <p>{move || explanation.get().map(|it| it.meaning)}</p>
+                <p>
+                    {move || explanation.get().map(|it| it.meaning)}
+                    " "
+                    <a href=move || explanation.get().map(|it| router.href(&Route::Note(it.note.into())))>
+                        "Read the note"
+                    </a>
+                </p>
             </div>
             {move || explanation.get().map(|it| traffic(it.traffic))}
             <div class="bubble-buttons">

@@ -115,7 +115,7 @@ fn Diagram(shown: Signal<bool>) -> impl IntoView {
                 Some(at) => drop(all.remove(at)),
                 None => all.push(node),
             }),
-            press::Effect::OpenInside(target) => layout.inside.set(Some(target)),
+            press::Effect::OpenInside(target) => layout.open_inside_from(target, &event_target(event)),
             press::Effect::Select(part) => world.selected.set(part),
             press::Effect::Explain => {
                 let target: Element = event_target(event);

@@ -1,4 +1,4 @@
-//! The buttons below an inside: commands that make its component act, and ways to break it.
+//! The buttons of an inside: commands that make its component act, and ways to break it.
 
 use super::state::Inside;
 use crate::base::layout::{Breakage, Layout};
@@ -11,15 +11,40 @@ use picture::panel::faults;
 use protocol::Fault;
 use protocol::decisions::{Report, Target};
 
+/// Commands that make the component act.
 #[component]
-pub fn Actions(inside: Inside, situation: Memo<Situation>) -> impl IntoView {
+pub fn Suggestions(inside: Inside, situation: Memo<Situation>) -> impl IntoView {
+    let world = InsidesFacet::from_context();
+    let suggestions = Memo::new(move |_| {
+        inside.shown.read().as_ref().map_or_else(Vec::new, |report| suggestions::commands(report, situation.get()))
+    });
+
+    view! {
+        <div class="in-actions">
+            <Show when=move || !suggestions.read().is_empty()>
+                <span>"Your turn:"</span>
+            </Show>
+            <Rows each=move || suggestions.get() key=|(label, _): &Suggestion| *label let:suggestion>
+                <button
+                    type="button"
+                    class="button small in-try"
+                    title=move || suggestion.get().1
+                    on:click=move |_| world.run(suggestion.get_untracked().1)
+                >
+                    {suggestion.get_untracked().0}
+                </button>
+            </Rows>
+        </div>
+    }
+}
+
+/// The ways to break the component, and to its log.
+#[component]
+pub fn Faults(inside: Inside, situation: Memo<Situation>) -> impl IntoView {
     let world = InsidesFacet::from_context();
     let layout: Layout = expect_context();
-    let report = inside.report;
+    let report = inside.shown;
 
-    let suggestions = Memo::new(move |_| {
-        report.read().as_ref().map_or_else(Vec::new, |report| suggestions::commands(report, situation.get()))
-    });
     let fault = Memo::new(move |_| switch(report.read().as_ref()?, situation.read().has_kubernetes));
     let part = Memo::new(move |_| part_of(report.read().as_ref()?));
 
@@ -32,38 +57,17 @@ pub fn Actions(inside: Inside, situation: Memo<Situation>) -> impl IntoView {
     };
 
     view! {
-        <div class="in-actions">
-            <Show when=move || !suggestions.read().is_empty()>
-                <strong>"Try"</strong>
-            </Show>
-            <Rows each=move || suggestions.get() key=|(label, _): &Suggestion| *label let:suggestion>
-                <button
-                    type="button"
-                    class="button small in-try"
-                    title=move || suggestion.get().1
-                    on:click=move |_| world.run(suggestion.get_untracked().1)
-                >
-                    {suggestion.get_untracked().0}
-                </button>
-            </Rows>
-            <span class="grow"></span>
-            <Show when=move || report.read().is_some() && situation.read().allows_stories>
-                <button
-                    type="button"
-                    class="button small in-story"
-                    title="Take it down, and watch what follows"
-                    on:click=tell_story
-                >
-                    "What happens without it?"
-                </button>
-            </Show>
-            <Show when=move || fault.read().is_some()>
-                <Switch inside fault=Signal::derive(move || fault.get().unwrap_or(Fault::Restart)) />
-            </Show>
-            <Show when=move || part.read().is_some()>
-                <button type="button" class="button small" on:click=open_panel>"Log and faults"</button>
-            </Show>
-        </div>
+        <Show when=move || fault.read().is_some()>
+            <Switch inside fault=Signal::derive(move || fault.get().unwrap_or(Fault::Restart)) />
+        </Show>
+        <Show when=move || part.read().is_some()>
+            <button type="button" class="button small" on:click=open_panel>"Log and faults"</button>
+        </Show>
+        <Show when=move || report.read().is_some() && situation.read().allows_stories>
+            <button type="button" class="button small" title="Take it down, and watch what follows" on:click=tell_story>
+                "What happens without it?"
+            </button>
+        </Show>
     }
 }
 
@@ -74,11 +78,11 @@ fn Switch(inside: Inside, fault: Signal<Fault>) -> impl IntoView {
     let is_harmful = move || matches!(fault.get(), Fault::Kill | Fault::Stop);
 
     let impose = move |_| {
-        let Some(Report { target, process: Some(process), .. }) = inside.report.get_untracked() else { return };
+        let Some(Report { target, process: Some(process), .. }) = inside.shown.get_untracked() else { return };
         let fault = fault.get_untracked();
 
         // Left to itself, the world would turn to a process that still runs.
-        inside.target.set(Some(Target { instance: Some(process.instance), ..target }));
+        inside.target.set(Some(Target { instance: Some(process.instance), focus: None, ..target }));
         world.press_fault(&process.part, fault);
     };
 

@@ -1,7 +1,10 @@
-//! The inside of a component: a picture of its latest decision, and commands to try. It has the place of the diagram, or
-//! is a figure in a note. `picture::insides` decides what it shows and says.
+//! The inside of a component: its introduction, one of its decisions stage by stage, and commands to try. It has the
+//! place of the diagram, or is a figure in a note.
+//!
+//! `picture::insides` decides what it shows and says.
 
 mod actions;
+mod motion;
 mod slide;
 mod state;
 
@@ -12,13 +15,13 @@ use crate::base::{
     layout::{ClusterView, Layout, Pane, mark_page},
 };
 use crate::link::world_link::InsidesFacet;
-use crate::views::hooks::keep_focus;
-use actions::Actions;
+use crate::views::{about::About, hooks::keep_focus, map::SmallMap};
+use actions::{Faults, Suggestions};
 use leptos::{html, prelude::*};
 use lesson::data::Island;
 use picture::insides::{profile::profile, slide::part_of, suggestions::Situation};
-use protocol::decisions::{COMPONENTS, Component, Target};
-use slide::Slide;
+use protocol::decisions::{Component, Target};
+use slide::{Setting, Slide};
 use state::Inside;
 use web_sys::KeyboardEvent;
 
@@ -39,7 +42,14 @@ fn Insides() -> impl IntoView {
     let component = Memo::new(move |last: Option<&Component>| {
         inside.target.read().as_ref().map(|target| target.component).or(last.copied()).unwrap_or(Component::Etcd)
     });
+    // With a focus, it is a step of a story, which has its own player and map.
     let is_latest = Memo::new(move |_| inside.target.read().as_ref().is_some_and(|target| target.focus.is_none()));
+    let setting = Signal::derive(move || if is_latest.get() { Setting::Alone } else { Setting::InStory });
+    Effect::new(move || {
+        if is_latest.get() && layout.pressed.read().is_none() {
+            mark_page("introduces");
+        }
+    });
     let situation = Memo::new(move |_| {
         // A new world begins with a new phase.
         world.phase.track();
@@ -49,6 +59,13 @@ fn Insides() -> impl IntoView {
 
     let host = NodeRef::<html::Div>::new();
     take_focus(host);
+    Effect::new(move || {
+        let Some(host) = host.get() else { return };
+        if let Some(origin) = layout.inside_origin.write_value().take() {
+            // By then, the page has made room for the inside.
+            request_animation_frame(move || motion::grow(&host, origin));
+        }
+    });
     keep_focus(host, move || {
         inside.report.track();
         inside.target.track();
@@ -56,7 +73,7 @@ fn Insides() -> impl IntoView {
     });
 
     let close = move || {
-        let part = inside.report.with_untracked(|report| part_of(report.as_ref()?));
+        let part = inside.shown.with_untracked(|report| part_of(report.as_ref()?));
         inside.target.set(None);
         request_animation_frame(move || {
             dom::focus_first(".diagram [tabindex='0']");
@@ -66,12 +83,25 @@ fn Insides() -> impl IntoView {
         });
     };
     let close_by_key = move |event: KeyboardEvent| {
-        if event.key() == "Escape" {
+        if event.key() == "Escape" && !world.playback.is_presented.get_untracked() {
             event.prevent_default();
             close();
         }
     };
-    let has_sections = move || is_latest.get() && component.get() == Component::Etcd && inside.report.read().is_some();
+    let back = move || {
+        view! {
+            <button
+                type="button"
+                class="button small plain in-back"
+                aria-label="Back to the diagram"
+                title="Back to the diagram (Escape)"
+                on:click=move |_| close()
+            >
+                <svg viewBox="0 0 20 20" aria-hidden="true"><path d="M16 10H4M9 5l-5 5 5 5" /></svg>
+                "Diagram"
+            </button>
+        }
+    };
 
     view! {
         <div
@@ -82,20 +112,55 @@ fn Insides() -> impl IntoView {
             node_ref=host
             on:keydown=close_by_key
         >
-            <nav class="in-map" aria-label="Components">
-                <button type="button" class="in-back" aria-label="Back to the diagram" on:click=move |_| close()>
-                    "← Diagram"
-                </button>
-                <Stops current=component situation />
-            </nav>
-            <Slide inside component>
-                <Show when=has_sections>
+            <div class=move || format!("in-page {}", profile(component.get()).family.class())>
+                <Show when=move || is_latest.get()>
+                    <Introduction inside component situation>{back()}</Introduction>
+                </Show>
+                <div class="in-main">
+                    <Slide inside component setting>
+                        <Show when=move || !is_latest.get()>{back()}</Show>
+                    </Slide>
+                    <Show when=move || is_latest.get()>
+                        <Suggestions inside situation />
+                    </Show>
+                </div>
+            </div>
+        </div>
+    }
+}
+
+/// Where the component is in the cluster, what it is, and the ways to its note, its log and its faults.
+#[component]
+fn Introduction(
+    inside: Inside,
+    component: Memo<Component>,
+    situation: Memo<Situation>,
+    /// The way back.
+    children: Children,
+) -> impl IntoView {
+    let has_kubernetes = Memo::new(move |_| situation.read().has_kubernetes);
+    let part = Signal::derive(move || picture::map::part_of(component.get()));
+    let open = move |target: Target| {
+        inside.allows_example.set(true);
+        inside.target.set(Some(target));
+    };
+
+    view! {
+        <div class="in-intro">
+            <div class="in-intro-head">
+                <h2>{move || profile(component.get()).title}</h2>
+                {children()}
+            </div>
+            <Show when=move || has_kubernetes.get()>
+                <SmallMap acting=Signal::derive(move || Some(part.get())) on_open=open />
+            </Show>
+            <div class="in-words">
+                <About part has_kubernetes />
+                <Faults inside situation />
+                <Show when=move || component.get() == Component::Etcd && inside.report.read().is_some()>
                     <EtcdSections />
                 </Show>
-            </Slide>
-            <Show when=move || is_latest.get()>
-                <Actions inside situation />
-            </Show>
+            </div>
         </div>
     }
 }
@@ -112,29 +177,6 @@ fn take_focus(host: NodeRef<html::Div>) {
     });
 }
 
-/// A button for each component of the cluster.
-#[component]
-fn Stops(current: Memo<Component>, situation: Memo<Situation>) -> impl IntoView {
-    let layout: Layout = expect_context();
-    let present = move || {
-        let has_kubernetes = situation.read().has_kubernetes;
-        COMPONENTS.into_iter().filter(move |(component, _)| has_kubernetes || *component == Component::Etcd)
-    };
-
-    view! {
-        <For each=present key=|(_, address)| *address let((component, _))>
-            <button
-                type="button"
-                class=profile(component).family.class()
-                aria-current=move || (current.get() == component).to_string()
-                on:click=move |_| layout.inside.set(Some(Target::new(component)))
-            >
-                {profile(component).short_name}
-            </button>
-        </For>
-    }
-}
-
 /// The ways to the other sections of the view of etcd.
 #[component]
 fn EtcdSections() -> impl IntoView {
@@ -146,10 +188,8 @@ fn EtcdSections() -> impl IntoView {
     };
 
     view! {
-        <div class="in-sections">
-            <button type="button" on:click=move |_| open(ClusterView::Raft)>"Members and Raft"</button>
-            <button type="button" on:click=move |_| open(ClusterView::Keys)>"All keys"</button>
-        </div>
+        <button type="button" class="button small" on:click=move |_| open(ClusterView::Keys)>"All keys"</button>
+        <button type="button" class="button small" on:click=move |_| open(ClusterView::Raft)>"Members and Raft"</button>
     }
 }
 
@@ -169,7 +209,10 @@ fn InsideFigures(text: Text) -> impl IntoView {
 #[component]
 fn InsideFigure(target: Target) -> impl IntoView {
     let component = target.component;
+    // A note that names a node writes about what runs there.
+    let allows_example = target.instance.is_none();
     let inside = Inside::new(RwSignal::new(Some(target)), Pane::Notes);
+    inside.allows_example.set(allows_example);
 
-    view! { <div class="in-figure"><Slide inside component is_figure=true /></div> }
+    view! { <div class="in-figure"><Slide inside component setting=Setting::Figure /></div> }
 }

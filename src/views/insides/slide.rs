@@ -1,32 +1,48 @@
-//! The title, the picture and the sentence of an inside.
+//! The title, the picture and the player of an inside.
 
+use super::motion::{Pace, glide};
 use super::state::Inside;
 use crate::base::{
+    flow::FlowLink,
     layout::{Layout, Pane},
     paint::{html_image, image, use_painter},
 };
 use crate::link::world_link::InsidesFacet;
-use leptos::{either::Either, html, prelude::*};
+use crate::views::player::{PlayerBar, PlayerLink};
+use leptos::{html, prelude::*};
+use page::player::Event;
 use picture::insides::slide::{self, Body, Pager, Sentence};
-use picture::insides::{Action, profile::profile, split_at_names};
+use picture::insides::{Action, LAST_STAGE, profile::profile, split_at_names};
 use protocol::decisions::Component;
 use web_sys::MouseEvent;
+
+/// Where an inside is.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Setting {
+    /// Beside its introduction.
+    Alone,
+    /// As a step of another player.
+    InStory,
+    /// In a note, whose text describes the complete picture.
+    Figure,
+}
 
 /// One decision of a component, drawn and told.
 #[component]
 pub fn Slide(
     inside: Inside,
     #[prop(into)] component: Signal<Component>,
-    /// A figure is no section of its note, and does not announce its sentence.
-    #[prop(optional)]
-    is_figure: bool,
+    #[prop(into)] setting: Signal<Setting>,
     /// More buttons beside the title.
     #[prop(optional)]
     children: Option<Children>,
 ) -> impl IntoView {
     let root = NodeRef::<html::Div>::new();
-    let slide =
-        Memo::new(move |_| slide::Slide::new(inside.report.read().as_ref(), inside.selection.read().as_deref()));
+    let slide = Memo::new(move |_| inside.slide(LAST_STAGE));
+    let player = PlayerLink::new(Memo::new(move |_| slide.read().script(component.get())));
+    let pace = Pace::new(player.at);
+    follow_decisions(inside, slide, setting, player, pace);
+
     let pager = Memo::new(move |_| slide.read().pager.clone());
     let sentence = Memo::new(move |_| slide.read().sentence.clone());
     let absence = Memo::new(move |_| match &slide.read().body {
@@ -34,14 +50,8 @@ pub fn Slide(
         Body::Drawn { .. } => None,
     });
 
-    let words = view! {
-        <strong translate="no">{move || profile(component.get()).name}</strong>
-        <span>{move || format!(" {}", profile(component.get()).job)}</span>
-    };
-    let title = match is_figure {
-        true => Either::Left(view! { <p class="in-title">{words}</p> }),
-        false => Either::Right(view! { <h2 class="in-title">{words}</h2> }),
-    };
+    let has_player = move || setting.get() == Setting::Alone && sentence.read().is_some();
+    let is_trouble = move || sentence.read().as_ref().is_some_and(|it| it.is_trouble) && player.flow().read().is_at_end();
 
     let save = move |_| {
         if let Some(root) = root.get_untracked() {
@@ -50,10 +60,19 @@ pub fn Slide(
     };
 
     view! {
-        <div class=move || format!("in-slide {}", profile(component.get()).family.class()) node_ref=root>
+        <div
+            class=move || format!("in-slide {}", profile(component.get()).family.class())
+            data-example=move || slide.read().example.is_some()
+            data-trouble=is_trouble
+            node_ref=root
+        >
             <div class="in-head">
-                {title}
                 {children.map(|children| children())}
+                <p class="in-title">
+                    <strong translate="no">{move || profile(component.get()).name}</strong>
+                    <span>{move || format!(" {}", profile(component.get()).job)}</span>
+                </p>
+                <ExampleLabel inside slide />
                 <Instances inside component />
                 {move || slide.read().age.clone().map(|age| view! { <span class="in-age">{age}</span> })}
                 <Show when=move || pager.read().is_some()>
@@ -75,24 +94,86 @@ pub fn Slide(
                 when=move || absence.read().is_none()
                 fallback=move || view! { <p class="in-empty">{move || absence.get()}</p> }
             >
-                <Picture inside slide />
+                <Picture inside stage=pace.stage />
             </Show>
-            <Show when=move || sentence.read().is_some()>
-                <Caption sentence=Signal::derive(move || sentence.get().unwrap_or_default()) is_status=!is_figure />
+            <Show when=has_player>
+                <PlayerBar player />
+            </Show>
+            <Show when=move || sentence.read().is_some() && !has_player()>
+                <Caption
+                    sentence=Signal::derive(move || sentence.get().unwrap_or_default())
+                    is_status=setting.get_untracked() != Setting::Figure
+                />
             </Show>
         </div>
     }
 }
 
+/// An example waits at its first stage. Any other decision passes through its stages, and stays at its result.
+fn follow_decisions(inside: Inside, slide: Memo<slide::Slide>, setting: Signal<Setting>, player: PlayerLink, pace: Pace) {
+    let decision = Memo::new(move |_| {
+        let slide = slide.read();
+        let waits = slide.example.is_some() && setting.get() == Setting::Alone;
+        (slide.shown.clone(), slide.lead_in.len(), waits)
+    });
+
+    Effect::new(move |previous: Option<Option<String>>| {
+        let (id, last, waits) = decision.get();
+        let previous = previous.flatten();
+        let is_scrubbing = inside.report.read_untracked().as_ref().is_some_and(|it| it.is_past && it.target.focus.is_none());
+        let is_new_figure = setting.get_untracked() == Setting::Figure && previous.is_none();
+
+        player.send(player.script.read_untracked().announcement());
+        match waits {
+            // At first, a link may have chosen a step.
+            true if previous.is_none() || previous == id => {}
+            true => player.restart(),
+            false if id.is_none() && last == 0 && previous.is_none() => {}
+            false => player.send(Event::Go(last)),
+        }
+        if !waits && id != previous && !is_scrubbing && !is_new_figure {
+            pace.run_through();
+        }
+        id
+    });
+}
+
+/// Says that the picture is an example, and switches between that and the latest decision.
 #[component]
-fn Picture(inside: Inside, slide: Memo<slide::Slide>) -> impl IntoView {
+fn ExampleLabel(inside: Inside, slide: Memo<slide::Slide>) -> impl IntoView {
+    let subject = Memo::new(move |_| slide.read().example.clone());
+    let has_example = move || inside.report.read().as_ref().is_some_and(|report| report.example.is_some());
+    let toggle = move |_| inside.allows_example.update(|allows| *allows = !*allows);
+
+    view! {
+        {move || subject.get().map(|subject| view! {
+            <p class="in-example">
+                <strong>"An example"</strong>
+                <span translate="no">{format!(" {} {}", subject.kind, subject.name)}</span>
+            </p>
+        })}
+        <Show when=has_example>
+            <button type="button" class="button small plain in-toggle" on:click=toggle>
+                {move || if inside.allows_example.get() { "Show the latest" } else { "Show an example" }}
+            </button>
+        </Show>
+    }
+}
+
+#[component]
+fn Picture(inside: Inside, stage: Memo<usize>) -> impl IntoView {
     let world = InsidesFacet::from_context();
     let layout: Layout = expect_context();
 
     let host = NodeRef::<html::Div>::new();
-    let painted = use_painter(host, move || match &slide.read().body {
-        Body::Drawn { picture, .. } => Some(vec![picture.clone()]),
-        Body::Absent(_) => None,
+    let body = Memo::new(move |_| inside.slide(stage.get()).body);
+    let mut drawn_stage = None;
+    let painted = use_painter(host, move || {
+        let Body::Drawn { picture, .. } = body.get() else { return None };
+        if drawn_stage.replace(stage.get_untracked()) != drawn_stage {
+            glide(host.get_untracked()?.into());
+        }
+        Some(vec![picture])
     });
 
     let press = move |event: MouseEvent| match painted.pressed(&event) {
@@ -107,7 +188,7 @@ fn Picture(inside: Inside, slide: Memo<slide::Slide>) -> impl IntoView {
     view! {
         <div
             class="in-body"
-            class:in-down=move || matches!(slide.read().body, Body::Drawn { is_down: true, .. })
+            class:in-down=move || matches!(*body.read(), Body::Drawn { is_down: true, .. })
             translate="no"
             tabindex="0"
             role="group"
@@ -123,7 +204,7 @@ fn Caption(sentence: Signal<Sentence>, is_status: bool) -> impl IntoView {
     let piece = |(text, is_name): (String, bool)| view! { <span class:in-word=is_name>{text}</span> };
 
     view! {
-        <p class="in-sentence" class:in-bad=move || sentence.read().is_trouble role=is_status.then_some("status")>
+        <p class="in-sentence" role=is_status.then_some("status")>
             {move || split_at_names(&sentence.read().text).into_iter().map(piece).collect_view()}
         </p>
     }
@@ -134,7 +215,7 @@ fn Caption(sentence: Signal<Sentence>, is_status: bool) -> impl IntoView {
 fn Instances(inside: Inside, component: Signal<Component>) -> impl IntoView {
     let names =
         Memo::new(move |_| inside.report.read().as_ref().map_or_else(Vec::new, |report| report.instances.clone()));
-    let current = Memo::new(move |_| Some(inside.report.read().as_ref()?.process.as_ref()?.instance.clone()));
+    let current = Memo::new(move |_| Some(inside.shown.read().as_ref()?.process.as_ref()?.instance.clone()));
 
     let option = move |name: String| {
         let text = name.clone();

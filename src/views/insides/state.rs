@@ -3,6 +3,7 @@
 use crate::base::layout::{Layout, Pane};
 use crate::link::world_link::InsidesFacet;
 use leptos::prelude::*;
+use picture::insides::slide::{Choice, Slide, shown_report};
 use protocol::ToWorld;
 use protocol::decisions::{Report, Target};
 use protocol::objects::Packed;
@@ -12,6 +13,10 @@ use protocol::objects::Packed;
 pub struct Inside {
     /// `None` until the world has answered.
     pub report: Memo<Option<Report>>,
+    /// The report whose process you see, which is that of the example while one is shown.
+    pub shown: Memo<Option<Report>>,
+    /// Whether an example may take the place of the latest decision.
+    pub allows_example: RwSignal<bool>,
     /// The id of the decision that you have selected, until the component makes another.
     pub selection: RwSignal<Option<String>>,
     pub target: RwSignal<Option<Target>>,
@@ -52,11 +57,24 @@ impl Inside {
             received.get().filter(|report| report.target.component == component)
         });
 
+        let allows_example = RwSignal::new(true);
+        let shown = Memo::new(move |_| Some(shown_report(report.read().as_ref()?, allows_example.get()).clone()));
+
         let selection = RwSignal::new(None);
-        let latest = Memo::new(move |_| report.with(|report| picture::insides::draw(report.as_ref()?, None)?.shown));
+        let latest = Memo::new(move |_| {
+            let choice = Choice { allows_example: allows_example.get(), ..Choice::default() };
+            Slide::new(report.read().as_ref(), choice).shown
+        });
         Effect::new(move |_| latest.with(|_| selection.set(None)));
 
-        Self { report, selection, target }
+        Self { report, shown, allows_example, selection, target }
+    }
+
+    /// What there is to see at a stage of the decision.
+    pub fn slide(self, stage: usize) -> Slide {
+        let selection = self.selection.read();
+        let choice = Choice { selection: selection.as_deref(), allows_example: self.allows_example.get(), stage };
+        Slide::new(self.report.read().as_ref(), choice)
     }
 
     /// Turns to the process on another node, or to another member.

@@ -10,16 +10,13 @@ mod sight;
 mod watches;
 
 use crate::base::{
-    component::{Family, content_ids, named, title},
+    component::{Family, title},
     dom,
     layout::{Layout, Pane},
     lazy::{Lazy, LazyView, wasm_split},
 };
-use crate::link::{
-    catalog::{Catalog, Loaded},
-    world_link::{PanelFacet, Scene},
-};
-use crate::views::{diagram::State, hooks::after};
+use crate::link::world_link::{PanelFacet, Scene};
+use crate::views::{about::About, diagram::State, hooks::after};
 use actions::Actions;
 use commands::Commands;
 use leptos::{either::EitherOf3, html, prelude::*};
@@ -60,7 +57,6 @@ pub(crate) fn lazy_open(name: Part) -> LazyView {
 fn Open(name: Part) -> impl IntoView {
     let world = PanelFacet::from_context();
     let layout: Layout = expect_context();
-    expect_context::<Catalog>().fetch_components();
 
     let part = StoredValue::new(name.clone());
     let is_member = move || world.members.read().iter().any(|member| member.part() == *part.read_value());
@@ -82,7 +78,8 @@ fn Open(name: Part) -> impl IntoView {
     let content = move || match (subject.clone(), section.get()) {
         (Some(subject), Section::Why) => EitherOf3::A(view! { <Causes subject /> }),
         (Some(subject), section) if section != Section::Status || matches!(*part.read_value(), Part::Object(_)) => {
-            EitherOf3::B(view! { <Details subject section /> })
+            let about = (section == Section::Status).then(|| view! { <About part=part.get_value() has_kubernetes=true /> });
+            EitherOf3::B(view! { {about} <Details subject section /> })
         }
         _ => EitherOf3::C(view! { <Status name=part.get_value() is_known /> }),
     };
@@ -135,28 +132,29 @@ fn Open(name: Part) -> impl IntoView {
     }
 }
 
-/// What a part of the diagram is and does. For an object, its state comes first; for a component, its description.
+/// What a part of the diagram is and does. If you have asked for its log, that comes first.
 #[component]
 fn Status(name: Part, is_known: Memo<bool>) -> impl IntoView {
     let world = PanelFacet::from_context();
-    let is_object = matches!(name, Part::Pod { .. } | Part::Service { .. });
     let is_log_first = world.inside.asks_log.get_untracked();
     world.inside.asks_log.set(false);
 
     let pods = if let Part::Node(node) = &name { Some(view! { <Pods node=node.clone() /> }) } else { None };
     let part = StoredValue::new(name);
-    let introduction = move || view! { <About name=part.get_value() /><Partners name=part.get_value() /> };
+    let has_kubernetes = untrack(|| world.has_kubernetes());
+    let about = move || view! { <About part=part.get_value() has_kubernetes /> };
+    let partners = move || view! { <Partners name=part.get_value() /> };
 
     view! {
+        {(!is_log_first).then(about)}
         <Commands name=part.get_value() />
-        {(!is_object && !is_log_first).then(introduction)}
+        {(!is_log_first).then(partners)}
         <Show when=move || is_known.get() fallback=move || view! { <Away name=part.get_value() /> }>
             <Now name=part.get_value() />
         </Show>
-        {(!is_object && is_log_first).then(introduction)}
+        {is_log_first.then(|| (about(), partners()))}
         <Watches name=part.get_value() />
         {pods}
-        {is_object.then(|| view! { <About name=part.get_value() /> })}
     }
 }
 
@@ -188,49 +186,5 @@ fn begin_kubernetes(name: Part, world: PanelFacet) -> impl IntoView {
     view! {
         <p><button type="button" class="button primary" on:click=begin>"Begin a Kubernetes cluster"</button></p>
         <p class="quiet">"If you start one, you can bring your current cluster back later."</p>
-    }
-}
-
-/// The description from the content, with a link to the note.
-#[component]
-fn About(name: Part) -> impl IntoView {
-    let catalog: Catalog = expect_context();
-    let prose = NodeRef::<html::Div>::new();
-    let quiet = |words: &'static str| view! { <div class="prose"><p class="quiet">{words}</p></div> };
-
-    // A link has the color of the component that it leads to.
-    Effect::new(move || {
-        for link in prose.get().iter().flat_map(|prose| dom::all(prose, "a[data-component]")) {
-            let id = link.get_attribute("data-component").unwrap_or_default();
-            let _ = link.class_list().add_1(Family::of(&named(&id)).class());
-        }
-    });
-
-    move || match catalog.components.get() {
-        Loaded::Loading => EitherOf3::A(view! { <div class="prose"><div class="bone"></div></div> }),
-        Loaded::Failed(_) => EitherOf3::B(quiet("The description could not be loaded.")),
-        Loaded::Here(words) => match content_ids(&name).iter().find_map(|id| section(&words, id)) {
-            Some(html) => EitherOf3::C(view! { <div class="prose" node_ref=prose inner_html=html.to_owned()></div> }),
-            None => EitherOf3::B(quiet("The notes do not describe it yet.")),
-        },
-    }
-}
-
-/// The description of a component in the build's output. Sections are not nested.
-fn section<'a>(words: &'a str, id: &str) -> Option<&'a str> {
-    let (_, rest) = words.split_once(&format!("<section data-about=\"{id}\">"))?;
-    rest.split_once("</section>").map(|(part, _)| part)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::section;
-
-    #[test]
-    fn the_description_of_a_component_is_found_by_its_id() {
-        let words = "<section data-about=\"etcd\"><p>A store.</p></section><section data-about=\"pods\">P</section>";
-        assert_eq!(section(words, "etcd"), Some("<p>A store.</p>"));
-        assert_eq!(section(words, "pods"), Some("P"));
-        assert_eq!(section(words, "etc"), None);
     }
 }

@@ -83,7 +83,7 @@ pub fn Details(subject: Subject, section: Section) -> impl IntoView {
 
 fn content(section: Section, details: ObjectDetails) -> impl IntoView {
     let quiet = |words: &'static str| EitherOf3::A(view! { <p class="quiet">{words}</p> });
-    let list = |rows: Vec<_>| EitherOf3::B(view! { <dl>{rows}</dl> });
+    let list = |rows: Vec<_>| EitherOf3::B(view! { <dl class:object-events=section == Section::Events>{rows}</dl> });
     let fact = |name: String, value: String| Either::Left(view! { <dt>{name}</dt><dd>{value}</dd> });
 
     match section {

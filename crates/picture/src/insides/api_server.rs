@@ -1,6 +1,7 @@
 //! A request passing the stages of the API server.
 
 use super::elements::{client_name, count, div, excerpt, prose, span};
+use super::stages::{Stage, Station, Verdict, track};
 use super::{Node, Picture, selected};
 use crate::{component::Family, element::el};
 use protocol::Part;
@@ -8,7 +9,7 @@ use protocol::decisions::{ApiOutcome, ApiRequest, ApiRequests, ApiStage, FieldCh
 
 const MUTATIONS_MAX: usize = 4;
 
-pub fn draw(log: &ApiRequests, report: &Report, selection: Option<&str>) -> Picture {
+pub fn draw(log: &ApiRequests, report: &Report, selection: Option<&str>, stage: usize) -> Picture {
     let Some(last) = log.requests.last() else {
         return Picture::idle("No request yet", "Run a kubectl command, and watch its request pass the stages.");
     };
@@ -20,26 +21,29 @@ pub fn draw(log: &ApiRequests, report: &Report, selection: Option<&str>) -> Pict
     let request = &log.requests[index];
 
     // Their number is only known for the present.
-    let others = if report.is_past { "requests".into() } else { count(log.others as usize, "request") };
-    let asked = div(
-        "in-request",
-        vec![
-            span(&format!("in-chip {}", Family::of(&request.client).class()), &client_name(&request.client)),
-            el("code", "").text(&format!("{} {} {}", request.verb, request.resource, request.object.name)),
-            span("in-note", &format!("Not shown: {others} of components")),
-        ],
-    );
+    let others = format!("Not shown: {} of components", count(log.others as usize, "request"));
+    let asked = vec![
+        span(&format!("in-swatch {}", Family::of(&request.client).class()), &client_name(&request.client)),
+        el("code", "").text(&format!("{} {} {}", request.verb, request.resource, request.object.name)),
+    ];
+    let asked = div("in-request", asked).kids_after((!report.is_past).then(|| span("in-note", &others)));
 
     let third = if request.stage == ApiStage::Decoding { ApiStage::Decoding } else { ApiStage::Mutation };
-    let stages = [
+    let checks = [
         ApiStage::Authentication,
         ApiStage::Authorization,
         third,
         ApiStage::Validation,
         request.stage.max(ApiStage::Storage),
     ];
-    let stations = stages.map(|stage| station(request, stage)).into_iter().chain([watchers(request)]);
-    let reached = stages.iter().filter(|stage| **stage <= request.stage).count();
+    let stations: Vec<Station> =
+        checks.iter().map(|check| station(request, *check)).chain([watchers(request)]).collect();
+
+    let stops = stations.iter().filter(|station| station.verdict != Verdict::Skipped).count();
+    let passed = checks.iter().zip(&stations).filter(|(_, station)| station.verdict != Verdict::Skipped);
+    let lead_in: Vec<String> =
+        passed.take(stops.saturating_sub(1)).map(|(check, _)| passage(request, *check)).collect();
+    let stage = Stage::new(stage, &lead_in);
 
     let (tone, response) = match &request.outcome {
         ApiOutcome::Refused { code, message } => ("in-bad", format!("{code} {}", excerpt(message, 160))),
@@ -48,16 +52,16 @@ pub fn draw(log: &ApiRequests, report: &Report, selection: Option<&str>) -> Pict
         ApiOutcome::Waiting => ("in-off", "No response yet".to_owned()),
         ApiOutcome::Answered | ApiOutcome::Stored { .. } => ("in-good", "Success".to_owned()),
     };
-    let response = div(
-        &format!("in-response {tone}"),
-        vec![span("in-return", "").with("data-from", &reached.to_string()), span("", "").kids(prose(&response))],
-    );
+    let response = el("p", &format!("in-response {tone} {}", stage.class(lead_in.len()))).kids(prose(&response));
+    let name = if request.object.name.is_empty() { &request.resource } else { &request.object.name };
+    let stations = track("in-long", stations, stage, &format!("{} {name}", request.verb));
 
     let is_shared = report.instances.len() > 1 && matches!(request.outcome, ApiOutcome::Stored { .. });
     let peers = if is_shared { " The other API servers hear of it from etcd, and tell theirs." } else { "" };
 
     Picture {
-        body: div("in-api", vec![asked, el("ol", "in-stations").kids(stations.collect()), response]),
+        body: div("in-api", vec![asked, stations, response]),
+        lead_in,
         sentence: sentence(request) + peers,
         is_trouble: tone == "in-bad",
         decided_at: Some(request.at),
@@ -70,61 +74,87 @@ pub fn id(request: &ApiRequest) -> String {
     format!("{} {} {}", request.at, request.resource, request.object.name)
 }
 
-fn station(request: &ApiRequest, stage: ApiStage) -> Node {
-    let [name, question] = match stage {
+fn station(request: &ApiRequest, stage: ApiStage) -> Station {
+    use Verdict::{Failed, Open, Passed, Skipped};
+
+    let words = match stage {
         ApiStage::Authentication => ["Authenticate", "Who is it?"],
         ApiStage::Authorization => ["Authorize", "May they?"],
         ApiStage::Decoding => ["Decode", "Is it readable?"],
         ApiStage::Mutation => ["Mutate", "What to add?"],
-        ApiStage::Validation => ["Validate", "Is it acceptable?"],
+        ApiStage::Validation => ["Validate", "Is it valid?"],
         ApiStage::Storage if request.is_write => ["Store", "Write to etcd"],
-        ApiStage::Storage => ["Read", "As of etcd's state"],
+        ApiStage::Storage => ["Read", "What is stored?"],
         ApiStage::Forwarding => ["Forward", "Ask the node"],
     };
-    let line = |tone: &'static str, text: &str| (tone, vec![span("", text)]);
+    let line = |verdict, text: &str| Station::saying(words, verdict, text);
     let is_last = stage == request.stage;
 
-    let (tone, findings) = match (stage, &request.outcome) {
-        _ if stage > request.stage => line("in-off", "not reached"),
-        (_, ApiOutcome::Refused { code, .. }) if is_last => line("in-bad", &format!("✕ fails with {code}")),
-        (ApiStage::Forwarding, ApiOutcome::Waiting | ApiOutcome::Abandoned) => line("", "passed on"),
-        (_, ApiOutcome::Abandoned) if is_last => line("in-bad", "✕ no answer"),
-        (_, ApiOutcome::Waiting) if is_last => line("", "waiting…"),
-        (ApiStage::Authentication, _) => (
-            "in-good",
-            request.user.iter().flat_map(|user| [span("", "✓ known as"), span("", account(user))]).collect(),
-        ),
+    match (stage, &request.outcome) {
+        _ if stage > request.stage => line(Skipped, "not reached"),
+        (_, ApiOutcome::Refused { code, .. }) if is_last => line(Failed, &format!("fails with {code}")),
+        (ApiStage::Forwarding, ApiOutcome::Waiting | ApiOutcome::Abandoned) => line(Open, "passed on"),
+        (_, ApiOutcome::Abandoned) if is_last => line(Failed, "no answer"),
+        (_, ApiOutcome::Waiting) if is_last => line(Open, "waiting…"),
+        (ApiStage::Authentication, _) => line(Passed, request.user.as_deref().map_or("", account)),
         (ApiStage::Authorization, _) => match &request.grant {
-            Some(Grant::Role { kind, name }) => ("in-good", vec![span("", &format!("✓ by {kind}")), span("", name)]),
-            Some(Grant::Other) => line("in-good", "✓ allowed"),
-            None => line("in-off", "no result"),
+            Some(Grant::Role { kind, name }) => {
+                Station::new(words, Passed, vec![span("", &format!("by {kind}")), span("", name)])
+            }
+            Some(Grant::Other) => line(Passed, "allowed"),
+            None => line(Skipped, "no result"),
         },
-        (ApiStage::Mutation | ApiStage::Validation, _) if !request.is_write => line("in-off", "only for writes"),
+        (ApiStage::Mutation | ApiStage::Validation, _) if !request.is_write => line(Skipped, "only for writes"),
         (ApiStage::Mutation, _) => match request.mutations.as_deref() {
-            None => line("in-good", "✓ passed"),
-            Some([]) => line("in-good", "✓ nothing"),
-            Some(changes) => ("in-good", mutations(changes)),
+            None => line(Passed, "passed"),
+            Some([]) => line(Passed, "nothing"),
+            Some(changes) => Station::new(words, Passed, mutations(changes)),
         },
-        (ApiStage::Storage, ApiOutcome::Stored { revision }) => line("in-good", &format!("✓ revision {revision}")),
-        (ApiStage::Storage, _) if request.is_write => line("in-off", "no write of its own"),
-        (ApiStage::Storage | ApiStage::Forwarding, _) => line("in-good", "✓ answered"),
-        (ApiStage::Decoding | ApiStage::Validation, _) => line("in-good", "✓ passed"),
-    };
-    station_card(tone, name, question, findings)
+        (ApiStage::Storage, ApiOutcome::Stored { revision }) => line(Passed, &format!("revision {revision}")),
+        (ApiStage::Storage, _) if request.is_write => line(Skipped, "no write of its own"),
+        (ApiStage::Storage | ApiStage::Forwarding, _) => line(Passed, "answered"),
+        (ApiStage::Decoding | ApiStage::Validation, _) => line(Passed, "passed"),
+    }
+}
+
+/// The sentence for a stage that a request has passed.
+fn passage(request: &ApiRequest, stage: ApiStage) -> String {
+    let ApiRequest { verb, resource, .. } = request;
+    let user = request.user.as_deref().map_or("the client", account);
+
+    match (stage, &request.grant, request.mutations.as_deref()) {
+        (ApiStage::Authentication, ..) => {
+            format!("A request to {verb} {resource} arrives. Its credentials show that it comes from {user}.")
+        }
+        (ApiStage::Authorization, Some(Grant::Role { kind, name }), _) => {
+            format!("Being known is not enough. The {kind} {name} allows {user} to {verb} {resource}.")
+        }
+        (ApiStage::Authorization, ..) => format!("Being known is not enough, but {user} may {verb} {resource}."),
+        (ApiStage::Mutation, _, Some([])) => {
+            "Admission may change the object, but has nothing to add to this one.".into()
+        }
+        (ApiStage::Mutation, _, Some(changes)) => {
+            format!(
+                "Admission may change the object before it is stored. Here, it changes {}.",
+                count(changes.len(), "field")
+            )
+        }
+        (ApiStage::Mutation, ..) => {
+            "Admission may change the object before it is stored, for example to add defaults.".into()
+        }
+        (ApiStage::Decoding | ApiStage::Validation, ..) => {
+            "The object follows the rules of its kind, and no policy or quota refuses it.".into()
+        }
+        (ApiStage::Storage | ApiStage::Forwarding, ..) => {
+            "The API server writes the change to etcd. Only now does it count.".into()
+        }
+    }
 }
 
 /// The name of a user, without the long prefix of a ServiceAccount.
 fn account(user: &str) -> &str {
     let account = user.strip_prefix("system:serviceaccount:").and_then(|account| account.split_once(':'));
     account.map_or(user, |(_namespace, name)| name)
-}
-
-fn station_card(tone: &str, name: &str, question: &str, findings: Vec<Node>) -> Node {
-    el("li", &format!("in-card {tone}")).kids(vec![
-        el("strong", "").text(name),
-        span("", question),
-        div("in-findings", findings),
-    ])
 }
 
 fn mutations(changes: &[FieldChange]) -> Vec<Node> {
@@ -144,7 +174,9 @@ fn mutations(changes: &[FieldChange]) -> Vec<Node> {
     changes[..shown].iter().map(line).chain(more).collect()
 }
 
-fn watchers(request: &ApiRequest) -> Node {
+fn watchers(request: &ApiRequest) -> Station {
+    const WORDS: [&str; 2] = ["Notify", "Who watches?"];
+
     let mut groups: Vec<(String, &Part, usize)> = Vec::new();
     for watcher in &request.watchers {
         let name = client_name(watcher);
@@ -154,16 +186,17 @@ fn watchers(request: &ApiRequest) -> Node {
         }
     }
     if groups.is_empty() {
-        return station_card("in-off", "Notify", "Who watches?", vec![span("", "nobody on this server")]);
+        let is_stored = matches!(request.outcome, ApiOutcome::Stored { .. });
+        return Station::saying(WORDS, Verdict::Skipped, if is_stored { "nobody on this server" } else { "no change" });
     }
 
     let chip = |(name, part, watches): (String, &Part, usize)| {
         span(
-            &format!("of {}", Family::of(part).class()),
-            &if watches > 1 { format!("→ {name} ×{watches}") } else { format!("→ {name}") },
+            &format!("in-swatch {}", Family::of(part).class()),
+            &if watches > 1 { format!("{name} ×{watches}") } else { name },
         )
     };
-    station_card("in-good", "Notify", "Who watches?", groups.into_iter().map(chip).collect())
+    Station::new(WORDS, Verdict::Passed, groups.into_iter().map(chip).collect())
 }
 
 fn sentence(request: &ApiRequest) -> String {

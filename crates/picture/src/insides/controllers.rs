@@ -1,12 +1,16 @@
 //! The control loops: what each wanted, what it saw, and what it did about the difference.
 
-use super::elements::{ago, count, div, excerpt, heading, selector, span};
+use super::elements::{ago, cell, count, div, excerpt, span, table, table_row};
+use super::stages::{Stage, Station, Verdict, track};
 use super::{Node, Picture};
+use crate::element::el;
 use calendar::micros::SECOND;
 use protocol::decisions::{Action, Comparison, ControlLoop, ControlLoops, ObjectName, Reconciliation};
+use std::cmp::Ordering;
 
+const AUTOSCALER: &str = "horizontal-pod-autoscaler-controller";
 /// The loops that compare numbers: the name in `--controllers`, the title, and what the loop counts.
-const COUNTING: [(&str, &str, &str); 10] = [
+const COUNTING: [(&str, &str, &str); 11] = [
     ("deployment-controller", "Deployment", "up-to-date replica"),
     ("replicaset-controller", "ReplicaSet", "pod"),
     ("endpointslice-controller", "EndpointSlice", "ready endpoint"),
@@ -17,14 +21,15 @@ const COUNTING: [(&str, &str, &str); 10] = [
     ("replicationcontroller-controller", "Replication", "pod"),
     ("statefulset-controller", "StatefulSet", "pod"),
     ("daemonset-controller", "DaemonSet", "placed pod"),
+    (AUTOSCALER, "Autoscaler", "replica"),
 ];
-/// This many of them are always shown. One more row is for whichever other loop has acted last.
+/// This many of them are always shown, and the autoscaler once it has work. One more row is for whichever other loop has acted last.
 const FIXED_ROWS: usize = 7;
 /// Passes that are this close to the latest one are shown as one chain of reactions.
 const CHAIN: u64 = 4 * SECOND;
-const DOTS_MAX: usize = 6;
+const DOTS_MAX: usize = 10;
 
-pub fn draw(manager: &ControlLoops, now: u64, selection: Option<&str>) -> Picture {
+pub fn draw(manager: &ControlLoops, now: u64, selection: Option<&str>, stage: usize) -> Picture {
     let latest = manager.loops.iter().filter_map(acted_at).max().unwrap_or(0);
     let is_recent = |it: &ControlLoop| acted_at(it).is_some_and(|at| at + CHAIN >= latest);
     let importance = |it: &&ControlLoop| {
@@ -36,6 +41,7 @@ pub fn draw(manager: &ControlLoops, now: u64, selection: Option<&str>) -> Pictur
 
     let named = |name: &str| manager.loops.iter().find(|it| it.name == name);
     let mut loops: Vec<&ControlLoop> = COUNTING[..FIXED_ROWS].iter().filter_map(|(name, ..)| named(name)).collect();
+    loops.extend(named(AUTOSCALER).filter(|it| it.pass.is_some()));
     let others =
         manager.loops.iter().filter(|it| acted_at(it).is_some() && loops.iter().all(|fixed| fixed.name != it.name));
     loops.extend(others.max_by_key(|it| (Some(id(it).as_str()) == selection, importance(it))));
@@ -43,12 +49,19 @@ pub fn draw(manager: &ControlLoops, now: u64, selection: Option<&str>) -> Pictur
     let chosen = loops.iter().copied().find(|it| Some(id(it).as_str()) == selection);
     let Some(shown) = chosen.or(loops.iter().copied().max_by_key(importance)) else { return Picture::standby() };
 
-    let first = format!("{} in all", count(manager.loops.len(), "loop"));
-    let mut rows = vec![div("in-row", [&first, "Object", "Wanted", "Saw", "So it", "When"].map(heading).into())];
-    rows.extend(loops.iter().map(|it| row(it, now, is_recent(it), it.name == shown.name)));
+    loops.sort_by_key(|it| !is_recent(it));
+    let rows = loops.iter().map(|it| row(it, now, it.name == shown.name)).collect();
+    let first = format!("{} of {}", loops.len(), count(manager.loops.len(), "loop"));
+    let all = table("Control loops", &[&first, "Object", "Wanted", "Saw", "So it", "When"], rows);
+
+    let pass = shown.pass.as_ref().filter(|_| shown.is_enabled);
+    let lead_in = pass.map_or_else(Vec::new, |pass| lead_in(shown, pass));
+    let stage = Stage::new(stage, &lead_in);
+    let stations = pass.map(|pass| track("", stations(shown, pass), stage, object(pass)));
 
     Picture {
-        body: div("in-loops", rows),
+        body: div("in-loops", stations.into_iter().chain([all]).collect()),
+        lead_in,
         sentence: sentence(shown),
         is_trouble: shown.pass.as_ref().is_some_and(|pass| pass.error.is_some()),
         shown: Some(id(shown)),
@@ -89,27 +102,74 @@ fn object(pass: &Reconciliation) -> &str {
     if pass.object.name.is_empty() { "the cluster" } else { &pass.object.name }
 }
 
-fn row(control_loop: &ControlLoop, now: u64, is_recent: bool, is_shown: bool) -> Node {
-    let mut cells = vec![selector("in-name", &id(control_loop), &format!("↻ {}", title(control_loop)), is_shown)];
-
-    match &control_loop.pass {
-        _ if !control_loop.is_enabled => cells.push(span("in-rest", "is disabled")),
-        None => cells.push(span("in-rest", "no work on record")),
+fn row(control_loop: &ControlLoop, now: u64, is_shown: bool) -> Node {
+    let rest = |words| vec![cell("in-note", words).with("colspan", "5")];
+    let cells = match &control_loop.pass {
+        _ if !control_loop.is_enabled => rest("is disabled"),
+        None => rest("no work on record"),
         Some(pass) => {
-            cells.push(span("in-clipped", object(pass)));
-            cells.extend(match pass.comparison {
-                Some(Comparison { desired, current }) => [dots(desired, desired), dots(current, desired)],
-                None => [span("", ""), span("", "")],
-            });
-            cells.push(span(if pass.error.is_some() { "in-deed in-bad" } else { "in-deed" }, &deeds(pass)));
-            cells.push(span("in-note", &ago(now, pass.at)));
+            let number = |pick: fn(Comparison) -> usize| {
+                telling_comparison(pass).map(|it| pick(it).to_string()).unwrap_or_default()
+            };
+            vec![
+                cell("in-clipped in-wide", object(pass)),
+                cell("", &number(|it| it.desired)),
+                cell("", &number(|it| it.current)),
+                cell(if pass.error.is_some() { "in-clipped of in-bad" } else { "in-clipped" }, &deeds(pass)),
+                cell("in-note in-wide", &ago(now, pass.at)),
+            ]
         }
-    }
-
-    div(&format!("in-row {} {}", if is_recent { "" } else { "c-node" }, if is_shown { "in-shown" } else { "" }), cells)
+    };
+    table_row(&id(control_loop), title(control_loop), is_shown, cells)
 }
 
-/// A number with a dot for each, a ring for each that is missing, and a red dot for each that is too many.
+/// The comparison of a pass, if it explains what the pass has done.
+fn telling_comparison(pass: &Reconciliation) -> Option<Comparison> {
+    pass.comparison.filter(|found| found.desired != found.current || pass.actions.is_empty())
+}
+
+fn stations(control_loop: &ControlLoop, pass: &Reconciliation) -> Vec<Station> {
+    let amount = |number: usize| el("b", "").text(&count(number, unit(control_loop)));
+    let verdict = if pass.error.is_some() { Verdict::Failed } else { Verdict::Passed };
+    let result = telling_comparison(pass).and(pass.latest).filter(|_| pass.latest != pass.comparison);
+
+    let deed = [el("b", "").text(&deeds(pass))].into_iter().chain(result.map(|it| dots(it.current, it.desired)));
+    let act = Station::new(["Act", "Close the gap"], verdict, deed.collect());
+    let Some(Comparison { desired, current }) = telling_comparison(pass) else {
+        let finding = pass.reason.as_deref().unwrap_or(object(pass));
+        return vec![Station::saying(["Check", "What has changed?"], Verdict::Passed, finding), act];
+    };
+
+    vec![
+        Station::new(["Desired", "What should be?"], Verdict::Passed, vec![amount(desired), dots(desired, desired)]),
+        Station::new(["Current", "What is there?"], Verdict::Passed, vec![amount(current), dots(current, desired)]),
+        act,
+    ]
+}
+
+fn lead_in(control_loop: &ControlLoop, pass: &Reconciliation) -> Vec<String> {
+    let subject = format!("The {} controller", title(control_loop));
+    let Some(Comparison { desired, current }) = telling_comparison(pass) else {
+        return vec![format!("{subject} checks {}.{}", object(pass), reason(pass))];
+    };
+
+    let gap = match current.cmp(&desired) {
+        Ordering::Less => format!("That is {} too few.", desired - current),
+        Ordering::Equal => "That is the desired number.".into(),
+        Ordering::Greater => format!("That is {} too many.", current - desired),
+    };
+    vec![
+        format!("{subject} wants {} for {}.{}", count(desired, unit(control_loop)), object(pass), reason(pass)),
+        format!("It counts what is there, and finds {}. {gap}", count(current, unit(control_loop))),
+    ]
+}
+
+/// What a pass has gone by, as a sentence after a space; empty if its numbers say it.
+fn reason(pass: &Reconciliation) -> String {
+    pass.reason.as_ref().map(|reason| format!(" The reason: {reason}.")).unwrap_or_default()
+}
+
+/// A dot for each, a ring for each that is missing, and a red dot for each that is too many.
 fn dots(number: usize, desired: usize) -> Node {
     let places = if number.max(desired) > DOTS_MAX { 0 } else { number.max(desired) };
     let dot = |index| match (index < number, index < desired) {
@@ -117,7 +177,7 @@ fn dots(number: usize, desired: usize) -> Node {
         (true, false) => span("in-dot in-bad", ""),
         (false, _) => span("in-dot in-missing", ""),
     };
-    div("in-dots", [span("", &number.to_string())].into_iter().chain((0..places).map(dot)).collect())
+    div("in-dots", (0..places).map(dot).collect())
 }
 
 fn deeds(pass: &Reconciliation) -> String {
@@ -148,11 +208,11 @@ fn sentence(control_loop: &ControlLoop) -> String {
         Some(pass) => pass,
     };
 
-    let finding = match pass.comparison {
-        Some(Comparison { desired, current }) if desired != current || pass.actions.is_empty() => {
+    let finding = match telling_comparison(pass) {
+        Some(Comparison { desired, current }) => {
             format!("wanted {} for {} and saw {current}, so it", count(desired, unit(control_loop)), object(pass))
         }
-        _ => format!("checked {} and", object(pass)),
+        None => format!("checked {} and", object(pass)),
     };
     let result = match (&pass.error, pass.latest) {
         (Some(error), _) => format!(" That failed: {}", excerpt(error, 100)),
@@ -161,5 +221,5 @@ fn sentence(control_loop: &ControlLoop) -> String {
         }
         _ => String::new(),
     };
-    format!("{subject} {finding} {}.{result}", deeds(pass))
+    format!("{subject} {finding} {}.{}{result}", deeds(pass), reason(pass))
 }

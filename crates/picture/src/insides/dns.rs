@@ -1,19 +1,20 @@
 //! A name passing the search domains of its client, as CoreDNS sees it: one query after another.
 
-use super::elements::{arrow, card, count, div, heading, not_shown, span};
+use super::elements::{card, cell, count, div, qualified, span, table, table_row};
+use super::stages::{Stage, Station, Verdict, Wire, fork, slot, track};
 use super::{Node, Picture, selected};
 use crate::element::el;
 use calendar::micros::SECOND;
-use protocol::decisions::{DnsAnswer, DnsQuery, NameService};
+use protocol::decisions::{DnsAnswer, DnsQuery, NameService, ObjectName};
 
 /// The queries of a lookup follow each other within this time.
 const LOOKUP_GAP: u64 = SECOND / 10;
-const RECORDS_MAX: usize = 4;
+const RECORDS_MAX: usize = 8;
 
-pub fn draw(service: &NameService, selection: Option<&str>) -> Picture {
+pub fn draw(service: &NameService, selection: Option<&str>, stage: usize) -> Picture {
     let lookups = lookups(&service.queries);
     if lookups.is_empty() {
-        return records(service);
+        return records(service, selection, stage);
     }
     let pages: Vec<String> = lookups.iter().map(|lookup| format!("{} {}", lookup[0].at, lookup[0].source)).collect();
     let index = selected(&pages, selection).unwrap_or(pages.len() - 1);
@@ -38,13 +39,21 @@ pub fn draw(service: &NameService, selection: Option<&str>) -> Picture {
         DnsAnswer::Forwarded(server) => format!("CoreDNS forwarded {name} to {server}, as its Corefile says."),
     };
 
-    let client = card("in-solid", first.pod.as_deref().unwrap_or("A client"), &first.source);
+    let client = first.pod.as_deref().unwrap_or("A client");
+    let mut lead_in = vec![format!("{client} looks up {stem}. Its resolver may add a search domain to that name.")];
+    lead_in.extend(lookup[..lookup.len() - 1].iter().map(|query| match query.answer {
+        DnsAnswer::NoSuchName => format!("CoreDNS does not know {}, so the client tries the next name.", query.name),
+        _ => format!("The client asks for {}, and then for another name.", query.name),
+    }));
+    let stage = Stage::new(stage, &lead_in);
+
+    let source = card(stage.class(0), client, &first.source).kid(slot(stem, stage.is_at(0)));
+    let rows = (1..).zip(lookup).map(|(index, query)| query_row(query, stem, index, stage)).collect();
+    let headings = ["A client asks", "With each search domain", "CoreDNS answers"].map(|name| span("in-heading", name));
+
     Picture {
-        body: body(
-            ["1 A client asks", "2 With each search domain", "3 CoreDNS answers"],
-            client,
-            lookup.iter().map(|query| query_row(query, stem)).collect(),
-        ),
+        body: div("in-dns", vec![div("in-headings", headings.into()), fork(vec![source], rows)]),
+        lead_in,
         sentence,
         is_trouble: !matches!(answer, DnsAnswer::Records(_) | DnsAnswer::Forwarded(_)),
         decided_at: Some(first.at),
@@ -53,40 +62,53 @@ pub fn draw(service: &NameService, selection: Option<&str>) -> Picture {
     }
 }
 
-fn body(headings: [&str; 3], source: Node, rows: Vec<Node>) -> Node {
-    let fork = div("in-fork", vec![div("in-source", vec![source]), div("in-branches", rows)]);
-    div("in-dns", vec![div("in-headings", headings.map(heading).into()), fork])
-}
-
-fn row(stem: &str, domain: &str, answer: Node) -> Node {
+/// A name whose lines only break after a dot.
+fn dotted(stem: &str, domain: &str) -> Node {
     let labels = |name: &str| name.split_inclusive('.').map(|label| span("in-word", label)).collect();
-    let name = el("code", "in-card").kid(el("b", "").kids(labels(stem))).kid(span("", "").kids(labels(domain)));
-    div("in-branch", vec![name, div("in-binding", vec![arrow(), answer])])
+    el("code", "").kid(el("b", "").kids(labels(stem))).kid(span("", "").kids(labels(domain)))
 }
 
 /// What it knows, before anybody has asked.
-fn records(service: &NameService) -> Picture {
+fn records(service: &NameService, selection: Option<&str>, stage: usize) -> Picture {
     if service.servers.is_empty() {
         return Picture::idle("No name server answers", "CoreDNS runs in the pods of a Deployment in kube-system.");
     }
+    let pages: Vec<String> = service.records.iter().map(|(name, _)| qualified(name)).collect();
+    let index = selected(&pages, selection).unwrap_or(0);
+    let Some((ObjectName { namespace, name }, address)) = service.records.get(index) else {
+        return Picture::idle("No Service has a name yet", "CoreDNS learns of each Service from the API server.");
+    };
 
-    let records = service.records.iter().take(RECORDS_MAX);
-    let rows =
-        records.map(|(it, address)| row(&it.name, &format!(".{}.svc", it.namespace), card("in-good", address, "")));
-    let source = card("in-solid", "CoreDNS", &format!("runs in {}", count(service.servers.len(), "pod")));
+    let lead_in = vec![
+        format!("CoreDNS watches the API server, and so learns that the Service {name} has the address {address}."),
+        format!("The name of the Service and its namespace, {namespace}, make up a name in the cluster's domain."),
+    ];
+    let station = |words, finding| Station::new(words, Verdict::Passed, vec![finding]);
+    let stations = vec![
+        station(["Watch", "Which Services exist?"], el("b", "").text(&format!("Service {name}"))),
+        station(["Name", "What is it called?"], dotted(name, &format!(".{namespace}.svc"))),
+        station(["Answer", "Where is it?"], el("b", "").text(address)),
+    ];
+    let stations = track("", stations, Stage::new(stage, &lead_in), name);
+
+    let visible = service.records.iter().enumerate().skip(index / RECORDS_MAX * RECORDS_MAX).take(RECORDS_MAX);
+    let rows = visible.map(|(at, (it, address))| {
+        table_row(&pages[at], &it.name, at == index, vec![cell("in-clipped", &it.namespace), cell("", address)])
+    });
+    let all = table("Known Services", &[&count(pages.len(), "Service"), "Namespace", "Cluster IP"], rows.collect());
 
     Picture {
-        body: body(["It watches Services", "Name in the cluster's domain", "Cluster IP"], source, rows.collect())
-            .kids_after(not_shown(service.records.len().saturating_sub(RECORDS_MAX), "Service")),
-        sentence: format!(
-            "Nobody has asked yet. From the API server, CoreDNS knows the addresses of {}.",
-            count(service.records.len(), "Service")
-        ),
+        body: div("in-records", vec![stations, all]),
+        lead_in,
+        sentence: format!("Nobody has asked yet. A pod that asks for {name}.{namespace} gets the answer {address}."),
+        shown: Some(pages[index].clone()),
+        pages,
         ..Picture::default()
     }
 }
 
-fn query_row(query: &DnsQuery, stem: &str) -> Node {
+/// `index` is the stage of the query.
+fn query_row(query: &DnsQuery, stem: &str, index: usize, stage: Stage) -> (Wire, Vec<Node>) {
     let answer = match &query.answer {
         DnsAnswer::Records(records) => {
             let first = records.first().map_or("", String::as_str);
@@ -97,7 +119,11 @@ fn query_row(query: &DnsQuery, stem: &str) -> Node {
         DnsAnswer::Failure => card("in-bad", "✕ Failure", "SERVFAIL"),
         DnsAnswer::Forwarded(server) => card("", "Forwarded", server),
     };
-    row(stem, query.name.strip_prefix(stem).unwrap_or_default(), answer)
+
+    let name = dotted(stem, query.name.strip_prefix(stem).unwrap_or_default());
+    let name = div(&format!("in-card {}", stage.class(index)), vec![name, slot(stem, stage.is_at(index))]);
+    let answer = div(&format!("in-answer {}", stage.class(index)), vec![span("in-arrow", ""), answer]);
+    (if stage.is_at(index) { Wire::Taken } else { Wire::Possible }, vec![name, answer])
 }
 
 fn first_label(query: &DnsQuery) -> &str {

@@ -59,13 +59,26 @@ pub fn card(class: &str, name: &str, detail: &str) -> Node {
     el("div", &format!("in-card {class}")).kid(el("strong", "").text(name)).kid(span("", detail))
 }
 
-/// The heading of a column.
-pub fn heading(text: &str) -> Node {
-    span("in-heading", text)
+/// A table that scrolls if the picture has no room for it. The first cell of each row is its heading.
+pub fn table(caption: &str, columns: &[&str], rows: Vec<Node>) -> Node {
+    let headings = columns.iter().map(|column| el("th", "").with("scope", "col").text(column)).collect();
+    let table = el("table", "")
+        .with("aria-label", caption)
+        .kid(el("thead", "").kid(el("tr", "").kids(headings)))
+        .kid(el("tbody", "").kids(rows));
+    div("in-more", vec![table])
 }
 
-pub fn arrow() -> Node {
-    span("in-arrow", "")
+/// A row of a [`table`], whose heading is the button that shows it.
+pub fn table_row(id: &str, name: &str, is_shown: bool, cells: Vec<Node>) -> Node {
+    let mut row = el("tr", if is_shown { "in-shown" } else { "" });
+    row.kids.push(el("th", "").with("scope", "row").kid(selector("in-name", id, name, is_shown)));
+    row.kids.extend(cells);
+    row
+}
+
+pub fn cell(class: &str, text: &str) -> Node {
+    el("td", class).text(text)
 }
 
 /// A button that shows another decision.
@@ -126,7 +139,7 @@ pub fn is_system(object: &ObjectName) -> bool {
 /// The short name of a client of the API server.
 pub fn client_name(client: &Part) -> String {
     match client {
-        Part::Learner => "you".into(),
+        Part::Learner | Part::Kubectl => "you".into(),
         Part::Process(program, _) => profile(Component::Program(*program)).short_name.into(),
         other => other.to_string(),
     }

@@ -1,10 +1,12 @@
-//! The latest keys of etcd, with a dot for each revision in the color of its writer.
+//! A write on its way into etcd, and the latest keys with a dot for each revision in the color of its writer.
 
-use super::elements::{arrow, card, client_name, count, div, field_change, heading, selector, span};
+use super::elements::{client_name, count, div, field_change, selector, span};
+use super::stages::{Stage, Station, Verdict, track};
 use super::{Action, Node, Picture, selected};
 use crate::{
     component::Family,
     element::{button, el},
+    labels::cut,
 };
 use page::words::quoted;
 use protocol::decisions::{KeyWrite, PendingWrite, Revisions};
@@ -13,20 +15,18 @@ use protocol::{MemberView, Part, Power, Role};
 /// Where kubeadm puts the certificates of etcd.
 const PKI: &str = "/etc/kubernetes/pki/etcd";
 const CHANGES_MAX: usize = 2;
-/// The keys that are left above a row of members, or in a low pane.
-const MAIN_KEYS: usize = 3;
 
-pub fn draw(store: &Revisions, selection: Option<&str>) -> Picture {
+const ASK: [&str; 2] = ["Ask", "Who writes?"];
+const STORE: [&str; 2] = ["Store", "What changes?"];
+
+pub fn draw(store: &Revisions, selection: Option<&str>, stage: usize) -> Picture {
     if store.writes.is_empty() {
-        let body = div("in-etcd", vec![el("p", "in-empty").text("No keys yet")]).kids_after(replication(
-            store,
-            store.pending.as_ref(),
-            None,
-        ));
+        let (lead_in, way) = unfinished(store, store.pending.as_ref(), stage);
+        let body = div("in-etcd", vec![way, el("p", "in-note").text("No keys yet")]);
         let sentence = trouble(store).unwrap_or("Each write gets the next revision, and appears here as a dot.".into());
-        return Picture { body, sentence, is_trouble: trouble(store).is_some(), ..Picture::default() };
+        return Picture { body, lead_in, sentence, is_trouble: trouble(store).is_some(), ..Picture::default() };
     }
-    let pages: Vec<String> = store.writes.iter().map(|write| format!("{} {}", write.revision, write.key)).collect();
+    let pages: Vec<String> = store.writes.iter().map(id).collect();
     let index = selected(&pages, selection).unwrap_or(pages.len() - 1);
     let shown = &store.writes[index];
     // The picture is about one write: the one that you select, else the one on its way, else the latest.
@@ -47,11 +47,6 @@ pub fn draw(store: &Revisions, selection: Option<&str>) -> Picture {
     }
     legend.push(span("", "revisions →"));
 
-    let position = keys.iter().position(|key| *key == shown.key).unwrap_or(0);
-    let first_main = position.min(keys.len().saturating_sub(MAIN_KEYS));
-    let main_keys = &keys[first_main..keys.len().min(first_main + MAIN_KEYS)];
-    let keys = if store.voters > 1 { main_keys } else { &keys[..] };
-
     let lane = |key: &str| {
         let cell = |(at, write): (usize, &KeyWrite)| match write.key == key {
             // The pager reaches the same revisions with the keyboard, and with larger targets.
@@ -70,19 +65,24 @@ pub fn draw(store: &Revisions, selection: Option<&str>) -> Picture {
             key.strip_prefix("/registry/").unwrap_or(key),
             marked.is_some() && key == shown.key,
         );
-        let class = if main_keys.contains(&key) { "in-lane" } else { "in-lane in-minor" };
-        div(class, vec![name, div("in-track", store.writes.iter().enumerate().map(cell).collect())])
+        div("in-lane", vec![name, div("in-revisions", store.writes.iter().enumerate().map(cell).collect())])
     };
 
-    let folded = if is_object(shown) { "; Leases and Events hidden" } else { "" };
-    let title = format!("Latest of {}{folded}", count(store.key_count as usize, "key"));
-    let mut rows = vec![div("in-foot", vec![heading(&title), div("in-legend", legend)])];
-    rows.extend(keys.iter().copied().map(lane));
-    rows.push(match pending {
-        Some(pending) => card("in-off in-pending", "Next write, no revision yet", &pending.description),
-        None => details(store, shown),
-    });
-    rows.extend(replication(store, pending, Some(shown.revision)));
+    let folded = if is_object(shown) { "; no Leases or Events" } else { "" };
+    let title = format!("{} of {}{folded}", keys.len(), count((store.key_count as usize).max(keys.len()), "key"));
+    let title = div("in-foot", vec![span("in-heading", &title), div("in-legend", legend)]);
+    // The key of the latest write stays in view, even if the others have to scroll.
+    if selection.is_none() {
+        keys.sort_by_key(|key| *key != shown.key);
+    }
+    let lanes = div("in-more", keys.iter().copied().map(lane).collect());
+
+    let (lead_in, way) = match pending {
+        Some(_) => unfinished(store, pending, stage),
+        None => finished(store, shown, stage),
+    };
+    let command = pending.is_none().then(|| read_button(store, shown));
+    let rows = [way].into_iter().chain(command).chain([title, lanes]).collect();
 
     let sentence = match pending {
         Some(_) => "A write is on its way. It gets a revision once a majority of the members has it.".into(),
@@ -91,12 +91,17 @@ pub fn draw(store: &Revisions, selection: Option<&str>) -> Picture {
 
     Picture {
         body: div("in-etcd", rows),
+        lead_in,
         sentence: trouble(store).unwrap_or(sentence),
         is_trouble: trouble(store).is_some(),
         decided_at: None,
         shown: Some(pages[index].clone()),
         pages,
     }
+}
+
+pub fn id(write: &KeyWrite) -> String {
+    format!("{} {}", write.revision, write.key)
 }
 
 /// The write that waits for a majority. The renewal of a Lease only counts if it is stuck.
@@ -109,7 +114,8 @@ fn color(write: &KeyWrite) -> &'static str {
     write.writer.as_ref().map_or(Family::Etcd, Family::of).class()
 }
 
-fn details(store: &Revisions, write: &KeyWrite) -> Node {
+/// The first sentences and the track of a write that has its revision.
+fn finished(store: &Revisions, write: &KeyWrite, stage: usize) -> (Vec<String>, Node) {
     let mut changes: Vec<String> =
         write.changes.iter().take(CHANGES_MAX).map(|change| field_change(change, 3)).collect();
     changes.extend((write.changes.len() > CHANGES_MAX).then(|| "…".to_owned()));
@@ -120,6 +126,56 @@ fn details(store: &Revisions, write: &KeyWrite) -> Node {
         _ => changes.join(", "),
     };
 
+    let operation = if write.version == 0 { "delete" } else { "put" };
+    let client = if is_object(write) { "The API server" } else { "A client" };
+    let lead_in = vec![
+        format!("{client} asks etcd to {operation} the key {}.{}", cut(&write.key, 100), gloss(write)),
+        match store.voters {
+            0 | 1 => "etcd first adds the write to its log on disk, so that a crash cannot lose it.".into(),
+            voters => format!(
+                "The leader sends the write to the others. It counts once {} of {voters} have it.",
+                quorum(store)
+            ),
+        },
+    ];
+
+    let writer =
+        span(&format!("in-swatch {}", color(write)), &write.writer.as_ref().map_or("a client".into(), client_name));
+    let way = is_object(write).then(|| span("in-note", "through the API server"));
+    let revision = el("b", "").text(&format!("Revision {}", write.revision));
+    let stations = vec![
+        Station::new(ASK, Verdict::Passed, [writer].into_iter().chain(way).collect()),
+        replication(store, None, Some(write.revision)),
+        Station::new(STORE, Verdict::Passed, vec![revision, span("in-summary", &summary).with("title", &summary)]),
+    ];
+
+    let name = write.key.rsplit('/').next().unwrap_or_default();
+    let way = track("", stations, Stage::new(stage, &lead_in), &format!("{operation} {name}"));
+    (lead_in, way)
+}
+
+/// The same for a write that waits for a majority, or for none at all.
+fn unfinished(store: &Revisions, pending: Option<&PendingWrite>, stage: usize) -> (Vec<String>, Node) {
+    let lead_in = Vec::from_iter(pending.map(|it| format!("etcd receives a write: {}.", cut(&it.description, 100))));
+    let stations = vec![
+        match pending {
+            Some(pending) => Station::new(ASK, Verdict::Passed, vec![span("in-summary", &pending.description)]),
+            None => Station::saying(ASK, Verdict::Skipped, "nobody yet"),
+        },
+        replication(store, pending, None),
+        Station::saying(STORE, Verdict::Skipped, "no revision yet"),
+    ];
+
+    let way = track("", stations, Stage::new(stage, &lead_in), "next write");
+    (lead_in, way)
+}
+
+/// Explains a key that does not name its kind, as a sentence after a space.
+fn gloss(write: &KeyWrite) -> &'static str {
+    if write.key.starts_with("/registry/minions/") { " Nodes were once called minions." } else { "" }
+}
+
+fn read_button(store: &Revisions, write: &KeyWrite) -> Node {
     // A deleted key can only be read at the revision before.
     let revision = if write.is_compacted {
         String::new()
@@ -130,14 +186,7 @@ fn details(store: &Revisions, write: &KeyWrite) -> Node {
     let filter = if is_object(write) { " | strings | head -n 6  # most objects are stored as Protobuf" } else { "" };
     let command = format!("{get}{}{filter}", connection_flags(store));
 
-    div(
-        &format!("in-card in-revision {}", color(write)),
-        vec![
-            el("strong", "").text(&format!("Revision {}", write.revision)),
-            el("code", "").text(&summary).with("title", &summary),
-            button("in-command", Action::Run(command.clone()), &format!("▶ {get} …")).with("title", &command),
-        ],
-    )
+    button("in-command", Action::Run(command.clone()), &format!("▶ {get} …")).with("title", &command)
 }
 
 fn is_object(write: &KeyWrite) -> bool {
@@ -174,12 +223,8 @@ fn trouble(store: &Revisions) -> Option<String> {
     Some(format!("The alarm {alarm} is raised, so etcd refuses new values until you remove its cause and disarm it."))
 }
 
-/// The way to a majority of the write that is pending or, without one, of a revision; `None` for a single member.
-fn replication(store: &Revisions, pending: Option<&PendingWrite>, revision: Option<i64>) -> Option<Node> {
-    if store.voters < 2 {
-        return None;
-    }
-
+/// The members that have the write that is pending or, without one, a revision.
+fn replication(store: &Revisions, pending: Option<&PendingWrite>, revision: Option<i64>) -> Station {
     let has_write = |member: &MemberView| match pending {
         Some(pending) => pending.holders.contains(&member.name),
         None => revision.is_some_and(|revision| member.revision >= revision),
@@ -194,24 +239,25 @@ fn replication(store: &Revisions, pending: Option<&PendingWrite>, revision: Opti
             (_, Role::Learner) => "learner",
             (_, Role::Candidate | Role::PreCandidate) => "seeks votes",
         };
-        match has_write(member) {
-            true => card("in-good", &format!("✓ {}", member.name), state),
-            false => card(if is_reachable(member) { "in-off" } else { "in-bad" }, &member.name, state),
-        }
+        let (tone, sign, holding) = match has_write(member) {
+            true => ("in-good", "✓", "has the write"),
+            false if is_reachable(member) => ("in-missing", "", "does not have it"),
+            false => ("in-bad", "✕", "cannot get it"),
+        };
+        let tick = span(&format!("in-tick {tone}"), sign).with("role", "img").with("aria-label", holding);
+        div("in-member", vec![tick, span("in-clipped", &member.name), span("in-note", state)])
     };
 
-    let rule = format!("needs {} of {}", quorum(store), store.voters);
-    let (subject, result) = match (pending, revision) {
-        (Some(_), _) => {
-            let tone = if has_majority(store) { "in-off" } else { "in-bad" };
-            ("Who has the next write".into(), card(tone, "Not committed", &rule))
-        }
-        (None, Some(revision)) => (format!("Who serves revision {revision}"), card("in-solid", "Committed", &rule)),
-        (None, None) => ("Members".into(), card("in-off", "A write", &rule)),
+    let (verdict, result) = match (pending, revision) {
+        (Some(_), _) => (if has_majority(store) { Verdict::Open } else { Verdict::Failed }, "Not committed"),
+        (None, Some(_)) => (Verdict::Passed, "Committed"),
+        (None, None) => (Verdict::Skipped, "A write"),
     };
+    let rule = format!("{result}: needs {} of {}", quorum(store), store.voters);
 
-    let members = store.members.iter().map(member_card).chain([arrow(), result]).collect();
-    Some(div("in-majority", vec![span("in-heading in-clipped", &subject), div("in-members", members)]))
+    let findings = store.members.iter().map(member_card).chain((store.voters > 1).then(|| span("", &rule)));
+    let name = if store.voters > 1 { "Agree" } else { "Log" };
+    Station::new([name, "Who has it?"], verdict, findings.collect())
 }
 
 fn sentence(store: &Revisions, write: &KeyWrite) -> String {
@@ -226,7 +272,10 @@ fn sentence(store: &Revisions, write: &KeyWrite) -> String {
         1 => "created",
         _ => "changed",
     };
-    let lesson =
-        if store.voters > 1 { "etcd committed the write once a majority had it." } else { "Each dot is one write." };
-    format!("{writer} {verb} {}. {lesson}", crate::labels::cut(&write.key, 100))
+    let lesson = if store.voters > 1 {
+        "etcd committed the write once a majority had it."
+    } else {
+        "Each write gets the next revision, here a dot."
+    };
+    format!("{writer} {verb} {}.{} {lesson}", cut(&write.key, 100), gloss(write))
 }

@@ -1,23 +1,27 @@
 //! The pods of a kubelet on their way from volumes to readiness.
 
-use super::elements::{ago, count, div, duration, excerpt, heading, is_system, not_shown, qualified, selector, span};
+use super::elements::{ago, count, div, duration, excerpt, is_system, qualified, span, table, table_row};
+use super::stages::{Stage, Station, Verdict, track};
 use super::{Node, Picture, selected};
-use protocol::decisions::{PodProgress, PodStep, PodWorkers, ProbeResults};
+use crate::element::el;
+use protocol::decisions::{PodProgress, PodStep, PodWorkers, ProbeResults, Report};
 
-const STEPS: [(PodStep, &str); 5] = [
-    (PodStep::Volumes, "Volumes"),
-    (PodStep::Sandbox, "Sandbox"),
-    (PodStep::Image, "Image"),
-    (PodStep::Start, "Start"),
-    (PodStep::Readiness, "Ready"),
+/// Each step with its name, its question, and its result.
+const STEPS: [(PodStep, [&str; 2], &str); 5] = [
+    (PodStep::Volumes, ["Volumes", "Its files"], "mounted"),
+    (PodStep::Sandbox, ["Sandbox", "Its network"], "created"),
+    (PodStep::Image, ["Image", "Its program"], "present"),
+    (PodStep::Start, ["Start", "Its containers"], "started"),
+    (PodStep::Readiness, ["Ready", "Its probes"], "reported"),
 ];
-const ROWS_MAX: usize = 5;
+const ROWS_MAX: usize = 8;
 
-pub fn draw(kubelet: &PodWorkers, now: u64, is_past: bool, is_live: bool, selection: Option<&str>) -> Picture {
+pub fn draw(kubelet: &PodWorkers, report: &Report, is_live: bool, selection: Option<&str>, stage: usize) -> Picture {
+    let Report { now, is_past, .. } = *report;
     if kubelet.pods.is_empty() {
         return Picture::idle(
             "No pods on this node",
-            "The kubelet waits for a pod that names its node, or for a static pod's manifest.",
+            "The kubelet waits for a pod that is assigned to its node, or for a static pod's manifest.",
         );
     }
     let mut pods: Vec<&PodProgress> = kubelet.pods.iter().rev().collect();
@@ -32,24 +36,34 @@ pub fn draw(kubelet: &PodWorkers, now: u64, is_past: bool, is_live: bool, select
     let pages: Vec<String> = pods.iter().map(|pod| qualified(&pod.pod)).collect();
     let index = selected(&pages, selection).unwrap_or(0);
 
-    let steps = div("in-rail", STEPS.map(|(_, name)| heading(name)).into());
-    let mut rows = vec![div("in-row", vec![heading("Pod"), steps, heading("State and probes")])];
+    let shown = pods[index];
+    let lead_in = lead_in(shown);
+    let stations = STEPS.iter().map(|(step, words, result)| {
+        let verdict = verdict(shown, *step);
+        Station::saying(*words, verdict, if verdict == Verdict::Passed { result } else { outcome(shown, verdict) })
+    });
+    let stations = track("", stations.collect(), Stage::new(stage, &lead_in), &shown.pod.name);
+
     let visible = pods.iter().enumerate().skip(index / ROWS_MAX * ROWS_MAX).take(ROWS_MAX);
-    let omitted = not_shown(pods.len() - visible.len(), "pod");
-    rows.extend(visible.map(|(at, pod)| row(pod, now, is_live, at == index)));
+    let title = match visible.len() < pods.len() {
+        true => format!("{} of {} here", visible.len(), count(pods.len(), "pod")),
+        false => format!("{} here", count(pods.len(), "pod")),
+    };
+    let rows = visible.map(|(at, pod)| row(pod, now, is_live, at == index)).collect();
+    let all = table("Pods on this node", &[&title, "Steps", "State and probes"], rows);
 
     let heartbeat = span(
-        "in-note grow",
+        "in-note in-heartbeat",
         &match kubelet.heartbeat_at {
-            _ if is_past => "Past heartbeats are not recorded.".into(),
+            _ if is_past => "♥ As its heartbeat, it renews the node's Lease.".into(),
             Some(at) => format!("♥ Heartbeat: it renewed the node's Lease {}.", ago(now, at)),
             None => "No heartbeat has reached an API server yet.".into(),
         },
     );
-    rows.push(div("in-foot", vec![heartbeat]).kids_after(omitted));
 
     Picture {
-        body: div("in-kubelet", rows),
+        body: div("in-kubelet", vec![stations, all, heartbeat]),
+        lead_in,
         sentence: if kubelet.has_runtime {
             sentence(pods[index])
         } else {
@@ -83,23 +97,57 @@ fn activity(step: PodStep) -> &'static str {
     }
 }
 
+fn verdict(pod: &PodProgress, step: PodStep) -> Verdict {
+    match pod.step {
+        PodStep::Stopping | PodStep::Ended => Verdict::Skipped,
+        reached if step < reached => Verdict::Passed,
+        reached if step > reached => Verdict::Skipped,
+        _ if is_in_trouble(pod) => Verdict::Failed,
+        _ => Verdict::Open,
+    }
+}
+
+fn outcome(pod: &PodProgress, verdict: Verdict) -> &'static str {
+    match verdict {
+        Verdict::Passed => "done",
+        Verdict::Failed => "fails",
+        Verdict::Open => "under way",
+        Verdict::Skipped if pod.step > PodStep::Ready => "over",
+        Verdict::Skipped => "not yet",
+    }
+}
+
+/// A sentence for each step before the one that the pod has reached.
+fn lead_in(pod: &PodProgress) -> Vec<String> {
+    let source = if pod.is_static { "has a manifest on this node" } else { "is assigned to this node" };
+    let sentences = [
+        format!("The pod {} {source}. The kubelet first mounts any volumes that it has.", pod.pod.name),
+        "The kubelet asks the runtime for a sandbox, which gives the pod's containers one network.".into(),
+        "Each container needs its image on this node. The runtime pulls an image that is missing.".into(),
+        "The kubelet asks the runtime to start the containers, and then keeps an eye on them.".into(),
+    ];
+    let passed = STEPS.iter().zip(sentences).filter(|((step, ..), _)| verdict(pod, *step) == Verdict::Passed);
+    passed.map(|(_, sentence)| sentence).collect()
+}
+
 fn row(pod: &PodProgress, now: u64, is_live: bool, is_shown: bool) -> Node {
-    let stop = |(step, _): (PodStep, &str)| {
-        let (class, sign) = match pod.step {
-            PodStep::Stopping | PodStep::Ended => ("in-ahead", ""),
-            reached if step < reached => ("in-good", "✓"),
-            reached if step > reached => ("in-ahead", ""),
-            _ if is_in_trouble(pod) => ("in-bad", "✕"),
-            _ => ("", "…"),
+    let tick = |(step, [name, _], _): (PodStep, [&str; 2], &str)| {
+        let verdict = verdict(pod, step);
+        let (class, sign) = match verdict {
+            Verdict::Passed => ("in-good", "✓"),
+            Verdict::Failed => ("in-bad", "✕"),
+            Verdict::Open => ("", "…"),
+            Verdict::Skipped => ("in-missing", ""),
         };
-        div(&format!("in-stop {class}"), vec![span("", sign)])
+        let words = format!("{name}: {}", outcome(pod, verdict));
+        span(&format!("in-tick {class}"), sign).with("role", "img").with("aria-label", &words).with("title", &words)
     };
 
     let mut state = vec![match &pod.obstacle {
         Some(obstacle) => span("of in-bad", &obstacle.reason),
         None => span("", activity(pod.step)),
     }];
-    state.extend(pod.is_static.then(|| span("in-chip", "static pod")));
+    state.extend(pod.is_static.then(|| span("", "static pod")));
     state.extend((pod.restarts > 0).then(|| span("", &count(pod.restarts as usize, "restart"))));
     state.extend(
         pod.retry_at
@@ -107,18 +155,12 @@ fn row(pod: &PodProgress, now: u64, is_live: bool, is_shown: bool) -> Node {
             .map(|at| span("", &format!("next check in {}", duration(at - now)))),
     );
     for probe in pod.probes.iter().filter(|probe| probe.streak > 0) {
-        let (class, sign) = if probe.failure.is_some() { ("of in-bad", "✕") } else { ("of in-good", "✓") };
-        state.push(span(class, &format!("{} {}", probe.kind, sign.repeat(probe.streak.min(3) as usize))));
+        let (class, result) = if probe.failure.is_some() { ("of in-bad", "fails") } else { ("in-wide", "passes") };
+        state.push(span(class, &format!("{} {result}", probe.kind)));
     }
 
-    div(
-        if is_shown { "in-row in-shown" } else { "in-row" },
-        vec![
-            selector("in-name", &qualified(&pod.pod), &pod.pod.name, is_shown),
-            div("in-rail", STEPS.map(stop).into()).with("aria-hidden", "true"),
-            div("in-state", state),
-        ],
-    )
+    let cells = vec![el("td", "").kids(STEPS.map(tick).into()), el("td", "in-state").kids(state)];
+    table_row(&qualified(&pod.pod), &pod.pod.name, is_shown, cells)
 }
 
 fn sentence(pod: &PodProgress) -> String {

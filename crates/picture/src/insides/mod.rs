@@ -1,4 +1,4 @@
-//! The inside of each component: pure functions from its decisions to a picture and a sentence.
+//! The inside of each component: pure functions from its decisions to a picture, and a sentence for each stage.
 
 mod api_server;
 mod controllers;
@@ -11,6 +11,7 @@ mod proxy;
 mod runtime;
 mod scheduler;
 pub mod slide;
+mod stages;
 pub mod suggestions;
 #[cfg(test)]
 mod tests;
@@ -32,10 +33,16 @@ pub enum Action {
 
 pub type Node = element::Node<Action>;
 
+/// The stage at which a picture is complete.
+pub const LAST_STAGE: usize = usize::MAX;
+
 /// One decision, drawn and told.
 #[derive(Default)]
 pub struct Picture {
     pub body: Node,
+    /// The sentences of all stages but the last.
+    pub lead_in: Vec<String>,
+    /// That of the last stage, which also makes sense without the others.
     pub sentence: String,
     pub is_trouble: bool,
     /// World time in microseconds; `None` for a picture of the present state.
@@ -62,8 +69,8 @@ impl Picture {
     }
 }
 
-/// Draws the decision with the id `selection` or, without it, the one that matters most now.
-pub fn draw(report: &Report, selection: Option<&str>) -> Option<Picture> {
+/// Draws the decision with the id `selection` or, without it, the one that matters most now. `stage` counts from 0.
+pub fn draw(report: &Report, selection: Option<&str>, stage: usize) -> Option<Picture> {
     let is_running = report.process.as_ref().is_some_and(|process| process.power != Power::Stopped);
     let is_live = is_running && !report.is_past;
     let focused = report.target.focus.as_ref().and_then(|focus| focused_id(report.decisions.as_ref()?, focus));
@@ -77,15 +84,17 @@ pub fn draw(report: &Report, selection: Option<&str>) -> Option<Picture> {
         Decisions::Controllers(loops) if is_live && !loops.is_leader => Picture::standby(),
         Decisions::ApiServer(log) if report.is_past && log.requests.is_empty() => Picture::forgotten(),
         Decisions::Scheduler(scheduling) if report.is_past && scheduling.cycles.is_empty() => Picture::forgotten(),
-        Decisions::Dns(names) if report.is_past && names.queries.is_empty() => Picture::forgotten(),
-        Decisions::ApiServer(requests) => api_server::draw(requests, report, selection),
-        Decisions::Etcd(revisions) => etcd::draw(revisions, selection),
-        Decisions::Scheduler(scheduling) => scheduler::draw(scheduling, is_live, selection),
-        Decisions::Controllers(loops) => controllers::draw(loops, report.now, selection),
-        Decisions::Kubelet(workers) => kubelet::draw(workers, report.now, report.is_past, is_live, selection),
-        Decisions::Runtime(state) => runtime::draw(state, selection),
-        Decisions::Proxy(rules) => proxy::draw(rules, selection),
-        Decisions::Dns(names) => dns::draw(names, selection),
+        Decisions::Dns(names) if report.is_past && names.queries.is_empty() && focused.is_none() => {
+            Picture::forgotten()
+        }
+        Decisions::ApiServer(requests) => api_server::draw(requests, report, selection, stage),
+        Decisions::Etcd(revisions) => etcd::draw(revisions, selection, stage),
+        Decisions::Scheduler(scheduling) => scheduler::draw(scheduling, is_live, selection, stage),
+        Decisions::Controllers(loops) => controllers::draw(loops, report.now, selection, stage),
+        Decisions::Kubelet(workers) => kubelet::draw(workers, report, is_live, selection, stage),
+        Decisions::Runtime(state) => runtime::draw(state, selection, stage),
+        Decisions::Proxy(rules) => proxy::draw(rules, selection, stage),
+        Decisions::Dns(names) => dns::draw(names, selection, stage),
     })
 }
 
@@ -102,9 +111,16 @@ fn focused_id(decisions: &Decisions, focus: &Focus) -> Option<String> {
         Decisions::Controllers(_) if object.is_none() && focus.revision.is_none() => None,
         Decisions::Controllers(manager) => controllers::last_actor(manager, object),
         Decisions::Kubelet(_) | Decisions::Runtime(_) => object.map(elements::qualified),
-        Decisions::Proxy(rules) => rules.ports.iter().find(|port| Some(&port.service) == object).map(proxy::id),
-        // Their reports end with it.
-        Decisions::Etcd(_) | Decisions::Dns(_) => None,
+        Decisions::Proxy(rules) => {
+            let ports = rules.ports.iter().filter(|port| Some(&port.service) == object);
+            ports.max_by_key(|port| proxy::relevance(port)).map(proxy::id)
+        }
+        Decisions::Dns(names) if names.queries.is_empty() => object.map(elements::qualified),
+        Decisions::Etcd(store) => {
+            store.writes.iter().rfind(|write| Some(write.revision) == focus.revision).map(etcd::id)
+        }
+        // Its report ends with it.
+        Decisions::Dns(_) => None,
     }
 }
 

@@ -1,4 +1,4 @@
-//! What is always true of a component.
+//! What is always true of a component. `content/components.md` says what it is, and why it exists.
 
 use crate::component::Family;
 use protocol::Program;
@@ -7,9 +7,11 @@ use protocol::decisions::Component;
 pub struct Profile {
     pub short_name: &'static str,
     pub name: &'static str,
+    /// The heading of its introduction.
+    pub title: &'static str,
     /// Continues the name to a sentence.
     pub job: &'static str,
-    /// What happens while it is down.
+    /// Continues "Without it," to a sentence.
     pub outage: &'static str,
     pub family: Family,
 }
@@ -21,46 +23,56 @@ pub fn profile(component: Component) -> Profile {
         Component::Program(program) => (program.name(), Family::of(&program.all())),
     };
 
-    let [short_name, job, outage] = match component {
+    let [short_name, title, job, outage] = match component {
         Component::Etcd => [
             "etcd",
+            "etcd",
             "stores values under keys",
-            "Without a majority of members, etcd takes no writes and answers no consistent reads. The data stays on disk.",
+            "nothing can be stored or reliably read. The data stays on disk.",
         ],
-        Component::Dns => {
-            ["CoreDNS", "turns the name of a Service into its address", "Pods can only reach Services by address."]
-        }
+        Component::Dns => [
+            "CoreDNS",
+            "CoreDNS",
+            "turns the name of a Service into its address",
+            "pods can only reach Services by their addresses.",
+        ],
         Component::Program(Program::ApiServer) => [
             "API server",
+            "The API server",
             "checks every request",
-            "Without an API server, kubectl fails and no component hears of changes. Pods keep running.",
+            "pods keep running, but kubectl fails and no component hears of changes.",
         ],
         Component::Program(Program::ControllerManager) => [
             "controllers",
+            "The controllers",
             "compares, then acts",
-            "Without a controller manager, nobody replaces a lost pod or acts on a Deployment.",
+            "nothing replaces a lost pod or acts on a Deployment.",
         ],
         Component::Program(Program::Scheduler) => [
             "scheduler",
+            "The scheduler",
             "picks a node for each new pod",
-            "Without a scheduler, new pods stay Pending. The others keep running.",
+            "running pods carry on, but new pods stay Pending.",
         ],
         Component::Program(Program::Kubelet) => [
             "kubelet",
+            "The kubelet",
             "runs the pods of its node",
-            "Its containers keep running, but its heartbeats end, so the node becomes NotReady.",
+            "containers keep running, but the node becomes NotReady.",
         ],
         Component::Program(Program::Runtime) => [
             "runtime",
+            "The runtime",
             "turns images into containers",
-            "Its containers keep running, but the kubelet cannot start or stop any.",
+            "containers keep running, but the kubelet cannot start or stop any.",
         ],
         Component::Program(Program::KubeProxy) => [
             "kube-proxy",
+            "kube-proxy",
             "writes the rules that lead to pods",
-            "Its rules stay in the kernel and still work, but nobody updates them.",
+            "the old rules still work, but new pods get no traffic.",
         ],
     };
 
-    Profile { short_name, name, job, outage, family }
+    Profile { short_name, name, title, job, outage, family }
 }

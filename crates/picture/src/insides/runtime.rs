@@ -1,13 +1,19 @@
 //! The images of a node, and its sandboxes with their containers.
 
-use super::elements::{arrow, card, count, div, heading, is_system, not_shown, qualified, selector, span};
+use super::elements::{card, cell, count, div, is_system, not_shown, qualified, span, table, table_row};
+use super::stages::{Stage, slot, traveler};
 use super::{Node, Picture, selected};
+use crate::element::el;
 use protocol::decisions::{ContainerState, RuntimeState, SandboxState};
 
-const IMAGES_MAX: usize = 5;
-const SANDBOXES_MAX: usize = 4;
+const SANDBOX: usize = 0;
+const IMAGE: usize = 1;
+const CONTAINER: usize = 2;
 
-pub fn draw(runtime: &RuntimeState, selection: Option<&str>) -> Picture {
+const IMAGES_MAX: usize = 3;
+const SANDBOXES_MAX: usize = 8;
+
+pub fn draw(runtime: &RuntimeState, selection: Option<&str>, stage: usize) -> Picture {
     if runtime.sandboxes.is_empty() {
         return Picture::idle(
             "No sandboxes on this node",
@@ -21,25 +27,19 @@ pub fn draw(runtime: &RuntimeState, selection: Option<&str>) -> Picture {
     let index = selected(&pages, selection).unwrap_or(0);
     let shown = sandboxes[index];
 
-    let is_used = |image: &&String| shown.containers.iter().any(|container| container.image == **image);
-    let (used, unused): (Vec<&String>, Vec<&String>) = runtime.images.iter().partition(is_used);
-    let image = |tone: &str, text: &str| span(&format!("in-card in-clipped {tone}"), text);
-    let mut images = vec![heading(&format!("{} on this node", count(runtime.images.len(), "image")))];
-    images.extend(runtime.pulling.first().map(|name| image("in-off", &format!("pulling {}…", short_image(name)))));
-    images.extend(used.into_iter().map(|name| image("in-solid", short_image(name))));
-    images.extend(unused.into_iter().map(|name| image("c-node", short_image(name))));
-    let omitted = not_shown(images.len().saturating_sub(1 + IMAGES_MAX), "image");
-    images.truncate(1 + IMAGES_MAX);
-    images.extend(omitted);
+    let lead_in = lead_in(shown);
+    let stage = Stage::new(stage, &lead_in);
+    let newest = shown.containers.last();
 
     let visible = sandboxes.iter().enumerate().skip(index / SANDBOXES_MAX * SANDBOXES_MAX).take(SANDBOXES_MAX);
     let part = if sandboxes.len() > visible.len() { format!("{} of ", visible.len()) } else { String::new() };
-    let boxes = div("in-sandboxes", visible.map(|(at, it)| sandbox(it, at == index)).collect());
-    let title = heading(&format!("{part}{}, each a sandbox around its containers", count(sandboxes.len(), "pod")));
-    let newest = shown.containers.last();
+    let title = format!("{part}{} here", count(sandboxes.len(), "pod"));
+    let rows = visible.map(|(at, it)| row(it, at == index)).collect();
+    let all = table("Sandboxes on this node", &[&title, "Address", "Containers"], rows);
 
     Picture {
-        body: div("in-runtime", vec![div("in-stack", images), arrow(), div("in-stack", vec![title, boxes])]),
+        body: div("in-runtime", vec![div("in-yard", vec![sandbox(shown, stage), shelf(runtime, shown, stage)]), all]),
+        lead_in,
         sentence: sentence(shown),
         is_trouble: newest.and_then(|container| container.exit_code).is_some_and(|code| code != 0),
         decided_at: None,
@@ -52,45 +52,104 @@ fn short_image(image: &str) -> &str {
     image.rsplit_once('/').map_or(image, |(_, name)| name)
 }
 
-fn sandbox(sandbox: &SandboxState, is_shown: bool) -> Node {
+/// The images of the node, beginning with those of a sandbox.
+fn shelf(runtime: &RuntimeState, sandbox: &SandboxState, stage: Stage) -> Node {
+    let needed = sandbox.containers.last().map(|container| &container.image);
+    let mut names: Vec<&String> = runtime.images.iter().collect();
+    names.sort_by_key(|name| (Some(*name) != needed, sandbox.containers.iter().all(|it| it.image != **name)));
+
+    let image = |name: &String| match Some(name) == needed && stage.is_at(IMAGE) {
+        true => traveler(short_image(name)),
+        false => span("in-image in-clipped", short_image(name)),
+    };
+    let pulling = runtime
+        .pulling
+        .first()
+        .map(|name| span("in-image in-clipped in-off", &format!("pulling {}…", short_image(name))));
+    let mut images: Vec<Node> = pulling.into_iter().chain(names.into_iter().map(image)).collect();
+    let omitted = not_shown(images.len().saturating_sub(IMAGES_MAX), "image");
+    images.truncate(IMAGES_MAX);
+
+    div("in-shelf", [stage.heading(IMAGE, "Image")].into_iter().chain(images).chain(omitted).collect())
+}
+
+/// The runtime keeps the previous attempt for its log, but to a reader that is the same container.
+fn latest_attempts(sandbox: &SandboxState) -> impl Iterator<Item = &ContainerState> {
+    sandbox.containers.iter().filter(|container| {
+        !sandbox.containers.iter().any(|other| other.name == container.name && other.attempt > container.attempt)
+    })
+}
+
+fn state(container: &ContainerState) -> String {
+    let state = container.exit_code.map_or("running".into(), |code| format!("exited with {code}"));
+    match container.attempt {
+        0 => state,
+        restarts => format!("{state}, after {}", count(restarts as usize, "restart")),
+    }
+}
+
+fn address(sandbox: &SandboxState) -> &str {
+    if sandbox.is_ready { sandbox.address.as_deref().unwrap_or("node's network") } else { "stopped" }
+}
+
+fn sandbox(sandbox: &SandboxState, stage: Stage) -> Node {
     let container = |container: &ContainerState| {
-        let (tone, state) = match container.exit_code {
-            None => ("", "running".to_owned()),
-            Some(code) => (if code == 0 { "in-off" } else { "in-bad" }, format!("exited with {code}")),
+        let tone = match container.exit_code {
+            _ if !stage.has_reached(CONTAINER) => "is-ahead",
+            None => "",
+            Some(0) => "in-off",
+            Some(_) => "in-bad",
         };
-        let attempt = if container.attempt > 0 {
-            format!(", after {}", count(container.attempt as usize, "restart"))
-        } else {
-            String::new()
+        let image = short_image(&container.image);
+        let origin = match sandbox.containers.last() == Some(container) {
+            true => slot(image, stage.is_at(CONTAINER)),
+            false => el("span", "in-slot").kid(span("in-image in-clipped", image)),
         };
-        card(tone, &container.name, &(state + &attempt))
+        card(tone, &container.name, &state(container))
+            .kid(origin)
             .with("title", &format!("{} {:.13}", container.image, container.id))
     };
-    // The runtime keeps the previous attempt for its log, but to a reader that is the same container.
-    let is_latest = |container: &&ContainerState| {
-        !sandbox.containers.iter().any(|other| other.name == container.name && other.attempt > container.attempt)
-    };
-
-    let network = if sandbox.is_ready { sandbox.address.as_deref().unwrap_or("node's network") } else { "stopped" };
-    let placeholder = sandbox.containers.is_empty().then(|| span("in-note", "no container yet"));
+    let placeholder = sandbox.containers.is_empty().then(|| card("in-off", "No container yet", ""));
 
     div(
-        if is_shown { "in-sandbox in-shown" } else { "in-sandbox c-node" },
+        &format!("in-sandbox {}", stage.class(SANDBOX)),
         vec![
-            selector("in-name", &qualified(&sandbox.pod), &sandbox.pod.name, is_shown),
-            span("in-note", network),
-            div(
-                "in-containers",
-                sandbox.containers.iter().filter(is_latest).map(container).chain(placeholder).collect(),
-            ),
+            stage.heading(SANDBOX, "Sandbox"),
+            el("strong", "in-clipped").text(&sandbox.pod.name),
+            el("code", "").text(address(sandbox)),
+            stage.heading(CONTAINER, "Containers"),
+            div("in-containers", latest_attempts(sandbox).map(container).chain(placeholder).collect()),
         ],
     )
 }
 
+fn row(sandbox: &SandboxState, is_shown: bool) -> Node {
+    let containers: Vec<String> = latest_attempts(sandbox).map(|it| format!("{} {}", it.name, state(it))).collect();
+    let cells = vec![cell("", address(sandbox)), cell("in-clipped", &containers.join("; "))];
+    table_row(&qualified(&sandbox.pod), &sandbox.pod.name, is_shown, cells)
+}
+
+fn network(sandbox: &SandboxState) -> String {
+    sandbox.address.as_ref().map_or("the node's network".into(), |address| format!("the address {address}"))
+}
+
+fn lead_in(sandbox: &SandboxState) -> Vec<String> {
+    let Some(container) = sandbox.containers.last() else { return Vec::new() };
+    let network = if sandbox.is_ready { format!(" It has {}.", network(sandbox)) } else { String::new() };
+
+    vec![
+        format!("The kubelet asks for a sandbox: an empty place for the containers of {}.{network}", sandbox.pod.name),
+        format!(
+            "The container {} needs the image {}, which holds its program and files. The node keeps a copy.",
+            container.name,
+            short_image(&container.image)
+        ),
+    ]
+}
+
 fn sentence(sandbox: &SandboxState) -> String {
     let pod = &sandbox.pod.name;
-    let network =
-        sandbox.address.as_ref().map_or("the node's network".into(), |address| format!("the address {address}"));
+    let network = network(sandbox);
     let running = sandbox.containers.iter().filter(|container| container.exit_code.is_none()).count();
 
     match sandbox.containers.last() {

@@ -1,8 +1,16 @@
 //! A scheduling cycle: the pod, the filters, the scores and the binding.
 
-use super::elements::{arrow, bar, card, count, div, heading, not_shown, qualified, span};
+use super::elements::{bar, card, count, div, not_shown, qualified, span};
+use super::stages::{Stage, Wire, fork};
 use super::{Node, Picture, selected};
+use crate::element::el;
+use protocol::Nodes;
 use protocol::decisions::{FeasibleNode, NodeLoad, Placement, RejectedNode, Resources, Scheduling, SchedulingCycle};
+
+/// The stages after the first, in which the pod arrives.
+const FILTER: usize = 1;
+const SCORE: usize = 2;
+const BIND: usize = 3;
 
 const ROWS_MAX: usize = 4;
 /// The most characters of a node selector.
@@ -13,7 +21,7 @@ const BURST: u64 = 250_000;
 const SHADES: [&str; 6] = ["c-scheduler", "c-proxy", "c-kcm", "c-kubelet", "c-runtime", "c-apiserver"];
 
 /// The queue is only known for a scheduler that `is_live`.
-pub fn draw(scheduling: &Scheduling, is_live: bool, selection: Option<&str>) -> Picture {
+pub fn draw(scheduling: &Scheduling, is_live: bool, selection: Option<&str>, stage: usize) -> Picture {
     if scheduling.cycles.is_empty() {
         return Picture::idle("No pod has needed a node yet", "Create a pod, and watch the scheduler choose.");
     }
@@ -27,15 +35,20 @@ pub fn draw(scheduling: &Scheduling, is_live: bool, selection: Option<&str>) -> 
     let [active, backoff, unschedulable] = scheduling.queue;
     let queue = is_live
         .then(|| span("in-note", &format!("Queue: {} waiting, {unschedulable} unschedulable", active + backoff)));
-    let pod = div("in-source", vec![pod_card(cycle)]);
+    let lead_in = lead_in(cycle);
+    let stage = Stage::new(stage, &lead_in);
 
     let deciding = deciding_plugins(cycle);
     let rejected = &cycle.rejected[..cycle.rejected.len().min(ROWS_MAX.saturating_sub(cycle.feasible.len()))];
-    let mut rows: Vec<Node> = cycle.feasible.iter().map(|node| feasible_row(cycle, node, &deciding)).collect();
-    rows.extend(rejected.iter().map(|node| rejected_row(cycle, node)));
+    let mut rows: Vec<_> = cycle.feasible.iter().map(|node| feasible_row(cycle, node, &deciding, stage)).collect();
+    rows.extend(rejected.iter().map(|node| rejected_row(cycle, node, stage)));
+    // In the order of their names, so that the first row does not give the winner away.
+    rows.sort_by_key(|(name, _)| (Nodes::is_control_plane(name), name.len(), *name));
+
+    let mut rows: Vec<_> = rows.into_iter().map(|(_, row)| row).collect();
     let omitted = not_shown(cycle.feasible_count + cycle.rejected_count - rows.len(), "node");
     if rows.is_empty() {
-        rows.push(div("in-branch", vec![card("in-bad", "✕ No node is checked", "")]));
+        rows.push((Wire::Cut, vec![card("in-off", "No node is checked", "")]));
     }
 
     let shades = deciding.iter().zip(SHADES);
@@ -46,26 +59,24 @@ pub fn draw(scheduling: &Scheduling, is_live: bool, selection: Option<&str>) -> 
         legend.insert(0, span("in-swatch in-equal", "points that all get"));
     }
 
-    let filter = format!(
-        "2 Filter: {} of {} left",
-        cycle.feasible_count,
-        count(cycle.feasible_count + cycle.rejected_count, "node")
-    );
-    let [third, fourth] = match cycle.outcome {
-        Placement::Preempts { .. } => ["3 Preempt", ""],
-        _ if cycle.feasible.is_empty() => ["Nothing to score", ""],
-        _ => ["3 Score", "4 Bind"],
+    let legend = div(&format!("in-legend {}", stage.class(SCORE)), legend);
+
+    let names: &[&str] = match cycle.outcome {
+        Placement::Preempts { .. } => &["Take a pod", "Filter", "Preempt"],
+        _ => &["Take a pod", "Filter", "Score", "Bind"],
     };
+    let headings = names.iter().enumerate().map(|(index, name)| stage.heading(index, name)).collect();
 
     Picture {
         body: div(
-            if cycle.feasible.len() > 1 { "in-scheduler in-scored" } else { "in-scheduler" },
+            "in-scheduler",
             vec![
-                div("in-headings", ["1 Take a pod", &filter, third, fourth].map(heading).into()),
-                div("in-fork", vec![pod, div("in-branches", rows)]),
-                div("in-foot", queue.into_iter().chain(omitted).chain([div("in-legend", legend)]).collect()),
+                div("in-headings", headings),
+                fork(vec![pod_card(cycle, stage)], rows),
+                div("in-foot", queue.into_iter().chain(omitted).chain([legend]).collect()),
             ],
         ),
+        lead_in,
         sentence: sentence(cycle),
         is_trouble: matches!(
             cycle.outcome,
@@ -96,10 +107,13 @@ fn last_without_tie(cycles: &[SchedulingCycle]) -> Option<usize> {
 }
 
 /// The pod with what it asks of a node.
-fn pod_card(cycle: &SchedulingCycle) -> Node {
-    let has_priority = cycle.priority != 0 || matches!(cycle.outcome, Placement::Preempts { .. });
+fn pod_card(cycle: &SchedulingCycle, stage: Stage) -> Node {
+    // The priority only matters if the pod finds no room.
+    let has_priority =
+        matches!(cycle.outcome, Placement::Preempts { .. }) || cycle.priority != 0 && cycle.feasible.is_empty();
+    let has_left = cycle.outcome == Placement::Bound && stage.has_reached(BIND);
 
-    card("in-solid", &cycle.pod.name, &requests(cycle.requests))
+    card(if has_left { "in-pod in-off" } else { "in-pod in-traveler" }, &cycle.pod.name, &requests(cycle.requests))
         .kids_after(node_selector(cycle).map(|labels| span("", &format!("selects {labels}"))))
         .kids_after(cycle.has_node_affinity.then(|| span("", "has a node affinity")))
         .kids_after(has_priority.then(|| span("", &format!("priority {}", cycle.priority))))
@@ -128,10 +142,16 @@ fn requests(requests: Resources) -> String {
     }
 }
 
-fn free(node: &NodeLoad) -> String {
+fn free(node: &NodeLoad) -> Resources {
     let NodeLoad { allocatable, requested, .. } = node;
-    let millicores = allocatable.millicores.saturating_sub(requested.millicores);
-    format!("{}, {} free", cpu(millicores), memory(allocatable.memory_bytes.saturating_sub(requested.memory_bytes)))
+    Resources {
+        millicores: allocatable.millicores.saturating_sub(requested.millicores),
+        memory_bytes: allocatable.memory_bytes.saturating_sub(requested.memory_bytes),
+    }
+}
+
+fn free_words(node: &NodeLoad) -> String {
+    format!("{}, {} free", cpu(free(node).millicores), memory(free(node).memory_bytes))
 }
 
 fn total(node: &FeasibleNode) -> i64 {
@@ -158,7 +178,27 @@ fn merit(plugin: &str) -> &str {
     }
 }
 
-fn feasible_row(cycle: &SchedulingCycle, node: &FeasibleNode, deciding: &[usize]) -> Node {
+/// The name of a node, and its branch.
+type Row<'a> = (&'a str, (Wire, Vec<Node>));
+
+/// A node with a bar for its CPU, and what the filters have found. The pod's request is added to the bar with that.
+fn node_card(class: &str, node: &NodeLoad, cycle: &SchedulingCycle, verdict: &str, stage: Stage) -> Node {
+    let is_checked = stage.has_reached(FILTER);
+    let wanted = if is_checked { cycle.requests.millicores } else { 0 };
+    let load = bar(&[("in-equal", node.requested.millicores), ("", wanted)], node.allocatable.millicores);
+
+    div(
+        &format!("in-card in-node {}", if is_checked { class } else { "" }),
+        vec![
+            el("strong", "").text(&node.name),
+            span("in-note", &count(node.pod_count, "pod")),
+            div("in-load", vec![load]),
+            span("in-verdict", &if is_checked { verdict.to_owned() } else { free_words(node) }),
+        ],
+    )
+}
+
+fn feasible_row<'a>(cycle: &SchedulingCycle, node: &'a FeasibleNode, deciding: &[usize], stage: Stage) -> Row<'a> {
     let winner = &cycle.feasible[0];
     let mut segments: Vec<(&str, i64)> =
         SHADES.into_iter().zip(deciding.iter().map(|plugin| node.scores[*plugin].1)).collect();
@@ -166,49 +206,117 @@ fn feasible_row(cycle: &SchedulingCycle, node: &FeasibleNode, deciding: &[usize]
 
     let all_scores: Vec<String> = node.scores.iter().map(|(plugin, score)| format!("{plugin}: {score}")).collect();
     let score = match node.scores.is_empty() {
-        true => span("in-reason", "no score needed"),
-        false => div("in-score", vec![bar(&segments, total(winner)), span("", &total(node).to_string())])
-            .with("title", &all_scores.join("\n")),
+        true => vec![span("in-note", "no score needed")],
+        false => vec![bar(&segments, total(winner)), el("strong", "").text(&total(node).to_string())],
     };
+    let score = div(&format!("in-score {}", stage.class(SCORE)), score).with("title", &all_scores.join("\n"));
 
-    let (tone, state) = match cycle.outcome {
-        Placement::Bound => ("in-solid", "bound"),
-        Placement::BindingFailed(_) => ("in-bad", "binding failed"),
-        _ => ("", "chosen"),
-    };
-    let binding = (node == winner).then(|| div("in-binding", vec![arrow(), card(tone, &node.node.name, state)]));
+    let binding = (node == winner && stage.has_reached(SCORE)).then(|| match cycle.outcome {
+        _ if !stage.has_reached(BIND) => card("in-pod in-off", "next", ""),
+        Placement::Bound => card("in-pod in-traveler", &cycle.pod.name, "bound"),
+        Placement::BindingFailed(_) => card("in-pod in-bad", "binding failed", ""),
+        _ => card("in-pod in-off", "chosen", ""),
+    });
+    let is_taken = stage.has_reached(FILTER) && (node == winner || !stage.has_reached(BIND));
 
-    div("in-branch", vec![card("in-good", &format!("✓ {}", node.node.name), &free(&node.node)), score])
-        .kids_after(binding)
+    let verdict = format!("fits: {}", free_words(&node.node));
+    let cells = [node_card("", &node.node, cycle, &verdict, stage), score].into_iter().chain(binding).collect();
+    (&node.node.name, (if is_taken { Wire::Taken } else { Wire::Possible }, cells))
 }
 
-fn rejected_row(cycle: &SchedulingCycle, rejected: &RejectedNode) -> Node {
+fn rejected_row<'a>(cycle: &SchedulingCycle, rejected: &'a RejectedNode, stage: Stage) -> Row<'a> {
     let reason = match rejected.plugin.as_str() {
-        "TaintToleration" => "The pod does not tolerate its taint.".into(),
-        "NodeUnschedulable" => "It is cordoned.".into(),
+        "TaintToleration" => "the pod does not tolerate its taint".into(),
+        "NodeUnschedulable" => "it is cordoned".into(),
         "NodeAffinity" => match (node_selector(cycle), cycle.has_node_affinity) {
-            (Some(labels), false) => format!("Its labels do not match {labels}."),
-            (Some(_), true) => "It fails the node selector or affinity.".into(),
-            (None, _) => "It does not match the node affinity.".into(),
+            (Some(labels), false) => format!("its labels do not match {labels}"),
+            (Some(_), true) => "it fails the node selector or affinity".into(),
+            (None, _) => "it does not match the node affinity".into(),
         },
-        "NodeResourcesFit" => format!("{}: {}.", rejected.reasons.join(", "), free(&rejected.node)),
+        "NodeResourcesFit" => format!("{} ({})", rejected.reasons.join(", "), free_words(&rejected.node)),
         _ => rejected.reasons.join(", "),
     };
     let preemption = match &cycle.outcome {
-        Placement::Preempts { node, victims } if *node == rejected.node.name => {
+        Placement::Preempts { node, victims } if *node == rejected.node.name && stage.is_last() => {
             let highest = victims.iter().map(|(_, priority)| priority).max();
             let bound = if victims.len() > 1 { "≤ " } else { "" };
             let title = format!("Evict {}", count(victims.len(), "pod"));
-            highest.map(|priority| {
-                div("in-binding in-eviction", vec![arrow(), card("", &title, &format!("priority {bound}{priority}"))])
-            })
+            highest.map(|priority| card("in-eviction", &title, &format!("priority {bound}{priority}")))
         }
         _ => None,
     };
 
-    let name = format!("✕ {}", rejected.node.name);
-    let node = card("in-bad in-rejected", &name, &reason).kid(span("in-plugin in-clipped", &rejected.plugin));
-    div("in-branch", vec![node]).kids_after(preemption)
+    let mut node = node_card("in-rejected", &rejected.node, cycle, &format!("✕ {reason}"), stage);
+    let wire = if stage.has_reached(FILTER) { Wire::Cut } else { Wire::Possible };
+    if wire == Wire::Cut {
+        node.kids[1] = span("in-note in-clipped", &rejected.plugin);
+    }
+    (&rejected.node.name, (wire, [node].into_iter().chain(preemption).collect()))
+}
+
+/// Why a node has a better score than the next one.
+enum Advantage<'a> {
+    Cpu,
+    Memory,
+    /// The nodes have the same room, but the score also counts containers that request nothing.
+    FewerUnrequested,
+    Plugin(&'a str),
+}
+
+impl<'a> Advantage<'a> {
+    /// `None` for a tie.
+    fn of(winner: &'a FeasibleNode, second: &FeasibleNode) -> Option<Self> {
+        let leads = winner.scores.iter().zip(&second.scores).map(|((plugin, own), (_, other))| (own - other, plugin));
+        let (_, plugin) = leads.max().filter(|_| total(winner) > total(second))?;
+        let [own, other] = [&winner.node, &second.node];
+        let unrequested = |node: &NodeLoad| node.assumed.millicores - node.requested.millicores;
+
+        Some(match &**plugin {
+            "NodeResourcesFit" if free(own).millicores > free(other).millicores => Self::Cpu,
+            "NodeResourcesFit" if free(own).memory_bytes > free(other).memory_bytes => Self::Memory,
+            "NodeResourcesFit" if unrequested(own) < unrequested(other) => Self::FewerUnrequested,
+            plugin => Self::Plugin(plugin),
+        })
+    }
+
+    /// Continues "because".
+    fn words(&self) -> String {
+        let words = match self {
+            Self::Cpu => "more of its CPU stays free",
+            Self::Memory => "more of its memory stays free",
+            Self::FewerUnrequested => "it runs fewer containers without requests, which count as 100m CPU each",
+            Self::Plugin("PodTopologySpread") => "that spreads the replicas",
+            Self::Plugin("NodeAffinity") => "the pod prefers its labels",
+            Self::Plugin(plugin) => return format!("it gets more points for {}", merit(plugin)),
+        };
+        words.into()
+    }
+}
+
+fn lead_in(cycle: &SchedulingCycle) -> Vec<String> {
+    let arrival = format!("The pod {} has no node yet. It {}.", cycle.pod.name, requests(cycle.requests));
+    let nodes = count(cycle.feasible_count + cycle.rejected_count, "node");
+    let filter = match (cycle.feasible_count, cycle.rejected_count) {
+        (_, 0) => format!("Filters rule out the nodes on which the pod cannot run. Here, they leave all: {nodes}."),
+        (left, _) => format!("Filters rule out the nodes on which the pod cannot run. They leave {left} of {nodes}."),
+    };
+
+    let score = match &cycle.feasible[..] {
+        [] if matches!(cycle.outcome, Placement::Preempts { .. }) => return vec![arrival, filter],
+        [] => return vec![arrival],
+        [only] => format!("Only {} is left, so there is nothing to compare.", only.node.name),
+        [winner, second, ..] => match Advantage::of(winner, second) {
+            Some(advantage) => format!(
+                "{} scores {} more than {}, mostly because {}.",
+                winner.node.name,
+                count(usize::try_from(total(winner) - total(second)).unwrap_or(0), "point"),
+                second.node.name,
+                advantage.words()
+            ),
+            None => format!("Each node that is left gets points. The best ones tie at {}.", total(winner)),
+        },
+    };
+    vec![arrival, filter, score]
 }
 
 fn sentence(cycle: &SchedulingCycle) -> String {
@@ -230,19 +338,10 @@ fn sentence(cycle: &SchedulingCycle) -> String {
             );
         }
         (_, [only]) => format!("Only {} passes the filters.", only.node.name),
-        (_, [winner, second, ..]) => {
-            let leads =
-                winner.scores.iter().zip(&second.scores).map(|((plugin, own), (_, other))| (own - other, plugin));
-            match (total(winner) - total(second), leads.max()) {
-                (lead @ 1.., Some((_, plugin))) => format!(
-                    "{} wins by {}, mostly for {}.",
-                    winner.node.name,
-                    count(lead as usize, "point"),
-                    merit(plugin)
-                ),
-                _ => format!("The best nodes tie, and {} is picked at random.", winner.node.name),
-            }
-        }
+        (_, [winner, second, ..]) => match Advantage::of(winner, second) {
+            Some(advantage) => format!("{} wins, because {}.", winner.node.name, advantage.words()),
+            None => format!("The best nodes tie, and {} is picked at random.", winner.node.name),
+        },
     };
     format!("{choice} The scheduler only writes that name into the pod.")
 }

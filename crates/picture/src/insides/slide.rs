@@ -1,17 +1,41 @@
-//! What surrounds every picture: its sentence, its age, the way to other decisions, and the switch of its process.
+//! What surrounds every picture: its sentences, its age, the way to other decisions, and the switch of its process.
 
-use super::{Node, Picture, elements::ago, etcd, profile::profile};
+use super::{LAST_STAGE, Node, Picture, elements::ago, etcd, profile::profile};
+use page::player::{Script, Step};
 use protocol::decisions::{Component, Decisions, RECORDED_PODS_MAX, Report};
-use protocol::{Fault, Part, Power, Program};
+use protocol::{Fault, Part, Power, Program, Subject};
 
 /// Everything that an inside shows of one report.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Slide {
     pub body: Body,
+    /// The sentences of all stages but the last, and that of the last.
+    pub lead_in: Vec<String>,
     pub sentence: Option<Sentence>,
+    /// What the picture is about, if it is an example.
+    pub example: Option<Subject>,
+    /// The id of the decision.
+    pub shown: Option<String>,
     /// How long ago the decision was made, in words.
     pub age: Option<String>,
     pub pager: Option<Pager>,
+}
+
+/// What you have chosen to see of a report.
+#[derive(Clone, Copy, Debug)]
+pub struct Choice<'a> {
+    /// The id of a decision.
+    pub selection: Option<&'a str>,
+    /// Whether the example takes the place of the latest decision, if there is one.
+    pub allows_example: bool,
+    /// Counts from 0.
+    pub stage: usize,
+}
+
+impl Default for Choice<'_> {
+    fn default() -> Self {
+        Self { selection: None, allows_example: true, stage: LAST_STAGE }
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -41,22 +65,55 @@ pub struct Pager {
 }
 
 impl Slide {
-    /// `report` is `None` until the world has answered. `selection` is the id of a decision.
-    pub fn new(report: Option<&Report>, selection: Option<&str>) -> Self {
-        let absent = |reason, sentence| Self { body: Body::Absent(reason), sentence, age: None, pager: None };
-        let Some(report) = report else { return absent("Waiting for data from the cluster…".into(), None) };
+    /// `report` is `None` until the world has answered.
+    pub fn new(report: Option<&Report>, choice: Choice<'_>) -> Self {
+        let Some(report) = report else { return Self::absent("Waiting for data from the cluster…".into(), None) };
 
         let outage =
             outage(report).map(|state| Sentence { text: format!("{state} {}", consequence(report)), is_trouble: true });
-        let Some(picture) = super::draw(report, selection) else { return absent(absence(report), outage) };
+        let example = report.example.as_ref().filter(|_| choice.allows_example);
+        let drawn = shown_report(report, choice.allows_example);
+        let stage = if outage.is_some() { LAST_STAGE } else { choice.stage };
+        let Some(picture) = super::draw(drawn, choice.selection, stage) else {
+            return Self::absent(absence(report), outage);
+        };
 
+        let is_present = !report.is_past && example.is_none();
         Self {
-            age: picture.decided_at.filter(|_| !report.is_past).map(|at| ago(report.now, at)),
-            pager: pager(&picture, report.target.component),
+            age: picture.decided_at.filter(|_| is_present).map(|at| ago(report.now, at)),
+            pager: pager(&picture, drawn).filter(|_| example.is_none()),
             body: Body::Drawn { picture: picture.body, is_down: outage.is_some() },
+            lead_in: if outage.is_some() { Vec::new() } else { picture.lead_in },
             sentence: outage.or(Some(Sentence { text: picture.sentence, is_trouble: picture.is_trouble })),
+            // If you select something else, the picture is no longer about the example's subject.
+            example: example.filter(|_| choice.selection.is_none()).map(|example| example.subject.clone()),
+            shown: picture.shown,
         }
     }
+
+    fn absent(reason: String, sentence: Option<Sentence>) -> Self {
+        let body = Body::Absent(reason);
+        Self { body, lead_in: Vec::new(), sentence, example: None, shown: None, age: None, pager: None }
+    }
+
+    /// A step for each stage.
+    pub fn script(&self, component: Component) -> Script {
+        let name = profile(component).name;
+        let title = match &self.example {
+            Some(Subject { kind, name: subject, .. }) => format!("An example: {name} and the {kind} {subject}"),
+            None => format!("Inside {name}"),
+        };
+
+        let step =
+            |text: &String| Step { text: text.clone(), actor: Some(crate::map::part_of(component)), ..Step::default() };
+        let last = self.sentence.as_ref().map(|sentence| &sentence.text);
+        Script::complete(title, self.lead_in.iter().chain(last).map(step).collect())
+    }
+}
+
+/// The report whose decisions and process are shown: its own, or that of its example.
+pub fn shown_report(report: &Report, allows_example: bool) -> &Report {
+    report.example.as_ref().filter(|_| allows_example).map_or(report, |example| &example.report)
 }
 
 /// The fault that takes a report's process down, or brings it back. `None` if it has no process or no power.
@@ -92,11 +149,11 @@ fn absence(report: &Report) -> String {
 }
 
 /// What the outage of a process means for the cluster.
-fn consequence(report: &Report) -> &'static str {
+fn consequence(report: &Report) -> String {
     let is_replicated = report.instances.len() > 1
         && matches!(report.target.component, Component::Program(program) if Program::CONTROL_PLANE.contains(&program));
 
-    match &report.decisions {
+    let words = match &report.decisions {
         Some(Decisions::Etcd(store)) if etcd::has_majority(store) => {
             "The other members are a majority, so they carry on without it."
         }
@@ -104,8 +161,9 @@ fn consequence(report: &Report) -> &'static str {
         _ if report.process.as_ref().is_some_and(|process| process.is_node_off) => {
             "Nothing runs there until you switch it on in the diagram."
         }
-        _ => profile(report.target.component).outage,
-    }
+        _ => return format!("Without it, {}", profile(report.target.component).outage),
+    };
+    words.into()
 }
 
 fn outage(report: &Report) -> Option<&'static str> {
@@ -122,9 +180,12 @@ fn outage(report: &Report) -> Option<&'static str> {
     }
 }
 
-fn pager(picture: &Picture, component: Component) -> Option<Pager> {
-    let noun = match component {
+fn pager(picture: &Picture, report: &Report) -> Option<Pager> {
+    let noun = match report.target.component {
         Component::Etcd => "write",
+        Component::Dns if matches!(&report.decisions, Some(Decisions::Dns(names)) if names.queries.is_empty()) => {
+            "Service"
+        }
         Component::Dns => "lookup",
         Component::Program(Program::ApiServer) => "request",
         Component::Program(Program::Scheduler | Program::ControllerManager) => "decision",

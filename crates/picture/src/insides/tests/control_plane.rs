@@ -33,7 +33,7 @@ fn the_api_server_shows_the_write_of_a_command_rather_than_its_last_read() {
         ApiRequest { at: NOW + 1, verb: "get".into(), is_write: false, outcome: ApiOutcome::Answered, ..creation() };
     let picture = api_server(vec![creation(), read]);
 
-    assert_shows(&picture, &["create pods web", "by ClusterRole edit", "+ priority", "revision 42", "→ kubelet ×2"]);
+    assert_shows(&picture, &["create pods web", "by ClusterRole edit", "+ priority", "revision 42", "kubelet ×2"]);
     assert_eq!(
         picture.sentence,
         "The request passed every check. The API server stored the change as revision 42, and told 3 watchers."
@@ -42,12 +42,29 @@ fn the_api_server_shows_the_write_of_a_command_rather_than_its_last_read() {
 }
 
 #[test]
+fn a_request_travels_through_the_stages_that_apply_to_it() {
+    let stops = |request: ApiRequest| {
+        let report = report(Decisions::ApiServer(ApiRequests { requests: vec![request], others: 0 }));
+        let at = |stage| draw(&report, None, stage).expect("the API server runs");
+        let stop = |stage| {
+            let words = place_of_traveler(&at(stage).body, "in-station").expect("the request is at a station");
+            words.split(' ').nth(3).map(str::to_owned).unwrap_or_default()
+        };
+        (0..=at(0).lead_in.len()).map(stop).collect::<Vec<_>>()
+    };
+    let read = ApiRequest { is_write: false, outcome: ApiOutcome::Answered, watchers: Vec::new(), ..creation() };
+
+    assert_eq!(stops(creation()), ["Authenticate", "Authorize", "Mutate", "Validate", "Store", "Notify"]);
+    assert_eq!(stops(read), ["Authenticate", "Authorize", "Read"]);
+}
+
+#[test]
 fn a_forbidden_request_ends_at_authorization() {
     let outcome = ApiOutcome::Refused { code: 403, message: "forbidden".into() };
     let request = ApiRequest { stage: ApiStage::Authorization, outcome, watchers: Vec::new(), ..creation() };
     let picture = api_server(vec![request]);
 
-    assert_shows(&picture, &["May they? ✕ fails with 403", "Write to etcd not reached", "403 forbidden"]);
+    assert_shows(&picture, &["May they? fails with 403", "Write to etcd not reached", "403 forbidden"]);
     assert_eq!(picture.sentence, "No rule allows ada to create pods, so the request ends at authorization.");
     assert!(picture.is_trouble);
 }
@@ -87,7 +104,7 @@ fn etcd_offers_to_read_a_deleted_key_at_the_revision_before() {
     let picture = picture(Decisions::Etcd(store(0)));
     let read = Action::Run("etcdctl get 'my color' --rev=2 --endpoints=localhost:2379".into());
 
-    assert_shows(&picture, &["Revision 3 deleted", "Committed needs 2 of 3"]);
+    assert_shows(&picture, &["Revision 3 deleted", "Committed: needs 2 of 3"]);
     assert_eq!(picture.sentence, "A client deleted my color. etcd committed the write once a majority had it.");
     assert!(picture.body.actions().contains(&&read));
 }
@@ -96,9 +113,9 @@ fn etcd_offers_to_read_a_deleted_key_at_the_revision_before() {
 fn a_dot_of_etcd_selects_its_write() {
     let report = report(Decisions::Etcd(store(0)));
     let latest = picture(Decisions::Etcd(store(0)));
-    let Action::Select(first_dot) = latest.body.actions()[1] else { panic!("the dots follow the name of their key") };
+    let Action::Select(first_dot) = latest.body.actions()[2] else { panic!("the dots follow the name of their key") };
 
-    let selected = draw(&report, Some(first_dot)).expect("etcd runs");
+    let selected = draw(&report, Some(first_dot), LAST_STAGE).expect("etcd runs");
     assert_shows(&selected, &["Revision 2 created"]);
 }
 
@@ -107,7 +124,7 @@ fn without_a_majority_a_write_stays_uncommitted() {
     let pending = Some(PendingWrite { description: "put size".into(), holders: vec!["etcd-0".into()] });
     let picture = picture(Decisions::Etcd(Revisions { pending, ..store(2) }));
 
-    assert_shows(&picture, &["no revision yet put size", "✓ etcd-0 leader etcd-1 stopped", "Not committed"]);
+    assert_shows(&picture, &["put size", "no revision yet", "✓ etcd-0 leader ✕ etcd-1 stopped", "Not committed"]);
     assert_eq!(picture.sentence, "No majority of the members is reachable, so etcd commits no more writes.");
     assert!(picture.is_trouble);
 }
@@ -148,17 +165,34 @@ fn cycle(scores: &[i64], outcome: Placement) -> Scheduling {
 #[test]
 fn the_scheduler_names_the_score_that_has_decided() {
     let won = picture(Decisions::Scheduler(cycle(&[200, 120], Placement::Bound)));
-    assert_shows(&won, &["2 of 3 nodes left", "requests 250m CPU", "290 worker1 bound", "does not tolerate its taint"]);
-    assert!(won.sentence.starts_with("worker1 wins by 80 points, mostly for spreading the replicas."));
+    assert_shows(&won, &["requests 250m CPU", "290 web bound", "does not tolerate its taint"]);
+    assert!(won.lead_in[1].ends_with("They leave 2 of 3 nodes."));
+    assert_eq!(won.lead_in[2], "worker1 scores 80 points more than worker2, mostly because that spreads the replicas.");
+    assert!(won.sentence.starts_with("worker1 wins, because that spreads the replicas."));
 
     let tied = picture(Decisions::Scheduler(cycle(&[200, 200], Placement::Bound)));
     assert!(tied.sentence.starts_with("The best nodes tie, and worker1 is picked at random."));
 }
 
 #[test]
+fn the_reason_for_a_better_fit_agrees_with_the_numbers() {
+    let sentence = |requested, assumed| {
+        let mut scheduling = cycle(&[200, 200], Placement::Bound);
+        let second = &mut scheduling.cycles[0].feasible[1];
+        second.scores[0].1 = 80;
+        second.node.requested.millicores = requested;
+        second.node.assumed.millicores = assumed;
+        picture(Decisions::Scheduler(scheduling)).sentence
+    };
+
+    assert!(sentence(900, 900).starts_with("worker1 wins, because more of its CPU stays free."));
+    assert!(sentence(500, 700).starts_with("worker1 wins, because it runs fewer containers without requests"));
+}
+
+#[test]
 fn a_pod_without_a_feasible_node_stays_pending_or_preempts() {
     let pending = picture(Decisions::Scheduler(cycle(&[], Placement::Unschedulable)));
-    assert_shows(&pending, &["0 of 1 node left", "Nothing to score"]);
+    assert_shows(&pending, &["controlplane TaintToleration ✕"]);
     assert!(pending.sentence.starts_with("No node passes the filters, so web stays Pending."));
     assert!(pending.is_trouble);
 
@@ -201,7 +235,30 @@ fn of_a_chain_of_controllers_the_one_that_changes_pods_is_told() {
     let picture = scaling(None);
 
     assert_shows(&picture, &["web 5 3 updated 1 ReplicaSet", "web-1 5 3 created 2 pods", "Job no work on record"]);
+    assert_eq!(picture.lead_in[1], "It counts what is there, and finds 3 pods. That is 2 too few.");
     assert_eq!(picture.sentence, "The ReplicaSet controller wanted 5 pods for web-1 and saw 3, so it created 2 pods.");
+}
+
+#[test]
+fn a_controller_whose_numbers_agree_gives_its_reason_instead() {
+    let pass = Reconciliation {
+        at: NOW,
+        object: object("website"),
+        comparison: Some(Comparison { desired: 2, current: 2 }),
+        latest: None,
+        reason: Some("a pod is terminating".into()),
+        actions: vec![protocol::decisions::Action {
+            verb: "update".into(),
+            resource: "endpointslices".into(),
+            count: 1,
+        }],
+        error: None,
+    };
+    let loops = vec![ControlLoop { name: "endpointslice-controller".into(), is_enabled: true, pass: Some(pass) }];
+    let picture = picture(Decisions::Controllers(ControlLoops { is_leader: true, loops }));
+
+    assert!(!picture.body.words().contains('2'));
+    assert!(picture.sentence.ends_with("updated 1 EndpointSlice. The reason: a pod is terminating."));
 }
 
 #[test]

@@ -3,13 +3,13 @@
 mod control_plane;
 mod node;
 
-use super::slide::{Body, Slide, switch};
+use super::slide::{Body, Choice, Slide, switch};
 use super::suggestions::{Situation, commands};
 use super::*;
 use crate::poster::first_scene;
 use calendar::micros::SECOND;
 use protocol::decisions::*;
-use protocol::{Fault, Nodes, Program};
+use protocol::{Fault, Nodes, Program, Subject};
 
 const NOW: u64 = 100 * SECOND;
 
@@ -48,8 +48,35 @@ fn report(decisions: Decisions) -> Report {
     }
 }
 
+/// The complete picture. On the way, it checks what has to hold at each stage of every picture.
 fn picture(decisions: Decisions) -> Picture {
-    draw(&report(decisions), None).expect("a running process has a picture")
+    let report = report(decisions);
+    let at = |stage| draw(&report, None, stage).expect("a running process has a picture");
+    let whole = at(LAST_STAGE);
+
+    for stage in 0..whole.lead_in.len() {
+        let picture = at(stage);
+        assert!(with_class(&picture.body, "in-traveler").len() <= 1, "stage {stage} has several travelers");
+        assert_ne!(picture.body, at(stage + 1).body, "Next changes nothing at stage {stage}");
+        assert_eq!(picture.lead_in, whole.lead_in);
+    }
+    assert_eq!(at(whole.lead_in.len()).body, whole.body);
+    whole
+}
+
+fn with_class<'a>(node: &'a Node, class: &str) -> Vec<&'a Node> {
+    let has_class =
+        node.attributes.iter().any(|(name, value)| *name == "class" && value.split(' ').any(|it| it == class));
+    has_class.then_some(node).into_iter().chain(node.kids.iter().flat_map(|kid| with_class(kid, class))).collect()
+}
+
+/// The words of the element with a class that holds the traveler.
+fn place_of_traveler(body: &Node, class: &str) -> Option<String> {
+    with_class(body, class).into_iter().find(|place| !with_class(place, "in-traveler").is_empty()).map(Node::words)
+}
+
+fn slide(report: &Report, selection: Option<&str>) -> Slide {
+    Slide::new(Some(report), Choice { selection, ..Choice::default() })
 }
 
 #[track_caller]
@@ -73,7 +100,7 @@ fn with_process(mut report: Report, change: fn(&mut Process)) -> Report {
 #[test]
 fn the_pager_leads_to_the_neighbors_of_the_selected_decision() {
     let report = kubelet_with(&["a", "b", "c"]);
-    let pager = |selection| Slide::new(Some(&report), selection).pager.expect("there are three pods");
+    let pager = |selection| slide(&report, selection).pager.expect("there are three pods");
 
     let newest = pager(None);
     assert_eq!((newest.position.as_str(), newest.previous), ("pod 1 of 3", None));
@@ -83,7 +110,7 @@ fn the_pager_leads_to_the_neighbors_of_the_selected_decision() {
     assert_eq!([middle.previous, middle.next], [Some("default/c".into()), Some("default/a".into())]);
 
     assert_eq!(pager(Some("default/gone")).position, "pod 1 of 3");
-    assert_eq!(Slide::new(Some(&kubelet_with(&["a"])), None).pager, None);
+    assert_eq!(slide(&kubelet_with(&["a"]), None).pager, None);
 }
 
 #[test]
@@ -91,21 +118,34 @@ fn a_focus_selects_the_pod_that_a_replay_is_about() {
     let mut report = kubelet_with(&["a", "b"]);
     report.target.focus = Some(Focus { at: NOW, object: Some(object("a")), revision: None });
 
-    assert_eq!(draw(&report, None).and_then(|picture| picture.shown).as_deref(), Some("default/a"));
+    assert_eq!(draw(&report, None, LAST_STAGE).and_then(|picture| picture.shown).as_deref(), Some("default/a"));
+}
+
+#[test]
+fn an_example_takes_the_place_of_the_latest_decision_and_says_so() {
+    let subject = Subject { kind: "Pod".into(), namespace: "default".into(), name: "web".into() };
+    let example = Example { subject: subject.clone(), report: kubelet_with(&["other", "web"]) };
+    let report = Report { example: Some(Box::new(example)), ..kubelet_with(&["kube-proxy"]) };
+
+    let example = slide(&report, None);
+    let script = example.script(report.target.component);
+    assert_eq!((example.example, example.shown.as_deref()), (Some(subject), Some("default/web")));
+    assert_eq!((script.title.as_str(), script.steps.len()), ("An example: kubelet and the Pod web", 5));
+    assert_eq!(slide(&report, Some("default/other")).example, None);
+
+    let latest = Slide::new(Some(&report), Choice { allows_example: false, ..Choice::default() });
+    assert_eq!((latest.example, latest.shown.as_deref()), (None, Some("default/kube-proxy")));
 }
 
 #[test]
 fn a_stopped_process_keeps_its_picture_and_tells_the_consequence() {
     let report = with_process(kubelet_with(&["a"]), |process| process.power = Power::Stopped);
-    let slide = Slide::new(Some(&report), None);
+    let slide = slide(&report, None);
     let sentence = slide.sentence.expect("an outage has a sentence");
 
     assert!(matches!(slide.body, Body::Drawn { is_down: true, .. }));
     assert!(sentence.is_trouble);
-    assert_eq!(
-        sentence.text,
-        "It is stopped. Its containers keep running, but its heartbeats end, so the node becomes NotReady."
-    );
+    assert_eq!(sentence.text, "It is stopped. Without it, containers keep running, but the node becomes NotReady.");
     assert_eq!(switch(&report, true), Some(Fault::Restart));
 }
 
@@ -115,7 +155,7 @@ fn a_node_without_power_has_neither_a_picture_nor_a_switch() {
         process.power = Power::Stopped;
         process.is_node_off = true;
     });
-    let slide = Slide::new(Some(&report), None);
+    let slide = slide(&report, None);
 
     assert_eq!(slide.body, Body::Absent("There is nothing to see until it runs.".into()));
     assert!(slide.sentence.is_some_and(|sentence| sentence.text.starts_with("Its node has no power.")));

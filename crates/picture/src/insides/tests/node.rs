@@ -26,6 +26,8 @@ fn the_kubelet_puts_a_pod_in_trouble_before_newer_ones() {
     let picture = kubelet(vec![stuck, pod("web", PodStep::Ready)]);
 
     assert_shows(&picture, &["typo ✓ ✓ ✕ ImagePullBackOff next check in 20 s web ✓ ✓ ✓ ✓ ✓ ready", "Lease 5 s ago"]);
+    assert_eq!(place_of_traveler(&picture.body, "in-station").as_deref(), Some("typo ✕ Image Its program fails"));
+    assert!(with_class(&picture.body, "in-tick")[2].attributes.contains(&("aria-label", "Image: fails".into())));
     assert_eq!(picture.sentence, "The kubelet cannot get an image for typo: nginx:nope: not found");
     assert!(picture.is_trouble);
 }
@@ -69,7 +71,7 @@ fn runtime(containers: &[(&str, i64, Option<i64>)]) -> Picture {
 fn the_containers_of_a_sandbox_share_its_address() {
     let picture = runtime(&[("app", 0, None), ("cache", 0, None)]);
 
-    assert_shows(&picture, &["2 images on this node nginx redis", "web 10.244.1.5 app running cache running"]);
+    assert_shows(&picture, &["Image nginx redis", "web 10.244.1.5", "app running nginx cache running nginx"]);
     assert_eq!(
         picture.sentence,
         "The runtime runs 2 containers in the sandbox of web, where they share the address 10.244.1.5."
@@ -112,7 +114,33 @@ fn kube_proxy_shows_your_service_with_its_ready_pods() {
     let picture = proxy(&["web-1", "web-2"], &["web-3"]);
 
     assert_shows(&picture, &["website 10.96.0.20:80/TCP", "pick 1 of 2 at random", "web-3 not ready, so no rule"]);
-    assert!(picture.sentence.ends_with("send each connection to one of 2 endpoints."));
+    assert!(picture.sentence.ends_with("to one of 2 endpoints."));
+    assert_eq!(place_of_traveler(&picture.body, "in-branch"), None, "no connection is on record");
+}
+
+#[test]
+fn your_request_travels_to_the_pod_that_the_rules_picked_even_among_many() {
+    let backend = |number: u8| Backend {
+        address: format!("10.244.1.{number}"),
+        port: 80,
+        pod: Some(format!("web-{number}")),
+        connections: 1,
+    };
+    let port = ServicePort {
+        service: object("website"),
+        address: "10.96.0.20".into(),
+        port: 80,
+        protocol: "TCP".into(),
+        is_sticky: false,
+        backends: (1..=6).map(backend).collect(),
+        omitted: Vec::new(),
+        used_at: Some(NOW),
+        picked: Some("10.244.1.6".into()),
+    };
+    let picture = picture(Decisions::Proxy(ServiceRules { ports: vec![port] }));
+
+    assert!(place_of_traveler(&picture.body, "in-branch").is_some_and(|words| words.starts_with("web-6")));
+    assert!(picture.sentence.ends_with("Yours went to web-6."));
 }
 
 #[test]
@@ -169,6 +197,6 @@ fn a_name_with_a_typo_fails_with_every_search_domain() {
 fn before_any_query_coredns_shows_what_it_knows() {
     let picture = dns(Vec::new());
 
-    assert_shows(&picture, &["runs in 1 pod", "10.96.0.20"]);
+    assert_shows(&picture, &["Service website", "10.96.0.20"]);
     assert!(picture.sentence.starts_with("Nobody has asked yet."));
 }
