@@ -104,6 +104,12 @@ pub fn keep_in_sight(element: &Element) {
     element.scroll_into_view_with_scroll_into_view_options(&options);
 }
 
+/// The box of an element on the screen, in pixels.
+pub fn area(element: &Element) -> picture::layout::Rect {
+    let at = element.get_bounding_client_rect();
+    picture::layout::Rect::new(at.left() as f32, at.top() as f32, at.width() as f32, at.height() as f32)
+}
+
 /// Returns a random seed, which only has to differ between learners.
 pub fn random_seed() -> u64 {
     // Below 2^53, where every integer is exact in a float.

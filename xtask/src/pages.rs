@@ -18,6 +18,7 @@ use std::path::Path;
 
 use crate::sh;
 use anyhow::Result;
+use lesson::spotlight::{Spotlight, View};
 use lesson::data::{Island, PageData};
 use lesson::drill::Drill;
 use lesson::folder::Content;
@@ -188,7 +189,8 @@ fn tour(context: &Context<'_>, tour: &Tour) -> String {
          href=\"{}tracks\"><span class=\"direction\">Next</span><span>Choose a track</span></a></nav></footer>",
         escape(context.base)
     );
-    context.finish(page, PageData { title: tour.title.clone(), view: "diagram".to_owned(), ..PageData::default() })
+    let spotlight = Spotlight { view: Some(View::Diagram), ..Spotlight::default() };
+    context.finish(page, PageData { title: tour.title.clone(), spotlight, ..PageData::default() })
 }
 
 /// The introduction of a part, for its inside and its panel. The page selects it by its id.

@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 use crate::experiment::Experiment;
 use crate::hints::HintLadder;
 use crate::lab_list::Subject;
+use crate::spotlight::Spotlight;
 use crate::step::Task;
 use crate::track::Outline;
 
@@ -25,10 +26,8 @@ pub type Html = String;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PageData {
     pub title: String,
-    /// The ids of the components that the diagram highlights.
-    pub focus: Vec<String>,
-    /// The name of the view that opens beside it; empty if the open one stays.
-    pub view: String,
+    /// What the picture beside it shows. Without a view, the open one stays.
+    pub spotlight: Spotlight,
     /// The starting state of a note with steps.
     pub setup: Option<LabSetup>,
     pub lab: Option<LabData>,
@@ -112,6 +111,7 @@ pub enum RunWorld {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StepData {
     pub task: Task,
+    pub spotlight: Spotlight,
     pub prediction: Option<Question>,
 }
 

@@ -185,12 +185,13 @@ impl Content {
         for (path, note) in &self.notes {
             checker.references(path, Some(&note.slug), &note.references);
             checker.warnings(path, &note.warnings);
-            checker.focus(path, &note.focus);
+            checker.focus(path, 1, &note.focus);
+            note.steps().iter().for_each(|step| checker.focus(path, step.line, &step.focus));
         }
         for (path, lab) in &self.labs {
             checker.references(path, None, &lab.references);
             checker.warnings(path, &lab.warnings);
-            checker.focus(path, &lab.focus);
+            checker.focus(path, 1, &lab.focus);
         }
         for task in &self.pool.tasks {
             let note = Reference { line: 1, target: Target::Note { slug: task.note.clone(), heading: None } };
@@ -302,10 +303,10 @@ impl Checker<'_> {
         }
     }
 
-    fn focus(&mut self, file: &str, focus: &[String]) {
+    fn focus(&mut self, file: &str, line: u32, focus: &[String]) {
         for id in focus {
-            if !self.content.components.components.contains_key(id) {
-                self.problem(file, 1, format!("`focus` names `{id}`, which the diagram does not have"));
+            if !crate::spotlight::focus::is_valid(id, |id| self.content.components.components.contains_key(id)) {
+                self.problem(file, line, format!("`focus` names `{id}`, which the diagram does not have"));
             }
         }
     }

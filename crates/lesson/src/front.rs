@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::error::ParseError;
+use crate::spotlight::{View, focus};
 
 /// The header's values, each with its line.
 pub(crate) struct Front {
@@ -47,6 +48,11 @@ pub(crate) fn split<'a>(text: &'a str, known: &[&str]) -> Result<(Front, &'a str
     Err(ParseError::new(line_no, "the header is not closed: a line with `---` is missing"))
 }
 
+/// The values in a text, which commas separate.
+pub(crate) fn list(text: &str) -> Vec<String> {
+    text.split(',').map(str::trim).filter(|value| !value.is_empty()).map(str::to_string).collect()
+}
+
 impl Front {
     /// The value of `key`; an empty one counts as missing.
     pub(crate) fn get(&self, key: &str) -> Option<&str> {
@@ -72,8 +78,12 @@ impl Front {
 
     /// Values separated by commas.
     pub(crate) fn list(&self, key: &str) -> Vec<String> {
-        let value = self.get(key).unwrap_or("");
-        value.split(',').map(str::trim).filter(|v| !v.is_empty()).map(str::to_string).collect()
+        list(self.get(key).unwrap_or(""))
+    }
+
+    /// The view that the key `view` names.
+    pub(crate) fn view(&self) -> Result<Option<View>, ParseError> {
+        self.get("view").map(|name| focus::view(name, self.line("view"))).transpose()
     }
 
     /// The line of `key`, or the header's last line if it is missing.

@@ -8,12 +8,13 @@ use crate::block::{Block, Reference};
 use crate::error::ParseError;
 use crate::hints::{self, HintGroup};
 use crate::note::{normalize, number_and_name};
+use crate::spotlight::{Spotlight, View, focus, objects};
 use crate::text::plain_text;
 use crate::{exam, front, goals, markdown, sections};
 
-const KEYS: [&str; 20] = [
+const KEYS: [&str; 21] = [
     "title", "summary", "order", "section", "focus", "since", "world", "machines", "after", "members", "tls", "mirror",
-    "flags", "etcd", "data", "exam", "minutes", "level", "note", "values",
+    "flags", "etcd", "data", "exam", "minutes", "level", "note", "values", "view",
 ];
 
 /// The first step of a lab with Kubernetes: waits until the control plane responds, its nodes are ready, its own pods
@@ -50,7 +51,10 @@ pub struct Lab {
     pub summary: String,
     pub section: String,
     pub order: u32,
+    /// The words of its `focus`.
     pub focus: Vec<String>,
+    /// The view that opens with it; `None` if the open one stays.
+    pub view: Option<View>,
     /// The exam domains that it covers ([`crate::exam::DOMAINS`]).
     pub exam: Vec<String>,
     /// How many minutes it takes someone who knows the subject; 0 if the file does not say.
@@ -100,6 +104,13 @@ impl Move {
 }
 
 impl Lab {
+    /// What the picture shows beside it: the objects that its situation and its goal name, and its `focus`. Unlike its
+    /// solution, these do not give a hidden fault away.
+    pub fn spotlight(&self) -> Spotlight {
+        let targets = [objects::of_text(&self.situation), objects::of_text(&self.goal), focus::targets(&self.focus)];
+        Spotlight { view: self.view.clone(), ..Spotlight::about(targets.concat()) }
+    }
+
     /// The number of items in the goal; 1 for a goal without a list.
     pub fn items(&self) -> usize {
         let items = |block: &Block| if let Block::List { items, .. } = block { items.len() } else { 0 };
@@ -158,6 +169,7 @@ pub fn parse_lab(path: &str, text: &str) -> Result<Lab, ParseError> {
         section: front.get("section").unwrap_or("Labs").to_string(),
         order: front.number("order", number)?,
         focus: front.list("focus"),
+        view: front.view()?,
         exam: front.list("exam"),
         minutes: front.number("minutes", 0)?,
         level: front.get("level").unwrap_or_default().to_string(),

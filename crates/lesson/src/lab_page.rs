@@ -49,7 +49,7 @@ impl Lab {
             subject: self.subject(),
         };
 
-        let data = PageData { title: self.title.clone(), focus: self.focus.clone(), ..PageData::default() };
+        let data = PageData { title: self.title.clone(), spotlight: self.spotlight(), ..PageData::default() };
         context.finish(self.with_marked_values(&html), PageData { lab: Some(lab), ..data })
     }
 

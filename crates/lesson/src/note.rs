@@ -6,12 +6,11 @@ use serde::{Deserialize, Serialize};
 use crate::block::{Block, Reference, Run};
 use crate::data::PageData;
 use crate::error::ParseError;
+use crate::spotlight::{self, Spotlight, View, focus};
 use crate::step::{self, Step};
 use crate::{MAX_FILE_BYTES, front, markdown};
 
 const KEYS: [&str; 7] = ["title", "summary", "order", "section", "focus", "view", "since"];
-/// The views that a note can open. The first is the default.
-const VIEWS: [&str; 5] = ["diagram", "objects", "raft", "keys", "files"];
 
 /// One page of the course, parsed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -25,10 +24,10 @@ pub struct Note {
     pub section: String,
     /// The position in the list of all notes.
     pub order: u32,
-    /// The ids of the components that the diagram highlights while this page is open.
+    /// The words of its `focus`.
     pub focus: Vec<String>,
-    /// The view of the cluster that opens with this page.
-    pub view: String,
+    /// What the picture shows beside it, before the first step.
+    pub spotlight: Spotlight,
     /// The versions with which the page was tested, as text.
     pub since: String,
     pub body: Vec<Block>,
@@ -55,8 +54,7 @@ impl Note {
     pub fn data(&self) -> PageData {
         PageData {
             title: self.title.clone(),
-            focus: self.focus.clone(),
-            view: self.view.clone(),
+            spotlight: self.spotlight.clone(),
             setup: self.setup.clone(),
             ..PageData::default()
         }
@@ -128,24 +126,27 @@ pub fn parse_note(path: &str, text: &str) -> Result<Note, ParseError> {
     let summary = front.require("summary")?;
     let section = front.require("section")?;
     let order = front.number("order", number)?;
-    let view = front.get("view").unwrap_or(VIEWS[0]);
-    if !VIEWS.contains(&view) {
-        return Err(ParseError::new(
-            front.line("view"),
-            format!("there is no view `{view}`; use one of {}", VIEWS.join(", ")),
-        ));
-    }
+
+    let focus = front.list("focus");
+    let view = front.view()?.or(Some(View::Diagram));
+    let spotlight = Spotlight { view, ..Spotlight::about(focus::targets(&focus)) };
+
     let mut body = markdown::parse(body, first_line)?;
+    let setup = step::parse::setup(slug, &front, &mut body.blocks)?;
+    if let Some(setup) = &setup {
+        spotlight::commands::assign(&mut body.blocks, setup, &spotlight);
+    }
+
     Ok(Note {
         slug: slug.to_string(),
         title,
         summary,
         section,
         order,
-        focus: front.list("focus"),
-        view: view.to_owned(),
+        focus,
+        spotlight,
         since: front.get("since").unwrap_or("").to_string(),
-        setup: step::parse::setup(slug, &front, &mut body.blocks)?,
+        setup,
         body: body.blocks,
         references: body.references,
         warnings: body.warnings,

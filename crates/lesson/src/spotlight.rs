@@ -1,16 +1,24 @@
 //! The subject of the picture: what a step, a caption or a lab is about.
 
+pub(crate) mod commands;
+pub mod focus;
+pub(crate) mod objects;
+mod script;
+
 use protocol::{Nodes, Part, Program, Subject, decisions};
 use serde::{Deserialize, Serialize};
 
 /// The name with which the notes refer to all etcd members.
 pub const ETCD: &str = "etcd";
+/// The id of Podman's containers on the learner's machine, which Kubernetes does not know.
+pub const CONTAINERS: &str = "containers";
 
 /// For each kind of owner and of what it owns, the number of words that a controller appends to the owner's name.
-const GENERATED_NAMES: [(&str, &str, usize); 10] = [
+const GENERATED_NAMES: [(&str, &str, usize); 11] = [
     ("Deployment", "ReplicaSet", 1),
     ("Deployment", "Pod", 2),
     ("ReplicaSet", "Pod", 1),
+    ("ReplicationController", "Pod", 1),
     ("StatefulSet", "Pod", 1),
     ("DaemonSet", "Pod", 1),
     ("CronJob", "Job", 1),
@@ -49,7 +57,7 @@ pub enum Target {
     Part(Part),
     /// Objects, with those that they own.
     Objects(Objects),
-    /// A file or folder of the learner's machine. The path is absolute, or relative to the home folder.
+    /// A file or folder of the learner's machine. The path is absolute.
     File(String),
 }
 
@@ -58,7 +66,7 @@ pub enum Target {
 pub struct Objects {
     /// As in the API: `Deployment`.
     pub kind: String,
-    /// `None` for any. Objects outside namespaces fit each.
+    /// `None` for any, but for those of the system only with a name. Objects outside namespaces fit each.
     pub namespace: Option<String>,
     /// `None` for all. A `*` at its end stands for any rest.
     pub name: Option<String>,
@@ -68,6 +76,17 @@ impl Spotlight {
     /// A spotlight on these parts, in whichever view is open. An object brings those that it owns.
     pub fn on(parts: impl IntoIterator<Item = Part>) -> Self {
         Self { targets: parts.into_iter().map(Target::from).collect(), ..Self::default() }
+    }
+
+    /// A spotlight on these targets, each of them once.
+    pub(crate) fn about(all: impl IntoIterator<Item = Target>) -> Self {
+        let mut targets = Vec::new();
+        for target in all {
+            if !targets.contains(&target) {
+                targets.push(target);
+            }
+        }
+        Self { targets, ..Self::default() }
     }
 
     /// Whether it names nothing in the cluster, so that the diagram shows all of it.
@@ -94,10 +113,14 @@ impl Spotlight {
 impl Target {
     /// Whether it is a part, stands for it, or owns it.
     pub fn contains(&self, part: &Part) -> bool {
-        match self {
-            Self::Part(said) => is_meant(said, part),
-            Self::Objects(objects) => part.subject().is_some_and(|subject| objects.contains(&subject)),
-            Self::File(_) => false,
+        match (self, part) {
+            (Self::Part(Part::Pods(None)), Part::Pod { namespace, .. }) => !is_system(namespace),
+            (Self::Part(Part::Other(id)), Part::Pod { namespace, name }) => {
+                is_system(namespace) && name.starts_with(id.as_str())
+            }
+            (Self::Part(said), _) => is_meant(said, part),
+            (Self::Objects(objects), _) => part.subject().is_some_and(|subject| objects.contains(&subject)),
+            (Self::File(_), _) => false,
         }
     }
 }
@@ -116,7 +139,10 @@ impl From<Part> for Target {
 impl Objects {
     /// Whether an object is one of these, or has a name that a controller gives to what one of these owns.
     pub fn contains(&self, object: &Subject) -> bool {
-        let is_elsewhere = self.namespace.as_ref().is_some_and(|namespace| *namespace != object.namespace);
+        let is_elsewhere = match &self.namespace {
+            Some(namespace) => *namespace != object.namespace,
+            None => self.name.is_none() && is_system(&object.namespace),
+        };
         if is_elsewhere && !object.namespace.is_empty() {
             return false;
         }
@@ -135,12 +161,17 @@ impl Objects {
     }
 }
 
+fn is_system(namespace: &str) -> bool {
+    namespace.starts_with("kube-")
+}
+
 /// The part with this id in the notes.
 pub fn named(id: &str) -> Part {
     match id {
         "container-runtime" => Program::Runtime.all(),
         "load-balancer" => Part::Balancer,
         "machine" => Part::Learner,
+        CONTAINERS => Part::Other(id.to_owned()),
         _ if Nodes::is_name(id) => Part::Node(id.to_owned()),
         _ => id.into(),
     }

@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize};
 use crate::block::{Block, Inline, Quiz};
 use crate::lab::Move;
 use crate::output::line_fits;
+use crate::spotlight::Spotlight;
 
 /// A step with its texts.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -23,6 +24,10 @@ pub struct Step {
     /// What has happened once the step is done.
     pub result: Vec<Block>,
     pub is_solution_folded: bool,
+    /// The words of its `focus`, which replace what its commands are about.
+    pub focus: Vec<String>,
+    /// What the picture shows during the step.
+    pub spotlight: Spotlight,
     pub task: Task,
 }
 

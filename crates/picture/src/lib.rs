@@ -8,6 +8,7 @@
 pub mod arrows;
 mod beats;
 pub mod bubble;
+pub mod camera;
 pub mod component;
 pub mod element;
 pub mod emblem;
@@ -32,6 +33,7 @@ pub mod services;
 pub mod shapes;
 pub mod state;
 pub mod still;
+pub mod subject;
 pub mod switches;
 pub mod timeline;
 pub mod watches;

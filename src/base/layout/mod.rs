@@ -17,6 +17,7 @@ use crate::base::{
 };
 use leptos::prelude::*;
 use leptos_use_media_query::use_media_query;
+use lesson::spotlight::View;
 use page::room::{self, Room};
 
 /// Below this width, there is room for only one pane.
@@ -82,7 +83,7 @@ impl ClusterView {
         if self == Self::Keys { Self::Raft } else { self }
     }
 
-    /// The view with this name in an address or in the header of a note.
+    /// The view with this name in an address.
     pub fn named(name: &str) -> Option<Self> {
         Some(match name {
             "diagram" => Self::Diagram,
@@ -92,6 +93,18 @@ impl ClusterView {
             "files" => Self::Files,
             _ => return None,
         })
+    }
+}
+
+/// The tab and the inside that make up a view.
+fn parts_of(view: &View) -> (ClusterView, Option<&protocol::decisions::Target>) {
+    match view {
+        View::Diagram => (ClusterView::Diagram, None),
+        View::Objects => (ClusterView::Objects, None),
+        View::Raft => (ClusterView::Raft, None),
+        View::Keys => (ClusterView::Keys, None),
+        View::Files => (ClusterView::Files, None),
+        View::Inside(target) => (ClusterView::Diagram, Some(target)),
     }
 }
 
@@ -224,6 +237,20 @@ impl Layout {
     /// Chooses the view in which stories play.
     pub fn show_picture(self) {
         self.view.set(if untrack(|| self.is_etcd()) { ClusterView::Raft } else { ClusterView::Diagram });
+    }
+
+    /// Opens the view of a note or a step.
+    pub fn show(self, view: &View) {
+        if !self.is_showing(view) {
+            let (tab, inside) = parts_of(view);
+            self.inside.set(inside.cloned());
+            self.view.set(tab);
+        }
+    }
+
+    /// Whether that view is open. Not reactive.
+    pub fn is_showing(self, view: &View) -> bool {
+        parts_of(view) == (self.view.get_untracked(), self.inside.read_untracked().as_ref())
     }
 
     /// Whether the editor has the place of the notes.

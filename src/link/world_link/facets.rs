@@ -57,7 +57,6 @@ facets! {
     AuthorFacet {
         phase: Signal<Phase>,
         clock: Signal<Clock>,
-        highlighted: RwSignal<Vec<Part>>,
         terminals: Terminals,
         last_verdict: RwSignal<Option<Verdict>>,
     }

@@ -111,7 +111,7 @@ pub struct Shared {
     kubernetes: RwSignal<Known>,
     /// The component with an open panel.
     selected: RwSignal<Option<Part>>,
-    /// Components that are highlighted by a note or by the span under the pointer.
+    /// Components that are highlighted by the span under the pointer.
     highlighted: RwSignal<Vec<Part>>,
     /// The subject of the picture. Every facet has it.
     pub spotlight: SpotlightSignals,

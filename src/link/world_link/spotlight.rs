@@ -1,22 +1,25 @@
 //! The subject of the picture, and who has chosen it.
 
 use leptos::prelude::*;
-use lesson::spotlight::Spotlight;
+use lesson::spotlight::{Spotlight, View};
 
-/// Who chooses a subject.
+/// Who chooses a subject. Each goes before those above it, for as long as it has one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Narrator {
-    /// The page: a note, its current step, or a lab.
+    /// A note or a lab as a whole.
     Text,
-    /// A story or a followed command, which goes before the text for as long as it lasts.
+    Step,
+    /// A story or a followed command.
     Player,
 }
 
 /// The subject of the picture; a handle that can be copied.
 #[derive(Clone, Copy)]
 pub struct SpotlightSignals {
-    text: RwSignal<Option<Spotlight>>,
-    player: RwSignal<Option<Spotlight>>,
+    /// The subject of each narrator.
+    subjects: RwSignal<[Option<Spotlight>; 3]>,
+    /// Whose subject it is.
+    pub narrator: Memo<Option<Narrator>>,
     /// Whether the reader has asked for the whole cluster. That lasts until the next subject.
     pub shows_all: RwSignal<bool>,
     /// The subject, even while the reader looks at the whole cluster.
@@ -27,21 +30,27 @@ pub struct SpotlightSignals {
 
 impl SpotlightSignals {
     pub(super) fn new() -> Self {
-        let text = RwSignal::new(None);
-        let player = RwSignal::new(None);
+        let subjects = RwSignal::<[Option<Spotlight>; 3]>::default();
         let shows_all = RwSignal::new(false);
 
-        let chosen = Memo::new(move |_| player.get().or_else(|| text.get()).unwrap_or_default());
+        let has_subject = move |narrator: &Narrator| subjects.read()[*narrator as usize].is_some();
+        let narrator =
+            Memo::new(move |_| [Narrator::Player, Narrator::Step, Narrator::Text].into_iter().find(has_subject));
+        let chosen = Memo::new(move |_| subjects.get().into_iter().flatten().next_back().unwrap_or_default());
         let shown = Memo::new(move |_| if shows_all.get() { Spotlight::default() } else { chosen.get() });
-        Self { text, player, shows_all, chosen, shown }
+        Self { subjects, narrator, shows_all, chosen, shown }
     }
 
     /// Sets the subject of a narrator, or withdraws it.
     pub fn set(self, narrator: Narrator, spotlight: Option<Spotlight>) {
-        let signal = if narrator == Narrator::Text { self.text } else { self.player };
-        if signal.with_untracked(|before| *before != spotlight) {
-            signal.set(spotlight);
+        if self.subjects.read_untracked()[narrator as usize] != spotlight {
+            self.subjects.write()[narrator as usize] = spotlight;
             self.shows_all.set(false);
         }
+    }
+
+    /// The view that the note or the lab has opened.
+    pub fn view_of_text(self) -> Option<View> {
+        self.subjects.read_untracked()[Narrator::Text as usize].as_ref()?.view.clone()
     }
 }

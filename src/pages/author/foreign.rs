@@ -3,7 +3,6 @@
 
 use super::{folder, message, outer_page, steps::Steps, use_glossary, with};
 use crate::base::{
-    component::named,
     dom,
     lazy::{LazyView, wasm_split},
     route::FOREIGN,
@@ -11,7 +10,7 @@ use crate::base::{
 };
 use crate::link::{
     store::{Entry, Origin},
-    world_link::AuthorFacet,
+    world_link::{AuthorFacet, Narrator},
 };
 use crate::pages::notes::Page;
 use leptos::{either::EitherOf3, prelude::*};
@@ -143,7 +142,7 @@ fn start(router: Router, world: AuthorFacet, lab: &Foreign, encoded: String) {
     }
 
     if let Foreign::Task(task) = lab {
-        world.highlighted.set(task.focus.iter().map(|id| named(id)).collect());
+        world.spotlight.set(Narrator::Text, Some(task.spotlight()));
     }
 }
 

@@ -3,22 +3,19 @@
 use super::messages::{Failed, Loading, Missing};
 use super::{Page, nav::NotesNav, scroll::Scroll};
 use crate::base::{
-    component::named,
     fetch,
-    layout::{ClusterView, Layout, Piece, prerendered::Prerendered},
+    layout::{Layout, Piece, prerendered::Prerendered},
     route::Route,
     router::{Parameter, Router, TEXT},
 };
-use crate::link::world_link::Narrator;
 use crate::link::{
     catalog::{Catalog, Loaded},
     embed::{self, Event},
-    world_link::NoteFacet,
+    world_link::{Narrator, NoteFacet},
 };
 use leptos::either::{Either, EitherOf5};
 use leptos::prelude::*;
 use lesson::data::PageData;
-use lesson::spotlight::Spotlight;
 use page::{cluster::Need, note::Shown};
 
 /// What the pane shows, once the index and the prerendered page are taken into account.
@@ -149,22 +146,24 @@ fn OpenedPage(html: String, scroll: Scroll) -> impl IntoView {
     let router: Router = expect_context();
     let layout: Layout = expect_context();
     let prerendered: Prerendered = expect_context();
-    let PageData { focus, view, .. } = PageData::of(&html);
+    let spotlight = PageData::of(&html).spotlight;
+    on_cleanup(move || world.spotlight.set(Narrator::Text, None));
 
     Effect::new(move |previous: Option<()>| {
         let route = router.route.get();
         if matches!(route, Route::Front | Route::Etcd | Route::Playground) {
             return;
         }
-        world.spotlight.set(Narrator::Text, Some(Spotlight::on(focus.iter().map(|id| named(id)))));
+        world.spotlight.set(Narrator::Text, Some(spotlight.clone()));
 
         // An embedded page may have been asked for a view, and a replay needs the diagram.
         let is_asked = [Parameter::Inside, Parameter::View, Parameter::Replay]
             .into_iter()
             .any(|name| router.parameter(name).is_some());
-        let may_choose = previous.is_none() && matches!(route, Route::Tour | Route::Note(_)) && !is_asked;
-        if let Some(view) = ClusterView::named(&view).filter(|_| may_choose) {
-            layout.view.set(view);
+        let may_choose =
+            previous.is_none() && matches!(route, Route::Tour | Route::Note(_) | Route::Lab(_)) && !is_asked;
+        if let Some(view) = spotlight.view.as_ref().filter(|_| may_choose) {
+            layout.show(view);
         }
     });
 

@@ -15,7 +15,10 @@ use leptos::{either::Either, prelude::*};
 use page::cluster::{Stage, wording};
 
 #[component]
-pub fn Banners() -> impl IntoView {
+pub fn Banners(
+    /// Whether the notes show the notice about the session, so that the picture keeps its height.
+    is_split: Signal<bool>,
+) -> impl IntoView {
     let world = BannerFacet::from_context();
     let failure = move || match world.phase.get() {
         Phase::Failed { reason, during } => Some(view! { <Stopped reason during /> }),
@@ -34,8 +37,15 @@ pub fn Banners() -> impl IntoView {
             <OpenElsewhere />
         </Show>
         {move || world.unsaved.get().map(|reason| view! { <NotStored reason /> })}
-        {move || world.notice.get().map(|notice| view! { <SessionNotice notice /> })}
+        <NoticePlace is_here=Signal::derive(move || !is_split.get()) />
     }
+}
+
+/// One of the places for the notice about the session.
+#[component]
+pub fn NoticePlace(is_here: Signal<bool>) -> impl IntoView {
+    let world = BannerFacet::from_context();
+    move || world.notice.get().filter(|_| is_here.get()).map(|notice| view! { <SessionNotice notice /> })
 }
 
 #[component]

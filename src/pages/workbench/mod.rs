@@ -25,7 +25,7 @@ use crate::views::{
     panel::Panel,
     timeline::Timeline,
 };
-use banner::Banners;
+use banner::{Banners, NoticePlace};
 use cluster::ClusterPane;
 use editor::Editor;
 use front::{FrontHead, FrontTail};
@@ -45,12 +45,13 @@ pub fn Workbench() -> impl IntoView {
     room::follow(layout);
 
     let teaches = move || layout.is_for(Purpose::Teach);
-    let is_split = move || !layout.narrow.get() && layout.has_panes() && layout.filled().is_none() && !teaches();
+    let is_split =
+        Memo::new(move |_| !layout.narrow.get() && layout.has_panes() && layout.filled().is_none() && !teaches());
     // The panes stay in place while a note is loading.
     let is_about_another_cluster = move || world.is_decided.get() && !world.has_prompt.get();
 
     view! {
-        <Piece><Banners /></Piece>
+        <Piece><Banners is_split=is_split.into() /></Piece>
         <main
             id=MAIN
             class="workbench"
@@ -67,6 +68,7 @@ pub fn Workbench() -> impl IntoView {
             class:essay=move || layout.is_essay()
             class:more-below=move || layout.has_more_below()
             class:width-chosen=move || layout.room().sizes().notes_width.is_some()
+            class:height-chosen=move || layout.room().sizes().cluster_height.is_some()
             data-room=move || room::name(layout.room().emphasis())
             style:--across=move || format!("{}%", Axis::Across.share(layout))
             style:--down=move || format!("{}%", Axis::Down.share(layout))
@@ -81,11 +83,12 @@ pub fn Workbench() -> impl IntoView {
             <FrontHead text=front_text />
             <Panel />
             <PaneFrame pane=Pane::Notes>
+                <NoticePlace is_here=is_split.into() />
                 <Piece><NotesPane component_of /></Piece>
                 <Piece><Editor /></Piece>
                 <Panel beside=Pane::Notes />
             </PaneFrame>
-            <div class="separator-slot" hidden=move || !is_split()>
+            <div class="separator-slot" hidden=move || !is_split.get()>
                 <Separator axis=Axis::Across label="Width of the notes" controls=Pane::Notes />
             </div>
             <Piece><Column /></Piece>

@@ -390,6 +390,9 @@ impl Sheet {
         let Some(command) = self.commands.get(&id) else { return };
         let CommandState::Ended { code, at, .. } = command.state else { return };
         let Some(line) = self.places.remove(&id) else { return };
+        if code == 0 {
+            calm_down(&line);
+        }
         if code == 0 && !command.has_messages {
             return;
         }
@@ -427,6 +430,15 @@ fn is_echo_of(echoed: &str, command: &str) -> bool {
     match first.strip_suffix('…') {
         Some(part) => echoed.contains(part),
         None => echoed.trim_end().ends_with(first),
+    }
+}
+
+/// Takes the color of errors from the output of a command that has succeeded. Programs also report their progress on
+/// the error stream.
+fn calm_down(echo: &Element) {
+    let lines = std::iter::successors(echo.next_element_sibling(), Element::next_element_sibling);
+    for line in lines.take_while(|line| !line.class_list().contains("echo")) {
+        dom::all(&line, ".err").iter().for_each(|text| text.set_class_name(""));
     }
 }
 

@@ -4,6 +4,7 @@
 mod announce;
 mod arrow_card;
 pub mod callout;
+mod camera;
 mod draw;
 mod image;
 mod keys;
@@ -21,6 +22,7 @@ use picture::{
     state, watches,
 };
 
+pub use camera::emphasize;
 pub use kinds::mark;
 pub use labels::{cut, letters};
 pub use layers::NOBODY;

@@ -1,6 +1,7 @@
 //! Determines when the diagram shows a change: not before the messages that caused it have arrived on the diagram.
 
 use super::{
+    camera::Operator,
     draw::Drawing,
     keys,
     layout::Picture,
@@ -37,6 +38,7 @@ struct Waiting {
 pub struct Stage {
     pub drawing: Rc<RefCell<Option<Drawing>>>,
     pub packets: Packets,
+    pub operator: Operator,
     world: DiagramFacet,
     pub layout: Layout,
     pub unfolded: RwSignal<Vec<String>>,
@@ -62,6 +64,7 @@ impl Stage {
         Self {
             drawing: Rc::default(),
             packets: Packets::default(),
+            operator: Operator::new(world, layout),
             world,
             layout,
             unfolded,
@@ -113,6 +116,7 @@ impl Stage {
             pointing::mark(drawing, &marks, &scene.known);
             self.marked.replace(is_complete.then(|| (marks, scene.known.clone())));
         }
+        self.operator.follow(drawing, &scene.known);
         keys::keep_a_stop(&drawing.root);
     }
 

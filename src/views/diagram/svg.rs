@@ -4,6 +4,7 @@ use super::{
     Surface,
     announce::Workloads,
     arrow_card::lazy_arrow_card,
+    camera::{PADDING, SubjectBar},
     etcd, image, keys,
     kubernetes::{self, Wants},
     layout::Point,
@@ -28,9 +29,6 @@ use protocol::{Flow, Frame, MemberView, Nodes, Part, PodView, Power, Program};
 use std::{rc::Rc, sync::Arc};
 use web_sys::{Element, Event, FocusEvent, KeyboardEvent, MouseEvent, PointerEvent};
 
-/// The padding around the diagram in the stylesheet, in pixels.
-const PADDING: Point = (8.0, 8.0);
-
 type Root = NodeRef<leptos::svg::Svg>;
 
 #[wasm_split(picture, preload(preload_diagram), fallible)]
@@ -53,6 +51,7 @@ fn Diagram(shown: Signal<bool>) -> impl IntoView {
 
     let stage = Stage::new(world, layout, unfolded);
     let pointed = stage.pointed;
+    let operator = stage.operator;
     surface.drawing.set_value(Rc::downgrade(&stage.drawing));
     lay_out(world, (root, motion), size, stage.clone());
     follow_cluster(world, &stage);
@@ -67,7 +66,10 @@ fn Diagram(shown: Signal<bool>) -> impl IntoView {
         stage.is_seen.set(shown.get() && size.with(Option::is_some));
         if !stage.is_seen.get() {
             stage.packets.clear();
+            operator.forget();
         }
+        world.spotlight.shown.track();
+        world.spotlight.narrator.track();
         stage.redraw();
     });
     world.on_frame(move |frame: &Frame| {
@@ -148,29 +150,32 @@ fn Diagram(shown: Signal<bool>) -> impl IntoView {
 
     // Without a tabindex, Chromium makes an SVG element with listeners for the focus a tab stop of its own.
     view! {
-        <div class="diagram-box" class:without-workers=move || lacks_workers(world) node_ref=surface.frame>
-            <svg
-                class="diagram scene"
-                tabindex="-1"
-                role="group"
-                aria-label="Cluster diagram"
-                aria-describedby="diagram-keys"
-                preserveAspectRatio="xMidYMid meet"
-                node_ref=root
-                on:click=click
-                on:keydown=key
-                on:pointerover=hover
-                on:pointerleave=move |_| point_at(None)
-                on:focusin=focus
-                on:focusout=move |_| point_at(None)
-            ></svg>
-            <svg class="packets scene" aria-hidden="true" node_ref=motion></svg>
-            <Tools save arrow />
-            <div class="arrow-loading">
-                <Show when=move || explains.get()>
-                    <Lazy view=move || lazy_arrow_card(arrow) />
-                </Show>
+        <div class="diagram-window">
+            <div class="diagram-box" node_ref=surface.frame>
+                <svg
+                    class="diagram scene"
+                    tabindex="-1"
+                    role="group"
+                    aria-label="Cluster diagram"
+                    aria-describedby="diagram-subject diagram-keys"
+                    preserveAspectRatio="xMidYMid meet"
+                    node_ref=root
+                    on:click=click
+                    on:keydown=key
+                    on:pointerover=hover
+                    on:pointerleave=move |_| point_at(None)
+                    on:focusin=focus
+                    on:focusout=move |_| point_at(None)
+                ></svg>
+                <svg class="packets scene" aria-hidden="true" node_ref=motion></svg>
             </div>
+        </div>
+        <SubjectBar operator />
+        <Tools save arrow />
+        <div class="arrow-loading">
+            <Show when=move || explains.get()>
+                <Lazy view=move || lazy_arrow_card(arrow) />
+            </Show>
         </div>
         <p id="diagram-keys" hidden>"Arrow keys move between the parts, and Enter opens one."</p>
         <Workloads />
@@ -238,13 +243,6 @@ fn assembled(world: DiagramFacet) -> Option<Vec<Part>> {
             .extend(members.iter().filter(|member| has_client || member.power != Power::Stopped).map(MemberView::part));
     });
     Some(parts)
-}
-
-/// Whether the reader of the essay has yet to start the kubelet of a worker.
-fn lacks_workers(world: DiagramFacet) -> bool {
-    let is_worker = |part: &Part| matches!(part, Part::Process(Program::Kubelet, Some(node)) if node != Nodes::FIRST);
-    world.phase.track();
-    assembled(world).is_some_and(|parts| !parts.iter().any(is_worker))
 }
 
 /// The names of the members. Before the world has reported any, they follow from the expected number.
@@ -383,10 +381,12 @@ fn room_around(frame: NodeRef<html::Div>) -> RwSignal<Option<Point>> {
         use_resize_observer(room.clone(), move |_, _| {
             // Rounding to several pixels avoids a new layout for each step of the separator.
             // The height includes a panel below the diagram, so that opening one does not change the layout.
-            let height = room.parent_element().map_or(0, |stage| stage.client_height());
+            let height_of = |selector| room.closest(selector).ok().flatten().map_or(0, |it| it.client_height());
+            let subject_bar = height_of(".stage-picture") - room.client_height();
+            let height = height_of(".stage") - subject_bar;
             let [width, height] = [room.client_width(), height].map(|length| (length / 4 * 4) as f32);
 
-            let fitting = (width > 0.0 && height > 0.0).then_some((width - PADDING.0, height - PADDING.1));
+            let fitting = (width > 0.0 && height > 0.0).then_some((width - 2.0 * PADDING, height - 2.0 * PADDING));
             if size.get_untracked() != fitting {
                 size.set(fitting);
             }

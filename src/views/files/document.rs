@@ -110,6 +110,26 @@ impl Documents {
         });
     }
 
+    /// Opens the file that a lesson is about, and leaves the focus where it is. Returns `false` while there is no such
+    /// file or folder.
+    pub async fn point_at(self, path: String) -> bool {
+        let Some(entry) = self.entry(&path).await.flatten() else { return false };
+        if !entry.is_folder
+            && self.path().as_ref() != Some(&path)
+            && let Some(document) = self.prepare(path).await
+        {
+            self.present(document);
+        }
+        true
+    }
+
+    /// Closes the open file, unless it is this one.
+    pub fn close_other_than(self, path: &str) {
+        if self.path().is_some_and(|open| open != path) {
+            self.open.set(None);
+        }
+    }
+
     async fn prepare(self, path: String) -> Option<Document> {
         self.trouble
             .set(self.load_editor().await.err().map_or(String::new(), |why| format!("There is no editor: {why}.")));

@@ -24,6 +24,7 @@ use gloo_timers::future::TimeoutFuture;
 use hub::Hub;
 use internet::Addresses;
 use leptos::{html, prelude::*, task::spawn_local_scoped_with_cancellation};
+use lesson::spotlight::View;
 use transfers::LatestTransfer;
 use tree::{Folders, Tree};
 use wasm_bindgen_futures::spawn_local;
@@ -46,13 +47,35 @@ fn Files(shown: Signal<bool>) -> impl IntoView {
     let (hub, layout): (Hub, Layout) = (Hub::get(), expect_context());
     let (tree, documents) = (Tree::new(hub), Documents::new(hub));
     let is_visible = move || shown.get() && hub.world.phase.get() == Phase::Ready;
+
+    // The file that a note or a step is about opens as soon as it exists.
+    let subject = Memo::new(move |_| {
+        let spotlight = hub.world.spotlight.chosen.read();
+        spotlight.file().filter(|_| spotlight.view == Some(View::Files)).map(str::to_owned)
+    });
+    let awaited = RwSignal::new(None);
+    Effect::new(move |_| {
+        if let Some(path) = subject.get() {
+            documents.close_other_than(&path);
+            tree.open_way_to(&path);
+        }
+        hub.world.phase.track();
+        awaited.set(subject.get());
+    });
+
     let refresh = move || async move {
         tree.refresh().await;
         documents.refresh().await;
+        if let Some(path) = awaited.get_untracked()
+            && documents.point_at(path.clone()).await
+        {
+            awaited.write_untracked().take_if(|awaited| *awaited == path);
+        }
     };
     Effect::new(move |_| {
         hub.changes.track();
         tree.open.track();
+        awaited.track();
         if is_visible() {
             spawn_local(refresh());
         }
@@ -95,7 +118,11 @@ fn Files(shown: Signal<bool>) -> impl IntoView {
     };
 
     view! {
-        <div class="files" class:has-document=move || documents.open.with(Option::is_some)>
+        <div
+            class="files"
+            class:has-document=move || documents.open.with(Option::is_some)
+            class:in-lesson=move || subject.with(Option::is_some)
+        >
             <div class="files-alone" aria-live="polite">
                 <Show when=move || !layout.shows(Pane::Console)>
                     <LatestTransfer hub />
@@ -123,11 +150,17 @@ fn Files(shown: Signal<bool>) -> impl IntoView {
                 </div>
             </div>
             <div class="files-empty">
-                <p><strong>"Bring your own files"</strong></p>
-                <p>
-                    "Drop manifests, a folder or an archive anywhere on this page. They land in the home directory \
-                     and stay in your browser."
+                <p hidden=move || subject.with(Option::is_none)>
+                    <strong>"The files of your machine"</strong><br />
+                    "This list follows your commands. "<code>"~"</code>" is your home directory."
                 </p>
+                <Show when=move || subject.with(Option::is_none)>
+                    <p><strong>"Bring your own files"</strong></p>
+                    <p>
+                        "Drop manifests, a folder or an archive anywhere on this page. They land in the home directory \
+                         and stay in your browser."
+                    </p>
+                </Show>
                 <p>"Choose a file to edit or download it."</p>
             </div>
             <OpenDocument documents />

@@ -25,6 +25,16 @@ impl Tree {
         Self { hub, open: RwSignal::new(vec![HOME.to_owned()]), listed: RwSignal::default() }
     }
 
+    /// Opens the folders from the home directory down to a path.
+    pub fn open_way_to(self, path: &str) {
+        let ends = path.match_indices('/').map(|(end, _)| end).chain([path.len()]);
+        for folder in ends.map(|end| &path[..end]).filter(|folder| folder.starts_with(HOME)) {
+            if !self.open.read_untracked().iter().any(|open| open == folder) {
+                self.open.write().push(folder.to_owned());
+            }
+        }
+    }
+
     /// Reads the open folders again.
     pub async fn refresh(self) {
         let open = self.open.get_untracked();
@@ -63,6 +73,7 @@ fn Folder(
     documents: Documents,
 ) -> AnyView {
     let is_root = path == "/";
+    let is_advanced = is_root || name.starts_with('.');
     let label = format!("Download {path} as an archive");
     let path = StoredValue::new(path);
 
@@ -95,7 +106,7 @@ fn Folder(
 
     // The type of a recursive view would have no end.
     view! {
-        <li>
+        <li class:advanced=is_advanced>
             <div class="folder-row">
                 <button type="button" class="branch" aria-expanded=move || is_open.get().to_string() on:click=toggle>
                     <span class="name">{name}" "<span class="meaning">{meaning}</span></span>
@@ -127,10 +138,11 @@ fn Folder(
 #[component]
 fn File(path: String, name: String, documents: Documents) -> impl IntoView {
     let path = StoredValue::new(path);
+    let is_advanced = name.starts_with('.');
     let is_shown = move || documents.open.read().as_ref().is_some_and(|open| open.path == *path.read_value());
 
     view! {
-        <li>
+        <li class:advanced=is_advanced>
             <button
                 type="button"
                 class="leaf"

@@ -8,6 +8,7 @@ mod geometry;
 mod lines;
 mod rollout;
 mod sheet;
+mod subject;
 
 pub use command::Command;
 pub(crate) use figure::lazy_figures;
@@ -83,6 +84,7 @@ pub fn Objects(shown: Signal<bool>, only: Vec<figure::Name>) -> impl IntoView {
             draw_lines();
         });
     });
+    subject::follow(host, objects, is_visible);
     on_lost_focus(host, move || objects.track(), focus::restore);
 
     let on_save = Callback::new(move |()| {

@@ -26,7 +26,7 @@ test('a low pane shows the Services, and a hidden diagram is not drawn', async (
   await page.setViewportSize({ width: 1366, height: 650 });
   await site.ready('tour');
   await expect(site.component('service default/website')).toBeInViewport({ ratio: 1 });
-  expect(await page.locator('#view-diagram').evaluate((pane) => pane.scrollHeight - pane.clientHeight)).toBe(0);
+  expect(await page.locator('.diagram-window').evaluate((pane) => pane.scrollHeight - pane.clientHeight)).toBe(0);
   await page.getByRole('tab', { name: 'Objects', exact: true }).click();
   await site.outputOf('kubectl run unseen --image=nginx && kubectl wait --for=condition=Ready pod/unseen');
   const tile = page.locator('.diagram [data-part="pod default/unseen"]');

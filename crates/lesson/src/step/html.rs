@@ -9,7 +9,8 @@ use crate::lab::Move;
 pub(crate) fn render(context: &Context<'_>, step: &Step) -> String {
     let id = escape(&step.task.id);
     let prediction = step.prediction.as_ref().map(|quiz| question_data(context, quiz));
-    let island = context.island(Island::Step(StepData { task: step.task.clone(), prediction }));
+    let data = StepData { task: step.task.clone(), spotlight: step.spotlight.clone(), prediction };
+    let island = context.island(Island::Step(data));
     let mut out = format!(
         "<section class=\"note-step\"{island} id=\"step-{id}\" role=\"group\" aria-labelledby=\"title-of-{id}\">\
          <p class=\"step-title\" id=\"title-of-{id}\">{}</p>{}",

@@ -6,9 +6,10 @@ use protocol::LabSetup;
 use super::{Step, Task};
 use crate::block::{Block, Quiz};
 use crate::error::ParseError;
-use crate::front::Front;
+use crate::front::{self, Front};
 use crate::lab::{self, Move};
 use crate::markdown::only_paragraph;
+use crate::spotlight::{Spotlight, focus};
 use crate::{fence, goals, note, slugify};
 
 /// The keys of a note's header that describe its cluster.
@@ -29,6 +30,18 @@ struct Section<'a> {
     text: String,
 }
 
+impl Section<'_> {
+    /// The rest of its first line, if that begins with `start`. Fails if more lines follow.
+    fn one_line(&self, start: &str) -> Result<Option<&str>, ParseError> {
+        match self.name.strip_prefix(start) {
+            Some(_) if !self.text.trim().is_empty() => {
+                Err(ParseError::new(self.line, format!("write all of `--- {start}…` in one line")))
+            }
+            rest => Ok(rest),
+        }
+    }
+}
+
 /// Parses the text of a `step` fence, which begins at `line`.
 pub(crate) fn step(id: &str, text: &str, line: u32, markdown: &mut Markdown<'_>) -> Result<Step, ParseError> {
     if slugify(id) != id {
@@ -44,6 +57,8 @@ pub(crate) fn step(id: &str, text: &str, line: u32, markdown: &mut Markdown<'_>)
         hint: Vec::new(),
         result: Vec::new(),
         is_solution_folded: false,
+        focus: Vec::new(),
+        spotlight: Spotlight::default(),
         task: Task { id: id.to_owned(), ..Task::default() },
     };
 
@@ -53,6 +68,10 @@ pub(crate) fn step(id: &str, text: &str, line: u32, markdown: &mut Markdown<'_>)
             let seconds = seconds.parse::<u16>().ok().filter(|_| section.text.trim().is_empty());
             let seconds = seconds.ok_or_else(|| ParseError::new(section.line, "write only `--- within SECONDS`"))?;
             timeout = Some(u64::from(seconds) * SECOND);
+        } else if let Some(words) = section.one_line("focus ")? {
+            step.focus = front::list(words);
+        } else if let Some(name) = section.one_line("view ")? {
+            step.spotlight.view = Some(focus::view(name, section.line)?);
         } else {
             add_section(&mut step, &section, markdown)?;
         }
@@ -112,7 +131,7 @@ fn add_section(step: &mut Step, section: &Section<'_>, markdown: &mut Markdown<'
             }
         }
         name => {
-            let names = "do, solution, press, check, output, predict, hint, result or within";
+            let names = "do, solution, press, check, output, predict, hint, result, focus, view or within";
             return Err(error(format!("a step has no section `{name}`; use {names}")));
         }
     }

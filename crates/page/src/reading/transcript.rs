@@ -59,7 +59,8 @@ pub(super) struct Transcript {
     pub world: Option<u64>,
     pub entries: Vec<Entry>,
     pub now: u64,
-    inputs_seen: usize,
+    /// How much of the session's log it has read.
+    pub inputs_seen: usize,
     /// Scripts that were submitted in the same instant as the one before them, as happens while the code of a program
     /// loads. Each begins when the shell echoes it.
     typed_ahead: Vec<(TerminalId, String)>,

@@ -4,6 +4,7 @@ mod blocks;
 mod predict;
 mod status;
 mod steps;
+mod subject;
 
 use crate::base::island::Text;
 use crate::link::note::Run;

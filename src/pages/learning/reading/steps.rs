@@ -2,6 +2,7 @@
 
 use super::predict::Predict;
 use super::status::{Sentence, StatusLine, mark_state};
+use super::subject::StepSubject;
 use crate::base::island::{Mount, Place};
 use crate::base::{dom, layout::Layout};
 use crate::link::reading::use_steps;
@@ -34,7 +35,10 @@ pub fn NoteSteps(note: NoteCluster, steps: Vec<(Place, StepData)>) -> impl IntoV
         let state = Memo::new(move |_| status.read().states[index].clone());
         view! { <Step place index count state prediction=step.prediction on_request on_show_current /> }
     };
-    steps.into_iter().enumerate().map(step).collect::<Vec<_>>()
+    view! {
+        <StepSubject steps=steps.clone() status />
+        {steps.into_iter().enumerate().map(step).collect::<Vec<_>>()}
+    }
 }
 
 #[component]

@@ -9,7 +9,7 @@ use crate::store::Browser;
 use calendar::micros::SECOND;
 use lesson::step::{Task, check_interval, press_targets, single_spaced};
 use lesson::{Move, goals};
-use protocol::{Frame, Verdict};
+use protocol::{Frame, Input, Verdict};
 
 /// How long a move waits for the prompt or for a leader, and a step for a cluster with a known defect.
 const SHORT_TIMEOUT: u64 = 8 * SECOND;
@@ -332,7 +332,22 @@ impl Attempt {
 
 /// Whether an entry begins with a line of a step's solution.
 pub(super) fn is_part_of(task: &Task, entry: &Entry) -> bool {
-    let Some(first_line) = entry.script.lines().find(|line| !line.trim().is_empty()) else { return false };
+    begins_with_line_of(task, &entry.script)
+}
+
+/// Whether an input is a line of a step's solution, or one of its buttons.
+pub(super) fn obeys(task: &Task, input: &Input) -> bool {
+    match input {
+        Input::Submit { text, .. } => begins_with_line_of(task, text),
+        Input::Fault { fault, .. } => {
+            task.solution.iter().any(|action| matches!(action, Move::Press { fault: wanted, .. } if wanted == fault))
+        }
+        _ => false,
+    }
+}
+
+fn begins_with_line_of(task: &Task, script: &str) -> bool {
+    let Some(first_line) = script.lines().find(|line| !line.trim().is_empty()) else { return false };
     let first_line = without_comments(first_line);
     task.scripts().flat_map(str::lines).any(|line| without_comments(line) == first_line)
 }

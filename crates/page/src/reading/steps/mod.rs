@@ -7,7 +7,7 @@ mod status;
 mod text;
 
 pub use attempt::Progress;
-pub use status::{StepState, StepsStatus};
+pub use status::{Cue, StepState, StepsStatus};
 pub use text::{Text, bookmark, lab_task};
 
 use super::fast_forward::FastForward;
@@ -16,7 +16,7 @@ use super::transcript::Transcript;
 use super::trouble::{Cause, Outage, Repair, Trouble};
 use crate::cluster::Cluster;
 use crate::store::Browser;
-use attempt::{Attempt, Step, has_typed, is_part_of};
+use attempt::{Attempt, Step, has_typed, is_part_of, obeys};
 use lesson::Move;
 use lesson::step::{Task, is_role};
 use protocol::{ClockControl, Frame, Part, Session};
@@ -67,6 +67,7 @@ pub struct Steps {
     preparing: Option<usize>,
     /// The world time at which the latest order has ended, or at which the cluster has recovered from a repair.
     changed_at: u64,
+    cue: Option<Cue>,
     turn: Turn,
 }
 
@@ -135,6 +136,7 @@ impl Steps {
             begun: 0,
             preparing: None,
             changed_at: 0,
+            cue: None,
             turn: Turn::default(),
         };
         steps.follow_world(cluster);
@@ -155,6 +157,7 @@ impl Steps {
         self.fast_forward = FastForward::default();
         self.preparing = None;
         self.changed_at = 0;
+        self.cue = None;
 
         let session = cluster.session();
         let indexes = 0..self.tasks.len();
@@ -343,6 +346,7 @@ impl Steps {
     /// Takes a frame for the current step.
     fn work(&mut self, cluster: &Cluster<impl Browser>, frame: &Frame, outages: &[Outage], effects: &mut Vec<Effect>) {
         let session = cluster.session();
+        let new_inputs = session.log.get(self.transcript.inputs_seen..).unwrap_or_default();
         let mut news = self.transcript.observe(cluster, frame);
         news.has_activity |= std::mem::take(&mut self.turn.has_earlier_work);
 
@@ -354,6 +358,9 @@ impl Steps {
             } else if news.has_activity && self.text.is_proved() {
                 self.notice_later_step();
             }
+        }
+        if new_inputs.iter().any(|logged| obeys(&self.tasks[self.current], &logged.input)) && !self.is_catching_up() {
+            self.give_cue();
         }
         if news.has_activity {
             self.turn.attempt.notice_activity(frame.now);
@@ -396,7 +403,17 @@ impl Steps {
         }
     }
 
+    fn give_cue(&mut self) {
+        self.cue = Some(Cue { step: self.current, at: self.transcript.now });
+    }
+
     fn finish_step(&mut self, session: &Session, effects: &mut Vec<Effect>) {
+        // The reader has found another way, or the page has arrived where they wanted to go.
+        let is_on_the_way = self.plan.is_some_and(|plan| self.current + 1 < plan.target);
+        if self.cue.is_none_or(|cue| cue.step != self.current) && !is_on_the_way {
+            self.give_cue();
+        }
+
         if !self.is_done(session, self.current) {
             effects.push(Effect::FinishStep(self.tasks[self.current].id.clone()));
         }

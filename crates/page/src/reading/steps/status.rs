@@ -44,6 +44,26 @@ pub struct StepsStatus {
     pub can_solve: bool,
     /// Whether the whole text is solved.
     pub is_solved: bool,
+    /// The latest time that the reader has obeyed a step in this cluster.
+    pub cue: Option<Cue>,
+}
+
+/// A moment at which a step needs the picture, because its result is about to appear there.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Cue {
+    /// The index of the step.
+    pub step: usize,
+    /// The world time in microseconds, which tells one command of the step from the next.
+    pub at: u64,
+}
+
+impl StepsStatus {
+    /// The index of the step whose subject the picture shows; `None` before the first. A finished step keeps the
+    /// picture until the reader obeys the next one, or has `turned_to` it.
+    pub fn shown_step(&self, turned_to: Option<usize>) -> Option<usize> {
+        let has_begun = [self.cue.map(|cue| cue.step), turned_to].contains(&Some(self.current));
+        if has_begun { Some(self.current) } else { self.current.checked_sub(1) }
+    }
 }
 
 impl Steps {
@@ -64,6 +84,7 @@ impl Steps {
             is_rejected: open.is_some() && self.turn.attempt.is_answered(),
             can_solve: open.is_some_and(|task| !task.solution.is_empty()) && self.turn.attempt.is_untried(),
             is_solved,
+            cue: self.cue,
         }
     }
 

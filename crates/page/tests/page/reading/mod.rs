@@ -176,6 +176,10 @@ impl Reader {
         self.pause(1);
     }
 
+    fn status(&self) -> page::reading::StepsStatus {
+        self.steps.as_ref().expect("the note has steps").status(&self.tab.core())
+    }
+
     fn states(&self) -> Vec<StepState> {
         self.steps.iter().flat_map(|steps| steps.status(&self.tab.core()).states).collect()
     }

@@ -114,3 +114,19 @@ fn a_step_whose_ground_is_gone_is_redone_without_losing_work() {
     assert!(matches!(reader.states()[..], [Done, Done, Current(_)]));
     assert!(reader.browser.stored_lines().concat().contains(&"etcdctl del color".to_owned()));
 }
+
+#[test]
+fn a_step_gets_the_picture_when_it_is_obeyed_and_keeps_it_when_it_is_done() {
+    let mut reader = reader();
+    reader.enter("ls");
+    assert_eq!((reader.status().cue, reader.status().shown_step(None)), (None, None));
+
+    reader.enter("etcdctl put color blue");
+    assert_eq!([None, Some(1)].map(|turned_to| reader.status().shown_step(turned_to)), [Some(0), Some(1)]);
+
+    reader.enter("etcdctl get --prefix c");
+    assert_eq!(reader.status().cue.map(|cue| cue.step), Some(1), "another way to the goal counts too");
+
+    reader.reload();
+    assert_eq!(reader.status().cue, None, "a link to an inside survives");
+}

@@ -1,0 +1,61 @@
+//! The words of `focus` and `view`, with which the Markdown of a note, a step or a lab chooses its subject.
+
+use protocol::{Nodes, Part, decisions};
+
+use super::{CONTAINERS, ETCD, Objects, Target, View, named, objects};
+use crate::error::ParseError;
+
+const VIEWS: [(&str, View); 5] = [
+    ("diagram", View::Diagram),
+    ("objects", View::Objects),
+    ("raft", View::Raft),
+    ("keys", View::Keys),
+    ("files", View::Files),
+];
+
+/// Reads the name of a view, or `inside scheduler`.
+pub(crate) fn view(text: &str, line: u32) -> Result<View, ParseError> {
+    let inside = text.strip_prefix("inside ").and_then(decisions::Target::parse).map(View::Inside);
+    let view = VIEWS.into_iter().find(|(name, _)| *name == text).map(|(_, view)| view);
+
+    view.or(inside).ok_or_else(|| {
+        let names = VIEWS.map(|(name, _)| name).join(", ");
+        ParseError::new(line, format!("there is no view `{text}`; use one of {names}, or inside COMPONENT"))
+    })
+}
+
+/// What the words of a `focus` name. A word that names nothing becomes a target that no picture has.
+pub(crate) fn targets(words: &[String]) -> Vec<Target> {
+    words.iter().map(|word| target(word)).collect()
+}
+
+fn target(word: &str) -> Target {
+    if word.starts_with(['~', '/']) {
+        return Target::File(word.replacen('~', "/root", 1));
+    }
+
+    let objects = |kind: &str, namespace: Option<&str>, name: Option<&str>| {
+        let namespace = namespace.map(str::to_owned);
+        Target::Objects(Objects { kind: kind.to_owned(), namespace, name: name.map(str::to_owned) })
+    };
+    let is_kind = word.starts_with(char::is_uppercase);
+
+    match word.split('/').collect::<Vec<_>>()[..] {
+        [kind] if is_kind => objects(kind, None, None),
+        [kind, name] if is_kind => objects(kind, None, Some(name)),
+        [kind, namespace, name] if is_kind => objects(kind, Some(namespace), Some(name)),
+        [ETCD, member] => Target::Part(Part::Member(member.to_owned())),
+        [id, node] => Target::Part(named(id).program().map_or_else(|| named(word), |program| program.on(node))),
+        _ => Target::Part(named(word)),
+    }
+}
+
+/// Whether a word of a `focus` can name something. `is_component` knows the ids of `components.md`.
+pub fn is_valid(word: &str, is_component: impl Fn(&str) -> bool) -> bool {
+    match (target(word), word.split_once('/')) {
+        (Target::File(_), _) | (_, Some((ETCD, _))) => true,
+        (Target::Objects(objects), _) => objects::kind_of(&objects.kind) == Some(&objects.kind),
+        (Target::Part(part), Some((_, node))) => part.program().is_some() && Nodes::is_name(node),
+        (Target::Part(_), None) => word == CONTAINERS || Nodes::is_name(word) || is_component(word),
+    }
+}
