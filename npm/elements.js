@@ -14,6 +14,10 @@ const [LAB_MAX, FILE_MAX] = [256, 1000];
 const VIEWS = new Map([['diagram', 'at-work'], ['objects', 'at-work'], ['etcd', 'etcd'], ['raft', 'etcd'], ['keys', 'etcd']]);
 /** The components that have an inside. */
 const INSIDES = ['apiserver', 'etcd', 'controllers', 'scheduler', 'kubelet', 'runtime', 'kube-proxy', 'coredns'];
+/** The parameters of a shared link that also apply in a frame. */
+const VIEWPOINT = ['inside', 'story', 'follow', 'step', 'paused', 'present'];
+/** The frame's messages for a key of a remote that has found no step, each with the key that the page gets for it. */
+const REMOTE_KEYS = new Map([['kubarium-next', { key: 'PageDown', keyCode: 34 }], ['kubarium-back', { key: 'PageUp', keyCode: 33 }]]);
 const HERE = import.meta.url;
 
 const SHEET = `
@@ -107,6 +111,24 @@ class Embedded extends (globalThis.HTMLElement ?? Object) {
   async run(command) {
     if (typeof command !== 'string') throw new TypeError('run() needs a command as a string.');
     return (await this.#run({ type: 'kubarium-run', command })).output;
+  }
+
+  /**
+   * Gives the frame the focus, and with it the keys of a remote.
+   * @param {FocusOptions} [options]
+   */
+  focus(options) {
+    this.#frame?.focus(options);
+  }
+
+  /** Returns the focus to the page, and repeats there the key that the frame had no use for. */
+  #passOn(type) {
+    if (this.#root.activeElement !== this.#frame) return;
+    if (!this.dispatchEvent(new CustomEvent(type, { bubbles: true, composed: true, cancelable: true }))) return;
+    this.#frame?.blur();
+    window.focus();
+    const { key, keyCode } = REMOTE_KEYS.get(type);
+    this.dispatchEvent(new KeyboardEvent('keydown', { key, code: key, keyCode, which: keyCode, bubbles: true, composed: true, cancelable: true }));
   }
 
   async #run(request, watch) {
@@ -269,9 +291,11 @@ class Embedded extends (globalThis.HTMLElement ?? Object) {
       const value = this.getAttribute(name) || (name === 'world' && this.defaultWorld?.());
       if (value) asked.push(`${name}=${encodeURIComponent(value)}`);
     }
-    const address = new URL(`embed.htm?${asked.join('&')}`, this.#site);
     // The attribute can contain a link from the Share dialog.
     const session = this.getAttribute('session');
+    const linked = /^[^#]*\?([^#]*)#/.exec(session ?? '')?.[1].split('&') ?? [];
+    asked.push(...linked.filter((pair) => VIEWPOINT.includes(pair.split('=')[0])));
+    const address = new URL(`embed.htm?${asked.join('&')}`, this.#site);
     if (session) address.hash = session.slice(session.indexOf('#') + 1);
     return address;
   }
@@ -339,6 +363,7 @@ class Embedded extends (globalThis.HTMLElement ?? Object) {
     if (port && this.file?.()) this.answer(data).then((answer) => port.postMessage(answer));
     const detail = { name: this.ownName?.() ?? String(data.name ?? '') };
     if (data.type === 'kubarium-ready' || data.type === 'kubarium-solved') this.#tell(data.type, detail);
+    if (REMOTE_KEYS.has(data.type)) this.#passOn(data.type);
     // The frame itself explains this to the reader.
     if (data.type === 'kubarium-missing') this.#complain(`There is no ${this.what()} at ${this.#site.href}`);
     if (data.type === 'kubarium-refused') {

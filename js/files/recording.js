@@ -1,15 +1,15 @@
 // Plays a recorded story on the front page while the cluster is loading. xtask/ship/src/stages/recording.rs makes the files.
 //
-// Meanwhile, the live story starts out of sight. It reads `data-recorded` from the root element, hurries to that
-// caption, and takes over there.
+// Meanwhile, the live story starts out of sight. It reads `data-recorded` from the root element, hurries to the
+// step with that index, and takes over there.
 
 /**
- * @typedef {{ at: number, title: string, text: string, elapsed: string }} Caption
+ * @typedef {{ title: string, text: string, remark: string, time: number }} Step Its time is for reading, in milliseconds.
  *
- * @typedef {object} Recording All times are in milliseconds.
- * @property {Caption[]} captions
- * @property {number[]} frames When each picture appears.
- * @property {string[][]} pictures For each shape of the pane, the markup of each frame.
+ * @typedef {object} Recording
+ * @property {string} title
+ * @property {Step[]} steps
+ * @property {string[][]} pictures For each shape of the pane, the markup of each step.
  */
 
 const TICK = 50;
@@ -34,27 +34,32 @@ function element(tag, attributes, ...children) {
   return created;
 }
 
-/** The number of these times that have come. @param {number[]} times @param {number} now */
-const countUntil = (times, now) => times.filter((time) => time <= now).length;
+/** @param {string} label @param {string} classes @param {() => void} press */
+function button(label, classes, press) {
+  const created = element('button', { type: 'button', class: classes }, label);
+  created.addEventListener('click', press);
+  return created;
+}
 
+/** It has the markup of the site's own player (src/views/player/bar.rs). */
 class Player {
+  /** The index of the visible step, and for how many milliseconds it has played by itself. */
+  at = 0;
   time = 0;
-  isPaused = false;
-  /** The number of captions that have appeared, the open one, and the visible frame. */
-  reached = 0;
-  open = -1;
-  frame = -1;
+  playsByItself = false;
   /** @type {Element | null} The control that gets the focus back when the site replaces the prerendered page. */
   focused = null;
 
   stills = element('div', { class: 'stills', role: 'img', 'aria-label': 'The cluster in the recording' });
-  pause = element('button', { type: 'button', class: 'button small' }, 'Pause');
-  label = element('p', {}, element('strong', {}, 'Recording.'), ' Your live cluster is loading.');
   picture = element('div', { class: 'recorded-picture', translate: 'no' }, this.stills);
-  steps = element('ol', {});
-  spoken = element('p', { class: 'visually-hidden', 'aria-live': 'polite' });
-  card = element('div', { class: 'front-story recorded' }, element('section', { class: 'captions', 'aria-label': 'A recording of the story' }, this.steps), this.spoken);
-  banner = element('div', { class: 'recorded-bar' }, element('span', { class: 'spinner' }), this.label, this.pause);
+  label = element('p', {}, element('strong', {}, 'Recording.'), ' Your live cluster is loading.');
+  banner = element('div', { class: 'recorded-bar' }, element('span', { class: 'spinner' }), this.label);
+
+  caption = element('div', { class: 'player-caption', 'aria-live': 'polite', 'aria-atomic': 'true' });
+  back = button('Back', 'button', () => this.go(this.at - 1, false));
+  next = button('Next', 'button primary', () => this.go(this.at + 1, this.playsByItself));
+  play = button('', 'button plain player-play', () => this.go(this.isAtEnd() ? 0 : this.at, !this.playsByItself));
+  card = element('div', { class: 'front-story recorded' });
 
   /** @param {string} name @param {Recording} recording */
   constructor(name, recording) {
@@ -62,29 +67,60 @@ class Player {
     this.recording = recording;
     this.timer = setInterval(() => this.tick(), TICK);
 
-    this.pause.addEventListener('click', () => this.setPaused(!this.isPaused));
+    this.segments = recording.steps.map(({ title }, index) => {
+      const segment = button('', '', () => this.go(index, false));
+      segment.setAttribute('aria-label', `Step ${index + 1}: ${title}`);
+      return segment;
+    });
+    const parts = [
+      element('p', { class: 'player-title eyebrow' }, recording.title),
+      element('ol', { class: 'player-progress' }, ...this.segments.map((segment) => element('li', {}, segment))),
+      this.caption,
+      element('div', { class: 'player-buttons' }, this.back, this.next, this.play),
+    ];
+    this.card.append(element('section', { class: 'player', 'aria-label': 'A recording of the story' }, element('div', { class: 'player-grid' }, ...parts)));
+    this.go(0, false);
   }
 
-  /** @param {boolean} isPaused */
-  setPaused(isPaused) {
-    this.isPaused = isPaused;
-    this.pause.textContent = isPaused ? 'Play' : 'Pause';
+  isAtEnd() {
+    return this.at === this.recording.steps.length - 1;
+  }
+
+  /** Shows a step, if it exists. @param {number} index @param {boolean} playsByItself */
+  go(index, playsByItself) {
+    const step = this.recording.steps[index];
+    if (!step) return;
+    this.at = index;
+    this.time = 0;
+    this.playsByItself = playsByItself && !this.isAtEnd();
+    root.dataset.recorded = String(index);
+
+    const heading = element('p', { class: 'player-heading' }, element('strong', {}, step.title), ' ', element('span', { class: 'player-remark' }, step.remark));
+    this.caption.replaceChildren(heading, element('p', { class: 'player-text' }, step.text));
+    this.stills.innerHTML = this.recording.pictures.map((pictures) => pictures[index]).join('');
+
+    for (const [number, segment] of this.segments.entries()) {
+      segment.classList.toggle('is-reached', number <= index);
+      segment.setAttribute('aria-current', number === index ? 'step' : 'false');
+    }
+    this.back.setAttribute('aria-disabled', String(index === 0));
+    this.next.setAttribute('aria-disabled', String(this.isAtEnd()));
+    this.play.textContent = this.playsByItself ? 'Stop playing' : 'Play by itself';
   }
 
   tick() {
     const page = document.querySelector(FRONT);
     if (!page || this.isOver(page)) return this.stop();
-
-    if (this.reached > 0 && !this.isPaused) this.time += TICK;
     this.attach(page);
-    this.showFrame(countUntil(this.recording.frames, this.time) - 1);
-    this.showCaption(countUntil(this.recording.captions.map(({ at }) => at), this.time) - 1);
+
+    if (this.playsByItself) this.time += TICK;
+    if (this.time >= this.recording.steps[this.at].time) this.go(this.at + 1, true);
   }
 
   /** Whether the live story has caught up or cannot be told, or you have pressed another button. @param {Element} page */
   isOver(page) {
-    const hasCaughtUp = page.querySelectorAll(`${LIVE_CARD} li`).length >= Math.max(this.reached, 1);
-    const hasEnded = page.querySelector(`${LIVE_CARD} .captions-actions`) || document.querySelector('.banner.failed');
+    const hasCaughtUp = page.querySelector(`${LIVE_CARD} .player-progress li:nth-child(${this.at + 1}) [aria-current]:enabled`);
+    const hasEnded = page.querySelector(`${LIVE_CARD} .player-actions button`) || document.querySelector('.banner.failed');
     const isReplaced = page.querySelector(`button[aria-current=true][data-break]:not([data-break=${this.name}])`);
     return hasCaughtUp || hasEnded || isReplaced;
   }
@@ -104,51 +140,19 @@ class Player {
   }
 
   hasFocus() {
-    return [this.card, this.banner].some((part) => part.contains(document.activeElement));
-  }
-
-  /** @param {number} frame */
-  showFrame(frame) {
-    if (frame === this.frame) return;
-    this.frame = frame;
-    this.stills.innerHTML = this.recording.pictures.map((frames) => frames[frame]).join('');
-  }
-
-  /** @param {number} open */
-  showCaption(open) {
-    if (open === this.open) return;
-    this.open = open;
-
-    const { captions } = this.recording;
-    this.steps.append(...captions.slice(this.reached, open + 1).map((caption) => this.step(caption)));
-    this.reached = this.steps.children.length;
-    root.dataset.recorded = String(this.reached);
-
-    for (const [index, step] of [...this.steps.children].entries()) {
-      step.classList.toggle('is-open', index === open);
-      step.firstElementChild?.setAttribute('aria-expanded', String(index === open));
-    }
-    this.spoken.textContent = `Recording: ${captions[open].title}. ${captions[open].text}`;
-  }
-
-  /** @param {Caption} caption */
-  step({ at, title, text, elapsed }) {
-    const button = element('button', { type: 'button' }, element('span', { class: 'grow' }, title), element('span', { class: 'time' }, elapsed));
-    button.addEventListener('click', () => {
-      this.time = at;
-      this.setPaused(true);
-    });
-    return element('li', {}, button, element('p', {}, text));
+    return this.card.contains(document.activeElement);
   }
 
   stop() {
-    const hadFocus = this.hasFocus();
+    const focused = this.hasFocus() ? document.activeElement?.textContent : undefined;
     clearInterval(this.timer);
     for (const part of [this.picture, this.banner, this.card]) part.remove();
     delete root.dataset.recorded;
 
-    const live = document.querySelector(`${LIVE_CARD} .captions`);
-    if (hadFocus && live instanceof HTMLElement) live.focus();
+    // The live player goes on in the same way, with the focus on the same button.
+    const live = [...document.querySelectorAll(`${LIVE_CARD} :is(.player, .player-buttons button)`)].filter((part) => part instanceof HTMLElement);
+    if (this.playsByItself) live.find((part) => part.matches('.player-play'))?.click();
+    if (focused !== undefined) (live.find((part) => part.textContent === focused) ?? live[0])?.focus();
   }
 }
 
@@ -163,7 +167,7 @@ export async function play(name) {
   if (!recording || wanted !== name || !document.querySelector('.poster')) return;
 
   // The styles of the card are among those that the page does not wait for.
-  document.querySelector('link[media="not all"]')?.removeAttribute('media');
+  for (const styles of document.querySelectorAll('link[media="not all"]')) styles.removeAttribute('media');
   player?.stop();
   player = new Player(name, recording);
   player.tick();

@@ -13,6 +13,7 @@ pub mod paint;
 pub mod panic;
 pub mod router;
 pub mod screen_output;
+pub mod script;
 
 pub use page::route;
 pub use picture::component;

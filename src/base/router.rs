@@ -97,9 +97,11 @@ impl Router {
         self.start.with_value(|start| format!("{start}{}", route.path()))
     }
 
-    /// The address of a route with the query of a link, if it chooses an area. Any other query only applies once.
+    /// The address of a route with the query of a link, if it chooses an area or a layout. Any other query only
+    /// applies once.
     pub fn href_like(self, route: &Route, link: &str) -> String {
-        let query = link.find("?area=").filter(|_| !self.embedded).map_or("", |start| &link[start..]);
+        let start = link.find("?area=").or_else(|| link.find("?layout="));
+        let query = start.filter(|_| !self.embedded).map_or("", |start| &link[start..]);
         self.href(route) + query
     }
 
@@ -143,7 +145,16 @@ impl Router {
 
     /// Changes or removes a parameter of the address, without a visit.
     pub fn set_parameter(self, parameter: Parameter, value: Option<&str>, entry: HistoryEntry) {
-        let query = parameter.replace_in(&query(), value);
+        self.set_query(&parameter.replace_in(&query(), value), entry);
+    }
+
+    /// The query of the address, without the `?`. Not reactive.
+    pub fn query(self) -> String {
+        query()
+    }
+
+    /// Replaces the query of the address, without a visit.
+    pub fn set_query(self, query: &str, entry: HistoryEntry) {
         let separator = if query.is_empty() { "" } else { "?" };
         let path = location().pathname().unwrap_or_default();
         let fragment = location().hash().unwrap_or_default();
@@ -159,7 +170,11 @@ impl Router {
     /// Removes the part after `#` from the address, without a new history entry.
     pub fn drop_fragment(self) {
         self.fragment.set(String::new());
-        HistoryEntry::Current.write(&self.href(&self.route.get_untracked()));
+
+        // A session's link also says how to look at it.
+        let viewpoint = Some(query()).filter(|query| !self.embedded && !query.is_empty());
+        let query = viewpoint.map_or_else(String::new, |query| format!("?{query}"));
+        HistoryEntry::Current.write(&(self.href(&self.route.get_untracked()) + &query));
     }
 
     /// The address of a file of the site.

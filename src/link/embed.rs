@@ -10,7 +10,7 @@ use crate::base::{
 use crate::link::world_link::{Notice, Phase, WorldLink};
 use leptos::{ev, prelude::*};
 use leptos_use_event_listener::use_event_listener;
-use page::theme::Theme;
+use page::{player::Direction, theme::Theme};
 use protocol::{ClockControl, EtcdRelease, Nodes, Session, Setup};
 
 /// An event for the outer page.
@@ -26,6 +26,8 @@ pub enum Event {
     Missing,
     /// The page accepts commands (`src/pages/author/remote.rs`).
     Listening,
+    /// A key of a remote has found no step to go to.
+    Left(Direction),
 }
 
 /// Notifies the outer page, if there is one. The message contains nothing confidential, because any page can receive
@@ -40,6 +42,8 @@ pub fn tell(router: Router, event: Event) {
         Event::Solved => "solved",
         Event::Missing => "missing",
         Event::Listening => "listening",
+        Event::Left(Direction::Back) => "back",
+        Event::Left(Direction::Next) => "next",
     };
     // A slug needs no escaping.
     let name = match router.route.get_untracked() {

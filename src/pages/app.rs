@@ -5,7 +5,7 @@ use crate::base::{
     layout::{Layout, MarkedBody, Piece, Stage, mark_page, prerendered::Prerendered},
     lazy::{Downloads, Lazy},
     route::Route,
-    router::{Parameter, Router},
+    router::Router,
 };
 use crate::link::{
     catalog::{Catalog, Loaded},
@@ -22,6 +22,7 @@ use crate::pages::{
     notes, practice, startup,
     workbench::Workbench,
 };
+use crate::views::player::Players;
 use leptos::{html, prelude::*};
 use leptos_meta::{Title, provide_meta_context};
 
@@ -68,6 +69,7 @@ fn Site() -> impl IntoView {
 
     let layout = Layout::new(router);
     provide_context(layout);
+    provide_context(Players::default());
     provide_context(Catalog::fetch(router));
     provide_context(Progress::restore());
     provide_context(notes::LabIslands(|text| view! { <practice::Labs text /> }.into_any()));
@@ -90,12 +92,8 @@ fn Site() -> impl IntoView {
     }
 }
 
-/// A link can contain a session, and can lead to a step of a replay in it.
+/// A link can contain a session.
 fn open_linked_session(router: Router, world: WorldLink, layout: Layout) {
-    if let Some(moment) = router.parameter(Parameter::Replay) {
-        world.follow_link(&moment);
-    }
-
     Effect::new(move || {
         let fragment = router.fragment.get();
         // An embedded page opens its session again after a reload.

@@ -9,7 +9,7 @@ use crate::link::{
     embed::{self, Event},
     world_link::{AppFacet, Phase},
 };
-use crate::views::{breakage::preload_captions, diagram::preload_diagram, hooks::after};
+use crate::views::{breakage::preload_story, diagram::preload_diagram, hooks::after};
 use leptos::{prelude::*, task::spawn_local};
 
 /// The delay before the worker loads, so that its code does not slow down the first paint.
@@ -55,7 +55,7 @@ pub fn schedule_downloads() {
 
     Effect::new(move || {
         if world.has_common_code.get() {
-            spawn_local(async { _ = preload_captions().await });
+            spawn_local(async { _ = preload_story().await });
             downloads.start_background();
         }
     });

@@ -1,5 +1,7 @@
-//! Following a command through the insides: which component decides at each step of its story, and when.
+//! Following a command: what each step of its story shows, which component decides there, and when.
 
+use crate::cluster::{Known, Scene};
+use lesson::spotlight::Spotlight;
 use protocol::decisions::{Focus, ObjectName};
 use protocol::{Part, PodState, Program, Story, StoryStep};
 
@@ -32,6 +34,50 @@ pub fn hops(story: &Story) -> Vec<Option<Hop>> {
         Some(Hop { actor, focus })
     };
     story.steps.iter().map(hop).collect()
+}
+
+/// The state of the cluster before the first step, and after each. `now` is its present state.
+pub fn scenes(story: &Story, now: &Known) -> Vec<Scene> {
+    // Workloads keep their current colors, and stories do not include the state of component processes.
+    let mut known = Known { workloads: now.workloads.clone(), components: now.components.clone(), ..Known::default() };
+    known.take(story.before.clone());
+    known.take_objects(story.objects.clone());
+
+    let members = story.steps.first().map(|step| step.members.clone()).unwrap_or_default();
+    let mut scenes = vec![Scene { members, known: known.clone() }];
+    for step in &story.steps {
+        known.take(step.news.clone());
+        known.take_objects(step.objects.clone());
+        known.leg = step.leg.clone();
+        scenes.push(Scene { members: step.members.clone(), known: known.clone() });
+    }
+    scenes
+}
+
+/// The parts and objects of a step, with the ends of its messages, so that you see where they come from.
+pub fn spotlight(step: &StoryStep) -> Spotlight {
+    let objects = step.subjects.iter().map(Part::of);
+    let leg = step.leg.iter().flat_map(|leg| [Some(leg.from.clone()), leg.to.clone()]).flatten();
+    let ends = step.wire.iter().flat_map(|message| [message.from.clone(), message.to.clone()]);
+
+    let mut parts = Vec::new();
+    for part in step.about.iter().cloned().chain(objects).chain(leg).chain(ends) {
+        if !parts.contains(&part) {
+            parts.push(part);
+        }
+    }
+    Spotlight { acting: step.about.first().cloned(), ..Spotlight::on(parts) }
+}
+
+/// Where the command is at a step, for the small map. `scene` is the state after that step.
+pub fn stop(step: &StoryStep, scene: &Scene) -> Part {
+    let reached = || step.leg.as_ref().and_then(|leg| leg.to.clone());
+    let part = actor(step).or_else(reached).or_else(|| step.about.first().cloned()).unwrap_or(Part::Learner);
+
+    match &part {
+        Part::Pod { namespace, name } => Part::Pods(scene.known.pod(namespace, name).map(|pod| pod.node.clone())),
+        _ => part,
+    }
 }
 
 fn actor(step: &StoryStep) -> Option<Part> {

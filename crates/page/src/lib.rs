@@ -32,4 +32,5 @@ pub mod theme;
 pub mod timeline;
 pub mod today;
 pub mod track;
+pub mod viewpoint;
 pub mod words;

@@ -11,19 +11,29 @@ pub enum Parameter {
     Etcd,
     /// Without a value: the editor for labs works on a folder of `kubarium serve`.
     Folder,
+    /// The number of the command that is followed.
+    Follow,
     /// The component whose inside is open, such as `scheduler` or `kubelet/worker1`.
     Inside,
     /// `read`, `practice` or `teach`.
     Layout,
     /// The route of [`FRAME`](crate::route::FRAME).
     Page,
-    /// A step of the story of a command, as `COMMAND.STEP`.
+    /// Without a value: the clock is paused.
+    Paused,
+    /// Without a value: the picture and the player fill the page.
+    Present,
+    /// A presentation of a followed command on the diagram, as `COMMAND.STEP`. Its steps are counted from 0.
     Replay,
+    /// The step of the player, from 1.
+    Step,
+    /// The [name](crate::breakage::Breakage::name) of the story that is told.
+    Story,
     /// The [`Theme`](crate::theme::Theme) of an embedded page.
     Theme,
     /// `drawn` if an embedded lab draws new values.
     Values,
-    /// The only view of an embedded cluster.
+    /// The view of the cluster. An embedded cluster has no other.
     View,
     /// The number of workers in an embedded page.
     Workers,
@@ -32,16 +42,21 @@ pub enum Parameter {
 }
 
 impl Parameter {
-    fn name(self) -> &'static str {
+    pub(crate) fn name(self) -> &'static str {
         match self {
             Self::Area => "area",
             Self::Console => "console",
             Self::Etcd => "etcd",
             Self::Folder => "folder",
+            Self::Follow => "follow",
             Self::Inside => "inside",
             Self::Layout => "layout",
             Self::Page => "page",
+            Self::Paused => "paused",
+            Self::Present => "present",
             Self::Replay => "replay",
+            Self::Step => "step",
+            Self::Story => "story",
             Self::Theme => "theme",
             Self::Values => "values",
             Self::View => "view",
@@ -58,6 +73,11 @@ impl Parameter {
     /// Whether a query has it without a value.
     pub fn is_flag_in(self, query: &str) -> bool {
         query.split('&').any(|pair| pair == self.name())
+    }
+
+    /// Whether a query has it, with or without a value.
+    pub fn is_in(self, query: &str) -> bool {
+        self.is_flag_in(query) || self.value_in(query).is_some()
     }
 
     /// A query without its earlier values, and with this one at the end, if there is one.

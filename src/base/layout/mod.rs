@@ -65,6 +65,17 @@ pub enum Purpose {
     Teach,
 }
 
+impl Purpose {
+    /// Its name in an address.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Read => "read",
+            Self::Practice => "practice",
+            Self::Teach => "teach",
+        }
+    }
+}
+
 /// A view of the cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ClusterView {
@@ -81,6 +92,17 @@ impl ClusterView {
     /// The view whose tab shows this one.
     pub fn tab(self) -> Self {
         if self == Self::Keys { Self::Raft } else { self }
+    }
+
+    /// The text that [`Self::named`] reads.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Diagram => "diagram",
+            Self::Objects => "objects",
+            Self::Raft => "etcd",
+            Self::Keys => "keys",
+            Self::Files => "files",
+        }
     }
 
     /// The view with this name in an address.
@@ -180,34 +202,36 @@ impl Layout {
             let route = router.route.get();
             layout.working.update(|working| _ = working.take_if(|page| *page != route));
             layout.invitation.update(|invitation| _ = invitation.take_if(|(page, _)| *page != route));
-            match route {
-                Route::Front | Route::Etcd => layout.show_picture(),
-                Route::Playground => layout.view.set(ClusterView::Objects),
-                _ => {}
+            if matches!(route, Route::Front | Route::Etcd | Route::Playground) {
+                layout.view.set(layout.usual_view());
             }
         });
         layout.follow_address();
         layout
     }
 
-    /// Begins with the layout that the address asks for.
+    /// Takes the layout that the address asks for, now and after each link.
     fn follow_address(self) {
-        if let Some(name) = self.router.parameter(Parameter::Layout) {
-            self.set_working(true);
-            self.purpose.set(match name.as_str() {
-                "practice" => Purpose::Practice,
-                "teach" => Purpose::Teach,
-                _ => Purpose::Read,
-            });
-        }
-
-        // A link leads to a page, which this layout would hide.
-        let stop_teaching = move || {
-            if self.purpose.get_untracked() == Purpose::Teach {
-                self.purpose.set(Purpose::Read);
+        let apply = move || match self.router.parameter(Parameter::Layout) {
+            Some(name) => {
+                let named = [Purpose::Practice, Purpose::Teach].into_iter().find(|purpose| purpose.name() == name);
+                self.set_working(true);
+                self.purpose.set(named.unwrap_or(Purpose::Read));
             }
+            None => self.stop_teaching(),
         };
-        Effect::watch(move || self.router.visits.track(), move |_, _, _| stop_teaching(), false);
+        apply();
+
+        // In a frame, every address has the parameters of the first.
+        let follow = move || if self.router.embedded { self.stop_teaching() } else { apply() };
+        Effect::watch(move || self.router.visits.track(), move |_, _, _| follow(), false);
+    }
+
+    /// A link leads to a page, which the layout for teaching would hide.
+    fn stop_teaching(self) {
+        if self.purpose.get_untracked() == Purpose::Teach {
+            self.purpose.set(Purpose::Read);
+        }
     }
 
     /// Which pane has the room.
@@ -251,6 +275,15 @@ impl Layout {
     /// Whether that view is open. Not reactive.
     pub fn is_showing(self, view: &View) -> bool {
         parts_of(view) == (self.view.get_untracked(), self.inside.read_untracked().as_ref())
+    }
+
+    /// The view with which the page opens, unless its text chooses another.
+    pub fn usual_view(self) -> ClusterView {
+        match self.router.route.get() {
+            Route::Etcd => ClusterView::Raft,
+            Route::Playground => ClusterView::Objects,
+            _ => ClusterView::Diagram,
+        }
     }
 
     /// Whether the editor has the place of the notes.

@@ -1,7 +1,6 @@
 //! Paints pictures and the lines of the console. They change with every frame and have hundreds of elements, so they are
 //! functions from the known state to values, and only the differences touch the document.
 
-pub mod html_image;
 pub mod image;
 mod painter;
 

@@ -122,7 +122,8 @@ facets! {
         clock: Signal<Clock>,
         members: Signal<Vec<MemberView>>,
         kubernetes: Signal<Known>,
-        highlighted: RwSignal<Vec<Part>>,
+        flows: Signal<Vec<Flow>>,
+        playback: Playback,
         prompt: Signal<Option<PromptView>>,
         terminals: Terminals,
         queued: Signal<usize>,
@@ -227,10 +228,12 @@ facets! {
         lab: Signal<Option<String>>,
     }
 
-    /// The replay of a command.
-    StoryFacet {
+    /// The player, its remote, and the command that it follows.
+    PlayerFacet {
+        phase: Signal<Phase>,
+        clock: Signal<Clock>,
+        notice: Signal<Option<Notice>>,
         kubernetes: Signal<Known>,
-        highlighted: RwSignal<Vec<Part>>,
         playback: Playback,
     }
 

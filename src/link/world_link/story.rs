@@ -1,7 +1,6 @@
 //! The story of a command: which commands have one, and the step that the diagram shows.
 
-use super::{Notice, Phase, Scene, WorldLink};
-use crate::base::router::Parameter;
+use super::{Notice, Scene, WorldLink};
 use leptos::prelude::*;
 use protocol::{Frame, Part, Story, ToWorld, WireMessage};
 
@@ -19,14 +18,17 @@ pub struct Playback {
     /// The latest command that is worth a replay, with its text.
     pub latest: RwSignal<Option<(u64, String)>>,
     pub story: RwSignal<Option<Story>>,
-    /// The visible step.
+    /// The index of its visible step.
     pub at: RwSignal<usize>,
-    /// The command and the step in a link.
-    pub linked: RwSignal<Option<(u64, usize)>>,
-    /// Whether the story fills the page, for presentations.
+    /// Whether its steps open the insides of their components.
+    pub shows_insides: RwSignal<bool>,
+    /// Whether the picture and the player fill the page.
     pub is_presented: RwSignal<bool>,
     /// The step that the diagram shows instead of the current state.
     pub shot: RwSignal<Option<Shot>>,
+    /// The world times at which a story of `page::breakage` has begun, and at which it holds the views.
+    pub told_since: RwSignal<Option<u64>>,
+    pub held_at: RwSignal<Option<u64>>,
     /// The command whose trace is shown if it has no story.
     fallback: RwSignal<Option<(u64, String)>>,
     /// Whether that command has changed something.
@@ -41,9 +43,11 @@ impl Playback {
             latest: RwSignal::new(None),
             story: RwSignal::new(None),
             at: RwSignal::new(0),
-            linked: RwSignal::new(None),
+            shows_insides: RwSignal::new(true),
             is_presented: RwSignal::new(false),
             shot: RwSignal::new(None),
+            told_since: RwSignal::new(None),
+            held_at: RwSignal::new(None),
             fallback: RwSignal::new(None),
             has_changed: RwSignal::new(false),
             given: RwSignal::default(),
@@ -54,7 +58,12 @@ impl Playback {
     pub fn end(self) {
         self.shot.set(None);
         self.story.set(None);
-        self.is_presented.set(false);
+        self.shows_insides.set(true);
+    }
+
+    /// The number of the latest command. Reactive.
+    pub fn last_command(self) -> Option<u64> {
+        self.given.with(|given| given.last().map(|(id, _)| *id))
     }
 
     pub(super) fn forget(self) {
@@ -102,7 +111,6 @@ fn only_looks(command: &str) -> bool {
 impl WorldLink {
     /// Requests the story of a command.
     pub fn replay(self, command: u64) {
-        self.playback.linked.set(None);
         self.send(&ToWorld::Replay(command));
     }
 
@@ -115,31 +123,8 @@ impl WorldLink {
     /// Ends the story that is shown, if there is one.
     pub fn end_story(self) {
         if self.playback.story.with_untracked(Option::is_some) {
-            self.highlighted.set(Vec::new());
             self.playback.end();
         }
-    }
-
-    /// Shows the step in the page's link as soon as the cluster is ready.
-    pub fn follow_link(self, moment: &str) {
-        let moment = moment.split_once('.').and_then(|(id, step)| Some((id.parse().ok()?, step.parse().ok()?)));
-        self.playback.linked.set(moment);
-        Effect::new(move |_| {
-            if self.phase.get() == Phase::Ready
-                && let Some((command, _)) = self.playback.linked.get_untracked()
-            {
-                self.send(&ToWorld::Replay(command));
-            }
-        });
-    }
-
-    /// The part of an address that leads to the visible step.
-    pub fn moment(self) -> String {
-        let at = self.playback.at.get_untracked();
-        self.playback.story.with_untracked(|story| {
-            let moment = story.as_ref().map(|story| format!("{}.{at}", story.command));
-            moment.map_or_else(String::new, |moment| format!("?{}", Parameter::Replay.replace_in("", Some(&moment))))
-        })
     }
 
     pub(super) fn show_story(self, story: Option<Story>) {
@@ -151,10 +136,6 @@ impl WorldLink {
             let text = "Only the latest commands that reached the cluster can be followed. Run the command again to follow it.";
             self.notify(Some(Notice::plain(text)));
         }
-        let linked = self.playback.linked.get_untracked().filter(|_| story.is_some());
-        self.playback.linked.set(None);
-        self.playback.at.set(linked.map_or(0, |(_, step)| step));
-        self.playback.is_presented.set(linked.is_some());
         self.playback.story.set(story);
     }
 }

@@ -4,17 +4,27 @@ use super::front::Poster;
 use super::inside::visible_target;
 use super::status::{Announcer, Starting};
 use crate::base::{
-    layout::{ClusterView, Layout, Pane, Piece, Tab, TabList, mark_page},
+    layout::{ClusterView, Layout, Pane, Piece, Purpose, Tab, TabList, mark_page},
     lazy::{Lazy, use_downloads},
+    route::Route,
     router::{Parameter, Router},
 };
 use crate::link::world_link::WorkbenchFacet;
 use crate::views::{
-    breakage::lazy_captions, diagram::lazy_diagram, etcd_view::lazy_etcd_view, insides::lazy_insides,
-    new_cluster::NewClusterButton, objects::lazy_objects, panel::Panel, share::ShareButton, story::lazy_replay,
+    breakage::lazy_story,
+    diagram::lazy_diagram,
+    etcd_view::lazy_etcd_view,
+    insides::lazy_insides,
+    new_cluster::NewClusterButton,
+    objects::lazy_objects,
+    panel::Panel,
+    player::{Players, lazy_presenter},
+    share::ShareButton,
+    story::lazy_follow,
     timeline::Timeline,
 };
-use leptos::prelude::*;
+use leptos::{html, prelude::*};
+use page::viewpoint::Viewpoint;
 use protocol::decisions::{Component, Target};
 use protocol::{KeysQuery, Subscription};
 
@@ -47,20 +57,14 @@ pub fn ClusterPane() -> impl IntoView {
             layout.reveal(Pane::Cluster);
         }
     });
-    // The browser's own key can end full-screen mode.
-    let follow_full_screen = move |_: web_sys::Event| {
-        if document().fullscreen_element().is_none() {
-            is_presented.set(false);
-        }
-    };
 
     let has_nodes = move || {
         // A new world begins with a new phase.
         world.phase.track();
         world.nodes().is_some()
     };
-    // The front page has a place of its own for the captions.
-    let is_telling = move || layout.pressed.with(Option::is_some) && !untrack(|| layout.is_front());
+    let map_place = NodeRef::<html::Div>::new();
+    let follow = move |story: protocol::Story| view! { <Lazy view=move || lazy_follow(story.clone(), map_place) /> };
 
     view! {
         <section
@@ -70,7 +74,6 @@ pub fn ClusterPane() -> impl IntoView {
             class:has-nodes=has_nodes
             class:presented=is_presented
             aria-label="Cluster"
-            on:fullscreenchange=follow_full_screen
         >
             <div class="pane-bar">
                 <h2 class="pane-title">"Cluster"</h2>
@@ -81,20 +84,38 @@ pub fn ClusterPane() -> impl IntoView {
                 </Show>
             </div>
             <div class="stage">
+                <div class="follow-map" node_ref=map_place></div>
                 <Piece><Views inside half /></Piece>
                 <Piece><Poster /></Piece>
                 <Piece><Starting /><Announcer /><Panel beside=Pane::Cluster /></Piece>
             </div>
-            {move || world.playback.story.get().map(|story| view! { <Lazy view=move || lazy_replay(story.clone()) /> })}
-            <Show when=is_telling>
-                <Lazy view=lazy_captions />
+            {move || world.playback.story.get().map(follow)}
+            <Show when=move || layout.pressed.with(Option::is_some)>
+                <Lazy view=lazy_story fallback=|| () />
             </Show>
+            <Presenter />
             // Without this pane, the timeline is below the console.
             <Show when=move || !layout.is_practice()>
                 <Timeline />
             </Show>
         </section>
     }
+}
+
+/// Loads the remote, and the care for the address, when there is something to present.
+#[component]
+fn Presenter() -> impl IntoView {
+    let layout: Layout = expect_context();
+    let router: Router = expect_context();
+    let players = Players::from_context();
+
+    let is_linked = Viewpoint::is_in(&router.query());
+    let is_needed = Signal::derive(move || {
+        let shows_only_cluster = layout.is_for(Purpose::Teach) || router.route.get() == Route::Cluster;
+        is_linked || shows_only_cluster || players.top().is_some()
+    });
+
+    view! { <OnceShown shown=is_needed><Lazy view=lazy_presenter fallback=|| () /></OnceShown> }
 }
 
 #[component]

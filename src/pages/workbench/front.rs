@@ -3,15 +3,14 @@
 
 use crate::base::{
     dom, fetch,
-    layout::{Breakage, Layout, Stage, prerendered::Prerendered},
+    layout::{Breakage, Layout, Purpose, Stage, prerendered::Prerendered},
     lazy::Lazy,
     router::{MAIN, Router},
 };
 use crate::link::world_link::{Phase, WorkbenchFacet};
 use crate::pages::notes::Body;
-use crate::views::{breakage::lazy_captions, diagram::preload_diagram, etcd_page::lazy_choices, hooks::closest};
+use crate::views::{diagram::preload_diagram, etcd_page::lazy_choices, hooks::closest, player::Players};
 use leptos::{prelude::*, task::spawn_local};
-use page::breakage::{EtcdStory, FRONT_STORIES};
 use protocol::Frame;
 use web_sys::{Element, MouseEvent};
 
@@ -28,13 +27,7 @@ const UNAVAILABLE: &str = "<div class=\"front-head\"><h1>Kubarium</h1><p role=\"
     loaded. Check your connection, and reload it.</p></div>";
 
 fn breakage(element: &Element) -> Option<Breakage> {
-    Some(match element.get_attribute(NAME)?.as_str() {
-        "write" => Breakage::Etcd(EtcdStory::Write),
-        "leader" => Breakage::Etcd(EtcdStory::KillLeader),
-        "split" => Breakage::Etcd(EtcdStory::Split),
-        "restore" => Breakage::Etcd(EtcdStory::Restore),
-        name => FRONT_STORIES.iter().find(|(known, _)| *known == name)?.1,
-    })
+    Breakage::named(&element.get_attribute(NAME)?)
 }
 
 /// The HTML of the page that is open, if it is one of the two.
@@ -45,7 +38,8 @@ pub fn use_front_text() -> Signal<Option<String>> {
     let kubernetes_html = text("front", is_kubernetes);
     let etcd_html = text("lists/etcd", is_etcd);
     follow_presses(layout, is_kubernetes, is_etcd);
-    WorkbenchFacet::from_context().welcome_visitors(is_kubernetes);
+    let has_audience = Memo::new(move |_| is_kubernetes.get() || layout.is_for(Purpose::Teach));
+    WorkbenchFacet::from_context().welcome_visitors(has_audience);
 
     Signal::derive(move || match (is_kubernetes.get(), is_etcd.get()) {
         (true, _) => kubernetes_html.get(),
@@ -58,7 +52,9 @@ pub fn use_front_text() -> Signal<Option<String>> {
 #[component]
 pub fn FrontHead(text: Signal<Option<String>>) -> impl IntoView {
     let layout: Layout = expect_context();
-    let is_telling = move || layout.pressed.with(Option::is_some) && untrack(|| layout.is_front());
+    let followed = WorkbenchFacet::from_context().playback.story;
+    let is_telling =
+        move || (layout.pressed.with(Option::is_some) || followed.with(Option::is_some)) && layout.is_front();
     let press = move |event: MouseEvent| {
         if let Some(pressed) = closest(&event, BUTTONS).as_ref().and_then(breakage) {
             layout.pressed.set(Some(pressed));
@@ -80,9 +76,7 @@ pub fn FrontHead(text: Signal<Option<String>>) -> impl IntoView {
             <Show when=move || layout.is_etcd()>
                 <Lazy view=lazy_choices fallback=|| () />
             </Show>
-            <Show when=is_telling>
-                <div class="front-story"><Lazy view=lazy_captions /></div>
-            </Show>
+            <div class="front-story" hidden=move || !is_telling() node_ref={Players::from_context().seat}></div>
         </div>
     }
 }

@@ -12,12 +12,13 @@ mod status;
 use crate::base::{
     dom,
     layout::{Invitation, Layout, Pane, PaneTabs, Piece, Purpose, Stage},
-    lazy::InBackground,
+    lazy::{InBackground, Lazy},
     router::{MAIN, Router},
 };
 use crate::link::world_link::WorkbenchFacet;
 use crate::pages::{notes::NotesPane, routes::component_of};
 use crate::views::{
+    breakage::lazy_story_buttons,
     console::{Console, Explanations, PROMPT},
     diagram::Surface,
     files::lazy_transfers,
@@ -143,6 +144,9 @@ fn Column() -> impl IntoView {
                 <Separator axis=Axis::Down label="Height of the diagram" controls=Pane::Cluster />
             </div>
             <PaneFrame pane=Pane::Console>
+                <Show when=move || layout.is_for(Purpose::Teach)>
+                    <Lazy view=lazy_story_buttons fallback=|| () />
+                </Show>
                 <Piece>
                     <Console><InBackground view=lazy_transfers /></Console>
                 </Piece>

@@ -1,56 +1,60 @@
-//! The card that tells a story of `page::breakage`, and its caption on the diagram.
+//! Tells a story of `page::breakage` in the player, and holds the views at the moment of each caption.
 
-mod card;
+mod buttons;
+mod ending;
 mod theater;
 mod why;
 
+pub(crate) use buttons::lazy_story_buttons;
+
 use crate::base::{
     dom,
-    layout::{Breakage, Layout},
+    flow::FlowLink,
+    layout::{Breakage, Layout, Purpose},
     lazy::{LazyView, wasm_split},
 };
 use crate::link::{
     session::TOUR,
-    world_link::{BreakageFacet, Phase},
+    world_link::{BreakageFacet, Narrator, Phase},
 };
-use crate::views::{
-    hooks::{after, keep_focus},
-    timeline,
-};
-use card::{Bubble, Choice, Content};
-use leptos::{html, prelude::*};
-use page::breakage::{Card, Director, Ending};
+use crate::views::player::{PlayerBar, PlayerLink, Seat, set_presented};
+use crate::views::timeline;
+use ending::{Choice, Choices};
+use leptos::prelude::*;
+use page::breakage::{Caption, Card, Director, Ending};
+use page::player::{Event, Player};
+use protocol::ClockControl;
 use std::sync::{Arc, Weak};
 use theater::PageTheater;
 
-fn close(layout: Layout) {
-    let focused = document().active_element();
-    if focused.is_some_and(|focused| matches!(focused.closest(".captions"), Ok(Some(_)))) {
-        dom::focus_first(".diagram [tabindex='0']");
-        dom::focus_first("[data-break][aria-current='true']");
-    }
-    layout.pressed.set(None);
-}
-
-#[wasm_split(stories, preload(preload_captions), fallible)]
-pub(crate) fn lazy_captions() -> LazyView {
-    Ok(ViewFn::from(Captions))
+#[wasm_split(stories, preload(preload_story), fallible)]
+pub(crate) fn lazy_story() -> LazyView {
+    Ok(ViewFn::from(Story))
 }
 
 #[component]
-fn Captions() -> impl IntoView {
+fn Story() -> impl IntoView {
     let world = BreakageFacet::from_context();
     let layout: Layout = expect_context();
     let card = RwSignal::new(Card::default());
     let report = timeline::report(world.history);
-    let director = move |alive| Director::new(PageTheater { world, report, card, alive });
+
+    // While the story closes, no button is pressed.
+    let breakage = Memo::new(move |last| layout.pressed.get().or(last.copied()).unwrap_or(Breakage::KillPod));
+    let player = PlayerLink::new(Memo::new(move |_| card.read().script(breakage.get())));
+    let director = move |alive| Director::new(PageTheater { world, report, card, player, alive });
+    show_captions(card, player);
 
     // Replacing it cancels the running story.
     let running = RwSignal::new(Arc::new(()));
     let start = move |breakage: Option<Breakage>| {
         running.set(Arc::default());
+        card.update(|card| *card = Card { repair: card.repair.take(), has_world: card.has_world, ..Card::default() });
+        player.restart();
         world.look_at(None);
         layout.show_picture();
+        layout.inside.set(None);
+
         let alive = running.with_untracked(Arc::downgrade);
         wasm_bindgen_futures::spawn_local(async move {
             if alive.strong_count() > 0 {
@@ -61,52 +65,59 @@ fn Captions() -> impl IntoView {
     Effect::new(move |_| {
         if let Some(breakage) = layout.pressed.get() {
             start(Some(breakage));
+            // A frame must not take the focus from the page around it.
+            if document().has_focus() == Ok(true) {
+                player.focus();
+            }
         }
     });
+
+    let close = move || {
+        if player.has_focus() {
+            dom::focus_first(".diagram [tabindex='0']");
+            dom::focus_first("[data-break][aria-current='true']");
+        }
+        set_presented(world.playback, false);
+        layout.pressed.set(None);
+    };
     Effect::new(move |_| {
         let is_ready = world.phase.get() == Phase::Ready;
         if card.with(|card| card.ending == Ending::Closed || card.has_world && !is_ready) {
-            close(layout);
+            close();
         }
     });
 
     let began_on_front = untrack(|| layout.is_front());
     on_cleanup(move || {
-        let is_front = untrack(|| layout.is_front());
+        running.set(Arc::default());
         if world.phase.get_untracked() == Phase::Ready {
+            let is_front = untrack(|| layout.is_front());
             if is_front != began_on_front {
                 director(Weak::new()).leave();
-            } else if !is_front {
+            } else if !is_front && layout.purpose.get_untracked() != Purpose::Teach {
                 world.send_visitors(false);
             }
+            // An unfinished story may hold the clock.
+            if card.with_untracked(|card| matches!(card.ending, Ending::Busy(_))) {
+                world.clock(ClockControl::Play);
+            }
         }
-        running.set(Arc::default());
-        world.highlighted.set(Vec::new());
         director(Weak::new()).release();
-    });
-
-    let host = NodeRef::<html::Section>::new();
-    keep_focus(host, move || card.track());
-    // The button of an inside is gone once its story begins.
-    after(0, move || {
-        if let Some(host) = host.get_untracked().filter(|_| dom::nobody_has_focus()) {
-            dom::focus_element(&host);
-        }
     });
 
     let asked = RwSignal::new(None);
     let on_choice = Callback::new(move |choice| match choice {
         Choice::AskWhy(subject) => asked.set(Some(subject)),
         Choice::LookInside(target) => layout.inside.set(Some(target)),
-        Choice::Repair => start(None),
-        Choice::Close => close(layout),
+        Choice::End if card.read_untracked().repair.is_some() => start(None),
+        Choice::End | Choice::Cancel => close(),
         Choice::RepairAndRetry(repair) => {
             card.update(|card| card.repair = Some(repair));
             layout.pressed.notify();
         }
         Choice::RetryElsewhere => {
             card.set(Card::default());
-            if untrack(|| layout.is_etcd()) {
+            if matches!(breakage.get_untracked(), Breakage::Etcd(_)) {
                 world.start_fresh_with(protocol::Setup::default(), world.etcd_release());
             } else {
                 world.start_fresh(TOUR);
@@ -114,17 +125,84 @@ fn Captions() -> impl IntoView {
             layout.pressed.notify();
         }
     });
-    let spoken = Memo::new(move |_| match card.with(|card| (card.ending.clone(), card.captions.last().cloned())) {
-        (Ending::Refused(obstacle), _) => obstacle.reason,
-        (_, Some(last)) => format!("{}. {}", last.title, last.text),
-        (_, None) => String::new(),
-    });
+    let is_at_end = player.select(Player::is_at_end);
+
     view! {
-        <section class="captions" aria-label="What happens" tabindex="-1" node_ref=host>
-            <Content card=card.read_only() on_choice />
-        </section>
-        <Bubble card=card.read_only() />
-        <p class="visually-hidden" aria-live="polite">{move || spoken.get()}</p>
+        // A followed command has the player meanwhile.
+        <Show when=move || world.playback.story.with(Option::is_none)>
+            <Seat>
+                <PlayerBar player on_close=move || on_choice.run(Choice::End)>
+                    <Show when=move || is_at_end.get()>
+                        <Choices card=card.read_only() breakage on_choice />
+                    </Show>
+                </PlayerBar>
+            </Seat>
+        </Show>
         {move || asked.get().map(|subject| view! { <why::Answer subject asked /> })}
     }
+}
+
+/// Makes the views show the moment and the subject of the visible caption, until you do something else with them.
+fn show_captions(card: RwSignal<Card>, player: PlayerLink) {
+    let world = BreakageFacet::from_context();
+    let layout: Layout = expect_context();
+    let (playback, looked_at) = (world.playback, world.history.looked_at);
+
+    let is_followed = Memo::new(move |_| playback.story.with(Option::is_some));
+    let moment = Memo::new(move |_| (player.at.get(), player.flow().with(|player| card.read().moment(player))));
+    let spotlight = Memo::new(move |_| card.read().captions.get(player.at.get()).map(Caption::spotlight));
+    let began = Memo::new(move |_| card.read().captions.first().map(|first| first.at));
+    Effect::new(move || playback.told_since.set(began.get()));
+
+    Effect::new(move || {
+        let ((at, moment), false) = (moment.get(), is_followed.get()) else { return };
+        let own_look = looked_at.get_untracked().filter(|time| playback.held_at.get_untracked() != Some(*time));
+        let fits = |time| card.read_untracked().caption_at(time) == at && !player.peek(Player::is_waiting);
+
+        if !own_look.is_some_and(fits) {
+            playback.held_at.set(moment);
+            world.look_at(moment);
+        }
+    });
+    Effect::new(move || {
+        if !is_followed.get() {
+            world.spotlight.set(Narrator::Player, player.at.with(|_| spotlight.get()));
+        }
+    });
+    Effect::watch(move || player.at.get(), move |_, _, _| layout.inside.set(None), false);
+
+    Effect::new(move || match (looked_at.get(), playback.held_at.get_untracked()) {
+        // The caption follows the timeline.
+        (Some(time), held_at) if held_at != Some(time) => {
+            player.send(Event::Go(card.read_untracked().caption_at(time)))
+        }
+        // A command or the clock's button has brought back the present, which is about something else.
+        (None, Some(_)) => {
+            playback.held_at.set(None);
+            if !is_followed.get_untracked() {
+                world.spotlight.set(Narrator::Player, None);
+            }
+        }
+        _ => {}
+    });
+
+    let last_command = Memo::new(move |_| playback.last_command());
+    let is_told = move || card.with_untracked(|card| matches!(card.ending, Ending::Told(_)));
+    let release_subject = move || {
+        if is_told() {
+            world.spotlight.set(Narrator::Player, None);
+        }
+    };
+    Effect::watch(move || last_command.get(), move |_, _, _| release_subject(), false);
+
+    on_cleanup(move || {
+        if playback.held_at.get_untracked().is_some() {
+            world.look_at(None);
+        }
+        if playback.story.with_untracked(Option::is_none) {
+            world.spotlight.set(Narrator::Player, None);
+        }
+        playback.held_at.set(None);
+        playback.told_since.set(None);
+    });
 }

@@ -1,10 +1,12 @@
 //! Connects a story to the page's world.
 
-use crate::base::dom;
+use crate::base::flow::FlowLink;
 use crate::link::world_link::{BreakageFacet, Known, Phase};
+use crate::views::player::PlayerLink;
 use gloo_timers::future::TimeoutFuture;
 use leptos::prelude::*;
 use page::breakage::{Card, Effect, Status, Theater};
+use page::player::{Event, Player};
 use protocol::timeline::Timeline;
 use protocol::{ClockControl, EtcdRelease, Input, MemberView, PromptState};
 use std::sync::Weak;
@@ -16,23 +18,25 @@ pub struct PageTheater {
     pub world: BreakageFacet,
     pub report: Memo<Timeline>,
     pub card: RwSignal<Card>,
+    pub player: PlayerLink,
     /// Gone when the story is canceled. The signals may then be gone, too.
     pub alive: Weak<()>,
 }
 
-/// The number of captions of the recording that is playing (`js/files/recording.js`).
-fn recorded_captions() -> Option<usize> {
+/// The index of the caption that a recording shows in the place of this story (`js/files/recording.js`).
+fn recorded_caption() -> Option<usize> {
     document().document_element()?.get_attribute("data-recorded")?.parse().ok()
 }
 
 impl Theater for PageTheater {
     async fn wait(&self) -> bool {
         TimeoutFuture::new(POLL_INTERVAL).await;
-        self.alive.strong_count() > 0
-    }
+        let is_alive = self.alive.strong_count() > 0;
 
-    fn wall_time(&self) -> f64 {
-        dom::now()
+        if let Some(index) = recorded_caption().filter(|_| is_alive) {
+            self.player.send(Event::Go(index));
+        }
+        is_alive
     }
 
     fn status(&self) -> Status {
@@ -49,7 +53,7 @@ impl Theater for PageTheater {
             is_terminal_free: matches!(prompt, Some(PromptState::Ready | PromptState::Closed))
                 && world.queued.get_untracked() == 0,
             open_terminals: world.terminals.open.with_untracked(Vec::len),
-            recorded_captions: recorded_captions().unwrap_or(0),
+            wanted_caption: self.player.peek(Player::wanted),
         }
     }
 

@@ -1,6 +1,6 @@
 //! The card that explains an arrow of the diagram.
 
-use super::callout::{Anchor, Callout};
+use super::callout::Callout;
 use super::{Surface, tools};
 use crate::base::dom;
 use crate::base::lazy::{LazyView, wasm_split};
@@ -49,7 +49,7 @@ fn ArrowCard(index: RwSignal<Option<usize>>) -> impl IntoView {
 
     view! {
         <Show when=move || explanation.read().is_some()>
-            <Callout anchor=Signal::derive(move || Anchor::Arrow(index.get().unwrap_or_default()))>
+            <Callout anchor=Signal::derive(move || index.get().unwrap_or_default())>
                 <Card index explanation />
             </Callout>
         </Show>

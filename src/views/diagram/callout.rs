@@ -1,13 +1,12 @@
-//! A bubble on the diagram, with a line to what it is about.
+//! A bubble on the diagram, with a line to the arrow that it is about.
 
 use super::Surface;
 use super::layout::{Point, Rect};
-use crate::base::{component::is_meant, dom};
+use crate::base::dom;
 use crate::views::hooks::in_next_frame;
 use leptos::{html, portal::Portal, prelude::*};
 use leptos_use_interval_fn::use_interval_fn;
 use picture::bubble::{best_place, leader};
-use protocol::Part;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement};
 
@@ -22,15 +21,6 @@ const OBSTACLES: [(&str, f32); 5] = [
     (".says", 0.4),
 ];
 
-/// What a bubble points at.
-#[derive(Clone, PartialEq)]
-pub enum Anchor {
-    /// The last of these that is drawn.
-    Parts(Vec<Part>),
-    /// The arrow with this index.
-    Arrow(usize),
-}
-
 /// What the place of a bubble depends on.
 #[derive(Clone, Copy, PartialEq)]
 struct Situation {
@@ -43,7 +33,8 @@ struct Situation {
 /// Shows a bubble on the diagram, wherever this component is in the page.
 #[component]
 pub fn Callout(
-    anchor: Signal<Anchor>,
+    /// The index of the arrow.
+    anchor: Signal<usize>,
     /// One element with the class `bubble`.
     children: ChildrenFn,
 ) -> impl IntoView {
@@ -63,7 +54,7 @@ pub fn Callout(
 
 /// Covers the diagram, and keeps a bubble near its anchor.
 #[component]
-fn Overlay(anchor: Signal<Anchor>, children: Children) -> impl IntoView {
+fn Overlay(anchor: Signal<usize>, children: Children) -> impl IntoView {
     let surface: Surface = expect_context();
     let host = NodeRef::<html::Div>::new();
     let line = RwSignal::new(String::new());
@@ -81,7 +72,7 @@ fn Overlay(anchor: Signal<Anchor>, children: Children) -> impl IntoView {
         };
 
         let now = Situation {
-            target: find(surface, &anchor.get_untracked()).map(|element| measure(&element)),
+            target: surface.arrows().get(anchor.get_untracked()).map(|(_, element)| measure(element)),
             room: measure(&diagram.parent_element()?).inset(4.0),
             size: (bubble.offset_width() as f32, bubble.offset_height() as f32),
             pods: dom::all(&diagram, ".pod.tile").len(),
@@ -91,7 +82,7 @@ fn Overlay(anchor: Signal<Anchor>, children: Children) -> impl IntoView {
             return None;
         }
 
-        // The caption of a deleted pod stays where you are reading it.
+        // The card of an arrow that is gone stays where you are reading it.
         line.set(String::new());
         if now.target.is_none() && before.is_some_and(|before| (before.room, before.size) == (now.room, now.size)) {
             return None;
@@ -120,17 +111,5 @@ fn Overlay(anchor: Signal<Anchor>, children: Children) -> impl IntoView {
             <svg class="bubble-leader" aria-hidden="true"><path d=line /></svg>
             {children()}
         </div>
-    }
-}
-
-fn find(surface: Surface, anchor: &Anchor) -> Option<Element> {
-    match anchor {
-        Anchor::Arrow(index) => surface.arrows().into_iter().nth(*index).map(|(_, element)| element),
-        Anchor::Parts(parts) => {
-            let is_named = |drawn: &Part| parts.iter().any(|part| is_meant(part, drawn));
-            let (_, group) =
-                surface.controls().into_iter().rfind(|(control, _)| control.part().is_some_and(is_named))?;
-            dom::query(&group, ".title").or_else(|| dom::query(&group, ".body"))
-        }
     }
 }

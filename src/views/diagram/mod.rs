@@ -3,14 +3,12 @@
 
 mod announce;
 mod arrow_card;
-pub mod callout;
+mod callout;
 mod camera;
 mod draw;
-mod image;
 mod keys;
 mod packets;
 mod pointing;
-mod presenter;
 mod rooms;
 mod scene;
 mod surface;

@@ -5,10 +5,10 @@ use super::{
     announce::Workloads,
     arrow_card::lazy_arrow_card,
     camera::{PADDING, SubjectBar},
-    etcd, image, keys,
+    etcd, keys,
     kubernetes::{self, Wants},
     layout::Point,
-    machines, outline, pods, presenter,
+    machines, outline, pods,
     scene::Stage,
     services,
     state::role_word,
@@ -57,7 +57,6 @@ fn Diagram(shown: Signal<bool>) -> impl IntoView {
     follow_cluster(world, &stage);
     follow_traffic(world, &stage);
     keep_selection_in_sight(world, root);
-    presenter::listen(world, layout);
 
     let stage = StoredValue::new_local(stage);
     on_cleanup(move || _ = stage.try_with_value(Stage::end));
@@ -79,11 +78,6 @@ fn Diagram(shown: Signal<bool>) -> impl IntoView {
             stage.play(frame);
         }
     });
-    let save = move || {
-        if let Some(drawing) = &*stage.read_value().drawing.borrow() {
-            image::save(&drawing.root, (drawing.picture.width, drawing.picture.height));
-        }
-    };
 
     let control_of = move |event: &Event| surface.control_of(&event_target(event));
     let point_at = move |control: Option<Control>| {
@@ -171,7 +165,7 @@ fn Diagram(shown: Signal<bool>) -> impl IntoView {
             </div>
         </div>
         <SubjectBar operator />
-        <Tools save arrow />
+        <Tools picture=root arrow />
         <div class="arrow-loading">
             <Show when=move || explains.get()>
                 <Lazy view=move || lazy_arrow_card(arrow) />

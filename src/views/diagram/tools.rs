@@ -3,6 +3,7 @@
 use super::kinds;
 use crate::base::layout::Layout;
 use crate::link::world_link::{DiagramFacet, Phase};
+use crate::views::player::SaveMenu;
 use leptos::prelude::*;
 use protocol::{Fault, Nodes, Power, Program, WireKind};
 
@@ -10,7 +11,7 @@ use protocol::{Fault, Nodes, Power, Program, WireKind};
 pub const ARROWS: &str = "diagram-arrows";
 
 #[component]
-pub fn Tools(save: impl Fn() + 'static, arrow: RwSignal<Option<usize>>) -> impl IntoView {
+pub fn Tools(picture: NodeRef<leptos::svg::Svg>, arrow: RwSignal<Option<usize>>) -> impl IntoView {
     let is_open = RwSignal::new(false);
     let close_by_key = move |event: web_sys::KeyboardEvent| {
         if event.key() == "Escape" {
@@ -42,9 +43,7 @@ pub fn Tools(save: impl Fn() + 'static, arrow: RwSignal<Option<usize>>) -> impl 
             <Show when=move || is_open.get()>
                 <Legend />
             </Show>
-            <button type="button" aria-label="Save as image" title="Save as image" on:click=move |_| save()>
-                {icon(crate::base::paint::image::ICON)}
-            </button>
+            <SaveMenu picture=move || picture.get_untracked().map(Into::into) />
         </div>
     }
 }

@@ -1,6 +1,6 @@
 //! The scripts in `js/files` and `js/editor`, which are fetched when they are first needed.
 
-use crate::base::dom;
+use crate::base::script;
 use js_sys::{Array, Promise, Uint8Array};
 use protocol::files::Bytes;
 use wasm_bindgen::prelude::*;
@@ -8,10 +8,6 @@ use wasm_bindgen_futures::JsFuture;
 
 #[wasm_bindgen]
 extern "C" {
-    /// Defined in `js/start.js`.
-    #[wasm_bindgen(js_name = loadScript)]
-    fn load_script(path: &str) -> Promise;
-
     /// The exports of `js/files/transfer.js`.
     pub type Transfer;
     #[wasm_bindgen(method)]
@@ -98,8 +94,7 @@ pub fn bytes_of(array: &JsValue) -> Bytes {
 }
 
 async fn load<T: JsCast>(name: &str) -> Result<T, String> {
-    let path = dom::meta("kubarium-files").unwrap_or_default() + name;
-    result(load_script(&path)).await.map_err(|_| "a part of the page could not be loaded".to_owned())
+    script::load(name).await.ok_or_else(|| "a part of the page could not be loaded".to_owned())
 }
 
 /// # Errors

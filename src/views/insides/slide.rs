@@ -5,10 +5,10 @@ use super::state::Inside;
 use crate::base::{
     flow::FlowLink,
     layout::{Layout, Pane},
-    paint::{html_image, image, use_painter},
+    paint::use_painter,
 };
 use crate::link::world_link::InsidesFacet;
-use crate::views::player::{PlayerBar, PlayerLink};
+use crate::views::player::{PlayerBar, PlayerLink, SaveMenu};
 use leptos::{html, prelude::*};
 use page::player::Event;
 use picture::insides::slide::{self, Body, Pager, Sentence};
@@ -51,13 +51,8 @@ pub fn Slide(
     });
 
     let has_player = move || setting.get() == Setting::Alone && sentence.read().is_some();
-    let is_trouble = move || sentence.read().as_ref().is_some_and(|it| it.is_trouble) && player.flow().read().is_at_end();
-
-    let save = move |_| {
-        if let Some(root) = root.get_untracked() {
-            html_image::save(&root, || {});
-        }
-    };
+    let is_trouble =
+        move || sentence.read().as_ref().is_some_and(|it| it.is_trouble) && player.flow().read().is_at_end();
 
     view! {
         <div
@@ -79,15 +74,10 @@ pub fn Slide(
                     <Pages inside pager=Signal::derive(move || pager.get().unwrap_or_default()) />
                 </Show>
                 <Show when=move || absence.read().is_none()>
-                    <button
-                        type="button"
-                        class="icon-button in-save"
-                        aria-label="Save as image"
-                        title="Save as image"
-                        on:click=save
-                    >
-                        <svg viewBox="0 0 20 20" aria-hidden="true"><path d=image::ICON /></svg>
-                    </button>
+                    <SaveMenu
+                        picture=move || root.get_untracked().map(Into::into)
+                        subject=Signal::derive(move || profile(component.get()).name.to_owned())
+                    />
                 </Show>
             </div>
             <Show
@@ -110,7 +100,13 @@ pub fn Slide(
 }
 
 /// An example waits at its first stage. Any other decision passes through its stages, and stays at its result.
-fn follow_decisions(inside: Inside, slide: Memo<slide::Slide>, setting: Signal<Setting>, player: PlayerLink, pace: Pace) {
+fn follow_decisions(
+    inside: Inside,
+    slide: Memo<slide::Slide>,
+    setting: Signal<Setting>,
+    player: PlayerLink,
+    pace: Pace,
+) {
     let decision = Memo::new(move |_| {
         let slide = slide.read();
         let waits = slide.example.is_some() && setting.get() == Setting::Alone;
@@ -120,7 +116,8 @@ fn follow_decisions(inside: Inside, slide: Memo<slide::Slide>, setting: Signal<S
     Effect::new(move |previous: Option<Option<String>>| {
         let (id, last, waits) = decision.get();
         let previous = previous.flatten();
-        let is_scrubbing = inside.report.read_untracked().as_ref().is_some_and(|it| it.is_past && it.target.focus.is_none());
+        let is_scrubbing =
+            inside.report.read_untracked().as_ref().is_some_and(|it| it.is_past && it.target.focus.is_none());
         let is_new_figure = setting.get_untracked() == Setting::Figure && previous.is_none();
 
         player.send(player.script.read_untracked().announcement());

@@ -16,7 +16,6 @@ pub(crate) use figure::lazy_figures;
 use crate::base::{
     layout::Layout,
     lazy::{LazyView, wasm_split},
-    paint::html_image,
 };
 use crate::link::world_link::{ObjectsFacet, Phase};
 use crate::views::hooks::{in_next_frame, on_lost_focus};
@@ -87,12 +86,6 @@ pub fn Objects(shown: Signal<bool>, only: Vec<figure::Name>) -> impl IntoView {
     subject::follow(host, objects, is_visible);
     on_lost_focus(host, move || objects.track(), focus::restore);
 
-    let on_save = Callback::new(move |()| {
-        if let Some(pane) = host.get_untracked().and_then(|host| host.closest(".object-pane").ok()?) {
-            html_image::save(&pane, draw_lines);
-            draw_lines();
-        }
-    });
     let key = move |event: KeyboardEvent| {
         let is_handled = match event.key().as_str() {
             _ if event.alt_key() || event.ctrl_key() || event.meta_key() => false,
@@ -116,7 +109,7 @@ pub fn Objects(shown: Signal<bool>, only: Vec<figure::Name>) -> impl IntoView {
                 node_ref=host
                 on:focusin=move |_| host.get_untracked().iter().for_each(|host| focus::keep_stop(host))
             >
-                <Sheet objects named has_only_etcd controls on_save />
+                <Sheet objects named has_only_etcd controls host on_resize=draw_lines />
             </div>
             <div class="object-layer" aria-hidden="true" node_ref=layer></div>
         </div>

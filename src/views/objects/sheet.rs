@@ -1,10 +1,10 @@
 //! Arranges the cards. A namespace has a row for each application: where requests come from, its Services, its workloads
 //! with their pods, and what these use. Applications that call each other form a chain instead, with a column for each tier.
 
-use super::card::{AnyCard, Cards, Look, icon};
+use super::card::{AnyCard, Cards, Look};
 use super::{Command, Controls, figure::Name, rollout::Rollout};
-use crate::views::rows::Rows;
-use leptos::{either::Either, prelude::*};
+use crate::views::{player::SaveMenu, rows::Rows};
+use leptos::{either::Either, html, prelude::*};
 use picture::panel::commands::place;
 use protocol::objects::{App, Card, Health, ObjectsView, PodGroup, Space, Workload};
 
@@ -36,7 +36,10 @@ pub(super) fn Sheet(
     named: Option<Name>,
     has_only_etcd: Memo<bool>,
     controls: Controls,
-    on_save: Callback<()>,
+    host: NodeRef<html::Div>,
+    /// Fits the lines to the places of the cards.
+    #[prop(into)]
+    on_resize: Callback<()>,
 ) -> impl IntoView {
     let spaces = select(objects, |view| view.as_ref().map_or_else(Vec::new, |view| view.spaces.clone()));
     let is_empty = select(spaces, Vec::is_empty);
@@ -57,6 +60,8 @@ pub(super) fn Sheet(
         None => has_report.get().then(|| Either::Right(note(NO_OBJECTS.into()))),
     };
 
+    let pane = move || host.get_untracked()?.closest(".object-pane").ok()?;
+
     view! {
         <Show when=move || !is_empty.get() && !has_only_etcd.get() fallback=move || absence.clone()>
             {move || is_stale.get().then(|| note(STALE.into()))}
@@ -65,16 +70,7 @@ pub(super) fn Sheet(
             </Rows>
             {move || (more.get() > 0).then(|| note(format!("There is no room for {} more namespaces.", more.get())))}
             <Show when=move || has_cards.get()>
-                <button
-                    type="button"
-                    class="object-stop object-save"
-                    tabindex="-1"
-                    title="Save as image"
-                    on:click=move |_| on_save.run(())
-                >
-                    {icon("M8 2v8M4.5 7 8 10.5 11.5 7M2.5 13.5h11")}
-                    <span>"Save as image"</span>
-                </button>
+                <div class="object-save"><SaveMenu picture=pane subject="objects" on_resize /></div>
             </Show>
         </Show>
     }

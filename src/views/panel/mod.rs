@@ -78,7 +78,8 @@ fn Open(name: Part) -> impl IntoView {
     let content = move || match (subject.clone(), section.get()) {
         (Some(subject), Section::Why) => EitherOf3::A(view! { <Causes subject /> }),
         (Some(subject), section) if section != Section::Status || matches!(*part.read_value(), Part::Object(_)) => {
-            let about = (section == Section::Status).then(|| view! { <About part=part.get_value() has_kubernetes=true /> });
+            let about =
+                (section == Section::Status).then(|| view! { <About part=part.get_value() has_kubernetes=true /> });
             EitherOf3::B(view! { {about} <Details subject section /> })
         }
         _ => EitherOf3::C(view! { <Status name=part.get_value() is_known /> }),

@@ -1,7 +1,8 @@
 //! What you see of a player: its title, its progress, the caption and the buttons.
 
-use super::PlayerLink;
+use super::{PlayerLink, Players, set_presented};
 use crate::base::{component::Family, flow::FlowLink};
+use crate::link::world_link::PlayerFacet;
 use crate::views::hooks::keep_focus;
 use leptos::{html, prelude::*};
 use page::player::{Direction, Event, Player, Step};
@@ -14,25 +15,36 @@ pub fn PlayerBar(
     /// Ends what the player shows. Without it, the bar has no button for that.
     #[prop(optional, into)]
     on_close: Option<Callback<()>>,
-    /// More buttons, after Back and Next.
+    /// A figure in a text cannot be presented, and the remote leaves it alone.
+    #[prop(optional)]
+    is_figure: bool,
+    /// More buttons.
     #[prop(optional)]
     children: Option<Children>,
 ) -> impl IntoView {
     let title = Memo::new(move |_| player.script.read().title.clone());
-    let step = Memo::new(move |_| player.script.read().steps.get(player.at.get()).cloned().unwrap_or_default());
+    let step = Memo::new(move |_| {
+        let script = player.script.read();
+        let waiting = || Step { text: script.waiting_words.into(), ..Step::default() };
+        script.steps.get(player.at.get()).cloned().unwrap_or_else(waiting)
+    });
     let has_steps = Memo::new(move |_| player.script.with(|script| script.steps.len() + script.steps_to_come > 1));
 
+    if !is_figure {
+        Players::from_context().add(player, on_close);
+    }
     let host = NodeRef::<html::Section>::new();
-    keep_focus(host, move || player.flow().track());
+    keep_focus(host, move || player.script.with(|_| player.flow().track()));
 
     view! {
-        <section class="player" aria-label=title tabindex="-1" node_ref=host>
+        <section class="player" id=player.id() aria-label=title tabindex="-1" node_ref=host>
             <div class="player-grid">
                 <p class="player-title eyebrow">{title}</p>
                 <Show when=move || has_steps.get()>
                     <Progress player />
                 </Show>
                 <Caption step />
+                <div class="player-actions">{children.map(|children| children())}</div>
                 <div class="player-buttons">
                     <Show when=move || has_steps.get()>
                         <Move player direction=Direction::Back />
@@ -40,14 +52,14 @@ pub fn PlayerBar(
                         <PlayByItself player />
                     </Show>
                 </div>
-                <div class="player-actions">{children.map(|children| children())}</div>
                 <div class="player-tools">
+                    {(!is_figure).then(|| view! { <PresentButton /> })}
                     {on_close.map(|on_close| view! {
                         <button
                             type="button"
                             class="icon-button"
                             aria-label="Close the player"
-                            title="Close (Escape)"
+                            title="Close the player"
                             on:click=move |_| on_close.run(())
                         >
                             <svg viewBox="0 0 20 20" aria-hidden="true"><path d="M5 5l10 10M15 5L5 15" /></svg>
@@ -56,6 +68,30 @@ pub fn PlayerBar(
                 </div>
             </div>
         </section>
+    }
+}
+
+/// Begins or ends a presentation.
+#[component]
+pub fn PresentButton() -> impl IntoView {
+    const GROW: &str = "M3 8V4h4M13 4h4v4M17 12v4h-4M7 16H3v-4";
+    const SHRINK: &str = "M7 4v4H3M17 8h-4V4M13 16v-4h4M3 12h4v4";
+
+    let playback = PlayerFacet::from_context().playback;
+    let is_presented = playback.is_presented;
+
+    view! {
+        <button
+            type="button"
+            class="icon-button present-button"
+            aria-label=move || if is_presented.get() { "Leave the presentation" } else { "Present" }
+            title=move || if is_presented.get() { "Leave the presentation (Escape)" } else { "Present on the full screen (F)" }
+            on:click=move |_| set_presented(playback, !is_presented.get_untracked())
+        >
+            <svg viewBox="0 0 20 20" aria-hidden="true">
+                <path d=move || if is_presented.get() { SHRINK } else { GROW } />
+            </svg>
+        </button>
     }
 }
 
@@ -100,7 +136,11 @@ fn Caption(step: Memo<Step>) -> impl IntoView {
                     <span class="player-remark">{move || step.get().remark}</span>
                 </p>
             </Show>
-            <p class="player-text">{move || split_at_names(&step.read().text).into_iter().map(piece).collect_view()}</p>
+            <Show when=move || !step.read().text.is_empty()>
+                <p class="player-text">
+                    {move || split_at_names(&step.read().text).into_iter().map(piece).collect_view()}
+                </p>
+            </Show>
         </div>
     }
 }

@@ -1,13 +1,19 @@
 //! The one player of stories, followed commands and the examples of the insides. `page::player` decides what it shows.
 
 mod bar;
+mod presenter;
+mod save;
+pub mod viewpoint;
 
-pub use bar::PlayerBar;
+pub use bar::{PlayerBar, PresentButton};
+pub(crate) use presenter::lazy_presenter;
+pub use save::SaveMenu;
 
-use crate::base::flow::FlowLink;
+use crate::base::{dom, flow::FlowLink, layout::Layout};
+use crate::link::world_link::{Playback, PlayerFacet};
 use crate::views::hooks::after;
-use leptos::prelude::*;
-use page::player::{Effect as PlayerEffect, Event, Player, Script};
+use leptos::{either::Either, html, portal::Portal, prelude::*};
+use page::player::{Direction, Effect as PlayerEffect, Event, Player, Script};
 
 /// A player and its script; a handle that can be copied.
 #[derive(Clone, Copy)]
@@ -16,6 +22,9 @@ pub struct PlayerLink {
     pub script: Signal<Script>,
     /// The index of the visible step.
     pub at: Memo<usize>,
+    /// A later player has a higher one.
+    number: usize,
+    players: Players,
 }
 
 impl PlayerLink {
@@ -23,7 +32,10 @@ impl PlayerLink {
     pub fn new(script: impl Into<Signal<Script>>) -> Self {
         let script: Signal<Script> = script.into();
         let flow = RwSignal::new(Player::default());
-        let player = Self { flow, script, at: Memo::new(move |_| flow.read().at()) };
+        let players = Players::from_context();
+        *players.count.write_value() += 1;
+        let at = Memo::new(move |_| flow.read().at());
+        let player = Self { flow, script, at, number: players.count.get_value(), players };
 
         let announcement = Memo::new(move |_| script.read().announcement());
         player.send(announcement.get_untracked());
@@ -39,9 +51,27 @@ impl PlayerLink {
         player
     }
 
-    /// Returns to the first step.
+    /// Returns to the first step of the script as it is now.
     pub fn restart(self) {
+        self.send(self.script.read_untracked().announcement());
         self.send(Event::Go(0));
+    }
+
+    /// The id of its bar.
+    fn id(self) -> String {
+        format!("player-{}", self.number)
+    }
+
+    /// Gives its bar the focus, once that is on the page.
+    pub fn focus(self) {
+        let id = self.id();
+        request_animation_frame(move || dom::focus(&id));
+    }
+
+    /// Whether the focus is in its bar.
+    pub fn has_focus(self) -> bool {
+        let bar = document().get_element_by_id(&self.id());
+        bar.is_some_and(|bar| bar.contains(document().active_element().as_deref()))
     }
 }
 
@@ -58,5 +88,90 @@ impl FlowLink for PlayerLink {
         flow.handle(event)
     }
 
-    fn carry_out(self, PlayerEffect::Leave(_): PlayerEffect) {}
+    fn carry_out(self, PlayerEffect::Leave(direction): PlayerEffect) {
+        self.players.left.set(Some(direction));
+    }
+}
+
+/// A player whose bar is on the page, and what closes it.
+type Shown = (PlayerLink, Option<Callback<()>>);
+
+/// The players of the page; a handle that can be copied. One can open over another, such as an inside over a story.
+#[derive(Clone, Copy, Default)]
+pub struct Players {
+    shown: RwSignal<Vec<Shown>>,
+    /// How many there have been.
+    count: StoredValue<usize>,
+    /// Set whenever a remote has found no step to go to.
+    left: RwSignal<Option<Direction>>,
+    /// The front page's place for a player.
+    pub seat: NodeRef<html::Div>,
+}
+
+impl Players {
+    pub fn from_context() -> Self {
+        expect_context()
+    }
+
+    /// The latest one, which the remote controls. Reactive.
+    pub fn top(self) -> Option<PlayerLink> {
+        self.top_shown().map(|(player, _)| player)
+    }
+
+    fn top_shown(self) -> Option<Shown> {
+        self.shown.read().iter().copied().max_by_key(|(player, _)| player.number)
+    }
+
+    /// The earliest one. Reactive.
+    fn bottom(self) -> Option<PlayerLink> {
+        self.shown.read().iter().map(|(player, _)| *player).min_by_key(|player| player.number)
+    }
+
+    /// Lists a player until the current owner is cleaned up.
+    fn add(self, player: PlayerLink, on_close: Option<Callback<()>>) {
+        self.shown.write().push((player, on_close));
+
+        // A bar that moves to another place may be listed twice for a moment.
+        on_cleanup(move || {
+            self.shown.update(|shown| {
+                if let Some(index) = shown.iter().position(|(other, _)| other.number == player.number) {
+                    shown.remove(index);
+                }
+            });
+        });
+    }
+}
+
+/// Puts a bar into the front page's place for it. On other pages and in a presentation, it stays below the picture.
+#[component]
+pub fn Seat(children: ChildrenFn) -> impl IntoView {
+    let layout: Layout = expect_context();
+    let is_presented = PlayerFacet::from_context().playback.is_presented;
+    let seat = Players::from_context().seat;
+    let children = StoredValue::new(children);
+
+    let is_seated = Memo::new(move |_| layout.is_front() && !is_presented.get());
+    move || match seat.get().filter(|_| is_seated.get()) {
+        Some(seat) => {
+            Either::Left(view! { <Portal mount=web_sys::Element::from(seat)>{children.read_value()()}</Portal> })
+        }
+        None => Either::Right(children.read_value()()),
+    }
+}
+
+/// Gives the picture and the player the whole page, and the whole screen if the browser allows it; or ends that.
+pub fn set_presented(playback: Playback, is_presented: bool) {
+    playback.is_presented.set(is_presented);
+
+    if !is_presented {
+        leave_full_screen();
+    } else if let Some(page) = document().document_element() {
+        _ = page.request_fullscreen();
+    }
+}
+
+fn leave_full_screen() {
+    if document().fullscreen_element().is_some() {
+        document().exit_fullscreen();
+    }
 }

@@ -17,7 +17,9 @@ use crate::link::{
     store::{self, Draft},
     world_link::ShareFacet,
 };
+use crate::views::player::viewpoint;
 use leptos::{either::Either, prelude::*, task::spawn_local};
+use page::viewpoint::{Playing, Viewpoint};
 use snippet::SessionSnippet;
 use web_sys::Event;
 
@@ -56,14 +58,12 @@ pub(crate) fn lazy_share() -> LazyView {
 #[component]
 fn ShareDialog() -> impl IntoView {
     let world = ShareFacet::from_context();
-    let router: Router = expect_context();
     let dialogs = use_dialogs();
     let said = RwSignal::new(String::new());
 
-    let link = session::to_link(&world.session()).map(|text| router.with_fragment(&world.moment(), &text));
-    let snippet = link.clone().ok().map(|link| view! { <SessionSnippet link said /> });
-    let link = match link {
-        Ok(text) => Either::Left(view! { <CopyField text what="link" label="Link to this session" said /> }),
+    let viewpoint = untrack(viewpoint::reader());
+    let link = match session::to_link(&linked_session(world, &viewpoint)) {
+        Ok(fragment) => Either::Left(view! { <Link viewpoint fragment said /> }),
         Err(reason) => Either::Right(view! {
             <p>{format!("There is no link: {reason}. You can still share the session as a file.")}</p>
         }),
@@ -95,16 +95,10 @@ fn ShareDialog() -> impl IntoView {
                 </p>
             </Show>
             {link}
-            <Show when=move || world.playback.story.with_untracked(Option::is_some)>
-                <p class="quiet">
-                    "The link opens the replay at the step that is shown now, with diagram and caption on the whole page."
-                </p>
-            </Show>
             <div class="actions">
                 <button type="button" class="button" on:click=download>"Download it as a file"</button>
                 <FileButton on_change=open_file>"Open a file"</FileButton>
             </div>
-            {snippet}
             {world.aside().map(|draft| view! { <PutAside draft said /> })}
             <p role="status">{said}</p>
             <div class="actions">
@@ -116,6 +110,44 @@ fn ShareDialog() -> impl IntoView {
                 <button type="button" class="button" on:click=move |_| dialogs.close()>"Close"</button>
             </div>
         </Dialog>
+    }
+}
+
+/// The session for a link. A link to a story tells it again, so its session ends where the story has begun.
+fn linked_session(world: ShareFacet, viewpoint: &Viewpoint) -> protocol::Session {
+    let mut session = world.session();
+    if let (Some(Playing::Story(_)), Some(began)) = (viewpoint.playing, world.playback.told_since.get_untracked()) {
+        session.cut(session.log.partition_point(|logged| logged.at < began), began);
+    }
+    session
+}
+
+/// The link to a session, which is in `fragment`, and the HTML that embeds it.
+#[component]
+fn Link(viewpoint: Viewpoint, fragment: String, said: RwSignal<String>) -> impl IntoView {
+    let router: Router = expect_context();
+    let explanation = match viewpoint.playing {
+        Some(Playing::Story(_)) => {
+            "The link tells this story again, up to the step that you see. It leaves out what you have typed since the \
+            story began."
+        }
+        _ => "The link also restores what you see: the layout, the view, the step and a paused clock.",
+    };
+
+    let is_presented = RwSignal::new(matches!(viewpoint.playing, Some(Playing::Command(_))));
+    let link = Memo::new(move |_| {
+        let query = Viewpoint { is_presented: is_presented.get(), ..viewpoint.clone() }.replace_in("");
+        router.with_fragment(&if query.is_empty() { query } else { format!("?{query}") }, &fragment)
+    });
+
+    view! {
+        {move || view! { <CopyField text=link.get() what="link" label="Link to this session" said /> }}
+        <p class="quiet">{explanation}</p>
+        <label class="share-choice">
+            <input type="checkbox" bind:checked=is_presented />
+            "Open it as a presentation, on the whole page"
+        </label>
+        {move || view! { <SessionSnippet link=link.get() said /> }}
     }
 }
 

@@ -27,7 +27,7 @@ pub fn SessionSnippet(link: String, said: RwSignal<String>) -> impl IntoView {
     let router: Router = expect_context();
     let world = ShareFacet::from_context();
     let script = address(router, "elements.js");
-    let session = link.find('#').map_or("", |at| &link[at..]);
+    let session = link.find(['?', '#']).map_or("", |at| &link[at..]);
     let text = match world.lab.get_untracked() {
         Some(_) if !router.carried.with_untracked(String::is_empty) => {
             snippet(&script, "kubarium-lab", &[("src", &link)])

@@ -30,7 +30,7 @@ pub fn Timeline() -> impl IntoView {
     view! {
         <div
             class="timeline"
-            class:looks-back=move || world.history.looked_at.get().is_some()
+            class:looks-back=move || looks_back(world)
             role="group"
             aria-label="Timeline"
         >
@@ -39,6 +39,11 @@ pub fn Timeline() -> impl IntoView {
             </Show>
         </div>
     }
+}
+
+/// Whether you look at an earlier moment. That of a story has the player instead of the timeline's buttons.
+fn looks_back(world: TimelineFacet) -> bool {
+    world.history.looked_at.get().is_some_and(|at| world.playback.held_at.get() != Some(at))
 }
 
 /// The world's latest report, which is empty until there is one.

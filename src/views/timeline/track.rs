@@ -129,7 +129,7 @@ pub fn Track(report: Memo<Timeline>) -> impl IntoView {
                 on:keydown=press_by_key
             ></svg>
         </div>
-        <div class="timeline-past" role="group" aria-label="Earlier moment" hidden=move || cursor.get().is_none()>
+        <div class="timeline-past" role="group" aria-label="Earlier moment" hidden=move || !super::looks_back(world)>
             <p>{move || said.get()}</p>
             <button
                 type="button"

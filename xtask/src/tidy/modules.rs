@@ -8,13 +8,13 @@ use anyhow::Result;
 type Floors = [(&'static str, &'static str)];
 
 const SITE: &Floors = &[
-    ("base", "dom panic clipboard flow paint fetch route router component inside island layout screen_output"),
+    ("base", "dom panic clipboard flow script paint fetch route router component inside island layout screen_output"),
     ("base", "lazy dialog"),
     ("link", "session store theme progress note catalog world_link opening embed reading"),
     ("views", "hooks rows map about"),
     (
         "views",
-        "help player console diagram objects etcd_page etcd_view files story panel timeline insides breakage",
+        "help console player diagram objects etcd_page etcd_view files story panel timeline insides breakage",
     ),
     ("views", "new_cluster share report"),
     ("pages", "learning drills experiments notes header practice shelf author routes workbench dialogs startup app"),

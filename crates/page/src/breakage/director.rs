@@ -1,17 +1,20 @@
-//! What a story is made with: it gives commands, waits for marks, skips the waiting, and shows captions at a pace at
-//! which you can read them.
+//! What a story is made with: it gives commands, waits for marks, skips the waiting, and stops at each caption until
+//! you ask for the next one.
 
 use super::plan::{self, Obstacle, Plan, Repair};
 use super::{Breakage, Caption, Conclusion, Effect, Ending, Theater};
 use calendar::micros::SECOND;
-use protocol::timeline::{DEPLOYMENT, Event, NAMESPACE, SKIP_LIMIT, Survey, Timeline, TimelineRequest};
+use protocol::timeline::{DEPLOYMENT, Event, NAMESPACE, Survey, Timeline, TimelineRequest};
 use protocol::{CommandState, Fault, Part, Power, TERMINALS_MAX};
 use std::cell::Cell;
 
-/// How long a caption stands before the next one, in milliseconds.
-const READING: f64 = 3_000.0;
-/// A story that has taken this many milliseconds, as on a slow device, hurries to its end.
-const LATE: f64 = 10_000.0;
+/// The time between two moments that the timeline keeps, and within which an input shows its first effects.
+const SAMPLE: u64 = SECOND / 4;
+const REACTION: u64 = SECOND / 10;
+/// How long the world runs on below a caption whose next step is far away, so that you see the visitors come.
+const WATCHING: u64 = 5 * SECOND;
+/// An event that is older than this is no longer what the picture shows.
+const RECENT: u64 = 2 * SECOND;
 /// How long a cluster gets to settle by itself, and after a repair, when its processes may be in a back-off.
 const SETTLING: u64 = 30 * SECOND;
 const RECOVERY: u64 = 400 * SECOND;
@@ -38,15 +41,15 @@ pub(super) fn end_of_command(report: &Timeline, started: u64) -> Option<(i32, u6
 /// Tells one story.
 pub struct Director<T> {
     pub(super) theater: T,
-    /// The world time of the story's first input, and the page's times of its last caption and of the press.
+    /// The world time of the story's first input.
     pub(super) began: Cell<u64>,
-    said_at: Cell<f64>,
-    pressed_at: f64,
+    /// The world time of the picture of the next caption; `None` for the time at which the story stops there.
+    pub(super) next_moment: Cell<Option<u64>>,
 }
 
 impl<T: Theater> Director<T> {
     pub fn new(theater: T) -> Self {
-        Self { began: Cell::new(0), said_at: Cell::new(f64::MIN), pressed_at: theater.wall_time(), theater }
+        Self { theater, began: Cell::new(0), next_moment: Cell::new(None) }
     }
 
     /// Repairs what the last story has broken. Then tells another one, or closes the card.
@@ -108,10 +111,12 @@ impl<T: Theater> Director<T> {
             if let Some(found) = self.theater.with_report(find).filter(|_| self.theater.status().is_present) {
                 return Ok(found);
             }
-            if !self.theater.wait().await {
-                return Err(Halt::Cancelled);
-            }
+            self.wait().await?;
         }
+    }
+
+    async fn wait(&self) -> Result<(), Halt> {
+        if self.theater.wait().await { Ok(()) } else { Err(Halt::Cancelled) }
     }
 
     pub(super) fn now(&self) -> u64 {
@@ -138,51 +143,94 @@ impl<T: Theater> Director<T> {
         Ok(())
     }
 
-    /// Leaves time to read the last caption.
+    /// Stops the story at the last caption, until you ask for the next one. The page holds the world meanwhile.
     pub(super) async fn read(&self) -> Result<(), Halt> {
-        let is_late = self.theater.card().captions.len() > 2 && self.said_at.get() > self.pressed_at + LATE;
-        self.linger(if is_late { READING / 2.0 } else { READING }).await
+        self.stop_after(0).await
     }
 
-    /// Waits until the last caption has stood for some milliseconds, and while you have paused the time.
-    async fn linger(&self, time: f64) -> Result<(), Halt> {
-        let is_over = || self.theater.wall_time() >= self.said_at.get() + time && self.theater.status().is_playing;
-        let is_behind = || self.theater.card().captions.len() < self.theater.status().recorded_captions;
-        self.until(&|_| (is_over() || is_behind()).then_some(())).await
+    /// The same, but the world first runs on for a few seconds.
+    pub(super) async fn watch(&self) -> Result<(), Halt> {
+        self.stop_after(WATCHING).await
     }
 
-    /// Hurries to the first event since a time that `pick` accepts, and returns once the last caption is read.
+    async fn stop_after(&self, time: u64) -> Result<(), Halt> {
+        let captions = self.theater.card().captions;
+        let is_read = || self.theater.status().wanted_caption >= captions.len();
+
+        if let Some(last) = captions.last().filter(|last| last.moment.is_none()) {
+            let first_moment = (last.at + REACTION).next_multiple_of(SAMPLE);
+            let end = self.now() + time;
+
+            // By itself, the world reports only once a second.
+            while self.now() <= first_moment && !is_read() {
+                let status = self.theater.status();
+                if status.is_playing && status.is_present {
+                    self.request(TimelineRequest::Watch);
+                }
+                self.wait().await?;
+            }
+            self.until(&|report| (report.now >= end || is_read()).then_some(())).await?;
+
+            let moment = self.now().max(first_moment);
+            self.theater.update_card(|card| card.hold_last_caption(moment));
+        }
+        self.until(&|_| is_read().then_some(())).await
+    }
+
+    /// Makes the next caption show the time of its event if that is long past, as after a command of yours.
+    pub(super) fn recall(&self, at: u64) {
+        self.next_moment.set(Some(at).filter(|at| at + RECENT < self.now()));
+    }
+
+    /// Once the last caption is read, hurries to the first event since a time that `pick` accepts.
     pub(super) async fn next<R>(
         &self,
         since: u64,
         limit: u64,
         pick: &dyn Fn(&Event) -> Option<R>,
     ) -> Result<Option<(u64, R)>, Halt> {
-        // Minutes take a while to pass, so they begin while you still read.
-        if limit < SKIP_LIMIT {
-            self.read().await?
-        } else {
-            self.linger(READING / 3.0).await?
-        }
+        self.read().await?;
         let find = |report: &Timeline| {
             report.marks.iter().filter(|mark| mark.at >= since).find_map(|mark| Some((mark.at, pick(&mark.event)?)))
         };
         self.hurry((limit, limit), &|report| find(report).is_some()).await?;
-        self.read().await?;
-        Ok(self.theater.with_report(find))
+
+        let found = self.theater.with_report(find);
+        found.iter().for_each(|(at, _)| self.recall(*at));
+        Ok(found)
     }
 
-    /// Adds a caption.
+    /// Adds a caption in which no part acts.
     pub(super) fn say(&self, at: u64, title: impl Into<String>, text: impl Into<String>, about: Vec<Part>) {
-        let after = at.saturating_sub(self.began.get());
-        let caption = Caption { at, after, title: title.into(), text: text.into(), about };
-        self.said_at.set(self.theater.wall_time());
-        self.theater.update_card(|card| card.captions.push(caption));
+        self.add_caption(None, at, title.into(), text.into(), about);
     }
 
-    /// Leaves time to read the last caption, and then lets some world time pass.
+    /// Adds a caption about what a part does.
+    pub(super) fn say_by(
+        &self,
+        actor: Part,
+        at: u64,
+        title: impl Into<String>,
+        text: impl Into<String>,
+        about: Vec<Part>,
+    ) {
+        self.add_caption(Some(actor), at, title.into(), text.into(), about);
+    }
+
+    fn add_caption(&self, actor: Option<Part>, at: u64, title: String, text: String, about: Vec<Part>) {
+        let after = at.saturating_sub(self.began.get());
+        let caption = Caption { at, after, title, text, about, actor, moment: self.next_moment.take() };
+        let now = self.now();
+
+        self.theater.update_card(|card| {
+            card.hold_last_caption(now);
+            card.captions.push(caption);
+        });
+    }
+
+    /// Like [`Self::watch`], and then lets some world time pass.
     pub(super) async fn pass(&self, time: u64) -> Result<(), Halt> {
-        self.read().await?;
+        self.watch().await?;
         self.hurry((time, time), &|_| false).await
     }
 
@@ -249,8 +297,10 @@ impl<T: Theater> Director<T> {
 
     /// Waits for the cluster, and lets its clock run in real time.
     pub(super) async fn wake(&self) -> Result<(), Halt> {
-        self.theater.update_card(|card| card.captions.clear());
-        self.set_ending(Ending::Busy("Starting the cluster…"));
+        self.theater.update_card(|card| {
+            card.captions.clear();
+            card.ending = Ending::Busy("Starting the cluster…");
+        });
         self.until(&|_| self.theater.status().is_ready.then_some(())).await?;
 
         self.theater.update_card(|card| card.has_world = true);

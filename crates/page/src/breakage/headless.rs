@@ -27,7 +27,7 @@ pub struct Moment {
     pub flow: Option<Flow>,
 }
 
-/// A page with one terminal, at which nobody types.
+/// A page with one terminal, at which nobody types. Its reader presses Next as soon as a story has stopped.
 pub struct Headless<C> {
     pub world: RefCell<C>,
     etcd_release: EtcdRelease,
@@ -85,10 +85,6 @@ impl<C: Connection> Theater for &Headless<C> {
         seen.wall_time < TIMEOUT
     }
 
-    fn wall_time(&self) -> f64 {
-        self.seen.borrow().wall_time as f64
-    }
-
     fn status(&self) -> Status {
         Status {
             is_ready: true,
@@ -97,7 +93,7 @@ impl<C: Connection> Theater for &Headless<C> {
             terminal: TERMINAL,
             is_terminal_free: !self.seen.borrow().is_busy,
             open_terminals: 1,
-            recorded_captions: 0,
+            wanted_caption: self.card.borrow().captions.iter().filter(|caption| caption.moment.is_some()).count(),
         }
     }
 

@@ -1,5 +1,6 @@
 //! Stories that break the cluster and tell what follows: those of the front page and of `/etcd`, and "What happens without it?"
 
+mod card;
 mod director;
 mod etcd;
 pub mod headless;
@@ -8,16 +9,16 @@ mod plan;
 mod proxies;
 mod stories;
 
+pub use card::{Caption, Card, Conclusion, Ending};
 pub use director::Director;
 pub use etcd::{EtcdStory, STORY_KEY, leader, needs_api_variable};
 pub use plan::{Obstacle, Repair};
 pub use proxies::command_for;
 
 use crate::cluster::Known;
-use calendar::micros::SECOND;
-use protocol::decisions::Component;
+use protocol::decisions::{COMPONENTS, Component};
 use protocol::timeline::{Timeline, TimelineRequest};
-use protocol::{EtcdRelease, Fault, MemberView, Part, Subject, TerminalId};
+use protocol::{EtcdRelease, Fault, MemberView, Part, Program, TerminalId};
 
 /// The seed of the cluster that the front page starts for a new visitor, in which the build records the stories.
 pub const FIRST_SEED: u64 = 1;
@@ -40,66 +41,57 @@ pub const FRONT_STORIES: [(&str, Breakage); 4] = [
     ("etcd", Breakage::Without(Component::Etcd)),
 ];
 
-/// A step of a story.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Caption {
-    /// Its world time, and the time since the story began, in microseconds.
-    pub at: u64,
-    pub after: u64,
-    pub title: String,
-    pub text: String,
-    /// The parts that it names.
-    pub about: Vec<Part>,
-}
+/// The buttons of `/etcd`, likewise.
+pub const ETCD_STORIES: [(&str, Breakage); 4] = [
+    ("write", Breakage::Etcd(EtcdStory::Write)),
+    ("leader", Breakage::Etcd(EtcdStory::KillLeader)),
+    ("split", Breakage::Etcd(EtcdStory::Split)),
+    ("restore", Breakage::Etcd(EtcdStory::Restore)),
+];
 
-impl Caption {
-    /// The time since the story began, in words.
-    pub fn elapsed(&self) -> String {
-        match self.after / SECOND {
-            0 if self.after <= SECOND / 4 => "at once".to_owned(),
-            0 => "within 1 s".to_owned(),
-            seconds @ 1..60 => format!("after {seconds} s"),
-            seconds => format!("after {}:{:02}", seconds / 60, seconds % 60),
+impl Breakage {
+    /// Each story with its names in markup and in addresses, such as `pod` or `without-scheduler`.
+    fn all() -> impl Iterator<Item = (String, Self)> {
+        let buttons = FRONT_STORIES.into_iter().chain(ETCD_STORIES).map(|(name, story)| (name.to_owned(), story));
+        buttons.chain(COMPONENTS.map(|(component, name)| (format!("without-{name}"), Self::Without(component))))
+    }
+
+    pub fn named(name: &str) -> Option<Self> {
+        Self::all().find(|(known, _)| known == name).map(|(_, story)| story)
+    }
+
+    /// The text that [`Self::named`] reads.
+    pub fn name(self) -> String {
+        Self::all().find(|(_, story)| *story == self).map(|(name, _)| name).unwrap_or_default()
+    }
+
+    pub fn title(self) -> &'static str {
+        match self {
+            Self::KillPod => "Kill a pod",
+            Self::BadImage => "Ship a bad image",
+            Self::PullPlug => "Pull a node's plug",
+            Self::Without(Component::Etcd) => "Stop etcd",
+            Self::Without(Component::Dns) => "Without CoreDNS",
+            Self::Without(Component::Program(Program::ApiServer)) => "Without the API server",
+            Self::Without(Component::Program(Program::Scheduler)) => "Without the scheduler",
+            Self::Without(Component::Program(Program::ControllerManager)) => "Without the controllers",
+            Self::Without(Component::Program(Program::Kubelet)) => "Without a kubelet",
+            Self::Without(Component::Program(Program::Runtime)) => "Without a runtime",
+            Self::Without(Component::Program(Program::KubeProxy)) => "Without kube-proxy",
+            Self::Etcd(EtcdStory::Write) => "Write a key",
+            Self::Etcd(EtcdStory::KillLeader) => "Kill the leader",
+            Self::Etcd(EtcdStory::Split) => "Split the network",
+            Self::Etcd(EtcdStory::Restore) => "Lose the majority",
         }
     }
-}
 
-/// Where you can go on from the end of a story.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Conclusion {
-    /// What "Why?" asks about.
-    pub subject: Subject,
-    /// The component whose inside shows the story's point; `None` if the cluster has taken another turn.
-    pub actor: Option<Part>,
-    /// The world time of its decision; `None` if its present state shows the point.
-    pub decided_at: Option<u64>,
-}
-
-/// What follows the captions.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Ending {
-    /// With what the story waits for before its first caption.
-    Busy(&'static str),
-    Told(Conclusion),
-    Refused(Obstacle),
-    /// The cluster is repaired, and no story follows.
-    Closed,
-}
-
-/// What the page shows of a story.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Card {
-    pub captions: Vec<Caption>,
-    pub ending: Ending,
-    /// What the last story has left broken.
-    pub repair: Option<Repair>,
-    /// Whether the card is about the current world, and so ends with it.
-    pub has_world: bool,
-}
-
-impl Default for Card {
-    fn default() -> Self {
-        Self { captions: Vec::new(), ending: Ending::Busy(""), repair: None, has_world: false }
+    /// How many captions it has, unless the cluster takes another turn.
+    pub fn captions(self) -> usize {
+        match self {
+            Self::Without(Component::Program(Program::Scheduler)) | Self::Etcd(EtcdStory::KillLeader) => 3,
+            Self::Etcd(EtcdStory::Restore) => 5,
+            _ => 4,
+        }
     }
 }
 
@@ -114,8 +106,8 @@ pub struct Status {
     pub terminal: TerminalId,
     pub is_terminal_free: bool,
     pub open_terminals: usize,
-    /// How many captions a recording has shown so far. The story hurries to the last of them, and takes over there.
-    pub recorded_captions: usize,
+    /// The index of the caption that you have asked for. The story goes on only if that is still to come.
+    pub wanted_caption: usize,
 }
 
 /// What a story asks the page to do.
@@ -135,8 +127,6 @@ pub enum Effect {
 pub trait Theater {
     /// Waits for a moment. Returns `false` if the story is canceled; no other method is called after that.
     fn wait(&self) -> impl Future<Output = bool>;
-    /// The page's time, in milliseconds.
-    fn wall_time(&self) -> f64;
     fn status(&self) -> Status;
     fn with_report<R>(&self, read: impl FnOnce(&Timeline) -> R) -> R;
     fn members(&self) -> Vec<MemberView>;

@@ -2,7 +2,7 @@
 
 use super::director::{Director, Halt};
 use super::plan::{Obstacle, Repair, scale_dns};
-use super::stories::{SOON, span, subject, website};
+use super::stories::{SOON, deployment, replica_set, span, subject, website};
 use super::{Conclusion, Theater};
 use crate::words::count;
 use calendar::micros::SECOND;
@@ -20,6 +20,10 @@ pub(super) fn ensure(holds: bool, otherwise: &str) -> Result<(), Halt> {
     if holds { Ok(()) } else { Err(Halt::Strayed(otherwise.into())) }
 }
 
+fn name_server() -> Part {
+    Part::Other("coredns".into())
+}
+
 fn conclusion(subject: Subject, actor: Part) -> Conclusion {
     Conclusion { subject, actor: Some(actor), decided_at: None }
 }
@@ -35,26 +39,22 @@ impl<T: Theater> Director<T> {
             all => format!("You stop all {all} etcd members"),
         };
         self.say(self.began.get(), title, "It stores every object of the cluster. What works without it?", members);
-        self.without_api("The API server has nowhere to read from or write to.", Program::ApiServer.all(), "etcd").await
+        self.without_api("The API server has nowhere to read from or write to.", "etcd").await
     }
 
     pub(super) async fn without_api_server(&self) -> Result<Conclusion, Halt> {
         let job = "The components only hear of changes through it. What works without it?";
         self.take_down(Program::ApiServer.all(), "You stop the API server", job).await?;
-        self.without_api(
-            "etcd still has every object, but kubectl cannot get to them.",
-            Part::Learner,
-            "the API server",
-        )
-        .await
+        self.without_api("etcd still has every object, but kubectl cannot get to them.", "the API server").await
     }
 
     /// Tells of a cluster whose API does not answer, because `missing` is down.
-    async fn without_api(&self, reason: &str, about: Part, missing: &str) -> Result<Conclusion, Halt> {
-        let asked = self.kubectl("get pods --request-timeout=2s").await?;
+    async fn without_api(&self, reason: &str, missing: &str) -> Result<Conclusion, Halt> {
         self.read().await?;
+        let asked = self.kubectl("get pods --request-timeout=2s").await?;
         ensure(!self.succeeds(asked).await?, "kubectl still gets an answer.")?;
-        self.say(self.now(), "kubectl gets no answer", reason, vec![about]);
+        let about = [vec![Program::ApiServer.all()], self.members()].concat();
+        self.say_by(Part::Learner, self.now(), "kubectl gets no answer", reason, about);
 
         let exits = |event: &Event| match event {
             Event::Process { process, runs: false } if process.program() == Some(Program::ControllerManager) => {
@@ -64,7 +64,7 @@ impl<T: Theater> Director<T> {
         };
         if let Some((at, process)) = self.next(self.began.get(), SOON, &exits).await? {
             let text = "The controller manager loses its Lease and has to restart. Nobody would replace a lost pod.";
-            self.say(at, "The controllers give up", text, vec![process]);
+            self.say(at, "The controllers give up", text, vec![process, Program::ApiServer.all()]);
             self.read().await?;
         }
 
@@ -84,14 +84,19 @@ impl<T: Theater> Director<T> {
         let (at, new) =
             self.pods(deleted_at, SOON, &|change| *change == PodChange::Created, "No new pod was created.").await?;
         let text = "The controller manager creates a new one as usual. That needs no scheduler.";
-        self.say(at, "You delete a pod", text, vec![Program::ControllerManager.all()]);
+        self.say_by(Program::ControllerManager.all(), at, "You delete a pod", text, vec![replica_set(pod)]);
 
         self.pass(WAITING_TIME).await?;
         let name = &new.first.pod;
         let is_unbound = self.theater.kubernetes().pod(NAMESPACE, name).is_some_and(|pod| pod.node.is_empty());
         ensure(is_unbound, "The new pod no longer waits for a node.")?;
         let text = format!("It has no node, so no kubelet starts it.{}", self.requests());
-        self.say(self.now(), "The new pod stays Pending", text, vec![Part::pod(NAMESPACE, name)]);
+        self.say(
+            self.now(),
+            "The new pod stays Pending",
+            text,
+            vec![Part::pod(NAMESPACE, name), Program::Scheduler.all()],
+        );
         Ok(conclusion(subject("Pod", name), Program::Scheduler.all()))
     }
 
@@ -107,7 +112,8 @@ impl<T: Theater> Director<T> {
         let node = self.theater.kubernetes().pod(NAMESPACE, pod).map(|pod| pod.node.clone());
         let at = self.delete_pod(pod).await?;
         let kubelet = Part::Process(Program::Kubelet, node);
-        self.say(at, "You delete a pod", "Its kubelet stops it as usual. That needs no controller.", vec![kubelet]);
+        let text = "Its kubelet stops it as usual. That needs no controller.";
+        self.say_by(kubelet, at, "You delete a pod", text, vec![replica_set(pod)]);
 
         self.pass(WAITING_TIME).await?;
         let web = self.survey().await?.web.filter(|web| web.ready.len() < web.replicas as usize);
@@ -117,7 +123,7 @@ impl<T: Theater> Director<T> {
             count(web.replicas, "pod"),
             web.ready.len()
         );
-        self.say(self.now(), "Nobody replaces it", text, vec![manager.clone()]);
+        self.say(self.now(), "Nobody replaces it", text, vec![deployment(), manager.clone()]);
 
         if self.endpoints().iter().any(|endpoint| endpoint == pod) {
             self.read().await?;
@@ -142,7 +148,8 @@ impl<T: Theater> Director<T> {
         let lost_at = self.not_ready(node).await?;
         let text =
             format!("After {} without a heartbeat, it looks like a dead machine.", span(lost_at - self.began.get()));
-        self.say(lost_at, format!("{node} is NotReady"), text, vec![Part::Node(node.into())]);
+        let about = vec![Part::Node(node.into()), Program::Kubelet.on(node)];
+        self.say_by(Program::ControllerManager.all(), lost_at, format!("{node} is NotReady"), text, about);
 
         self.pass(SAMPLING_TIME).await?;
         let cluster = self.theater.kubernetes();
@@ -156,7 +163,8 @@ impl<T: Theater> Director<T> {
             "Its pods have not become unready.",
         )?;
         let text = "They still run, but no longer count as ready. By default, they are evicted after 5 minutes.";
-        self.say(self.now(), "Its pods get no more requests", text, stranded.iter().map(|pod| pod.part()).collect());
+        let about = stranded.iter().map(|pod| pod.part()).chain(website()).collect();
+        self.say(self.now(), "Its pods get no more requests", text, about);
         Ok(conclusion(subject("Node", node), Program::Runtime.on(node)))
     }
 
@@ -170,7 +178,8 @@ impl<T: Theater> Director<T> {
 
         let lost_at = self.not_ready(node).await?;
         let text = "The kubelet reports that its runtime is down, so new pods go elsewhere.";
-        self.say(lost_at, format!("{node} is NotReady"), text, vec![Program::Kubelet.on(node)]);
+        let about = vec![Part::Node(node.into()), Program::Runtime.on(node)];
+        self.say_by(Program::Kubelet.on(node), lost_at, format!("{node} is NotReady"), text, about);
 
         self.delete_pod(pod).await?;
         self.pass(WAITING_TIME).await?;
@@ -178,7 +187,12 @@ impl<T: Theater> Director<T> {
             self.theater.kubernetes().pod(NAMESPACE, pod).is_some_and(|pod| pod.state == PodState::Terminating);
         ensure(is_stuck, "The deleted pod is gone.")?;
         let text = "You delete a pod there, but the kubelet has no way to stop its container.";
-        self.say(self.now(), "A deleted pod stays Terminating", text, vec![Part::pod(NAMESPACE, pod)]);
+        self.say(
+            self.now(),
+            "A deleted pod stays Terminating",
+            text,
+            vec![Part::pod(NAMESPACE, pod), Program::Runtime.on(node)],
+        );
         Ok(conclusion(subject("Node", node), Program::Kubelet.on(node)))
     }
 
@@ -199,7 +213,12 @@ impl<T: Theater> Director<T> {
             .pods(deleted_at, SOON, &|change| *change == PodChange::Ready, "No replacement has become ready.")
             .await?;
         let text = "Its replacement has another address, which nobody writes into the rules.";
-        self.say(at, "You delete a pod", text, vec![Part::pod(NAMESPACE, &new.first.pod)]);
+        self.say(
+            at,
+            "You delete a pod",
+            text,
+            [vec![Part::pod(NAMESPACE, &new.first.pod), proxies.clone()], website()].concat(),
+        );
 
         self.pass(2 * SAMPLING_TIME).await?;
         ensure(self.tally().1 > 0, "No request has failed.")?;
@@ -221,11 +240,11 @@ impl<T: Theater> Director<T> {
         let web = self.survey().await?.web.and_then(|web| web.ready.into_iter().next());
         let client = web.ok_or_else(|| Halt::Strayed(format!("{DEPLOYMENT} has no ready pod.")))?.pod;
         let call = format!("exec {client} -- curl -sSI -m 3 {SERVICE}");
-        let about_client = vec![Part::pod(NAMESPACE, &client)];
+        let about_client = vec![Part::pod(NAMESPACE, &client), name_server(), Part::service(NAMESPACE, SERVICE)];
         self.began.set(self.kubectl(&call).await?);
         ensure(self.succeeds(self.began.get()).await?, "The pod cannot call the Service by name, even with CoreDNS.")?;
         let text = format!("CoreDNS turns the name {SERVICE} into the address of the Service.");
-        self.say(self.began.get(), "A pod calls a Service by name", text, about_client.clone());
+        self.say_by(name_server(), self.began.get(), "A pod calls a Service by name", text, about_client.clone());
 
         self.read().await?;
         self.set_repair(Some(Repair::ScaleDns(servers.len())));
@@ -234,7 +253,7 @@ impl<T: Theater> Director<T> {
             "It is an ordinary Deployment, with {}. What works without it?",
             count(servers.len() as u32, "pod")
         );
-        self.say(at, "You scale CoreDNS to zero", text, servers);
+        self.say(at, "You scale CoreDNS to zero", text, vec![name_server()]);
 
         self.pass(WAITING_TIME).await?;
         ensure(self.dns_pods().is_empty(), "CoreDNS still has pods.")?;
@@ -248,7 +267,7 @@ impl<T: Theater> Director<T> {
 
         self.read().await?;
         self.say_still_running("The visitors use its address, so they need no lookup.");
-        Ok(conclusion(Subject::default(), Part::Other("coredns".into())))
+        Ok(conclusion(Subject::default(), name_server()))
     }
 
     /// Begins a story by taking down a process, or all processes of a program.

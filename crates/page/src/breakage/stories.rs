@@ -10,8 +10,8 @@ use protocol::{Fault, Part, Program, Subject};
 
 /// How long a story waits for something that usually takes seconds.
 pub(super) const SOON: u64 = 90 * SECOND;
-/// The wall time of the slow motion that keeps the diagram beside the captions.
-const SLOW_MOTION: u64 = 6 * SECOND;
+/// The wall time of the slow motion in which a story can stop right after its command.
+const SLOW_MOTION: u64 = 3 * SECOND;
 
 pub(super) fn subject(kind: &str, name: &str) -> Subject {
     Subject { kind: kind.into(), namespace: NAMESPACE.into(), name: name.into() }
@@ -25,9 +25,19 @@ pub(super) fn span(micros: u64) -> String {
     }
 }
 
-/// The Service to which the visitors go.
+/// The application's Deployment, which stands for its ReplicaSets and pods, too.
+pub(super) fn deployment() -> Part {
+    Part::of(&subject("Deployment", DEPLOYMENT))
+}
+
+/// The ReplicaSet of a pod of that Deployment.
+pub(super) fn replica_set(pod: &str) -> Part {
+    Part::of(&subject("ReplicaSet", pod.rsplit_once('-').map_or(pod, |(owner, _)| owner)))
+}
+
+/// The Service to which the visitors go, and what serves them.
 pub(super) fn website() -> Vec<Part> {
-    vec![Part::service(NAMESPACE, SERVICE)]
+    vec![Part::service(NAMESPACE, SERVICE), deployment()]
 }
 
 impl<T: Theater> Director<T> {
@@ -49,17 +59,32 @@ impl<T: Theater> Director<T> {
     }
 
     async fn delete(&self, pod: &str, replicas: u32) -> Result<Conclusion, Halt> {
-        let began = self.begin_with(&format!("delete pod {pod}")).await?;
+        // A command that waits would keep the terminal busy for as long as the story does.
+        let began = self.begin_with(&format!("delete pod {pod} --wait=false")).await?;
         let text = format!("kubectl asks the API server to remove {pod}.");
-        self.say(began, "You delete a pod", text, vec![Part::pod(NAMESPACE, pod)]);
+        let about = vec![Part::pod(NAMESPACE, pod), Program::ApiServer.all()];
+        self.say_by(Part::Learner, began, "You delete a pod", text, about);
+
         let (at, new) =
             self.pods(began, SOON, &|change| *change == PodChange::Created, "No new pod was created.").await?;
         let text = format!(
-            "It should have {} and has {}, so the controller manager creates a new one.",
+            "The ReplicaSet asks for {}, and has {} left. So its controller asks the API server for another one.",
             count(replicas, "pod"),
             replicas - 1
         );
-        self.say(at, "The ReplicaSet notices", text, vec![Program::ControllerManager.all()]);
+        let about = vec![replica_set(pod), Program::ApiServer.all()];
+        self.say_by(Program::ControllerManager.all(), at, "A controller notices", text, about);
+
+        self.read().await?;
+        let new_pod = self.theater.kubernetes().pod(NAMESPACE, &new.first.pod).cloned();
+        if let Some(new_pod) = new_pod.filter(|pod| !pod.node.is_empty()) {
+            let text =
+                format!("A new pod has no node. The scheduler picks {}, and writes that into the pod.", new_pod.node);
+            let about = vec![new_pod.part(), Part::Node(new_pod.node.clone()), Program::ApiServer.all()];
+            self.recall(at);
+            self.say_by(Program::Scheduler.all(), at, "The scheduler picks a node", text, about);
+        }
+
         self.replacement(at).await?;
         Ok(Conclusion {
             subject: subject("Pod", &new.first.pod),
@@ -72,7 +97,8 @@ impl<T: Theater> Director<T> {
         self.set_repair(Some(Repair::RollBack(Some(format!("{container}={}", quoted(image))))));
         let began = self.begin_with(&format!("set image deployment/{DEPLOYMENT} {container}={BAD_IMAGE}")).await?;
         let text = format!("There is no {BAD_IMAGE}, but the API server does not check that.");
-        self.say(began, "You ship a bad image", text, vec![Program::ApiServer.all()]);
+        self.say_by(Part::Learner, began, "You ship a bad image", text, vec![deployment(), Program::ApiServer.all()]);
+
         let is_created = |change: &PodChange| *change == PodChange::Created;
         let (at, mut new) = self.pods(began, SOON, &is_created, "No rollout has begun.").await?;
         if new.count > 1 {
@@ -81,11 +107,14 @@ impl<T: Theater> Director<T> {
             new = self.pods(began, SOON, &is_created, "No rollout has begun.").await?.1;
         }
         let text = format!("The Deployment tries the new image on {}.", count(new.count, "new pod"));
-        self.say(at, "A rollout begins", text, vec![Program::ControllerManager.all()]);
+        let about = vec![deployment(), Program::ApiServer.all()];
+        self.say_by(Program::ControllerManager.all(), at, "A rollout begins", text, about);
+
         let fails = |change: &PodChange| matches!(change, PodChange::Failing(_) | PodChange::Unschedulable);
         let (at, new) = self.pods(at, SOON, &fails, "The new pods have not failed.").await?;
         self.say_stuck(at, &new, "");
-        self.read().await?;
+
+        self.watch().await?;
         let web = self.survey().await?.web.filter(|web| web.image == BAD_IMAGE);
         let web = web.ok_or_else(|| Halt::Strayed(format!("{DEPLOYMENT} no longer has the bad image.")))?;
         let (title, text) = match web.ready.len() as u32 {
@@ -106,14 +135,19 @@ impl<T: Theater> Director<T> {
         self.began.set(began);
         let text =
             format!("It takes {} of {DEPLOYMENT} with it, and Kubernetes does not know yet.", count(pods, "pod"));
-        self.say(began, format!("{node} loses power"), text, part.clone());
+        self.say(began, format!("{node} loses power"), text, [part.clone(), website()].concat());
+
         let lost_at = self.not_ready(node).await?;
         let text = format!("After {} of silence, its pods get no more requests.", span(lost_at - began));
-        self.say(lost_at, format!("{node} is NotReady"), text, part);
+        let manager = Program::ControllerManager.all();
+        self.say_by(manager.clone(), lost_at, format!("{node} is NotReady"), text, [part.clone(), website()].concat());
+
+        self.watch().await?;
         let missing = format!("The pods on {node} have not been evicted.");
         let (at, _) = self.pods(lost_at, SKIP_LIMIT, &|change| *change == PodChange::Evicted, &missing).await?;
         let text = format!("Kubernetes gave the node {} to come back. Now it gives up.", span(at - lost_at));
-        self.say(at, "Its pods are evicted", text, vec![Program::ControllerManager.all()]);
+        self.say_by(manager, at, "Its pods are evicted", text, [part, vec![deployment()]].concat());
+
         self.replacement(at).await?;
         Ok(Conclusion {
             subject: subject("Node", node),
@@ -124,6 +158,7 @@ impl<T: Theater> Director<T> {
 
     /// Hurries to the time at which a node becomes NotReady.
     pub(super) async fn not_ready(&self, node: &str) -> Result<u64, Halt> {
+        self.watch().await?;
         let lost = Event::Node { name: node.into(), is_ready: false };
         let found = self.next(self.began.get(), 3 * SOON, &|event| (*event == lost).then_some(())).await?;
         found.map(|(at, ())| at).ok_or_else(|| Halt::Strayed(format!("{node} still counts as ready.")))
@@ -131,8 +166,8 @@ impl<T: Theater> Director<T> {
 
     /// Begins a story with a command, in slow motion.
     async fn begin_with(&self, arguments: &str) -> Result<u64, Halt> {
-        self.began.set(self.kubectl(arguments).await?);
         self.request(TimelineRequest::Linger(SLOW_MOTION));
+        self.began.set(self.kubectl(arguments).await?);
         Ok(self.began.get())
     }
 
@@ -158,30 +193,35 @@ impl<T: Theater> Director<T> {
         let decides =
             |change: &PodChange| matches!(change, PodChange::Ready | PodChange::Unschedulable | PodChange::Failing(_));
         let (at, new) = self.pods(since, SOON, &decides, "No replacement has become ready.").await?;
-        let (title, text) = match (&new.change, &new.first.node, new.count) {
+        match (&new.change, &new.first.node, new.count) {
             (PodChange::Ready, Some(node), 1) => {
-                ("A new pod is ready".into(), format!("The scheduler chose {node}, whose kubelet started it."))
+                let text = format!("The kubelet on {node} has started it, and reports it as ready.{}", self.requests());
+                let about = [vec![Part::pod(NAMESPACE, &new.first.pod)], website()].concat();
+                self.say_by(Program::Kubelet.on(node), at, "A new pod is ready", text, about);
             }
             (PodChange::Ready, _, many) => {
-                (format!("{many} new pods are ready"), "The ReplicaSet replaced them by itself.".into())
+                let text = format!("The ReplicaSet replaced them by itself.{}", self.requests());
+                self.say(at, format!("{many} new pods are ready"), text, website());
             }
-            _ => {
-                self.say_stuck(at, &new, &self.requests());
-                return Ok(());
-            }
-        };
-        self.say(at, title, text + &self.requests(), vec![Part::pod(NAMESPACE, &new.first.pod)]);
+            _ => self.say_stuck(at, &new, &self.requests()),
+        }
         Ok(())
     }
 
     fn say_stuck(&self, at: u64, new: &Pods, more: &str) {
-        let (title, text) = match (&new.change, &new.first.node) {
-            (PodChange::Failing(status), Some(node)) => {
-                ("A new pod cannot start", format!("The kubelet on {node} reports {status}, and keeps trying."))
-            }
-            _ => ("A new pod has nowhere to go", "The scheduler finds no node for it, so it stays Pending.".into()),
+        let (actor, title, text) = match (&new.change, &new.first.node) {
+            (PodChange::Failing(status), Some(node)) => (
+                Program::Kubelet.on(node),
+                "A new pod cannot start",
+                format!("The kubelet on {node} reports {status}, and keeps trying."),
+            ),
+            _ => (
+                Program::Scheduler.all(),
+                "A new pod has nowhere to go",
+                "The scheduler finds no node for it, so it stays Pending.".into(),
+            ),
         };
-        self.say(at, title, text + more, vec![Part::pod(NAMESPACE, &new.first.pod)]);
+        self.say_by(actor, at, title, text + more, vec![Part::pod(NAMESPACE, &new.first.pod)]);
     }
 
     pub(super) fn tally(&self) -> (u32, u32) {

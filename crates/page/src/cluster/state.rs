@@ -77,6 +77,11 @@ impl Notice {
     pub fn plain(text: impl Into<String>) -> Self {
         Self { text: text.into(), offer: None }
     }
+
+    /// Whether it only says that a link has opened its session, and nothing was put aside.
+    pub fn only_greets(&self) -> bool {
+        *self == super::wording::opened(false)
+    }
 }
 
 /// A session that a notice offers.

@@ -5,6 +5,7 @@ use std::path::Path;
 use anyhow::{Context, Result, ensure};
 use page::breakage::headless::{Connection, Headless, Moment, TICK};
 use page::breakage::{Breakage, Caption, Director, Ending, FIRST_SEED, FRONT_STORIES, Theater};
+use page::player::{Script, Step};
 use picture::still::{SHAPES, Still};
 use protocol::{EtcdRelease, FromWorld, ToWorld};
 use serde_json::{Value, json};
@@ -13,9 +14,6 @@ use super::trial::Worker;
 use super::visits;
 use xtask::postbuild::write;
 
-/// How long a caption stands, and within how much of that time its pictures follow each other, in milliseconds.
-const CAPTION_TIME: usize = 3_500;
-const MOTION_TIME: usize = 2_000;
 /// How long the world runs on after the last caption, in milliseconds.
 const AFTERMATH: u64 = 1_000;
 
@@ -65,44 +63,28 @@ fn record(worker: &mut Worker, breakage: Breakage) -> Result<Value> {
     }
     let card = page.card();
     ensure!(matches!(&card.ending, Ending::Told(end) if end.actor.is_some()), "it takes another turn: {card:#?}");
-    as_json(&card.captions, &page.moments())
+    as_json(&card.script(breakage), &card.captions, &page.moments())
 }
 
-/// The distinct pictures from the world time of a caption to that of the next one, and at least one.
-///
-/// The world runs on while a caption is read, so the pictures at its wall time would give away the next step.
-fn frames_of(caption: &Caption, next: Option<&Caption>, moments: &[Moment]) -> Vec<[String; SHAPES.len()]> {
-    let later = moments.iter().filter(|moment| moment.at >= caption.at).enumerate();
-    let own = later.take_while(|(index, moment)| *index == 0 || next.is_none_or(|next| moment.at < next.at));
+/// The captions, and the picture of each for each shape of the pane.
+fn as_json(script: &Script, captions: &[Caption], moments: &[Moment]) -> Result<Value> {
+    let mut pictures = Vec::new();
+    for caption in captions {
+        let shown = moments.iter().rfind(|moment| caption.moment.is_none_or(|held_at| moment.at <= held_at));
+        let moment = shown.with_context(|| format!("the caption {:?} has no picture", caption.title))?;
 
-    let draw = |(_, moment): (usize, &Moment)| {
         let still = Still { scene: &moment.scene, flow: moment.flow.as_ref(), highlighted: &caption.about };
-        SHAPES.map(|shape| still.markup(shape))
-    };
-    let mut frames: Vec<_> = own.map(draw).collect();
-    frames.dedup();
-    frames
-}
-
-/// The captions and the pictures, with the times at which they appear.
-fn as_json(captions: &[Caption], moments: &[Moment]) -> Result<Value> {
-    let mut listed = Vec::new();
-    let mut times = Vec::new();
-    let mut frames = Vec::new();
-
-    for (index, caption) in captions.iter().enumerate() {
-        let at = index * CAPTION_TIME;
-        let elapsed = if index == 0 { String::new() } else { caption.elapsed() };
-        listed.push(json!({ "at": at, "title": caption.title, "text": caption.text, "elapsed": elapsed }));
-
-        let own = frames_of(caption, captions.get(index + 1), moments);
-        ensure!(!own.is_empty(), "the caption {:?} has no picture", caption.title);
-        times.extend((0..own.len()).map(|number| at + number * MOTION_TIME / own.len()));
-        frames.extend(own);
+        pictures.push(SHAPES.map(|shape| still.markup(shape)));
     }
 
+    let step = |step: &Step| {
+        let time = step.reading_time();
+        json!({ "title": step.title, "text": step.text, "remark": step.remark, "time": time })
+    };
+    let steps: Vec<Value> = script.steps.iter().map(step).collect();
+
     // By shape, because gzip only finds what repeats within 32 kB.
-    let of_shape = |shape: usize| frames.iter().map(|frame| frame[shape].as_str()).collect::<Vec<_>>();
+    let of_shape = |shape: usize| pictures.iter().map(|picture| picture[shape].as_str()).collect::<Vec<_>>();
     let pictures: Vec<_> = (0..SHAPES.len()).map(of_shape).collect();
-    Ok(json!({ "captions": listed, "frames": times, "pictures": pictures }))
+    Ok(json!({ "title": script.title, "steps": steps, "pictures": pictures }))
 }

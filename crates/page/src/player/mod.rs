@@ -2,6 +2,8 @@
 //!
 //! The steps of a story only become known while the cluster runs, so you can ask for a step that does not exist yet.
 
+pub mod remote;
+
 use protocol::Part;
 
 /// How long a step stands while the player plays by itself: to find the picture, and for each word, in milliseconds.
@@ -11,7 +13,7 @@ const WORD_TIME: u64 = 220;
 /// What the player says at one step.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Step {
-    /// A few words. The bar of an inside has none.
+    /// A step needs only one of the title and the text.
     pub title: String,
     pub text: String,
     /// A quiet remark beside the title, such as "after 50 s".
@@ -23,7 +25,8 @@ pub struct Step {
 impl Step {
     /// The title and the text, for a screen reader.
     pub fn spoken(&self) -> String {
-        if self.title.is_empty() { self.text.clone() } else { format!("{}. {}", self.title, self.text) }
+        let has_both = !self.title.is_empty() && !self.text.is_empty();
+        [&*self.title, &self.text].join(if has_both { ". " } else { "" })
     }
 
     /// How long the step stands while the player plays by itself, in milliseconds.
@@ -40,12 +43,14 @@ pub struct Script {
     pub steps: Vec<Step>,
     /// How many steps are still expected. The script is complete if there are none.
     pub steps_to_come: usize,
+    /// What the player says until there is a first step.
+    pub waiting_words: &'static str,
 }
 
 impl Script {
     /// A script whose steps are all known.
     pub fn complete(title: impl Into<String>, steps: Vec<Step>) -> Self {
-        Self { title: title.into(), steps, steps_to_come: 0 }
+        Self { title: title.into(), steps, ..Self::default() }
     }
 
     /// The event that tells a player about it.

@@ -1,0 +1,120 @@
+//! What a story has told so far, and what the page shows of it.
+
+use super::{Breakage, Obstacle, Repair};
+use crate::player::{Player, Script, Step};
+use calendar::micros::SECOND;
+use lesson::spotlight::Spotlight;
+use protocol::{Part, Subject};
+
+/// A step of a story.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Caption {
+    /// Its world time, and the time since the story began, in microseconds.
+    pub at: u64,
+    pub after: u64,
+    pub title: String,
+    pub text: String,
+    /// The parts and objects that it is about, and the part that acts.
+    pub about: Vec<Part>,
+    pub actor: Option<Part>,
+    /// The world time of its picture; `None` while that is the running cluster.
+    pub moment: Option<u64>,
+}
+
+impl Caption {
+    /// The time since the story began, in words.
+    pub fn elapsed(&self) -> String {
+        match self.after / SECOND {
+            0 if self.after <= SECOND / 4 => "at once".to_owned(),
+            0 => "within 1 s".to_owned(),
+            seconds @ 1..60 => format!("after {seconds} s"),
+            seconds => format!("after {}:{:02}", seconds / 60, seconds % 60),
+        }
+    }
+
+    pub fn spotlight(&self) -> Spotlight {
+        Spotlight { acting: self.actor.clone(), ..Spotlight::on(self.about.iter().cloned()) }
+    }
+}
+
+/// Where you can go on from the end of a story.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Conclusion {
+    /// What "Why?" asks about.
+    pub subject: Subject,
+    /// The component whose inside shows the story's point; `None` if the cluster has taken another turn.
+    pub actor: Option<Part>,
+    /// The world time of its decision; `None` if its present state shows the point.
+    pub decided_at: Option<u64>,
+}
+
+/// What follows the captions.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Ending {
+    /// With what the story waits for before its first caption.
+    Busy(&'static str),
+    Told(Conclusion),
+    Refused(Obstacle),
+    /// The cluster is repaired, and no story follows.
+    Closed,
+}
+
+/// What the page shows of a story.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Card {
+    pub captions: Vec<Caption>,
+    pub ending: Ending,
+    /// What the last story has left broken.
+    pub repair: Option<Repair>,
+    /// Whether the card is about the current world, and so ends with it.
+    pub has_world: bool,
+}
+
+impl Default for Card {
+    fn default() -> Self {
+        Self { captions: Vec::new(), ending: Ending::Busy(""), repair: None, has_world: false }
+    }
+}
+
+impl Card {
+    /// What the player shows of it.
+    pub fn script(&self, breakage: Breakage) -> Script {
+        let step = |(index, caption): (usize, &Caption)| Step {
+            title: caption.title.clone(),
+            text: caption.text.clone(),
+            remark: if index == 0 { String::new() } else { caption.elapsed() },
+            actor: caption.actor.clone(),
+        };
+        let script = Script::complete(breakage.title(), self.captions.iter().enumerate().map(step).collect());
+
+        match &self.ending {
+            Ending::Busy(waiting_words) => {
+                let steps_to_come = breakage.captions().saturating_sub(self.captions.len()).max(1);
+                Script { steps_to_come, waiting_words, ..script }
+            }
+            Ending::Refused(obstacle) => {
+                let text = format!("{} If you use a new cluster, your work in this one is kept.", obstacle.reason);
+                Script { steps: vec![Step { title: "Not in this cluster".into(), text, ..Step::default() }], ..script }
+            }
+            Ending::Told(_) | Ending::Closed => script,
+        }
+    }
+
+    /// The world time that the views show for a player; `None` for the present, in which alone the story can go on.
+    pub fn moment(&self, player: &Player) -> Option<u64> {
+        let is_live = player.is_waiting() || player.is_at_end();
+        self.captions.get(player.wanted()).filter(|_| !is_live)?.moment
+    }
+
+    /// The index of the caption that fits a world time.
+    pub fn caption_at(&self, time: u64) -> usize {
+        self.captions.iter().rposition(|caption| caption.at <= time).unwrap_or(0)
+    }
+
+    /// Gives the last caption its moment, unless it has one.
+    pub(super) fn hold_last_caption(&mut self, moment: u64) {
+        if let Some(last) = self.captions.last_mut() {
+            last.moment.get_or_insert(moment);
+        }
+    }
+}
