@@ -166,7 +166,7 @@ async function tour(browser) {
   await until('a fourth pod runs', pods(4));
   await browser.run(inPage.press, 'Follow kubectl scale deployment web --replicas=4');
   await until('the command is told as a story', () => browser.run(inPage.count, '^Step 1: kubectl asks the API server'));
-  await browser.run(inPage.press, 'Back to now');
+  await browser.run(inPage.press, 'Close the player');
 
   await browser.run(inPage.press, 'kubelet worker1');
   await until('its inside opens', () => browser.run(inPage.count, '^Its decision$'));

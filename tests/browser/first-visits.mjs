@@ -51,11 +51,11 @@ async function scaleAndDescribe(page) {
 async function killPod(page) {
   await page.waitForLoadState('domcontentloaded');
   await page.getByRole('button', { name: /^Kill a pod/ }).click();
-  await shows(page, '.captions', 'You delete a pod');
+  await shows(page, '.player', 'You delete a pod');
 }
 
 /** @param {Page} page */
-const takeOver = (page) => shows(page, ':root:not([data-recorded]) .captions', 'You delete a pod');
+const takeOver = (page) => shows(page, ':root:not([data-recorded]) .player', 'You delete a pod');
 
 /** @param {Page} page */
 async function answerDrill(page) {

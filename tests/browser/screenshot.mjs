@@ -35,6 +35,11 @@ try {
   await screen.send('Page.startScreencast', { format: 'png' });
   await page.waitForTimeout(2_000);
   await page.locator('button[data-break="plug"]').click();
+  for (const title of ['loses power', 'is NotReady', 'are evicted']) {
+    await expect(page.locator('.player')).toContainText(title);
+    await page.waitForTimeout(3_000);
+    await page.getByRole('button', { name: 'Next' }).click();
+  }
   await expect(page.getByRole('button', { name: 'Plug it back in' })).toBeVisible();
   await input.fill('kubectl get nodes');
   await input.press('Enter');

@@ -1,26 +1,27 @@
 // The four buttons of the front page.
+import { next, player, playToEnd } from '../support/player';
 import { button, expect, test, violations } from '../support/site';
 import type { Page } from '@playwright/test';
 
 const SLOW = { timeout: 60_000 };
-const card = (page: Page) => page.getByRole('region', { name: 'What happens' });
+const card = (page: Page) => player(page, /^(Kill a pod|Ship a bad image|Pull a node's plug|Stop etcd|Without the scheduler)$/);
 const press = (page: Page, name: string) => page.locator(`button[data-break="${name}"]`).click();
 
 test('each button tells its story, answers Why? and has a way back', async ({ site, page }) => {
   test.slow();
   await site.open('./');
   for (const [name, told, cause, back] of [
-    ['pod', /The ReplicaSet notices.*A new pod is ready/, 'you deleted the pod web-', 'Done'],
-    ['image', /cannot start.*keeps 3 old pods/, 'to nginx:no-such-tag', 'Roll back'],
-    ['plug', /is NotReady.*evictedafter 5:\d\d.*\d+ of \d+ requests failed/, 'has no power', 'Plug it back in'],
-    ['etcd', /no answer.*The website is still up/, 'you stopped', 'Start etcd again'],
+    ['pod', /A controller notices.*picks a node.*A new pod is ready/s, 'you deleted the pod web-', 'Done'],
+    ['image', /cannot start.*keeps 3 old pods/s, 'to nginx:no-such-tag', 'Roll back'],
+    ['plug', /is NotReady.*evicted after 5:\d\d.*\d+ of \d+ requests failed/s, 'has no power', 'Plug it back in'],
+    ['etcd', /no answer.*The website is still up/s, 'you stopped', 'Start etcd again'],
   ] as const) {
     await press(page, name);
-    await expect(card(page)).toContainText(told, SLOW);
+    expect(await playToEnd(card(page))).toMatch(told);
     await button(page, 'Why?').click();
     await expect(page.getByRole('dialog')).toContainText(cause);
     await page.keyboard.press('Escape');
-    if (name === 'etcd') expect(await violations(page, '.captions')).toEqual([]);
+    if (name === 'etcd') expect(await violations(page, '.player')).toEqual([]);
     await button(page, back).click();
     await expect(card(page)).toBeHidden(SLOW);
   }
@@ -35,8 +36,8 @@ test('the stories follow a changed cluster, and leave its work alone', async ({ 
   await press(page, 'etcd');
   await expect(card(page)).toContainText('You stop etcd', SLOW);
   await press(page, 'pod');
-  await expect(card(page)).toContainText('It should have 5 pods', SLOW);
-  await expect(card(page)).toContainText('nowhere to go', SLOW);
+  await expect(card(page)).toContainText('You delete a pod', SLOW);
+  expect(await playToEnd(card(page))).toMatch(/asks for 5 pods.*nowhere to go/s);
   await expect(page.getByRole('tab', { name: /Terminal 2/ })).toBeVisible();
 
   await site.outputOf('kubectl delete deployment web');
@@ -58,7 +59,8 @@ test('a first visit has traffic, which does not count as work', async ({ site, p
 test('the next page gets a cluster that works', async ({ site, page }) => {
   await site.ready('./');
   await press(page, 'etcd');
-  await expect(card(page)).toContainText('no answer', SLOW);
+  await next(card(page));
+  await expect(card(page)).toContainText('no answer');
   await page.getByRole('navigation', { name: 'Site' }).getByRole('link', { name: 'Playground' }).click();
   expect(await site.outputOf('kubectl get deployments -o name')).toEqual(['deployment.apps/web']);
 });
@@ -67,8 +69,8 @@ test('on a phone, an inside tells what happens without it, with caption and pict
   await page.setViewportSize({ width: 390, height: 664 });
   await site.open('./?inside=scheduler');
   await button(page, 'What happens without it?').click(SLOW);
-  await expect(page.locator('.bubble')).toContainText('The new pod stays Pending', SLOW);
-  for (const shown of [card(page), page.locator('.bubble'), page.locator('.diagram')]) await expect(shown).toBeInViewport({ ratio: 0.95 });
+  expect(await playToEnd(card(page))).toContain('The new pod stays Pending');
+  for (const shown of [card(page), page.locator('.diagram-window')]) await expect(shown).toBeInViewport({ ratio: 0.95 });
   await button(page, 'Look inside: scheduler').click();
   await expect(page.getByRole('region', { name: 'Inside the component' })).toContainText('stopped');
 });

@@ -81,7 +81,7 @@ test("a click that is under way when the site's code is ready still counts", asy
 
   await page.mouse.up();
   await page.clock.resume();
-  await expect(page.getByRole('region', { name: 'What happens' })).toBeVisible();
+  await expect(page.locator('.player')).toBeVisible();
 });
 
 test.describe('when a script or a stylesheet does not arrive', () => {

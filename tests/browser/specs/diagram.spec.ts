@@ -25,7 +25,7 @@ test('a command is replayed as a story, and the diagram shows each moment', asyn
   const pods = page.getByRole('button', { name: /^pod default\/api-/ });
   await expect(page.getByRole('button', { name: /^pod default\/api-.*, Running$/ })).toHaveCount(2);
   await page.getByRole('button', { name: 'Follow kubectl create deployment api' }).click();
-  const story = page.getByRole('region', { name: /^Replay of kubectl create deployment api/ });
+  const story = page.getByRole('region', { name: /^Follow kubectl create deployment api/ });
   await expect(story).toContainText('kubectl asks the API server to create the Deployment api');
   await expect(page.getByRole('region', { name: 'Inside the component' })).toContainText(/kube-apiserver.*deployments/s);
   await button(page, 'Show the diagram').click();
@@ -89,13 +89,13 @@ test('what starts in the cluster costs the page what changes, and no more', asyn
   expect(parts).toBe(0);
 });
 
-test('a link leads to a step of a replay, with the whole page for diagram and caption', async ({ site, page, context }) => {
+test('a link leads to a step of a followed command, with the whole page for diagram and caption', async ({ site, page, context }) => {
   await site.ready(WORLD);
   await site.run('kubectl create deployment api --image=nginx --replicas=2');
   await expect(page.getByRole('button', { name: /^pod default\/api-.*, Running$/ })).toHaveCount(2);
   await page.getByRole('button', { name: 'Follow kubectl create deployment api' }).click();
   const caption = 'creates two pods';
-  const story = page.getByRole('region', { name: /^Replay of/ });
+  const story = page.getByRole('region', { name: /^Follow / });
   for (let step = 0; step < 9 && !(await story.innerText()).includes(caption); step += 1) {
     await page.keyboard.press('ArrowRight');
   }
@@ -106,7 +106,7 @@ test('a link leads to a step of a replay, with the whole page for diagram and ca
   const room = await context.newPage();
   await room.setViewportSize({ width: 1920, height: 1080 });
   await room.goto(link);
-  const shown = room.getByRole('region', { name: /^Replay of/ });
+  const shown = room.getByRole('region', { name: /^Follow / });
   await expect(shown).toContainText(caption, { timeout: 60_000 });
   const box = await room.getByRole('region', { name: 'Cluster', exact: true }).boundingBox();
   expect([box?.width, box?.height]).toEqual([1920, 1080]);

@@ -1,4 +1,5 @@
 // Embedded in another site: the cluster without the rest of the page, and a link to the full site with the session.
+import { player } from '../support/player';
 import { button, choose, expect, Site, test } from '../support/site';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -101,4 +102,18 @@ test('one file shows every page, in the world and the look its address asks for'
 test('a world that cannot be is refused in words', async ({ page, baseURL, site: _ }) => {
   const frame = await embed(page, baseURL, 'embed.htm?world=kubernetes&workers=1000');
   await expect(frame.getByRole('status', { name: 'About your session' })).toContainText('1 to 100 workers, not 1000');
+});
+
+test('a remote steps through a story in a frame, and then reaches the page around it', async ({ page, baseURL, site: _ }) => {
+  const frame = await embed(page, baseURL, 'embed.htm?world=etcd&story=write&step=2&present');
+  await page.evaluate(() => addEventListener('message', ({ data }) => (document.title = data.type)));
+  const story = player(frame, 'Write a key');
+  const step = (number: number) => expect(story.locator('[aria-current=step]:enabled')).toHaveAccessibleName(new RegExp(`^Step ${number}`));
+  await step(2);
+
+  await story.press('PageUp');
+  await step(1);
+  await expect(page).not.toHaveTitle('kubarium-back');
+  await story.press('PageUp');
+  await expect(page).toHaveTitle('kubarium-back');
 });

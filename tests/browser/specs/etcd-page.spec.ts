@@ -1,4 +1,5 @@
 // The etcd playground, the cheat sheets, and reports of mistakes. Native tests tell all stories.
+import { player, playToEnd } from '../support/player';
 import { button, expect, test, violations } from '../support/site';
 
 test('the etcd playground tells a story without loading Kubernetes', async ({ site, page }) => {
@@ -7,6 +8,7 @@ test('the etcd playground tells a story without loading Kubernetes', async ({ si
   await site.ready('etcd');
 
   await page.getByRole('button', { name: /^Kill the leader/ }).click();
+  await playToEnd(player(page, 'Kill the leader'));
   await expect(button(page, 'Start it again')).toBeVisible({ timeout: 60_000 });
   await expect(page.locator('#etcd-keys')).toContainText('new-leader');
   expect(await violations(page)).toEqual([]);

@@ -1,4 +1,5 @@
 // The inside of each component: the ways in and out, its commands, and what it says about them.
+import { player, playToEnd, savePicture } from '../support/player';
 import { button, excess, expect, test, violations } from '../support/site';
 
 const SLOW = { timeout: 60_000 };
@@ -54,9 +55,7 @@ test('each inside tells what its component does about a command, without scrolli
     expect(await violations(page, '.insides'), component).toEqual([]);
   }
 
-  const download = page.waitForEvent('download');
-  await button(page, 'Save as image').click();
-  expect((await download).suggestedFilename()).toBe('kubarium.png');
+  expect((await savePicture(page, 'PNG')).name).toMatch(/^[a-z]+(-[a-z\d]+)+\.png$/);
 });
 
 test('etcd has one view, in which a write reaches a majority', async ({ site, page }) => {
@@ -83,7 +82,8 @@ test.describe('on a phone with the bars of its browser', () => {
   test('a caption is in view with the picture, and the story leads inside', async ({ site, page }) => {
     await site.open('./');
     await page.getByRole('button', { name: /^Kill a pod/ }).tap();
-    const caption = page.getByRole('region', { name: 'What happens' }).getByText(/^The scheduler chose/);
+    await playToEnd(player(page, 'Kill a pod'));
+    const caption = player(page, 'Kill a pod').getByText(/^The kubelet on/);
     await expect(caption).toBeInViewport({ ratio: 1, ...SLOW });
     await expect(site.component('kube-apiserver')).toBeInViewport();
 

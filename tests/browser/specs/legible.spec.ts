@@ -1,5 +1,6 @@
 // The diagram is legible in its main scenes at three sizes, and the layouts for practicing and teaching work.
 import { atEachSize } from '../support/scenes';
+import { savePicture } from '../support/player';
 import { button, choose, expect, setSpeed, type Site, test } from '../support/site';
 import type { Page } from '@playwright/test';
 
@@ -97,9 +98,7 @@ test('pointing shows the partners, the diagram is saved, and a remote steps thro
   await site.ready('tour');
   await site.component('etcd controlplane').hover();
   await expect(page.locator('.part[data-lit] .label')).toHaveText(['kube-apiserver', 'etcd']);
-  const download = page.waitForEvent('download');
-  await button(page, 'Save as image').click();
-  expect((await download).suggestedFilename()).toBe('kubarium.png');
+  expect((await savePicture(page, 'PNG')).name).toBe('cluster-diagram.png');
 
   await choose(page, 'Layout', 'Practice');
   await expect(page.locator('.diagram')).toBeHidden();
@@ -110,7 +109,7 @@ test('pointing shows the partners, the diagram is saved, and a remote steps thro
   await site.run('kubectl get pods');
   await expect(button(page, 'Follow: kubectl get pods')).toBeVisible();
   await page.keyboard.press('PageDown');
-  const story = page.getByRole('region', { name: /^Replay of kubectl scale/ });
+  const story = page.getByRole('region', { name: /^Follow kubectl scale/ });
   await expect(story).toContainText('kubectl asks the API server');
   await page.keyboard.press('PageDown');
   await expect(story).toContainText('etcd stores');

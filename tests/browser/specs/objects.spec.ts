@@ -1,6 +1,7 @@
 // The tab Objects: cards and their details, traffic, the keyboard, and a legible layout.
 import type { Page } from '@playwright/test';
 import { atEachSize } from '../support/scenes';
+import { savePicture } from '../support/player';
 import { button, excess, expect, setSpeed, test, violations } from '../support/site';
 
 const DENY = `echo '{"apiVersion":"networking.k8s.io/v1","kind":"NetworkPolicy","metadata":{"name":"deny"},"spec":{"podSelector":{}}}' | kubectl apply -f -`;
@@ -81,7 +82,7 @@ test('the view is one tab stop, and the details offer their commands', async ({ 
   await site.ready('tour');
   const view = await objects(page);
   await expect(view.getByRole('button', { name: /^Pod web-/ })).toHaveCount(3);
-  await expect(view.locator('button:not([tabindex="-1"])')).toHaveCount(1);
+  await expect(view.locator('button:not([tabindex="-1"], .save-menu *)')).toHaveCount(1);
   await view.locator('[tabindex="0"]').focus();
   for (const key of ['ArrowDown', 'ArrowRight', 'ArrowRight', 'Enter']) await page.keyboard.press(key);
   const details = page.getByRole('region', { name: 'Deployment web details' });
@@ -145,9 +146,7 @@ test('workloads that name each other form a chain, which can be saved as an imag
   await button(page, 'Send traffic to website').click();
   await button(page, '20/s').click();
   await expect(button(page, '20/s')).toHaveAttribute('aria-pressed', 'true');
-  const download = page.waitForEvent('download');
-  await view.getByRole('button', { name: 'Save as image' }).click();
-  expect((await download).suggestedFilename()).toBe('kubarium.png');
+  expect((await savePicture(page, 'PNG')).name).toBe('objects.png');
   await check(page, 'chain');
   expect(await violations(page, '.object-view')).toEqual([]);
 });
@@ -158,9 +157,7 @@ test('an image is saved although a name has a control character', async ({ site,
   await site.outputOf(`kubectl create role $'odd\\ename' --verb=get --resource=pods`);
   await expect(view).toContainText('odd\u001bname');
 
-  const download = page.waitForEvent('download');
-  await view.getByRole('button', { name: 'Save as image' }).click();
-  expect((await download).suggestedFilename()).toBe('kubarium.png');
+  expect((await savePicture(page, 'PNG')).name).toBe('objects.png');
 });
 
 test('a pod has the same panel in both views, until you leave the page', async ({ site, page }) => {

@@ -1,10 +1,11 @@
 // The recordings that the buttons of the front page play while the cluster is loading.
+import { next, player } from '../support/player';
 import { button, door, expect, hold, test, violations } from '../support/site';
 import type { Page } from '@playwright/test';
 
 const SLOW = { timeout: 60_000 };
-const recording = (page: Page) => page.getByRole('region', { name: 'A recording of the story' });
-const live = (page: Page) => page.getByRole('region', { name: 'What happens' });
+const recording = (page: Page) => player(page, 'A recording of the story');
+const live = (page: Page) => player(page, 'Kill a pod');
 const press = (page: Page, name: string) => page.getByRole('button', { name }).click();
 
 test('a recording says what it is, and the live story takes over with the same pod', async ({ site, page }) => {
@@ -15,18 +16,19 @@ test('a recording says what it is, and the live story takes over with the same p
 
   await expect(page.getByText('Recording. Your live cluster is loading.')).toBeVisible();
   const pod = /web-[\w-]+/.exec(await recording(page).innerText())?.[0];
-  await expect(recording(page)).toContainText('The ReplicaSet notices');
-  await button(page, 'Pause').click();
+  await next(recording(page));
+  await expect(recording(page)).toContainText('A controller notices');
   expect(await violations(page, '.front')).toEqual([]);
 
   releaseSite();
   await expect(page.locator('#shell')).toHaveCount(0);
-  await expect(page.locator('.recorded-bar').getByRole('button', { name: 'Play' })).toBeFocused();
+  await expect(button(page, 'Next')).toBeFocused();
 
   releaseCluster();
   await expect(live(page)).toBeVisible(SLOW);
-  expect(await live(page).getByRole('listitem').count()).toBeGreaterThan(1);
+  await expect(live(page)).toContainText('A controller notices');
   await expect(recording(page)).toHaveCount(0);
+  await expect(button(page, 'Next')).toBeFocused();
   await expect(site.log).toContainText(`pod "${pod}" deleted`);
 });
 
@@ -37,8 +39,10 @@ test('another button plays its own recording, and another page ends it', async (
   await expect(recording(page)).toContainText('You delete a pod');
 
   await press(page, "Pull a node's plug");
-  await expect(recording(page)).toContainText(/loses power.*is NotReady/);
-  await recording(page).getByRole('button', { name: /loses power/ }).click();
+  await expect(recording(page)).toContainText('loses power');
+  await next(recording(page));
+  await expect(recording(page)).toContainText('is NotReady');
+  await button(page, 'Back').click();
   await expect(page.getByText('Kubernetes does not know yet').filter({ visible: true }).first()).toBeVisible();
 
   await expect(page.locator('#shell')).toHaveCount(0);

@@ -25,7 +25,7 @@ test('a command is followed as a waterfall, code of a note runs, and every compo
   await site.leader();
   await site.outputOf('etcdctl put greeting "Hello, etcd"');
   await page.getByRole('button', { name: /^Follow: .*put greeting/ }).first().click();
-  await page.getByRole('region', { name: /^Replay of/ }).getByRole('button', { name: 'Trace' }).click();
+  await page.getByRole('region', { name: /^Follow / }).getByRole('button', { name: 'Trace' }).click();
   const waterfall = page.getByRole('region', { name: /^Trace of/ });
   await expect(waterfall).toBeVisible();
   for (const name of MEMBERS) await expect(waterfall).toContainText(name);

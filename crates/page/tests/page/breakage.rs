@@ -2,11 +2,12 @@
 
 use crate::worker::{Worker, output};
 use page::breakage::headless::{Connection, Headless};
-use page::breakage::{Breakage, Director, Effect, Ending, EtcdStory, Theater};
+use page::breakage::{Breakage, Caption, Director, Effect, Ending, EtcdStory, Theater};
+use page::player::{Direction, Event, Player};
 use page::store::memory::run;
 use protocol::decisions::Component;
 use protocol::timeline::TimelineRequest;
-use protocol::{EtcdRelease, Fault, FromWorld, Nodes, Part, Power, Program, Session, Setup, ToWorld};
+use protocol::{EtcdRelease, Fault, FromWorld, Nodes, Part, PodState, Power, Program, Session, Setup, ToWorld};
 
 type Page = Headless<Worker>;
 
@@ -57,6 +58,7 @@ impl Visit for Page {
 
         let card = self.card();
         assert!(matches!(&card.ending, Ending::Told(conclusion) if conclusion.actor.is_some()), "{card:#?}");
+        assert_eq!(card.captions.len(), breakage.captions(), "{card:#?}");
         card.captions.iter().map(|caption| format!("{}. {}\n", caption.title, caption.text)).collect()
     }
 
@@ -109,6 +111,33 @@ fn the_outage_of_each_component_is_told_and_repaired() {
 
     run(Director::new(&page).run(None));
     assert!(page.enter("kubectl exec deploy/web -- curl -sSI website").contains("200 OK"));
+}
+
+#[test]
+fn each_caption_holds_a_picture_that_shows_its_point_and_not_the_next() {
+    let page = &open(Nodes::FEW);
+    page.tell(Breakage::KillPod);
+    let card = page.card();
+    let moments = page.moments();
+
+    let ready_pods = |caption: &Caption| {
+        let moment = moments.iter().rfind(|moment| caption.moment.is_none_or(|held_at| moment.at <= held_at));
+        let pods = &moment.expect("the story has run").scene.known.pods;
+        pods.iter().filter(|pod| pod.workload == "web" && pod.state == PodState::Ready).count()
+    };
+    assert_eq!(card.captions.iter().map(ready_pods).collect::<Vec<_>>(), [2, 2, 2, 3]);
+
+    let notices = card.captions[1].spotlight();
+    let new_pod = &card.captions[3].about[0];
+    assert!(notices.is_acting(&Program::ControllerManager.all()) && notices.contains(new_pod), "{notices:?}");
+    assert!(!notices.contains(&Program::Scheduler.all()));
+
+    let mut player = Player::default();
+    player.handle(card.script(Breakage::KillPod).announcement());
+    player.handle(Event::GoToLatest);
+    assert_eq!(card.moment(&player), None);
+    player.handle(Event::Move(Direction::Back));
+    assert!(card.moment(&player).is_some_and(|moment| moment < card.captions[3].at));
 }
 
 #[test]
