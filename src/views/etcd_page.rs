@@ -1,13 +1,13 @@
 //! What the page `/etcd` adds to the view of etcd.
 
 use crate::base::{
-    layout::{Breakage, ClusterView, Layout},
+    layout::{ClusterView, Layout},
     lazy::{LazyView, wasm_split},
 };
-use crate::link::world_link::{EtcdFacet, WorkbenchFacet};
+use crate::link::world_link::WorkbenchFacet;
 use leptos::prelude::*;
-use page::breakage::{STORY_KEY, leader, needs_api_variable};
-use protocol::{EtcdRelease, KeysQuery, Setup};
+use page::breakage::needs_api_variable;
+use protocol::{EtcdRelease, Setup};
 
 const SIZES: [u8; 3] = [1, 3, 5];
 
@@ -79,22 +79,6 @@ fn keep_picture(world: WorkbenchFacet, layout: Layout) {
 
         if layout.is_etcd() && shown != wanted && shown != ClusterView::Files {
             layout.view.set(wanted);
-        }
-    });
-}
-
-/// While a story of etcd is told, shows the history of its key in the store of whichever member leads.
-pub fn follow_story(query: RwSignal<KeysQuery>) {
-    let world = EtcdFacet::from_context();
-    let layout: Layout = expect_context();
-    let leader_name = Memo::new(move |_| world.members.with(|members| Some(leader(members)?.name.clone())));
-
-    Effect::new(move |_| {
-        if let (Some(Breakage::Etcd(_)), Some(name)) = (layout.pressed.get(), leader_name.get()) {
-            query.update(|query| {
-                query.member = name;
-                query.key = Some(STORY_KEY.into());
-            });
         }
     });
 }

@@ -33,6 +33,7 @@ pub mod services;
 pub mod shapes;
 pub mod state;
 pub mod still;
+pub mod store;
 pub mod subject;
 pub mod switches;
 pub mod timeline;

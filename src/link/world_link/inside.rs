@@ -4,7 +4,7 @@ use leptos::prelude::*;
 use leptos_use_document_visibility::use_document_visibility;
 use protocol::decisions::{Report, Target};
 use protocol::objects::{ObjectsQuery, ObjectsView, Packed};
-use protocol::{Debrief, Inside, KeysView, RaftView, Subscription, WatchView, Why};
+use protocol::{Debrief, Inside, KeysQuery, KeysView, RaftView, Subscription, WatchView, Why};
 use web_sys::VisibilityState;
 
 /// The signals for the views of the internals; a handle that can be copied.
@@ -16,6 +16,8 @@ pub struct InsideSignals {
     pub is_page_hidden: Signal<bool>,
     pub raft: RwSignal<RaftView>,
     pub keys: RwSignal<Packed<KeysView>>,
+    /// What the picture of the store asks for.
+    pub keys_query: RwSignal<KeysQuery>,
     /// The insides on the page, once for each view that shows one; `None` until the first opens.
     pub targets: RwSignal<Option<Packed<Vec<Target>>>>,
     pub decisions: RwSignal<Option<Packed<Vec<Report>>>>,
@@ -45,6 +47,7 @@ impl InsideSignals {
             subscription: RwSignal::default(),
             raft: RwSignal::default(),
             keys: RwSignal::default(),
+            keys_query: RwSignal::default(),
             targets: RwSignal::default(),
             asks_log: RwSignal::default(),
             decisions: RwSignal::default(),
@@ -74,6 +77,7 @@ impl InsideSignals {
     pub fn forget(self) {
         self.raft.set(RaftView::default());
         self.keys.set(Packed::default());
+        self.keys_query.set(KeysQuery::default());
         self.decisions.set(None);
         self.objects.set(Packed::default());
         self.objects_query.set(ObjectsQuery::default());

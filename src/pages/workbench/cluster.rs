@@ -13,7 +13,7 @@ use crate::link::world_link::WorkbenchFacet;
 use crate::views::{
     breakage::lazy_story,
     diagram::lazy_diagram,
-    etcd_view::lazy_etcd_view,
+    etcd_view::{has_store, lazy_etcd_view},
     insides::lazy_insides,
     new_cluster::NewClusterButton,
     objects::lazy_objects,
@@ -25,8 +25,8 @@ use crate::views::{
 };
 use leptos::{html, prelude::*};
 use page::viewpoint::Viewpoint;
+use protocol::Subscription;
 use protocol::decisions::{Component, Target};
-use protocol::{KeysQuery, Subscription};
 
 const DIAGRAM: Tab<ClusterView> = Tab { value: ClusterView::Diagram, panel: "view-diagram", label: "Diagram" };
 const OBJECTS: Tab<ClusterView> = Tab { value: ClusterView::Objects, panel: "view-objects", label: "Objects" };
@@ -151,8 +151,7 @@ fn Views(
     half: Option<ClusterView>,
 ) -> impl IntoView {
     let layout: Layout = expect_context();
-    let query = RwSignal::new(KeysQuery::default());
-    subscribe_to_visible_view(query, half);
+    subscribe_to_visible_view(half);
 
     let is_chosen = move |view| layout.view.get().tab() == view;
     let has_inside = move || inside.with(Option::is_some);
@@ -184,7 +183,7 @@ fn Views(
             <OnceShown shown=shows_objects><Lazy view=move || lazy_objects(shows_objects) /></OnceShown>
         </TabPanel>
         <TabPanel tab=ETCD class="inside" attr:tabindex="0" attr:hidden=move || !shows_etcd.get()>
-            <OnceShown shown=shows_etcd><Lazy view=move || lazy_etcd_view(shows_etcd, query, half) /></OnceShown>
+            <OnceShown shown=shows_etcd><Lazy view=move || lazy_etcd_view(shows_etcd, half) /></OnceShown>
         </TabPanel>
         // The editor moves itself here.
         <TabPanel tab=FILES class="inside" attr:hidden=move || !is_chosen(ClusterView::Files) />
@@ -206,16 +205,19 @@ pub fn OnceShown(shown: Signal<bool>, children: ChildrenFn) -> impl IntoView {
 }
 
 /// The world only reports on the visible view.
-fn subscribe_to_visible_view(query: RwSignal<KeysQuery>, half: Option<ClusterView>) {
+fn subscribe_to_visible_view(half: Option<ClusterView>) {
     let inside = WorkbenchFacet::from_context().inside;
     let layout: Layout = expect_context();
+
+    let shows_store = move || layout.shows(Pane::Cluster) && layout.inside.read().as_ref().is_some_and(has_store);
 
     let subscription = Memo::new(move |_| match layout.view.get() {
         ClusterView::Objects if layout.shows(Pane::Cluster) => Subscription::Objects(inside.objects_query.get()),
         ClusterView::Raft | ClusterView::Keys if layout.shows(Pane::Cluster) => match half {
-            Some(ClusterView::Keys) => Subscription::Keys(query.get()),
-            _ => Subscription::Etcd(query.get()),
+            Some(ClusterView::Keys) => Subscription::Keys(inside.keys_query.get()),
+            _ => Subscription::Etcd(inside.keys_query.get()),
         },
+        ClusterView::Diagram if shows_store() => Subscription::Keys(inside.keys_query.get()),
         _ if inside.figures.get() > 0 || inside.objects_query.with(|query| query.selected.is_some()) => {
             Subscription::Objects(inside.objects_query.get())
         }

@@ -4,6 +4,8 @@
 mod keys;
 mod raft;
 
+pub use keys::{LiveStore, StillStore};
+
 use crate::base::{
     dom,
     layout::{ClusterView, Layout},
@@ -11,9 +13,7 @@ use crate::base::{
 };
 use crate::link::world_link::EtcdFacet;
 use crate::views::hooks::in_next_frame;
-use keys::KeyView;
 use leptos::{either::EitherOf3, prelude::*};
-use protocol::KeysQuery;
 use protocol::decisions::{Component, Target};
 use raft::RaftView;
 
@@ -22,20 +22,24 @@ const MEMBERS: (&str, &str) = ("etcd-members", "Members");
 const KEYS: (&str, &str) = ("etcd-keys", "Keys");
 const LOG: (&str, &str) = ("etcd-log", "Raft log");
 
+/// Whether an inside shows the store too. With a focus, it is a step of a story, which is about an earlier moment.
+pub fn has_store(inside: &Target) -> bool {
+    inside.component == Component::Etcd && inside.focus.is_none()
+}
+
 #[wasm_split(stories, fallible)]
-pub(crate) fn lazy_etcd_view(shown: Signal<bool>, query: RwSignal<KeysQuery>, only: Option<ClusterView>) -> LazyView {
-    Ok(ViewFn::from(move || view! { <EtcdView shown query only /> }))
+pub(crate) fn lazy_etcd_view(shown: Signal<bool>, only: Option<ClusterView>) -> LazyView {
+    Ok(ViewFn::from(move || view! { <EtcdView shown only /> }))
 }
 
 /// All sections, or `only` those for Raft or for the keys, in an embedded figure.
 #[component]
-fn EtcdView(shown: Signal<bool>, query: RwSignal<KeysQuery>, only: Option<ClusterView>) -> impl IntoView {
+fn EtcdView(shown: Signal<bool>, only: Option<ClusterView>) -> impl IntoView {
     let world = EtcdFacet::from_context();
     let layout: Layout = expect_context();
-    crate::views::etcd_page::follow_story(query);
     let is_visible = Memo::new(move |_| shown.get() && !world.inside.is_page_hidden.get());
     let shown = Signal::derive(move || is_visible.get());
-    let keys = move || view! { <div id=KEYS.0 tabindex="-1"><KeyView shown query /></div> };
+    let keys = move || view! { <div id=KEYS.0 tabindex="-1"><LiveStore shown /></div> };
     match only {
         Some(ClusterView::Keys) => return EitherOf3::A(keys()),
         Some(_) => return EitherOf3::B(view! { <RaftView shown /> }),

@@ -15,6 +15,7 @@ use crate::base::{
     layout::{ClusterView, Layout, Pane, mark_page},
 };
 use crate::link::world_link::InsidesFacet;
+use crate::views::etcd_view::{LiveStore, has_store};
 use crate::views::{about::About, hooks::keep_focus, map::SmallMap};
 use actions::{Faults, Suggestions};
 use leptos::{html, prelude::*};
@@ -24,6 +25,9 @@ use protocol::decisions::{Component, Target};
 use slide::{Setting, Slide};
 use state::Inside;
 use web_sys::KeyboardEvent;
+
+/// The id of the store in the inside of etcd.
+const STORE: &str = "inside-store";
 
 #[wasm_split(insides, fallible)]
 pub(crate) fn lazy_insides() -> LazyView {
@@ -125,6 +129,11 @@ fn Insides() -> impl IntoView {
                     </Show>
                 </div>
             </div>
+            <Show when=move || inside.target.read().as_ref().is_some_and(has_store)>
+                <section class="in-store" id=STORE aria-label="Keys" tabindex="-1">
+                    <LiveStore shown=Signal::derive(move || layout.shows(Pane::Cluster)) />
+                </section>
+            </Show>
         </div>
     }
 }
@@ -181,15 +190,19 @@ fn take_focus(host: NodeRef<html::Div>) {
 #[component]
 fn EtcdSections() -> impl IntoView {
     let layout: Layout = expect_context();
-    let open = move |view| {
+    let show_keys = |_| {
+        dom::focus(STORE);
+        document().get_element_by_id(STORE).iter().for_each(dom::keep_in_sight);
+    };
+    let show_members = move |_| {
         layout.inside.set(None);
-        layout.view.set(view);
+        layout.view.set(ClusterView::Raft);
         request_animation_frame(|| dom::focus("view-etcd"));
     };
 
     view! {
-        <button type="button" class="button small" on:click=move |_| open(ClusterView::Keys)>"All keys"</button>
-        <button type="button" class="button small" on:click=move |_| open(ClusterView::Raft)>"Members and Raft"</button>
+        <button type="button" class="button small" on:click=show_keys>"All keys"</button>
+        <button type="button" class="button small" on:click=show_members>"Members and Raft"</button>
     }
 }
 

@@ -1,24 +1,19 @@
 //! The history of a key: its versions, newest first, each with its changes.
 
-use super::{
-    Action, Node,
-    diff::{Line, between},
-    json,
-    tree::shown,
-};
-use picture::element::{button, el};
+use super::diff::{Line, between};
+use super::{Press, draw::Node, json};
+use crate::element::{button, el};
 use protocol::store::{History, KeysView, VersionView};
+
+/// The length in bytes at which the world cuts a value.
+const CUT_FROM: u64 = 16 << 10;
 
 /// The history of the selected key.
 pub(super) fn draw(view: &KeysView) -> Vec<Node> {
-    let Some(history) = &view.history else {
-        return vec![el("p", "quiet").text("Choose a key to see all its versions that are still in the store.")];
-    };
-    let title = el("h3", "key-name").with("translate", "no").text(&shown(&history.key));
+    let Some(history) = &view.history else { return Vec::new() };
     if history.versions.is_empty() {
         return vec![
-            title,
-            el("p", "quiet").text("This key is not in the store. If it existed before, the compaction removed it."),
+            el("p", "quiet").text("This key is not in the store. If it existed before, a compaction has removed it."),
         ];
     }
     let values: Vec<Option<Vec<String>>> =
@@ -27,7 +22,7 @@ pub(super) fn draw(view: &KeysView) -> Vec<Node> {
         let before = values.get(at + 1);
         item(version, values[at].as_deref(), before.map(|lines| lines.as_deref().unwrap_or_default()))
     });
-    let mut all = vec![title, facts(&history.versions[0]), el("ol", "versions").kids(items.collect())];
+    let mut all = vec![facts(&history.versions[0]), el("ol", "versions").kids(items.collect())];
     all.extend(end(view, history));
     all
 }
@@ -76,8 +71,9 @@ fn item(version: &VersionView, lines: Option<&[String]>, before: Option<&[String
         let diff = el("div", "diff").with("translate", "no").with("tabindex", "0").with("role", "group");
         item = item.kid(diff.with("aria-label", &name).kids(rows));
     }
+    // The mark before the JSON of an object is never shown, and a decoded value has a length of its own.
     let shown = version.value.as_ref().map_or(0, String::len) as u64;
-    if version.bytes > shown {
+    if version.bytes > shown && shown >= CUT_FROM {
         item = item.kid(el("p", "quiet").text(&format!("The first {shown} of {} bytes are shown.", version.bytes)));
     }
     item
@@ -97,7 +93,7 @@ fn end(view: &KeysView, history: &History) -> Option<Node> {
     if history.older > 0 {
         return Some(button(
             "button small",
-            Action::OlderVersions,
+            Press::OlderVersions,
             &format!("Show older versions ({} more)", history.older),
         ));
     }

@@ -1,0 +1,230 @@
+//! The elements of a [`Scene`].
+
+use super::words::{count, shown};
+use super::{Cell, Line, LineKind, Mark, Meter, Panel, PanelRow, Press, Scene, Station, Tone};
+use super::{VersionChip, VersionState, history};
+use crate::element::{button, el};
+use fnv1a::Fnv64;
+use page::help::{Span, spans};
+use protocol::store::KeysView;
+
+pub(super) type Node = crate::element::Node<Press>;
+
+/// The title and the details.
+pub fn sentences(scene: &Scene) -> Vec<Node> {
+    let title = with_tone(sentence("p", "store-title", &scene.title), scene.tone);
+    let details = (!scene.details.is_empty()).then(|| sentence("p", "store-details", &scene.details.join(" ")));
+    [title].into_iter().chain(details).collect()
+}
+
+/// The tables. With the `view` that the scene was made from, rows are buttons, and a key shows its history.
+pub fn tables(scene: &Scene, view: Option<&KeysView>) -> Vec<Node> {
+    let mut nodes: Vec<Node> = scene.subjects.iter().filter_map(|panel| draw_panel(panel, scene.tone)).collect();
+    if !scene.lines.is_empty() {
+        nodes.push(keys(scene, view));
+    }
+
+    // The history of a key stays open when the key is deleted or filtered out.
+    let has_row = |key: &[u8]| scene.lines.iter().any(|line| opens_history(line, key));
+    if let Some((view, open)) = view.and_then(|view| Some((view, view.history.as_ref()?)))
+        && !has_row(&open.key)
+    {
+        let close = button("button small", Press::Key(open.key.clone()), &format!("Hide {}", shown(&open.key)));
+        nodes.push(el("div", "store-history").kids(history::draw(view)).kid(close));
+    }
+
+    nodes.extend(scene.others.iter().filter_map(|panel| draw_panel(panel, scene.tone)));
+    nodes.extend((!scene.notes.is_empty()).then(|| sentence("p", "store-notes", &scene.notes.join(" "))));
+    nodes
+}
+
+fn sentence(tag: &'static str, class: &str, text: &str) -> Node {
+    let piece = |span| match span {
+        Span::Prose(words) => el("span", "").text(words),
+        Span::Code(code) => el("code", "").with("translate", "no").text(code),
+    };
+    el(tag, class).kids(spans(text).into_iter().filter(|span| *span != Span::Prose("")).map(piece).collect())
+}
+
+fn with_tone(node: Node, tone: Tone) -> Node {
+    let name = match tone {
+        Tone::Plain => return node,
+        Tone::Read => "read",
+        Tone::Write => "write",
+        Tone::Delete => "delete",
+        Tone::Compare => "compare",
+        Tone::Watch => "watch",
+        Tone::Failure => "failure",
+    };
+    node.with("data-mark", name)
+}
+
+fn marks<'a>(marks: impl IntoIterator<Item = &'a Mark>) -> Node {
+    let pill = |mark: &Mark| with_tone(sentence("span", "store-mark", &mark.text), mark.tone);
+    el("td", "store-marks").kids(marks.into_iter().map(pill).collect())
+}
+
+fn head(columns: &[&str]) -> Node {
+    let column = |name: &&str| el("th", "").with("scope", "col").text(name);
+    let last = el("th", "").with("scope", "col").kid(el("span", "visually-hidden").text("Marks"));
+    el("thead", "").kid(el("tr", "").kids(columns.iter().map(column).collect()).kid(last))
+}
+
+fn cell(cell: &Cell) -> Node {
+    let Meter { value, max, text, name, is_urgent } = match cell {
+        Cell::Text(text) => return sentence("td", "", text),
+        Cell::Meter(meter) => meter,
+    };
+    let bar =
+        el("progress", "").with("max", &max.to_string()).with("value", &value.to_string()).with("aria-label", name);
+    el("td", if *is_urgent { "store-meter is-urgent" } else { "store-meter" }).kid(bar).kid(el("span", "").text(text))
+}
+
+fn draw_panel(panel: &Panel, tone: Tone) -> Option<Node> {
+    let row = |row: &PanelRow| {
+        let node = el("tr", if row.is_absent { "is-absent" } else { "" }).kids(row.cells.iter().map(cell).collect());
+        with_tone(node.kid(marks(&row.mark)), row.mark.as_ref().map_or(Tone::Plain, |mark| mark.tone))
+    };
+    let station = |Station { kind, name, content }: &Station| {
+        el("li", "").kids(vec![el("small", "").text(kind), sentence("b", "", name), el("span", "").text(content)])
+    };
+
+    match panel {
+        Panel::Table { rows, .. } if rows.is_empty() => None,
+        Panel::Table { name, columns, rows } => {
+            let table = el("table", "store-table").with("aria-label", name).key(Fnv64::of(name.as_bytes()));
+            let table = table.kids_after((!columns.is_empty()).then(|| head(columns)));
+            Some(table.kid(el("tbody", "").kids(rows.iter().map(row).collect())))
+        }
+        Panel::Chain(stations) => {
+            Some(with_tone(el("ol", "store-chain"), tone).kids(stations.iter().map(station).collect()))
+        }
+    }
+}
+
+fn opens_history(line: &Line, key: &[u8]) -> bool {
+    line.key == key && matches!(line.kind, LineKind::Key(_) | LineKind::Absent { .. })
+}
+
+fn keys(scene: &Scene, view: Option<&KeysView>) -> Node {
+    let has_leases = scene.lines.iter().any(|line| matches!(&line.kind, LineKind::Key(key) if key.lease.is_some()));
+    let columns = &["Key", "Value", "Changed at", "Lease"][..3 + usize::from(has_leases)];
+    let table = Keys { lines: &scene.lines, view, columns: columns.len(), tone: scene.tone };
+
+    let rows = scene.lines.iter().flat_map(|line| table.rows(line)).collect();
+    el("table", "store-table store-keys")
+        .with("aria-label", "Keys")
+        .key(1)
+        .kid(head(columns))
+        .kid(el("tbody", "").kids(rows))
+}
+
+struct Keys<'a> {
+    lines: &'a [Line],
+    view: Option<&'a KeysView>,
+    /// Without that of the marks.
+    columns: usize,
+    tone: Tone,
+}
+
+impl Keys<'_> {
+    fn rows(&self, line: &Line) -> Vec<Node> {
+        let open = self.view.filter(|view| view.history.as_ref().is_some_and(|open| opens_history(line, &open.key)));
+        let (class, cells, versions) = self.cells(line, open.is_some());
+        let tone = match line.marks.first() {
+            Some(mark) => mark.tone,
+            None if matches!(line.kind, LineKind::Bound(_)) => self.tone,
+            None => Tone::Plain,
+        };
+        let row = |class: &str| {
+            let row = with_tone(el("tr", class), tone).with("data-depth", &line.depth.min(4).to_string());
+            if line.is_watched { row.with("data-watched", "") } else { row }
+        };
+
+        // A row keeps its elements, and so the focus, while others come and go.
+        let id = if matches!(line.kind, LineKind::Bound(_)) {
+            0
+        } else {
+            Fnv64::of(&[class.as_bytes(), &line.key].concat())
+        };
+        let mut rows = vec![row(class).key(id).kids(cells).kid(marks(&line.marks))];
+
+        let wide = |content: Vec<Node>| el("td", "").with("colspan", &(self.columns + 1).to_string()).kids(content);
+        if let Some(view) = open {
+            rows.push(el("tr", "store-history").key(2).kid(wide(history::draw(view))));
+        } else if !versions.is_empty() {
+            let list = el("ol", "").with("aria-label", "Versions").kids(versions.iter().map(chip).collect());
+            rows.push(row("store-versions").kid(wide(vec![list])));
+        }
+        rows
+    }
+
+    /// The class of a line's row, its cells, and the versions below it.
+    fn cells<'a>(&self, line: &'a Line, is_open: bool) -> (&'static str, Vec<Node>, &'a [VersionChip]) {
+        let rest = |node: Node, used: usize| node.with("colspan", &(self.columns - used).to_string());
+        let key_name = || self.name(line, Press::Key(line.key.clone()), is_open);
+
+        match &line.kind {
+            LineKind::Key(key) => {
+                let replaced = key.replaced.as_ref().map(|value| el("del", "").text(&shown(value.as_bytes())));
+                let value = el("td", "store-value").with("translate", "no").kids_after(replaced);
+                let value = value.kid(el("span", "").text(&shown(key.value.as_bytes())));
+
+                let mut cells = vec![key_name(), value, el("td", "store-revision").text(&key.revision.to_string())];
+                cells.extend(
+                    (self.columns > cells.len()).then(|| key.lease.as_ref().map_or_else(|| el("td", ""), cell)),
+                );
+                ("is-key", cells, &key.versions)
+            }
+            LineKind::Absent { value, versions } => {
+                let value = match value {
+                    Some(value) => el("td", "store-value").with("translate", "no").text(&shown(value.as_bytes())),
+                    None => el("td", "store-quiet").text("does not exist"),
+                };
+                ("is-absent", vec![key_name(), rest(value, 1)], versions)
+            }
+            LineKind::Folder { keys, is_open } => {
+                let name = self.name(line, Press::Folder { prefix: line.key.clone(), open: !is_open }, *is_open);
+                let class = if *is_open { "is-folder is-open" } else { "is-folder" };
+                (class, vec![name, rest(el("td", "store-quiet").text(&count(*keys, "key")), 1)], &[])
+            }
+            LineKind::Omitted { keys } => {
+                let text = format!("{keys} more keys");
+                let more =
+                    if self.view.is_some() { button("", Press::MoreKeys, &text) } else { el("span", "").text(&text) };
+                ("is-omitted", vec![rest(el("td", "").kid(more), 0)], &[])
+            }
+            LineKind::Bound(text) => ("is-bound", vec![rest(sentence("td", "", text), 0)], &[]),
+        }
+    }
+
+    /// The cell with a key, without the prefix of the folder around it.
+    fn name(&self, line: &Line, press: Press, is_open: bool) -> Node {
+        let is_around = |other: &&Line| {
+            matches!(other.kind, LineKind::Folder { .. })
+                && other.key.len() < line.key.len()
+                && line.key.starts_with(&other.key)
+        };
+        let skipped = self.lines.iter().rfind(is_around).map_or(0, |folder| folder.key.len());
+        let text = shown(&line.key[skipped..]);
+
+        let name = match self.view {
+            Some(_) => button("", press, &text).with("aria-expanded", if is_open { "true" } else { "false" }),
+            None => el("span", "").text(&text),
+        };
+        el("th", "").with("scope", "row").with("translate", "no").kid(name)
+    }
+}
+
+fn chip(chip: &VersionChip) -> Node {
+    let (class, state) = match chip.state {
+        VersionState::Kept => ("", ""),
+        VersionState::Read => ("is-read", ", read"),
+        VersionState::Dropped => ("is-dropped", ", dropped"),
+    };
+    let value = match &chip.value {
+        Some(value) => el("code", "").with("translate", "no").text(&shown(value.as_bytes())),
+        None => el("i", "").text("deleted"),
+    };
+    el("li", class).kid(el("small", "").text(&format!("revision {}{state}", chip.revision))).kid(value)
+}

@@ -1,0 +1,238 @@
+//! The picture of etcd's store: a sorted table of keys, with marks and a sentence for what the last command did.
+//!
+//! [`Scene`] decides what is shown, and [`draw`] makes elements of it. Sentences have code between backticks.
+
+mod account;
+mod cluster;
+mod diff;
+pub mod draw;
+mod history;
+mod json;
+mod keys;
+mod leases;
+mod table;
+#[cfg(test)]
+mod tests;
+mod users;
+mod words;
+
+pub use table::{KeyLine, Line, LineKind, VersionChip, VersionState};
+
+use account::Account;
+use protocol::store::{Client, KeysQuery, KeysView, RowContent, Span};
+
+/// What a press in the picture asks for.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Press {
+    /// Opens or closes the folder with this prefix.
+    Folder {
+        prefix: Vec<u8>,
+        open: bool,
+    },
+    /// Shows or hides the history of a key.
+    Key(Vec<u8>),
+    MoreKeys,
+    OlderVersions,
+}
+
+impl Press {
+    /// Changes a query so that the world sends what the press asks for.
+    pub fn apply(self, query: &mut KeysQuery) {
+        match self {
+            Self::Folder { prefix, open } => {
+                query.folders.retain(|(other, _)| *other != prefix);
+                query.folders.push((prefix, open));
+            }
+            Self::Key(key) => {
+                query.key = Some(key).filter(|key| query.key.as_ref() != Some(key));
+                query.more_versions = 0;
+            }
+            Self::MoreKeys => query.more_keys += 1,
+            Self::OlderVersions => query.more_versions += 1,
+        }
+    }
+}
+
+/// The query for a new command: without anything that could hide what it did.
+pub fn follow_command(query: &KeysQuery) -> KeysQuery {
+    KeysQuery { member: query.member.clone(), key: query.key.clone(), ..KeysQuery::default() }
+}
+
+/// The revisions before and after the one that is shown, as far as the store has them.
+pub fn neighboring_revisions(view: &KeysView) -> [Option<i64>; 2] {
+    let shown = view.earlier.unwrap_or(view.revision);
+    [shown - 1, shown + 1]
+        .map(|revision| (view.compacted.max(1)..=view.revision).contains(&revision).then_some(revision))
+}
+
+/// The meaning of a mark, which selects its color.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Tone {
+    /// A standing fact, not something that the last command did.
+    #[default]
+    Plain,
+    Read,
+    Write,
+    Delete,
+    Compare,
+    Watch,
+    Failure,
+}
+
+/// A few words beside a row.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Mark {
+    pub tone: Tone,
+    pub text: String,
+}
+
+impl Mark {
+    fn new(tone: Tone, text: impl Into<String>) -> Self {
+        Self { tone, text: text.into() }
+    }
+}
+
+/// A bar that shows a part of a whole.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Meter {
+    pub value: u64,
+    pub max: u64,
+    /// Stands beside it.
+    pub text: String,
+    /// Its name for a screen reader.
+    pub name: String,
+    pub is_urgent: bool,
+}
+
+/// A cell of a [`Panel`].
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Cell {
+    Text(String),
+    Meter(Meter),
+}
+
+/// A row of a [`Panel`].
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct PanelRow {
+    pub cells: Vec<Cell>,
+    pub mark: Option<Mark>,
+    /// Whether it shows something that does not exist, or no longer does.
+    pub is_absent: bool,
+}
+
+impl PanelRow {
+    fn new<const N: usize>(texts: [String; N], mark: Option<Mark>) -> Self {
+        Self { cells: texts.map(Cell::Text).into(), mark, is_absent: false }
+    }
+}
+
+/// Something other than keys that a command concerns.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Panel {
+    Table {
+        name: &'static str,
+        columns: &'static [&'static str],
+        rows: Vec<PanelRow>,
+    },
+    /// The places through which data has gone. The last one is the result.
+    Chain(Vec<Station>),
+}
+
+/// A member, a file or a directory in a [`Panel::Chain`].
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Station {
+    pub kind: &'static str,
+    pub name: String,
+    pub content: String,
+}
+
+/// Everything that the picture shows.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Scene {
+    pub tone: Tone,
+    /// What has happened, without a final period.
+    pub title: String,
+    pub details: Vec<String>,
+    /// What the last command concerns, above the keys.
+    pub subjects: Vec<Panel>,
+    pub lines: Vec<Line>,
+    /// What else the store has, below the keys.
+    pub others: Vec<Panel>,
+    pub notes: Vec<String>,
+}
+
+impl Scene {
+    /// The store with what has happened last. `prefix` is that of the query, and `now` the world time in microseconds.
+    pub fn new(view: &KeysView, prefix: &[u8], now: u64) -> Self {
+        let mut account = account::tell(view);
+        if !prefix.is_empty() {
+            // A key that is filtered out must not look as if it did not exist.
+            account.marks.retain(|mark| mark.key.starts_with(prefix));
+            account.bounds = None;
+            account.prefix = prefix.to_vec();
+        }
+        Self::with_account(view, now, account)
+    }
+
+    /// Stands in until the world has reported.
+    pub fn loading() -> Self {
+        Self { title: "Opening the store…".to_owned(), ..Self::default() }
+    }
+
+    /// The store with all that it has, and no marks.
+    pub fn at_rest(view: &KeysView, now: u64) -> Self {
+        let mut account = Account { shows_versions: true, ..account::of_store(view) };
+        if !view.accounts.users.is_empty() || !view.accounts.roles.is_empty() {
+            account.details.push(users::switch(view));
+            account.others.push(users::panel(view, &users::Marks::default()));
+        }
+        Self::with_account(view, now, account)
+    }
+
+    fn with_account(view: &KeysView, now: u64, mut account: Account) -> Self {
+        let lines = table::lines(view, now, &account);
+        if view.earlier.is_none() {
+            let leases = leases::panel(view, now, &account);
+            if account.leads_with_leases { &mut account.subjects } else { &mut account.others }.extend(leases);
+            if !account.has_alarms_panel && !view.alarms.is_empty() {
+                account.subjects.push(cluster::alarms_panel(&view.alarms, &[], Tone::Plain));
+            }
+        }
+
+        let notes = notes(view, &account);
+        let Account { tone, title, details, subjects, others, .. } = account;
+        Self { tone, title, details, subjects, lines, others, notes }
+    }
+}
+
+fn notes(view: &KeysView, account: &Account) -> Vec<String> {
+    let mut notes = Vec::new();
+    if !view.running && view.command.is_some() && !view.member.is_empty() {
+        notes.push(format!("{} is not running, so you cannot see its store.", view.member));
+    }
+
+    if view.running && !account.prefix.is_empty() {
+        let keys = words::counted_keys(view.key_count, &Span::Prefix(account.prefix.clone()));
+        notes.push(format!("You only see the {keys}."));
+    }
+
+    let mut watching: Vec<(&String, u64)> = Vec::new();
+    for watcher in view.watchers.iter().filter(|_| view.earlier.is_none()) {
+        let Client::Component(name) = &watcher.client else { continue };
+        match watching.iter_mut().find(|(other, _)| *other == name) {
+            Some((_, count)) => *count += 1,
+            None => watching.push((name, 1)),
+        }
+    }
+    notes.extend(watching.iter().map(|(name, count)| format!("{name} watches {}.", words::count(*count, "range"))));
+
+    if view.compacted > 0 && !account.tells_compaction {
+        notes.push(format!("The history before revision {} is compacted.", view.compacted));
+    }
+    if view.rows.iter().any(|row| matches!(row.content, RowContent::Folder { .. })) {
+        notes.push("etcd has no folders. This table groups keys by their prefixes.".to_owned());
+    } else if view.rows.len() > 1 && view.rows.iter().any(|row| row.key.contains(&b'/')) {
+        notes.push("Keys are sorted by their bytes. A slash is a character like any other.".to_owned());
+    }
+    notes
+}
