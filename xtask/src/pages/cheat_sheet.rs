@@ -77,12 +77,32 @@ impl Sheets<'_> {
         format!(
             "<div class=\"cheat-sheet\">{}<p>The output comes from Kubarium's simulated cluster. A ★ marks the everyday \
              commands. <span class=\"on-screen\"><b>Try it</b> prepares a cluster for the task, with other names, and checks \
-             your command.</span></p><nav \
+             your command.</span></p><input type=\"checkbox\" id=\"print-all\"> <label for=\"print-all\">Print all \
+             commands with their output, instead of the everyday ones on one page</label>{}<nav \
              aria-label=\"Subjects\"><ul>{contents}{appendix_contents}</ul></nav>{sections}<div \
              class=\"prose\">{appendix}</div></div>{}",
             index_head(page),
+            self.everyday(tool),
             footer(self.base),
         )
+    }
+
+    /// The tool's everyday commands without their output, which is what prints on one page.
+    fn everyday(&self, tool: &str) -> String {
+        let mut groups = String::new();
+        for deck in self.drills.decks.iter().filter(|deck| deck.tool == tool) {
+            let is_listed =
+                |id: &String| self.drills.core.contains(id) && deck.drills.iter().any(|drill| drill.id == *id);
+            let mut rows = String::new();
+            for Example { task, command, .. } in self.examples.iter().filter(|example| is_listed(&example.id)) {
+                let _ = write!(rows, "<li>{}<pre>{}</pre></li>", with_code(task), escape(command));
+            }
+
+            if !rows.is_empty() {
+                let _ = write!(groups, "<h2>{}</h2><ul>{rows}</ul>", escape(&deck.title));
+            }
+        }
+        format!("<div class=\"everyday\">{groups}</div>")
     }
 
     fn section(&self, deck: &Deck) -> String {
