@@ -1,5 +1,6 @@
 //! Drills: one line of task, answered with one command. The site and `kubarium drills` judge answers with this code.
 
+mod attempt;
 mod example;
 mod file;
 mod judgment;
@@ -19,6 +20,8 @@ use protocol::{EtcdRelease, LabSetup};
 
 /// The programs that have drills.
 pub const TOOLS: [&str; 2] = ["etcdctl", "kubectl"];
+/// The functions of a drill's view that show only what the picture of etcd's store has too.
+const STORE_VIEWS: [&str; 5] = ["keys", "versions", "leases", "access", "alarms"];
 /// The most drills at the end of a note.
 const PER_NOTE: usize = 3;
 /// Precedes the ids of the core in the file for the site.
@@ -70,6 +73,12 @@ pub struct Drill {
 }
 
 impl Drill {
+    /// Whether its [`State`] is all in etcd's store.
+    pub fn is_about_store(&self) -> bool {
+        let mut functions = self.view.split([';', '\n']).filter_map(|command| command.split_whitespace().next());
+        !self.view.is_empty() && functions.all(|function| STORE_VIEWS.contains(&function))
+    }
+
     /// What the model answer needs and a text never mentions: its options, and its words that are in [`Drill::command`].
     pub fn untaught_words(&self, text: &str) -> Vec<&str> {
         let mentions = |text: &str, word: &str| split_words(text).any(|other| other == word);

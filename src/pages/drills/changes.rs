@@ -1,9 +1,11 @@
-//! The state of a drill's cluster, with what the latest answer has changed.
+//! The state of a drill's cluster, with what the latest answer has changed: the picture of etcd's store, or a list.
 
 use super::link::RoundLink;
+use crate::views::etcd_view::StillStore;
 use leptos::{either::EitherOf3, prelude::*};
 use lesson::drill::{Change, Item};
 use page::drills::Turn;
+use picture::store::Scene;
 
 /// An [`Item`] that owns its texts.
 #[derive(Clone, PartialEq)]
@@ -22,6 +24,12 @@ fn rows(turn: &Turn) -> Vec<Row> {
     turn.state().into_iter().map(row).collect()
 }
 
+fn scene(turn: &Turn) -> Option<Scene> {
+    let store = turn.store()?;
+    let has_used_etcd = store.view.command.is_some();
+    Some(if has_used_etcd { Scene::new(&store.view, &[], store.now) } else { Scene::at_rest(&store.view, store.now) })
+}
+
 #[component]
 pub fn Changes(link: RoundLink) -> impl IntoView {
     let rows = link.select_turn(rows);
@@ -29,21 +37,22 @@ pub fn Changes(link: RoundLink) -> impl IntoView {
     let has_missed = link.select_turn(|turn| turn.answers.last().is_some_and(|last| last.judgment.miss.is_some()));
     let has_changed = move || rows.read().iter().any(|row| row.change != Change::Same);
 
-    let remark = move || {
-        if rows.read().is_empty() {
-            Some("Nothing yet.")
-        } else {
-            (has_changed() && has_missed.get()).then_some("This is undone before your next try.")
+    let scene = link.select_turn(scene);
+
+    let list = move || {
+        view! {
+            <p class="drill-state-title">
+                {move || if has_changed() { "What changed" } else { "In this drill\u{2019}s cluster" }}
+            </p>
+            <ul class="drill-items">{move || rows.get().into_iter().map(|row| view! { <Card row /> }).collect_view()}</ul>
+            <Show when=move || is_prepared.get() && rows.read().is_empty()><p class="quiet">"Nothing yet."</p></Show>
         }
     };
     view! {
         <div class="drill-state" role="group" aria-label="State of the cluster">
-            <p class="drill-state-title">
-                {move || if has_changed() { "What changed" } else { "In this drill\u{2019}s cluster" }}
-            </p>
-            <Show when=move || is_prepared.get()>
-                <ul>{move || rows.get().into_iter().map(|row| view! { <Card row /> }).collect_view()}</ul>
-                {move || remark().map(|text| view! { <p class="quiet">{text}</p> })}
+            <Show when=move || scene.read().is_some() fallback=list><StillStore scene /></Show>
+            <Show when=move || has_changed() && has_missed.get()>
+                <p class="quiet">"This is undone before your next try."</p>
             </Show>
         </div>
     }

@@ -47,7 +47,7 @@ pub fn CurrentTurn(link: RoundLink) -> impl IntoView {
 
     // An example stands above the prompt. What you ask for later goes below, so that the prompt stays in its place.
     view! {
-        <div class="drill-round" on:mousedown=keep_focus_in_prompt>
+        <div class="drill-round" data-tool=tool on:mousedown=keep_focus_in_prompt>
             <div class="drill-main">
                 <Top link />
                 <Heading setting=link.setting attr:id="drill-task" attr:aria-live="polite" attr:aria-atomic="true">

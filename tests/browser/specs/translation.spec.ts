@@ -46,6 +46,6 @@ test('a translated drill keeps its names, and can be answered', async ({ page })
   await page.keyboard.insertText(`etcdctl get ${key}`);
   await page.keyboard.press('Enter');
   await expect(page.locator('.drill-verdict')).toContainText('「Right');
-  await expect(page.locator(':is(.drill-log, .drill-state li > div) font')).toHaveCount(0);
+  await expect(page.locator(':is(.drill-log, .drill-items li > div, .store-keys tbody th, .store-value) font')).toHaveCount(0);
   await expect(button(page, '「Next」')).toBeVisible();
 });

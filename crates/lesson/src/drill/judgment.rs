@@ -1,9 +1,11 @@
 //! Whether an answer is right, and if not, whether it was a mistake at all.
 
+use super::attempt::{describe_difference, gives_away, is_try};
 use super::question::verdicts;
 use super::{Mistake, Question, State, TOOLS};
 use crate::search::is_slip;
 use protocol::Stream;
+use protocol::help::Tip;
 use protocol::trial::{End, Outcome};
 
 /// The shell's exit code for a program that it does not find.
@@ -22,7 +24,7 @@ pub struct Judgment {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum AnswerKind {
     Right,
-    /// It has changed nothing, and has succeeded or used another program.
+    /// It has changed nothing, and was no try at the task: it has used another command, key or program.
     Look,
     /// It has asked a program for its help.
     Help,
@@ -116,9 +118,25 @@ impl Question {
             Some(End::Incomplete | End::FullScreen | End::Exited(NOT_FOUND)) => AnswerKind::Slip,
             Some(End::Exited(1..)) if uses_tool => AnswerKind::Wrong,
             Some(End::Running) if uses_tool && printed(outcome, Stream::Out).is_empty() => AnswerKind::Wrong,
+            _ if self.is_try(line) => AnswerKind::Wrong,
             _ => AnswerKind::Look,
         };
-        (kind, shortfall)
+
+        let difference = self.rehearsals.first().and_then(|model| describe_difference(outcome, model));
+        match difference.filter(|_| kind == AnswerKind::Wrong) {
+            Some(difference) => (kind, format!("{difference} {shortfall}")),
+            None => (kind, shortfall),
+        }
+    }
+
+    fn is_try(&self, line: &str) -> bool {
+        self.drill.right.first().is_some_and(|model| is_try(line, model, |text| self.fill(text)))
+    }
+
+    /// Whether a tip on a line tells the learner a part of the answer.
+    pub fn is_given_away(&self, line: &str, tip: &Tip) -> bool {
+        let hint = format!("{} `{}`", tip.text, tip.command.as_deref().unwrap_or_default());
+        self.drill.right.first().is_some_and(|model| gives_away(&hint, line, &self.task(), model))
     }
 }
 
@@ -126,16 +144,16 @@ fn state_after(outcome: &Outcome) -> Result<State, String> {
     verdicts(outcome).map(|[view, _]| State::read(&view.says))
 }
 
-fn printed(outcome: &Outcome, stream: Stream) -> String {
+pub(super) fn printed(outcome: &Outcome, stream: Stream) -> String {
     outcome.console.iter().filter(|chunk| chunk.stream == stream).map(|chunk| &*chunk.text).collect()
 }
 
-fn is_tool(word: &str) -> bool {
+pub(super) fn is_tool(word: &str) -> bool {
     TOOLS.contains(&word) || word == "etcdutl"
 }
 
 /// The words of a line, however it quotes them and joins options to their values.
-fn split_words(line: &str) -> Vec<&str> {
+pub(super) fn split_words(line: &str) -> Vec<&str> {
     let words = line.split([' ', '\t', '\n', '=', '\'', '"']).filter(|word| !word.is_empty());
     words.map(|word| if word == "k" { "kubectl" } else { word }).collect()
 }

@@ -4,6 +4,8 @@ use super::{Drill, Drills, State};
 use crate::exam::{Values, placeholders};
 use crate::lab::AS_ADMINISTRATOR;
 use protocol::Verdict;
+use protocol::objects::Packed;
+use protocol::store::StillStore;
 use protocol::trial::{ERRORS, Line, OUTPUT, Outcome, Trial};
 
 /// The answer that does nothing.
@@ -61,7 +63,8 @@ impl Staging {
         }
 
         variables.iter().zip(setup.says.lines()).for_each(|(name, value)| values.add(name, value));
-        Ok(Question { drill, before: State::read(&view.says), values, common, rehearsals: Vec::new() })
+        let (before, store) = (State::read(&view.says), outcome.store.clone());
+        Ok(Question { drill, before, store, values, common, rehearsals: Vec::new() })
     }
 }
 
@@ -71,6 +74,8 @@ pub struct Question {
     pub drill: Drill,
     /// The state in which every answer begins.
     pub before: State,
+    /// etcd's store at that time.
+    pub store: Packed<StillStore>,
     values: Values,
     common: String,
     /// As far as they were tried: the outcomes of the model answer, of the typical mistakes, and of [`IDLE`] if the

@@ -4,6 +4,7 @@ use super::{Entry, Purpose};
 use crate::store::kinds::drills::Recall;
 use lesson::drill::{AnswerKind, Deck, Drill, Item, Judgment, Question};
 use protocol::help::{Tip, Word};
+use protocol::store::StillStore;
 use protocol::trial::Outcome;
 
 /// A drill of the round, and what has become of it.
@@ -133,10 +134,23 @@ impl Turn {
         self.answers.last().map_or(&question.before, |answer| &answer.judgment.after).since(&question.before)
     }
 
+    /// etcd's store after the latest answer, if its picture says more than [`Self::state`].
+    pub fn store(&self) -> Option<StillStore> {
+        let stage = &self.question.as_ref().filter(|_| self.deck.tool == "etcdctl")?.store;
+        let store = self.answers.last().map_or(stage, |answer| &answer.outcome.store).open()?;
+
+        let has_asked_etcd = store.view.command.as_ref().is_some_and(|command| {
+            !command.uses_version_2 && !(command.deeds.is_empty() && command.reports.is_empty())
+        });
+        (has_asked_etcd || self.drill.is_about_store()).then_some(store)
+    }
+
     /// What an answer of this kind shows about the learner's memory, if anything.
     pub(super) fn recall(&self, kind: AnswerKind) -> Option<Recall> {
+        let gives_away = |line: &str, tip: &Tip| self.question.as_ref().is_some_and(|it| it.is_given_away(line, tip));
         let has_helped = |answer: &Answer| match answer.judgment.kind {
             AnswerKind::Help => true,
+            _ if answer.tips.iter().any(|tip| gives_away(&answer.line, tip)) => true,
             // The correction of a typo tells the learner nothing new.
             AnswerKind::Slip => false,
             _ => answer.tips.iter().any(|tip| tip.command.is_some()),
