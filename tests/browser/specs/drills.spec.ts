@@ -30,6 +30,7 @@ test('a new command comes as an example, and then from memory', async ({ page })
   expect(await violations(page)).toEqual([]);
   await enter(page, `etcdctl get ${shown}`);
   await expect(verdict(page)).toContainText('It comes again in this round');
+  await expect(page.getByRole('group', { name: 'State of the cluster' })).toContainText(`You read ${shown}`);
   await enter(page);
 
   await expect(page.locator('#drill-example')).toBeEmpty();

@@ -57,6 +57,7 @@ test('a line of a cheat sheet has its output, and leads to its drill', async ({ 
   await expect(page.locator('#shell')).toHaveCount(0);
   const line = page.locator('[id="leases/lease-grant"]');
   await expect(line).toContainText('granted with TTL');
+  expect((await page.pdf({ format: 'Letter' })).toString('latin1').match(/\/Type \/Page\b/g)).toHaveLength(1);
 
   await line.getByRole('link', { name: 'Try it' }).click();
   await expect(page.locator('.drills')).toContainText('Create a lease', { timeout: 60_000 });

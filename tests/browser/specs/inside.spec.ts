@@ -56,9 +56,9 @@ test('a key tells its history with differences, and a lease runs down', async ({
   const key = '/registry/replicasets/default/web';
   await site.outputOf(`etcdctl put ${key} ${spec(1)}; etcdctl put ${key} ${spec(3)}; etcdctl put flat one`);
   const keys = await view(page);
-  await keys.getByRole('button', { name: /^replicasets\// }).press('Enter');
-  await keys.getByRole('button', { name: /^default\// }).press('Enter');
-  await keys.getByRole('button', { name: /^web/ }).press('Enter');
+  const row = (name: string) => keys.getByRole('table', { name: 'Keys' }).getByRole('row', { name: new RegExp(`^${name} `) });
+  await expect(row('flat')).toContainText(/one.*written/);
+  await keys.getByRole('button', { name: key }).press('Enter');
   const change = keys.getByRole('group', { name: 'What revision 3 changed' });
   await expect(change.getByRole('deletion')).toHaveText(/"replicas": 1/);
   await expect(change.getByRole('insertion')).toHaveText(/"replicas": 3/);
@@ -68,14 +68,19 @@ test('a key tells its history with differences, and a lease runs down', async ({
   const left = keys.getByRole('progressbar', { name: /^Time left of lease/ });
   const first = Number(await left.getAttribute('value'));
   await expect.poll(async () => Number(await left.getAttribute('value'))).toBeLessThan(first);
-  await expect(keys.getByRole('listitem').filter({ hasText: 's left of 30 s' })).toContainText('lock');
+  await expect(row('lock')).toContainText('of 30 s');
+
+  await keys.getByRole('button', { name: 'Previous revision' }).click();
+  await expect(keys).toContainText('Revision 4 wrote flat');
+  await expect(row('lock')).toBeHidden();
+  await keys.getByRole('button', { name: 'Latest revision' }).click();
 
   // Each member has its own store.
   await keys.getByRole('combobox', { name: 'Store of' }).selectOption(MEMBERS[2]);
-  await expect(keys).toContainText('only the leader counts it down');
+  await expect(left).toBeVisible();
   await keys.getByRole('textbox', { name: 'Keys that begin with' }).fill('fl');
-  await expect(keys.getByRole('button', { name: /revision 4/ })).toBeVisible();
-  await expect(keys.getByRole('button', { name: /^web/ })).toBeHidden();
+  await expect(row('flat')).toBeVisible();
+  await expect(row(key)).toBeHidden();
 });
 
 test('a watch is drawn, and listed at the member', async ({ site, page }) => {
@@ -97,7 +102,7 @@ test('the views have no violations and fit, also on a phone', async ({ site, pag
   await raft.getByRole('button', { name: 'Stop at the next message' }).click();
   await expect(raft.getByRole('table', { name: /^Logs side by side/ })).toContainText('put /registry/a');
   const keys = await view(page);
-  await keys.getByRole('button', { name: /^a/ }).click();
+  await keys.getByRole('button', { name: '/registry/a', exact: true }).click();
   await expect(keys.getByRole('deletion')).toHaveText(/one/);
   for (const viewport of [{ width: 1280, height: 800 }, { width: 390, height: 664 }]) {
     await page.setViewportSize(viewport);

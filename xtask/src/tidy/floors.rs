@@ -54,8 +54,8 @@ const FLOORS: &[&[(&[&str], May)]] = &[
     // Only the native program uses `kube-wire`: on this floor, no crate of a wasm module can.
     &[(&["world"], CLUSTER), (&["kube-wire"], May::Only(&["calendar", "json", "kube-api", "protowire"]))],
     &[(&["invariants", "up"], May::Any), (&["page"], May::Only(&["calendar", "fnv1a", "lesson", "protocol", "tar"]))],
+    &[(&["picture"], May::Only(&["calendar", "fnv1a", "lesson", "page", "protocol"]))],
     &[
-        (&["picture"], May::Only(&["calendar", "fnv1a", "lesson", "page", "protocol"])),
         (&["wasm-cluster"], May::Only(&["machine-api", "protocol", "wasm-alloc", "world"])),
         (&["wasm-machine"], May::Only(&["cmd-", "internet", "machine", "machine-api", "program", "shell", "uncut"])),
         (&["bench", "chaos", "cli", "fuzz", "mutants", "storm"], May::Any),

@@ -1,1 +1,193 @@
+//! The rows, marks and sentences for what the world reports. A test in `tests/storm` compares them with the servers.
 
+use super::*;
+use crate::element::Node;
+use calendar::micros::SECOND;
+use protocol::TerminalId;
+use protocol::store::{
+    Action, Changes, Comparison, Deed, Field, LastCommand, LeaseView, Operation, Progress, Queue, Read, ReadForm,
+    Relation, Row, Version, Watcher,
+};
+
+fn row(key: &str, value: &str, revision: i64) -> Row {
+    let content = RowContent::Key { value: value.into(), revision, lease: 0, older: Vec::new() };
+    Row { key: key.into(), depth: 0, content }
+}
+
+fn version(key: &str, value: &str, revision: i64) -> Version {
+    Version { key: key.into(), revision, value: Some(value.into()) }
+}
+
+/// Three keys at revision 9.
+fn store() -> KeysView {
+    let rows = vec![row("/a/1", "x", 2), row("/a/2", "y", 3), row("color", "blue", 9)];
+    KeysView { member: "etcd-0".into(), running: true, revision: 9, key_count: 3, rows, ..KeysView::default() }
+}
+
+fn after(action: Action, progress: Progress) -> KeysView {
+    let command = LastCommand {
+        id: 1,
+        terminal: TerminalId(0),
+        exit_code: Some(0),
+        user: None,
+        uses_tls: false,
+        uses_version_2: false,
+        is_elsewhere: false,
+        deeds: vec![Deed { member: "etcd-0".into(), action, progress }],
+        has_earlier_deeds: false,
+        reports: Vec::new(),
+    };
+    KeysView { command: Some(command), ..store() }
+}
+
+fn put(key: &str, value: &str) -> Operation {
+    Operation::Put { key: key.into(), value: value.into(), lease: 0, before: None }
+}
+
+fn read(span: Span, found: Vec<Version>) -> Action {
+    let count = found.len() as u64;
+    let (form, order) = (ReadForm::Values, (None, false));
+    Action::Keys(Operation::Read(Read {
+        span,
+        revision: 0,
+        form,
+        is_serializable: false,
+        order,
+        found,
+        returned: count,
+        count,
+    }))
+}
+
+/// Each line in short: its key or sentence, `-` if the key is absent, and its marks.
+fn lines_with_prefix(view: &KeysView, prefix: &str) -> Vec<String> {
+    let describe = |line: &Line| {
+        let name = match &line.kind {
+            LineKind::Bound(text) => text.clone(),
+            LineKind::Absent { .. } => format!("-{}", words::shown(&line.key)),
+            _ => words::shown(&line.key),
+        };
+        line.marks.iter().fold(name, |text, mark| format!("{text} [{}]", mark.text))
+    };
+    Scene::new(view, prefix.as_bytes(), 0).lines.iter().map(describe).collect()
+}
+
+fn lines(view: &KeysView) -> Vec<String> {
+    lines_with_prefix(view, "")
+}
+
+fn drawn(view: &KeysView, now: u64) -> String {
+    let scene = Scene::new(view, &[], now);
+    let nodes = [draw::sentences(&scene), draw::tables(&scene, Some(view))].concat();
+    nodes.iter().map(Node::words).collect::<Vec<_>>().join(" ").split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
+#[test]
+fn a_range_is_drawn_between_its_bounds() {
+    let span = Span::Between("/a/1".into(), "/a/2".into());
+    let view = after(read(span, vec![version("/a/1", "x", 2)]), Progress::Done(9));
+    assert_eq!(lines(&view), ["from `/a/1`", "/a/1 [read]", "ends before `/a/2`", "/a/2", "color"]);
+}
+
+#[test]
+fn deleted_and_missing_keys_keep_their_place_in_the_order() {
+    let delete = Operation::Delete { span: Span::Key("b".into()), deleted: vec![version("b", "old", 4)], count: 1 };
+    assert_eq!(lines(&after(Action::Keys(delete), Progress::Done(9))), ["/a/1", "/a/2", "-b [deleted]", "color"]);
+
+    let missed = after(read(Span::Key("/a/".into()), Vec::new()), Progress::Done(9));
+    assert_eq!(lines(&missed)[0], "-/a/ [not found]");
+    assert!(lines_with_prefix(&missed, "color").iter().all(|line| !line.contains("not found")));
+}
+
+#[test]
+fn a_write_is_only_marked_where_it_has_happened() {
+    let write = || Action::Keys(put("color", "blue"));
+    assert_eq!(lines(&after(write(), Progress::Done(9)))[2], "color [written]");
+    assert_eq!(lines(&after(write(), Progress::Done(10)))[2], "color", "the member lags");
+
+    let lost = after(write(), Progress::Unanswered);
+    assert_eq!(lines(&lost)[2], "color");
+    assert!(drawn(&lost, 0).contains("you cannot know whether a write takes effect"));
+}
+
+#[test]
+fn a_transaction_shows_its_comparison_and_the_branch_that_ran() {
+    let comparison = Comparison {
+        span: Span::Key("/a/1".into()),
+        field: Field::Value,
+        relation: Relation::Equal,
+        operand: "z".into(),
+        found: Some("x".into()),
+        held: Some(false),
+    };
+    let (success, failure) = (vec![put("/a/2", "y")], vec![put("color", "blue")]);
+    let action = Action::Transaction { comparisons: vec![comparison], succeeded: false, success, failure };
+    let view = after(action, Progress::Done(9));
+
+    assert_eq!(lines(&view), ["/a/1 [compared: false]", "/a/2", "color [written]"]);
+    let expected =
+        "If the value of /a/1 is z false: it was x then store y under /a/2 did not run else store blue under color ran";
+    assert!(drawn(&view, 0).contains(expected), "{}", drawn(&view, 0));
+}
+
+#[test]
+fn a_compaction_shows_the_versions_that_it_took() {
+    let action = Action::Compact { revision: 9, dropped: vec![version("color", "red", 5)], count: 1 };
+    assert!(drawn(&after(action, Progress::Done(9)), 0).contains("revision 5, dropped red revision 9 blue"));
+}
+
+#[test]
+fn a_closed_folder_counts_the_marks_inside() {
+    let found = vec![version("/a/1", "x", 2), version("/a/2", "y", 3)];
+    let mut view = after(read(Span::Prefix("/".into()), found), Progress::Done(9));
+    view.rows = vec![Row { key: "/a/".into(), depth: 0, content: RowContent::Folder { keys: 2, is_open: false } }];
+    assert_eq!(lines(&view)[1], "/a/ [read: 2]");
+}
+
+#[test]
+fn watchers_and_lock_holders_are_named_but_not_the_watch_of_a_waiter() {
+    let terminal = |index| Client::Terminal(TerminalId(index));
+    let watcher = |index, span| Watcher { client: terminal(index), span, latest_revision: 0 };
+    let places = vec![("/a/2".into(), Some(terminal(2))), ("/a/1".into(), Some(terminal(3)))];
+    let view = KeysView {
+        watchers: vec![watcher(1, Span::Prefix("b".into())), watcher(3, Span::Key("/a/2".into()))],
+        queues: vec![Queue { name: "/a".into(), is_election: false, places }],
+        ..store()
+    };
+
+    let expected = [
+        "/a/1 [Terminal 4 waits]",
+        "/a/2 [Terminal 3 holds the lock]",
+        "no such key yet [Terminal 2 watches `b…`]",
+        "color",
+    ];
+    assert_eq!(lines(&view), expected);
+}
+
+#[test]
+fn a_lease_runs_out_in_whole_seconds() {
+    let lease = |ends_at| LeaseView { id: 0x1f, ttl: 60, ends_at, keys: Vec::new(), keys_skipped: 0 };
+    for (ends_at, now, expected) in [
+        (Some(60 * SECOND), 0, "1f 60 of 60 s"),
+        (Some(60 * SECOND), 59 * SECOND + 1, "1f 1 of 60 s"),
+        (None, 0, "1f no leader counts it down"),
+    ] {
+        assert!(drawn(&KeysView { leases: vec![lease(ends_at)], ..store() }, now).contains(expected), "{expected}");
+    }
+}
+
+#[test]
+fn an_earlier_revision_tells_what_it_changed_instead_of_the_last_command() {
+    let changes = Changes { revision: 3, written: vec![version("/a/2", "y", 3)], deleted: Vec::new(), count: 1 };
+    let last = after(Action::Keys(put("color", "blue")), Progress::Done(9));
+    let view = KeysView { earlier: Some(3), compacted: 3, changes: Some(changes), ..last };
+
+    assert_eq!(Scene::new(&view, &[], 0).title, "Revision 3 wrote `/a/2`");
+    assert_eq!(neighboring_revisions(&view), [None, Some(4)]);
+    assert_eq!(neighboring_revisions(&store()), [Some(8), None]);
+}
+
+#[test]
+fn a_value_cannot_end_its_code_in_a_sentence() {
+    assert_eq!(words::code("a`b\n"), "`a\\x60b\\n`");
+}

@@ -131,6 +131,45 @@ fn a_typical_mistake_and_a_wrong_change_are_misses() {
 }
 
 #[test]
+fn a_wrong_try_at_the_task_is_a_miss_and_hears_how_it_differs() {
+    for (drill, line, expected) in [
+        ("history/get-rev", "etcdctl get /{{app}}/state -w json", "You read the current revision, not revision"),
+        ("ranges/get-keys-only", "etcdctl get /{{app}}/ --from-key", "You also read `/zone`"),
+        ("coordination/lock", "etcdctl lock {{app}} true", "Your command has ended, but it should keep running."),
+    ] {
+        let profile = Profile::default();
+        let store = Store::new(&profile);
+        let mut learner = in_real_world(&store, drill);
+
+        learner.enter(line);
+        let feedback = learner.turn().feedback();
+        assert!(matches!(feedback, Some(Feedback::Wrong(reason)) if reason.starts_with(expected)), "{feedback:?}");
+        assert!(learner.turn().is_missed() && learner.turn().store().is_some(), "{line}");
+    }
+}
+
+#[test]
+fn a_tip_that_names_the_missing_option_is_help() {
+    for (text, recall) in [("Add `--prefix`.", Recall::Aided), ("etcd has no files.", Recall::Unaided)] {
+        let profile = Profile::default();
+        let store = Store::new(&profile);
+        let mut learner = Learner::new(&store, "ranges/get-prefix", Mode::Asking).start();
+
+        learner.enter("ls");
+        let tips = vec![Tip { text: text.into(), place: None, command: None }];
+        learner.handle(Event::Help(Answer::Tips(LineTips {
+            terminal: TerminalId(0),
+            repeats: 0,
+            line: "ls".into(),
+            tips,
+        })));
+
+        learner.enter(&learner.model());
+        assert_eq!(learner.turn().grade.map(|grade| grade.recall), Some(recall), "{text}");
+    }
+}
+
+#[test]
 fn help_and_a_corrected_command_bring_a_drill_back_sooner() {
     for (line, correction, recall, days) in [
         ("etcdctl --help", None, Recall::Aided, 3),
