@@ -38,8 +38,8 @@ pub fn hops(story: &Story) -> Vec<Option<Hop>> {
 
 /// The state of the cluster before the first step, and after each. `now` is its present state.
 pub fn scenes(story: &Story, now: &Known) -> Vec<Scene> {
-    // Workloads keep their current colors, and stories do not include the state of component processes.
-    let mut known = Known { workloads: now.workloads.clone(), components: now.components.clone(), ..Known::default() };
+    // Stories do not include the state of component processes.
+    let mut known = Known { components: now.components.clone(), ..Known::default() };
     known.take(story.before.clone());
     known.take_objects(story.objects.clone());
 

@@ -1,4 +1,4 @@
-//! The arrows between components, with their labels. An arrow has the color of its caller.
+//! The arrows between components, with their labels. An arrow is gray, unless its caller acts.
 
 use super::{
     labels::LINE,
@@ -11,6 +11,7 @@ use crate::{
     element::el,
     press::{Arrow, Control, Node},
 };
+use lesson::spotlight::Spotlight;
 use page::cluster::Scene;
 use protocol::{Part, Power, Role};
 
@@ -19,7 +20,7 @@ const HEAD: f32 = 7.5;
 const BEND: f32 = 6.0;
 
 /// Draws an arrow in its current state.
-pub fn draw(edge: &Edge, scene: &Scene) -> Node {
+pub fn draw(edge: &Edge, scene: &Scene, spotlight: &Spotlight) -> Node {
     let states = [&edge.a, &edge.b].map(|name| State::of(name, scene));
     let broken = states.into_iter().skip(usize::from(edge.is_shared())).find(|state| state.is_broken());
     let mut points = edge.points.clone();
@@ -33,10 +34,15 @@ pub fn draw(edge: &Edge, scene: &Scene) -> Node {
             Some(member) => u8::from(member.role == Role::Leader),
             None => 0,
         };
+        let cluster_of = |part: &Part| scene.members.iter().find(|it| part.member() == Some(&it.name))?.cluster_id;
         if rank(&edge.b) > rank(&edge.a) {
             points.reverse();
         }
         match rank(&edge.a).max(rank(&edge.b)) {
+            _ if cluster_of(&edge.a).zip(cluster_of(&edge.b)).is_some_and(|(one, other)| one != other) => {
+                // The group stays, because the page finds the arrows by their order.
+                return el("g", "edge");
+            }
             0 => (mood, has_head, words) = (" idle", false, ""),
             2 => (mood, words) = (" votes", if words.contains('\n') { "asks for\nvotes" } else { "vote?" }),
             _ => {}
@@ -46,6 +52,7 @@ pub fn draw(edge: &Edge, scene: &Scene) -> Node {
         Some(_) if scene.known.is_off(&edge.b) => (mood, words) = (" absent", ""),
         Some(_) => mood = " broken",
         None if states[1] == State::Absent && !matches!(edge.b, Part::Pods(_)) => mood = " absent",
+        None if mood.is_empty() && spotlight.is_acting(&edge.a) && !edge.is_between_members() => mood = " acts",
         None => {}
     }
     let mut group = el("g", &format!("edge {}{mood}", Family::of(&edge.a).class()));
@@ -84,7 +91,7 @@ fn label(words: &str, at: Rect, way: &[Point]) -> Node {
         Some(x) if x < at.x && x > at.x - 20.0 => ("says", at.x),
         _ => ("says middle", at.center().0),
     };
-    let line = |(index, words): (u8, &str)| text(class, (x, at.y + 10.0 + LINE * f32::from(index)), words);
+    let line = |(index, words): (u8, &str)| text(class, (x, at.y + 11.0 + LINE * f32::from(index)), words);
     el("g", "").kids((0..).zip(words.lines()).map(line).collect())
 }
 

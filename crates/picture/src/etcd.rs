@@ -2,17 +2,19 @@
 //! components that the notes describe.
 
 use super::{
-    kubernetes::{FOLD, REPLICATES},
-    layout::{EDGE, Look, Picture, Point, Rect, TITLE, TOOLS, WIDE},
+    kubernetes::REPLICATES,
+    layout::{EDGE, Look, Picture, Point, Rect, TOOLS},
     workers,
 };
 use crate::component::title;
-use protocol::{Nodes, Part, Program};
+use protocol::{MemberView, Nodes, Part, Program};
 
 /// The size of a member's card.
-const CARD: Point = (134.0, 66.0);
+const CARD: Point = (146.0, 66.0);
 /// The size of the outlines.
-const ABSENT: Point = (204.0, 280.0);
+const ABSENT: f32 = 222.0;
+/// The height of the frame of a further cluster, with one row of members.
+const OTHER: f32 = 80.0;
 /// The height of the line that lists the watches.
 const WATCHES: f32 = 26.0;
 /// With more members, they are in rows, without lines.
@@ -20,26 +22,46 @@ const RING: usize = 5;
 
 const ASKS: &[&str] = &["reads and writes keys", "reads,\nwrites"];
 
-/// Lays out an etcd cluster with these members, for a space of this size in CSS pixels.
-pub fn picture(size: Point, members: &[String]) -> Picture {
+/// The names of the members of each cluster, the largest cluster first. A member that has not joined one yet counts as
+/// part of that.
+pub fn clusters(members: &[MemberView]) -> Vec<Vec<String>> {
+    let size = |id: &u64| members.iter().filter(|member| member.cluster_id == Some(*id)).count();
+    let mut ids: Vec<u64> = members.iter().filter_map(|member| member.cluster_id).collect();
+    let main = ids.iter().copied().rev().max_by_key(size);
+    ids.retain(|id| Some(*id) != main);
+    ids.sort_unstable();
+    ids.dedup();
+
+    let names = |id: Option<u64>| {
+        let belonging = members.iter().filter(|member| member.cluster_id.or(main) == id);
+        belonging.map(|member| member.name.clone()).collect()
+    };
+    [main].into_iter().chain(ids.into_iter().map(Some)).map(names).collect()
+}
+
+/// Lays out the [`clusters`] for a space of this size in CSS pixels, without the labels of the arrows.
+pub fn picture(size: Point, clusters: &[Vec<String>]) -> Picture {
     let mut picture = Picture::for_room(size);
+    let (members, others) = clusters.split_first().map_or((&[][..], clusters), |(main, others)| (main, others));
     let members: Vec<Part> = members.iter().cloned().map(Part::Member).collect();
-    let width = picture.width - 2.0 * EDGE;
-    let is_wide = picture.width >= WIDE;
-    let (you, frame, absent) = if is_wide {
-        let height = picture.height.clamp(292.0, 440.0) - 2.0 * EDGE - WATCHES;
-        let frame = Rect::new(118.0, EDGE, width - 118.0 - ABSENT.0 - 14.0, height);
-        let absent =
-            Rect::new(EDGE + width - ABSENT.0, (frame.center().1 - ABSENT.1 / 2.0).max(0.0), ABSENT.0, ABSENT.1);
-        (Rect::new(EDGE, frame.center().1 - 12.0, 60.0, 40.0), frame, absent)
+    let (width, is_wide) = (picture.width - 2.0 * EDGE, picture.is_wide());
+
+    let (you, frame) = if is_wide {
+        let below = if others.is_empty() { 0.0 } else { OTHER + 8.0 };
+        let height = (picture.height.clamp(340.0, 480.0) - 2.0 * EDGE - WATCHES - below).max(236.0);
+        let frame = Rect::new(132.0, EDGE, width - 132.0 - ABSENT - 14.0, height);
+        (Rect::new(EDGE, frame.center().1 - 12.0, 70.0, 40.0), frame)
     } else {
-        let frame = Rect::new(EDGE, 76.0, width, 290.0);
-        let absent = Rect::new(EDGE, frame.bottom() + WATCHES + 6.0, width, ABSENT.1);
-        (Rect::centered((frame.center().0, 22.0), 104.0, 40.0), frame, absent)
+        let frame = Rect::new(EDGE, 76.0, width, 300.0);
+        (Rect::centered((frame.center().0, 22.0), 104.0, 40.0), frame)
     };
     picture.put(&Part::Learner, "You", "etcdctl", Look::Chip, you);
     picture.frames.push(("cluster-frame", frame));
-    picture.captions.push(("heading", (frame.x + 10.0, frame.y + 17.0), "etcd"));
+    picture.captions.push((
+        "heading",
+        (frame.x + 12.0, frame.y + 19.0),
+        if others.is_empty() { "etcd" } else { "One cluster" },
+    ));
     let area = Rect::new(frame.x + 12.0, frame.y + 28.0, frame.w - 24.0, frame.h - 40.0);
     let cards: Vec<Rect> = (0..members.len()).map(|index| card(area, index, members.len(), is_wide)).collect();
     for (member, card) in members.iter().zip(&cards) {
@@ -60,9 +82,41 @@ pub fn picture(size: Point, members: &[String]) -> Picture {
         }
     }
     picture.empty = members.is_empty().then_some(area.center());
-    picture.strip = Some(Rect::new(EDGE, frame.bottom(), width - TOOLS, WATCHES));
-    outlines(&mut picture, absent);
-    picture.finish((frame.bottom() + WATCHES).max(absent.bottom() + if is_wide { 0.0 } else { WATCHES }) + EDGE)
+
+    let bottom = further_clusters(&mut picture, others, frame);
+    picture.strip = Some(Rect::new(EDGE, bottom, width - TOOLS.0, WATCHES));
+    let absent = if is_wide {
+        Rect::new(EDGE + width - ABSENT, EDGE, ABSENT, 0.0)
+    } else {
+        Rect::new(EDGE, bottom + WATCHES + 6.0, width, 0.0)
+    };
+    let end = outlines(&mut picture, absent);
+    picture.finish(bottom.max(end) + WATCHES + EDGE)
+}
+
+/// Places each further cluster in a frame of its own, below that of the first one. Returns where they end.
+fn further_clusters(picture: &mut Picture, clusters: &[Vec<String>], first: Rect) -> f32 {
+    let mut bottom = first.bottom();
+    for members in clusters {
+        let columns = members.len().clamp(1, 3);
+        let step = ((first.w + 4.0) / columns as f32).min(190.0);
+        let frame = Rect { y: bottom + 8.0, h: OTHER + 52.0 * (members.len().div_ceil(columns) as f32 - 1.0), ..first };
+        picture.frames.push(("cluster-frame", frame));
+        picture.captions.push(("heading", (frame.x + 12.0, frame.y + 19.0), "A separate cluster, with its own data"));
+
+        let mut before: Option<(Part, Rect)> = None;
+        for (index, name) in members.iter().enumerate() {
+            let (column, row) = ((index % columns) as f32, (index / columns) as f32);
+            let card = Rect::new(frame.x + 12.0 + step * column, frame.y + 27.0 + 52.0 * row, step - 28.0, 46.0);
+            let member = Part::Member(name.clone());
+            picture.put(&member, name, "", Look::Member, card);
+            if let Some((other, left)) = before.replace((member.clone(), card)).filter(|_| index % columns > 0) {
+                picture.arrow(&other, &member, &[], vec![left.exit(card.center()), card.exit(left.center())]);
+            }
+        }
+        bottom = frame.bottom();
+    }
+    bottom
 }
 
 /// The place of a member. The first one is closest to the learner.
@@ -84,30 +138,31 @@ fn card(area: Rect, index: usize, count: usize, is_wide: bool) -> Rect {
             return Rect::new(x, y, across - 8.0, (down - 8.0).min(h));
         }
     };
-    let (w, h) = if count > 3 { (92.0, 46.0) } else { (w.min(area.w / 2.0 - 12.0), h) };
+    let (w, h) = if count > 3 { (100.0, 46.0) } else { (w.min(area.w / 2.0 - 12.0), h) };
     let (right, down) = if is_wide { (away, aside) } else { (-aside, away) };
     let (x, y) = area.center();
     Rect::centered((x + right * (area.w - w) / 2.0, y + down * (area.h - h) / 2.0), w, h)
 }
 
-/// Places the nodes and components of Kubernetes.
-fn outlines(picture: &mut Picture, within: Rect) {
-    picture.captions.push(("heading", (within.x + 2.0, within.y + 12.0), "Kubernetes, not running"));
-    let mut y = within.y + FOLD;
+/// Places the nodes and components of Kubernetes. Returns where they end.
+fn outlines(picture: &mut Picture, within: Rect) -> f32 {
+    picture.captions.push(("heading", (within.x + 2.0, within.y + 13.0), "Kubernetes, not running"));
+    let (target, mut y) = (picture.target, within.y + 21.0);
     for index in 0..Nodes::FEW.count() {
         let node = Nodes::FEW.name(index);
         let parts: &[Program] = if index == 0 { &Program::CONTROL_PLANE } else { &[] };
-        let frame = Rect { y, h: TITLE + 28.0 * parts.len() as f32 + 32.0, ..within };
-        let title = Rect::new(frame.x + 3.0, y + 2.0, frame.w - 6.0, FOLD);
+        let frame = Rect { y, h: (target + 4.0) * (parts.len() as f32 + 2.0) + 1.0, ..within };
+        let title = Rect::new(frame.x + 3.0, y + 1.0, frame.w - 6.0, target);
         picture.put(&Part::Node(node.clone()), &node, "", Look::Node(title), frame);
-        let mut row = Rect { y: y + TITLE + 1.0, h: 24.0, ..frame.inset(7.0) };
+        let mut row = Rect { y: title.bottom() + 1.0, h: target, ..frame.inset(7.0) };
         for part in parts {
             picture.put(&part.all(), part.name(), "", Look::Chip, row);
-            row.y += 28.0;
+            row.y += target + 4.0;
         }
         workers::own(picture, &node, row);
         y = frame.bottom() + 6.0;
     }
+    y
 }
 
 #[cfg(test)]
@@ -118,7 +173,26 @@ mod tests {
     };
 
     fn cluster(size: Point, count: u8) -> Picture {
-        picture(size, &(0..count).map(|index| format!("etcd-{index}")).collect::<Vec<_>>())
+        picture(size, &[(0..count).map(|index| format!("etcd-{index}")).collect()])
+    }
+
+    #[test]
+    fn no_line_joins_two_clusters() {
+        let member = |(name, cluster_id): (&str, _)| MemberView {
+            name: name.into(),
+            cluster_id,
+            ..crate::poster::healthy_member()
+        };
+        let members = [("default", Some(7)), ("a", Some(9)), ("b", Some(9)), ("joining", None)].map(member);
+        let clusters = clusters(&members);
+        assert_eq!(clusters, [vec!["a", "b", "joining"], vec!["default"]]);
+
+        for size in ROOMS {
+            let (picture, alone) = (picture(size, &clusters), Part::Member("default".into()));
+            check(&picture, &format!("{size:?}"));
+            assert!(picture.find(&alone).is_some());
+            assert!(picture.edges.iter().all(|edge| edge.a != alone && edge.b != alone));
+        }
     }
 
     #[test]

@@ -100,6 +100,7 @@ fn meaning(from: &Part, to: &Part) -> &'static str {
         (Family::Learner, Family::Etcd) => {
             "etcdctl reads and writes keys over gRPC. A follower passes writes on to the leader."
         }
+        (Family::Learner, Family::Node) => "Your console is a shell on this machine.",
         (Family::Learner, _) => {
             "kubectl turns your command into HTTPS requests for the API server. It calls no other component."
         }

@@ -1,38 +1,30 @@
 //! The layout of a Kubernetes cluster. All arrows meet at a bar in the middle: the API server, or the load balancer in
-//! front of several. The control plane is above it, the workers and the Services are below.
+//! front of several. The control plane is above it, the workers and the objects are below.
 
 use super::{
-    labels::{BOLD, first_fitting},
-    layout::{EDGE, Look, Picture, Point, Rect, Room, TITLE, TWO_LINES, WIDE},
-    services::ABOVE,
+    labels::{STRONG, first_fitting},
+    layout::{ABOVE, Density, EDGE, Look, Picture, Point, Rect, Room, TOOLS, TWO_LINES},
+    pods::ONE_ROW,
+    shapes::fold_width,
     switches, workers,
 };
 use protocol::{Nodes, Part, Program};
 
-/// The requirements for the layout besides the components.
-#[derive(Clone, Debug, Default, PartialEq)]
-pub struct Wants {
-    /// The available size in CSS pixels.
-    pub size: Point,
-    /// Control plane nodes whose pods need more than one line.
-    pub open: Vec<String>,
-}
+pub use super::layout::Wants;
 
 pub const GAP: f32 = 8.0;
-/// The height of the line with the Services.
-pub const STRIP: f32 = 24.0;
-/// The height of the line that represents the collapsed system pods.
-pub const FOLD: f32 = 20.0;
 /// The height of the room for the pods of a control plane node.
-const OPEN: f32 = 72.0;
-/// The height of the components that a control plane node has like every node.
-pub const OWN: f32 = 22.0;
+const OPEN: f32 = 2.0 * ONE_ROW - 8.0;
 /// The width of the column with the learner, and of the room for pods without a node.
-const COLUMN: f32 = 120.0;
+const COLUMN: f32 = 140.0;
+/// The width of the column with the components that a control plane node has like every node.
+const AGENTS: f32 = 108.0;
+/// The height of a room in which a pod without a node can say why.
+const STUCK: f32 = 56.0;
 
 pub const ASKS: &[&str] = &["sends\nrequests", "requests"];
-pub const CONTROLS: &[&str] = &["watches objects,\ncreates pods", "creates\npods", "creates"];
-pub const SCHEDULES: &[&str] = &["watches new pods,\nbinds them", "binds\npods", "binds"];
+pub const CONTROLS: &[&str] = &["watches objects,\ncreates pods", "watches, creates pods", "creates pods", "creates"];
+pub const SCHEDULES: &[&str] = &["watches new pods,\nbinds them", "binds pods", "binds"];
 pub const STORES: &[&str] = &["stores objects", "stores\nobjects", "stores"];
 /// The label of a line between etcd members, while one of them leads.
 pub const REPLICATES: &[&str] = &["replicates\nits log", "replicates"];
@@ -40,104 +32,151 @@ pub const REPLICATES: &[&str] = &["replicates\nits log", "replicates"];
 struct Town<'a> {
     nodes: Nodes,
     members: &'a [String],
-    open: &'a [String],
+    wants: &'a Wants,
     is_wide: bool,
     /// The length of an arrow with a label.
     reach: f32,
     picture: Picture,
 }
 
-/// Lays out a cluster.
+/// Lays out a cluster, without the labels of its arrows.
 pub fn picture(members: &[String], nodes: Nodes, wants: &Wants) -> Picture {
-    let picture = Picture::for_room(wants.size);
-    let (width, height) = (picture.width, picture.height);
-    let spare = height - if width >= WIDE { 380.0 } else { 520.0 };
-    let reach = picture.eased(if width >= WIDE { 27.0 } else { 19.0 }, 34.0) + (spare / 5.0).clamp(0.0, 22.0).round();
-    let mut town = Town { nodes, members, open: &wants.open, is_wide: width >= WIDE, reach, picture };
-    let (name, hub, bottom) = if nodes.is_highly_available() { town.several() } else { town.single() };
+    let picture = Picture::for_wants(wants);
+    let (is_wide, width, height) = (picture.is_wide(), picture.width, picture.height);
+    let spare = if wants.is_zoomed_out { 0.0 } else { height } - if is_wide { 440.0 } else { 560.0 };
+    let reach = match wants.density {
+        Density::Easy => 32.0 + (spare / 6.0).clamp(0.0, 18.0).round(),
+        Density::Tight => 22.0,
+        Density::Omitted => 6.0,
+    };
+
+    let mut town = Town { nodes, members, wants, is_wide, reach, picture };
+    let (name, hub, bottom) = match wants.density {
+        Density::Omitted => town.folded(),
+        _ if nodes.is_highly_available() => town.several(),
+        _ => town.single(),
+    };
+
     let mut picture = town.picture;
-    let strip = ABOVE + STRIP;
-    let top = bottom + reach;
-    let within = Rect::new(EDGE, top, width - 2.0 * EDGE, height - EDGE - strip - top);
-    let bottom = workers::place(&mut picture, nodes, within, (&name, hub));
-    picture.strip = Some(Rect::new(EDGE, bottom + ABOVE, within.w, STRIP));
+    let band = wants.band.max(TOOLS.1);
+    let top = bottom + if nodes.workers == 0 { 0.0 } else { reach + 2.0 };
+    let within = Rect::new(EDGE, top, width - 2.0 * EDGE, height - EDGE - ABOVE - band - top);
+    let bottom = workers::place(&mut picture, nodes, wants, within, (&name, hub));
+    picture.strip = Some(Rect::new(EDGE, bottom + ABOVE, within.w, band));
     switches::place(&mut picture);
-    picture.finish(bottom + strip + EDGE)
+    picture.finish(bottom + ABOVE + band + EDGE)
 }
 
 /// Places a component of the control plane, with the longest name that fits.
 pub fn put_process(picture: &mut Picture, part: &Part, rect: Rect) {
     let Some(program) = part.program() else { return };
-    let (labels, job): (&[&str], _) = match program {
-        Program::ApiServer => (&[program.name(), "apiserver"], "checks every request; the only client of etcd"),
-        Program::Scheduler => (&[program.name(), "scheduler"], "picks a node for a pod"),
-        _ => (&[program.name(), "controller-manager", "controllers"], "keeps the desired state"),
+    let labels: &[&str] = match program {
+        Program::ApiServer => &[program.name(), "apiserver"],
+        Program::Scheduler => &[program.name(), "scheduler"],
+        _ => &[program.name(), "controller-manager", "controllers"],
     };
-    let label = first_fitting(labels, 12.0 * BOLD, rect.w - 6.0);
-    picture.put(part, label, job, if program == Program::ApiServer { Look::Hub } else { Look::Chip }, rect);
+    let label = first_fitting(labels, STRONG, rect.w - 6.0);
+    picture.put(part, label, "", if program == Program::ApiServer { Look::Hub } else { Look::Chip }, rect);
 }
 
 impl Town<'_> {
+    /// One of two lengths, depending on the room that the components get.
+    fn eased(&self, tight: f32, easy: f32) -> f32 {
+        if self.wants.density == Density::Easy { easy } else { tight }.max(self.picture.target)
+    }
+
+    /// The height of the row above a tall layout, with the learner and the pods without a node.
+    fn top_row(&self) -> f32 {
+        if self.wants.has_stuck_pod { STUCK } else { self.eased(0.0, TWO_LINES + 4.0) }
+    }
+
     /// The left edge and the top of the control plane. In a tall layout, the learner is above it.
     fn corner(&self, column: f32) -> Point {
-        if self.is_wide { (EDGE + column, EDGE) } else { (16.0, self.picture.eased(30.0, 58.0)) }
+        if self.is_wide { (EDGE + column, EDGE) } else { (16.0, EDGE + self.top_row() + 4.0) }
+    }
+
+    fn put_learner(&mut self, at: Rect) {
+        let label = if at.h < TWO_LINES { "You: kubectl" } else { "You" };
+        self.picture.put(&Part::Learner, label, "kubectl", Look::Chip, at);
     }
 
     /// Places the learner, with an arrow to the hub, and the pods without a node; in a wide layout, in `waiting`.
     fn outside(&mut self, name: &Part, hub: Rect, waiting: Rect) {
         let y = hub.center().1;
         let (you, way, pods) = if self.is_wide {
-            let you = Rect::new(EDGE, y - 20.0, 60.0, 40.0);
+            let you = Rect::new(EDGE, y - 19.0, 70.0, 38.0);
             (you, vec![(you.right(), y), (hub.x, y)], waiting)
         } else {
-            let you = Rect::new(EDGE, EDGE, 104.0, self.picture.eased(24.0, 40.0));
-            let waiting = Rect::new(COLUMN, EDGE, self.picture.width - COLUMN - EDGE, self.picture.eased(24.0, 52.0));
+            let you = Rect::new(EDGE, EDGE, 108.0, self.eased(0.0, TWO_LINES + 4.0));
+            let left = you.right() + GAP;
+            let waiting = Rect::new(left, EDGE, self.picture.width - left - EDGE, self.top_row());
             (you, vec![(8.0, you.bottom()), (8.0, y), (hub.x, y)], waiting)
         };
-        self.picture.put(
-            &Part::Learner,
-            if you.h < TWO_LINES { "You: kubectl" } else { "You" },
-            "kubectl",
-            Look::Chip,
-            you,
-        );
+        self.put_learner(you);
         self.picture.arrow(&Part::Learner, name, ASKS, way);
         self.picture.rooms.push(Room { node: String::new(), pods, fold: None, trunk: None });
     }
 
-    /// Places the name of a control plane node, its pods, and etcd members that the learner has started. Returns where
-    /// they end. The box gets its height from [`Self::close`].
-    fn head(&mut self, node: &str, (label, job): (&str, &'static str), frame: Rect) -> f32 {
-        let fold = if frame.w >= 480.0 {
-            200.0
-        } else if frame.w >= 300.0 {
-            104.0
+    /// Places the control plane as a line without its components. Returns its place and its bottom.
+    fn folded(&mut self) -> (Part, Rect, f32) {
+        let (target, width) = (self.picture.target, self.picture.width);
+        let you = Rect::new(EDGE, EDGE, 108.0, target + 4.0);
+        let left = you.right() + GAP;
+        let frame = Rect { x: left, w: (width - EDGE - left).min(310.0), ..you };
+        let button = fold_width("components");
+        let title = Rect { w: frame.w - button - 10.0, ..frame.inset(2.0) };
+        self.put_learner(you);
+        self.picture.put(&Part::Node(Nodes::FIRST.into()), "Control plane", "", Look::Node(title), frame);
+        self.picture.omitted = Some(Rect { x: title.right() + 2.0, w: button, ..title });
+
+        self.picture.rooms.push(Room {
+            node: Nodes::FIRST.into(),
+            pods: Rect { h: 0.0, ..frame },
+            fold: None,
+            trunk: None,
+        });
+
+        let high = if self.wants.has_stuck_pod { ONE_ROW - 8.0 } else { target };
+        let pods = if self.is_wide {
+            Rect::new(frame.right() + GAP, EDGE, width - EDGE - frame.right() - GAP, high)
         } else {
-            40.0
+            Rect::new(EDGE, frame.bottom() + 4.0, width - 2.0 * EDGE, high)
         };
-        let is_beside = self.is_wide || frame.w >= 300.0;
-        let title = Rect::new(frame.x + 3.0, frame.y + 2.0, frame.w - if is_beside { fold + 12.0 } else { 6.0 }, FOLD);
+        self.picture.rooms.push(Room { node: String::new(), pods, fold: None, trunk: None });
+        (Program::ApiServer.all(), frame, frame.bottom().max(pods.bottom()))
+    }
+
+    /// Places the name of a control plane node, its pods, and etcd members that the learner has started, in the left
+    /// `room` of its frame. Returns where they end. The box gets its height from [`Self::close`].
+    fn head(&mut self, node: &str, (label, job): (&str, &'static str), frame: Rect, room: f32) -> f32 {
+        let fold = match room {
+            480.0.. => 118.0,
+            300.0.. => 76.0,
+            _ => 36.0,
+        };
+        let is_beside = self.is_wide || room >= 300.0;
+        let wide = room - if is_beside { fold + 12.0 } else { 6.0 };
+        let title = Rect::new(frame.x + 3.0, frame.y + 1.0, wide, self.picture.target);
         self.picture.put(&Part::Node(node.into()), label, job, Look::Node(title), frame);
-        let (inner, mut y) = (frame.inset(GAP), frame.y + TITLE + 2.0);
-        let fold = if is_beside {
-            Rect::new(inner.right() - fold, title.y, fold, FOLD)
-        } else {
-            y += FOLD;
-            Rect { y: title.bottom(), h: FOLD, ..inner }
-        };
-        let is_open = self.open.iter().any(|open| open == node);
+
+        let inner = Rect { w: room, ..frame }.inset(GAP);
+        let fold =
+            Rect { x: inner.right() - fold, y: if is_beside { title.y } else { title.bottom() }, w: fold, ..title };
+        let mut y = fold.bottom() + 1.0;
+        let is_open = self.wants.open.iter().any(|open| open == node);
         let pods = Rect { y, h: if is_open { OPEN } else { 0.0 }, ..inner };
         y += if is_open { OPEN + 6.0 } else { 0.0 };
         self.picture.rooms.push(Room { node: node.to_owned(), pods, fold: Some(fold), trunk: None });
+
         // kubeadm gives a member the name of its node.
         let is_first = self.nodes.index(node) == Some(0);
         let others: Vec<_> = self.members.iter().filter(|name| is_first && self.nodes.index(name).is_none()).collect();
         for row in others.chunks(((inner.w / 104.0) as usize).max(1)) {
             for (column, name) in (0_u8..).zip(row) {
-                let at = Rect::new(inner.x + 104.0 * f32::from(column), y, 98.0, 38.0);
+                let at = Rect::new(inner.x + 104.0 * f32::from(column), y, 98.0, 40.0);
                 self.picture.put(&Part::Member((*name).clone()), name, "", Look::Store, at);
             }
-            y += 44.0;
+            y += 46.0;
         }
         y
     }
@@ -161,29 +200,29 @@ impl Town<'_> {
         let (node, api) = (self.nodes.name(0), Program::ApiServer.all());
         let (left, top) = self.corner(COLUMN);
         let frame = Rect::new(left, top, self.picture.width - EDGE - left, 0.0);
-        let mut y = self.head(&node, ("Control plane", "controlplane"), frame);
-        let mut inner = frame.inset(GAP);
-        let high = self.picture.eased(if self.is_wide { 34.0 } else { 26.0 }, 38.0);
-        let (gap, own) = (self.picture.eased(5.0, GAP), self.picture.eased(OWN, 26.0));
-        if self.is_wide {
-            inner.w -= 94.0;
-        } else {
-            y = workers::own(&mut self.picture, &node, Rect { y, h: own, ..inner }) + gap;
+        let room = frame.w - if self.is_wide { AGENTS } else { 0.0 };
+        let mut y = self.head(&node, ("Control plane", "controlplane"), frame, room);
+        let inner = Rect { w: room, ..frame }.inset(GAP);
+        let high = self.eased(if self.is_wide { TWO_LINES + 2.0 } else { 0.0 }, 40.0);
+        let gap = if self.wants.density == Density::Easy { GAP } else { 5.0 };
+        if !self.is_wide && (self.wants.has_agents || self.picture.height >= 560.0) {
+            let row = Rect { y, h: self.picture.target, ..inner };
+            y = workers::own(&mut self.picture, &node, row) + gap;
         }
-        let hub = Rect { y: y + high + self.reach, h: high, ..inner };
+        let hub = Rect { y: y + high + self.reach, h: self.eased(26.0, TWO_LINES + 2.0), ..inner };
         let unit = (inner.w - 2.0 * GAP) / 100.0;
         let mut x = inner.x;
         let callers = [
-            (Program::ControllerManager, 43.0, CONTROLS),
-            (Program::Scheduler, 32.0, SCHEDULES),
-            (Program::ApiServer, 25.0, STORES),
+            (Program::ControllerManager, 42.0, CONTROLS),
+            (Program::Scheduler, 34.0, SCHEDULES),
+            (Program::ApiServer, 24.0, STORES),
         ];
         for (program, share, words) in callers {
             let rect = Rect::new(x, y, unit * share, high);
             let way = [(rect.center().0, rect.bottom()), (rect.center().0, hub.y)];
             if program == Program::ApiServer {
                 let store = Part::Member(node.clone());
-                self.picture.put(&store, "etcd", "holds the state", Look::Store, rect);
+                self.picture.put(&store, "etcd", "", Look::Store, rect);
                 self.picture.arrow(&api, &store, words, vec![way[1], way[0]]);
             } else {
                 let name = self.process(&node, program, rect);
@@ -195,26 +234,26 @@ impl Town<'_> {
         if self.is_wide {
             self.own_column(&node, hub);
         }
-        self.outside(&api, hub, Rect::new(EDGE, 0.0, COLUMN - GAP, hub.y - 14.0));
+        self.outside(&api, hub, Rect::new(EDGE, 0.0, COLUMN - 6.0, hub.center().1 - 23.0));
         self.close(&node, hub.bottom() + gap);
         (api, hub, hub.bottom() + gap)
     }
 
     /// Places the kubelet, kube-proxy and the container runtime of the control plane node to the right of the hub.
     fn own_column(&mut self, node: &str, hub: Rect) {
-        let at = |y: f32| Rect::new(hub.right() + 16.0, hub.center().1 + y, 78.0, OWN);
-        let rects = [at(-28.0), at(-3.0), at(-62.0)];
+        let at = |y: f32| Rect::centered((hub.right() + AGENTS / 2.0 + 8.0, y), AGENTS - 14.0, self.picture.target);
+        let rects = [at(hub.y - 15.0), at(hub.center().1), at(hub.y - 50.0)];
         let names = Program::ON_EVERY_NODE.map(|program| program.on(node));
         for ((name, label), rect) in names.iter().zip(workers::LABELS).zip(rects) {
             self.picture.put(name, label, "", Look::Minor, rect);
         }
-        self.picture.captions.push(("caption", (rects[2].x + 4.0, rects[2].y - 6.0), "node agents"));
-        for (name, rect) in names.iter().zip(&rects[..2]) {
-            let y = rect.center().1.max(hub.y + 6.0);
-            self.picture.arrow(name, &Program::ApiServer.all(), &[], vec![(rect.x, y), (hub.right(), y)]);
-        }
-        let x = rects[0].center().0;
-        self.picture.arrow(&names[0], &names[2], &[], vec![(x, rects[0].y), (x, rects[2].bottom())]);
+
+        let [kubelet, proxy, runtime] = rects;
+        let (api, lane, (x, y)) = (Program::ApiServer.all(), hub.right() - 12.0, kubelet.center());
+        self.picture.captions.push(("caption", (runtime.x + 8.0, runtime.y - 6.0), "node agents"));
+        self.picture.arrow(&names[0], &api, &[], vec![(kubelet.x, y), (lane, y), (lane, hub.y)]);
+        self.picture.arrow(&names[1], &api, &[], vec![(proxy.x, hub.center().1), (hub.right(), hub.center().1)]);
+        self.picture.arrow(&names[0], &names[2], &[], vec![(x, kubelet.y), (x, runtime.bottom())]);
     }
 
     /// Places several control plane nodes above their load balancer. Returns the hub and its bottom.
@@ -224,12 +263,17 @@ impl Town<'_> {
         let step = (self.picture.width - EDGE - left + 5.0) / f32::from(count);
         let frame = |index: u8| Rect::new(left + step * f32::from(index), top, step - 5.0, 0.0);
         let names: Vec<String> = (0..count).map(|index| self.nodes.name(u32::from(index))).collect();
-        let heads = (0..).zip(&names).map(|(index, node)| self.head(node, (node, ""), frame(index)));
+        let heads = (0..).zip(&names).map(|(index, node)| self.head(node, (node, ""), frame(index), step - 5.0));
         let y = heads.fold(0.0, f32::max);
         let stacks: Vec<_> = (0..).zip(&names).map(|(index, node)| self.stack(node, frame(index), y)).collect();
         let bottom = stacks.iter().map(|(_, api)| api.bottom() + 6.0).fold(0.0, f32::max);
         let (from, to) = if self.is_wide { (COLUMN + 8.0, COLUMN + 6.0) } else { (left + GAP, EDGE) };
-        let hub = Rect::new(from, bottom + (self.reach - 10.0).max(18.0), self.picture.width - from - to, 24.0);
+        let hub = Rect::new(
+            from,
+            bottom + (self.reach - 10.0).max(18.0),
+            self.picture.width - from - to,
+            self.picture.target,
+        );
         self.picture.put(&Part::Balancer, "load balancer", "", Look::Hub, hub);
         for (index, (node, (store, api))) in names.iter().zip(&stacks).enumerate() {
             self.close(node, bottom);
@@ -247,16 +291,17 @@ impl Town<'_> {
                 self.picture.arrow(&a, &b, if index - before == 1 { REPLICATES } else { &[] }, way);
             }
         }
-        self.outside(&Part::Balancer, hub, Rect::new(hub.right() + GAP, bottom + 4.0, COLUMN - 4.0, 50.0));
+        self.outside(&Part::Balancer, hub, Rect::new(hub.right() + GAP, bottom + 4.0, COLUMN - 4.0, STUCK));
         (Part::Balancer, hub, hub.bottom())
     }
 
     /// Places the components of one of several control plane nodes. Returns the places of etcd and the API server.
     fn stack(&mut self, node: &str, frame: Rect, y: f32) -> (Rect, Rect) {
         let inner = frame.inset(if frame.w < 160.0 { 5.0 } else { GAP });
-        let y = workers::own(&mut self.picture, node, Rect { y, h: OWN, ..inner }) + 12.0;
+        let target = self.picture.target;
+        let y = workers::own(&mut self.picture, node, Rect { y, h: target, ..inner }) + 12.0;
         let (middle, is_narrow) = (inner.center().0, inner.w < 180.0);
-        let store = Rect::new(middle - 42.0, y, 84.0, 36.0);
+        let store = Rect::new(middle - 46.0, y, 92.0, 38.0);
         let member = Part::Member(node.into());
         self.picture.put(&member, "etcd", "", Look::Store, store);
         let y = store.bottom() + if is_narrow { 14.0 } else { 5.0 };
@@ -267,7 +312,7 @@ impl Town<'_> {
             let left = Rect::new(inner.x, y, inner.w / 2.0 - 9.0, TWO_LINES);
             (left, Rect { x: middle + 9.0, ..left })
         };
-        let hub = Rect { y: scheduler.bottom() + 13.0, h: 24.0, ..inner };
+        let hub = Rect { y: scheduler.bottom() + 13.0, h: target, ..inner };
         let api = self.process(node, Program::ApiServer, hub);
         let lane = if is_narrow { controllers.right() - 6.0 } else { controllers.center().0 };
         for (program, rect, x) in
@@ -294,10 +339,11 @@ mod tests {
         *,
     };
 
-    fn cluster(control_planes: u8, workers: u16, size: Point, open: &[String]) -> Picture {
+    fn cluster(control_planes: u8, workers: u16, size: Point, open: &[String], density: Density) -> Picture {
         let nodes = Nodes::new(control_planes, workers);
-        let members: Vec<String> = (0..u32::from(control_planes)).map(|node| nodes.name(node)).collect();
-        picture(&members, nodes, &Wants { size, open: open.to_vec() })
+        let members: Vec<String> = (0..control_planes).map(|index| nodes.name(index.into())).collect();
+        let wants = Wants { size, open: open.to_vec(), band: 54.0, density, ..Wants::default() };
+        picture(&members, nodes, &wants).labelled()
     }
 
     #[test]
@@ -308,7 +354,10 @@ mod tests {
             .flat_map(|(of, workers)| ROOMS.map(|size| (of, workers, size)))
         {
             let about = format!("{control_planes} + {workers} in {size:?}");
-            let picture = cluster(control_planes, workers, size, &["controlplane".into()]);
+            let open = ["controlplane".into()];
+            let picture = cluster(control_planes, workers, size, &open, Density::Easy);
+            check(&cluster(control_planes, workers, size, &[], Density::Tight), &about);
+            check(&cluster(1, 2, size, &[], Density::Omitted), &about);
             check(&picture, &about);
             for room in picture.rooms.iter().filter(|room| !room.node.is_empty()) {
                 let own = Part::Node(room.node.clone());
@@ -324,7 +373,7 @@ mod tests {
     #[test]
     fn the_arrows_between_the_api_server_and_its_main_partners_have_labels() {
         for size in ROOMS {
-            let picture = cluster(1, 2, size, &[]);
+            let picture = cluster(1, 2, size, &[], Density::Tight);
             for (a, b) in [
                 ("kube-scheduler", "kube-apiserver"),
                 ("kube-controller-manager", "kube-apiserver"),
@@ -341,7 +390,10 @@ mod tests {
     #[test]
     fn a_laptop_shows_two_or_a_hundred_workers_without_scrolling() {
         for (control_planes, workers) in [(1, 2), (1, 100)] {
-            assert!(!cluster(control_planes, workers, ROOMS[0], &[]).is_long, "{control_planes} + {workers}");
+            assert!(
+                !cluster(control_planes, workers, ROOMS[0], &[], Density::Tight).is_long,
+                "{control_planes} + {workers}"
+            );
         }
     }
 
@@ -350,13 +402,13 @@ mod tests {
         for size in ROOMS.into_iter().chain(
             (300..700_u16).step_by(12).flat_map(|h| [(720.0, h), (356.0, h + 72)]).map(|(w, h)| (w, f32::from(h))),
         ) {
-            assert!(!cluster(1, 2, size, &[]).is_long, "{size:?}");
+            assert!(!cluster(1, 2, size, &[], Density::Tight).is_long, "{size:?}");
         }
     }
 
     #[test]
     fn messages_from_a_crowd_take_the_shared_arrow() {
-        let picture = cluster(3, 50, ROOMS[0], &[]);
+        let picture = cluster(3, 50, ROOMS[0], &[], Density::Tight);
         let way = picture.way(&Part::Balancer, &Program::Kubelet.on("worker7")).unwrap_or_default();
         assert_eq!(
             (way.len(), way.last().copied()),

@@ -2,33 +2,54 @@
 
 use super::layout::{Look, Picture, Point, Rect, distance, legs, towards};
 
-/// The size of the smallest text, and the height of its lines.
-pub const SMALL: f32 = 11.0;
-pub const LINE: f32 = 13.0;
+/// The size of the smallest text, and the height of the lines of an arrow's label.
+pub const SMALL: f32 = 13.0;
+pub const LINE: f32 = 14.0;
 /// How much wider bold text is.
-pub const BOLD: f32 = 1.14;
+pub const BOLD: f32 = 1.03;
+/// The sizes with which to measure bold text: the usual one, and that of a name in a large box.
+pub const STRONG: f32 = SMALL * BOLD;
+pub const LARGE: f32 = 15.0 * BOLD;
 /// The distance between a label and its arrow.
 const ASIDE: f32 = 7.0;
 
-/// The width of a text in DejaVu Sans, the widest of the common system fonts. Measuring would force a layout.
+/// The widths of the printable ASCII characters in Instrument Sans, in hundredths of the text's size. They are those of
+/// the weight 600, which leaves a margin for the fallback fonts.
+const ADVANCES: [u8; 95] = [
+    21, 30, 45, 73, 64, 79, 77, 26, 44, 44, 43, 54, 28, 49, 28, 44, 68, 39, 56, 58, 61, 58, 62, 56, 60, 62, 28, 28, 54,
+    54, 54, 58, 87, 73, 64, 75, 75, 63, 59, 76, 73, 25, 43, 71, 59, 90, 73, 79, 67, 81, 66, 64, 66, 70, 73, 109, 71,
+    70, 63, 44, 44, 44, 54, 47, 35, 56, 62, 55, 62, 57, 37, 62, 61, 26, 26, 56, 26, 94, 61, 60, 62, 62, 39, 49, 41, 60,
+    54, 80, 59, 54, 51, 44, 23, 44, 54,
+];
+
+/// The width of a text. Measuring it in the document would force a layout.
 pub fn width(text: &str, size: f32) -> f32 {
-    let letter = |letter: char| match letter {
-        'i' | 'j' | 'l' | 'I' => 0.29,
-        ' ' | '.' | ',' | ':' | ';' | '/' | '·' => 0.33,
-        'f' | 't' | 'r' | '-' => 0.39,
-        's' | 'c' | 'z' => 0.54,
-        'm' | '…' => 0.99,
-        'a'..='v' | 'x' | 'y' | '0'..='9' => 0.63,
-        'A'..='L' | 'N'..='V' => 0.71,
-        _ => 0.86,
+    let advance = |letter: char| match letter {
+        ' '..='~' => ADVANCES[letter as usize - 32],
+        '·' => 33,
+        '▸' | '▾' => 60,
+        _ => 95,
     };
-    text.chars().map(letter).sum::<f32>() * size
+    text.chars().map(|letter| f32::from(advance(letter))).sum::<f32>() * size / 100.0
+}
+
+/// Breaks a text into at most `most` lines, of which the last one is truncated.
+pub fn wrap(text: &str, size: f32, room: f32, most: usize) -> Vec<String> {
+    let mut lines: Vec<String> = Vec::new();
+    for word in text.split_whitespace() {
+        let is_last = lines.len() >= most;
+        match lines.last_mut() {
+            Some(line) if is_last || width(&format!("{line} {word}"), size) <= room => *line = format!("{line} {word}"),
+            _ => lines.push(word.to_owned()),
+        }
+    }
+    lines.iter().map(|line| fit(line, size, room)).collect()
 }
 
 /// Truncates a text to a width, including an ellipsis.
 pub fn fit(text: &str, size: f32, room: f32) -> String {
     let mut shown = text.to_owned();
-    if width(text, size) > room {
+    if width(text, size) > room + 0.01 {
         while width(&shown, size) + size > room && shown.pop().is_some() {}
         shown.push('…');
     }
@@ -101,9 +122,8 @@ fn is_free(picture: &Picture, rect: Rect) -> bool {
         let hits_label = |(_, label): (_, Rect)| label.overlaps(wider);
         picture.edges.iter().any(|edge| crosses(&edge.points, wider) || edge.label.is_some_and(hits_label))
     };
-    let hits_caption = |(_, (x, y), words): &(&str, Point, &str)| {
-        Rect::new(*x, y - SMALL, width(words, 12.0 * BOLD), LINE).overlaps(wider)
-    };
+    let hits_caption =
+        |(_, (x, y), words): &(&str, Point, &str)| Rect::new(*x, y - SMALL, width(words, STRONG), LINE).overlaps(wider);
     Rect::new(0.0, 0.0, picture.width, picture.height).contains(rect)
         && !hits_component
         && !picture.frames.iter().any(|(_, frame)| cuts(*frame))
@@ -158,7 +178,15 @@ mod tests {
     #[test]
     fn a_text_is_truncated_to_its_room() {
         assert_eq!(fit("Running", SMALL, 60.0), "Running");
-        assert_eq!(fit("CrashLoopBackOff", SMALL, 60.0), "CrashLo…");
+        assert_eq!(fit("CrashLoopBackOff", SMALL, 60.0), "CrashL…");
+    }
+
+    #[test]
+    fn a_text_breaks_between_words() {
+        let cause = "no node has 64 CPUs free";
+        assert_eq!(wrap(cause, SMALL, 100.0, 2), ["no node has 64", "CPUs free"]);
+        assert_eq!(wrap(cause, SMALL, 200.0, 2), [cause]);
+        assert!(wrap(cause, SMALL, 100.0, 1)[0].ends_with('…'));
     }
 
     #[test]

@@ -7,17 +7,21 @@ use super::{
     shapes::{self, rect, text},
     switches,
 };
-use crate::{element::el, press::Node};
+use crate::{
+    element::el,
+    press::{Fold, Node},
+};
+use lesson::spotlight::Spotlight;
 use page::cluster::Scene;
 
 /// Shown in place of the members on a machine without any.
 pub const NOBODY: [&str; 2] = ["etcd is not running here yet.", "Start it in the console."];
 
 /// Frames, nodes, arrows and processes, which rarely change.
-pub fn structure(picture: &Picture, scene: &Scene) -> Vec<Node> {
+pub fn structure(picture: &Picture, scene: &Scene, spotlight: &Spotlight) -> Vec<Node> {
     let frames = |are_trays: bool| {
         let frames = picture.frames.iter().filter(|(class, _)| (*class == "tray") == are_trays);
-        frames.map(|(class, at)| rect(class, *at, if are_trays { 8.0 } else { 10.0 })).collect::<Vec<_>>()
+        frames.map(|(class, at)| rect(class, *at, if are_trays { 9.0 } else { 14.0 })).collect::<Vec<_>>()
     };
     let mut fixed = frames(true);
     fixed.extend(picture.captions.iter().map(|(class, at, words)| text(class, *at, words)));
@@ -28,25 +32,29 @@ pub fn structure(picture: &Picture, scene: &Scene) -> Vec<Node> {
         };
         fixed.extend((0..).zip(NOBODY).map(line));
     }
+
+    let parts = |is_wanted| parts(picture, scene, spotlight, is_wanted);
+    let mut buttons: Vec<Node> = picture.switches.iter().map(|switch| switches::draw(switch, &scene.known)).collect();
+    buttons.extend(
+        picture.omitted.map(|at| shapes::fold(at, Fold::Components, "Show the components", "components", false)),
+    );
     vec![
         el("g", "backdrop").kids(frames(false)),
-        el("g", if picture.outlines.is_empty() { "nodes" } else { "nodes among-outlines" }).kids(parts(
-            picture,
-            scene,
-            |look| matches!(look, Look::Node(_) | Look::Tile),
-        )),
+        el("g", if picture.rooms.is_empty() { "nodes" } else { "nodes machines" })
+            .kids(parts(|look| matches!(look, Look::Node(_) | Look::Tile))),
         el("g", "backdrop").kids(fixed),
-        el("g", "edges").kids(picture.edges.iter().map(|edge| arrows::draw(edge, scene)).collect()),
-        el("g", "components").kids(parts(picture, scene, |look| matches!(look, Look::Chip | Look::Minor | Look::Hub))),
-        el("g", "").kids(picture.switches.iter().map(|switch| switches::draw(switch, &scene.known)).collect()),
+        el("g", "edges").kids(picture.edges.iter().map(|edge| arrows::draw(edge, scene, spotlight)).collect()),
+        el("g", "components").kids(parts(|look| matches!(look, Look::Chip | Look::Minor | Look::Hub))),
+        el("g", "").kids(buttons),
     ]
 }
 
 /// The etcd members.
-pub fn members(picture: &Picture, scene: &Scene) -> Vec<Node> {
-    parts(picture, scene, |look| matches!(look, Look::Store | Look::Member))
+pub fn members(picture: &Picture, scene: &Scene, spotlight: &Spotlight) -> Vec<Node> {
+    parts(picture, scene, spotlight, |look| matches!(look, Look::Store | Look::Member))
 }
 
-fn parts(picture: &Picture, scene: &Scene, is_wanted: fn(Look) -> bool) -> Vec<Node> {
-    picture.placed.iter().filter(|placed| is_wanted(placed.look)).map(|placed| shapes::draw(placed, scene)).collect()
+fn parts(picture: &Picture, scene: &Scene, spotlight: &Spotlight, is_wanted: fn(Look) -> bool) -> Vec<Node> {
+    let wanted = picture.placed.iter().filter(|placed| is_wanted(placed.look));
+    wanted.map(|placed| shapes::draw(placed, scene, spotlight.is_acting(&placed.part))).collect()
 }

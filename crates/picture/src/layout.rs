@@ -1,4 +1,4 @@
-//! The positions of everything on the diagram, in units of its view box. A unit is at least a pixel.
+//! The positions of everything on the diagram, in units of its view box, which grow with the pane.
 
 use crate::component::is_meant;
 use protocol::{Part, Program};
@@ -8,14 +8,49 @@ pub type Point = (f32, f32);
 
 /// The space around the diagram.
 pub const EDGE: f32 = 2.0;
-/// The height of the line with a node's name.
-pub const TITLE: f32 = 22.0;
+/// The least height of what you can press, in pixels.
+pub const TARGET: f32 = 24.0;
 /// The least height of a box with two lines.
-pub const TWO_LINES: f32 = 30.0;
-/// The width of the buttons in the bottom right corner.
-pub const TOOLS: f32 = 82.0;
+pub const TWO_LINES: f32 = 34.0;
+/// The size of the buttons in the bottom right corner.
+pub const TOOLS: Point = (94.0, 28.0);
 /// Below this width, the layouts are tall.
-pub const WIDE: f32 = 620.0;
+pub const WIDE: f32 = 700.0;
+/// The pixels of a unit in the smallest pane, at which no text is below 11 px.
+pub const ZOOM_MIN: f32 = 0.85;
+/// The space between the workers and the objects, through which the traffic runs.
+pub const ABOVE: f32 = 16.0;
+
+/// What a layout has to make room for, besides the components.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Wants {
+    /// The available size in CSS pixels.
+    pub size: Point,
+    /// Control plane nodes whose pods need more than one line.
+    pub open: Vec<String>,
+    /// The height of the objects below the workers.
+    pub band: f32,
+    /// By how much the pods of a worker need more height than one row.
+    pub more_pods: f32,
+    /// Whether a pod without a node has to say why.
+    pub has_stuck_pod: bool,
+    /// Whether the control plane's own kubelet, kube-proxy and runtime are drawn even on a phone.
+    pub has_agents: bool,
+    pub density: Density,
+    /// Whether everything is a step smaller, so that more fits.
+    pub is_zoomed_out: bool,
+}
+
+/// How much room the components get.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Density {
+    #[default]
+    Easy,
+    /// Low boxes and short arrows.
+    Tight,
+    /// None: only nodes, pods and objects are drawn.
+    Omitted,
+}
 
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Rect {
@@ -159,25 +194,37 @@ pub struct Picture {
     pub empty: Option<Point>,
     /// Empty in a world with only etcd.
     pub rooms: Vec<Room>,
-    /// The space for the Services, or for the watches of etcd.
+    /// The space for the objects, or for the watches of etcd.
     pub strip: Option<Rect>,
     /// Whether the diagram is too long to be visible as a whole, and scrolls.
     pub is_long: bool,
+    /// The least height of what you can press.
+    pub target: f32,
+    /// The button that brings back omitted components.
+    pub omitted: Option<Rect>,
 }
 
 impl Picture {
     /// An empty picture for a space of this size in CSS pixels. Large screens and projectors get larger text.
-    pub fn for_room((width, height): Point) -> Self {
-        let zoom = (width / 760.0).min(height / 364.0).clamp(1.0, 2.6);
-        let width = (width / zoom).max(320.0);
-        // More height would only be empty.
-        Self { width, height: (height / zoom).min(if width >= WIDE { 520.0 } else { 640.0 }), ..Self::default() }
+    pub fn for_room(size: Point) -> Self {
+        Self::for_wants(&Wants { size, ..Wants::default() })
     }
 
-    /// A length that is `tight` in the lowest pane that shows a small cluster whole, and grows to `easy` with the pane.
-    pub fn eased(&self, tight: f32, easy: f32) -> f32 {
-        let (low, high) = if self.width >= WIDE { (300.0, 380.0) } else { (372.0, 520.0) };
-        (tight + (easy - tight) * ((self.height - low) / (high - low)).clamp(0.0, 1.0)).round()
+    /// Like [`Self::for_room`], but it can be zoomed out.
+    pub fn for_wants(&Wants { size: (width, height), is_zoomed_out, .. }: &Wants) -> Self {
+        let step = if is_zoomed_out { ZOOM_MIN } else { 1.0 };
+        let zoom_for = |(w, h): Point| ((width / w).min(height / h) * step).clamp(ZOOM_MIN, 2.6);
+        let is_wide = width / ZOOM_MIN >= WIDE;
+        let zoom = zoom_for(if is_wide { (800.0, 410.0) } else { (420.0, 436.0) });
+
+        // More height would only be empty. A tall layout is probably on a phone, and gets pressed with a finger.
+        let (height_max, target) =
+            if is_wide { (560.0 / step, TARGET) } else { (720.0, (TARGET / zoom).ceil().max(TARGET)) };
+        Self { width: (width / zoom).max(360.0), height: (height / zoom).min(height_max), target, ..Self::default() }
+    }
+
+    pub fn is_wide(&self) -> bool {
+        self.width >= WIDE
     }
 
     /// The attribute `viewBox`.
@@ -185,10 +232,15 @@ impl Picture {
         format!("0 0 {} {}", tenths(self.width), tenths(self.height))
     }
 
-    /// Makes the picture at least as long as its contents, and labels the arrows.
+    /// Makes the picture at least as long as its contents.
     pub fn finish(mut self, bottom: f32) -> Self {
         self.is_long = bottom > self.height + 1.0;
         self.height = self.height.max(bottom);
+        self
+    }
+
+    /// Labels the arrows, which takes longer than the rest of a layout.
+    pub fn labelled(mut self) -> Self {
         super::labels::place(&mut self);
         self
     }
@@ -274,14 +326,14 @@ pub mod tests {
 
     /// The sizes of a laptop, a projector, a tablet and a phone; then of the lowest panes on a laptop and a phone.
     pub const ROOMS: [Point; 6] =
-        [(680.0, 364.0), (1_900.0, 900.0), (560.0, 700.0), (380.0, 600.0), (728.0, 292.0), (356.0, 372.0)];
+        [(680.0, 364.0), (1_900.0, 900.0), (560.0, 700.0), (380.0, 600.0), (728.0, 300.0), (356.0, 372.0)];
 
     /// Checks that everything is inside the picture, that boxes do not overlap, and that no arrow crosses a component.
     pub fn check(picture: &Picture, about: &str) {
         let whole = Rect::new(0.0, 0.0, picture.width, picture.height);
         for (index, a) in picture.placed.iter().enumerate() {
             assert!(whole.contains(a.rect), "{} leaves the picture: {about}, {:?}", a.part, a.rect);
-            assert!(a.rect.h >= 22.0 && a.rect.w >= 24.0, "{} is too small: {about}", a.part);
+            assert!(a.rect.h.min(a.rect.w) >= picture.target, "{} is too small: {about}", a.part);
             let is_node = matches!(a.look, Look::Node(_));
             for b in &picture.placed[index + 1..] {
                 let holds = is_node && a.rect.contains(b.rect);

@@ -2,19 +2,17 @@
 //! machines keep their places. Empty ones are at the top, followed by those with parts of a control plane, and by the workers.
 
 use super::{
-    kubernetes::{ASKS, CONTROLS, FOLD, GAP, OWN, SCHEDULES, STORES, STRIP, put_process},
-    layout::{EDGE, Look, Picture, Point, Rect, Room, TITLE},
-    outline,
-    services::ABOVE,
-    workers,
+    kubernetes::{ASKS, CONTROLS, GAP, SCHEDULES, STORES, put_process},
+    layout::{ABOVE, EDGE, Look, Picture, Rect, Room, TOOLS, Wants},
+    outline, workers,
 };
 use protocol::{Nodes, Part, Program};
 
 /// The left edge of the upper machines. The learner's arrow runs beside them.
 const LEFT: f32 = 16.0;
 /// The height of a component, and the length of an arrow with a label.
-const HIGH: f32 = 34.0;
-const REACH: f32 = 28.0;
+const HIGH: f32 = 38.0;
+const REACH: f32 = 30.0;
 
 /// How the names of machines for a control plane usually begin.
 const SERVER_NAMES: [&str; 3] = ["server", "control", "master"];
@@ -64,19 +62,25 @@ fn planned(nodes: Nodes, started: &[(u32, Part)]) -> Vec<(u32, Part)> {
 }
 
 /// Lays out the machines. `started` has each component that has run, with the index of its machine.
-pub fn picture(nodes: Nodes, started: &[(u32, Part)], size: Point) -> Picture {
-    let mut picture = Picture::for_room(size);
+pub fn picture(nodes: Nodes, started: &[(u32, Part)], wants: &Wants) -> Picture {
+    let mut picture = Picture::for_wants(wants);
+    let band = wants.band.max(TOOLS.1);
     let planned = &planned(nodes, started);
     let parts = |machine: u32| planned.iter().filter(move |(of, _)| *of == machine).map(|(_, part)| part);
     let with = |wanted: Role| -> Vec<u32> {
         (0..nodes.count()).filter(|machine| parts(*machine).map(role).max().unwrap_or(Role::Empty) == wanted).collect()
     };
-    let (you, width) = (Rect::new(EDGE, EDGE, 104.0, 24.0), picture.width - EDGE - LEFT);
+    let (you, width) = (Rect::new(EDGE, EDGE, 104.0, picture.target), picture.width - EDGE - LEFT);
     picture.put(&Part::Learner, "You", "", Look::Chip, you);
-    let pods = Rect { x: you.right() + LEFT, w: width - you.right(), ..you };
+    let pods = Rect {
+        x: you.right() + LEFT,
+        w: width - you.right(),
+        h: if wants.has_stuck_pod { HIGH } else { you.h },
+        ..you
+    };
     picture.rooms.push(Room { node: String::new(), pods, fold: None, trunk: None });
-    let mut y = you.bottom();
-    for (role, least) in [(Role::Empty, 140.0), (Role::Backing, 230.0), (Role::Serving, 230.0)] {
+    let mut y = pods.bottom();
+    for (role, least) in [(Role::Empty, 160.0), (Role::Backing, 260.0), (Role::Serving, 260.0)] {
         for row in with(role).chunks(((width / least) as usize).max(1)) {
             // At most eight.
             let (step, top) = ((width + GAP) / row.len() as f32, y + GAP);
@@ -101,28 +105,28 @@ pub fn picture(nodes: Nodes, started: &[(u32, Part)], size: Point) -> Picture {
         vec![(lane, you.bottom()), (lane, hub.center().1), (hub.x, hub.center().1)],
     );
     let within =
-        Rect::new(EDGE, y + REACH, picture.width - 2.0 * EDGE, picture.height - EDGE - ABOVE - STRIP - y - REACH);
+        Rect::new(EDGE, y + REACH, picture.width - 2.0 * EDGE, picture.height - EDGE - ABOVE - band - y - REACH);
     if let Ok(all) =
         Nodes::plain(&with(Role::Worker).iter().map(|index| nodes.name(*index)).collect::<Vec<_>>().join(","))
     {
-        y = workers::place(&mut picture, all, within, (&server, hub));
+        y = workers::place(&mut picture, all, wants, within, (&server, hub));
     }
     let exists = |part: &Part| match part {
         Part::Process(Program::ApiServer, None) => false,
         Part::Process(..) | Part::Member(_) => started.iter().any(|(_, known)| crate::component::is_meant(part, known)),
         _ => true,
     };
-    picture.strip = Some(Rect { y: y + ABOVE, h: STRIP, ..within });
+    picture.strip = Some(Rect { y: y + ABOVE, h: band, ..within });
     outline::apply(&mut picture, &exists);
     super::switches::place(&mut picture);
-    picture.finish(y + ABOVE + STRIP + EDGE)
+    picture.finish(y + ABOVE + band + EDGE)
 }
 
 /// Places a machine that is not only a worker. Returns where it ends.
 fn machine(picture: &mut Picture, name: &str, parts: &[&Part], frame: Rect) -> f32 {
     let has = |wanted: Role| parts.iter().any(|part| role(part) == wanted);
     let (own, inner) = (picture.placed.len(), frame.inset(GAP));
-    let fold = Rect::new(inner.right() - 40.0, frame.y + 2.0, 40.0, FOLD);
+    let fold = Rect::new(inner.right() - 40.0, frame.y + 2.0, 40.0, picture.target);
     let title = Rect { x: frame.x + 3.0, w: frame.w - if has(Role::Worker) { 52.0 } else { 6.0 }, ..fold };
     picture.put(
         &Part::Node(name.into()),
@@ -131,9 +135,9 @@ fn machine(picture: &mut Picture, name: &str, parts: &[&Part], frame: Rect) -> f
         Look::Node(title),
         frame,
     );
-    let mut y = frame.y + TITLE + 2.0;
+    let mut y = title.bottom() + 2.0;
     if has(Role::Worker) {
-        let pods = Rect { y: workers::own(picture, name, Rect { y, h: OWN, ..inner }) + 4.0, h: 48.0, ..inner };
+        let pods = Rect { y: workers::own(picture, name, Rect { y, h: title.h, ..inner }) + 4.0, h: 48.0, ..inner };
         picture.rooms.push(Room { node: name.into(), pods, fold: Some(fold), trunk: None });
         y = pods.bottom() + GAP;
     }
@@ -149,7 +153,7 @@ fn machine(picture: &mut Picture, name: &str, parts: &[&Part], frame: Rect) -> f
                 Some(member) => picture.put(
                     part,
                     if parts.iter().filter_map(|part| part.member()).count() > 1 { member } else { "etcd" },
-                    "holds the state",
+                    "",
                     Look::Store,
                     rect,
                 ),
@@ -183,6 +187,10 @@ mod tests {
         *,
     };
 
+    fn in_room(size: (f32, f32)) -> Wants {
+        Wants { size, ..Wants::default() }
+    }
+
     #[test]
     fn a_component_starts_where_its_outline_was() {
         let nodes = Nodes::plain("control,node-a,node-b").expect("the names are valid");
@@ -190,8 +198,8 @@ mod tests {
         all.extend(Program::CONTROL_PLANE.map(|program| (0, program.on("control"))));
         all.extend(Program::ON_EVERY_NODE.map(|program| (2, program.on("node-b"))));
 
-        let empty = picture(nodes, &[], ROOMS[0]);
-        for placed in (1..=all.len()).flat_map(|count| picture(nodes, &all[..count], ROOMS[0]).placed) {
+        let empty = picture(nodes, &[], &in_room(ROOMS[0]));
+        for placed in (1..=all.len()).flat_map(|count| picture(nodes, &all[..count], &in_room(ROOMS[0])).placed) {
             let mut before = empty.outlines.iter().chain(&empty.placed);
             assert!(before.any(|outline| outline.rect == placed.rect && outline.label == placed.label), "{placed:?}");
         }
@@ -205,7 +213,7 @@ mod tests {
         let mut all = vec![(1, Part::Member("store".into()))];
         all.extend([on(1, plane), on(2, agents), on(3, agents), on(1, agents), on(0, plane), on(2, plane)].concat());
         for (count, size) in (0..=all.len()).flat_map(|count| ROOMS.map(|size| (count, size))) {
-            let (picture, about) = (picture(nodes, &all[..count], size), format!("{count} in {size:?}"));
+            let (picture, about) = (picture(nodes, &all[..count], &in_room(size)), format!("{count} in {size:?}"));
             check(&picture, &about);
             for (at, (index, part)) in all.iter().enumerate() {
                 let home = picture.find(&Part::Node(nodes.name(*index))).expect("every machine is drawn").rect;

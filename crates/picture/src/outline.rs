@@ -31,8 +31,8 @@ pub fn apply(picture: &mut Picture, exists: &dyn Fn(&Part) -> bool) {
 pub fn draw(placed: &Placed) -> Node {
     let (x, y) = placed.rect.center();
     let name = match placed.look {
-        Look::Node(title) => text("", (title.x + 6.0, title.y + 14.5), &placed.label),
-        _ => text("middle", (x, y + 4.0), &placed.label),
+        Look::Node(title) => text("", (title.x + 6.0, title.center().1 + 4.5), &placed.label),
+        _ => text("middle", (x, y + 4.5), &placed.label),
     };
     el("g", "outline").kid(rect("", placed.rect, 7.0)).kid(name)
 }

@@ -11,11 +11,21 @@ pub type Node = element::Node<Control>;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Control {
     Part(Part),
-    /// The line for the system pods of a node.
-    Fold(String),
+    Fold(Fold),
     /// The power switch of a node.
     Power(String),
     Arrow(Arrow),
+}
+
+/// What the diagram leaves out until you ask for it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Fold {
+    /// The system pods of a node.
+    SystemPods(String),
+    /// The objects, and the details of objects, for which the pane has no room.
+    Objects,
+    /// The idle components, which have made room for the objects in the spotlight.
+    Components,
 }
 
 /// A line that explains itself.
@@ -30,8 +40,7 @@ pub enum Arrow {
 pub enum Effect {
     /// Ends a replay, and switches a node on or off.
     Switch(Part, Fault),
-    /// Shows or hides the system pods of a node.
-    ToggleFold(String),
+    ToggleFold(Fold),
     OpenInside(Target),
     /// Opens the panel of a part, or closes the open one.
     Select(Option<Part>),
@@ -47,7 +56,7 @@ impl Control {
     pub fn press(self, Scene { members, known }: &Scene, selected: Option<&Part>, is_replaying: bool) -> Effect {
         match self {
             Self::Arrow(_) => Effect::Explain,
-            Self::Fold(node) => Effect::ToggleFold(node),
+            Self::Fold(fold) => Effect::ToggleFold(fold),
             Self::Power(node) => {
                 let node = Part::Node(node);
                 let fault = if known.is_off(&node) { Fault::Restart } else { Fault::Stop };

@@ -1,146 +1,305 @@
-//! The ways of the traffic: from the visitors to a Service, and from there between the workers up to its pods.
+//! The ways of the traffic: from the visitors to a Service, and from there between the workers up to the pods that the
+//! node's rules list.
 
-use super::{
-    arrows,
-    layout::{Picture, Point, Rect, Room, distance, legs, towards},
-    pods::{self, RAIL},
-    services,
-};
-use crate::{element::el, press::Node};
-use page::cluster::Known;
-use protocol::{Flow, PodView};
-use std::sync::Arc;
+use crate::diagram::Sight;
+use crate::layout::{ABOVE, Picture, Point, Rect, distance, legs, towards};
+use crate::objects::band::{Band, Form};
+use crate::pods::{Filling, Occupant};
+use crate::press::{Arrow, Control, Node};
+use crate::shapes::sign;
+use crate::state::State;
+use crate::{arrows, element::el};
+use protocol::objects::LinkState;
+use protocol::{LegKind, Part, ServiceView, Visit};
 
 /// The length of an arrowhead.
-const HEAD: f32 = 7.0;
-/// How far a line runs below the last row of tiles, if there is room.
-const BELOW: f32 = 20.0;
+const HEAD: f32 = 6.5;
+/// The distance between the way of a client and the ways to the endpoints.
+const ASIDE: f32 = 4.0;
 
-/// The ways of one flow.
-pub struct Routes {
-    /// From the visitors to the Service.
-    pub entry: Vec<Point>,
-    is_entry_failing: bool,
-    branches: Vec<Branch>,
+/// What happens on a line. Where several run together, the last of these is on top.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Traffic {
+    /// Nothing at the moment, or it is only a reference.
+    Idle,
+    Failing,
+    /// A NetworkPolicy drops the requests.
+    Blocked,
+    Answered,
+    /// The request of a story takes it in this step.
+    Followed,
 }
 
-/// The way from the Service to a pod, or to several that have no tiles.
-struct Branch {
-    pods: Vec<String>,
-    way: Vec<Point>,
+/// Where a line leads.
+#[derive(Clone, Debug, PartialEq)]
+pub enum End {
+    /// From the visitors to their Service.
+    Entrance,
+    /// From the Service to a pod, or to several that have no tiles of their own.
+    Pods(Vec<String>),
+    DeadAddress(String),
+    Other,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub struct Route {
+    pub end: End,
+    pub way: Vec<Point>,
     /// How many points of the way have a line.
     wired: usize,
-    is_failing: bool,
+    pub traffic: Traffic,
+}
+
+/// All lines of the traffic.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Routes {
+    pub all: Vec<Route>,
+    /// Whether the lines to the pods are those of the Service with the visitors.
+    are_visited: bool,
+}
+
+/// Finds ways along the lanes: below a row of pods, down between the workers, and above the cards.
+struct Lanes<'a> {
+    rooms: &'a [Filling],
+    band: &'a Band,
+    /// The top of the cards.
+    top: f32,
 }
 
 impl Routes {
-    /// The ways to the endpoints of the Service, and to former ones that still get requests and fail. `sorted` has the pods of
-    /// each room.
-    pub fn of(
-        picture: &Picture,
-        known: &Known,
-        flow: &Flow,
-        sorted: &[Vec<Arc<PodView>>],
-        unfolded: &[String],
-    ) -> Option<Self> {
-        let service = services::visited(known, flow)?;
-        let (visitors, pill) = services::entrance(picture.strip?, service);
-        let (x, y) = pill.center();
-        let mut reached: Vec<&String> = service.pods.iter().chain(&flow.failing).collect();
-        reached.sort_unstable();
-        let is_reached = |pod: &PodView| pod.namespace == flow.namespace && reached.binary_search(&&pod.name).is_ok();
-        let mut branches: Vec<Branch> = Vec::new();
-        for (room, all) in picture.rooms.iter().zip(sorted) {
-            let shown = pods::shown(room, all, unfolded.contains(&room.node));
-            let tiles = pods::reachable_tiles(room.pods, shown.len());
-            for (index, pod) in shown.iter().enumerate().filter(|(_, pod)| is_reached(pod)) {
-                let (way, wired) = way((x, pill.y), room, &tiles, index);
-                let is_failing = flow.failing.contains(&pod.name) || known.unpowered.contains(&pod.node);
-                match branches.last_mut().filter(|last| last.way == way) {
-                    Some(shared) => {
-                        shared.pods.push(pod.name.clone());
-                        shared.is_failing |= is_failing;
+    /// `lead` is the Service whose lines are drawn.
+    pub fn of(sight: &Sight, picture: &Picture, rooms: &[Filling], band: &Band, lead: Option<&ServiceView>) -> Self {
+        let Some(strip) = picture.strip else { return Self::default() };
+        let lanes = Lanes { rooms, band, top: strip.y };
+        let mut routes = Self { all: Vec::new(), are_visited: lead.is_some_and(|service| sight.is_visited(service)) };
+
+        for arrow in &band.arrows {
+            let [from, to] = [arrow.from, arrow.to].map(|index| &band.cards[index].summary);
+            let end = match (&from.control, &to.control) {
+                (Some(Control::Arrow(Arrow::Visitors)), _) => End::Entrance,
+                (_, None) => End::DeadAddress(to.name.clone()),
+                _ => End::Other,
+            };
+            routes.add(end, arrow.way.clone(), traffic_of(arrow.state));
+        }
+        if let Some(service) = lead {
+            routes.add_receivers(sight, &lanes, service);
+        }
+        routes.add_calls(sight, &lanes);
+        routes.add_leg(sight, &lanes);
+        routes
+    }
+
+    fn add(&mut self, end: End, way: Vec<Point>, traffic: Traffic) {
+        self.all.push(Route { end, wired: way.len(), way, traffic });
+    }
+
+    fn add_receivers(&mut self, sight: &Sight, lanes: &Lanes, service: &ServiceView) {
+        let Some(card) = lanes.card(&service.part()) else { return };
+        let mut receivers: Vec<(String, String)> =
+            service.receivers().into_iter().map(|pod| (pod.name, pod.namespace)).collect();
+        receivers.sort_unstable();
+        let is_receiver = |occupant: &Occupant| {
+            let pod = (&occupant.pod.name, &occupant.pod.namespace);
+            occupant.part().is_some()
+                && receivers.binary_search_by(|(name, namespace)| (name, namespace).cmp(&pod)).is_ok()
+        };
+        let flow = sight.flow.filter(|_| self.are_visited);
+        let troubled = sight.failing_ends(service);
+
+        for room in lanes.rooms {
+            for (index, occupant) in room.contents.occupants.iter().enumerate().filter(|(_, it)| is_receiver(it)) {
+                let pod = &occupant.pod;
+                let state = troubled.iter().find(|(name, _)| *name == pod.name).map(|(_, state)| *state);
+                let is_off = sight.scene.known.unpowered.contains(&pod.node);
+                let traffic = match (flow, state) {
+                    (_, Some(LinkState::Blocked)) => Traffic::Blocked,
+                    (Some(flow), _) if flow.failing.contains(&pod.name) || is_off => Traffic::Failing,
+                    (Some(_), _) => Traffic::Answered,
+                    (None, Some(state)) => traffic_of(state),
+                    (None, None) => Traffic::Idle,
+                };
+
+                let (way, wired) = lanes.to_pod(card, room, index);
+                match self.all.last_mut().filter(|last| last.way == way) {
+                    Some(Route { end: End::Pods(pods), traffic: shared, .. }) => {
+                        pods.push(pod.name.clone());
+                        if matches!(traffic, Traffic::Failing | Traffic::Blocked) {
+                            *shared = traffic;
+                        }
                     }
-                    None => branches.push(Branch { pods: vec![pod.name.clone()], way, wired, is_failing }),
+                    _ => self.all.push(Route { end: End::Pods(vec![pod.name.clone()]), way, wired, traffic }),
                 }
             }
         }
-        let is_entry_failing = flow.failed > 0 && flow.answered == 0;
-        Some(Self { entry: vec![(visitors.right(), y), (pill.x, y)], is_entry_failing, branches })
     }
 
-    /// The way from the Service to a pod.
-    pub fn to(&self, pod: &String) -> Option<&[Point]> {
-        self.branches.iter().find(|branch| branch.pods.contains(pod)).map(|branch| &branch.way[..])
+    /// Adds the lines from pods that have just sent a request.
+    fn add_calls(&mut self, sight: &Sight, lanes: &Lanes) {
+        for card in sight.cards().filter(|card| card.subject.kind == "Pod") {
+            let Some((callee, state)) = sight.call_of(card) else { continue };
+            if let Some(way) = lanes.between(&Part::of(&card.subject), &Part::of(&callee.subject), ASIDE) {
+                self.add(End::Other, way, traffic_of(state));
+            }
+        }
+    }
+
+    fn add_leg(&mut self, sight: &Sight, lanes: &Lanes) {
+        let Some(leg) = &sight.scene.known.leg else { return };
+        let Some(way) = leg.to.as_ref().and_then(|to| lanes.between(&leg.from, to, 0.0)) else { return };
+        self.add(End::Other, way, if leg.kind == LegKind::Failure { Traffic::Failing } else { Traffic::Followed });
+    }
+
+    /// The ways that a visitor's request takes: to the Service, and on to where the rules have sent it.
+    pub fn taken_by<'a>(&'a self, visit: &'a Visit) -> impl Iterator<Item = &'a [Point]> {
+        let is_taken = move |route: &&Route| match &route.end {
+            End::Entrance => true,
+            End::Pods(pods) => self.are_visited && visit.pod.as_ref().is_some_and(|pod| pods.contains(pod)),
+            End::DeadAddress(address) => visit.address.as_ref() == Some(address),
+            End::Other => false,
+        };
+        self.all.iter().filter(is_taken).map(|route| &route.way[..])
     }
 
     /// Whether this is one of the ways.
     pub fn has(&self, way: &[Point]) -> bool {
-        self.entry == way || self.branches.iter().any(|branch| branch.way == way)
+        self.all.iter().any(|route| route.way == way)
     }
 
-    /// Draws the lines. Where a working and a failing one run together, the working one is on top.
     pub fn draw(&self) -> Vec<Node> {
-        let lines = |(class, is_failing): (&str, bool)| {
-            let branches = self.branches.iter().filter(|branch| branch.is_failing == is_failing);
-            let mut ways: Vec<&[Point]> = branches.map(|branch| &branch.way[..branch.wired]).collect();
+        let lines = |(traffic, class): (Traffic, &str)| {
+            let routes = self.all.iter().filter(|route| route.traffic == traffic);
+            let mut ways: Vec<&[Point]> = routes.map(|route| &route.way[..route.wired]).collect();
             ways.dedup();
-            ways.extend((self.is_entry_failing == is_failing).then_some(&self.entry[..]));
-            let ends = ways.iter().filter_map(|way| legs(way).last()).filter(|(from, to)| distance(*from, *to) > HEAD);
-            let heads: String = ends.map(|(from, to)| arrows::arrowhead(towards(to, from, HEAD), to)).collect();
-            let d: String = ways.into_iter().map(arrows::line).collect();
-            let kids = vec![el("path", "line").with("d", &d), el("path", "head").with("d", &heads)];
+
+            let ends =
+                || ways.iter().filter_map(|way| legs(way).last()).filter(|(from, to)| distance(*from, *to) > HEAD);
+            let heads: String = ends().map(|(from, to)| arrows::arrowhead(towards(to, from, HEAD), to)).collect();
+            let d: String = ways.iter().map(|way| arrows::line(way)).collect();
+            let mut kids = vec![el("path", "line").with("d", &d)];
+            if traffic == Traffic::Blocked {
+                let stops = ways.iter().filter_map(|way| legs(way).last());
+                kids.extend(stops.map(|(from, to)| sign(State::Stopped, towards(to, from, 5.0))));
+            } else {
+                kids.push(el("path", "head").with("d", &heads));
+            }
             (!d.is_empty()).then(|| el("g", class).kids(kids))
         };
-        [("route failing", true), ("route", false)].into_iter().filter_map(lines).collect()
+        let kinds = [
+            (Traffic::Idle, "route idle"),
+            (Traffic::Failing, "route failing"),
+            (Traffic::Blocked, "route failing"),
+            (Traffic::Answered, "route"),
+            (Traffic::Followed, "route followed"),
+        ];
+        kinds.into_iter().filter_map(lines).collect()
     }
 }
 
-/// The way from the top of a Service to a tile or else to its room, and how many of the points have a line.
-fn way((x, y): Point, room: &Room, tiles: &[Rect], index: usize) -> (Vec<Point>, usize) {
-    let to = tiles.get(index).copied().unwrap_or(room.pods);
-    let Some(trunk) = room.trunk else {
-        return (vec![(x, y), (x, y - services::ABOVE), to.center()], 2);
-    };
-    let mut way = vec![(x, y)];
-    if (trunk - x).abs() > 1.0 {
-        way.extend([x, trunk].map(|x| (x, y - services::ABOVE / 2.0)));
+fn traffic_of(state: LinkState) -> Traffic {
+    match state {
+        LinkState::Broken => Traffic::Failing,
+        LinkState::Blocked => Traffic::Blocked,
+        LinkState::Carries | LinkState::Waits | LinkState::Unruled | LinkState::Refers => Traffic::Idle,
     }
-    let below = if tiles.last().is_some_and(|last| last.y > to.y) { RAIL / 2.0 + 1.0 } else { BELOW };
-    let (middle, rail) = (to.center(), (to.bottom() + below).min(room.pods.bottom() - 1.0));
-    if to.w + 1.0 >= room.pods.w {
-        way.extend([(trunk, middle.1), (if trunk < to.x { to.x } else { to.right() }, middle.1)]);
-    } else {
-        way.extend([(trunk, rail), (middle.0, rail), (middle.0, to.bottom())]);
+}
+
+impl Lanes<'_> {
+    /// The height of the lane above the cards.
+    fn bus(&self) -> f32 {
+        self.top - ABOVE / 2.0 - 1.0
     }
-    let wired = way.len();
-    (way, wired)
+
+    /// The place of a card that lines can reach.
+    fn card(&self, part: &Part) -> Option<Rect> {
+        self.band
+            .find(part)
+            .filter(|card| card.form != Form::Hidden && card.rect.y <= self.top + 0.5)
+            .map(|card| card.rect)
+    }
+
+    /// From a card up to the lane, as close to `x` as it gets.
+    fn above(&self, card: Rect, x: f32) -> Vec<Point> {
+        let x = if (card.x + 16.0..card.right() - 16.0).contains(&x) { x } else { card.center().0 };
+        vec![(x, card.y), (x, self.bus())]
+    }
+
+    /// From a pod to the lane above the cards; `None` if no lane passes its node.
+    fn below(&self, room: &Filling, occupant: usize, aside: f32) -> Option<Vec<Point>> {
+        let (trunk, area) = (room.room.trunk? + aside, room.area);
+        let side = |rect: Rect| (if trunk < rect.x { rect.x } else { rect.right() }, rect.center().1 + aside);
+        let mut way = match room.slot_of(occupant) {
+            Some(slot) if slot.rect.w + 1.0 < area.w => {
+                let (x, rail) = (slot.rect.center().0 + 3.0 * aside, slot.rail + aside / 2.0);
+                vec![(x, slot.rect.bottom()), (x, rail), (trunk, rail)]
+            }
+            slot => {
+                let start = side(slot.map_or(area, |slot| slot.rect));
+                vec![start, (trunk, start.1)]
+            }
+        };
+        way.push((trunk, self.bus()));
+        Some(way)
+    }
+
+    /// The way from a card to a pod, and how many of its points have a line. In a crowd, the line ends at the frame.
+    fn to_pod(&self, card: Rect, room: &Filling, occupant: usize) -> (Vec<Point>, usize) {
+        let Some(mut rest) = self.below(room, occupant, 0.0) else {
+            let x = card.center().0;
+            return (vec![(x, card.y), (x, card.y - ABOVE), room.area.center()], 2);
+        };
+        rest.reverse();
+        let way = straightened([self.above(card, rest[0].0), rest].concat());
+        let wired = way.len();
+        (way, wired)
+    }
+
+    /// The way between two pods or cards.
+    fn between(&self, from: &Part, to: &Part, aside: f32) -> Option<Vec<Point>> {
+        let from_pod = |part: &Part| {
+            self.rooms.iter().find_map(|room| {
+                let index = room.contents.occupants.iter().position(|it| it.part().as_ref() == Some(part))?;
+                self.below(room, index, aside)
+            })
+        };
+        let ends = [from, to].map(from_pod);
+        let trunk = ends.iter().flatten().find_map(|way| way.last()).map_or(0.0, |(x, _)| *x);
+        let from_card = |part: &Part| {
+            let way = self.above(self.card(part)?, trunk);
+            Some(if way[0].0 == trunk { way } else { way.into_iter().map(|(x, y)| (x + 3.0 * aside, y)).collect() })
+        };
+
+        let [first, second] = ends;
+        let mut way = first.or_else(|| from_card(from))?;
+        way.extend(second.or_else(|| from_card(to))?.into_iter().rev());
+        Some(straightened(way)).filter(|way| way.len() > 1)
+    }
+}
+
+/// Removes the points at which a way does not turn, and with them any stretch that it walks there and back.
+fn straightened(way: Vec<Point>) -> Vec<Point> {
+    let mut kept: Vec<Point> = Vec::new();
+    for point in way {
+        while let [.., before, last] = kept[..]
+            && ((before.0 == last.0 && last.0 == point.0) || (before.1 == last.1 && last.1 == point.1))
+        {
+            kept.pop();
+        }
+        if kept.last() != Some(&point) {
+            kept.push(point);
+        }
+    }
+    kept
 }
 
 #[cfg(test)]
 mod tests {
-    use super::{
-        super::{
-            labels::crosses,
-            layout::{Look, tests::ROOMS},
-            pods::Homes,
-            poster, still,
-        },
-        *,
-    };
+    use super::*;
 
     #[test]
-    fn traffic_reaches_only_endpoints_and_crosses_no_name() {
-        let (mut scene, flow) = poster::first_scene();
-        let left_out = Arc::make_mut(&mut scene.known.services[0]).pods.remove(1);
-        for picture in ROOMS.map(still::layout) {
-            let sorted = Homes::of(&picture).sort(picture.rooms.len(), &scene.known.pods);
-            let routes = Routes::of(&picture, &scene.known, &flow, &sorted, &[]).expect("the Service exists");
-            assert_eq!((routes.branches.len(), routes.to(&left_out)), (2, None));
-            for placed in &picture.placed {
-                let solid = if let Look::Node(title) = placed.look { title } else { placed.rect };
-                assert!(routes.branches.iter().all(|branch| !crosses(&branch.way, solid)), "{}", placed.part);
-            }
-        }
+    fn a_way_between_two_pods_leaves_out_the_lane_that_both_share() {
+        let down_and_up =
+            [(10.0, 0.0), (10.0, 5.0), (50.0, 5.0), (50.0, 90.0), (50.0, 90.0), (50.0, 5.0), (80.0, 5.0), (80.0, 0.0)];
+        assert_eq!(straightened(down_and_up.into()), [(10.0, 0.0), (10.0, 5.0), (80.0, 5.0), (80.0, 0.0)]);
     }
 }

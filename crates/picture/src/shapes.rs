@@ -4,14 +4,14 @@
 //! the changing texts on it.
 
 use super::{
-    labels::{BOLD, SMALL, first_fitting, fit, width},
+    labels::{LARGE, SMALL, STRONG, first_fitting, fit, width},
     layout::{Look, Placed, Point, Rect, TWO_LINES, tenths},
     state::{State, hindrance, role_word},
 };
 use crate::{
     component::{Family, title},
     element::el,
-    press::{Control, Node},
+    press::{Control, Fold, Node},
 };
 use fnv1a::Fnv64;
 use page::cluster::Scene;
@@ -19,6 +19,10 @@ use protocol::{Election, MemberView, Part, Power, Program};
 
 /// The number of log entries shown for each member.
 const CELLS: u64 = 12;
+
+/// The room that a swatch and a lens need beside a name.
+const SWATCH: f32 = 26.0;
+const SWATCH_AND_LENS: f32 = 64.0;
 
 const LENS: &str = "M-3 0a3 3 0 1 0 6 0a3 3 0 1 0-6 0M2.2 2.2 5 5";
 
@@ -39,7 +43,7 @@ pub fn path_at(class: &str, d: &str, (x, y): Point) -> Node {
 /// Makes a shape the button that opens the panel of a part. Arrow keys move between these buttons (`keys.rs`).
 pub fn button(shape: Node, part: &Part, label: &str, about: &str) -> Node {
     let name = &part.to_string();
-    let id = format!("about-{}", name.replace([' ', '/'], "-"));
+    let id = format!("about-{:x}", key(part));
     shape
         .with("role", "button")
         .with("tabindex", "-1")
@@ -49,13 +53,64 @@ pub fn button(shape: Node, part: &Part, label: &str, about: &str) -> Node {
         .kid(el("desc", "").with("id", &id).text(about))
 }
 
-/// The group of a part. A key from its name lets it keep its element and its focus.
+/// Differs between parts, even if they have the same name in two namespaces.
+fn key(part: &Part) -> u64 {
+    let namespace = if let Part::Object(subject) = part { subject.namespace.as_str() } else { "" };
+    Fnv64::of(format!("{part} {namespace}").as_bytes())
+}
+
+/// The group of a part. Its key lets it keep its element and its focus.
 pub fn part(class: &str, part: &Part) -> Node {
-    let name = &part.to_string();
     el("g", &format!("part {class}"))
-        .key(Fnv64::of(name.as_bytes()))
-        .with("data-part", name)
+        .key(key(part))
+        .with("data-part", &part.to_string())
         .on_press(Control::Part(part.clone()))
+}
+
+/// The width of a [`fold`] with these words.
+pub fn fold_width(words: &str) -> f32 {
+    width(words, SMALL) + 18.0
+}
+
+/// A button that shows or hides something. `label` is its accessible name.
+pub fn fold(at: Rect, fold: Fold, label: &str, words: &str, is_open: bool) -> Node {
+    let y = at.center().1;
+    let body = rect("body", at, 6.0)
+        .with("role", "button")
+        .with("tabindex", "-1")
+        .with("aria-label", label)
+        .with("aria-expanded", if is_open { "true" } else { "false" });
+
+    el("g", "part fold")
+        .on_press(Control::Fold(fold))
+        .kid(body)
+        .kid(path_at("chevron", if is_open { "M-3-1.5 0 1.5 3-1.5" } else { "M-1.5-3 1.5 0-1.5 3" }, (at.x + 7.0, y)))
+        .kid(text("caption", (at.x + 14.0, y + 4.5), words))
+}
+
+/// What a component is for, the longest wording first.
+fn jobs(part: &Part) -> &'static [&'static str] {
+    match part {
+        Part::Process(Program::ApiServer, _) => &["checks every request; the only client of etcd", "checks requests"],
+        Part::Process(Program::Scheduler, _) => &["picks a node for each pod", "picks nodes"],
+        Part::Process(Program::ControllerManager, _) => &["keeps the desired state"],
+        Part::Process(Program::Kubelet, _) => &["keeps the pods of its node going", "tends its pods"],
+        Part::Process(Program::KubeProxy, _) => &["writes the rules for Services", "writes rules"],
+        Part::Process(Program::Runtime, _) => &["starts and stops containers", "runs images"],
+        Part::Member(_) => &["holds the state"],
+        Part::Balancer => &["picks an API server"],
+        _ => &[],
+    }
+}
+
+/// The longest job that fits, or nothing.
+fn fitting_job(part: &Part, room: f32) -> &'static str {
+    jobs(part).iter().find(|job| width(job, SMALL) <= room).copied().unwrap_or_default()
+}
+
+/// The accessible name of a component, with its job.
+fn spoken(part: &Part) -> String {
+    jobs(part).first().map_or_else(|| title(part), |job| format!("{}, {job}", title(part)))
 }
 
 /// The sign for something that does not work: a cross, or two bars for a pause.
@@ -67,13 +122,22 @@ pub fn sign(state: State, at: Point) -> Node {
     el("g", class).kid(rect("disc", Rect::centered(at, 14.0, 14.0), 7.0)).kid(path_at("strokes", d, at))
 }
 
-/// Draws a node or a component.
-pub fn draw(placed: &Placed, scene: &Scene) -> Node {
+/// Draws a node or a component. Only one that acts is filled with its color.
+pub fn draw(placed: &Placed, scene: &Scene, is_acting: bool) -> Node {
+    let acts = if is_acting && !State::of(&placed.part, scene).is_broken() { " acts" } else { "" };
     match placed.look {
         Look::Node(_) | Look::Tile => node(placed, scene),
-        Look::Chip | Look::Minor | Look::Hub => chip(placed, scene),
-        Look::Store | Look::Member => member(placed, scene),
+        Look::Chip | Look::Minor | Look::Hub => chip(placed, scene, acts),
+        Look::Store | Look::Member => member(placed, scene, acts),
     }
+}
+
+/// A filled copy of a component, which covers it while its message is on its way. You cannot press it.
+pub fn sender(placed: &Placed) -> Option<Node> {
+    let job = if placed.job.is_empty() { fitting_job(&placed.part, placed.rect.w - 10.0) } else { placed.job };
+    let second = if placed.rect.h < TWO_LINES { "" } else { job };
+    let group = el("g", &format!("sender {}", Family::of(&placed.part).class())).kid(rect("", placed.rect, 9.0));
+    matches!(placed.look, Look::Chip | Look::Minor).then(|| lines(group, placed, ("job", second)))
 }
 
 fn node(placed: &Placed, scene: &Scene) -> Node {
@@ -102,51 +166,69 @@ fn node(placed: &Placed, scene: &Scene) -> Node {
         let is_troubled = health == "is-not-ready" || is_broken();
         return part(&format!("node small c-node {health}{}", if is_troubled { " troubled" } else { "" }), name)
             .kid(button(rect("body", *at, 4.0), name, &own, &about))
-            .kid(text("title", (at.x + 4.0, at.y + 12.0), label))
+            .kid(text("title", (at.x + 4.0, at.y + 13.0), label))
             .kids_after(is_troubled.then(|| path_at("cross", "M-3-3 3 3M3-3-3 3", (at.right() - 6.0, at.y + 7.0))));
     };
     let room = line.w - 12.0;
-    let shown = fit(label, 12.0 * BOLD, room + 4.0);
-    let mut used = width(&shown, 12.0 * BOLD);
+    let shown = fit(label, STRONG, room + 4.0);
+    let mut used = width(&shown, STRONG);
     let span = |class: &str, words: &str| el("tspan", class).with("dx", "7").text(words);
-    let mut words = text("title", (line.x + 6.0, line.y + 14.5), "").kid(el("tspan", "").text(&shown));
+    let mut words = text("title", (line.x + 6.0, line.center().1 + 4.5), "").kid(el("tspan", "").text(&shown));
     if !placed.job.is_empty() && room > 260.0 {
         used += width(placed.job, SMALL) + 7.0;
         words = words.kid(span("soft", placed.job));
     }
     if let Some(status) = status {
         let short: [&str; 2] = match health {
-            "is-ready" => ["✓", ""],
+            "is-ready" => ["", ""],
             "is-cordoned" => ["cordoned", "⊘"],
             _ if view.is_none_or(|view| view.is_ready()) => ["no power", "off"],
             _ => ["NotReady", "✕"],
         };
-        let status = first_fitting(&[status, short[0], short[1], ""], SMALL * BOLD, room - used + 3.0);
+        let status = first_fitting(&[status, short[0], short[1], ""], STRONG, room - used + 3.0);
         words = words.kid(span("status", status));
     }
     let troubled = if at.h < 100.0 && is_broken() { " troubled" } else { "" };
     part(&format!("node c-node {health}{troubled}"), name)
-        .kid(rect("frame", *at, 10.0))
+        .kid(rect("frame", *at, 14.0))
         .kid(button(rect("body", line, 8.0), name, &own, &about))
         .kid(words)
 }
 
-/// The lines of a small box: its name, and below it a second line if there is one.
-fn lines(group: Node, (x, y): Point, label: &str, second: (&str, &str)) -> Node {
-    if second.1.is_empty() {
-        return group.kid(text("label", (x, y + 4.0), label));
+/// Adds the swatch of a small box, its name, and below that a second line if there is one.
+fn lines(mut group: Node, Placed { label, rect: at, look, .. }: &Placed, (class, second): (&str, &str)) -> Node {
+    let (mut x, mut y) = at.center();
+    let is_large = at.h >= TWO_LINES && width(label, LARGE) + SWATCH <= at.w && *look != Look::Minor;
+    let spare = at.w - width(label, if is_large { LARGE } else { STRONG });
+    let label_class = if is_large { "label large" } else { "label" };
+    if *look == Look::Store {
+        y += 2.5;
     }
-    group.kid(text("label", (x, y - 2.0), label)).kid(text(second.0, (x, y + 11.0), second.1))
+
+    // The swatch is in the middle of the left side, or beside the name if the second line needs the whole width.
+    let is_second_wide = width(second, SMALL) + 2.0 * SWATCH > at.w + 8.0;
+    if spare >= SWATCH - 4.0 {
+        let place = (
+            at.x + (spare / 2.0 - 4.0).clamp(9.0, 13.0),
+            if is_second_wide && !second.is_empty() { y - 7.0 } else { y },
+        );
+        group = group.kid(rect("swatch", Rect::centered(place, 8.0, 8.0), 2.5));
+        x += ((2.0 * SWATCH - 8.0 - spare) / 2.0).clamp(0.0, 6.0);
+    }
+
+    if second.is_empty() {
+        return group.kid(text(label_class, (x, y + 4.5), label));
+    }
+    group.kid(text(label_class, (x, y - 2.5), label)).kid(text(class, (at.center().0, y + 12.0), second))
 }
 
 /// The magnifying glass that invites you to look inside a component, if there is room beside its name.
 fn lens(Placed { label, rect, look, .. }: &Placed, state: State) -> Option<Node> {
-    let has_room = *look != Look::Minor && rect.w - width(label, SMALL * BOLD) >= 30.0;
-    let y = if rect.h > TWO_LINES { 12.0 } else { 7.0 };
-    (has_room && state == State::Running).then(|| path_at("lens", LENS, (rect.right() - 9.0, rect.y + y)))
+    let has_room = *look != Look::Minor && rect.w - width(label, STRONG) >= SWATCH_AND_LENS;
+    (has_room && state == State::Running).then(|| path_at("lens", LENS, (rect.right() - 12.0, rect.y + 11.5)))
 }
 
-fn chip(placed: &Placed, scene: &Scene) -> Node {
+fn chip(placed: &Placed, scene: &Scene, acts: &str) -> Node {
     let Placed { part: name, rect: at, .. } = placed;
     let state = State::of(name, scene);
     let election = scene.known.component(name).and_then(|of| of.election).filter(|_| !state.is_broken());
@@ -156,12 +238,11 @@ fn chip(placed: &Placed, scene: &Scene) -> Node {
         Look::Minor => "chip minor",
         _ => "chip",
     };
-    let size = if at.h > TWO_LINES { " large" } else { "" };
     let (about, job) = match election {
         Some(Election::Active) => ("running, active", "active"),
         Some(Election::Waits) => ("running, waits for the Lease", "waits"),
         None if *name == Part::Learner => ("where kubectl and etcdctl run", placed.job),
-        None => (state.word(), placed.job),
+        None => (state.word(), fitting_job(name, at.w - 10.0)),
     };
     let hindrance = hindrance(name, scene);
     let about = &hindrance.map_or_else(|| about.to_owned(), |[reason, _]| format!("{about}, {reason}"));
@@ -170,21 +251,21 @@ fn chip(placed: &Placed, scene: &Scene) -> Node {
         true if scene.known.is_off(name) => ("", ""),
         true => ("word", state.word()),
         false => match hindrance {
-            Some(wordings) => ("word", first_fitting(&wordings, SMALL * BOLD, at.w - 6.0)),
+            Some(wordings) => ("word", first_fitting(&wordings, STRONG, at.w - 6.0)),
             None => ("job", first_fitting(&[job, ""], SMALL, at.w - 6.0)),
         },
     };
     // A node without power has one sign of trouble for everything on it.
     let is_off = scene.known.is_off(name);
     let class = if is_off { State::Absent.class() } else { hindrance.map_or(state.class(), |_| "is-stalled") };
-    let group = part(&format!("{look}{size} {} {class}", Family::of(name).class()), name);
-    let group = group.kid(button(rect("body", *at, 7.0), name, &title(name), about));
+    let group = part(&format!("{look} {} {class}{acts}", Family::of(name).class()), name);
+    let group = group.kid(button(rect("body", *at, 9.0), name, &spoken(name), about));
     let group = group.kids_after(lens(placed, state).filter(|_| name.program().is_some()));
-    lines(group, at.center(), &placed.label, second)
+    lines(group, placed, second)
         .kids_after((state.is_broken() && !is_off).then(|| sign(state, (at.right() - 3.0, at.y + 1.0))))
 }
 
-fn member(placed: &Placed, scene: &Scene) -> Node {
+fn member(placed: &Placed, scene: &Scene, acts: &str) -> Node {
     let Placed { part: name, rect: at, .. } = placed;
     let state = State::of(name, scene);
     let member = scene.members.iter().find(|member| name.member() == Some(&member.name));
@@ -198,40 +279,39 @@ fn member(placed: &Placed, scene: &Scene) -> Node {
         "candidate" | "pre-candidate" => " is-candidate",
         _ => "",
     };
-    let look = if is_store { "store large" } else { "member" };
+    let look = if is_store { "store" } else { "member" };
     let body = if is_store { el("path", "body").with("d", &cylinder(*at)) } else { rect("body", *at, 8.0) };
-    let group = part(&format!("{look} c-etcd {}{mood}", state.class()), name);
-    let mut group = group.kid(button(body, name, &title(name), &about));
+    let group = part(&format!("{look} c-etcd {}{mood}{acts}", state.class()), name);
+    let mut group = group.kid(button(body, name, &spoken(name), &about));
     let class = if state.is_broken() { "word" } else { "role" };
-    let role = first_fitting(&[role, role.trim_start_matches("pre-"), state.word()], SMALL * BOLD, at.w - 14.0);
+    let role = first_fitting(&[role, role.trim_start_matches("pre-"), state.word()], STRONG, at.w - 14.0);
     if is_store {
         let second = match state {
-            _ if at.h < TWO_LINES + 4.0 => ("", ""),
+            _ if at.h < TWO_LINES => ("", ""),
             State::Missing => (class, state.word()),
-            State::Running | State::Absent if is_alone => ("job", first_fitting(&[placed.job, ""], SMALL, at.w - 6.0)),
+            State::Running | State::Absent if is_alone => ("job", fitting_job(name, at.w - 10.0)),
             _ => (class, role),
         };
-        let (x, y) = at.center();
         let [radius, wide] = [at.w / 2.0, at.w].map(tenths);
         group = group.kid(path_at("lid", &format!("M0 0a{radius} 3 0 0 0 {wide} 0"), (at.x, at.y + 3.0)));
         group = group.kids_after(lens(placed, state).filter(|_| is_alone));
-        group = lines(group, (x, y + 2.0), &fit(&placed.label, 12.0 * BOLD, at.w - 8.0), second);
+        group = lines(group, &Placed { label: fit(&placed.label, STRONG, at.w - 8.0), ..placed.clone() }, second);
     } else {
         let is_full = at.w >= 130.0 && at.h >= 60.0;
         let (left, right) = (at.x + if is_full { 10.0 } else { 7.0 }, at.right() - 10.0);
-        let room = if is_full { at.w - 70.0 } else { at.w - 12.0 };
-        group = group.kid(text("name", (left, at.y + 19.0), &fit(&placed.label, 13.0 * BOLD, room)));
-        group = group.kid(text(class, (left, at.y + 36.0), role));
+        let room = if is_full { at.w - 72.0 } else { at.w - 12.0 };
+        group = group.kid(text("name", (left, at.y + 19.0), &fit(&placed.label, LARGE, room)));
+        group = group.kid(text(class, (left, at.y + 37.0), role));
         if let Some(member) = member.filter(|_| is_full) {
             // A stopped process has no term. The content of its disk is shown when it starts again.
             if member.power != Power::Stopped {
                 let log = format!("log {}", member.last_index);
-                let log = first_fitting(&[&log, ""], SMALL, right - left - width(role, SMALL * BOLD) - 4.0);
+                let log = first_fitting(&[&log, ""], SMALL, right - left - width(role, STRONG) - 4.0);
                 group = group.kid(text("number", (right, at.y + 19.0), &format!("term {}", member.term)));
-                group = group.kid(text("number", (right, at.y + 36.0), log));
+                group = group.kid(text("number", (right, at.y + 37.0), log));
             }
             let last = scene.members.iter().map(|member| member.last_index).max().unwrap_or(0);
-            group = group.kid(log(member, last, Rect::new(left, at.y + 46.0, right - left, 9.0)));
+            group = group.kid(log(member, last, Rect::new(left, at.y + 47.0, right - left, 9.0)));
         }
     }
     group.kids_after(state.is_broken().then(|| sign(state, (at.right() - 3.0, at.y + 2.0))))

@@ -1,18 +1,14 @@
 //! The diagram of the front page's cluster as plain markup, without buttons.
 
 use crate::{
-    component::is_meant,
+    diagram::{Ground, Planner, Sight},
     element::el,
-    kubernetes::{self, Wants},
-    layers,
-    layout::{Picture, Point},
-    pods::{self, Homes, Latest},
+    layout::Point,
     press::{Control, Node},
-    routes::Routes,
-    services,
 };
+use lesson::spotlight::Spotlight;
 use page::cluster::Scene;
-use protocol::{Flow, Nodes, Part};
+use protocol::{Flow, Nodes};
 
 /// The class and the size of a pane, in pixels.
 pub type Shape = (&'static str, Point);
@@ -33,42 +29,30 @@ pub struct Still<'a> {
     pub scene: &'a Scene,
     /// The traffic whose ways are drawn.
     pub flow: Option<&'a Flow>,
-    pub highlighted: &'a [Part],
+    pub spotlight: &'a Spotlight,
 }
 
-/// The layout of that cluster.
-pub fn layout(size: Point) -> Picture {
-    kubernetes::picture(&[Nodes::FIRST.into()], Nodes::FEW, &Wants { size, open: Vec::new() })
+/// The ground of that cluster.
+pub fn ground(size: Point) -> Ground {
+    Ground { size, nodes: Some(Nodes::FEW), clusters: vec![vec![Nodes::FIRST.into()]], ..Ground::default() }
 }
 
 impl Still<'_> {
     /// An `<svg>` element for one shape.
     pub fn markup(&self, (class, size): Shape) -> String {
-        let picture = layout(size);
-        let svg = el("svg", &format!("scene {class}")).with("viewBox", &picture.view_box());
+        let objects = self.scene.known.objects.open().unwrap_or_default();
+        let sight = Sight::new(self.scene, &objects, self.flow, self.spotlight, &[]);
+        let plan = Planner::new(ground(size)).plan(&sight);
+        let svg = el("svg", &format!("scene {class}")).with("viewBox", &plan.picture.view_box());
 
-        self.write(&svg.with("preserveAspectRatio", "none").kids(self.draw(&picture)))
-    }
-
-    fn draw(&self, picture: &Picture) -> Vec<Node> {
-        let known = &self.scene.known;
-        let sorted = Homes::of(picture).sort(picture.rooms.len(), &known.pods);
-        let routes = self.flow.and_then(|flow| Routes::of(picture, known, flow, &sorted, &[]));
-
-        let mut drawn = [layers::structure(picture, self.scene), layers::members(picture, self.scene)].concat();
-        drawn.extend(routes.iter().flat_map(Routes::draw));
-        for (room, pods) in picture.rooms.iter().zip(&sorted) {
-            drawn.extend(pods::draw(room, pods, known, &Latest::of(known), false));
-        }
-        drawn.extend(picture.strip.into_iter().flat_map(|strip| services::draw(strip, known, self.flow)));
-        drawn
+        self.write(&svg.with("preserveAspectRatio", "none").kids(plan.draw(&sight)))
     }
 
     /// The markup of what is visible of an element.
     fn write(&self, node: &Node) -> String {
         let attribute = |(name, value): &(&str, String)| match *name {
             "data-part"
-                if node.action.as_ref().and_then(Control::part).is_some_and(|part| self.is_highlighted(part)) =>
+                if node.action.as_ref().and_then(Control::part).is_some_and(|part| self.spotlight.contains(part)) =>
             {
                 " data-forward".to_owned()
             }
@@ -81,10 +65,6 @@ impl Still<'_> {
         let visible = node.kids.iter().filter(|kid| !matches!(kid.tag, "desc" | "title"));
         let kids: String = visible.map(|kid| self.write(kid)).collect();
         format!("<{0}{attributes}>{1}{kids}</{0}>", node.tag, escaped(&node.text))
-    }
-
-    fn is_highlighted(&self, part: &Part) -> bool {
-        self.highlighted.iter().any(|named| is_meant(named, part))
     }
 }
 
@@ -104,7 +84,7 @@ mod tests {
         let (mut scene, flow) = first_scene();
         Arc::make_mut(&mut scene.known.services[0]).name = "<b>".into();
 
-        let still = Still { scene: &scene, flow: Some(&flow), highlighted: &[Program::Scheduler.all()] };
+        let still = Still { scene: &scene, flow: Some(&flow), spotlight: &Spotlight::on([Program::Scheduler.all()]) };
         let markup = still.markup(SHAPES[2]);
         assert_eq!(markup.matches("data-forward").count(), 1);
         assert!(markup.contains("&lt;b>") && !markup.contains("<b>"), "{markup}");

@@ -1,5 +1,6 @@
 //! The power switch before the name of a node. A node that is too small for one has it in its panel.
 
+use super::labels::{STRONG, width};
 use super::layout::{Look, Picture, Rect};
 use super::shapes::{path_at, rect};
 use crate::{
@@ -9,21 +10,18 @@ use crate::{
 use page::cluster::Known;
 use protocol::Part;
 
-const WIDTH: f32 = 24.0;
-/// The width of the shortest line that has room for a switch, a name and a status.
-const TITLE_MIN: f32 = 150.0;
-/// On a phone, a short name and a short status are enough.
-const STATUS_MIN: f32 = 48.0;
+/// The room that a node's name needs besides its letters, for a short status.
+const STATUS_MIN: f32 = 52.0;
 const ICON: &str = "M0-6v5.5M3.3-3.6a5 5 0 1 1-6.6 0";
 
 pub fn place(picture: &mut Picture) {
     for placed in &mut picture.placed {
         if let (Part::Node(name), Look::Node(title)) = (&placed.part, &mut placed.look)
-            && (title.w >= TITLE_MIN || super::labels::letters(title.w - WIDTH - STATUS_MIN) >= placed.label.len())
+            && title.w - title.h - STATUS_MIN >= width(&placed.label, STRONG)
         {
-            picture.switches.push((name.clone(), Rect { w: WIDTH, ..*title }));
-            title.x += WIDTH;
-            title.w -= WIDTH;
+            picture.switches.push((name.clone(), Rect { w: title.h, ..*title }));
+            title.x += title.h;
+            title.w -= title.h;
         }
     }
 }

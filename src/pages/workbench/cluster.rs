@@ -206,7 +206,8 @@ pub fn OnceShown(shown: Signal<bool>, children: ChildrenFn) -> impl IntoView {
 
 /// The world only reports on the visible view.
 fn subscribe_to_visible_view(half: Option<ClusterView>) {
-    let inside = WorkbenchFacet::from_context().inside;
+    let world = WorkbenchFacet::from_context();
+    let (inside, spotlight) = (world.inside, world.spotlight);
     let layout: Layout = expect_context();
 
     let shows_store = move || layout.shows(Pane::Cluster) && layout.inside.read().as_ref().is_some_and(has_store);
@@ -220,6 +221,9 @@ fn subscribe_to_visible_view(half: Option<ClusterView>) {
         ClusterView::Diagram if shows_store() => Subscription::Keys(inside.keys_query.get()),
         _ if inside.figures.get() > 0 || inside.objects_query.with(|query| query.selected.is_some()) => {
             Subscription::Objects(inside.objects_query.get())
+        }
+        ClusterView::Diagram if layout.shows(Pane::Cluster) => {
+            Subscription::Objects(spotlight.shown.with(page::cluster::diagram_query))
         }
         _ => Subscription::Nothing,
     });

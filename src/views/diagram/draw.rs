@@ -7,13 +7,14 @@ use crate::base::{
 };
 use crate::link::world_link::Scene;
 use leptos::prelude::document;
+use picture::diagram::{Plan, Sight};
 use picture::press::{Control, Node};
-use protocol::{ComponentView, Flow, NodeView, WatchView};
+use protocol::{ComponentView, NodeView, Part, WatchView};
 use std::{cell::RefCell, sync::Arc};
 use web_sys::Element;
 
 /// Everything that determines nodes, components and arrows.
-type Shown = (Vec<Arc<NodeView>>, Vec<Arc<ComponentView>>, Vec<String>, Vec<&'static str>);
+type Shown = (Vec<Arc<NodeView>>, Vec<Arc<ComponentView>>, Vec<String>, Vec<&'static str>, Option<Part>);
 
 pub struct Drawing {
     pub picture: Picture,
@@ -46,38 +47,53 @@ impl Layer {
 impl Drawing {
     /// Replaces the contents of an `<svg>`.
     pub fn build(root: &Element, packets: &Element, picture: Picture) -> Option<Self> {
-        let _ = root.parent_element()?.class_list().toggle_with_force("long", picture.is_long);
-        let holder: web_sys::HtmlElement = wasm_bindgen::JsCast::dyn_into(root.parent_element()?).ok()?;
-        let ratio = format!("({} / {})", picture.width as u32, picture.height as u32);
-        let _ = holder.style().set_property("--aspect-ratio", &ratio);
-        for svg in [root, packets] {
-            dom::set(svg, "viewBox", &picture.view_box());
-        }
         let mut layers = Layer::stack(root, &["", "watches", "members", "pods"]);
         let (structure, watches, members) = (layers.next()?, layers.next()?, layers.next()?);
         let rooms = Rooms::build(&picture, &layers.next()?.0)?;
         let (root, packets, shown) = (root.clone(), packets.clone(), RefCell::default());
-        Some(Self { picture, root, packets, rooms, structure, members, watches, shown })
+        let drawing = Self { picture, root, packets, rooms, structure, members, watches, shown };
+        drawing.fit_box()?;
+        Some(drawing)
     }
 
-    /// Shows a scene; `false` if some pods have to wait for the next frame.
-    pub fn show(&self, scene: &Scene, flow: Option<&Flow>, unfolded: &[String]) -> bool {
+    /// Takes another layout with the same rooms. The elements stay, and move with the next [`Self::show`].
+    pub fn rearrange(&mut self, picture: Picture) {
+        self.picture = picture;
+        self.shown.take();
+        self.fit_box();
+    }
+
+    fn fit_box(&self) -> Option<()> {
+        let holder: web_sys::HtmlElement = wasm_bindgen::JsCast::dyn_into(self.root.parent_element()?).ok()?;
+        let _ = holder.class_list().toggle_with_force("long", self.picture.is_long);
+        let ratio = format!("({} / {})", self.picture.width as u32, self.picture.height as u32);
+        let _ = holder.style().set_property("--aspect-ratio", &ratio);
+        for svg in [&self.root, &self.packets] {
+            dom::set_if_changed(svg, "viewBox", &self.picture.view_box());
+        }
+        Some(())
+    }
+
+    /// Shows a plan; `false` if some pods have to wait for the next frame.
+    pub fn show(&self, plan: &Plan, sight: &Sight) -> bool {
+        let (scene, spotlight) = (sight.scene, sight.spotlight);
         let Scene { members, known } = scene;
         let now = Some((
             known.nodes.clone(),
             known.components.clone(),
             known.unpowered.clone(),
             members.iter().map(role_word).collect(),
+            spotlight.acting.clone(),
         ));
         if *self.shown.borrow() != now {
             self.shown.replace(now);
-            self.structure.paint(layers::structure(&self.picture, scene));
+            self.structure.paint(layers::structure(&self.picture, scene, spotlight));
         }
-        self.members.paint(layers::members(&self.picture, scene));
+        self.members.paint(layers::members(&self.picture, scene, spotlight));
 
         // A pod that was bound to a node moves to another space.
         let focused = self.focused();
-        let is_complete = self.picture.rooms.is_empty() || self.rooms.show(&self.picture, known, flow, unfolded);
+        let is_complete = self.picture.rooms.is_empty() || self.rooms.show(plan, spotlight);
         focused.inspect(|control| self.focus_again(control));
         is_complete
     }

@@ -15,10 +15,7 @@ mod surface;
 mod svg;
 mod tools;
 
-use picture::{
-    etcd, kinds, kubernetes, labels, layers, layout, machines, outline, pods, routes, schedule, services, shapes,
-    state, watches,
-};
+use picture::{kinds, labels, layers, layout, pods, routes, schedule, shapes, state, watches};
 
 pub use camera::emphasize;
 pub use kinds::mark;

@@ -7,7 +7,7 @@ use super::{
     layout::{Picture, Point, Rect, along, distance, legs},
     routes::Routes,
     schedule::{Schedule, Slot, is_heartbeat},
-    shapes::{path_at, rect, text},
+    shapes::{path_at, rect, sender, text},
 };
 use crate::base::{
     component::{Family, is_meant},
@@ -47,6 +47,8 @@ enum Look {
     Message(WireKind, WireFate),
     /// The words of a message in a box of this size, which stay at the end of their way.
     Words(String, Family, Point),
+    /// The sender of those words, filled with its color.
+    Sender(Node),
     /// A visitor's request, and whether it is answered.
     Visit(bool),
 }
@@ -139,6 +141,9 @@ impl Packets {
                 for other in traffic.packets.iter_mut().filter(is_in_the_way) {
                     other.slot.end = other.slot.end.min(slot.start);
                 }
+                if let Some(filled) = picture.find(&message.from).and_then(sender) {
+                    traffic.push(Look::Sender(filled), Vec::new(), slot);
+                }
                 let way = vec![along(&way, 0.0), at.center()];
                 traffic.push(
                     Look::Words(message.gist.words.clone(), Family::of(&message.from), (at.w, at.h)),
@@ -159,7 +164,7 @@ impl Packets {
         let mut traffic = self.0.borrow_mut();
         for (index, visit) in (0_u8..).zip(visits) {
             let start = dom::now() + VISIT.1 * f64::from(index);
-            for way in visit.pod.iter().filter_map(|pod| routes.to(pod)).chain([&routes.entry[..]]) {
+            for way in routes.taken_by(visit) {
                 let length: f32 = legs(way).map(|(from, to)| distance(from, to)).sum();
                 let slot = Slot { start, end: start + (VISIT.0 * f64::from(length)).min(STEP) };
                 traffic.push(Look::Visit(visit.is_answered), way.to_vec(), slot);
@@ -170,8 +175,8 @@ impl Packets {
     }
 
     /// Removes the requests whose line is no longer drawn.
-    pub fn keep_on(&self, routes: Option<&Routes>) {
-        let has_line = |packet: &Packet| routes.is_some_and(|routes| routes.has(&packet.way));
+    pub fn keep_on(&self, routes: &Routes) {
+        let has_line = |packet: &Packet| routes.has(&packet.way);
         self.0.borrow_mut().packets.retain(|packet| !matches!(packet.look, Look::Visit(_)) || has_line(packet));
     }
 
@@ -226,16 +231,16 @@ fn has_words(message: &WireMessage) -> bool {
 
 /// Where the words of a message stop: on the label of its arrow, which they replace for a moment, or else halfway.
 fn place_of_words(picture: &Picture, message: &WireMessage, way: &[Point]) -> Rect {
-    let (wide, middle) = (width(&message.gist.words, SMALL * BOLD) + 14.0, along(way, 0.5));
+    let (wide, middle) = (width(&message.gist.words, SMALL * BOLD) + 18.0, along(way, 0.5));
     let edge = picture.edges.iter().find(|edge| edge.b == message.to && is_meant(&edge.a, &message.from));
     let at = match edge.and_then(|edge| edge.label) {
         Some((_, label)) => {
-            let (w, h) = (wide.max(label.w + 4.0), label.h.max(20.0));
+            let (w, h) = (wide.max(label.w + 4.0), label.h.max(22.0));
             // They grow away from the arrow.
             let x = if label.right() < middle.0 { label.right() + 2.0 - w } else { label.x - 2.0 };
             Rect::new(x, label.center().1 - h / 2.0, w, h)
         }
-        None => Rect::centered(middle, wide, 20.0),
+        None => Rect::centered(middle, wide, 22.0),
     };
     Rect { x: at.x.min(picture.width - at.w).max(0.0), ..at }
 }
@@ -248,10 +253,11 @@ impl Packet {
         };
         match &self.look {
             Look::Visit(is_answered) => shape(kinds::visit(*is_answered), "", time),
+            Look::Sender(filled) => filled.clone(),
             Look::Words(words, sender, (w, h)) => {
                 let (x, y) = along(&self.way, ((now - self.slot.start) / ARRIVING) as f32);
                 let group = el("g", &format!("words {}", sender.class()));
-                group.kid(rect("", Rect::centered((x, y), *w, *h), 7.0)).kid(text("", (x, y + 4.0), words))
+                group.kid(rect("", Rect::centered((x, y), *w, *h), 11.0)).kid(text("", (x, y + 4.5), words))
             }
             Look::Message(kind, fate) => {
                 let share = match fate {

@@ -81,7 +81,8 @@ pub fn mark(drawing: &Drawing, marks: &Marks, known: &Known) {
 
 #[cfg(test)]
 mod tests {
-    use super::{super::kubernetes, *};
+    use super::*;
+    use picture::kubernetes;
 
     #[test]
     fn only_the_api_server_is_a_partner_of_etcd() {

@@ -4,17 +4,20 @@ use super::{
     camera::Operator,
     draw::Drawing,
     keys,
-    layout::Picture,
     packets::Packets,
     pointing::{self, Marks},
 };
 use crate::base::{dom, layout::Layout};
 use crate::link::world_link::{DiagramFacet, Known, Scene};
 use leptos::prelude::*;
+use picture::diagram::{Ground, Plan, Planner, Sight};
+use picture::press::Fold;
+use protocol::objects::{ObjectsView, Packed};
 use protocol::{Flow, Frame, Part, WireKind};
 use std::cell::{Cell, RefCell};
 use std::collections::VecDeque;
 use std::rc::Rc;
+use std::sync::Arc;
 
 /// The most waiting scenes; older ones are skipped.
 const WAITING: usize = 60;
@@ -41,10 +44,13 @@ pub struct Stage {
     pub operator: Operator,
     world: DiagramFacet,
     pub layout: Layout,
-    pub unfolded: RwSignal<Vec<String>>,
+    pub unfolded: RwSignal<Vec<Fold>>,
     /// The part under the pointer, or with the keyboard's focus.
     pub pointed: RwSignal<Option<Part>>,
     shown: Rc<RefCell<Scene>>,
+    planner: Rc<RefCell<Option<Planner>>>,
+    /// The objects of the latest scene that was drawn, as they arrived and decoded.
+    objects: Rc<RefCell<(Arc<Packed<ObjectsView>>, ObjectsView)>>,
     /// The marks in the document, and the pods and Services for which they were set.
     marked: Rc<RefCell<Option<(Marks, Known)>>>,
     waiting: Rc<RefCell<VecDeque<Waiting>>>,
@@ -60,7 +66,7 @@ pub struct Stage {
 }
 
 impl Stage {
-    pub fn new(world: DiagramFacet, layout: Layout, unfolded: RwSignal<Vec<String>>) -> Self {
+    pub fn new(world: DiagramFacet, layout: Layout, unfolded: RwSignal<Vec<Fold>>) -> Self {
         Self {
             drawing: Rc::default(),
             packets: Packets::default(),
@@ -70,6 +76,8 @@ impl Stage {
             unfolded,
             pointed: RwSignal::default(),
             shown: Rc::default(),
+            planner: Rc::default(),
+            objects: Rc::default(),
             marked: Rc::default(),
             waiting: Rc::default(),
             is_timed: Rc::default(),
@@ -96,13 +104,42 @@ impl Stage {
         }
     }
 
+    /// Plans the current scene, and passes the plan on. `None` before the first layout.
+    fn with_plan<T>(&self, then: impl FnOnce(&Plan, &Sight) -> T) -> Option<T> {
+        let scene = self.shown.borrow();
+        if self.objects.borrow().0 != scene.known.objects {
+            self.objects.replace((scene.known.objects.clone(), scene.known.objects.open().unwrap_or_default()));
+        }
+
+        let (objects, flow) = (self.objects.borrow(), self.flow());
+        let (spotlight, unfolded) = (self.world.spotlight.shown.get_untracked(), self.unfolded.get_untracked());
+        let sight = Sight::new(&scene, &objects.1, flow.as_ref(), &spotlight, &unfolded);
+        let plan = self.planner.borrow_mut().as_mut()?.plan(&sight);
+        Some(then(&plan, &sight))
+    }
+
+    /// Paints the current scene; `false` if some pods have to wait for the next frame.
+    fn paint(&self) -> bool {
+        let painted = self.with_plan(|plan, sight| {
+            if let Some(drawing) = self.drawing.borrow_mut().as_mut().filter(|it| it.picture != plan.picture) {
+                drawing.rearrange(plan.picture.clone());
+                self.marked.replace(None);
+            }
+            self.drawing.borrow().as_ref().is_none_or(|drawing| drawing.show(plan, sight))
+        });
+        painted.unwrap_or(true)
+    }
+
     /// Draws the current scene.
     pub fn draw(&self) {
         self.is_stale.set(false);
+        if self.drawing.borrow().is_none() {
+            return;
+        }
+        let is_complete = self.paint();
         let Some(drawing) = &*self.drawing.borrow() else { return };
         let (world, scene) = (self.world, &*self.shown.borrow());
-        let is_complete = drawing.show(scene, self.flow().as_ref(), &self.unfolded.get_untracked());
-        self.packets.keep_on(drawing.rooms.routes.borrow().as_ref());
+        self.packets.keep_on(&drawing.rooms.routes.borrow());
         if !is_complete {
             self.redraw();
         }
@@ -121,17 +158,17 @@ impl Stage {
     }
 
     /// Replaces the drawing, and shows the current scene in it. The focus stays on the same part.
-    pub fn rebuild(&self, root: &web_sys::Element, packets: &web_sys::Element, picture: Picture) {
+    pub fn rebuild(&self, root: &web_sys::Element, packets: &web_sys::Element, ground: Ground) {
         let focused = self.drawing.borrow().as_ref().and_then(Drawing::focused);
         self.packets.clear();
         self.marked.replace(None);
-        self.drawing.replace(Drawing::build(root, packets, picture));
+        self.planner.replace(Some(Planner::new(ground)));
+        let picture = self.with_plan(|plan, _| plan.picture.clone());
+        self.drawing.replace(picture.and_then(|picture| Drawing::build(root, packets, picture)));
 
         // A pod that has the focus, or gets it back from its panel, cannot wait for a later frame.
         let is_in_use = focused.is_some() || self.world.selected.with_untracked(Option::is_some);
-        if let Some(drawing) = self.drawing.borrow().as_ref().filter(|_| is_in_use) {
-            while !drawing.show(&self.shown.borrow(), self.flow().as_ref(), &self.unfolded.get_untracked()) {}
-        }
+        while is_in_use && !self.paint() {}
 
         self.draw();
         if let Some((drawing, control)) = self.drawing.borrow().as_ref().zip(focused) {
@@ -253,7 +290,8 @@ impl Stage {
 
     /// The latest state of the cluster.
     pub fn live(&self) -> Scene {
-        let known: Known = self.world.kubernetes.get_untracked();
+        let mut known: Known = self.world.kubernetes.get_untracked();
+        known.take_objects(self.world.inside.objects.get_untracked());
         Scene { members: self.world.members.get_untracked(), known }
     }
 }

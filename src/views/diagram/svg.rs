@@ -5,28 +5,25 @@ use super::{
     announce::Workloads,
     arrow_card::lazy_arrow_card,
     camera::{PADDING, SubjectBar},
-    etcd, keys,
-    kubernetes::{self, Wants},
+    keys,
     layout::Point,
-    machines, outline, pods,
     scene::Stage,
-    services,
     state::role_word,
     tools::Tools,
 };
 use crate::base::{
-    component::is_meant,
     dom,
     layout::Layout,
     lazy::{Lazy, LazyView, wasm_split},
 };
-use crate::link::world_link::{DiagramFacet, Known, Scene};
+use crate::link::world_link::{DiagramFacet, Scene};
 use crate::views::hooks::{closest, in_next_frame};
 use leptos::{html, prelude::*};
 use leptos_use_resize_observer::use_resize_observer;
 use picture::press::{self, Control};
-use protocol::{Flow, Frame, MemberView, Nodes, Part, PodView, Power, Program};
-use std::{rc::Rc, sync::Arc};
+use picture::{diagram::Ground, etcd, objects::summary::verdict};
+use protocol::{Flow, Frame, MemberView, Part, Power, Program};
+use std::rc::Rc;
 use web_sys::{Element, Event, FocusEvent, KeyboardEvent, MouseEvent, PointerEvent};
 
 type Root = NodeRef<leptos::svg::Svg>;
@@ -44,7 +41,7 @@ fn Diagram(shown: Signal<bool>) -> impl IntoView {
     let root = Root::new();
     let motion = Root::new();
     let size = room_around(surface.frame);
-    let unfolded = RwSignal::new(Vec::<String>::new());
+    let unfolded = RwSignal::new(Vec::new());
     // The index of the arrow that is explained.
     let arrow = RwSignal::new(None);
     let explains = Memo::new(move |_| arrow.with(Option::is_some));
@@ -107,9 +104,9 @@ fn Diagram(shown: Signal<bool>) -> impl IntoView {
                 world.end_story();
                 world.fault(&node, fault);
             }
-            press::Effect::ToggleFold(node) => unfolded.update(|all| match all.iter().position(|it| *it == node) {
+            press::Effect::ToggleFold(fold) => unfolded.update(|all| match all.iter().position(|it| *it == fold) {
                 Some(at) => drop(all.remove(at)),
-                None => all.push(node),
+                None => all.push(fold),
             }),
             press::Effect::OpenInside(target) => layout.open_inside_from(target, &event_target(event)),
             press::Effect::Select(part) => world.selected.set(part),
@@ -178,38 +175,16 @@ fn Diagram(shown: Signal<bool>) -> impl IntoView {
 
 /// Builds the picture when the members, the nodes or the available size change.
 fn lay_out(world: DiagramFacet, (root, motion): (Root, Root), size: RwSignal<Option<Point>>, stage: Stage) {
-    let parts = Memo::new(move |_| {
+    let ground = Memo::new(move |_| {
         // A new world begins with a new phase.
         world.phase.track();
-        (member_names(world), world.nodes(), started(world), assembled(world))
+        let (size, nodes) = (size.get()?, world.nodes());
+        Some(Ground { size, nodes, clusters: clusters(world), started: started(world), assembled: assembled(world) })
     });
-    let unfolded = stage.unfolded;
-    let open = Memo::new(move |_| world.kubernetes.with(|known| open_nodes(known, unfolded.get())));
     Effect::new(move |_| {
-        let (Some(root), Some(motion), Some(size)) = (root.get(), motion.get(), size.get()) else { return };
-        let (members, nodes, started, assembled) = parts.get();
-        let mut picture = match nodes {
-            Some(nodes) if nodes.is_plain() => machines::picture(nodes, &started, size),
-            Some(nodes) => {
-                let wants = Wants { size, open: open.get() };
-                kubernetes::picture(&members, nodes, &wants)
-            }
-            None => etcd::picture(size, &members),
-        };
-        if let Some(parts) = assembled {
-            outline::apply(&mut picture, &|part| match part {
-                Part::Node(node) => node == Nodes::FIRST || parts.contains(&Program::Kubelet.on(node)),
-                Part::Process(..) | Part::Member(_) => parts.iter().any(|started| is_meant(part, started)),
-                _ => true,
-            });
-            // The essay introduces each part when you need it.
-            picture.outlines.clear();
+        if let (Some(root), Some(motion), Some(ground)) = (root.get(), motion.get(), ground.get()) {
+            stage.rebuild(&root, &motion, ground);
         }
-        // Collapsing a line changes nothing else.
-        if stage.drawing.borrow().as_ref().is_some_and(|drawing| drawing.picture == picture) {
-            return stage.redraw();
-        }
-        stage.rebuild(&root, &motion, picture);
     });
 }
 
@@ -239,36 +214,16 @@ fn assembled(world: DiagramFacet) -> Option<Vec<Part>> {
     Some(parts)
 }
 
-/// The names of the members. Before the world has reported any, they follow from the expected number.
-fn member_names(world: DiagramFacet) -> Vec<String> {
-    let names: Vec<String> =
-        world.members.with(|members: &Vec<MemberView>| members.iter().map(|member| member.name.clone()).collect());
-    if !names.is_empty() {
-        return names;
-    }
-    match (world.nodes(), world.members_at_first()) {
-        (Some(nodes), count) => (0..u32::from(count)).map(|node| nodes.name(node)).collect(),
-        (None, 1) => vec!["etcd".to_owned()],
-        (None, count) => (0..count).map(|member| format!("etcd-{member}")).collect(),
-    }
-}
-
-/// The control plane nodes whose pods need more than one line: those with pods of the learner, and unfolded ones.
-fn open_nodes(known: &Known, unfolded: Vec<String>) -> Vec<String> {
-    let mut open = unfolded;
-    let is_there = |pod: &&Arc<PodView>| Nodes::is_control_plane(&pod.node) && !pods::is_own(pod);
-    for pod in known.pods.iter().filter(is_there) {
-        if !open.contains(&pod.node) {
-            open.push(pod.node.clone());
-        }
-    }
-    if !known.containers.is_empty() {
-        open.push(Nodes::FIRST.to_owned());
-    }
-    open.retain(|node| Nodes::is_control_plane(node));
-    open.sort_unstable();
-    open.dedup();
-    open
+/// The names of the members of each etcd cluster. Before the world has reported any, they follow from their expected number.
+fn clusters(world: DiagramFacet) -> Vec<Vec<String>> {
+    world.members.with(|members| match (world.nodes(), world.members_at_first()) {
+        // Only the layout for etcd alone has frames for clusters.
+        (Some(_), _) if !members.is_empty() => vec![members.iter().map(|member| member.name.clone()).collect()],
+        (None, _) if !members.is_empty() => etcd::clusters(members),
+        (Some(nodes), count) => vec![(0..u32::from(count)).map(|node| nodes.name(node)).collect()],
+        (None, 1) => vec![vec!["etcd".to_owned()]],
+        (None, count) => vec![(0..count).map(|member| format!("etcd-{member}")).collect()],
+    })
 }
 
 /// Shows the current state of the cluster, or the step of a replay.
@@ -286,6 +241,7 @@ fn follow_cluster(world: DiagramFacet, stage: &Stage) {
         marked.pointed.track();
         world.selected.track();
         world.highlighted.track();
+        world.spotlight.shown.track();
         if !has_rooms.get() {
             world.inside.watches.track();
         }
@@ -313,6 +269,7 @@ fn follow_cluster(world: DiagramFacet, stage: &Stage) {
             world.members.track()
         }
         world.kubernetes.track();
+        world.inside.objects.track();
         if world.playback.shot.with_untracked(Option::is_none) {
             live.follow(live.live());
         }
@@ -335,8 +292,7 @@ fn follow_cluster(world: DiagramFacet, stage: &Stage) {
 
 /// Draws the lines of the traffic when they change, and sends each request along its line.
 fn follow_traffic(world: DiagramFacet, stage: &Stage) {
-    let state =
-        |flow: &Flow| (flow.namespace.clone(), flow.service.clone(), flow.failing.clone(), services::verdict(flow));
+    let state = |flow: &Flow| (flow.namespace.clone(), flow.service.clone(), flow.failing.clone(), verdict(flow));
     let layout = stage.layout;
     let lines = Memo::new(move |_| (layout.is_front(), world.flows.with(|flows| flows.last().map(state))));
     let (lined, stage) = (stage.clone(), stage.clone());
@@ -345,9 +301,8 @@ fn follow_traffic(world: DiagramFacet, stage: &Stage) {
         world.flows.track();
         if let Some(flow) = stage.flow().filter(|_| stage.is_seen.get())
             && let Some(drawing) = &*stage.drawing.borrow()
-            && let Some(routes) = &*drawing.rooms.routes.borrow()
         {
-            stage.packets.visit(routes, &drawing.packets, &flow.visits);
+            stage.packets.visit(&drawing.rooms.routes.borrow(), &drawing.packets, &flow.visits);
         }
     });
 }

@@ -3,40 +3,8 @@
 use super::Controls;
 use crate::views::rows::Rows;
 use leptos::{either::Either, prelude::*};
-use protocol::objects::{Card, CardRole, Health, METER_SECONDS, Meter, TRAFFIC_RATE, TRAFFIC_RATES, traffic_minutes};
-
-/// The families of kinds: the kinds, the class with their color, and their icon in a square of 16 pixels.
-const FAMILIES: [(&str, &str, &str); 12] = [
-    ("Service", "c-proxy", "M1.5 8h5M6.5 8l7-5M6.5 8h8M6.5 8l7 5"),
-    (
-        "Ingress HTTPRoute GRPCRoute Gateway GatewayClass IngressClass",
-        "c-apiserver",
-        "M8 2h6v12H8M1.5 8H10M7 5l3 3-3 3",
-    ),
-    (
-        "Deployment ReplicaSet ReplicationController StatefulSet DaemonSet",
-        "c-scheduler",
-        "M2 6h8v8H2zM5.5 6V2.5h8v8H10",
-    ),
-    ("Job CronJob", "c-scheduler", "M2 8a6 6 0 1 0 12 0A6 6 0 1 0 2 8M8 4.5V8l2.5 2"),
-    ("Pod", "c-scheduler", "M8 1.5l5.5 3v7l-5.5 3-5.5-3v-7z"),
-    (
-        "PersistentVolumeClaim PersistentVolume StorageClass",
-        "c-kcm",
-        "M3 4c0-3 10-3 10 0v8c0 3-10 3-10 0zM3 4c0 3 10 3 10 0",
-    ),
-    ("ConfigMap", "c-etcd", "M3 2h10v12H3zM5.5 6h5M5.5 10h5"),
-    ("Secret", "c-etcd", "M3 7h10v7H3zM5 7V5a3 3 0 0 1 6 0v2"),
-    ("HorizontalPodAutoscaler", "c-runtime", "M2.5 12a6.2 6.2 0 1 1 11 0M8 10l3-4"),
-    ("NetworkPolicy PodDisruptionBudget", "c-kubelet", "M8 1.5l5.5 2V8c0 3-2.5 5.5-5.5 6.5C5 13.5 2.5 11 2.5 8V3.5z"),
-    (
-        "ServiceAccount Role ClusterRole RoleBinding ClusterRoleBinding",
-        "c-learner",
-        "M5 5a3 3 0 1 0 6 0 3 3 0 1 0-6 0M2.5 14.5c0-5.5 11-5.5 11 0",
-    ),
-    ("Node", "c-node", "M1.5 3h13v10h-13zM4.5 6l2 2-2 2M8.5 10.5h3"),
-];
-const OTHER: (&str, &str, &str) = ("", "c-node", "M8 1.5 14.5 8 8 14.5 1.5 8z");
+use picture::objects::look::{self, Mark, Style, health_class};
+use protocol::objects::{Card, CardRole, METER_SECONDS, Meter, TRAFFIC_RATE, TRAFFIC_RATES, traffic_minutes};
 
 /// The shape of a card.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -51,40 +19,16 @@ pub(super) enum Look {
     Row,
 }
 
-fn state(health: Health) -> &'static str {
-    match health {
-        Health::Plain => "is-plain",
-        Health::Good => "is-good",
-        Health::Busy => "is-busy",
-        Health::Bad => "is-bad",
-        Health::Idle => "is-idle",
-        Health::Missing => "is-missing",
-    }
-}
-
-/// The kinds whose names do not fit on a card, as people say them.
-fn shortened(kind: &str) -> &str {
-    match kind {
-        "PersistentVolumeClaim" => "Claim (PVC)",
-        "PersistentVolume" => "Volume (PV)",
-        "HorizontalPodAutoscaler" => "Autoscaler",
-        "PodDisruptionBudget" => "Budget (PDB)",
-        "CustomResourceDefinition" => "Definition (CRD)",
-        kind => kind,
-    }
-}
-
 /// The class of a card's color, the path of its icon, and what it calls its kind.
 fn family(card: &Card) -> (&'static str, &'static str, &str) {
     let kind = card.subject.kind.as_str();
-    let (_, color, path) =
-        FAMILIES.into_iter().find(|(kinds, ..)| kinds.split(' ').any(|one| one == kind)).unwrap_or(OTHER);
+    let Style { color, icon: path } = Style::of(kind);
 
     match card.role {
         CardRole::Caller if kind == "Node" => ("c-learner", path, "Console on"),
         CardRole::Caller => ("c-learner", path, "Client"),
         CardRole::Fold => (color, path, "Selector"),
-        _ => (color, path, shortened(kind)),
+        _ => (color, path, look::short_kind(kind)),
     }
 }
 
@@ -110,15 +54,23 @@ fn class(card: &Card, look: Look) -> String {
     let has_failure = card.meter.as_ref().is_some_and(|meter| !meter.failure.is_empty());
     let more = match look {
         Look::Row if !card.bar.is_empty() => " is-tall is-fold",
-        Look::Row if has_failure => " is-tall",
+        Look::Row if has_failure || !look::trouble(card).is_empty() => " is-tall",
         _ if is_cluster_wide(card) => " is-cluster-wide",
         _ => "",
     };
-    format!("object-stop object-card {shape} {} {}{more}", family(card).0, state(card.health))
+    format!("object-stop object-card {shape} {} {}{more}", family(card).0, health_class(card.health))
 }
 
 pub(super) fn icon(path: &'static str) -> impl IntoView {
     view! { <svg class="object-icon" viewBox="0 0 16 16" aria-hidden="true"><path d=path /></svg> }
+}
+
+fn mark(mark: Mark) -> impl IntoView {
+    view! {
+        <svg class="object-state" viewBox="-6 -6 12 12" aria-hidden="true">
+            <path class=format!("mark {}", mark.class()) d=mark.shape() />
+        </svg>
+    }
 }
 
 /// Cards with the same look, one after the other.
@@ -175,6 +127,7 @@ fn heading(card: &Card, look: Look) -> impl IntoView + use<> {
     // Screen readers get the whole kind and name instead of the short ones.
     view! {
         <span class="visually-hidden">{format!("{},", whole_name(card))}</span>
+        {(look == Look::Row).then(|| mark(Mark::of_health(card.health)))}
         {kind.map(|kind| view! { <span class="object-kind" aria-hidden="true">{kind}</span> })}
         <span class="object-name" aria-hidden=(look != Look::Group).then_some("true")>{card.title.clone()}</span>
         {is_cluster_wide(card).then(|| view! { <span class="object-scope">"cluster-wide"</span> })}
@@ -182,12 +135,13 @@ fn heading(card: &Card, look: Look) -> impl IntoView + use<> {
 }
 
 fn facts(card: &Card) -> impl IntoView + use<> {
-    let lines = card.lines.iter().map(|line| view! { <span>{line.clone()}</span> }).collect_view();
+    let lines = look::facts(card).into_iter().map(|line| view! { <span>{line}</span> }).collect_view();
+    let trouble = Some(look::trouble(card).to_owned()).filter(|trouble| !trouble.is_empty());
 
     view! {
         <span class="object-facts">{lines}</span>
         {(!card.bar.is_empty()).then(|| bar(card))}
-        {(!card.trouble.is_empty()).then(|| view! { <span class="object-trouble">{card.trouble.clone()}</span> })}
+        {trouble.map(|trouble| view! { <span class="object-trouble">{trouble}</span> })}
     }
 }
 
@@ -195,7 +149,7 @@ fn bar(card: &Card) -> impl IntoView + use<> {
     let mut parts = Vec::new();
     let mut x = 0;
     for (health, size) in &card.bar {
-        parts.push(view! { <path class=state(*health) d=format!("M{x} 1h{size}v3H{x}z") /> });
+        parts.push(view! { <path class=health_class(*health) d=format!("M{x} 1h{size}v3H{x}z") /> });
         x += u64::from(*size);
     }
 

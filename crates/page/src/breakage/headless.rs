@@ -56,6 +56,7 @@ impl<C> Headless<C> {
             match message {
                 FromWorld::Timeline(report) => report.open().into_iter().for_each(|report| seen.report = report),
                 FromWorld::Kubernetes(news) => seen.now.scene.known.take(news),
+                FromWorld::Inside(protocol::Inside::Objects(objects)) => seen.now.scene.known.take_objects(objects),
                 FromWorld::Flows(mut flows) => seen.now.flow = flows.pop(),
                 FromWorld::Frame(frame) => {
                     seen.is_busy =

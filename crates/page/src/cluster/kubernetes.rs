@@ -1,6 +1,7 @@
 //! The state of Kubernetes as known to the page, combined from the world's updates.
 
-use protocol::objects::{ObjectsView, Packed};
+use lesson::spotlight::{Spotlight, Target};
+use protocol::objects::{ObjectsQuery, ObjectsView, Packed};
 use protocol::{
     ComponentView, KubernetesNews, Leg, MemberView, NodeView, Part, PodPhase, PodView, Program, ServiceView,
 };
@@ -14,14 +15,14 @@ pub struct Known {
     pub nodes: Vec<Arc<NodeView>>,
     pub pods: Vec<Arc<PodView>>,
     pub services: Vec<Arc<ServiceView>>,
-    /// The latest workloads, by namespace and name, with their colors.
-    pub workloads: Vec<(String, String, usize)>,
     /// The names of the nodes whose machines are switched off.
     pub unpowered: Vec<String>,
     /// The number of pods that are not listed individually.
     pub more: u64,
     /// Podman's containers on the learner's machine.
     pub containers: Vec<protocol::ContainerView>,
+    /// The pods that you have just deleted, as they were last seen.
+    pub deleted: Vec<PodView>,
     /// The other objects. Only the scenes of the diagram have them.
     pub objects: Arc<Packed<ObjectsView>>,
     /// In a step of a story: the part of its way that a request to an application takes.
@@ -35,18 +36,18 @@ pub struct Scene {
     pub known: Known,
 }
 
-/// The number of colors for workloads.
-const COLOURS: usize = 6;
-/// The maximum number of workloads. The oldest ones are removed first.
-const WORKLOADS: usize = 64;
+/// The objects that the diagram asks for: also those of folded namespaces, if the spotlight is on them.
+pub fn diagram_query(spotlight: &Spotlight) -> ObjectsQuery {
+    let opened = |target: &Target| match target {
+        Target::Objects(objects) if objects.kind != "Pod" => Some((objects.namespace.clone()?, true)),
+        _ => None,
+    };
+    let open = spotlight.targets.iter().filter_map(opened).filter(|(namespace, _)| namespace != "default").collect();
+    ObjectsQuery { open, selected: None, is_calm: true }
+}
 
 impl Known {
     pub fn take(&mut self, news: KubernetesNews) {
-        for pod in news.pods.iter().filter(|pod| !pod.namespace.starts_with("kube-")) {
-            if self.workload(pod).is_none() {
-                self.add_workload(pod);
-            }
-        }
         put(&mut self.components, news.components, |a, b| a.part.cmp(&b.part));
         put(&mut self.nodes, news.nodes, |a, b| a.name.cmp(&b.name));
         put(&mut self.pods, news.pods, |a, b| (&a.namespace, &a.name).cmp(&(&b.namespace, &b.name)));
@@ -61,6 +62,7 @@ impl Known {
         }
         (self.unpowered, self.more) = (news.unpowered, news.more);
         self.containers = news.containers;
+        self.deleted = news.deleted;
     }
 
     /// Replaces the objects, unless the new ones are the default, which stands for "no change".
@@ -68,33 +70,6 @@ impl Known {
         if objects != Packed::default() {
             self.objects = Arc::new(objects);
         }
-    }
-
-    /// Gives a new workload the color that its name suggests, so that it looks the same in every session, unless that
-    /// color is used more than another.
-    fn add_workload(&mut self, pod: &PodView) {
-        if self.workloads.len() >= WORKLOADS {
-            let has_pods = |(namespace, name, _): &(String, String, usize)| {
-                self.pods.iter().any(|pod| pod.workload == *name && pod.namespace == *namespace)
-            };
-            let unused = self.workloads.iter().position(|workload| !has_pods(workload));
-            self.workloads.remove(unused.unwrap_or(0));
-        }
-        let suggested = suggested_colour(pod);
-        let users = |colour: &usize| self.workloads.iter().filter(|(.., used)| used == colour).count();
-        let colour = (0..COLOURS).map(|step| (suggested + step) % COLOURS).min_by_key(users).unwrap_or(0);
-        self.workloads.push((pod.namespace.clone(), pod.workload.clone(), colour));
-    }
-
-    fn workload(&self, pod: &PodView) -> Option<usize> {
-        let found =
-            self.workloads.iter().find(|(namespace, name, _)| *name == pod.workload && *namespace == pod.namespace);
-        found.map(|(.., colour)| *colour)
-    }
-
-    /// The color number of a pod's workload.
-    pub fn colour_of(&self, pod: &PodView) -> usize {
-        self.workload(pod).unwrap_or_else(|| suggested_colour(pod))
     }
 
     pub fn pod(&self, namespace: &str, name: &str) -> Option<&PodView> {
@@ -151,10 +126,6 @@ impl Known {
     }
 }
 
-fn suggested_colour(pod: &PodView) -> usize {
-    pod.workload.bytes().map(usize::from).sum::<usize>() % COLOURS
-}
-
 fn put<V>(known: &mut Vec<Arc<V>>, news: Vec<V>, order: fn(&V, &V) -> Ordering) {
     for view in news {
         match known.binary_search_by(|known| order(known, &view)) {
@@ -200,19 +171,6 @@ mod tests {
         known.take(news(vec![pod("b", PodPhase::Running)], &["pod default/a"]));
         check(&known, &[("b", PodPhase::Running)]);
         assert!(known.knows(&Part::pod("default", "b")) && !known.knows(&Part::pod("default", "a")));
-    }
-
-    #[test]
-    fn workloads_keep_their_colours() {
-        let mut known = Known::default();
-        let mut add = |(namespace, workload): (&str, &str)| {
-            let (namespace, name) = (namespace.into(), workload.into());
-            let pod = PodView { namespace, workload: name, ..pod(workload, PodPhase::Running) };
-            known.take(KubernetesNews { pods: vec![pod.clone()], ..KubernetesNews::default() });
-            known.colour_of(&pod)
-        };
-        let workloads = [("default", "api"), ("default", "web"), ("shop", "web"), ("default", "web")];
-        assert_eq!(workloads.map(&mut add), [2, 0, 1, 0]);
     }
 
     #[test]

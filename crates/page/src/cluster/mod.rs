@@ -24,7 +24,7 @@ pub mod wording;
 mod worker;
 
 pub(crate) use handover::is_automatic;
-pub use kubernetes::{Known, Scene};
+pub use kubernetes::{Known, Scene, diagram_query};
 pub use need::Need;
 pub use note::NoteCluster;
 pub use recovery::InterruptWatch;

@@ -73,7 +73,7 @@ fn as_json(script: &Script, captions: &[Caption], moments: &[Moment]) -> Result<
         let shown = moments.iter().rfind(|moment| caption.moment.is_none_or(|held_at| moment.at <= held_at));
         let moment = shown.with_context(|| format!("the caption {:?} has no picture", caption.title))?;
 
-        let still = Still { scene: &moment.scene, flow: moment.flow.as_ref(), highlighted: &caption.about };
+        let still = Still { scene: &moment.scene, flow: moment.flow.as_ref(), spotlight: &caption.spotlight() };
         pictures.push(SHAPES.map(|shape| still.markup(shape)));
     }
 

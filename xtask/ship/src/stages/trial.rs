@@ -149,7 +149,7 @@ impl Seen {
     fn add(&mut self, message: FromWorld) {
         match message {
             FromWorld::Ready => self.is_ready = true,
-            FromWorld::Kubernetes(_) => self.news.push(message),
+            FromWorld::Kubernetes(_) | FromWorld::Inside(protocol::Inside::Objects(_)) => self.news.push(message),
             FromWorld::Trial(outcome) => self.outcome = outcome.open(),
             FromWorld::Frame(frame) => {
                 self.now = frame.now;

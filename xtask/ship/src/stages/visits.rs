@@ -100,6 +100,9 @@ impl Cluster {
 
         if self == Self::Etcd {
             worker.send(&ToWorld::Subscribe(Subscription::Etcd(KeysQuery::default())))?;
+        } else {
+            let objects = page::cluster::diagram_query(&lesson::spotlight::Spotlight::default());
+            worker.send(&ToWorld::Subscribe(Subscription::Objects(objects)))?;
         }
         worker.send(&ToWorld::Help(Packed::of(&help::Request::Tips(true))))?;
         worker.send(&ToWorld::Timeline(TimelineRequest::Watch))?;

@@ -1,0 +1,257 @@
+//! The whole diagram of a moment: it shares the height of the pane between components, pods and objects.
+
+mod sight;
+#[cfg(test)]
+mod tests;
+
+pub use sight::Sight;
+
+use crate::component::is_meant;
+use crate::layout::{Density, EDGE, Picture, Point, Wants};
+use crate::objects::band::{Band, Budget};
+use crate::objects::choice::{self, Choice};
+use crate::pods::{Census, Contents, Filling, Homes, ONE_ROW, is_own};
+use crate::press::{Fold, Node};
+use crate::routes::Routes;
+use crate::state::State;
+use crate::{etcd, first_machine, kubernetes, layers, machines, outline};
+use lesson::spotlight::Target;
+use protocol::{Nodes, Part, PodView, Program};
+use std::sync::Arc;
+
+/// How much higher the components are with [`Density::Easy`] than with [`Density::Tight`].
+const EASE: f32 = 52.0;
+/// The most height that the pods of a worker take from the objects: to keep their names, and to say everything.
+const PODS_MAX: (f32, f32) = (100.0, 140.0);
+/// The height that a crowd of workers gets beyond its least, if no object needs that.
+const CROWD: f32 = 50.0;
+
+/// What rarely changes in a diagram.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Ground {
+    /// The available size in CSS pixels.
+    pub size: Point,
+    /// `None` in a world with only etcd.
+    pub nodes: Option<Nodes>,
+    /// The names of the etcd members: see [`etcd::clusters`].
+    pub clusters: Vec<Vec<String>>,
+    /// On plain machines: the components that have run, each with the index of its machine.
+    pub started: Vec<(u32, Part)>,
+    /// In the essay: the components that the reader has started. Elsewhere, a missing one is a fault.
+    pub assembled: Option<Vec<Part>>,
+}
+
+/// Everything in its place.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Plan {
+    pub picture: Picture,
+    /// In the order of [`Picture::rooms`].
+    pub rooms: Vec<Filling>,
+    pub band: Band,
+    pub routes: Routes,
+}
+
+/// A way to share the pane.
+struct Share {
+    wants: Wants,
+    band: Band,
+    contents: Vec<Contents>,
+    /// Whether it shows all that matters without scrolling.
+    fits: bool,
+}
+
+/// Makes the plans for one ground. It keeps the layout of the components as long as that fits.
+pub struct Planner {
+    ground: Ground,
+    latest: Option<(Wants, Picture)>,
+}
+
+impl Ground {
+    /// The layout without labels.
+    fn lay_out(&self, wants: &Wants) -> Picture {
+        let (mut nodes, assembled) = match (self.nodes, &self.assembled) {
+            (None, _) => return etcd::picture(self.size, &self.clusters),
+            (Some(nodes), _) if nodes.is_plain() => return machines::picture(nodes, &self.started, wants),
+            (Some(nodes), None) => return kubernetes::picture(&self.clusters.concat(), nodes, wants),
+            (Some(nodes), Some(assembled)) => (nodes, assembled),
+        };
+
+        let is_agent = |part: &Part| part.program().is_some_and(|program| Program::ON_EVERY_NODE.contains(&program));
+        if assembled.iter().all(is_agent) {
+            return first_machine::picture(self.size, assembled.contains(&Program::Kubelet.on(Nodes::FIRST)));
+        }
+        let has_kubelet = |node: &str| assembled.contains(&Program::Kubelet.on(node));
+        if !(1..nodes.count()).any(|index| has_kubelet(&nodes.name(index))) {
+            nodes.workers = 0;
+        }
+
+        let mut picture = kubernetes::picture(&self.clusters.concat(), nodes, wants);
+        if let Some(strip) = picture.strip.filter(|_| nodes.workers == 0) {
+            picture.height = strip.bottom() + EDGE;
+        }
+        outline::apply(&mut picture, &|part| match part {
+            Part::Node(node) => node == Nodes::FIRST || has_kubelet(node),
+            Part::Process(..) | Part::Member(_) => assembled.iter().any(|started| is_meant(part, started)),
+            _ => true,
+        });
+        // The essay introduces each part when you need it.
+        picture.outlines.clear();
+        picture
+    }
+
+    /// Whether the components can make room: the spotlight is only on objects, and no component is in trouble.
+    fn can_omit_components(&self, sight: &Sight, wants: &Wants) -> bool {
+        let is_object =
+            |part: &Part| matches!(part, Part::Pod { .. } | Part::Service { .. } | Part::Object(_) | Part::Other(_));
+        let is_about_objects = sight.spotlight.targets.iter().all(|target| match target {
+            Target::Part(part) => is_object(part),
+            Target::Objects(_) | Target::File(_) => true,
+        });
+        let scene = sight.scene;
+        let mut parts =
+            scene.known.components.iter().map(|it| it.part.clone()).chain(scene.members.iter().map(|it| it.part()));
+
+        self.nodes.is_some_and(|nodes| !nodes.is_plain() && !nodes.is_highly_available() && nodes.workers <= 3)
+            && !sight.spotlight.is_whole_cluster()
+            && is_about_objects
+            && sight.spotlight.acting.as_ref().is_none_or(is_object)
+            && wants.open.is_empty()
+            && !sight.unfolded.contains(&Fold::Components)
+            && !parts.any(|part| State::of(&part, scene).is_broken())
+    }
+}
+
+impl Planner {
+    pub fn new(ground: Ground) -> Self {
+        Self { ground, latest: None }
+    }
+
+    pub fn plan(&mut self, sight: &Sight) -> Plan {
+        let lead = choice::lead(sight);
+        let (choice, census) = (Choice::of(sight), Census::of(sight, lead));
+        let least = self.least_wants(sight);
+        let zoomed_out = Wants { is_zoomed_out: true, ..least.clone() };
+        let can_zoom_out = Picture::for_wants(&zoomed_out).width > Picture::for_wants(&least).width;
+
+        let mut share = self.share(least, sight, &choice, &census);
+        if !share.fits && can_zoom_out && !sight.unfolded.contains(&Fold::Objects) {
+            share = self.share(zoomed_out, sight, &choice, &census);
+        }
+
+        let picture = self.picture(share.wants);
+        let band = picture.strip.map_or_else(Band::default, |strip| share.band.moved_to(strip));
+        let rooms = picture.rooms.iter().zip(share.contents);
+        let rooms: Vec<Filling> = rooms.map(|(room, contents)| Filling::of(&picture, room, contents)).collect();
+        let routes = Routes::of(sight, &picture, &rooms, &band, lead);
+        Plan { picture, rooms, band, routes }
+    }
+
+    /// Gives the pods and the objects what they need, and the components the rest.
+    fn share(&self, mut wants: Wants, sight: &Sight, choice: &Choice, census: &Census) -> Share {
+        // With a band that is too high, everything else is as low as it can be.
+        let squeezed = |wants: &Wants| self.ground.lay_out(&Wants { band: f32::from(u16::MAX), ..wants.clone() });
+        let height = Picture::for_wants(&wants).height;
+        let room_for_band = |wants: &Wants| squeezed(wants).strip.map_or(0.0, |strip| height - EDGE - strip.y);
+
+        let probe = squeezed(&wants);
+        let contents = contents(&probe, sight, census);
+        if probe.strip.is_none() || probe.rooms.is_empty() {
+            return Share { wants, band: Band::default(), contents, fits: true };
+        }
+        let (least, best) = pod_needs(&probe, &contents);
+        wants.more_pods = least - ONE_ROW;
+        wants.has_stuck_pod = probe.rooms.iter().zip(&contents).any(|(room, contents)| {
+            room.node.is_empty() && contents.occupants.iter().any(|occupant| occupant.alarm.is_some())
+        });
+
+        let mut most = room_for_band(&wants);
+        let is_cramped = Band::essential_height(choice, &probe) + best - least > most;
+        if is_cramped && self.ground.can_omit_components(sight, &wants) {
+            wants.density = Density::Omitted;
+            most = room_for_band(&wants);
+        }
+
+        let ease = if wants.density == Density::Tight { EASE } else { 0.0 };
+        let budget = Budget { spare: most - ease - (best - least), most };
+        let band = Band::arrange(choice, &probe, budget, sight.unfolded.contains(&Fold::Objects));
+        wants.band = band.height;
+
+        let easy = Wants { density: Density::Easy, ..wants.clone() };
+        if wants.density == Density::Tight && band.height + best - least <= room_for_band(&easy) {
+            wants = easy;
+        }
+        Share { fits: band.height <= most && band.has_all_of(choice), wants, band, contents }
+    }
+
+    fn least_wants(&self, sight: &Sight) -> Wants {
+        let scene = sight.scene;
+        let matters = |program: &Program| {
+            let part = program.on(Nodes::FIRST);
+            State::of(&part, scene).is_broken() || sight.spotlight.contains(&part)
+        };
+        Wants {
+            size: self.ground.size,
+            open: open_nodes(sight),
+            has_agents: self.ground.assembled.is_some() || Program::ON_EVERY_NODE.iter().any(matters),
+            density: Density::Tight,
+            ..Wants::default()
+        }
+    }
+
+    fn picture(&mut self, wants: Wants) -> Picture {
+        let latest = self.latest.take().filter(|(before, _)| *before == wants);
+        let picture = latest.map_or_else(|| self.ground.lay_out(&wants).labelled(), |(_, picture)| picture);
+        self.latest = Some((wants, picture.clone()));
+        picture
+    }
+}
+
+/// The contents of each room. All densities have the same rooms, in the same order.
+fn contents(picture: &Picture, sight: &Sight, census: &Census) -> Vec<Contents> {
+    let sorted = Homes::of(picture).sort(picture.rooms.len(), sight.scene.known.pods.iter());
+    picture.rooms.iter().zip(sorted).map(|(room, pods)| census.contents(room, pods)).collect()
+}
+
+/// The heights that the fullest worker needs for its pods: at least, and to say everything about them.
+fn pod_needs(picture: &Picture, contents: &[Contents]) -> (f32, f32) {
+    if picture.frames.iter().any(|(class, _)| *class == "crowd") {
+        return (ONE_ROW, ONE_ROW + CROWD);
+    }
+    let rooms = picture.rooms.iter().zip(contents).filter(|(room, _)| room.trunk.is_some());
+    let needs = rooms.map(|(room, contents)| Filling::needs(picture, room, contents));
+    let (least, best) = needs.fold((ONE_ROW, ONE_ROW), |all, one| (all.0.max(one.0), all.1.max(one.1)));
+    (least.min(PODS_MAX.0), best.min(PODS_MAX.1))
+}
+
+/// The control plane nodes whose pods need more than one line: those with pods that matter, and unfolded ones.
+fn open_nodes(sight: &Sight) -> Vec<String> {
+    let known = &sight.scene.known;
+    let matters =
+        |pod: &&Arc<PodView>| Nodes::is_control_plane(&pod.node) && (!is_own(pod) || sight.names(&pod.part()));
+    let mut open: Vec<String> = known.pods.iter().filter(matters).map(|pod| pod.node.clone()).collect();
+    for fold in sight.unfolded {
+        if let Fold::SystemPods(node) = fold
+            && Nodes::is_control_plane(node)
+        {
+            open.push(node.clone());
+        }
+    }
+    if !known.containers.is_empty() {
+        open.push(Nodes::FIRST.to_owned());
+    }
+    open.sort_unstable();
+    open.dedup();
+    open
+}
+
+impl Plan {
+    /// All layers at once, for a picture that does not change.
+    pub fn draw(&self, sight: &Sight) -> Vec<Node> {
+        let mut drawn = layers::structure(&self.picture, sight.scene, sight.spotlight);
+        drawn.extend(layers::members(&self.picture, sight.scene, sight.spotlight));
+        drawn.extend(self.rooms.iter().flat_map(Filling::draw));
+        drawn.extend(self.band.draw(sight.spotlight));
+        drawn.extend(self.routes.draw());
+        drawn
+    }
+}

@@ -1,0 +1,80 @@
+//! Everything that the diagram knows about a moment.
+
+use crate::press::Fold;
+use lesson::spotlight::Spotlight;
+use page::cluster::Scene;
+use protocol::objects::{Card, CardRole, LinkState, ObjectsView, Space, Workload};
+use protocol::{Flow, Part, ServiceView};
+
+/// A moment of the cluster, and what the reader wants to see of it.
+pub struct Sight<'a> {
+    pub scene: &'a Scene,
+    pub objects: &'a ObjectsView,
+    /// The traffic whose ways are drawn.
+    pub flow: Option<&'a Flow>,
+    pub spotlight: &'a Spotlight,
+    pub unfolded: &'a [Fold],
+    cards: Vec<&'a Card>,
+}
+
+impl<'a> Sight<'a> {
+    pub fn new(
+        scene: &'a Scene,
+        objects: &'a ObjectsView,
+        flow: Option<&'a Flow>,
+        spotlight: &'a Spotlight,
+        unfolded: &'a [Fold],
+    ) -> Self {
+        let cards = objects.spaces.iter().flat_map(Space::cards).filter(|card| card.role == CardRole::Object).collect();
+        Self { scene, objects, flow, spotlight, unfolded, cards }
+    }
+
+    /// Whether a part is in the spotlight, or at an end of the leg that a story shows.
+    pub fn names(&self, part: &Part) -> bool {
+        let is_end = |leg: &protocol::Leg| leg.from == *part || leg.to.as_ref() == Some(part);
+        self.spotlight.contains(part) || self.scene.known.leg.as_ref().is_some_and(is_end)
+    }
+
+    pub fn is_visited(&self, service: &ServiceView) -> bool {
+        self.flow.is_some_and(|flow| flow.service == service.name && flow.namespace == service.namespace)
+    }
+
+    /// The cards that stand for objects.
+    pub fn cards(&self) -> impl Iterator<Item = &'a Card> {
+        self.cards.iter().copied()
+    }
+
+    pub fn card(&self, part: &Part) -> Option<&'a Card> {
+        let subject = part.subject()?;
+        self.cards().find(|card| card.subject == subject)
+    }
+
+    fn card_with(&self, id: u64) -> Option<&'a Card> {
+        self.cards().find(|card| card.id == id)
+    }
+
+    /// Whom a pod without an owner has just called, and how that went.
+    pub fn call_of(&self, pod: &Card) -> Option<(&'a Card, LinkState)> {
+        let mut links = self.objects.links.iter().filter(|link| link.from == pod.id && link.state != LinkState::Refers);
+        links.find_map(|link| {
+            let callee = self.card_with(link.to).filter(|card| matches!(&*card.subject.kind, "Service" | "Pod"))?;
+            Some((callee, link.state))
+        })
+    }
+
+    /// The pods to which a Service's latest request did not get through, by name.
+    pub fn failing_ends(&self, service: &ServiceView) -> Vec<(&'a str, LinkState)> {
+        let id = self.card(&service.part()).map(|card| card.id);
+        let failed =
+            self.objects.links.iter().filter(|link| matches!(link.state, LinkState::Broken | LinkState::Blocked));
+        let ends = failed.filter(|link| Some(link.from) == id);
+        ends.filter_map(|link| Some((self.card_with(link.to)?.subject.name.as_str(), link.state))).collect()
+    }
+
+    /// Whether a NetworkPolicy has just dropped a request to or from a workload.
+    pub fn is_blocked(&self, workload: &Workload) -> bool {
+        let is_own =
+            |id: u64| id == workload.id || workload.groups.iter().flat_map(|group| &group.pods).any(|pod| pod.id == id);
+        self.objects.links.iter().any(|link| link.state == LinkState::Blocked && (is_own(link.from) || is_own(link.to)))
+    }
+}

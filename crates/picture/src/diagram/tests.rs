@@ -1,0 +1,241 @@
+use super::*;
+use crate::labels::crosses;
+use crate::layout::{Look, Rect, tests::ROOMS};
+use crate::objects::band::Form;
+use crate::poster::{first_scene, healthy_card, healthy_deployment, running_pod};
+use crate::routes::End;
+use crate::still::ground;
+use lesson::spotlight::Spotlight;
+use page::cluster::Scene;
+use protocol::decisions::ObjectName;
+use protocol::facts::{Facts, OwnerFacts, PolicyFacts};
+use protocol::objects::{App, ObjectsView, Workload};
+use protocol::{CauseKind, Destination, Flow, KubernetesNews, PodCause, PodState, Receiver, Routing};
+
+/// The panes of the front page and of a note in a window of 1366×650, and that of a phone.
+const FRONT: Point = (828.0, 412.0);
+const LOW: Point = (728.0, 300.0);
+const PHONE: Point = (356.0, 372.0);
+
+/// The first cluster, which a test changes.
+struct Cluster {
+    scene: Scene,
+    objects: ObjectsView,
+    flow: Option<Flow>,
+    spotlight: Spotlight,
+    unfolded: Vec<Fold>,
+}
+
+impl Cluster {
+    fn first() -> Self {
+        let (scene, flow) = first_scene();
+        let objects = scene.known.objects.open().expect("the poster has objects");
+        Self { scene, objects, flow: Some(flow), spotlight: Spotlight::default(), unfolded: Vec::new() }
+    }
+
+    fn with_workloads(count: usize) -> Self {
+        let mut cluster = Self::first();
+        for name in (1..count).map(|number| format!("shop{number}")) {
+            let names = [format!("{name}-a"), format!("{name}-b")];
+            for (pod, node) in names.iter().zip(["worker1", "worker2"]) {
+                cluster.put(PodView { workload: name.clone(), ..running_pod("default", pod, node) });
+            }
+            let workloads = vec![healthy_deployment(&name, &[&names[0], &names[1]])];
+            cluster.objects.spaces[0].apps.push(App { workloads, ..App::default() });
+        }
+        cluster
+    }
+
+    fn put(&mut self, pod: PodView) {
+        self.scene.known.take(KubernetesNews { pods: vec![pod], ..KubernetesNews::default() });
+    }
+
+    fn web(&mut self) -> &mut Workload {
+        &mut self.objects.spaces[0].apps[0].workloads[0]
+    }
+
+    fn sight(&self) -> Sight<'_> {
+        Sight::new(&self.scene, &self.objects, self.flow.as_ref(), &self.spotlight, &self.unfolded)
+    }
+
+    fn plan(&self, size: Point) -> Plan {
+        Planner::new(ground(size)).plan(&self.sight())
+    }
+
+    fn elements(&self, size: Point) -> Vec<Node> {
+        fn flatten(node: &Node) -> Vec<Node> {
+            [node.clone()].into_iter().chain(node.kids.iter().flat_map(flatten)).collect()
+        }
+        self.plan(size).draw(&self.sight()).iter().flat_map(flatten).collect()
+    }
+
+    /// The texts that you can see.
+    fn words(&self, size: Point) -> String {
+        let texts = self.elements(size).into_iter().filter(|node| node.tag == "text");
+        texts.map(|node| node.words()).collect::<Vec<_>>().join(" ")
+    }
+}
+
+fn attribute<'a>(node: &'a Node, name: &str) -> &'a str {
+    node.attributes.iter().find(|(known, _)| *known == name).map_or("", |(_, value)| value)
+}
+
+fn stuck(name: &str, node: &str, state: PodState, words: &str) -> PodView {
+    let cause = Some(PodCause { kind: CauseKind::Exit, words: words.into() });
+    PodView {
+        state,
+        cause,
+        status: "Pending".into(),
+        ready: (0, 1),
+        workload: name.into(),
+        ..running_pod("default", name, node)
+    }
+}
+
+#[test]
+fn the_first_cluster_shows_its_objects_without_scrolling() {
+    for size in ROOMS.into_iter().chain([FRONT]) {
+        let cluster = Cluster::first();
+        assert!(!cluster.plan(size).picture.is_long, "{size:?}");
+        assert!(cluster.words(size).contains("selects app=web: 3 endpoints"), "{size:?}");
+    }
+    assert!(Cluster::first().words(FRONT).contains("ReplicaSet wants 3, counts 3"));
+}
+
+#[test]
+fn an_owner_shows_the_pod_that_it_lacks_and_the_deleted_pod_leaves_a_trace() {
+    let mut cluster = Cluster::first();
+    let deleted = vec![running_pod("default", "web-2", "worker1")];
+    cluster.scene.known.take(KubernetesNews { gone: vec![deleted[0].part()], deleted, ..KubernetesNews::default() });
+    let group = &mut cluster.web().groups[0];
+    group.pods.remove(1);
+    let facts = Facts::Owner(OwnerFacts { wanted: 3, counted: 2, ready: 2, selector: Vec::new() });
+    group.card = Some(healthy_card("ReplicaSet", "web-0", facts));
+
+    for size in [FRONT, LOW, PHONE] {
+        let words = cluster.words(size);
+        assert!(words.contains("wants 3, counts 2") && words.contains("web-2 you deleted it"), "{words}");
+    }
+    let missing = cluster.elements(FRONT).into_iter().filter(|node| attribute(node, "class") == "mark m-missing");
+    assert_eq!(missing.count(), 2, "one on the card, and one on the trace");
+}
+
+#[test]
+fn a_pod_in_trouble_keeps_its_cause_in_any_pane_and_among_many() {
+    for (workloads, size) in [(1, FRONT), (1, LOW), (1, PHONE), (12, FRONT)] {
+        let mut cluster = Cluster::with_workloads(workloads);
+        cluster.put(stuck("big", "", PodState::Unschedulable, "no node has 64 CPUs free"));
+        cluster.put(stuck("crash", "worker2", PodState::Failing, "exits with code 1"));
+
+        let words = cluster.words(size);
+        assert!(words.contains("no node has 64 CPUs free") && words.contains("exits with code 1"), "{size:?}: {words}");
+    }
+}
+
+#[test]
+fn twelve_workloads_fit_a_laptop_and_unfold_on_request() {
+    let mut cluster = Cluster::with_workloads(12);
+    let plan = cluster.plan(FRONT);
+    assert!(!plan.picture.is_long);
+    assert_eq!(plan.band.shown().filter(|card| card.summary.kind == "Deployment").count(), 12);
+    assert!(plan.rooms.iter().filter(|room| room.room.trunk.is_some()).all(|room| room.slots.len() >= 12));
+
+    cluster.unfolded.push(Fold::Objects);
+    assert!(cluster.plan(FRONT).band.cards.iter().all(|card| card.form == Form::Whole));
+}
+
+#[test]
+fn nothing_overlaps_and_no_line_crosses_a_box() {
+    for (workloads, size) in [1, 2, 5, 12, 40].into_iter().flat_map(|count| ROOMS.map(|size| (count, size))) {
+        let (plan, about) = (Cluster::with_workloads(workloads).plan(size), format!("{workloads} in {size:?}"));
+        let solid =
+            |placed: &crate::layout::Placed| if let Look::Node(title) = placed.look { title } else { placed.rect };
+        let mut boxes: Vec<Rect> = plan.picture.placed.iter().map(solid).collect();
+        boxes.extend(plan.band.shown().map(|card| card.rect));
+        boxes.extend(plan.rooms.iter().flat_map(|room| &room.slots).map(|slot| slot.rect));
+
+        let whole = Rect::new(0.0, 0.0, plan.picture.width, plan.picture.height);
+        for (index, one) in boxes.iter().enumerate() {
+            assert!(whole.contains(*one), "{one:?} is outside: {about}");
+            assert!(boxes[index + 1..].iter().all(|other| !one.inset(0.1).overlaps(*other)), "{one:?}: {about}");
+            assert!(plan.routes.all.iter().all(|route| !crosses(&route.way, one.inset(0.5))), "{one:?}: {about}");
+        }
+    }
+}
+
+#[test]
+fn every_button_has_a_name_and_is_large_enough_for_a_finger() {
+    for workloads in [1, 4, 12] {
+        let cluster = Cluster::with_workloads(workloads);
+        let pixels = PHONE.0 / cluster.plan(PHONE).picture.width;
+        for button in
+            cluster.elements(PHONE).iter().filter(|node| node.tag == "rect" && attribute(node, "role") == "button")
+        {
+            let sizes = ["width", "height"].map(|name| attribute(button, name).parse::<f32>().expect("a number"));
+            assert!(sizes.iter().all(|size| size * pixels >= 24.0), "{button:?}");
+            assert_ne!(attribute(button, "aria-label"), "");
+        }
+    }
+    let is_scheduler = |node: &Node| attribute(node, "aria-label") == "kube-scheduler, picks a node for each pod";
+    assert!(Cluster::first().elements(PHONE).iter().any(is_scheduler));
+}
+
+#[test]
+fn lines_follow_the_rules_and_not_the_endpoints() {
+    let mut cluster = Cluster::first();
+    let destination = |address: &str, receiver| Destination { address: address.into(), receiver };
+    let destinations = vec![
+        destination("10.244.1.2", Receiver::Pod(ObjectName::new("default", "web-1"))),
+        destination("10.244.1.9", Receiver::Gone),
+    ];
+    Arc::make_mut(&mut cluster.scene.known.services[0]).routing =
+        Some(Routing { node: Nodes::FIRST.into(), destinations, differing_nodes: Vec::new() });
+
+    let ends: Vec<End> = cluster.plan(FRONT).routes.all.into_iter().map(|route| route.end).collect();
+    assert_eq!(ends, [End::Entrance, End::DeadAddress("10.244.1.9".into()), End::Pods(vec!["web-1".into()])]);
+}
+
+#[test]
+fn a_policy_fences_only_the_pods_that_it_selects() {
+    let mut cluster = Cluster::first();
+    let facts = PolicyFacts { pods: vec!["web-1".into(), "web-3".into()], ..PolicyFacts::default() };
+    cluster.web().policies.push(healthy_card("NetworkPolicy", "deny", Facts::Policy(facts)));
+
+    assert_eq!(cluster.elements(FRONT).iter().filter(|node| attribute(node, "class") == "fence").count(), 2);
+}
+
+#[test]
+fn only_the_part_that_acts_is_filled() {
+    let mut cluster = Cluster::first();
+    let filled = |cluster: &Cluster| {
+        let parts = cluster.elements(FRONT).into_iter().filter(|node| attribute(node, "class").ends_with(" acts"));
+        parts.map(|node| attribute(&node, "data-part").to_owned()).filter(|name| !name.is_empty()).collect::<Vec<_>>()
+    };
+    assert!(filled(&cluster).is_empty());
+
+    cluster.spotlight.acting = Some(Program::Scheduler.all());
+    assert_eq!(filled(&cluster), ["kube-scheduler"]);
+}
+
+#[test]
+fn idle_components_make_room_for_the_objects_in_the_spotlight() {
+    let mut cluster = Cluster::with_workloads(4);
+    let owners = cluster.objects.spaces[0].apps.iter().flat_map(|app| &app.workloads).flat_map(|it| &it.card);
+    cluster.spotlight = Spotlight::on(owners.map(|card| Part::of(&card.subject)));
+    let has_scheduler = |cluster: &Cluster, size| cluster.plan(size).picture.find(&Program::Scheduler.all()).is_some();
+    assert!(!has_scheduler(&cluster, LOW) && has_scheduler(&cluster, (1_220.0, 832.0)));
+    assert_eq!(cluster.words(LOW).matches("wants 2, counts 2").count(), 3);
+
+    cluster.unfolded.push(Fold::Components);
+    assert!(has_scheduler(&cluster, LOW));
+}
+
+#[test]
+fn hundreds_of_pods_become_numbers_and_system_pods_a_line() {
+    let mut cluster = Cluster::first();
+    (0..297).for_each(|number| cluster.put(running_pod("default", &format!("web-x{number:03}"), "worker1")));
+    cluster.put(PodView { state: PodState::Failing, ..running_pod("default", "web-y", "worker1") });
+
+    let words = cluster.words(LOW);
+    assert!(words.contains("300 pods: 299 ready, 1 failing") && words.contains("2 system pods"), "{words}");
+}

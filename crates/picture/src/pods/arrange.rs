@@ -1,0 +1,227 @@
+//! The places of the pods in a room. They get as much detail as fits, and a pod in trouble keeps its cause the longest.
+
+use super::occupant::{Contents, Kind, Occupant};
+use super::words;
+use crate::labels::{SMALL, STRONG, fit, width, wrap};
+use crate::layout::{Picture, Rect, Room};
+use crate::workers::DOTS;
+use protocol::objects::Health;
+
+/// The height of a line of a tile, and that of a tile with a name and one more line.
+pub const LINE: f32 = 15.0;
+const TILE: f32 = 38.0;
+/// The space below a row of tiles, through which the traffic reaches them.
+const RAIL: f32 = 10.0;
+/// The height of a room for one row of tiles.
+pub const ONE_ROW: f32 = TILE + RAIL;
+/// The width of the mark before a name.
+pub const INDENT: f32 = 23.0;
+const GAP: f32 = 6.0;
+/// With more pods than this, none has a tile of its own.
+const TILES_MAX: usize = 60;
+
+/// How much a tile says, from most to least.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Detail {
+    Notes,
+    /// Of the notes, only those about trouble.
+    Status,
+    /// The name, and what is wrong.
+    Name,
+    /// The pods of a workload share a tile. The first one in trouble has its own.
+    Workload,
+}
+
+/// The attempts, each with the least width of a tile.
+const ATTEMPTS: [(Detail, f32); 7] = [
+    (Detail::Notes, 168.0),
+    (Detail::Notes, 118.0),
+    (Detail::Status, 168.0),
+    (Detail::Status, 118.0),
+    (Detail::Name, 118.0),
+    (Detail::Name, 88.0),
+    (Detail::Workload, 88.0),
+];
+
+/// A place in a room.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Slot {
+    pub rect: Rect,
+    /// The height at which a line passes below it.
+    pub rail: f32,
+    /// The indexes of its occupants.
+    pub occupants: Vec<usize>,
+    /// The lines below the name.
+    pub lines: Vec<(String, Health)>,
+    /// For a tile that the pods of a workload share: its name.
+    pub workload: Option<String>,
+}
+
+/// A room with its pods in their places.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Filling {
+    pub room: Room,
+    pub contents: Contents,
+    /// The part of the room that is left for the pods by its caption.
+    pub area: Rect,
+    /// Empty if the pods are too many for tiles.
+    pub slots: Vec<Slot>,
+    /// The size of a pod that is only a mark.
+    pub cell: f32,
+    pub target: f32,
+}
+
+/// The size of a pod that is only a mark. On a phone, a finger has to hit it.
+fn cell(picture: &Picture) -> f32 {
+    if picture.is_wide() { 15.0 } else { picture.target }
+}
+
+/// The words above the pods without a node.
+pub fn caption(contents: &Contents) -> String {
+    if contents.more > 0 { format!("+ {} more pods", contents.more) } else { "no node yet".into() }
+}
+
+impl Filling {
+    pub fn of(picture: &Picture, room: &Room, contents: Contents) -> Self {
+        let mut area = room.pods;
+        if room.node.is_empty() {
+            let beside = width(&caption(&contents), SMALL) + 8.0;
+            let is_low = area.w > 2.0 * beside + 40.0;
+            area = if is_low {
+                Rect { x: area.x + beside, w: area.w - beside, ..area }
+            } else {
+                Rect { y: area.y + LINE + 2.0, h: area.h - LINE - 2.0, ..area }
+            };
+        }
+
+        let flow = Flow { occupants: &contents.occupants, area, picture, has_rails: room.trunk.is_some() };
+        let attempts = ATTEMPTS.into_iter().filter(|_| area.h > DOTS).filter_map(|attempt| flow.slots(attempt));
+        let slots = attempts.into_iter().find(|slots| flow.height(slots) <= area.h + 0.5).unwrap_or_default();
+        Self { room: room.clone(), area, slots, cell: cell(picture), target: picture.target, contents }
+    }
+
+    /// The heights that the pods of a worker need: to keep their names and causes, and to say everything.
+    pub fn needs(picture: &Picture, room: &Room, contents: &Contents) -> (f32, f32) {
+        let flow = Flow { occupants: &contents.occupants, area: room.pods, picture, has_rails: true };
+        let heights =
+            || ATTEMPTS.into_iter().filter_map(|attempt| Some((attempt.0, flow.height(&flow.slots(attempt)?))));
+        let lowest = |detail: Detail| {
+            heights().filter(|(of, _)| *of <= detail).map(|(_, height)| height).reduce(f32::min).unwrap_or(ONE_ROW)
+        };
+        (lowest(Detail::Workload), lowest(Detail::Notes))
+    }
+
+    /// The place of a pod that has a tile.
+    pub fn slot_of(&self, occupant: usize) -> Option<&Slot> {
+        self.slots.iter().find(|slot| slot.occupants.contains(&occupant))
+    }
+}
+
+/// Places tiles in rows.
+struct Flow<'a> {
+    occupants: &'a [Occupant],
+    area: Rect,
+    picture: &'a Picture,
+    has_rails: bool,
+}
+
+impl Flow<'_> {
+    fn height(&self, slots: &[Slot]) -> f32 {
+        let end = |slot: &Slot| if self.has_rails { slot.rail + 2.0 } else { slot.rect.bottom() };
+        slots.last().map_or(0.0, |last| end(last) - self.area.y)
+    }
+
+    /// The tiles, however long they get; `None` if one is too wide.
+    fn slots(&self, (detail, least): (Detail, f32)) -> Option<Vec<Slot>> {
+        let columns = ((self.area.w + GAP) / (least + GAP)).floor().max(1.0);
+        let column = ((self.area.w + GAP) / columns - GAP).min(240.0);
+        if self.area.w < 80.0 || (detail != Detail::Workload && self.occupants.len() > TILES_MAX) {
+            return None;
+        }
+
+        let mut slots: Vec<Slot> = Vec::new();
+        for (index, occupant) in self.occupants.iter().enumerate() {
+            let is_sibling = |slot: &Slot| self.occupants[slot.occupants[0]].is_sibling_of(occupant);
+            let is_first_alarm =
+                occupant.alarm.is_some() && !slots.iter().any(|slot| is_sibling(slot) && slot.workload.is_none());
+            if detail != Detail::Workload || is_first_alarm || occupant.kind != Kind::Pod {
+                slots.push(self.tile(index, detail, column));
+            } else if let Some(shared) = slots.iter_mut().rev().find(|slot| slot.workload.is_some() && is_sibling(slot))
+            {
+                shared.occupants.push(index);
+                shared.rect.w += cell(self.picture);
+            } else {
+                let name = fit(&occupant.pod.workload, STRONG, 96.0);
+                let rect = Rect::new(0.0, 0.0, width(&name, STRONG) + 15.0 + cell(self.picture), self.picture.target);
+                slots.push(Slot { rect, rail: 0.0, occupants: vec![index], lines: Vec::new(), workload: Some(name) });
+            }
+        }
+
+        let is_dense = detail >= Detail::Name;
+        self.flow(
+            &mut slots,
+            if !self.has_rails {
+                4.0
+            } else if is_dense {
+                7.0
+            } else {
+                RAIL + 2.0
+            },
+        );
+        slots.iter().all(|slot| slot.rect.w <= self.area.w + 0.5).then_some(slots)
+    }
+
+    /// A tile that spans as many columns as its lines need.
+    fn tile(&self, index: usize, detail: Detail, column: f32) -> Slot {
+        let occupant = &self.occupants[index];
+        let is_kept = |(_, health): &&(String, Health)| match detail {
+            Detail::Notes => true,
+            Detail::Status => *health != Health::Plain,
+            Detail::Name | Detail::Workload => false,
+        };
+        let more: Vec<&(String, Health)> =
+            occupant.alarm.iter().chain(occupant.notes.iter().filter(is_kept).take(2)).collect();
+        let has_status = detail <= Detail::Status && occupant.kind != Kind::Trace;
+
+        let status =
+            if has_status && occupant.alarm.is_some() { width(&occupant.pod.status, SMALL) + 28.0 } else { 0.0 };
+        let widest = more.iter().map(|(words, _)| width(words, SMALL)).fold(status, f32::max) + INDENT + 6.0;
+        let w = (((widest + GAP) / (column + GAP)).ceil().max(1.0) * (column + GAP) - GAP).min(self.area.w);
+        let room = w - text_indent(w) - 5.0;
+
+        let mut lines = Vec::new();
+        if has_status {
+            let is_pod = occupant.kind == Kind::Pod;
+            lines.push((
+                if is_pod { words::state(&occupant.pod, room) } else { fit(&occupant.pod.status, SMALL, room) },
+                Health::Plain,
+            ));
+        }
+        for (words, health) in more {
+            lines.extend(wrap(words, SMALL, room, 2).into_iter().map(|line| (line, *health)));
+        }
+        let h = if lines.is_empty() { self.picture.target } else { TILE + LINE * (lines.len() as f32 - 1.0) };
+        Slot { rect: Rect::new(0.0, 0.0, w, h), rail: 0.0, occupants: vec![index], lines, workload: None }
+    }
+
+    /// Moves the tiles into rows that are `gap` apart.
+    fn flow(&self, slots: &mut [Slot], gap: f32) {
+        let (mut x, mut y, mut first) = (self.area.x, self.area.y, 0);
+        for index in 0..slots.len() {
+            if x + slots[index].rect.w > self.area.right() + 0.5 && index > first {
+                y = slots[first..index].iter().map(|slot| slot.rect.bottom()).fold(y, f32::max) + gap;
+                (x, first) = (self.area.x, index);
+            }
+            (slots[index].rect.x, slots[index].rect.y) = (x, y);
+            x = slots[index].rect.right() + GAP;
+
+            let bottom = slots[first..=index].iter().map(|slot| slot.rect.bottom()).fold(y, f32::max);
+            slots[first..=index].iter_mut().for_each(|slot| slot.rail = bottom + (gap - 3.0).min(RAIL - 2.0));
+        }
+    }
+}
+
+/// Where the lines below a name begin. In a narrow tile, they also use the room below the mark.
+pub fn text_indent(tile_width: f32) -> f32 {
+    if tile_width >= 150.0 { INDENT } else { 8.0 }
+}

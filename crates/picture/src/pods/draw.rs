@@ -1,0 +1,221 @@
+//! The shapes of the pods in a room.
+
+use super::arrange::{Filling, INDENT, LINE, Slot, caption, text_indent};
+use super::occupant::{Kind, Occupant};
+use super::words;
+use crate::element::el;
+use crate::labels::{SMALL, STRONG, first_fitting, fit, width};
+use crate::layout::{Point, Rect};
+use crate::objects::look::{Mark, count, health_class};
+use crate::press::{Fold, Node};
+use crate::shapes::{button, fold, fold_width, part, path_at, rect, sign, text};
+use crate::state::State;
+use crate::workers::DOTS;
+use protocol::objects::Health;
+
+/// The least width of a tile with a badge for its revision.
+const BADGED: f32 = 140.0;
+
+pub fn mark(mark: Mark, at: Point) -> Node {
+    path_at(&format!("mark {}", mark.class()), mark.shape(), at)
+}
+
+/// A bar with the share of each kind of mark.
+pub fn shares(mut marks: Vec<Mark>, bar: Rect) -> Vec<Node> {
+    marks.sort_unstable();
+    let (mut x, mut drawn) = (bar.x, Vec::new());
+    for alike in marks.chunk_by(|one, other| one == other) {
+        let w = bar.w * alike.len() as f32 / marks.len() as f32;
+        drawn.push(rect(&format!("dot {}", alike[0].class()), Rect { x, w, ..bar }, 1.5));
+        x += w;
+    }
+    drawn
+}
+
+impl Filling {
+    pub fn draw(&self) -> Vec<Node> {
+        let (room, occupants) = (&self.room, &self.contents.occupants);
+        let mut drawn = Vec::new();
+        if room.node.is_empty() {
+            if occupants.is_empty() && self.contents.more == 0 {
+                return hints(room.pods);
+            }
+            drawn.push(text("caption", (room.pods.x + 2.0, room.pods.y + 13.0), &caption(&self.contents)));
+        }
+        drawn.extend(room.fold.filter(|_| !self.contents.system.is_empty()).map(|line| self.fold(line)));
+
+        let (across, down) = ((self.area.w / self.cell) as usize, (self.area.h / self.cell) as usize);
+        if self.area.h <= DOTS {
+            drawn.extend(self.dots());
+        } else if occupants.is_empty() && !room.node.is_empty() && self.area.h >= 2.0 * LINE {
+            let (x, y) = self.area.center();
+            let words = if room.fold.is_some() { "none of your pods" } else { "nothing of yours" };
+            drawn.push(text("caption middle", (x, y + 3.0), first_fitting(&[words, ""], SMALL, self.area.w)));
+        } else if !self.slots.is_empty() {
+            drawn.extend(self.slots.iter().flat_map(|slot| self.slot(slot)));
+        } else if occupants.len() > across * down {
+            drawn.extend(self.summary());
+        } else {
+            drawn.extend(self.marks(occupants.iter(), self.area));
+        }
+        drawn
+    }
+
+    /// The button for the system pods of a node, which ends at the right.
+    fn fold(&self, line: Rect) -> Node {
+        let (node, system) = (&self.room.node, &self.contents.system);
+        let (all, number) = (count(system.len(), "system pod"), system.len());
+        let (short, least) = (format!("{number} system"), number.to_string());
+        let words = first_fitting(&[&all, &short, &least], SMALL, line.w - fold_width(""));
+        let w = fold_width(words).max(self.target);
+
+        let at = Rect { x: line.right() - w, w, ..line };
+        fold(at, Fold::SystemPods(node.clone()), &format!("{all} on {node}"), words, self.contents.is_unfolded)
+    }
+
+    /// A square for each pod, or a bar if there are too many. A sign marks a node with a failing pod.
+    fn dots(&self) -> Vec<Node> {
+        let (room, occupants) = (self.area, &self.contents.occupants);
+        if room.h < DOTS {
+            return Vec::new();
+        }
+
+        let marks: Vec<Mark> = occupants.iter().map(|occupant| occupant.mark).collect();
+        let is_failing = marks.contains(&Mark::Failing);
+        let mut drawn = if marks.len() as f32 * (DOTS + 1.0) > room.w {
+            shares(marks, room)
+        } else {
+            let square = |(index, mark): (u8, Mark)| {
+                let at = Rect { x: room.x + (DOTS + 1.0) * f32::from(index), w: DOTS, ..room };
+                rect(&format!("dot {}", mark.class()), at, 3.0)
+            };
+            (0..).zip(marks).map(square).collect()
+        };
+        drawn.extend(is_failing.then(|| sign(State::Stopped, (room.right() - 3.0, room.y + 1.0))));
+        drawn
+    }
+
+    /// More pods than have room: their numbers, a bar, and marks for the failing ones.
+    fn summary(&self) -> Vec<Node> {
+        let (room, occupants) = (self.area, &self.contents.occupants);
+        let with = |mark: Mark| occupants.iter().filter(move |occupant| occupant.mark == mark);
+        let (all, ready, failing) = (occupants.len(), with(Mark::Ready).count(), with(Mark::Failing).count());
+        let (class, wordings) = match failing {
+            0 => ("caption", [format!("{all} pods: {ready} ready"), format!("{all} pods")]),
+            _ => {
+                ("alarm", [format!("{all} pods: {ready} ready, {failing} failing"), format!("{failing} of {all} fail")])
+            }
+        };
+
+        let bar = Rect::new(room.x + 2.0, room.y + LINE + 1.0, room.w - 4.0, (room.h - LINE - 1.0).min(DOTS));
+        let mut drawn = shares(occupants.iter().map(|occupant| occupant.mark).collect(), bar);
+        drawn.push(text(class, (bar.x, room.y + 12.0), first_fitting(&[&wordings[0], &wordings[1]], SMALL, bar.w)));
+        if bar.bottom() + 2.0 + self.cell <= room.bottom() {
+            let row = Rect { y: bar.bottom() + 2.0, ..room };
+            drawn.extend(self.marks(with(Mark::Failing).take((room.w / self.cell) as usize), row));
+        }
+        drawn
+    }
+
+    /// Pods as marks in rows.
+    fn marks<'a>(&self, occupants: impl Iterator<Item = &'a Occupant>, within: Rect) -> Vec<Node> {
+        let across = ((within.w / self.cell) as usize).max(1);
+        let place = |(index, occupant): (usize, &Occupant)| {
+            let (column, row) = ((index % across) as f32, (index / across) as f32);
+            let at = Rect::new(within.x + self.cell * column, within.y + self.cell * row, self.cell, self.cell);
+            group(occupant, "", at).kid(mark(occupant.mark, at.center()))
+        };
+        occupants.enumerate().map(place).collect()
+    }
+
+    fn slot(&self, slot: &Slot) -> Vec<Node> {
+        let occupants = || slot.occupants.iter().map(|index| &self.contents.occupants[*index]);
+        let at = slot.rect;
+        let mut drawn = Vec::new();
+        if occupants().all(|occupant| occupant.is_fenced) {
+            drawn.push(rect("fence", at.inset(-2.5), 13.0));
+        }
+
+        if let Some(name) = &slot.workload {
+            let label = text("pod-name", (at.x + 8.0, at.center().1 + 4.5), name);
+            drawn.push(el("g", "shared").kid(rect("", at, 11.0)).kid(label));
+            let wide = self.cell * slot.occupants.len() as f32;
+            let row = Rect::new(at.right() - 4.0 - wide, at.center().1 - self.cell / 2.0, wide + 1.0, self.cell);
+            drawn.extend(self.marks(occupants(), row));
+        } else {
+            drawn.extend(occupants().map(|occupant| tile(occupant, slot)));
+        }
+        drawn
+    }
+}
+
+/// While no pod waits for a node, their place explains the diagram.
+fn hints(room: Rect) -> Vec<Node> {
+    let line = |(class, y, words): (&str, f32, &str)| text(class, (room.x + 4.0, room.y + y), words);
+    if room.h > 68.0 {
+        let lines = [
+            ("caption", 18.0, "Each arrow starts"),
+            ("caption", 33.0, "at the caller."),
+            ("click-hint", 52.0, "Click any part"),
+            ("click-hint", 67.0, "or arrow."),
+        ];
+        lines.map(line).into()
+    } else if room.w > 190.0 {
+        vec![text("click-hint end", (room.right() - 4.0, room.y + 18.0), "Select a part to look inside")]
+    } else {
+        Vec::new()
+    }
+}
+
+/// The group of an occupant, with its button if it has a panel.
+fn group(occupant: &Occupant, look: &str, at: Rect) -> Node {
+    let Occupant { pod, mark, alarm, notes, .. } = occupant;
+    let body = rect("body", at, 11.0);
+    let is_old = pod.revision < occupant.latest_revision;
+    let class = format!("pod{look} {}{}", mark.class(), if is_old { " old" } else { "" });
+
+    match occupant.kind {
+        Kind::Pod => {
+            let more = alarm.iter().chain(notes).map(|(words, _)| words);
+            let about = more.fold(words::describe(pod), |about, words| format!("{about}; {words}"));
+            let name = pod.part();
+            part(&class, &name).kid(button(body, &name, &format!("{name}, {}", pod.phase.word()), &about))
+        }
+        Kind::Trace => {
+            let label = format!("You deleted the pod {}", pod.name);
+            el("g", &format!("{class} trace")).with("role", "img").with("aria-label", &label).kid(body)
+        }
+        Kind::Container => {
+            let label = format!("{}: {}", pod.name, pod.status);
+            el("g", &format!("{class} container")).with("role", "img").with("aria-label", &label).kid(body)
+        }
+    }
+}
+
+fn tile(occupant: &Occupant, Slot { rect: at, lines, .. }: &Slot) -> Node {
+    let pod = &occupant.pod;
+    let y = if lines.is_empty() { at.center().1 } else { at.y + 12.0 };
+    let mut group = group(occupant, " tile", *at).kid(mark(occupant.mark, (at.x + 12.5, y)));
+
+    let mut room = at.w - INDENT - 4.0;
+    if occupant.latest_revision > 0 && at.w >= BADGED.min(width(&pod.workload, STRONG) + 95.0) {
+        let words = format!("v{}", pod.revision);
+        let wide = width(&words, STRONG) + 6.0;
+        let badge = Rect::new(at.right() - wide - 5.0, y - 7.5, wide, 15.0);
+        group = group.kid(rect("badge", badge, 5.0)).kid(text("revision", (badge.center().0, y + 4.5), &words));
+        room -= wide + 2.0;
+    }
+    let name = if occupant.kind == Kind::Container {
+        fit(&pod.name, STRONG, room)
+    } else {
+        words::shortened(pod, occupant.shares_prefix, room)
+    };
+    group = group.kid(text("pod-name", (at.x + INDENT, y + 4.5), &name));
+
+    for (number, (words, health)) in (1_u8..).zip(lines) {
+        let class =
+            if *health == Health::Plain { "pod-word".into() } else { format!("pod-word {}", health_class(*health)) };
+        group = group.kid(text(&class, (at.x + text_indent(at.w), y + 4.5 + LINE * f32::from(number)), words));
+    }
+    group
+}

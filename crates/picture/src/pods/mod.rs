@@ -1,0 +1,64 @@
+//! Pods on the diagram, as tiles on their nodes. The system pods of a node are collapsed to a single line.
+
+mod arrange;
+mod draw;
+mod occupant;
+mod words;
+
+pub use arrange::{Filling, ONE_ROW, Slot};
+pub use draw::{mark, shares};
+pub use occupant::{Census, Contents, Occupant};
+
+use crate::layout::Picture;
+use protocol::{Part, PodView};
+use std::sync::Arc;
+
+/// Whether a namespace belongs to the cluster itself.
+pub fn is_system_namespace(namespace: &str) -> bool {
+    // Every tutorial's cluster has these two add-ons.
+    namespace.starts_with("kube-") || matches!(namespace, "metallb-system" | "local-path-storage")
+}
+
+/// Whether a pod belongs to the cluster itself.
+pub fn is_own(pod: &PodView) -> bool {
+    is_system_namespace(&pod.namespace)
+}
+
+/// Assigns the pods of each node to a space on the diagram.
+pub struct Homes {
+    /// By node name, in order; `None` if a node is too small for its pods.
+    nodes: Vec<(String, Option<usize>)>,
+    /// For pods without a node, and of nodes that are not on the diagram.
+    elsewhere: Option<usize>,
+}
+
+impl Homes {
+    pub fn of(picture: &Picture) -> Self {
+        let room = |name: &str| picture.rooms.iter().position(|room| room.node == name);
+        let mut homes = Self { nodes: Vec::new(), elsewhere: room("") };
+        for placed in &picture.placed {
+            if let Part::Node(name) = &placed.part
+                && let Err(at) = homes.find(name)
+            {
+                homes.nodes.insert(at, (name.to_owned(), room(name)));
+            }
+        }
+        homes
+    }
+
+    fn find(&self, node: &str) -> Result<usize, usize> {
+        self.nodes.binary_search_by(|(name, _)| name.as_str().cmp(node))
+    }
+
+    /// Groups the pods by space, in the order of the diagram's spaces.
+    pub fn sort<'a>(&self, rooms: usize, pods: impl Iterator<Item = &'a Arc<PodView>>) -> Vec<Vec<Arc<PodView>>> {
+        let mut sorted = vec![Vec::new(); rooms];
+        for pod in pods {
+            let room = self.find(&pod.node).map_or(self.elsewhere, |at| self.nodes[at].1);
+            if let Some(room) = room.and_then(|room| sorted.get_mut(room)) {
+                room.push(pod.clone());
+            }
+        }
+        sorted
+    }
+}

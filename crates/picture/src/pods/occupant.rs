@@ -1,0 +1,246 @@
+//! What the diagram says about each pod of a node, besides its name and its status.
+
+use super::is_own;
+use crate::diagram::Sight;
+use crate::layout::Room;
+use crate::objects::look::Mark;
+use crate::press::Fold;
+use crate::state::State;
+use protocol::facts::Facts;
+use protocol::objects::{Card, Health, LinkState};
+use protocol::{CauseKind, ContainerView, Part, PodState, PodView, Power, Program, ServiceView};
+use std::sync::Arc;
+
+/// With more pods on a node, no tile has room for notes, so none are looked up.
+const NOTED_MAX: usize = 12;
+
+/// What a tile stands for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Kind {
+    Pod,
+    /// A pod that you have just deleted, and that is gone.
+    Trace,
+    /// A container that the API does not know.
+    Container,
+}
+
+/// Something that has a tile on a node.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Occupant {
+    pub pod: Arc<PodView>,
+    pub kind: Kind,
+    pub mark: Mark,
+    /// What is wrong with it, which stays when its tile shrinks.
+    pub alarm: Option<(String, Health)>,
+    /// Further lines, for a large tile.
+    pub notes: Vec<(String, Health)>,
+    /// The latest revision of its workload; 0 if that has had no rollout.
+    pub latest_revision: u32,
+    /// Whether the name of another workload begins with the same word, as those of one chart do.
+    pub shares_prefix: bool,
+    /// Whether a NetworkPolicy selects it.
+    pub is_fenced: bool,
+}
+
+/// Everything that determines the content of a room.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Contents {
+    pub occupants: Vec<Occupant>,
+    /// All system pods, also those among the occupants.
+    pub system: Vec<Arc<PodView>>,
+    pub is_unfolded: bool,
+    /// The number of omitted pods, if this room shows it.
+    pub more: u64,
+}
+
+/// What all rooms need to know about the whole cluster.
+pub struct Census<'a> {
+    sight: &'a Sight<'a>,
+    /// The Service whose lines are drawn.
+    lead: Option<&'a ServiceView>,
+    /// For each workload, its pod with the highest revision.
+    workloads: Vec<&'a PodView>,
+    /// The pods that a policy selects, with its name.
+    fenced: Vec<(&'a str, &'a str, &'a str)>,
+}
+
+fn are_siblings(one: &PodView, other: &PodView) -> bool {
+    one.workload == other.workload && one.namespace == other.namespace
+}
+
+impl<'a> Census<'a> {
+    pub fn of(sight: &'a Sight<'a>, lead: Option<&'a ServiceView>) -> Self {
+        let mut workloads: Vec<&PodView> = Vec::new();
+        // Pods are sorted by name, so siblings are almost always neighbors.
+        for pod in sight.scene.known.pods.iter().filter(|pod| !is_own(pod)) {
+            match workloads.iter_mut().rev().take(NOTED_MAX).find(|other| are_siblings(other, pod)) {
+                Some(other) if other.revision < pod.revision => *other = pod,
+                Some(_) => {}
+                None => workloads.push(pod),
+            }
+        }
+
+        let mut fenced = Vec::new();
+        for card in sight.cards() {
+            if let Facts::Policy(policy) = &card.facts {
+                let (namespace, name) = (card.subject.namespace.as_str(), card.subject.name.as_str());
+                fenced.extend(policy.pods.iter().map(|pod| (namespace, pod.as_str(), name)));
+            }
+        }
+        Self { sight, lead, workloads, fenced }
+    }
+
+    /// The contents of a room with these pods. A system pod has a tile if you ask for it, or if it fails on a worker.
+    pub fn contents(&self, room: &Room, pods: Vec<Arc<PodView>>) -> Contents {
+        let known = &self.sight.scene.known;
+        let is_unfolded = self.sight.unfolded.contains(&Fold::SystemPods(room.node.clone())) && room.fold.is_some();
+        let stands_out = |pod: &&Arc<PodView>| {
+            room.pods.h > 0.0 && (self.sight.names(&pod.part()) || pod.state == PodState::Failing)
+        };
+
+        let (system, mut shown): (Vec<_>, Vec<_>) = pods.into_iter().partition(|pod| is_own(pod));
+        shown.extend(system.iter().filter(|pod| room.node.is_empty() || is_unfolded || stands_out(pod)).cloned());
+        let has_notes = shown.len() <= NOTED_MAX;
+        let mut occupants: Vec<Occupant> = shown.into_iter().map(|pod| self.occupant(pod, has_notes)).collect();
+
+        // A trace keeps the place that its pod had.
+        let is_trace = |pod: &&PodView| pod.node == room.node && known.pod(&pod.namespace, &pod.name).is_none();
+        for pod in known.deleted.iter().filter(is_trace).filter(|_| has_notes) {
+            let is_later = |other: &Occupant| {
+                is_own(&other.pod) || (&other.pod.namespace, &other.pod.name) > (&pod.namespace, &pod.name)
+            };
+            let at = occupants.iter().position(is_later).unwrap_or(occupants.len());
+            let alarm = Some((DELETED.into(), Health::Bad));
+            occupants.insert(at, Occupant { alarm, ..Occupant::plain(pod.clone().into(), Kind::Trace, Mark::Missing) });
+        }
+        occupants.extend(known.containers_on(&room.node).iter().map(Occupant::of_container));
+
+        Contents { occupants, system, is_unfolded, more: if room.node.is_empty() { known.more } else { 0 } }
+    }
+
+    fn occupant(&self, pod: Arc<PodView>, has_notes: bool) -> Occupant {
+        let is_off = self.sight.scene.known.unpowered.contains(&pod.node);
+        let mark = if is_off && pod.state == PodState::Ready { Mark::Unready } else { Mark::of_pod(&pod) };
+        let latest = self.workloads.iter().find(|other| are_siblings(other, &pod)).map_or(0, |latest| latest.revision);
+        let first_word = |pod: &PodView| pod.workload.split('-').next().map(str::to_owned);
+        let is_namesake = |other: &&PodView| {
+            other.namespace == pod.namespace && other.workload != pod.workload && first_word(other) == first_word(&pod)
+        };
+
+        Occupant {
+            alarm: self.alarm(&pod, is_off),
+            notes: if has_notes { self.notes(&pod) } else { Vec::new() },
+            latest_revision: if latest > 1 { latest } else { 0 },
+            shares_prefix: has_notes && self.workloads.iter().any(is_namesake),
+            is_fenced: self.policy_of(&pod).is_some(),
+            ..Occupant::plain(pod.clone(), Kind::Pod, mark)
+        }
+    }
+
+    fn policy_of(&self, pod: &PodView) -> Option<&str> {
+        let found = self.fenced.iter().find(|(namespace, name, _)| *namespace == pod.namespace && *name == pod.name);
+        found.map(|(.., policy)| *policy)
+    }
+
+    fn alarm(&self, pod: &PodView, is_off: bool) -> Option<(String, Health)> {
+        let scene = self.sight.scene;
+        if is_off && pod.state == PodState::Ready {
+            return Some(("no answer".into(), Health::Bad));
+        }
+
+        let cause = pod.cause.as_ref()?;
+        // Every new pod waits a moment for the scheduler and for its kubelet. That only matters if they do not work.
+        let is_usual = match cause.kind {
+            CauseKind::Unseen => scene.known.components.iter().any(|component| {
+                component.part.program() == Some(Program::Scheduler)
+                    && component.power == Power::Running
+                    && !component.cut_off
+            }),
+            CauseKind::Unclaimed => State::of(&Program::Kubelet.on(&pod.node), scene) == State::Running,
+            CauseKind::Restarted | CauseKind::Init => true,
+            _ => false,
+        };
+        let is_bad = matches!(pod.state, PodState::Failing | PodState::Unschedulable);
+        (!is_usual).then(|| (cause.words.clone(), if is_bad { Health::Bad } else { Health::Busy }))
+    }
+
+    fn notes(&self, pod: &PodView) -> Vec<(String, Health)> {
+        let mut notes = Vec::new();
+        let is_it = |other: &PodView| other.name == pod.name && other.namespace == pod.namespace;
+        if self.sight.scene.known.deleted.iter().any(is_it) && pod.state == PodState::Terminating {
+            notes.push((DELETED.to_owned(), Health::Bad));
+        }
+        if let Some(cause) =
+            pod.cause.as_ref().filter(|cause| matches!(cause.kind, CauseKind::Restarted | CauseKind::Init))
+        {
+            notes.push((cause.words.clone(), Health::Busy));
+        }
+        if self.is_unruled(pod) {
+            notes.push(("not in the rules: no traffic".into(), Health::Busy));
+        }
+        notes.extend(self.policy_of(pod).map(|policy| (format!("policy {policy}"), Health::Plain)));
+
+        let Some(card @ Card { facts: Facts::Pod(facts), .. }) = self.sight.card(&pod.part()) else { return notes };
+        notes.extend(self.call(card));
+        notes.extend(facts.claims.first().map(|claim| (format!("mounts {claim}"), Health::Plain)));
+        if self.lead.is_some_and(|service| self.needs_labels(service, pod)) {
+            let words = facts.address.iter().chain(facts.labels.first()).cloned().collect::<Vec<_>>().join(" · ");
+            notes.extend((!words.is_empty()).then_some((words, Health::Plain)));
+        }
+        notes
+    }
+
+    /// Whether the reader has to compare a pod with the selector and the endpoints of a Service.
+    fn needs_labels(&self, service: &ServiceView, pod: &PodView) -> bool {
+        let is_subject = self.sight.names(&service.part()) || service.pods.is_empty();
+        is_subject && service.namespace == pod.namespace
+    }
+
+    /// Whether a pod is a ready endpoint that the rules do not list, although they list a dead address.
+    fn is_unruled(&self, pod: &PodView) -> bool {
+        let is_endpoint =
+            |service: &&ServiceView| service.namespace == pod.namespace && service.pods.contains(&pod.name);
+        let routing = self.lead.filter(is_endpoint).and_then(|service| service.routing.as_ref());
+        routing.is_some_and(|routing| {
+            let proxy = State::of(&Program::KubeProxy.on(&routing.node), self.sight.scene);
+            proxy != State::Running && routing.pods().all(|listed| listed.name != pod.name)
+        })
+    }
+
+    /// The pod's latest request, if it was a moment ago.
+    fn call(&self, card: &Card) -> Option<(String, Health)> {
+        let (callee, state) = self.sight.call_of(card)?;
+        let name = &callee.subject.name;
+        Some(match state {
+            LinkState::Blocked => (format!("calls {name}: blocked"), Health::Bad),
+            LinkState::Broken => (format!("calls {name}: fails"), Health::Bad),
+            _ => (format!("calls {name}"), Health::Plain),
+        })
+    }
+}
+
+const DELETED: &str = "you deleted it";
+
+impl Occupant {
+    fn plain(pod: Arc<PodView>, kind: Kind, mark: Mark) -> Self {
+        let (alarm, notes) = Default::default();
+        Self { pod, kind, mark, alarm, notes, latest_revision: 0, shares_prefix: false, is_fenced: false }
+    }
+
+    fn of_container(container: &ContainerView) -> Self {
+        let (mark, status) =
+            if container.is_running { (Mark::Ready, "container, up") } else { (Mark::Failing, "container, down") };
+        let (name, namespace) = (container.name.clone(), "default".into());
+        let pod = PodView { workload: name.clone(), name, namespace, status: status.into(), ..PodView::default() };
+        Self::plain(pod.into(), Kind::Container, mark)
+    }
+
+    /// `None` unless it is a pod that exists.
+    pub fn part(&self) -> Option<Part> {
+        (self.kind == Kind::Pod).then(|| self.pod.part())
+    }
+
+    pub(super) fn is_sibling_of(&self, other: &Self) -> bool {
+        are_siblings(&self.pod, &other.pod) && self.kind == other.kind
+    }
+}
