@@ -139,6 +139,16 @@ test('a page holds a cluster and a lab, and hears that the lab is solved', async
   await expect(cluster.getByRole('log')).toContainText('OK');
 });
 
+test('a key of a remote that the frame has no use for reaches the slides', async ({ page }) => {
+  await open(page, '<kubarium-cluster view="raft" session="?present#"></kubarium-cluster>');
+  await expect(inside(page, 'kubarium-cluster').getByRole('button', { name: 'Leave the presentation' })).toBeVisible();
+  await page.evaluate(() => addEventListener('keydown', ({ key }) => (document.title = `${key} ${document.activeElement?.localName}`)));
+
+  await page.locator('kubarium-cluster').evaluate((element: HTMLElement) => element.focus());
+  await page.keyboard.press('ArrowRight');
+  await expect(page).toHaveTitle('PageDown body');
+});
+
 test('a lab passes its attribute values to its frame', async ({ page }) => {
   await open(page, '<kubarium-lab name="transactions" values="drawn" loading="eager"></kubarium-lab>');
   await expect(page.locator('kubarium-lab iframe')).toHaveAttribute('src', /&values=drawn/);
