@@ -160,7 +160,7 @@ pub fn enable_styles() {
 }
 
 #[component]
-fn LoadingMessage() -> impl IntoView {
+pub fn LoadingMessage() -> impl IntoView {
     view! {
         <p class="late" role="status">
             <span class="spinner" aria-hidden="true"></span>
@@ -170,7 +170,7 @@ fn LoadingMessage() -> impl IntoView {
 }
 
 #[component]
-fn FailureMessage(try_again: Callback<()>) -> impl IntoView {
+pub fn FailureMessage(try_again: Callback<()>) -> impl IntoView {
     view! {
         <div class="late" role="alert">
             <p>"This part of the page could not be loaded."</p>

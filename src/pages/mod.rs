@@ -2,6 +2,8 @@
 
 mod app;
 mod author;
+mod banner;
+mod design;
 mod dialogs;
 mod drills;
 mod experiments;

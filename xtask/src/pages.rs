@@ -2,6 +2,7 @@
 //! parser of about 45 kB. A page without its script uses the same fragments.
 
 mod cheat_sheet;
+mod design;
 mod docs;
 mod drills;
 mod etcd;
@@ -11,6 +12,7 @@ mod lab;
 mod lists;
 mod tracks;
 
+pub use design::PAGE as DESIGN;
 pub use introductions::introduction;
 
 use std::fmt::Write as _;
@@ -18,15 +20,15 @@ use std::path::Path;
 
 use crate::sh;
 use anyhow::Result;
-use lesson::spotlight::{Spotlight, View};
 use lesson::data::{Island, PageData};
 use lesson::drill::Drill;
 use lesson::folder::Content;
 use lesson::html::{Context, blocks, escape, href};
+use lesson::spotlight::{Spotlight, View};
 use lesson::{Component, Glossary, Index, IndexEntry, Note, Target, Tour};
 use picture::component::{named, target_of};
-use picture::insides::profile::profile;
 use picture::emblem::Emblem;
+use picture::insides::profile::profile;
 
 /// The placeholder for the parts of a page that need its script (`src/pages/practice`).
 const CONTROLS: &str = "<!--controls-->";
@@ -53,6 +55,7 @@ pub fn write(content: &Content, base: &str, folder: &Path) -> Result<()> {
     sh::files().write_file(folder.join("front.html"), with_islands(&context, |page| front::page(page, content)))?;
     sh::files().create_dir(folder.join("docs"))?;
     sh::files().write_file(folder.join("lists/etcd.html"), etcd::page(base))?;
+    sh::files().write_file(folder.join("lists/design.html"), design::fragment(&context)?)?;
     cheat_sheet::write(&content.drills, base, folder)?;
     for page in docs::all() {
         sh::files().write_file(folder.join(format!("{}.html", page.path)), docs::page(base, page)?)?;
@@ -155,6 +158,7 @@ fn footer(base: &str) -> String {
         ("docs/kubectl-cheat-sheet", "kubectl cheat sheet"),
         ("docs/etcdctl-cheat-sheet", "etcdctl cheat sheet"),
         ("docs/embed", "Embed it in your page"),
+        ("cluster?layout=teach", "Teach with it"),
         ("write", "Write a lab"),
         ("docs/program", "The program for your terminal"),
     ];

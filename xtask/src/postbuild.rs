@@ -84,7 +84,7 @@ fn headers(page: &str, base: &str) -> Result<String> {
     let mut folders: Vec<&str> = lesson::site::PAGES.iter().filter_map(|page| page.path.split('/').next()).collect();
     folders.sort_unstable();
     folders.dedup();
-    for folder in folders.into_iter().chain(["tour", "review", "index", "404"]) {
+    for folder in folders.into_iter().chain(["tour", "review", "design", "index", "404"]) {
         let route = if folder.is_empty() { String::new() } else { format!("{folder}*") };
         let ancestors = ancestors(&route);
         text.push_str(&format!("{base}{route}\n  Content-Security-Policy: {policy}; {ancestors}\n"));

@@ -11,7 +11,7 @@ use anyhow::{Context, Result};
 use lesson::Index;
 use lesson::folder::Content;
 use lesson::html::escape;
-use lesson::site::{DOORS, PAGES, TODAY};
+use lesson::site::{DOORS, PAGES, Page, TODAY};
 use static_server::EMBED;
 
 use crate::postbuild::{read, write};
@@ -77,7 +77,17 @@ pub fn write_all(content: &Content, page: &str, out: &Path, base: &str) -> Resul
             write_page(out, FRAME, base, &embedding(&fill(page, &route, &embedded_shell(COMING))?))?;
         }
     }
+    write_design_page(page, out, base)?;
     sitemap.write(out)
+}
+
+/// Writes the development page, which only the site's code draws.
+fn write_design_page(page: &str, out: &Path, base: &str) -> Result<()> {
+    let Page { path, title, summary, .. } = crate::pages::DESIGN;
+    let route = Route { file: format!("{path}.html"), fragment: None, title: title.into(), summary: summary.into() };
+
+    let shell = header(base) + &main(base, &route, COMING, "");
+    write_page(out, &route.file, base, &unlisted(&fill(page, &route, &shell)?))
 }
 
 /// Keeps a browser's translator away from commands, output and the page's data, because it can start before the site's code.
@@ -99,8 +109,12 @@ fn embedded_shell(body: &str) -> String {
 
 /// The page for embedding: without the margins of a separate page, and excluded from search engines.
 fn embedding(page: &str) -> String {
-    let robots = "<meta name=\"robots\" content=\"noindex\">";
-    page.replacen("<body>", "<body class=\"embedded\">", 1).replacen("</head>", &format!("{robots}</head>"), 1)
+    unlisted(page).replacen("<body>", "<body class=\"embedded\">", 1)
+}
+
+/// The page with a request to search engines to leave it out.
+fn unlisted(page: &str) -> String {
+    page.replacen("</head>", "<meta name=\"robots\" content=\"noindex\"></head>", 1)
 }
 
 /// Writes a page to its file below `out`.

@@ -73,6 +73,8 @@ routes! {
         Console: "console",
         /// The editor for labs.
         Write: "write",
+        /// The tokens, components and pictures, for people who work on the site. Nothing links to it.
+        Design: "design",
     }
     folders {
         /// The manual, or another document, by its slug.
@@ -137,6 +139,7 @@ impl Route {
         let name = match self {
             Self::Front | Self::Write => return "Kubarium: a Kubernetes cluster in your browser".to_owned(),
             Self::Tour => "Tour".to_owned(),
+            Self::Design => "Design".to_owned(),
             Self::Track(slug) => listed(slug, index.and_then(|index| Some(index.track(slug)?.title.clone()))),
             Self::Note(slug) => listed(slug, index.and_then(|index| Some(index.note(slug)?.document_title()))),
             Self::Lab(slug) => listed(slug, index.and_then(|index| Some(index.lab(slug)?.document_title()))),
@@ -250,7 +253,7 @@ mod tests {
 
     #[test]
     fn each_route_is_a_page_of_the_site() {
-        for route in Route::PAGES.iter().filter(|route| **route != Route::Tour) {
+        for route in Route::PAGES.iter().filter(|route| !matches!(route, Route::Tour | Route::Design)) {
             assert!(site::document_title(&route.path()).is_some(), "add {route:?} to `lesson::site::PAGES`");
         }
     }

@@ -17,5 +17,6 @@ mod whole_page;
 
 pub use body::Body;
 pub use islands::LabIslands;
+pub use messages::{Failed, Loading};
 pub use pane::NotesPane;
 pub use whole_page::{Page, arrival};

@@ -1,6 +1,5 @@
 //! The workbench: notes, diagram and console side by side, or a single pane if the route or the screen requires it.
 
-mod banner;
 mod cluster;
 mod editor;
 mod front;
@@ -16,7 +15,11 @@ use crate::base::{
     router::{MAIN, Router},
 };
 use crate::link::world_link::WorkbenchFacet;
-use crate::pages::{notes::NotesPane, routes::component_of};
+use crate::pages::{
+    banner::{Banners, NoticePlace},
+    notes::NotesPane,
+    routes::component_of,
+};
 use crate::views::{
     breakage::lazy_story_buttons,
     console::{Console, Explanations, PROMPT},
@@ -26,7 +29,6 @@ use crate::views::{
     panel::Panel,
     timeline::Timeline,
 };
-use banner::{Banners, NoticePlace};
 use cluster::ClusterPane;
 use editor::Editor;
 use front::{FrontHead, FrontTail};

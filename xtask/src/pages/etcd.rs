@@ -28,7 +28,7 @@ pub fn page(base: &str) -> String {
         "Several members, one store",
         "etcd stores keys, and copies each write to its members. A write counts once most of them have it.",
         &format!("<a class=\"button primary\" href=\"{base}tracks/etcd\">Start the etcd track</a>"),
-        "Or click a member to break it yourself, or choose a story:",
+        "Or click a member to break it yourself, or choose a story.",
     );
     let starters = starters([
         (&format!("{API_VARIABLE}etcdctl put color blue"), "stores a key"),

@@ -4,7 +4,7 @@ use lesson::data::Island;
 use lesson::folder::Content;
 use lesson::html::Context;
 use lesson::site::{ESSAY, FRONT};
-use picture::emblem::{Emblem, Suspects};
+use picture::emblem::Emblem;
 
 use super::{CONTROLS, footer, pictured_card};
 
@@ -55,7 +55,7 @@ pub fn page(context: &Context<'_>, content: &Content) -> String {
         "Build a cluster, part by part",
         "Do the job of each component by hand, then start the real one. It takes about half an hour.",
         &format!("<a class=\"button primary\" href=\"{base}{ESSAY}\">Learn how Kubernetes works</a>"),
-        "Or click any part of this cluster, or break it:",
+        "Or explore: click any part of this cluster, or break it.",
     );
     let starters = starters([
         ("kubectl get pods", "lists what runs"),
@@ -82,8 +82,6 @@ fn doors(base: &str, content: &Content) -> String {
     let notes =
         format!("{} notes beside a live cluster, from your first command to the inside of etcd.", content.notes.len());
     let labs = format!("{} tasks with a goal that the site checks, however you reach it.", content.labs.len());
-    let suspects =
-        Suspects::Deployments { chain: ["web", "api", "db"].map(str::to_owned), reporter: "reporter".into() };
 
     let doors = [
         (
@@ -108,7 +106,7 @@ fn doors(base: &str, content: &Content) -> String {
         ("labs", Emblem::Lab, "Solve a lab", &labs),
         (
             "incidents#today",
-            Emblem::Incident(suspects),
+            Emblem::typical_incident(),
             "Incident of the day",
             "You are on call. You get a symptom, and nobody tells you the cause.",
         ),

@@ -26,7 +26,7 @@ struct Rule {
     check: fn() -> Result<Vec<String>>,
 }
 
-const RULES: [Rule; 21] = [
+const RULES: [Rule; 22] = [
     Rule { claim: "a crate uses only crates on lower floors", check: floors::lower_floors_only },
     Rule { claim: "modules of the site and the API server form no cycle", check: modules::lower_modules_only },
     Rule { claim: "only the modules for the browser use its interfaces", check: floors::browser_only_on_top },
@@ -51,6 +51,7 @@ const RULES: [Rule; 21] = [
     Rule { claim: "the scheduler and the controllers write only fields that the API has", check: fields::exist },
     Rule { claim: "notes, labs and docs use plain words and American spelling", check: wording::plain },
     Rule { claim: "no stylesheet uses :has()", check: styles::no_parent_selector },
+    Rule { claim: "stylesheets use only the five sizes of text", check: styles::five_sizes },
 ];
 
 pub fn main() -> Result<()> {

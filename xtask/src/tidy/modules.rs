@@ -12,12 +12,12 @@ const SITE: &Floors = &[
     ("base", "lazy dialog"),
     ("link", "session store theme progress note catalog world_link opening embed reading"),
     ("views", "hooks rows map about"),
-    (
-        "views",
-        "help console player diagram objects etcd_page etcd_view files story panel timeline insides breakage",
-    ),
+    ("views", "help console player diagram objects etcd_page etcd_view files story panel timeline insides breakage"),
     ("views", "new_cluster share report"),
-    ("pages", "learning drills experiments notes header practice shelf author routes workbench dialogs startup app"),
+    (
+        "pages",
+        "learning drills experiments notes header practice shelf author banner design routes workbench dialogs startup app",
+    ),
 ];
 
 const API_SERVER: &Floors = &[

@@ -48,6 +48,12 @@ impl Emblem {
         Self::Exam(Choice::default())
     }
 
+    /// An incident whose parts have common names.
+    pub fn typical_incident() -> Self {
+        let chain = ["web", "api", "db"].map(str::to_owned);
+        Self::Incident(Suspects::Deployments { chain, reporter: "reporter".into() })
+    }
+
     /// The picture with its text alternative, as HTML.
     pub fn markup(&self) -> String {
         let (about, drawing) = self.draw();

@@ -74,7 +74,7 @@ fn Stopped(reason: String, during: Stage) -> impl IntoView {
 
 /// A panic of the worker, from which the page has recovered or is recovering.
 #[component]
-fn Panicked(panic: String) -> impl IntoView {
+pub fn Panicked(panic: String) -> impl IntoView {
     let is_dismissed = RwSignal::new(false);
 
     view! {
@@ -96,7 +96,7 @@ fn ReportButton() -> impl IntoView {
 }
 
 #[component]
-fn OpenElsewhere() -> impl IntoView {
+pub fn OpenElsewhere() -> impl IntoView {
     let world = BannerFacet::from_context();
     let take_over = move |_| {
         world.take_over();
@@ -117,7 +117,7 @@ fn OpenElsewhere() -> impl IntoView {
 }
 
 #[component]
-fn NotStored(reason: String) -> impl IntoView {
+pub fn NotStored(reason: String) -> impl IntoView {
     let world = BannerFacet::from_context();
     let download = move |_| world.unwritten().iter().for_each(|draft| paint::download(FILE, &draft.to_text()));
 
