@@ -21,7 +21,7 @@ pub(crate) fn lazy_choices() -> LazyView {
 fn Choices() -> impl IntoView {
     let world = WorkbenchFacet::from_context();
     let layout: Layout = expect_context();
-    keep_picture(world, layout);
+    keep_picture(layout);
 
     let presses = RwSignal::new(());
     let open = Memo::new(move |_| {
@@ -70,11 +70,10 @@ fn with_members(open: Setup) -> Setup {
     if matches!(open, Setup::Etcd { .. }) { open } else { Setup::default() }
 }
 
-/// Returns from an inside or a replay, which take the place of the diagram. The page has no tabs for that.
-fn keep_picture(world: WorkbenchFacet, layout: Layout) {
+/// Returns from an inside, which takes the place of the diagram. The page has no tabs for that.
+fn keep_picture(layout: Layout) {
     Effect::new(move |_| {
-        let needs_diagram = layout.inside.with(Option::is_some) || world.playback.story.with(Option::is_some);
-        let wanted = if needs_diagram { ClusterView::Diagram } else { ClusterView::Raft };
+        let wanted = if layout.inside.with(Option::is_some) { ClusterView::Diagram } else { ClusterView::Raft };
         let shown = layout.view.get();
 
         if layout.is_etcd() && shown != wanted && shown != ClusterView::Files {

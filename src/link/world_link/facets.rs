@@ -174,6 +174,9 @@ facets! {
         clock: Signal<Clock>,
         members: RwSignal<Vec<MemberView>>,
         selected: RwSignal<Option<Part>>,
+        highlighted: Signal<Vec<Part>>,
+        history: History,
+        playback: Playback,
         inside: InsideSignals,
     }
 

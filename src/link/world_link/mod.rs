@@ -35,7 +35,7 @@ use protocol::{
 pub use spotlight::{Narrator, SpotlightSignals};
 use std::cell::RefCell;
 pub use story::{Playback, Shot};
-use terminals::Terminals;
+pub use terminals::Terminals;
 pub use time::{clock_text, duration, seconds_text};
 pub use worker::{Report, WorldWorker};
 

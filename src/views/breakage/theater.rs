@@ -8,7 +8,7 @@ use leptos::prelude::*;
 use page::breakage::{Card, Effect, Status, Theater};
 use page::player::{Event, Player};
 use protocol::timeline::Timeline;
-use protocol::{ClockControl, EtcdRelease, Input, MemberView, PromptState};
+use protocol::{ClockControl, EtcdRelease, Input, MemberView, PromptState, ToWorld};
 use std::sync::Weak;
 
 /// How often a story checks what it waits for, in milliseconds.
@@ -98,6 +98,8 @@ impl Theater for PageTheater {
             }
             Effect::Timeline(request) => world.timeline(request),
             Effect::Fault(part, fault) => world.fault(&part, fault),
+            Effect::Catch => world.clock(ClockControl::Catch),
+            Effect::CutLink(one, other) => world.send(&ToWorld::Input(Input::Link { one, other, is_cut: true })),
             Effect::SendVisitors => world.send_visitors(true),
             Effect::OpenTerminal => world.open_terminal(),
             Effect::Submit(line) => {

@@ -176,7 +176,7 @@ impl Keys {
             Chord::Copy | Chord::Control('c') => return self.down(event),
             _ if key.is_paste() || key.key == "Dead" => return dom::focus(PROMPT),
             Chord::Foreign => false,
-            Chord::Text(' ') | Chord::Named("Enter" | "Backspace") => is_on(".console-log, .full"),
+            Chord::Text(' ') | Chord::Named("Enter" | "Backspace") => is_on(".console-log, .ruled, .full"),
             Chord::Text(_) => true,
             _ => is_on(".full"),
         };

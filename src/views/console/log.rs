@@ -8,7 +8,7 @@ use crate::base::{
 };
 use crate::link::world_link::duration;
 use leptos::prelude::*;
-use page::console::text::{LastColumn, cells};
+use page::console::text::{LastColumn, cells, is_progress, is_ruled};
 use protocol::{CommandState, CommandView, ConsoleChunk, Stream};
 use std::cell::RefCell;
 use std::collections::{BTreeMap, VecDeque};
@@ -20,6 +20,8 @@ use web_sys::Element;
 const SCROLL_BACK: usize = 2_000;
 /// The most lines added per frame.
 const BATCH: usize = 150;
+/// The class of the element in which the rows of a table with borders scroll together.
+const TABLE: &str = "ruled";
 /// The number of commands that are remembered until they end.
 const COMMANDS: usize = 400;
 /// The maximum length of a command in accessible names.
@@ -135,6 +137,11 @@ impl Log {
     /// The element with the lines.
     pub fn root(&self) -> Element {
         self.0.borrow().root.clone()
+    }
+
+    /// The text of the command that has started last.
+    pub fn latest_command(&self) -> Option<String> {
+        Some(self.0.borrow().commands.values().next_back()?.text.clone())
     }
 
     /// Scrolls to the end.
@@ -253,11 +260,18 @@ impl Sheet {
                 }
             }
         }
-        for _ in SCROLL_BACK..self.root.child_element_count() as usize {
-            self.root.first_element_child().iter().for_each(Element::remove);
-        }
+        self.forget_old_lines();
         while self.buttons.pop_front_if(|(button, _)| !button.is_connected()).is_some() {}
         self.tell_begun();
+    }
+
+    fn forget_old_lines(&self) {
+        let rows = self.root.query_selector_all(&format!(".{TABLE} > *")).map_or(0, |rows| rows.length());
+        for _ in SCROLL_BACK..(self.root.child_element_count() + rows) as usize {
+            let Some(first) = self.root.first_element_child() else { return };
+            let row = first.first_element_child().filter(|_| first.class_name() == TABLE);
+            row.unwrap_or(first).remove();
+        }
     }
 
     /// Updates the incomplete line, after which the user can type.
@@ -337,7 +351,11 @@ impl Sheet {
     fn append(&mut self, stream: Stream, text: &str) {
         let Some((line, length)) = &mut self.open else { return };
         let (shown, missing) = clipped(text, LINE_LIMIT.saturating_sub(*length));
-        let wraps = stream == Stream::Echo || is_prose(shown);
+        let is_in_table = stream != Stream::Echo && *length == 0 && is_ruled(shown);
+        if is_in_table {
+            move_into_table(&self.root, line);
+        }
+        let wraps = stream == Stream::Echo || is_prose(shown) && !is_in_table;
         if wraps {
             dom::set(line, "data-prose", "");
         }
@@ -352,11 +370,12 @@ impl Sheet {
         {
             echoed.push_str(shown);
         }
-        let error = (stream == Stream::Err).then(|| el("span", "err").add_to(line)).flatten();
+        let class = if is_progress(shown) { "progress" } else { "err" };
+        let error = (stream == Stream::Err).then(|| el("span", class).add_to(line)).flatten();
         let parent = error.as_ref().unwrap_or(line);
         if wraps {
             add_words(parent, shown);
-        } else if let Some(cells) = cells(shown) {
+        } else if let Some(cells) = cells(shown).filter(|_| !is_in_table) {
             dom::set(line, "data-row", "");
             if let Some((width, row)) = self.last_column.min_width(&cells).zip(line.dyn_ref::<web_sys::HtmlElement>()) {
                 let _ = row.style().set_property("--last-column", &width.to_string());
@@ -411,6 +430,13 @@ impl Sheet {
             self.buttons.extend(follow.add_to(&slot).map(|button| (button, Action::Follow(command.clone()))));
         }
     }
+}
+
+/// Moves the last line into the table above it, or into a new one.
+fn move_into_table(root: &Element, line: &Element) -> Option<()> {
+    let above = line.previous_element_sibling().filter(|above| above.class_name() == TABLE);
+    let new = || el("div", TABLE).with("role", "group").with("aria-label", "Table").with("tabindex", "0").add_to(root);
+    above.or_else(new)?.append_child(line).ok().map(drop)
 }
 
 /// Adds text that may wrap between its words.

@@ -11,6 +11,7 @@ mod operations;
 mod preview;
 mod prose;
 mod selection;
+mod split;
 mod tabs;
 pub mod waterfall;
 
@@ -32,7 +33,7 @@ use keys::Keys;
 use leptos::{ev, html, prelude::*};
 use leptos_use_event_listener::use_event_listener;
 use log::{Action, Log};
-use page::room;
+use page::{console::split::Split, room};
 use protocol::{ConsoleChunk, Frame, PromptState, TerminalId};
 use tabs::{TerminalTabs, log_id};
 use web_sys::{Element, KeyboardEvent, MouseEvent};
@@ -45,6 +46,7 @@ pub struct Output {
     drawn: StoredValue<Vec<ScreenOutput>>,
     /// Frames that arrived before the log of their terminal existed.
     early: StoredValue<Vec<(TerminalId, Frame)>, LocalStorage>,
+    split: RwSignal<Split>,
     world: ConsoleFacet,
 }
 
@@ -54,6 +56,7 @@ impl Output {
             logs: StoredValue::new_local(Vec::new()),
             drawn: StoredValue::new(Vec::new()),
             early: StoredValue::new_local(Vec::new()),
+            split: RwSignal::new(Split::new(TerminalId(0))),
             world,
         }
     }
@@ -219,9 +222,10 @@ pub fn Console(
             on:keydown=move |event: KeyboardEvent| keys.down_beside_prompt(&event)
             on:dblclick=|event: MouseEvent| _ = selection::extend_to_name(&event)
         >
-            <div class="pane-bar">
+            <div class="pane-bar" class:has-tabs=move || { open.with(Vec::len) > 1 }>
                 <h2 class="pane-title visually-hidden">"Console"</h2>
                 <Piece><TerminalTabs /></Piece>
+                <InBackground view=split::lazy_split_button />
                 <span class="running" class:on={move || running.get() || world.queued.get() > 0} aria-live="off">
                     {move || match (running.get(), world.queued.get()) {
                         (false, 0) => String::new(),
@@ -252,14 +256,17 @@ pub fn Console(
             </div>
             <Piece><WaterfallPane /></Piece>
             {children()}
-            <div class="flow" on:click=click>
-                <div class="flow-text" class:asked=move || running.get() && !output.begun().is_empty()>
-                    <Piece>
-                        <For each=move || open.get() key=|terminal| terminal.0 let:terminal>
-                            <TerminalLog terminal />
-                        </For>
-                    </Piece>
-                    <Piece><InputLine /></Piece>
+            <div class="flows" on:click=click>
+                <InBackground view=split::lazy_split />
+                <div class="flow">
+                    <div class="flow-text" class:asked=move || running.get() && !output.begun().is_empty()>
+                        <Piece>
+                            <For each=move || open.get() key=|terminal| terminal.0 let:terminal>
+                                <TerminalLog terminal />
+                            </For>
+                        </Piece>
+                        <Piece><InputLine /></Piece>
+                    </div>
                 </div>
             </div>
             <Piece>
@@ -303,7 +310,7 @@ pub fn type_on() {
     let marks = window().get_selection().ok().flatten();
     if marks.is_none_or(|marks| marks.is_collapsed()) && dom::matches_media("(pointer: fine)") {
         // The focus scrolls to the prompt, so the second half of a double click would land on another line.
-        let flow = document().query_selector(".console .flow").ok().flatten();
+        let flow = document().query_selector(".flows > .flow").ok().flatten();
         let scrolled = flow.map(|flow| (flow.scroll_top(), flow));
         dom::focus(PROMPT);
         if let Some((top, flow)) = scrolled {

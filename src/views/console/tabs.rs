@@ -56,6 +56,7 @@ pub fn TerminalTabs() -> impl IntoView {
                 type="button"
                 role="tab"
                 id=tab_id(terminal)
+                aria-label=format!("Terminal {}", terminal.0 + 1)
                 aria-controls=log_id(terminal)
                 aria-selected=move || selected().to_string()
                 tabindex=move || if selected() { "0" } else { "-1" }
@@ -67,10 +68,28 @@ pub fn TerminalTabs() -> impl IntoView {
                     }
                 }}
             >
-                {format!("Terminal {}", terminal.0 + 1)}
+                <span>"Terminal "</span>
+                {terminal.0 + 1}
             </button>
         }
     };
+    // Unlike `scroll_into_view`, this does not move the page.
+    let reveal = move || {
+        let tab = document().get_element_by_id(&tab_id(terminals.active.try_get_untracked()?))?;
+        let list = tab.parent_element()?;
+        let (inner, outer) = (tab.get_bounding_client_rect(), list.get_bounding_client_rect());
+        list.scroll_by_with_x_and_y(
+            (inner.right() - outer.right()).max(0.0) + (inner.left() - outer.left()).min(0.0),
+            0.0,
+        );
+        Some(())
+    };
+    Effect::watch(
+        move || terminals.active.track(),
+        move |_, _, _| request_animation_frame(move || _ = reveal()),
+        false,
+    );
+
     let several = move || terminals.open.with(|open| open.len() > 1);
     view! {
         <div class="terminal-tabs">

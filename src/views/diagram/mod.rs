@@ -19,10 +19,6 @@ use picture::{kinds, labels, layers, layout, pods, routes, schedule, shapes, sta
 
 pub use camera::emphasize;
 pub use kinds::mark;
-pub use labels::{cut, letters};
-pub use layers::NOBODY;
-pub use layout::{Edge, Picture, Point, along, tenths};
-pub use packets::Packets;
 pub use state::{State, role_word};
 pub use surface::Surface;
 pub(crate) use svg::{lazy_diagram, preload_diagram};

@@ -94,12 +94,7 @@ pub struct Packets(Rc<RefCell<Traffic>>);
 
 impl Packets {
     /// Replays messages on a diagram. With reduced motion, nothing moves; the list of the latest messages has the same
-    /// information.
-    pub fn add(&self, picture: &Picture, layer: &Element, messages: &[WireMessage]) {
-        self.add_sampled(picture, layer, messages, false);
-    }
-
-    /// Like [`Self::add`]. If the cluster `is_busy`, only a choice of its messages is shown (`beats.rs`).
+    /// information. If the cluster `is_busy`, only a choice of its messages is shown (`beats.rs`).
     pub fn add_sampled(&self, picture: &Picture, layer: &Element, messages: &[WireMessage], is_busy: bool) {
         if messages.is_empty() || !may_move() {
             return;

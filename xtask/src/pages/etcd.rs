@@ -26,9 +26,13 @@ pub fn page(base: &str) -> String {
     let hint = hint(
         "New to etcd?",
         "Several members, one store",
-        "etcd stores keys, and copies each write to its members. A write counts once most of them have it.",
-        &format!("<a class=\"button primary\" href=\"{base}tracks/etcd\">Start the etcd track</a>"),
-        "Or click a member to break it yourself, or choose a story.",
+        "etcd copies each write to its members. A write counts once most of them have it.",
+        &format!(
+            "<p class=\"etcd-links\"><a class=\"button primary small\" href=\"{base}tracks/etcd\">Start the etcd track</a> \
+             <a href=\"{base}{sheet}#releases\">How do the releases differ?</a></p>",
+            sheet = sheet.path,
+        ),
+        "It is all simulated in this tab. Click a member or a link to break it.",
     );
     let starters = starters([
         (&format!("{API_VARIABLE}etcdctl put color blue"), "stores a key"),
@@ -37,12 +41,10 @@ pub fn page(base: &str) -> String {
     ]);
 
     format!(
-        "<div class=\"front-head\"><h1>{title}</h1><p>Simulated in this tab. <a href=\"{base}{sheet}#releases\">How do the \
-         releases differ?</a></p></div>{hint}<div class=\"front-buttons\" role=\"group\" \
+        "<div class=\"front-head\"><h1>{title}</h1></div>{hint}<div class=\"front-buttons\" role=\"group\" \
          aria-label=\"Stories\">{buttons}</div>{starters}{CONTROLS}<div class=\"front-more\"><h2>Go on with \
          etcd</h2><ul class=\"tiles\">{doors}</ul>{footer}</div>",
         title = ETCD.title,
-        sheet = sheet.path,
         buttons = buttons(BUTTONS),
         footer = footer(base),
     )

@@ -63,6 +63,8 @@ pub enum Ending {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Card {
     pub captions: Vec<Caption>,
+    /// How many captions it will have, if that depends on the cluster.
+    pub planned_captions: Option<usize>,
     pub ending: Ending,
     /// What the last story has left broken.
     pub repair: Option<Repair>,
@@ -72,7 +74,7 @@ pub struct Card {
 
 impl Default for Card {
     fn default() -> Self {
-        Self { captions: Vec::new(), ending: Ending::Busy(""), repair: None, has_world: false }
+        Self { captions: Vec::new(), planned_captions: None, ending: Ending::Busy(""), repair: None, has_world: false }
     }
 }
 
@@ -89,7 +91,8 @@ impl Card {
 
         match &self.ending {
             Ending::Busy(waiting_words) => {
-                let steps_to_come = breakage.captions().saturating_sub(self.captions.len()).max(1);
+                let planned = self.planned_captions.unwrap_or(breakage.captions());
+                let steps_to_come = planned.saturating_sub(self.captions.len()).max(1);
                 Script { steps_to_come, waiting_words, ..script }
             }
             Ending::Refused(obstacle) => {

@@ -125,8 +125,13 @@ impl<T: Theater> Director<T> {
 
     /// Hurries to the next event, by at most this much world time. Afterwards, the report is up to date.
     pub(super) async fn skip(&self, limit: u64) -> Result<(), Halt> {
+        self.finish(TimelineRequest::Skip(limit)).await
+    }
+
+    /// Makes a request that counts as a skip, and waits for its end.
+    pub(super) async fn finish(&self, request: TimelineRequest) -> Result<(), Halt> {
         let skips = self.theater.with_report(|report| report.skips);
-        self.request(TimelineRequest::Skip(limit));
+        self.request(request);
         self.until(&|report| (report.skips > skips).then_some(())).await
     }
 
@@ -299,6 +304,7 @@ impl<T: Theater> Director<T> {
     pub(super) async fn wake(&self) -> Result<(), Halt> {
         self.theater.update_card(|card| {
             card.captions.clear();
+            card.planned_captions = None;
             card.ending = Ending::Busy("Starting the cluster…");
         });
         self.until(&|_| self.theater.status().is_ready.then_some(())).await?;

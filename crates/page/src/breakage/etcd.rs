@@ -2,14 +2,18 @@
 
 use super::director::{Director, Halt, end_of_command};
 use super::outages::ensure;
-use super::{Breakage, Conclusion, Ending, Obstacle, Repair, Theater};
+use super::{Breakage, Conclusion, Effect, Ending, Obstacle, Repair, Theater};
 use calendar::micros::SECOND;
-use protocol::timeline::Event;
+use protocol::raft::Spread;
+use protocol::timeline::{Event, TimelineRequest};
 use protocol::{EtcdRelease, Fault, MemberView, Part, Power, Role, Setup};
 
 /// The only key that the stories write.
 pub const STORY_KEY: &str = "story";
 const SNAPSHOT: &str = "/tmp/story.db";
+/// Where the members have their data directories, and where the story prepares new ones.
+const DATA: &str = "/var/lib/etcd";
+const RESTORED: &str = "/tmp/story";
 /// How long the members get for an election, or to catch up.
 const TIMEOUT: u64 = 30 * SECOND;
 
@@ -101,21 +105,33 @@ fn obstacle(story: EtcdStory, members: &[MemberView]) -> Option<Obstacle> {
     Some(Obstacle::lasting(format!("{} {state}.", first.name)).with(repair))
 }
 
-/// The script that replaces the data of all members with the snapshot, as in etcd's guide to disaster recovery.
-fn restore_script(members: &[MemberView], release: EtcdRelease) -> String {
-    let peer = |(index, member): (usize, &MemberView)| {
-        let (_, peer_port) = Setup::etcd_ports(index);
-        format!("{}=http://127.0.0.1:{peer_port}", member.name)
-    };
-    let peers = members.iter().enumerate().map(peer).collect::<Vec<_>>().join(",");
-    let tool = [environment(release), restore_tool(release)].concat();
+fn peer_url(member: usize) -> String {
+    format!("http://127.0.0.1:{}", Setup::etcd_ports(member).1)
+}
 
-    format!(
-        "(set -e; test -s {SNAPSHOT}; peers={peers}; for peer in ${{peers//,/ }}; do name=${{peer%=*}}; \
-         rm -rf /var/lib/etcd/$name.etcd; {tool} snapshot restore {SNAPSHOT} --name $name \
-         --data-dir /var/lib/etcd/$name.etcd --initial-cluster $peers --initial-cluster-token restored \
-         --initial-advertise-peer-urls ${{peer#*=}} 2> /tmp/restore.log; done)"
-    )
+/// The caption of a write that so many members have on disk.
+fn copy_caption(Spread { index, holders, .. }: &Spread, leader: &str, all: usize) -> (String, String) {
+    let copies = holders.len();
+    let title = match copies {
+        0 => "You write a key".to_owned(),
+        1 => "One copy".to_owned(),
+        2 => "Two copies".to_owned(),
+        3 => "Three copies".to_owned(),
+        _ => format!("{copies} copies"),
+    };
+
+    let text = match &holders[..] {
+        [] if all == 1 => format!("{leader} appends it to its log as entry {index}, and begins to write it to disk."),
+        [] => format!("The leader, {leader}, appends it to its log as entry {index}, and sends it to the others."),
+        [only] => format!("Only {only} has it on disk. The write could still be lost, so etcdctl has to wait."),
+        _ if copies < majority(all) => {
+            format!("That is not a majority. The other {} members could still elect a leader without it.", all - copies)
+        }
+        _ => format!(
+            "{copies} of {all} are a majority, so it is safe: no member can win an election without this entry."
+        ),
+    };
+    (title, text)
 }
 
 impl<T: Theater> Director<T> {
@@ -146,26 +162,43 @@ impl<T: Theater> Director<T> {
 
     async fn write_key(&self) -> Result<(), Halt> {
         let leader = self.leader()?;
-        self.began.set(self.put("hello").await?);
-        let text = format!("Every write goes through the leader, {}, which appends it to its log.", leader.name);
-        self.say(self.began.get(), "You write a key", text, vec![leader.part()]);
+        let all = self.members().len();
+        let before = self.hold(TimelineRequest::Hold).await?.index;
+        self.began.set(self.enter(self.command(&format!("put {STORY_KEY} hello"), 0)).await?);
 
+        // The only member commits an entry as soon as it has stored it.
+        let last_stop = if all == 1 { 0 } else { majority(all) };
+        self.theater.update_card(|card| card.planned_captions = Some(last_stop + 4));
+        for _ in 0..=last_stop {
+            let spread = self.hold(TimelineRequest::HoldAtNextCopy).await?;
+            ensure(spread.index > before, "The write has not reached the log.")?;
+            // You can let the clock run between two captions.
+            if spread.is_committed {
+                break;
+            }
+
+            let (title, text) = copy_caption(&spread, &leader.name, all);
+            let holders: Vec<Part> = spread.holders.into_iter().map(Part::Member).collect();
+            let is_last = holders.len() >= last_stop;
+            self.say_held(title, text, if holders.is_empty() { vec![leader.part()] } else { holders }).await?;
+            if is_last {
+                break;
+            }
+        }
+
+        self.theater.carry_out(Effect::Play);
+        ensure(self.succeeds(self.began.get()).await?, "The command in the console has failed.")?;
         ensure(self.members_reach(&are_in_sync).await?, "Not every member has applied the write.")?;
         // The story has skipped past the answer.
         let end = self.theater.with_report(|report| end_of_command(report, self.began.get()));
-        let applied_at = end.map_or(self.now(), |(_, at)| at);
-        self.read().await?;
-        let (title, text) = match self.members().len() {
-            1 => (
-                "The only member stores it",
-                "etcd answers OK once the entry is on disk. There is no second copy.".into(),
-            ),
-            all => (
-                "A majority stores it",
-                format!("etcd answers OK only once {} of {all} members have the entry on disk.", majority(all)),
+        let (title, text) = match all {
+            1 => ("The only member stores it", "etcd answers OK once the entry is on disk. There is no second copy."),
+            _ => (
+                "It is committed",
+                "The leader hears of the majority. Only now is the key in the store, and you get OK.",
             ),
         };
-        self.say(applied_at, title, text, self.members());
+        self.say(end.map_or(self.now(), |(_, at)| at), title, text, Vec::new());
 
         self.read().await?;
         let first_revision = self.leader()?.revision;
@@ -185,6 +218,8 @@ impl<T: Theater> Director<T> {
         let text = "Nobody tells the others. Its heartbeats stop, and their election timers run down.";
         self.say(self.began.get(), format!("You kill the leader, {}", old.name), text, vec![old.part()]);
 
+        self.read().await?;
+        self.campaign().await?;
         self.election(&old).await?;
 
         let at = self.put("new-leader").await?;
@@ -200,23 +235,52 @@ impl<T: Theater> Director<T> {
     async fn split_network(&self) -> Result<(), Halt> {
         let old = self.leader()?;
         let is_old = |member: &MemberView| member.name == old.name;
-        self.began.set(self.break_members(vec![old.part()], Fault::CutOff, Fault::Reconnect).await?);
-        let text = "It still runs, but no message gets in or out. Will there be two leaders?";
-        self.say(self.began.get(), format!("You cut off the leader, {}", old.name), text, vec![old.part()]);
 
+        // Only the links to the other members are cut, so that your commands still reach it.
+        let before = self.hold(TimelineRequest::Hold).await?.index;
+        self.set_repair(Some(Repair::Revive(vec![old.part()], Fault::Reconnect)));
+        for other in self.theater.members().into_iter().filter(|member| !is_old(member)) {
+            self.theater.carry_out(Effect::CutLink(old.name.clone(), other.name));
+        }
+        self.hold(TimelineRequest::Hold).await?;
+        self.began.set(self.now());
+        let text = "It no longer reaches the others, but it does not know that yet. It still believes that it leads.";
+        self.say_held(format!("You cut off the leader, {}", old.name), text, vec![old.part()]).await?;
+
+        let doomed = self.enter(self.command(&format!("put {STORY_KEY} lost"), self.position_of(&old))).await?;
+        let mut spread = self.hold(TimelineRequest::HoldAtNextCopy).await?;
+        if spread.holders.is_empty() {
+            spread = self.hold(TimelineRequest::HoldAtNextCopy).await?;
+        }
+        let is_stranded = spread.index > before && spread.holders == [old.name.as_str()];
+        ensure(is_stranded, "The old leader has stepped down before your write has reached it.")?;
+        let text =
+            format!("It stores entry {}, but cannot copy it. Without a majority, etcdctl gets no OK.", spread.index);
+        self.say_held("You write to the old leader", text, vec![old.part()]).await?;
+
+        self.theater.carry_out(Effect::Play);
         self.election(&old).await?;
 
+        ensure(!self.succeeds(doomed).await?, "The old leader has accepted the write.")?;
         let has_stepped_down =
             |members: &[MemberView]| members.iter().any(|member| is_old(member) && member.role != Role::Leader);
         ensure(self.members_reach(&has_stepped_down).await?, "The old leader has not stepped down.")?;
-        let at = self.put("majority").await?;
-        let text = format!("{} has stepped down, because no majority answers it. Its log lacks your write.", old.name);
-        self.say(at, "Only the majority can write", text, vec![old.part()]);
+        let at = self
+            .run_line(self.command(&format!("put {STORY_KEY} majority"), self.position_of(&self.leader()?)))
+            .await?;
+        let text = format!(
+            "Your first write has timed out, and {} has stepped down. The new leader commits this one.",
+            old.name
+        );
+        self.say(at, "Only the majority can write", text, vec![self.leader()?.part()]);
 
         self.read().await?;
         self.revive().await?;
         ensure(are_in_sync(&self.theater.members()), "The old leader has not caught up.")?;
-        let text = format!("{} follows the new leader, and gets the entries that it has missed.", old.name);
+        let text = format!(
+            "{} discards its own entry {}, and copies the new leader's log. You never got OK for the lost write.",
+            old.name, spread.index
+        );
         self.say(self.now(), "The network heals", text, vec![old.part()]);
         Ok(())
     }
@@ -238,21 +302,22 @@ impl<T: Theater> Director<T> {
         self.say(at, title, "Suppose that their disks are gone, too.", lost.to_vec());
 
         self.read().await?;
-        let release = self.theater.etcd_release();
-        let write = format!("{}etcdctl put {STORY_KEY} anyone --command-timeout 2s", environment(release));
-        let at = self.enter(write).await?;
+        let at = self.enter(self.command(&format!("put {STORY_KEY} anyone --command-timeout 2s"), 0)).await?;
         ensure(!self.succeeds(at).await?, "etcd still accepts writes.")?;
         let text = "Without a majority, there is no leader. You cannot even remove the lost members.";
         self.say(self.now(), "Writes fail", text, survivors.to_vec());
 
         self.read().await?;
+        self.restore_snapshot().await?;
+
+        // Until here, the story can end without harm to your keys.
+        self.read().await?;
         self.set_repair(Some(Repair::Revive(all.clone(), Fault::Restart)));
         self.press(survivors, Fault::Kill).await?;
-        let at = self.enter(restore_script(&self.theater.members(), release)).await?;
-        ensure(self.succeeds(at).await?, "The restore has failed. See /tmp/restore.log.")?;
-        let tool = restore_tool(release);
-        let text = format!("You stop what is left. {tool} gives each member a new data directory from the same file.");
-        self.say(at, "You restore the snapshot", text, all);
+        let at = self.run_line(format!("rm -r {DATA}/etcd-*.etcd && mv {RESTORED}/* {DATA}")).await?;
+        let text =
+            "You stop what is left of the old cluster, and put the new directories where the members look for them.";
+        self.say(at, "You replace the data", text, all);
 
         self.read().await?;
         self.revive().await?;
@@ -263,6 +328,75 @@ impl<T: Theater> Director<T> {
         Ok(())
     }
 
+    /// Makes a new data directory for each member, as in etcd's guide to disaster recovery.
+    async fn restore_snapshot(&self) -> Result<(), Halt> {
+        let members = self.theater.members();
+        let release = self.theater.etcd_release();
+        let tool = restore_tool(release);
+        let restore = |index: usize| {
+            let name = &members[index].name;
+            format!(
+                "{}{tool} snapshot restore {SNAPSHOT} --name {name} --data-dir {RESTORED}/{name}.etcd \
+                 --initial-cluster $PEERS --initial-advertise-peer-urls {} 2> /tmp/restore.log",
+                environment(release),
+                peer_url(index),
+            )
+        };
+
+        let peer = |(index, member): (usize, &MemberView)| format!("{}={}", member.name, peer_url(index));
+        self.run_line(format!("rm -rf {RESTORED}")).await?;
+        let at = self
+            .run_line(format!("PEERS={}", members.iter().enumerate().map(peer).collect::<Vec<_>>().join(",")))
+            .await?;
+        let text = "A restore starts a new cluster. Each member needs the names and addresses of all.";
+        self.say(at, "You list the new members", text, Vec::new());
+
+        self.read().await?;
+        let at = self.run_line(restore(0)).await?;
+        let text = format!("{tool} only writes a new data directory. It talks to no server, so nothing changes yet.");
+        self.say(at, format!("You restore {}", members[0].name), text, vec![members[0].part()]);
+
+        self.read().await?;
+        for index in 1..members.len() {
+            self.run_line(restore(index)).await?;
+        }
+        let text = "All begin with the same file. Only the name, the directory and the address differ.";
+        self.say(self.now(), "You restore the others", text, members[1..].iter().map(MemberView::part).collect());
+        Ok(())
+    }
+
+    /// Stops at the first request for votes, unless you have let the election pass.
+    async fn campaign(&self) -> Result<(), Halt> {
+        self.theater.carry_out(Effect::Catch);
+        self.hold(TimelineRequest::Hold).await?;
+
+        let campaigns = |member: &MemberView| matches!(member.role, Role::PreCandidate | Role::Candidate);
+        if let Some(first) = self.theater.members().into_iter().find(campaigns) {
+            let question =
+                if first.role == Role::Candidate { "for their votes" } else { "whether they would vote for it" };
+            let text = format!(
+                "Each timer has a random length, so one runs out first. {} asks the others {question}.",
+                first.name
+            );
+            self.say_held("A timer runs out", text, vec![first.part()]).await?;
+        }
+        self.theater.carry_out(Effect::Play);
+        Ok(())
+    }
+
+    /// Pauses the world with one of the two requests for that, and returns how far its newest entry has spread.
+    async fn hold(&self, request: TimelineRequest) -> Result<Spread, Halt> {
+        self.finish(request).await?;
+        Ok(self.theater.with_report(|report| report.spread.clone()))
+    }
+
+    /// Adds a caption about the moment at which the world is held, and waits until you have read it.
+    async fn say_held(&self, title: impl Into<String>, text: impl Into<String>, about: Vec<Part>) -> Result<(), Halt> {
+        self.next_moment.set(Some(self.now()));
+        self.say(self.now(), title, text, about);
+        self.read().await
+    }
+
     /// Tells who succeeds a leader, and leaves time to read that.
     async fn election(&self, old: &MemberView) -> Result<(), Halt> {
         let is_successor =
@@ -271,7 +405,8 @@ impl<T: Theater> Director<T> {
         let (at, ()) = elected.ok_or_else(|| Halt::Strayed("No other member has become the leader.".into()))?;
 
         let new = self.leader()?;
-        let text = format!("Its timer ran out, it asked for votes, and a majority agreed. Term {} begins.", new.term);
+        let text =
+            format!("A majority has voted for it. Term {} begins, and its first entry is an empty one.", new.term);
         self.say(at, format!("{} wins the election", new.name), text, vec![new.part()]);
         self.read().await
     }
@@ -308,16 +443,28 @@ impl<T: Theater> Director<T> {
         self.etcdctl(&format!("put {STORY_KEY} {value}")).await
     }
 
-    /// Runs a command that has to succeed on the first healthy member, and returns the time at which it has started.
+    /// Runs `etcdctl` with the first healthy member as its endpoint, like [`Self::run_line`].
     async fn etcdctl(&self, arguments: &str) -> Result<u64, Halt> {
-        let endpoint = match self.theater.members().iter().position(|member| ailment(member).is_none()) {
-            None | Some(0) => String::new(),
-            Some(index) => format!(" --endpoints 127.0.0.1:{}", Setup::etcd_ports(index).0),
-        };
+        let healthy = self.theater.members().iter().position(|member| ailment(member).is_none());
+        self.run_line(self.command(arguments, healthy.unwrap_or(0))).await
+    }
 
-        let environment = environment(self.theater.etcd_release());
-        let started_at = self.enter(format!("{environment}etcdctl {arguments}{endpoint}")).await?;
+    /// The line that runs `etcdctl` with a member as its endpoint. The first one is the default.
+    fn command(&self, arguments: &str, member: usize) -> String {
+        let line = format!("{}etcdctl {arguments}", environment(self.theater.etcd_release()));
+        if member == 0 { line } else { format!("{line} --endpoints 127.0.0.1:{}", Setup::etcd_ports(member).0) }
+    }
+
+    fn position_of(&self, member: &MemberView) -> usize {
+        self.theater.members().iter().position(|other| other.name == member.name).unwrap_or(0)
+    }
+
+    /// Runs a line that has to succeed, and returns the time at which it has started.
+    async fn run_line(&self, line: String) -> Result<u64, Halt> {
+        let started_at = self.enter(line).await?;
         ensure(self.succeeds(started_at).await?, "The command in the console has failed.")?;
+        // A command is known by the time of its start, and this one may have taken none.
+        self.skip(1).await?;
         Ok(started_at)
     }
 }

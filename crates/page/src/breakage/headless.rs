@@ -131,6 +131,8 @@ impl<C: Connection> Theater for &Headless<C> {
             Effect::Play => ToWorld::Clock(ClockControl::Play),
             Effect::Timeline(request) => ToWorld::Timeline(request),
             Effect::Fault(part, fault) => ToWorld::Input(Input::Fault { component: part.to_string(), fault }),
+            Effect::Catch => ToWorld::Clock(ClockControl::Catch),
+            Effect::CutLink(one, other) => ToWorld::Input(Input::Link { one, other, is_cut: true }),
             Effect::SendVisitors => {
                 ToWorld::Input(Input::Traffic { namespace: NAMESPACE.into(), service: SERVICE.into(), is_on: true })
             }

@@ -88,8 +88,10 @@ impl Breakage {
     /// How many captions it has, unless the cluster takes another turn.
     pub fn captions(self) -> usize {
         match self {
-            Self::Without(Component::Program(Program::Scheduler)) | Self::Etcd(EtcdStory::KillLeader) => 3,
-            Self::Etcd(EtcdStory::Restore) => 5,
+            Self::Without(Component::Program(Program::Scheduler)) => 3,
+            Self::Etcd(EtcdStory::Write) => 6,
+            Self::Etcd(EtcdStory::Split) => 5,
+            Self::Etcd(EtcdStory::Restore) => 8,
             _ => 4,
         }
     }
@@ -115,7 +117,11 @@ pub enum Effect {
     /// Runs the clock in real time.
     Play,
     Timeline(TimelineRequest),
+    /// Runs the clock until a member of etcd sends something other than a heartbeat, and pauses it there.
+    Catch,
     Fault(Part, Fault),
+    /// Cuts the network between two members.
+    CutLink(String, String),
     SendVisitors,
     OpenTerminal,
     Submit(String),

@@ -5,5 +5,6 @@ pub mod keyboard;
 pub mod keymap;
 pub mod line;
 pub mod readline;
+pub mod split;
 pub mod text;
 pub mod xterm;

@@ -1,4 +1,4 @@
-//! The parts of an output line: the cells of a table, and the name under a double click.
+//! What an output line is, and its parts: the cells of a table, and the name under a double click.
 
 use super::line::in_word;
 use std::ops::Range;
@@ -6,16 +6,36 @@ use std::ops::Range;
 /// A line with more cells is not a table that anybody reads, and each cell costs the page an element.
 const CELLS_MAX: usize = 24;
 
-/// Splits the row of a table into cells, each with its padding; `None` for other lines. The cells of a column are equally
-/// wide, so all rows that wrap between cells do so at the same column.
+/// Whether a line belongs to a table with borders, such as etcdctl's. Wrapping would make that unreadable, so it scrolls.
+pub fn is_ruled(line: &str) -> bool {
+    let is_rule = line.starts_with("+-") && line.ends_with("-+");
+    let is_row = line.starts_with("| ") && line.ends_with(" |");
+    is_rule || is_row || line.starts_with(['┌', '├', '└', '│']) && line.ends_with(['┐', '┤', '┘', '│'])
+}
+
+/// Whether a line on standard error only reports progress: a log line of the level `info`, or a step of an image's pull.
+pub fn is_progress(line: &str) -> bool {
+    const BEGINNINGS: [&str; 7] = [
+        "{\"level\":\"info\"",
+        "Resolved \"",
+        "Trying to pull ",
+        "Getting image source signatures",
+        "Copying blob ",
+        "Copying config ",
+        "Writing manifest ",
+    ];
+    // The level follows the time: after a tab in zap's format, and after two words in that of capnslog.
+    BEGINNINGS.iter().any(|beginning| line.starts_with(beginning))
+        || line.split('\t').nth(1) == Some("info")
+        || line.splitn(3, ' ').nth(2).is_some_and(|rest| rest.starts_with("I | ") || rest.starts_with("N | "))
+}
+
+/// Splits the row of a table without borders into cells, each with its padding; `None` for other lines. The cells of a
+/// column are equally wide, so all rows that wrap between cells do so at the same column.
 pub fn cells(line: &str) -> Option<Vec<&str>> {
     let bytes = line.as_bytes();
     let indent = line.len() - line.trim_start().len();
-    let border = bytes.first().filter(|first| matches!(first, b'|' | b'+') && bytes.last() == Some(first));
-    let begins_cell = |at: &usize| match border {
-        Some(border) => bytes[*at] == *border && at + 1 < bytes.len(),
-        None => bytes[*at] != b' ' && bytes[..*at].ends_with(b"  "),
-    };
+    let begins_cell = |at: &usize| bytes[*at] != b' ' && bytes[..*at].ends_with(b"  ");
 
     let mut cells = Vec::new();
     let mut start = 0;

@@ -58,7 +58,11 @@ impl Visit for Page {
 
         let card = self.card();
         assert!(matches!(&card.ending, Ending::Told(conclusion) if conclusion.actor.is_some()), "{card:#?}");
-        assert_eq!(card.captions.len(), breakage.captions(), "{card:#?}");
+        match card.planned_captions {
+            // Two members can finish a write to their disks in the same microsecond, and then share a caption.
+            Some(planned) => assert!((planned - 1..=planned).contains(&card.captions.len()), "{card:#?}"),
+            None => assert_eq!(card.captions.len(), breakage.captions(), "{card:#?}"),
+        }
         card.captions.iter().map(|caption| format!("{}. {}\n", caption.title, caption.text)).collect()
     }
 

@@ -3,7 +3,7 @@
 use crate::readline::key;
 use page::console::keyboard::{Chord, KeyEvent};
 use page::console::keymap::{Command, lookup};
-use page::console::text::{LastColumn, cells, name_at};
+use page::console::text::{LastColumn, cells, is_progress, is_ruled, name_at};
 use page::console::xterm::{Pressed, entered, pressed};
 
 fn pc(name: &str, code: &str) -> KeyEvent {
@@ -84,12 +84,35 @@ fn a_full_screen_program_gets_the_sequences_of_xterm() {
 fn a_row_is_split_between_its_values() {
     assert_eq!(cells("web-1   1 (5s ago)  é"), Some(vec!["web-1   ", "1 (5s ago)  ", "é"]));
     assert_eq!(cells("    Image:  nginx  "), Some(vec!["    Image:  ", "nginx  "]));
-    assert_eq!(cells("|  ID | a b |"), Some(vec!["|  ID ", "| a b |"]));
-    assert_eq!(cells("+-----+-----+"), Some(vec!["+-----", "+-----+"]));
     assert_eq!(cells("+ a  b"), Some(vec!["+ a  ", "b"]));
     for other in ["", "|", "   ", "    name: web", "a  b\tc", &"a  ".repeat(25)] {
         assert_eq!(cells(other), None, "{other:?}");
     }
+}
+
+#[test]
+fn a_table_with_borders_is_told_from_other_lines() {
+    for line in ["|  ID | a b |", "+-----+-----+", "┌───┬───┐", "│ a │ b │"] {
+        assert!(is_ruled(line), "{line}");
+    }
+    for line in ["", "|", "+ a  b", "| grep a", "├── folder", "│   └── file"] {
+        assert!(!is_ruled(line), "{line}");
+    }
+}
+
+#[test]
+fn progress_is_told_from_errors() {
+    let progress = [
+        r#"{"level":"info","ts":"2026-01-01T00:00:00Z","msg":"saved"}"#,
+        "2026-01-01T00:00:00Z\tinfo\tsnapshot/v3_snapshot.go:305\trestoring snapshot",
+        "2026-01-01 00:00:00.000000 I | mvcc: restore compact to 1",
+        "Copying blob sha256:9f",
+    ];
+    for line in progress {
+        assert!(is_progress(line), "{line}");
+        assert!(!is_progress(&format!("Error: {line}").replace("info", "warn")), "{line}");
+    }
+    assert!(!is_progress("2026-01-01 00:00:00.000000 C | etcdmain: listen tcp: address already in use"));
 }
 
 #[test]

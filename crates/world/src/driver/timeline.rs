@@ -112,7 +112,7 @@ impl Driver {
 
         let now = self.world.now();
         if let Some(history) = &mut self.world.history {
-            history.keep(&self.world.cluster, now);
+            history.keep_exactly(&self.world.cluster, now);
         }
         self.time.spread = crate::inside::spread(&self.world.cluster);
         self.time.skips += 1;

@@ -220,9 +220,17 @@ impl History {
         self.marks.push_back(mark);
     }
 
-    /// Keeps the present state as the moment at a time.
-    pub fn keep(&mut self, cluster: &Cluster, at: u64) {
+    /// Keeps the present state as the moment at a time, with the timers of etcd and its messages in flight.
+    pub fn keep_exactly(&mut self, cluster: &Cluster, at: u64) {
         let moment = Moment::of(cluster, at, self.moments.back().map(Arc::as_ref));
+        self.add_moment(Moment { raft: crate::inside::held_raft(cluster), ..moment });
+    }
+
+    fn keep(&mut self, cluster: &Cluster, at: u64) {
+        self.add_moment(Moment::of(cluster, at, self.moments.back().map(Arc::as_ref)));
+    }
+
+    fn add_moment(&mut self, moment: Moment) {
         self.moments.push_back(Arc::new(moment));
         let mut outdated: i64 = self.moments.iter().skip(1).map(|moment| moment.outdates).sum();
         while self.moments.len() > MOMENTS_MAX || outdated > OUTDATED_MAX {

@@ -18,7 +18,7 @@ pub(crate) struct Moment {
     pub store: Option<Store>,
     /// At most this many bytes of the previous moment's stores are not shared with this one.
     pub outdates: i64,
-    processes: SortedMap<NodeId, (Power, Condition)>,
+    pub(super) processes: SortedMap<NodeId, (Power, Condition)>,
 }
 
 impl Moment {

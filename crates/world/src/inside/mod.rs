@@ -12,7 +12,7 @@ use protocol::{FromWorld, Inside, KeysView, RaftView, Subscription, WatchView};
 
 pub(crate) use keys::EtcdCalls;
 pub(crate) use message_faults::{MessageFault, message, outcome, redirect};
-pub(crate) use raft::{is_caught, spread, still_raft};
+pub(crate) use raft::{held_raft, is_caught, spread, still_raft};
 
 /// An observer that remembers what was shown last, so that only changes are sent.
 #[derive(Default)]

@@ -54,6 +54,11 @@ pub(crate) fn spread(cluster: &Cluster) -> Spread {
     }
 }
 
+/// The view of a paused world, without the recent events.
+pub(crate) fn held_raft(cluster: &Cluster) -> RaftView {
+    view(cluster, Vec::new(), true)
+}
+
 /// The view without what moves: messages and timers.
 pub(crate) fn still_raft(cluster: &Cluster) -> RaftView {
     let mut still = view(cluster, Vec::new(), false);

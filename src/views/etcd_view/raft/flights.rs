@@ -3,8 +3,8 @@
 
 use super::{Action, Node};
 use crate::link::world_link::duration;
-use crate::views::diagram::mark;
 use picture::element::{button, el};
+use picture::kinds::mark;
 use protocol::{RaftView, WireMessage};
 
 /// The most messages in the list, which are the same as on the diagram.
@@ -32,6 +32,12 @@ pub(super) fn list(raft: &RaftView, now: u64, slow: bool, chosen: Option<u64>) -
     }
     all.push(next);
     all
+}
+
+/// The message that you have clicked in the picture, for as long as it is in flight.
+pub(super) fn chosen(raft: &RaftView, message: u64, now: u64) -> Option<Node> {
+    let flight = raft.flights.iter().find(|flight| flight.id == message)?;
+    Some(el("ul", "flights raft-chosen").kid(row(flight, now, false)))
 }
 
 fn row(flight: &WireMessage, now: u64, chosen: bool) -> Node {

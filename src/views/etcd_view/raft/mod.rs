@@ -1,54 +1,18 @@
-//! Raft: the members on a ring with their timers, the messages between them, recent events, and the logs side
-//! by side.
+//! Raft: the picture of the members and their logs, and below it the same in tables, with the messages in flight.
 
 mod flights;
-mod logs;
-mod ring;
+mod members;
 mod told;
 
-use crate::base::paint::{self, el, use_painter};
+use crate::base::layout::Layout;
+use crate::base::paint::{el, use_painter};
 use crate::link::world_link::EtcdFacet;
-use crate::views::diagram::Packets;
-use crate::views::hooks::in_next_frame;
-use leptos::{html, prelude::*, svg};
+use leptos::{html, prelude::*};
 use leptos_use_timeout_fn::use_timeout_fn;
-use protocol::{ClockControl, Frame, Input, Part, SLOW};
-use ring::Ring;
-use web_sys::{Event, KeyboardEvent, MouseEvent};
-
-/// What a press in the view of Raft asks for. A message is named by its id.
-#[derive(Clone, Debug, PartialEq, Eq)]
-enum Action {
-    /// Opens or closes the panel of a member.
-    Member(String),
-    Choose(u64),
-    Drop(u64),
-    /// Delays a message by so many microseconds.
-    Delay {
-        message: u64,
-        by: u64,
-    },
-    /// Stops the clock at the next message.
-    Catch,
-}
-
-type Node = paint::Node<Action>;
-
-/// Creates a table with a caption, columns and rows. If it is wider than the page, it scrolls on its own.
-fn table(caption: &str, columns: &[&str], rows: Vec<Node>) -> Node {
-    let heads = columns.iter().map(|name| el("th", "").with("scope", "col").text(name)).collect();
-    let table = el("table", "")
-        .kid(el("caption", "").text(caption))
-        .kid(el("thead", "").kid(el("tr", "").kids(heads)))
-        .kid(el("tbody", "").kids(rows));
-    el("div", "scroll").with("tabindex", "0").with("role", "group").with("aria-label", caption).kid(table)
-}
-
-/// Whether the clock is paused or slow enough to show messages at their real positions.
-fn is_slow(world: EtcdFacet) -> bool {
-    let clock = world.clock.get();
-    !clock.playing || clock.speed <= SLOW
-}
+use members::Members;
+use picture::raft::{Action, Node, members::Clusters, table};
+use protocol::{ClockControl, Input, MemberView, Part, SLOW, ToWorld};
+use web_sys::MouseEvent;
 
 /// The shortest pause between two drawings, in milliseconds.
 const PAUSE: f64 = 80.0;
@@ -76,129 +40,127 @@ fn paced<T: Clone + Send + Sync + 'static>(source: RwSignal<T>, shown: Signal<bo
     copy
 }
 
-/// The members, then the children, then the logs.
+/// What the picture and the tables share; a handle that can be copied.
+#[derive(Clone, Copy)]
+struct Shared {
+    world: EtcdFacet,
+    shown: Signal<bool>,
+    members: RwSignal<Vec<MemberView>>,
+    raft: RwSignal<protocol::RaftView>,
+    /// Whether the clock is paused or slow enough to show messages at their real positions.
+    is_slow: Memo<bool>,
+    /// The message that you have clicked.
+    chosen: RwSignal<Option<u64>>,
+}
+
+impl Shared {
+    fn act(self, action: Action) {
+        let world = self.world;
+        match action {
+            Action::Member(name) => {
+                let part = Some(Part::Member(name));
+                world.selected.update(|selected| *selected = if *selected == part { None } else { part });
+            }
+            Action::Link { one, other, is_cut } => world.send(&ToWorld::Input(Input::Link { one, other, is_cut })),
+            Action::Choose(message) => {
+                // To select a message, it has to stay where it is.
+                world.clock(ClockControl::Pause);
+                self.chosen.set(Some(message));
+            }
+            Action::Drop(message) => world.affect_message(Input::Drop { message }),
+            Action::Delay { message, by } => world.affect_message(Input::Delay { message, by }),
+            Action::Catch => world.clock(ClockControl::Catch),
+        }
+    }
+}
+
+/// The members, then the children, then the tables.
 #[component]
 pub fn RaftView(shown: Signal<bool>, #[prop(optional)] children: Option<Children>) -> impl IntoView {
     let world = EtcdFacet::from_context();
-    let (members, raft) = (paced(world.members, shown), paced(world.inside.raft, shown));
-    let is_alone = Memo::new(move |_| world.members.with(Vec::len) == 1);
-    let chosen = RwSignal::new(None::<u64>);
-    let slow = Memo::new(move |_| is_slow(world));
-    let layer = NodeRef::<svg::G>::new();
-    let packets = Packets::default();
+    let layout: Layout = expect_context();
+    let shared = Shared {
+        world,
+        shown,
+        members: paced(world.members, shown),
+        raft: paced(world.inside.raft, shown),
+        is_slow: Memo::new(move |_| world.clock.with(|clock| !clock.playing || clock.speed <= SLOW)),
+        chosen: RwSignal::new(None),
+    };
 
-    let picture = NodeRef::<svg::G>::new();
-    let painted_ring = use_painter(picture, move || {
-        shown.get().then(|| {
-            let now = world.clock.get().now;
-            let selected = world.selected.get();
-            let selected = selected.as_ref().and_then(Part::member);
+    // A narrow /etcd has room for one picture. Stories are about the members, and your own commands about the keys.
+    let is_told =
+        Memo::new(move |_| layout.pressed.with(Option::is_some) || world.playback.story.with(Option::is_some));
+    let prefers_members = RwSignal::new(false);
+    Effect::new(move || prefers_members.set(is_told.get()));
+    let choice = move |label: &'static str, is_members: bool| {
+        let is_pressed = move || (prefers_members.get() == is_members).to_string();
+        view! {
+            <button type="button" aria-pressed=is_pressed on:click=move |_| prefers_members.set(is_members)>{label}</button>
+        }
+    };
 
-            let mut kids = ring::draw(&members.read(), &raft.read(), now, slow.get(), selected, chosen.get());
-            if world.has_no_members() {
-                kids.extend(ring::nobody());
-            }
-            kids
-        })
-    });
+    let has_keys = children.is_some();
 
-    let side = NodeRef::<html::Div>::new();
-    let painted_side = use_painter(side, move || {
-        shown.get().then(|| {
-            if is_alone.get() {
-                return members.read().iter().map(told::alone).collect();
-            }
-            // The time is only read while the clock is paused or very slow, so that a fast one does not redraw the list.
-            let now = if slow.get() { world.clock.get().now } else { 0 };
+    view! {
+        <div class="etcd-pictures" class:has-keys=has_keys class:prefers-members=prefers_members>
+            <div class="etcd-switch" role="group" aria-label="Picture">
+                {choice("The store", false)}
+                {choice("The members", true)}
+            </div>
+            <Members shared />
+            {children.map(|children| children())}
+        </div>
+        <Details shared />
+    }
+}
 
-            let mut kids = vec![told::happened(&raft.read(), slow.get()), el("h3", "").text("Messages on their way")];
-            kids.extend(flights::list(&raft.read(), now, slow.get(), chosen.get()));
-            kids
-        })
-    });
+/// The logs and the members as tables, the latest events, and the messages in flight.
+#[component]
+fn Details(shared: Shared) -> impl IntoView {
+    let Shared { world, shown, members, raft, is_slow, chosen } = shared;
+    let has_peers = Memo::new(move |_| members.with(Vec::len) > 1);
 
     // Timers have a resolution of a tenth of a second, and the logs are only laid out again when one of them changes.
     let tenths = Memo::new(move |_| world.clock.get().now / 100_000);
-    let logs = Memo::new(move |_| shown.get().then(|| logs::side_by_side(&members.read(), &raft.read())));
+    let logs = Memo::new(move |_| {
+        let tables = || Clusters::of(&members.read(), &raft.read()).clusters.iter().map(table::side_by_side).collect();
+        shown.get().then(|| el("div", "").kids(tables()))
+    });
     let tables = NodeRef::<html::Div>::new();
     use_painter(tables, move || {
-        let logs = logs.get()?;
-        Some(vec![
-            logs,
-            told::members(&members.read(), &raft.read(), tenths.get() * 100_000),
-            told::peers(&raft.read()),
-        ])
+        let logs: Node = logs.get()?;
+        let members = told::members(&members.read(), &raft.read(), tenths.get() * 100_000);
+        Some(vec![logs, members, told::peers(&raft.read())])
     });
 
-    Effect::new(move || {
-        if let Some(message) = chosen.get() {
-            in_next_frame(move || _ = painted_side.focus(&Action::Drop(message)));
-        }
-    });
+    let messages = NodeRef::<html::Div>::new();
+    let painted = use_painter(messages, move || {
+        (shown.get() && has_peers.get()).then(|| {
+            // The time is only read while the clock is paused or very slow, so that a fast one does not redraw the list.
+            let now = if is_slow.get() { world.clock.get().now } else { 0 };
+            let heading = el("h3", "").text("Messages on their way");
+            let list = flights::list(&raft.read(), now, is_slow.get(), chosen.get());
 
-    // In a fast cluster, messages are replayed as on the diagram; in a slow one, they are at their real positions.
-    {
-        let packets = packets.clone();
-        Effect::new(move |_| {
-            if slow.get() || !shown.get() {
-                packets.clear();
-            }
-        });
-    }
-    let ring = StoredValue::new_local(Ring::default());
-    world.on_frame(move |frame: &Frame| {
-        if shown.get_untracked() && !slow.get_untracked() {
-            let names: Vec<&str> = frame.members.iter().map(|member| member.name.as_str()).collect();
-            if let Some(layer) = layer.get_untracked() {
-                ring.with_value(|ring| packets.add(&ring.of(&names), &layer, &frame.wire));
-            }
-        }
+            let flights = el("section", "").kids([heading].into_iter().chain(list).collect());
+            vec![flights, told::happened(&raft.read(), is_slow.get())]
+        })
     });
+    let click = move |event: MouseEvent| painted.pressed(&event).into_iter().for_each(|action| shared.act(action));
 
-    let pressed = move |event: &Event| painted_ring.pressed(event).or_else(|| painted_side.pressed(event));
-    let act = move |action| match action {
-        Action::Member(name) => {
-            let part = Some(Part::Member(name));
-            world.selected.update(|selected| *selected = if *selected == part { None } else { part });
-        }
-        Action::Choose(message) => {
-            // To select a message, it has to stay where it is.
-            world.clock(ClockControl::Pause);
-            chosen.set(Some(message));
-        }
-        Action::Drop(message) => world.affect_message(Input::Drop { message }),
-        Action::Delay { message, by } => world.affect_message(Input::Delay { message, by }),
-        Action::Catch => world.clock(ClockControl::Catch),
-    };
     // A running cluster would cause endless announcements; when it is stepped, each step is announced.
     let latest = move || {
         let standing = !world.clock.get().playing;
         raft.with(|raft| raft.happened.last().filter(|_| standing).map(|happening| happening.text.clone()))
     };
-    let click = move |event: MouseEvent| pressed(&event).into_iter().for_each(act);
-    let key = move |event: KeyboardEvent| {
-        // Buttons handle these keys themselves, but the members are drawn elements.
-        if matches!(event.key().as_str(), "Enter" | " ")
-            && let Some(action @ Action::Member(_)) = pressed(&event)
-        {
-            event.prevent_default();
-            act(action);
-        }
-    };
+
     view! {
-        <div class="inside-body" on:click=click on:keydown=key>
-            <div class="raft-top" class:is-alone=move || is_alone.get() id=super::MEMBERS.0 tabindex="-1">
-                <svg class="ring" viewBox=ring::VIEW_BOX role="group" aria-label="Members on a ring">
-                    <g node_ref=picture></g>
-                    <g class="packets" aria-hidden="true" node_ref=layer></g>
-                </svg>
-                <div class="raft-side">
-                    <p class="outcome" role="status">{move || world.inside.outcome.get()}</p>
-                    <p class="visually-hidden" role="status">{latest}</p>
-                    <div node_ref=side tabindex="-1"></div>
-                </div>
+        <div class="raft-details">
+            <div hidden=move || !has_peers.get()>
+                <p class="raft-outcome" role="status">{move || world.inside.outcome.get()}</p>
+                <p class="visually-hidden" role="status">{latest}</p>
+                <div class="raft-messages" node_ref=messages tabindex="-1" on:click=click></div>
             </div>
-            {children.map(|children| children())}
             <div class="raft-tables" id=super::LOG.0 tabindex="-1" node_ref=tables></div>
         </div>
     }

@@ -1,10 +1,11 @@
 //! Recent events as text, and the members and their progress as tables.
 
-use super::{Action, Node, table};
+use super::Node;
 use crate::base::component::Family;
 use crate::link::world_link::{clock_text, duration};
-use crate::views::diagram::role_word;
-use picture::element::{button, el};
+use picture::element::el;
+use picture::raft::table::table;
+use picture::state::role_word;
 use protocol::{MemberView, PeerView, Power, RaftMember, RaftView, Role};
 
 /// The events, latest first. Their times only matter while the clock is `slow`.
@@ -30,17 +31,6 @@ pub(super) fn happened(raft: &RaftView, slow: bool) -> Node {
             .kids(lines)
     };
     el("section", "told").kid(el("h3", "").text("What just happened")).kid(list)
-}
-
-/// The only member of a cluster, in place of the ring.
-pub(super) fn alone(member: &MemberView) -> Node {
-    let words = match member.power {
-        Power::Running => "is the only member. It is its own majority, so it commits each entry without a message.",
-        Power::Paused => "is the only member, and it is paused. No request is answered.",
-        Power::Stopped => "is the only member, and it is stopped. No request is answered.",
-    };
-    let name = button("partner c-etcd", Action::Member(member.name.clone()), &member.name);
-    el("p", "").kid(name.with("data-component", &member.name)).kid(el("span", "").text(&format!(" {words}")))
 }
 
 /// The members, one per row; empty if there are none.

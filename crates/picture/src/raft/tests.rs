@@ -1,0 +1,249 @@
+use super::logs::{Holding, entries};
+use super::*;
+use crate::layout::distance;
+use crate::poster::healthy_member;
+use protocol::raft::{EntryOutcome, ListedMember, Membership};
+use protocol::{LogEntry, MemberView, RaftMember, RaftView, Role};
+
+/// Servers whose state a test changes.
+#[derive(Default)]
+struct World {
+    views: Vec<MemberView>,
+    raft: RaftView,
+}
+
+fn row(id: u64, name: &str) -> ListedMember {
+    ListedMember { id, name: name.into(), peer_urls: vec![format!("http://host{id}:2380")], is_learner: false }
+}
+
+impl World {
+    /// One cluster, whose first member leads.
+    fn of(names: &[&str]) -> Self {
+        let mut world = Self::default();
+        let list: Vec<ListedMember> = (1..).zip(names).map(|(id, name)| row(id, name)).collect();
+        for own in &list {
+            world.add(&own.name, own.id, &list);
+        }
+        world
+    }
+
+    fn add(&mut self, name: &str, id: u64, list: &[ListedMember]) {
+        let leader = list[0].name.clone();
+        let role = if id == list[0].id { Role::Leader } else { Role::Follower };
+        self.views.push(MemberView { name: name.into(), role, term: 2, leader: Some(leader), ..healthy_member() });
+
+        let peer_urls = row(id, name).peer_urls;
+        let membership =
+            Membership { id: Some(id), cluster_id: Some(7), peer_urls, list: list.into(), ..Membership::default() };
+        self.raft.members.push(RaftMember { name: name.into(), first_index: 1, membership, ..RaftMember::default() });
+        self.set_log(self.views.len() - 1, &[2], 1);
+    }
+
+    /// Gives a member entries with these terms from index 1 on.
+    fn set_log(&mut self, member: usize, terms: &[u64], commit: u64) {
+        let entry = |(index, term): (u64, &u64)| LogEntry {
+            index,
+            term: *term,
+            text: "put key".into(),
+            committed: index <= commit,
+            value: Some(format!("{index}.{term}")),
+            outcome: (index <= commit).then_some(EntryOutcome::Done),
+        };
+        self.raft.members[member].log = (1..).zip(terms).map(entry).collect();
+
+        let view = &mut self.views[member];
+        view.last_index = terms.len() as u64;
+        view.commit = commit;
+        view.applied = commit;
+    }
+
+    fn cut(&mut self, one: usize, other: usize) {
+        self.raft.members[one].cut_from.push(self.views[other].name.clone());
+        self.raft.members[other].cut_from.push(self.views[one].name.clone());
+    }
+
+    fn clusters(&self) -> Clusters<'_> {
+        Clusters::of(&self.views, &self.raft)
+    }
+
+    fn seats(&self) -> Vec<String> {
+        let names = |cluster: &Cluster<'_>| cluster.seats.iter().map(|seat| seat.name()).collect::<Vec<_>>().join(" ");
+        self.clusters().clusters.iter().map(names).collect()
+    }
+
+    /// The entries of the first cluster, each with its fate.
+    fn fates(&self) -> Vec<String> {
+        let cluster = &self.clusters().clusters[0];
+        entries(cluster, 2).iter().map(|entry| format!("{}: {}", entry.words, entry.verdict(cluster))).collect()
+    }
+
+    fn picture(&self) -> Node {
+        el("div", "").kids(draw(&self.clusters(), &Overlay::default()))
+    }
+
+    #[track_caller]
+    fn assert_says(&self, expected: &str) {
+        let words = self.picture().words();
+        assert!(words.contains(expected), "{expected:?} is not in {words:?}");
+    }
+}
+
+/// The number of elements that have all of these classes.
+fn count(node: &Node, classes: &str) -> usize {
+    let own = node.attributes.iter().find(|(name, _)| *name == "class").map_or("", |(_, value)| value);
+    let is_one = classes.split(' ').all(|class| own.split(' ').any(|other| other == class));
+    usize::from(is_one) + node.kids.iter().map(|kid| count(kid, classes)).sum::<usize>()
+}
+
+#[test]
+fn a_server_of_another_cluster_is_drawn_apart() {
+    let mut world = World::of(&["a", "b", "c"]);
+    world.add("default", 9, &[row(9, "default")]);
+    world.raft.members[3].membership.cluster_id = Some(8);
+
+    assert_eq!(world.seats(), ["a b c", "default"]);
+    assert_eq!(count(&world.picture(), "raft-link is-feeding"), 2);
+    world.assert_says("Cluster 8 A cluster of one member");
+}
+
+#[test]
+fn servers_with_the_same_flags_are_not_one_cluster() {
+    let mut world = World::of(&["one"]);
+    world.add("two", 1, &[row(1, "two")]);
+    assert_eq!(world.seats(), ["one", "two"]);
+}
+
+#[test]
+fn a_member_that_has_not_started_counts_for_the_quorum_unless_it_is_a_learner() {
+    let mut world = World::of(&["a", "b", "c"]);
+    world.raft.members[1].membership.list.push(row(4, ""));
+    world.raft.members[1].membership.listed_at = 5;
+    world.assert_says("A write needs 3 of 4 members");
+    world.assert_says("new unstarted host4:2380");
+
+    world.raft.members[1].membership.list[3].is_learner = true;
+    world.assert_says("A write needs 2 of 3 voting members");
+}
+
+#[test]
+fn a_removed_member_leaves_the_ring_although_its_own_list_still_has_it() {
+    let mut world = World::of(&["a", "b", "c"]);
+    world.raft.members[2].membership.list.remove(1);
+    world.raft.members[2].membership.removed.push(2);
+    world.views[1].power = Power::Stopped;
+
+    assert_eq!(world.seats(), ["a c"]);
+    world.assert_says("Removed: b stopped");
+}
+
+#[test]
+fn a_server_without_data_is_found_by_its_address() {
+    let mut world = World::of(&["a", "b", "c"]);
+    world.raft.members[2].membership = Membership { peer_urls: row(3, "").peer_urls, ..Membership::default() };
+    world.views[2].power = Power::Stopped;
+    world.assert_says("c stopped has no data");
+
+    world.raft.members[2].membership.peer_urls.clear();
+    world.assert_says("c absent");
+    world.assert_says("In no cluster: c stopped");
+}
+
+#[test]
+fn the_quorum_counts_the_voters_that_reach_each_other() {
+    let mut world = World::of(&["a", "b", "c"]);
+    let health = |world: &World| world.clusters().clusters[0].health();
+    world.cut(0, 1);
+    assert_eq!(health(&world), Health::Led { term: 2 });
+
+    world.cut(0, 2);
+    assert_eq!(health(&world), Health::Electing);
+    assert_eq!(count(&world.picture(), "raft-link is-cut"), 2);
+    let repair = Action::Link { one: "a".into(), other: "c".into(), is_cut: false };
+    assert!(world.picture().actions().contains(&&repair));
+
+    world.views[2].power = Power::Paused;
+    assert_eq!(health(&world), Health::NoQuorum { connected: 1 });
+}
+
+#[test]
+fn an_entry_spreads_and_is_committed() {
+    let mut world = World::of(&["a", "b", "c"]);
+    world.set_log(0, &[2, 2], 1);
+    world.set_log(1, &[2, 2], 1);
+    world.raft.members[1].writing = world.raft.members[1].log.split_off(1);
+    assert_eq!(world.fates(), ["put key 2.2: on 1 of 3 disks"]);
+    let picture = world.picture();
+    assert_eq!(["is-stored", "is-writing", "is-missing"].map(|class| count(&picture, class)), [1, 1, 1]);
+
+    world.raft.members[1].writing.clear();
+    world.set_log(1, &[2, 2], 1);
+    assert_eq!(world.fates(), ["put key 2.2: on 2 of 3 disks"]);
+
+    world.set_log(0, &[2, 2], 2);
+    assert_eq!(world.fates(), ["put key 2.2: committed"]);
+}
+
+#[test]
+fn the_entries_of_an_old_leader_are_overruled_and_then_discarded() {
+    let mut world = World::of(&["a", "b", "c"]);
+    world.set_log(0, &[2, 2, 2], 1);
+    world.set_log(1, &[2, 3], 2);
+    let overruled = ["put key 3.2: will be discarded", "put key 2.3: committed", "put key 2.2: will be discarded"];
+    assert_eq!(world.fates(), overruled);
+
+    world.raft.members[0].discarded = world.raft.members[0].log.split_off(1);
+    world.set_log(0, &[2, 3], 2);
+    assert_eq!(world.fates(), ["put key 3.2: discarded", "put key 2.3: committed", "put key 2.2: discarded"]);
+    assert_eq!(count(&world.picture(), "raft-cell is-discarded"), 2);
+}
+
+#[test]
+fn the_outcome_comes_from_a_member_that_has_applied_the_entry() {
+    let mut world = World::of(&["a", "b"]);
+    world.set_log(0, &[2, 2], 1);
+    world.set_log(1, &[2, 2], 2);
+    let applied = &mut world.raft.members[1].log[1];
+    applied.text = "transaction to put loser".into();
+    applied.value = None;
+    applied.outcome = Some(EntryOutcome::SecondBranch);
+    assert_eq!(world.fates(), ["transaction to put loser: the comparison failed"]);
+
+    world.raft.members[1].log[1].outcome = Some(EntryOutcome::Refused("permission denied".into()));
+    world.assert_says("refused: permission denied");
+}
+
+#[test]
+fn a_replay_hides_what_the_members_did_not_have_yet() {
+    let mut world = World::of(&["a"]);
+    world.set_log(0, &[2, 2, 2], 3);
+    world.views[0].last_index = 2;
+    world.views[0].commit = 1;
+    assert_eq!(world.fates(), ["put key 2.2: on 1 of 1 disks"]);
+}
+
+#[test]
+fn an_entry_in_a_snapshot_is_not_missing() {
+    let mut world = World::of(&["a"]);
+    world.set_log(0, &[2, 2], 2);
+    world.raft.members[0].log.remove(0);
+
+    let process = world.clusters().clusters[0].processes().next().expect("a member");
+    assert_eq!(
+        [1, 2, 3].map(|index| process.holding(index, 2)),
+        [Holding::Compacted, Holding::Applied, Holding::Missing]
+    );
+}
+
+#[test]
+fn members_keep_apart_and_inside_the_ring() {
+    for seats in 1..=9 {
+        let (places, (width, height)) = (ring::places(seats), ring::size(seats));
+        for (index, &(x, y)) in places.iter().enumerate() {
+            assert!(x > ring::RADIUS && x + ring::RADIUS < width, "{seats} members");
+            assert!(y > ring::RADIUS && y + ring::RADIUS < height, "{seats} members");
+            for other in &places[index + 1..] {
+                assert!(distance((x, y), *other) > 3.0 * ring::RADIUS, "{seats} members");
+            }
+        }
+    }
+}

@@ -1,0 +1,148 @@
+//! A second terminal beside the active one. This code is in the part `views`.
+
+use super::{Output, PROMPT, selection};
+use crate::base::{
+    dom,
+    lazy::{LazyView, wasm_split},
+};
+use crate::link::world_link::{ConsoleFacet, Phase, Terminals};
+use leptos::{html, prelude::*};
+use page::console::split::{Split, invitation};
+use protocol::{PromptState, TERMINALS_MAX, TerminalId};
+
+#[wasm_split(views, fallible)]
+pub(crate) fn lazy_split() -> LazyView {
+    Ok(ViewFn::from(SplitView))
+}
+
+#[wasm_split(views, fallible)]
+pub(crate) fn lazy_split_button() -> LazyView {
+    Ok(ViewFn::from(SplitButton))
+}
+
+/// The open terminals besides the active one, each with whether it shows a prompt. Reactive.
+fn others(terminals: Terminals) -> Vec<(TerminalId, bool)> {
+    let prompts = terminals.prompts.read();
+    let is_free = |terminal| prompts.iter().any(|own| own.terminal == terminal && own.state != PromptState::Running);
+
+    let others = terminals.open.get().into_iter().filter(|other| *other != terminals.active.get());
+    others.map(|other| (other, is_free(other))).collect()
+}
+
+/// Shows a second terminal, preferably one in which a program runs, or hides it again.
+#[component]
+fn SplitButton() -> impl IntoView {
+    let terminals = ConsoleFacet::from_context().terminals;
+    let split = expect_context::<Output>().split;
+    let toggle = move |_| {
+        let other = untrack(|| others(terminals)).into_iter().min_by_key(|(_, is_free)| *is_free);
+        split.update(|split| *split = split.with(other.map(|(other, _)| other).filter(|_| split.beside().is_none())));
+    };
+
+    view! {
+        <Show when=move || { terminals.open.with(Vec::len) > 1 }>
+            <button
+                type="button"
+                class="button small split-toggle"
+                aria-label="Show two terminals"
+                title="Show two terminals"
+                aria-pressed=move || split.get().beside().is_some().to_string()
+                on:click=toggle
+            >
+                <svg viewBox="0 0 16 16" aria-hidden="true"><path d="M1.5 3h13v10h-13zM8 3v10"></path></svg>
+            </button>
+        </Show>
+    }
+}
+
+/// The second terminal, or the offer of one.
+#[component]
+fn SplitView() -> impl IntoView {
+    let world = ConsoleFacet::from_context();
+    let output: Output = expect_context();
+    let (terminals, split) = (world.terminals, output.split);
+
+    Effect::new(move || split.update(|split| *split = split.following(terminals.active.get(), &terminals.open.read())));
+    let beside = Memo::new(move |_| split.get().beside());
+
+    // The running command moves aside, and you get a prompt.
+    let accept = move |_| {
+        let running = terminals.active.get_untracked();
+        match untrack(|| others(terminals)).into_iter().find(|(_, is_free)| *is_free) {
+            Some((free, _)) => world.select_terminal(free),
+            None => world.open_terminal(),
+        }
+        split.set(Split::new(terminals.active.get_untracked()).with(Some(running)));
+        dom::focus(PROMPT);
+    };
+    let offer = Memo::new(move |_| {
+        let is_running =
+            world.prompt.with(|prompt| prompt.as_ref().is_some_and(|own| own.state == PromptState::Running));
+        let has_room = terminals.open.with(Vec::len) < TERMINALS_MAX as usize;
+        let is_wanted = is_running && has_room && beside.get().is_none() && world.phase.get() == Phase::Ready;
+        invitation(&output.of(terminals.active.get()).filter(|_| is_wanted)?.latest_command()?)
+    });
+
+    view! {
+        {move || beside.get().map(|terminal| view! { <Beside terminal /> })}
+        {move || offer.get().map(|reason| view! {
+            <p class="split-offer">
+                <span>{reason}</span>
+                <button type="button" class="button small" on:click=accept>"Open a second terminal"</button>
+            </p>
+        })}
+    }
+}
+
+/// A terminal that is not the active one. It borrows the lines of that terminal's hidden log.
+#[component]
+fn Beside(terminal: TerminalId) -> impl IntoView {
+    let world = ConsoleFacet::from_context();
+    let output: Output = expect_context();
+    let terminals = world.terminals;
+    let number = terminal.0 + 1;
+
+    let host = NodeRef::<html::Div>::new();
+    Effect::new(move || {
+        let Some((host, lines)) = host.get().zip(output.of(terminal).map(|log| log.root())) else { return };
+        let _ = host.append_child(&lines);
+
+        let lines = StoredValue::new_local(lines);
+        on_cleanup(move || {
+            let home = document().get_element_by_id(&super::tabs::log_id(terminal));
+            home.zip(lines.try_get_value()).into_iter().for_each(|(home, lines)| _ = home.append_child(&lines));
+        });
+    });
+
+    let prompt = move || {
+        let prompts = terminals.prompts.read();
+        let own = prompts.iter().find(|prompt| prompt.terminal == terminal);
+        own.filter(|prompt| prompt.state != PromptState::Running).map(|prompt| prompt.text.clone())
+    };
+    // The console handles the click next, and moves the focus to the prompt.
+    let activate = move |_| {
+        if selection::in_page().is_none() {
+            world.select_terminal(terminal);
+        }
+    };
+    let type_here = move |_| {
+        world.select_terminal(terminal);
+        dom::focus(PROMPT);
+    };
+
+    view! {
+        <div class="beside" class:is-first=move || terminal < terminals.active.get()>
+            <p class="split-label is-active" aria-hidden="true">"Terminal " {move || terminals.active.get().0 + 1}</p>
+            <p class="split-label">
+                <button type="button" on:click=type_here>"Type in terminal " {number}</button>
+            </p>
+            <div class="flow" on:click=activate>
+                <div class="flow-text">
+                    <div class="console-log" role="log" aria-label=format!("Output of terminal {number}") tabindex="0" node_ref=host>
+                    </div>
+                    <p class="beside-prompt" translate="no" aria-hidden="true">{prompt}</p>
+                </div>
+            </div>
+        </div>
+    }
+}

@@ -1,0 +1,119 @@
+//! Paints the picture of the members, and moves its messages.
+
+use super::{Shared, flights};
+use crate::base::dom;
+use crate::base::paint::{el, use_painter};
+use crate::link::world_link::Narrator;
+use crate::views::hooks::in_next_frame;
+use leptos::{html, prelude::*};
+use leptos_use_timeout_fn::use_timeout_fn;
+use picture::layers::NOBODY;
+use picture::raft::{self, Action, Overlay, Packet, members::Clusters, replay::Replay};
+use protocol::{Frame, MemberView, Part, StoryStep};
+use web_sys::{KeyboardEvent, MouseEvent};
+
+/// The time between two drawings of moving messages, in milliseconds. Without a GPU, each is expensive.
+const FRAME: f64 = 33.0;
+
+#[component]
+pub(super) fn Members(shared: Shared) -> impl IntoView {
+    let Shared { world, shown, members, raft, is_slow, chosen } = shared;
+    let followed = Memo::new(move |_| {
+        world.playback.story.with(|story| story.as_ref()?.steps.get(world.playback.at.get()).cloned())
+    });
+    let replay = use_replay(shared, followed);
+
+    let highlighted = Memo::new(move |_| {
+        let is_told = world.spotlight.narrator.get() == Some(Narrator::Player);
+        let is_subject = |part: &Part| is_told && world.spotlight.shown.read().contains(part);
+        let parts: Vec<Part> = members.read().iter().map(MemberView::part).collect();
+        parts.into_iter().filter(|part| is_subject(part) || world.highlighted.read().contains(part)).collect::<Vec<_>>()
+    });
+
+    let host = NodeRef::<html::Div>::new();
+    let painted = use_painter(host, move || {
+        if !shown.get() {
+            return None;
+        }
+        if world.has_no_members() {
+            return Some(vec![el("p", "raft-nobody").text(&NOBODY.join(" "))]);
+        }
+
+        let (members, raft, replay, step) = (members.read(), raft.read(), replay.read(), followed.read());
+        let (selected, highlighted) = (world.selected.read(), highlighted.read());
+        let now = world.history.looked_at.get().unwrap_or_else(|| world.clock.get().now);
+        let is_live = step.is_none();
+
+        let mut packets = replay.packets(dom::now());
+        if is_live {
+            packets.extend(Packet::in_flight(&raft, now));
+        }
+        let overlay = Overlay {
+            now: is_live.then_some(now),
+            is_slow: is_slow.get(),
+            selected: selected.as_ref().and_then(Part::member),
+            highlighted: &highlighted,
+            packets: &packets,
+            chosen: chosen.get(),
+            arrows: step.as_ref().map_or(&[][..], |step| &step.wire),
+        };
+        let members = step.as_ref().map_or(&members[..], |step| &step.members);
+
+        let mut nodes = raft::draw(&Clusters::of(members, &raft), &overlay);
+        nodes.extend(chosen.get().filter(|_| is_live).and_then(|message| flights::chosen(&raft, message, now)));
+        Some(nodes)
+    });
+
+    Effect::new(move || {
+        if let Some(message) = chosen.get() {
+            in_next_frame(move || _ = painted.focus(&Action::Drop(message)));
+        }
+    });
+
+    let click = move |event: MouseEvent| painted.pressed(&event).into_iter().for_each(|action| shared.act(action));
+    let key = move |event: KeyboardEvent| {
+        // Buttons handle these keys themselves, but drawn elements do not.
+        let is_drawn = event_target::<web_sys::Element>(&event).tag_name() != "BUTTON";
+        if matches!(event.key().as_str(), "Enter" | " ")
+            && let Some(action) = painted.pressed(&event).filter(|_| is_drawn)
+        {
+            event.prevent_default();
+            shared.act(action);
+        }
+    };
+
+    view! { <div id=super::super::MEMBERS.0 tabindex="-1" node_ref=host on:click=click on:keydown=key></div> }
+}
+
+/// The messages of a fast cluster or of a followed step, slowed down. The signal changes for each drawing.
+fn use_replay(shared: Shared, followed: Memo<Option<StoryStep>>) -> RwSignal<Replay> {
+    let Shared { world, shown, is_slow, .. } = shared;
+    let replay = RwSignal::new(Replay::default());
+
+    Effect::new(move || {
+        is_slow.track();
+        let step = followed.get().filter(|_| shown.get() && !dom::reduced_motion());
+        replay.set(step.map_or_else(Replay::default, |step| Replay::of_step(&step.wire, dom::now())));
+    });
+    world.on_frame(move |frame: &Frame| {
+        let is_live = untrack(|| shown.get() && !is_slow.get() && followed.with(Option::is_none));
+        if is_live && !frame.wire.is_empty() && !dom::reduced_motion() {
+            replay.update(|replay| replay.add(&frame.wire, dom::now()));
+        }
+    });
+
+    let is_waiting = StoredValue::new(false);
+    let next_frame = move |()| {
+        is_waiting.set_value(false);
+        replay.notify();
+    };
+    let wait = use_timeout_fn(next_frame, FRAME).start;
+    Effect::new(move || {
+        replay.track();
+        if replay.write_untracked().advance(dom::now()) && !is_waiting.get_value() {
+            is_waiting.set_value(true);
+            wait(());
+        }
+    });
+    replay
+}
