@@ -45,7 +45,7 @@ pub fn draw(acting: Option<&Part>, path: &[Part]) -> Node {
 /// The same map as markup, without buttons and hidden from screen readers.
 pub fn markup(acting: Option<&Part>, path: &[Part]) -> String {
     let map = Map::new(acting, path);
-    write(&map.svg(|place| map.shape(place)).with("aria-hidden", "true"))
+    map.svg(|place| map.shape(place)).with("aria-hidden", "true").markup()
 }
 
 /// The part that stands for a component on the map.
@@ -55,15 +55,6 @@ pub fn part_of(component: Component) -> Part {
         Component::Program(program) => program.all(),
         Component::Dns => Part::Other("coredns".into()),
     }
-}
-
-fn write(node: &Node) -> String {
-    let escaped = |text: &str| text.replace('&', "&amp;").replace('<', "&lt;").replace('"', "&quot;");
-    let attribute = |(name, value): &(&str, String)| format!(" {name}=\"{}\"", escaped(value));
-
-    let attributes: String = node.attributes.iter().map(attribute).collect();
-    let kids: String = node.kids.iter().map(write).collect();
-    format!("<{0}{attributes}>{1}{kids}</{0}>", node.tag, escaped(&node.text))
 }
 
 impl Place {

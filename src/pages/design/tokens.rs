@@ -32,9 +32,9 @@ pub fn Tokens() -> impl IntoView {
     let sample = |class: &'static str, (name, value): (&'static str, &str)| {
         let words = if class == "design-size" { "The scheduler picks a node" } else { "" };
         view! {
-            <li>
+            <li style:--token=format!("var({name})")>
                 <code>{format!("{name}: {value}")}</code>
-                <span class=class style:--token=format!("var({name})")>{words}</span>
+                <span class=class>{words}</span>
             </li>
         }
     };

@@ -64,8 +64,7 @@ pub fn page(context: &Context<'_>, content: &Content) -> String {
     ]);
 
     format!(
-        "<div class=\"front-head\"><h1>{}</h1><p>{}</p><a class=\"button small front-teach\" \
-         href=\"{base}cluster?layout=teach\">Teach with it</a></div>{hint}<div class=\"front-buttons\" role=\"group\" \
+        "<div class=\"front-head\"><h1>{}</h1><p>{}</p></div>{hint}<div class=\"front-buttons\" role=\"group\" \
          aria-label=\"Break the cluster\">{}</div>{starters}{CONTROLS}<div class=\"front-more\"><h2>Learn it, then \
          practice</h2><div class=\"resume-place\"{}></div><ul class=\"tiles pictured\">{}</ul>{}</div>",
         FRONT.title,
