@@ -22,8 +22,8 @@ const NODES_MAX: usize = 3;
 pub(super) struct Cycles {
     /// Oldest first.
     latest: VecDeque<SchedulingCycle>,
-    /// A cycle that has bound its pod, preferably one in which nodes were scored.
-    example: Exemplar<SchedulingCycle, (Familiarity, bool)>,
+    /// A cycle that has bound its pod, preferably one in which nodes were scored, and one of them has won.
+    example: Exemplar<SchedulingCycle, (Familiarity, (bool, bool))>,
 }
 
 impl Cycles {
@@ -62,7 +62,9 @@ impl Cycles {
             cycle.outcome = outcome;
 
             let familiarity = Familiarity::of(&cycle.pod).filter(|_| cycle.outcome == Placement::Bound);
-            self.example.offer(familiarity.zip(Some(cycle.feasible_count > 1)), || Some(cycle.clone()));
+            let total = |node: &FeasibleNode| node.scores.iter().map(|(_, score)| score).sum::<i64>();
+            let has_winner = matches!(&cycle.feasible[..], [first, second, ..] if total(first) > total(second));
+            self.example.offer(familiarity.zip(Some((cycle.feasible_count > 1, has_winner))), || Some(cycle.clone()));
         }
     }
 }

@@ -4,7 +4,7 @@
 use super::revisions::{KEYS_MAX, WRITES_MAX};
 use super::{Reader, credit_setup};
 use crate::history::History;
-use etcd::store::Record;
+use etcd::store::{Record, Store};
 use kube_runtime::decisions::{Familiarity, Inquiry, WORKLOADS};
 use protocol::decisions::{
     ApiOutcome, Component, ControlLoop, Decisions, Example, Focus, ObjectName, Process, Report, Revisions, Target,
@@ -41,17 +41,9 @@ fn is_affected(decisions: &Decisions, history: &History) -> bool {
         Decisions::Controllers(manager) => manager.loops.iter().any(has_acted),
         Decisions::Dns(names) => names.queries.iter().any(|query| query.at >= acted_at),
         Decisions::Proxy(rules) => history.has_effect || rules.ports.iter().any(|port| port.used_at >= Some(acted_at)),
-        Decisions::Etcd(store) => {
-            // A write with etcdctl goes past the API server.
-            history.has_effect
-                || store.writes.iter().any(|write| write.writer.is_none() && is_yours(write.revision, history))
-        }
+        Decisions::Etcd(store) => history.has_effect || store.writes.iter().any(|it| !it.key.starts_with("/registry/")),
         Decisions::Kubelet(_) | Decisions::Runtime(_) => history.has_effect,
     }
-}
-
-fn is_yours(revision: i64, history: &History) -> bool {
-    history.prepared_revision.is_none_or(|last| revision > last)
 }
 
 /// The folder, the namespace and the name in the key of an object.
@@ -105,7 +97,14 @@ impl Reader<'_> {
 
     fn candidate(&self, actor: NodeId, process: &Process) -> Option<Candidate> {
         match process.part.program() {
-            None => self.first_writes(actor, self.revisions(&process.instance)?),
+            None => {
+                // The earlier store has what was compacted since, unless the cluster was still starting then.
+                let history = self.history?;
+                let stores = [history.prepared_at, self.now].map(|time| history.store_until(actor, time));
+                let latest = self.revisions(&process.instance)?;
+                let candidates = stores.into_iter().filter_map(|store| self.first_writes(store?, &latest));
+                most_familiar(candidates, |candidate| &candidate.object)
+            }
             Some(program) if Program::ON_EVERY_NODE.contains(&program) => {
                 self.present_example(self.decisions(actor, process)?)
             }
@@ -125,7 +124,8 @@ impl Reader<'_> {
             Decisions::Dns(names) => ("Service", names.records.iter().map(|(service, _)| service).collect()),
             _ => return None,
         };
-        let object = most_familiar(names, |name| name)?.clone();
+        let object =
+            most_familiar(names, |name| name).filter(|name| Familiarity::of(name) > Some(Familiarity::System))?.clone();
 
         // A focus selects the first port of a Service, and the lowest is rarely the one for metrics.
         if let Decisions::Proxy(rules) = &mut decisions {
@@ -136,9 +136,7 @@ impl Reader<'_> {
     }
 
     /// The first writes to a workload and to the objects that are named after it.
-    fn first_writes(&self, member: NodeId, latest: Revisions) -> Option<Candidate> {
-        let history = self.history?;
-        let store = history.store_until(member, history.prepared_at)?;
+    fn first_writes(&self, store: &Store, latest: &Revisions) -> Option<Candidate> {
         let mut records: Vec<(&Record, &'static str, ObjectName)> = store
             .records()
             .filter_map(|record| place(record).and_then(|(folder, name)| Some((record, kind_of(folder)?, name))))
@@ -161,13 +159,16 @@ impl Reader<'_> {
             writes.extend(keys.contains(&&record.kv.key).then(|| self.describe_write(store, record)));
         }
 
-        let focus =
-            Focus { at: history.prepared_at, object: Some(object.clone()), revision: Some(first.kv.mod_revision) };
+        let focus = Focus {
+            at: self.history?.prepared_at,
+            object: Some(object.clone()),
+            revision: Some(first.kv.mod_revision),
+        };
         Some(Candidate {
             kind,
             object,
             focus,
-            decisions: Decisions::Etcd(Revisions { writes, pending: None, ..latest }),
+            decisions: Decisions::Etcd(Revisions { writes, pending: None, ..latest.clone() }),
         })
     }
 }

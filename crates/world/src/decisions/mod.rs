@@ -162,7 +162,17 @@ impl<'a> Reader<'a> {
             decisions,
             example: None,
         };
-        Report { example: self.example(&report, &processes).map(Box::new), ..report }
+        let example = self.example(&report, &processes).map(Box::new);
+
+        // The buttons of an inside act on its process, so the example of a node's component chooses the node.
+        let process = example.as_ref().and_then(|example| example.report.process.as_ref());
+        if let Some(Process { part, instance, .. }) = process.filter(|process| report.process.as_ref() != Some(process))
+            && part.program().is_some_and(|program| Program::ON_EVERY_NODE.contains(&program))
+        {
+            let target = &Target { instance: Some(instance.clone()), ..self.target.clone() };
+            return Report { target: report.target, ..Reader { target, ..*self }.report() };
+        }
+        Report { example, ..report }
     }
 
     /// The time of the sample to show. The effect of a decision is only in the one after it.

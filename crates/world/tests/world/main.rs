@@ -14,6 +14,8 @@ mod drills;
 mod etcd_peers;
 mod etcd_program;
 mod exam;
+mod examples;
+mod facts;
 mod files;
 mod help;
 mod high_availability;

@@ -5,15 +5,15 @@ use calendar::micros::SECOND;
 use protocol::objects::{Card, CardRole, Health, LinkState, Meter, ObjectsQuery, ObjectsView};
 use protocol::{Fault, FromWorld, Input, Inside, Nodes, Session, Setup, Subject, Subscription, ToWorld};
 
-const INGRESS_NGINX: &str = "https://raw.githubusercontent.com/kubernetes/ingress-nginx/controller-v1.14.0/deploy/static/provider/baremetal/deploy.yaml";
+pub const INGRESS_NGINX: &str = "https://raw.githubusercontent.com/kubernetes/ingress-nginx/controller-v1.14.0/deploy/static/provider/baremetal/deploy.yaml";
 
-fn open() -> Page {
+pub fn open() -> Page {
     let mut page = Page::open(Session::fresh(5, Setup::Serving(Nodes::FEW)));
     page.wait(2 * SECOND);
     page
 }
 
-fn look_at(page: &mut Page, query: ObjectsQuery) -> ObjectsView {
+pub fn look_at(page: &mut Page, query: ObjectsQuery) -> ObjectsView {
     let mut out = Vec::new();
     page.driver.handle(ToWorld::Subscribe(Subscription::Nothing), &mut out);
     page.driver.handle(ToWorld::Subscribe(Subscription::Objects(query)), &mut out);
@@ -28,22 +28,22 @@ fn look_at(page: &mut Page, query: ObjectsQuery) -> ObjectsView {
     view
 }
 
-fn look(page: &mut Page) -> ObjectsView {
+pub fn look(page: &mut Page) -> ObjectsView {
     look_at(page, ObjectsQuery::default())
 }
 
-fn cards(view: &ObjectsView) -> impl Iterator<Item = &Card> {
+pub fn cards(view: &ObjectsView) -> impl Iterator<Item = &Card> {
     view.spaces.iter().flat_map(|space| space.cards())
 }
 
 #[track_caller]
-fn card<'a>(view: &'a ObjectsView, kind: &str, name: &str) -> &'a Card {
+pub fn card<'a>(view: &'a ObjectsView, kind: &str, name: &str) -> &'a Card {
     let is_it = |card: &&Card| card.role == CardRole::Object && card.subject.kind == kind && card.subject.name == name;
     cards(view).find(is_it).unwrap_or_else(|| panic!("no {kind} {name} in {:#?}", view.spaces))
 }
 
 /// The lines from a card: their states, and the kinds that they lead to.
-fn lines<'a>(view: &'a ObjectsView, from: &Card) -> Vec<(LinkState, &'a str)> {
+pub fn lines<'a>(view: &'a ObjectsView, from: &Card) -> Vec<(LinkState, &'a str)> {
     let kind = |id: u64| cards(view).find(|card| card.id == id).map_or("", |card| &card.subject.kind);
     let mut all: Vec<_> =
         view.links.iter().filter(|link| link.from == from.id).map(|link| (link.state, kind(link.to))).collect();
@@ -51,7 +51,7 @@ fn lines<'a>(view: &'a ObjectsView, from: &Card) -> Vec<(LinkState, &'a str)> {
     all
 }
 
-fn traffic(page: &mut Page, is_on: bool) {
+pub fn traffic(page: &mut Page, is_on: bool) {
     page.give(Input::Traffic { namespace: "default".into(), service: "website".into(), is_on });
 }
 
@@ -64,7 +64,7 @@ fn apply(page: &mut Page, object: &str) {
     assert!(printed.last().is_some_and(|line| line.ends_with(" created")), "{printed:?}");
 }
 
-fn deny(page: &mut Page) {
+pub fn deny(page: &mut Page) {
     let spec = r#"{"podSelector":{"matchLabels":{"app":"web"}},"policyTypes":["Ingress"]}"#;
     apply(
         page,

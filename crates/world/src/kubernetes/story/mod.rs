@@ -71,7 +71,8 @@ pub(super) fn of(cluster: &Cluster, command: &CommandView) -> Option<Story> {
     for draft in &drafts {
         let by_learner = draft.actor.0 == LEARNER_NAME;
         let own = || draft.writes.iter().filter(|(_, told)| *told).filter_map(|(write, _)| writes.get(*write));
-        let mut step = Step { write: own().next().map(EtcdWrite::summary), ..Step::default() };
+        let mut step =
+            Step { write: own().next().map(EtcdWrite::summary), subjects: subjects(draft), ..Step::default() };
         if by_learner {
             let agent = if draft.actor.1.is_empty() { program(&command.text) } else { &draft.actor.1 };
             step.caption = format!("{agent} asks the API server to {}", words::request_phrase(&draft.changes));
@@ -99,13 +100,12 @@ pub(super) fn of(cluster: &Cluster, command: &CommandView) -> Option<Story> {
             step.add_component(&server_of(cluster, own().next()));
             steps.push(step);
             news.push(KubernetesNews::default());
-            step = storage_step(cluster, command, own());
+            step = Step { subjects: subjects(draft), ..storage_step(cluster, command, own()) };
         }
         for write in draft.writes.iter().filter_map(|(write, _)| writes.get(*write)) {
             put(&mut stored, write);
             stock.put(&write.key, write.value.as_ref(), write.revision);
         }
-        step.subjects = subjects(draft);
         step.objects = graph::still(&stock, &rules);
         let changes = update(&mut registry, stored.clone(), (store, revision), &rules);
         if by_learner {

@@ -2,8 +2,12 @@
 
 use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
 use json::Value;
-use protocol::{CommandState, CommandView, Ended, FromWorld, Input, Inside, Logged, Session, TerminalId, ToWorld};
+use protocol::{
+    CommandState, CommandView, Ended, FromWorld, Input, Inside, Logged, Part, PodView, ServiceView, Session,
+    TerminalId, ToWorld,
+};
 use sim::Drift;
+use std::collections::BTreeMap;
 use world::{Driver, Kubernetes};
 
 /// The time between two frames of the page, in microseconds.
@@ -43,6 +47,10 @@ pub struct Page {
     pub printed: Vec<String>,
     /// Messages in flight between members, as in the Raft view.
     pub flights: Vec<u64>,
+    /// The pods and Services as the diagram has them, and the pods that were just deleted.
+    pub pods: BTreeMap<Part, PodView>,
+    pub services: BTreeMap<Part, ServiceView>,
+    pub deleted: Vec<PodView>,
     opened_at: u64,
     tags: u32,
 }
@@ -62,6 +70,9 @@ impl Page {
             differ: Vec::new(),
             printed: vec![String::new(); 8],
             flights: Vec::new(),
+            pods: BTreeMap::new(),
+            services: BTreeMap::new(),
+            deleted: Vec::new(),
             opened_at: 0,
             tags: 0,
         };
@@ -92,6 +103,13 @@ impl Page {
                 FromWorld::Inside(Inside::Raft(view)) => {
                     self.flights = view.flights.iter().map(|flight| flight.id).collect();
                 }
+                FromWorld::Kubernetes(news) => {
+                    self.pods.extend(news.pods.into_iter().map(|pod| (pod.part(), pod)));
+                    self.services.extend(news.services.into_iter().map(|service| (service.part(), service)));
+                    self.pods.retain(|part, _| !news.gone.contains(part));
+                    self.services.retain(|part, _| !news.gone.contains(part));
+                    self.deleted = news.deleted;
+                }
                 FromWorld::SessionRefused { reason } => panic!("refused: {reason}"),
                 _ => {}
             }
@@ -121,6 +139,14 @@ impl Page {
         while self.driver.world().now() < until {
             self.pump();
         }
+    }
+
+    /// Sends a message that is not an input.
+    pub fn send(&mut self, message: ToWorld) {
+        let mut out = Vec::new();
+        self.driver.handle(message, &mut out);
+        self.take(out);
+        self.pump();
     }
 
     pub fn give(&mut self, input: Input) {
