@@ -21,6 +21,14 @@ pub const ZOOM_MIN: f32 = 0.85;
 /// The space between the workers and the objects, through which the traffic runs.
 pub const ABOVE: f32 = 16.0;
 
+/// The size for which to lay out a presentation of this size, so that its text has at least 16 px.
+pub fn seen_from_afar((width, height): Point) -> Point {
+    const PRESENTED_ZOOM_MIN: f32 = 1.25;
+
+    let scale = ZOOM_MIN / PRESENTED_ZOOM_MIN;
+    (width * scale, height * scale)
+}
+
 /// What a layout has to make room for, besides the components.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Wants {

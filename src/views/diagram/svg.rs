@@ -179,6 +179,7 @@ fn lay_out(world: DiagramFacet, (root, motion): (Root, Root), size: RwSignal<Opt
         // A new world begins with a new phase.
         world.phase.track();
         let (size, nodes) = (size.get()?, world.nodes());
+        let size = if world.playback.is_presented.get() { super::layout::seen_from_afar(size) } else { size };
         Some(Ground { size, nodes, clusters: clusters(world), started: started(world), assembled: assembled(world) })
     });
     Effect::new(move |_| {
