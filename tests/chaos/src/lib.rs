@@ -10,7 +10,7 @@ pub mod always;
 mod insides;
 pub mod plan;
 pub mod rest;
-mod stored;
+pub mod stored;
 
 use calendar::micros::SECOND;
 use plan::{Act, Plan};

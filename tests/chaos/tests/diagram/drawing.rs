@@ -1,0 +1,84 @@
+//! Reads the drawn elements, as a browser gets them.
+
+use picture::diagram::{Planner, Sight};
+use picture::layout::Point;
+use picture::press::Node;
+use picture::routes::Route;
+use picture::still::ground;
+
+/// How far from a shape a line may end, in pixels.
+const TOUCH: f32 = 4.0;
+
+/// The diagram in a pane.
+pub struct Drawing {
+    /// All elements with their descendants, in the order of the document.
+    pub elements: Vec<Node>,
+    /// The lines of the traffic, which are drawn as a few joint paths.
+    pub routes: Vec<Route>,
+}
+
+/// The group of a part.
+pub struct Shape<'a> {
+    /// As in `data-part`: `pod default/web`, `Deployment web`.
+    pub name: &'a str,
+    group: &'a Node,
+}
+
+fn flatten(node: &Node) -> Vec<Node> {
+    [node.clone()].into_iter().chain(node.kids.iter().flat_map(flatten)).collect()
+}
+
+pub fn attribute<'a>(node: &'a Node, name: &str) -> &'a str {
+    node.attributes.iter().find(|(known, _)| *known == name).map_or("", |(_, value)| value)
+}
+
+impl Drawing {
+    pub fn of(sight: &Sight, size: Point) -> Self {
+        let plan = Planner::new(ground(size)).plan(sight);
+        Self { elements: plan.draw(sight).iter().flat_map(flatten).collect(), routes: plan.routes.all }
+    }
+
+    pub fn shapes(&self) -> impl Iterator<Item = Shape<'_>> {
+        let shapes = self.elements.iter().map(|group| Shape { name: attribute(group, "data-part"), group });
+        shapes.filter(|shape| !shape.name.is_empty())
+    }
+
+    pub fn shape(&self, name: &str) -> Option<Shape<'_>> {
+        self.shapes().find(|shape| shape.name == name)
+    }
+
+    /// What you see, and what a screen reader says.
+    pub fn words(&self) -> String {
+        self.elements.iter().filter(|node| !node.text.is_empty()).map(|node| format!("{}\n", node.text)).collect()
+    }
+}
+
+impl Shape<'_> {
+    pub fn has_class(&self, class: &str) -> bool {
+        attribute(self.group, "class").split(' ').any(|own| own == class)
+    }
+
+    /// Its description, which has everything that its texts say if they have room.
+    pub fn description(&self) -> &str {
+        let mut descriptions = self.group.kids.iter().flat_map(|kid| &kid.kids).filter(|node| node.tag == "desc");
+        descriptions.next().map_or("", |node| &node.text)
+    }
+
+    /// The left, top, right and bottom of its outline.
+    fn bounds(&self) -> [f32; 4] {
+        let outline = self.group.kids.iter().find(|kid| kid.tag == "rect").expect("a part has an outline");
+        let [x, y, width, height] =
+            ["x", "y", "width", "height"].map(|name| attribute(outline, name).parse::<f32>().expect("a number"));
+        [x, y, x + width, y + height]
+    }
+
+    pub fn center(&self) -> Point {
+        let [left, top, right, bottom] = self.bounds();
+        (left.midpoint(right), top.midpoint(bottom))
+    }
+
+    pub fn touches(&self, (x, y): Point) -> bool {
+        let [left, top, right, bottom] = self.bounds();
+        (left - TOUCH..=right + TOUCH).contains(&x) && (top - TOUCH..=bottom + TOUCH).contains(&y)
+    }
+}

@@ -1,0 +1,160 @@
+//! A page without a screen, which keeps what the diagram needs.
+
+use crate::checks;
+use crate::drawing::Drawing;
+use crate::truth::{Rules, Truth};
+use calendar::micros::SECOND;
+use lesson::spotlight::Spotlight;
+use page::cluster::{Scene, diagram_query};
+use picture::diagram::Sight;
+use protocol::objects::ObjectsView;
+use protocol::{
+    ClockControl, Fault, Flow, FromWorld, Input, Inside, Nodes, PromptState, Setup, Subscription, TerminalId, ToWorld,
+};
+use world::{Driver, Kubernetes};
+
+/// The time between two frames, in microseconds.
+const FRAME: u64 = 100_000;
+/// The panes of a projector, in which everything has room, of a laptop and of a phone.
+const ROOMY: (f32, f32) = (1_600.0, 1_000.0);
+const SIZES: [(f32, f32); 3] = [ROOMY, (828.0, 412.0), (356.0, 372.0)];
+
+/// The front page's cluster, with its visitors.
+pub struct Session {
+    driver: Driver,
+    pub scene: Scene,
+    objects: ObjectsView,
+    flows: Vec<Flow>,
+    /// What was done, for the message of a failure.
+    diary: Vec<String>,
+    paused: Vec<String>,
+    is_worker_off: bool,
+    pub checks: usize,
+}
+
+impl Session {
+    pub fn open(seed: u64) -> Self {
+        let stored = protocol::Session::fresh(seed, Setup::Serving(Nodes::FEW));
+        let driver = Driver::open(stored, &machine::maker(), Some(Kubernetes::kubeadm()), &mut Vec::new());
+        let mut session = Self {
+            driver,
+            scene: Scene::default(),
+            objects: ObjectsView::default(),
+            flows: Vec::new(),
+            diary: vec![format!("seed {seed}")],
+            paused: Vec::new(),
+            is_worker_off: false,
+            checks: 0,
+        };
+        while !session.driver.is_ready() {
+            session.pump(0);
+        }
+
+        session.send(ToWorld::Subscribe(Subscription::Objects(diagram_query(&Spotlight::default()))));
+        session.send(ToWorld::Input(Input::Traffic {
+            namespace: "default".into(),
+            service: "website".into(),
+            is_on: true,
+        }));
+        session.wait(3 * SECOND);
+        session
+    }
+
+    fn send(&mut self, message: ToWorld) {
+        self.driver.handle(message, &mut Vec::new());
+    }
+
+    fn pump(&mut self, wall: u64) {
+        let mut messages = Vec::new();
+        self.driver.pump(wall, &mut || true, &mut messages);
+
+        for message in messages {
+            match message {
+                FromWorld::Frame(frame) => self.scene.members = frame.members,
+                FromWorld::Kubernetes(news) => self.scene.known.take(news),
+                FromWorld::Inside(Inside::Objects(view)) => self.objects = view.open().expect("it was just encoded"),
+                FromWorld::Flows(flows) => self.flows = flows,
+                _ => {}
+            }
+        }
+    }
+
+    pub fn wait(&mut self, time: u64) {
+        let until = self.driver.world().now() + time;
+        while self.driver.world().now() < until {
+            self.pump(FRAME);
+        }
+    }
+
+    pub fn run(&mut self, line: &str) {
+        self.diary.push(line.to_owned());
+        self.send(ToWorld::Input(Input::Submit { terminal: TerminalId(0), text: line.into() }));
+        self.pump(FRAME);
+
+        while self.driver.world().prompts().iter().any(|prompt| prompt.state == PromptState::Running) {
+            self.pump(FRAME);
+        }
+    }
+
+    pub fn fault(&mut self, component: &str, fault: Fault) {
+        self.diary.push(format!("{fault:?} {component}"));
+        self.paused.retain(|other| other != component);
+        self.paused.extend((fault == Fault::Pause).then(|| component.to_owned()));
+
+        self.send(ToWorld::Input(Input::Fault { component: component.into(), fault }));
+        self.pump(FRAME);
+    }
+
+    pub fn toggle(&mut self, process: &str) {
+        if !(self.is_worker_off && process.ends_with("worker1")) {
+            let is_paused = self.paused.iter().any(|other| other == process);
+            self.fault(process, if is_paused { Fault::Resume } else { Fault::Pause });
+        }
+    }
+
+    /// Switches worker1 off, or on. Until it has booted, its pods are drawn as its runtime has them, not as they are stored.
+    pub fn switch_worker(&mut self) {
+        self.is_worker_off = !self.is_worker_off;
+        self.paused.retain(|process| !process.ends_with("worker1"));
+        self.fault("node worker1", if self.is_worker_off { Fault::Stop } else { Fault::Restart });
+        self.wait(if self.is_worker_off { 0 } else { 40 * SECOND });
+    }
+
+    /// Checks the diagram, and returns all its words; `None` if the rules were just changing.
+    #[track_caller]
+    pub fn check(&mut self) -> Option<String> {
+        // `iptables-save` takes a moment, so it only proves the rules of an instant between two equal outputs.
+        let earlier = Rules::of(self.driver.world());
+        self.wait(FRAME);
+        let rules = Some(Rules::of(self.driver.world())).filter(|rules| *rules == earlier)?;
+
+        // The views catch up while the world stands still.
+        self.send(ToWorld::Clock(ClockControl::Pause));
+        self.pump(2 * SECOND);
+        self.send(ToWorld::Clock(ClockControl::Play));
+
+        self.checks += 1;
+        self.compare(rules).inspect_err(|complaint| panic!("{complaint}\nafter:\n{}", self.diary.join("\n"))).ok()
+    }
+
+    /// What is false in the diagram of a cluster at rest.
+    pub fn complaint(&self) -> Option<String> {
+        self.compare(Rules::of(self.driver.world())).err()
+    }
+
+    fn compare(&self, rules: Rules) -> Result<String, String> {
+        let unpowered = self.is_worker_off.then_some("worker1");
+        let truth = Truth { world: self.driver.world(), rules, paused: &self.paused, unpowered, diary: &self.diary };
+        let spotlight = Spotlight::default();
+        let sight = Sight::new(&self.scene, &self.objects, self.flows.first(), &spotlight, &[]);
+
+        let mut words = String::new();
+        for size in SIZES {
+            let drawing = Drawing::of(&sight, size);
+            let complete = || if size == ROOMY { checks::is_complete(&drawing, &truth) } else { Ok(()) };
+            checks::is_true(&drawing, &truth).and_then(|()| complete()).map_err(|why| format!("at {size:?}: {why}"))?;
+            words += &drawing.words();
+        }
+        Ok(words)
+    }
+}

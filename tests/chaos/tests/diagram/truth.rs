@@ -1,0 +1,94 @@
+//! The cluster itself, read without the code that reports it to the page.
+
+use calendar::micros::SECOND;
+use chaos::stored::{Object, all};
+use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
+use world::World;
+
+/// The addresses in the rules of the control plane node, from which the visitors come, for each Service in `default`.
+#[derive(PartialEq)]
+pub struct Rules(BTreeMap<String, BTreeSet<String>>);
+
+impl Rules {
+    pub fn of(world: &World) -> Self {
+        let mut fork = world.fork();
+        let shell = fork.log_in();
+        let job = fork.exec("iptables-save -t nat", shell);
+        fork.run_while(fork.now() + SECOND, &mut || job.code().is_none());
+        assert_eq!(job.code(), Some(0), "iptables-save fails");
+
+        let mut services: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
+        for line in String::from_utf8_lossy(&job.stdout()).lines() {
+            let after = |start: &str| line.split_once(start)?.1.split([':', '"', ' ']).next().map(str::to_owned);
+            if let Some((service, address)) = after("default/").zip(after("--to-destination ")) {
+                services.entry(service).or_default().insert(address);
+            }
+        }
+        Self(services)
+    }
+}
+
+/// A moment of the cluster, and what the test has done to it.
+pub struct Truth<'a> {
+    pub world: &'a World,
+    pub rules: Rules,
+    pub paused: &'a [String],
+    pub unpowered: Option<&'a str>,
+    pub diary: &'a [String],
+}
+
+pub fn name(object: &Object) -> &str {
+    object.text("/metadata/name")
+}
+
+/// Whether a pod counts for its owner.
+pub fn is_active(pod: &Object) -> bool {
+    !pod.is_over() && !pod.is_terminating()
+}
+
+impl Truth<'_> {
+    /// The objects in a folder of the namespace `default`.
+    pub fn all(&self, folder: &str) -> Vec<Rc<Object>> {
+        all(self.world, &format!("{folder}/default"))
+    }
+
+    pub fn get(&self, folder: &str, wanted: &str) -> Result<Rc<Object>, String> {
+        let found = all(self.world, folder).into_iter().find(|object| object.place() == wanted);
+        found.ok_or_else(|| format!("{wanted} is drawn, but is not among the {folder}"))
+    }
+
+    pub fn pods_of(&self, owner: &Object) -> Vec<Rc<Object>> {
+        self.all("pods").into_iter().filter(|pod| pod.text("/metadata/ownerReferences/0/uid") == owner.uid()).collect()
+    }
+
+    /// The names of the pods that the rules for a Service lead to, and the addresses in them that no pod has.
+    pub fn destinations(&self, service: &str) -> (BTreeSet<String>, BTreeSet<String>) {
+        let pods = self.all("pods");
+        let mut found = (BTreeSet::new(), BTreeSet::new());
+
+        for address in self.rules.0.get(service).into_iter().flatten() {
+            match pods.iter().find(|pod| !pod.is_over() && pod.text("/status/podIP") == address) {
+                Some(pod) => found.0.insert(name(pod).to_owned()),
+                None => found.1.insert(address.clone()),
+            };
+        }
+        found
+    }
+
+    /// The numbers of a Service's ready endpoints, and of all.
+    pub fn endpoints(&self, service: &str) -> (usize, usize) {
+        let mut slices = self.all("endpointslices");
+        slices.retain(|slice| slice.value["metadata"]["labels"]["kubernetes.io/service-name"] == service);
+
+        let endpoints = || slices.iter().flat_map(|slice| slice.list("/endpoints"));
+        (endpoints().filter(|endpoint| endpoint["conditions"]["ready"] == true).count(), endpoints().count())
+    }
+
+    pub fn has_event(&self, pod: &Object, words: &str) -> bool {
+        let events = self.all("events");
+        events
+            .iter()
+            .any(|event| event.text("/involvedObject/uid") == pod.uid() && event.text("/message").contains(words))
+    }
+}
