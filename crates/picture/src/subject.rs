@@ -92,7 +92,12 @@ fn serves(part: &Part, target: &Target, known: &Known) -> bool {
 /// Names targets for a reader: `Service web, kube-proxy and the pods`.
 pub fn describe(targets: &[Target]) -> String {
     let mut names: Vec<String> = Vec::new();
-    for name in targets.iter().map(name_of) {
+    // "kubelet on worker1" already names its node.
+    let is_said = |target: &&Target| {
+        let Target::Part(Part::Node(node)) = target else { return false };
+        targets.iter().any(|other| matches!(other, Target::Part(Part::Process(_, Some(own))) if own == node))
+    };
+    for name in targets.iter().filter(|target| !is_said(target)).map(name_of) {
         if !names.contains(&name) {
             names.push(name);
         }
@@ -181,10 +186,10 @@ mod tests {
 
     #[test]
     fn a_description_names_the_first_targets() {
-        let ids = ["kubelet worker1", "pods", "coredns", "learner", "etcd"];
+        let ids = ["kubelet worker1", "node worker1", "pods", "coredns", "learner", "etcd"];
         let targets = ids.map(|id| Target::Part(id.into()));
 
-        assert_eq!(describe(&targets[..2]), "kubelet on worker1 and the pods");
+        assert_eq!(describe(&targets[..3]), "kubelet on worker1 and the pods");
         assert_eq!(describe(&targets), "kubelet on worker1, the pods, CoreDNS and 2 more");
     }
 }
