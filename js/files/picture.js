@@ -24,6 +24,7 @@ const STILL = '*, ::before, ::after { animation: none !important; transition: no
  * @property {Element} content An `<svg>` or a `<foreignObject>`.
  * @property {number} width
  * @property {number} height
+ * @property {string} ground The color behind it.
  */
 
 /**
@@ -55,6 +56,12 @@ function plain(value) {
   return alpha === 255 ? `rgb(${red}, ${green}, ${blue})` : `rgba(${red}, ${green}, ${blue}, ${(alpha / 255).toFixed(2)})`;
 }
 
+/** @param {Element} picture @returns {string} */
+function groundOf(picture) {
+  const { backgroundColor } = getComputedStyle(picture);
+  return backgroundColor === 'rgba(0, 0, 0, 0)' && picture.parentElement ? groundOf(picture.parentElement) : plain(backgroundColor);
+}
+
 /** @param {SVGSVGElement} drawing @returns {Copy} */
 function copyDrawing(drawing) {
   const { x, y, width, height } = drawing.viewBox.baseVal;
@@ -68,13 +75,14 @@ function copyDrawing(drawing) {
     for (const property of properties) copies[index].setAttribute(property, plain(style.getPropertyValue(property)));
     if (style.display === 'none' || original.matches(CONTROLS)) copies[index].remove();
   }
-  return { content, width, height };
+  return { content, width, height, ground: groundOf(drawing) };
 }
 
 /** @param {Element} view @returns {Copy} */
 function copyView(view) {
   const bounds = view.getBoundingClientRect();
-  return { content: element('foreignObject', {}, view.cloneNode(true)), width: Math.ceil(bounds.width), height: Math.ceil(bounds.height) };
+  const content = element('foreignObject', {}, view.cloneNode(true));
+  return { content, width: Math.ceil(bounds.width), height: Math.ceil(bounds.height), ground: groundOf(view) };
 }
 
 /** @param {string | URL} address */
@@ -116,22 +124,21 @@ async function stylesFor({ content }) {
 }
 
 /** The whole image, with its ground and the site's name. @param {Copy} copy @param {string} styles */
-function frame({ content, width, height }, styles) {
+function frame({ content, width, height, ground }, styles) {
   const [margin, textSize] = [MARGIN, FOOTER_TEXT].map((share) => Math.round(share * width));
   const baseline = height + margin + 2 * textSize;
   const size = { width: width + 2 * margin, height: baseline + margin };
   for (const [name, value] of Object.entries({ x: margin, y: margin, width, height })) content.setAttribute(name, String(value));
 
-  const root = document.documentElement;
   const { color, fontFamily } = getComputedStyle(document.body);
-  const theme = root.dataset.theme ?? (matchMedia('(prefers-color-scheme: dark)').matches ? 'dark' : 'light');
+  const theme = document.documentElement.dataset.theme ?? (matchMedia('(prefers-color-scheme: dark)').matches ? 'dark' : 'light');
   const text = { y: baseline, fill: color, 'font-family': fontFamily, 'font-size': textSize };
 
   const image = element(
     'svg',
     { viewBox: `0 0 ${size.width} ${size.height}`, ...size, 'data-theme': theme },
     element('style', {}, styles),
-    element('rect', { ...size, fill: getComputedStyle(root).backgroundColor }),
+    element('rect', { ...size, fill: ground }),
     content,
     element('text', { ...text, x: margin, 'font-weight': 700 }, 'Kubarium'),
     element('text', { ...text, x: margin + width, 'text-anchor': 'end' }, document.baseURI.replace(/^\w+:\/\/|\/$/g, '')),

@@ -2,8 +2,6 @@
 
 use crate::layout::{Point, Rect};
 
-/// The scale below which the smallest text has less than 11 px.
-const LEGIBLE: f32 = 0.85;
 /// How much larger than usual a subject may be drawn, and the scale that it never exceeds for that.
 const MAGNIFICATION: f32 = 1.5;
 const LARGEST: f32 = 2.4;
@@ -23,6 +21,8 @@ pub struct Camera {
     pub is_long: bool,
     /// Whether a subject may be larger than in the whole picture.
     pub magnifies: bool,
+    /// The scale below which the smallest text is no longer legible.
+    pub least_scale: f32,
 }
 
 /// What a window shows.
@@ -39,7 +39,7 @@ impl Camera {
     /// legible size are left out. The `previous` frame stays as long as it is nearly as good.
     pub fn frame(self, boxes: &[Rect], previous: Option<Frame>) -> Option<Frame> {
         let usual = self.usual_scale();
-        let smallest = usual.min(LEGIBLE).max(self.scale_for(self.picture));
+        let smallest = usual.min(self.least_scale).max(self.scale_for(self.picture));
         let largest = if self.magnifies { (usual * MAGNIFICATION).min(LARGEST).max(usual) } else { usual };
 
         let area = gather(boxes, (self.window.0 / smallest, self.window.1 / smallest))?;
@@ -101,9 +101,22 @@ pub fn gather(boxes: &[Rect], room: Point) -> Option<Rect> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::layout::ZOOM_MIN;
 
-    const LAPTOP: Camera = Camera { picture: (800.0, 400.0), window: (800.0, 400.0), is_long: false, magnifies: true };
-    const STRIP: Camera = Camera { picture: (420.0, 900.0), window: (380.0, 180.0), is_long: true, magnifies: true };
+    const LAPTOP: Camera = Camera {
+        picture: (800.0, 400.0),
+        window: (800.0, 400.0),
+        is_long: false,
+        magnifies: true,
+        least_scale: ZOOM_MIN,
+    };
+    const STRIP: Camera = Camera {
+        picture: (420.0, 900.0),
+        window: (380.0, 180.0),
+        is_long: true,
+        magnifies: true,
+        least_scale: ZOOM_MIN,
+    };
 
     #[test]
     fn a_small_subject_is_large_and_legible_wherever_it_is() {
@@ -126,7 +139,7 @@ mod tests {
         let frame = STRIP.frame(&[first, far, near], None).unwrap();
 
         assert_eq!([first, far, near].map(|it| STRIP.visible(frame).contains(it)), [true, false, true]);
-        assert!(frame.scale >= LEGIBLE);
+        assert!(frame.scale >= ZOOM_MIN);
     }
 
     #[test]

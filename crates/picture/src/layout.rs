@@ -18,13 +18,13 @@ pub const TOOLS: Point = (94.0, 28.0);
 pub const WIDE: f32 = 700.0;
 /// The pixels of a unit in the smallest pane, at which no text is below 11 px.
 pub const ZOOM_MIN: f32 = 0.85;
+/// The same in a presentation, where no text is below 16 px.
+pub const PRESENTED_ZOOM_MIN: f32 = 1.25;
 /// The space between the workers and the objects, through which the traffic runs.
 pub const ABOVE: f32 = 16.0;
 
 /// The size for which to lay out a presentation of this size, so that its text has at least 16 px.
 pub fn seen_from_afar((width, height): Point) -> Point {
-    const PRESENTED_ZOOM_MIN: f32 = 1.25;
-
     let scale = ZOOM_MIN / PRESENTED_ZOOM_MIN;
     (width * scale, height * scale)
 }

@@ -23,6 +23,7 @@ use ending::{Choice, Choices};
 use leptos::prelude::*;
 use page::breakage::{Caption, Card, Director, Ending};
 use page::player::{Event, Player};
+use picture::timeline::speed;
 use protocol::ClockControl;
 use std::sync::{Arc, Weak};
 use theater::PageTheater;
@@ -97,8 +98,9 @@ fn Story() -> impl IntoView {
             } else if !is_front && layout.purpose.get_untracked() != Purpose::Teach {
                 world.send_visitors(false);
             }
-            // An unfinished story may hold the clock.
+            // An unfinished story may have paused the clock, or slowed it down.
             if card.with_untracked(|card| matches!(card.ending, Ending::Busy(_))) {
+                world.clock(ClockControl::Speed(speed::REAL));
                 world.clock(ClockControl::Play);
             }
         }
@@ -187,13 +189,17 @@ fn show_captions(card: RwSignal<Card>, player: PlayerLink) {
     });
 
     let last_command = Memo::new(move |_| playback.last_command());
-    let is_told = move || card.with_untracked(|card| matches!(card.ending, Ending::Told(_)));
-    let release_subject = move || {
-        if is_told() {
-            world.spotlight.set(Narrator::Player, None);
+    let make_way = move || {
+        // A story only gives commands while the player waits for it.
+        if player.peek(Player::is_waiting) {
+            return;
+        }
+        world.spotlight.set(Narrator::Player, None);
+        if !world.clock.get_untracked().playing {
+            world.clock(ClockControl::Play);
         }
     };
-    Effect::watch(move || last_command.get(), move |_, _, _| release_subject(), false);
+    Effect::watch(move || last_command.get(), move |_, _, _| make_way(), false);
 
     on_cleanup(move || {
         if playback.held_at.get_untracked().is_some() {

@@ -9,7 +9,7 @@ use crate::link::world_link::{DiagramFacet, Known, Narrator};
 use leptos::prelude::*;
 use lesson::spotlight::{CONTAINERS, Spotlight, named};
 use picture::camera::{Camera, Frame};
-use picture::layout::{Point, Rect};
+use picture::layout::{PRESENTED_ZOOM_MIN, Point, Rect, ZOOM_MIN};
 use picture::subject::{Emphasis, Lighting, describe};
 use protocol::Part;
 use wasm_bindgen::JsCast;
@@ -83,12 +83,8 @@ impl Operator {
     }
 
     fn camera(self, drawing: &Drawing, window: &Element) -> Camera {
-        // A lab or a whole note needs the overview, and so does a story that takes over from its recording.
-        let magnifies = match self.world.spotlight.narrator.get_untracked() {
-            Some(Narrator::Step) => true,
-            Some(Narrator::Player) => !untrack(|| self.layout.is_front()),
-            Some(Narrator::Text) | None => false,
-        };
+        // A lab or a whole note needs the overview, and so does a story, whose effects reach beyond its subject.
+        let magnifies = self.world.spotlight.narrator.get_untracked() == Some(Narrator::Step);
         let size = window.get_bounding_client_rect();
 
         Camera {
@@ -96,6 +92,7 @@ impl Operator {
             window: (size.width() as f32 - 2.0 * PADDING, size.height() as f32 - 2.0 * PADDING),
             is_long: drawing.picture.is_long,
             magnifies,
+            least_scale: if self.world.playback.is_presented.get_untracked() { PRESENTED_ZOOM_MIN } else { ZOOM_MIN },
         }
     }
 

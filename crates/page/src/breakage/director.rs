@@ -15,6 +15,11 @@ const REACTION: u64 = SECOND / 10;
 const WATCHING: u64 = 5 * SECOND;
 /// An event that is older than this is no longer what the picture shows.
 const RECENT: u64 = 2 * SECOND;
+/// The speeds, in thousandths, of real time and of a clock at which components answer each other one at a time.
+const REAL_TIME: u32 = 1_000;
+const CRAWL: u32 = 10;
+/// The most world time that passes at that speed, which is four seconds for you.
+const CRAWL_LIMIT: u64 = SECOND / 25;
 /// How long a cluster gets to settle by itself, and after a repair, when its processes may be in a back-off.
 const SETTLING: u64 = 30 * SECOND;
 const RECOVERY: u64 = 400 * SECOND;
@@ -38,6 +43,11 @@ pub(super) fn end_of_command(report: &Timeline, started: u64) -> Option<(i32, u6
     })
 }
 
+/// The first moment of the timeline that shows the effects of an input.
+pub(super) fn first_moment_after(input_at: u64) -> u64 {
+    (input_at + REACTION).next_multiple_of(SAMPLE)
+}
+
 /// Tells one story.
 pub struct Director<T> {
     pub(super) theater: T,
@@ -57,8 +67,12 @@ impl<T: Theater> Director<T> {
         let ending = match self.perform(breakage).await {
             Ok(ending) => ending,
             Err(Halt::Cancelled) => return,
-            Err(Halt::Refused(obstacle)) => Ending::Refused(obstacle),
+            Err(Halt::Refused(obstacle)) => {
+                self.theater.carry_out(Effect::Play);
+                Ending::Refused(obstacle)
+            }
             Err(Halt::Strayed(text)) => {
+                self.theater.carry_out(Effect::Play);
                 self.say(self.now(), "This cluster takes another turn", text, Vec::new());
                 Ending::Told(Conclusion::default())
             }
@@ -163,17 +177,10 @@ impl<T: Theater> Director<T> {
         let is_read = || self.theater.status().wanted_caption >= captions.len();
 
         if let Some(last) = captions.last().filter(|last| last.moment.is_none()) {
-            let first_moment = (last.at + REACTION).next_multiple_of(SAMPLE);
+            let first_moment = first_moment_after(last.at);
             let end = self.now() + time;
 
-            // By itself, the world reports only once a second.
-            while self.now() <= first_moment && !is_read() {
-                let status = self.theater.status();
-                if status.is_playing && status.is_present {
-                    self.request(TimelineRequest::Watch);
-                }
-                self.wait().await?;
-            }
+            self.until_exactly(&|| self.now() > first_moment || is_read()).await?;
             self.until(&|report| (report.now >= end || is_read()).then_some(())).await?;
 
             let moment = self.now().max(first_moment);
@@ -182,8 +189,35 @@ impl<T: Theater> Director<T> {
         self.until(&|_| is_read().then_some(())).await
     }
 
+    /// Waits until a condition holds, and asks for reports meanwhile. By itself, the world sends one in each of its seconds.
+    async fn until_exactly(&self, holds: &dyn Fn() -> bool) -> Result<(), Halt> {
+        while !holds() {
+            let status = self.theater.status();
+            if status.is_playing && status.is_present {
+                self.request(TimelineRequest::Watch);
+            }
+            self.wait().await?;
+        }
+        Ok(())
+    }
+
+    /// Lets milliseconds pass until a condition holds, and pauses the world there. Returns whether it holds in time.
+    pub(super) async fn crawl(&self, holds: &dyn Fn() -> bool) -> Result<bool, Halt> {
+        self.finish(TimelineRequest::Hold).await?;
+        let end = self.now() + CRAWL_LIMIT;
+
+        if !holds() {
+            self.theater.carry_out(Effect::Speed(CRAWL));
+            self.theater.carry_out(Effect::Resume);
+            self.until_exactly(&|| holds() || self.now() >= end).await?;
+            self.finish(TimelineRequest::Hold).await?;
+            self.theater.carry_out(Effect::Speed(REAL_TIME));
+        }
+        Ok(holds())
+    }
+
     /// Makes the next caption show the time of its event if that is long past, as after a command of yours.
-    pub(super) fn recall(&self, at: u64) {
+    fn recall(&self, at: u64) {
         self.next_moment.set(Some(at).filter(|at| at + RECENT < self.now()));
     }
 

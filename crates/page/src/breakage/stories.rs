@@ -1,12 +1,14 @@
 //! The stories about pods and nodes. A caption waits for the mark that proves it, and takes its names, numbers and times from there.
 
-use super::director::{Director, Halt};
+use super::director::{Director, Halt, end_of_command, first_moment_after};
+use super::outages::ensure;
 use super::plan::{BAD_IMAGE, Plan, Repair};
-use super::{Conclusion, Theater};
+use super::{Conclusion, Effect, Theater};
 use crate::words::{count, quoted};
 use calendar::micros::SECOND;
 use protocol::timeline::{DEPLOYMENT, Event, NAMESPACE, PodChange, Pods, SERVICE, SKIP_LIMIT, TimelineRequest};
-use protocol::{Fault, Part, Program, Subject};
+use protocol::{Fault, Part, PodView, Program, Subject};
+use std::sync::Arc;
 
 /// How long a story waits for something that usually takes seconds.
 pub(super) const SOON: u64 = 90 * SECOND;
@@ -59,38 +61,59 @@ impl<T: Theater> Director<T> {
     }
 
     async fn delete(&self, pod: &str, replicas: u32) -> Result<Conclusion, Halt> {
-        // A command that waits would keep the terminal busy for as long as the story does.
-        let began = self.begin_with(&format!("delete pod {pod} --wait=false")).await?;
-        let text = format!("kubectl asks the API server to remove {pod}.");
-        let about = vec![Part::pod(NAMESPACE, pod), Program::ApiServer.all()];
-        self.say_by(Part::Learner, began, "You delete a pod", text, about);
+        let pods = || self.theater.kubernetes().pods;
+        let old_pods = pods();
+        let new_pod = || {
+            let is_new = |pod: &Arc<PodView>| !old_pods.iter().any(|old| old.part() == pod.part());
+            pods().into_iter().find(|pod| pod.namespace == NAMESPACE && pod.workload == DEPLOYMENT && is_new(pod))
+        };
 
-        let (at, new) =
-            self.pods(began, SOON, &|change| *change == PodChange::Created, "No new pod was created.").await?;
+        // The first three steps take a few milliseconds. A command that waits would keep the terminal busy meanwhile.
+        self.finish(TimelineRequest::Hold).await?;
+        let began = self.kubectl(&format!("delete pod {pod} --wait=false")).await?;
+        self.began.set(began);
+        self.crawl(&|| self.theater.with_report(|report| end_of_command(report, began).is_some())).await?;
+        let text = format!("kubectl asks the API server to remove {pod}.");
+        self.say_paused(Part::Learner, "You delete a pod", text, Part::pod(NAMESPACE, pod)).await?;
+
+        if !self.crawl(&|| new_pod().is_some()).await? {
+            self.hurry((SOON, SECOND), &|_| new_pod().is_some()).await?;
+        }
+        ensure(new_pod().is_some(), "No new pod was created.")?;
         let text = format!(
-            "The ReplicaSet asks for {}, and has {} left. So its controller asks the API server for another one.",
+            "The ReplicaSet asks for {}, and had only {} left. So its controller creates another one.",
             count(replicas, "pod"),
             replicas - 1
         );
-        let about = vec![replica_set(pod), Program::ApiServer.all()];
-        self.say_by(Program::ControllerManager.all(), at, "A controller notices", text, about);
+        self.say_paused(Program::ControllerManager.all(), "A controller notices", text, replica_set(pod)).await?;
 
-        self.read().await?;
-        let new_pod = self.theater.kubernetes().pod(NAMESPACE, &new.first.pod).cloned();
-        if let Some(new_pod) = new_pod.filter(|pod| !pod.node.is_empty()) {
+        let bound_pod = || new_pod().filter(|pod| !pod.node.is_empty());
+        self.crawl(&|| bound_pod().is_some()).await?;
+        if let Some(bound) = bound_pod() {
             let text =
-                format!("A new pod has no node. The scheduler picks {}, and writes that into the pod.", new_pod.node);
-            let about = vec![new_pod.part(), Part::Node(new_pod.node.clone()), Program::ApiServer.all()];
-            self.recall(at);
-            self.say_by(Program::Scheduler.all(), at, "The scheduler picks a node", text, about);
+                format!("The new pod had no node. The scheduler picks {}, and writes that into the pod.", bound.node);
+            self.say_paused(Program::Scheduler.all(), "The scheduler picks a node", text, bound.part()).await?;
         }
 
+        self.theater.carry_out(Effect::Play);
+        let (at, new) =
+            self.pods(began, SOON, &|change| *change == PodChange::Created, "No new pod was created.").await?;
         self.replacement(at).await?;
         Ok(Conclusion {
             subject: subject("Pod", &new.first.pod),
             actor: Some(Program::ControllerManager.all()),
             decided_at: Some(at),
         })
+    }
+
+    /// Tells what a part has just asked of the API server in a paused world, and waits until you have read it.
+    async fn say_paused(&self, actor: Part, title: &str, text: String, object: Part) -> Result<(), Halt> {
+        // A command of yours may have let the world run on.
+        let at = self.now().min(first_moment_after(self.began.get()));
+
+        self.next_moment.set(Some(at));
+        self.say_by(actor, at, title, text, vec![object, Program::ApiServer.all()]);
+        self.read().await
     }
 
     async fn ship(&self, container: &str, image: &str) -> Result<Conclusion, Halt> {

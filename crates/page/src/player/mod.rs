@@ -67,12 +67,17 @@ impl Script {
 
 /// Words as the name of a file: lowercase letters and digits, joined by hyphens.
 pub fn file_name(words: &str) -> String {
-    const LONGEST: usize = 100;
+    const LONGEST: usize = 140;
 
     let plain = words.replace(['\'', '’'], "").to_ascii_lowercase();
     let words = plain.split(|letter: char| !letter.is_ascii_alphanumeric()).filter(|word| !word.is_empty());
-    let name: String = words.collect::<Vec<_>>().join("-").chars().take(LONGEST).collect();
-    name.trim_end_matches('-').to_owned()
+
+    let mut length = 0;
+    let fitting = words.take_while(|word| {
+        length += word.len() + 1;
+        length <= LONGEST
+    });
+    fitting.collect::<Vec<_>>().join("-")
 }
 
 /// A way through the steps.

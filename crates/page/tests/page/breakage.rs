@@ -124,12 +124,14 @@ fn each_caption_holds_a_picture_that_shows_its_point_and_not_the_next() {
     let card = page.card();
     let moments = page.moments();
 
-    let ready_pods = |caption: &Caption| {
+    // How many pods are ready, and how many wait for a node.
+    let census = |caption: &Caption| {
         let moment = moments.iter().rfind(|moment| caption.moment.is_none_or(|held_at| moment.at <= held_at));
         let pods = &moment.expect("the story has run").scene.known.pods;
-        pods.iter().filter(|pod| pod.workload == "web" && pod.state == PodState::Ready).count()
+        let web = || pods.iter().filter(|pod| pod.workload == "web");
+        (web().filter(|pod| pod.state == PodState::Ready).count(), web().filter(|pod| pod.node.is_empty()).count())
     };
-    assert_eq!(card.captions.iter().map(ready_pods).collect::<Vec<_>>(), [2, 2, 2, 3]);
+    assert_eq!(card.captions.iter().map(census).collect::<Vec<_>>(), [(2, 0), (2, 1), (2, 0), (3, 0)]);
 
     let notices = card.captions[1].spotlight();
     let new_pod = &card.captions[3].about[0];
