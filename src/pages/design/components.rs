@@ -122,7 +122,7 @@ fn Players() -> impl IntoView {
     let complete = PlayerLink::new(Script::complete("A new pod", steps()));
     let growing = Script { steps_to_come: 2, ..Script::complete("A story under way", steps()[..1].to_vec()) };
     let growing = PlayerLink::new(growing);
-    let wide = PlayerLink::new(Script::complete("The same as a bar", steps()));
+    let wide = PlayerLink::new(Script::complete("Below a picture", steps()));
 
     let path = Signal::derive(move || {
         steps().into_iter().take(complete.at.get() + 1).filter_map(|step| step.actor).collect::<Vec<Part>>()
@@ -139,6 +139,6 @@ fn Players() -> impl IntoView {
             <Specimen name="The small map, which follows it"><SmallMap acting path on_open=open_inside /></Specimen>
             <Specimen name="With steps to come"><PlayerBar player=growing /></Specimen>
         </div>
-        <Specimen name="The player as a bar"><PlayerBar player=wide /></Specimen>
+        <Specimen name="The player as a bar"><div class="cluster"><PlayerBar player=wide /></div></Specimen>
     }
 }

@@ -37,12 +37,15 @@ pub fn Offer(
     };
     let today = stock.draw(stock.of_day(date(0)));
     let emblem = today.as_ref().map(|incident| Emblem::Incident(suspects(incident)).markup());
-    let today = today.map(|incident| (about_day(&record, &incident.ticket), incident));
     // A track sends you here for one area, and the incident of the day can be from any.
-    let today = move || {
-        let (about, incident) = today.clone().filter(|_| asked_area().is_none())?;
-        Some(view! { <Today incident about /> })
-    };
+    let today = today.map(|incident| {
+        let about = about_day(&record, &incident.ticket);
+        view! {
+            <Show when=move || asked_area().is_none()>
+                <Today incident=incident.clone() about=about.clone() />
+            </Show>
+        }
+    });
 
     view! {
         <div class="opening">
