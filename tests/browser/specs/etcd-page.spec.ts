@@ -1,5 +1,5 @@
 // The etcd playground, the cheat sheets, and reports of mistakes. Native tests tell all stories.
-import { player, playToEnd } from '../support/player';
+import { next, player, playToEnd } from '../support/player';
 import { button, expect, test, violations } from '../support/site';
 
 test('the etcd playground tells a story without loading Kubernetes', async ({ site, page }) => {
@@ -17,6 +17,59 @@ test('the etcd playground tells a story without loading Kubernetes', async ({ si
   await expect(page.getByRole('group', { name: 'Members on a ring' }).getByRole('button')).toHaveCount(5);
   expect(requested.join()).toContain('cluster-etcd');
   expect(requested.join()).not.toContain('cluster-kubernetes');
+});
+
+test('a write stops at each copy, and Follow stays in the picture', async ({ site, page }) => {
+  await site.ready('etcd');
+  const newest = page.getByRole('list', { name: 'The newest log entries' }).getByRole('listitem').first();
+  const story = player(page, 'Write a key');
+
+  await page.getByRole('button', { name: /^Write a key/ }).click();
+  await expect(newest).toContainText('on no disk yet', { timeout: 60_000 });
+  for (const fate of ['on 1 of 3 disks', 'on 2 of 3 disks']) {
+    await next(story);
+    await expect(newest).toContainText(fate);
+    await expect(site.log).not.toContainText('OK');
+  }
+  await next(story);
+  await expect(site.log).toContainText('OK');
+  await story.getByRole('button', { name: 'Back' }).click();
+  await expect(newest).toContainText('on 2 of 3 disks');
+
+  await page.getByRole('button', { name: /^Follow: etcdctl put/ }).click();
+  await expect(player(page, /^Follow etcdctl put/)).toBeVisible();
+  await expect(page.locator('.raft-ring .is-step').first()).toBeVisible();
+});
+
+test('a watch offers a second terminal, in which a wide table scrolls', async ({ site, page }) => {
+  await site.ready('etcd');
+  await site.run('etcdctl --endpoints=$ENDPOINTS watch color');
+  await button(page, 'Open a second terminal').click({ timeout: 30_000 });
+  await expect(site.input).toBeFocused();
+
+  const beside = page.getByRole('log', { name: 'Output of terminal 1' });
+  await site.outputOf('etcdctl put color blue; etcdctl endpoint status --cluster -w table');
+  await expect(beside).toContainText(/PUT\s*color\s*blue/);
+  const table = site.log.getByRole('group', { name: 'Table' });
+  await table.press('ArrowRight');
+  await expect.poll(() => table.evaluate((element) => element.scrollLeft)).toBeGreaterThan(0);
+  expect(await violations(page)).toEqual([]);
+
+  await button(page, 'Type in terminal 1').click();
+  await expect(page.getByRole('log', { name: 'Output of terminal 2' })).toContainText('ENDPOINT');
+  await button(page, 'Show two terminals').click();
+  await page.getByRole('tab', { name: 'Terminal 2' }).click();
+  await expect(site.log).toContainText('ENDPOINT');
+});
+
+test('a click cuts a link, and another one repairs it', async ({ site, page }) => {
+  await site.ready('etcd');
+  await site.leader();
+  for (const other of ['etcd-1', 'etcd-2']) await button(page, `Cut the link between etcd-0 and ${other}`).press('Enter');
+  await site.leader(['etcd-1', 'etcd-2']);
+
+  await button(page, 'Repair the link between etcd-0 and etcd-1').click();
+  await expect(button(page, 'Cut the link between etcd-0 and etcd-1')).toBeVisible();
 });
 
 test('the etcd playground starts the release that you choose, and keeps it', async ({ site, page }) => {

@@ -111,7 +111,7 @@ test('the views have no violations and fit, also on a phone', async ({ site, pag
   }
 });
 
-test('the only member of a cluster has no ring, and keeps its log when it is stopped', async ({ site, page }) => {
+test('the only member of a cluster leaves room for the store, and keeps its log when it is stopped', async ({ site, page }) => {
   await site.ready('tour');
   const etcd = await view(page);
   await site.inside.getByRole('button', { name: 'Members and Raft' }).click();
