@@ -49,7 +49,10 @@ fn EtcdView(shown: Signal<bool>, only: Option<ClusterView>) -> impl IntoView {
     let wanted = Memo::new(move |_| (layout.view.get(), world.members.with(Vec::len) > 1));
     Effect::new(move |_| {
         let (id, _) = if wanted.get() == (ClusterView::Keys, true) { KEYS } else { MEMBERS };
-        in_next_frame(move || _ = scroll_to(id));
+        // On /etcd, both pictures fill the pane.
+        if !untrack(|| layout.is_etcd()) {
+            in_next_frame(move || _ = scroll_to(id));
+        }
     });
     // The front page has no tabs.
     let leave = move |_| {

@@ -226,7 +226,7 @@ fn a_server_that_you_start_is_a_cluster_of_its_own() {
 
     let all = Clusters::of(&page.members, &page.raft);
     let rules: Vec<String> = all.clusters.iter().map(picture::raft::rule).collect();
-    assert_eq!(rules, ["A write needs 2 of 3 members", "A cluster of one member"]);
+    assert_eq!(rules, ["A cluster of one member", "A write needs 2 of 3 members"]);
 }
 
 #[test]

@@ -214,11 +214,13 @@ impl<T: Theater> Director<T> {
 
     async fn kill_leader(&self) -> Result<(), Halt> {
         let old = self.leader()?;
+        self.hold(TimelineRequest::Hold).await?;
         self.began.set(self.break_members(vec![old.part()], Fault::Kill, Fault::Restart).await?);
-        let text = "Nobody tells the others. Its heartbeats stop, and their election timers run down.";
-        self.say(self.began.get(), format!("You kill the leader, {}", old.name), text, vec![old.part()]);
+        self.hold(TimelineRequest::Hold).await?;
+        let text =
+            "Nobody tells the others. Its heartbeats stop, so nothing resets their election timers: the gray arcs.";
+        self.say_held(format!("You kill the leader, {}", old.name), text, vec![old.part()]).await?;
 
-        self.read().await?;
         self.campaign().await?;
         self.election(&old).await?;
 
@@ -278,7 +280,7 @@ impl<T: Theater> Director<T> {
         self.revive().await?;
         ensure(are_in_sync(&self.theater.members()), "The old leader has not caught up.")?;
         let text = format!(
-            "{} discards its own entry {}, and copies the new leader's log. You never got OK for the lost write.",
+            "{} discards its entry {}, for which you never got OK, and copies the new leader's log.",
             old.name, spread.index
         );
         self.say(self.now(), "The network heals", text, vec![old.part()]);

@@ -91,14 +91,13 @@ pub fn draw(all: &Clusters<'_>, overlay: &Overlay<'_>) -> Vec<Node> {
 fn draw_cluster(cluster: &Cluster<'_>, has_several: bool, overlay: &Overlay<'_>) -> Node {
     let first = cluster.processes().next().map_or("", |process| process.name());
     let name = has_several.then(|| el("p", "raft-name").text(&format!("Cluster {:x}", cluster.id)));
-    let head = el("div", "raft-head").kid(el("h3", "").text(&rule(cluster))).kid(health(cluster));
+    let head = el("div", "raft-head").kid(el("h3", "").text(&rule(cluster))).kid(health(cluster)).kids_after(name);
 
     let logs = el("div", "raft-logs").kid(strips::draw(cluster)).kid(strips::latest(cluster));
     let body = el("div", "raft-body").kid(ring::draw(cluster, overlay)).kid(logs);
 
     el("div", if cluster.seats.len() == 1 { "raft-cluster is-alone" } else { "raft-cluster" })
         .key(Fnv64::of(first.as_bytes()))
-        .kids_after(name)
         .kid(head)
         .kid(body)
         .kids_after(outsiders("Removed:", &cluster.removed))
@@ -119,6 +118,7 @@ pub fn rule(cluster: &Cluster<'_>) -> String {
 fn health(cluster: &Cluster<'_>) -> Node {
     let (class, words) = match cluster.health() {
         Health::Led { term } => ("", format!("term {term}")),
+        Health::Electing if cluster.leader().is_some() => (" is-electing", "the leader has no majority".to_owned()),
         Health::Electing => (" is-electing", "no leader".to_owned()),
         Health::Down => (" is-down", "not running".to_owned()),
         Health::NoQuorum { connected } => (" is-down", format!("no quorum: only {connected}")),

@@ -101,9 +101,9 @@ fn a_server_of_another_cluster_is_drawn_apart() {
     world.add("default", 9, &[row(9, "default")]);
     world.raft.members[3].membership.cluster_id = Some(8);
 
-    assert_eq!(world.seats(), ["a b c", "default"]);
+    assert_eq!(world.seats(), ["default", "a b c"]);
     assert_eq!(count(&world.picture(), "raft-link is-feeding"), 2);
-    world.assert_says("Cluster 8 A cluster of one member");
+    world.assert_says("A cluster of one member term 2 Cluster 8");
 }
 
 #[test]

@@ -4,6 +4,7 @@ mod flights;
 mod members;
 mod told;
 
+use crate::base::dom;
 use crate::base::layout::Layout;
 use crate::base::paint::{el, use_painter};
 use crate::link::world_link::EtcdFacet;
@@ -14,6 +15,7 @@ use picture::raft::{Action, Node, members::Clusters, table};
 use protocol::{ClockControl, Input, MemberView, Part, SLOW, ToWorld};
 use web_sys::MouseEvent;
 
+const DETAILS: &str = "etcd-details";
 /// The shortest pause between two drawings, in milliseconds.
 const PAUSE: f64 = 80.0;
 
@@ -110,6 +112,7 @@ pub fn RaftView(shown: Signal<bool>, #[prop(optional)] children: Option<Children
             </div>
             <Members shared />
             {children.map(|children| children())}
+            <button type="button" class="etcd-more" on:click=move |_| dom::focus(DETAILS)>"Details"</button>
         </div>
         <Details shared />
     }
@@ -155,7 +158,7 @@ fn Details(shared: Shared) -> impl IntoView {
     };
 
     view! {
-        <div class="raft-details">
+        <div class="raft-details" id=DETAILS tabindex="-1">
             <div hidden=move || !has_peers.get()>
                 <p class="raft-outcome" role="status">{move || world.inside.outcome.get()}</p>
                 <p class="visually-hidden" role="status">{latest}</p>
