@@ -1,8 +1,76 @@
 // The inside of each component: the ways in and out, its commands, and what it says about them.
+import type { Page } from '@playwright/test';
 import { player, playToEnd, savePicture } from '../support/player';
 import { button, excess, expect, test, violations } from '../support/site';
 
 const SLOW = { timeout: 60_000 };
+
+/** The name of each component on the small map, words of its definition, and its note. */
+const COMPONENTS = [
+  ['API server', 'checks who asks', 'kube-apiserver'],
+  ['etcd', 'stores each object under a key', 'key-value-store'],
+  ['controllers', 'compares the desired state', 'kube-controller-manager'],
+  ['scheduler', 'finds the nodes where the pod fits', 'kube-scheduler'],
+  ['kubelet', 'assigned to its node', 'kubelet'],
+  ['runtime', 'pulls the images', 'container-runtime'],
+  ['kube-proxy', 'writes kernel rules', 'kube-proxy'],
+  ['CoreDNS', 'name server', 'cluster-dns'],
+] as const;
+
+const onMap = (page: Page, name: string) =>
+  page.getByRole('group', { name: 'Map of the cluster' }).getByRole('button', { name, exact: true });
+const caption = (page: Page) => page.locator('.insides .player-caption');
+
+for (const [path, subject] of [['./', /web/], ['notes/cluster-architecture', /dns/]] as const) {
+  test(`each inside at ${path} begins with its definition, its note and an example`, async ({ site, page }) => {
+    await page.setViewportSize({ width: 1366, height: 650 });
+    await site.ready(`${path}?inside=apiserver`);
+
+    for (const size of [{ width: 1366, height: 650 }, { width: 390, height: 664 }]) {
+      await page.setViewportSize(size);
+      const tab = page.getByRole('tab', { name: 'Cluster', exact: true });
+      if (size.width < 860 && path !== './') await tab.click();
+
+      for (const [name, definition, note] of COMPONENTS) {
+        await onMap(page, name).click();
+        const link = site.inside.getByRole('link', { name: 'Read the note' });
+        await expect(link).toHaveAttribute('href', new RegExp(`/notes/${note}$`));
+        for (const shown of [site.inside.locator('.about p', { hasText: definition }), site.inside.getByText('Without it,'), link]) {
+          await expect(shown, name).toBeInViewport({ ratio: 0.99 });
+        }
+
+        await expect(site.inside.locator('.in-example'), name).toContainText(subject, SLOW);
+        await expect(site.inside.locator('.in-slide'), name).not.toContainText(/minions|watch daemonsets|9153|2000001000/);
+      }
+    }
+    expect(await violations(page, '.insides')).toEqual([]);
+  });
+}
+
+test('an example goes stage by stage, and gives way to what you do', async ({ site, page }) => {
+  await page.setViewportSize({ width: 1366, height: 768 });
+  await site.ready('./?inside=scheduler');
+  const pod = site.inside.locator('.in-traveler');
+  const picture = site.inside.getByRole('group', { name: 'Its decision' });
+  await expect(caption(page)).toContainText('has no node yet', SLOW);
+  await expect(picture).not.toContainText('taint');
+  const start = await pod.boundingBox();
+
+  for (const sentence of ['They leave 2 of 3 nodes', /points/, 'only writes that name']) {
+    await site.inside.getByRole('button', { name: 'Next', exact: true }).click();
+    await expect(caption(page)).toContainText(sentence);
+  }
+  await expect.poll(async () => (await pod.boundingBox())!.x).toBeGreaterThan(start!.x + 400);
+  await site.inside.getByRole('button', { name: 'Back', exact: true }).click();
+  await expect(caption(page)).toContainText(/points/);
+
+  await button(page, 'Ask for 64 CPUs').click();
+  await expect(caption(page)).toContainText('No node passes the filters', SLOW);
+  await expect(site.inside).not.toContainText('An example');
+
+  await onMap(page, 'kubelet').press('Enter');
+  await expect(site.inside.getByRole('table', { name: 'Pods on this node' }).getByRole('img', { name: 'Ready: done' })).not.toHaveCount(0);
+});
 
 test('a click opens an inside with an address, and Escape and Back return', async ({ site, page }) => {
   const fetched: string[] = [];
@@ -25,7 +93,7 @@ test('a click opens an inside with an address, and Escape and Back return', asyn
 
   await site.component('kube-scheduler').click();
   await button(page, 'Stop').click();
-  await expect(site.inside.getByRole('status')).toContainText('new pods stay Pending');
+  await expect(caption(page)).toContainText('new pods stay Pending');
   await page.goBack();
   await expect(site.inside).toBeHidden();
   await expect.poll(() => site.saysOf('kube-scheduler')).toContain('stopped');
@@ -34,6 +102,8 @@ test('a click opens an inside with an address, and Escape and Back return', asyn
 test('each inside tells what its component does about a command, without scrolling', async ({ site, page }) => {
   test.slow();
   await page.setViewportSize({ width: 1366, height: 650 });
+  // The pictures then show their results at once.
+  await page.emulateMedia({ reducedMotion: 'reduce' });
   await site.ready('./?inside=apiserver');
 
   for (const [component, command, sentence] of [
@@ -46,9 +116,9 @@ test('each inside tells what its component does about a command, without scrolli
     ['CoreDNS', 'In another namespace', 'tried kube-dns.kube-system with one search domain after another'],
     ['kube-proxy', 'Scale to 4', 'one of 4 endpoints'],
   ] as const) {
-    await button(page, component).click();
+    await onMap(page, component).click();
     await button(page, command).click();
-    await expect(site.inside).toContainText(sentence, SLOW);
+    await expect(caption(page)).toContainText(sentence, SLOW);
 
     const picture = site.inside.getByRole('group', { name: 'Its decision' });
     expect(await picture.evaluate((it) => it.scrollHeight - it.clientHeight), component).toBe(0);
@@ -63,10 +133,10 @@ test('etcd has one view, in which a write reaches a majority', async ({ site, pa
   await site.component(await site.leader()).click();
   await expect(page.getByRole('tab', { name: 'etcd', selected: true })).toBeVisible();
   await button(page, 'Put a key').click();
-  await expect(site.inside).toContainText(/✓ etcd-0.*✓ etcd-1.*✓ etcd-2.*Committed/);
+  await expect(site.inside).toContainText(/✓\s*etcd-0.*✓\s*etcd-1.*✓\s*etcd-2.*Committed/);
 
   await button(page, 'Kill').press('Enter');
-  await expect(site.inside.getByRole('status')).toContainText('The other members are a majority');
+  await expect(caption(page)).toContainText('The other members are a majority');
   await expect(button(page, 'Restart')).toBeFocused();
   expect(await violations(page, '.insides')).toEqual([]);
 
