@@ -253,12 +253,7 @@ impl Map {
             }
             nodes => {
                 zones.push(rectangle("map-zone", (1, top, WIDTH - 2), 72, 12));
-                zones.push(label(
-                    "map-node",
-                    224,
-                    ROWS[3] + BOX_HEIGHT / 2,
-                    nodes.first().map_or("each node", |it| it),
-                ));
+                zones.push(label("map-node", 224, ROWS[3] + BOX_HEIGHT / 2, nodes.first().map_or("a node", |it| it)));
             }
         }
         zones

@@ -1,8 +1,8 @@
 //! A request passing the stages of the API server.
 
 use super::elements::{client_name, count, div, excerpt, prose, span};
-use super::stages::{Stage, Station, Verdict, track};
-use super::{Node, Picture, selected};
+use super::stages::{Sign, Stage, Station, Verdict, track};
+use super::{Node, Picture, icons, selected};
 use crate::{component::Family, element::el};
 use protocol::Part;
 use protocol::decisions::{ApiOutcome, ApiRequest, ApiRequests, ApiStage, FieldChange, Grant, Report};
@@ -78,14 +78,14 @@ fn station(request: &ApiRequest, stage: ApiStage) -> Station {
     use Verdict::{Failed, Open, Passed, Skipped};
 
     let words = match stage {
-        ApiStage::Authentication => ["Authenticate", "Who is it?"],
-        ApiStage::Authorization => ["Authorize", "May they?"],
-        ApiStage::Decoding => ["Decode", "Is it readable?"],
-        ApiStage::Mutation => ["Mutate", "What to add?"],
-        ApiStage::Validation => ["Validate", "Is it valid?"],
-        ApiStage::Storage if request.is_write => ["Store", "Write to etcd"],
-        ApiStage::Storage => ["Read", "What is stored?"],
-        ApiStage::Forwarding => ["Forward", "Ask the node"],
+        ApiStage::Authentication => ["Authenticate", "Who is it?", icons::PERSON],
+        ApiStage::Authorization => ["Authorize", "May they?", icons::KEY],
+        ApiStage::Decoding => ["Decode", "Is it readable?", icons::PAGE],
+        ApiStage::Mutation => ["Mutate", "What to add?", icons::PENCIL],
+        ApiStage::Validation => ["Validate", "Is it valid?", icons::CHECKLIST],
+        ApiStage::Storage if request.is_write => ["Store", "Write to etcd", icons::DATABASE],
+        ApiStage::Storage => ["Read", "What is stored?", icons::DATABASE],
+        ApiStage::Forwarding => ["Forward", "Ask the node", icons::SEND],
     };
     let line = |verdict, text: &str| Station::saying(words, verdict, text);
     let is_last = stage == request.stage;
@@ -175,7 +175,7 @@ fn mutations(changes: &[FieldChange]) -> Vec<Node> {
 }
 
 fn watchers(request: &ApiRequest) -> Station {
-    const WORDS: [&str; 2] = ["Notify", "Who watches?"];
+    const WORDS: Sign = ["Notify", "Who watches?", icons::BELL];
 
     let mut groups: Vec<(String, &Part, usize)> = Vec::new();
     for watcher in &request.watchers {

@@ -2,7 +2,7 @@
 
 use super::elements::{ago, cell, count, div, excerpt, span, table, table_row};
 use super::stages::{Stage, Station, Verdict, track};
-use super::{Node, Picture};
+use super::{Node, Picture, icons};
 use crate::element::el;
 use calendar::micros::SECOND;
 use protocol::decisions::{Action, Comparison, ControlLoop, ControlLoops, ObjectName, Reconciliation};
@@ -103,10 +103,11 @@ fn object(pass: &Reconciliation) -> &str {
 }
 
 fn row(control_loop: &ControlLoop, now: u64, is_shown: bool) -> Node {
-    let rest = |words| vec![cell("in-note", words).with("colspan", "5")];
+    let rest =
+        |words| vec![cell("in-wide", ""), cell("", ""), cell("", ""), cell("in-note", words), cell("in-wide", "")];
     let cells = match &control_loop.pass {
         _ if !control_loop.is_enabled => rest("is disabled"),
-        None => rest("no work on record"),
+        None => rest("has no work on record"),
         Some(pass) => {
             let number = |pick: fn(Comparison) -> usize| {
                 telling_comparison(pass).map(|it| pick(it).to_string()).unwrap_or_default()
@@ -134,15 +135,23 @@ fn stations(control_loop: &ControlLoop, pass: &Reconciliation) -> Vec<Station> {
     let result = telling_comparison(pass).and(pass.latest).filter(|_| pass.latest != pass.comparison);
 
     let deed = [el("b", "").text(&deeds(pass))].into_iter().chain(result.map(|it| dots(it.current, it.desired)));
-    let act = Station::new(["Act", "Close the gap"], verdict, deed.collect());
+    let act = Station::new(["Act", "Close the gap", icons::BOLT], verdict, deed.collect());
     let Some(Comparison { desired, current }) = telling_comparison(pass) else {
         let finding = pass.reason.as_deref().unwrap_or(object(pass));
-        return vec![Station::saying(["Check", "What has changed?"], Verdict::Passed, finding), act];
+        return vec![Station::saying(["Check", "What has changed?", icons::EYE], Verdict::Passed, finding), act];
     };
 
     vec![
-        Station::new(["Desired", "What should be?"], Verdict::Passed, vec![amount(desired), dots(desired, desired)]),
-        Station::new(["Current", "What is there?"], Verdict::Passed, vec![amount(current), dots(current, desired)]),
+        Station::new(
+            ["Desired", "What should be?", icons::TARGET],
+            Verdict::Passed,
+            vec![amount(desired), dots(desired, desired)],
+        ),
+        Station::new(
+            ["Current", "What is there?", icons::EYE],
+            Verdict::Passed,
+            vec![amount(current), dots(current, desired)],
+        ),
         act,
     ]
 }

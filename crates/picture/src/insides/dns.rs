@@ -2,7 +2,7 @@
 
 use super::elements::{card, cell, count, div, qualified, span, table, table_row};
 use super::stages::{Stage, Station, Verdict, Wire, fork, slot, track};
-use super::{Node, Picture, selected};
+use super::{Node, Picture, icons, selected};
 use crate::element::el;
 use calendar::micros::SECOND;
 use protocol::decisions::{DnsAnswer, DnsQuery, NameService, ObjectName};
@@ -47,7 +47,7 @@ pub fn draw(service: &NameService, selection: Option<&str>, stage: usize) -> Pic
     }));
     let stage = Stage::new(stage, &lead_in);
 
-    let source = card(stage.class(0), client, &first.source).kid(slot(stem, stage.is_at(0)));
+    let source = card(stage.class(0), client, &first.source).kid(slot("query", stage.is_at(0)));
     let rows = (1..).zip(lookup).map(|(index, query)| query_row(query, stem, index, stage)).collect();
     let headings = ["A client asks", "With each search domain", "CoreDNS answers"].map(|name| span("in-heading", name));
 
@@ -85,9 +85,9 @@ fn records(service: &NameService, selection: Option<&str>, stage: usize) -> Pict
     ];
     let station = |words, finding| Station::new(words, Verdict::Passed, vec![finding]);
     let stations = vec![
-        station(["Watch", "Which Services exist?"], el("b", "").text(&format!("Service {name}"))),
-        station(["Name", "What is it called?"], dotted(name, &format!(".{namespace}.svc"))),
-        station(["Answer", "Where is it?"], el("b", "").text(address)),
+        station(["Watch", "Which Services exist?", icons::EYE], el("b", "").text(&format!("Service {name}"))),
+        station(["Name", "What is it called?", icons::TAG], dotted(name, &format!(".{namespace}.svc"))),
+        station(["Answer", "Where is it?", icons::PIN], el("b", "").text(address)),
     ];
     let stations = track("", stations, Stage::new(stage, &lead_in), name);
 
@@ -121,7 +121,7 @@ fn query_row(query: &DnsQuery, stem: &str, index: usize, stage: Stage) -> (Wire,
     };
 
     let name = dotted(stem, query.name.strip_prefix(stem).unwrap_or_default());
-    let name = div(&format!("in-card {}", stage.class(index)), vec![name, slot(stem, stage.is_at(index))]);
+    let name = div(&format!("in-card {}", stage.class(index)), vec![name, slot("query", stage.is_at(index))]);
     let answer = div(&format!("in-answer {}", stage.class(index)), vec![span("in-arrow", ""), answer]);
     (if stage.is_at(index) { Wire::Taken } else { Wire::Possible }, vec![name, answer])
 }

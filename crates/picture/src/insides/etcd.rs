@@ -1,8 +1,8 @@
 //! A write on its way into etcd, and the latest keys with a dot for each revision in the color of its writer.
 
 use super::elements::{client_name, count, div, field_change, selector, span};
-use super::stages::{Stage, Station, Verdict, track};
-use super::{Action, Node, Picture, selected};
+use super::stages::{Sign, Stage, Station, Verdict, track};
+use super::{Action, Node, Picture, icons, selected};
 use crate::{
     component::Family,
     element::{button, el},
@@ -16,8 +16,8 @@ use protocol::{MemberView, Part, Power, Role};
 const PKI: &str = "/etc/kubernetes/pki/etcd";
 const CHANGES_MAX: usize = 2;
 
-const ASK: [&str; 2] = ["Ask", "Who writes?"];
-const STORE: [&str; 2] = ["Store", "What changes?"];
+const ASK: Sign = ["Ask", "Who writes?", icons::SEND];
+const STORE: Sign = ["Store", "What changes?", icons::DATABASE];
 
 pub fn draw(store: &Revisions, selection: Option<&str>, stage: usize) -> Picture {
     if store.writes.is_empty() {
@@ -45,7 +45,7 @@ pub fn draw(store: &Revisions, selection: Option<&str>, stage: usize) -> Picture
             legend.push(entry);
         }
     }
-    legend.push(span("", "revisions →"));
+    legend.push(span("in-wide", "revisions →"));
 
     let lane = |key: &str| {
         let cell = |(at, write): (usize, &KeyWrite)| match write.key == key {
@@ -70,7 +70,7 @@ pub fn draw(store: &Revisions, selection: Option<&str>, stage: usize) -> Picture
 
     let folded = if is_object(shown) { "; no Leases or Events" } else { "" };
     let title = format!("{} of {}{folded}", keys.len(), count((store.key_count as usize).max(keys.len()), "key"));
-    let title = div("in-foot", vec![span("in-heading", &title), div("in-legend", legend)]);
+    let title = div("in-foot", vec![span("in-heading in-wide", &title), div("in-legend", legend)]);
     // The key of the latest write stays in view, even if the others have to scroll.
     if selection.is_none() {
         keys.sort_by_key(|key| *key != shown.key);
@@ -141,7 +141,7 @@ fn finished(store: &Revisions, write: &KeyWrite, stage: usize) -> (Vec<String>, 
 
     let writer =
         span(&format!("in-swatch {}", color(write)), &write.writer.as_ref().map_or("a client".into(), client_name));
-    let way = is_object(write).then(|| span("in-note", "through the API server"));
+    let way = is_object(write).then(|| span("in-note in-wide", "through the API server"));
     let revision = el("b", "").text(&format!("Revision {}", write.revision));
     let stations = vec![
         Station::new(ASK, Verdict::Passed, [writer].into_iter().chain(way).collect()),
@@ -257,7 +257,7 @@ fn replication(store: &Revisions, pending: Option<&PendingWrite>, revision: Opti
 
     let findings = store.members.iter().map(member_card).chain((store.voters > 1).then(|| span("", &rule)));
     let name = if store.voters > 1 { "Agree" } else { "Log" };
-    Station::new([name, "Who has it?"], verdict, findings.collect())
+    Station::new([name, "Who has it?", icons::PAGE], verdict, findings.collect())
 }
 
 fn sentence(store: &Revisions, write: &KeyWrite) -> String {

@@ -1,18 +1,18 @@
 //! The pods of a kubelet on their way from volumes to readiness.
 
 use super::elements::{ago, count, div, duration, excerpt, is_system, qualified, span, table, table_row};
-use super::stages::{Stage, Station, Verdict, track};
-use super::{Node, Picture, selected};
+use super::stages::{Sign, Stage, Station, Verdict, track};
+use super::{Node, Picture, icons, selected};
 use crate::element::el;
 use protocol::decisions::{PodProgress, PodStep, PodWorkers, ProbeResults, Report};
 
 /// Each step with its name, its question, and its result.
-const STEPS: [(PodStep, [&str; 2], &str); 5] = [
-    (PodStep::Volumes, ["Volumes", "Its files"], "mounted"),
-    (PodStep::Sandbox, ["Sandbox", "Its network"], "created"),
-    (PodStep::Image, ["Image", "Its program"], "present"),
-    (PodStep::Start, ["Start", "Its containers"], "started"),
-    (PodStep::Readiness, ["Ready", "Its probes"], "reported"),
+const STEPS: [(PodStep, Sign, &str); 5] = [
+    (PodStep::Volumes, ["Volumes", "Its files", icons::FOLDER], "mounted"),
+    (PodStep::Sandbox, ["Sandbox", "Its network", icons::FENCE], "created"),
+    (PodStep::Image, ["Image", "Its program", icons::LAYERS], "present"),
+    (PodStep::Start, ["Start", "Its containers", icons::PLAY], "started"),
+    (PodStep::Readiness, ["Ready", "Its probes", icons::PULSE], "reported"),
 ];
 const ROWS_MAX: usize = 8;
 
@@ -131,7 +131,7 @@ fn lead_in(pod: &PodProgress) -> Vec<String> {
 }
 
 fn row(pod: &PodProgress, now: u64, is_live: bool, is_shown: bool) -> Node {
-    let tick = |(step, [name, _], _): (PodStep, [&str; 2], &str)| {
+    let tick = |(step, [name, ..], _): (PodStep, Sign, &str)| {
         let verdict = verdict(pod, step);
         let (class, sign) = match verdict {
             Verdict::Passed => ("in-good", "✓"),

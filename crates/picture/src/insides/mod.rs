@@ -5,6 +5,7 @@ mod controllers;
 mod dns;
 mod elements;
 mod etcd;
+mod icons;
 mod kubelet;
 pub mod profile;
 mod proxy;

@@ -1,6 +1,7 @@
 //! The images of a node, and its sandboxes with their containers.
 
 use super::elements::{card, cell, count, div, is_system, not_shown, qualified, span, table, table_row};
+use super::icons::{self, icon};
 use super::stages::{Stage, slot, traveler};
 use super::{Node, Picture, selected};
 use crate::element::el;
@@ -107,6 +108,7 @@ fn sandbox(sandbox: &SandboxState, stage: Stage) -> Node {
         };
         card(tone, &container.name, &state(container))
             .kid(origin)
+            .kid(icon(icons::BOX))
             .with("title", &format!("{} {:.13}", container.image, container.id))
     };
     let placeholder = sandbox.containers.is_empty().then(|| card("in-off", "No container yet", ""));

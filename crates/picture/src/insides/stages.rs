@@ -2,6 +2,7 @@
 
 use super::Node;
 use super::elements::{div, span};
+use super::icons::icon;
 use crate::element::el;
 use std::cmp::Ordering;
 
@@ -65,22 +66,24 @@ pub enum Verdict {
     Skipped,
 }
 
+/// The name of a station, its question, and its icon.
+pub type Sign = [&'static str; 3];
+
 /// A stop on a track.
 pub struct Station {
-    pub name: &'static str,
-    pub question: &'static str,
+    pub sign: Sign,
     pub verdict: Verdict,
     pub findings: Vec<Node>,
 }
 
 impl Station {
-    pub fn new([name, question]: [&'static str; 2], verdict: Verdict, findings: Vec<Node>) -> Self {
-        Self { name, question, verdict, findings }
+    pub fn new(sign: Sign, verdict: Verdict, findings: Vec<Node>) -> Self {
+        Self { sign, verdict, findings }
     }
 
     /// A station with one line of findings.
-    pub fn saying(words: [&'static str; 2], verdict: Verdict, finding: &str) -> Self {
-        Self::new(words, verdict, vec![span("", finding)])
+    pub fn saying(sign: Sign, verdict: Verdict, finding: &str) -> Self {
+        Self::new(sign, verdict, vec![span("", finding)])
     }
 }
 
@@ -95,22 +98,24 @@ pub fn track(class: &str, stations: Vec<Station>, stage: Stage, traveler_name: &
         let is_here = !is_skipped && stage.is_at(stops);
         stops += usize::from(!is_skipped);
 
-        let (tone, sign) = match station.verdict {
+        let (tone, mark) = match station.verdict {
             _ if !is_known => ("is-ahead", number.to_string()),
             Verdict::Passed => ("is-passed", "✓".into()),
             Verdict::Failed => ("in-bad", "✕".into()),
             Verdict::Open => ("", "…".into()),
             Verdict::Skipped => ("is-skipped", "–".into()),
         };
+        let [name, question, drawing] = station.sign;
         let card = vec![
-            el("strong", "").text(station.name),
-            span("in-question", station.question),
+            icon(drawing),
+            el("strong", "").text(name),
+            span("in-question", question),
             div("in-findings", station.findings),
         ];
 
         el("li", &format!("in-station {when} {tone}")).kids(vec![
             slot(traveler_name, is_here),
-            span("in-mark", &sign).with("aria-hidden", "true"),
+            span("in-mark", &mark).with("aria-hidden", "true"),
             div("in-card", card),
         ])
     };
