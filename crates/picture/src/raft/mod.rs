@@ -116,12 +116,13 @@ pub fn rule(cluster: &Cluster<'_>) -> String {
 }
 
 fn health(cluster: &Cluster<'_>) -> Node {
+    let voters = cluster.voters().count();
     let (class, words) = match cluster.health() {
         Health::Led { term } => ("", format!("term {term}")),
         Health::Electing if cluster.leader().is_some() => (" is-electing", "the leader has no majority".to_owned()),
         Health::Electing => (" is-electing", "no leader".to_owned()),
         Health::Down => (" is-down", "not running".to_owned()),
-        Health::NoQuorum { connected } => (" is-down", format!("no quorum: only {connected}")),
+        Health::NoQuorum { connected } => (" is-down", format!("no quorum: only {connected} of {voters}")),
     };
     el("p", &format!("raft-health{class}")).text(&words)
 }

@@ -165,8 +165,10 @@ impl Ring<'_> {
             };
         }
 
+        // The arrows of a followed step are the only ones.
         let feeds = |leader: Process<'_>, follower: Process<'_>| {
-            leader.leads() && follower.runs() && follower.view.leader.as_deref() == Some(leader.name())
+            let follows = follower.runs() && follower.view.leader.as_deref() == Some(leader.name());
+            leader.leads() && follows && self.overlay.arrows.is_empty()
         };
         match (feeds(first, second), feeds(second, first)) {
             (true, _) => self.way(one, other).arrow("raft-link is-feeding"),
