@@ -30,15 +30,9 @@ pub fn fragment(context: &Context<'_>) -> Result<String> {
     }
     let note = lesson::parse_note("notes/00-design.md", &source).map_err(|error| anyhow!("design.md: {error}"))?;
 
-    // The name of a session is the address at which you continue it.
-    let mut data = note.data();
-    if let Some(setup) = &mut data.setup {
-        PAGE.path.clone_into(&mut setup.name);
-    }
-
     let context = context.for_page();
     let html = [diagrams(), emblems(), lesson::html::body(&context, &note)].concat();
-    Ok(context.finish(html, data))
+    Ok(context.finish(html, note.data()))
 }
 
 /// A heading, and pictures as HTML with their names.
@@ -153,6 +147,6 @@ mod tests {
 
         let insides = data.islands.iter().filter(|island| matches!(island, Island::Inside(_)));
         assert_eq!(insides.count(), COMPONENTS.len());
-        assert_eq!(data.setup.unwrap().name, PAGE.path);
+        assert!(data.setup.is_some());
     }
 }

@@ -40,7 +40,7 @@ impl Need {
             Route::Front | Route::Tour => Self::Website,
             Route::Etcd => Self::Etcd,
             Route::Playground => Self::Playground,
-            Route::Note(_) => Self::Undecided,
+            Route::Note(_) | Route::Design => Self::Undecided,
             Route::Lab(name) => Self::Exercise(name.clone()),
             Route::Exam => Self::ExamTask,
             _ => Self::Any,
