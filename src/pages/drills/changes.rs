@@ -26,8 +26,10 @@ fn rows(turn: &Turn) -> Vec<Row> {
 
 fn scene(turn: &Turn) -> Option<Scene> {
     let store = turn.store()?;
-    let has_used_etcd = store.view.command.is_some();
-    Some(if has_used_etcd { Scene::new(&store.view, &[], store.now) } else { Scene::at_rest(&store.view, store.now) })
+    Some(match store.view.command {
+        Some(_) => Scene::new(&store.view, &[], store.now).without_bystanders(),
+        None => Scene::at_rest(&store.view, store.now),
+    })
 }
 
 #[component]

@@ -41,14 +41,15 @@ pub fn LiveStore(shown: Signal<bool>) -> impl IntoView {
 
     let command = Memo::new(move |_| keys.read().command.as_ref().map(|command| command.id));
     Effect::new(move || {
-        command.track();
+        // A memo that nobody reads is never computed, and so never changes.
+        command.with(|_| ());
         let followed = query.with_untracked(follow_command);
         if query.with_untracked(|query| *query != followed) {
             query.set(followed);
         }
     });
     let title = Memo::new(move |_| scene.read().title.clone());
-    scroll_to_marks(tables, move || title.track());
+    scroll_to_marks(tables, move || title.with(|_| ()));
 
     view! {
         <div class="store">
@@ -97,7 +98,7 @@ fn scroll_to_first_mark(tables: &Element) {
     let frame = tables.get_bounding_client_rect();
     tables.set_scroll_top(0);
 
-    let marked = dom::query(tables, "[data-mark]").map(|row| row.get_bounding_client_rect());
+    let marked = dom::query(tables, ":is(tr, ol)[data-mark]").map(|row| row.get_bounding_client_rect());
     if let Some(row) = marked.filter(|row| row.bottom() + row.height() > frame.bottom()) {
         tables.scroll_by_with_x_and_y(0.0, row.top() - frame.top() - frame.height() / 4.0);
     }

@@ -20,6 +20,8 @@ pub(super) struct Account {
     pub marks: Vec<KeyMark>,
     /// Whether the command concerns more keys than have marks.
     pub has_unlisted_keys: bool,
+    /// The key with which the command has joined a queue.
+    pub claimed_key: Option<Vec<u8>>,
     /// The range whose bounds are drawn.
     pub bounds: Option<Span>,
     /// Whether rows show their earlier versions, and which of those are special.
@@ -235,7 +237,9 @@ fn tell_success(view: &KeysView, command: &LastCommand, deed: &Deed, revision: i
         }
         Action::Claim { name, key, is_election } => keys::tell_claim(view, command, name, key, *is_election, account),
         Action::Compact { revision, dropped, count } => keys::tell_compaction(*revision, dropped, *count, account),
-        Action::Watch { span, from, events, count } => keys::tell_watch(command, span, *from, events, *count, account),
+        Action::Watch { span, from, events, count } => {
+            keys::tell_watch(view, command, span, *from, events, *count, account)
+        }
         Action::Users(action) => users::tell(view, action, account),
         Action::GrantLease { .. }
         | Action::RevokeLease { .. }

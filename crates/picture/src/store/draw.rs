@@ -8,6 +8,9 @@ use fnv1a::Fnv64;
 use page::help::{Span, spans};
 use protocol::store::KeysView;
 
+/// The most bytes of a key or a value that stays on one line.
+const UNBROKEN_MAX: usize = 24;
+
 pub(super) type Node = crate::element::Node<Press>;
 
 /// The title and the details.
@@ -108,8 +111,11 @@ fn opens_history(line: &Line, key: &[u8]) -> bool {
 
 fn keys(scene: &Scene, view: Option<&KeysView>) -> Node {
     let has_leases = scene.lines.iter().any(|line| matches!(&line.kind, LineKind::Key(key) if key.lease.is_some()));
-    let columns = &["Key", "Value", "Changed at", "Lease"][..3 + usize::from(has_leases)];
-    let table = Keys { lines: &scene.lines, view, columns: columns.len(), tone: scene.tone };
+    // Below a file, the keys could be taken for its content.
+    let has_file = scene.subjects.iter().any(|panel| matches!(panel, Panel::Chain(_)));
+    let columns = &[if has_file { "Key in the running store" } else { "Key" }, "Value", "Changed at", "Lease"]
+        [..3 + usize::from(has_leases)];
+    let table = Keys { lines: &scene.lines, view, columns: columns.len() };
 
     let rows = scene.lines.iter().flat_map(|line| table.rows(line)).collect();
     el("table", "store-table store-keys")
@@ -124,25 +130,19 @@ struct Keys<'a> {
     view: Option<&'a KeysView>,
     /// Without that of the marks.
     columns: usize,
-    tone: Tone,
 }
 
 impl Keys<'_> {
     fn rows(&self, line: &Line) -> Vec<Node> {
         let open = self.view.filter(|view| view.history.as_ref().is_some_and(|open| opens_history(line, &open.key)));
         let (class, cells, versions) = self.cells(line, open.is_some());
-        let tone = match line.marks.first() {
-            Some(mark) => mark.tone,
-            None if matches!(line.kind, LineKind::Bound(_)) => self.tone,
-            None => Tone::Plain,
-        };
         let row = |class: &str| {
-            let row = with_tone(el("tr", class), tone).with("data-depth", &line.depth.min(4).to_string());
+            let row = with_tone(el("tr", class), line.tone).with("data-depth", &line.depth.min(4).to_string());
             if line.is_watched { row.with("data-watched", "") } else { row }
         };
 
         // A row keeps its elements, and so the focus, while others come and go.
-        let id = if matches!(line.kind, LineKind::Bound(_)) {
+        let id = if matches!(line.kind, LineKind::Bound(_) | LineKind::Vacancy(_)) {
             0
         } else {
             Fnv64::of(&[class.as_bytes(), &line.key].concat())
@@ -167,7 +167,8 @@ impl Keys<'_> {
         match &line.kind {
             LineKind::Key(key) => {
                 let replaced = key.replaced.as_ref().map(|value| el("del", "").text(&shown(value.as_bytes())));
-                let value = el("td", "store-value").with("translate", "no").kids_after(replaced);
+                let length = key.value.len() + key.replaced.as_ref().map_or(0, String::len);
+                let value = data_cell("td", "store-value", length).kids_after(replaced);
                 let value = value.kid(el("span", "").text(&shown(key.value.as_bytes())));
 
                 let mut cells = vec![key_name(), value, el("td", "store-revision").text(&key.revision.to_string())];
@@ -178,7 +179,7 @@ impl Keys<'_> {
             }
             LineKind::Absent { value, versions } => {
                 let value = match value {
-                    Some(value) => el("td", "store-value").with("translate", "no").text(&shown(value.as_bytes())),
+                    Some(value) => data_cell("td", "store-value", value.len()).text(&shown(value.as_bytes())),
                     None => el("td", "store-quiet").text("does not exist"),
                 };
                 ("is-absent", vec![key_name(), rest(value, 1)], versions)
@@ -194,6 +195,7 @@ impl Keys<'_> {
                     if self.view.is_some() { button("", Press::MoreKeys, &text) } else { el("span", "").text(&text) };
                 ("is-omitted", vec![rest(el("td", "").kid(more), 0)], &[])
             }
+            LineKind::Vacancy(text) => ("is-vacant", vec![rest(el("td", "store-quiet").text(text), 0)], &[]),
             LineKind::Bound(text) => ("is-bound", vec![rest(sentence("td", "", text), 0)], &[]),
         }
     }
@@ -212,8 +214,14 @@ impl Keys<'_> {
             Some(_) => button("", press, &text).with("aria-expanded", if is_open { "true" } else { "false" }),
             None => el("span", "").text(&text),
         };
-        el("th", "").with("scope", "row").with("translate", "no").kid(name)
+        data_cell("th", "", text.len()).with("scope", "row").kid(name)
     }
+}
+
+/// A cell for a key or a value with this many bytes. A table would break even a short one to make room for marks.
+fn data_cell(tag: &'static str, class: &str, length: usize) -> Node {
+    let cell = el(tag, class).with("translate", "no");
+    if length > UNBROKEN_MAX { cell.with("data-long", "") } else { cell }
 }
 
 fn chip(chip: &VersionChip) -> Node {

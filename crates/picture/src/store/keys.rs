@@ -163,7 +163,7 @@ pub(super) fn mark_all(view: &KeysView, command: &LastCommand, account: &mut Acc
     names.sort_unstable();
     names.dedup();
     if !names.is_empty() {
-        account.add(format!("{} {} told.", list(&names), if names.len() == 1 { "was" } else { "were" }));
+        account.add(format!("etcd reported the change to {}.", list(&names).replace("Another", "another")));
     }
 }
 
@@ -288,6 +288,7 @@ pub(super) fn tell_transaction(
 }
 
 pub(super) fn tell_watch(
+    view: &KeysView,
     command: &LastCommand,
     span: &Span,
     from: i64,
@@ -295,9 +296,11 @@ pub(super) fn tell_watch(
     total: u64,
     account: &mut Account,
 ) {
-    let who = words::client(&Client::Terminal(command.terminal));
+    let client = Client::Terminal(command.terminal);
+    let is_open = view.watchers.iter().any(|watcher| watcher.client == client && watcher.span == *span);
+    let (who, verb) = (words::client(&client), if is_open { "watches" } else { "watched" });
     let since = if from > 0 { format!(", from revision {from} on") } else { String::new() };
-    account.say(Tone::Watch, format!("{who} began to watch {}{since}", words::keys(span)));
+    account.say(Tone::Watch, format!("{who} {verb} {}{since}", words::keys(span)));
     account.bounds = Some(span.clone());
 
     account.add(match events.last() {
@@ -331,6 +334,7 @@ pub(super) fn tell_claim(
     let who = words::client(&Client::Terminal(command.terminal));
     let what = format!("the {} {}", if is_election { "election" } else { "lock" }, code(name));
     let places = view.queues.iter().find(|queue| queue.name == name).map_or(&[][..], |queue| &queue.places);
+    account.claimed_key = Some(key.to_vec());
 
     match (places.iter().position(|(other, _)| other == key), places.first()) {
         (Some(0), _) => {

@@ -20,7 +20,7 @@ pub(super) fn tell(view: &KeysView, command: &LastCommand, action: &Action, acco
         }
         Action::GrantLease { id, ttl } => {
             account.say(Tone::Write, format!("You created a lease of {}", seconds(ttl)));
-            account.add("Unless someone renews it, it runs out, and etcd deletes the keys that are attached to it.");
+            account.add("Unless it is renewed, it runs out, and etcd deletes its keys.");
             (id, Tone::Write, "created")
         }
         Action::RenewLease { id, ttl } => {
@@ -44,7 +44,7 @@ pub(super) fn tell(view: &KeysView, command: &LastCommand, action: &Action, acco
             account.say(Tone::Delete, format!("You revoked the lease {}", words::lease(id)));
             account.add(match keys {
                 0 => "It had no keys.".to_owned(),
-                _ => format!("etcd deleted its {} with it.", count(keys, "key")),
+                _ => format!("etcd deleted {} with it.", count(keys, "key")),
             });
             account.marks.extend(deleted.iter().map(|version| KeyMark::deleted(version, "deleted with its lease")));
             (id, Tone::Delete, "revoked")
@@ -60,10 +60,10 @@ pub(super) fn tell(view: &KeysView, command: &LastCommand, action: &Action, acco
     account.lease_marks.push((id, Mark::new(tone, text)));
 }
 
-/// The time that a lease has left, in whole seconds. They are rounded up, so that 0 is its end.
+/// The time that a lease has left, in whole seconds. They are rounded down, as etcd reports them.
 pub(super) fn time_left(lease: &LeaseView, now: u64) -> Cell {
     let Some(ends_at) = lease.ends_at else { return Cell::Text("no leader counts it down".to_owned()) };
-    let left = ends_at.saturating_sub(now).div_ceil(SECOND);
+    let left = ends_at.saturating_sub(now) / SECOND;
     let granted = lease.ttl.unsigned_abs();
 
     Cell::Meter(Meter {

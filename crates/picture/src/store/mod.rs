@@ -174,6 +174,17 @@ impl Scene {
         Self::with_account(view, now, account)
     }
 
+    /// Without a large store that the command was not about, for a picture in which you cannot browse.
+    pub fn without_bystanders(self) -> Self {
+        let is_large = self.lines.iter().any(|line| matches!(line.kind, LineKind::Folder { .. }));
+        let is_concerned = self.subjects.is_empty() || self.lines.iter().any(|line| line.tone != Tone::Plain);
+        match (is_large, is_concerned) {
+            (false, _) => self,
+            (true, true) => Self { others: Vec::new(), ..self },
+            (true, false) => Self { lines: Vec::new(), others: Vec::new(), notes: Vec::new(), ..self },
+        }
+    }
+
     /// Stands in until the world has reported.
     pub fn loading() -> Self {
         Self { title: "Opening the store…".to_owned(), ..Self::default() }

@@ -20,6 +20,8 @@ pub struct Line {
     pub kind: LineKind,
     /// Those of the last command come first.
     pub marks: Vec<Mark>,
+    /// What the last command did to it.
+    pub tone: Tone,
     pub is_watched: bool,
 }
 
@@ -38,8 +40,10 @@ pub enum LineKind {
     Omitted {
         keys: u64,
     },
-    /// A sentence between two keys: the start or the end of a range, or a range without keys.
+    /// The start or the end of a range.
     Bound(String),
+    /// Says that there are no keys here.
+    Vacancy(&'static str),
 }
 
 /// A key that exists.
@@ -73,7 +77,7 @@ pub enum VersionState {
 
 impl Line {
     fn new(key: &[u8], depth: u8, kind: LineKind) -> Self {
-        Self { key: key.to_vec(), depth, kind, marks: Vec::new(), is_watched: false }
+        Self { key: key.to_vec(), depth, kind, marks: Vec::new(), tone: Tone::Plain, is_watched: false }
     }
 
     fn add(&mut self, mark: Mark) {
@@ -86,7 +90,7 @@ impl Line {
     fn is_in(&self, span: &Span) -> bool {
         match self.kind {
             LineKind::Folder { is_open: false, .. } => span.overlaps(&Span::Prefix(self.key.clone())),
-            LineKind::Bound(_) => false,
+            LineKind::Bound(_) | LineKind::Vacancy(_) => false,
             _ => span.contains(&self.key),
         }
     }
@@ -99,6 +103,11 @@ pub(super) fn lines(view: &KeysView, now: u64, account: &Account) -> Vec<Line> {
     }
 
     place_marks(&mut lines, account);
+    for line in &mut lines {
+        let is_claimed = account.claimed_key.as_ref() == Some(&line.key);
+        line.tone = line.marks.first().map(|mark| mark.tone).or(is_claimed.then_some(account.tone)).unwrap_or_default();
+    }
+
     if view.earlier.is_none() {
         place_queues(&mut lines, view);
         for watcher in view.watchers.iter().filter(|watcher| is_worth_showing(view, watcher)) {
@@ -108,7 +117,11 @@ pub(super) fn lines(view: &KeysView, now: u64, account: &Account) -> Vec<Line> {
         }
     }
     if let Some(span) = &account.bounds {
-        place_bounds(&mut lines, span);
+        place_bounds(&mut lines, span, account.tone);
+    }
+
+    if lines.is_empty() && account.subjects.is_empty() && !account.leads_with_leases {
+        lines.push(Line::new(&[], 0, LineKind::Vacancy("no keys")));
     }
     lines
 }
@@ -265,14 +278,14 @@ fn place_watcher(lines: &mut Vec<Line>, Watcher { client, span, .. }: &Watcher) 
 
     let kind = match span {
         Span::Key(_) => LineKind::Absent { value: None, versions: Vec::new() },
-        _ => LineKind::Bound("no such key yet".to_owned()),
+        _ => LineKind::Vacancy("no such key yet"),
     };
     let line =
         Line { marks: vec![mark], is_watched: true, ..Line::new(span.start(), depth_of(lines, span.start()), kind) };
     lines.insert(place_of(lines, span.start()), line);
 }
 
-fn place_bounds(lines: &mut Vec<Line>, span: &Span) {
+fn place_bounds(lines: &mut Vec<Line>, span: &Span, tone: Tone) {
     let (start, end) = match span {
         Span::Key(_) => return,
         Span::Prefix(prefix) if prefix.is_empty() => ("from the first key".to_owned(), "to the last key".to_owned()),
@@ -284,6 +297,7 @@ fn place_bounds(lines: &mut Vec<Line>, span: &Span) {
     let first = place_of(lines, span.start());
     let inside = lines[first..].iter().take_while(|line| span.contains(&line.key)).count();
     let depth = lines.get(first).filter(|_| inside > 0).map_or(0, |line| line.depth);
-    lines.insert(first + inside, Line::new(span.start(), depth, LineKind::Bound(end)));
-    lines.insert(first, Line::new(span.start(), depth, LineKind::Bound(start)));
+    let bound = |text| Line { tone, ..Line::new(span.start(), depth, LineKind::Bound(text)) };
+    lines.insert(first + inside, bound(end));
+    lines.insert(first, bound(start));
 }

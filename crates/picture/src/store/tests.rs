@@ -64,6 +64,7 @@ fn lines_with_prefix(view: &KeysView, prefix: &str) -> Vec<String> {
     let describe = |line: &Line| {
         let name = match &line.kind {
             LineKind::Bound(text) => text.clone(),
+            LineKind::Vacancy(text) => (*text).to_owned(),
             LineKind::Absent { .. } => format!("-{}", words::shown(&line.key)),
             _ => words::shown(&line.key),
         };
@@ -169,7 +170,7 @@ fn a_lease_runs_out_in_whole_seconds() {
     let lease = |ends_at| LeaseView { id: 0x1f, ttl: 60, ends_at, keys: Vec::new(), keys_skipped: 0 };
     for (ends_at, now, expected) in [
         (Some(60 * SECOND), 0, "1f 60 of 60 s"),
-        (Some(60 * SECOND), 59 * SECOND + 1, "1f 1 of 60 s"),
+        (Some(60 * SECOND), 58 * SECOND + 1, "1f 1 of 60 s"),
         (None, 0, "1f no leader counts it down"),
     ] {
         assert!(drawn(&KeysView { leases: vec![lease(ends_at)], ..store() }, now).contains(expected), "{expected}");

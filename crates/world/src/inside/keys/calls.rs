@@ -5,7 +5,7 @@ use crate::World;
 use crate::cluster::Cluster;
 use etcd::rpc::{self, Code, Request, Response, Status};
 use machine_api::tips::{LineState, TypedLine};
-use machine_api::{Arrival, Message, Sending};
+use machine_api::{Arrival, Machine, Message, Sending};
 use protocol::TerminalId;
 use protocol::store::{Action, Client, Deed, LastCommand, Progress, UserAction};
 use sim::NodeId;
@@ -70,8 +70,7 @@ impl World {
         match &sending.message {
             Message::Call { id, token, request } => {
                 let now = self.now();
-                let terminal =
-                    || self.machine.commands().iter().find(|it| it.id == sending.command).map(|it| it.terminal);
+                let terminal = || terminal_of(&*self.machine, sending.command);
                 self.etcd_calls.move_to_end(sending.command, terminal);
                 self.etcd_calls.open_call(&self.cluster, now, (sending.to, *id), token.as_deref(), request);
             }
@@ -79,6 +78,17 @@ impl World {
             _ => {}
         }
     }
+}
+
+/// The list of commands lacks a line that has just ended with `&`, and the shell only remembers the latest lines.
+fn terminal_of(machine: &dyn Machine, command: u64) -> Option<TerminalId> {
+    if command == 0 {
+        return None;
+    }
+
+    let line = machine.typed_lines(0).into_iter().rfind(|line| line.command == command);
+    let listed = || machine.commands().iter().find(|known| known.id == command).map(|known| known.terminal);
+    line.and_then(|line| line.terminal).or_else(listed)
 }
 
 impl EtcdCalls {
