@@ -47,6 +47,29 @@ for (const [path, subject] of [['./', /web/], ['notes/cluster-architecture', /dn
   });
 }
 
+test('a box grows into its inside, whose presentation has no text under 16 px', async ({ site, page }) => {
+  await page.setViewportSize({ width: 1280, height: 720 });
+  await page.emulateMedia({ reducedMotion: 'no-preference' });
+  await site.ready('./');
+  await site.component('kube-scheduler').click();
+  await expect(site.inside).toHaveCSS('animation-name', 'in-grow', SLOW);
+  await page.emulateMedia({ reducedMotion: 'reduce' });
+  await expect(site.inside).toHaveCSS('animation-name', 'none');
+
+  await site.inside.getByRole('button', { name: /^Present/ }).click();
+  await expect(page.locator('.presented')).toBeVisible();
+  for (const [name] of COMPONENTS) {
+    await onMap(page, name).click();
+    await expect(site.inside.locator('.in-example'), name).toBeVisible(SLOW);
+
+    const small = await site.inside.locator('.in-page *').evaluateAll((all) => {
+      const size = (it: Element) => parseFloat(getComputedStyle(it).fontSize) * ((it as SVGTextElement).getScreenCTM?.()?.a ?? 1);
+      return all.filter((it) => !it.childElementCount && it.textContent && it.checkVisibility() && size(it) < 15.99).map((it) => it.textContent);
+    });
+    expect(small, name).toEqual([]);
+  }
+});
+
 test('an example goes stage by stage, and gives way to what you do', async ({ site, page }) => {
   await page.setViewportSize({ width: 1366, height: 768 });
   await site.ready('./?inside=scheduler');

@@ -207,6 +207,9 @@ fn sentence(request: &ApiRequest) -> String {
     let awaited = if request.stage == ApiStage::Storage { "etcd" } else { "an admission webhook" };
 
     match (&request.outcome, request.stage) {
+        (ApiOutcome::Stored { revision }, _) if request.watchers.is_empty() => {
+            format!("The request passed every check, and the API server stored the change as revision {revision}.")
+        }
         (ApiOutcome::Stored { revision }, _) => format!(
             "The request passed every check. The API server stored the change as revision {revision}, and told {}.",
             count(request.watchers.len(), "watcher")
