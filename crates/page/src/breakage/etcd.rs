@@ -151,12 +151,17 @@ impl<T: Theater> Director<T> {
             return Err(Halt::Refused(Obstacle::lasting("The members do not agree on a leader and a log.")));
         }
 
-        match story {
-            EtcdStory::Write => self.write_key().await?,
-            EtcdStory::KillLeader => self.kill_leader().await?,
-            EtcdStory::Split => self.split_network().await?,
-            EtcdStory::Restore => self.lose_majority().await?,
+        let told = match story {
+            EtcdStory::Write => self.write_key().await,
+            EtcdStory::KillLeader => self.kill_leader().await,
+            EtcdStory::Split => self.split_network().await,
+            EtcdStory::Restore => self.lose_majority().await,
+        };
+        // A story that ends early may still hold the clock.
+        if matches!(told, Err(Halt::Strayed(_) | Halt::Refused(_))) {
+            self.theater.carry_out(Effect::Play);
         }
+        told?;
         Ok(Ending::Told(Conclusion { actor: Some(self.leader()?.part()), ..Conclusion::default() }))
     }
 
@@ -369,10 +374,19 @@ impl<T: Theater> Director<T> {
 
     /// Stops at the first request for votes, unless you have let the election pass.
     async fn campaign(&self) -> Result<(), Halt> {
-        self.theater.carry_out(Effect::Catch);
-        self.hold(TimelineRequest::Hold).await?;
-
+        const MESSAGES_MAX: usize = 10;
         let campaigns = |member: &MemberView| matches!(member.role, Role::PreCandidate | Role::Candidate);
+
+        // The last messages of the old leader can still be answered.
+        for _ in 0..MESSAGES_MAX {
+            let members = self.theater.members();
+            if members.iter().any(campaigns) || leader(&members).is_some() {
+                break;
+            }
+            self.theater.carry_out(Effect::Catch);
+            self.hold(TimelineRequest::Hold).await?;
+        }
+
         if let Some(first) = self.theater.members().into_iter().find(campaigns) {
             let question =
                 if first.role == Role::Candidate { "for their votes" } else { "whether they would vote for it" };
