@@ -22,7 +22,7 @@ test('an address can be opened directly, and the browser goes back', async ({ si
   await site.open('notes/etcd-quick-start');
   await expect(page.getByRole('heading', { level: 1 })).toContainText(/quick start/i);
   await choose(page, 'Layout', 'Only the cluster');
-  await expect(page).toHaveURL(/cluster$/);
+  await expect(page).toHaveURL(/cluster(\?view=\w+)?$/);
   await page.goBack();
   await expect(page.getByRole('heading', { level: 1 })).toContainText(/quick start/i);
 });

@@ -30,7 +30,7 @@ test('a story waits for you, goes back, leaves the console working, and is saved
   await site.ready('./');
   await page.getByRole('button', { name: /^Pull a node's plug/ }).click();
   const story = player(page, "Pull a node's plug");
-  const notReady = page.locator('.diagram').getByText('NotReady').first();
+  const notReady = page.locator('.diagram text', { hasText: 'NotReady' }).first();
   await expect(story).toContainText('loses power');
   await next(story);
   await expect(story).toContainText('is NotReady');
