@@ -115,7 +115,8 @@ test('the only member of a cluster leaves room for the store, and keeps its log 
   await site.ready('tour');
   const etcd = await view(page);
   await site.inside.getByRole('button', { name: 'Members and Raft' }).click();
-  await expect(etcd.getByRole('button', { name: /^apiregistration|^clusterroles\// }).first()).toBeInViewport();
+  await etcd.getByRole('button', { name: 'Keys', exact: true }).click();
+  await expect(etcd.getByRole('table', { name: 'Keys' }).getByText(/^(written|deleted)$/).first()).toBeInViewport();
   await etcd.getByRole('button', { name: 'controlplane', exact: true }).click();
   await site.act('etcd controlplane', 'Stop');
   await etcd.getByRole('button', { name: 'Raft log' }).click();

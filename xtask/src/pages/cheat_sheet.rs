@@ -95,7 +95,9 @@ impl Sheets<'_> {
                 |id: &String| self.drills.core.contains(id) && deck.drills.iter().any(|drill| drill.id == *id);
             let mut rows = String::new();
             for Example { task, command, .. } in self.examples.iter().filter(|example| is_listed(&example.id)) {
-                let _ = write!(rows, "<li>{}<pre>{}</pre></li>", with_code(task), escape(command));
+                // A line must not break after the hyphens of an option.
+                let words = command.split(' ').map(|word| ["<span>", &escape(word), "</span>"].concat());
+                let _ = write!(rows, "<li>{}<pre>{}</pre></li>", with_code(task), Vec::from_iter(words).join(" "));
             }
 
             if !rows.is_empty() {

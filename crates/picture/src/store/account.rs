@@ -80,7 +80,9 @@ impl Account {
 
 pub(super) fn tell(view: &KeysView) -> Account {
     match (&view.command, &view.changes) {
-        (Some(command), _) if view.earlier.is_none() => of_command(view, command),
+        (Some(command), _) if view.earlier.is_none() => {
+            of_command(view, cluster::as_health_check(command).as_ref().unwrap_or(command))
+        }
         (_, Some(changes)) => of_revision(view, changes),
         _ => of_store(view),
     }

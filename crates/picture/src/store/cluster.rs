@@ -3,7 +3,9 @@
 use super::account::{Account, is_done};
 use super::words::{code, count, list, size};
 use super::{Cell, Mark, Meter, Panel, PanelRow, Station, Tone};
-use protocol::store::{Action, Alarm, Deed, KeysView, LastCommand, ListedMember, MemberChange, ToolReport};
+use protocol::store::{
+    Action, Alarm, Deed, KeysView, LastCommand, ListedMember, MemberChange, Operation, Span, ToolReport,
+};
 
 /// A member has no name until it has started.
 fn name(member: &ListedMember) -> String {
@@ -123,7 +125,7 @@ pub(super) fn alarms_panel(active: &[Alarm], cleared: &[Alarm], tone: Tone) -> P
         };
         PanelRow::new([code(name), code(&alarm.member), effect.to_owned()], Some(mark))
     };
-    let text = if tone == Tone::Read { "listed: active" } else { "active" };
+    let text = if tone == Tone::Read { "listed as active" } else { "active" };
 
     let active = active.iter().map(|alarm| row(alarm, Mark::new(Tone::Failure, text)));
     let cleared =
@@ -201,12 +203,33 @@ fn answer_row(deed: &Deed, largest: u64) -> PanelRow {
     }
 }
 
+/// A tool in a container leaves no report, but its check of health is a read of `health` and a list of the alarms.
+pub(super) fn as_health_check(command: &LastCommand) -> Option<LastCommand> {
+    let is_probe = |deed: &Deed| match &deed.action {
+        Action::Keys(operation @ Operation::Read(_)) => operation.span() == Span::Key(b"health".to_vec()),
+        _ => false,
+    };
+    if !command.reports.is_empty() || !command.deeds.iter().any(is_probe) {
+        return None;
+    }
+
+    let report = |deed: &Deed| {
+        let Action::ListAlarms(alarms) = &deed.action else { return None };
+        let error = if alarms.is_empty() { String::new() } else { "active alarm".to_owned() };
+        is_done(deed).then(|| ToolReport::Health { endpoint: deed.member.clone(), error })
+    };
+    let reports: Vec<ToolReport> = command.deeds.iter().filter_map(report).collect();
+    let has_all = reports.len() == command.deeds.iter().filter(|deed| is_probe(deed)).count();
+    has_all.then(|| LastCommand { reports, ..command.clone() })
+}
+
 pub(super) fn tell_health(view: &KeysView, command: &LastCommand, account: &mut Account) {
     let mut checks: Vec<(String, &String, &String)> = Vec::new();
     for report in &command.reports {
         let ToolReport::Health { endpoint, error } = report else { continue };
         let has_url = |member: &&ListedMember| {
-            member.client_urls.iter().any(|url| url == endpoint || url.ends_with(&format!("//{endpoint}")))
+            member.name == *endpoint
+                || member.client_urls.iter().any(|url| url == endpoint || url.ends_with(&format!("//{endpoint}")))
         };
         let listed = view.members.iter().find(has_url).map(|member| &member.name);
         let reached = command.deeds.last().filter(|_| command.reports.len() == 1).map(|deed| &deed.member);

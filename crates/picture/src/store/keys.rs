@@ -368,6 +368,6 @@ pub(super) fn tell_compaction(revision: i64, dropped: &[Version], total: u64, ac
     account.tells_compaction = true;
     account.dropped_versions = dropped.to_vec();
     account.has_unlisted_keys |= total > dropped.len() as u64;
-    let mark = |version: &Version| KeyMark::new(&version.key, Tone::Delete, "history dropped").even_if_absent();
+    let mark = |version: &Version| KeyMark::new(&version.key, Tone::Delete, "lost old versions").even_if_absent();
     account.marks.extend(dropped.iter().map(mark));
 }

@@ -149,6 +149,17 @@ fn a_wrong_try_at_the_task_is_a_miss_and_hears_how_it_differs() {
 }
 
 #[test]
+fn the_store_knows_what_etcdctl_has_asked_from_inside_its_pod() {
+    let profile = Profile::default();
+    let store = Store::new(&profile);
+    let mut learner = in_real_world(&store, "etcd-in-kubernetes/in-the-etcd-pod");
+
+    learner.enter(&learner.model());
+    let deed = learner.turn().store().and_then(|store| store.view.command?.deeds.pop()).unwrap();
+    assert!(matches!(deed.action, protocol::store::Action::ListMembers(members) if members.len() == 1));
+}
+
+#[test]
 fn a_tip_that_names_the_missing_option_is_help() {
     for (text, recall) in [("Add `--prefix`.", Recall::Aided), ("etcd has no files.", Recall::Unaided)] {
         let profile = Profile::default();

@@ -5,7 +5,7 @@ use crate::World;
 use crate::cluster::Cluster;
 use etcd::rpc::{self, Code, Request, Response, Status};
 use machine_api::tips::{LineState, TypedLine};
-use machine_api::{Arrival, Machine, Message, Sending};
+use machine_api::{Arrival, Machine, Message, Outside, Sending};
 use protocol::TerminalId;
 use protocol::store::{Action, Client, Deed, LastCommand, Progress, UserAction};
 use sim::NodeId;
@@ -20,6 +20,8 @@ const DEEDS_MAX: usize = 32;
 const OPEN_MAX: usize = 1_024;
 /// The most claims of locks, and the most tokens.
 const REMEMBERED_MAX: usize = 64;
+/// A part of the paths of kubeadm's pods for etcd.
+const ETCD_PODS: &str = "/namespaces/kube-system/pods/etcd-";
 
 #[derive(Default)]
 pub(crate) struct EtcdCalls {
@@ -29,6 +31,8 @@ pub(crate) struct EtcdCalls {
     open: SortedMap<u64, OpenCall>,
     /// The keys of locks and elections, each with its client and whether it is an election.
     claims: VecDeque<(Vec<u8>, Client, bool)>,
+    /// The open call of a `kubectl exec` into a pod of etcd, and its command.
+    exec: Option<(u64, u64)>,
     /// Tokens, each with its user.
     logins: VecDeque<(String, String)>,
 }
@@ -70,8 +74,8 @@ impl World {
         match &sending.message {
             Message::Call { id, token, request } => {
                 let now = self.now();
-                let terminal = || terminal_of(&*self.machine, sending.command);
-                self.etcd_calls.move_to_end(sending.command, terminal);
+                let command = self.etcd_calls.command_behind(&self.cluster, sending, *id, request);
+                self.etcd_calls.move_to_end(command, || terminal_of(&*self.machine, command));
                 self.etcd_calls.open_call(&self.cluster, now, (sending.to, *id), token.as_deref(), request);
             }
             Message::Cancel { id } => self.etcd_calls.close(*id),
@@ -92,6 +96,22 @@ fn terminal_of(machine: &dyn Machine, command: u64) -> Option<TerminalId> {
 }
 
 impl EtcdCalls {
+    /// A program in a container belongs to no command. While you run one in a pod of etcd, its calls are yours.
+    fn command_behind(&mut self, cluster: &Cluster, sending: &Sending, call: u64, request: &net::Request) -> u64 {
+        if let net::Request::Http(http) = request
+            && http.target.contains(ETCD_PODS)
+            && http.target.contains("/exec?")
+        {
+            self.exec = Some((call, sending.command));
+        }
+
+        let is_for_cluster = || cluster.members().iter().any(|member| member.node == sending.to);
+        match self.exec {
+            Some((_, command)) if sending.command == 0 && call < Outside::FIRST_ID && is_for_cluster() => command,
+            _ => sending.command,
+        }
+    }
+
     fn move_to_end(&mut self, id: u64, terminal: impl FnOnce() -> Option<TerminalId>) {
         let known = self.commands.iter().position(|command| command.id == id).and_then(|at| self.commands.remove(at));
         let command = known.unwrap_or_else(|| Command { id, terminal: terminal(), ..Command::default() });
@@ -198,6 +218,7 @@ impl EtcdCalls {
     }
 
     fn close(&mut self, id: u64) {
+        self.exec.take_if(|(call, _)| *call == id);
         let sent = self.open.remove(&id).and_then(|call| find_sent(&mut self.commands, call.command, id));
         if let Some(sent) = sent.filter(|sent| sent.deed.progress == Progress::Waiting) {
             sent.deed.progress = Progress::Unanswered;
