@@ -170,7 +170,7 @@ fn Filters(keys: Memo<KeysView>, query: RwSignal<KeysQuery>) -> impl IntoView {
             </label>
             <label>
                 "Keys that begin with "
-                <input type="text" placeholder="anything" autocomplete="off" spellcheck="false" prop:value=prefix on:input=filter />
+                <input type="text" placeholder="any" autocomplete="off" spellcheck="false" prop:value=prefix on:input=filter />
             </label>
         </div>
     }

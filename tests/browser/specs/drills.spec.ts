@@ -120,7 +120,7 @@ test('a round works by keyboard, explains a mistake, and brings it back', async 
   const [, key, lease] = await task(page, /disappears with the lease/);
   await enter(page, `etcdctl put "${key}" ready`);
   await expect(verdict(page)).toContainText('without a lease');
-  await expect(page.locator('[data-change=new]')).toContainText(`${key}`);
+  await expect(page.getByRole('row').filter({ hasText: 'written' })).toContainText(`${key}`);
   expect(await violations(page)).toEqual([]);
   await page.keyboard.press('ArrowUp');
   await page.keyboard.insertText(` --lease ${lease?.slice(0, 2)}`);

@@ -113,7 +113,7 @@ fn keys(scene: &Scene, view: Option<&KeysView>) -> Node {
     let has_leases = scene.lines.iter().any(|line| matches!(&line.kind, LineKind::Key(key) if key.lease.is_some()));
     // Below a file, the keys could be taken for its content.
     let has_file = scene.subjects.iter().any(|panel| matches!(panel, Panel::Chain(_)));
-    let columns = &[if has_file { "Key in the running store" } else { "Key" }, "Value", "Changed at", "Lease"]
+    let columns = &[if has_file { "Key in the running store" } else { "Key" }, "Value", "Revision", "Lease"]
         [..3 + usize::from(has_leases)];
     let table = Keys { lines: &scene.lines, view, columns: columns.len() };
 

@@ -198,7 +198,10 @@ fn mark_read(view: &KeysView, read: &Read, account: &mut Account) {
             0 if read.order == (None, false) => KeyMark::on_version(version, Tone::Read, verb),
             0 => KeyMark::on_version(version, Tone::Read, format!("{verb} as number {place}")),
             revision => {
-                KeyMark::new(&version.key, Tone::Read, format!("{verb} at revision {revision}")).even_if_absent()
+                // The row has the current value, which is not the one that was read.
+                let value = version.value.as_deref().filter(|_| read.form == ReadForm::Values);
+                let what = value.map_or_else(|| verb.to_owned(), |value| format!("was {}", code(value)));
+                KeyMark::new(&version.key, Tone::Read, format!("{what} at revision {revision}")).even_if_absent()
             }
         });
     }
@@ -368,6 +371,6 @@ pub(super) fn tell_compaction(revision: i64, dropped: &[Version], total: u64, ac
     account.tells_compaction = true;
     account.dropped_versions = dropped.to_vec();
     account.has_unlisted_keys |= total > dropped.len() as u64;
-    let mark = |version: &Version| KeyMark::new(&version.key, Tone::Delete, "lost old versions").even_if_absent();
+    let mark = |version: &Version| KeyMark::new(&version.key, Tone::Plain, "lost old versions").even_if_absent();
     account.marks.extend(dropped.iter().map(mark));
 }
