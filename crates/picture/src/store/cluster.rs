@@ -243,8 +243,8 @@ pub(super) fn tell_health(view: &KeysView, command: &LastCommand, account: &mut 
     let failed = checks.iter().filter(|(.., error)| !error.is_empty()).count();
     account.say(if failed == 0 { Tone::Read } else { Tone::Failure }, format!("You checked the health of {whom}"));
     account.add(match (failed, checks.len()) {
-        (0, 1) => "It is healthy: it can read through a majority of the cluster.".to_owned(),
-        (0, _) => "All are healthy: each can read through a majority of the cluster.".to_owned(),
+        (0, 1) => "It is healthy: it answers, and is in contact with a majority.".to_owned(),
+        (0, _) => "All are healthy: each answers, and is in contact with a majority.".to_owned(),
         (_, 1) => "The check failed.".to_owned(),
         (failed, all) => format!("The check failed for {failed} of {all}."),
     });
