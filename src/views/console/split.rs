@@ -138,8 +138,13 @@ fn Beside(terminal: TerminalId) -> impl IntoView {
             </p>
             <div class="flow" on:click=activate>
                 <div class="flow-text">
-                    <div class="console-log" role="log" aria-label=format!("Output of terminal {number}") tabindex="0" node_ref=host>
-                    </div>
+                    <div
+                        class="console-log"
+                        role="log"
+                        aria-label=format!("Output of terminal {number}")
+                        tabindex="0"
+                        node_ref=host
+                    ></div>
                     <p class="beside-prompt" translate="no" aria-hidden="true">{prompt}</p>
                 </div>
             </div>
