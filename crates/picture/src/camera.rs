@@ -6,7 +6,7 @@ use crate::layout::{Point, Rect};
 const MAGNIFICATION: f32 = 1.5;
 const LARGEST: f32 = 2.4;
 /// A change of the scale by less than this factor is not worth moving the picture.
-const NOTICEABLE: f32 = 1.15;
+const NOTICEABLE: f32 = 1.25;
 /// The space around a subject if the window has enough, in the picture's units.
 const MARGIN: f32 = 16.0;
 
@@ -44,9 +44,12 @@ impl Camera {
 
         let area = gather(boxes, (self.window.0 / smallest, self.window.1 / smallest))?;
         let roomy = self.scale_for((area.w + 2.0 * MARGIN, area.h + 2.0 * MARGIN)).min(largest);
-        let scale = match roomy {
-            scale if scale >= usual * NOTICEABLE => scale,
-            _ => self.scale_for((area.w, area.h)).min(usual).max(smallest),
+        // Enlarging a piece of the subject would push the rest even farther away.
+        let is_complete = boxes.iter().all(|part| area.inset(-1.0).contains(*part));
+        let scale = if is_complete && roomy >= usual * NOTICEABLE {
+            roomy
+        } else {
+            self.scale_for((area.w, area.h)).min(usual).max(smallest)
         };
 
         let is_good = |frame: &Frame| self.visible(*frame).contains(area) && frame.scale * NOTICEABLE > scale;

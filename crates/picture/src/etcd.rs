@@ -17,6 +17,8 @@ const ABSENT: f32 = 222.0;
 const OTHER: f32 = 80.0;
 /// The height of the line that lists the watches.
 const WATCHES: f32 = 26.0;
+/// The height of the members' frame in a low pane, in which an election still has to be visible as a whole.
+const LOW_RING: f32 = 236.0;
 /// With more members, they are in rows, without lines.
 const RING: usize = 5;
 
@@ -48,11 +50,12 @@ pub fn picture(size: Point, clusters: &[Vec<String>]) -> Picture {
 
     let (you, frame) = if is_wide {
         let below = if others.is_empty() { 0.0 } else { OTHER + 8.0 };
-        let height = (picture.height.clamp(340.0, 480.0) - 2.0 * EDGE - WATCHES - below).max(236.0);
+        let height = (picture.height.min(480.0) - 2.0 * EDGE - WATCHES - below).max(LOW_RING);
         let frame = Rect::new(132.0, EDGE, width - 132.0 - ABSENT - 14.0, height);
         (Rect::new(EDGE, frame.center().1 - 12.0, 70.0, 40.0), frame)
     } else {
-        let frame = Rect::new(EDGE, 76.0, width, 300.0);
+        let frame =
+            Rect::new(EDGE, 76.0, width, if size.1 < LOW_RING && members.len() <= 3 { LOW_RING } else { 300.0 });
         (Rect::centered((frame.center().0, 22.0), 104.0, 40.0), frame)
     };
     picture.put(&Part::Learner, "You", "etcdctl", Look::Chip, you);

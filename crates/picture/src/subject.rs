@@ -85,17 +85,20 @@ impl Lighting {
 /// Whether a part is a pod behind a Service among a target's objects.
 fn serves(part: &Part, target: &Target, known: &Known) -> bool {
     let Part::Pod { namespace, name } = part else { return false };
-    let mut services = known.services.iter().filter(|service| service.namespace == *namespace);
-    services.any(|service| service.pods.contains(name) && target.contains(&service.part()))
+    let mut services = known.services.iter().filter(|it| it.namespace == *namespace && target.contains(&it.part()));
+    services.any(|service| service.pods.contains(name) || service.receivers().iter().any(|pod| pod.name == *name))
 }
 
 /// Names targets for a reader: `Service web, kube-proxy and the pods`.
 pub fn describe(targets: &[Target]) -> String {
     let mut names: Vec<String> = Vec::new();
-    // "kubelet on worker1" already names its node.
+    // "kubelet on worker1" already names its node, and "etcd" each member.
     let is_said = |target: &&Target| {
-        let Target::Part(Part::Node(node)) = target else { return false };
-        targets.iter().any(|other| matches!(other, Target::Part(Part::Process(_, Some(own))) if own == node))
+        targets.iter().any(|other| match (*target, other) {
+            (Target::Part(Part::Node(node)), Target::Part(Part::Process(_, Some(own)))) => own == node,
+            (Target::Part(Part::Member(name)), Target::Part(Part::Member(all))) => all == ETCD && name != ETCD,
+            _ => false,
+        })
     };
     for name in targets.iter().filter(|target| !is_said(target)).map(name_of) {
         if !names.contains(&name) {
@@ -130,6 +133,7 @@ fn name_of(target: &Target) -> String {
         Target::Part(Part::Process(Program::Kubelet, None)) => "the kubelets".to_owned(),
         Target::Part(Part::Process(program, Some(node))) => format!("{} on {node}", program.name()),
         Target::Part(Part::Member(node)) if protocol::Nodes::is_name(node) => format!("{ETCD} on {node}"),
+        Target::Part(Part::Member(name)) if !name.starts_with(ETCD) => format!("the {ETCD} member {name}"),
         Target::Part(Part::Other(id)) if id == CONTAINERS => "your containers".to_owned(),
         Target::Part(Part::Other(id)) if id == "coredns" => "CoreDNS".to_owned(),
         Target::Part(part) => title(part),

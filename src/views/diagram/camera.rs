@@ -202,7 +202,7 @@ pub fn SubjectBar(operator: Operator) -> impl IntoView {
     view! {
         <Show when=move || has_subject.get()>
             <div class="subject-bar" class:visually-hidden=move || operator.layout.is_front()>
-                <p id="diagram-subject"><span>"Showing "</span>{description}</p>
+                <p id="diagram-subject"><span>"Subject: "</span>{description}</p>
                 <button
                     type="button"
                     class="button small"

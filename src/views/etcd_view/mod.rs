@@ -47,7 +47,12 @@ fn EtcdView(shown: Signal<bool>, only: Option<ClusterView>) -> impl IntoView {
     }
     // A page can ask for a section. The ring above the keys only has its size once the members are known.
     let wanted = Memo::new(move |_| (layout.view.get(), world.members.with(Vec::len) > 1));
+    let is_step = move || world.spotlight.narrator.get() == Some(crate::link::world_link::Narrator::Step);
+    let step = Memo::new(move |_| is_step().then(|| world.spotlight.chosen.get()));
     Effect::new(move |_| {
+        // Each step brings its section back, and so does another arrangement of the panes.
+        step.track();
+        layout.narrow.track();
         let (id, _) = if wanted.get() == (ClusterView::Keys, true) { KEYS } else { MEMBERS };
         // On /etcd, both pictures fill the pane.
         if !untrack(|| layout.is_etcd()) {

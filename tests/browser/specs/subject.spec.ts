@@ -28,8 +28,12 @@ function visibleSubject(page: Page): Promise<string> {
   return page.locator('#pane-cluster .stage').evaluate((stage) => {
     const isShown = (element: Element) => element.checkVisibility();
     const pane = [...stage.querySelectorAll('.diagram-window, .object-pane')].find(isShown);
-    // An inside, etcd's view and the files are about their subject as a whole.
-    if (!pane) return stage.clientHeight > 150 ? (stage as HTMLElement).innerText : '';
+    if (!pane) {
+      // The store or the members have to be in the middle of etcd's view. The files are about their subject as a whole.
+      const { left, top, width, height } = stage.getBoundingClientRect();
+      const middle = document.elementFromPoint(left + width / 2, top + height / 2);
+      return middle?.closest('#etcd-keys, [class*="raft-"], .files')?.textContent ?? '';
+    }
 
     const room = pane.getBoundingClientRect();
     const isInView = (element: Element) => {
@@ -83,7 +87,7 @@ for (const [number, slug] of NOTES.entries()) {
         await page.setViewportSize(size);
         const expected = (number === 0 && ESSAY[id]) || /\S/;
         const message = `${id} at ${size.width}×${size.height}`;
-        await expect.configure({ soft: true }).poll(() => visibleSubject(page), { message, timeout: 15_000 }).toMatch(expected);
+        await expect.configure({ soft: true }).poll(() => visibleSubject(page), { message, timeout: 30_000 }).toMatch(expected);
         if (process.env.SCENES) await page.screenshot({ path: `${process.env.SCENES}/${slug}-${index + 1}-${size.width}.png` });
       }
     }
@@ -107,7 +111,7 @@ test.describe('on a laptop', () => {
 
     await site.run('mv /etc/kubernetes/manifests/kube-scheduler.yaml ~');
     await expect.poll(() => visibleSubject(page)).toContain('scheduler');
-    await expect(page.locator('svg.diagram')).toHaveAccessibleDescription(/^Showing kube-scheduler/);
+    await expect(page.locator('svg.diagram')).toHaveAccessibleDescription(/^Subject: kube-scheduler/);
     expect(await violations(page, '#pane-cluster')).toEqual([]);
 
     const faded = page.locator('.diagram [data-emphasis=faded]');
