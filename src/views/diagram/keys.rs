@@ -4,8 +4,7 @@ use super::layout::Point;
 use crate::base::dom;
 use web_sys::Element;
 
-/// The buttons that keys reach. Collapsed system pods are left out.
-const BUTTONS: &str = "[role=button]:not(.folded *)";
+const BUTTONS: &str = "[role=button]";
 const STOP: &str = "[tabindex='0']";
 
 /// Makes a button the diagram's tab stop.

@@ -15,7 +15,7 @@ function flaws(): string[] {
       const { x, y, width, height } = text.getBBox();
       return { text, left: x, right: x + width, top: y + 2, bottom: y + height - 2 };
     });
-  const points = [...svg.querySelectorAll<SVGPathElement>('.edge .line')].flatMap((line) =>
+  const points = [...svg.querySelectorAll<SVGPathElement>('.edge .line, .route .line')].flatMap((line) =>
     Array.from({ length: Math.floor(line.getTotalLength() / 3) }, (_, step) => line.getPointAtLength(step * 3)),
   );
   const found = texts.length < 10 ? ['there are hardly any texts'] : [];
@@ -23,7 +23,7 @@ function flaws(): string[] {
     const say = (flaw: string) => found.push(`“${text.textContent}” ${flaw}`);
     if (Number.parseFloat(getComputedStyle(text).fontSize) * scale < 10.95) say('is too small');
     if (points.some(({ x, y }) => x > left && x < right && y > top && y < bottom)) say('is crossed by an arrow');
-    const box = text.closest('.part')?.querySelector<SVGGraphicsElement>('.body')?.getBBox() ?? svg.viewBox.baseVal;
+    const box = text.closest('.part, .pod, .item')?.querySelector<SVGGraphicsElement>('.body')?.getBBox() ?? svg.viewBox.baseVal;
     if (left < box.x - 0.5 || right > box.x + box.width + 0.5) say('leaves its box');
     for (const other of texts.slice(at + 1)) {
       if (left < other.right && other.left < right && top < other.bottom && other.top < bottom) say(`lies on “${other.text.textContent}”`);
@@ -69,6 +69,19 @@ test('the first cluster is legible through a rollout, a stuck rollout and a lost
   const [panel, diagram] = await Promise.all(['.panel', '.diagram'].map((part) => page.locator(part).boundingBox()));
   expect((panel?.x ?? 0) + (panel?.width ?? 0)).toBeLessThanOrEqual(diagram?.x ?? 0);
   await check(page, 'lost');
+});
+
+test('twelve workloads fit a laptop, each with its card, and a failing one says why', async ({ site, page }) => {
+  await page.setViewportSize({ width: 1366, height: 650 });
+  await site.ready('');
+  await site.outputOf('for n in $(seq 10); do kubectl create deployment shop$n --image=nginx; done; kubectl create deployment bad --image=nginx:nope');
+  await expect(page.locator('.diagram [data-part="Deployment bad"]')).toContainText(/1 pod: .*image/);
+  await expect(page.getByRole('button', { name: /^deployment default\// })).toHaveCount(12);
+  await expect(page.locator('.diagram-box')).not.toHaveClass(/long/);
+  expect(await page.evaluate(flaws)).toEqual([]);
+
+  await page.getByRole('button', { name: /^Show (details|\d+ more)$/ }).click();
+  await expect(page.getByRole('button', { name: /^replicaset default\// })).toHaveCount(12);
 });
 
 test('three control planes are legible', async ({ site, page }) => {

@@ -11,7 +11,7 @@ test('the poster shows the first cluster, and the traffic follows its pods', asy
   const [poster, live] = await page.evaluate((html) => {
     const stills = new DOMParser().parseFromString(html, 'text/html');
     return [stills.querySelector('.for-low'), document.querySelector('.diagram')].map((svg) =>
-      [...(svg?.querySelectorAll('.part text') ?? [])].map((text) => text.textContent?.replace(/^web[-…].*/, 'web')).sort(),
+      [...(svg?.querySelectorAll('.part text') ?? [])].map((text) => text.textContent?.replace(/^web[-…].*/, 'web').replace(/^10\.[\d.:]+$/, '')).sort(),
     );
   }, await (await page.request.get(page.url())).text());
   expect(live).toContain('kube-apiserver');
