@@ -51,7 +51,7 @@ pub fn draw(edge: &Edge, scene: &Scene, spotlight: &Spotlight) -> Node {
     match broken {
         Some(_) if scene.known.is_off(&edge.b) => (mood, words) = (" absent", ""),
         Some(_) => mood = " broken",
-        None if states[1] == State::Absent && !matches!(edge.b, Part::Pods(_)) => mood = " absent",
+        None if states[1] == State::Absent && !matches!(edge.b, Part::Pods(_) | Part::Node(_)) => mood = " absent",
         None if mood.is_empty() && spotlight.is_acting(&edge.a) && !edge.is_between_members() => mood = " acts",
         None => {}
     }

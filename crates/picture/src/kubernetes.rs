@@ -18,7 +18,7 @@ const OPEN: f32 = 2.0 * ONE_ROW - 8.0;
 /// The width of the column with the learner, and of the room for pods without a node.
 const COLUMN: f32 = 140.0;
 /// The width of the column with the components that a control plane node has like every node.
-const AGENTS: f32 = 108.0;
+const AGENTS: f32 = 110.0;
 /// The height of a room in which a pod without a node can say why.
 const STUCK: f32 = 56.0;
 
@@ -45,7 +45,7 @@ pub fn picture(members: &[String], nodes: Nodes, wants: &Wants) -> Picture {
     let (is_wide, width, height) = (picture.is_wide(), picture.width, picture.height);
     let spare = if wants.is_zoomed_out { 0.0 } else { height } - if is_wide { 440.0 } else { 560.0 };
     let reach = match wants.density {
-        Density::Easy => 32.0 + (spare / 6.0).clamp(0.0, 18.0).round(),
+        Density::Easy => 32.0 + (spare / 5.0).clamp(0.0, 22.0).round(),
         Density::Tight => 22.0,
         Density::Omitted => 6.0,
     };
@@ -241,7 +241,7 @@ impl Town<'_> {
 
     /// Places the kubelet, kube-proxy and the container runtime of the control plane node to the right of the hub.
     fn own_column(&mut self, node: &str, hub: Rect) {
-        let at = |y: f32| Rect::centered((hub.right() + AGENTS / 2.0 + 8.0, y), AGENTS - 14.0, self.picture.target);
+        let at = |y: f32| Rect::centered((hub.right() + AGENTS / 2.0 + 8.0, y), AGENTS - 12.0, self.picture.target);
         let rects = [at(hub.y - 15.0), at(hub.center().1), at(hub.y - 50.0)];
         let names = Program::ON_EVERY_NODE.map(|program| program.on(node));
         for ((name, label), rect) in names.iter().zip(workers::LABELS).zip(rects) {

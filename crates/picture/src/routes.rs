@@ -80,7 +80,8 @@ impl Routes {
                 (_, None) => End::DeadAddress(to.name.clone()),
                 _ => End::Other,
             };
-            routes.add(end, arrow.way.clone(), traffic_of(arrow.state));
+            let is_answered = end == End::Entrance && sight.flow.is_some_and(|flow| flow.answered > 0);
+            routes.add(end, arrow.way.clone(), if is_answered { Traffic::Answered } else { traffic_of(arrow.state) });
         }
         if let Some(service) = lead {
             routes.add_receivers(sight, &lanes, service);
@@ -104,7 +105,7 @@ impl Routes {
             occupant.part().is_some()
                 && receivers.binary_search_by(|(name, namespace)| (name, namespace).cmp(&pod)).is_ok()
         };
-        let flow = sight.flow.filter(|_| self.are_visited);
+        let flow = sight.flow.filter(|flow| self.are_visited && flow.answered + flow.failed > 0);
         let troubled = sight.failing_ends(service);
 
         for room in lanes.rooms {

@@ -94,9 +94,9 @@ fn jobs(part: &Part) -> &'static [&'static str] {
         Part::Process(Program::ApiServer, _) => &["checks every request; the only client of etcd", "checks requests"],
         Part::Process(Program::Scheduler, _) => &["picks a node for each pod", "picks nodes"],
         Part::Process(Program::ControllerManager, _) => &["keeps the desired state"],
-        Part::Process(Program::Kubelet, _) => &["keeps the pods of its node going", "tends its pods"],
-        Part::Process(Program::KubeProxy, _) => &["writes the rules for Services", "writes rules"],
-        Part::Process(Program::Runtime, _) => &["starts and stops containers", "runs images"],
+        Part::Process(Program::Kubelet, _) => &["keeps its node's pods going"],
+        Part::Process(Program::KubeProxy, _) => &["writes the rules for Services"],
+        Part::Process(Program::Runtime, _) => &["starts and stops containers"],
         Part::Member(_) => &["holds the state"],
         Part::Balancer => &["picks an API server"],
         _ => &[],
@@ -169,6 +169,11 @@ fn node(placed: &Placed, scene: &Scene) -> Node {
             .kid(text("title", (at.x + 4.0, at.y + 13.0), label))
             .kids_after(is_troubled.then(|| path_at("cross", "M-3-3 3 3M3-3-3 3", (at.right() - 6.0, at.y + 7.0))));
     };
+    // In the essay, a component that has never run is no fault.
+    let has_failed = || {
+        let mut agents = Program::ON_EVERY_NODE.iter().map(|program| State::of(&program.on(&own), scene));
+        agents.any(|state| state.is_broken() && state != State::Missing)
+    };
     let room = line.w - 12.0;
     let shown = fit(label, STRONG, room + 4.0);
     let mut used = width(&shown, STRONG);
@@ -188,7 +193,7 @@ fn node(placed: &Placed, scene: &Scene) -> Node {
         let status = first_fitting(&[status, short[0], short[1], ""], STRONG, room - used + 3.0);
         words = words.kid(span("status", status));
     }
-    let troubled = if at.h < 100.0 && is_broken() { " troubled" } else { "" };
+    let troubled = if at.h < 100.0 && has_failed() { " troubled" } else { "" };
     part(&format!("node c-node {health}{troubled}"), name)
         .kid(rect("frame", *at, 14.0))
         .kid(button(rect("body", line, 8.0), name, &own, &about))
@@ -198,22 +203,18 @@ fn node(placed: &Placed, scene: &Scene) -> Node {
 /// Adds the swatch of a small box, its name, and below that a second line if there is one.
 fn lines(mut group: Node, Placed { label, rect: at, look, .. }: &Placed, (class, second): (&str, &str)) -> Node {
     let (mut x, mut y) = at.center();
-    let is_large = at.h >= TWO_LINES && width(label, LARGE) + SWATCH <= at.w && *look != Look::Minor;
+    let is_large = at.h > TWO_LINES && width(label, LARGE) + SWATCH <= at.w && *look != Look::Minor;
     let spare = at.w - width(label, if is_large { LARGE } else { STRONG });
     let label_class = if is_large { "label large" } else { "label" };
     if *look == Look::Store {
         y += 2.5;
     }
 
-    // The swatch is in the middle of the left side, or beside the name if the second line needs the whole width.
-    let is_second_wide = width(second, SMALL) + 2.0 * SWATCH > at.w + 8.0;
+    // The swatch and the name are centered together.
     if spare >= SWATCH - 4.0 {
-        let place = (
-            at.x + (spare / 2.0 - 4.0).clamp(9.0, 13.0),
-            if is_second_wide && !second.is_empty() { y - 7.0 } else { y },
-        );
+        let place = (at.x + spare / 2.0 - 2.5, if second.is_empty() { y } else { y - 7.0 });
         group = group.kid(rect("swatch", Rect::centered(place, 8.0, 8.0), 2.5));
-        x += ((2.0 * SWATCH - 8.0 - spare) / 2.0).clamp(0.0, 6.0);
+        x += 6.5;
     }
 
     if second.is_empty() {
@@ -279,7 +280,7 @@ fn member(placed: &Placed, scene: &Scene, acts: &str) -> Node {
         "candidate" | "pre-candidate" => " is-candidate",
         _ => "",
     };
-    let look = if is_store { "store" } else { "member" };
+    let look = if is_store { "cylinder" } else { "member" };
     let body = if is_store { el("path", "body").with("d", &cylinder(*at)) } else { rect("body", *at, 8.0) };
     let group = part(&format!("{look} c-etcd {}{mood}{acts}", state.class()), name);
     let mut group = group.kid(button(body, name, &spoken(name), &about));

@@ -16,8 +16,8 @@ pub type Shape = (&'static str, Point);
 /// A layout follows from the shape of its pane. `style/picture.css` chooses the closest of these, and stretches it.
 pub const SHAPES: [Shape; 4] = [
     ("for-phone", (360.0, 372.0)),
-    ("for-low", (896.0, 412.0)),
-    ("for-wide", (1_220.0, 700.0)),
+    ("for-low", (812.0, 420.0)),
+    ("for-wide", (1_220.0, 740.0)),
     ("for-high", (1_220.0, 832.0)),
 ];
 /// The attributes that a picture without buttons needs.

@@ -26,7 +26,7 @@ const TRAY: f32 = 4.0;
 
 const REPORTS: &[&str] =
     &["watches its pods,\nreports status", "watches pods, reports", "watches,\nreports", "reports"];
-const WATCHES: &[&str] = &["watches Services", "watches\nServices", "watches"];
+const WATCHES: &[&str] = &["watches\nServices", "watches"];
 const ALL_REPORT: &[&str] = &["each kubelet watches\nits pods, reports status", "kubelets\nreport", "kubelets report"];
 const ALL_WATCH: &[&str] = &["each kube-proxy\nwatches Services", "proxies\nwatch", "proxies watch"];
 
@@ -48,7 +48,7 @@ impl Heights {
             Density::Omitted => (4.0, 0.0, 0.0),
             Density::Tight => (4.0, title, 11.0),
             Density::Easy if picture.is_wide() && picture.height >= 480.0 && !wants.is_zoomed_out => {
-                (8.0, TWO_LINES + 6.0, 22.0)
+                (9.0, TWO_LINES, 24.0)
             }
             Density::Easy => (6.0, title.max(28.0), 18.0),
         };

@@ -91,7 +91,8 @@ impl Operator {
             picture: (drawing.picture.width, drawing.picture.height),
             window: (size.width() as f32 - 2.0 * PADDING, size.height() as f32 - 2.0 * PADDING),
             is_long: drawing.picture.is_long,
-            magnifies,
+            // The essay's first machine already fills the window.
+            magnifies: magnifies && drawing.picture.strip.is_some(),
             least_scale: if self.world.playback.is_presented.get_untracked() { PRESENTED_ZOOM_MIN } else { ZOOM_MIN },
         }
     }

@@ -128,7 +128,7 @@ impl Planner {
 
     pub fn plan(&mut self, sight: &Sight) -> Plan {
         let lead = choice::lead(sight);
-        let (choice, census) = (Choice::of(sight), Census::of(sight, lead));
+        let (choice, census) = (Choice::of(sight, self.ground.assembled.is_some()), Census::of(sight, lead));
         let least = self.least_wants(sight);
         let zoomed_out = Wants { is_zoomed_out: true, ..least.clone() };
         let can_zoom_out = Picture::for_wants(&zoomed_out).width > Picture::for_wants(&least).width;
@@ -165,7 +165,7 @@ impl Planner {
         });
 
         let mut most = room_for_band(&wants);
-        let is_cramped = Band::essential_height(choice, &probe) + best - least > most;
+        let is_cramped = Band::named_height(choice, &probe) + best - least > most;
         if is_cramped && self.ground.can_omit_components(sight, &wants) {
             wants.density = Density::Omitted;
             most = room_for_band(&wants);

@@ -106,9 +106,9 @@ impl Band {
         Self { cards, arrows, more, is_unfolded, target: picture.target, height: lowest }
     }
 
-    /// The height that the cards need which are more than `Main`.
-    pub fn essential_height(choice: &Choice, picture: &Picture) -> f32 {
-        Packer::new(choice, picture, false).essential_height()
+    /// The height that the cards in the spotlight need.
+    pub fn named_height(choice: &Choice, picture: &Picture) -> f32 {
+        Packer::new(choice, picture, false).height_down_to(Rank::Named)
     }
 
     /// Moves the band to its place in the picture.
@@ -171,9 +171,9 @@ impl<'a> Packer<'a> {
         Self { choice, sizes, forms, width, target, is_unfolded }
     }
 
-    fn essential_height(&mut self) -> f32 {
-        let essential =
-            |card: &super::choice::Candidate| if card.rank < Rank::Main { Form::Whole } else { Form::Hidden };
+    /// The height of the cards that have at least this rank, if they are whole.
+    fn height_down_to(&mut self, rank: Rank) -> f32 {
+        let essential = |card: &super::choice::Candidate| if card.rank <= rank { Form::Whole } else { Form::Hidden };
         let forms = std::mem::replace(&mut self.forms, self.choice.cards.iter().map(essential).collect());
         let height = self.pack().height;
         self.forms = forms;
@@ -183,7 +183,7 @@ impl<'a> Packer<'a> {
     /// Reduces cards until they fit. The most important one stays whole, and none in the spotlight is hidden.
     fn fit(&mut self, Budget { spare, most }: Budget) {
         let most = most.max(ROW);
-        let modest = spare.max(self.essential_height()).clamp(ROW, most);
+        let modest = spare.max(self.height_down_to(Rank::Changing)).clamp(ROW, most);
         let cards = &self.choice.cards;
         let is_first = |at: &usize| (cards[*at].rank >= Rank::Main, cards[*at].rank == Rank::Visited, cards[*at].rank);
         let first = (0..cards.len()).filter(|at| cards[*at].summary.style.is_some()).min_by_key(is_first);
@@ -210,6 +210,17 @@ impl<'a> Packer<'a> {
                     break;
                 }
                 self.forms[index] = form;
+            }
+        }
+
+        // A name server at rest is not worth a row of its own.
+        let is_idle_server =
+            |card: &&super::choice::Candidate| card.rank == Rank::Minor && card.summary.kind.is_empty();
+        if cards.last().filter(is_idle_server).is_some() {
+            let (last, with) = (cards.len() - 1, self.pack().height);
+            let before = std::mem::replace(&mut self.forms[last], Form::Hidden);
+            if with <= self.pack().height.max(TOOLS.1) {
+                self.forms[last] = before;
             }
         }
     }

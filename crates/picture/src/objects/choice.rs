@@ -1,9 +1,9 @@
 //! Which objects the diagram shows, in which order, and how much each matters.
 
-use super::summary::Summary;
+use super::summary::{Summary, name_server_part};
 use crate::diagram::Sight;
 use crate::pods::is_system_namespace;
-use protocol::facts::Facts;
+use protocol::facts::{Facts, NameServer};
 use protocol::objects::{App, Card, CardRole, Health, Link, LinkState};
 use protocol::{Part, ServiceView};
 
@@ -56,7 +56,9 @@ pub fn lead<'a>(sight: &Sight<'a>) -> Option<&'a ServiceView> {
     services.min_by_key(|service| {
         let is_quiet = service.trouble.is_empty() && !fails(service);
         let is_add_on = service.namespace != "default";
-        (!sight.names(&service.part()), !sight.is_visited(service), is_quiet, is_add_on)
+        let id = sight.card(&service.part()).map(|card| card.id);
+        let age = sight.cards().position(|card| Some(card.id) == id);
+        (!sight.names(&service.part()), !sight.is_visited(service), is_quiet, is_add_on, age)
     })
 }
 
@@ -68,7 +70,8 @@ struct Chooser<'a> {
 }
 
 impl Choice {
-    pub fn of(sight: &Sight) -> Self {
+    /// In a cluster that `is_growing`, as in the essay, a name server without pods is no fault.
+    pub fn of(sight: &Sight, is_growing: bool) -> Self {
         let mut chooser = Chooser { sight, choice: Self::default(), indexes: Vec::new() };
         let lead = lead(sight).map(ServiceView::part);
 
@@ -77,8 +80,17 @@ impl Choice {
         apps.sort_by_key(|app| !app.services.iter().any(|card| Some(Part::of(&card.subject)) == lead));
         apps.into_iter().for_each(|app| chooser.app(app));
         sight.scene.known.services.iter().for_each(|service| chooser.service(None, service));
-        spaces().flat_map(|space| &space.shelf).for_each(|chain| chooser.chain(chain));
-        if let Some(server) = &sight.objects.name_server {
+
+        // Most objects outside namespaces are the permissions of add-ons.
+        let matters = |card: &Card| card.subject.kind == "PersistentVolume" || sight.names(&Part::of(&card.subject));
+        for space in spaces() {
+            let chains = space.shelf.iter().filter(|chain| !space.name.is_empty() || chain.iter().any(matters));
+            chains.for_each(|chain| chooser.chain(chain));
+        }
+
+        let is_known =
+            |server: &&NameServer| !is_growing || !server.pods.is_empty() || sight.names(&name_server_part());
+        if let Some(server) = sight.objects.name_server.as_ref().filter(is_known) {
             chooser
                 .add(Summary::of_name_server(server), if server.lookups.is_empty() { Rank::Minor } else { Rank::Main });
         }

@@ -23,7 +23,7 @@ const FAMILIES: [(&str, &str, &str); 12] = [
     ("ConfigMap", "c-etcd", "M3 2h10v12H3zM5.5 6h5M5.5 10h5"),
     ("Secret", "c-etcd", "M3 7h10v7H3zM5 7V5a3 3 0 0 1 6 0v2"),
     ("HorizontalPodAutoscaler", "c-runtime", "M2.5 12a6.2 6.2 0 1 1 11 0M8 10l3-4"),
-    ("NetworkPolicy PodDisruptionBudget", "c-kubelet", "M8 1.5l5.5 2V8c0 3-2.5 5.5-5.5 6.5C5 13.5 2.5 11 2.5 8V3.5z"),
+    ("NetworkPolicy PodDisruptionBudget", "c-scheduler", "M8 1.5l5.5 2V8c0 3-2.5 5.5-5.5 6.5C5 13.5 2.5 11 2.5 8V3.5z"),
     (
         "ServiceAccount Role ClusterRole RoleBinding ClusterRoleBinding",
         "c-learner",

@@ -71,9 +71,13 @@ pub fn verdict(flow: &Flow) -> &'static str {
     }
 }
 
-/// A name with its namespace, unless that is the usual one.
+/// A name with its namespace, unless that is the usual one or leaves no room for the name.
 fn qualified(namespace: &str, name: &str) -> String {
-    if matches!(namespace, "" | "default") { name.to_owned() } else { format!("{namespace}/{name}") }
+    if matches!(namespace, "" | "default") || namespace.len() + name.len() > 20 {
+        name.to_owned()
+    } else {
+        format!("{namespace}/{name}")
+    }
 }
 
 impl Summary {
@@ -160,11 +164,14 @@ impl Summary {
                     .cloned()
                     .collect::<Vec<_>>()
                     .join(", "),
-                _ => card.lines.join(", "),
+                _ => format!("schedule {}", card.lines.join(", ")),
             };
             summary.lines = counts.collect();
         } else if card.health != Health::Missing {
             summary.lines = counts.take(1).collect();
+            if card.subject.kind == "DaemonSet" {
+                summary.aside = "one for each eligible node".into();
+            }
         }
         if summary.lines.is_empty() && card.subject.kind == "Deployment" {
             summary.lines.push(Line::new("has no ReplicaSet yet".into(), Health::Busy));
@@ -209,7 +216,7 @@ impl Summary {
         summary.lines.extend(more.map(Line::plain));
 
         let failure = card.and_then(|card| card.meter.as_ref()).map_or("", |meter| &meter.failure);
-        let stale = stale_rules(view).unwrap_or_default();
+        let stale = stale_rules(view, card).unwrap_or_default();
         let troubles = [
             (stale.as_str(), Health::Bad),
             (&view.trouble, Health::Bad),
@@ -232,7 +239,11 @@ impl Summary {
     }
 
     pub fn of_visitors(flow: &Flow) -> Self {
-        let health = if flow.failed > 0 { Health::Bad } else { Health::Good };
+        let health = match (flow.answered, flow.failed) {
+            (0, 0) => Health::Plain,
+            (_, 0) => Health::Good,
+            _ => Health::Bad,
+        };
         Self {
             lines: vec![Line::new(verdict(flow).into(), health)],
             health,
@@ -363,8 +374,14 @@ fn ports(facts: &ServiceFacts) -> Option<String> {
     (!all.is_empty()).then(|| all.join(", "))
 }
 
-/// Says so if the rules that the visitors use differ from the endpoints.
-fn stale_rules(service: &ServiceView) -> Option<String> {
+/// Says what still lists an address that no pod has: the endpoints, or only the rules that the visitors use.
+fn stale_rules(service: &ServiceView, card: Option<&Card>) -> Option<String> {
     let routing = service.routing.as_ref()?;
-    routing.dead_addresses().next().map(|_| format!("the rules on {} are out of date", routing.node))
+    let dead = routing.dead_addresses().next()?;
+    Some(match card.map(|card| &card.facts) {
+        Some(Facts::Service(facts)) if facts.endpoints.iter().any(|it| it.is_ready && it.address == dead) => {
+            "its endpoints are out of date".into()
+        }
+        _ => format!("the rules on {} are out of date", routing.node),
+    })
 }

@@ -133,7 +133,7 @@ impl Filling {
         let at = slot.rect;
         let mut drawn = Vec::new();
         if occupants().all(|occupant| occupant.is_fenced) {
-            drawn.push(rect("fence", at.inset(-2.5), 13.0));
+            drawn.push(rect("fence", at.inset(-2.0), 13.0));
         }
 
         if let Some(name) = &slot.workload {

@@ -6,6 +6,7 @@ use crate::layout::Room;
 use crate::objects::look::Mark;
 use crate::press::Fold;
 use crate::state::State;
+use lesson::spotlight::Target;
 use protocol::facts::Facts;
 use protocol::objects::{Card, Health, LinkState};
 use protocol::{CauseKind, ContainerView, Part, PodState, PodView, Power, Program, ServiceView};
@@ -34,7 +35,7 @@ pub struct Occupant {
     pub alarm: Option<(String, Health)>,
     /// Further lines, for a large tile.
     pub notes: Vec<(String, Health)>,
-    /// The latest revision of its workload; 0 if that has had no rollout.
+    /// The latest revision of its workload; 0 if all of its pods have the same one.
     pub latest_revision: u32,
     /// Whether the name of another workload begins with the same word, as those of one chart do.
     pub shares_prefix: bool,
@@ -60,6 +61,8 @@ pub struct Census<'a> {
     lead: Option<&'a ServiceView>,
     /// For each workload, its pod with the highest revision.
     workloads: Vec<&'a PodView>,
+    /// A pod of each workload that has several revisions.
+    rolling: Vec<&'a PodView>,
     /// The pods that a policy selects, with its name.
     fenced: Vec<(&'a str, &'a str, &'a str)>,
 }
@@ -70,11 +73,18 @@ fn are_siblings(one: &PodView, other: &PodView) -> bool {
 
 impl<'a> Census<'a> {
     pub fn of(sight: &'a Sight<'a>, lead: Option<&'a ServiceView>) -> Self {
-        let mut workloads: Vec<&PodView> = Vec::new();
+        let (mut workloads, mut rolling): (Vec<&PodView>, Vec<&PodView>) = Default::default();
         // Pods are sorted by name, so siblings are almost always neighbors.
         for pod in sight.scene.known.pods.iter().filter(|pod| !is_own(pod)) {
             match workloads.iter_mut().rev().take(NOTED_MAX).find(|other| are_siblings(other, pod)) {
-                Some(other) if other.revision < pod.revision => *other = pod,
+                Some(other) if other.revision != pod.revision => {
+                    if !rolling.iter().any(|known| are_siblings(known, pod)) {
+                        rolling.push(pod);
+                    }
+                    if other.revision < pod.revision {
+                        *other = pod;
+                    }
+                }
                 Some(_) => {}
                 None => workloads.push(pod),
             }
@@ -87,7 +97,7 @@ impl<'a> Census<'a> {
                 fenced.extend(policy.pods.iter().map(|pod| (namespace, pod.as_str(), name)));
             }
         }
-        Self { sight, lead, workloads, fenced }
+        Self { sight, lead, workloads, rolling, fenced }
     }
 
     /// The contents of a room with these pods. A system pod has a tile if you ask for it, or if it fails on a worker.
@@ -130,7 +140,7 @@ impl<'a> Census<'a> {
         Occupant {
             alarm: self.alarm(&pod, is_off),
             notes: if has_notes { self.notes(&pod) } else { Vec::new() },
-            latest_revision: if latest > 1 { latest } else { 0 },
+            latest_revision: if self.rolling.iter().any(|other| are_siblings(other, &pod)) { latest } else { 0 },
             shares_prefix: has_notes && self.workloads.iter().any(is_namesake),
             is_fenced: self.policy_of(&pod).is_some(),
             ..Occupant::plain(pod.clone(), Kind::Pod, mark)
@@ -183,11 +193,20 @@ impl<'a> Census<'a> {
         let Some(card @ Card { facts: Facts::Pod(facts), .. }) = self.sight.card(&pod.part()) else { return notes };
         notes.extend(self.call(card));
         notes.extend(facts.claims.first().map(|claim| (format!("mounts {claim}"), Health::Plain)));
-        if self.lead.is_some_and(|service| self.needs_labels(service, pod)) {
+        if self.is_subject(pod) || self.lead.is_some_and(|service| self.needs_labels(service, pod)) {
             let words = facts.address.iter().chain(facts.labels.first()).cloned().collect::<Vec<_>>().join(" · ");
             notes.extend((!words.is_empty()).then_some((words, Health::Plain)));
         }
         notes
+    }
+
+    /// Whether the spotlight is on a pod itself, and not on its owner.
+    fn is_subject(&self, pod: &PodView) -> bool {
+        self.sight.spotlight.targets.iter().any(|target| match target {
+            Target::Objects(objects) => objects.kind == "Pod" && target.contains(&pod.part()),
+            Target::Part(part) => matches!(part, Part::Pods(_)),
+            Target::File(_) => false,
+        })
     }
 
     /// Whether the reader has to compare a pod with the selector and the endpoints of a Service.
