@@ -4,7 +4,7 @@ use crate::layout::{Point, Rect};
 
 /// How much larger than usual a subject may be drawn, and the scale that it never exceeds for that.
 const MAGNIFICATION: f32 = 1.5;
-const LARGEST: f32 = 2.4;
+const LARGEST: f32 = 1.8;
 /// A change of the scale by less than this factor is not worth moving the picture.
 const NOTICEABLE: f32 = 1.25;
 /// The space around a subject if the window has enough, in the picture's units.

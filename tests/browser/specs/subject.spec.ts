@@ -73,7 +73,10 @@ for (const [number, slug] of NOTES.entries()) {
     const steps = await page.locator('.note-step').all();
     const first = steps.findIndex((_, index) => isSampled(index, steps.length));
     const end = process.env.KUBARIUM_ALL ? steps.length : Math.min(first + SAMPLED_STEPS, steps.length);
-    if (first > 0) await steps[first].getByRole('button', { name: 'Skip to here' }).click();
+    if (first > 0) {
+      await steps[first].getByRole('button', { name: 'Skip to here' }).click();
+      await expect(steps[first]).toHaveAttribute('aria-current', 'step', { timeout: 240_000 });
+    }
 
     for (let index = first; index < end; index++) {
       const step = steps[index];

@@ -9,7 +9,8 @@ use crate::views::hooks::after;
 use leptos::prelude::*;
 use leptos_use_intersection_observer::use_intersection_observer;
 use lesson::data::StepData;
-use page::reading::StepsStatus;
+use lesson::spotlight::Spotlight;
+use page::reading::{StepState, StepsStatus};
 use picture::subject::describe;
 
 /// How long the picture stays with a finished step at least, in milliseconds.
@@ -25,7 +26,12 @@ pub fn StepSubject(steps: Vec<(Place, StepData)>, status: ReadSignal<StepsStatus
     let steps = StoredValue::new(steps);
     let turned_to = use_turn(steps, status);
     let cue = Memo::new(move |_| status.read().cue);
-    let subject = Memo::new(move |_| {
+    let subject = Memo::new(move |previous: Option<&Option<Spotlight>>| {
+        // The picture does not visit each step that the page does on the way to a later one.
+        if status.read().states.iter().any(|state| matches!(state, StepState::Approaching(_))) {
+            return previous.cloned().flatten();
+        }
+
         let index = status.read().shown_step(turned_to.get())?;
         steps.read_value().get(index).map(|(_, step)| step.spotlight.clone())
     });
