@@ -103,7 +103,7 @@ test('the views have no violations and fit, also on a phone', async ({ site, pag
   await expect(raft.getByRole('table', { name: /^Logs side by side/ })).toContainText('put /registry/a');
   const keys = await view(page);
   await keys.getByRole('button', { name: '/registry/a', exact: true }).click();
-  await expect(keys.getByRole('deletion')).toHaveText(/one/);
+  await expect(keys.getByRole('group', { name: 'What revision 3 changed' }).getByRole('deletion')).toHaveText(/one/);
   for (const viewport of [{ width: 1280, height: 800 }, { width: 390, height: 664 }]) {
     await page.setViewportSize(viewport);
     expect(await violations(page), `${viewport.width} wide`).toEqual([]);

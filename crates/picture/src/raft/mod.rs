@@ -93,7 +93,8 @@ fn draw_cluster(cluster: &Cluster<'_>, has_several: bool, overlay: &Overlay<'_>)
     let name = has_several.then(|| el("p", "raft-name").text(&format!("Cluster {:x}", cluster.id)));
     let head = el("div", "raft-head").kid(el("h3", "").text(&rule(cluster))).kid(health(cluster)).kids_after(name);
 
-    let logs = el("div", "raft-logs").kid(strips::draw(cluster)).kid(strips::latest(cluster));
+    let title = el("p", "raft-title").text(if cluster.seats.len() == 1 { "Its log" } else { "Each member's log" });
+    let logs = el("div", "raft-logs").kid(title).kid(strips::draw(cluster)).kid(strips::latest(cluster));
     let body = el("div", "raft-body").kid(ring::draw(cluster, overlay)).kid(logs);
 
     el("div", if cluster.seats.len() == 1 { "raft-cluster is-alone" } else { "raft-cluster" })
@@ -122,7 +123,7 @@ fn health(cluster: &Cluster<'_>) -> Node {
         Health::Electing if cluster.leader().is_some() => (" is-electing", "the leader has no majority".to_owned()),
         Health::Electing => (" is-electing", "no leader".to_owned()),
         Health::Down => (" is-down", "not running".to_owned()),
-        Health::NoQuorum { connected } => (" is-down", format!("no quorum: only {connected} of {voters}")),
+        Health::NoQuorum { connected } => (" is-down", format!("writes fail: {connected} of {voters} connected")),
     };
     el("p", &format!("raft-health{class}")).text(&words)
 }

@@ -136,7 +136,7 @@ pub(super) fn draw(cluster: &Cluster<'_>, overlay: &Overlay<'_>) -> Node {
     let group = |name: &str| el("g", "").with("role", "group").with("aria-label", name);
 
     let (width, height) = size(count);
-    el("svg", "raft-ring")
+    el("svg", if count > 3 { "raft-ring is-crowded" } else { "raft-ring" })
         .with("viewBox", &format!("0 0 {width} {height}"))
         .kid(el("g", "").with("aria-hidden", "true").kids(links.collect()))
         .kid(group("Members on a ring").kids(members.collect()))
@@ -283,7 +283,7 @@ impl Ring<'_> {
             _ if is_isolated && is_behind => format!("cut off, term {}", view.term),
             _ if is_isolated || view.cut_off => "cut off".to_owned(),
             (Power::Running, Role::Candidate | Role::PreCandidate) => {
-                format!("{granted} of {} votes", self.cluster.quorum())
+                format!("{granted} vote{}, needs {}", if granted == 1 { "" } else { "s" }, self.cluster.quorum())
             }
             _ if view.slow_disk => "slow disk".to_owned(),
             _ if view.clock_stopped => "clock stopped".to_owned(),

@@ -136,7 +136,7 @@ pub(super) fn latest(cluster: &Cluster<'_>) -> Node {
         };
         el("li", class)
             .key(entry.index ^ entry.term.rotate_right(16))
-            .kid(el("span", "raft-index").text(&entry.index.to_string()))
+            .kid(el("span", "raft-index").text(&format!("#{}", entry.index)))
             .kid(el("span", "raft-words").with("translate", "no").with("title", &entry.words).text(&entry.words))
             .kid(el("span", "raft-verdict").text(&entry.verdict(cluster)))
     };
