@@ -201,15 +201,18 @@ impl Town<'_> {
         let (left, top) = self.corner(COLUMN);
         let frame = Rect::new(left, top, self.picture.width - EDGE - left, 0.0);
         let room = frame.w - if self.is_wide { AGENTS } else { 0.0 };
-        let mut y = self.head(&node, ("Control plane", "controlplane"), frame, room);
+        let mut y = self.head(&node, ("Control plane", "on the node controlplane"), frame, room);
         let inner = Rect { w: room, ..frame }.inset(GAP);
-        let high = self.eased(if self.is_wide { TWO_LINES + 2.0 } else { 0.0 }, 40.0);
+        let high = self.eased(
+            if self.is_wide { TWO_LINES + 2.0 } else { 0.0 },
+            if self.picture.is_roomy(self.wants) { 46.0 } else { 40.0 },
+        );
         let gap = if self.wants.density == Density::Easy { GAP } else { 5.0 };
         if !self.is_wide && (self.wants.has_agents || self.picture.height >= 560.0) {
             let row = Rect { y, h: self.picture.target, ..inner };
             y = workers::own(&mut self.picture, &node, row) + gap;
         }
-        let hub = Rect { y: y + high + self.reach, h: self.eased(26.0, TWO_LINES + 2.0), ..inner };
+        let hub = Rect { y: y + high + self.reach, h: self.eased(26.0, high - 4.0), ..inner };
         let unit = (inner.w - 2.0 * GAP) / 100.0;
         let mut x = inner.x;
         let callers = [

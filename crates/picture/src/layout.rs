@@ -231,6 +231,11 @@ impl Picture {
         Self { width: (width / zoom).max(360.0), height: (height / zoom).min(height_max), target, ..Self::default() }
     }
 
+    /// Whether there is height to spare, which goes into padding.
+    pub fn is_roomy(&self, wants: &Wants) -> bool {
+        self.is_wide() && self.height >= 480.0 && !wants.is_zoomed_out && wants.density == Density::Easy
+    }
+
     pub fn is_wide(&self) -> bool {
         self.width >= WIDE
     }

@@ -47,9 +47,7 @@ impl Heights {
         let (margin, chip, reach) = match wants.density {
             Density::Omitted => (4.0, 0.0, 0.0),
             Density::Tight => (4.0, title, 11.0),
-            Density::Easy if picture.is_wide() && picture.height >= 480.0 && !wants.is_zoomed_out => {
-                (9.0, TWO_LINES, 24.0)
-            }
+            Density::Easy if picture.is_roomy(wants) => (12.0, TWO_LINES, 28.0),
             Density::Easy => (6.0, title.max(28.0), 18.0),
         };
         Self { margin, chip, reach, pods: ONE_ROW + wants.more_pods, title }

@@ -157,6 +157,7 @@ facets! {
 
     /// The diagram.
     DiagramFacet {
+        lab: Signal<Option<String>>,
         history: History,
         phase: Signal<Phase>,
         clock: Signal<Clock>,

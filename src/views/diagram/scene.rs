@@ -113,7 +113,8 @@ impl Stage {
 
         let (objects, flow) = (self.objects.borrow(), self.flow());
         let (spotlight, unfolded) = (self.world.spotlight.shown.get_untracked(), self.unfolded.get_untracked());
-        let sight = Sight::new(&scene, &objects.1, flow.as_ref(), &spotlight, &unfolded);
+        let mut sight = Sight::new(&scene, &objects.1, flow.as_ref(), &spotlight, &unfolded);
+        sight.tells_causes = self.world.lab.with_untracked(Option::is_none);
         let plan = self.planner.borrow_mut().as_mut()?.plan(&sight);
         Some(then(&plan, &sight))
     }

@@ -67,7 +67,8 @@ test('a click moves nothing, and typing leaves the text as it is', async ({ site
   expect((await box(page, '#text-pane')).width).toBeCloseTo(text.width, 0);
   expect(await violations(page, '.notes-nav')).toEqual([]);
   const scale = () => page.locator('svg.diagram').evaluate((svg: SVGSVGElement) => svg.getScreenCTM()?.a);
-  await expect.poll(scale).toBeGreaterThan(0.88);
+  // At this scale, the smallest text has 11 px.
+  await expect.poll(scale).toBeGreaterThan(0.84);
 
   const panel = await site.inspect('kube-scheduler');
   expect(await box(page, '#pane-console')).toEqual(inUse);

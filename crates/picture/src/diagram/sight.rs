@@ -14,6 +14,8 @@ pub struct Sight<'a> {
     pub flow: Option<&'a Flow>,
     pub spotlight: &'a Spotlight,
     pub unfolded: &'a [Fold],
+    /// Whether pods say why they fail. In an exercise, finding that out is the task.
+    pub tells_causes: bool,
     cards: Vec<&'a Card>,
 }
 
@@ -26,7 +28,7 @@ impl<'a> Sight<'a> {
         unfolded: &'a [Fold],
     ) -> Self {
         let cards = objects.spaces.iter().flat_map(Space::cards).filter(|card| card.role == CardRole::Object).collect();
-        Self { scene, objects, flow, spotlight, unfolded, cards }
+        Self { scene, objects, flow, spotlight, unfolded, tells_causes: true, cards }
     }
 
     /// Whether a part is in the spotlight, or at an end of the leg that a story shows.

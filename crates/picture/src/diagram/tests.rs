@@ -133,6 +133,19 @@ fn a_pod_in_trouble_keeps_its_cause_in_any_pane_and_among_many() {
 }
 
 #[test]
+fn an_exercise_shows_that_a_pod_fails_but_not_why() {
+    let mut cluster = Cluster::first();
+    cluster
+        .put(PodView { workload: "web".into(), ..stuck("web-4", "worker2", PodState::Failing, "exits with code 1") });
+    let mut sight = cluster.sight();
+    sight.tells_causes = false;
+
+    let drawn = Planner::new(ground(FRONT)).plan(&sight).draw(&sight);
+    let words = drawn.iter().map(Node::words).collect::<Vec<_>>().join(" ");
+    assert!(words.contains("web-4 0/1 Pending") && !words.contains("exits"), "{words}");
+}
+
+#[test]
 fn twelve_workloads_fit_a_laptop_and_unfold_on_request() {
     let mut cluster = Cluster::with_workloads(12);
     let plan = cluster.plan(FRONT);

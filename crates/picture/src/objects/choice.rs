@@ -1,5 +1,6 @@
 //! Which objects the diagram shows, in which order, and how much each matters.
 
+use super::look::Style;
 use super::summary::{Summary, name_server_part};
 use crate::diagram::Sight;
 use crate::pods::is_system_namespace;
@@ -110,6 +111,9 @@ impl Chooser<'_> {
     fn add(&mut self, summary: Summary, usual: Rank) -> Option<usize> {
         let rank = match summary.health {
             _ if summary.parts().any(|part| self.sight.names(part)) => Rank::Named,
+            _ if usual == Rank::Minor && summary.style != Some(Style::NAME_SERVER) && !self.sight.tells_causes => {
+                return None;
+            }
             Health::Bad | Health::Missing => usual.min(Rank::Troubled),
             Health::Busy => usual.min(Rank::Changing),
             _ => usual,
@@ -154,7 +158,7 @@ impl Chooser<'_> {
                 workload.uses.iter().cloned().partition(|card| matches!(card.facts, Facts::Autoscaler(_)));
             self.chain(&scalers);
             if let Some(card) = workload.card.as_ref().filter(is_object) {
-                self.add(Summary::of_owner(card, workload, &self.sight.scene.known), Rank::Main);
+                self.add(Summary::of_owner(card, workload, self.sight), Rank::Main);
             }
             self.chain(&others);
         }

@@ -78,6 +78,8 @@ impl Mark {
             PodState::Ready => Self::Ready,
             PodState::Failing => Self::Failing,
             PodState::Terminating => Self::Leaving,
+            // A pod of a Deployment only ends on its way out.
+            PodState::Completed if pod.revision > 0 => Self::Leaving,
             PodState::Completed => Self::Done,
         }
     }

@@ -1,6 +1,7 @@
 //! What the diagram says about an object.
 
 use super::look::{self, Mark, Style, count};
+use crate::diagram::Sight;
 use crate::press::{Arrow, Control};
 use page::cluster::Known;
 use protocol::facts::{Facts, Lookup, LookupResult, NameServer, ServiceAddress, ServiceFacts};
@@ -145,7 +146,8 @@ impl Summary {
     }
 
     /// An owner of pods, with its ReplicaSets or Jobs within it.
-    pub fn of_owner(card: &Card, workload: &Workload, known: &Known) -> Self {
+    pub fn of_owner(card: &Card, workload: &Workload, sight: &Sight) -> Self {
+        let known = &sight.scene.known;
         let mut summary = Self::of(card);
         let is_in_use = |group: &&PodGroup| !group.pods.is_empty() || wanted(group.card.as_ref()) > 0;
         let mut groups: Vec<&PodGroup> = workload.groups.iter().filter(is_in_use).collect();
@@ -178,12 +180,16 @@ impl Summary {
         }
 
         summary.marks = summary.lines.iter().flat_map(|line| line.marks.iter().copied()).collect();
+        // A Job that is still at work is no cause for concern.
+        if matches!(card.facts, Facts::Job(_)) && summary.health == Health::Busy {
+            summary.health = Health::Plain;
+        }
         let disagrees = matches!(&card.facts, Facts::Owner(owner) if owner.counted != owner.wanted);
         if summary.health != Health::Bad && (disagrees || summary.lines.iter().any(|line| line.health == Health::Busy))
         {
             summary.health = Health::Busy;
         }
-        if let Some(cause) = common_cause(card, known).filter(|_| summary.trouble.is_empty()) {
+        if let Some(cause) = common_cause(card, known).filter(|_| sight.tells_causes && summary.trouble.is_empty()) {
             (summary.trouble, summary.health) = (cause, Health::Bad);
         }
         summary
@@ -263,7 +269,7 @@ impl Summary {
         summary.lines.extend(server.lookups.last().map(lookup));
 
         if ready == 0 {
-            (summary.trouble, summary.health) = ("has no ready pod, so no name resolves".into(), Health::Bad);
+            (summary.trouble, summary.health) = ("CoreDNS has no ready pod".into(), Health::Bad);
         } else if summary.lines.iter().any(|line| line.health == Health::Bad) {
             summary.health = Health::Busy;
         }
@@ -306,6 +312,7 @@ fn count_of(owner: &Card, group: &PodGroup, is_among_others: bool, known: &Known
         Facts::Owner(facts) => {
             let missing = facts.wanted.saturating_sub(facts.counted) as usize;
             line.marks.extend(repeat_n(Mark::Missing, missing.min(MARKS_MAX)));
+            line.marks.retain(|mark| *mark != Mark::Done);
             line.words = look::tally(facts);
             if facts.counted != facts.wanted || facts.ready < facts.counted {
                 line.health = Health::Busy;

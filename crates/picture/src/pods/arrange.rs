@@ -4,6 +4,7 @@ use super::occupant::{Contents, Kind, Occupant};
 use super::words;
 use crate::labels::{SMALL, STRONG, fit, width, wrap};
 use crate::layout::{Picture, Rect, Room};
+use crate::objects::look::Mark;
 use crate::workers::DOTS;
 use protocol::objects::Health;
 
@@ -39,7 +40,7 @@ const ATTEMPTS: [(Detail, f32); 7] = [
     (Detail::Status, 168.0),
     (Detail::Status, 118.0),
     (Detail::Name, 118.0),
-    (Detail::Name, 88.0),
+    (Detail::Name, 104.0),
     (Detail::Workload, 88.0),
 ];
 
@@ -181,7 +182,9 @@ impl Flow<'_> {
         };
         let more: Vec<&(String, Health)> =
             occupant.alarm.iter().chain(occupant.notes.iter().filter(is_kept).take(2)).collect();
-        let has_status = detail <= Detail::Status && occupant.kind != Kind::Trace;
+        // `kubectl` calls a deleted pod `Completed` for a moment, which would sound like a success.
+        let is_gone = occupant.kind == Kind::Trace || (occupant.mark == Mark::Leaving && occupant.alarm.is_some());
+        let has_status = detail <= Detail::Status && !is_gone;
 
         let status =
             if has_status && occupant.alarm.is_some() { width(&occupant.pod.status, SMALL) + 28.0 } else { 0.0 };

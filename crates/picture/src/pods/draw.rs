@@ -49,7 +49,7 @@ impl Filling {
             drawn.extend(self.dots());
         } else if occupants.is_empty() && !room.node.is_empty() && self.area.h >= 2.0 * LINE {
             let (x, y) = self.area.center();
-            let words = if room.fold.is_some() { "none of your pods" } else { "nothing of yours" };
+            let words = if room.fold.is_some() { "none of your pods" } else { "what you start will run here" };
             drawn.push(text("caption middle", (x, y + 3.0), first_fitting(&[words, ""], SMALL, self.area.w)));
         } else if !self.slots.is_empty() {
             drawn.extend(self.slots.iter().flat_map(|slot| self.slot(slot)));
@@ -65,7 +65,7 @@ impl Filling {
     fn fold(&self, line: Rect) -> Node {
         let (node, system) = (&self.room.node, &self.contents.system);
         let (all, number) = (count(system.len(), "system pod"), system.len());
-        let (short, least) = (format!("{number} system"), number.to_string());
+        let (short, least) = (format!("{number} system"), format!("+{number}"));
         let words = first_fitting(&[&all, &short, &least], SMALL, line.w - fold_width(""));
         let w = fold_width(words).max(self.target);
 

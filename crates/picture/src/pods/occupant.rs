@@ -9,7 +9,7 @@ use crate::state::State;
 use lesson::spotlight::Target;
 use protocol::facts::Facts;
 use protocol::objects::{Card, Health, LinkState};
-use protocol::{CauseKind, ContainerView, Part, PodState, PodView, Power, Program, ServiceView};
+use protocol::{CauseKind, ContainerView, Part, PodPhase, PodState, PodView, Power, Program, ServiceView};
 use std::sync::Arc;
 
 /// With more pods on a node, no tile has room for notes, so none are looked up.
@@ -130,7 +130,11 @@ impl<'a> Census<'a> {
 
     fn occupant(&self, pod: Arc<PodView>, has_notes: bool) -> Occupant {
         let is_off = self.sight.scene.known.unpowered.contains(&pod.node);
-        let mark = if is_off && pod.state == PodState::Ready { Mark::Unready } else { Mark::of_pod(&pod) };
+        let mark = match pod.state {
+            _ if self.is_deleted(&pod) => Mark::Leaving,
+            PodState::Ready if is_off => Mark::Unready,
+            _ => Mark::of_pod(&pod),
+        };
         let latest = self.workloads.iter().find(|other| are_siblings(other, &pod)).map_or(0, |latest| latest.revision);
         let first_word = |pod: &PodView| pod.workload.split('-').next().map(str::to_owned);
         let is_namesake = |other: &&PodView| {
@@ -147,6 +151,14 @@ impl<'a> Census<'a> {
         }
     }
 
+    /// Whether you have deleted a pod that is still ending. A StatefulSet's next pod has the same name.
+    fn is_deleted(&self, pod: &PodView) -> bool {
+        let is_it = |other: &PodView| other.name == pod.name && other.namespace == pod.namespace;
+        let is_ending =
+            pod.state == PodState::Terminating || matches!(pod.phase, PodPhase::Succeeded | PodPhase::Failed);
+        is_ending && self.sight.scene.known.deleted.iter().any(is_it)
+    }
+
     fn policy_of(&self, pod: &PodView) -> Option<&str> {
         let found = self.fenced.iter().find(|(namespace, name, _)| *namespace == pod.namespace && *name == pod.name);
         found.map(|(.., policy)| *policy)
@@ -158,7 +170,11 @@ impl<'a> Census<'a> {
             return Some(("no answer".into(), Health::Bad));
         }
 
-        let cause = pod.cause.as_ref()?;
+        if self.is_deleted(pod) {
+            return Some((DELETED.into(), Health::Bad));
+        }
+
+        let cause = pod.cause.as_ref().filter(|_| self.sight.tells_causes)?;
         // Every new pod waits a moment for the scheduler and for its kubelet. That only matters if they do not work.
         let is_usual = match cause.kind {
             CauseKind::Unseen => scene.known.components.iter().any(|component| {
@@ -176,12 +192,10 @@ impl<'a> Census<'a> {
 
     fn notes(&self, pod: &PodView) -> Vec<(String, Health)> {
         let mut notes = Vec::new();
-        let is_it = |other: &PodView| other.name == pod.name && other.namespace == pod.namespace;
-        if self.sight.scene.known.deleted.iter().any(is_it) && pod.state == PodState::Terminating {
-            notes.push((DELETED.to_owned(), Health::Bad));
-        }
-        if let Some(cause) =
-            pod.cause.as_ref().filter(|cause| matches!(cause.kind, CauseKind::Restarted | CauseKind::Init))
+        if let Some(cause) = pod
+            .cause
+            .as_ref()
+            .filter(|cause| self.sight.tells_causes && matches!(cause.kind, CauseKind::Restarted | CauseKind::Init))
         {
             notes.push((cause.words.clone(), Health::Busy));
         }
