@@ -81,13 +81,13 @@ impl Default for Card {
 impl Card {
     /// What the player shows of it.
     pub fn script(&self, breakage: Breakage) -> Script {
-        let step = |(index, caption): (usize, &Caption)| Step {
+        let step = |caption: &Caption| Step {
             title: caption.title.clone(),
             text: caption.text.clone(),
-            remark: if index == 0 { String::new() } else { caption.elapsed() },
+            remark: if caption.after <= SECOND / 4 { String::new() } else { caption.elapsed() },
             actor: caption.actor.clone(),
         };
-        let script = Script::complete(breakage.title(), self.captions.iter().enumerate().map(step).collect());
+        let script = Script::complete(breakage.title(), self.captions.iter().map(step).collect());
 
         match &self.ending {
             Ending::Busy(waiting_words) => {

@@ -2,7 +2,7 @@
 
 use super::director::{Director, Halt};
 use super::plan::{Obstacle, Repair, scale_dns};
-use super::stories::{SOON, deployment, replica_set, span, subject, website};
+use super::stories::{SOON, deployment, replica_set, subject, website};
 use super::{Conclusion, Theater};
 use crate::words::count;
 use calendar::micros::SECOND;
@@ -146,8 +146,7 @@ impl<T: Theater> Director<T> {
         self.say_still_running("The containers belong to the runtime, not to the kubelet.");
 
         let lost_at = self.not_ready(node).await?;
-        let text =
-            format!("After {} without a heartbeat, it looks like a dead machine.", span(lost_at - self.began.get()));
+        let text = "Without the kubelet's heartbeats, it looks like a dead machine.";
         let about = vec![Part::Node(node.into()), Program::Kubelet.on(node)];
         self.say_by(Program::ControllerManager.all(), lost_at, format!("{node} is NotReady"), text, about);
 

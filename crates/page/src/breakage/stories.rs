@@ -20,7 +20,7 @@ pub(super) fn subject(kind: &str, name: &str) -> Subject {
 }
 
 /// `50 seconds`, `5 minutes`.
-pub(super) fn span(micros: u64) -> String {
+fn span(micros: u64) -> String {
     match (micros / SECOND) as u32 {
         seconds @ ..120 => count(seconds, "second"),
         seconds => count((seconds + 30) / 60, "minute"),
@@ -161,7 +161,7 @@ impl<T: Theater> Director<T> {
         self.say(began, format!("{node} loses power"), text, [part.clone(), website()].concat());
 
         let lost_at = self.not_ready(node).await?;
-        let text = format!("After {} of silence, its pods get no more requests.", span(lost_at - began));
+        let text = "Its kubelet has been silent for too long, so its pods get no more requests.";
         let manager = Program::ControllerManager.all();
         self.say_by(manager.clone(), lost_at, format!("{node} is NotReady"), text, [part.clone(), website()].concat());
 
