@@ -51,7 +51,13 @@ fn Page() -> impl IntoView {
 fn Rendered(html: String) -> impl IntoView {
     let world = NoteFacet::from_context();
     let need = page::note::need(&PageData::of(&html));
-    Effect::new(move || untrack(|| world.require(need.clone())));
+    Effect::new(move || {
+        untrack(|| {
+            world.require(need.clone());
+            // A page with the whole width does not start its cluster by itself.
+            world.wake();
+        });
+    });
 
     view! { <Body html class="design-rendered" /> }
 }

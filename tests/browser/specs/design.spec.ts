@@ -57,6 +57,10 @@ test('the development page has its fonts, and pictures whose words fit', async (
   );
   expect(overflowing).toEqual([]);
   expect(await violations(page, '.design > .specimens')).toEqual([]);
+
+  // These need the page's own cluster.
+  await expect(page.locator('.live .object-card').first()).toBeVisible({ timeout: 60_000 });
+  await expect(page.locator('.live .in-figure')).toHaveCount(8);
 });
 
 test('the controls of /etcd are named by the words that they show', async ({ site, page }) => {
