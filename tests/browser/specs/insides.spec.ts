@@ -24,7 +24,8 @@ const caption = (page: Page) => page.locator('.insides .player-caption');
 for (const [path, subject] of [['./', /web/], ['notes/cluster-architecture', /dns/]] as const) {
   test(`each inside at ${path} begins with its definition, its note and an example`, async ({ site, page }) => {
     await page.setViewportSize({ width: 1366, height: 650 });
-    await site.ready(`${path}?inside=apiserver`);
+    await site.open(`${path}?inside=apiserver`);
+    await expect(site.inside.locator('.in-example')).toBeVisible(SLOW);
 
     for (const size of [{ width: 1366, height: 650 }, { width: 390, height: 664 }]) {
       await page.setViewportSize(size);
@@ -50,8 +51,8 @@ for (const [path, subject] of [['./', /web/], ['notes/cluster-architecture', /dn
 test('a box grows into its inside, whose presentation has no text under 16 px', async ({ site, page }) => {
   await page.setViewportSize({ width: 1280, height: 720 });
   await page.emulateMedia({ reducedMotion: 'no-preference' });
-  await site.ready('./');
-  await site.component('kube-scheduler').click();
+  await site.open('./');
+  await site.component('kube-scheduler').click(SLOW);
   await expect(site.inside).toHaveCSS('animation-name', 'in-grow', SLOW);
   await page.emulateMedia({ reducedMotion: 'reduce' });
   await expect(site.inside).toHaveCSS('animation-name', 'none');
