@@ -1,10 +1,7 @@
-// Optimizes wasm files in place with wasm-opt. Usage: node optimize.mjs [--names] WASM…
-//
-// With --names, the names of functions stay in the module, so that its data can be divided (xtask/ship/src/stages).
-import { parseArgs } from 'node:util';
+// Optimizes wasm files in place with wasm-opt. Usage: node optimize.mjs WASM…
 import { wasmOpt } from './wasm-opt.mjs';
 
-const { values, positionals: files } = parseArgs({ options: { names: { type: 'boolean' } }, allowPositionals: true });
+const files = process.argv.slice(2);
 
 const FEATURES = ['bulk-memory', 'nontrapping-float-to-int', 'sign-ext', 'mutable-globals', 'reference-types', 'multivalue'];
 
@@ -17,7 +14,7 @@ const options = [
   '-Os',
   // wasm-bindgen sorts functions by size. Those of the same Rust module are more similar, so they compress better.
   '--reorder-functions-by-name',
-  values.names ? '--debuginfo' : '--strip-debug',
+  '--strip-debug',
   '--strip-producers',
 ];
 

@@ -146,8 +146,6 @@ pub enum For {
     Browser,
     /// A page or a worker, for a module with parts, which import the linker's exports, such as the function table.
     BrowserWithParts,
-    /// A worker, for a module whose data will be divided, which needs the names in the linker's output.
-    BrowserWithNames,
 }
 
 fn bindgen_program() -> PathBuf {
@@ -162,7 +160,6 @@ pub fn bindgen(name: &str, linked: &Path, out: &Path, runs: For) -> Result<()> {
     let option = match runs {
         For::Browser => None,
         For::BrowserWithParts => Some("--keep-lld-exports"),
-        For::BrowserWithNames => Some("--no-demangle"),
     };
     Ok(sh::command(bindgen_program()).args(option).arg(name).args([linked, out]).run()?)
 }

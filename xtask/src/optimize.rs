@@ -5,7 +5,6 @@ use std::path::Path;
 use anyhow::Result;
 
 use crate::minify::Minifier;
-use crate::modules::For;
 use crate::postbuild::{read, write};
 use crate::{sh, site, worker};
 
@@ -13,12 +12,11 @@ use crate::{sh, site, worker};
 ///
 /// # Errors
 /// If wasm-opt or esbuild fails.
-pub fn shrink(folder: &Path, module: &str, runs: For) -> Result<()> {
+pub fn shrink(folder: &Path, module: &str) -> Result<()> {
     let files = site::files(folder)?;
     let wasm_files = files.iter().filter(|file| file.extension().is_some_and(|extension| extension == "wasm"));
 
-    let names = matches!(runs, For::BrowserWithNames).then_some("--names");
-    sh::command("node").arg("xtask/optimize.mjs").args(names).args(wasm_files.map(|file| folder.join(file))).run()?;
+    sh::command("node").arg("xtask/optimize.mjs").args(wasm_files.map(|file| folder.join(file))).run()?;
 
     // The worker's scripts are small, and get more lines when its code is divided.
     if module == site::MODULE {

@@ -8,7 +8,7 @@ use anyhow::{Result, anyhow, bail};
 use lexopt::{Parser, prelude::*};
 use wasm_bindgen_cli_support::Bindgen;
 
-const USAGE: &str = "usage: xtask-bindgen [--keep-lld-exports] [--no-demangle] NAME MODULE FOLDER";
+const USAGE: &str = "usage: xtask-bindgen [--keep-lld-exports] NAME MODULE FOLDER";
 
 fn main() -> Result<()> {
     let mut bindgen = Bindgen::new();
@@ -18,7 +18,6 @@ fn main() -> Result<()> {
     while let Some(argument) = parser.next()? {
         match argument {
             Long("keep-lld-exports") => _ = bindgen.keep_lld_exports(true),
-            Long("no-demangle") => _ = bindgen.demangle(false),
             Value(operand) => operands.push(operand),
             _ => bail!(argument.unexpected()),
         }

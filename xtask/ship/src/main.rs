@@ -83,11 +83,11 @@ fn optimize(module: &Module) -> Result<()> {
             For::BrowserWithParts
         } else {
             without_relocations(&linked, &main)?;
-            For::BrowserWithNames
+            For::Browser
         };
 
         modules::bindgen(module.name, &main, files, runs)?;
-        optimize::shrink(files, module.name, runs)
+        optimize::shrink(files, module.name)
     })
 }
 
@@ -98,12 +98,8 @@ fn divide(modules: &[Module]) -> Result<()> {
     let mut made_from = vec![program, sh::root().join("xtask/trial.mjs")];
     made_from.extend(modules.iter().flat_map(inputs));
 
-    // Cutting a module into parts moves its data.
-    let describe = |module: &Module| stages::Module {
-        name: module.name,
-        folder: cache::files(&module.folder(module.profile)),
-        linked: (!module.has_parts).then(|| module.linked(module.profile)),
-    };
+    let describe =
+        |module: &Module| stages::Module { name: module.name, folder: cache::files(&module.folder(module.profile)) };
     let modules: Vec<_> = modules.iter().map(describe).collect();
 
     cache::update(&worker::divided_folder(), &made_from, |scratch, files| {

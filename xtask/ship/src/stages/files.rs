@@ -14,7 +14,6 @@ use wasm_encoder::{
 };
 use wasmparser::{Parser, Payload};
 
-use super::data::{self, Unused};
 use super::division::Division;
 use super::layout::index;
 use super::{Error, Stage};
@@ -30,25 +29,16 @@ const FROM_TABLE: &str = "functions";
 const LOADED_TYPE: GlobalType = GlobalType { val_type: ValType::I32, mutable: true, shared: false };
 
 /// Returns the file of each stage, beginning with the module.
-pub(super) fn write(input: &[u8], division: &Division, unused: &Unused) -> Result<BTreeMap<Stage, Vec<u8>>, Error> {
-    let mut data = BTreeMap::new();
-    for payload in Parser::new(0).parse_all(input) {
-        if let Payload::DataSection(section) = payload? {
-            data = data::divide(section, division.first, unused)?;
-        }
-    }
-
+pub(super) fn write(input: &[u8], division: &Division) -> Result<BTreeMap<Stage, Vec<u8>>, Error> {
     let mut files = BTreeMap::new();
     for stage in division.files.keys() {
-        let data = data.remove(stage).unwrap_or_default();
-        let file =
-            if *stage == division.first { module(input, division, &data) } else { later(division, *stage, &data) };
+        let file = if *stage == division.first { module(input, division) } else { later(division, *stage) };
         files.insert(*stage, file?);
     }
     Ok(files)
 }
 
-fn module(input: &[u8], division: &Division, data: &DataSection) -> Result<Vec<u8>, Error> {
+fn module(input: &[u8], division: &Division) -> Result<Vec<u8>, Error> {
     let imported: Vec<u32> = (0..division.layout.imported).collect();
     let mut code = Code::new(division, division.first, &imported)?;
 
@@ -57,6 +47,7 @@ fn module(input: &[u8], division: &Division, data: &DataSection) -> Result<Vec<u
     let mut memories = MemorySection::new();
     let mut globals = GlobalSection::new();
     let mut exports = ExportSection::new();
+    let mut data = DataSection::new();
     let mut start = None;
     for payload in Parser::new(0).parse_all(input) {
         match payload? {
@@ -65,6 +56,7 @@ fn module(input: &[u8], division: &Division, data: &DataSection) -> Result<Vec<u
             Payload::MemorySection(section) => code.numbers.parse_memory_section(&mut memories, section)?,
             Payload::GlobalSection(section) => code.numbers.parse_global_section(&mut globals, section)?,
             Payload::ExportSection(section) => code.numbers.parse_export_section(&mut exports, section)?,
+            Payload::DataSection(section) => code.numbers.parse_data_section(&mut data, section)?,
             Payload::StartSection { func, .. } => start = Some(code.numbers.function_index(func)?),
             _ => {}
         }
@@ -83,11 +75,11 @@ fn module(input: &[u8], division: &Division, data: &DataSection) -> Result<Vec<u
     if let Some(function_index) = start {
         file.section(&StartSection { function_index });
     }
-    file.section(&code.elements).section(&code.bodies).section(data);
+    file.section(&code.elements).section(&code.bodies).section(&data);
     Ok(file.finish())
 }
 
-fn later(division: &Division, stage: Stage, data: &DataSection) -> Result<Vec<u8>, Error> {
+fn later(division: &Division, stage: Stage) -> Result<Vec<u8>, Error> {
     let imported: Vec<u32> = division.earlier_functions(stage)?.into_iter().collect();
     let code = Code::new(division, stage, &imported)?;
 
@@ -103,7 +95,7 @@ fn later(division: &Division, stage: Stage, data: &DataSection) -> Result<Vec<u8
 
     let mut file = Module::new();
     file.section(&types(division)?).section(&imports).section(&code.functions);
-    file.section(&code.elements).section(&code.bodies).section(data);
+    file.section(&code.elements).section(&code.bodies);
     Ok(file.finish())
 }
 

@@ -4,8 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use anyhow::Result;
 use wasmparser::{
-    ConstExpr, Data, DataKind, ElementItems, ElementKind, ExternalKind, FuncType, FunctionBody, KnownCustom, Name,
-    Operator, Parser, Payload, TypeRef,
+    ConstExpr, ElementItems, ElementKind, ExternalKind, FuncType, FunctionBody, Operator, Parser, Payload, TypeRef,
 };
 
 use super::Error;
@@ -21,8 +20,6 @@ pub struct Layout<'a> {
     pub(super) bodies: Vec<FunctionBody<'a>>,
     pub(super) tables: Vec<wasmparser::TableType>,
     pub(super) memory: Option<wasmparser::MemoryType>,
-    /// The names of the functions, as in the linker's output.
-    pub(super) names: BTreeMap<u32, &'a str>,
     /// The functions that scripts call, and the one that starts the module.
     pub(super) exported: BTreeSet<u32>,
     /// The functions in the table, by slot.
@@ -42,26 +39,12 @@ impl<'a> Layout<'a> {
 
     /// The functions that `of` refers to.
     pub fn references(&self, of: &BTreeSet<u32>) -> Result<BTreeSet<u32>, Error> {
-        self.find(of, |operator| match operator {
-            Operator::Call { function_index } | Operator::RefFunc { function_index } => Some(*function_index),
-            _ => None,
-        })
-    }
-
-    /// The numbers in the code of these functions.
-    pub(super) fn constants(&self, of: &BTreeSet<u32>) -> Result<Vec<u32>, Error> {
-        let found = self.find(of, |operator| match operator {
-            Operator::I32Const { value } => Some(value.cast_unsigned()),
-            _ => None,
-        });
-        found.map(|found| found.into_iter().collect())
-    }
-
-    fn find(&self, of: &BTreeSet<u32>, wanted: fn(&Operator) -> Option<u32>) -> Result<BTreeSet<u32>, Error> {
         let mut found = BTreeSet::new();
         for function in of.iter().filter(|function| **function >= self.imported) {
             for operator in self.body(*function).get_operators_reader()? {
-                found.extend(wanted(&operator?));
+                if let Operator::Call { function_index } | Operator::RefFunc { function_index } = operator? {
+                    found.insert(function_index);
+                }
             }
         }
         Ok(found)
@@ -82,7 +65,6 @@ pub fn layout(module: &[u8]) -> Result<Layout<'_>, Error> {
         bodies: Vec::new(),
         tables: Vec::new(),
         memory: None,
-        names: BTreeMap::new(),
         exported: BTreeSet::new(),
         slots: BTreeMap::new(),
     };
@@ -141,16 +123,6 @@ pub fn layout(module: &[u8]) -> Result<Layout<'_>, Error> {
                 }
             }
             Payload::CodeSectionEntry(body) => layout.bodies.push(body),
-            Payload::CustomSection(section) => {
-                let KnownCustom::Name(names) = section.as_known() else { continue };
-                for part in names {
-                    let Name::Function(functions) = part? else { continue };
-                    for function in functions {
-                        let function = function?;
-                        layout.names.insert(function.index, function.name);
-                    }
-                }
-            }
             _ => {}
         }
     }
@@ -163,12 +135,6 @@ fn has_only_nulls(items: &ElementItems) -> bool {
     let is_null = |item: ConstExpr| matches!(item.get_operators_reader().read(), Ok(Operator::RefNull { .. }));
 
     expressions.clone().into_iter().all(|item| item.is_ok_and(is_null))
-}
-
-/// The bytes of initialized memory, with their address.
-pub fn active(data: Data<'_>) -> Result<(&[u8], u32), Error> {
-    let DataKind::Active { offset_expr, .. } = data.kind else { return Err(Error::InvalidConstExpr) };
-    Ok((data.data, address(&offset_expr)?))
 }
 
 fn address(expression: &ConstExpr) -> Result<u32, Error> {

@@ -5,12 +5,10 @@
 //! involved, so any function can be in any file.
 
 mod counting;
-mod data;
 mod division;
 mod files;
 mod layout;
 mod recording;
-mod symbols;
 #[cfg(test)]
 mod tests;
 mod trial;
@@ -21,7 +19,6 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result, anyhow};
 use division::{Calls, Division, SMALL_FILE};
-use symbols::Symbols;
 use visits::Cluster;
 
 use xtask::postbuild::{plain_files, read, write};
@@ -57,8 +54,6 @@ pub struct Module {
     pub name: &'static str,
     /// The folder with its scripts, itself and its parts.
     pub folder: PathBuf,
-    /// The linker's output, if data still has the addresses from there. Only then can data move with its functions.
-    pub linked: Option<PathBuf>,
 }
 
 /// What the trials have found out about a file.
@@ -144,9 +139,7 @@ impl Module {
             }
 
             let usage = usages.get(&name).unwrap_or(&unused);
-            let linked = self.linked.as_deref().map(read_bytes).transpose()?;
-            let files = cut(&content, usage, linked.as_deref(), SMALL_FILE);
-            let files = files.map_err(|error| anyhow!("{name}: {error:?}"))?;
+            let files = cut(&content, usage, SMALL_FILE).map_err(|error| anyhow!("{name}: {error:?}"))?;
 
             for (stage, content) in &files {
                 let name = if *stage == usage.first { name.clone() } else { file_name(&name, *stage) };
@@ -161,17 +154,13 @@ impl Module {
 }
 
 /// The file of each stage. A module with too little later code stays as it is.
-fn cut(module: &[u8], usage: &Usage, linked: Option<&[u8]>, least: usize) -> Result<BTreeMap<Stage, Vec<u8>>, Error> {
+fn cut(module: &[u8], usage: &Usage, least: usize) -> Result<BTreeMap<Stage, Vec<u8>>, Error> {
     let division = Division::new(layout::layout(module)?, usage.first, &usage.calls, least)?;
     if division.files.len() == 1 {
         return Ok(BTreeMap::from([(usage.first, module.to_vec())]));
     }
 
-    let unused = match linked {
-        Some(linked) => data::unused(&division, &Symbols::read(linked)?)?,
-        None => data::Unused::new(),
-    };
-    files::write(module, &division, &unused)
+    files::write(module, &division)
 }
 
 /// `kubarium-machine_rest.wasm` for `kubarium-machine_bg.wasm`. `js/stages.js` has the same rule.

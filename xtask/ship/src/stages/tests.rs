@@ -54,7 +54,7 @@ fn module(is_part: bool) -> Vec<u8> {
 
 fn divided(is_part: bool, first: Stage, least_bytes: usize) -> BTreeMap<Stage, Vec<u8>> {
     let usage = Usage { first, calls: BTreeMap::from([(1, First), (2, First), (3, Common)]) };
-    let files = cut(&module(is_part), &usage, None, least_bytes).unwrap();
+    let files = cut(&module(is_part), &usage, least_bytes).unwrap();
 
     files.values().for_each(|file| drop(Validator::new().validate_all(file).unwrap()));
     files
