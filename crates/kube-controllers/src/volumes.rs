@@ -218,6 +218,20 @@ fn mismatch(claim: &Object, volume: &Object) -> Option<EventSpec> {
     Some(EventSpec::warning(claim, VOICE, "VolumeMismatch", format!("Cannot bind to requested volume {name:?}: {why}")))
 }
 
+/// The CSI driver that has replaced a built-in provisioner, or else the provisioner itself (`csi-translation-lib/plugins`).
+fn csi_driver(provisioner: &str) -> &str {
+    match provisioner {
+        "kubernetes.io/aws-ebs" => "ebs.csi.aws.com",
+        "kubernetes.io/azure-disk" => "disk.csi.azure.com",
+        "kubernetes.io/azure-file" => "file.csi.azure.com",
+        "kubernetes.io/cinder" => "cinder.csi.openstack.org",
+        "kubernetes.io/gce-pd" => "pd.csi.storage.gke.io",
+        "kubernetes.io/portworx-volume" => "pxd.portworx.com",
+        "kubernetes.io/vsphere-volume" => "csi.vsphere.vmware.com",
+        other => other,
+    }
+}
+
 /// The event that explains why a claim has no volume.
 fn unbound_event(claim: &Object, known: Option<&Object>, waits_for_consumer: bool) -> EventSpec {
     let name = class(claim);
@@ -233,7 +247,7 @@ fn unbound_event(claim: &Object, known: Option<&Object>, waits_for_consumer: boo
             }
         };
     };
-    let provisioner = known.as_storage_class().provisioner();
+    let provisioner = csi_driver(known.as_storage_class().provisioner());
     if waits_for_consumer && claim.annotation(SELECTED_NODE).is_none() {
         let message = "waiting for first consumer to be created before binding";
         EventSpec::normal(claim, VOICE, "WaitForFirstConsumer", message)

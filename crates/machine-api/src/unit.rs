@@ -156,6 +156,10 @@ impl Unit {
                 _ if section.is_empty() => warn("Assignment outside of section. Ignoring."),
                 _ if !SECTIONS.contains(&section.as_str()) => {}
                 (None, None) => warn("Missing '=', ignoring line."),
+                // Every real key is a word, so this is a flag on a line that does not continue the one before.
+                (None, Some((key, _))) if key.starts_with('-') => {
+                    warn(&format!("Unknown key '{}' in section [{section}], ignoring.", key.trim()));
+                }
                 (None, Some((key, value))) => self.assign(disk, &format!("{section}.{}", key.trim()), value.trim()),
             }
         }

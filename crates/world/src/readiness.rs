@@ -47,6 +47,13 @@ impl Readiness {
         }
     }
 
+    /// Whether the namespace `default` still lacks its ServiceAccount, without which no pod is admitted.
+    pub fn waits_for_account(&self, world: &crate::World) -> bool {
+        matches!(self.setup, Setup::Kubernetes(_))
+            && self.now <= PATIENCE
+            && world.stored("/registry/serviceaccounts/default/").is_empty()
+    }
+
     /// Describes what is still missing; `None` if the world is ready.
     pub fn lacks(&self) -> Option<String> {
         let count = |parts: &BTreeMap<Part, bool>| parts.values().filter(|ready| **ready).count();

@@ -61,6 +61,10 @@ pub(crate) async fn nslookup(process: Process, transport: Rc<dyn Transport>) -> 
     }
     // Images with `dig` have the `nslookup` of the same package.
     let (mark, end) = if process.which("dig").is_some() { ("#", ".") } else { (":", "") };
+    // BusyBox only completes names without a dot (networking/nslookup.c, `add_query_with_search`).
+    if process.which("dig").is_none() && name.contains('.') {
+        resolver.search.clear();
+    }
     let head = format!("Server:\t\t{0}\nAddress:\t{0}{mark}53\n\n", resolver.server);
     let print = |text: String| process.stdout.put(head.clone() + &text);
     if is_address(name) {

@@ -124,6 +124,14 @@ struct Transfer<'a> {
     awaited: Cell<Option<Endpoint>>,
 }
 
+const NO_LOCKS_OVER_HTTP: &str = "Kubarium's etcd does not serve locks and elections over HTTP, while a real one does; use \
+    etcdctl lock or etcdctl elect.";
+
+/// Whether a path is one of etcd's services Lock and Election.
+fn is_etcd_concurrency(path: &str) -> bool {
+    matches!(path.split('/').collect::<Vec<_>>()[..], ["", "v3" | "v3beta" | "v3alpha", "lock" | "election", _])
+}
+
 impl Transfer<'_> {
     async fn run(&self, text: &str) -> Result<Facts, Failed> {
         let mut url = self.url(text)?;
@@ -229,6 +237,9 @@ impl Transfer<'_> {
         let options = self.options;
         self.show_head(&answer);
         let status = answer.head.status;
+        if status == 404 && is_etcd_concurrency(&url.path) {
+            self.process.notice(NO_LOCKS_OVER_HTTP);
+        }
         if options.fail && status >= 400 {
             return Err(Failed(code::HTTP_ERROR, format!("The requested URL returned error: {status}")));
         }

@@ -73,6 +73,11 @@ fn missing_package(process: &Process, name: &str) {
             "Kubarium has no package {name}, so you cannot set up a load balancer; give clients the address of one server instead."
         ));
     }
+    if matches!(name, "etcd" | "etcd-server") {
+        return process.notice(format!(
+            "Kubarium has no package {name}; download the archive of a release from github.com/etcd-io/etcd, as the note \"etcd quick start\" does."
+        ));
+    }
     process.notice(format!(
         "Kubarium has no package {name}, even if the distribution has one; the note \"What is simulated\" lists the programs."
     ));

@@ -65,6 +65,8 @@ const PROGRAMS: &[(&str, &str)] = &[
     ("procps", "free kill pgrep pkill ps top uptime w watch"),
     ("vim", "vi vim"),
 ];
+/// The package with `etcdctl` and `etcdutl`, which no machine has at first: its name, its release and its revision.
+const ETCD_CLIENT: (&str, &str, &str) = ("etcd-client", "3.5.16", "-4");
 /// The state of a container's package lists before the first update.
 const NO_LISTS: &str = "never";
 /// The exit code of `apt` after an error.
@@ -146,6 +148,18 @@ fn deliver(process: &Process, package: &str) {
     }
 }
 
+/// Installs the distribution's etcdctl and etcdutl, unless the machine came with its own in the same place.
+fn deliver_etcd_client(process: &Process) {
+    for name in ["etcdctl", "etcdutl"] {
+        let path = format!("/usr/bin/{name}");
+        if !process.fs().exists(&path) {
+            let _ = process.fs().write_executable(&path, &installed::program(name, ETCD_CLIENT.1));
+        } else if name == "etcdctl" {
+            process.notice("Kubarium keeps the etcdctl that this machine already has, while the real package would bring an older one.");
+        }
+    }
+}
+
 /// The available versions of a package, newest first.
 fn available(process: &Process, name: &str) -> Vec<String> {
     if text(process, LISTS).trim() == NO_LISTS {
@@ -153,6 +167,9 @@ fn available(process: &Process, name: &str) -> Vec<String> {
     }
     if let Some((_, version)) = catalog::all().find(|(known, _)| *known == name) {
         return vec![version];
+    }
+    if name == ETCD_CLIENT.0 && process.knows("etcdctl") {
+        return vec![[ETCD_CLIENT.1, ETCD_CLIENT.2].concat()];
     }
     if !KUBERNETES.iter().any(|(known, _)| *known == name) {
         return Vec::new();
@@ -338,6 +355,9 @@ fn install(process: &Process, wanted: &[&str], options: &Options) -> i32 {
         all.retain(|package| package.name != *name);
         all.push(Package { name: name.clone(), version: version.clone(), held });
         deliver(process, name);
+        if name == ETCD_CLIENT.0 {
+            deliver_etcd_client(process);
+        }
         if is_plain(process) {
             super::node_packages::add_files(process, name);
         }

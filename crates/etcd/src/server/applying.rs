@@ -87,6 +87,7 @@ impl Process {
         }
         if let Some(Ok(_)) = &applied.result {
             self.say_auth_change(&command.op, auth_before);
+            self.http.counts.applied(&command.op);
         }
         if applied.raise_no_space && !self.machine.alarms().is_raised(AlarmType::NoSpace) {
             self.raise_no_space(out);

@@ -89,6 +89,7 @@ impl Process {
         let waiter = Waiter::Revocation { term: self.term() };
         for id in self.machine.lessor.expired(self.now.as_micros()) {
             out.note(Note::LeaseExpired { lease: id });
+            self.http.counts.expired_leases += 1;
             self.propose_for(waiter, Op::LeaseRevoke(LeaseRevokeRequest { id }), out);
         }
     }

@@ -251,7 +251,7 @@ fn start(session: Session, exchange: &Exchange, shared: &Shared, screen: &Screen
     let mut driver = Driver::open(session, &exchange.machines(), Some(Kubernetes::kubeadm()), &mut out);
 
     let mut is_there = false;
-    while !is_there || readiness.lacks().is_some() {
+    while !is_there || readiness.lacks().is_some() || readiness.waits_for_account(driver.world()) {
         driver.pump(STRIDE, &mut || true, &mut out);
         for message in out.drain(..) {
             readiness.see(&message);

@@ -95,7 +95,9 @@ async fn carry_out(process: &Process, node: &Services, line: &Options) -> Result
             needs("Image name")?;
             fetch(process, node, id).await.map_err(|why| format!("FATA[0002] pulling image: {why}\n"))?;
             node.change_runtime(RuntimeVerb::PullImage, id).await.ok_or_else(refused)?;
-            Ok(format!("Image is up to date for {id}\n"))
+            // The runtime lists the image a moment after it has answered.
+            process.sleep(POLL).await;
+            Ok(format!("Image is up to date for {}\n", one::<Image>(node, id).await?.id))
         }
         "rmi" => remove_images(process, node, line, rest).await,
         "stop" | "rm" | "stopp" | "rmp" => {

@@ -13,10 +13,11 @@ use program::{Environment, Services};
 use shell::options::{self, Spec};
 
 const CHANGES: &str = "-A --append -I --insert -D --delete -R --replace -F --flush -N --new-chain -X --delete-chain -P --policy -C --check -Z --zero";
-const OPTIONS: Spec =
-    Spec::new("-t --table TABLE, -L --list [CHAIN], -S --list-rules [CHAIN], --line-numbers, -V --version")
-        .inert("-n --numeric, -w --wait [SECONDS]")
-        .unsupported("-v --verbose, -x --exact, -c --counters");
+const OPTIONS: Spec = Spec::new(
+    "-t --table TABLE, -L --list [CHAIN], -S --list-rules [CHAIN], --line-numbers, -n --numeric, -V --version",
+)
+.inert("-w --wait [SECONDS]")
+.unsupported("-v --verbose, -x --exact, -c --counters");
 
 /// The user's rules in the table `nat`, in the format of `iptables-save`.
 const ADDED: &str = "/run/network/nat";
@@ -208,6 +209,11 @@ pub async fn run(process: &Process, found: &Rc<Environment>) -> i32 {
     }
     let chain = options.value("-L --list -S --list-rules").filter(|chain| !chain.is_empty());
     let chains = tables.iter().flat_map(|table| &table.chains);
+    let anywhere = if options.has("-n --numeric") { "0.0.0.0/0" } else { "anywhere" };
+    let references = |name: &str| {
+        let rules = tables.iter().flat_map(|table| &table.chains).flat_map(|chain| &chain.rules);
+        rules.filter(|rule| rule.split(' ').skip_while(|word| *word != "-j").nth(1) == Some(name)).count()
+    };
     let chains: Vec<&Chain> = chains.filter(|one| chain.is_none_or(|name| name == one.name)).collect();
     if chains.is_empty() && chain.is_some() {
         process.eprint("iptables: No chain/target/match by that name.\n");
@@ -224,8 +230,9 @@ pub async fn run(process: &Process, found: &Rc<Environment>) -> i32 {
         let number = |number: &dyn std::fmt::Display| {
             if options.has("--line-numbers") { format!("{number:<4} ") } else { String::new() }
         };
+        let about = if *is_built_in { "policy ACCEPT".to_owned() } else { format!("{} references", references(name)) };
         text.push_str(&format!(
-            "Chain {name}\n{}target     prot opt source               destination\n",
+            "Chain {name} ({about})\n{}target     prot opt source               destination\n",
             number(&"num")
         ));
         for (at, rule) in rules.iter().enumerate() {
@@ -236,7 +243,7 @@ pub async fn run(process: &Process, found: &Rc<Environment>) -> i32 {
                 at.and_then(|at| words.get(at + 1)).copied().unwrap_or(usual).to_owned()
             };
             let (target, protocol) = (value("-j", ""), value("-p", "all"));
-            let (source, to) = (value("-s", "0.0.0.0/0"), value("-d", "0.0.0.0/0"));
+            let (source, to) = (value("-s", anywhere), value("-d", anywhere));
             // The last column shows the rule's comment, match and target options.
             let comment = rule.split_once("--comment ").map_or("", |(_, rest)| rest);
             let comment = comment

@@ -151,7 +151,18 @@ impl Process {
     fn metrics(&self) -> Vec<Metric> {
         let store = &self.machine.store;
         let commit = self.raft.basic_status().hard_state.commit;
+        let counts = &self.http.counts;
         vec![
+            ("etcd_debugging_lease_granted_total", "counter", "Number of granted leases.", counts.granted_leases),
+            ("etcd_debugging_lease_revoked_total", "counter", "Number of revoked leases.", counts.revoked_leases),
+            (
+                "etcd_debugging_server_lease_expired_total",
+                "counter",
+                "Number of expired leases.",
+                counts.expired_leases,
+            ),
+            ("etcd_mvcc_range_total", "counter", "Number of reads this member has served.", counts.succeeded("Range")),
+            ("etcd_mvcc_txn_total", "counter", "Number of transactions this member has applied.", counts.transactions),
             (
                 "etcd_debugging_mvcc_current_revision",
                 "gauge",

@@ -5,6 +5,7 @@
 //! [`Process::translated`] then converts the response to HTTP.
 
 mod auth;
+mod debug;
 pub(super) mod gateway;
 mod health;
 mod keys;
@@ -23,6 +24,7 @@ use super::applying::cause_of_answer;
 use super::process::Process;
 use super::proposals::Caller;
 use super::requests::Call;
+use crate::apply::Op;
 use crate::rpc::*;
 use crate::store::{ChangeId, Store};
 use crate::v2::{CLUSTER_ID, WatchHub, WatchId, clean};
@@ -49,6 +51,10 @@ struct Waiting {
 pub(crate) struct Counts {
     puts: u64,
     deletes: u64,
+    transactions: u64,
+    granted_leases: u64,
+    revoked_leases: u64,
+    pub(crate) expired_leases: u64,
     pub(crate) leaders: u64,
     pub(crate) received_appends: u64,
     pub(crate) sent_appends: u64,
@@ -76,6 +82,21 @@ impl Counts {
             self.committed = applied;
             self.commits.observe(took);
         }
+    }
+
+    /// Counts an operation that was applied without an error.
+    pub(crate) fn applied(&mut self, operation: &Op) {
+        match operation {
+            Op::Txn(_) => self.transactions += 1,
+            Op::LeaseGrant(_) => self.granted_leases += 1,
+            Op::LeaseRevoke(_) => self.revoked_leases += 1,
+            _ => {}
+        }
+    }
+
+    /// The number of calls of a method that have succeeded.
+    fn succeeded(&self, method: &'static str) -> u64 {
+        self.calls.get(&(method, Some(Code::Ok))).copied().unwrap_or(0)
     }
 
     /// Counts changes of keys.
@@ -165,6 +186,7 @@ impl Process {
             "/version" => Some(self.http_version(asked)),
             "/health" => self.http_health(caller, asked, out),
             "/metrics" => Some(self.http_metrics()),
+            "/debug/vars" => Some(self.http_debug_vars()),
             _ if is_probe && self.config.has(Feature::HealthProbes) => self.http_probe(caller, asked, out),
             path if self.is_gateway(path) => self.http_gateway(caller, asked, out),
             path if !path.starts_with("/v2/") || !self.config.enable_v2 => Some(not_found()),
