@@ -43,6 +43,18 @@ pub struct V2Command {
 /// An environment variable sets a flag that the line also has.
 pub struct ConflictingVariable(pub String);
 
+/// Why `etcd` has ended before it served.
+pub enum StartFailure {
+    /// `listening` is the value of `--listen-client-urls`.
+    NoAdvertisedClientUrls { listening: String },
+    /// The port is taken, or the address is not one of the machine.
+    CannotListen(u16),
+    /// `--initial-cluster` has other names than the server's.
+    NotInCluster { name: String, members: Vec<String> },
+    /// `--initial-cluster` has the server's name with this URL, which the server does not advertise.
+    OtherPeerUrl { listed: String },
+}
+
 /// What is wrong with the input of `txn`.
 pub enum InvalidTransaction {
     /// It ends before the third blank line.

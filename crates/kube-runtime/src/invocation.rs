@@ -137,9 +137,21 @@ impl Invocation {
         }
     }
 
+    /// The volume that has a path in the container. A mount hides what another one has at its place.
+    pub fn mount_of(&self, path: &str) -> Option<&(String, String)> {
+        let around = self.mounts.iter().filter(|(inside, _)| beneath(path, inside).is_some());
+        around.max_by_key(|(inside, _)| inside.len())
+    }
+
     /// The path on the node for a path in the container, if it is in a volume.
     pub fn on_node(&self, path: &str) -> Option<String> {
-        self.mounts.iter().find_map(|(inside, outside)| Some(format!("{outside}{}", beneath(path, inside)?)))
+        let (inside, outside) = self.mount_of(path)?;
+        Some(format!("{outside}{}", beneath(path, inside)?))
+    }
+
+    /// The path in the container for a path on the node, if a volume has it.
+    pub fn in_container(&self, path: &str) -> Option<String> {
+        self.mounts.iter().find_map(|(inside, outside)| Some(format!("{inside}{}", beneath(path, outside)?)))
     }
 }
 

@@ -5,6 +5,8 @@
 /// The notice for a snapshot or database from outside.
 pub const FOREIGN_DATABASE: &str = "This file is from a real etcd, and Kubarium reads only its own snapshots and databases, \
     so the error does not mean that the file is damaged; check it with the real etcdutl.";
+/// The error of a member whose database was restored by an old etcdctl.
+pub const UNKNOWN_MEMBER: &str = "failed to update; member unknown";
 /// The content of a running member's files until a command looks at them.
 pub const IN_USE: &[u8] = b"in use by a running etcd\n";
 /// The only file of the write-ahead log.

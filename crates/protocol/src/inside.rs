@@ -3,6 +3,7 @@
 
 use crate::decisions::Report;
 use crate::objects::{ObjectsQuery, ObjectsView, Packed};
+use crate::restore::RestoreChain;
 use crate::store::{KeysQuery, KeysView};
 use crate::{LogEntry, Part, PeerView, WireMessage};
 use serde::{Deserialize, Serialize};
@@ -31,6 +32,8 @@ pub enum Inside {
     Keys(Packed<KeysView>),
     /// The open watches. Sent regardless of the current view, because the diagram draws them.
     Watches(Vec<WatchView>),
+    /// The members that a restore concerns. Sent with [`Self::Keys`].
+    Restores(Packed<Vec<RestoreChain>>),
     /// The result of an input that affected a message, described for the learner.
     Outcome(String),
     /// The answer to [`Subscription::Objects`].

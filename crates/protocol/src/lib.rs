@@ -24,6 +24,7 @@ mod part;
 pub mod proof;
 pub mod raft;
 pub mod release;
+pub mod restore;
 mod session;
 pub mod store;
 mod story;

@@ -3,7 +3,7 @@
 use crate::case::{Case, Visit};
 use crate::members::{Etcdctl, current, works};
 use crate::verdict::{Fault, Verdict};
-use crate::{Member, Refusal};
+use crate::{Member, Refusal, control_plane, restores};
 
 /// About the servers that an [`Etcdctl`] reaches.
 pub enum Cause {
@@ -25,6 +25,11 @@ pub enum Cause {
         endpoint: String,
     },
     InitialCluster,
+    /// The members that serve restored data, and the number of all control plane nodes.
+    Restored {
+        members: Vec<String>,
+        of: usize,
+    },
     /// The names of the members with each hash, the largest group first.
     DataDiffers(Vec<Vec<String>>),
     RaftDoesNotRepair,
@@ -65,17 +70,34 @@ pub fn handshakes(case: &mut Case, etcdctl: &Etcdctl) -> Fault {
     })
 }
 
-fn clusters(case: &mut Case, etcdctl: &Etcdctl) -> Fault {
+/// Explains why the members of kubeadm's control plane nodes no longer form one cluster, if a restore has divided them.
+pub fn restored_apart(case: &mut Case, etcdctl: &Etcdctl) -> Fault {
+    let hosts = Some(control_plane::hosts(case)).filter(|hosts| hosts.len() > 1 && *etcdctl == Etcdctl::Kubeadm)?;
+    let mut members = restores::restored_members(case);
+    members.retain(|member| hosts.contains(member));
     let mut servers = working(case);
+    servers.retain(|server| hosts.contains(&server.name) && !members.is_empty());
+
+    case.about(etcdctl, separate(servers)?);
+    case.about(etcdctl, Cause::Restored { members, of: hosts.len() });
+    Some(Verdict::SeparateClusters)
+}
+
+fn clusters(case: &mut Case, etcdctl: &Etcdctl) -> Fault {
+    case.about(etcdctl, separate(working(case))?);
+    case.about(etcdctl, Cause::InitialCluster);
+    Some(Verdict::SeparateClusters)
+}
+
+fn separate(mut servers: Vec<Member>) -> Option<Cause> {
     // A server that is joining has no list yet.
     servers.retain(|server| knows(server, server));
 
-    let clusters = groups(&servers, &|one, other| knows(one, other) || knows(other, one));
+    // Servers with the default flags all have the same ID.
+    let is_peer = |one: &Member, other: &Member| one.view.id != other.view.id && knows(one, other) && knows(other, one);
+    let clusters = groups(&servers, &is_peer);
     let endpoint = servers.last().filter(|_| clusters.len() > 1)?.client_url.clone();
-
-    case.about(etcdctl, Cause::Separate { clusters, endpoint });
-    case.about(etcdctl, Cause::InitialCluster);
-    Some(Verdict::SeparateClusters)
+    Some(Cause::Separate { clusters, endpoint })
 }
 
 fn data(case: &mut Case, etcdctl: &Etcdctl) -> Fault {

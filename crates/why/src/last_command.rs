@@ -26,6 +26,7 @@ pub enum Cause {
         error: String,
     },
     OtherKubeconfigWorks,
+    EtcdctlAtApiServer,
     /// The text of a tip.
     Mistake(String),
 }
@@ -40,7 +41,7 @@ pub fn explain(case: &mut Case) -> Fault {
         case.add(Cause::Refused { at, refusal });
     } else if let Some(connection) = connection {
         case.add(Cause::NoConnection { at, connection: connection.clone() });
-        server_side(case, at, &connection);
+        server_side(case, &line, &connection);
     } else if mistake.is_none() {
         return None;
     }
@@ -62,10 +63,13 @@ fn is_news(case: &Case, failed: &TypedLine) -> bool {
         && !case.scene.lines_after(failed.id).iter().any(is_retry)
 }
 
-fn server_side(case: &mut Case, since: u64, connection: &FailedConnection) {
+fn server_side(case: &mut Case, line: &TypedLine, connection: &FailedConnection) {
     const API_PORT: u16 = 6443;
+    let since = line.started_at;
+    let is_etcdctl = line.text.split_whitespace().any(|word| word.ends_with("etcdctl"));
 
     match connection.cause {
+        _ if is_etcdctl && connection.port == API_PORT => case.add(Cause::EtcdctlAtApiServer),
         ConnectionCause::RejectedClientCertificate => {
             let port = format!(":{}", connection.port);
             for member in case.scene.members().into_iter().filter(|member| member.client_url.ends_with(&port)) {

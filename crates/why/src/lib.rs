@@ -37,6 +37,7 @@ mod policies;
 mod processes;
 mod repairs;
 mod requests;
+mod restores;
 mod routes;
 mod scene;
 mod scheduling;

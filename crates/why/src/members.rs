@@ -5,7 +5,7 @@ use crate::changes::Topic;
 use crate::processes::{self, Component, Role, imposed};
 use crate::scene::Member;
 use crate::verdict::{Fault, Verdict};
-use crate::{agreement, exits, units};
+use crate::{agreement, exits, restores, units};
 use etcd::rpc::{AlarmType, KeyValue};
 use machine_api::by_hand::Phase;
 use protocol::{Fault as Press, Subject};
@@ -28,6 +28,7 @@ pub enum Cause {
     NotStarted { members: usize },
     Learner(String),
     Removed(String),
+    RestoredByOldTool,
     Corrupt,
     NoSpace,
     Database { member: String, size: i64, quota: i64 },
@@ -46,7 +47,8 @@ pub fn overview(case: &mut Case) -> Answer {
     let fault = etcd(case)
         .or_else(|| case.scene.units().iter().find_map(|(node, unit)| units::failed(case, node, unit)))
         .or_else(|| exits::latest(case))
-        .or_else(|| agreement::examine(case, &Etcdctl::Plain));
+        .or_else(|| agreement::examine(case, &Etcdctl::Plain))
+        .or_else(|| restores::unused(case, &case.scene.restore_chains()));
     if fault.is_none() {
         case.about(&Etcdctl::Plain, if case.scene.members().is_empty() { Cause::NoServer } else { Cause::Fine });
     }
@@ -68,6 +70,11 @@ pub fn current(case: &Case) -> (Vec<Member>, usize) {
         return (members, all);
     }
     members.retain(|member| known.iter().any(|one| one.id == member.view.id || one.name == member.view.name));
+    // Servers that were started with the default flags share their name and ID, but each is a cluster of its own.
+    if known.len() == 1 {
+        let furthest = members.into_iter().max_by_key(|member| (member.view.running, member.view.applied));
+        members = furthest.into_iter().collect();
+    }
     (members, known.iter().filter(|one| !one.is_learner).count())
 }
 
@@ -134,6 +141,9 @@ pub fn cluster(case: &mut Case, down: Down, etcdctl: &Etcdctl) -> Fault {
         let component = Component::member(member, *etcdctl);
         if !imposed(case, &component) {
             down(case, member, &component);
+        }
+        if member.view.failure.as_deref() == Some(machine_api::UNKNOWN_MEMBER) {
+            case.about(etcdctl, Cause::RestoredByOldTool);
         }
     }
     Some(verdict)

@@ -4,6 +4,7 @@ use crate::case::{Answer, Case};
 use crate::fields::{SPEC, conditions, field, labels};
 use crate::objects::{Named, parse};
 use crate::processes::CONTROLLER_MANAGER;
+use crate::restores;
 use crate::verdict::{BadQuestion, Fault, State, Verdict};
 use crate::{autoscalers, control_plane, ingresses, nodes, overview, pods, services, storage, workloads};
 use kube_api::Object;
@@ -152,6 +153,12 @@ pub fn deleted(case: &mut Case, kind: &str, namespace: &str, name: &str) -> bool
 }
 
 fn absent(case: &mut Case, kind: &str, namespace: &str, name: &str) {
+    // After a restore, the question is why the object has not come back.
+    let chains = case.scene.restore_chains();
+    if restores::started_empty(case, &chains).or_else(|| restores::unused(case, &chains)).is_some() {
+        return;
+    }
+
     let is_deleted = deleted(case, kind, namespace, name)
         || !namespace.is_empty()
             && !case.exists("Namespace", "", namespace)

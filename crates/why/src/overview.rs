@@ -4,7 +4,7 @@ use crate::case::{Answer, Case};
 use crate::fields::controller;
 use crate::processes::{API_SERVER, CONTROLLER_MANAGER, SCHEDULER};
 use crate::verdict::{Fault, State, Verdict};
-use crate::{agreement, control_plane, exits, members, names, others, units, workloads};
+use crate::{agreement, control_plane, exits, members, names, others, restores, units, workloads};
 use kube_api::Object;
 use protocol::Subject;
 
@@ -42,6 +42,13 @@ fn roots(case: &Case, namespace: &str) -> Vec<Object> {
 }
 
 pub fn cluster(case: &mut Case) -> Vec<Answer> {
+    // The symptoms of lost or divided data are everywhere, and each would get a misleading cause of its own.
+    let chains = case.scene.restore_chains();
+    let divided = |case: &mut Case| agreement::restored_apart(case, &control_plane::etcdctl(case));
+    if let Some(verdict) = restores::started_empty(case, &chains).or_else(|| divided(case)) {
+        return vec![case.close(Subject::default(), verdict)];
+    }
+
     let mut answers = Vec::new();
     let mut ask = |case: &mut Case, object: Option<&Object>, rule: &mut dyn FnMut(&mut Case) -> Fault| {
         let Some(verdict) = (answers.len() <= ANSWERS_MAX).then(|| case.suspect(&mut |case| rule(case))).flatten()
@@ -62,6 +69,7 @@ pub fn cluster(case: &mut Case) -> Vec<Answer> {
         ask(case, None, &mut |case| units::failed(case, &node, &unit));
     }
     ask(case, None, &mut exits::latest);
+    ask(case, None, &mut |case| restores::unused(case, &chains));
     ask(case, None, &mut |case| agreement::examine(case, &control_plane::etcdctl(case)));
     if control_plane::has_api(case) {
         ask(case, None, &mut control_plane::connection);

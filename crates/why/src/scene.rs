@@ -33,6 +33,9 @@ pub trait Scene {
     /// The hash of a member's keys and their history; `None` unless it runs.
     fn hash_of_keys(&self, member: &str) -> Option<u32>;
 
+    /// The running members that a restore concerns, or that have started without their data.
+    fn restore_chains(&self) -> Vec<protocol::restore::RestoreChain>;
+
     /// The newest of the latest command lines that has failed.
     fn last_failure(&self) -> Option<FailedLine>;
 

@@ -42,6 +42,8 @@ pub enum Verdict {
     PeersRefused,
     SeparateClusters,
     DataDiffers,
+    RestoreUnused,
+    ClusterEmpty,
     ApiLockedOut,
     NoWrites,
     Degraded,

@@ -3,7 +3,8 @@
 
 use crate::{World, cluster::Member};
 use etcd::{apply::Snapshot, server::DataDir, server::RestoreError};
-use machine_api::{FOREIGN_DATABASE, IN_USE, WAL_FILE, database, snap_dir};
+use etcd_api::Feature;
+use machine_api::{FOREIGN_DATABASE, IN_USE, UNKNOWN_MEMBER, WAL_FILE, database, snap_dir};
 use sim::{Digest, NodeId};
 
 /// The files that members have open: the member, the path, and the digest of what the file last showed.
@@ -115,15 +116,35 @@ impl World {
                 if let Some(stored) = stored.filter(|stored| known != Some(stored.encode())) {
                     disk.replace_database(stored).map_err(|error| error.to_string())?;
                 }
+                self.check_members(&member, &mut disk)?;
                 self.review_restore(&member, &disk);
                 Some(disk)
             }
             None => Some(DataDir::default()),
         };
+        if let Some(disk) = &disk {
+            self.note_disk_of(&member, disk);
+        }
         if let (Some(disk), Some(server)) = (disk, self.cluster.server_mut(member.node)) {
             server.set_data_dir(disk);
         }
         self.open_data_dir(&member);
+        Ok(())
+    }
+
+    /// Refuses a restore that has left the old members in the database, if the member reads them from there and is not
+    /// among them (etcd: membership/cluster.go, `UpdateAttributes`). A snapshot here does not list its members, so any
+    /// member that this world has had counts as one of them.
+    fn check_members(&self, member: &Member, disk: &mut DataDir) -> Result<(), String> {
+        let servers = || self.cluster.all_members().filter_map(|other| self.cluster.server(other.node));
+        let reads_database =
+            self.cluster.server(member.node).is_some_and(|server| server.config().has(Feature::MembersFromDatabase));
+        let is_known = |(id, _)| servers().any(|server| server.view().id == id);
+
+        if disk.has_old_members && reads_database && !disk.ids().is_some_and(is_known) {
+            return Err(UNKNOWN_MEMBER.to_owned());
+        }
+        disk.has_old_members = false;
         Ok(())
     }
 

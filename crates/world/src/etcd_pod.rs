@@ -10,8 +10,8 @@ use machine_api::{WAL_FILE, wal_dir};
 use sim::NodeId;
 use std::sync::Arc;
 
-const OUTSIDE_OF_VOLUMES: &str = "Kubarium reads etcd's --data-dir from the node although no volume of the pod contains it, \
-    while a real etcd would start without data; mount the directory with a hostPath volume.";
+const OUTSIDE_OF_VOLUMES: &str = "This cluster is from an earlier release of Kubarium, so its etcd still reads --data-dir from \
+    the node. A real etcd would start without data, because no volume of the pod contains that path; mount it with a hostPath volume.";
 
 impl World {
     /// Starts the member of a node, or attaches the kubelet to it if it has run since the world began.
@@ -68,15 +68,21 @@ impl World {
 
     /// The path under which the world finds a directory of the container.
     fn directory_on_node(&mut self, node: &str, invocation: &Invocation, directory: &str) -> String {
+        let directory = directory.trim_end_matches('/');
+        let unmounted = self.on_node(node, directory);
+
         let path = match invocation.on_node(directory) {
-            Some(path) => path,
-            // Stored disks can have their data there.
-            None if directory.starts_with('/') => {
-                self.machine.notice(OUTSIDE_OF_VOLUMES.to_owned());
-                directory.to_owned()
+            Some(path) => {
+                let path = self.on_node(node, &path);
+                self.unmounted_data.retain(|stored| *stored != path);
+                return path;
             }
-            // Each container starts without data.
-            None => format!("/run/containerd/etcd-{}/{directory}", self.now()),
+            None if self.unmounted_data.contains(&unmounted) => {
+                self.machine.notice(OUTSIDE_OF_VOLUMES.to_owned());
+                return unmounted;
+            }
+            // It is in the container's own files, and each container starts with those of the image.
+            None => format!("/run/containerd/etcd-{}/{}", self.now(), directory.trim_start_matches('/')),
         };
         self.on_node(node, &path)
     }

@@ -41,6 +41,7 @@ mod preparation;
 mod quiet;
 mod readiness;
 mod replay;
+mod restores;
 mod scene;
 mod scrollback;
 mod setup;

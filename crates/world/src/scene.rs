@@ -181,6 +181,10 @@ impl Scene for World {
         Some(server.inside()?.store.hash_kv(0).ok()?.hash)
     }
 
+    fn restore_chains(&self) -> Vec<protocol::restore::RestoreChain> {
+        World::restore_chains(self)
+    }
+
     fn last_failure(&self) -> Option<FailedLine> {
         self.machine.last_failure()
     }

@@ -51,6 +51,11 @@ pub struct World {
     pub(crate) etcd_calls: crate::inside::EtcdCalls,
     /// What the etcd members in static pods were started with.
     pub(crate) etcd_pods: sorted::SortedMap<sim::NodeId, std::sync::Arc<kube_runtime::Invocation>>,
+    /// The members that have started from a restored or an empty directory.
+    pub(crate) data_changes: sorted::SortedMap<sim::NodeId, crate::restores::DataChange>,
+    /// The data directories of members that ran when the disks were stored, until a volume is found for them. Earlier
+    /// releases let a static pod use any directory of its node.
+    pub(crate) unmounted_data: Vec<String>,
     /// Messages for real clients; `None` if nobody takes them.
     pub(crate) outbound: Option<Vec<crate::Outbound>>,
     /// The requests that go on for the whole of a lab.
@@ -86,6 +91,8 @@ impl World {
             journal: why::Journal::default(),
             etcd_calls: Default::default(),
             etcd_pods: Default::default(),
+            data_changes: Default::default(),
+            unmounted_data: Vec::new(),
             outbound: None,
             visitors: None,
             history: None,
@@ -454,6 +461,8 @@ impl World {
             journal: self.journal.clone(),
             etcd_calls: Default::default(),
             etcd_pods: self.etcd_pods.clone(),
+            data_changes: self.data_changes.clone(),
+            unmounted_data: self.unmounted_data.clone(),
             outbound: None,
             visitors: self.visitors.clone(),
             history: None,

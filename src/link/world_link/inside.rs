@@ -4,6 +4,7 @@ use leptos::prelude::*;
 use leptos_use_document_visibility::use_document_visibility;
 use protocol::decisions::{Report, Target};
 use protocol::objects::{ObjectsQuery, ObjectsView, Packed};
+use protocol::restore::RestoreChain;
 use protocol::{Debrief, Inside, KeysQuery, KeysView, RaftView, Subscription, WatchView, Why};
 use web_sys::VisibilityState;
 
@@ -35,6 +36,7 @@ pub struct InsideSignals {
     /// The latest account of a lab.
     pub debrief: RwSignal<Option<Debrief>>,
     pub watches: RwSignal<Vec<WatchView>>,
+    pub restores: RwSignal<Packed<Vec<RestoreChain>>>,
     /// The result of the last input that affected a message; empty if there was none.
     pub outcome: RwSignal<String>,
 }
@@ -58,6 +60,7 @@ impl InsideSignals {
             why: RwSignal::default(),
             debrief: RwSignal::default(),
             watches: RwSignal::default(),
+            restores: RwSignal::default(),
             outcome: RwSignal::default(),
         }
     }
@@ -69,6 +72,7 @@ impl InsideSignals {
             Inside::Decisions(report) => self.decisions.set(Some(report)),
             Inside::Objects(view) => self.objects.set(view),
             Inside::Watches(watches) => self.watches.set(watches),
+            Inside::Restores(chains) => self.restores.set(chains),
             Inside::Outcome(words) => self.outcome.set(words),
         }
     }
@@ -84,6 +88,7 @@ impl InsideSignals {
         self.why.set(None);
         self.debrief.set(None);
         self.watches.set(Vec::new());
+        self.restores.set(Packed::default());
         self.outcome.set(String::new());
     }
 }

@@ -155,7 +155,8 @@ pub fn restore(invocation: &Invocation) -> Result<(), Exit> {
     // After an error from here on, the copied database remains, as upstream leaves it.
     let db_path = datadir::database(&data_dir);
     files.write(&db_path, database).map_err(|e| Exit::error(file_error("write", &db_path, e)))?;
-    let made = DataDir::restore(database, &job.options).map_err(Exit::error)?;
+    let mut made = DataDir::restore(database, &job.options).map_err(Exit::error)?;
+    made.has_old_members = !release.has(Feature::RestoreTrimsMembers);
     let snapshot = Snapshot::decode(database);
     log_changes(invocation, snapshot.as_ref(), &job);
     datadir::write(&files, &data_dir, &wal_dir, &made).map_err(|e| Exit::error(file_error("write", &db_path, e)))?;

@@ -21,6 +21,11 @@ use program::transport::Transport;
 use program::{Feature, Release};
 use report::Report;
 
+use crate::facts::StartFailure;
+
+const TEXT_LOG: &str = "Kubarium's etcd always logs the JSON of release 3.5, while a real 3.3 or 3.4 logs plain text, \
+    partly in other words.";
+
 /// Exit codes.
 mod code {
     pub const FAILED: i32 = 1;
@@ -93,6 +98,8 @@ impl Run {
             if failure == UNSET_ADVERTISE {
                 let fields = none().text("error", &failure);
                 report.warn("etcdmain/etcd.go:78", "advertise client URLs are not set", fields).await;
+                let listening = settings.listen_client.join(",");
+                self.process.record_fact(|| StartFailure::NoAdvertisedClientUrls { listening });
             }
             self.host.report_exit(Exit { member: None, code: code::FAILED, text: failure, fields: String::new() });
             return code::FAILED;
@@ -245,7 +252,8 @@ impl Run {
         self.say_settings(settings, report, initialized).await;
         disk::open(self, settings, report, &data, &wal, initialized).await?;
         if !initialized {
-            settings.check_bootstrap(&members).map_err(Ending::Failed)?;
+            let checked = settings.check_bootstrap(&members).inspect_err(|_| self.record_mismatch(settings, &members));
+            checked.map_err(Ending::Failed)?;
         }
         disk::create(&self.process, &settings.data_dir).map_err(Ending::Failed)?;
 
@@ -257,8 +265,23 @@ impl Run {
     fn listen(&self, settings: &Settings, side: Side) -> Result<Vec<Listen>, Ending> {
         tls::make_certificate(&self.process, settings, side).map_err(Ending::Failed)?;
         let listens = settings.listeners(side, &|file| self.read(file)).map_err(Ending::Failed)?;
-        listens.iter().try_for_each(|at| self.host.can_listen(at)).map_err(Ending::Failed)?;
+        for at in &listens {
+            let record = |_: &String| self.process.record_fact(|| StartFailure::CannotListen(at.port));
+            self.host.can_listen(at).inspect_err(record).map_err(Ending::Failed)?;
+        }
         Ok(listens)
+    }
+
+    fn record_mismatch(&self, settings: &Settings, members: &[(String, String)]) {
+        let name = settings.name.clone();
+        let failure = match members.iter().find(|(listed, _)| *listed == name) {
+            Some((_, url)) if settings.advertise_peer.contains(url) => return,
+            Some((_, url)) => StartFailure::OtherPeerUrl { listed: url.clone() },
+            None => {
+                StartFailure::NotInCluster { name, members: members.iter().map(|(name, _)| name.clone()).collect() }
+            }
+        };
+        self.process.record_fact(|| failure);
     }
 
     fn give_notices(&self, settings: &Settings, members: &[(String, String)]) {
@@ -271,6 +294,9 @@ impl Run {
             self.process.notice("Kubarium runs the etcd members that you start only on the machines of this world: those at other addresses never answer; give each member its own ports on 127.0.0.1, or use the nodes of a cluster.");
         }
 
+        if !self.release.has(Feature::StructuredLog) && settings.values.text("logger") != "zap" {
+            self.process.notice(TEXT_LOG);
+        }
         settings.values.notice(&|_| false).into_iter().for_each(|text| self.process.notice(text));
     }
 

@@ -119,6 +119,8 @@ features! {
     DefaultDataDir: since(6),
     /// `snapshot restore` accepts a directory that exists and is empty.
     RestoreIntoEmptyDir: since(5),
+    /// `snapshot restore` removes the old members from the database.
+    RestoreTrimsMembers: since(5),
     /// `endpoint health` checks the alarms, and reports healthy endpoints on standard output.
     HealthChecksAlarms: since(5),
     /// `lock` ends with the exit code of its command.
@@ -168,6 +170,8 @@ features! {
     StorageVersion: since(6),
     /// The database has rows for the term and the voters.
     VotersInDatabase: since(5),
+    /// A starting member takes the list of members from the database, not from the store of version 2.
+    MembersFromDatabase: since(6),
     /// A hash comes with its revision.
     HashRevision: since(6),
     /// `/health` gives a reason and takes `serializable`.
@@ -181,7 +185,7 @@ features! {
     /// A read of only keys is answered from the index, which does not know their leases.
     KeysFromIndex: since(7),
     /// With authentication, leases, alarms, compaction, the status and the list of members require a login.
-    GuardedMaintenance: since(4),
+    GuardedMaintenance: since(5),
     /// Refusals of defragmentation, snapshots and hashes have gRPC's codes instead of `Unknown`.
     MaintenanceErrorCodes: since(6),
     /// Any user gets a member's status, and anybody the status of authentication. Before, both require root.

@@ -28,6 +28,9 @@ pub struct DataDir {
     /// The database when the process died. It avoids applying the log again, and is lost if unsynced writes are.
     #[serde(skip)]
     pub(crate) backend: Option<Arc<Image>>,
+    /// Whether a restore has left the members of the old cluster in the database.
+    #[serde(skip)]
+    pub has_old_members: bool,
 }
 
 /// The flags of `etcdutl snapshot restore`, which creates a data directory.
@@ -94,6 +97,12 @@ impl DataDir {
         self.identity.map(|identity| (identity.member, identity.cluster))
     }
 
+    /// The revision of its data, if it comes from a restore and no member has run with it since.
+    pub fn restored_revision(&self) -> Option<i64> {
+        let is_untouched = self.wal.hard_state().term == 1 && self.wal.log().is_empty();
+        self.wal.image().filter(|_| is_untouched).map(|image| image.state.store().revision())
+    }
+
     /// The minimum cluster version that the log's entries require: older releases cannot read them (etcd:
     /// server/storage/wal/version.go).
     pub fn log_version(&self) -> Option<String> {
@@ -115,6 +124,7 @@ impl DataDir {
         let is_downgrading = whole.wal.image().is_some_and(|image| image.members.is_downgrading);
         // Encoding to memory cannot fail.
         let mut bytes = postcard::to_allocvec(&(&whole, &whole.wal.snapshots, is_downgrading)).unwrap_or_default();
+        bytes.extend(self.has_old_members.then_some(1));
         let crc = crc32c(&bytes);
         bytes.extend_from_slice(&crc.to_le_bytes());
         bytes
@@ -131,7 +141,9 @@ impl DataDir {
         }
         let (mut disk, rest) = postcard::take_from_bytes::<DataDir>(content).map_err(|_| RestoreError::NotADataDir)?;
         // The files of earlier releases end before these.
-        let (snapshots, is_downgrading): (Vec<EntryId>, bool) = postcard::from_bytes(rest).unwrap_or_default();
+        let ((snapshots, is_downgrading), rest): ((Vec<EntryId>, bool), _) =
+            postcard::take_from_bytes(rest).unwrap_or_default();
+        disk.has_old_members = rest.first() == Some(&1);
         snapshots.into_iter().for_each(|at| disk.wal.note_snapshot(at));
         if is_downgrading {
             disk.backend = disk.wal.image().cloned();
@@ -239,6 +251,6 @@ impl DataDir {
         state.bump_revision(options.bump_revision);
         let hard_state = HardState { term: 1, vote: voters_first, commit: applied.index };
         let image = Image { applied, conf_state, members, state };
-        Ok(DataDir { identity: Some(identity), wal: Wal::from_image(image, hard_state), backend: None })
+        Ok(DataDir { identity: Some(identity), wal: Wal::from_image(image, hard_state), ..DataDir::default() })
     }
 }

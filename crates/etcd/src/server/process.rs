@@ -203,7 +203,7 @@ impl Process {
         // recorded as committed, and are applied again from the log.
         let kept = !lose_unsynced && image.applied.index <= wal.hard_state().commit;
         let identity = (!wal.is_empty()).then_some(self.identity);
-        DataDir { identity, wal, backend: kept.then(|| Arc::new(image)) }
+        DataDir { identity, wal, backend: kept.then(|| Arc::new(image)), has_old_members: false }
     }
 
     pub(crate) fn fail(&mut self, reason: impl Into<String>) {

@@ -47,9 +47,9 @@ impl Kubelet {
             let (Some(inside), Some(volume)) = (mount["mountPath"].as_str(), volume) else { continue };
             let inside = inside.trim_end_matches('/');
             if let Some(outside) = volume["hostPath"]["path"].as_str() {
-                let outside = outside.trim_end_matches('/');
+                let outside = format!("{}/{}", outside.trim_end_matches('/'), mount["subPath"].text());
 
-                invocation.mounts.push((inside.to_owned(), outside.to_owned()));
+                invocation.mounts.push((inside.to_owned(), outside.trim_end_matches('/').to_owned()));
             } else if inside == ACCOUNT {
                 // The account stands for its token.
                 invocation.files.insert(format!("{ACCOUNT}/token"), Default::default());

@@ -37,6 +37,16 @@ impl Link for (Etcdctl, Cause) {
                 "If you want one cluster, give all servers the same --initial-cluster and --initial-cluster-token. \
                  These flags only count with an empty data directory.",
             ),
+            Cause::Restored { members, of } if members.len() < *of => say(format!(
+                "A restore creates a new cluster, and only {} got one. The API servers now read different data. Restore \
+                 the same snapshot on all {of} nodes, each with its --name and --initial-advertise-peer-urls, and with \
+                 all members in --initial-cluster.",
+                listed(members)
+            )),
+            Cause::Restored { .. } => say(
+                "A restore only knows the members in its --initial-cluster. Restore again on each node, with its --name \
+                 and --initial-advertise-peer-urls, and with all members in --initial-cluster.",
+            ),
             Cause::DataDiffers(versions) => show(
                 format!(
                     "The members have applied the same entries, but their keys have different hashes: {}.",

@@ -17,6 +17,9 @@ impl Link for Cause {
             Self::Refused { at, refusal } => say(format!("At {}, {}", clock(*at), answer(refusal))),
             Self::Rejection { member, error } => say(format!("The log of the member {member} says: {}", quote(error))),
             Self::Mistake(text) => say(text.clone()),
+            Self::EtcdctlAtApiServer => {
+                say("That is the port of the API server. etcd serves its clients on port 2379.")
+            }
             Self::OtherKubeconfigWorks => show(
                 "With the CA in admin.conf, a client does connect. kubeadm init creates a new CA, so a kubeconfig from \
                  before a reset has to be copied again.",

@@ -55,6 +55,11 @@ impl Link for (Etcdctl, Cause) {
             Cause::Removed(name) => {
                 (format!("The server {name} still has its unit, but is no longer a member."), MEMBERS)
             }
+            Cause::RestoredByOldTool => {
+                let text = "An etcdctl before 3.5 has restored this directory, and has left the old members in its \
+                            database. etcd 3.6 does not find itself among them. Restore again with etcdutl.";
+                return show(text, "etcdutl version");
+            }
             Cause::Corrupt => ("The alarm CORRUPT is raised: the data of the members differs.".into(), "alarm list"),
             Cause::NoSpace => (
                 "The alarm NOSPACE is raised. Until you disarm it, etcd only accepts reads and deletions.".into(),

@@ -24,6 +24,7 @@ mod policies;
 mod processes;
 mod repairs;
 mod requests;
+mod restores;
 mod routes;
 mod scheduling;
 mod services;

@@ -27,6 +27,8 @@ pub fn question(verdict: &Verdict) -> String {
         Verdict::PeersRefused => "Why can the members of etcd not reach each other?".into(),
         Verdict::SeparateClusters => "Do the etcd servers form one cluster?".into(),
         Verdict::DataDiffers => "Why do the members of etcd give different answers?".into(),
+        Verdict::RestoreUnused => "Why has the restore changed nothing?".into(),
+        Verdict::ClusterEmpty => "Why is the cluster empty?".into(),
         Verdict::ApiLockedOut => "Why do requests to the API server fail?".into(),
         Verdict::NoWrites => "Why does etcd not accept writes?".into(),
         Verdict::Degraded => "Why is etcd degraded?".into(),

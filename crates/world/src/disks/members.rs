@@ -142,6 +142,7 @@ impl StoredMember {
 
         // Whatever starts it again finds the data in its files.
         if self.process == MemberProcess::Child {
+            world.unmounted_data.push(self.launch.data_dir);
             let name = world.cluster.name_of(node).to_owned();
             world.save_disk(&name);
         }

@@ -26,6 +26,11 @@ pub(crate) struct Observer {
 }
 
 impl Observer {
+    /// Whether the page shows a store.
+    pub fn shows_keys(&self) -> bool {
+        matches!(self.view, Subscription::Keys(_) | Subscription::Etcd(_))
+    }
+
     /// Switches to another view.
     pub fn set_view(&mut self, view: Subscription) {
         self.view = view;

@@ -36,6 +36,7 @@ mod programs;
 mod proofs;
 mod releases;
 mod remote_machine;
+mod restore;
 mod rewind;
 mod sessions;
 mod stored;
