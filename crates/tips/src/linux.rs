@@ -24,7 +24,8 @@ pub fn explain(case: &Case<'_>) -> Option<Finding> {
     let specific = match program {
         "journalctl" => journalctl(case),
         _ if !case.has_failed() => return None,
-        "etcd" => crate::etcd::server_for_client(case),
+        "etcd" => crate::etcd::server_for_client(case).or_else(|| crate::etcd::server::failed_start(case)),
+        "tar" | "gunzip" => crate::etcd::server::empty_archive(case),
         "kubelet" => case.args.0.get(1).filter(|word| !word.starts_with('-')).and_then(|word| match word.as_str() {
             "status" | "start" | "stop" | "restart" => case.offer(
                 say!("The kubelet is a service, which you control with `systemctl`."),

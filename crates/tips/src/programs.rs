@@ -81,7 +81,12 @@ fn not_found(case: &Case<'_>, name: &str) -> Option<Finding> {
                 instead(&["ls", "-l"]),
             );
         }
-        "etcd" => return crate::etcd::server_for_client(case),
+        "etcd" | "etcdctl" | "etcdutl" if !has("etcd") && !has("etcdctl") && !case.exists(name) => {
+            return crate::etcd::server::not_installed(case, name);
+        }
+        "etcd" if !case.exists(name) => {
+            return crate::etcd::server_for_client(case).or_else(|| crate::etcd::server::not_installed(case, name));
+        }
         "kubectl" | "helm" | "kubeadm" if case.search.evidence.nodes.is_empty() => {
             return Some(say!("This machine only has etcd, without Kubernetes. `{name}` needs a Kubernetes cluster."));
         }

@@ -39,6 +39,13 @@ pub fn explain(case: &Case<'_>) -> Option<Finding> {
                 "The address of a Service only forwards its ports, so it does not answer `ping`. Test it with `curl` \
                  or `wget`."
             )),
+            Some(service) if *client == "nslookup" && is_in_pod && host.contains('.') => {
+                let full = format!("{}.{}.svc.cluster.local", name(service), service["metadata"]["namespace"].text());
+                case.confirm(
+                    say!("BusyBox's `nslookup` only completes a name that has no dot. Give it the full name."),
+                    case.args.replace_part(host, &full),
+                )
+            }
             // In an exercise, any of the following may be the fault to find.
             _ if !case.search.is_open() || !case.has_failed() => None,
             Some(service)
@@ -46,7 +53,8 @@ pub fn explain(case: &Case<'_>) -> Option<Finding> {
                     && service["spec"]["clusterIP"] != host
                     && service["metadata"]["namespace"].as_str() != namespace =>
             {
-                let full = format!("{}.{}", name(service), service["metadata"]["namespace"].text());
+                let domain = if *client == "nslookup" { ".svc.cluster.local" } else { "" };
+                let full = format!("{}.{}{domain}", name(service), service["metadata"]["namespace"].text());
                 case.offer(
                     say!("This Service is in another namespace than the pod. From there, its name is `{full}`."),
                     case.args.replace_part(host, &full),

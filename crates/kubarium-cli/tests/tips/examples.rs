@@ -4,8 +4,8 @@
 //! The indented lines are its tip, its correction and its notices.
 
 use crate::{etcd, kubernetes, prepare, tip};
-use protocol::Stream;
-use world::{Tact, World};
+use protocol::{Session, Setup, Stream};
+use world::{Tact, World, WorldSetup};
 
 fn check(name: &str, mut world: World) {
     let path = format!("{}/tests/tips/{name}.txt", env!("CARGO_MANIFEST_DIR"));
@@ -60,4 +60,10 @@ fn manifests() {
 #[test]
 fn tools_of_nodes() {
     check("nodes", kubernetes());
+}
+
+#[test]
+fn installing_and_starting_etcd() {
+    let setup = WorldSetup::of_session(&Session::fresh(7, Setup::Bare));
+    check("servers", World::new(7, &setup, &machine::maker()));
 }

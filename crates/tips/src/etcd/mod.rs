@@ -6,6 +6,7 @@ mod keys;
 mod leases;
 mod members;
 pub mod other_api;
+pub mod server;
 
 pub use connection::CERTIFICATES;
 
@@ -35,7 +36,7 @@ pub fn explain(call: &Call<'_>) -> Option<Finding> {
         "get" | "del" | "watch" | "compaction" => keys::explain(call),
         "lease" => leases::explain(call),
         "member" | "move-leader" => members::explain(call),
-        "snapshot" => snapshot(call),
+        "snapshot" => snapshot(call).or_else(|| server::restored(call)),
         "txn" => transaction(call),
         "endpoint" | "defrag" => {
             let address = call.operands().into_iter().find(|word| word.contains(':'))?;

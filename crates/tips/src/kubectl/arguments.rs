@@ -221,6 +221,12 @@ fn taint(call: &Call<'_>) -> Option<Finding> {
             .or_else(|| objects(call, "nodes").filter(|_| call.flags.bool("all")))?;
         let keys: Vec<&str> =
             nodes.iter().flat_map(|node| node["spec"]["taints"].items()).map(|taint| taint["key"].text()).collect();
+        if !keys.contains(&key) && call.flags.bool("all") {
+            return Some(say!(
+                "No node has the taint `{key}` now. With `--all`, kubectl removes it where it finds it, and prints an \
+                 error for each other node."
+            ));
+        }
         if !keys.contains(&key) {
             return Some(
                 say!("There is no taint `{key}` to remove. Here, you have {}.", listed(&keys, "and")).at(taint),

@@ -160,6 +160,14 @@ pub fn command(call: &Call<'_>) -> Option<Finding> {
             );
             call.offer(finding.at(command), call.args.splice(dash + 1..dash + 1, &["sh", "-c"]))
         }
+        ["sh" | "/bin/sh" | "bash", "-c", script] if script.contains("etcdctl ") && call.has_failed() => {
+            let has_shell = call.search.trial(&call.args.splice(dash + 3..usize::MAX, &["true"]).line())?.works();
+            let words = script.split_whitespace().skip_while(|word| *word != "etcdctl");
+            let direct = call.args.splice(dash + 1..usize::MAX, &words.collect::<Vec<_>>());
+
+            let finding = say!("etcd's image has no shell. Run `etcdctl` directly, without `sh -c` and its quotes.");
+            call.offer(finding, direct).filter(|_| !has_shell)
+        }
         [shell @ ("bash" | "/bin/bash"), ..] => {
             let finding = call.confirm(
                 say!("This image has no `bash`. Small images only have `sh`.").at(shell),

@@ -1,0 +1,94 @@
+//! Installing and starting `etcd`, and the step after a restore.
+
+use crate::case::Case;
+use crate::finding::{Finding, listed, say};
+use cmd_etcd::facts::{Restored, StartFailure};
+use machine_api::MANIFESTS;
+use protocol::Power;
+
+/// For one of etcd's programs that the shell has not found.
+pub fn not_installed(case: &Case<'_>, name: &str) -> Option<Finding> {
+    let unpacked = case.list(".").into_iter().find(|folder| case.exists(&format!("{folder}/{name}")));
+    if let Some(folder) = unpacked {
+        let finding = say!("`{name}` is in `{folder}`, but the shell only looks in the directories of `PATH`.");
+        return Some(case.search.offer(finding, format!("cp {folder}/etcd* /usr/local/bin && {}", case.line.text)));
+    }
+
+    let version = protocol::release::ETCD_VERSION;
+    let finding =
+        say!("This machine has no `{name}` yet. An archive of each release has `etcd`, `etcdctl` and `etcdutl`.");
+    let archive =
+        format!("https://github.com/etcd-io/etcd/releases/download/v{version}/etcd-v{version}-linux-amd64.tar.gz");
+    Some(
+        case.search.offer(finding, format!("curl -sL {archive} | tar xz && cp etcd-v{version}-*/etcd* /usr/local/bin")),
+    )
+}
+
+/// For a server that has ended before it served.
+pub fn failed_start(case: &Case<'_>) -> Option<Finding> {
+    match &*case.run.fact()? {
+        StartFailure::NoAdvertisedClientUrls { listening } => case.offer(
+            say!("With `--listen-client-urls`, etcd also needs the address to tell its clients: `--advertise-client-urls`."),
+            case.args.add(&["--advertise-client-urls", listening]),
+        ),
+        StartFailure::CannotListen(port) => is_taken(case, *port).then(|| {
+            say!(
+                "Another etcd already has port {port}. Each server on a machine needs ports of its own, in \
+                 `--listen-client-urls` and `--listen-peer-urls`, and the same in the two flags that advertise them."
+            )
+        }),
+        StartFailure::NotInCluster { name, members } => {
+            let given = if name == "default" { ", which is the default" } else { "" };
+            Some(say!(
+                "This server's `--name` is `{name}`{given}, but `--initial-cluster` only lists {}. A member has to find \
+                 itself there.",
+                listed(members, "and")
+            ))
+        }
+        StartFailure::OtherPeerUrl { listed: url } => case.offer(
+            say!("`--initial-cluster` lists this member with `{url}`. `--initial-advertise-peer-urls` has to say the same."),
+            case.args.add(&["--initial-advertise-peer-urls", url]),
+        ),
+    }
+}
+
+fn is_taken(case: &Case<'_>, port: u16) -> bool {
+    let mut running = case.search.evidence.inquiry.members.iter().filter(|member| member.view.power != Power::Stopped);
+    case.search.is_open()
+        && running.any(|member| member.peer_port == port || member.clients.iter().any(|(_, own)| *own == port))
+}
+
+/// For a restore on a control plane whose etcd is still running with its old data.
+pub fn restored(case: &Case<'_>) -> Option<Finding> {
+    let restored = case.run.fact::<Restored>().filter(|_| case.search.is_open() && case.is_alone())?;
+    let directory = &restored.directory;
+    let manifest = case.run.files()?.read(&format!("{MANIFESTS}/etcd.yaml")).ok()?;
+    let is_its_volume =
+        String::from_utf8_lossy(&manifest).lines().any(|line| line.trim() == format!("path: {directory}"));
+
+    Some(if is_its_volume {
+        say!(
+            "etcd still has its old files open. To restart it, move `etcd.yaml` out of `{MANIFESTS}`, wait for its \
+             container to end, and move it back."
+        )
+    } else {
+        say!(
+            "A restore only writes files, so etcd still serves its old data. To use `{directory}`, make it the `hostPath` \
+             of the volume `etcd-data` in `{MANIFESTS}/etcd.yaml`."
+        )
+    })
+}
+
+/// For an archive that is empty, which is what `curl` saves of a redirect.
+pub fn empty_archive(case: &Case<'_>) -> Option<Finding> {
+    let is_empty = |name: &&String| {
+        let content = case.run.files().and_then(|files| files.read(&case.path(name)).ok());
+        content.is_some_and(|content| content.is_empty())
+    };
+    let archive = case.args.0[1..].iter().find(is_empty)?;
+
+    Some(
+        say!("`{archive}` is empty. If `curl` has downloaded it, add `-L`, so that it follows the server's redirect.")
+            .at(archive),
+    )
+}
