@@ -1,6 +1,7 @@
 //! Today: joins the records of drills, quizzes, tracks, labs, exams and incidents into what to do next.
 
 use crate::drills::ToolProgress;
+use crate::exam::TIMED_RESTORE;
 use crate::store::kinds::{drills, exams, incidents, labs, learning};
 use crate::store::{Kind, Records};
 use lesson::drill::TOOLS;
@@ -9,6 +10,12 @@ use lesson::track::{Outline, Step};
 
 /// How many of the latest incidents can lead to a lab.
 const RECENT_INCIDENTS: usize = 3;
+
+/// The note and the lab that teach the restore of a control plane.
+const RESTORE_LESSONS: [&str; 2] = ["notes/restore-a-control-plane", "labs/restore-cluster"];
+/// After how many days the timed restore comes back: if you have failed, and for each success in a row.
+const RESTORE_INTERVALS: [u64; 4] = [1, 7, 30, 90];
+const MILLISECONDS_PER_DAY: u64 = 86_400_000;
 
 /// Whether the visitor has done anything that Today builds on. It parses nothing, because the first paint asks.
 pub fn is_returning(store: &dyn Records) -> bool {
@@ -36,6 +43,8 @@ pub enum Suggestion<'a> {
     MissedTask(&'a Remedy),
     /// A fault of a recent incident whose causes the learner has not all named.
     MissedFault(&'a Remedy),
+    /// The restore of etcd against the clock.
+    TimedRestore,
     /// The followed track, with its next step unless it is finished.
     Track(TrackProgress<'a>, Option<&'a Step>),
     /// The note or lab that was open last.
@@ -64,6 +73,7 @@ impl<'a> Today<'a> {
 
         let mut next = Vec::from_iter(remedy(store, syllabus, &history));
         next.extend(history.continuation(tracks));
+        next.extend(is_restore_due(store, &history, today).then_some(Suggestion::TimedRestore));
         if next.is_empty() {
             next.push(Suggestion::ChooseTrack);
         }
@@ -96,6 +106,17 @@ fn remedy<'a>(store: &dyn Records, syllabus: &'a Syllabus, history: &History) ->
     let recent = results.lines().rev().filter_map(incidents::Outcome::parse).take(RECENT_INCIDENTS);
     let mut faults = recent.filter(|result| result.named != Some(result.faults.len())).flat_map(|result| result.faults);
     faults.find_map(|fault| unpracticed(&syllabus.faults, &fault)).map(Suggestion::MissedFault)
+}
+
+fn is_restore_due(store: &dyn Records, history: &History, today: u32) -> bool {
+    let mut attempts = exams::from_text(&store.record(Kind::Exams)).unwrap_or_default();
+    attempts.retain(|exam| exam.name == TIMED_RESTORE);
+    attempts.sort_by_key(|exam| std::cmp::Reverse(exam.began_at));
+    let Some(latest) = attempts.first() else { return RESTORE_LESSONS.iter().any(|id| history.has_finished(id)) };
+
+    let successes = attempts.iter().take_while(|exam| exam.sheets.iter().all(exams::Sheet::is_solved)).count();
+    let interval = RESTORE_INTERVALS[successes.min(RESTORE_INTERVALS.len() - 1)];
+    latest.began_at / MILLISECONDS_PER_DAY + interval <= u64::from(today)
 }
 
 /// What the learner has read and solved.

@@ -156,12 +156,16 @@ fn round_item(progress: &ToolProgress) -> Item {
 }
 
 fn suggestion_item(suggestion: &Suggestion<'_>) -> Item {
+    let timed_restore = format!("exam#{}", page::exam::TIMED_RESTORE_FRAGMENT);
     let (path, reason, title): (&str, String, &str) = match suggestion {
         Suggestion::MissedTask(lab) => {
             (&lab.path, format!("You lost points on “{}” in your last exam", lab.subject), &lab.title)
         }
         Suggestion::MissedFault(lab) => {
             (&lab.path, format!("An incident that you did not resolve involved “{}”", lab.subject), &lab.title)
+        }
+        Suggestion::TimedRestore => {
+            (&timed_restore, "Can you still do it alone?".to_owned(), "Restore a cluster against the clock")
         }
         Suggestion::Track(progress, Some(step)) => {
             let done = format!("{} of {} steps done", progress.finished(), progress.done.len());

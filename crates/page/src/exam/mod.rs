@@ -7,7 +7,7 @@ mod paper;
 mod review;
 mod scoring;
 
-pub use paper::{Assignment, Choice};
+pub use paper::{Assignment, Choice, TIMED_RESTORE, TIMED_RESTORE_FRAGMENT};
 pub use review::{Advice, PASS, advice};
 pub use scoring::Scorer;
 

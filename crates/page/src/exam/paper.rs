@@ -4,10 +4,15 @@ use super::Effect;
 use crate::store::kinds::exams::{Exam, RETRIES, Sheet};
 use lesson::exam::{Drawn, Pool, Task, draw};
 
+/// The name of the exam that only has the restore of etcd, and its fragment in the address of the exam's page.
+pub const TIMED_RESTORE: &str = "CKA (restore)";
+pub const TIMED_RESTORE_FRAGMENT: &str = "timed-restore";
+const RESTORE_TASK: &str = "etcd-restore";
+
 /// What the candidate chooses.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Choice {
-    /// `CKA` or `CKAD`.
+    /// `CKA`, `CKAD` or [`TIMED_RESTORE`].
     pub name: String,
     pub minutes: u32,
     pub is_hard: bool,
@@ -22,6 +27,11 @@ impl Default for Choice {
 impl Choice {
     /// The length of the real exams, in minutes.
     pub const REAL_LENGTH: u32 = 120;
+
+    /// The restore of etcd by itself, in about the time that the real exam leaves for it.
+    pub fn timed_restore() -> Self {
+        Self { name: TIMED_RESTORE.to_owned(), minutes: 10, is_hard: false }
+    }
 
     /// The real exams have 15 to 20 tasks in two hours.
     pub fn task_count(&self) -> usize {
@@ -41,15 +51,24 @@ impl Choice {
             ..Sheet::default()
         };
 
+        let restore = |task: &Task| Sheet {
+            task: task.slug.clone(),
+            seed: task.fresh_seed(seed, seen.iter().rfind(|(slug, _)| *slug == task.slug).map(|(_, seed)| *seed)),
+            domain: task.domains.first().cloned().unwrap_or_default(),
+            weight: task.weight,
+            ..Sheet::default()
+        };
+        let sheets = match self.name.as_str() {
+            TIMED_RESTORE => pool.task(RESTORE_TASK).map(restore).into_iter().collect(),
+            name => draw(pool, name, self.is_hard, self.task_count(), seed, &seen).into_iter().map(sheet).collect(),
+        };
+
         let mut exam = Exam {
             name: if self.is_hard { format!("{} (hard)", self.name) } else { self.name.clone() },
             began_at: now,
             ends_at: now + u64::from(self.minutes) * 60_000,
             booked_at: now,
-            sheets: draw(pool, &self.name, self.is_hard, self.task_count(), seed, &seen)
-                .into_iter()
-                .map(sheet)
-                .collect(),
+            sheets,
             ..Exam::default()
         };
         exam.turn_to(0, now);

@@ -33,6 +33,7 @@ fn next(records: &[(Kind, &str)]) -> String {
         }
         Suggestion::Resume { path, .. } => format!("resume {path}"),
         Suggestion::MoreLabs { solved } => format!("{solved} solved"),
+        Suggestion::TimedRestore => "restore".to_owned(),
         Suggestion::ChooseTrack => "choose".to_owned(),
     };
     with_today(records, |today| today.next.iter().map(describe).collect::<Vec<_>>().join("; "))
@@ -124,4 +125,26 @@ fn every_task_and_fault_has_something_to_practice() {
     assert!(!syllabus.to_text().contains("{{"));
     assert_eq!(Syllabus::from_text(&syllabus.to_text()), Some(syllabus));
     assert_eq!(Syllabus::from_text("<!doctype html>"), None);
+}
+
+#[test]
+fn the_timed_restore_follows_its_lab_and_comes_back_later_after_each_success() {
+    let attempt = |day: u64, miss: Option<&str>| Exam {
+        name: page::exam::TIMED_RESTORE.to_owned(),
+        began_at: day * 86_400_000,
+        is_over: true,
+        sheets: vec![Sheet { misses: Some(vec![miss.map(str::to_owned)]), ..Sheet::default() }],
+        ..Exam::default()
+    };
+    let is_offered = |attempts: &[Exam]| {
+        let records = [(Kind::Labs, "solved restore-cluster\n"), (Kind::Exams, &exams::to_text(attempts))];
+        next(&records).contains("restore")
+    };
+
+    assert!(!next(&[(Kind::Labs, "solved other\n")]).contains("restore"));
+    assert!(is_offered(&[]));
+    assert!(is_offered(&[attempt(99, Some("It is empty."))]));
+    assert!(!is_offered(&[attempt(94, None)]));
+    assert!(is_offered(&[attempt(93, None)]));
+    assert!(!is_offered(&[attempt(80, None), attempt(90, None)]));
 }

@@ -12,6 +12,7 @@ mod scoring;
 mod sheet;
 mod start;
 mod task;
+mod timed_restore;
 
 pub(crate) use self::page::lazy_page;
 pub use crate::link::store::kinds::exams::SESSIONS;

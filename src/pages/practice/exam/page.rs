@@ -1,15 +1,18 @@
 //! `/exam`: the rules before the first exam, the open task during an exam, and the result after it.
 
 use super::{PASS, link::DeskLink, trouble_text};
-use super::{result::Results, retry::Retry, scoring::Scoring, start::Start, task::OpenTask};
+use super::{
+    result::Results, retry::Retry, scoring::Scoring, start::Start, task::OpenTask, timed_restore::TimedRestore,
+};
 use crate::base::layout::{Layout, Purpose};
+use crate::base::router::Router;
 use crate::base::{
     flow::FlowLink,
     lazy::{LazyView, wasm_split},
 };
 use crate::views::hooks::after;
-use leptos::{either::EitherOf6, prelude::*};
-use page::exam::{Choice, Desk, Event, Stage};
+use leptos::{either::EitherOf7, prelude::*};
+use page::exam::{Choice, Desk, Event, Stage, TIMED_RESTORE_FRAGMENT};
 use picture::emblem::Emblem;
 
 #[wasm_split(views, fallible)]
@@ -35,13 +38,17 @@ fn Page() -> impl IntoView {
 
     // All but the rules need the pool.
     let drawable = link.select(|desk| Some(desk.stage()).filter(|it| *it == Stage::Rules || desk.pool().is_some()));
+    let router: Router = expect_context();
     let content = move || match drawable.get() {
-        None => EitherOf6::A(view! { <Loading /> }),
-        Some(Stage::Rules) => EitherOf6::B(view! { <Rules /> }),
-        Some(Stage::Task { began_at, at }) => EitherOf6::C(view! { <OpenTask began_at at /> }),
-        Some(Stage::Retry(assignment)) => EitherOf6::D(view! { <Retry assignment /> }),
-        Some(Stage::Scoring) => EitherOf6::E(view! { <Scoring /> }),
-        Some(Stage::Results) => EitherOf6::F(view! { <Results /> }),
+        Some(Stage::Rules | Stage::Results) if router.fragment.read().as_str() == TIMED_RESTORE_FRAGMENT => {
+            EitherOf7::G(view! { <TimedRestore /> })
+        }
+        None => EitherOf7::A(view! { <Loading /> }),
+        Some(Stage::Rules) => EitherOf7::B(view! { <Rules /> }),
+        Some(Stage::Task { began_at, at }) => EitherOf7::C(view! { <OpenTask began_at at /> }),
+        Some(Stage::Retry(assignment)) => EitherOf7::D(view! { <Retry assignment /> }),
+        Some(Stage::Scoring) => EitherOf7::E(view! { <Scoring /> }),
+        Some(Stage::Results) => EitherOf7::F(view! { <Results /> }),
     };
     view! { <div class="note exam-page" class:without-task=move || !has_task.get()>{content}</div> }
 }
@@ -95,7 +102,8 @@ fn Rules() -> impl IntoView {
         </ul>
         <p class="prose">
             "Not ready yet? Follow the track for the "<a href="tracks/cka">"CKA"</a>" or the "
-            <a href="tracks/ckad">"CKAD"</a>"."
+            <a href="tracks/ckad">"CKAD"</a>". For a single task, "
+            <a href=format!("exam#{TIMED_RESTORE_FRAGMENT}")>"restore etcd against the clock"</a>"."
         </p>
     }
 }
