@@ -31,6 +31,7 @@ pub mod pods;
 pub mod poster;
 pub mod press;
 pub mod raft;
+pub mod restore;
 pub mod routes;
 pub mod schedule;
 pub mod shapes;

@@ -3,6 +3,7 @@
 
 mod keys;
 mod raft;
+mod restore;
 
 pub use keys::{LiveStore, StillStore};
 
@@ -16,6 +17,7 @@ use crate::views::hooks::in_next_frame;
 use leptos::{either::EitherOf3, prelude::*};
 use protocol::decisions::{Component, Target};
 use raft::RaftView;
+use restore::RestoreFigure;
 
 /// The sections: their ids and their names.
 const MEMBERS: (&str, &str) = ("etcd-members", "Members");
@@ -39,7 +41,7 @@ fn EtcdView(shown: Signal<bool>, only: Option<ClusterView>) -> impl IntoView {
     let layout: Layout = expect_context();
     let is_visible = Memo::new(move |_| shown.get() && !world.inside.is_page_hidden.get());
     let shown = Signal::derive(move || is_visible.get());
-    let keys = move || view! { <div id=KEYS.0 tabindex="-1"><LiveStore shown /></div> };
+    let keys = move || view! { <div id=KEYS.0 tabindex="-1"><RestoreFigure /><LiveStore shown /></div> };
     match only {
         Some(ClusterView::Keys) => return EitherOf3::A(keys()),
         Some(_) => return EitherOf3::B(view! { <RaftView shown /> }),

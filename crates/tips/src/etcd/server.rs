@@ -2,9 +2,10 @@
 
 use crate::case::Case;
 use crate::finding::{Finding, listed, say};
-use cmd_etcd::facts::{Restored, StartFailure};
+use cmd_etcd::facts::StartFailure;
 use machine_api::MANIFESTS;
 use protocol::Power;
+use protocol::store::ToolReport;
 
 /// For one of etcd's programs that the shell has not found.
 pub fn not_installed(case: &Case<'_>, name: &str) -> Option<Finding> {
@@ -60,8 +61,9 @@ fn is_taken(case: &Case<'_>, port: u16) -> bool {
 
 /// For a restore on a control plane whose etcd is still running with its old data.
 pub fn restored(case: &Case<'_>) -> Option<Finding> {
-    let restored = case.run.fact::<Restored>().filter(|_| case.search.is_open() && case.is_alone())?;
-    let directory = &restored.directory;
+    let report = case.run.fact::<ToolReport>().filter(|_| case.search.is_open() && case.is_alone())?;
+    let ToolReport::Restored { data_dir, .. } = &*report else { return None };
+    let directory = case.path(data_dir);
     let manifest = case.run.files()?.read(&format!("{MANIFESTS}/etcd.yaml")).ok()?;
     let is_its_volume =
         String::from_utf8_lossy(&manifest).lines().any(|line| line.trim() == format!("path: {directory}"));
