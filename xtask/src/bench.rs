@@ -179,7 +179,7 @@ fn build_for_browser(profile: &str) -> Result<PathBuf> {
     let module = sh::target_dir().join(TARGET).join(profile).join("kubarium_bench.wasm");
     let web = sh::target_dir().join("bench-web");
     modules::bindgen("kubarium_bench", &module, &web, modules::For::Browser)?;
-    optimize::shrink(&web, "kubarium_bench", modules::For::Browser)?;
+    optimize::shrink(&web, "kubarium_bench")?;
     for file in ["index.html", "page.js", "worker.js"] {
         let from = sh::root().join("tests/bench/web").join(file);
         sh::files().copy_file(&from, web.join(file))?;
