@@ -26,6 +26,9 @@ use crate::facts::StartFailure;
 const TEXT_LOG: &str = "Kubarium's etcd always logs the JSON of release 3.5, while a real 3.3 or 3.4 logs plain text, \
     partly in other words.";
 
+const PEERS_AT_LOOPBACK: &str = "Kubarium lets other machines reach this member although it only listens on localhost, \
+    while real peers could not connect; name the machine's address in --listen-peer-urls.";
+
 /// Exit codes.
 mod code {
     pub const FAILED: i32 = 1;
@@ -292,6 +295,14 @@ impl Run {
         };
         if !self.host.is_container() && members.len() > 1 && members.iter().any(|(_, url)| is_unknown(url)) {
             self.process.notice("Kubarium runs the etcd members that you start only on the machines of this world: those at other addresses never answer; give each member its own ports on 127.0.0.1, or use the nodes of a cluster.");
+        }
+
+        let is_loopback = |url: &String| matches!(socket(url).0.as_str(), "localhost" | "127.0.0.1");
+        let is_remote =
+            |url: &String| socket(url).0.parse::<std::net::Ipv4Addr>().is_ok() && !machine_api::is_own(&socket(url).0);
+        let is_hidden = settings.listen_peer.iter().all(is_loopback) && settings.advertise_peer.iter().any(is_remote);
+        if !self.host.is_container() && members.len() > 1 && is_hidden {
+            self.process.notice(PEERS_AT_LOOPBACK);
         }
 
         if !self.release.has(Feature::StructuredLog) && settings.values.text("logger") != "zap" {

@@ -3,6 +3,7 @@
 use super::words::on_node;
 use super::{say, show};
 use crate::case::Link;
+use crate::processes::Role;
 use crate::units::{Cause, NeverStarted};
 use machine_api::by_hand::{OwnUnit, Phase};
 use protocol::Step;
@@ -39,6 +40,14 @@ impl Link for (OwnUnit, Cause) {
 
 impl Link for NeverStarted {
     fn step(&self) -> Step {
-        say(format!("You have not started {} on any machine.", self.0.name()))
+        let text = format!("You have not started {} on any machine.", self.0.name());
+        if self.0 != Role::Etcd {
+            return say(text);
+        }
+        say(format!(
+            "{text} For several members, give each its --name, its own address in --listen-peer-urls, \
+             --initial-advertise-peer-urls, --listen-client-urls and --advertise-client-urls, and all members as \
+             NAME=PEER-URL in --initial-cluster."
+        ))
     }
 }
