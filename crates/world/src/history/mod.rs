@@ -128,8 +128,9 @@ impl History {
         let mut events = Vec::new();
         let mut has_changed = std::mem::take(&mut self.has_input);
         if let Some(witness) = &mut self.witness {
-            has_changed |= witness.events(cluster, &mut events);
-            self.has_effect |= has_changed && self.acted_at.is_some();
+            let have_objects_changed = witness.events(cluster, &mut events);
+            has_changed |= have_objects_changed;
+            self.has_effect |= have_objects_changed && self.acted_at.is_some();
             witness.count(cluster, at, &mut self.requests);
 
             let may_differ = !events.is_empty() || has_changed && self.nodes.has_begun();
