@@ -49,6 +49,20 @@ pub fn for_editor() -> Result<()> {
     part("editor", node::for_editor)
 }
 
+/// Options of LLVM for the cluster's modules, which keep functions small.
+const SMALL_FUNCTIONS: [&str; 7] = [
+    // LLVM inlines even a large function if it has a single caller. But the build can only move whole functions out of
+    // the first download (`stages/`), so rare cases must stay apart. There is no option for this rule, so these multiply
+    // all other costs by twenty, and raise the limits to match.
+    "inline-instr-cost=100",
+    "inline-call-penalty=500",
+    "inline-threshold=1000",
+    "inlinehint-threshold=3000",
+    "unroll-runtime=false",
+    "unroll-allow-partial=false",
+    "unroll-allow-peeling=false",
+];
+
 /// Sets the environment variables that Cargo needs for a browser build with this profile.
 pub fn for_browser<'a>(cargo: Cmd<'a>, profile: &str) -> Result<Cmd<'a>> {
     // Flags set for native programs would override these.
@@ -60,6 +74,9 @@ pub fn for_browser<'a>(cargo: Cmd<'a>, profile: &str) -> Result<Cmd<'a>> {
     if profile != modules::QUICK {
         // The relocations show which part of a module uses which code.
         flags += " -C link-arg=--emit-relocs";
+    }
+    if profile == modules::FAST {
+        flags.extend(SMALL_FUNCTIONS.map(|option| format!(" -Cllvm-args=-{option}")));
     }
     Ok(cargo.env("CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUSTFLAGS", flags))
 }
