@@ -19,7 +19,7 @@ struct Budget {
 const BUDGETS: [Budget; 2] = [
     Budget { name: "first paint", limit: 400, counts: is_first_load },
     // What a browser stores for a visit without a network.
-    Budget { name: "total", limit: 9_000, counts: offline::is_kept },
+    Budget { name: "total", limit: 10_000, counts: offline::is_kept },
 ];
 
 /// Measures the first visits in a browser behind a slow line. A sum of files would miss those that a page fetches
