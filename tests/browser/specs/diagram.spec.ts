@@ -95,7 +95,7 @@ test('a link leads to a step of a followed command, with the whole page for diag
   await expect(page.getByRole('button', { name: /^pod default\/api-.*, Running$/ })).toHaveCount(2);
   await page.getByRole('button', { name: 'Follow kubectl create deployment api' }).click();
   const caption = 'creates two pods';
-  const story = page.getByRole('region', { name: /^Follow / });
+  const story = page.getByRole('region', { name: /^Follow kubectl/ });
   for (let step = 0; step < 9 && !(await story.innerText()).includes(caption); step += 1) {
     await page.keyboard.press('ArrowRight');
   }
@@ -106,7 +106,7 @@ test('a link leads to a step of a followed command, with the whole page for diag
   const room = await context.newPage();
   await room.setViewportSize({ width: 1920, height: 1080 });
   await room.goto(link);
-  const shown = room.getByRole('region', { name: /^Follow / });
+  const shown = room.getByRole('region', { name: /^Follow kubectl/ });
   await expect(shown).toContainText(caption, { timeout: 60_000 });
   const box = await room.getByRole('region', { name: 'Cluster', exact: true }).boundingBox();
   expect([box?.width, box?.height]).toEqual([1920, 1080]);

@@ -107,7 +107,7 @@ test('Follow leaves the console its room, keeps the path on the map, and ends wi
   await site.outputOf('kubectl run solo --image=nginx');
   await page.getByRole('button', { name: /^Follow: / }).last().click();
 
-  const follow = player(page, /^Follow /);
+  const follow = player(page, /^Follow .*kubectl run solo/);
   await next(follow);
   await expect(page.getByRole('group', { name: 'Map of the cluster' }).locator('.map-number')).toHaveCount(2);
   expect(await consoleHeight(page)).toBeGreaterThanOrEqual(height);
