@@ -44,6 +44,8 @@ fn Choices() -> impl IntoView {
             if open.get_untracked() != (setup, release) {
                 world.start_fresh_with(setup, release);
                 presses.set(());
+                // The console is empty again, and has room for its suggestions.
+                layout.report(page::room::Event::ClusterUsed);
             }
         };
         view! { <button type="button" aria-pressed=is_chosen on:click=choose>{label}</button> }
