@@ -240,6 +240,17 @@ impl<'a> Packer<'a> {
         let mut order: Vec<usize> = with(Form::Whole).collect();
         let mut rects = self.rows(&order, limit);
 
+        // The arrow to a dead address needs a row with its Service, for which the routes before that make room.
+        let cards = &self.choice.cards;
+        if let Some(at) = order.iter().position(|index| Some(*index) == self.choice.lead)
+            && order.get(at + 1).is_some_and(|next| cards[*next].summary.control.is_none())
+            && rects[order[at + 1]].y > 0.0
+        {
+            let first = order[..at].iter().position(|index| cards[*index].rank == Rank::Visited).unwrap_or(at);
+            order[..=at + 1].rotate_left(first);
+            rects = self.rows(&order, limit);
+        }
+
         // Lines only reach the first row, so the Service that has them moves there, with its entrances after it.
         if let Some(at) = order.iter().position(|index| Some(*index) == self.choice.lead && rects[*index].y > 0.0) {
             order[..=at].reverse();

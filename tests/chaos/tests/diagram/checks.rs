@@ -97,7 +97,9 @@ fn process(shape: &Shape, truth: &Truth) -> Verdict {
     let is_off = truth.unpowered.is_some_and(|node| shape.name.ends_with(node));
 
     ensure(shape.has_class("is-paused") == is_paused, shape.description(), ("paused", is_paused))?;
-    ensure(!is_off || shape.has_class("is-stopped"), shape.description(), "no power")
+    // A node without power has one sign of trouble, and its components are only outlines.
+    let looks_off = shape.has_class("absent") && !shape.description().starts_with("running");
+    ensure(looks_off == is_off, shape.description(), ("no power", is_off))
 }
 
 fn node(shape: &Shape, node: &Object, truth: &Truth) -> Verdict {
