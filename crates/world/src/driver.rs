@@ -95,7 +95,6 @@ pub struct Driver {
     /// The state last sent to the page, so that only changes are sent.
     last_sent: SentState,
     observer: Observer,
-    restores: crate::restores::RestoreReporter,
     inspector: crate::decisions::Inspector,
     time: timeline::Timekeeping,
     /// Reports on Kubernetes, in worlds that have it.
@@ -218,7 +217,6 @@ impl Driver {
             frame_interval: 0,
             last_sent: SentState::default(),
             observer: Observer::default(),
-            restores: Default::default(),
             inspector: Default::default(),
             time: timeline::Timekeeping::default(),
             reporter,
@@ -532,9 +530,6 @@ impl Driver {
     fn frame(&mut self, out: &mut Vec<FromWorld>) {
         let slow = !self.playing || self.speed <= protocol::SLOW;
         self.observer.report_changes(&self.world, slow, out);
-        if self.observer.shows_keys() {
-            out.extend(self.restores.changes(&self.world));
-        }
         let members = self.world.members();
         let changes =
             self.reporter.as_mut().and_then(|reporter| reporter.changes(&self.world)).map(FromWorld::Kubernetes);

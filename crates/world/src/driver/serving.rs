@@ -46,7 +46,6 @@ impl Driver {
         self.printed = std::mem::take(&mut self.shown);
         self.last_sent = SentState { wire: wire::last(&self.world.cluster), ..SentState::default() };
         (self.observer, self.time) = (Observer::default(), Timekeeping::default());
-        self.restores = Default::default();
         self.reporter = self.reporter.take().and(self.kubernetes).map(Kubernetes::observer);
         out.push(FromWorld::Ready);
         self.frame(out);

@@ -20,17 +20,13 @@ pub(crate) struct Observer {
     view: Subscription,
     recent_events: recent_events::RecentEvents,
     keys: keys::KeysCache,
+    restores: crate::restores::RestoreReporter,
     raft_shown: Option<RaftView>,
     keys_shown: Option<KeysView>,
     watches_shown: Vec<WatchView>,
 }
 
 impl Observer {
-    /// Whether the page shows a store.
-    pub fn shows_keys(&self) -> bool {
-        matches!(self.view, Subscription::Keys(_) | Subscription::Etcd(_))
-    }
-
     /// Switches to another view.
     pub fn set_view(&mut self, view: Subscription) {
         self.view = view;
@@ -55,6 +51,7 @@ impl Observer {
             }
         }
         if let Subscription::Keys(query) | Subscription::Etcd(query) = &self.view {
+            out.extend(self.restores.changes(world));
             let view = self.keys.view(world, query);
             if self.keys_shown.as_ref() != Some(&view) {
                 out.push(FromWorld::Inside(Inside::Keys(Packed::of(&view))));
