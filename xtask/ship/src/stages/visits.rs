@@ -69,12 +69,20 @@ impl Cluster {
     fn first_answer(self, worker: &mut Worker, seed: u64) -> Result<()> {
         let arrivals = [Arrival::AfterCommands, Arrival::BeforeCommands, Arrival::DuringPreparation];
         let arrival = arrivals[seed as usize % arrivals.len()];
+        // There, a cluster of etcd has the diagram instead of the view of etcd.
+        let is_beside_note = self == Self::Etcd && seed.is_multiple_of(2);
 
         worker.set_machine(false)?;
         worker.start(self.session(seed))?;
+        if is_beside_note {
+            worker.send(&show_diagram())?;
+        }
         worker.pass(200)?;
         worker.set_machine(arrival == Arrival::DuringPreparation)?;
         self.open_page(worker)?;
+        if is_beside_note {
+            worker.send(&show_diagram())?;
+        }
 
         if arrival == Arrival::BeforeCommands {
             worker.pass(IDLE_TIME)?;
@@ -94,6 +102,7 @@ impl Cluster {
     /// Sends what the page sends after it has started a world, and waits until that is ready.
     fn open_page(self, worker: &mut Worker) -> Result<()> {
         worker.send(&ToWorld::Subscribe(Subscription::Nothing))?;
+        worker.send(&show_diagram())?;
         worker.send(&ToWorld::Hidden(false))?;
         worker.send(&ToWorld::Inspect(None))?;
         worker.wait_for("the world", |seen| seen.is_ready)?;
@@ -101,8 +110,7 @@ impl Cluster {
         if self == Self::Etcd {
             worker.send(&ToWorld::Subscribe(Subscription::Etcd(KeysQuery::default())))?;
         } else {
-            let objects = page::cluster::diagram_query(&lesson::spotlight::Spotlight::default());
-            worker.send(&ToWorld::Subscribe(Subscription::Objects(objects)))?;
+            worker.send(&show_diagram())?;
         }
         worker.send(&ToWorld::Help(Packed::of(&help::Request::Tips(true))))?;
         worker.send(&ToWorld::Timeline(TimelineRequest::Watch))?;
@@ -153,6 +161,12 @@ impl Cluster {
             _ => Ok(()),
         }
     }
+}
+
+/// What the page asks for while it shows the diagram, even before the world is ready.
+fn show_diagram() -> ToWorld {
+    let objects = page::cluster::diagram_query(&lesson::spotlight::Spotlight::default());
+    ToWorld::Subscribe(Subscription::Objects(objects))
 }
 
 fn first_drills(worker: &mut Worker, content: &Content, deck: &Deck, seed: u64) -> Result<()> {
