@@ -4,8 +4,8 @@ use picture::store::{Line, LineKind, Scene};
 use protocol::objects::Packed;
 use protocol::trial::{Outcome, Trial};
 use protocol::{
-    Fault, FromWorld, Input, Inside, KeysQuery, KeysView, PromptState, PromptView, Session, Setup, Subscription,
-    TerminalId, ToWorld, WatchView,
+    Fault, FromWorld, Input, Inside, KeysQuery, KeysView, PromptState, Session, Setup, Subscription, TerminalId,
+    ToWorld, WatchView,
 };
 use world::Driver;
 
@@ -37,12 +37,13 @@ struct Visitor {
     view: KeysView,
     /// The servers' own list.
     watches: Vec<WatchView>,
-    prompts: Vec<PromptView>,
     outcome: Option<Outcome>,
     /// What each terminal has printed since its last command.
     printed: [String; TERMINALS],
     /// The end of the range of each terminal's latest watch. No two watches have the same.
     watched_until: [String; TERMINALS],
+    /// Whether there was a fault during each terminal's latest command.
+    has_seen_fault: [bool; TERMINALS],
     /// The faults that end the present ones.
     repairs: Vec<Input>,
 }
@@ -65,9 +66,9 @@ impl Visitor {
             random: seed,
             view: KeysView::default(),
             watches: Vec::new(),
-            prompts: Vec::new(),
             printed: Default::default(),
             watched_until: Default::default(),
+            has_seen_fault: [false; TERMINALS],
             repairs: Vec::new(),
         };
         visitor.pass(40);
@@ -88,13 +89,13 @@ impl Visitor {
 
     fn submit(&mut self, terminal: u32, text: &str) {
         self.printed[terminal as usize].clear();
+        self.has_seen_fault[terminal as usize] = !self.repairs.is_empty();
         self.send(ToWorld::Input(Input::Submit { terminal: TerminalId(terminal), text: text.to_owned() }));
     }
 
     fn is_running(&self, terminal: u32) -> bool {
-        self.prompts
-            .iter()
-            .any(|prompt| prompt.terminal == TerminalId(terminal) && prompt.state == PromptState::Running)
+        let prompts = self.driver.world().prompts();
+        prompts.iter().any(|prompt| prompt.terminal == TerminalId(terminal) && prompt.state == PromptState::Running)
     }
 
     fn send(&mut self, message: ToWorld) {
@@ -116,7 +117,6 @@ impl Visitor {
                 FromWorld::Trial(outcome) => self.outcome = outcome.open(),
                 FromWorld::Frame(frame) => {
                     frame.console.iter().for_each(|chunk| self.printed[chunk.terminal.0 as usize] += &chunk.text);
-                    self.prompts = frame.prompts;
                 }
                 _ => {}
             }
@@ -160,6 +160,7 @@ impl Visitor {
             FAULTS[self.below(FAULTS.len())].map(|fault| Input::Fault { component: component.clone(), fault });
         self.send(ToWorld::Input(fault));
         self.repairs.push(repair);
+        self.has_seen_fault = [true; TERMINALS];
     }
 
     /// Asks a member, in a fork, for its keys at a revision. `None` if it does not answer.
@@ -167,8 +168,8 @@ impl Visitor {
         let (port, _) = Setup::etcd_ports(member.strip_prefix("etcd-")?.parse().ok()?);
         let script = format!(
             "set -o pipefail; etcdctl --endpoints 127.0.0.1:{port} --command-timeout 100ms get '' --prefix --rev {revision} \
-             --consistency s -w json | jq -r '.kvs[]? | [(.key, .value // \"\" | @base64d), .mod_revision, .create_revision] | \
-             join(\",\")'"
+             --consistency s -w json | jq -r '.kvs[]? | [(.key, .value // \"\" | @base64d), \
+             (.mod_revision, .create_revision | tostring)] | join(\",\")'"
         );
         self.send(ToWorld::Trial(Packed::of(&Trial { line: None, scripts: vec![script] })));
         self.pass(1);
@@ -209,18 +210,23 @@ impl Visitor {
     }
 
     fn compare_watchers(&self, scene: &Scene, counts: &mut Counts) {
-        let mut expected = Vec::new();
-        for terminal in WATCHERS.into_iter().filter(|terminal| self.is_running(*terminal)) {
-            let end = &self.watched_until[terminal as usize];
-            if self.watches.iter().any(|watch| watch.keys == format!("from /a/ to before {end}")) {
-                expected.push(format!("Terminal {} watches from `/a/` to before `{end}`", terminal + 1));
-            }
-        }
-
         let is_of_watcher =
             |mark: &&str| WATCHERS.iter().any(|terminal| mark.starts_with(&format!("Terminal {} ", terminal + 1)));
         let mut drawn: Vec<&str> = scene.lines.iter().flat_map(marks).filter(is_of_watcher).collect();
         drawn.sort_unstable();
+
+        let mut expected = Vec::new();
+        for terminal in WATCHERS.into_iter().filter(|terminal| self.is_running(*terminal)) {
+            let end = &self.watched_until[terminal as usize];
+            let mark = format!("Terminal {} watches from `/a/` to before `{end}`", terminal + 1);
+            let is_served = self.watches.iter().any(|watch| watch.keys == format!("from /a/ to before {end}"));
+
+            // After a fault, a server can keep a watch that its client has given up. The picture leaves that out.
+            let may_be_stale = self.has_seen_fault[terminal as usize] && !drawn.contains(&mark.as_str());
+            if is_served && !may_be_stale {
+                expected.push(mark);
+            }
+        }
         assert_eq!(drawn, expected, "{scene:#?}");
         counts.watchers += drawn.len();
     }
