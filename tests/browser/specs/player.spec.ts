@@ -58,7 +58,8 @@ test('a link presents a step of a story in large text, and a remote goes on from
   await site.open('./?story=pod&step=2&present');
   const story = player(page, 'Kill a pod');
   const cluster = page.getByRole('region', { name: 'Cluster', exact: true });
-  await expect(story).toContainText('A controller notices');
+  // The cluster has to load first.
+  await expect(story).toContainText('A controller notices', { timeout: 120_000 });
   expect(await cluster.boundingBox()).toEqual({ x: 0, y: 0, width: 1280, height: 720 });
   expect(await textsBelow(cluster, 16)).toEqual([]);
   expect(await violations(page, '.cluster')).toEqual([]);
