@@ -202,22 +202,27 @@ fn front_page(worker: &mut Worker, seed: u64) -> Result<()> {
     begin_story(worker)?;
 
     worker.run_all(&["kubectl get pods --no-headers"])?;
-    let pod = worker.seen.output.split_whitespace().find(|word| word.starts_with("web-"));
-    let pod = pod.context("the first cluster has no pod")?.to_owned();
+    let pods = worker.seen.output.split_whitespace().filter(|word| word.starts_with("web-"));
+    let pods: Vec<String> = pods.map(str::to_owned).collect();
+    let pod = pods.first().context("the first cluster has no pod")?;
+    kill_pod(worker, pods.get(1).context("the first cluster has only one pod")?)?;
     worker.run_all(&[&format!("kubectl describe pod {pod}"), &format!("kubectl delete pod {pod}")])?;
     skip(worker, 20)?;
 
     worker.run_all(&["kubectl scale deployment web --replicas=5", "kubectl describe deployment web"])?;
     worker.run_all(&["kubectl set image deployment/web *=nginx:no-such-tag"])?;
     skip(worker, 30)?;
+    stop_at_caption(worker)?;
 
     let node = Part::Node("worker1".into());
     press(worker, &node, Fault::Stop)?;
     skip(worker, 60)?;
+    stop_at_caption(worker)?;
 
     let member = worker.seen.members.first().context("the first cluster has no etcd")?.part();
     press(worker, &member, Fault::Stop)?;
     worker.run("kubectl get pods --request-timeout=2s")?;
+    stop_at_caption(worker)?;
     skip(worker, 30)
 }
 
@@ -239,6 +244,7 @@ fn etcd_playground(worker: &mut Worker, seed: u64) -> Result<()> {
 
         press(worker, &leader, fault)?;
         skip(worker, 5)?;
+        stop_at_caption(worker)?;
         worker.run("etcdctl put key three --command-timeout 2s")?;
         press(worker, &leader, repair)?;
         skip(worker, 10)?;
@@ -252,6 +258,30 @@ fn begin_story(worker: &mut Worker) -> Result<()> {
     worker.send(&ToWorld::Timeline(TimelineRequest::Survey(true)))?;
     worker.send(&ToWorld::Timeline(TimelineRequest::Linger(SECOND)))?;
     worker.pass(2_000)
+}
+
+/// Deletes a pod in slow motion, and stops every few milliseconds.
+fn kill_pod(worker: &mut Worker, pod: &str) -> Result<()> {
+    worker.send(&ToWorld::Clock(ClockControl::Speed(10)))?;
+    worker.submit(&format!("kubectl delete pod {pod} --wait=false"))?;
+    for _ in 0..6 {
+        worker.pass(300)?;
+        stop_at_caption(worker)?;
+    }
+
+    worker.send(&ToWorld::Clock(ClockControl::Speed(1_000)))?;
+    worker.pass(2_000)
+}
+
+/// Holds the world and looks at that moment, as a story does until you press Next.
+fn stop_at_caption(worker: &mut Worker) -> Result<()> {
+    worker.send(&ToWorld::Timeline(TimelineRequest::Hold))?;
+    worker.pass(200)?;
+
+    let look = TimelineRequest::LookAt(Some(worker.seen.now));
+    worker.send(&ToWorld::Timeline(look))?;
+    worker.pass(400)?;
+    worker.send(&ToWorld::Clock(ClockControl::Play))
 }
 
 fn press(worker: &mut Worker, part: &Part, fault: Fault) -> Result<()> {
