@@ -89,6 +89,7 @@ test('a link restores the layout, the inside, its step and the pause', async ({ 
   const room = await browser.newPage({ viewport: { width: 1280, height: 720 } });
   await room.goto(await sharedLink(page));
   const inside = new Site(room).inside;
+  await expect(new Site(room).input).toBeEditable({ timeout: 120_000 });
   await expect(inside.locator('.player-caption')).toHaveText(caption);
   await expect(button(room, 'Play')).toBeVisible();
   await expect(room.getByRole('group', { name: 'Stories' })).toBeVisible();
