@@ -51,7 +51,9 @@ test('the development page has its fonts, and pictures whose words fit', async (
   const overflowing = await page.locator('.emblem :is(.e-part, .e-pod, .e-console) > text').evaluateAll((texts: SVGTextElement[]) =>
     texts.filter((text) => {
       const words = text.getBBox();
-      const shape = (text.parentElement?.firstElementChild as SVGGraphicsElement).getBBox();
+      const outline = text.parentElement?.firstElementChild;
+      if (!(outline instanceof SVGGraphicsElement)) return true;
+      const shape = outline.getBBox();
       return words.x < shape.x || words.x + words.width > shape.x + shape.width;
     }).map((text) => text.textContent),
   );
