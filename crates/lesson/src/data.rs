@@ -54,6 +54,7 @@ pub struct LabData {
 
 /// A place in the text that the site brings to life.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[expect(clippy::large_enum_variant, reason = "a page has few, and most of them are steps")]
 pub enum Island {
     Run(RunBlock),
     Step(StepData),

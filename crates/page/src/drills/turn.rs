@@ -140,7 +140,8 @@ impl Turn {
         let store = self.answers.last().map_or(stage, |answer| &answer.outcome.store).open()?;
 
         let has_asked_etcd = store.view.command.as_ref().is_some_and(|command| {
-            !command.uses_version_2 && !(command.deeds.is_empty() && command.reports.is_empty())
+            let has_acted = !command.deeds.is_empty() || !command.reports.is_empty();
+            has_acted && !command.uses_version_2
         });
         (has_asked_etcd || self.drill.is_about_store()).then_some(store)
     }

@@ -214,7 +214,7 @@ impl Ring<'_> {
         let is_above = self.places.len() > 2 && y < size(self.places.len()).1 / 2.0 - 1.0;
         let (note_y, next_line) = if is_above { (-REACH - 5.0, -14.0) } else { (REACH + 13.0, 14.0) };
         let lines = (!fits)
-            .then(|| ("raft-note is-name", name))
+            .then_some(("raft-note is-name", name))
             .into_iter()
             .chain(note.as_deref().map(|note| ("raft-note", note)));
         let lines = lines

@@ -282,7 +282,7 @@ impl Container<'_> {
         let probe = if self.status["started"] == false { "Startup" } else { "Readiness" };
         let has_failed = self.event("Unhealthy", &format!("{probe} probe")).is_some();
         let outcome = if has_failed { "fails" } else { "has not passed yet" };
-        let has_probe = self.spec.get(&format!("{}Probe", probe.to_lowercase())).is_some();
+        let has_probe = self.spec.get(format!("{}Probe", probe.to_lowercase())).is_some();
         has_probe.then(|| because(CauseKind::Readiness, format!("{} probe {outcome}", probe.to_lowercase())))
     }
 
