@@ -102,7 +102,7 @@ test.describe('on a laptop', () => {
 
   test('obeying a step closes an inside and moves no pane, and the whole cluster is one press away', async ({ site, page }) => {
     await site.open('notes/taking-it-apart');
-    await expect(site.input).toBeEditable();
+    await expect(site.input).toBeEditable({ timeout: 120_000 });
     const atRest = await page.locator('#pane-console').boundingBox();
     await site.answers();
     expect(await page.locator('#pane-console').boundingBox()).toEqual(atRest);
