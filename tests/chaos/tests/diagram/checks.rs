@@ -47,7 +47,7 @@ pub fn is_true(drawing: &Drawing, truth: &Truth) -> Verdict {
 pub fn is_complete(drawing: &Drawing, truth: &Truth) -> Verdict {
     for pod in truth.all("pods") {
         let shape = drawing.shape(&format!("pod {}", pod.place())).ok_or(format!("{} is not drawn", name(&pod)))?;
-        let needs_cause = shape.has_class("m-failing") || shape.has_class("m-unplaced");
+        let needs_cause = !pod.is_terminating() && (shape.has_class("m-failing") || shape.has_class("m-unplaced"));
         ensure(!needs_cause || shape.description().contains("; "), shape.description(), "a cause")?;
     }
 

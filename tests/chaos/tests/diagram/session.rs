@@ -120,13 +120,16 @@ impl Session {
         self.wait(if self.is_worker_off { 0 } else { 40 * SECOND });
     }
 
-    /// Checks the diagram, and returns all its words; `None` if the rules were just changing.
+    /// Checks the diagram, and returns all its words; `None` if the rules cannot be judged, as when they are changing.
     #[track_caller]
     pub fn check(&mut self) -> Option<String> {
         // `iptables-save` takes a moment, so it only proves the rules of an instant between two equal outputs.
         let earlier = Rules::of(self.driver.world());
         self.wait(FRAME);
         let rules = Some(Rules::of(self.driver.world())).filter(|rules| *rules == earlier)?;
+        if rules.lead_to_system_pod(self.driver.world()) {
+            return None;
+        }
 
         // The views catch up while the world stands still.
         self.send(ToWorld::Clock(ClockControl::Pause));

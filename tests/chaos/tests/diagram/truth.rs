@@ -27,6 +27,14 @@ impl Rules {
         }
         Self(services)
     }
+
+    /// Whether a system pod has taken over an address in outdated rules. The checks only know the pods in `default`.
+    pub fn lead_to_system_pod(&self, world: &World) -> bool {
+        let is_listed = |address: &str| self.0.values().any(|addresses| addresses.contains(address));
+        let pods = all(world, "pods/kube-system");
+
+        pods.iter().any(|pod| pod.value["spec"]["hostNetwork"] != true && is_listed(pod.text("/status/podIP")))
+    }
 }
 
 /// A moment of the cluster, and what the test has done to it.
