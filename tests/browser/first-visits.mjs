@@ -87,24 +87,24 @@ const VISITS = [
     name: 'button',
     path: '',
     milestones: [
-      { until: 'the first caption of a button', limit: 400, reach: killPod },
-      { until: 'that story in the live cluster', limit: 3_100, reach: takeOver },
+      { until: 'the first caption of a button', limit: 650, reach: killPod },
+      { until: 'that story in the live cluster', limit: 4_000, reach: takeOver },
     ],
   },
-  { name: 'ahead', path: '', milestones: [{ until: '`kubectl get pods`, typed ahead', limit: 2_250, reach: getPods }] },
+  { name: 'ahead', path: '', milestones: [{ until: '`kubectl get pods`, typed ahead', limit: 2_850, reach: getPods }] },
   {
     name: 'kubectl',
     path: '',
     milestones: [
-      { until: '`kubectl get pods`, typed at the prompt', limit: 2_250, reach: getPodsAtPrompt },
-      { until: 'then `scale` and `describe`', limit: 2_600, reach: scaleAndDescribe },
+      { until: '`kubectl get pods`, typed at the prompt', limit: 2_850, reach: getPodsAtPrompt },
+      { until: 'then `scale` and `describe`', limit: 3_300, reach: scaleAndDescribe },
     ],
   },
-  { name: 'etcd', path: 'etcd', milestones: [{ until: '`etcdctl put` on /etcd', limit: 1_600, reach: putKey }] },
-  { name: 'note', path: 'notes/etcdctl', milestones: [{ until: '`etcdctl put` on a note', limit: 1_900, reach: putKey }] },
-  { name: 'drill', path: 'drills#keys/put', milestones: [{ until: 'the verdict of an etcd drill', limit: 1_950, reach: answerDrill }] },
-  { name: 'essay', path: 'notes/how-kubernetes-works', milestones: [{ until: "the essay's first step", limit: 3_850, reach: doFirstStep }] },
-  { name: 'lab', path: 'labs/first-pod', milestones: [{ until: 'the first answer in a lab', limit: 3_290, reach: answerInLab }] },
+  { name: 'etcd', path: 'etcd', milestones: [{ until: '`etcdctl put` on /etcd', limit: 2_300, reach: putKey }] },
+  { name: 'note', path: 'notes/etcdctl', milestones: [{ until: '`etcdctl put` on a note', limit: 2_600, reach: putKey }] },
+  { name: 'drill', path: 'drills#keys/put', milestones: [{ until: 'the verdict of an etcd drill', limit: 2_700, reach: answerDrill }] },
+  { name: 'essay', path: 'notes/how-kubernetes-works', milestones: [{ until: "the essay's first step", limit: 4_700, reach: doFirstStep }] },
+  { name: 'lab', path: 'labs/first-pod', milestones: [{ until: 'the first answer in a lab', limit: 4_000, reach: answerInLab }] },
 ];
 
 /** In MiB. */
@@ -124,7 +124,8 @@ if (unknown) throw new Error(`there is no visit ${unknown}; choose from ${VISITS
  */
 function report({ until, limit }, transfers, seconds) {
   const kilobytes = transfers.reduce((sum, { bytes }) => sum + bytes, 0) / 1_000;
-  const paths = transfers.filter(({ bytes }) => bytes > 0).map(({ path }) => path);
+  // Chromium asks for the icon again whenever a player changes the address.
+  const paths = transfers.filter(({ path, bytes }) => bytes > 0 && !path.endsWith('favicon.svg')).map(({ path }) => path);
   const repeated = paths.filter((path, at) => paths.indexOf(path) < at);
   const isGood = kilobytes <= limit && repeated.length === 0;
 

@@ -56,7 +56,7 @@ impl Cluster {
 
     fn session(self, seed: u64) -> Session {
         let setup = if self == Self::Etcd { Setup::default() } else { Setup::Serving(Nodes::FEW) };
-        Session::fresh(seed, setup).with_alias_k().with_etcd(Some(EtcdRelease::CURRENT))
+        Session::fresh(seed, setup).with_alias_k().with_etcd_variables().with_etcd(Some(EtcdRelease::CURRENT))
     }
 
     fn first_commands(self) -> &'static [&'static str] {
@@ -76,6 +76,10 @@ impl Cluster {
         worker.start(self.session(seed))?;
         if is_beside_note {
             worker.send(&show_diagram())?;
+        } else if self == Self::Etcd {
+            // `/etcd` shows the store before its members have a leader.
+            worker.send(&ToWorld::Timeline(TimelineRequest::Watch))?;
+            worker.send(&ToWorld::Subscribe(Subscription::Etcd(KeysQuery::default())))?;
         }
         worker.pass(200)?;
         worker.set_machine(arrival == Arrival::DuringPreparation)?;
