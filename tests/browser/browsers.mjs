@@ -136,7 +136,7 @@ const inPage = {
   focus: () => document.querySelector('#console-input').focus(),
   press: (name) => {
     const named = [...document.querySelectorAll('button, [role=button]')].find(
-      (one) => one.getAttribute('aria-label') === name || one.textContent.trim() === name,
+      (one) => one.getAttribute('aria-label')?.split(', ')[0] === name || one.textContent.trim() === name,
     );
     named.dispatchEvent(new MouseEvent('click', { bubbles: true }));
   },
