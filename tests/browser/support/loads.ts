@@ -46,9 +46,9 @@ const pods: Load = {
     ]);
     expect((await site.outputOf('kubectl get pods')).length).toBe(1001);
     await page.getByRole('tab', { name: 'Objects', exact: true }).click();
-    await expect(page.getByRole('button', { name: /^Deployment web,/ })).toContainText('1000 of 1000');
+    await expect(page.getByRole('button', { name: /^Deployment web,/ })).toContainText(/wants 1000, counts 1000$/);
     await site.run('kubectl scale deployment web --replicas=500');
-    await expect(page.getByRole('button', { name: /^Deployment web,/ })).toContainText('500 of 500', { timeout: 180_000 });
+    await expect(page.getByRole('button', { name: /^Deployment web,/ })).toContainText(/wants 500, counts 500$/, { timeout: 180_000 });
   },
 };
 
