@@ -140,7 +140,7 @@ mod tests {
     use protocol::TerminalId;
 
     fn tip(text: &str) -> Tip {
-        Tip { text: text.into(), place: None, command: None }
+        Tip { text: text.into(), ..Tip::default() }
     }
 
     /// The next row and the underlined text.

@@ -1,6 +1,6 @@
 //! Help with a command line: tips about mistakes, and what each word does. None of this is an input.
 
-use crate::TerminalId;
+use crate::{TerminalId, Why};
 use serde::{Deserialize, Serialize};
 
 /// What the page asks for.
@@ -34,13 +34,17 @@ pub struct LineTips {
 }
 
 /// The cause of a mistake.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Tip {
     /// One or two sentences, with code in backticks.
     pub text: String,
     pub place: Option<Place>,
     /// The corrected line.
     pub command: Option<String>,
+    /// The whole chain of causes, if the text is taken from an answer of `why`.
+    pub explanation: Option<Why>,
+    /// The slug of the note that teaches this.
+    pub note: Option<String>,
 }
 
 /// Where a mistake is.

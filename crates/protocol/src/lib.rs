@@ -54,7 +54,7 @@ pub use view::{
     PromptState, PromptView, Role, Stream, WireFate, WireKind, WireMessage,
 };
 pub use waterfall::{Waterfall, WaterfallSpan};
-pub use why::{Step, Subject, Why};
+pub use why::{Progress, Step, Subject, Why};
 
 use calendar::micros::SECOND;
 use serde::{Deserialize, Serialize, de::DeserializeOwned};

@@ -28,4 +28,15 @@ pub struct Why {
     pub subject: Subject,
     pub question: String,
     pub steps: Vec<Step>,
+    /// The slug of the note that teaches the cause.
+    pub note: Option<String>,
+    /// Present while experiments are still checking the cause. Another answer then follows.
+    pub progress: Option<Progress>,
+}
+
+/// How far the experiments behind an answer have come.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Progress {
+    pub done: u32,
+    pub total: u32,
 }

@@ -56,7 +56,12 @@ impl<'a> Search<'a> {
         let finding = self.explain(self.evidence.line).filter(|finding| finding.text.len() <= TEXT_MAX);
         match self.wanted.take() {
             Some(text) => Verdict::Try(text),
-            None => Verdict::Tip(finding.map(|Finding { text, place, command, .. }| Tip { text, place, command })),
+            None => Verdict::Tip(finding.map(|Finding { text, place, command, .. }| Tip {
+                text,
+                place,
+                command,
+                ..Tip::default()
+            })),
         }
     }
 

@@ -36,8 +36,12 @@ impl World {
         });
         let steps =
             |error: &String| vec![Step { text: format!("Kubarium cannot answer: {error}."), ..Step::default() }];
-        let failure =
-            Why { subject, question: "Why?".into(), steps: answers.as_ref().err().map(steps).unwrap_or_default() };
+        let failure = Why {
+            subject,
+            question: "Why?".into(),
+            steps: answers.as_ref().err().map(steps).unwrap_or_default(),
+            ..Why::default()
+        };
         answers.ok().and_then(|answers| answers.into_iter().next()).unwrap_or(failure)
     }
 

@@ -41,7 +41,7 @@ mod tests {
 
     #[test]
     fn a_tip_points_at_its_word_once() {
-        let tip = Tip { text: "Use `-f`.".into(), place: Some(Place::Word { start: 7, end: 11 }), command: None };
+        let tip = Tip { text: "Use `-f`.".into(), place: Some(Place::Word { start: 7, end: 11 }), ..Tip::default() };
 
         assert_eq!(text("a \\\nä –f x", &tip, false), "tip: Use `-f`.\n     ä –f x\n       ^^\n");
         assert_eq!(text("a \\\nä –f x", &tip, true), "tip: The same as before.\n");

@@ -49,7 +49,7 @@ pub fn answer(Answer { subject, verdict, chain }: Answer) -> Why {
             steps.push(step);
         }
     }
-    Why { subject, question: verdict::question(&verdict), steps }
+    Why { subject, question: verdict::question(&verdict), steps, ..Why::default() }
 }
 
 /// Like [`answer`], for one of several answers about a whole cluster.

@@ -167,7 +167,7 @@ fn a_tip_that_names_the_missing_option_is_help() {
         let mut learner = Learner::new(&store, "ranges/get-prefix", Mode::Asking).start();
 
         learner.enter("ls");
-        let tips = vec![Tip { text: text.into(), place: None, command: None }];
+        let tips = vec![Tip { text: text.into(), ..Tip::default() }];
         learner.handle(Event::Help(Answer::Tips(LineTips {
             terminal: TerminalId(0),
             repeats: 0,
@@ -194,7 +194,7 @@ fn help_and_a_corrected_command_bring_a_drill_back_sooner() {
 
         learner.enter(line);
         assert_eq!(learner.turn().feedback() == Some(Feedback::ReadHelp), line.ends_with("--help"));
-        let tips = vec![Tip { text: String::new(), place: None, command: correction.map(str::to_owned) }];
+        let tips = vec![Tip { command: correction.map(str::to_owned), ..Tip::default() }];
         learner.handle(Event::Help(Answer::Tips(LineTips {
             terminal: TerminalId(0),
             repeats: 0,
