@@ -96,8 +96,6 @@ impl Theater for PageTheater {
                 world.clock(ClockControl::Speed(1_000));
                 world.clock(ClockControl::Play);
             }
-            Effect::Speed(speed) => world.clock(ClockControl::Speed(speed)),
-            Effect::Resume => world.clock(ClockControl::Play),
             Effect::Timeline(request) => world.timeline(request),
             Effect::Fault(part, fault) => world.fault(&part, fault),
             Effect::Catch => world.clock(ClockControl::Catch),

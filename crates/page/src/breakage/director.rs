@@ -15,10 +15,8 @@ const REACTION: u64 = SECOND / 10;
 const WATCHING: u64 = 5 * SECOND;
 /// An event that is older than this is no longer what the picture shows.
 const RECENT: u64 = 2 * SECOND;
-/// The speeds, in thousandths, of real time and of a clock at which components answer each other one at a time.
-const REAL_TIME: u32 = 1_000;
-const CRAWL: u32 = 10;
-/// The most world time that passes at that speed, which is four seconds for you.
+/// A time in which no component can answer another, and the most that passes in such steps.
+const CRAWL: u64 = SECOND / 2_000;
 const CRAWL_LIMIT: u64 = SECOND / 25;
 /// How long a cluster gets to settle by itself, and after a repair, when its processes may be in a back-off.
 const SETTLING: u64 = 30 * SECOND;
@@ -206,13 +204,11 @@ impl<T: Theater> Director<T> {
         self.finish(TimelineRequest::Hold).await?;
         let end = self.now() + CRAWL_LIMIT;
 
-        if !holds() {
-            self.theater.carry_out(Effect::Speed(CRAWL));
-            self.theater.carry_out(Effect::Resume);
-            self.until_exactly(&|| holds() || self.now() >= end).await?;
-            self.finish(TimelineRequest::Hold).await?;
-            self.theater.carry_out(Effect::Speed(REAL_TIME));
+        // The world waits after each step, so a slow page cannot miss the moment.
+        while !holds() && self.now() < end {
+            self.skip(CRAWL).await?;
         }
+        self.finish(TimelineRequest::Hold).await?;
         Ok(holds())
     }
 

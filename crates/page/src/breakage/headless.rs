@@ -9,7 +9,6 @@ use std::cell::RefCell;
 /// The wall time of a tick, and after which a story is canceled, in milliseconds.
 pub const TICK: u64 = 50;
 const TIMEOUT: u64 = 600_000;
-const SETTLING_TICKS: usize = 8;
 const TERMINAL: TerminalId = TerminalId(0);
 
 /// A world that is ready, and reports its timeline.
@@ -43,14 +42,6 @@ struct Seen {
     earlier: Vec<Moment>,
     report: Timeline,
     is_busy: bool,
-    is_paused: bool,
-}
-
-impl Seen {
-    /// Whether the world has only just been paused, so that a view may still lack its latest report.
-    fn is_settling(&self) -> bool {
-        self.is_paused && self.earlier.iter().rev().take(SETTLING_TICKS).any(|moment| moment.at != self.now.at)
-    }
 }
 
 impl<C> Headless<C> {
@@ -70,7 +61,6 @@ impl<C> Headless<C> {
                 FromWorld::Frame(frame) => {
                     seen.is_busy =
                         frame.prompts.last().map_or(seen.is_busy, |prompt| prompt.state == PromptState::Running);
-                    seen.is_paused = !frame.playing;
                     seen.now.at = frame.now;
                     seen.now.scene.members = frame.members;
                 }
@@ -106,7 +96,7 @@ impl<C: Connection> Theater for &Headless<C> {
             terminal: TERMINAL,
             is_terminal_free: !self.seen.borrow().is_busy,
             open_terminals: 1,
-            wanted_caption: stops.saturating_sub(usize::from(self.seen.borrow().is_settling())),
+            wanted_caption: stops,
         }
     }
 
@@ -140,8 +130,7 @@ impl<C: Connection> Theater for &Headless<C> {
 
     fn carry_out(&self, effect: Effect) {
         self.world.borrow_mut().send(match effect {
-            Effect::Play | Effect::Resume => ToWorld::Clock(ClockControl::Play),
-            Effect::Speed(speed) => ToWorld::Clock(ClockControl::Speed(speed)),
+            Effect::Play => ToWorld::Clock(ClockControl::Play),
             Effect::Timeline(request) => ToWorld::Timeline(request),
             Effect::Fault(part, fault) => ToWorld::Input(Input::Fault { component: part.to_string(), fault }),
             Effect::Catch => ToWorld::Clock(ClockControl::Catch),

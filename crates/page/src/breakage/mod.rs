@@ -116,10 +116,6 @@ pub struct Status {
 pub enum Effect {
     /// Runs the clock in real time.
     Play,
-    /// Sets the speed of the clock, in thousandths of real time, and leaves it running or paused.
-    Speed(u32),
-    /// Runs the clock at that speed.
-    Resume,
     Timeline(TimelineRequest),
     /// Runs the clock until a member of etcd sends something other than a heartbeat, and pauses it there.
     Catch,

@@ -46,7 +46,7 @@ pub(super) struct Timekeeping {
 
 struct Skip {
     until: u64,
-    /// What [`Driver::events`] returned when it began; `None` once that has changed.
+    /// What [`Driver::events`] returned when it began; `None` if it waits for no event any more.
     events: Option<u64>,
 }
 
@@ -90,7 +90,9 @@ impl Driver {
                 self.look_at(Some(at));
             }
             TimelineRequest::Skip(limit) => {
-                let skip = Skip { until: self.world.now() + limit.min(SKIP_LIMIT), events: Some(self.events()) };
+                // Events are found between samples, so a shorter skip just takes its time.
+                let events = (limit >= SAMPLE).then(|| self.events());
+                let skip = Skip { until: self.world.now() + limit.min(SKIP_LIMIT), events };
                 (self.time.skip, self.time.skipped, self.time.lingering) = (Some(skip), Skipped::Running, 0);
             }
             TimelineRequest::Linger(wall) => self.time.lingering = wall,
@@ -114,6 +116,8 @@ impl Driver {
         if let Some(history) = &mut self.world.history {
             history.keep_exactly(&self.world.cluster, now);
         }
+        // The objects must be of this moment too, although their next report is not due.
+        self.reporter.iter_mut().for_each(|reporter| reporter.subscribe(&self.time.view));
         self.time.spread = crate::inside::spread(&self.world.cluster);
         self.time.skips += 1;
         self.time.skipped = Skipped::Done;

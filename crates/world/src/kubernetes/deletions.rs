@@ -11,35 +11,44 @@ use std::ops::RangeInclusive;
 const KEPT_MAX: usize = 32;
 pub(super) const SHOWN_MAX: usize = 4;
 
-/// Each pod as last seen, with the time of the request, oldest first.
+/// How long after etcd has stored a deletion the API server may still be working on its request.
+const ANSWERING: u64 = SECOND / 10;
+
 #[derive(Default)]
-pub(super) struct Deletions(Vec<(u64, PodView)>);
+pub(super) struct Deletions {
+    /// Each pod as last seen, with the time of the request, oldest first.
+    yours: Vec<(u64, PodView)>,
+    /// The pods that have just begun or finished to end, each with that time.
+    ending: Vec<(u64, PodView)>,
+}
 
 impl Deletions {
     /// Finds your deletions among some pods that are terminating or have just gone. Earlier commands than those in
     /// the `session` have prepared the world.
-    pub fn note(&mut self, cluster: &Cluster, session: RangeInclusive<u64>, ending: &[PodView]) {
-        if ending.is_empty() {
+    pub fn note(&mut self, cluster: &Cluster, session: RangeInclusive<u64>, ending: Vec<PodView>) {
+        let now = *session.end();
+        self.ending.extend(ending.into_iter().map(|pod| (now, pod)));
+        if self.ending.is_empty() {
             return;
         }
 
-        let now = *session.end();
         for request in
             requests(cluster, now).filter(|request| session.contains(&request.at) && is_recent(request.at, now))
         {
             let is_it = |pod: &&PodView| pod.namespace == request.object.namespace && pod.name == request.object.name;
-            let Some(pod) = ending.iter().find(is_it) else { continue };
-            match self.0.iter_mut().find(|(at, known)| *at == request.at && known.part() == pod.part()) {
+            let Some(pod) = self.ending.iter().map(|(_, pod)| pod).rfind(is_it) else { continue };
+            match self.yours.iter_mut().find(|(at, known)| *at == request.at && known.part() == pod.part()) {
                 Some((_, known)) => known.clone_from(pod),
-                None => self.0.push((request.at, pod.clone())),
+                None => self.yours.push((request.at, pod.clone())),
             }
         }
-        self.0.drain(..self.0.len().saturating_sub(KEPT_MAX));
+        self.yours.drain(..self.yours.len().saturating_sub(KEPT_MAX));
+        self.ending.retain(|(at, _)| at + ANSWERING > now);
     }
 
     /// The pods that were deleted shortly before a time.
     pub fn before(&self, time: u64) -> Vec<PodView> {
-        let recent = self.0.iter().rev().filter(|(at, _)| is_recent(*at, time));
+        let recent = self.yours.iter().rev().filter(|(at, _)| is_recent(*at, time));
         recent.take(SHOWN_MAX).map(|(_, pod)| pod.clone()).collect()
     }
 }

@@ -162,7 +162,7 @@ impl Observer {
         let ending = std::mem::take(&mut self.registry.ending);
         let prepared_at = world.history.as_ref().map_or(0, |history| history.prepared_at);
         if self.past.is_none() {
-            self.deletions.note(&world.cluster, prepared_at..=world.now(), &ending);
+            self.deletions.note(&world.cluster, prepared_at..=world.now(), ending);
         }
 
         news.deleted = self.deletions.before(self.past.unwrap_or(world.now()));
