@@ -40,7 +40,7 @@ struct Counter<'a> {
     meters: BTreeMap<u64, Meter>,
     /// The outcome of the last recent request on each line.
     states: BTreeMap<(u64, u64), LinkState>,
-    /// The cards whose last failure was for lack of a ready pod.
+    /// The cards whose last failure reached neither a pod nor an address that is still in the rules. An answer ends it.
     unserved: BTreeSet<u64>,
     calls: &'a mut Calls,
     now: u64,
@@ -174,7 +174,7 @@ impl<'a> Counter<'a> {
             if let Some(failure) = failure.filter(|_| service.map_or(at == 0, |service| service == *id)) {
                 meter.failure.clone_from(failure);
                 self.unserved.remove(id);
-                self.unserved.extend(matches!(fate, Fate::NoEndpoint).then_some(*id));
+                self.unserved.extend((pod.is_none() && path.last() == Some(id)).then_some(*id));
             } else if result.is_ok() && self.unserved.remove(id) {
                 meter.failure.clear();
             }
