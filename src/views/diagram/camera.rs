@@ -4,7 +4,7 @@
 //! reach all of it.
 
 use super::draw::Drawing;
-use crate::base::{dom, layout::Layout};
+use crate::base::{dom, layout::Layout, route::Route, router::Router};
 use crate::link::world_link::{DiagramFacet, Known, Narrator};
 use leptos::prelude::*;
 use lesson::spotlight::{CONTAINERS, Spotlight, named};
@@ -23,6 +23,7 @@ pub const PADDING: f32 = 4.0;
 pub struct Operator {
     world: DiagramFacet,
     layout: Layout,
+    router: Router,
     /// The latest frame, with what it was chosen for.
     shot: StoredValue<Option<(Spotlight, Camera, Frame)>>,
     /// What the diagram shows of the subject; `None` if it has drawn none of it.
@@ -38,7 +39,7 @@ struct Placement {
 
 impl Operator {
     pub fn new(world: DiagramFacet, layout: Layout) -> Self {
-        Self { world, layout, shot: StoredValue::new(None), description: RwSignal::new(None) }
+        Self { world, layout, router: expect_context(), shot: StoredValue::new(None), description: RwSignal::new(None) }
     }
 
     /// Has the next drawing framed again, because a hidden window loses its position.
@@ -83,8 +84,14 @@ impl Operator {
     }
 
     fn camera(self, drawing: &Drawing, window: &Element) -> Camera {
-        // A lab or a whole note needs the overview, and so does a story, whose effects reach beyond its subject.
-        let magnifies = self.world.spotlight.narrator.get_untracked() == Some(Narrator::Step);
+        let is_following = self.world.playback.shot.read_untracked().is_some();
+        // A whole note needs the overview, and so does a story, whose effects reach beyond its subject.
+        let magnifies = match self.world.spotlight.narrator.get_untracked() {
+            Some(Narrator::Step) => true,
+            Some(Narrator::Player) => is_following && !untrack(|| self.layout.is_front()),
+            Some(Narrator::Text) => self.router.route.with_untracked(|route| matches!(route, Route::Lab(_))),
+            None => false,
+        };
         let size = window.get_bounding_client_rect();
 
         Camera {
