@@ -16,6 +16,9 @@ const TICK = 50;
 const FRONT = '.workbench.front:not(.etcd-page)';
 const LIVE_CARD = '.front-story:not(.recorded)';
 
+/** @type {Record<string, number | undefined>} By how many steps a key moves, as in `page::player::remote`. */
+const KEYS = { ArrowRight: 1, PageDown: 1, ArrowLeft: -1, PageUp: -1 };
+
 const root = document.documentElement;
 
 /** @type {Player | undefined} */
@@ -79,6 +82,12 @@ class Player {
       element('div', { class: 'player-buttons' }, this.back, this.next, this.play),
     ];
     this.card.append(element('section', { class: 'player', 'aria-label': 'A recording of the story' }, element('div', { class: 'player-grid' }, ...parts)));
+    this.card.addEventListener('keydown', (event) => {
+      const steps = KEYS[event.key];
+      if (!steps) return;
+      event.preventDefault();
+      this.go(this.at + steps, false);
+    });
     this.go(0, false);
   }
 
