@@ -19,6 +19,8 @@ const OPEN: f32 = 2.0 * ONE_ROW - 8.0;
 const COLUMN: f32 = 140.0;
 /// The width of the column with the components that a control plane node has like every node.
 const AGENTS: f32 = 110.0;
+/// The height of a pane in which even the tight layout has no room for a component's job.
+const LOW: f32 = 330.0;
 /// The height of a room in which a pod without a node can say why.
 const STUCK: f32 = 56.0;
 
@@ -202,12 +204,16 @@ impl Town<'_> {
         let frame = Rect::new(left, top, self.picture.width - EDGE - left, 0.0);
         let room = frame.w - if self.is_wide { AGENTS } else { 0.0 };
         let mut y = self.head(&node, ("Control plane", "on the node controlplane"), frame, room);
-        let inner = Rect { w: room, ..frame }.inset(GAP);
-        let high = self.eased(
-            if self.is_wide { TWO_LINES + 2.0 } else { 0.0 },
-            if self.picture.is_roomy(self.wants) { 46.0 } else { 40.0 },
-        );
-        let gap = if self.wants.density == Density::Easy { GAP } else { 5.0 };
+        let is_roomy = self.picture.is_roomy(self.wants);
+        let gap = match self.wants.density {
+            _ if is_roomy => 12.0,
+            Density::Easy => GAP,
+            _ => 5.0,
+        };
+        let inner = Rect { w: room, ..frame }.inset(gap.max(GAP));
+        let has_jobs = self.is_wide && self.picture.height >= LOW;
+        let high = self.eased(if has_jobs { TWO_LINES + 2.0 } else { 0.0 }, if is_roomy { 50.0 } else { 40.0 });
+        y += if is_roomy { 4.0 } else { 0.0 };
         if !self.is_wide && (self.wants.has_agents || self.picture.height >= 560.0) {
             let row = Rect { y, h: self.picture.target, ..inner };
             y = workers::own(&mut self.picture, &node, row) + gap;

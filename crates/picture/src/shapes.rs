@@ -202,13 +202,10 @@ fn node(placed: &Placed, scene: &Scene) -> Node {
 
 /// Adds the swatch of a small box, its name, and below that a second line if there is one.
 fn lines(mut group: Node, Placed { label, rect: at, look, .. }: &Placed, (class, second): (&str, &str)) -> Node {
-    let (mut x, mut y) = at.center();
+    let (mut x, y) = at.center();
     let is_large = at.h > TWO_LINES && width(label, LARGE) + SWATCH <= at.w && *look != Look::Minor;
     let spare = at.w - width(label, if is_large { LARGE } else { STRONG });
     let label_class = if is_large { "label large" } else { "label" };
-    if *look == Look::Store {
-        y += 2.5;
-    }
 
     // The swatch and the name are centered together.
     if spare >= SWATCH - 4.0 {
@@ -280,8 +277,8 @@ fn member(placed: &Placed, scene: &Scene, acts: &str) -> Node {
         "candidate" | "pre-candidate" => " is-candidate",
         _ => "",
     };
-    let look = if is_store { "cylinder" } else { "member" };
-    let body = if is_store { el("path", "body").with("d", &cylinder(*at)) } else { rect("body", *at, 8.0) };
+    let look = if is_store { "chip" } else { "member" };
+    let body = rect("body", *at, 9.0);
     let group = part(&format!("{look} c-etcd {}{mood}{acts}", state.class()), name);
     let mut group = group.kid(button(body, name, &spoken(name), &about));
     let class = if state.is_broken() { "word" } else { "role" };
@@ -293,8 +290,6 @@ fn member(placed: &Placed, scene: &Scene, acts: &str) -> Node {
             State::Running | State::Absent if is_alone => ("job", fitting_job(name, at.w - 10.0)),
             _ => (class, role),
         };
-        let [radius, wide] = [at.w / 2.0, at.w].map(tenths);
-        group = group.kid(path_at("lid", &format!("M0 0a{radius} 3 0 0 0 {wide} 0"), (at.x, at.y + 3.0)));
         group = group.kids_after(lens(placed, state).filter(|_| is_alone));
         group = lines(group, &Placed { label: fit(&placed.label, STRONG, at.w - 8.0), ..placed.clone() }, second);
     } else {
@@ -327,12 +322,6 @@ fn describe(member: &MemberView, role: &str, is_store: bool) -> String {
         _ if is_store => format!("{role}, term {term}{cut_off}"),
         _ => format!("{role}, term {term}, log {last_index}, committed {commit}{cut_off}"),
     }
-}
-
-/// The usual outline of a database.
-fn cylinder(at: Rect) -> String {
-    let [x, y, radius, wide, high] = [at.x, at.y + 3.0, at.w / 2.0, at.w, at.h - 6.0].map(tenths);
-    format!("M{x} {y}a{radius} 3 0 0 1 {wide} 0v{high}a{radius} 3 0 0 1-{wide} 0z")
 }
 
 /// The latest entries of a member's log, up to the last index of any member.

@@ -66,8 +66,6 @@ impl Drawing {
     fn fit_box(&self) -> Option<()> {
         let holder: web_sys::HtmlElement = wasm_bindgen::JsCast::dyn_into(self.root.parent_element()?).ok()?;
         let _ = holder.class_list().toggle_with_force("long", self.picture.is_long);
-        let ratio = format!("({} / {})", self.picture.width as u32, self.picture.height as u32);
-        let _ = holder.style().set_property("--aspect-ratio", &ratio);
         for svg in [&self.root, &self.packets] {
             dom::set_if_changed(svg, "viewBox", &self.picture.view_box());
         }

@@ -25,6 +25,8 @@ const TILES_MAX: usize = 60;
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Detail {
     Notes,
+    /// The same in less width, with a long note on two lines.
+    Wrapped,
     /// Of the notes, only those about trouble.
     Status,
     /// The name, and what is wrong.
@@ -34,9 +36,10 @@ enum Detail {
 }
 
 /// The attempts, each with the least width of a tile.
-const ATTEMPTS: [(Detail, f32); 7] = [
+const ATTEMPTS: [(Detail, f32); 8] = [
     (Detail::Notes, 168.0),
     (Detail::Notes, 118.0),
+    (Detail::Wrapped, 168.0),
     (Detail::Status, 168.0),
     (Detail::Status, 118.0),
     (Detail::Name, 118.0),
@@ -176,7 +179,7 @@ impl Flow<'_> {
     fn tile(&self, index: usize, detail: Detail, column: f32) -> Slot {
         let occupant = &self.occupants[index];
         let is_kept = |(_, health): &&(String, Health)| match detail {
-            Detail::Notes => true,
+            Detail::Notes | Detail::Wrapped => true,
             Detail::Status => *health != Health::Plain,
             Detail::Name | Detail::Workload => false,
         };
@@ -188,7 +191,8 @@ impl Flow<'_> {
 
         let status =
             if has_status && occupant.alarm.is_some() { width(&occupant.pod.status, SMALL) + 28.0 } else { 0.0 };
-        let widest = more.iter().map(|(words, _)| width(words, SMALL)).fold(status, f32::max) + INDENT + 6.0;
+        let share = if detail == Detail::Wrapped { 0.6 } else { 1.0 };
+        let widest = more.iter().map(|(words, _)| share * width(words, SMALL)).fold(status, f32::max) + INDENT + 6.0;
         let w = (((widest + GAP) / (column + GAP)).ceil().max(1.0) * (column + GAP) - GAP).min(self.area.w);
         let room = w - text_indent(w) - 5.0;
 
