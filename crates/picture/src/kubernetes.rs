@@ -25,7 +25,7 @@ const LOW: f32 = 330.0;
 const STUCK: f32 = 56.0;
 
 pub const ASKS: &[&str] = &["sends\nrequests", "requests"];
-pub const CONTROLS: &[&str] = &["watches objects,\ncreates pods", "watches, creates pods", "creates pods", "creates"];
+pub const CONTROLS: &[&str] = &["watches objects,\nchanges them", "changes objects", "changes"];
 pub const SCHEDULES: &[&str] = &["watches new pods,\nbinds them", "binds pods", "binds"];
 pub const STORES: &[&str] = &["stores objects", "stores\nobjects", "stores"];
 /// The label of a line between etcd members, while one of them leads.

@@ -142,6 +142,8 @@ pub fn sender(placed: &Placed) -> Option<Node> {
 
 fn node(placed: &Placed, scene: &Scene) -> Node {
     let Placed { part: name, label, rect: at, .. } = placed;
+    // The essay's etcd has nodes before there is an API server that could report on them.
+    let has_api = scene.known.components.iter().any(|it| it.part.program() == Some(Program::ApiServer));
     let view = name.node().and_then(|node| scene.known.node(node));
     let is_off = scene.known.is_off(name);
     // For a while, the API server still takes a node without power for ready.
@@ -183,7 +185,7 @@ fn node(placed: &Placed, scene: &Scene) -> Node {
         used += width(placed.job, SMALL) + 7.0;
         words = words.kid(span("soft", placed.job));
     }
-    if let Some(status) = status {
+    if let Some(status) = status.filter(|_| has_api || is_off) {
         let short: [&str; 2] = match health {
             "is-ready" => ["", ""],
             "is-cordoned" => ["cordoned", "⊘"],

@@ -209,6 +209,7 @@ facets! {
     /// The tab Objects and its figures.
     ObjectsFacet {
         phase: Signal<Phase>,
+        kubernetes: Signal<Known>,
         selected: RwSignal<Option<Part>>,
         inside: InsideSignals,
         draft: RwSignal<Option<String>>,

@@ -206,15 +206,17 @@ pub fn SubjectBar(operator: Operator) -> impl IntoView {
     let has_subject = Memo::new(move |_| !spotlight.chosen.read().is_whole_cluster());
     let description = move || operator.description.get().unwrap_or_else(|| describe(&[]));
 
-    // The front page always shows the whole diagram, and has no room for more.
+    // The front page has no room for it, and in a story, the caption says more.
+    let is_hidden = move || operator.layout.is_front() || operator.world.playback.told_since.read().is_some();
+
     view! {
         <Show when=move || has_subject.get()>
-            <div class="subject-bar" class:visually-hidden=move || operator.layout.is_front()>
+            <div class="subject-bar" class:visually-hidden=is_hidden>
                 <p id="diagram-subject"><span>"Subject: "</span>{description}</p>
                 <button
                     type="button"
                     class="button small"
-                    hidden=move || operator.layout.is_front() || operator.description.read().is_none() && !shows_all.get()
+                    hidden=move || is_hidden() || operator.description.read().is_none() && !shows_all.get()
                     on:click=move |_| shows_all.update(|shows_all| *shows_all = !*shows_all)
                 >
                     {move || if shows_all.get() { "Back to the subject" } else { "Whole cluster" }}

@@ -296,11 +296,9 @@ fn count_of(owner: &Card, group: &PodGroup, is_among_others: bool, known: &Known
     let card = group.card.as_ref().unwrap_or(owner);
     let mut line = Line::plain(card.lines.first().cloned().unwrap_or_default());
     for pod in &group.pods {
-        let view = known.pod(&pod.subject.namespace, &pod.subject.name).filter(|_| pod.role == CardRole::Object);
-        match view {
-            Some(view) => line.marks.push(Mark::of_pod(view)),
-            None if pod.role == CardRole::Object => line.marks.push(Mark::of_health(pod.health)),
-            None => line.marks.extend(
+        match pod.role {
+            CardRole::Object => line.marks.push(Mark::of_card(pod, known)),
+            _ => line.marks.extend(
                 pod.bar.iter().flat_map(|(health, number)| repeat_n(Mark::of_health(*health), *number as usize)),
             ),
         }

@@ -202,6 +202,9 @@ impl<'a> Census<'a> {
         if self.is_unruled(pod) {
             notes.push(("not in the rules: no traffic".into(), Health::Busy));
         }
+        if self.is_only_in_rules(pod) {
+            notes.push(("still in the rules".into(), Health::Busy));
+        }
         notes.extend(self.policy_of(pod).map(|policy| (format!("policy {policy}"), Health::Plain)));
 
         let Some(card @ Card { facts: Facts::Pod(facts), .. }) = self.sight.card(&pod.part()) else { return notes };
@@ -238,6 +241,13 @@ impl<'a> Census<'a> {
             let proxy = State::of(&Program::KubeProxy.on(&routing.node), self.sight.scene);
             proxy != State::Running && routing.pods().all(|listed| listed.name != pod.name)
         })
+    }
+
+    /// Whether the rules lead to a pod that is no longer a ready endpoint.
+    fn is_only_in_rules(&self, pod: &PodView) -> bool {
+        let has_left = |service: &&ServiceView| service.namespace == pod.namespace && !service.pods.contains(&pod.name);
+        let routing = self.lead.filter(has_left).and_then(|service| service.routing.as_ref());
+        routing.is_some_and(|routing| routing.pods().any(|listed| listed.name == pod.name))
     }
 
     /// The pod's latest request, if it was a moment ago.

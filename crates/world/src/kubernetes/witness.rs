@@ -147,6 +147,10 @@ fn compare<T>(
 }
 
 /// A pod with its latest change. Attempts to start a failing pod are none until one succeeds.
+fn restarts(pod: &Object) -> bool {
+    pod.text("/spec/restartPolicy") == "Always"
+}
+
 fn pod(pod: &Object, before: Option<&Pods>) -> Pods {
     let change = match before.map(|before| &before.change) {
         Some(last @ (PodChange::Evicted | PodChange::Deleted)) => last.clone(),
@@ -158,6 +162,10 @@ fn pod(pod: &Object, before: Option<&Pods>) -> Pods {
         _ if is_failing(pod) => PodChange::Failing(kube_api::pods::summary(pod).reason),
         _ if condition(pod, "PodScheduled").is_some_and(|of| of["reason"] == "Unschedulable") => {
             PodChange::Unschedulable
+        }
+        // The phase follows a moment later.
+        Some(PodChange::Ready) if kube_api::pods::summary(pod).reason == "Completed" && !restarts(pod) => {
+            PodChange::Completed
         }
         Some(PodChange::Ready) => PodChange::Unready,
         Some(same) => same.clone(),

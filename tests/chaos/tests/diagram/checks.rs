@@ -182,6 +182,7 @@ fn holds_for_pod(sentence: &str, pod: &Object, truth: &Truth) -> bool {
         "its node is not ready" => pod.condition("Ready") == "False" && container["ready"] == true,
         "no answer" => truth.unpowered == Some(pod.text("/spec/nodeName")),
         "you deleted it" => pod.is_terminating(),
+        "still in the rules" => truth.destinations(VISITED).0.contains(name(pod)),
         "not in the rules: no traffic" => !truth.destinations(VISITED).0.contains(name(pod)),
         _ => sentence.split(" · ").all(|part| match part.split_once('=') {
             Some((label, value)) => pod.value["metadata"]["labels"][label] == value,
