@@ -20,6 +20,11 @@ pub enum Action {
         before: Value,
         after: Value,
     },
+    /// An edit of a Secret, whose values stay unsaid.
+    Concealed {
+        object: Named,
+        pointer: String,
+    },
     File {
         node: String,
         path: String,
@@ -83,6 +88,7 @@ impl Action {
         parts.retain(|part| at(old, part) != at(new, part));
         match &parts[..] {
             [part] => Self::edit(part, old, new),
+            _ if new.kind() == "Secret" => Self::Concealed { object: new.into(), pointer: pointer.into() },
             _ => Self::Edited {
                 object: new.into(),
                 pointer: pointer.into(),

@@ -13,14 +13,40 @@ use etcd::Bytes;
 use kube_api::Object;
 use kube_types::Typed;
 use protocol::{CommandView, Fault};
+use std::cell::Cell;
 use std::rc::Rc;
 
 /// The most changes of files that a chain names.
 const FILES_MAX: usize = 3;
 
-/// The end of a chain.
+/// A change that a chain names.
+pub struct Blamed {
+    /// Its position in the journal; `None` for a change of etcd or of a unit.
+    pub position: Option<usize>,
+    pub at: u64,
+    pub author: Author,
+    pub action: Rc<Action>,
+    pub evidence: Option<Evidence>,
+    pub proof: Cell<Proof>,
+}
+
+/// What experiments have shown about a change.
+#[derive(Clone, Copy, PartialEq)]
+pub enum Proof {
+    /// The chain only says who did it.
+    NotSought,
+    /// A rule suspects it, and no experiment has decided.
+    Open,
+    /// Without it, the symptom is gone.
+    Alone,
+    /// Without it and the other changes of its chain, the symptom is gone.
+    Together,
+    /// The symptom remains without it.
+    Failed,
+}
+
+/// The end of a chain that names no change.
 pub enum Cause {
-    Deed { at: u64, author: Author, action: Rc<Action>, evidence: Option<Evidence> },
     SameOrigin,
     NoRecord(Named),
     Unknown,
@@ -48,6 +74,11 @@ pub enum Evidence {
 }
 
 impl Author {
+    /// Whether it is the preparation of an exercise.
+    pub fn is_setup(&self) -> bool {
+        matches!(self, Self::Incident { .. } | Self::Lab)
+    }
+
     /// The time of the input behind a deed at this time.
     pub fn input(&self, at: u64) -> Option<u64> {
         match self {
@@ -72,6 +103,16 @@ impl<'a> Case<'a> {
         if !self.enter(Visit::Deed(index, action.clone())) {
             return self.add(Cause::SameOrigin);
         }
+        self.add(self.describe((index, deed), action, evidence));
+    }
+
+    /// The link that names a deed.
+    pub(crate) fn describe(
+        &self,
+        (index, deed): (usize, &Deed),
+        action: Rc<Action>,
+        evidence: Option<Evidence>,
+    ) -> Blamed {
         let incident = self.scene.journal().incident.as_ref();
         let is_staging = incident.is_some_and(|staging| staging.ended.is_none());
         let author = match (deed.by, deed.command(&self.scene.commands()).cloned()) {
@@ -82,7 +123,9 @@ impl<'a> Case<'a> {
             (By::Program, Some(command)) if deed.at - command.started_at > 1_000_000 => Author::ProgramDuring(command),
             (_, Some(command)) => Author::Command(command),
         };
-        self.add(Cause::Deed { at: deed.at, author, action, evidence });
+
+        let position = deed.change().is_none().then_some(index);
+        Blamed { position, at: deed.at, author, action, evidence, proof: Cell::new(Proof::NotSought) }
     }
 
     /// Names the write since which an object passes a test, with what it changed at a JSON pointer. Returns whether the

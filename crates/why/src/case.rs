@@ -2,7 +2,8 @@
 
 use crate::Scene;
 use crate::actions::Action;
-use crate::verdict::{Fault, Verdict};
+use crate::blame::Blamed;
+use crate::verdict::{Fault, State, Verdict};
 use kube_api::{Object, Resource};
 use net::Peer;
 use protocol::{Step, Subject};
@@ -18,6 +19,40 @@ const VISITS_MAX: usize = 2_000;
 pub trait Link {
     /// Its sentence, and the command that shows the same.
     fn step(&self) -> Step;
+
+    /// What its sentence does in the chain.
+    fn purpose(&self) -> Purpose {
+        Purpose::Fact
+    }
+
+    /// The slug of the note that teaches it.
+    fn note(&self) -> Option<&'static str> {
+        None
+    }
+
+    /// The change that it names.
+    fn blamed(&self) -> Option<&Blamed> {
+        None
+    }
+}
+
+/// What the sentence of a [`Link`] does.
+#[derive(Clone, Copy, PartialEq)]
+pub enum Purpose {
+    /// It states a cause, and can stand alone.
+    Fact,
+    /// It continues the sentence before it.
+    Detail,
+    /// It gives context or advice, and no cause.
+    Aside,
+    /// It expects the symptom to end by itself.
+    Waiting,
+    /// It points to an earlier part of the answer.
+    Reference,
+    /// It admits that no rule knows the next cause.
+    Unknown,
+    /// It names a change.
+    Change,
 }
 
 /// What the rules have found, from the symptom to the first cause.
@@ -25,6 +60,25 @@ pub struct Answer {
     pub subject: Subject,
     pub verdict: Verdict,
     pub chain: Vec<Box<dyn Link>>,
+}
+
+impl Answer {
+    /// The changes that it names.
+    pub fn blamed(&self) -> impl Iterator<Item = &Blamed> {
+        self.chain.iter().filter_map(|link| link.blamed())
+    }
+
+    pub fn has(&self, purpose: Purpose) -> bool {
+        self.chain.iter().any(|link| link.purpose() == purpose)
+    }
+
+    /// The links that lead to the first change. Those after it are about further faults.
+    pub fn first_fault(&self) -> &[Box<dyn Link>] {
+        // The deletion of an object comes before what holds it back.
+        let is_terminating = matches!(self.verdict, Verdict::Object(_, State::Terminating));
+        let change = self.chain.iter().position(|link| link.purpose() == Purpose::Change);
+        &self.chain[..change.filter(|_| !is_terminating).unwrap_or(self.chain.len())]
+    }
 }
 
 /// Something that is only explained once.

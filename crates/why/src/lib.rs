@@ -19,6 +19,7 @@ mod control_plane;
 mod debrief;
 mod exits;
 mod fields;
+mod finding;
 mod grants;
 mod incident;
 mod ingresses;
@@ -50,14 +51,17 @@ mod wording;
 mod workloads;
 
 pub use debrief::{Tally, debrief};
+pub use finding::{Finding, Origin};
 pub use incident::postmortem;
 pub use journal::Journal;
 pub use scene::{Member, Process, Refusal, Scene};
 pub use side_effects::side_effects;
+pub use wording::notes::NOTES;
 
 use case::Case;
+use machine_api::tips::TypedLine;
 use machine_api::why::Question;
-use protocol::Why;
+use protocol::{Subject, Why};
 use verdict::BadQuestion;
 
 /// Answers a question about a Kubernetes cluster. Only [`Question::Cluster`] can have several answers.
@@ -68,13 +72,27 @@ pub fn of_kubernetes(scene: &dyn Scene, question: &Question) -> Result<Vec<Why>,
     let case = &mut Case::new(scene);
     let answer = match question {
         Question::Cluster => {
-            return Ok(overview::cluster(case).into_iter().map(wording::answer_with_namespace).collect());
+            return Ok(overview::cluster(case).iter().map(wording::answer_with_namespace).collect());
         }
         Question::Object(subject) if subject.kind == "unit" => units::subject(case, subject)?,
         Question::Object(subject) => others::subject(case, subject)?,
         Question::Request { url, namespace, from } => requests::url(case, url, namespace, from.as_ref())?,
     };
-    Ok(vec![wording::answer(answer)])
+    Ok(vec![wording::answer(&answer)])
+}
+
+/// The fault of an object, or the first one in the cluster for the default subject.
+pub fn of_object(scene: &dyn Scene, subject: &Subject) -> Option<Finding> {
+    let case = &mut Case::new(scene);
+    if *subject == Subject::default() {
+        return overview::cluster(case).iter().find_map(Finding::of);
+    }
+    Finding::of(&others::subject(case, subject).ok()?)
+}
+
+/// The fault of a request that a command line has sent over the network of the nodes.
+pub fn of_line(_scene: &dyn Scene, _line: &TypedLine) -> Option<Finding> {
+    None
 }
 
 /// Answers a question about a world with only etcd. It does not refer to the rules for Kubernetes, so the wasm module of
@@ -89,12 +107,12 @@ pub fn of_etcd(scene: &dyn Scene, question: &Question) -> Result<Vec<Why>, Strin
         Question::Object(subject) if subject.kind == "unit" => units::subject(case, subject)?,
         _ => return Err(BadQuestion::NoKubernetes.into()),
     };
-    Ok(vec![wording::answer(answer)])
+    Ok(vec![wording::answer(&answer)])
 }
 
 /// Explains your last failed command, if it is recent and its cause is known.
 pub fn of_last_command(scene: &dyn Scene) -> Option<Why> {
     let case = &mut Case::new(scene);
     let verdict = last_command::explain(case)?;
-    Some(wording::answer(case.close(protocol::Subject::default(), verdict)))
+    Some(wording::answer(&case.close(Subject::default(), verdict)))
 }

@@ -56,6 +56,20 @@ pub enum Verdict {
     More,
 }
 
+impl Verdict {
+    /// Whether it reports that nothing is wrong.
+    pub fn is_fine(&self) -> bool {
+        matches!(
+            self,
+            Self::Object(_, State::Fine)
+                | Self::RequestArrives { .. }
+                | Self::UnitFine(_)
+                | Self::EtcdFine
+                | Self::ClusterFine
+        )
+    }
+}
+
 /// The symptom of an object.
 #[derive(Clone, Copy)]
 pub enum State {

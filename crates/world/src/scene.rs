@@ -13,7 +13,7 @@ use machine_api::why::Question;
 use machine_api::{Arrival, Message, Sending};
 use net::{Request as Call, Response as Reply};
 use protocol::{CommandView, Fault, Nodes, Step, Subject, Why};
-use why::{Journal, Member, Process, Scene};
+use why::{Finding, Journal, Member, Process, Scene};
 
 impl World {
     /// Explains the state of an object, a failed request, or whatever is wrong. It changes nothing.
@@ -25,6 +25,17 @@ impl World {
             Some(supervision) => (supervision.explain)(self, question),
             None => why::of_etcd(self, question),
         }
+    }
+
+    /// The fault of an object, or the first one in the cluster for the default subject. `None` if there is none, if it
+    /// ends by itself, or without Kubernetes. It runs no experiment.
+    pub fn explain_object(&self, subject: &Subject) -> Option<Finding> {
+        (self.supervision?.explain_object)(self, subject)
+    }
+
+    /// Like [`World::explain_object`], for a request of this line that has failed or hangs.
+    pub fn explain_request(&self, line: &TypedLine) -> Option<Finding> {
+        (self.supervision?.explain_request)(self, line)
     }
 
     /// The answer for the page, which has the error as its only step if there is one.

@@ -43,6 +43,9 @@ pub(crate) struct Supervision {
     pub switch: fn(&mut World, &str, protocol::Fault),
     /// Answers "Why?".
     pub explain: fn(&World, &Question) -> Result<Vec<Why>, String>,
+    /// Finds the fault of an object, and that of a line's request, for a tip.
+    pub explain_object: fn(&dyn why::Scene, &protocol::Subject) -> Option<why::Finding>,
+    pub explain_request: fn(&dyn why::Scene, &machine_api::tips::TypedLine) -> Option<why::Finding>,
     /// What the repair of an incident has opened or removed.
     pub side_effects: fn(&dyn why::Scene) -> Vec<protocol::SideEffect>,
     /// Notes the manifests of a node after a button has moved one.
@@ -66,6 +69,8 @@ impl Supervision {
         connection_error: World::admin_error,
         publish_ports: World::publish_ports,
         explain: |world, question| why::of_kubernetes(world, question),
+        explain_object: why::of_object,
+        explain_request: why::of_line,
         side_effects: why::side_effects,
         note_manifests: |world, node, files| world.note_manifests(None, node, files),
     };

@@ -1,14 +1,26 @@
 //! Denials by RBAC.
 
+use super::notes;
 use super::show;
 use super::words::{describe, listed, scope, title, within};
 use crate::access::{Cause, Denial};
-use crate::case::Link;
+use crate::case::{Link, Purpose};
 use crate::objects::Named;
 use kube_types::Typed;
 use protocol::Step;
 
 impl Link for (Denial, Cause) {
+    fn purpose(&self) -> Purpose {
+        match self.1 {
+            Cause::Denied => Purpose::Fact,
+            _ => Purpose::Detail,
+        }
+    }
+
+    fn note(&self) -> Option<&'static str> {
+        Some(notes::ROLES)
+    }
+
     fn step(&self) -> Step {
         let (Denial { user, account, verb, resource, group, namespace, .. }, cause) = self;
         let (scope, option) = (scope(namespace), within(namespace));

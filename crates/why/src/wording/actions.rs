@@ -18,6 +18,7 @@ impl fmt::Display for Action {
             Self::Created(object) => format!("created {object}"),
             Self::Deleted(object) => format!("deleted {object}"),
             Self::Edited { object, pointer, before, after } => field(object, pointer, before, after),
+            Self::Concealed { object, pointer } => format!("changed {} of {object}", path(pointer)),
             Self::File { node, path, edit } => format!("{} on {node}", file(path, edit)),
             Self::Imposed(Fault::Kill, component) => format!("killed {component}"),
             Self::Imposed(Fault::Pause, component) => format!("paused {component}"),
@@ -36,13 +37,18 @@ impl fmt::Display for Action {
     }
 }
 
-fn field(object: &Named, pointer: &str, before: &Value, after: &Value) -> String {
+/// `spec.containers[0].image`
+fn path(pointer: &str) -> String {
     let step = |part: &str| match part.parse::<usize>() {
         Ok(index) => format!("[{index}]"),
         Err(_) => format!(".{}", part.replace("~1", "/").replace("~0", "~")),
     };
     let field: String = pointer.split('/').skip(1).map(step).collect();
-    let field = field.trim_start_matches('.');
+    field.trim_start_matches('.').to_owned()
+}
+
+fn field(object: &Named, pointer: &str, before: &Value, after: &Value) -> String {
+    let field = path(pointer);
     let shown = |value: &Value| {
         Some(if *value == "" { value.to_string() } else { plain(value) })
             .filter(|text| text.len() <= TEXT_MAX && !text.contains('\n'))

@@ -1,14 +1,26 @@
 //! HorizontalPodAutoscalers.
 
+use super::notes;
 use super::show;
 use super::words::{count, describe, get, title};
 use crate::autoscalers::Cause;
-use crate::case::Link;
+use crate::case::{Link, Purpose};
 use kube_api::Object;
 use kube_types::Typed;
 use protocol::Step;
 
 impl Link for (Object, Cause) {
+    fn purpose(&self) -> Purpose {
+        match self.1 {
+            Cause::NoMetricsServer | Cause::NeedsRequest { .. } | Cause::MemoryMetric => Purpose::Detail,
+            _ => Purpose::Fact,
+        }
+    }
+
+    fn note(&self) -> Option<&'static str> {
+        Some(notes::AUTOSCALING)
+    }
+
     fn step(&self) -> Step {
         let (autoscaler, cause) = self;
         let (it, row) = (title(autoscaler), get(autoscaler));

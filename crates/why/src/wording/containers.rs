@@ -1,15 +1,40 @@
 //! Containers.
 
 use super::logs::logged;
+use super::notes;
 use super::words::{clock, count, describe, plain, quote, short, title};
 use super::{say, show};
-use crate::case::Link;
+use crate::case::{Link, Purpose};
 use crate::containers::{Cause, Container, End, Probe, Pull};
 use container_api::Missing;
 use protocol::Step;
 use std::fmt;
 
 impl Link for (Container, Cause) {
+    fn purpose(&self) -> Purpose {
+        match self.1 {
+            Cause::MemoryLimit(_) | Cause::RuntimeError(_) | Cause::NeedsProcess | Cause::ProbeFails { .. } => {
+                Purpose::Detail
+            }
+            Cause::AwaitsProbe(_) | Cause::InitRunning => Purpose::Waiting,
+            Cause::LogsToFile { .. } => Purpose::Aside,
+            _ => Purpose::Fact,
+        }
+    }
+
+    fn note(&self) -> Option<&'static str> {
+        match self.1 {
+            Cause::NoImage(_) => Some(notes::IMAGES),
+            Cause::MemoryLimit(_) => Some(notes::LIMITS),
+            Cause::InitRunning | Cause::Unready(_) | Cause::AwaitsProbe(_) | Cause::ProbeFails { .. } => {
+                Some(notes::PROBES)
+            }
+            Cause::NeedsProcess => Some(notes::CONTAINERS),
+            Cause::Complains { .. } | Cause::LogsToFile { .. } => Some(notes::DEBUGGING),
+            _ => Some(notes::POD_DOES_NOT_START),
+        }
+    }
+
     fn step(&self) -> Step {
         let (container, cause) = self;
         let (name, pod, waiting) =

@@ -1,9 +1,10 @@
 //! The static pods of the control plane, and the API.
 
+use super::notes;
 use super::processes::status;
 use super::words::{count, describe, on_node, quote, yaml};
 use super::{say, show};
-use crate::case::Link;
+use crate::case::{Link, Purpose};
 use crate::control_plane::{ApiCause, Cause, manifest};
 use crate::processes::Component;
 use kube_api::kubeadm::kubeconfig::ADMIN;
@@ -11,6 +12,18 @@ use machine_api::MANIFESTS;
 use protocol::Step;
 
 impl Link for (Component, Cause) {
+    fn note(&self) -> Option<&'static str> {
+        Some(notes::of_role(self.0.role))
+    }
+
+    fn purpose(&self) -> Purpose {
+        match self.1 {
+            Cause::NeedsKubelet { .. } => Purpose::Aside,
+            Cause::BackOff => Purpose::Unknown,
+            _ => Purpose::Fact,
+        }
+    }
+
     fn step(&self) -> Step {
         let (it, cause) = self;
         match cause {
@@ -44,6 +57,17 @@ impl Link for (Component, Cause) {
 }
 
 impl Link for ApiCause {
+    fn purpose(&self) -> Purpose {
+        match self {
+            Self::ExplainedAbove => Purpose::Reference,
+            _ => Purpose::Fact,
+        }
+    }
+
+    fn note(&self) -> Option<&'static str> {
+        Some(notes::NO_API)
+    }
+
     fn step(&self) -> Step {
         match self {
             Self::ExplainedAbove => say("The API server does not answer, for the reasons above."),

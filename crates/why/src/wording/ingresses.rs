@@ -1,8 +1,9 @@
 //! Ingresses and routes.
 
+use super::notes;
 use super::show;
 use super::words::{describe, plain, title, within};
-use crate::case::Link;
+use crate::case::{Link, Purpose};
 use crate::ingresses::Cause;
 use kube_api::Object;
 use protocol::Step;
@@ -10,6 +11,20 @@ use protocol::Step;
 const CLASSES: &str = "kubectl get ingressclasses";
 
 impl Link for (Object, Cause) {
+    fn purpose(&self) -> Purpose {
+        match self.1 {
+            Cause::NoPath(_) | Cause::NoNamedPort { .. } => Purpose::Detail,
+            _ => Purpose::Fact,
+        }
+    }
+
+    fn note(&self) -> Option<&'static str> {
+        match self.1 {
+            Cause::NoGateway { .. } => Some(notes::GATEWAYS),
+            _ => Some(notes::WAYS_IN),
+        }
+    }
+
     fn step(&self) -> Step {
         let (it, details) = (title(&self.0), describe(&self.0));
         match &self.1 {

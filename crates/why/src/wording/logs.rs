@@ -2,7 +2,7 @@
 
 use super::say;
 use super::words::{on_node, quote, within};
-use crate::case::Link;
+use crate::case::{Link, Purpose};
 use crate::logs::{Cause, Source};
 use protocol::Step;
 
@@ -22,6 +22,10 @@ pub fn logged(text: String, source: &Source) -> Step {
 }
 
 impl Link for (Source, Cause) {
+    fn purpose(&self) -> Purpose {
+        Purpose::Detail
+    }
+
     fn step(&self) -> Step {
         let text = match &self.1 {
             Cause::Error(line) => format!("Its log says: {}", quote(line)),

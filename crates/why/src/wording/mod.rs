@@ -17,6 +17,7 @@ mod logs;
 mod members;
 mod names;
 mod nodes;
+pub mod notes;
 mod others;
 mod overview;
 mod pods;
@@ -35,25 +36,47 @@ mod verdict;
 mod words;
 mod workloads;
 
-use crate::case::Answer;
+use crate::case::{Answer, Purpose};
 use protocol::{Step, Why};
 
 /// The most steps of an answer.
 const STEPS_MAX: usize = 24;
+/// The most sentences that continue the one with the cause.
+const DETAILS_MAX: usize = 2;
 
 /// Puts an answer into words. Two causes can have the same sentence, which is then only said once.
-pub fn answer(Answer { subject, verdict, chain }: Answer) -> Why {
+pub fn answer(found: &Answer) -> Why {
     let mut steps: Vec<Step> = Vec::new();
-    for step in chain.iter().map(|link| link.step()) {
+    for step in found.chain.iter().map(|link| link.step()) {
         if steps.len() < STEPS_MAX && steps.iter().all(|said| said.text != step.text) {
             steps.push(step);
         }
     }
-    Why { subject, question: verdict::question(&verdict), steps, ..Why::default() }
+
+    let note = found.first_fault().iter().rev().find_map(|link| link.note()).or(notes::of_verdict(&found.verdict));
+    Why {
+        subject: found.subject.clone(),
+        question: verdict::question(&found.verdict),
+        steps,
+        note: note.filter(|_| !found.verdict.is_fine()).map(str::to_owned),
+        progress: None,
+    }
+}
+
+/// The deepest cause of an answer's first fault, in sentences that can stand alone; `None` if it has none, or expects
+/// the symptom to end by itself.
+pub fn cause(found: &Answer) -> Option<String> {
+    let links = found.first_fault();
+    let start = links.iter().rposition(|link| matches!(link.purpose(), Purpose::Fact | Purpose::Waiting))?;
+    let (first, rest) = links[start..].split_first().filter(|(first, _)| first.purpose() == Purpose::Fact)?;
+
+    let details = rest.iter().filter(|link| link.purpose() == Purpose::Detail).take(DETAILS_MAX);
+    let sentences: Vec<String> = std::iter::once(first).chain(details).map(|link| link.step().text).collect();
+    Some(sentences.join(" "))
 }
 
 /// Like [`answer`], for one of several answers about a whole cluster.
-pub fn answer_with_namespace(found: Answer) -> Why {
+pub fn answer_with_namespace(found: &Answer) -> Why {
     let mut why = answer(found);
     if !matches!(why.subject.namespace.as_str(), "" | "default") {
         why.question += &format!(" (namespace {})", why.subject.namespace);

@@ -1,8 +1,9 @@
 //! The cluster's DNS.
 
+use super::notes;
 use super::show;
 use super::words::{describe, title, within, yaml};
-use crate::case::Link;
+use crate::case::{Link, Purpose};
 use crate::names::Cause;
 use kube_types::Typed;
 use protocol::Step;
@@ -10,6 +11,22 @@ use protocol::Step;
 const LOG: &str = "kubectl logs -n kube-system -l k8s-app=kube-dns";
 
 impl Link for Cause {
+    fn purpose(&self) -> Purpose {
+        match self {
+            Self::NoService
+            | Self::NoPort { .. }
+            | Self::NoSuchName
+            | Self::ServerFailure
+            | Self::Forwarded { .. }
+            | Self::Corefile(_) => Purpose::Detail,
+            _ => Purpose::Fact,
+        }
+    }
+
+    fn note(&self) -> Option<&'static str> {
+        Some(notes::DNS)
+    }
+
     fn step(&self) -> Step {
         match self {
             Self::DnsPolicy { pod } => {

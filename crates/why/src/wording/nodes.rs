@@ -1,8 +1,9 @@
 //! Nodes.
 
+use super::notes;
 use super::words::{clock, count, describe, on_node, quote, title, within};
 use super::{say, show};
-use crate::case::Link;
+use crate::case::{Link, Purpose};
 use crate::nodes::{Cause, NETWORK_FOLDER};
 use json::Value;
 use kube_api::Object;
@@ -10,6 +11,27 @@ use kube_types::Taint;
 use protocol::Step;
 
 impl Link for (Object, Cause) {
+    fn purpose(&self) -> Purpose {
+        match self.1 {
+            Cause::ExplainedAbove => Purpose::Reference,
+            Cause::DiskFull | Cause::PendingRequest(_) | Cause::NoNetworkPlugin => Purpose::Detail,
+            Cause::NetworkPluginRuns { .. } => Purpose::Waiting,
+            _ => Purpose::Fact,
+        }
+    }
+
+    fn note(&self) -> Option<&'static str> {
+        match self.1 {
+            Cause::Ready | Cause::ExplainedAbove => None,
+            Cause::Cordoned | Cause::Tainted(_) | Cause::DrainBlocked { .. } => Some(notes::PLACING),
+            Cause::NoCertificate | Cause::PendingRequest(_) => Some(notes::CERTIFICATES),
+            Cause::NoNetworkSettings | Cause::NoNetworkPlugin | Cause::NetworkPluginRuns { .. } => {
+                Some(notes::POD_NETWORK)
+            }
+            _ => Some(notes::NODE_NOT_READY),
+        }
+    }
+
     fn step(&self) -> Step {
         let (node, cause) = self;
         let (it, name) = (title(node), node.name());

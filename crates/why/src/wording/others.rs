@@ -1,8 +1,9 @@
 //! Objects of any kind.
 
+use super::notes;
 use super::words::{clock, count, describe, get, listed, noun, plain, quote, title, titles, within, yaml};
 use super::{say, show};
-use crate::case::Link;
+use crate::case::{Link, Purpose};
 use crate::objects::Named;
 use crate::others::{Cause, ReadCause};
 use json::Value;
@@ -11,6 +12,26 @@ use kube_types::Typed;
 use protocol::Step;
 
 impl Link for (Object, Cause) {
+    fn purpose(&self) -> Purpose {
+        match self.1 {
+            Cause::Owners(_) => Purpose::Aside,
+            Cause::LastWarning(_)
+            | Cause::NotEmpty(_)
+            | Cause::ClaimInUse { .. }
+            | Cause::VolumeInUse
+            | Cause::UnknownFinalizer => Purpose::Detail,
+            _ => Purpose::Fact,
+        }
+    }
+
+    fn note(&self) -> Option<&'static str> {
+        match self.1 {
+            Cause::NotEmpty(_) => Some(notes::NAMESPACES),
+            Cause::ClaimInUse { .. } | Cause::VolumeInUse => Some(notes::STORAGE),
+            _ => None,
+        }
+    }
+
     fn step(&self) -> Step {
         let (object, cause) = self;
         let it = title(object);
@@ -61,6 +82,14 @@ impl Link for (Object, Cause) {
 }
 
 impl Link for ReadCause {
+    fn purpose(&self) -> Purpose {
+        match self {
+            Self::Outdated | Self::NoRecordOfDeletion => Purpose::Aside,
+            Self::Similar(_) => Purpose::Detail,
+            _ => Purpose::Fact,
+        }
+    }
+
     fn step(&self) -> Step {
         match self {
             Self::NoEtcd => say("Kubarium cannot read any object, because no member of etcd is running."),

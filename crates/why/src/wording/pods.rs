@@ -1,8 +1,9 @@
 //! Pods.
 
+use super::notes;
 use super::words::{describe, get, listed, on_node, plain, quote, title, within};
 use super::{say, show};
-use crate::case::Link;
+use crate::case::{Link, Purpose};
 use crate::fields::{condition, node_of};
 use crate::pods::Cause;
 use kube_api::Object;
@@ -10,6 +11,26 @@ use kube_types::{Condition, Typed};
 use protocol::Step;
 
 impl Link for (Object, Cause) {
+    fn purpose(&self) -> Purpose {
+        match self.1 {
+            Cause::ExplainedAbove => Purpose::Reference,
+            Cause::GracePeriod | Cause::Starting | Cause::SourceExists(_) => Purpose::Waiting,
+            Cause::VolumeFull { .. } | Cause::SourceLacksKey(_) => Purpose::Detail,
+            _ => Purpose::Fact,
+        }
+    }
+
+    fn note(&self) -> Option<&'static str> {
+        match self.1 {
+            Cause::Unattended => Some(notes::NODE_NOT_READY),
+            Cause::Evicted | Cause::VolumeFull { .. } => Some(notes::LIMITS),
+            Cause::SourceExists(_) | Cause::SourceLacksKey(_) => Some(notes::SETTINGS),
+            Cause::Unprepared { .. } | Cause::Starting => Some(notes::POD_DOES_NOT_START),
+            Cause::GracePeriod | Cause::Failed | Cause::NotReady => Some(notes::PODS),
+            _ => None,
+        }
+    }
+
     fn step(&self) -> Step {
         let (pod, cause) = self;
         let (it, node, status, wide) = (title(pod), node_of(pod), pod.as_pod().status(), get(pod) + " -o wide");

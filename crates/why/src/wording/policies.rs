@@ -1,8 +1,9 @@
 //! NetworkPolicies.
 
+use super::notes;
 use super::words::{describe, get, plain, title, within};
 use super::{say, show};
-use crate::case::Link;
+use crate::case::{Link, Purpose};
 use crate::policies::{Cause, Direction, Rule};
 use json::Value;
 use kube_api::{Object, selector};
@@ -10,6 +11,17 @@ use kube_types::{NetworkPolicyPeer, NetworkPolicyPort, Typed};
 use protocol::Step;
 
 impl Link for Cause {
+    fn purpose(&self) -> Purpose {
+        match self {
+            Self::Allows(..) | Self::PeerLabels(_) | Self::PortOfPod { .. } => Purpose::Detail,
+            _ => Purpose::Fact,
+        }
+    }
+
+    fn note(&self) -> Option<&'static str> {
+        Some(notes::POD_NETWORK)
+    }
+
     fn step(&self) -> Step {
         match self {
             Self::Dropped { client, server, port, is_udp, namespace } => {

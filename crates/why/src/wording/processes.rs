@@ -1,8 +1,9 @@
 //! Components and their processes.
 
+use super::notes;
 use super::words::{on_node, quote};
 use super::{say, show};
-use crate::case::Link;
+use crate::case::{Link, Purpose};
 use crate::processes::{
     API_SERVER, CONTROLLER_MANAGER, Cause, Component, KUBE_PROXY, KUBELET, RUNTIME, Role, SCHEDULER,
 };
@@ -40,6 +41,19 @@ pub fn status(Component { role, node, endpoint, .. }: &Component) -> String {
 }
 
 impl Link for (Component, Cause) {
+    fn note(&self) -> Option<&'static str> {
+        Some(notes::of_role(self.0.role))
+    }
+
+    fn purpose(&self) -> Purpose {
+        match self.1 {
+            Cause::ExplainedAbove => Purpose::Reference,
+            Cause::NoRecordOfEnd => Purpose::Aside,
+            Cause::NoKubeconfig => Purpose::Detail,
+            _ => Purpose::Fact,
+        }
+    }
+
     fn step(&self) -> Step {
         let (it, cause) = self;
         let pgrep = on_node(&it.node, &format!("pgrep -af {}", it.role.name()));

@@ -2,12 +2,16 @@
 
 use super::show;
 use super::words::{describe, kubectl, title};
-use crate::case::Link;
+use crate::case::{Link, Purpose};
 use crate::repairs::Cause;
 use kube_api::Object;
 use protocol::Step;
 
 impl Link for (Object, Cause) {
+    fn purpose(&self) -> Purpose {
+        Purpose::Aside
+    }
+
     fn step(&self) -> Step {
         let (pod, cause) = self;
         let (owner, reason) = match cause {

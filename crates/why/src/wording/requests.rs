@@ -1,12 +1,36 @@
 //! Requests and their hosts.
 
+use super::notes;
 use super::words::{get, on_node, title, within};
 use super::{say, show};
-use crate::case::Link;
+use crate::case::{Link, Purpose};
 use crate::requests::Cause;
 use protocol::Step;
 
 impl Link for Cause {
+    fn purpose(&self) -> Purpose {
+        match self {
+            Self::NotSent
+            | Self::AssumedPod { .. }
+            | Self::SecondFault
+            | Self::OtherPorts { .. }
+            | Self::OwnDnsRule { .. }
+            | Self::Outside { .. }
+            | Self::PodAddress { .. } => Purpose::Aside,
+            Self::OtherNamespace { .. } => Purpose::Detail,
+            _ => Purpose::Fact,
+        }
+    }
+
+    fn note(&self) -> Option<&'static str> {
+        match self {
+            Self::NoService { .. } | Self::OtherNamespace { .. } => Some(notes::DNS),
+            Self::NoNodePort(_) => Some(notes::WAYS_IN),
+            Self::UnknownAddress(_) => Some(notes::SERVICES),
+            _ => None,
+        }
+    }
+
     fn step(&self) -> Step {
         match self {
             Self::NotSent => say("Kubarium does not send the request, so it does not know what the program answers."),

@@ -1,14 +1,30 @@
 //! Closed ports, and the rules of kube-proxy.
 
+use super::notes;
 use super::processes::status;
 use super::show;
 use super::words::{listed, on_node, title, within};
-use crate::case::Link;
+use crate::case::{Link, Purpose};
 use crate::routes::{Cause, Flaw};
 use kube_types::Typed;
 use protocol::Step;
 
 impl Link for Cause {
+    fn purpose(&self) -> Purpose {
+        match self {
+            Self::Closed { .. } => Purpose::Detail,
+            Self::ProxyRuns(_) => Purpose::Waiting,
+            _ => Purpose::Fact,
+        }
+    }
+
+    fn note(&self) -> Option<&'static str> {
+        match self {
+            Self::Closed { .. } => None,
+            _ => Some(notes::KUBE_PROXY),
+        }
+    }
+
     fn step(&self) -> Step {
         match self {
             Self::Closed { pod, port, open, is_local } => {

@@ -1,8 +1,9 @@
 //! Pods without a node.
 
+use super::notes;
 use super::words::{describe, listed, names, plain, quote, title, yaml};
 use super::{say, show};
-use crate::case::Link;
+use crate::case::{Link, Purpose};
 use crate::scheduling::{Cause, Room, required_terms};
 use kube_api::selector::show_labels;
 use kube_api::{Object, quantity, selector};
@@ -12,6 +13,23 @@ use protocol::Step;
 const LABELS: &str = "kubectl get nodes --show-labels";
 
 impl Link for (Object, Cause) {
+    fn purpose(&self) -> Purpose {
+        match self.1 {
+            Cause::Gated | Cause::Unseen | Cause::NoNode { .. } => Purpose::Fact,
+            Cause::SchedulerWorks => Purpose::Waiting,
+            Cause::ControlPlane { .. } => Purpose::Aside,
+            _ => Purpose::Detail,
+        }
+    }
+
+    fn note(&self) -> Option<&'static str> {
+        match self.1 {
+            Cause::Insufficient { .. } => Some(notes::LIMITS),
+            Cause::Unseen | Cause::OtherScheduler | Cause::SchedulerWorks => Some(notes::SCHEDULER),
+            _ => Some(notes::PLACING),
+        }
+    }
+
     fn step(&self) -> Step {
         let (pod, cause) = self;
         let (it, spec, yaml) = (title(pod), pod.as_pod().spec(), yaml(pod));

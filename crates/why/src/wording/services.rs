@@ -1,8 +1,9 @@
 //! Services.
 
+use super::notes;
 use super::words::{count, describe, get, listed, plain, title, titles, within};
 use super::{say, show};
-use crate::case::Link;
+use crate::case::{Link, Purpose};
 use crate::fields::{ports, selector_of};
 use crate::services::{Cause, pod_of};
 use kube_api::Object;
@@ -11,6 +12,32 @@ use kube_types::Typed;
 use protocol::Step;
 
 impl Link for (Object, Cause) {
+    fn purpose(&self) -> Purpose {
+        match self.1 {
+            Cause::Fine { .. }
+            | Cause::Alias
+            | Cause::DependsOnAnother
+            | Cause::NoExternalIp
+            | Cause::Endpoints(_)
+            | Cause::NoEndpoints
+            | Cause::NoPort { .. }
+            | Cause::NodePort(_)
+            | Cause::Stray { .. } => Purpose::Fact,
+            Cause::ExplainedAbove => Purpose::Reference,
+            Cause::ControllerWorks => Purpose::Waiting,
+            Cause::SecondFault => Purpose::Aside,
+            _ => Purpose::Detail,
+        }
+    }
+
+    fn note(&self) -> Option<&'static str> {
+        match self.1 {
+            Cause::Fine { .. } | Cause::Selects(_) | Cause::ExplainedAbove => None,
+            Cause::NoExternalIp | Cause::LocalOnly { .. } => Some(notes::WAYS_IN),
+            _ => Some(notes::SERVICE_DOES_NOT_ANSWER),
+        }
+    }
+
     fn step(&self) -> Step {
         let (service, cause) = self;
         let (it, namespace, labels) = (title(service), service.namespace(), show_labels(selector_of(service)));

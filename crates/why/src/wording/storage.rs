@@ -1,8 +1,9 @@
 //! Claims and volumes.
 
+use super::notes;
 use super::show;
 use super::words::{describe, get, listed, plain, title, within, yaml};
-use crate::case::Link;
+use crate::case::{Link, Purpose};
 use crate::storage::{Cause, Difference};
 use kube_api::Object;
 use kube_runtime::client::volumes::class;
@@ -13,6 +14,18 @@ const CLASSES: &str = "kubectl get storageclasses";
 const VOLUMES: &str = "kubectl get pv";
 
 impl Link for (Object, Cause) {
+    fn purpose(&self) -> Purpose {
+        match self.1 {
+            Cause::Bound | Cause::Lost | Cause::Unused | Cause::Unbound | Cause::NoClaim(_) => Purpose::Fact,
+            Cause::Fits { waits_for_pod: false } => Purpose::Waiting,
+            _ => Purpose::Detail,
+        }
+    }
+
+    fn note(&self) -> Option<&'static str> {
+        Some(notes::STORAGE)
+    }
+
     fn step(&self) -> Step {
         let (object, cause) = self;
         let (it, name, class, details) = (title(object), object.name(), class(object), describe(object));

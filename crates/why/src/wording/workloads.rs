@@ -1,9 +1,10 @@
 //! Workloads, and the admission of their pods.
 
 use super::nodes::taint;
+use super::notes;
 use super::words::{count, describe, get, names, quote, title};
 use super::{say, show};
-use crate::case::Link;
+use crate::case::{Link, Purpose};
 use crate::fields::template;
 use crate::workloads::{AdmissionCause, Cause, ENFORCE, Exclusion};
 use kube_api::Object;
@@ -12,6 +13,24 @@ use kube_types::Typed;
 use protocol::Step;
 
 impl Link for (Object, Cause) {
+    fn purpose(&self) -> Purpose {
+        match self.1 {
+            Cause::PodsFine => Purpose::Waiting,
+            Cause::Partition(_) | Cause::Paused | Cause::NoController | Cause::LeavesOut { .. } => Purpose::Detail,
+            _ => Purpose::Fact,
+        }
+    }
+
+    fn note(&self) -> Option<&'static str> {
+        match self.1 {
+            Cause::ReplacedPod => Some(notes::REPLICA_SETS),
+            Cause::Rollout { .. } | Cause::Paused | Cause::ScaledToZero => Some(notes::DEPLOYMENTS),
+            Cause::Partition(_) | Cause::LeavesOut { .. } => Some(notes::SETS),
+            Cause::Suspended | Cause::Failed { .. } | Cause::Incomplete => Some(notes::JOBS),
+            _ => None,
+        }
+    }
+
     fn step(&self) -> Step {
         let (workload, cause) = self;
         let (it, row, details) = (title(workload), get(workload), describe(workload));
@@ -64,6 +83,17 @@ impl Link for (Object, Cause) {
 }
 
 impl Link for (Object, AdmissionCause) {
+    fn purpose(&self) -> Purpose {
+        Purpose::Detail
+    }
+
+    fn note(&self) -> Option<&'static str> {
+        match self.1 {
+            AdmissionCause::PodSecurity => Some(notes::POD_SECURITY),
+            _ => Some(notes::LIMITS),
+        }
+    }
+
     fn step(&self) -> Step {
         let (object, cause) = self;
         let it = title(object);
