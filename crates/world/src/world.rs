@@ -53,6 +53,8 @@ pub struct World {
     pub(crate) etcd_pods: sorted::SortedMap<sim::NodeId, std::sync::Arc<kube_runtime::Invocation>>,
     /// The members that have started from a restored or an empty directory.
     pub(crate) data_changes: sorted::SortedMap<sim::NodeId, crate::restores::DataChange>,
+    /// The members that the machine knows to be stopped, and the number of those whose ports it knows to be taken.
+    known_members: (Vec<NodeId>, usize),
     /// The data directories of members that ran when the disks were stored, until a volume is found for them. Earlier
     /// releases let a static pod use any directory of its node.
     pub(crate) unmounted_data: Vec<String>,
@@ -92,6 +94,7 @@ impl World {
             etcd_calls: Default::default(),
             etcd_pods: Default::default(),
             data_changes: Default::default(),
+            known_members: Default::default(),
             unmounted_data: Vec::new(),
             outbound: None,
             visitors: None,
@@ -156,6 +159,22 @@ impl World {
 
     /// Updates the listeners known to the learner's machine after servers were started or stopped.
     pub(crate) fn refresh_network(&mut self) {
+        let network = self.network();
+        self.known_members = (network.stopped.clone(), network.held.len());
+        self.machine.connect(network);
+    }
+
+    /// Frees the ports and the directory of a member that has ended by itself, and that no program or kubelet attends.
+    /// The simulated network goes on refusing its clients, so that stored sessions keep their course.
+    fn free_ports(&mut self) {
+        let running = self.cluster.all_members().filter(|member| self.cluster.is_running(member.node)).count();
+        if running < self.known_members.1 {
+            self.known_members.1 = running;
+            self.machine.connect(Network { stopped: self.known_members.0.clone(), ..self.network() });
+        }
+    }
+
+    fn network(&self) -> Network {
         let mut network = Network { names: self.cluster.names(), ..Network::default() };
         network.tls.extend(self.cluster.tls());
         for member in self.cluster.all_members() {
@@ -171,7 +190,7 @@ impl World {
                 network.without_clients_on_peer_port.push(member.node);
             }
         }
-        self.machine.connect(network);
+        network
     }
 
     /// The world time in microseconds.
@@ -296,6 +315,9 @@ impl World {
             }
         }
         self.forward_member_events();
+        if self.supervision.is_none() {
+            self.free_ports();
+        }
         if self.visitors.as_ref().is_some_and(|visitors| visitors.due <= self.now)
             && let Some(supervision) = self.supervision
         {
@@ -462,6 +484,7 @@ impl World {
             etcd_calls: Default::default(),
             etcd_pods: self.etcd_pods.clone(),
             data_changes: self.data_changes.clone(),
+            known_members: self.known_members.clone(),
             unmounted_data: self.unmounted_data.clone(),
             outbound: None,
             visitors: self.visitors.clone(),
