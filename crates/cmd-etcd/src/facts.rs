@@ -46,13 +46,21 @@ pub struct ConflictingVariable(pub String);
 /// Why `etcd` has ended before it served.
 pub enum StartFailure {
     /// `listening` is the value of `--listen-client-urls`.
-    NoAdvertisedClientUrls { listening: String },
-    /// The port is taken, or the address is not one of the machine.
-    CannotListen(u16),
+    NoAdvertisedClientUrls {
+        listening: String,
+    },
+    PortTaken(u16),
+    /// It should listen on this address, which is not one of the machine.
+    ForeignAddress(String),
     /// `--initial-cluster` has other names than the server's.
-    NotInCluster { name: String, members: Vec<String> },
+    NotInCluster {
+        name: String,
+        members: Vec<String>,
+    },
     /// `--initial-cluster` has the server's name with this URL, which the server does not advertise.
-    OtherPeerUrl { listed: String },
+    OtherPeerUrl {
+        listed: String,
+    },
 }
 
 /// What is wrong with the input of `txn`.

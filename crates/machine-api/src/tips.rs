@@ -95,6 +95,8 @@ pub struct Member {
     /// Its hosts and ports for clients.
     pub clients: Vec<(String, u16)>,
     pub peer_port: u16,
+    /// The directory with its data, as a path on its node.
+    pub data_dir: String,
 }
 
 /// A request for the tips of a line.

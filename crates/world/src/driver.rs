@@ -529,7 +529,7 @@ impl Driver {
 
     fn frame(&mut self, out: &mut Vec<FromWorld>) {
         let slow = !self.playing || self.speed <= protocol::SLOW;
-        self.observer.report_changes(&self.world, slow, out);
+        self.observer.report_changes(&self.world, slow, self.time.past, out);
         let members = self.world.members();
         let changes =
             self.reporter.as_mut().and_then(|reporter| reporter.changes(&self.world)).map(FromWorld::Kubernetes);

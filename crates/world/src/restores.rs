@@ -6,7 +6,7 @@ use kube_runtime::{Invocation, etcd_ports};
 use machine_api::{WAL_FILE, wal_dir};
 use protocol::objects::Packed;
 use protocol::restore::{DataVolume, RestoreBreak, RestoreChain, RestoredDirectory};
-use protocol::{CommandState, FromWorld, Inside};
+use protocol::{CommandState, CommandView, FromWorld, Inside};
 
 /// kubeadm stores this before the cluster is of any use, so an etcd without it has lost the cluster.
 const KUBEADM_KEY: &[u8] = b"/registry/configmaps/kube-system/kubeadm-config";
@@ -34,26 +34,37 @@ struct Unused {
 /// Tells the page when the chains change. Finding them is expensive, so it only looks after a command or a start.
 #[derive(Default)]
 pub(crate) struct RestoreReporter {
-    /// The latest command that had ended, and the directory of each running member, with whether it serves yet.
-    examined: (u64, Vec<(String, bool)>),
+    /// The latest command that had ended, unless the page looks further back, and the directory of each running member,
+    /// with whether it serves yet.
+    examined: (Option<u64>, Vec<(String, bool)>),
     shown: Vec<RestoreChain>,
 }
 
 impl RestoreReporter {
-    pub fn changes(&mut self, world: &World) -> Option<FromWorld> {
-        let ended = world.commands().into_iter().filter(|command| matches!(command.state, CommandState::Ended { .. }));
+    /// `past` is the world time at which the page looks back.
+    pub fn changes(&mut self, world: &World, past: Option<u64>) -> Option<FromWorld> {
+        let end_of = |command: CommandView| match command.state {
+            CommandState::Ended { at, .. } => Some((at, command.id)),
+            _ => None,
+        };
+        let latest = world.commands().into_iter().filter_map(end_of).max()?;
+
+        // A moment has no files, so the chains only hold since the last command and the last start.
+        let valid_from = world.data_changes.values().map(|change| change.at).fold(latest.0, u64::max);
+        let is_valid = past.is_none_or(|at| at >= valid_from);
+
         let running = world.cluster.members().iter().filter(|member| world.cluster.is_running(member.node));
         let describe = |member: &Member| {
             let is_published = world.cluster.server(member.node).is_some_and(|server| server.is_published());
             (member.data_dir.clone(), is_published)
         };
-        let now = (ended.map(|command| command.id).max()?, running.map(describe).collect());
+        let now = (is_valid.then_some(latest.1), running.map(describe).collect());
         if std::mem::replace(&mut self.examined, now) == self.examined {
             return None;
         }
 
-        let chains = Some(world.restore_chains()).filter(|chains| *chains != self.shown)?;
-        self.shown = chains;
+        let chains = if is_valid { world.restore_chains() } else { Vec::new() };
+        self.shown = Some(chains).filter(|chains| *chains != self.shown)?;
         Some(FromWorld::Inside(Inside::Restores(Packed::of(&self.shown))))
     }
 }
@@ -161,7 +172,7 @@ impl World {
 }
 
 /// A path without the node before it.
-fn local(path: &str) -> &str {
+pub(crate) fn local(path: &str) -> &str {
     path.find(":/").filter(|_| !path.starts_with('/')).map_or(path, |colon| &path[colon + 1..])
 }
 

@@ -52,7 +52,8 @@ impl World {
     fn members_for_clients(&self) -> Vec<Member> {
         let describe = |view: protocol::MemberView| {
             let member = self.cluster.members().iter().find(|member| member.name == view.name)?;
-            Some(Member { view, clients: member.clients.clone(), peer_port: member.peer_port })
+            let data_dir = crate::restores::local(&member.data_dir).to_owned();
+            Some(Member { view, clients: member.clients.clone(), peer_port: member.peer_port, data_dir })
         };
         self.members().into_iter().filter_map(describe).collect()
     }

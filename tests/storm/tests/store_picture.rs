@@ -2,6 +2,7 @@
 
 use picture::store::{Line, LineKind, Scene};
 use protocol::objects::Packed;
+use protocol::timeline::TimelineRequest;
 use protocol::trial::{Outcome, Trial};
 use protocol::{
     Fault, FromWorld, Input, Inside, KeysQuery, KeysView, PromptState, Session, Setup, Subscription, TerminalId,
@@ -318,5 +319,26 @@ fn the_sentence_follows_the_requests_and_not_the_command_line() {
         let scene = Scene::new(&visitor.view, &[], 0);
         let said = format!("{} {}", scene.title, scene.details.join(" "));
         assert!(said.contains(expected), "{}\n{said}", visitor.printed[0]);
+    }
+}
+
+#[test]
+fn looking_back_tells_the_command_of_that_time() {
+    let mut visitor = Visitor::open(1);
+    visitor.send(ToWorld::Timeline(TimelineRequest::Watch));
+
+    let mut times = Vec::new();
+    for line in ["etcdctl put color green", "etcdctl get color", "etcdctl lease grant 60", "etcdctl del color"] {
+        visitor.submit(0, line);
+        visitor.pass(40);
+        times.push(visitor.driver.world().now());
+    }
+
+    // A moment has no leases, so it cannot tell of the third command.
+    let titles = ["You stored `green` under `color`", "You read `color`, and got `green`", "Revision 2 wrote `color`"];
+    for (at, expected) in times.into_iter().zip(titles) {
+        visitor.send(ToWorld::Timeline(TimelineRequest::LookAt(Some(at))));
+        visitor.pass(4);
+        assert_eq!(Scene::new(&visitor.view, &[], 0).title, expected);
     }
 }

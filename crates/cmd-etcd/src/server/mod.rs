@@ -29,6 +29,9 @@ const TEXT_LOG: &str = "Kubarium's etcd always logs the JSON of release 3.5, whi
 const PEERS_AT_LOOPBACK: &str = "Kubarium lets other machines reach this member although it only listens on localhost, \
     while real peers could not connect; name the machine's address in --listen-peer-urls.";
 
+const CLIENTS_AT_LOOPBACK: &str = "Kubarium lets clients on other machines reach this member although it only listens \
+    on localhost, while real ones could not connect; name the machine's address in --listen-client-urls.";
+
 /// Exit codes.
 mod code {
     pub const FAILED: i32 = 1;
@@ -269,7 +272,12 @@ impl Run {
         tls::make_certificate(&self.process, settings, side).map_err(Ending::Failed)?;
         let listens = settings.listeners(side, &|file| self.read(file)).map_err(Ending::Failed)?;
         for at in &listens {
-            let record = |_: &String| self.process.record_fact(|| StartFailure::CannotListen(at.port));
+            let record = |error: &String| {
+                self.process.record_fact(|| match error.ends_with("already in use") {
+                    true => StartFailure::PortTaken(at.port),
+                    false => StartFailure::ForeignAddress(at.host.clone()),
+                });
+            };
             self.host.can_listen(at).inspect_err(record).map_err(Ending::Failed)?;
         }
         Ok(listens)
@@ -303,6 +311,11 @@ impl Run {
         let is_hidden = settings.listen_peer.iter().all(is_loopback) && settings.advertise_peer.iter().any(is_remote);
         if !self.host.is_container() && members.len() > 1 && is_hidden {
             self.process.notice(PEERS_AT_LOOPBACK);
+        }
+
+        let is_shared = settings.advertise_peer.iter().chain(&settings.advertise_client).any(is_remote);
+        if !self.host.is_container() && is_shared && settings.listen_client.iter().all(is_loopback) {
+            self.process.notice(CLIENTS_AT_LOOPBACK);
         }
 
         if !self.release.has(Feature::StructuredLog) && settings.values.text("logger") != "zap" {
@@ -451,6 +464,11 @@ impl Run {
         if last.contains("permanently removed") {
             report.warn("etcdserver/server.go:1156", "server error", none().text("error", last)).await;
             report.warn("etcdserver/server.go:1157", "data-dir used by this member must be removed", none()).await;
+            // For a member that has served, this is the normal end after `member remove`.
+            if !ready {
+                let member = Some(settings.name.clone());
+                self.host.report_exit(Exit { member, code: 0, text: last.to_owned(), fields: String::new() });
+            }
             return 0;
         }
         if ready || code == 0 {

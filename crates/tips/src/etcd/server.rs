@@ -32,7 +32,11 @@ pub fn failed_start(case: &Case<'_>) -> Option<Finding> {
             say!("With `--listen-client-urls`, etcd also needs the address to tell its clients: `--advertise-client-urls`."),
             case.args.add(&["--advertise-client-urls", listening]),
         ),
-        StartFailure::CannotListen(port) => is_taken(case, *port).then(|| {
+        StartFailure::ForeignAddress(host) => Some(say!(
+            "etcd can only listen on an address of this machine, and `{host}` is not one. To run several members here, \
+             give each `127.0.0.1` and ports of its own."
+        )),
+        StartFailure::PortTaken(port) => is_taken(case, *port).then(|| {
             say!(
                 "Another etcd already has port {port}. Each server on a machine needs ports of its own, in \
                  `--listen-client-urls` and `--listen-peer-urls`, and the same in the two flags that advertise them."
@@ -64,11 +68,12 @@ pub fn restored(case: &Case<'_>) -> Option<Finding> {
     let report = case.run.fact::<ToolReport>().filter(|_| case.search.is_open() && case.is_alone())?;
     let ToolReport::Restored { data_dir, .. } = &*report else { return None };
     let directory = case.path(data_dir);
-    let manifest = case.run.files()?.read(&format!("{MANIFESTS}/etcd.yaml")).ok()?;
-    let is_its_volume =
-        String::from_utf8_lossy(&manifest).lines().any(|line| line.trim() == format!("path: {directory}"));
+    let node = case.run.hostname().filter(|_| case.exists(&format!("{MANIFESTS}/etcd.yaml")))?;
 
-    Some(if is_its_volume {
+    let mut members = case.search.evidence.inquiry.members.iter();
+    let member = members.find(|member| member.view.name == node && member.view.power == Power::Running)?;
+
+    Some(if member.data_dir == directory {
         say!(
             "etcd still has its old files open. To restart it, move `etcd.yaml` out of `{MANIFESTS}`, wait for its \
              container to end, and move it back."

@@ -34,8 +34,9 @@ impl Observer {
         self.keys_shown = None;
     }
 
-    /// Reports what changed since the last call. `slow` says whether the clock runs slowly.
-    pub fn report_changes(&mut self, world: &World, slow: bool, out: &mut Vec<FromWorld>) {
+    /// Reports what changed since the last call. `slow` says whether the clock runs slowly, and `past` is the world time
+    /// at which the page looks back.
+    pub fn report_changes(&mut self, world: &World, slow: bool, past: Option<u64>, out: &mut Vec<FromWorld>) {
         let cluster = &world.cluster;
         let watches = watches::open(cluster);
         if self.watches_shown != watches {
@@ -51,8 +52,8 @@ impl Observer {
             }
         }
         if let Subscription::Keys(query) | Subscription::Etcd(query) = &self.view {
-            out.extend(self.restores.changes(world));
-            let view = self.keys.view(world, query);
+            out.extend(self.restores.changes(world, past));
+            let view = self.keys.view(world, query, past);
             if self.keys_shown.as_ref() != Some(&view) {
                 out.push(FromWorld::Inside(Inside::Keys(Packed::of(&view))));
                 self.keys_shown = Some(view);

@@ -6,8 +6,8 @@ use crate::cluster::Cluster;
 use etcd::rpc::{self, Code, Request, Response, Status};
 use machine_api::tips::{LineState, TypedLine};
 use machine_api::{Arrival, Machine, Message, Outside, Sending};
-use protocol::TerminalId;
-use protocol::store::{Action, Client, Deed, LastCommand, Progress, UserAction};
+use protocol::store::{Action, Client, Deed, LastCommand, Operation, Progress, Refusal, ToolReport, UserAction};
+use protocol::{CommandState, TerminalId};
 use sim::NodeId;
 use sorted::SortedMap;
 use std::collections::VecDeque;
@@ -238,14 +238,16 @@ impl EtcdCalls {
 
     /// The learner's latest line for etcd with the member that it has asked last. `None` if a later line has used the
     /// cluster in another way, such as kubectl, so that the store no longer shows the result.
-    pub(super) fn last_command(&self, world: &World) -> Option<(LastCommand, Option<NodeId>)> {
+    ///
+    /// At a `past` world time, the line has to have ended by then, and to concern only what a moment keeps.
+    pub(super) fn last_command(&self, world: &World, past: Option<u64>) -> Option<(LastCommand, Option<NodeId>)> {
         let command_of = |line: &TypedLine| self.commands.iter().find(|command| command.id == line.command);
         let is_during = |line: &TypedLine, at: Option<u64>| at.is_some_and(|at| at >= line.started_at);
         let has_asked = |line: &TypedLine| {
             command_of(line).is_some_and(|it| is_during(line, it.http_at.max(it.requests.back().map(|sent| sent.at))))
         };
 
-        let mut lines = world.typed_lines(0).into_iter();
+        let mut lines = world.typed_lines(0).into_iter().filter(|line| past.is_none_or(|at| line.started_at <= at));
         let line = lines.rfind(|line| line.terminal.is_some() && (line.etcd_reports.is_some() || has_asked(line)))?;
         let command = command_of(&line);
         let mut requests: Vec<&Sent> = command.iter().flat_map(|command| &command.requests).collect();
@@ -269,8 +271,27 @@ impl EtcdCalls {
             has_earlier_deeds: command.is_some_and(|command| is_during(&line, command.dropped_at)),
             reports: line.etcd_reports.unwrap_or_default(),
         };
-        Some((last, asked))
+        let is_shown = past.is_none_or(|at| has_ended_by(world, line.command, at) && needs_only_keys(&last));
+        is_shown.then_some((last, asked))
     }
+}
+
+fn has_ended_by(world: &World, command: u64, time: u64) -> bool {
+    let state = world.commands().into_iter().find(|known| known.id == command).map(|known| known.state);
+    matches!(state, Some(CommandState::Ended { at, .. }) if at <= time)
+}
+
+/// Whether the picture can tell a command without the leases, users, alarms and members of its time.
+fn needs_only_keys(command: &LastCommand) -> bool {
+    let is_about_keys = |deed: &Deed| match (&deed.action, &deed.progress) {
+        (_, Progress::Refused(Refusal::Permission(_) | Refusal::NoUser, _)) => false,
+        (Action::Keys(Operation::Put { lease, .. }), _) => *lease == 0,
+        (Action::Keys(_) | Action::Transaction { .. } | Action::Compact { .. } | Action::Snapshot { .. }, _) => true,
+        _ => false,
+    };
+    let checks_health = command.reports.iter().any(|report| matches!(report, ToolReport::Health { .. }));
+
+    command.user.is_none() && !checks_health && command.deeds.iter().all(is_about_keys)
 }
 
 fn is_login(deed: &Deed) -> bool {

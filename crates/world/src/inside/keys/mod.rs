@@ -46,10 +46,10 @@ struct Source {
 }
 
 impl KeysCache {
-    /// The current content of a member's store.
-    pub fn view(&mut self, world: &World, query: &KeysQuery) -> KeysView {
+    /// The content of a member's store, now or at the world time at which the page looks back.
+    pub fn view(&mut self, world: &World, query: &KeysQuery, looked_at: Option<u64>) -> KeysView {
         let cluster = &world.cluster;
-        let (mut command, asked) = world.etcd_calls.last_command(world).filter(|_| cluster.past.is_none()).unzip();
+        let (mut command, asked) = world.etcd_calls.last_command(world, looked_at).unzip();
         let asked = asked.flatten();
 
         let chosen = match query.member.as_str() {
@@ -118,7 +118,7 @@ impl KeysCache {
 impl World {
     /// The store as the page would show it now.
     pub fn still_store(&self, query: &KeysQuery) -> StillStore {
-        StillStore { view: KeysCache::default().view(self, query), now: self.now() }
+        StillStore { view: KeysCache::default().view(self, query, None), now: self.now() }
     }
 }
 
