@@ -19,11 +19,19 @@ pub enum Cause {
         error: String,
     },
     PeerPort,
-    /// The names of the servers in each cluster, and the address of one.
+    /// The names of the servers in each cluster, the address of one, and the node from which only that address works.
     Separate {
         clusters: Vec<Vec<String>>,
         endpoint: String,
+        node: Option<String>,
     },
+    /// The names of members on different machines that advertise a loopback address, and one such URL.
+    Loopback {
+        audience: Audience,
+        members: Vec<String>,
+        url: String,
+    },
+    Advertise(Audience),
     InitialCluster,
     /// The members that serve restored data, and the number of all control plane nodes.
     Restored {
@@ -35,9 +43,47 @@ pub enum Cause {
     RaftDoesNotRepair,
 }
 
+/// Those to whom a member advertises a URL.
+#[derive(Clone, Copy, PartialEq)]
+pub enum Audience {
+    Clients,
+    Peers,
+}
+
 /// The first disagreement.
 pub fn examine(case: &mut Case, etcdctl: &Etcdctl) -> Fault {
-    handshakes(case, etcdctl).or_else(|| data(case, etcdctl)).or_else(|| clusters(case, etcdctl))
+    handshakes(case, etcdctl)
+        .or_else(|| data(case, etcdctl))
+        .or_else(|| clusters(case, etcdctl))
+        .or_else(|| loopback(case, etcdctl, Audience::Clients))
+}
+
+/// Explains why members on several machines cannot be found, if some of them advertise a loopback address.
+pub fn loopback(case: &mut Case, etcdctl: &Etcdctl, audience: Audience) -> Fault {
+    let servers = working(case);
+    let hidden_url = |server: &Member| {
+        let own = server.view.members.iter().find(|listed| listed.id == server.view.id)?;
+        let urls = if audience == Audience::Clients { &own.client_urls } else { &own.peer_urls };
+        let is_spread = servers.iter().any(|other| other.node != server.node && is_peer(server, other));
+
+        let url = urls.first().filter(|_| is_spread && urls.iter().all(|url| is_loopback(url)))?;
+        Some((server.name.clone(), url.clone()))
+    };
+    let (members, urls): (Vec<String>, Vec<String>) = servers.iter().filter_map(hidden_url).unzip();
+    let url = urls.into_iter().next()?;
+
+    case.about(etcdctl, Cause::Loopback { audience, members, url });
+    case.about(etcdctl, Cause::Advertise(audience));
+    Some(if audience == Audience::Clients { Verdict::AdvertisesLoopback } else { Verdict::PeersRefused })
+}
+
+fn is_loopback(url: &str) -> bool {
+    url.split_once("://").is_some_and(|(_, address)| container_api::is_loopback(address))
+}
+
+/// Servers with the default flags all have the same ID.
+fn is_peer(one: &Member, other: &Member) -> bool {
+    one.view.id != other.view.id && knows(one, other) && knows(other, one)
 }
 
 fn working(case: &Case) -> Vec<Member> {
@@ -93,11 +139,13 @@ fn separate(mut servers: Vec<Member>) -> Option<Cause> {
     // A server that is joining has no list yet.
     servers.retain(|server| knows(server, server));
 
-    // Servers with the default flags all have the same ID.
-    let is_peer = |one: &Member, other: &Member| one.view.id != other.view.id && knows(one, other) && knows(other, one);
     let clusters = groups(&servers, &is_peer);
-    let endpoint = servers.last().filter(|_| clusters.len() > 1)?.client_url.clone();
-    Some(Cause::Separate { clusters, endpoint })
+    let last = servers.last().filter(|_| clusters.len() > 1)?;
+
+    let own = last.view.members.iter().find(|listed| listed.id == last.view.id);
+    let endpoint = own.and_then(|own| own.client_urls.first()).unwrap_or(&last.client_url).clone();
+    let is_elsewhere = is_loopback(&endpoint) && servers.iter().any(|other| other.node != last.node);
+    Some(Cause::Separate { clusters, endpoint, node: is_elsewhere.then(|| last.node.clone()) })
 }
 
 fn data(case: &mut Case, etcdctl: &Etcdctl) -> Fault {

@@ -17,6 +17,9 @@ pub struct Cause {
     pub exit: Exit,
 }
 
+/// The data directory of a server whose member was removed.
+pub struct OldData(pub String);
+
 impl Journal {
     /// Notes that `etcd` has ended with an error.
     pub fn exit(&mut self, at: u64, node: String, exit: Exit) {
@@ -45,6 +48,20 @@ pub fn of_member(case: &mut Case, member: &Member) -> bool {
     quote(case, &|cause| cause.exit.member.as_ref() == Some(&member.view.name))
 }
 
+/// Explains a run with the data of a removed member, however long ago it was. Returns whether there is one.
+pub fn of_removed(case: &mut Case) -> bool {
+    let servers = case.scene.members();
+    quote(case, &|cause| old_data(&servers, cause).is_some())
+}
+
+fn old_data(servers: &[Member], cause: &Cause) -> Option<OldData> {
+    let server = servers.iter().find(|server| cause.exit.member.as_ref() == Some(&server.view.name))?;
+    let is_removed = servers.iter().any(|other| other.view.removed.contains(&server.view.id));
+
+    // No other failure ends with this code.
+    (is_removed && cause.exit.code == 0).then(|| OldData(server.data_dir.clone()))
+}
+
 /// Explains your latest failed run, unless an answer has already.
 pub fn latest(case: &mut Case) -> Fault {
     let scene = case.scene;
@@ -64,5 +81,11 @@ fn quote(case: &mut Case, matters: &dyn Fn(&Cause) -> bool) -> bool {
 
     let found = case.scene.journal().exits.iter().rfind(|cause| matters(cause) && !has_unit(cause));
     let news = found.filter(|cause| case.enter(Visit::Exit(cause.exit.member.clone())));
-    news.inspect(|cause| case.add((*cause).clone())).is_some()
+    let Some(cause) = news else { return false };
+
+    case.add(cause.clone());
+    if let Some(old) = old_data(&case.scene.members(), cause) {
+        case.add(old);
+    }
+    true
 }

@@ -1,5 +1,6 @@
 //! etcd: members that are down, the quorum, and alarms.
 
+use crate::agreement::Audience;
 use crate::case::{Answer, Case, Visit};
 use crate::changes::Topic;
 use crate::processes::{self, Component, Role, imposed};
@@ -22,20 +23,44 @@ pub enum Etcdctl {
 pub enum Cause {
     NoServer,
     Fine,
-    NoQuorum { voters: usize, working: usize, needed: usize },
+    /// The names of stopped servers that are not on the member list.
+    Outsiders(Vec<String>),
+    NoQuorum {
+        voters: usize,
+        working: usize,
+        needed: usize,
+    },
     NoLeader,
-    Degraded { voters: usize, working: usize, spare: usize },
-    NotStarted { members: usize },
+    Degraded {
+        voters: usize,
+        working: usize,
+        spare: usize,
+    },
+    NotStarted {
+        members: usize,
+    },
     Learner(String),
     Removed(String),
     RestoredByOldTool,
     Corrupt,
     NoSpace,
-    Database { member: String, size: i64, quota: i64 },
+    Database {
+        member: String,
+        size: i64,
+        quota: i64,
+    },
     StaleAlarm,
-    Fragmented { used: i64 },
-    History { live: i64, first: i64, last: i64 },
-    Full { live: i64 },
+    Fragmented {
+        used: i64,
+    },
+    History {
+        live: i64,
+        first: i64,
+        last: i64,
+    },
+    Full {
+        live: i64,
+    },
     BusyKey(KeyValue),
 }
 
@@ -49,10 +74,25 @@ pub fn overview(case: &mut Case) -> Answer {
         .or_else(|| exits::latest(case))
         .or_else(|| agreement::examine(case, &Etcdctl::Plain))
         .or_else(|| restores::unused(case, &case.scene.restore_chains()));
-    if fault.is_none() {
-        case.about(&Etcdctl::Plain, if case.scene.members().is_empty() { Cause::NoServer } else { Cause::Fine });
+    if case.scene.members().is_empty() && fault.is_none() {
+        case.about(&Etcdctl::Plain, Cause::NoServer);
+    } else if fault.is_none() {
+        fine(case);
     }
     case.close(Subject::default(), fault.unwrap_or(Verdict::EtcdFine))
+}
+
+/// Says that all members run, and why a stopped server does not contradict that.
+pub fn fine(case: &mut Case) {
+    let (members, _) = current(case);
+    let is_outsider = |server: &Member| !server.view.running && members.iter().all(|member| member.name != server.name);
+    let outsiders: Vec<String> =
+        case.scene.members().into_iter().filter(is_outsider).map(|server| server.name).collect();
+
+    case.about(&Etcdctl::Plain, Cause::Fine);
+    if !outsiders.is_empty() {
+        case.about(&Etcdctl::Plain, Cause::Outsiders(outsiders));
+    }
 }
 
 /// The faults of an etcd cluster whose members have no supervisor.
@@ -111,7 +151,10 @@ pub fn cluster(case: &mut Case, down: Down, etcdctl: &Etcdctl) -> Fault {
         case.about(etcdctl, Cause::NoQuorum { voters, working, needed });
         Verdict::NoWrites
     } else if !has_quorum(case) {
-        if agreement::handshakes(case, etcdctl).is_none() {
+        if agreement::loopback(case, etcdctl, Audience::Peers)
+            .or_else(|| agreement::handshakes(case, etcdctl))
+            .is_none()
+        {
             case.about(etcdctl, Cause::NoLeader);
         }
         Verdict::NoWrites
@@ -130,7 +173,9 @@ pub fn cluster(case: &mut Case, down: Down, etcdctl: &Etcdctl) -> Fault {
     let absent = voters.saturating_sub(members.len());
     if absent > 0 {
         case.about(etcdctl, Cause::NotStarted { members: absent });
-        exits::latest(case);
+        if !exits::of_removed(case) {
+            exits::latest(case);
+        }
     }
     learners.iter().for_each(|learner| case.about(etcdctl, Cause::Learner(learner.name.clone())));
     removed.iter().for_each(|name| case.about(etcdctl, Cause::Removed(name.clone())));

@@ -117,7 +117,7 @@ pub fn cluster(case: &mut Case) -> Vec<Answer> {
         case.add(Cause::MoreFaults);
         answers.push(case.close(Subject::default(), Verdict::More));
     } else if answers.is_empty() && has_only_etcd {
-        case.about(&members::Etcdctl::Plain, members::Cause::Fine);
+        members::fine(case);
         case.add(units::NeverStarted(API_SERVER));
         answers.push(case.close(Subject::default(), Verdict::EtcdFine));
     } else if answers.is_empty() {

@@ -41,6 +41,7 @@ pub enum Verdict {
     EtcdEnded,
     PeersRefused,
     SeparateClusters,
+    AdvertisesLoopback,
     DataDiffers,
     RestoreUnused,
     ClusterEmpty,

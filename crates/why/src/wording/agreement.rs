@@ -1,13 +1,21 @@
 //! etcd servers that disagree.
 
-use super::words::{listed, quote};
+use super::words::{listed, on_node, quote};
 use super::{say, show};
-use crate::agreement::Cause;
-use crate::case::Link;
+use crate::agreement::{Audience, Cause};
+use crate::case::{Link, Purpose};
 use crate::members::Etcdctl;
 use protocol::Step;
 
 impl Link for (Etcdctl, Cause) {
+    fn purpose(&self) -> Purpose {
+        match self.1 {
+            Cause::PeerCertificates | Cause::PeerPort | Cause::InitialCluster | Cause::Advertise(_) => Purpose::Detail,
+            Cause::RaftDoesNotRepair => Purpose::Aside,
+            _ => Purpose::Fact,
+        }
+    }
+
     fn step(&self) -> Step {
         let (etcdctl, cause) = self;
         let each = |groups: &[Vec<String>], lead: &str| {
@@ -29,10 +37,42 @@ impl Link for (Etcdctl, Cause) {
                 "A member has to listen at its peer URL, and the firewall of its machine has to accept that port.",
                 "iptables -S INPUT",
             ),
-            Cause::Separate { clusters, endpoint } => show(
-                format!("No. They form {} separate clusters: {}.", clusters.len(), each(clusters, "one with")),
-                format!("{etcdctl} --endpoints {endpoint} member list -w table"),
+            Cause::Separate { clusters, endpoint, node } => {
+                let which = match clusters.iter().all(|names| names.len() == 1) {
+                    true => format!(" of one member each: {}", listed(&clusters.concat())),
+                    false => format!(": {}", each(clusters, "one with")),
+                };
+                let list = format!("{etcdctl} --endpoints {endpoint} member list -w table");
+
+                show(
+                    format!("No. They form {} separate clusters{which}.", clusters.len()),
+                    node.as_ref().map_or_else(|| list.clone(), |node| on_node(node, &list)),
+                )
+            }
+            Cause::Loopback { audience, members, url } => {
+                let verb = if members.len() == 1 { "advertises" } else { "advertise" };
+                let (whom, result) = match audience {
+                    Audience::Clients => ("clients", "A client that uses the member list, as etcdctl --cluster does,"),
+                    Audience::Peers => ("peers", "A peer that dials this address"),
+                };
+                let text = format!(
+                    "The members run on different machines, but {} {verb} a loopback address to {whom}, such as {url}. \
+                     {result} reaches its own machine instead.",
+                    listed(members)
+                );
+
+                match audience {
+                    Audience::Clients => show(text, format!("{etcdctl} member list -w table")),
+                    Audience::Peers => say(text),
+                }
+            }
+            Cause::Advertise(Audience::Clients) => say(
+                "Restart each member with its machine's address in --advertise-client-urls and --listen-client-urls.",
             ),
+            Cause::Advertise(Audience::Peers) => {
+                say("Give each member its machine's address in --initial-advertise-peer-urls, --listen-peer-urls and \
+                 --initial-cluster. The two initial flags only count with an empty data directory.")
+            }
             Cause::InitialCluster => say(
                 "If you want one cluster, give all servers the same --initial-cluster and --initial-cluster-token. \
                  These flags only count with an empty data directory.",

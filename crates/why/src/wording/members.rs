@@ -1,8 +1,8 @@
 //! etcd's quorum and alarms.
 
-use super::words::count;
-use super::{say, show};
-use crate::case::Link;
+use super::words::{count, listed};
+use super::{notes, say, show};
+use crate::case::{Link, Purpose};
 use crate::members::{Cause, Etcdctl};
 use protocol::Step;
 use std::fmt;
@@ -25,6 +25,25 @@ impl fmt::Display for Etcdctl {
 }
 
 impl Link for (Etcdctl, Cause) {
+    fn purpose(&self) -> Purpose {
+        match self.1 {
+            Cause::Outsiders(_) => Purpose::Aside,
+            Cause::Database { .. } | Cause::BusyKey(_) => Purpose::Detail,
+            Cause::StaleAlarm | Cause::Fragmented { .. } | Cause::History { .. } | Cause::Full { .. } => {
+                Purpose::Detail
+            }
+            _ => Purpose::Fact,
+        }
+    }
+
+    fn note(&self) -> Option<&'static str> {
+        match self.1 {
+            Cause::NoSpace | Cause::Corrupt => Some(notes::ETCD_MAINTENANCE),
+            Cause::RestoredByOldTool => Some(notes::BACKUP),
+            _ => None,
+        }
+    }
+
     fn step(&self) -> Step {
         let (etcdctl, cause) = self;
         let (text, arguments) = match cause {
@@ -33,6 +52,10 @@ impl Link for (Etcdctl, Cause) {
                 "Kubarium finds no fault: all members run, they have a leader, and there is no alarm.".into(),
                 OVERVIEW,
             ),
+            Cause::Outsiders(names) => {
+                let (noun, verb) = if names.len() == 1 { ("server", "is") } else { ("servers", "are") };
+                (format!("The stopped {noun} {} {verb} not on this cluster's member list.", listed(names)), MEMBERS)
+            }
             Cause::NoQuorum { voters: 1, .. } => ("The only member of etcd does not answer.".into(), HEALTH),
             Cause::NoQuorum { voters, working, needed } => (
                 format!("A write needs a quorum of {needed} of the {voters} members of etcd, but it has {working}."),
@@ -47,7 +70,7 @@ impl Link for (Etcdctl, Cause) {
                 (format!("etcd has a quorum with {working} of its {voters} members, and can lose {margin}."), HEALTH)
             }
             Cause::NotStarted { members } => {
-                (format!("No server was started for {} in its list.", count(members, "member")), MEMBERS)
+                (format!("No server has joined for {} in its list.", count(members, "member")), MEMBERS)
             }
             Cause::Learner(name) => {
                 (format!("The member {name} is a learner, and has no vote until you promote it."), MEMBERS)

@@ -23,6 +23,7 @@ notes! {
     DEPLOYMENTS = "deployments",
     DNS = "cluster-dns",
     ETCD_DEPLOYMENT = "etcd-deployment",
+    ETCD_MAINTENANCE = "etcd-maintenance",
     GATEWAYS = "gateway-api",
     HIGH_AVAILABILITY = "high-availability",
     IMAGES = "images",
@@ -40,6 +41,7 @@ notes! {
     PROBES = "probes",
     QUORUM = "quorum-and-raft",
     REPLICA_SETS = "replica-sets",
+    RESTORE = "restore-a-control-plane",
     ROLES = "roles-and-rights",
     RUNTIME = "container-runtime",
     SCHEDULER = "kube-scheduler",
@@ -71,7 +73,9 @@ pub fn of_verdict(verdict: &Verdict) -> Option<&'static str> {
     match verdict {
         Verdict::NoWrites | Verdict::Degraded | Verdict::DataDiffers => Some(QUORUM),
         Verdict::RestoreUnused | Verdict::ClusterEmpty => Some(BACKUP),
-        Verdict::EtcdEnded | Verdict::PeersRefused | Verdict::SeparateClusters => Some(ETCD_DEPLOYMENT),
+        Verdict::EtcdEnded | Verdict::PeersRefused | Verdict::SeparateClusters | Verdict::AdvertisesLoopback => {
+            Some(ETCD_DEPLOYMENT)
+        }
         _ => None,
     }
 }

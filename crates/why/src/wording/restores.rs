@@ -1,14 +1,26 @@
 //! A restore of etcd that has not arrived.
 
 use super::words::on_node;
-use super::{say, show};
-use crate::case::Link;
+use super::{notes, say, show};
+use crate::case::{Link, Purpose};
 use crate::restores::Cause;
 use machine_api::MANIFESTS;
 use protocol::Step;
 use protocol::restore::{RestoreBreak, RestoreChain};
 
 impl Link for (RestoreChain, Cause) {
+    fn purpose(&self) -> Purpose {
+        match self.1 {
+            Cause::StartedEmpty | Cause::Unused => Purpose::Fact,
+            Cause::Break(_) => Purpose::Detail,
+            Cause::NoPermissions => Purpose::Aside,
+        }
+    }
+
+    fn note(&self) -> Option<&'static str> {
+        self.0.is_pod.then_some(notes::RESTORE)
+    }
+
     fn step(&self) -> Step {
         let (chain, cause) = self;
         let RestoreChain { node, data_dir, .. } = chain;

@@ -26,6 +26,7 @@ pub fn question(verdict: &Verdict) -> String {
         Verdict::EtcdEnded => "Why did etcd end?".into(),
         Verdict::PeersRefused => "Why can the members of etcd not reach each other?".into(),
         Verdict::SeparateClusters => "Do the etcd servers form one cluster?".into(),
+        Verdict::AdvertisesLoopback => "Can clients find the members of etcd?".into(),
         Verdict::DataDiffers => "Why do the members of etcd give different answers?".into(),
         Verdict::RestoreUnused => "Why has the restore changed nothing?".into(),
         Verdict::ClusterEmpty => "Why is the cluster empty?".into(),

@@ -114,6 +114,65 @@ fn servers_with_their_own_lists_are_separate_clusters() {
 }
 
 #[test]
+fn a_stopped_server_of_another_cluster_is_no_missing_member() {
+    let line = format!("timeout 3 {}; true", server(1, "http"));
+    check(&mut etcd(), &line, "finds no fault|The stopped server m1 is not on this cluster's member list");
+}
+
+#[test]
+fn a_removed_member_frees_its_ports_but_cannot_return_with_its_data() {
+    let world = &mut etcd();
+    let peer = "http://127.0.0.1:32380";
+    let id = "$(etcdctl member list | grep etcd-2 | cut -d, -f1)";
+    ask(world, &format!("sleep 2; etcdctl member remove {id}; sleep 6"));
+    ask(world, &format!("export $(etcdctl member add etcd-2 --peer-urls {peer} | grep ^ETCD_ | tr -d '\"')"));
+
+    let start = format!(
+        "etcd --data-dir /var/lib/etcd/etcd-2.etcd --listen-peer-urls {peer} \
+         --listen-client-urls http://127.0.0.1:32379 --advertise-client-urls http://127.0.0.1:32379"
+    );
+    let cause = "2 of its 3 members|permanently removed|/var/lib/etcd/etcd-2.etcd still has the data";
+    check(world, &format!("{start} &> log & sleep 4"), cause);
+    check(world, &format!("rm -r /var/lib/etcd/etcd-2.etcd; {start} &> log & sleep 4"), "finds no fault");
+}
+
+#[test]
+fn members_on_several_machines_have_to_advertise_their_addresses() {
+    let answer = |flags: &str| {
+        let nodes = Nodes::plain("a,b").expect("the names are valid");
+        let mut page = crate::stored::Page::open(protocol::Session::fresh(7, protocol::Setup::BareNodes(nodes)));
+        let archive = "https://github.com/etcd-io/etcd/releases/download/v3.5.30/etcd-v3.5.30-linux-amd64.tar.gz";
+
+        for (index, name) in [(0, "a"), (1, "b")] {
+            let flags = flags.replace("OWN", &Nodes::address(index).to_string()).replace('N', &index.to_string());
+            page.run(&format!(
+                "ssh {name} 'curl -sL {archive} | tar xz; nohup etcd-v3*/etcd --name {name} {flags} &> log &'"
+            ));
+        }
+        page.run("sleep 6");
+        page.run("why").join("\n")
+    };
+    let peers = format!(
+        "--listen-peer-urls http://OWN:2380 --initial-advertise-peer-urls http://OWN:2380 \
+         --initial-cluster a=http://{}:2380,b=http://{}:2380",
+        Nodes::address(0),
+        Nodes::address(1)
+    );
+    let clients = "--listen-client-urls http://OWN:2379 --advertise-client-urls http://OWN:2379";
+    let hidden = "--listen-peer-urls http://127.0.0.1:600N --initial-advertise-peer-urls http://127.0.0.1:600N \
+                  --initial-cluster a=http://127.0.0.1:6000,b=http://127.0.0.1:6001";
+
+    for (flags, expected) in [
+        ("", "2 separate clusters of one member each: a and b|ssh b etcdctl --endpoints http://localhost:2379"),
+        (hidden, "a and b advertise a loopback address to peers"),
+        (&peers, "a and b advertise a loopback address to clients|--advertise-client-urls"),
+        (&format!("{peers} {clients}"), "finds no fault"),
+    ] {
+        assert_eq!(lacks(&answer(flags), expected), None);
+    }
+}
+
+#[test]
 fn peers_reject_a_certificate_of_another_ca() {
     let start = |number| {
         format!(
