@@ -10,8 +10,8 @@ use protocol::{EtcdRelease, Fault, MemberView, Part, Power, Role, Setup};
 
 /// The only key that the stories write.
 pub const STORY_KEY: &str = "story";
-const SNAPSHOT: &str = "/tmp/story.db";
-/// Where the members have their data directories, and where the story prepares new ones.
+const SNAPSHOT: &str = "story.db";
+/// Where the members have their data directories, and where the story saves its snapshot and prepares new ones.
 const DATA: &str = "/var/lib/etcd";
 const RESTORED: &str = "/tmp/story";
 /// How long the members get for an election, or to catch up.
@@ -294,6 +294,7 @@ impl<T: Theater> Director<T> {
 
     async fn lose_majority(&self) -> Result<(), Halt> {
         self.began.set(self.put("saved").await?);
+        self.run_line(format!("rm -rf {RESTORED}; mkdir {RESTORED} && cd {RESTORED}")).await?;
         self.etcdctl(&format!("snapshot save {SNAPSHOT} 2> /dev/null")).await?;
         let saved_revision = self.leader()?.revision;
         self.put("too-late").await?;
@@ -321,7 +322,7 @@ impl<T: Theater> Director<T> {
         self.read().await?;
         self.set_repair(Some(Repair::Revive(all.clone(), Fault::Restart)));
         self.press(survivors, Fault::Kill).await?;
-        let at = self.run_line(format!("rm -r {DATA}/etcd-*.etcd && mv {RESTORED}/* {DATA}")).await?;
+        let at = self.run_line(format!("rm -r {DATA}/etcd-*.etcd && mv {RESTORED}/*.etcd {DATA}")).await?;
         let text =
             "You stop what is left of the old cluster, and put the new directories where the members look for them.";
         self.say(at, "You replace the data", text, all);
@@ -341,17 +342,15 @@ impl<T: Theater> Director<T> {
         let release = self.theater.etcd_release();
         let tool = restore_tool(release);
         let restore = |index: usize| {
-            let name = &members[index].name;
-            format!(
-                "{}{tool} snapshot restore {SNAPSHOT} --name {name} --data-dir {RESTORED}/{name}.etcd \
-                 --initial-cluster $PEERS --initial-advertise-peer-urls {} 2> /tmp/restore.log",
-                environment(release),
-                peer_url(index),
-            )
+            let parts = [
+                format!("{}{tool} snapshot restore {SNAPSHOT} --name {}", environment(release), members[index].name),
+                "--initial-cluster $PEERS".to_owned(),
+                format!("--initial-advertise-peer-urls {} 2> log", peer_url(index)),
+            ];
+            parts.join(" \\\n  ")
         };
 
         let peer = |(index, member): (usize, &MemberView)| format!("{}={}", member.name, peer_url(index));
-        self.run_line(format!("rm -rf {RESTORED}")).await?;
         let at = self
             .run_line(format!("PEERS={}", members.iter().enumerate().map(peer).collect::<Vec<_>>().join(",")))
             .await?;
@@ -360,14 +359,15 @@ impl<T: Theater> Director<T> {
 
         self.read().await?;
         let at = self.run_line(restore(0)).await?;
-        let text = format!("{tool} only writes a new data directory. It talks to no server, so nothing changes yet.");
+        let text = format!("{tool} only writes the directory {}.etcd. No member uses it yet.", members[0].name);
         self.say(at, format!("You restore {}", members[0].name), text, vec![members[0].part()]);
 
         self.read().await?;
         for index in 1..members.len() {
             self.run_line(restore(index)).await?;
         }
-        let text = "All begin with the same file. Only the name, the directory and the address differ.";
+        self.run_line("cd -".to_owned()).await?;
+        let text = "All begin with the same file. Only the name and the address differ.";
         self.say(self.now(), "You restore the others", text, members[1..].iter().map(MemberView::part).collect());
         Ok(())
     }
