@@ -33,14 +33,14 @@ pub(crate) fn assign(body: &mut [Block], setup: &LabSetup, page: &Spotlight) {
 
         // A step that only waits or looks again is about the same as the one before it.
         let mut spotlight = Spotlight::about(chosen.unwrap_or(previous));
-        spotlight.view = step.spotlight.view.take().or_else(|| Some(view_for(step, &spotlight, page)));
+        spotlight.view = step.spotlight.view.take().or_else(|| Some(view_for(step, &spotlight, page, setup)));
         previous = spotlight.targets.clone();
         step.spotlight = spotlight;
     }
 }
 
 /// The view of the note, unless that cannot show the subject of a step.
-fn view_for(step: &Step, subject: &Spotlight, page: &Spotlight) -> View {
+fn view_for(step: &Step, subject: &Spotlight, page: &Spotlight, setup: &LabSetup) -> View {
     let has_button = step.task.solution.iter().any(|action| matches!(action, Move::Press { .. }));
     let has_objects = subject.targets.iter().any(|target| matches!(target, Target::Objects(it) if it.kind != "Node"));
 
@@ -48,6 +48,7 @@ fn view_for(step: &Step, subject: &Spotlight, page: &Spotlight) -> View {
         View::Files => View::Files,
         _ if subject.is_whole_cluster() && subject.file().is_some() => View::Files,
         View::Raft => View::Raft,
+        View::Keys if has_button && setup.kubernetes.is_none() => View::Raft,
         _ if has_button => View::Diagram,
         View::Objects if !has_objects => View::Diagram,
         view => view,
