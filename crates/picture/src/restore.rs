@@ -20,7 +20,7 @@ pub fn stations(chain: &RestoreChain) -> Vec<Station> {
 
     if let Some(restored) = &chain.restored {
         all.push(station("Snapshot", &format!("revision {}", restored.revision), "a file"));
-        all.push(station("Restored directory", &restored.path, "on the node"));
+        all.push(station("Restored to", &restored.path, "on the node"));
     }
 
     if let Some(volume) = &chain.volume {
@@ -43,6 +43,13 @@ pub fn stations(chain: &RestoreChain) -> Vec<Station> {
     let place = if chain.is_pod { "in the container" } else { "on the node" };
     all.push(Station { gap, ..station("--data-dir", &chain.data_dir, place) });
     all
+}
+
+/// The chain that is worth drawing: a broken one, unless a server outside of a pod already serves restored data. The
+/// others beside such a server are meant to keep theirs.
+pub fn most_telling(chains: Vec<RestoreChain>) -> Option<RestoreChain> {
+    let has_restored_server = chains.iter().any(|chain| chain.breaks.is_empty() && !chain.is_pod);
+    chains.into_iter().min_by_key(|chain| chain.breaks.is_empty() != has_restored_server)
 }
 
 /// What the member serves.
@@ -89,12 +96,21 @@ mod tests {
     }
 
     #[test]
+    fn a_broken_pod_is_drawn_before_a_whole_one_and_after_a_restored_server() {
+        let (whole, broken) = (chain(Vec::new()), chain(vec![RestoreBreak::NotRestarted]));
+        let server = RestoreChain { is_pod: false, ..whole.clone() };
+
+        assert_eq!(most_telling(vec![whole, broken.clone()]), Some(broken.clone()));
+        assert_eq!(most_telling(vec![broken, server.clone()]), Some(server));
+    }
+
+    #[test]
     fn a_server_outside_of_a_pod_has_no_volume_in_its_chain() {
         let plain =
             RestoreChain { volume: None, is_pod: false, ..chain(vec![RestoreBreak::OtherDirectory("/new".into())]) };
         let names: Vec<_> = stations(&plain).into_iter().map(|station| station.name).collect();
 
-        assert_eq!(names, ["Snapshot", "Restored directory", "--data-dir"]);
+        assert_eq!(names, ["Snapshot", "Restored to", "--data-dir"]);
         assert_eq!(verdict(&plain), "controlplane still serves its old data.");
     }
 }

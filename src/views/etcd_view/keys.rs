@@ -24,7 +24,11 @@ pub fn LiveStore(shown: Signal<bool>) -> impl IntoView {
         true => world.clock.get().now.next_multiple_of(LEASE_STEP),
         false => 0,
     });
+    let restore = super::restore::use_restore();
     let scene = Memo::new(move |_| match &*report.read() {
+        Some(view) if restore.read().is_some() => {
+            Scene::new(view, &query.read().prefix, now.get()).without_restore(view)
+        }
         Some(view) => Scene::new(view, &query.read().prefix, now.get()),
         None => Scene::loading(),
     });

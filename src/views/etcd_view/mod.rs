@@ -6,6 +6,7 @@ mod raft;
 mod restore;
 
 pub use keys::{LiveStore, StillStore};
+pub use restore::RestoreFigure;
 
 use crate::base::{
     dom,
@@ -17,7 +18,7 @@ use crate::views::hooks::in_next_frame;
 use leptos::{either::EitherOf3, prelude::*};
 use protocol::decisions::{Component, Target};
 use raft::RaftView;
-use restore::RestoreFigure;
+use restore::use_restore;
 
 /// The sections: their ids and their names.
 const MEMBERS: (&str, &str) = ("etcd-members", "Members");
@@ -41,23 +42,38 @@ fn EtcdView(shown: Signal<bool>, only: Option<ClusterView>) -> impl IntoView {
     let layout: Layout = expect_context();
     let is_visible = Memo::new(move |_| shown.get() && !world.inside.is_page_hidden.get());
     let shown = Signal::derive(move || is_visible.get());
-    let keys = move || view! { <div id=KEYS.0 tabindex="-1"><RestoreFigure /><LiveStore shown /></div> };
+
+    // A restore comes first. Where the keys are always in sight, it is in their card.
+    let has_restore_in_keys = move || only.is_some() || layout.is_etcd();
+    let keys = move || {
+        view! {
+            <div id=KEYS.0 tabindex="-1">
+                <Show when=has_restore_in_keys><RestoreFigure /></Show>
+                <LiveStore shown />
+            </div>
+        }
+    };
     match only {
         Some(ClusterView::Keys) => return EitherOf3::A(keys()),
         Some(_) => return EitherOf3::B(view! { <RaftView shown /> }),
         None => {}
     }
     // A page can ask for a section. The ring above the keys only has its size once the members are known.
-    let wanted = Memo::new(move |_| (layout.view.get(), world.members.with(Vec::len) > 1));
+    let wanted = Memo::new(move |_| (layout.view.get(), !world.members.with(Vec::is_empty)));
+    let is_following = Memo::new(move |_| world.playback.story.with(Option::is_some));
+    let restore = use_restore();
     let is_step = move || world.spotlight.narrator.get() == Some(crate::link::world_link::Narrator::Step);
     let step = Memo::new(move |_| is_step().then(|| world.spotlight.chosen.get()));
     Effect::new(move |_| {
         // Each step brings its section back, and so does another arrangement of the panes.
         step.track();
         layout.narrow.track();
-        let (id, _) = if wanted.get() == (ClusterView::Keys, true) { KEYS } else { MEMBERS };
+        let wants_keys = wanted.get() == (ClusterView::Keys, true);
+        let (id, _) = if !is_following.get() && wants_keys { KEYS } else { MEMBERS };
+        let is_restoring = restore.with_untracked(|chain| chain.as_ref().is_some_and(|chain| !chain.breaks.is_empty()));
+
         // On /etcd, both pictures fill the pane.
-        if !untrack(|| layout.is_etcd()) {
+        if !untrack(|| layout.is_etcd()) && (is_following.get() || !is_restoring) {
             in_next_frame(move || _ = scroll_to(id));
         }
     });
@@ -81,6 +97,7 @@ fn EtcdView(shown: Signal<bool>, only: Option<ClusterView>) -> impl IntoView {
             </button>
             {[MEMBERS, KEYS, LOG].map(jump).collect_view()}
         </div>
+        <Show when=move || !has_restore_in_keys()><RestoreFigure /></Show>
         <RaftView shown>{keys()}</RaftView>
     })
 }

@@ -1,38 +1,59 @@
 //! The chain from a snapshot to etcd, after a restore.
 
 use crate::link::world_link::EtcdFacet;
-use leptos::prelude::*;
-use picture::restore::{Station, stations, verdict};
+use crate::views::hooks::in_next_frame;
+use leptos::{html::Div, prelude::*};
+use picture::restore::{Station, most_telling, stations, verdict};
 use protocol::restore::RestoreChain;
+use wasm_bindgen::JsCast;
+use web_sys::HtmlElement;
 
-/// The chain of one member: one whose restore is broken, if there is any.
+/// The chain that the views of etcd show, if a restore is under way or done.
+pub(super) fn use_restore() -> Memo<Option<RestoreChain>> {
+    let world = EtcdFacet::from_context();
+    Memo::new(move |_| most_telling(world.inside.restores.read().open()?))
+}
+
+/// That chain. You can put it away until it changes. Each change scrolls the pane around it to its top.
 #[component]
 pub fn RestoreFigure() -> impl IntoView {
-    let world = EtcdFacet::from_context();
-    let chain = Memo::new(move |_| {
-        let all = world.inside.restores.read().open()?;
-        let has_restored_server = all.iter().any(|chain| chain.breaks.is_empty() && !chain.is_pod);
-        all.into_iter().min_by_key(|chain| chain.breaks.is_empty() != has_restored_server)
+    let chain = use_restore();
+    let hidden = RwSignal::new(None);
+    let shown = Memo::new(move |_| chain.get().filter(|chain| hidden.read().as_ref() != Some(chain)));
+
+    let host = NodeRef::<Div>::new();
+    let pane = move || host.get_untracked()?.closest("#etcd-keys, .inside, .insides").ok()?;
+    Effect::new(move || {
+        if shown.read().is_some() {
+            in_next_frame(move || pane().iter().for_each(|pane| pane.set_scroll_top(0)));
+        }
+    });
+    let hide = Callback::new(move |()| {
+        pane().iter().for_each(|pane| _ = pane.unchecked_ref::<HtmlElement>().focus());
+        hidden.set(chain.get_untracked());
     });
 
-    move || chain.get().map(|chain| view! { <Chain chain /> })
+    view! { <div node_ref=host>{move || shown.get().map(|chain| view! { <Chain chain hide /> })}</div> }
 }
 
 #[component]
-fn Chain(chain: RestoreChain) -> impl IntoView {
+fn Chain(chain: RestoreChain, hide: Callback<()>) -> impl IntoView {
     let station = |Station { name, value, place, gap }| {
         view! {
             <li class:is-broken=gap.is_some()>
                 <strong>{name}</strong>
                 <code>{value}</code>
-                <span>{gap.map_or_else(|| place.to_owned(), |gap| format!("✕ {gap}"))}</span>
+                <span>{gap.unwrap_or(place)}</span>
             </li>
         }
     };
 
     view! {
         <figure class="restore-chain" class:is-whole=chain.breaks.is_empty()>
-            <figcaption role="status">{verdict(&chain)}</figcaption>
+            <figcaption>
+                <span role="status">{verdict(&chain)}</span>
+                <button type="button" aria-label="Hide the restore" on:click=move |_| hide.run(())>"Hide"</button>
+            </figcaption>
             <ol>{stations(&chain).into_iter().map(station).collect_view()}</ol>
         </figure>
     }

@@ -15,7 +15,7 @@ use crate::base::{
     layout::{ClusterView, Layout, Pane, mark_page},
 };
 use crate::link::world_link::InsidesFacet;
-use crate::views::etcd_view::{LiveStore, has_store};
+use crate::views::etcd_view::{LiveStore, RestoreFigure, has_store};
 use crate::views::{about::About, hooks::keep_focus, map::SmallMap};
 use actions::{Faults, Suggestions};
 use leptos::{html, prelude::*};
@@ -116,6 +116,7 @@ fn Insides() -> impl IntoView {
             node_ref=host
             on:keydown=close_by_key
         >
+            <Show when=move || inside.target.read().as_ref().is_some_and(has_store)><RestoreFigure /></Show>
             <div class=move || format!("in-page {}", profile(component.get()).family.class())>
                 <Show when=move || is_latest.get()>
                     <Introduction inside component situation>{back()}</Introduction>

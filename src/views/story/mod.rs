@@ -1,11 +1,12 @@
-//! Follows a command step by step: on the diagram, or through the insides of the components that act.
+//! Follows a command step by step: on the diagram, among etcd's members, or through the insides of the components that act.
 
 use crate::base::{
     dom,
     flow::FlowLink,
     inside,
-    layout::{Layout, Pane, mark_page},
+    layout::{ClusterView, Layout, Pane, mark_page},
     lazy::{LazyView, wasm_split},
+    router::{Parameter, Router},
 };
 use crate::link::world_link::{Narrator, PlayerFacet, Shot};
 use crate::views::map::SmallMap;
@@ -110,7 +111,16 @@ fn script(story: &Story, stops: &[Part]) -> Script {
 
 /// Shows the picture that the steps are about. Another view ends them, and so does your next command.
 fn take_stage(world: PlayerFacet, layout: Layout) {
-    layout.show_picture();
+    let router: Router = expect_context();
+    let figure = untrack(|| router.parameter(Parameter::View)).filter(|_| router.embedded);
+    let lacks_members = figure.as_deref().and_then(ClusterView::named).is_some_and(|view| view != ClusterView::Raft);
+
+    // Without Kubernetes, the steps are about the members. The keys are in the same view, and come back afterward.
+    if lacks_members || untrack(|| world.has_kubernetes()) {
+        layout.show_picture();
+    } else if layout.view.get_untracked() != ClusterView::Keys {
+        layout.view.set(ClusterView::Raft);
+    }
     layout.reveal(Pane::Cluster);
 
     let view = layout.view.get_untracked();

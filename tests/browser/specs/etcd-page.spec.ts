@@ -41,6 +41,34 @@ test('a write stops at each copy, and Follow stays in the picture', async ({ sit
   await expect(page.locator('.raft-ring .is-step').first()).toBeVisible();
 });
 
+test('in a lab with only etcd, Follow shows the members, and then the keys again', async ({ site, page }) => {
+  await site.open('labs/first-steps');
+  await button(page, 'Start the lab').click();
+  await expect(button(page, 'Check')).toBeEnabled({ timeout: 60_000 });
+  await site.answers();
+  await site.outputOf('etcdctl put color blue');
+  const sentence = page.locator('#etcd-keys .store-title');
+  await expect(sentence).toBeInViewport();
+
+  await page.getByRole('button', { name: /^Follow: etcdctl put/ }).click();
+  await expect(page.locator('.raft-ring .is-step').first()).toBeInViewport();
+  await site.outputOf('etcdctl get color');
+  await expect(sentence).toHaveText('You read color, and got blue');
+  await expect(sentence).toBeInViewport();
+});
+
+test('a restore puts its chain in sight, with the broken link', async ({ site, page }) => {
+  await site.ready('notes/restore-a-control-plane');
+  await site.outputOf('etcdutl snapshot restore /opt/backup.db --data-dir /var/lib/etcd-new');
+  const broken = page.locator('.restore-chain .is-broken:visible');
+  await expect(broken).toContainText('hostPath');
+  await expect(broken).toBeInViewport();
+  await expect(page.locator('.store-chain')).toHaveCount(0);
+
+  await button(page, 'Hide the restore').click();
+  await expect(broken).toHaveCount(0);
+});
+
 test('a watch offers a second terminal, in which a wide table scrolls', async ({ site, page }) => {
   await site.ready('etcd');
   await site.run('etcdctl --endpoints=$ENDPOINTS watch color');

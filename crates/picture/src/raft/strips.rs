@@ -61,12 +61,17 @@ impl Strips {
         el("div", &format!("raft-strip {class}")).kid(el("span", "raft-label").text(label)).kid(places)
     }
 
-    /// Names each term of the newest log above its first entry.
+    /// A band above the entries of each term of the newest log, with its number.
     fn terms(&self) -> Node {
         let term_at = |index| self.entries.iter().find(|entry| entry.index == index).map(|entry| entry.term);
         self.row("is-terms", "term", |index| {
-            let term = term_at(index).filter(|term| term_at(index - 1).is_none_or(|before| before < *term))?;
-            Some(el("span", "raft-term").text(&term.to_string()))
+            let term = term_at(index)?;
+            let is_first = term_at(index - 1).is_none_or(|before| before < term);
+            Some(if is_first {
+                el("span", "raft-term is-first").text(&term.to_string())
+            } else {
+                el("span", "raft-term")
+            })
         })
     }
 

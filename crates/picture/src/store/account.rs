@@ -22,6 +22,8 @@ pub(super) struct Account {
     pub has_unlisted_keys: bool,
     /// The key with which the command has joined a queue.
     pub claimed_key: Option<Vec<u8>>,
+    /// Whether the command has read keys without their values.
+    pub omits_values: bool,
     /// The range whose bounds are drawn.
     pub bounds: Option<Span>,
     /// Whether rows show their earlier versions, and which of those are special.

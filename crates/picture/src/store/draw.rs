@@ -118,7 +118,7 @@ fn keys(scene: &Scene, view: Option<&KeysView>) -> Node {
     let table = Keys { lines: &scene.lines, view, columns: columns.len() };
 
     let rows = scene.lines.iter().flat_map(|line| table.rows(line)).collect();
-    el("table", "store-table store-keys")
+    el("table", if scene.omits_values { "store-table store-keys omits-values" } else { "store-table store-keys" })
         .with("aria-label", "Keys")
         .key(1)
         .kid(head(columns))

@@ -87,6 +87,7 @@ fn tell_read(view: &KeysView, read: &Read, member: &str, account: &mut Account) 
         counted_keys(*returned, span)
     };
 
+    account.omits_values = !matches!(read.form, ReadForm::Values);
     match (read.form, span, &read.found[..]) {
         (ReadForm::CountOnly, ..) => {
             account.say(Tone::Read, format!("You counted {}{then}", counted_keys(*in_span, span)))

@@ -19,7 +19,7 @@ mod words;
 pub use table::{KeyLine, Line, LineKind, VersionChip, VersionState};
 
 use account::Account;
-use protocol::store::{Client, KeysQuery, KeysView, RowContent, Span};
+use protocol::store::{Client, KeysQuery, KeysView, RowContent, Span, ToolReport};
 
 /// What a press in the picture asks for.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -156,6 +156,8 @@ pub struct Scene {
     /// What the last command concerns, above the keys.
     pub subjects: Vec<Panel>,
     pub lines: Vec<Line>,
+    /// Whether the last command has read keys without their values, which are then drawn faintly.
+    pub omits_values: bool,
     /// What else the store has, below the keys.
     pub others: Vec<Panel>,
     pub notes: Vec<String>,
@@ -185,6 +187,15 @@ impl Scene {
         }
     }
 
+    /// Without the way from a snapshot to a directory, for a page that draws the whole chain of that restore.
+    pub fn without_restore(mut self, view: &KeysView) -> Self {
+        let report = view.command.as_ref().and_then(|command| command.reports.last());
+        if matches!(report, Some(ToolReport::Restored { .. })) {
+            self.subjects.retain(|panel| !matches!(panel, Panel::Chain(_)));
+        }
+        self
+    }
+
     /// Stands in until the world has reported.
     pub fn loading() -> Self {
         Self { title: "Opening the store…".to_owned(), ..Self::default() }
@@ -211,8 +222,8 @@ impl Scene {
         }
 
         let notes = notes(view, &account);
-        let Account { tone, title, details, subjects, others, .. } = account;
-        Self { tone, title, details, subjects, lines, others, notes }
+        let Account { tone, title, details, subjects, omits_values, others, .. } = account;
+        Self { tone, title, details, subjects, lines, omits_values, others, notes }
     }
 }
 

@@ -245,7 +245,7 @@ fn place_queues(lines: &mut [Line], view: &KeysView) {
         for (place, (key, client)) in queue.places.iter().enumerate() {
             let (tone, state) = match (place, queue.is_election) {
                 (0, false) => (Tone::Write, "holds the lock"),
-                (0, true) => (Tone::Write, "leads the election"),
+                (0, true) => (Tone::Write, "leads"),
                 _ => (Tone::Plain, "waits"),
             };
             let mark = match client {
