@@ -48,6 +48,7 @@ mod startup;
 mod statics;
 mod status;
 mod sync;
+mod tiny_limits;
 mod url_pods;
 mod visitors;
 mod volumes;

@@ -103,6 +103,9 @@ impl Kubelet {
         if let Some(why) = worker.and_then(|worker| config::runtime_error(&worker.read, pod, &self.runtime.settings)) {
             return Err(no_sandbox(why));
         }
+        if let Some(why) = super::tiny_limits::sandbox_error(pod) {
+            return Err(no_sandbox(why));
+        }
         if pod.flag("/spec/hostNetwork") {
             return Ok(String::new());
         }

@@ -421,6 +421,7 @@ impl Kubelet {
         self.client.record_event(now, EventSpec::normal(&pod, "", "Created", "Container created").at(at.clone()), out);
         let failure = missing_program(&command).or_else(|| super::profiles::start_error(&profiles));
         let failure = failure.or_else(|| self.mount_error(uid, name, &spec));
+        let failure = super::tiny_limits::start_error(&spec).or(failure);
         if let Some(why) = failure.filter(|_| process.is_none()) {
             return self.start_failed(now, uid, name, &why, out);
         }
