@@ -83,6 +83,8 @@ and a load balancer.
   --update       rewrites the outputs that differ
   --setup FILE   runs this script in the cluster before each page
   --timeout N    the seconds of cluster time after which a block counts as endless (default 300)
+  --strict       also fails if a page has nothing to run, or commands in a block without a language. On nodes, it
+                 implies --etcd current, whose etcdctl has no `snapshot restore`
   --verbose      also prints each command with its output
 
 The exit code is 0 if all pages pass, 1 if one fails, and 2 for a mistake in the options.

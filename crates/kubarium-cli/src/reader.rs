@@ -2,6 +2,7 @@
 
 use crate::false_tips::FalseTips;
 use calendar::micros::SECOND;
+use protocol::help::Tip;
 use protocol::{CommandView, ConsoleChunk, Frame, TerminalId};
 use tutorial::runner::{Desk, Effect, End, News, Order, Runner, Stay, Ticket};
 use world::World;
@@ -20,6 +21,8 @@ pub struct Typed {
     /// The first command line that has failed, with its exit code.
     pub failure: Option<(String, i32)>,
     pub stay: Option<Stay>,
+    /// The tips for its lines, if the reader wants them.
+    pub tips: Vec<Tip>,
 }
 
 /// What has become of an order.
@@ -60,6 +63,7 @@ impl Outcome {
 pub struct Reader {
     pub world: World,
     pub false_tips: Option<FalseTips>,
+    pub wants_tips: bool,
     runner: Runner,
     desk: Desk,
     commands: Vec<CommandView>,
@@ -72,7 +76,7 @@ impl Reader {
         let (now, prompts) = (world.now(), world.prompts());
         let desk = Desk { now, prompts, open: vec![active], active, submitting: Vec::new(), fetches_code: false };
         let false_tips = FalseTips::watch(&world, world::Tact::Open);
-        Self { world, false_tips, runner: Runner::default(), desk, commands: Vec::new() }
+        Self { world, false_tips, wants_tips: false, runner: Runner::default(), desk, commands: Vec::new() }
     }
 
     /// Runs an order until it ends, is left running on purpose, or has taken this long.
@@ -113,6 +117,17 @@ impl Reader {
         frame.console
     }
 
+    /// The tips for the line that was typed last.
+    pub fn latest_tips(&self) -> Vec<Tip> {
+        self.tips(|_| true)
+    }
+
+    fn tips(&self, is_wanted: impl Fn(&str) -> bool) -> Vec<Tip> {
+        let lines = if self.wants_tips { self.world.typed_lines(0) } else { Vec::new() };
+        let line = lines.iter().rfind(|line| line.terminal.is_some() && is_wanted(&line.text));
+        line.and_then(|line| self.world.tips(line.id, world::Tact::Open)).unwrap_or_default()
+    }
+
     fn act(&mut self, outcome: &mut Outcome) {
         for effect in self.runner.advance(&self.desk) {
             match effect {
@@ -122,7 +137,13 @@ impl Reader {
                     self.desk.open.push(terminal);
                     self.desk.active = terminal;
                 }
-                Effect::Tell(ticket, news) if ticket == outcome.ticket => outcome.take(news),
+                Effect::Tell(ticket, news) if ticket == outcome.ticket => {
+                    // The next command may change what a tip depends on.
+                    if let (News::Exited(text, _), Some(typed)) = (&news, outcome.commands.last_mut()) {
+                        typed.tips.extend(self.tips(|line| line.trim() == text.trim()));
+                    }
+                    outcome.take(news);
+                }
                 Effect::Tell(..) => {}
             }
         }

@@ -67,8 +67,26 @@ fn a_block_without_a_language_gets_a_note() {
     let page = "A\n\n    ls\n\n```\n$ kubectl get pods\n```\n```\nwords\n```\n<!-- kubarium: skip -->\n\n    ls\n";
     assert_eq!(tutorial::unmarked_blocks(page), [3, 6]);
 
-    let parts = ["a.md:3: note: this block has no language", "no block is marked as commands"];
-    check(&folder("unmarked", &[("a.md", page)]), "a.md", 0, &parts);
+    let parts = ["a.md:3: note: this block has no language", "EMPTY   a.md: nothing has run, because no block is"];
+    let folder = folder("unmarked", &[("a.md", page)]);
+    check(&folder, "a.md", 0, &parts);
+    check(&folder, "--strict a.md", 1, &["a.md:3: this block has no language", "FAILED  a.md: nothing has run"]);
+}
+
+#[test]
+fn etcdctl_in_a_block_without_a_language_is_neither_output_nor_passed_over() {
+    let page = "```sh\ntrue\n```\n```\nETCDCTL_API=3 etcdctl get a\n```\nA\n```\netcdctl version: 3.5.0\n```\n";
+    let folder = folder("etcdctl", &[("a.md", page)]);
+
+    check(&folder, "--bare-machine a.md", 0, &["a.md:5: note: this block", "ok      a.md: blocks 1, not run 1\n"]);
+    check(&folder, "--bare-machine --strict a.md", 1, &["FAILED  a.md: blocks 1, not run 1, failures 1\n"]);
+}
+
+#[test]
+fn a_failure_has_its_tip_and_a_strict_check_has_the_real_etcdctl() {
+    let page = "```sh\nk get nodes\n```\n```sh\netcdctl get a\n```\n```sh\netcdctl snapshot restore a.db\n```\n";
+    let parts = ["    tip: This etcd only accepts TLS", "    try: etcdctl --cacert", "of `etcdutl`", "failures 2\n"];
+    check(&folder("tips", &[("a.md", page)]), "--kubernetes --strict a.md", 1, &parts);
 }
 
 #[test]

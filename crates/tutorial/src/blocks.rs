@@ -196,7 +196,7 @@ impl Code<'_> {
         }
         if let Some(Role::Run(block)) = before {
             let is_plain = is_shell(self.info) || PLAIN.contains(&language.as_str());
-            let is_script = script.first().is_some_and(|command| Statement::of(&command.text).uses_client());
+            let is_script = script.first().is_some_and(|command| Statement::of(&command.text).is_command());
             let asked = block.text().replace([' ', '='], "");
             let is_asked = ["-o", "--output"].iter().any(|flag| asked.contains(&format!("{flag}{language}")));
             let is_output = if is_plain { !is_script } else { is_asked && !asked.contains('>') };

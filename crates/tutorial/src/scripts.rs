@@ -22,6 +22,11 @@ pub fn add_ons() -> String {
     setup(&format!("{STORAGE}\n{LOAD_BALANCER}"))
 }
 
+/// Makes `k` stand for `kubectl`, as it does at the prompts of the site.
+pub fn short_kubectl() -> String {
+    setup("printf '#!/bin/sh\\nexec kubectl \"$@\"\\n' > /usr/local/bin/k\nchmod +x /usr/local/bin/k")
+}
+
 /// Runs the hidden setup of a page, up to the first command that fails.
 pub fn setup(script: &str) -> String {
     running("bash -e", "setup.sh", script)

@@ -4,6 +4,9 @@
 /// Programs that a reader has on their own machine, and not in a container.
 const CLIENTS: [&str; 7] = ["kubectl", "k", "helm", "minikube", "kind", "kustomize", "docker"];
 
+/// The other programs that mark a block without a language as commands. A reader may also run them in a container.
+const TOOLS: [&str; 4] = ["etcd", "etcdctl", "etcdutl", "kubeadm"];
+
 /// A command with all its lines.
 #[derive(Default)]
 pub(crate) struct Statement {
@@ -135,6 +138,20 @@ impl Statement {
     pub fn uses_client(&self) -> bool {
         self.simple.iter().any(|words| CLIENTS.contains(&words[0].as_str()))
             || self.simple.iter().flatten().any(|word| word.contains("$(kubectl "))
+    }
+
+    /// Whether it is certainly a command, and not output such as `etcdctl version: 3.6.0`.
+    pub fn is_command(&self) -> bool {
+        let runs_tool = |words: &Vec<String>| {
+            let mut words = words.iter().skip_while(|word| assigned(word).is_some());
+            words.next().is_some_and(|program| TOOLS.contains(&program.trim_start_matches("./")))
+                && words.next().is_some_and(|next| {
+                    !next.ends_with(':') && (next.starts_with('-') || next.starts_with(char::is_lowercase))
+                })
+        };
+        let selects_api = self.starts(&["export"]) && self.has(&["ETCDCTL_API=3", "ETCDCTL_API=2"]);
+
+        self.uses_client() || selects_api || self.simple.iter().any(runs_tool)
     }
 
     /// Whether later commands may connect to it.

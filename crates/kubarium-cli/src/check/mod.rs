@@ -27,6 +27,8 @@ struct Options {
     limit: u64,
     updates: bool,
     is_verbose: bool,
+    /// Whether a page also fails for commands that have not run, or that only work in stored sessions.
+    is_strict: bool,
 }
 
 /// `check [CLUSTER] [FILES] [OPTION...] PAGE...`
@@ -51,6 +53,7 @@ fn parse(words: &[String]) -> Result<Option<Options>, String> {
             Arg::Value(path) => options.pages.push(path.into()),
             Arg::Long("help") | Arg::Short('h') => return Ok(None),
             Arg::Long("update") => options.updates = true,
+            Arg::Long("strict") => options.is_strict = true,
             Arg::Long("verbose") => options.is_verbose = true,
             Arg::Long("timeout") => match options::number("timeout", &mut parser)? {
                 seconds if (1..=TIMEOUT.1).contains(&seconds) => options.limit = seconds * SECOND,
@@ -94,40 +97,64 @@ fn check(given: &Path, options: &Options) -> Result<bool, String> {
         Ok(scenario) => scenario,
         Err(mistake) => return refuse(&mistake.file, mistake.line, &mistake.what),
     };
-    if scenario.format != scenario::Format::Killercoda {
-        report_unmarked(&path, &text)?;
-    }
+    let unmarked = match scenario.format {
+        scenario::Format::Killercoda => 0,
+        _ => report_unmarked(&path, &text, options.is_strict)?,
+    };
     if scenario.world.is_none() && scenario.steps.iter().all(|step| step.actions.is_empty()) {
-        return output::print(&format!("ok      {}: no block is marked as commands\n", given.display())).map(|_| true);
+        let result = if options.is_strict { "FAILED" } else { "EMPTY" };
+        let line = format!("{result:8}{}: nothing has run, because no block is marked as commands\n", given.display());
+        return output::print(&line).map(|_| !options.is_strict);
     }
     let mut play = Play::new(Reader::new(begin(&scenario, options)?), folder, scenario.format, options);
     if scenario.world.is_none() && !options.world.is_chosen() {
         play.prepare(&Script { file: name.to_string(), line: 1, text: scripts::add_ons() });
     }
+    if scenario.format != scenario::Format::Killercoda && uses_k(&scenario) {
+        play.prepare(&Script { file: name.to_string(), line: 1, text: scripts::short_kubectl() });
+    }
     play.all(&scenario);
+    play.count_unmarked(unmarked);
     if !play.updates.is_empty() {
         std::fs::write(&path, disk::updated(&text, &play.updates))
             .map_err(|error| format!("{}: {error}", path.display()))?;
     }
-    let result = if play.failures == 0 { "ok" } else { "FAILED" };
+    let result = match play.failures {
+        0 if play.has_run_nothing() => "EMPTY",
+        0 => "ok",
+        _ => "FAILED",
+    };
     output::print(&format!("{}{result:8}{}: {}\n", play.report, given.display(), play.summary()))?;
     options.world.exchange.copy_out(play.reader.world.machine())?;
     Ok(play.failures == 0)
 }
 
-/// Prints a note for each block that may be meant as commands, but does not run.
-fn report_unmarked(path: &Path, text: &str) -> Result<(), String> {
+fn uses_k(scenario: &Scenario) -> bool {
+    let mut blocks = scenario.steps.iter().flat_map(|step| &step.actions).map(|action| action.block.text());
+    blocks.any(|text| text.split([' ', '\n', '(']).any(|word| word == "k"))
+}
+
+/// Reports each block that may be meant as commands, but does not run. Returns their number.
+fn report_unmarked(path: &Path, text: &str, is_failure: bool) -> Result<usize, String> {
     const NOTE: &str = "this block has no language, so it is neither run nor compared; if it has commands, put it \
         between ```sh and ```, or else put <!-- kubarium: skip --> above it";
 
-    for line in tutorial::unmarked_blocks(text) {
-        output::print(&tutorial::compare::plain(&format!("{}:{line}: note: {NOTE}\n", path.display())))?;
+    let lines = tutorial::unmarked_blocks(text);
+    let label = if is_failure { "" } else { "note: " };
+    for line in &lines {
+        output::print(&tutorial::compare::plain(&format!("{}:{line}: {label}{NOTE}\n", path.display())))?;
     }
-    Ok(())
+    Ok(lines.len())
 }
 
 fn begin(scenario: &Scenario, options: &Options) -> Result<World, String> {
-    let (session, exchange) = (options.world.session()?, &options.world.exchange);
+    let exchange = &options.world.exchange;
+    let mut session = options.world.session()?;
+    // Unless a session names its release, etcdctl on a node still has the commands that the real one has lost.
+    if options.is_strict && session.setup.has_fixed_etcd() && session.etcd_release().is_none() {
+        session = session.with_etcd(Some(protocol::EtcdRelease::CURRENT));
+    }
+
     let mut world = match &scenario.world {
         Some(lab) => World::of_lab(session.seed, lab, &exchange.machines(), Some(world::Kubernetes::kubeadm()))?,
         None => crate::run::begin(&session, &exchange.machines())?,

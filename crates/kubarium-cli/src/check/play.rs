@@ -4,6 +4,7 @@ use super::Options;
 use crate::reader::{Outcome, Reader, Typed};
 use calendar::micros::SECOND;
 use protocol::Stream;
+use protocol::help::Tip;
 use std::ops::Range;
 use std::path::Path;
 use tutorial::blocks::{Block, Shown};
@@ -37,13 +38,17 @@ pub struct Play<'a> {
     /// The text of all blocks.
     commands: String,
     blocks: usize,
+    /// The blocks without a language that may have commands.
+    unmarked: usize,
     outputs: usize,
     /// The checks that have passed, and all of them.
     checks: (usize, usize),
 }
 
 impl<'a> Play<'a> {
-    pub fn new(reader: Reader, folder: &'a Path, format: Format, options: &'a Options) -> Self {
+    pub fn new(mut reader: Reader, folder: &'a Path, format: Format, options: &'a Options) -> Self {
+        reader.wants_tips = true;
+
         let (report, updates, commands) = Default::default();
         Self {
             reader,
@@ -55,13 +60,31 @@ impl<'a> Play<'a> {
             updates,
             commands,
             blocks: 0,
+            unmarked: 0,
             outputs: 0,
             checks: (0, 0),
         }
     }
 
+    /// Takes the number of blocks that have not run because they have no language.
+    pub fn count_unmarked(&mut self, unmarked: usize) {
+        self.unmarked = unmarked;
+        if self.options.is_strict {
+            self.failures += unmarked.max(usize::from(self.has_run_nothing()));
+        }
+    }
+
+    pub fn has_run_nothing(&self) -> bool {
+        self.blocks == 0 && self.checks.1 == 0
+    }
+
     pub fn summary(&self) -> String {
-        let counts = [("outputs compared", self.outputs), ("updated", self.updates.len()), ("failures", self.failures)];
+        let counts = [
+            ("not run", self.unmarked),
+            ("outputs compared", self.outputs),
+            ("updated", self.updates.len()),
+            ("failures", self.failures),
+        ];
         let counts = counts.iter().filter(|(_, count)| *count > 0).map(|(name, count)| format!(", {name} {count}"));
         let checks = (self.checks.1 > 0).then(|| format!(", checks passed {} of {}", self.checks.0, self.checks.1));
         format!("blocks {}{}", self.blocks, checks.into_iter().chain(counts).collect::<String>())
@@ -189,11 +212,13 @@ impl<'a> Play<'a> {
         match (&outcome.end, outcome.stay()) {
             (Some(End::Refused(reason)), _) => self.object(last, reason, ""),
             (None, Some(Stay::NeedsReader)) => {
-                self.object(last, "the command waits for input that only a person can give", &tail(&outcome.output()));
+                let details = explained(&outcome.output(), &self.reader.latest_tips());
+                self.object(last, "the command waits for input that only a person can give", &details);
                 self.reader.stop(outcome.ticket);
             }
             (None, None | Some(Stay::Slow)) if !is_interrupted => {
-                self.fail(last, &self.endless("the command"), &tail(&outcome.output()));
+                let details = explained(&outcome.output(), &self.reader.latest_tips());
+                self.fail(last, &self.endless("the command"), &details);
                 self.reader.stop(outcome.ticket);
             }
             _ => block.shown.iter().for_each(|shown| self.compare(file, shown, &outcome.commands)),
@@ -211,7 +236,12 @@ impl<'a> Play<'a> {
         let is_shown = self.format != Format::Killercoda && (command.shown.is_some() || block.shown.is_some());
         if let Some((_, code)) = typed.failure.as_ref().filter(|_| !is_shown) {
             let report = if *code == NOT_FOUND { Self::fail } else { Self::object };
-            report(self, place, &format!("`{name}` ends with exit code {code}"), &tail(&typed.output));
+            report(
+                self,
+                place,
+                &format!("`{name}` ends with exit code {code}"),
+                &explained(&typed.output, &typed.tips),
+            );
         }
         command.shown.iter().for_each(|shown| self.compare(file, shown, std::slice::from_ref(typed)));
     }
@@ -233,9 +263,25 @@ impl<'a> Play<'a> {
             self.note(place, "the output is updated", &lines);
             self.updates.push((shown.lines.clone(), renewed(&shown.text, &printed, &self.commands)));
         } else {
-            self.fail(place, "the output differs (- the page, + the cluster)", &lines);
+            let tips: Vec<Tip> = commands.iter().flat_map(|typed| typed.tips.clone()).collect();
+            let details = format!("{}\n{}", lines.trim_end_matches('\n'), tip_lines(&tips));
+            self.fail(place, "the output differs (- the page, + the cluster)", &details);
         }
     }
+}
+
+fn tip_lines(tips: &[Tip]) -> String {
+    let lines = |tip: &Tip| {
+        let correction = tip.command.as_ref().map(|command| format!("try: {command}\n"));
+        format!("tip: {}\n{}", tip.text, correction.unwrap_or_default())
+    };
+    tips.iter().map(lines).collect()
+}
+
+/// The end of an output with its tips, which replace the JSON log of etcd's client.
+fn explained(output: &str, tips: &[Tip]) -> String {
+    let kept: Vec<&str> = output.lines().filter(|line| tips.is_empty() || !line.starts_with("{\"level\":")).collect();
+    format!("{}\n{}", tail(&kept.join("\n")), tip_lines(tips)).trim_start_matches('\n').to_owned()
 }
 
 /// The last lines of an output.
