@@ -8,8 +8,10 @@ mod kinds;
 mod manual;
 mod operands;
 mod script;
+mod tools;
 
 pub use kinds::{FindKind, Kind, find_kind};
+pub use tools::TOOLS;
 
 use program::{Declaration, Lazy};
 use protocol::help::{Role, Word};

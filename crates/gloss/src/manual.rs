@@ -27,6 +27,35 @@ pub fn find(program: &str, arguments: &[String]) -> Option<Declaration> {
     Some(declaration)
 }
 
+/// All entries of a program, as a page for `man`; `None` if the manual does not have the program.
+pub fn page(program: &str) -> Option<String> {
+    let own = entry(&[program])?;
+    let mut page = format!("{program} - {}\n\nUsage: {program} {}\n", own.summaries.concat(), own.usage);
+    page.push_str(&option_lines(&own, "\nCommon options:\n", 2));
+
+    let headings = MANUAL.lines().filter_map(|line| line.split_once(" |")?.0.split_once(' '));
+    let subcommands = headings.filter(|(names, _)| names.split(',').any(|name| name == program));
+    for (position, (_, names)) in subcommands.enumerate() {
+        let subcommand = entry(&[program, names.split(',').next()?])?;
+        let title = if position == 0 { "\nCommon commands:\n" } else { "" };
+
+        page.push_str(&format!("{title}  {:28} {}\n", names.replace(',', ", "), subcommand.summaries.concat()));
+        page.push_str(&option_lines(&subcommand, "", 4));
+    }
+    Some(page.replace(" \n", "\n"))
+}
+
+fn option_lines(declaration: &Declaration, title: &str, indentation: usize) -> String {
+    let line = |flag: &DeclaredFlag| {
+        let value = if flag.takes_value { " VALUE" } else { "" };
+        let spelling = format!("{:indentation$}{}{value}", "", flag.names.join(", "));
+        format!("{spelling:30} {}\n", flag.summary)
+    };
+
+    let lines: String = declaration.flags.iter().map(line).collect();
+    if lines.is_empty() { lines } else { format!("{title}{lines}") }
+}
+
 fn entry(path: &[&str]) -> Option<Declaration> {
     let is_wanted = |heading: &str| {
         let mut levels = heading.split(' ').zip(path);

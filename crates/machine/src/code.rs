@@ -49,6 +49,7 @@ impl Code {
             package!(cmd_linux::TOOLS),
             package!(cmd_minikube::TOOLS),
             package!(cmd_openssl::TOOLS),
+            package!(gloss::TOOLS),
         ],
         containers: Lazy::new(|| Some(&CONTAINERS)),
         web: Lazy::new(|| Some(internet::answer)),

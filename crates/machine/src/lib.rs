@@ -27,7 +27,7 @@ mod watch;
 pub use code::Code;
 pub use containers::{CONTAINERS, ContainerCode};
 pub use files::{Receive, receive};
-pub use gloss::{Explain, FindKind, explain, find_kind};
+pub use gloss::{Explain, FindKind, TOOLS as HELP_TOOLS, explain, find_kind};
 pub use local::disks::{DISKS, DiskCode};
 pub use local::{maker, maker_with};
 pub use program::downloads::{NotFetched, Online};

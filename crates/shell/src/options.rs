@@ -19,6 +19,9 @@ pub struct UnknownName {
     pub names: Vec<String>,
 }
 
+/// The fact that `man` has printed the `--help` of this command.
+pub struct ShownHelp(pub String);
+
 /// Records an [`UnknownName`].
 pub fn record_unknown(process: &Process, noun: &'static str, word: &str, names: &mut dyn Iterator<Item = &str>) {
     process.record_fact(|| UnknownName { noun, word: word.to_owned(), names: names.map(str::to_owned).collect() });

@@ -108,6 +108,14 @@ impl Line {
         self.runs.borrow().clone()
     }
 
+    /// The recorded lines before it, the oldest first; none once its machine is gone.
+    pub fn earlier(&self) -> Vec<Rc<Line>> {
+        let mut lines =
+            self.kernel.upgrade().map_or_else(Vec::new, |kernel| kernel.notices.borrow().recorder().lines());
+        lines.retain(|line| line.id < self.id);
+        lines
+    }
+
     /// The current state of its shell; `None` once that has ended.
     pub fn session(&self) -> Option<SessionHandle> {
         self.session.upgrade()

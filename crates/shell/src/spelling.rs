@@ -55,16 +55,47 @@ fn slips(one: &[u8], other: &[u8]) -> usize {
 
 /// Real programs whose names look like a misspelling of another program, or like its name with a word attached.
 const LOOKALIKES: &str = "ack ag ash at atop bat bc btop bzip2 cal chsh cmake col dc ed etcdadm etcdhelper ex fd ftp gawk \
-    gh go gvim helmfile htop ip6tables ip6tables-save jo kubectx kubens ksh link lz4 lsusb lspci make man mawk most mtr \
+    gh go gvim helmfile htop ip6tables ip6tables-save jo kubectx kubens ksh link lz4 lsusb lspci make mawk most mtr \
     nmap nvim pip psql rg rsh runc runsc sar sftp sshd ssh-add tc tig tree umount unzip xz zip zsh";
 
 /// Words that people type first by mistake: subcommands without their program, and commands of other systems.
-const NO_PROGRAMS: &str = "apply cls copy create del delete describe endpoint expose get ipconfig k kube kubernetes label \
-    lease list ll logs member move put q quit rollout run scale snapshot wq";
+const NO_PROGRAMS: &str = "apply cls copy create del delete describe endpoint expose get hint hints ipconfig k kube \
+    kubernetes label lease list ll logs man member move put q quit rollout run scale snapshot wq";
 
 /// Builtins that no machine has a program for, so `sudo` and `xargs` cannot run them.
 const BUILTINS: &str = "alias bg cd declare eval exec exit export fg history jobs logout popd pushd read set shopt \
     source type ulimit umask unalias unset";
+
+/// Words that begin a question or a greeting, and that no program is called.
+const OPENERS: &str = "am are can could define did do does explain hello hey hi how i im is please should show teach \
+    tell thanks what whats when where which who why will would";
+
+/// Words that hold a sentence together, and that are hardly ever an argument.
+const FUNCTION_WORDS: &str = "a about am an are can cant did do does doesnt dont has have how i is isnt me my not of \
+    please should that the this to was what with wont you";
+
+/// A word in lowercase, without apostrophes and the punctuation after it.
+fn bare(word: &str) -> String {
+    word.trim_end_matches(['?', '!', '.', ',']).replace(['\'', '’'], "").to_lowercase()
+}
+
+/// Whether a word is one such as `the` or `is`.
+pub fn is_function_word(word: &str) -> bool {
+    FUNCTION_WORDS.split(' ').any(|known| known == bare(word))
+}
+
+/// Whether the words of a line that names no program are a question or a sentence, not a command.
+pub fn is_sentence(words: &[&str]) -> bool {
+    let Some((first, rest)) = words.split_first() else { return false };
+    let is_plain = |word: &&str| word.starts_with(char::is_alphanumeric) && !word.contains(['=', '/']) || *word == "?";
+    let ends_as_question = words.last().is_some_and(|last| last.ends_with('?'));
+
+    OPENERS.split(' ').any(|opener| opener == bare(first))
+        || !is_lookalike(first)
+            && first.starts_with(char::is_alphabetic)
+            && words.iter().all(is_plain)
+            && (ends_as_question || rest.len() > 1 && rest.iter().any(|word| is_function_word(word)))
+}
 
 /// Whether a name is a real program's, although it resembles another.
 pub fn is_lookalike(name: &str) -> bool {
@@ -89,6 +120,14 @@ pub(crate) fn is_mistaken_program(name: &str, programs: &[&str]) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_sentence_is_not_a_missing_program() {
+        let check = |line: &str| is_sentence(&line.split(' ').collect::<Vec<_>>());
+
+        assert!(["How do I list pods", "what's etcd", "list all the pods", "pods?", "hello"].into_iter().all(check));
+        assert!(!["trivy image nginx", "htop", "terraform plan -out a", "zip a b c"].into_iter().any(check));
+    }
 
     #[test]
     fn only_a_single_close_word_is_a_correction() {

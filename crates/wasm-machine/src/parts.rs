@@ -31,13 +31,14 @@ pub const CODE: Code = Code {
         package!(cmd_linux::TOOLS, Lazy::new(linux::get)),
         package!(cmd_minikube::TOOLS, Lazy::new(|| Some(web::get()?.2))),
         package!(cmd_openssl::TOOLS, Lazy::new(|| Some(kubeadm::get()?.1))),
+        package!(machine::HELP_TOOLS, Lazy::new(|| Some(gloss::get()?.1))),
     ],
     containers: Lazy::new(containers::get),
     web: Lazy::new(|| Some(web::get()?.1)),
     files: Lazy::new(|| Some(utilities::get()?.1)),
     disks: Lazy::new(|| Some(utilities::get()?.2)),
     tips: Lazy::new(tips::get),
-    gloss: Lazy::new(gloss::get),
+    gloss: Lazy::new(|| Some(gloss::get()?.0)),
     kinds: Lazy::new(|| Some(extras::get()?.1)),
     online: None,
 };
@@ -76,7 +77,7 @@ part!(kubeadm: (Tools, Tools) = (cmd_kubeadm::TOOLS, cmd_openssl::TOOLS));
 part!(linux: Tools = cmd_linux::TOOLS);
 part!(web: (Tools, Serve, Tools, Tools) = (cmd_helm::TOOLS, internet::answer, cmd_minikube::TOOLS, cmd_kubectl::KUSTOMIZE));
 part!(tips: machine::Advise = machine::advise);
-part!(gloss: machine::Explain = machine::explain);
+part!(gloss: (machine::Explain, Tools) = (machine::explain, machine::HELP_TOOLS));
 part!(containers: &'static ContainerCode = &machine::CONTAINERS);
 
 struct Kubectl;

@@ -1,12 +1,17 @@
 //! The hints of a lab or an incident.
 
 use crate::base::dom;
+use crate::link::world_link::ConsoleFacet;
 use crate::pages::notes::Body;
 use crate::views::hooks::in_next_frame;
 use leptos::html::{Button, Li};
 use leptos::prelude::*;
 use lesson::HintLadder;
-use page::exercise::HintOffer;
+use page::cluster::Phase;
+use page::exercise::{HintOffer, asks_for_hint, hint_reply, opens_hint};
+use protocol::TerminalId;
+use protocol::help::{Answer, LineTips, Tip};
+use protocol::objects::Packed;
 
 /// The label of the button for hints, and whether a press does anything.
 fn describe(offer: HintOffer) -> (&'static str, bool) {
@@ -35,6 +40,8 @@ pub fn Hints(
     #[prop(into)] on_hint: Callback<()>,
     #[prop(into)] on_why: Callback<()>,
 ) -> impl IntoView {
+    answer_in_console(ladders, shown, offer, on_hint);
+
     let button = NodeRef::<Button>::new();
     let begun = move || (0..shown.read().len()).filter(|position| shown.read()[*position] > 0).collect::<Vec<_>>();
     let group = move |position: usize| {
@@ -65,6 +72,45 @@ pub fn Hints(
             </button>
         </div>
     }
+}
+
+/// Lets the command `hint` do what the button does, and repeats the hint below that command.
+fn answer_in_console(
+    ladders: Signal<Vec<HintLadder>>,
+    shown: Signal<Vec<usize>>,
+    offer: Signal<HintOffer>,
+    on_hint: Callback<()>,
+) {
+    let world = ConsoleFacet::from_context();
+    let typed_at = RwSignal::new(None::<TerminalId>);
+    // The terminal that waits for a reply, and the numbers of visible hints before.
+    let waiting = RwSignal::new(None::<(TerminalId, Vec<usize>)>);
+
+    world.on_frame(move |frame| {
+        let asking = frame.console.iter().rfind(|chunk| asks_for_hint(chunk, || world.past_lines(chunk.terminal)));
+        if let Some(chunk) = asking.filter(|_| world.phase.get_untracked() == Phase::Ready) {
+            typed_at.set(Some(chunk.terminal));
+        }
+    });
+
+    Effect::new(move |_| {
+        let Some(terminal) = typed_at.get() else { return };
+        let before = shown.get_untracked();
+        if opens_hint(offer.get_untracked()) {
+            untrack(|| on_hint.run(()));
+        }
+        waiting.set(Some((terminal, before)));
+    });
+
+    Effect::new(move |_| {
+        let Some((terminal, before)) = waiting.get() else { return };
+        let Some(text) = hint_reply(&ladders.read(), &before, &shown.read(), offer.get()) else { return };
+        waiting.update_untracked(|waiting| *waiting = None);
+
+        let tips = vec![Tip { text, ..Tip::default() }];
+        let reply = Answer::Tips(LineTips { terminal, repeats: 0, line: "hint".to_owned(), tips });
+        world.help.update(|answers| answers.push(Packed::of(&reply)));
+    });
 }
 
 #[component]

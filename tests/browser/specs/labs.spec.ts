@@ -254,6 +254,22 @@ test('hints skip what is done and rise to the commands, and the solution is put 
   expect(await violations(page)).toEqual([]);
 });
 
+test('the command hint shows the next hint in the console, but not the commands', async ({ site, page }) => {
+  await site.open('labs/first-steps');
+  await start(page);
+  await site.answers();
+  const tips = site.log.getByRole('note', { name: 'Tip' });
+  const hints = page.getByRole('region', { name: 'Hints' }).getByRole('listitem');
+
+  await site.outputOf('etcdctl put /pay/currency EUR');
+  for (const reply of [/What is stored/, /must match exactly/, /gives the answer away/]) {
+    await site.outputOf('hint');
+    await expect(tips.last()).toContainText(reply);
+  }
+  await expect(hints).toHaveCount(2);
+  await expect(site.input).toBeFocused();
+});
+
 test('a lab offers the way back from a dead end', async ({ site, page }) => {
   await site.open('labs/compaction');
   await start(page);

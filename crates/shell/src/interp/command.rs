@@ -388,7 +388,8 @@ impl Shell {
         let file = crate::path::resolve(self.session.borrow().cwd(), name);
         let is_own = self.kernel().files.borrow().metadata(&file).is_ok() || self.session.borrow().get(name).is_some();
         let is_assignment = argv.get(1).is_some_and(|next| next.starts_with('=')) || self.has_split_assignment(env);
-        if error != SpawnError::NotFound || !is_own && !is_assignment {
+        let is_sentence = crate::spelling::is_sentence(&argv.iter().map(String::as_str).collect::<Vec<_>>());
+        if error != SpawnError::NotFound || !is_own && !is_assignment && !is_sentence {
             crate::os::loader::explain(self.kernel(), self.process.command_id(), name, &error);
         }
         let is_known = self.dialect() == Dialect::Bash || error != SpawnError::NotFound;

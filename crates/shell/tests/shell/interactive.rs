@@ -225,8 +225,9 @@ fn test_knows_which_streams_are_the_terminal() {
 #[test]
 fn help_fills_lines_of_76_columns() {
     let output = Driver::new().enter("help");
-    assert!(output.starts_with("Shell commands:\n  . alias bg "), "{output}");
-    let lines: Vec<&str> = output.lines().collect();
+    let (_, names) = output.split_once("Shell commands:\n").unwrap();
+    assert!(names.starts_with("  . alias bg "), "{output}");
+    let lines: Vec<&str> = names.lines().collect();
     for pair in lines.windows(2).filter(|pair| pair.iter().all(|line| line.starts_with("  "))) {
         let next = pair[1].split_whitespace().next().unwrap();
         // The indentation is one column wider than the blank before a word.

@@ -48,7 +48,7 @@ impl Shell {
         self.session.borrow().get("PATH").unwrap_or(DEFAULT_PATH).to_owned()
     }
 
-    fn program_path(&self, name: &str) -> Option<String> {
+    pub(super) fn program_path(&self, name: &str) -> Option<String> {
         let cwd = self.session.borrow().cwd().to_owned();
         loader::which(&self.process.fs(), name, &self.search_path(), &cwd).ok()
     }

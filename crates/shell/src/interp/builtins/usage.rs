@@ -93,6 +93,11 @@ const USAGES: &[(&str, Spec, &str)] = &[
     ("wait", Spec::new("-f, -n").unsupported("-p X"), "[-fn] [-p var] [id ...]"),
 ];
 
+/// The words after the name on a builtin's usage line; none if it has no options.
+pub(super) fn of(name: &str) -> &'static str {
+    USAGES.iter().find(|(own, ..)| *own == name).map_or("", |(.., usage)| usage)
+}
+
 /// Gives a notice for each option that is not simulated. Returns the exit code if the builtin must not run.
 pub(super) fn check(shell: &Shell, args: &[String], io: &Io) -> Option<i32> {
     let first = args.get(1).filter(|word| word.starts_with('-'))?;
