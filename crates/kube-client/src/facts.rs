@@ -4,6 +4,7 @@ use crate::client::Resource;
 use crate::cmdline::{Command, Found};
 use json::Value;
 use shell::Process;
+use std::cell::RefCell;
 use std::rc::Rc;
 
 /// The commands of the tool that has run.
@@ -24,6 +25,21 @@ pub struct UnknownType(pub String);
 
 /// The `Status` object with which the server has refused a request. The tool may have expected it.
 pub struct Refusal(pub Value);
+
+/// The first requests with which a run has changed objects. They share one fact, so that they leave room for others.
+#[derive(Clone, Default)]
+pub struct Writes(pub Rc<RefCell<Vec<Write>>>);
+
+/// A request that has created, changed or deleted an object.
+pub struct Write {
+    pub method: String,
+    /// Without the query.
+    pub path: String,
+    pub is_new: bool,
+    /// The object as JSON, if the tool has read it just before; otherwise empty.
+    pub before: Vec<u8>,
+    pub response: Vec<u8>,
+}
 
 /// No object matches the request.
 pub struct NothingFound;

@@ -15,6 +15,8 @@ pub struct Finding {
     pub place: Option<Place>,
     /// A line that has worked in a fork.
     pub command: Option<String>,
+    /// The slug of the note that teaches this.
+    pub note: Option<String>,
 }
 
 /// A [`Finding`] with a formatted text.
@@ -27,11 +29,15 @@ pub(crate) use say;
 
 impl Finding {
     pub fn new(text: std::fmt::Arguments<'_>) -> Self {
-        Self { text: text.to_string(), word: None, place: None, command: None }
+        Self { text: text.to_string(), word: None, place: None, command: None, note: None }
     }
 
     pub fn at(self, word: &str) -> Self {
         Self { word: Some(word.to_owned()), ..self }
+    }
+
+    pub fn see(self, slug: &str) -> Self {
+        Self { note: Some(slug.to_owned()), ..self }
     }
 
     /// Points at bytes of the line.

@@ -16,12 +16,14 @@ mod linux;
 mod manifest;
 mod privileges;
 mod programs;
+mod questions;
 mod runtimes;
 mod search;
 mod services;
 mod source;
 mod syntax;
 mod text_tools;
+mod traps;
 mod variables;
 
 use machine_api::tips::{Inquiry, Refusal};
@@ -73,7 +75,11 @@ pub fn may_have_tips(line: &Line) -> bool {
             )
             || line.text.contains('>')
     };
-    !line.text.is_empty() && (line.stage() != Stage::Ended(0) || line.runs().iter().any(is_suspect))
+    !line.text.is_empty()
+        && (line.stage() != Stage::Ended(0)
+            || line.runs().iter().any(is_suspect)
+            || traps::may_apply(line)
+            || questions::may_apply(line))
 }
 
 /// Whether a line is only a `kubectl get` without long flags, templates or shell syntax, and has found something. Most

@@ -30,6 +30,7 @@ const RULES: &[fn(&Case<'_>) -> Option<Finding>] = &[
     syntax::missing_pipe,
     etcd::other_api::explain,
     crate::privileges::explain,
+    crate::traps::consequences::explain,
     declared::explain,
     declared::in_container,
     linux::explain,
@@ -37,6 +38,7 @@ const RULES: &[fn(&Case<'_>) -> Option<Finding>] = &[
     crate::services::explain,
     crate::text_tools::explain,
     files::operands,
+    crate::traps::explain,
 ];
 
 /// One pass of the rules over the evidence.
@@ -56,8 +58,9 @@ impl<'a> Search<'a> {
         let finding = self.explain(self.evidence.line).filter(|finding| finding.text.len() <= TEXT_MAX);
         match self.wanted.take() {
             Some(text) => Verdict::Try(text),
-            None => Verdict::Tip(finding.map(|Finding { text, place, command, .. }| Tip {
+            None => Verdict::Tip(finding.map(|Finding { text, place, command, note, .. }| Tip {
                 text,
+                note,
                 place,
                 command,
                 ..Tip::default()
@@ -71,7 +74,7 @@ impl<'a> Search<'a> {
     }
 
     fn explain(&self, line: &Line) -> Option<Finding> {
-        if let Some(finding) = syntax::explain(self, line) {
+        if let Some(finding) = crate::questions::explain(self, line).or_else(|| syntax::explain(self, line)) {
             return Some(finding);
         }
         if matches!(line.stage(), Stage::Ended(0) | Stage::Running) && expects_failures(&line.text) {

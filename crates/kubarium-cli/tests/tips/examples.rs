@@ -67,3 +67,18 @@ fn installing_and_starting_etcd() {
     let setup = WorldSetup::of_session(&Session::fresh(7, Setup::Bare));
     check("servers", World::new(7, &setup, &machine::maker()));
 }
+
+#[test]
+fn traps_of_kubectl() {
+    check("traps", kubernetes());
+}
+
+#[test]
+fn traps_of_the_shell_and_etcdctl() {
+    check("traps-of-etcd", etcd());
+}
+
+#[test]
+fn questions() {
+    check("questions", kubernetes());
+}

@@ -2,6 +2,7 @@
 
 mod damaged_answers;
 mod examples;
+mod lost;
 mod promises;
 mod solutions;
 

@@ -10,11 +10,15 @@ use shell::{Either, Process, race};
 
 use super::log::Log;
 use crate::cmdline::Flags;
+use crate::facts::{Write, Writes};
 use crate::failure::Failure;
 use crate::kubeconfig::Session;
 use crate::{BUILD, VERSION};
 use program::http::{Exchange, HttpError, Url, escape_query, visit};
 use program::transport::Transport;
+
+/// The most changes of a run that are recorded.
+const WRITES_MAX: usize = 12;
 
 /// The user agent of a Kubernetes program (`k8s.io/client-go/rest/config.go`).
 pub fn user_agent(program: &str, version: &str, commit: &str) -> String {
@@ -52,6 +56,9 @@ pub struct Client {
     page: String,
     /// Whether all changes are sent as dry runs.
     rehearses: bool,
+    writes: Writes,
+    /// The path and the body of the latest response to a `GET`, if that was short.
+    last_read: RefCell<(String, Vec<u8>)>,
 }
 
 impl Client {
@@ -75,7 +82,20 @@ impl Client {
         let timeout_text = if timeout > 0 { go_compat::format_duration(timeout) } else { String::new() };
         let (verbosity, warned) = (flags.int("v"), RefCell::default());
         let (agent, rehearses, page) = (user_agent("kubectl", VERSION, BUILD.commit), false, "500".to_owned());
-        Ok(Self { process, transport, session, agent, timeout, timeout_text, verbosity, warned, page, rehearses })
+        Ok(Self {
+            process,
+            transport,
+            session,
+            agent,
+            timeout,
+            timeout_text,
+            verbosity,
+            warned,
+            page,
+            rehearses,
+            writes: Writes::default(),
+            last_read: RefCell::default(),
+        })
     }
 
     /// Uses another user agent.
@@ -243,7 +263,38 @@ impl Client {
                 }
                 Err(failure)
             }
-            _ => Ok(bytes),
+            status => {
+                self.remember(method, path, status, &bytes);
+                Ok(bytes)
+            }
+        }
+    }
+
+    /// Records a successful change for tips, with the object as it was read before.
+    fn remember(&self, method: &str, target: &str, status: u16, response: &[u8]) {
+        let (path, query) = target.split_once('?').unwrap_or((target, ""));
+        if response.len() > shell::record::TEXT_MAX || self.rehearses || query.contains("dryRun") {
+            return;
+        }
+        if method == "GET" {
+            self.last_read.replace((path.to_owned(), response.to_vec()));
+            return;
+        }
+
+        let mut writes = self.writes.0.borrow_mut();
+        if writes.is_empty() {
+            self.process.record_fact(|| self.writes.clone());
+        }
+        if writes.len() < WRITES_MAX {
+            let (read, body) = self.last_read.take();
+            let before = if read == path { body } else { Vec::new() };
+            writes.push(Write {
+                method: method.to_owned(),
+                path: path.to_owned(),
+                is_new: status == 201,
+                before,
+                response: response.to_vec(),
+            });
         }
     }
 

@@ -107,7 +107,7 @@ pub fn has_subcommand(run: &Run, name: &str) -> bool {
 }
 
 impl<'a> Call<'a> {
-    fn new(case: &'a Case<'a>) -> Option<Self> {
+    pub fn new(case: &'a Case<'a>) -> Option<Self> {
         let call = match case.run.fact::<cmd_etcd::facts::Declaration>() {
             Some(tool) => Self::read(case, tool.root, Lookup { version: tool.version, prefixes: true }),
             None => {

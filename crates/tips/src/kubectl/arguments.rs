@@ -474,29 +474,6 @@ pub fn usage(call: &Call<'_>) -> Option<Finding> {
 /// Commands that succeed, but do something else than you mean.
 pub fn misunderstood(call: &Call<'_>) -> Option<Finding> {
     match (&call.path[..], &call.operands()[..]) {
-        (["create", "role" | "clusterrole"], _) => {
-            let verb = call
-                .flags
-                .list("verb")
-                .into_iter()
-                .find(|verb| is_among(verb, "read write view edit describe apply logs exec all"))?;
-            Some(
-                say!(
-                    "`{verb}` is not a verb of the API, so it permits nothing. The usual ones are `get`, `list`, \
-                     `watch`, `create`, `update`, `patch` and `delete`."
-                )
-                .at(&verb),
-            )
-        }
-        (["set", "resources"], _) => {
-            let mut amounts = ["requests", "limits"].into_iter().flat_map(|flag| call.flags.list(flag));
-            let amount = amounts.find(|amount| {
-                amount
-                    .strip_prefix("memory=")
-                    .is_some_and(|size| size.ends_with('m') || size != "0" && size.len() < 5 && is_number(size))
-            })?;
-            Some(say!("Memory is counted in bytes, and `m` means thousandths. For mebibytes, write `Mi`.").at(&amount))
-        }
         (["run"], [_, word]) if word.split_once('=').is_some_and(|(flag, _)| call.flag(flag).is_some()) => {
             Some(say!("Without two hyphens, `{word}` is not a flag, but an argument for the container.").at(word))
         }
