@@ -51,6 +51,7 @@ pub mod sh;
 pub mod site;
 mod sitemap;
 mod size;
+pub mod stills;
 mod storm;
 mod styles;
 mod test;

@@ -15,6 +15,9 @@ use crate::{cache, content, file_scripts, offline, page, prerender, sh, site, wo
 /// not keep a copy for offline use.
 pub fn finish(out: &Path, base: &str, dev: bool, has_modules: bool) -> Result<()> {
     let content = content::write(&out.join("content"), base)?;
+    if !dev {
+        crate::stills::insert(&out.join("content/pages"))?;
+    }
     let index = out.join("index.html");
     let mut page = read(&index)?;
     // A site for any path may be a folder of another one, whose visitors did not ask for it to be cached.

@@ -119,7 +119,7 @@ fn unlisted(page: &str) -> String {
 
 /// Writes a page to its file below `out`.
 fn write_page(out: &Path, file: &str, base: &str, page: &str) -> Result<()> {
-    let page = at_its_depth(page, file, base);
+    let page = crate::stills::with_styles(at_its_depth(page, file, base));
     let file = out.join(file);
     if let Some(folder) = file.parent() {
         sh::files().create_dir(folder)?;

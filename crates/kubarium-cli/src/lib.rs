@@ -21,6 +21,7 @@ mod reader;
 mod replay;
 mod run;
 mod runs;
+pub mod scenes;
 mod serve;
 mod steps;
 mod up;

@@ -31,11 +31,14 @@ const COMPLAINTS: [&str; 8] = [
 ];
 
 /// `runs DIR [NAME…]`: proves the run blocks of a content folder, and prints one line for each. A name is that of a
-/// note, or `tour`. The file of a note can take the place of the folder.
+/// note, or `tour`. The file of a note can take the place of the folder, and `FILE#ID` names one scene.
 pub fn run(words: &[String]) -> Result<(), String> {
     let (flags, operands): (Vec<_>, Vec<_>) = words.iter().cloned().partition(|word| word == "--verbose");
     let [source, names @ ..] = &operands[..] else { return Err("runs: which content folder?".into()) };
 
+    if let Some((file, id)) = source.rsplit_once(".md#") {
+        return crate::scenes::prove_one(&format!("{file}.md"), id, !flags.is_empty());
+    }
     if std::path::Path::new(source).is_file() {
         let text = std::fs::read_to_string(source).map_err(|error| format!("{source}: {error}"))?;
         let note = lesson::parse_note(source, &text).map_err(|error| format!("{source}: {error}"))?;
@@ -50,16 +53,18 @@ pub fn run(words: &[String]) -> Result<(), String> {
     report(&runs, &notes, !flags.is_empty())
 }
 
-/// Proves run blocks and the steps of notes, and prints the results.
+/// Proves run blocks, and the steps and scenes of notes, and prints the results.
 fn report(runs: &[(&str, &Run)], notes: &[(String, lesson::Note)], is_verbose: bool) -> Result<(), String> {
     let mut failed = 0;
-    crate::steps::prove_all(notes, |path, outcome| match outcome {
+    let mut tell = |path: &str, outcome: Result<String, String>| match outcome {
         Ok(transcript) => println!("{}ok      {path}", if is_verbose { transcript.as_str() } else { "" }),
         Err(problem) => {
             failed += 1;
             println!("FAILED  {path}:{problem}");
         }
-    });
+    };
+    crate::steps::prove_all(notes, &mut tell);
+    crate::scenes::prove_all(notes, &mut tell);
     prove_each_alone(runs, |path, run, outcome| match outcome {
         Ok(()) => println!("ok      {path}:{}", run.line),
         Err(problem) => {

@@ -1,4 +1,4 @@
-//! Proves the content. Each lab, other solution of a lab, exam task, incident and drill is a test.
+//! Proves the content. Each lab, other solution of a lab, exam task, incident, drill and scene is a test.
 //!
 //! Without arguments, only a sample runs. `--ignored` runs the others, and a name runs whatever it matches.
 
@@ -22,6 +22,7 @@ const OTHER_SOLUTIONS: usize = 2;
 const TASKS: usize = 2;
 const INCIDENTS: usize = 3;
 const DRILLS: usize = 24;
+const SCENES: usize = 3;
 
 static CONTENT: LazyLock<Content> = LazyLock::new(|| {
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../content");
@@ -37,7 +38,7 @@ fn main() {
     let arguments = Arguments::from_args();
     let seed = sample::quiet_seed();
 
-    let kinds = [labs, other_solutions, tasks, incidents, drills];
+    let kinds = [labs, other_solutions, tasks, incidents, drills, scenes];
     let mut trials: Vec<Trial> = kinds.into_iter().flat_map(|kind| kind(seed)).collect();
     if !arguments.ignored && !arguments.include_ignored {
         trials.retain(|trial| arguments.filter.is_some() || !trial.has_ignored_flag());
@@ -92,6 +93,17 @@ fn drills(seed: u64) -> Vec<Trial> {
         })
     });
     ignore_all_but(DRILLS, drills.collect(), seed)
+}
+
+fn scenes(seed: u64) -> Vec<Trial> {
+    let mut trials = Vec::new();
+    for (_, note) in &CONTENT.notes {
+        for block in note.scenes() {
+            let name = format!("scenes::{}::{}", note.slug, block.scene.id);
+            trials.push(proof(name, move || kubarium_cli::scenes::prove(&block.scene).map(drop)));
+        }
+    }
+    ignore_all_but(SCENES, trials, seed)
 }
 
 fn prove_drill(bench: &mut Bench, deck: &Deck, drill: &Drill, seed: u64) -> Result<(), String> {

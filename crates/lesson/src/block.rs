@@ -3,9 +3,9 @@
 use protocol::{Nodes, Subject};
 use serde::{Deserialize, Serialize};
 
-use crate::experiment::Experiment;
 use crate::figure::Figure;
 use crate::output;
+use crate::scene::SceneBlock;
 use crate::step::Step;
 
 /// One block of a page.
@@ -44,10 +44,7 @@ pub enum Block {
     Rule,
     Figure(Figure),
     Live(Live),
-    Experiment {
-        subject: Experiment,
-        caption: Vec<Inline>,
-    },
+    Scene(Box<SceneBlock>),
     Step(Box<Step>),
     /// A run block that only the prover sees, for a claim in a table or a quiz.
     Proof(Run),

@@ -3,12 +3,12 @@
 //! The renderer numbers each interactive place of the text, an [`Island`], and ends the page with a block of data that
 //! browsers neither show nor run.
 
-use protocol::{LabSetup, decisions};
+use protocol::{LabSetup, decisions, objects::Packed};
 use serde::{Deserialize, Serialize};
 
-use crate::experiment::Experiment;
 use crate::hints::HintLadder;
 use crate::lab_list::Subject;
+use crate::scene::Scene;
 use crate::spotlight::Spotlight;
 use crate::step::Task;
 use crate::track::Outline;
@@ -63,7 +63,8 @@ pub enum Island {
     Objects(Vec<String>),
     /// A live figure of the inside of a component.
     Inside(decisions::Target),
-    Experiment(Experiment),
+    /// It stays encoded, so that the first download needs no code for it.
+    Scene(Packed<Scene>),
     /// A round of the drills with these ids; without any, the map of all drills.
     Drills(Vec<String>),
     /// Where a returning visitor sees what to do next. A newcomer may be offered the tour there.

@@ -1,8 +1,7 @@
-//! The fenced blocks `run`, `live`, `experiment` and `quiz`.
+//! The fenced blocks `run`, `live` and `quiz`.
 
-use crate::block::{Block, Choice, Inline, Live, Prediction, Quiz, Run};
+use crate::block::{Choice, Inline, Live, Prediction, Quiz, Run};
 use crate::error::ParseError;
-use crate::experiment::Experiment;
 use fnv1a::Fnv32;
 use protocol::{Nodes, Subject};
 
@@ -87,23 +86,6 @@ pub(crate) fn live(
         return Err(ParseError::new(line, "a `live` block needs a line of objects, and a caption below it"));
     }
     Ok(Live { objects, inside: None, caption: inlines(caption.trim(), line + 1)? })
-}
-
-/// Parses the text of an `experiment` fence: a line with its name, then the caption.
-pub(crate) fn experiment(
-    text: &str,
-    line: u32,
-    inlines: impl FnOnce(&str, u32) -> Result<Vec<Inline>, ParseError>,
-) -> Result<Block, ParseError> {
-    let parts = text.trim_end().split_once('\n');
-    let Some((subject, caption)) = parts.and_then(|(name, caption)| Some((Experiment::named(name.trim())?, caption)))
-    else {
-        return Err(ParseError::new(
-            line,
-            "an `experiment` is `rollout`, `raft` or `autoscaler`, with a caption below",
-        ));
-    };
-    Ok(Block::Experiment { subject, caption: inlines(caption.trim(), line + 1)? })
 }
 
 /// Parses the text of a `quiz` fence: the question, choices as `- [ ]` and `- [x]`, then the explanation. `inlines`

@@ -187,6 +187,7 @@ impl Content {
             checker.warnings(path, &note.warnings);
             checker.focus(path, 1, &note.focus);
             note.steps().iter().for_each(|step| checker.focus(path, step.line, &step.focus));
+            note.scenes().iter().for_each(|scene| checker.focus(path, scene.line, &scene.focus));
         }
         for (path, lab) in &self.labs {
             checker.references(path, None, &lab.references);

@@ -164,12 +164,7 @@ fn write_block(context: &Context<'_>, out: &mut String, block: &Block) {
             let captions: Vec<String> = drawing.captions.iter().map(|caption| inlines(context, caption)).collect();
             figure::write(out, drawing, &captions);
         }
-        Block::Experiment { subject, caption } => out.push_str(&format!(
-            "<figure class=\"experiment\"><div data-experiment=\"{}\"{}></div><figcaption>{}</figcaption></figure>\n",
-            subject.name(),
-            context.island(Island::Experiment(*subject)),
-            inlines(context, caption)
-        )),
+        Block::Scene(block) => crate::scene::html::write(context, out, block),
         Block::Live(crate::Live { inside: Some(target), caption, .. }) => out.push_str(&format!(
             "<figure class=\"live live-inside\"><div{}></div>\
              <figcaption><b>Live.</b> {}</figcaption></figure>\n",

@@ -370,7 +370,7 @@ pub(crate) fn moves<'a>(fences: impl Iterator<Item = (&'a str, &'a str)>) -> Res
     Ok(moves)
 }
 
-fn press(line: &str) -> Option<Move> {
+pub(crate) fn press(line: &str) -> Option<Move> {
     let (component, fault) =
         BUTTONS.iter().find_map(|(button, fault)| Some((line.strip_prefix(button)?.strip_prefix(' ')?, fault)))?;
     Some(Move::Press { component: component.to_string(), fault: *fault })

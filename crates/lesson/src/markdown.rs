@@ -183,6 +183,19 @@ impl<'a, 'i> Reader<'a, 'i> {
             return Ok(Block::Step(Box::new(step)));
         }
 
+        let (kind, id) = info.trim().split_once(' ').unwrap_or((info.trim(), ""));
+        if kind == "scene" || info.trim() == "experiment" {
+            if self.depth > 0 {
+                return Err(ParseError::new(line, "a scene stands on its own, outside lists, callouts and steps"));
+            }
+            let markdown = &mut |text: &str, line| self.inner_blocks(text, line);
+            let scene = match kind {
+                "scene" => crate::scene::parse::scene(id, &code, line, markdown)?,
+                _ => crate::scene::parse::experiment(&code, line, markdown)?,
+            };
+            return Ok(Block::Scene(Box::new(scene)));
+        }
+
         let run = || {
             let world = info.split_whitespace().nth(1);
             let nodes = world.map(|world| if world == "ha" { Nodes::HIGHLY_AVAILABLE } else { Nodes::FEW });
@@ -197,7 +210,6 @@ impl<'a, 'i> Reader<'a, 'i> {
                 Ok(Block::Quiz(quiz))
             }
             "live" => Ok(Block::Live(fence::live(&code, line, |words, line| self.fragment(words, line))?)),
-            "experiment" => fence::experiment(&code, line, |words, line| self.fragment(words, line)),
             "figure" => {
                 let figure = figure::parse(&code, line, |words, line| self.fragment(words, line))?;
                 self.warnings.extend(figure::problems(&figure));

@@ -76,6 +76,11 @@ impl Note {
         self.body.iter().filter_map(|block| if let Block::Step(step) = block { Some(&**step) } else { None }).collect()
     }
 
+    /// Its scenes in order.
+    pub fn scenes(&self) -> Vec<&crate::scene::SceneBlock> {
+        crate::scene::all_in(&self.body).collect()
+    }
+
     /// The ids and texts of the page's headings, for links to them and for the table of contents.
     pub fn headings(&self) -> Vec<(String, String)> {
         let heading = |block: &Block| match block {
@@ -132,6 +137,7 @@ pub fn parse_note(path: &str, text: &str) -> Result<Note, ParseError> {
     let spotlight = Spotlight { view, ..Spotlight::about(focus::targets(&focus)) };
 
     let mut body = markdown::parse(body, first_line)?;
+    crate::scene::parse::place_in_note(slug, &mut body.blocks)?;
     let setup = step::parse::setup(slug, &front, &mut body.blocks)?;
     if let Some(setup) = &setup {
         spotlight::commands::assign(&mut body.blocks, setup, &spotlight);

@@ -87,7 +87,14 @@ fn push_block(out: &mut String, block: &Block) {
             }
         }
         Block::Live(live) => push_inlines(out, &live.caption),
-        Block::Experiment { caption, .. } => push_inlines(out, caption),
+        Block::Scene(block) => {
+            for spans in [&block.task, &block.caption] {
+                push_inlines(out, spans);
+                out.push('\n');
+            }
+            out.extend(block.scene.scripts().flat_map(|script| [script, "\n"]));
+            push_blocks(out, &block.result);
+        }
         Block::Step(step) => {
             push_inlines(out, &step.title);
             out.push('\n');

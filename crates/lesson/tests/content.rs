@@ -69,13 +69,12 @@ fn the_course_covers_its_subjects() {
 
 #[test]
 fn every_note_can_be_tried_asks_a_question_and_says_what_breaks() {
-    check_notes("a run block or a step", |note| !note.runs().is_empty() || !note.steps().is_empty());
+    check_notes("a run block, a step or a scene", |note| {
+        note.runs().len() + note.steps().len() + note.scenes().len() > 0
+    });
     check_notes("a quiz", |note| note.body.iter().any(|b| matches!(b, Block::Quiz(_))));
     check_notes("a heading about what breaks", |note| {
         note.headings().iter().any(|(id, _)| id.starts_with("what-breaks"))
-    });
-    check_notes("at most one experiment", |note| {
-        note.body.iter().filter(|block| matches!(block, Block::Experiment { .. })).count() <= 1
     });
     check_notes("a focus", |note| !note.focus.is_empty());
     check_notes("the version it was checked against", |note| !note.since.is_empty());
@@ -131,7 +130,10 @@ fn words_of_blocks(blocks: &[Block], out: &mut String) {
             Block::Quiz(quiz) => [&quiz.question, &quiz.explanation].into_iter().for_each(|spans| words(spans, out)),
             Block::Figure(figure) => figure.captions.iter().for_each(|spans| words(spans, out)),
             Block::Live(live) => words(&live.caption, out),
-            Block::Experiment { caption, .. } => words(caption, out),
+            Block::Scene(scene) => {
+                [&scene.caption, &scene.task].into_iter().for_each(|spans| words(spans, out));
+                words_of_blocks(&scene.result, out);
+            }
             Block::Step(step) => words_of_blocks(&[&step.text[..], &step.hint, &step.result].concat(), out),
             Block::Code { .. } | Block::Run(_) | Block::Rule | Block::Proof(_) => {}
         }

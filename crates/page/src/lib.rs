@@ -26,6 +26,7 @@ pub mod reading;
 pub mod report;
 pub mod room;
 pub mod route;
+pub mod scene;
 pub mod session;
 pub mod store;
 pub mod theme;

@@ -85,6 +85,21 @@ impl<A> Node<A> {
         format!("<{0}{attributes}>{1}{kids}</{0}>", self.tag, escaped(&self.text))
     }
 
+    /// The same shapes and texts, which nobody can press or focus.
+    pub fn inert<B>(self) -> Node<B> {
+        let is_kept = |name: &str| !name.starts_with("aria-") && !matches!(name, "role" | "tabindex" | "id" | "type");
+        let kids = self.kids.into_iter().filter(|kid| !matches!(kid.tag, "desc" | "title"));
+
+        Node {
+            tag: if self.tag == "button" { "span" } else { self.tag },
+            key: self.key,
+            attributes: self.attributes.into_iter().filter(|(name, _)| is_kept(name)).collect(),
+            action: None,
+            text: self.text,
+            kids: kids.map(Self::inert).collect(),
+        }
+    }
+
     /// The actions of the element and its descendants, in the order of the document.
     pub fn actions(&self) -> Vec<&A> {
         self.action.iter().chain(self.kids.iter().flat_map(Self::actions)).collect()

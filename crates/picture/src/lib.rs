@@ -33,6 +33,7 @@ pub mod press;
 pub mod raft;
 pub mod restore;
 pub mod routes;
+pub mod scene;
 pub mod schedule;
 pub mod shapes;
 pub mod state;

@@ -35,6 +35,14 @@ impl WorldLink {
         self.act(|core| core.open_link(fragment));
     }
 
+    /// Goes on with a cluster that has run elsewhere on the page, in the Playground.
+    pub fn continue_with(self, session: Session) {
+        self.act(|core| {
+            core.open_session(session);
+            core.go_to_cluster();
+        });
+    }
+
     pub fn open_stored(self, draft: Draft) -> Result<(), String> {
         self.act(|core| core.open_stored(draft))
     }

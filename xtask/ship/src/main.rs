@@ -91,7 +91,7 @@ fn optimize(module: &Module) -> Result<()> {
     })
 }
 
-/// Divides the worker's optimized modules, and records the stories.
+/// Divides the worker's optimized modules, records the stories, and draws the scenes.
 fn divide(modules: &[Module]) -> Result<()> {
     // The stories are told and drawn by code in this program.
     let program = std::env::current_exe().context("this program's own file")?;
@@ -106,6 +106,13 @@ fn divide(modules: &[Module]) -> Result<()> {
         println!("build: trying the first visits, and dividing the worker's code by them");
         stages::divide(&modules, scratch, files)?;
         postbuild::compress(files)
+    })?;
+
+    let notes = sh::root().join("content/notes");
+    made_from.extend(site::files(&notes)?.iter().map(|file| notes.join(file)));
+    cache::update(&xtask::stills::folder(), &made_from, |scratch, files| {
+        println!("build: drawing the scenes");
+        stages::draw_stills(&modules, scratch, files)
     })
 }
 

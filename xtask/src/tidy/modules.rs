@@ -16,7 +16,7 @@ const SITE: &Floors = &[
     ("views", "new_cluster share report"),
     (
         "pages",
-        "learning drills experiments notes header practice shelf author banner design routes workbench dialogs startup app",
+        "learning drills scenes notes header practice shelf author banner design routes workbench dialogs startup app",
     ),
 ];
 

@@ -1,5 +1,5 @@
-//! Estimates the width of text. The site uses the fonts of the reader's system, so the estimate is for the widest common
-//! one, DejaVu Sans.
+//! Estimates the width of text. The estimate is for DejaVu Sans, which is wider than the site's typeface and
+//! than the fonts that stand in for it.
 
 /// The widths of the printable ASCII characters, in hundredths of the font size.
 const WIDTHS: [u8; 95] = [

@@ -20,14 +20,14 @@ const CHECK_TIMEOUT: u64 = 60 * SECOND;
 const OUTPUT_TIMEOUT: u64 = 2 * SECOND;
 
 /// Parses Markdown that begins at a line of the file.
-type Markdown<'a> = dyn FnMut(&str, u32) -> Result<Vec<Block>, ParseError> + 'a;
+pub(crate) type Markdown<'a> = dyn FnMut(&str, u32) -> Result<Vec<Block>, ParseError> + 'a;
 
 /// The lines from one `--- name` to the next.
-struct Section<'a> {
-    name: &'a str,
+pub(crate) struct Section<'a> {
+    pub name: &'a str,
     /// The line of the name.
-    line: u32,
-    text: String,
+    pub line: u32,
+    pub text: String,
 }
 
 impl Section<'_> {
@@ -89,7 +89,7 @@ pub(crate) fn step(id: &str, text: &str, line: u32, markdown: &mut Markdown<'_>)
 }
 
 /// The first section is the text below the title, and has no name.
-fn sections(text: &str, title_line: u32) -> Vec<Section<'_>> {
+pub(crate) fn sections(text: &str, title_line: u32) -> Vec<Section<'_>> {
     let mut finished = Vec::new();
     let mut open = Section { name: "", line: title_line, text: String::new() };
 

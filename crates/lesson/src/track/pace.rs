@@ -35,7 +35,7 @@ fn seconds(block: &Block) -> usize {
         Block::Step(step) if step.prediction.is_some() => 45,
         Block::Step(_) => 15,
         Block::Figure(figure) => 10 * figure.captions.len(),
-        Block::Experiment { .. } => 180,
+        Block::Scene(_) => 90,
         _ => 0,
     };
     doing + block_text(block).split_whitespace().count() * 60 / WORDS_PER_MINUTE

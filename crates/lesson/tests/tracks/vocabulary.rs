@@ -77,8 +77,10 @@ impl Wording {
                 {
                     break;
                 }
-                Block::Heading { text, .. } | Block::Paragraph(text) | Block::Experiment { caption: text, .. } => {
-                    self.add(text)
+                Block::Heading { text, .. } | Block::Paragraph(text) => self.add(text),
+                Block::Scene(scene) => {
+                    [&scene.caption, &scene.task].into_iter().for_each(|text| self.add(text));
+                    self.add_blocks(&scene.result);
                 }
                 Block::List { items, .. } => items.iter().for_each(|item| self.add_blocks(item)),
                 Block::Table { head, rows, .. } => rows.iter().flatten().chain(head).for_each(|cell| self.add(cell)),

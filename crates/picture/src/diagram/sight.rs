@@ -16,6 +16,8 @@ pub struct Sight<'a> {
     pub unfolded: &'a [Fold],
     /// Whether pods say why they fail. In an exercise, finding that out is the task.
     pub tells_causes: bool,
+    /// Whether the pods in the spotlight show their address and their label.
+    pub tells_labels: bool,
     cards: Vec<&'a Card>,
 }
 
@@ -28,7 +30,7 @@ impl<'a> Sight<'a> {
         unfolded: &'a [Fold],
     ) -> Self {
         let cards = objects.spaces.iter().flat_map(Space::cards).filter(|card| card.role == CardRole::Object).collect();
-        Self { scene, objects, flow, spotlight, unfolded, tells_causes: true, cards }
+        Self { scene, objects, flow, spotlight, unfolded, tells_causes: true, tells_labels: true, cards }
     }
 
     /// Whether a part is in the spotlight, or at an end of the leg that a story shows.

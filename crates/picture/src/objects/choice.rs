@@ -100,6 +100,19 @@ impl Choice {
         let lead = lead.and_then(|lead| chooser.index_of(&lead));
         Self { lead, ..chooser.choice }
     }
+
+    /// Leaves out the cards that neither the spotlight nor the visitors ask for.
+    pub fn only_subject(self) -> Self {
+        let kept: Vec<usize> = (0..self.cards.len()).filter(|index| self.cards[*index].rank <= Rank::Visited).collect();
+        let moved = |index: usize| kept.iter().position(|old| *old == index);
+        let tie = |tie: &Tie| Some(Tie { from: moved(tie.from)?, to: moved(tie.to)?, ..*tie });
+
+        Self {
+            cards: kept.iter().map(|index| self.cards[*index].clone()).collect(),
+            ties: self.ties.iter().filter_map(tie).collect(),
+            lead: self.lead.and_then(moved),
+        }
+    }
 }
 
 impl Chooser<'_> {

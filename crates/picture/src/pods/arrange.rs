@@ -115,6 +115,12 @@ impl Filling {
         (lowest(Detail::Workload), lowest(Detail::Notes))
     }
 
+    /// The height in which the pods of a room get their widest tiles, and say everything.
+    pub fn ease(picture: &Picture, room: &Room, contents: &Contents) -> f32 {
+        let flow = Flow { occupants: &contents.occupants, area: room.pods, picture, has_rails: room.trunk.is_some() };
+        flow.slots(ATTEMPTS[0]).map_or(f32::MAX, |slots| flow.height(&slots))
+    }
+
     /// The place of a pod that has a tile.
     pub fn slot_of(&self, occupant: usize) -> Option<&Slot> {
         self.slots.iter().find(|slot| slot.occupants.contains(&occupant))

@@ -7,7 +7,7 @@ mod words;
 
 pub use arrange::{Filling, ONE_ROW, Slot};
 pub use draw::{mark, shares};
-pub use occupant::{Census, Contents, Occupant};
+pub use occupant::{Census, Contents, Kind, Occupant};
 
 use crate::layout::Picture;
 use protocol::{Part, PodView};

@@ -210,7 +210,8 @@ impl<'a> Census<'a> {
         let Some(card @ Card { facts: Facts::Pod(facts), .. }) = self.sight.card(&pod.part()) else { return notes };
         notes.extend(self.call(card));
         notes.extend(facts.claims.first().map(|claim| (format!("mounts {claim}"), Health::Plain)));
-        if self.is_subject(pod) || self.lead.is_some_and(|service| self.needs_labels(service, pod)) {
+        let is_compared = self.lead.is_some_and(|service| self.needs_labels(service, pod));
+        if self.sight.tells_labels && (self.is_subject(pod) || is_compared) {
             let words = facts.address.iter().chain(facts.labels.first()).cloned().collect::<Vec<_>>().join(" · ");
             notes.extend((!words.is_empty()).then_some((words, Health::Plain)));
         }

@@ -9,6 +9,7 @@ mod division;
 mod files;
 mod layout;
 mod recording;
+mod stills;
 #[cfg(test)]
 mod tests;
 mod trial;
@@ -65,13 +66,29 @@ struct Usage {
 
 /// Writes the scripts and the divided files of all modules to `out`. The trials run in the folder `scratch`.
 pub fn divide(modules: &[Module], scratch: &Path, out: &Path) -> Result<()> {
-    write(&scratch.join("package.json"), "{ \"type\": \"module\" }\n")?;
-    for module in modules {
-        copy_with_counters(&module.folder, scratch)?;
-    }
+    prepare(modules, scratch)?;
 
     let usages = run_trials(scratch, out)?;
     modules.iter().try_for_each(|module| module.divide(&usages, out))
+}
+
+/// Writes the picture of each scene of the notes to `out`. They run in the folder `scratch`.
+pub fn draw_stills(modules: &[Module], scratch: &Path, out: &Path) -> Result<()> {
+    prepare(modules, scratch)?;
+
+    let content = read_content()?;
+    let scenes: Vec<_> = content.notes.iter().flat_map(|(_, note)| note.scenes()).map(|block| &block.scene).collect();
+    stills::draw_all(&scenes, scratch, out)
+}
+
+fn prepare(modules: &[Module], scratch: &Path) -> Result<()> {
+    write(&scratch.join("package.json"), "{ \"type\": \"module\" }\n")?;
+    modules.iter().try_for_each(|module| copy_with_counters(&module.folder, scratch))
+}
+
+fn read_content() -> Result<lesson::folder::Content> {
+    let content = lesson::folder::read(&sh::root().join("content"));
+    content.map_err(|problems| anyhow!(problems.iter().map(ToString::to_string).collect::<Vec<_>>().join("\n")))
 }
 
 fn copy_with_counters(folder: &Path, scratch: &Path) -> Result<()> {
@@ -87,9 +104,7 @@ fn copy_with_counters(folder: &Path, scratch: &Path) -> Result<()> {
 
 /// Runs the visits of both clusters side by side. They share the machine's files. The recorded stories go to `out`.
 fn run_trials(scratch: &Path, out: &Path) -> Result<BTreeMap<String, Usage>> {
-    let content = lesson::folder::read(&sh::root().join("content"));
-    let content =
-        content.map_err(|problems| anyhow!(problems.iter().map(ToString::to_string).collect::<Vec<_>>().join("\n")))?;
+    let content = read_content()?;
 
     let visit = |cluster: Cluster, module: &str| {
         let mut worker = trial::Worker::spawn(scratch, module)?;

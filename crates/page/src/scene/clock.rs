@@ -1,0 +1,92 @@
+//! When the clock of a scene runs, hurries and rests. All times are microseconds of world time.
+
+use calendar::micros::SECOND;
+use lesson::scene::Scene;
+
+/// How long a cluster runs on after its start or a change, at normal speed.
+const AFTERMATH: u64 = 3 * SECOND;
+/// For how long nothing has to happen before the clock hurries, at normal speed.
+const DULL: u64 = 3 * SECOND / 2;
+/// A cluster that never settles, as in a crash loop, rests after this many times the scene's `within`.
+const OVERTIME: u64 = 2;
+/// The number of skips that the scene's `within` takes if nothing happens.
+const SKIPS: u64 = 8;
+
+/// What the clock does, from busiest to calmest.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Pace {
+    Starting,
+    /// It hurries over a time in which nothing happens.
+    Skipping,
+    Running,
+    /// It waits for you, so that a result stays in view.
+    AtRest,
+    /// By you.
+    Paused,
+}
+
+pub(super) struct Clock {
+    speed: u64,
+    within: u64,
+    /// When the latest control took effect, and when the picture last changed.
+    pub acted_at: u64,
+    changed_at: u64,
+    /// Until when it runs even if nothing changes.
+    awake_until: u64,
+    /// The time at which the current skip began, and the time that skips have taken since the latest control.
+    pub skipping_since: Option<u64>,
+    pub skipped: u64,
+}
+
+impl Clock {
+    pub fn new(scene: &Scene) -> Self {
+        let (speed, within) = (scene.speed.into(), scene.within);
+        Self { speed, within, acted_at: 0, changed_at: 0, awake_until: 0, skipping_since: None, skipped: 0 }
+    }
+
+    /// The world time that passes in a time of yours.
+    pub fn scaled(&self, time: u64) -> u64 {
+        time * self.speed / 1_000
+    }
+
+    pub fn open(&mut self, now: u64) {
+        self.acted_at = now;
+        self.changed_at = now;
+        self.awake_until = now;
+    }
+
+    pub fn act(&mut self, now: u64) {
+        self.acted_at = now;
+        self.changed_at = now;
+        self.awake_until = now + self.within;
+        self.skipped = 0;
+    }
+
+    pub fn change(&mut self, now: u64) {
+        self.changed_at = now;
+    }
+
+    /// Stops waiting for effects, because the one that counts is there.
+    pub fn conclude(&mut self, now: u64) {
+        self.awake_until = self.awake_until.min(now);
+    }
+
+    pub fn is_at_rest(&self, now: u64) -> bool {
+        let settled_at = self.changed_at + self.scaled(AFTERMATH);
+        now >= self.awake_until.max(settled_at.min(self.acted_at + OVERTIME * self.within))
+    }
+
+    /// By how much to hurry now, if at all. `is_busy` says that a command is running.
+    pub fn skip(&self, now: u64, is_busy: bool) -> Option<u64> {
+        // Slow motion is for watching timers.
+        let is_dull = self.speed >= 1_000 && now >= self.changed_at + self.scaled(DULL);
+        let stride = (self.within / SKIPS).max(3 * SECOND);
+        let left = if is_busy { stride } else { self.awake_until.saturating_sub(now) };
+
+        (is_dull && self.skipping_since.is_none() && left > SECOND).then_some(stride.min(left))
+    }
+
+    pub fn end_skip(&mut self, now: u64) {
+        self.skipped += self.skipping_since.take().map_or(0, |since| now.saturating_sub(since));
+    }
+}

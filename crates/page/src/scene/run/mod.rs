@@ -1,0 +1,267 @@
+//! One cluster of a scene: what it is told, and what it has reported.
+
+mod orders;
+mod questions;
+mod reports;
+
+use super::Effect;
+use super::clock::{Clock, Pace};
+use super::series::{Column, Series};
+use super::transcript::{Line, Transcript};
+use crate::cluster;
+use lesson::scene::{Act, ControlKind, Scene, Traffic};
+use protocol::store::KeysView;
+use protocol::timeline::TimelineRequest;
+use protocol::{ClockControl, Flow, PodView, RaftView, Session, TerminalId, ToWorld, WireMessage};
+use questions::Question;
+use std::collections::{BTreeMap, VecDeque};
+use std::sync::Arc;
+
+/// Every reader begins with the same cluster.
+const SEED: u64 = 1;
+const TERMINAL: TerminalId = TerminalId(0);
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Phase {
+    /// It has no worker.
+    Asleep,
+    Starting,
+    Ready,
+    /// With the reason.
+    Failed(String),
+}
+
+/// An act, with the index of its control.
+type Order = (Option<usize>, Act);
+
+/// The script in the terminal.
+struct Typed {
+    order: Order,
+    at: u64,
+    /// How many commands had ended before it, and the id of the latest.
+    ended_before: u32,
+    after_command: u64,
+    is_logged: bool,
+}
+
+pub struct Run {
+    scene: Arc<Scene>,
+    side: usize,
+    pub phase: Phase,
+    session: Session,
+    outbox: Vec<ToWorld>,
+
+    /// The world time in microseconds.
+    pub now: u64,
+    clock: Clock,
+    is_ticking: bool,
+    /// Whether the cluster has been ready, and whether the worker has reported it since it was last started.
+    has_opened: bool,
+    pub has_picture: bool,
+    skips: u32,
+
+    queue: VecDeque<Order>,
+    typed: Option<Typed>,
+    ended: u32,
+    last_command: u64,
+    transcript: Transcript,
+    /// Whether a command of the latest control has failed, or has not ended by itself.
+    pub has_failed: bool,
+    pub has_hung: bool,
+    /// The world times at which you have used a control.
+    pub acted: Vec<u64>,
+    /// The latest button, with its time.
+    pressed: Option<(usize, u64)>,
+
+    traffic: Option<Traffic>,
+    renew_at: u64,
+    /// The answered and the failed requests of each second since the latest button.
+    requests: BTreeMap<u64, Column>,
+
+    questions: VecDeque<Question>,
+    /// The id of the latest question, and that question until it is answered.
+    asked: (u64, Option<Question>),
+    asked_at: Option<u64>,
+
+    pub cluster: cluster::Scene,
+    pub flow: Option<Flow>,
+    pub raft: RaftView,
+    pub keys: Option<KeysView>,
+    /// The messages of the latest frame.
+    pub wire: Vec<WireMessage>,
+    /// One for each chart.
+    pub series: Vec<Series>,
+    /// The output of the scene's `watch`.
+    pub watched: String,
+    pub is_solved: bool,
+    /// What the goal's check has said last; `None` before its first answer.
+    pub verdict: Option<String>,
+}
+
+impl Run {
+    pub(super) fn new(scene: Arc<Scene>, side: usize) -> Self {
+        Self {
+            side,
+            phase: Phase::Asleep,
+            session: Session::of_lab(SEED, scene.sides[side].world.clone()),
+            outbox: Vec::new(),
+            now: 0,
+            clock: Clock::new(&scene),
+            is_ticking: false,
+            has_opened: false,
+            has_picture: false,
+            skips: 0,
+            queue: VecDeque::new(),
+            typed: None,
+            ended: 0,
+            last_command: 0,
+            transcript: Transcript::default(),
+            has_failed: false,
+            has_hung: false,
+            acted: Vec::new(),
+            pressed: None,
+            traffic: scene.traffic.clone(),
+            renew_at: 0,
+            requests: BTreeMap::new(),
+            questions: VecDeque::new(),
+            asked: (0, None),
+            asked_at: None,
+            cluster: cluster::Scene::default(),
+            flow: None,
+            raft: RaftView::default(),
+            keys: None,
+            wire: Vec::new(),
+            series: scene.charts.iter().map(|chart| Series::new(&scene, chart)).collect(),
+            watched: String::new(),
+            is_solved: false,
+            verdict: None,
+            scene,
+        }
+    }
+
+    pub(super) fn session(&self) -> Session {
+        Session { now: self.now, ..self.session.clone() }
+    }
+
+    pub(super) fn is_ticking(&self) -> bool {
+        self.is_ticking
+    }
+
+    /// The commands of the latest control and their output, followed by the commands that still wait.
+    pub fn lines(&self) -> Vec<Line> {
+        let mut waiting = Transcript::default();
+        self.queue.iter().for_each(|(_, act)| waiting.add_act(act));
+        [&self.transcript.lines[..], &waiting.lines].concat()
+    }
+
+    /// The world time that the clock has skipped since the latest control, in microseconds.
+    pub fn skipped(&self) -> u64 {
+        self.clock.skipped
+    }
+
+    /// The requests since the latest button: answered, and failed.
+    pub fn requests(&self) -> Column {
+        self.requests.values().fold((0, 0), |sum, value| (sum.0 + value.0, sum.1 + value.1))
+    }
+
+    /// Whether commands are running or waiting.
+    pub fn is_busy(&self) -> bool {
+        self.typed.is_some() || !self.queue.is_empty()
+    }
+
+    pub(super) fn pace(&self) -> Pace {
+        match self.phase {
+            Phase::Starting => Pace::Starting,
+            Phase::Ready if self.clock.skipping_since.is_some() => Pace::Skipping,
+            Phase::Ready if !self.is_at_rest() || self.asked.1.is_some() => Pace::Running,
+            _ => Pace::AtRest,
+        }
+    }
+
+    fn is_at_rest(&self) -> bool {
+        !self.is_busy() && self.clock.is_at_rest(self.now)
+    }
+
+    /// Whether the picture has a pod: the scene names it, its owner, or a Service that has it as an endpoint.
+    pub fn shows(&self, pod: &PodView) -> bool {
+        let spotlight = &self.scene.spotlight;
+        let mut services = self.cluster.known.services.iter().filter(|service| service.namespace == pod.namespace);
+        spotlight.contains(&pod.part())
+            || services.any(|service| service.pods.contains(&pod.name) && spotlight.contains(&service.part()))
+    }
+
+    pub(super) fn enqueue(&mut self, control: Option<usize>, acts: &[Act]) {
+        // Only the last position of a slider counts.
+        let is_slider = control.is_some_and(|index| self.scene.controls[index].kind == ControlKind::Slider);
+        self.queue.retain(|(other, _)| !is_slider || *other != control);
+
+        if !self.is_busy() {
+            self.transcript = Transcript::default();
+            self.has_failed = false;
+        }
+        self.queue.extend(acts.iter().map(|act| (control, act.clone())));
+    }
+
+    /// Lets the clock run on, as it does after a control.
+    pub(super) fn wake(&mut self) {
+        self.clock.act(self.now);
+    }
+
+    pub(super) fn fail(&mut self, reason: String) {
+        self.phase = Phase::Failed(reason);
+        self.is_ticking = false;
+    }
+
+    /// Does what is due, and returns what that asks of the worker.
+    pub(super) fn go_on(&mut self, has_turn: bool, may_tick: bool) -> Vec<Effect> {
+        match self.phase {
+            Phase::Failed(_) => return vec![Effect::End(self.side)],
+            Phase::Asleep if has_turn => {
+                self.phase = Phase::Starting;
+                return vec![Effect::Spawn(self.side)];
+            }
+            Phase::Asleep => {}
+            _ if !has_turn => {
+                self.fall_asleep();
+                return vec![Effect::End(self.side)];
+            }
+            Phase::Starting => {}
+            Phase::Ready => {
+                self.keep_traffic();
+                self.perform();
+                self.ask();
+                self.drive_clock(may_tick);
+            }
+        }
+        self.outbox.drain(..).map(|message| Effect::Send(self.side, message)).collect()
+    }
+
+    fn fall_asleep(&mut self) {
+        if let Some(typed) = self.typed.take_if(|typed| !typed.is_logged) {
+            self.transcript.lines.pop();
+            self.queue.push_front(typed.order);
+        }
+
+        self.phase = Phase::Asleep;
+        self.is_ticking = false;
+        self.skips = 0;
+        self.renew_at = 0;
+        self.asked.1 = None;
+        self.clock.end_skip(self.now);
+        self.outbox.clear();
+    }
+
+    fn drive_clock(&mut self, may_tick: bool) {
+        let should_tick = may_tick && !self.is_at_rest();
+        if std::mem::replace(&mut self.is_ticking, should_tick) != should_tick {
+            self.outbox.push(ToWorld::Clock(if should_tick { ClockControl::Play } else { ClockControl::Pause }));
+        }
+
+        // A chart gets a value between two skips.
+        let is_asking = self.asked.1.is_some();
+        if let Some(limit) = self.clock.skip(self.now, self.is_busy()).filter(|_| should_tick && !is_asking) {
+            self.clock.skipping_since = Some(self.now);
+            self.outbox.push(ToWorld::Timeline(TimelineRequest::Skip(limit)));
+        }
+    }
+}

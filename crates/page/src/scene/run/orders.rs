@@ -1,0 +1,89 @@
+//! Carries out the controls of a scene.
+
+use super::{Order, Run, TERMINAL, Typed};
+use calendar::micros::SECOND;
+use lesson::scene::{Act, ControlKind, Traffic};
+use lesson::step::press_targets;
+use protocol::{ClockControl, Fault, Input, ToWorld};
+
+/// How long a command may take beyond the scene's `within`.
+const COMMAND_TIMEOUT: u64 = 60 * SECOND;
+/// Traffic ends by itself after a few minutes, so it is ordered again after this time.
+const RENEWAL: u64 = 120 * SECOND;
+
+impl Run {
+    fn give(&mut self, input: Input) {
+        self.outbox.push(ToWorld::Input(input));
+    }
+
+    pub(super) fn keep_traffic(&mut self) {
+        if let Some(Traffic { namespace, service, rate }) = self.traffic.clone().filter(|_| self.now >= self.renew_at) {
+            self.renew_at = self.now + RENEWAL;
+            self.give(match rate {
+                0 => Input::Traffic { namespace, service, is_on: false },
+                _ => Input::TrafficRate { namespace, service, rate },
+            });
+        }
+    }
+
+    /// Carries out the waiting acts, up to the next script.
+    pub(super) fn perform(&mut self) {
+        let timeout = self.scene.within + COMMAND_TIMEOUT;
+        if let Some(typed) = self.typed.as_mut().filter(|typed| self.now > typed.at + timeout) {
+            typed.at = self.now;
+            self.has_hung = true;
+            self.give(Input::Interrupt { terminal: TERMINAL });
+        }
+
+        while self.typed.is_none()
+            && let Some(order) = self.queue.pop_front()
+        {
+            self.begin(order);
+        }
+    }
+
+    fn begin(&mut self, (control, act): Order) {
+        if let Some(button) = control.filter(|index| self.scene.controls[*index].kind == ControlKind::Button) {
+            self.pressed = Some((button, self.now));
+            self.requests.clear();
+        }
+        if self.clock.skipping_since.is_some() {
+            // Any control of the clock ends a skip.
+            self.outbox.push(ToWorld::Clock(ClockControl::Speed(self.scene.speed)));
+        }
+
+        self.transcript.add_act(&act);
+        self.acted.push(self.now);
+        self.clock.act(self.now);
+        self.has_hung = false;
+        // An answer about the cluster before this act must not count for the goal.
+        self.asked.1 = None;
+
+        match &act {
+            Act::Run(text) => {
+                self.give(Input::Submit { terminal: TERMINAL, text: text.clone() });
+                let (ended_before, after_command) = (self.ended, self.last_command);
+                let order = (control, act);
+                self.typed = Some(Typed { order, at: self.now, ended_before, after_command, is_logged: false });
+            }
+            Act::Press { component, fault } => {
+                for component in press_targets(component, *fault, &self.cluster.members) {
+                    self.give(Input::Fault { component, fault: *fault });
+                }
+            }
+            Act::Link { one, other, is_cut } => {
+                let ends = [one, other].map(|end| press_targets(end, Fault::Kill, &self.cluster.members));
+                for (one, other) in ends[0].iter().flat_map(|one| ends[1].iter().map(move |other| (one, other))) {
+                    if one != other {
+                        self.give(Input::Link { one: one.clone(), other: other.clone(), is_cut: *is_cut });
+                    }
+                }
+            }
+            Act::Traffic(traffic) => {
+                self.traffic = Some(traffic.clone());
+                self.renew_at = 0;
+                self.keep_traffic();
+            }
+        }
+    }
+}

@@ -1,0 +1,96 @@
+//! The picture of a scene: only its subject, in the look of the diagram, and its charts.
+
+mod chart;
+mod objects;
+
+use crate::element::el;
+use crate::raft::{self, Overlay, Packet, members::Clusters};
+use crate::store;
+use lesson::scene::{Act, Scene};
+use lesson::spotlight::View;
+use page::scene::{Run, Stage};
+use protocol::{Fault, Power};
+
+/// A press asks for something in the picture of etcd's members.
+pub type Node = crate::element::Node<raft::Action>;
+
+/// Draws one scene. Its pictures only grow, so that the text below them does not jump back and forth.
+#[derive(Default)]
+pub struct Easel {
+    /// For each side.
+    heights: Vec<objects::Heights>,
+}
+
+impl Easel {
+    /// An element for each side. `packets` are the messages between the members of the last one.
+    pub fn draw(&mut self, stage: &Stage, packets: &[Packet<'_>]) -> Vec<Node> {
+        let scene = &*stage.scene;
+        self.heights.resize_with(stage.runs.len(), Default::default);
+
+        let side = |((run, side), heights): ((&Run, &lesson::scene::Side), &mut objects::Heights)| {
+            let label = (!side.label.is_empty()).then(|| el("p", "scene-label").text(&side.label));
+            let charts = scene.charts.iter().zip(&run.series).map(|(chart, series)| chart::draw(chart, series, run));
+            let watched = scene.watch.as_ref().map(|command| watch(command, &run.watched));
+
+            let picture = match scene.spotlight.view {
+                Some(View::Raft) => Some(members(scene, run, if stage.runs.len() == 1 { packets } else { &[] })),
+                Some(View::Keys) => keys(run),
+                _ => objects::draw(scene, run, heights),
+            };
+            el("div", "scene-side").kids(label.into_iter().chain(picture).chain(charts).chain(watched).collect())
+        };
+        stage.runs.iter().zip(&scene.sides).zip(&mut self.heights).map(side).collect()
+    }
+
+    /// The picture without anything to press, as markup.
+    pub fn still(stage: &Stage) -> String {
+        let sides = Self::default().draw(stage, &[]);
+        let shapes = |side: Node| side.inert::<()>().markup().replace(".0\"", "\"");
+        format!(
+            "<div class=\"scene-sides\" aria-hidden=\"true\">{}</div>",
+            sides.into_iter().map(shapes).collect::<String>()
+        )
+    }
+}
+
+/// Whether you can kill members and cut links in the picture. A goal is about the controls.
+fn is_hands_on(scene: &Scene) -> bool {
+    scene.goal.is_none() && scene.sides.len() == 1
+}
+
+/// What a press in the picture does to a cluster.
+pub fn act_of(action: raft::Action, run: &Run) -> Option<Act> {
+    match action {
+        raft::Action::Member(component) => {
+            let member = run.cluster.members.iter().find(|member| member.name == component)?;
+            let fault = if member.power == Power::Stopped { Fault::Restart } else { Fault::Kill };
+            Some(Act::Press { component, fault })
+        }
+        raft::Action::Link { one, other, is_cut } => Some(Act::Link { one, other, is_cut }),
+        _ => None,
+    }
+}
+
+fn members(scene: &Scene, run: &Run, packets: &[Packet<'_>]) -> Node {
+    let overlay = Overlay { now: Some(run.now), is_slow: scene.speed < 1_000, packets, ..Overlay::default() };
+    let drawn = el("div", "scene-members").kids(raft::draw(&Clusters::of(&run.cluster.members, &run.raft), &overlay));
+    if is_hands_on(scene) {
+        return drawn;
+    }
+
+    let words = drawn.words();
+    drawn.inert().with("role", "img").with("aria-label", &words)
+}
+
+fn keys(run: &Run) -> Option<Node> {
+    let view = run.keys.as_ref()?;
+    let store = store::Scene::new(view, &[], run.now);
+    let nodes = store::draw::sentences(&store).into_iter().chain(store::draw::tables(&store, None));
+    Some(el("div", "scene-keys").kids(nodes.map(crate::element::Node::inert).collect()))
+}
+
+fn watch(command: &str, output: &str) -> Node {
+    el("div", "scene-watch")
+        .kid(el("p", "").kid(el("span", "").text("Now: ")).kid(el("code", "").text(command)))
+        .kid(el("pre", "").with("tabindex", "0").text(output))
+}

@@ -1,0 +1,68 @@
+//! The buttons, switches and sliders of a scene. They have the markup of those in `lesson::scene::html`.
+
+use super::link::SceneLink;
+use crate::base::flow::FlowLink;
+use leptos::{either::EitherOf3, prelude::*};
+use lesson::scene::{Choice, Control, ControlKind};
+use page::scene::Event;
+use web_sys::HtmlInputElement;
+
+#[component]
+pub fn Controls(link: SceneLink) -> impl IntoView {
+    let has_failed = link.select(|stage| stage.failure().is_some());
+    let controls = link.peek(|stage| stage.scene.controls.clone()).into_iter().enumerate();
+
+    let controls = controls.map(|(index, control)| {
+        let position = link.select(move |stage| stage.positions[index]);
+        let choose = Callback::new(move |position| link.send(Event::Choose(Choice { control: index, position })));
+
+        match control.kind {
+            ControlKind::Button => EitherOf3::A(view! {
+                <button type="button" class="button" on:click=move |_| choose.run(0)>{control.label}</button>
+            }),
+            ControlKind::Switch => EitherOf3::B(view! {
+                <button
+                    type="button"
+                    class="button scene-switch"
+                    role="switch"
+                    aria-checked=move || (position.get() == 1).to_string()
+                    on:click=move |_| choose.run(1 - position.get_untracked())
+                >
+                    {control.label}
+                </button>
+            }),
+            ControlKind::Slider => EitherOf3::C(view! { <Slider control position choose /> }),
+        }
+    });
+
+    view! { <fieldset class="scene-controls" aria-label="Controls" disabled=has_failed>{controls.collect_view()}</fieldset> }
+}
+
+/// Its value follows the thumb at once, but its commands only run when you let go.
+#[component]
+fn Slider(control: Control, position: Memo<usize>, choose: Callback<usize>) -> impl IntoView {
+    let values: Vec<String> = control.positions.into_iter().map(|position| position.value).collect();
+    let last = values.len() - 1;
+
+    let dragged = RwSignal::new(None);
+    let value = Memo::new(move |_| values[dragged.get().unwrap_or(position.get())].clone());
+    let thumb = move |event| (event_target::<HtmlInputElement>(&event).value_as_number() as usize).min(last);
+
+    view! {
+        <label class="scene-slider">
+            <span>{control.label}</span>
+            <input
+                type="range"
+                max=last
+                prop:value=move || position.get().to_string()
+                aria-valuetext=value
+                on:input=move |event| dragged.set(Some(thumb(event)))
+                on:change=move |event| {
+                    choose.run(thumb(event));
+                    dragged.set(None);
+                }
+            />
+            <b aria-hidden="true">{value}</b>
+        </label>
+    }
+}
