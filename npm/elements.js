@@ -1,4 +1,4 @@
-// <kubarium-cluster> and <kubarium-lab> show a cluster or a lab in any page, in a frame with the site from the
+// <kubarium-cluster>, <kubarium-lab> and <kubarium-scene> show a cluster, a lab or a scene in any page, in a frame with the site from the
 // folder of this file. docs/embed.md describes their attributes and events.
 
 // The build puts each module in the place of its `import`, so each one comes after those that it uses.
@@ -470,8 +470,34 @@ class Lab extends Embedded {
   }
 }
 
+class Scene extends Lab {
+  /** The scene is in a file, or in a `<script type="text/markdown">` inside the element. */
+  async carried() {
+    if (this.getAttribute('src')) return super.carried();
+    if (document.readyState === 'loading') await new Promise((done) => addEventListener('DOMContentLoaded', done, { once: true }));
+
+    const text = this.querySelector('script[type="text/markdown"]')?.textContent.replace(/^\s*\n/, '');
+    if (!text) throw new Error('This element needs a file in “src”, or a <script type="text/markdown"> with the scene inside it.');
+
+    const indent = /^[ \t]*/.exec(text)[0];
+    return `lab=${base64url(text.replace(new RegExp(`^${indent}`, 'gm'), ''))}`;
+  }
+
+  page() {
+    return 'labs/foreign';
+  }
+
+  what() {
+    return 'scene';
+  }
+
+  label() {
+    return 'A figure with a simulated cluster';
+  }
+}
+
 if (globalThis.customElements) {
-  for (const [name, element] of [['kubarium-cluster', Cluster], ['kubarium-lab', Lab]]) {
+  for (const [name, element] of [['kubarium-cluster', Cluster], ['kubarium-lab', Lab], ['kubarium-scene', Scene]]) {
     const known = customElements.get(name);
     if (known) {
       console.warn(`${HERE} does nothing: <${name}> is already defined by ${known.from ?? 'another script'}. Keep one of the two script tags.`);

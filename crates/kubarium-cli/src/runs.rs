@@ -8,6 +8,7 @@ use lesson::Run;
 use lesson::output::{AFTERMATH, BLOCK_LIMIT};
 use protocol::{EtcdRelease, Nodes, Session, Setup, TerminalId};
 use tutorial::compare::{Tolerance, difference};
+use tutorial::foreign;
 use tutorial::runner::{End, Order};
 use world::{World, WorldSetup};
 
@@ -40,8 +41,7 @@ pub fn run(words: &[String]) -> Result<(), String> {
         return crate::scenes::prove_one(&format!("{file}.md"), id, !flags.is_empty());
     }
     if std::path::Path::new(source).is_file() {
-        let text = std::fs::read_to_string(source).map_err(|error| format!("{source}: {error}"))?;
-        let note = lesson::parse_note(source, &text).map_err(|error| format!("{source}: {error}"))?;
+        let note = read_note(source)?;
         let runs: Vec<_> = note.runs_and_proofs().into_iter().map(|run| (source.as_str(), run)).collect();
         return report(&runs, &[(source.clone(), note.clone())], !flags.is_empty());
     }
@@ -51,6 +51,14 @@ pub fn run(words: &[String]) -> Result<(), String> {
     let runs: Vec<_> = content.runs().into_iter().filter(|(path, _)| is_named(path)).collect();
     let notes: Vec<_> = content.notes.iter().filter(|(path, _)| is_named(path)).cloned().collect();
     report(&runs, &notes, !flags.is_empty())
+}
+
+/// Reads the file of a note, or one that only has scenes.
+pub(crate) fn read_note(path: &str) -> Result<lesson::Note, String> {
+    let text = std::fs::read_to_string(path).map_err(|error| format!("{path}: {error}"))?;
+    let note =
+        if foreign::is_only_scenes(&text) { foreign::read_scenes(&text) } else { lesson::parse_note(path, &text) };
+    note.map_err(|error| format!("{path}: {error}"))
 }
 
 /// Proves run blocks, and the steps and scenes of notes, and prints the results.

@@ -61,8 +61,7 @@ pub fn prove_all(notes: &[(String, Note)], mut report: impl FnMut(&str, Result<S
 /// # Errors
 /// If there is no such scene, or it does not hold.
 pub fn prove_one(path: &str, id: &str, is_verbose: bool) -> Result<(), String> {
-    let text = std::fs::read_to_string(path).map_err(|error| format!("{path}: {error}"))?;
-    let note = lesson::parse_note(path, &text).map_err(|error| format!("{path}: {error}"))?;
+    let note = crate::runs::read_note(path)?;
     let scenes = note.scenes();
     let block = scenes.iter().find(|block| block.scene.id == id).ok_or(format!("{path} has no scene `{id}`"))?;
 

@@ -48,6 +48,7 @@ pub fn picture(members: &[String], nodes: Nodes, wants: &Wants) -> Picture {
     let spare = if wants.is_zoomed_out { 0.0 } else { height } - if is_wide { 440.0 } else { 560.0 };
     let reach = match wants.density {
         Density::Easy => 32.0 + (spare / 5.0).clamp(0.0, 22.0).round(),
+        Density::Tight if height < LOW => 20.0,
         Density::Tight => 22.0,
         Density::Omitted => 6.0,
     };
@@ -259,7 +260,9 @@ impl Town<'_> {
 
         let [kubelet, proxy, runtime] = rects;
         let (api, lane, (x, y)) = (Program::ApiServer.all(), hub.right() - 12.0, kubelet.center());
-        self.picture.captions.push(("caption", (runtime.x + 8.0, runtime.y - 6.0), "node agents"));
+        if runtime.y > 20.0 {
+            self.picture.captions.push(("caption", (runtime.x + 8.0, runtime.y - 6.0), "node agents"));
+        }
         self.picture.arrow(&names[0], &api, &[], vec![(kubelet.x, y), (lane, y), (lane, hub.y)]);
         self.picture.arrow(&names[1], &api, &[], vec![(proxy.x, hub.center().1), (hub.right(), hub.center().1)]);
         self.picture.arrow(&names[0], &names[2], &[], vec![(x, kubelet.y), (x, runtime.bottom())]);

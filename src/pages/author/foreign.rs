@@ -102,6 +102,7 @@ fn mark_layout(lab: LocalResource<Result<Foreign, String>>) {
     Effect::new(move || {
         let layout = match lab.get() {
             Some(Err(_)) => "refused",
+            Some(Ok(lab)) if lab.is_on_its_own() => "scenes",
             Some(Ok(Foreign::Steps(scenario))) if scenario.format == Format::Killercoda => "steps folder",
             Some(Ok(Foreign::Steps(_))) => "steps",
             _ => "",
@@ -137,7 +138,7 @@ fn start(router: Router, world: AuthorFacet, lab: &Foreign, encoded: String) {
     if let Some(setup) = lab.new_world(world.session().lab.as_ref(), dom::random_seed()) {
         world.start_lab(setup, Entry::new(format!("lab/{FOREIGN}"), lab.title().to_owned(), Origin::Lab));
     }
-    if is_first {
+    if is_first && !lab.is_on_its_own() {
         world.wake();
     }
 

@@ -1,10 +1,11 @@
 //! What a scene says: its commands with their output, how far its goal is, and what its clock does.
 
 use super::link::SceneLink;
-use crate::base::flow::FlowLink;
+use crate::base::{flow::FlowLink, route::Route, router::Router};
 use crate::link::world_link::NoteFacet;
 use leptos::prelude::*;
-use page::scene::{Event, Line, LineKind, Pace, wording};
+use page::scene::{Event, Line, LineKind, Pace, Stage, wording};
+use page::session;
 
 #[component]
 pub fn Transcript(link: SceneLink) -> impl IntoView {
@@ -47,7 +48,8 @@ pub fn Progress(link: SceneLink) -> impl IntoView {
 #[component]
 pub fn Bar(link: SceneLink) -> impl IntoView {
     let world = NoteFacet::from_context();
-    let pace = link.select(page::scene::Stage::pace);
+    let router: Router = expect_context();
+    let pace = link.select(Stage::pace);
     let said = link.select(wording::clock);
     let failure = link.select(|stage| stage.failure().map(wording::failure));
     let has_cluster = link.select(|stage| stage.main_run().has_picture);
@@ -57,7 +59,18 @@ pub fn Bar(link: SceneLink) -> impl IntoView {
         Pace::AtRest => "Run on",
         Pace::Starting | Pace::Running | Pace::Skipping => "Pause",
     };
-    let open = move |_| world.continue_with(link.peek(page::scene::Stage::session));
+    let open = move |_| {
+        let session = link.peek(Stage::session);
+        if !router.embedded {
+            return world.continue_with(session);
+        }
+
+        // A frame stores nothing, and has no room for a console.
+        if let Ok(fragment) = session::to_link(&session) {
+            let address = router.asset(&format!("{}.html#{fragment}", Route::Playground.path()));
+            let _ = window().open_with_url_and_target_and_features(&address, "_blank", "noopener");
+        }
+    };
 
     view! {
         {move || failure.get().map(|words| view! { <p class="scene-failure" role="alert">{words}</p> })}

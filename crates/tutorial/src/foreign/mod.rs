@@ -41,7 +41,9 @@ impl Foreign {
     }
 
     fn open_markdown(text: &str, folder: &mut dyn Folder) -> Result<Self, ParseError> {
-        if Format::of(text) == Format::Steps {
+        if is_only_scenes(text) {
+            Ok(Self::Note(Arc::new(read_scenes(text)?)))
+        } else if Format::of(text) == Format::Steps {
             let in_text = |mistake: Mistake| ParseError { line: mistake.line as u32, what: mistake.what };
             Ok(Self::Steps(Arc::new(scenario::open(TEXT, text, folder).map_err(in_text)?)))
         } else if is_note(text) {
@@ -57,6 +59,11 @@ impl Foreign {
             Self::Steps(scenario) => &scenario.title,
             Self::Note(note) => &note.title,
         }
+    }
+
+    /// Whether it needs no cluster beside it, because it is a note with scenes and without steps.
+    pub fn is_on_its_own(&self) -> bool {
+        matches!(self, Self::Note(note) if note.setup.is_none())
     }
 
     /// The world to start; `None` if the open one is already that of the lab. `seed` draws the values of a task.
@@ -113,10 +120,10 @@ fn read(text: &str) -> Result<Lab, ParseError> {
     Ok(lab)
 }
 
-/// Whether a text is a note with `step` blocks, in contrast to the formats with fixed sections.
+/// Whether a text is a note with steps or scenes, in contrast to the formats with fixed sections.
 fn is_note(text: &str) -> bool {
     let has_line = |beginning: &str| text.lines().any(|line| line.starts_with(beginning));
-    Format::of(text) == Format::Page && has_line("```step ") && !has_line("## Situation")
+    Format::of(text) == Format::Page && (has_line("```step ") || has_line("```scene ")) && !has_line("## Situation")
 }
 
 /// Parses such a note. Its cluster has the same name as that of any foreign lab.
@@ -124,6 +131,24 @@ fn read_note(text: &str) -> Result<Note, ParseError> {
     let mut note = lesson::parse_note(WORLD, text)?;
     note.setup.iter_mut().for_each(|setup| WORLD.clone_into(&mut setup.name));
     Ok(note)
+}
+
+/// Whether a text begins with a scene, and so has no header.
+pub fn is_only_scenes(text: &str) -> bool {
+    text.trim_start_matches(['\u{feff}', '\r', '\n']).starts_with("```scene")
+}
+
+/// Parses such a text as a note without a summary, whose page has no heading.
+///
+/// # Errors
+/// The first mistake, with its line.
+pub fn read_scenes(text: &str) -> Result<Note, ParseError> {
+    const HEADER: &str = "---\ntitle: A scene\nsummary: -\nsection: -\n---\n";
+    let in_text =
+        |error: ParseError| ParseError { line: error.line.saturating_sub(HEADER.lines().count() as u32), ..error };
+
+    let note = read_note(&[HEADER, text.trim_start_matches('\u{feff}')].concat()).map_err(in_text)?;
+    Ok(Note { summary: String::new(), ..note })
 }
 
 /// A lab in the editor.
@@ -201,6 +226,15 @@ mod tests {
 
         assert_eq!(open(&EXAMPLE.replace("A colleague", "A friend")).new_world(Some(&world), 2), None);
         assert!(open(&EXAMPLE.replace("shop", "store")).new_world(Some(&world), 2).is_some());
+    }
+
+    #[test]
+    fn a_scene_needs_no_header_and_no_cluster_beside_it() {
+        let text = "```scene a\nOne key.\n--- world etcd\n--- button Write\netcdctl put a 1\n```\n";
+        assert!(Foreign::open(text, &mut Unread).is_ok_and(|lab| lab.is_on_its_own()));
+
+        let mistake = Foreign::open(&text.replace("world", "wrold"), &mut Unread).unwrap_err();
+        assert!(mistake.starts_with("Line 3: a scene has no section `wrold`"), "{mistake}");
     }
 
     #[test]

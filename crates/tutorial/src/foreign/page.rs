@@ -16,15 +16,16 @@ pub fn lab_page(context: &Context<'_>, lab: &Lab) -> String {
     lab.to_page(page_context(context), &Frame { head, ..Frame::default() })
 }
 
-/// Renders a note with steps.
+/// Renders a note with steps or scenes.
 pub fn note_page(context: &Context<'_>, note: &Note) -> String {
     let context = page_context(context);
-    let html = format!(
-        "<header><h1>{}</h1><p class=\"summary\">{}</p></header>{}",
-        escape(&note.title),
-        escape(&note.summary),
-        lesson::html::body(&context, note)
-    );
+    let title = escape(&note.title);
+    let head = match note.summary.as_str() {
+        "" => format!("<h1 class=\"visually-hidden\">{title}</h1>"),
+        summary => format!("<header><h1>{title}</h1><p class=\"summary\">{}</p></header>", escape(summary)),
+    };
+
+    let html = head + &lesson::html::body(&context, note);
     context.finish(html, note.data())
 }
 
