@@ -85,7 +85,11 @@ fn take_turns(link: SceneLink, at: Place, Turn { holder, is_holder_seen }: Turn)
         }
     };
     let wait = use_timeout_fn(claim, LINGERING).start;
-    Effect::new(move || is_due.get().then(|| wait(())));
+    Effect::new(move || {
+        if is_due.get() {
+            wait(());
+        }
+    });
 }
 
 #[component]

@@ -40,7 +40,7 @@ test('an exam keeps the work on each task, and scores the final state, whatever 
   await expect(site.input).toHaveValue(`k get namespace ${namespace} `, { timeout: 30_000 });
   // This tab keeps showing the task without its solution.
   const second = new Site(await context.newPage());
-  await second.open('notes/probes');
+  await second.open('notes/kubectl');
   await expect(second.log).toContainText('ready-', { timeout: 90_000 });
   await second.outputOf('echo aside');
   // The rollout has only begun when the task is left.

@@ -132,10 +132,10 @@ for (const share of shares(2)) {
 }
 
 test('a block of a note that needs Kubernetes offers to begin such a cluster, and runs there once its nodes are ready', async ({ site, page }) => {
-  await site.open('notes/node-not-ready');
+  await site.open('notes/kubectl');
   await newCluster(page, /^Three etcd/);
   await site.answers();
-  const block = page.locator('.run').filter({ hasText: 'kubectl get nodes' });
+  const block = page.locator('.run').filter({ hasText: 'kubectl get nodes -v=6' });
   await block.getByRole('button', { name: 'Run in console' }).click();
   await expect(block.getByRole('status')).toContainText('Kubernetes cluster');
   await button(page, 'Begin a Kubernetes cluster').click();

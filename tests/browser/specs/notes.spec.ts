@@ -15,18 +15,18 @@ test('a figure changes with its steps, by keyboard and by pointer', async ({ sit
 
 test('what a block creates stays until it is cleaned up, and its commands can be copied', async ({ site, page, context }) => {
   await context.grantPermissions(['clipboard-read', 'clipboard-write']);
-  await site.ready('notes/service-account-controllers');
-  const block = page.locator('.run').filter({ hasText: 'create namespace newspace' });
+  await site.ready('notes/exam-technique');
+  const block = page.locator('.run').filter({ hasText: 'create deployment quick' });
   await block.getByRole('button', { name: 'Copy' }).click();
-  await expect.poll(() => page.evaluate(() => navigator.clipboard.readText())).toMatch(/^kubectl create namespace.*\n.*\n.*,secrets$/);
+  await expect.poll(() => page.evaluate(() => navigator.clipboard.readText())).toMatch(/^kubectl create deployment.*\ncat ~\/quick.yaml$/);
   await block.getByRole('button', { name: 'Run in console' }).click();
-  await expect(site.log).toContainText('configmap/kube-root-ca.crt', { timeout: 60_000 });
+  await expect(site.log).toContainText('kind: Deployment', { timeout: 60_000 });
   await expect(block).toContainText('Your output matches.');
-  expect(await site.outputOf('kubectl get namespaces -o name')).toContain('namespace/newspace');
+  expect(await site.outputOf('ls ~/quick.yaml')).toEqual(['/root/quick.yaml']);
   await block.getByRole('button', { name: 'Run in console' }).click();
-  await expect(site.log).toContainText(/"newspace" deleted.*configmap\/kube-root-ca/s, { timeout: 60_000 });
+  await expect(site.log).toContainText(/rm ~\/quick.yaml.*kind: Deployment/s, { timeout: 60_000 });
   await block.getByRole('button', { name: 'Clean up' }).click();
-  await expect(site.log).toContainText(/"newspace" deleted.*"newspace" deleted/s);
+  await expect(site.log).toContainText(/rm ~\/quick.yaml.*rm ~\/quick.yaml/s);
 });
 
 test('the anchor of a renamed heading leads to its section', async ({ site, page }) => {

@@ -32,7 +32,7 @@ async function checkRoom(site: Site, page: Page) {
 }
 
 test('beside a note, the console has 14 lines and an editor 24', async ({ site, page }) => {
-  await site.ready('notes/probes');
+  await site.ready('notes/kubectl');
   await checkRoom(site, page);
 
   await site.run('seq 100 | less');

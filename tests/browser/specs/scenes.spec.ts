@@ -1,75 +1,121 @@
-// The figures that the reader controls, each on a cluster of its own.
-import type { Page } from '@playwright/test';
+// Scenes: the figures that the reader controls. crates/kubarium-cli/tests/scenes.rs has the rules of their flow.
+import type { Locator, Page } from '@playwright/test';
 import { button, excess, expect, test, violations } from '../support/site';
 
-const stage = (page: Page) => page.locator('.x-stage');
-const says = (page: Page, words: string | RegExp) => expect(stage(page).getByRole('status')).toContainText(words, { timeout: 60_000 });
+const SLOW = { timeout: 120_000 };
+const GOAL = `\`\`\`scene two
+The shop has one pod.
+--- show Deployment/shop
+--- setup
+kubectl create deployment shop --image=nginx
+kubectl rollout status deployment shop
+--- slider Replicas: 0..3 = 1
+kubectl scale deployment shop --replicas={{value}}
+--- goal Have <b>two</b> ready pods.
+[ "$(kubectl get deployment shop -o jsonpath={.status.readyReplicas})" = 2 ] || { echo "That is not two."; exit 1; }
+--- solution
+Replicas: 2
+--- result
+The ReplicaSet counts them.
+\`\`\`
+`;
+
 /** Other workers only download a file. */
 const worlds = (page: Page) => page.workers().filter((worker) => worker.url().includes('start-worker'));
-const toggle = (page: Page, name: string | RegExp) => stage(page).getByRole('switch', { name }).press('Space');
+const picture = (scene: Locator) => scene.locator('.scene-live svg.scene');
 
-test('a leader without links loses its write, and the figure runs only in view', async ({ site, page }) => {
+async function show(scene: Locator) {
+  await scene.evaluate((figure) => figure.scrollIntoView({ block: 'center' }));
+  await expect(scene).toHaveAttribute('data-has-picture', '', SLOW);
+}
+
+test('a leader without links loses its write, and the scene runs only in view', async ({ site, page }) => {
   await site.ready('notes/quorum-and-raft');
-  await says(page, 'starting');
+  const scene = page.locator('#scene-raft');
   expect(worlds(page)).toHaveLength(1);
-  await stage(page).scrollIntoViewIfNeeded();
-  await says(page, 'etcd-0 leads term 2');
-  await button(page, 'Pause the figure').press('Enter');
-  await toggle(page, 'Link between etcd-0 and etcd-1');
-  await toggle(page, 'Link between etcd-0 and etcd-2');
-  await button(page, 'Write to etcd-0').press('Enter');
-  await button(page, 'Resume the figure').press('Enter');
-  await says(page, /etcd-[12] leads term .* got no OK/);
-  const entry = stage(page).getByText('B', { exact: true });
-  await expect(entry).toHaveCount(1);
-  await toggle(page, 'Link between etcd-0 and etcd-1');
-  await toggle(page, 'Link between etcd-0 and etcd-2');
-  await expect(entry).toHaveCount(0, { timeout: 60_000 });
-  await toggle(page, /^etcd-0/);
-  await expect(stage(page).getByRole('switch', { name: /^etcd-0/ })).not.toBeChecked();
-  expect(await violations(page, '.experiment')).toEqual([]);
-  expect(await site.outputOf('etcdctl get A; echo code $?')).toEqual(['code 0']);
+  await show(scene);
 
-  await expect(stage(page)).toHaveAttribute('data-clock', 'running');
+  for (const other of ['etcd-1', 'etcd-2']) await scene.getByRole('button', { name: new RegExp(`^Cut.*etcd-0.*${other}`) }).press('Enter');
+  await scene.getByRole('button', { name: 'Write to etcd-0' }).press('Enter');
+  await expect(scene.getByRole('log')).toContainText(/put key.*Error/s, SLOW);
+  expect(await violations(page, '#scene-raft')).toEqual([]);
+  expect(await site.outputOf('etcdctl get first; echo code $?')).toEqual(['code 0']);
+
+  await scene.getByRole('button', { name: 'Write to etcd-1' }).click();
+  await expect(scene).toHaveAttribute('data-ticking');
   await page.getByRole('heading', { level: 1 }).scrollIntoViewIfNeeded();
-  await expect(stage(page)).toHaveAttribute('data-clock', 'stopped');
+  await expect(scene).not.toHaveAttribute('data-ticking');
   await page.locator('.prose').getByRole('link', { name: 'reading consistently', exact: true }).click();
   await expect.poll(() => worlds(page).length).toBe(1);
 });
 
-test('only a readiness probe stops a broken rollout', async ({ site, page }) => {
+test('only a readiness probe stops a broken rollout, and the console continues with its cluster', async ({ site, page }) => {
   await page.setViewportSize({ width: 390, height: 664 });
   await site.open('notes/deployments');
-  await stage(page).scrollIntoViewIfNeeded();
-  await says(page, 'All 4 pods run v1');
-  await page.getByRole('slider', { name: 'maxUnavailable' }).press('Home');
-  await page.getByRole('slider', { name: 'maxSurge' }).press('Home');
-  await says(page, 'cannot both be 0');
-  await page.getByRole('slider', { name: 'maxSurge' }).fill('3');
-  await button(page, 'Roll out a broken version').click();
-  await says(page, 'stuck, because v2 does not become ready. No request has failed.');
-  await expect(page.locator('.x-pod')).toHaveText(['v1', 'v1', 'v1', 'v1', 'v2', 'v2', 'v2']);
-  // The pods stand side by side, once they have moved to their places.
-  await expect(async () => {
-    const boxes = await page.locator('.x-pod rect').evaluateAll((all) => all.map((one) => one.getBoundingClientRect().toJSON()));
-    expect(boxes.filter((box, at) => box.left >= (boxes[at - 1]?.right ?? 0))).toHaveLength(7);
-  }).toPass({ timeout: 30_000 });
-  await toggle(page, 'Readiness probe');
-  await button(page, 'Roll out a broken version').click();
-  await says(page, /All 4 pods run v3 and count as ready\. (Requests have|\d+ requests) failed/);
-  expect(await violations(page, '.experiment')).toEqual([]);
+  const scene = page.locator('#scene-rollout');
+  await show(scene);
+
+  await scene.getByRole('button', { name: 'Roll out a broken version' }).click();
+  await expect(scene.getByRole('log')).toContainText('$((++release))');
+  await expect(picture(scene)).toHaveAccessibleName(/readiness probe fails/, SLOW);
+  await expect(scene).toContainText(/Waiting for you · \d+ s skipped/, SLOW);
+  await expect(scene).toContainText('none failed');
+
+  await scene.getByRole('switch', { name: 'Readiness probe' }).press('Space');
+  await expect(scene.locator('.scene-live .of-requests')).toContainText(/\d+ failed/, SLOW);
+  expect(await violations(page, '#scene-rollout')).toEqual([]);
   expect(await excess(page)).toBeLessThanOrEqual(0);
+
+  await page.setViewportSize({ width: 1366, height: 768 });
+  await scene.getByRole('button', { name: 'Open in the console' }).click();
+  await expect(page).toHaveURL(/playground/);
+  expect(await site.outputOf('kubectl get deployment shop -o jsonpath={..image}; echo', 120_000)).toEqual(['example.com/shop:broken-1']);
 });
 
-test('the autoscaler follows the load in both directions', async ({ site, page }) => {
-  await site.open('notes/autoscaling');
-  await stage(page).scrollIntoViewIfNeeded();
-  await says(page, 'The Deployment has');
-  await page.getByRole('slider', { name: 'Load' }).press('End');
-  await says(page, /has 6 pods.*maxReplicas allows no more/);
-  await page.getByRole('slider', { name: 'Scale down after' }).press('Home');
-  await page.getByRole('slider', { name: 'Load' }).press('Home');
-  await says(page, 'has 1 pod.');
-  await button(page, 'Reset the figure').click();
-  await expect(page.getByRole('slider', { name: 'Load' })).toHaveValue('4');
+test('of many scenes, one has a worker, and the others keep what you did', async ({ site, page }) => {
+  await site.ready('notes/probes');
+  const scenes = page.locator('.scene-box');
+  const [first, last] = [scenes.first(), scenes.last()];
+  expect(await scenes.count()).toBeGreaterThanOrEqual(8);
+
+  await show(first);
+  await first.locator('.scene-live .scene-controls button').first().click();
+  await expect(first.locator('.scene-clock')).toContainText('Waiting for you', SLOW);
+  const before = await first.getByRole('log').innerText();
+
+  await show(last);
+  await expect.poll(() => worlds(page).length).toBeLessThanOrEqual(3);
+  await show(first);
+  await first.getByRole('button', { name: 'Run on' }).click();
+  await expect(first).toHaveAttribute('data-ticking', '', SLOW);
+  expect(await first.getByRole('log').innerText()).toBe(before);
+});
+
+test('a scene has a picture without scripts', async ({ browser, baseURL }) => {
+  const context = await browser.newContext({ javaScriptEnabled: false, baseURL });
+  const page = await context.newPage();
+  await page.goto('notes/deployments');
+
+  const tile = page.locator('#scene-rollout .scene-still .pod .body').first();
+  await expect(tile).toBeVisible();
+  await expect(tile).toHaveCSS('fill', 'rgb(255, 255, 255)');
+  await context.close();
+});
+
+test("another author's scene runs on its own, and its goal ticks", async ({ page }) => {
+  await page.goto(`embed.htm?page=labs/foreign#lab=${Buffer.from(GOAL).toString('base64url')}`);
+  const scene = page.locator('#scene-two');
+  await expect(scene.locator('.scene-task')).toContainText('<b>two</b>', SLOW);
+  await expect(page.locator('#pane-console')).toBeHidden();
+
+  // A control waits for its cluster.
+  await scene.getByRole('slider', { name: 'Replicas' }).and(page.locator(':enabled')).press('End');
+  await expect(scene.getByRole('status')).toHaveText('That is not two.', SLOW);
+  await expect(scene.getByText('The ReplicaSet counts them.')).toBeHidden();
+  await scene.getByRole('slider', { name: 'Replicas' }).press('ArrowLeft');
+  await expect(scene.getByText('The ReplicaSet counts them.')).toBeVisible(SLOW);
+
+  await button(page, 'Start again').click();
+  await expect(scene.getByRole('slider', { name: 'Replicas' })).toHaveValue('1');
+  await expect(scene).not.toHaveAttribute('data-solved');
 });

@@ -1,0 +1,134 @@
+//! The flow of scenes on the real simulator, and what their proof notices.
+
+#![forbid(unsafe_code)]
+
+use kubarium_cli::scenes::{Worker, prove};
+use lesson::scene::{Choice, Scene};
+use page::scene::rehearsal::Rehearsal;
+use page::scene::{Event, Pace, wording};
+
+const COUNTER: &str = "\
+--- world etcd 1
+--- button Count
+etcdctl put count $((++count))
+--- slider Value: 1..5 = 1
+etcdctl put value {{value}}
+--- watch
+etcdctl get count --print-value-only
+";
+const GOAL: &str = "\
+--- goal Count to two.
+[ \"$(etcdctl get count --print-value-only)\" = 2 ]
+--- solution
+Count
+Count
+";
+const COUNT: Choice = Choice { control: 0, position: 0 };
+
+fn parse(sections: &str) -> Result<Scene, lesson::ParseError> {
+    let note = tutorial::foreign::read_scenes(&format!("```scene test\nA caption.\n{sections}```\n"))?;
+    Ok(note.scenes()[0].scene.clone())
+}
+
+fn open(sections: &str) -> Rehearsal<Worker> {
+    let scene = parse(sections).unwrap();
+    let workers = scene.sides.iter().map(|_| Worker::default()).collect();
+    Rehearsal::open(scene, workers).unwrap()
+}
+
+fn transcript(rehearsal: &Rehearsal<Worker>) -> Vec<String> {
+    wording::transcript(&rehearsal.stage).into_iter().map(|line| line.text).collect()
+}
+
+#[test]
+fn a_scene_that_has_lost_its_turn_goes_on_where_it_was() {
+    let mut rehearsal = open(COUNTER);
+    rehearsal.send(Event::Choose(COUNT));
+    rehearsal.rest().unwrap();
+
+    // The worker ends before it has confirmed the second command.
+    rehearsal.send(Event::Choose(COUNT));
+    rehearsal.send(Event::Turn(false));
+    assert_eq!(transcript(&rehearsal), ["etcdctl put count $((++count))"]);
+
+    rehearsal.send(Event::Turn(true));
+    rehearsal.rest().unwrap();
+    assert_eq!(transcript(&rehearsal), ["etcdctl put count $((++count))", "OK"]);
+    assert_eq!(rehearsal.stage.main_run().watched, "2");
+}
+
+#[test]
+fn a_slider_only_runs_the_latest_of_the_values_that_wait() {
+    let mut rehearsal = open(COUNTER);
+    (1..5).for_each(|position| rehearsal.send(Event::Choose(Choice { control: 1, position })));
+    rehearsal.rest().unwrap();
+
+    assert_eq!(transcript(&rehearsal), ["etcdctl put value 2", "OK", "etcdctl put value 5", "OK"]);
+}
+
+#[test]
+fn the_clock_skips_dull_time_and_stands_still_out_of_view() {
+    let mut rehearsal = open(&format!("{COUNTER}--- within 100\n"));
+    rehearsal.send(Event::Choose(COUNT));
+    rehearsal.until(|stage| stage.pace() == Pace::Skipping).unwrap();
+    rehearsal.send(Event::Seen(false));
+    assert!(!rehearsal.stage.is_ticking());
+
+    rehearsal.send(Event::Seen(true));
+    rehearsal.rest().unwrap();
+    assert!(
+        wording::clock(&rehearsal.stage).starts_with("Waiting for you · 9"),
+        "{}",
+        wording::clock(&rehearsal.stage)
+    );
+}
+
+#[test]
+fn two_sides_differ_by_their_setup_and_starting_again_forgets_everything() {
+    let mut rehearsal = open(&format!("{COUNTER}--- compare Empty | Filled\netcdctl put count 7\n"));
+    let watched = |it: &Rehearsal<Worker>| it.stage.runs.iter().map(|run| run.watched.clone()).collect::<Vec<_>>();
+    rehearsal.send(Event::Choose(COUNT));
+    rehearsal.rest().unwrap();
+    assert_eq!(watched(&rehearsal), ["1", "1"]);
+
+    rehearsal.send(Event::Restart);
+    rehearsal.rest().unwrap();
+    assert_eq!(watched(&rehearsal), ["", "7"]);
+}
+
+#[test]
+fn the_proof_notices_each_kind_of_mistake() {
+    let right = format!("{COUNTER}{GOAL}");
+    assert!(prove(&parse(&right).unwrap()).is_ok());
+
+    for (from, to, complaint) in [
+        ("= 2 ]", "= 1 ]", "the goal is reached before `Count`"),
+        ("= 2 ]", "= 3 ]", "the solution does not reach the goal"),
+        ("--- solution", "--- wrong\nCount\nCount\n--- solution", "wrong way 1 reaches the goal"),
+        ("put value {{value}}", "put value {{value}}; [ {{value}} != 3 ]", "after `Value: 3`: a command fails"),
+        ("put value {{value}}", "watch {{value}}", "its commands do not end"),
+        ("--- watch", "--- button Typo (may fail)\netcdct version\n--- watch", "a command is misspelled"),
+        ("--- watch", "--- setup\nfalse\ntrue\n--- watch", "the setup"),
+    ] {
+        let problem = prove(&parse(&right.replace(from, to)).unwrap()).unwrap_err();
+        assert!(problem.contains(complaint), "{to}: {problem}");
+    }
+}
+
+#[test]
+fn a_mistake_in_the_markdown_has_its_line() {
+    for (sections, line, reason) in [
+        ("--- button A\nls\n", 2, "say what the scene shows"),
+        ("--- show pods\n", 2, "1 to 12 buttons"),
+        ("--- switch A\nls\n", 2, "needs a section `--- off`"),
+        ("--- buton A\nls\n", 3, "no section `buton`"),
+        ("--- slider A: 1..5\nls {{value}}\n", 3, "write `--- slider"),
+        ("--- slider A: 1..4000000000 = 1\nls {{value}}\n", 3, "2 to 101 values"),
+        ("--- slider A: 1..5 = 9\nls {{value}}\n", 3, "no value `9`"),
+        ("--- button A\n@Crash etcd\n", 3, "there is no `@Crash etcd`"),
+        ("--- world etcd\n--- button A\nls\n--- goal G\ntrue\n--- solution\nA\nB\n", 10, "no control fits `B`"),
+    ] {
+        let error = parse(sections).unwrap_err();
+        assert!(error.line == line && error.what.contains(reason), "{sections}: {error}");
+    }
+}
