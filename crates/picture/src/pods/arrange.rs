@@ -115,10 +115,11 @@ impl Filling {
         (lowest(Detail::Workload), lowest(Detail::Notes))
     }
 
-    /// The height in which the pods of a room get their widest tiles, and say everything.
+    /// The least height in which the pods of a room say everything.
     pub fn ease(picture: &Picture, room: &Room, contents: &Contents) -> f32 {
         let flow = Flow { occupants: &contents.occupants, area: room.pods, picture, has_rails: room.trunk.is_some() };
-        flow.slots(ATTEMPTS[0]).map_or(f32::MAX, |slots| flow.height(&slots))
+        let whole = ATTEMPTS.into_iter().filter(|(detail, _)| *detail == Detail::Notes);
+        whole.filter_map(|attempt| flow.slots(attempt)).map(|slots| flow.height(&slots)).fold(f32::MAX, f32::min)
     }
 
     /// The place of a pod that has a tile.

@@ -8,13 +8,13 @@ use crate::raft::{self, Overlay, Packet, members::Clusters};
 use crate::store;
 use lesson::scene::{Act, Scene};
 use lesson::spotlight::View;
-use page::scene::{Run, Stage};
+use page::scene::{Pace, Run, Stage};
 use protocol::{Fault, Power};
 
 /// A press asks for something in the picture of etcd's members.
 pub type Node = crate::element::Node<raft::Action>;
 
-/// Draws one scene. Its pictures only grow, so that the text below them does not jump back and forth.
+/// Draws one scene. While it runs, its pictures only grow, so that the text below them does not jump back and forth.
 #[derive(Default)]
 pub struct Easel {
     /// For each side.
@@ -25,6 +25,9 @@ impl Easel {
     /// An element for each side. `packets` are the messages between the members of the last one.
     pub fn draw(&mut self, stage: &Stage, packets: &[Packet<'_>]) -> Vec<Node> {
         let scene = &*stage.scene;
+        if stage.pace() == Pace::AtRest {
+            self.heights.clear();
+        }
         self.heights.resize_with(stage.runs.len(), Default::default);
 
         let side = |((run, side), heights): ((&Run, &lesson::scene::Side), &mut objects::Heights)| {

@@ -12,10 +12,11 @@ use lesson::scene::Scene;
 use lesson::spotlight::{Spotlight, Target};
 use page::scene::Run;
 use protocol::{Nodes, Part};
+use std::sync::Arc;
 
 /// The width of a picture in its own units, and of one that stands beside another. A phone shows both nearly as large.
-const WIDTH: f32 = 400.0;
-const HALF: f32 = 190.0;
+const WIDTH: f32 = 416.0;
+const HALF: f32 = 200.0;
 /// The pane for which the whole diagram is laid out, in pixels.
 const DIAGRAM: (f32, f32) = (420.0, 480.0);
 /// The lane for the traffic beside the pods, and the space inside the frame of a node.
@@ -126,6 +127,9 @@ impl Layout<'_> {
 
         let mut occupants = census.contents(&room, pods.cloned().collect()).occupants;
         occupants.retain(|it| it.kind != Kind::Container && self.run.shows(&it.pod));
+
+        // The author has chosen the image, and described what matters of it.
+        occupants.iter_mut().for_each(|it| Arc::make_mut(&mut it.pod).is_stand_in = false);
         occupants
     }
 
