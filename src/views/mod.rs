@@ -2,6 +2,7 @@
 
 pub mod about;
 pub mod breakage;
+pub mod causes;
 pub mod console;
 pub mod diagram;
 pub mod etcd_page;

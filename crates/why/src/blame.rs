@@ -114,7 +114,7 @@ impl<'a> Case<'a> {
         evidence: Option<Evidence>,
     ) -> Blamed {
         let incident = self.scene.journal().incident.as_ref();
-        let is_staging = incident.is_some_and(|staging| staging.ended.is_none());
+        let is_staging = self.scene.journal().is_staging();
         let author = match (deed.by, deed.command(&self.scene.commands()).cloned()) {
             (by, _) if is_staging || by == By::Setup && incident.is_some() => Author::Incident { is_staging },
             (By::Setup, _) => Author::Lab,
@@ -308,19 +308,12 @@ impl<'a> Case<'a> {
         let journal = self.scene.journal();
         let mut suspects = Vec::new();
         for (index, deed) in journal.latest() {
-            let What::File { node: of, path, before, after } = &deed.what else { continue };
+            let What::File { node: of, path, after, .. } = &deed.what else { continue };
             if of != node || !matters(path) {
                 continue;
             }
             let now = journal.file(node, path);
-            // A file that was moved away and back has only changed if it was edited in between.
-            let earlier = journal.latest().skip_while(|(other, _)| *other != index).skip(1).find_map(|(_, deed)| {
-                match &deed.what {
-                    What::File { node: of, path: same, before, .. } if of == node && same == path => before.as_ref(),
-                    _ => None,
-                }
-            });
-            let before = before.as_ref().or(earlier);
+            let before = journal.version_before(index);
             if before == after.as_ref() {
                 continue;
             }

@@ -3,6 +3,7 @@
 use crate::Scene;
 use crate::actions::Action;
 use crate::blame::Blamed;
+use crate::calls::FailedCall;
 use crate::verdict::{Fault, State, Verdict};
 use kube_api::{Object, Resource};
 use net::Peer;
@@ -45,8 +46,10 @@ pub enum Purpose {
     Detail,
     /// It gives context or advice, and no cause.
     Aside,
-    /// It expects the symptom to end by itself.
+    /// It states something that is normal for a while.
     Waiting,
+    /// It only says that the symptom should end by itself.
+    Prediction,
     /// It points to an earlier part of the answer.
     Reference,
     /// It admits that no rule knows the next cause.
@@ -90,6 +93,10 @@ pub enum Visit {
     /// By the name of the member, if it had one.
     Exit(Option<String>),
     Process(String),
+    /// The failed requests of a process.
+    Calls(String),
+    /// The requests that a container passes on, by its id.
+    Server(String),
     Unit {
         node: String,
         name: String,
@@ -125,6 +132,7 @@ pub struct Case<'a> {
     seen: Vec<Visit>,
     visits: usize,
     pub(crate) resources: OnceCell<Vec<Resource>>,
+    pub(crate) calls: OnceCell<Vec<FailedCall>>,
     /// Objects by the prefix of their keys.
     pub(crate) lists: RefCell<SortedMap<String, Rc<[Object]>>>,
 }
@@ -137,6 +145,7 @@ impl<'a> Case<'a> {
             seen: Vec::new(),
             visits: 0,
             resources: OnceCell::new(),
+            calls: OnceCell::new(),
             lists: RefCell::default(),
         }
     }

@@ -5,7 +5,7 @@ use crate::case::Case;
 use crate::fields::field;
 use crate::logs::{Log, Source};
 use crate::verdict::{Fault, State};
-use crate::{access, logs, peers, pods, requests, routes};
+use crate::{access, logs, peers, pods, requests, routes, stand_ins};
 use container_api::Missing;
 use json::Value;
 use kube_api::Object;
@@ -114,6 +114,15 @@ impl Container {
     fn blame(&self, case: &mut Case, field: &str) {
         case.blame_pod(&self.pod, &format!("{}{field}", self.pointer));
     }
+
+    /// Like [`Container::blame`], for a fault of its program. If a stand-in is involved, only an edit is to blame.
+    fn blame_unless_stand_in(&self, case: &mut Case, field: &str) {
+        if stand_ins::of_container(case, &self.pod, self.spec()) {
+            case.blame_template(&self.pod, &format!("{}{field}", self.pointer));
+        } else {
+            self.blame(case, field);
+        }
+    }
 }
 
 /// The containers in the order in which they start.
@@ -211,14 +220,14 @@ fn end(case: &mut Case, container: &Container, end: ContainerStateTerminated) {
     } else if end.reason() == "StartError" {
         case.about(container, Cause::Ended(End::StartError));
         case.about(container, Cause::RuntimeError(end.message().into()));
-        container.blame(case, "");
+        container.blame_unless_stand_in(case, "");
     } else if let Some((probe, event)) = probed {
         case.about(container, Cause::Ended(End::Probe(probe)));
         probe_fails(case, container, probe, event.as_event());
     } else if end.exit_code() == 0 {
         case.about(container, Cause::Ended(End::Success));
         case.about(container, Cause::NeedsProcess);
-        container.blame(case, "");
+        container.blame_unless_stand_in(case, "");
     } else {
         case.about(container, Cause::Ended(End::Code(end.exit_code())));
         let line = container.log(case, true).and_then(|mut log| {
@@ -228,7 +237,7 @@ fn end(case: &mut Case, container: &Container, end: ContainerStateTerminated) {
         });
         if !follow(case, container, line.as_deref()) && !line.is_some_and(|line| blame_settings(case, container, &line))
         {
-            container.blame(case, "");
+            container.blame_unless_stand_in(case, "");
         }
     }
 }
@@ -274,7 +283,7 @@ fn probe_fails(case: &mut Case, container: &Container, probe: Probe, event: Even
         port.and_then(|port| routes::number(pod, &port)).filter(|_| container.status().state().running().is_set());
     let is_closed = number.is_some_and(|port| routes::closed(case, pod, port, false));
     if is_closed || !follow_last_line(case, container, probe != Probe::Readiness, &["kube-probe", "[notice]"]) {
-        container.blame(case, &probe.pointer());
+        container.blame_unless_stand_in(case, &probe.pointer());
     }
 }
 
@@ -284,7 +293,7 @@ fn unready(case: &mut Case, container: &Container) {
     if container.is_init {
         case.about(container, Cause::InitRunning);
         if !follow_last_line(case, container, false, &[]) {
-            container.blame(case, "");
+            container.blame_unless_stand_in(case, "");
         }
     } else if let Some(event) = failed_probe(case, container, probe) {
         case.about(container, Cause::Unready(probe));

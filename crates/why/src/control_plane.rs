@@ -2,6 +2,7 @@
 
 use crate::case::{Case, Visit};
 use crate::changes::Topic;
+use crate::fields::controller;
 use crate::logs::Source;
 use crate::members::Etcdctl;
 use crate::processes::{API_SERVER, CONTROLLER_MANAGER, Component, KUBELET, Role, SCHEDULER, imposed};
@@ -17,6 +18,9 @@ use protocol::{Fault as Press, Nodes};
 
 /// What kubeadm runs on each control plane node.
 pub const STATIC_PODS: [Role; 4] = [Role::Etcd, API_SERVER, CONTROLLER_MANAGER, SCHEDULER];
+pub const KUBELET_SETTINGS: &str = "/var/lib/kubelet/config.yaml";
+/// The setting with the directory of the manifests.
+pub const STATIC_POD_PATH: &str = "staticPodPath";
 /// A container that has run for fewer seconds after a failure may be about to fail again.
 const SETTLING: u64 = 30;
 /// A leader renews its lease every 2 seconds, and the lease lasts for 15.
@@ -25,13 +29,23 @@ const LEASE: u64 = 20;
 /// About a [`Component`] of the control plane.
 pub enum Cause {
     NoManifest,
-    Exited { code: i64, restarts: i64 },
+    /// Its kubelet reads another directory, whose path may be unknown.
+    OtherDirectory(Option<String>),
+    Exited {
+        code: i64,
+        restarts: i64,
+    },
     Starting,
-    NeedsKubelet { has_manifest: bool },
+    NeedsKubelet {
+        has_manifest: bool,
+    },
     BackOff,
     NoLease,
     StaleLease(Object),
-    ProbeFails { pod: Object, message: String },
+    ProbeFails {
+        pod: Object,
+        message: String,
+    },
 }
 
 /// About the API as a whole.
@@ -45,7 +59,9 @@ pub enum ApiCause {
 /// The role of a mirror pod of the control plane.
 pub fn role(pod: &Object) -> Option<Role> {
     let name = pod.label("component").filter(|_| pod.label("tier") == Some("control-plane"))?;
-    STATIC_PODS.into_iter().find(|role| role.name() == name)
+    // A pod that you have created from a manifest has the same labels.
+    let is_mirror = controller(pod).is_some_and(|owner| owner.kind() == "Node");
+    STATIC_PODS.into_iter().find(|role| is_mirror && role.name() == name)
 }
 
 /// The path of a static pod's manifest.
@@ -64,7 +80,7 @@ pub fn hosts(case: &Case) -> Vec<String> {
 }
 
 /// The instances of a program that should run: on plain machines, those that have been started.
-fn instances(case: &Case, role: Role) -> Vec<Component> {
+pub fn instances(case: &Case, role: Role) -> Vec<Component> {
     let nodes = case.layout();
     let count = if nodes.is_plain() { nodes.count() } else { nodes.control_planes.into() };
     let has_run = |it: &Component| case.scene.own_log(&it.process).is_some() || !containers(case, it).is_empty();
@@ -219,6 +235,11 @@ fn down(case: &mut Case, component: &Component) {
         case.about(component, Cause::NeedsKubelet { has_manifest });
         nodes::kubelet(case, node)
     };
+    if case.scene.journal().overlooks_manifest(node, &format!("{}.yaml", component.role.name())) {
+        case.about(component, Cause::OtherDirectory(static_pod_path(case, node)));
+        case.blame_files_for(node, STATIC_POD_PATH, &|path| path == KUBELET_SETTINGS);
+        return;
+    }
     if !has_manifest {
         case.about(component, Cause::NoManifest);
         let _ = case.blame_fault(component, &[Press::Stop]) || case.blame_files(node, &|path| path == manifest);
@@ -237,6 +258,12 @@ fn down(case: &mut Case, component: &Component) {
     if !(case.confirm(lacks_kubelet) || needs_api && api(case).is_some() || is_known) {
         case.about(component, Cause::BackOff);
     }
+}
+
+fn static_pod_path(case: &Case, node: &str) -> Option<String> {
+    let settings = case.scene.journal().file(node, KUBELET_SETTINGS)?.to_lossy();
+    let value = settings.lines().find_map(|line| line.strip_prefix(STATIC_POD_PATH)?.strip_prefix(':'))?;
+    Some(value.trim().trim_matches(['"', '\'']).to_owned()).filter(|path| path.trim_end_matches('/') != MANIFESTS)
 }
 
 /// Quotes a component's error, and names the changes in its files. Returns whether there are any of either.
@@ -266,7 +293,7 @@ fn failure(case: &mut Case, component: &Component) -> bool {
 }
 
 /// The text of a manifest. The journal only has it once a manifest of the node has changed.
-fn settings(case: &Case, role: Role, node: &str) -> String {
+pub fn settings(case: &Case, role: Role, node: &str) -> String {
     let file = format!("{}.yaml", role.name());
     let original =
         || kube_api::kubeadm::MANIFESTS.iter().find(|(name, _)| *name == file).map(|(_, text)| (*text).to_owned());

@@ -28,12 +28,17 @@ pub enum Origin {
 }
 
 impl Finding {
-    /// `None` if the answer has no fault, or one that ends by itself.
+    /// `None` if the answer has no fault, or one that ends by itself. Its changes are worded as suspicions.
     pub(crate) fn of(answer: &Answer) -> Option<Self> {
+        answer.blamed().for_each(|blamed| blamed.proof.set(Proof::Open));
+        Self::of_record(answer)
+    }
+
+    /// Like [`Finding::of`], for an answer whose changes are on record.
+    pub(crate) fn of_record(answer: &Answer) -> Option<Self> {
         if answer.verdict.is_fine() || matches!(answer.verdict, Verdict::Object(_, State::Replacement)) {
             return None;
         }
-        answer.blamed().for_each(|blamed| blamed.proof.set(Proof::Open));
 
         let origin = match answer.blamed().next() {
             None => Origin::Unknown,

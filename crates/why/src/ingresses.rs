@@ -137,7 +137,7 @@ fn backend_fails(case: &mut Case, object: &Object, Backend { namespace, name, po
 }
 
 /// Explains why no controller serves an Ingress, and returns whether that is so.
-fn no_controller(case: &mut Case, ingress: &Object) -> bool {
+pub fn no_controller(case: &mut Case, ingress: &Object) -> bool {
     let (view, classes) = (ingress.as_ingress(), case.list("IngressClass", ""));
     let name = ingress.annotation("kubernetes.io/ingress.class").or(view.spec().ingress_class_name());
     let Some(class) = classes.iter().find(|class| Some(class.name()) == name) else {

@@ -15,6 +15,8 @@ const DEEDS_MAX: usize = 500;
 const BYTES_MAX: usize = 2 << 20;
 /// The most writes that wait for their response. A client that has gone leaves its call behind.
 const WRITES_MAX: usize = 64;
+/// The most uses of `exec` and `attach` that are remembered.
+const SESSIONS_MAX: usize = 32;
 /// The most versions that an object gets while a request for it is on its way.
 const VERSIONS_MAX: usize = 16;
 /// The beginnings of the paths that matter to a node's components, besides the manifests.
@@ -41,8 +43,12 @@ pub struct Journal {
     deeds: VecDeque<Deed>,
     bytes: usize,
     writes: Vec<Write>,
+    /// The commands that have run a program in a pod or attached to one, each with the key of that pod.
+    sessions: Vec<(u64, String)>,
     /// The settings of the nodes that have reported any, by node and whether they are its manifests.
     files: SortedMap<(String, bool), SortedMap<String, Bytes>>,
+    /// The names of the manifests that a kubelet reads, for each node on which they are in another directory.
+    other_manifests: SortedMap<String, Vec<String>>,
     /// Changes of etcd and of units. They have their own limit, because clients write all the time.
     pub changes: Changes,
     /// What the setup has staged, if this is an incident.
@@ -125,6 +131,24 @@ impl Deed {
 }
 
 impl What {
+    fn before(&self) -> Option<&Bytes> {
+        match self {
+            Self::Object { before, .. } | Self::File { before, .. } => before.as_ref(),
+            Self::Fault { .. } | Self::Wipe { .. } | Self::Change { .. } => None,
+        }
+    }
+
+    /// Whether both change the same object or file.
+    fn has_same_target(&self, other: &Self) -> bool {
+        match (self, other) {
+            (Self::Object { key, .. }, Self::Object { key: other, .. }) => key == other,
+            (Self::File { node, path, .. }, Self::File { node: other_node, path: other_path, .. }) => {
+                node == other_node && path == other_path
+            }
+            _ => false,
+        }
+    }
+
     fn size(&self) -> usize {
         match self {
             Self::Object { before, after, .. } | Self::File { before, after, .. } => {
@@ -141,6 +165,18 @@ impl Journal {
         self.deeds.iter().enumerate().rev()
     }
 
+    pub(crate) fn deed(&self, position: usize) -> Option<&Deed> {
+        self.deeds.get(position)
+    }
+
+    /// An object or a file before the deed at a position. What is created right after its removal, such as a manifest
+    /// that is moved away and back, counts as edited.
+    pub(crate) fn version_before(&self, position: usize) -> Option<&Bytes> {
+        let own = &self.deeds.get(position)?.what;
+        let previous = || self.deeds.range(..position).rev().find(|deed| deed.what.has_same_target(own));
+        own.before().or_else(|| previous()?.what.before())
+    }
+
     /// The content of a file that a node has reported; `None` if it does not exist or is not known.
     pub(crate) fn file(&self, node: &str, path: &str) -> Option<&Bytes> {
         self.files.get(&(node.to_owned(), path.starts_with(MANIFESTS)))?.get(path)
@@ -149,6 +185,17 @@ impl Journal {
     /// Whether a node has reported its manifests, and this one is not among them.
     pub(crate) fn lacks_manifest(&self, node: &str, path: &str) -> bool {
         self.files.get(&(node.to_owned(), true)).is_some_and(|files| !files.contains_key(path))
+    }
+
+    /// Whether a node's kubelet reads another directory than the usual one, which lacks a manifest with this name.
+    pub(crate) fn overlooks_manifest(&self, node: &str, name: &str) -> bool {
+        self.other_manifests.get(node).is_some_and(|names| !names.iter().any(|other| other == name))
+    }
+
+    /// Notes the names of the manifests that a node's kubelet reads; `None` if they are those in the usual directory.
+    pub fn other_manifests(&mut self, node: &str, names: Option<Vec<String>>) {
+        self.other_manifests.remove(node);
+        self.other_manifests.extend(names.map(|names| (node.to_owned(), names)));
     }
 
     fn add(&mut self, at: u64, by: By, what: What) {
@@ -169,7 +216,12 @@ impl Journal {
 
     /// Whether the preparation of the world had ended at a time.
     pub(crate) fn is_after_setup(&self, at: u64) -> bool {
-        at >= self.setup_ended_at && self.incident.as_ref().is_none_or(|staging| staging.ended.is_some())
+        at >= self.setup_ended_at && !self.is_staging()
+    }
+
+    /// Whether the setup of an incident is under way.
+    pub fn is_staging(&self) -> bool {
+        self.incident.as_ref().is_some_and(|staging| staging.ended.is_none())
     }
 
     /// Notes a fault that a button has imposed on a process, or has lifted.
@@ -188,6 +240,26 @@ impl Journal {
     /// Notes the loss of a member's disk.
     pub fn wipe(&mut self, at: u64, member: &str) {
         self.add(at, By::Setup, What::Wipe { member: member.to_owned() });
+    }
+
+    /// Notes a request of a command to the API server, if it runs a program in a pod or attaches to one.
+    pub fn session(&mut self, command: u64, target: &str) {
+        let path = target.split('?').next().unwrap_or(target);
+        if path.ends_with("/exec") || path.ends_with("/attach") {
+            self.sessions.extend(key_of(target, "").map(|key| (command, key)));
+            self.sessions.drain(..self.sessions.len().saturating_sub(SESSIONS_MAX));
+        }
+    }
+
+    /// The keys of the objects in which a command may have run programs: the pods that it has entered, and what it has
+    /// created. Without a command, they are the pods that any has entered.
+    pub(crate) fn places_of(&self, command: Option<u64>) -> Vec<&str> {
+        let entered = self.sessions.iter().filter(|(id, _)| command.is_none_or(|command| command == *id));
+        let created = self.deeds.iter().filter_map(|deed| match &deed.what {
+            What::Object { key, before: None, .. } if Some(deed.by) == command.map(By::Command) => Some(key.as_str()),
+            _ => None,
+        });
+        entered.map(|(_, key)| key.as_str()).chain(created).collect()
     }
 
     /// Notes a request of a command that may change an object. `revision` is etcd's current one.

@@ -2,7 +2,8 @@
 //! started it.
 //!
 //! A rule is a function that looks at the [`Scene`], adds typed causes to a case, calls the rule of the next cause, and
-//! returns a verdict. Rules only read. `wording` makes the sentences once they are done. See `docs/internals/why.md`.
+//! returns a verdict. Rules only read. `wording` makes the sentences once they are done. An [`Inquest`] then
+//! checks the changes that they blame. See `docs/internals/why.md`.
 
 #![forbid(unsafe_code)]
 
@@ -11,6 +12,7 @@ mod actions;
 mod agreement;
 mod autoscalers;
 mod blame;
+mod calls;
 mod case;
 mod changes;
 mod clients;
@@ -23,6 +25,7 @@ mod finding;
 mod grants;
 mod incident;
 mod ingresses;
+mod inquest;
 mod journal;
 mod last_command;
 mod logs;
@@ -36,26 +39,34 @@ mod peers;
 mod pods;
 mod policies;
 mod processes;
+mod questions;
 mod repairs;
 mod requests;
+mod responses;
 mod restores;
 mod routes;
 mod scene;
 mod scheduling;
+mod sent;
 mod services;
 mod side_effects;
+mod stand_ins;
 mod storage;
 mod units;
 mod verdict;
+mod ways;
 mod wording;
 mod workloads;
 
+pub use calls::FailedCall;
 pub use debrief::{Tally, debrief};
 pub use finding::{Finding, Origin};
 pub use incident::postmortem;
+pub use inquest::{Asker, Inquest, Intervention, Orders};
 pub use journal::Journal;
 pub use scene::{Member, Process, Refusal, Scene};
 pub use side_effects::side_effects;
+pub use ways::Way;
 pub use wording::notes::NOTES;
 
 use case::Case;
@@ -63,23 +74,6 @@ use machine_api::tips::TypedLine;
 use machine_api::why::Question;
 use protocol::{Subject, Why};
 use verdict::BadQuestion;
-
-/// Answers a question about a Kubernetes cluster. Only [`Question::Cluster`] can have several answers.
-///
-/// # Errors
-/// If the question names an unknown kind or client, or an invalid URL.
-pub fn of_kubernetes(scene: &dyn Scene, question: &Question) -> Result<Vec<Why>, String> {
-    let case = &mut Case::new(scene);
-    let answer = match question {
-        Question::Cluster => {
-            return Ok(overview::cluster(case).iter().map(wording::answer_with_namespace).collect());
-        }
-        Question::Object(subject) if subject.kind == "unit" => units::subject(case, subject)?,
-        Question::Object(subject) => others::subject(case, subject)?,
-        Question::Request { url, namespace, from } => requests::url(case, url, namespace, from.as_ref())?,
-    };
-    Ok(vec![wording::answer(&answer)])
-}
 
 /// The fault of an object, or the first one in the cluster for the default subject.
 pub fn of_object(scene: &dyn Scene, subject: &Subject) -> Option<Finding> {
@@ -91,8 +85,15 @@ pub fn of_object(scene: &dyn Scene, subject: &Subject) -> Option<Finding> {
 }
 
 /// The fault of a request that a command line has sent over the network of the nodes.
-pub fn of_line(_scene: &dyn Scene, _line: &TypedLine) -> Option<Finding> {
-    None
+pub fn of_line(scene: &dyn Scene, line: &TypedLine) -> Option<Finding> {
+    let case = &mut Case::new(scene);
+    let failure = ways::of_line(case, line)?;
+    Finding::of(&sent::answer(case, failure))
+}
+
+/// The first fault in a world with only etcd.
+pub fn of_members(scene: &dyn Scene) -> Option<Finding> {
+    Finding::of_record(&members::overview(&mut Case::new(scene)))
 }
 
 /// Answers a question about a world with only etcd. It does not refer to the rules for Kubernetes, so the wasm module of

@@ -2,6 +2,7 @@
 
 use crate::case::Case;
 use crate::fields::{field, is_headless, node_of, ports};
+use crate::services::Endpoint;
 use crate::{control_plane, pods, services};
 use kube_api::Object;
 use kube_types::{PodSpec, ServicePort, Typed};
@@ -28,10 +29,14 @@ fn query_port(service: &Object) -> Option<ServicePort<'_>> {
     ports(service).iter().find(|port| port.port() == 53 && port.protocol() == "UDP")
 }
 
+fn servers(case: &Case) -> Vec<Endpoint> {
+    let Some(dns) = case.get("Service", SYSTEM, "kube-dns") else { return Vec::new() };
+    services::endpoints(case, &dns, query_port(&dns).map_or("", ServicePort::name))
+}
+
 /// The answer of one of the name servers.
 pub fn look_up(case: &Case, name: &str) -> Option<Lookup> {
-    let dns = case.get("Service", SYSTEM, "kube-dns")?;
-    services::endpoints(case, &dns, query_port(&dns).map_or("", ServicePort::name)).into_iter().find_map(|endpoint| {
+    servers(case).into_iter().find_map(|endpoint| {
         let request = Request::Lookup { server: endpoint.address, name: name.to_owned() };
         match case.ask(node_of(&endpoint.pod?), &request)? {
             Response::Lookup(answer) => Some(answer),
@@ -42,12 +47,22 @@ pub fn look_up(case: &Case, name: &str) -> Option<Lookup> {
 
 /// Explains why the name of a Service does not resolve, and returns whether that is so: for a client, or else for any pod.
 pub fn unresolved(case: &mut Case, service: &Object, client: Option<&Object>) -> bool {
-    let Some(pod) = client.filter(|pod| asks_elsewhere(pod.as_pod().spec())) else {
-        return case.confirm(&mut |case| query_fails(case, service, client));
-    };
-    case.add(Cause::DnsPolicy { pod: pod.clone() });
-    case.blame_pod(pod, field!(Pod.spec.dns_policy));
-    true
+    client.is_some_and(|pod| avoids_cluster(case, pod)) || case.confirm(&mut |case| query_fails(case, service, client))
+}
+
+/// Explains that a pod is set not to ask the cluster's name server, and returns whether it is.
+pub fn avoids_cluster(case: &mut Case, pod: &Object) -> bool {
+    let is_so = asks_elsewhere(pod.as_pod().spec());
+    if is_so {
+        case.add(Cause::DnsPolicy { pod: pod.clone() });
+        case.blame_pod(pod, field!(Pod.spec.dns_policy));
+    }
+    is_so
+}
+
+/// The address of the cluster's name server.
+pub fn cluster_address(case: &Case) -> Option<String> {
+    Some(case.get("Service", SYSTEM, "kube-dns")?.as_service().spec().cluster_ip().to_owned())
 }
 
 /// Whether a pod has another name server than the cluster's.
@@ -59,9 +74,8 @@ fn asks_elsewhere(spec: PodSpec) -> bool {
     }
 }
 
-fn query_fails(case: &mut Case, service: &Object, client: Option<&Object>) -> bool {
-    let name = format!("{}.{}.svc.{DOMAIN}", service.name(), service.namespace());
-    case.add(Cause::Unresolved { name: name.clone(), client: client.cloned() });
+/// Explains why queries do not reach CoreDNS, and returns whether that is so.
+pub fn server_fails(case: &mut Case, client: Option<&Object>) -> bool {
     let Some(dns) = case.get("Service", SYSTEM, "kube-dns") else {
         case.add(Cause::NoService);
         case.blame_deletion("Service", SYSTEM, "kube-dns");
@@ -81,6 +95,16 @@ fn query_fails(case: &mut Case, service: &Object, client: Option<&Object>) -> bo
         }
         return true;
     }
+    false
+}
+
+fn query_fails(case: &mut Case, service: &Object, client: Option<&Object>) -> bool {
+    let name = format!("{}.{}.svc.{DOMAIN}", service.name(), service.namespace());
+    case.add(Cause::Unresolved { name: name.clone(), client: client.cloned() });
+    if server_fails(case, client) {
+        return true;
+    }
+
     case.add(match look_up(case, &name) {
         None | Some(Lookup::Addresses(_)) => return false,
         // A headless Service without ready pods has no name.
@@ -89,7 +113,7 @@ fn query_fails(case: &mut Case, service: &Object, client: Option<&Object>) -> bo
         Some(Lookup::Failure) => Cause::ServerFailure,
         Some(Lookup::Forwarded(address)) => Cause::Forwarded { address },
     });
-    let servers: Vec<_> = services::endpoints(case, &dns, port.name()).into_iter().filter_map(|one| one.pod).collect();
+    let servers: Vec<_> = servers(case).into_iter().filter_map(|one| one.pod).collect();
     if control_plane::api(case).or_else(|| pods::worst(case, &servers)).is_none() {
         match case.get("ConfigMap", SYSTEM, "coredns") {
             Some(settings) => {

@@ -8,6 +8,7 @@ use etcd::store::{KeyRange, RangeOptions};
 use kube_api::{Object, Resource, Scope, built_in, find, kinds};
 use kube_runtime::Clock;
 use kube_types::{Event, Typed};
+use protocol::Subject;
 use std::rc::Rc;
 
 /// The longest chain of owners.
@@ -30,6 +31,11 @@ impl From<&Object> for Named {
     fn from(object: &Object) -> Self {
         Self::new(object.kind(), object.name())
     }
+}
+
+/// An object as the subject of an answer.
+pub fn subject(object: &Object) -> Subject {
+    Subject { kind: object.kind().into(), namespace: object.namespace().into(), name: object.name().into() }
 }
 
 /// Parses a stored object; `None` if it is encrypted or was written by hand.
@@ -104,18 +110,22 @@ impl Case<'_> {
         self.list(kind, namespace).iter().filter(|object| test(object)).cloned().collect()
     }
 
-    fn value(&self, kind: &str, namespace: &str, name: &str) -> Option<Bytes> {
-        let range = KeyRange::single(&self.key(kind, namespace, name).as_str().into());
+    fn value(&self, key: &str) -> Option<Bytes> {
+        let range = KeyRange::single(&key.into());
         Some(self.scene.store()?.range(&range, RangeOptions::default()).ok()?.kvs.pop()?.value)
     }
 
+    pub fn at_key(&self, key: &str) -> Option<Object> {
+        parse(&self.value(key)?)
+    }
+
     pub fn get(&self, kind: &str, namespace: &str, name: &str) -> Option<Object> {
-        parse(&self.value(kind, namespace, name)?)
+        self.at_key(&self.key(kind, namespace, name))
     }
 
     /// Whether an object exists, even an encrypted one.
     pub fn exists(&self, kind: &str, namespace: &str, name: &str) -> bool {
-        self.value(kind, namespace, name).is_some()
+        self.value(&self.key(kind, namespace, name)).is_some()
     }
 
     /// The objects of a kind that an object controls.

@@ -67,15 +67,7 @@ pub fn subject<'a>(case: &mut Case, subject: &'a Subject) -> Result<Answer, BadQ
             verdict(State::Unreadable)
         }
         Some(found) => {
-            // This is often intended, so the overview of a cluster does not count it as a fault.
-            let walled = |case: &mut Case| {
-                services::blocked_for_console(case, &found).or_else(|| services::dropped_somewhere(case, &found))
-            };
-            let fault = (found.kind() == "Service")
-                .then(|| case.suspect(&mut |case| object(case, &found)).or_else(|| walled(case)))
-                .flatten()
-                .or_else(|| object(case, &found))
-                .or_else(|| origin(case, &found));
+            let fault = fault(case, &found).or_else(|| origin(case, &found));
             case.suspect(&mut |case| {
                 case.add(ReadCause::Outdated);
                 control_plane::api(case)
@@ -92,6 +84,19 @@ pub fn subject<'a>(case: &mut Case, subject: &'a Subject) -> Result<Answer, BadQ
         }
     };
     Ok(case.close(subject.clone(), verdict))
+}
+
+/// The fault of an object that you ask about.
+pub fn fault(case: &mut Case, found: &Object) -> Fault {
+    // This is often intended, so the overview of a cluster does not count it as a fault.
+    let walled = |case: &mut Case| {
+        services::blocked_for_console(case, found).or_else(|| services::dropped_somewhere(case, found))
+    };
+
+    (found.kind() == "Service")
+        .then(|| case.suspect(&mut |case| object(case, found)).or_else(|| walled(case)))
+        .flatten()
+        .or_else(|| object(case, found))
 }
 
 /// Explains why no object can be read.

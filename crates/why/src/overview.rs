@@ -2,10 +2,11 @@
 
 use crate::case::{Answer, Case};
 use crate::fields::controller;
-use crate::processes::{API_SERVER, CONTROLLER_MANAGER, SCHEDULER};
+use crate::processes::{API_SERVER, CONTROLLER_MANAGER, KUBE_PROXY, KUBELET, SCHEDULER};
 use crate::verdict::{Fault, State, Verdict};
-use crate::{agreement, control_plane, exits, members, names, others, restores, units, workloads};
+use crate::{agreement, calls, control_plane, exits, members, names, objects, others, restores, units, workloads};
 use kube_api::Object;
+use kube_runtime::client::pods::is;
 use protocol::Subject;
 
 /// The most answers to one question.
@@ -55,12 +56,7 @@ pub fn cluster(case: &mut Case) -> Vec<Answer> {
         else {
             return;
         };
-        let subject = object.map(|one| Subject {
-            kind: one.kind().into(),
-            namespace: one.namespace().into(),
-            name: one.name().into(),
-        });
-        answers.push(case.close(subject.unwrap_or_default(), verdict));
+        answers.push(case.close(object.map(objects::subject).unwrap_or_default(), verdict));
     };
     // Without the API, the other components fail and the stored objects are out of date.
     let has_only_etcd = control_plane::has_only_etcd(case);
@@ -84,7 +80,10 @@ pub fn cluster(case: &mut Case) -> Vec<Answer> {
         }
         for role in [CONTROLLER_MANAGER, SCHEDULER] {
             let rule = if units::is_plain(case) { control_plane::leader } else { control_plane::idle };
-            ask(case, None, &mut |case| rule(case, role));
+            let locked_out = |case: &mut Case| {
+                control_plane::instances(case, role).iter().find_map(|component| calls::locked_out(case, component))
+            };
+            ask(case, None, &mut |case| rule(case, role).or_else(|| locked_out(case)));
         }
         if let Some(nodes) = case.scene.nodes().filter(|nodes| nodes.is_plain()) {
             (0..nodes.count())
@@ -92,6 +91,11 @@ pub fn cluster(case: &mut Case) -> Vec<Answer> {
         }
         for node in case.list("Node", "").iter() {
             ask(case, Some(node), &mut |case| others::object(case, node));
+
+            // A node that is not ready has had its answer.
+            for role in [KUBELET, KUBE_PROXY].into_iter().filter(|_| is(node, "Ready")) {
+                ask(case, None, &mut |case| calls::locked_out(case, &case.component(role, node.name())));
+            }
         }
         let mut has_names = true;
         if let Some(service) = case.get("Service", "default", "kubernetes") {

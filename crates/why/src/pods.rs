@@ -4,8 +4,9 @@ use crate::case::{Case, Visit};
 use crate::fields::{SPEC, field, node_of, phase};
 use crate::logs::between;
 use crate::objects::Named;
+use crate::processes::KUBELET;
 use crate::verdict::{Fault, State};
-use crate::{containers, control_plane, nodes, others, scheduling, storage};
+use crate::{calls, containers, control_plane, nodes, others, scheduling, stand_ins, storage};
 use json::Value;
 use kube_api::Object;
 use kube_runtime::client::pods::is;
@@ -134,7 +135,11 @@ fn rejected(case: &mut Case, pod: &Object) -> Fault {
 /// A pod whose sandbox or volumes are not ready.
 pub fn creating(case: &mut Case, pod: &Object) {
     let Some(event) = case.warning(pod, &|event| event.reason() != "FailedScheduling") else {
-        return case.about(pod, Cause::Starting);
+        let kubelet = case.component(KUBELET, node_of(pod));
+        if !calls::hinders(case, &kubelet, pod.namespace(), &["pods", "configmaps", "secrets", "serviceaccounts"]) {
+            case.about(pod, Cause::Starting);
+        }
+        return;
     };
     let (reason, message) = (event.as_event().reason(), event.as_event().message());
     case.about(pod, Cause::Unprepared { message: message.into() });
@@ -161,7 +166,7 @@ pub fn missing_source(case: &mut Case, pod: &Object, message: &str) -> bool {
         if let Some(name) = between(message, &format!("{} \"", kind.to_lowercase()), "\" not found") {
             if case.exists(kind, namespace, name) {
                 case.about(pod, Cause::SourceExists(Named::new(kind, name)));
-            } else if !others::deleted(case, kind, namespace, name) {
+            } else if !others::deleted(case, kind, namespace, name) && !stand_ins::of_namespace(case, namespace) {
                 case.blame_pod(pod, SPEC);
             }
             return true;

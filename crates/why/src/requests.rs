@@ -106,7 +106,7 @@ pub fn find_service(case: &Case, host: &str, namespace: &str) -> Option<Object> 
 }
 
 /// Follows a request, and returns whether it fails.
-fn fails(case: &mut Case, url: &Url, namespace: &str, client: Option<&Object>) -> bool {
+pub fn fails(case: &mut Case, url: &Url, namespace: &str, client: Option<&Object>) -> bool {
     let host = if url.host == "localhost" { "127.0.0.1" } else { url.host.as_str() };
     let is_local = host == "127.0.0.1";
     if let Some(service) = find_service(case, host, namespace) {
@@ -154,8 +154,9 @@ fn fails(case: &mut Case, url: &Url, namespace: &str, client: Option<&Object>) -
     unknown(case, host, namespace)
 }
 
+/// The port with a number, the one for TCP if there are several.
 pub fn port_of(service: &Object, number: u16) -> Option<ServicePort<'_>> {
-    ports(service).iter().find(|port| port.port() == i64::from(number))
+    ports(service).iter().filter(|port| port.port() == i64::from(number)).min_by_key(|port| port.protocol() != "TCP")
 }
 
 /// Explains why connections to a port of a Service fail, and returns whether they do.
@@ -164,6 +165,12 @@ pub fn refused(case: &mut Case, service: &Object, (number, by_name): (u16, bool)
         return true;
     }
     let port = port_of(service, number);
+    if let Some(other) = port.filter(|port| port.protocol() != "TCP" && !is_headless(service)) {
+        case.about(service, services::Cause::OtherProtocol { number, protocol: other.protocol().into() });
+        case.blame(service, field!(Service.spec.ports));
+        return true;
+    }
+
     // The clients of a headless Service connect to its pods, on any port.
     if port.is_some() || is_headless(service) {
         return port.or(ports(service).first()).is_some_and(|port| services::unreachable(case, service, port, client));

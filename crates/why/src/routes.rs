@@ -4,7 +4,7 @@ use crate::case::Case;
 use crate::fields::{field, node_ip, node_of, pod_ip};
 use crate::processes::{Component, KUBE_PROXY, imposed};
 use crate::services::Endpoint;
-use crate::{control_plane, pods, processes, units};
+use crate::{calls, control_plane, pods, processes, units};
 use json::Value;
 use kube_api::Object;
 use kube_types::Typed;
@@ -87,7 +87,7 @@ fn proxy(case: &mut Case, node: &str) {
         return;
     }
     if case.works(&proxy) {
-        if control_plane::api(case).is_none() {
+        if control_plane::api(case).is_none() && !calls::hinders(case, &proxy, "", &["nodes"]) {
             case.add(Cause::ProxyRuns(proxy));
         }
         return;

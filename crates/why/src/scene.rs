@@ -1,6 +1,6 @@
 //! What the rules can see of a world.
 
-use crate::Journal;
+use crate::{FailedCall, Journal, Way};
 use etcd::server::{Inside, View};
 use etcd::store::Store;
 use machine_api::node::{Request, Response};
@@ -58,6 +58,15 @@ pub trait Scene {
 
     /// The latest commands of all terminals.
     fn commands(&self) -> Vec<CommandView>;
+
+    /// The requests between applications since a world time that the nodes still remember, the oldest first.
+    fn ways(&self, since: u64) -> Vec<Way>;
+
+    /// The requests of components to the API server that have failed since a world time, and not succeeded afterward.
+    fn failed_calls(&self, since: u64) -> Vec<FailedCall>;
+
+    /// Whether a directory of a node exists and is not empty.
+    fn has_files(&self, node: &str, directory: &str) -> bool;
 
     /// What was done to the world.
     fn journal(&self) -> &Journal;

@@ -2,9 +2,11 @@
 
 use crate::case::Case;
 use crate::fields::{condition, field, labels, node_of};
+use crate::logs::between;
+use crate::objects::parse;
 use crate::processes::SCHEDULER;
 use crate::verdict::{Fault, State};
-use crate::{control_plane, nodes, storage};
+use crate::{calls, control_plane, nodes, storage};
 use json::Value;
 use kube_api::{Object, quantity, selector};
 use kube_runtime::client::pods::{is_done, tolerates};
@@ -31,6 +33,10 @@ pub enum Cause {
         wanted: i128,
         node: Object,
         room: Room,
+    },
+    /// The scheduler has evicted a predecessor to make room for this pod.
+    Preempted {
+        by: Object,
     },
     SelectorMatchesNone,
     SelectorLimits,
@@ -59,7 +65,9 @@ pub fn pending(case: &mut Case, pod: &Object) -> Fault {
         if spec.scheduler_name() != "default-scheduler" {
             case.about(pod, Cause::OtherScheduler);
             case.blame_pod(pod, field!(Pod.spec.scheduler_name));
-        } else if control_plane::leader(case, SCHEDULER).is_none() {
+        } else if control_plane::leader(case, SCHEDULER).is_none()
+            && !calls::hinders_leader(case, SCHEDULER, pod.namespace(), &["pods", "bindings"])
+        {
             case.about(pod, Cause::SchedulerWorks);
         }
     } else {
@@ -157,10 +165,26 @@ fn insufficient(case: &mut Case, pod: &Object, open: &[&Object], resource: &str)
     let room =
         if open.iter().all(|node| total(node) < wanted) { Room::Total(total(node)) } else { Room::Free(free.max(0)) };
     case.about(pod, Cause::Insufficient { resource: resource.into(), wanted, node: node.clone(), room });
+    if let Some(by) = preemptor(case, pod) {
+        case.about(pod, Cause::Preempted { by: by.clone() });
+        return case.blame_pod(&by, field!(Pod.spec.priority_class_name));
+    }
+
     let containers = pod.as_pod().spec().containers().iter().enumerate();
     let largest =
         containers.max_by_key(|(_, one)| amount(one.resources().requests(), resource)).map_or(0, |(at, _)| at);
     case.blame_pod(pod, &format!("{}/{largest}{}", field!(Pod.spec.containers), field!(Container.resources)));
+}
+
+/// The pod for which the scheduler has evicted another one of the same controller.
+fn preemptor(case: &Case, pod: &Object) -> Option<Object> {
+    let siblings = Some(pod.object_meta().generate_name()).filter(|start| !start.is_empty())?;
+    let events = case.stored(&format!("/registry/events/{}/{siblings}", pod.namespace()));
+
+    events.iter().filter_map(|event| parse(&event.value)).find_map(|event| {
+        let uid = between(event.as_event().message(), "Preempted by pod ", " ")?;
+        case.select("Pod", "", &|other| other.uid() == uid).pop()
+    })
 }
 
 /// The terms of a pod's nodeAffinity, of which a node has to match one.

@@ -5,7 +5,7 @@ use crate::fields::{field, is_alias, is_headless, labels, node_ip, node_of, port
 use crate::policies::Direction;
 use crate::processes::CONTROLLER_MANAGER;
 use crate::verdict::{Fault, State};
-use crate::{control_plane, names, nodes, peers, pods, policies, routes, workloads};
+use crate::{calls, control_plane, names, nodes, peers, pods, policies, routes, workloads};
 use json::Value;
 use kube_api::{Object, selector};
 use kube_runtime::client::pods::{is, is_active};
@@ -44,6 +44,11 @@ pub enum Cause {
     NoPort {
         number: u16,
         is_target: bool,
+    },
+    /// It has the port, but not for TCP.
+    OtherProtocol {
+        number: u16,
+        protocol: String,
     },
     NodePort(u16),
     TargetPort {
@@ -281,7 +286,10 @@ fn no_endpoints(case: &mut Case, service: &Object, port: ServicePort) {
         case.blame(service, field!(Service.spec.selector));
     } else if let Some(pod) = matching.iter().find(|pod| is(pod, "Ready")) {
         case.about(service, Cause::MatchesReady { pod: pod.clone() });
-        if !wrong_port(case, service, port, pod) && control_plane::leader(case, CONTROLLER_MANAGER).is_none() {
+        if !wrong_port(case, service, port, pod)
+            && control_plane::leader(case, CONTROLLER_MANAGER).is_none()
+            && !calls::hinders_leader(case, CONTROLLER_MANAGER, service.namespace(), &["endpointslices"])
+        {
             case.about(service, Cause::ControllerWorks);
         }
     } else if !matching.is_empty() {

@@ -2,6 +2,7 @@
 
 use crate::objects::Named;
 use crate::processes::{Component, Role};
+use crate::ways::Failure;
 use kube_api::Object;
 use net::Peer;
 use protocol::Subject;
@@ -27,6 +28,9 @@ pub enum Verdict {
     RequestArrives {
         url: String,
     },
+    /// A request that was really sent.
+    RequestFailed(Box<Failure>),
+    CallsFail(Component),
     Down(Component),
     Idle(Component),
     Unready(Component),

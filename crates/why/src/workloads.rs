@@ -6,7 +6,7 @@ use crate::fields::{SPEC, condition, field, labels, node_of, phase, replicas, te
 use crate::logs::between;
 use crate::processes::CONTROLLER_MANAGER;
 use crate::verdict::{Fault, State};
-use crate::{containers, control_plane, nodes, others, pods, scheduling};
+use crate::{calls, containers, control_plane, nodes, others, pods, scheduling};
 use json::{Value, json};
 use kube_api::{Object, selector};
 use kube_runtime::client::pods::{is, is_active};
@@ -15,6 +15,9 @@ use kube_types::Typed;
 /// The kinds that these rules explain, owners first.
 pub const KINDS: [&str; 7] =
     ["Deployment", "StatefulSet", "DaemonSet", "CronJob", "Job", "ReplicaSet", "ReplicationController"];
+/// What their controllers write.
+const RESOURCES: [&str; 6] =
+    ["deployments", "statefulsets", "daemonsets", "replicasets", "controllerrevisions", "pods"];
 /// For this many seconds after its start, a failed pod counts although it has been replaced.
 const REPLACED: u64 = 300;
 /// The label of a namespace with its Pod Security Standard.
@@ -55,6 +58,7 @@ pub enum AdmissionCause {
     QuotaExceeded,
     PodSecurity,
     LimitRange,
+    Webhook,
 }
 
 /// The objects that create the pods of a workload, the current one first.
@@ -106,7 +110,10 @@ pub fn workload(case: &mut Case, workload: &Object) -> Fault {
             .or_else(|| pods::worst(case, &others))
             .or_else(|| held(case, workload));
         let Some(own) = own else { return deeper };
-        if deeper.is_none() && pods::worst(case, &all).is_none() {
+        if deeper.is_none()
+            && pods::worst(case, &all).is_none()
+            && !calls::hinders_leader(case, CONTROLLER_MANAGER, workload.namespace(), &RESOURCES)
+        {
             case.about(workload, Cause::PodsFine);
         }
         own.of(workload)
@@ -209,6 +216,9 @@ fn rejection(case: &mut Case, workload: &Object, message: &str) {
         case.blame(&quota, field!(ResourceQuota.spec.hard));
     } else if let Some(policy) = named("ValidatingAdmissionPolicy", "ValidatingAdmissionPolicy '", "'") {
         case.blame(&policy, SPEC);
+    } else if let Some(configuration) = between(message, "webhook \"", "\"").and_then(|name| webhook(case, name)) {
+        case.about(&configuration, AdmissionCause::Webhook);
+        case.blame(&configuration, "/webhooks");
     } else if let Some(namespace) = case.get("Namespace", "", namespace).filter(|_| message.contains("PodSecurity")) {
         case.about(&namespace, AdmissionCause::PodSecurity);
         case.blame(&namespace, &child(field!(Namespace.metadata.labels), ENFORCE));
@@ -222,6 +232,14 @@ fn rejection(case: &mut Case, workload: &Object, message: &str) {
     } else {
         case.blame(workload, field!(Deployment.spec.template));
     }
+}
+
+/// The configuration with the webhook of this name.
+fn webhook(case: &Case, name: &str) -> Option<Object> {
+    let has_it = |configuration: &Object| configuration.list("/webhooks").iter().any(|webhook| webhook["name"] == name);
+    ["MutatingWebhookConfiguration", "ValidatingWebhookConfiguration"]
+        .iter()
+        .find_map(|kind| case.select(kind, "", &has_it).pop())
 }
 
 /// A Job or a CronJob.

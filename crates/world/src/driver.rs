@@ -2,11 +2,13 @@
 //! and reports what changed. The events in the world never depend on how it is pumped.
 
 mod capture;
+mod completion;
 mod help;
 mod proof;
 mod serving;
 mod stepping;
 mod timeline;
+mod why;
 
 use crate::{
     Bench, Trials, World, WorldSetup,
@@ -21,12 +23,13 @@ use crate::{
     scrollback::Scrollback,
     wire,
 };
-use machine_api::{Maker, Named};
+use completion::PendingCompletion;
+use machine_api::Maker;
 use protocol::objects::Packed;
 use protocol::timeline::Skipped;
 use protocol::{
-    Candidate, ClockControl, CommandView, ConsoleChunk, Details, Frame, FromWorld, Input, Inside, Logged, MemberView,
-    PromptState, PromptView, REPLAY_REPORT_INTERVAL, Session, Setup, Story, TerminalId, ToWorld, Verdict,
+    ClockControl, CommandView, ConsoleChunk, Details, Frame, FromWorld, Input, Inside, Logged, MemberView, PromptState,
+    PromptView, REPLAY_REPORT_INTERVAL, Session, Setup, Story, ToWorld, Verdict,
 };
 use sim::Drift;
 use std::collections::VecDeque;
@@ -82,6 +85,7 @@ pub struct Driver {
     queries: Queries,
     trials: Trials,
     help: help::Help,
+    asked: Option<why::Asked>,
     captures: capture::Captures,
     bench: Option<Box<Bench>>,
     behind: bool,
@@ -99,14 +103,6 @@ pub struct Driver {
     time: timeline::Timekeeping,
     /// Reports on Kubernetes, in worlds that have it.
     reporter: Option<Box<dyn Reporter>>,
-}
-
-/// A pending [`ToWorld::Complete`].
-struct PendingCompletion {
-    id: u64,
-    terminal: TerminalId,
-    line: String,
-    cursor: u32,
 }
 
 #[derive(Default)]
@@ -161,7 +157,7 @@ impl Driver {
 
     /// Whether a checkpoint is due, and can be stored before the next pump.
     pub fn wants_checkpoint(&self) -> bool {
-        let has_forks = self.check.is_some() || !self.queries.is_empty();
+        let has_forks = self.check.is_some() || !self.queries.is_empty() || self.asked.is_some();
         self.is_ready() && !self.behind && !has_forks && self.progress.is_due(self.world.now())
     }
 
@@ -208,6 +204,7 @@ impl Driver {
             pending_completion: None,
             queries: Queries::default(),
             trials: Trials::default(),
+            asked: None,
             captures: capture::Captures::default(),
             bench: None,
             behind: false,
@@ -235,7 +232,7 @@ impl Driver {
 
     /// Whether the last pump exhausted its budget with work left. Work that waits for code to load does not count.
     pub fn is_behind(&self) -> bool {
-        self.behind && !self.world.is_fetching()
+        self.behind && !self.world.is_fetching() || self.has_experiments()
     }
 
     /// Handles a message from the page.
@@ -263,7 +260,7 @@ impl Driver {
             ToWorld::Debrief(lab) => out.push(FromWorld::Debrief(self.world.debrief(&lab))),
             ToWorld::Follow(command) => out.push(FromWorld::Waterfall(self.world.waterfall(command))),
             ToWorld::Replay(command) => out.push(FromWorld::Story(self.story(command))),
-            ToWorld::Why(subject) => out.push(FromWorld::Why(self.world.why_of(subject))),
+            ToWorld::Why(subject) => self.ask_why(subject, out),
             ToWorld::Files { id, query } => {
                 self.queries.ask(self.replay.is_none().then_some(&self.world), id, query.open(), out);
             }
@@ -293,22 +290,6 @@ impl Driver {
         match self.kubernetes.filter(|_| self.reporter.is_some()) {
             Some(kubernetes) => (kubernetes.story)(&self.world, &view),
             None => crate::story::of(&self.world.cluster, &view),
-        }
-    }
-
-    /// Answers the pending completion request once the required code is loaded. Only the latest request is answered.
-    fn complete(&mut self, out: &mut Vec<FromWorld>) {
-        let Some(PendingCompletion { id, terminal, line, cursor }) = &self.pending_completion else { return };
-        let world = self.trials.stage().unwrap_or(&self.world);
-        if let Some((start, candidates)) = world.complete(*terminal, line, *cursor) {
-            let named = |candidate: Candidate| match (Named::read(&candidate.text), self.kubernetes) {
-                (Some(wanted), Some(kubernetes)) => (kubernetes.complete)(world, &wanted),
-                (Some(_), None) => Vec::new(),
-                (None, _) => vec![candidate],
-            };
-            let candidates = candidates.into_iter().flat_map(named).collect();
-            out.push(FromWorld::Completion { id: *id, start, candidates });
-            self.pending_completion = None;
         }
     }
 
@@ -397,6 +378,9 @@ impl Driver {
         let is_due = self.since_frame >= self.frame_interval && (!self.behind || self.since_frame >= FRAME_MIN_WALL);
         self.report(is_due, wall, out);
         self.report_fetching(wall, out);
+        if self.asked.is_some() {
+            self.continue_experiments(in_time, out);
+        }
     }
 
     /// Reports what the views show, of the present or of the moment that the page looks at.

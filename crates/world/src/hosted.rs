@@ -83,12 +83,7 @@ impl World {
                     }
                 }
                 MachineRequest::Ask { program, request: Request::Why(question), .. } => {
-                    let mut answers = self.why(&question);
-                    self.journal.keep(answers.as_deref().unwrap_or_default());
-                    if let (Ok(answers), machine_api::why::Question::Cluster) = (&mut answers, question) {
-                        answers.splice(..0, why::of_last_command(self));
-                    }
-                    self.machine.notify(program, Event::Answer(Some(Response::Why(answers))));
+                    self.ask_why(program, &question)
                 }
                 MachineRequest::Ask { program, request: Request::DataDir(dir), .. } => {
                     self.show_disk(&dir);

@@ -24,6 +24,7 @@ mod generated_words;
 mod gist;
 mod history;
 mod hosted;
+mod inquest;
 mod inside;
 mod kubernetes;
 mod listeners;

@@ -359,12 +359,17 @@ impl Replay {
             for (then, here) in pairs.filter(|(then, here)| (then.code, then.digest) != (here.code, here.digest)) {
                 let same = |command: &&CommandView| end_of(command, prompt.terminal) == Some(*here);
                 // `why` only comments on the world, so a better explanation is not another result.
-                let is_result = |command: &&CommandView| command.text.trim() != "why" || then.code != here.code;
+                let is_result = |command: &&CommandView| !is_plain_why(&command.text) || then.code != here.code;
                 differ.extend(commands.iter().find(same).filter(is_result).cloned());
             }
         }
         (self.has_diverged || !differ.is_empty()).then(|| (self.recorded.clone(), differ))
     }
+}
+
+/// Whether a line runs `why`, and does nothing with its output.
+fn is_plain_why(line: &str) -> bool {
+    line.split_whitespace().next() == Some("why") && !line.trim().contains(['|', ';', '&', '>', '$', '`', '\n'])
 }
 
 /// Whether a line is for a shell that has ended.

@@ -9,51 +9,25 @@ use kube_runtime::connection::Network;
 use kube_runtime::kubeconfig::Kubeconfig;
 use machine_api::node::{Request, Response};
 use machine_api::tips::{FailedLine, TypedLine};
-use machine_api::why::Question;
 use machine_api::{Arrival, Message, Sending};
 use net::{Request as Call, Response as Reply};
-use protocol::{CommandView, Fault, Nodes, Step, Subject, Why};
+use protocol::{CommandView, Fault, Nodes, Subject};
 use why::{Finding, Journal, Member, Process, Scene};
 
 impl World {
-    /// Explains the state of an object, a failed request, or whatever is wrong. It changes nothing.
-    ///
-    /// # Errors
-    /// If the question names something that this world does not know.
-    pub fn why(&self, question: &Question) -> Result<Vec<Why>, String> {
-        match self.supervision {
-            Some(supervision) => (supervision.explain)(self, question),
-            None => why::of_etcd(self, question),
-        }
-    }
-
-    /// The fault of an object, or the first one in the cluster for the default subject. `None` if there is none, if it
-    /// ends by itself, or without Kubernetes. It runs no experiment.
+    /// The fault of an object, or the first one in the cluster for the default subject. `None` if there is none, or if
+    /// it ends by itself. It runs no experiment.
     pub fn explain_object(&self, subject: &Subject) -> Option<Finding> {
-        (self.supervision?.explain_object)(self, subject)
+        match self.supervision {
+            Some(supervision) => (supervision.explain_object)(self, subject),
+            None if *subject == Subject::default() => why::of_members(self),
+            None => None,
+        }
     }
 
     /// Like [`World::explain_object`], for a request of this line that has failed or hangs.
     pub fn explain_request(&self, line: &TypedLine) -> Option<Finding> {
         (self.supervision?.explain_request)(self, line)
-    }
-
-    /// The answer for the page, which has the error as its only step if there is one.
-    pub(crate) fn why_of(&self, subject: Subject) -> Why {
-        let answers = self.why(&if subject == Subject::default() {
-            Question::Cluster
-        } else {
-            Question::Object(subject.clone())
-        });
-        let steps =
-            |error: &String| vec![Step { text: format!("Kubarium cannot answer: {error}."), ..Step::default() }];
-        let failure = Why {
-            subject,
-            question: "Why?".into(),
-            steps: answers.as_ref().err().map(steps).unwrap_or_default(),
-            ..Why::default()
-        };
-        answers.ok().and_then(|answers| answers.into_iter().next()).unwrap_or(failure)
     }
 
     /// See [`Scene::connection_error`].
@@ -84,6 +58,7 @@ impl World {
             self.journal.changes.request(*id, sending.command, request);
         }
         let Message::Call { id, request: Call::Http(request), .. } = &sending.message else { return };
+        self.journal.session(sending.command, &request.target);
         if request.method != "GET" && request.target.starts_with("/api") && !request.target.contains("dryRun=") {
             let revision = self.stored_revision();
             self.journal.request(*id, sending.command, &request.target, revision);
@@ -106,6 +81,16 @@ impl World {
             let now = self.now();
             self.journal.response(now, *id, &response.body, || kubernetes::store(&self.cluster));
         }
+    }
+
+    /// Notes the manifests that a node's kubelet has been given. They come from its `staticPodPath`, so a change in
+    /// them need not be a change of any file.
+    pub(crate) fn note_static_pods(&mut self, node: &str, files: &[(String, Vec<u8>)]) {
+        let usual = self.manifests(node);
+        let are_usual = usual.len() == files.len() && files.iter().all(|file| usual.contains(file));
+
+        self.note_manifests(Some(self.now()), node, &usual);
+        self.journal.other_manifests(node, (!are_usual).then(|| files.iter().map(|(name, _)| name.clone()).collect()));
     }
 
     /// Notes a node's manifests: as a change by a program at this time, or else as the effect of a button.
@@ -244,6 +229,18 @@ impl Scene for World {
 
     fn commands(&self) -> Vec<CommandView> {
         World::commands(self)
+    }
+
+    fn ways(&self, since: u64) -> Vec<why::Way> {
+        self.supervision.map_or_else(Vec::new, |supervision| (supervision.ways)(self, since))
+    }
+
+    fn failed_calls(&self, since: u64) -> Vec<why::FailedCall> {
+        self.supervision.map_or_else(Vec::new, |supervision| (supervision.failed_calls)(self, since))
+    }
+
+    fn has_files(&self, node: &str, directory: &str) -> bool {
+        !self.machine.list(&self.on_node(node, directory)).is_empty()
     }
 
     fn journal(&self) -> &Journal {

@@ -7,7 +7,6 @@ use crate::World;
 use kube_runtime::Msg;
 use kube_runtime::host::HostMsg;
 use machine_api::node::UnitVerb;
-use machine_api::why::{Question, Why};
 use machine_api::{Event, MANIFESTS, MachineRequest, firewall};
 use protocol::Nodes;
 use sim::NodeId;
@@ -42,7 +41,10 @@ pub(crate) struct Supervision {
     /// Switches a worker on or off.
     pub switch: fn(&mut World, &str, protocol::Fault),
     /// Answers "Why?".
-    pub explain: fn(&World, &Question) -> Result<Vec<Why>, String>,
+    pub investigate: crate::inquest::Opener,
+    /// See [`why::Scene::ways`] and [`why::Scene::failed_calls`].
+    pub ways: fn(&World, u64) -> Vec<why::Way>,
+    pub failed_calls: fn(&World, u64) -> Vec<why::FailedCall>,
     /// Finds the fault of an object, and that of a line's request, for a tip.
     pub explain_object: fn(&dyn why::Scene, &protocol::Subject) -> Option<why::Finding>,
     pub explain_request: fn(&dyn why::Scene, &machine_api::tips::TypedLine) -> Option<why::Finding>,
@@ -68,7 +70,9 @@ impl Supervision {
         encode: crate::deferred::encode,
         connection_error: World::admin_error,
         publish_ports: World::publish_ports,
-        explain: |world, question| why::of_kubernetes(world, question),
+        investigate: crate::inquest::open,
+        ways: crate::kubernetes::ways,
+        failed_calls: crate::kubernetes::failed_calls,
         explain_object: why::of_object,
         explain_request: why::of_line,
         side_effects: why::side_effects,
@@ -92,7 +96,7 @@ impl World {
                 files
                     .iter()
                     .for_each(|(_, text)| self.give_notices(ledger::of_manifest(&String::from_utf8_lossy(text))));
-                self.note_manifests(Some(self.now()), &node, &files);
+                self.note_static_pods(&node, &files);
                 self.manifests_changed(&node, files);
             }
             MachineRequest::Disk { node, files } => {
@@ -154,16 +158,19 @@ impl World {
             && self.machine.write(&to, &content)
         {
             self.machine.remove(&from);
-            let folder = self.on_node(&node, &format!("{MANIFESTS}/"));
-            let paths = self.machine.paths();
-            let names = paths.iter().filter_map(|path| path.strip_prefix(&folder));
-            let read = |name: &str| Some((name.to_owned(), self.machine.read(&format!("{folder}{name}"))?));
-            let files: Vec<_> = names.filter_map(read).collect();
+            let files = self.manifests(&node);
             if let Some(supervision) = self.supervision {
                 (supervision.note_manifests)(self, &node, &files);
             }
             self.manifests_changed(&node, files);
         }
+    }
+
+    /// The names and contents of the files in a node's usual directory of manifests.
+    pub(crate) fn manifests(&self, node: &str) -> Vec<(String, Vec<u8>)> {
+        let folder = self.on_node(node, MANIFESTS);
+        let read = |name: String| Some((name.clone(), self.machine.read(&format!("{folder}/{name}"))?));
+        self.machine.list(&folder).into_iter().filter_map(|entry| read(entry.name)).collect()
     }
 
     /// Handles a change in a node's directory of manifests.

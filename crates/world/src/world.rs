@@ -47,6 +47,9 @@ pub struct World {
     pub(crate) workload_created: Option<u64>,
     /// What was done to the world, for "Why?".
     pub(crate) journal: why::Journal,
+    /// The questions of `why` that wait for their experiments, each with its program. Meanwhile, no time passes.
+    pub(crate) investigations: Vec<(u64, Box<dyn crate::inquest::Investigation>)>,
+    pub(crate) is_fork: bool,
     /// What the learner's programs have asked of etcd, for the picture of its store.
     pub(crate) etcd_calls: crate::inside::EtcdCalls,
     /// What the etcd members in static pods were started with.
@@ -91,6 +94,8 @@ impl World {
             open_files: Vec::new(),
             units: Vec::new(),
             journal: why::Journal::default(),
+            investigations: Vec::new(),
+            is_fork: false,
             etcd_calls: Default::default(),
             etcd_pods: Default::default(),
             data_changes: Default::default(),
@@ -213,6 +218,9 @@ impl World {
     pub fn advance(&mut self, until: u64, in_time: &mut dyn FnMut() -> bool) -> bool {
         let mut events = 0;
         loop {
+            if !self.investigations.is_empty() && !self.finish_investigations(in_time) {
+                return false;
+            }
             let Some(requests) = self.run_machine(in_time) else { return false };
             if !requests.is_empty() {
                 self.execute_orders(requests);
@@ -481,6 +489,8 @@ impl World {
             open_files: self.open_files.clone(),
             units: self.units.clone(),
             journal: self.journal.clone(),
+            investigations: Vec::new(),
+            is_fork: true,
             etcd_calls: Default::default(),
             etcd_pods: self.etcd_pods.clone(),
             data_changes: self.data_changes.clone(),

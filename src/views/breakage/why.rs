@@ -2,7 +2,7 @@
 
 use crate::base::dialog::Dialog;
 use crate::link::world_link::BreakageFacet;
-use crate::views::help::with_code;
+use crate::views::{causes::AfterCauses, help::with_code};
 use leptos::prelude::*;
 use protocol::{Step, Subject, ToWorld};
 
@@ -14,16 +14,18 @@ pub fn Answer(subject: Subject, asked: RwSignal<Option<Subject>>) -> impl IntoVi
     why.set(None);
     world.send(&ToWorld::Why(subject));
 
+    let question = Memo::new(move |_| why.get().map_or("Looking for the causes…".into(), |why| why.question));
+    let steps = Memo::new(move |_| why.get().map(|why| why.steps));
+
     let step = |step: Step| {
         view! { <li><p>{with_code(&step.text)}</p>{step.command.map(|command| view! { <code>{command}</code> })}</li> }
     };
 
     view! {
         <Dialog class="search causes" attr:aria-labelledby="causes" on_close=move || asked.set(None)>
-            <h2 id="causes" aria-live="polite">
-                {move || why.get().map_or("Looking for the causes…".into(), |why| why.question)}
-            </h2>
-            {move || why.get().map(|why| view! { <ol>{why.steps.into_iter().map(step).collect_view()}</ol> })}
+            <h2 id="causes" aria-live="polite">{question}</h2>
+            {move || steps.get().map(|steps| view! { <ol>{steps.into_iter().map(step).collect_view()}</ol> })}
+            <AfterCauses why />
             <p class="quiet">
                 "The commands show the same on a real cluster. Here, you can also type " <code>"why"</code>
                 " in the console."

@@ -1,7 +1,7 @@
 //! The details of an object. Each section begins with the command that shows the same.
 
 use crate::link::world_link::PanelFacet;
-use crate::views::{hooks::keep_focus, objects::Command};
+use crate::views::{causes::AfterCauses, hooks::keep_focus, objects::Command};
 use leptos::{
     either::{Either, EitherOf3},
     html,
@@ -114,15 +114,19 @@ fn event(event: ObjectEvent) -> impl IntoView {
     }
 }
 
-/// The chain of causes, each with its command. They are found once, when the section opens.
+/// The chain of causes, each with its command. They are found when the section opens, and experiments
+/// can then correct them.
 #[component]
 pub fn Causes(subject: Subject) -> impl IntoView {
     let world = PanelFacet::from_context();
     world.send(&ToWorld::Why(subject.clone()));
 
     let why = Memo::new(move |_| world.inside.why.get().filter(|why| why.subject == subject));
+    let question = Memo::new(move |_| why.get().map_or("Looking for the causes…".into(), |why| why.question));
+    let steps = Memo::new(move |_| why.get().map(|why| why.steps));
+
     let host = NodeRef::<html::Div>::new();
-    keep_focus(host, move || why.track());
+    keep_focus(host, move || steps.track());
 
     let go_back = move |at: u64| {
         if let Some(input) = world.inputs().iter().position(|logged| logged.at == at) {
@@ -139,10 +143,9 @@ pub fn Causes(subject: Subject) -> impl IntoView {
 
     view! {
         <div class="object-details" tabindex="-1" node_ref=host>
-            <p class="object-question" role="status">
-                {move || why.get().map_or("Looking for the causes…".into(), |why| why.question)}
-            </p>
-            {move || why.get().map(|why| view! { <ol>{why.steps.into_iter().map(cause).collect_view()}</ol> })}
+            <p class="object-question" role="status">{question}</p>
+            {move || steps.get().map(|steps| view! { <ol>{steps.into_iter().map(cause).collect_view()}</ol> })}
+            <AfterCauses why />
         </div>
     }
 }

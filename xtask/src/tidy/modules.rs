@@ -11,7 +11,7 @@ const SITE: &Floors = &[
     ("base", "dom panic clipboard flow script paint fetch route router component inside island layout screen_output"),
     ("base", "lazy dialog"),
     ("link", "session store theme progress note catalog world_link opening embed reading"),
-    ("views", "hooks rows map about"),
+    ("views", "hooks rows map about causes"),
     ("views", "help console player diagram objects etcd_page etcd_view files story panel timeline insides breakage"),
     ("views", "new_cluster share report"),
     (

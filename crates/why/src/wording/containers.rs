@@ -13,6 +13,8 @@ use std::fmt;
 impl Link for (Container, Cause) {
     fn purpose(&self) -> Purpose {
         match self.1 {
+            // A program usually needs a moment before it passes.
+            Cause::ProbeFails { probe: Probe::Readiness | Probe::Startup, times: ..3, .. } => Purpose::Waiting,
             Cause::MemoryLimit(_) | Cause::RuntimeError(_) | Cause::NeedsProcess | Cause::ProbeFails { .. } => {
                 Purpose::Detail
             }

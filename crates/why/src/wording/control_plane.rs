@@ -5,7 +5,7 @@ use super::processes::status;
 use super::words::{count, describe, on_node, quote, yaml};
 use super::{say, show};
 use crate::case::{Link, Purpose};
-use crate::control_plane::{ApiCause, Cause, manifest};
+use crate::control_plane::{ApiCause, Cause, KUBELET_SETTINGS, STATIC_POD_PATH, manifest};
 use crate::processes::Component;
 use kube_api::kubeadm::kubeconfig::ADMIN;
 use machine_api::MANIFESTS;
@@ -13,7 +13,7 @@ use protocol::Step;
 
 impl Link for (Component, Cause) {
     fn note(&self) -> Option<&'static str> {
-        Some(notes::of_role(self.0.role))
+        Some(if matches!(self.1, Cause::OtherDirectory(_)) { notes::KUBELET } else { notes::of_role(self.0.role) })
     }
 
     fn purpose(&self) -> Purpose {
@@ -31,6 +31,14 @@ impl Link for (Component, Cause) {
                 format!("{it} is not running, because its manifest {} is missing.", manifest(it.role)),
                 on_node(&it.node, &format!("ls {MANIFESTS}")),
             ),
+            Cause::OtherDirectory(path) => {
+                let (name, path) = (it.role.name(), path.as_deref().unwrap_or("another directory"));
+                let text = format!(
+                    "{it} is not running, because the kubelet's {STATIC_POD_PATH} is {path}, which has no {name}.yaml. \
+                     The kubelet no longer reads {MANIFESTS}."
+                );
+                show(text, on_node(&it.node, &format!("grep {STATIC_POD_PATH} {KUBELET_SETTINGS}")))
+            }
             Cause::Exited { code, restarts } => {
                 let after =
                     if *restarts == 0 { String::new() } else { format!(", after {}", count(restarts, "restart")) };

@@ -23,7 +23,7 @@ pub fn logged(text: String, source: &Source) -> Step {
 
 impl Link for (Source, Cause) {
     fn purpose(&self) -> Purpose {
-        Purpose::Detail
+        if matches!(self.1, Cause::Empty) { Purpose::Unknown } else { Purpose::Detail }
     }
 
     fn step(&self) -> Step {

@@ -6,12 +6,14 @@ mod actions;
 mod agreement;
 mod autoscalers;
 mod blame;
+mod calls;
 mod clients;
 mod containers;
 mod control_plane;
 pub mod debrief;
 mod exits;
 mod ingresses;
+mod inquest;
 mod last_command;
 mod logs;
 mod members;
@@ -28,8 +30,10 @@ mod requests;
 mod restores;
 mod routes;
 mod scheduling;
+mod sent;
 mod services;
 pub mod side_effects;
+mod stand_ins;
 mod storage;
 mod units;
 mod verdict;
@@ -67,7 +71,9 @@ pub fn answer(found: &Answer) -> Why {
 /// the symptom to end by itself.
 pub fn cause(found: &Answer) -> Option<String> {
     let links = found.first_fault();
-    let start = links.iter().rposition(|link| matches!(link.purpose(), Purpose::Fact | Purpose::Waiting))?;
+    let start = links
+        .iter()
+        .rposition(|link| matches!(link.purpose(), Purpose::Fact | Purpose::Waiting | Purpose::Prediction))?;
     let (first, rest) = links[start..].split_first().filter(|(first, _)| first.purpose() == Purpose::Fact)?;
 
     let details = rest.iter().filter(|link| link.purpose() == Purpose::Detail).take(DETAILS_MAX);

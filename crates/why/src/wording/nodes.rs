@@ -15,7 +15,7 @@ impl Link for (Object, Cause) {
         match self.1 {
             Cause::ExplainedAbove => Purpose::Reference,
             Cause::DiskFull | Cause::PendingRequest(_) | Cause::NoNetworkPlugin => Purpose::Detail,
-            Cause::NetworkPluginRuns { .. } => Purpose::Waiting,
+            Cause::NetworkPluginRuns { .. } => Purpose::Prediction,
             _ => Purpose::Fact,
         }
     }

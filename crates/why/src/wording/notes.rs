@@ -14,6 +14,7 @@ macro_rules! notes {
 }
 
 notes! {
+    API_SERVER = "kube-apiserver",
     AUTOSCALING = "autoscaling",
     BACKUP = "backup-and-restore",
     CERTIFICATES = "certificates",
@@ -28,6 +29,7 @@ notes! {
     HIGH_AVAILABILITY = "high-availability",
     IMAGES = "images",
     JOBS = "jobs",
+    KUBELET = "kubelet",
     KUBE_PROXY = "kube-proxy",
     LIMITS = "requests-and-limits",
     NAMESPACES = "namespaces",

@@ -14,7 +14,8 @@ impl Link for (Object, Cause) {
     fn purpose(&self) -> Purpose {
         match self.1 {
             Cause::ExplainedAbove => Purpose::Reference,
-            Cause::GracePeriod | Cause::Starting | Cause::SourceExists(_) => Purpose::Waiting,
+            Cause::GracePeriod | Cause::Starting => Purpose::Waiting,
+            Cause::SourceExists(_) => Purpose::Prediction,
             Cause::VolumeFull { .. } | Cause::SourceLacksKey(_) => Purpose::Detail,
             _ => Purpose::Fact,
         }

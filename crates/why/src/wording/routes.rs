@@ -13,7 +13,7 @@ impl Link for Cause {
     fn purpose(&self) -> Purpose {
         match self {
             Self::Closed { .. } => Purpose::Detail,
-            Self::ProxyRuns(_) => Purpose::Waiting,
+            Self::ProxyRuns(_) => Purpose::Prediction,
             _ => Purpose::Fact,
         }
     }

@@ -1,7 +1,7 @@
 //! Pods without a node.
 
 use super::notes;
-use super::words::{describe, listed, names, plain, quote, title, yaml};
+use super::words::{describe, listed, names, plain, quote, title, within, yaml};
 use super::{say, show};
 use crate::case::{Link, Purpose};
 use crate::scheduling::{Cause, Room, required_terms};
@@ -16,7 +16,7 @@ impl Link for (Object, Cause) {
     fn purpose(&self) -> Purpose {
         match self.1 {
             Cause::Gated | Cause::Unseen | Cause::NoNode { .. } => Purpose::Fact,
-            Cause::SchedulerWorks => Purpose::Waiting,
+            Cause::SchedulerWorks => Purpose::Prediction,
             Cause::ControlPlane { .. } => Purpose::Aside,
             _ => Purpose::Detail,
         }
@@ -55,6 +55,13 @@ impl Link for (Object, Cause) {
             Cause::Insufficient { resource, wanted, node, room } => {
                 show(insufficient(resource, *wanted, node.name(), room), describe(node))
             }
+            Cause::Preempted { by } => show(
+                format!(
+                    "The scheduler has evicted its predecessor to make room for {}, which has a higher priority.",
+                    title(by)
+                ),
+                format!("kubectl get events{} --field-selector reason=Preempted", within(pod.namespace())),
+            ),
             Cause::SelectorMatchesNone => {
                 show(format!("Its nodeSelector requires {labels}, which no node that accepts the pod has."), LABELS)
             }

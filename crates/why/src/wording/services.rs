@@ -21,10 +21,11 @@ impl Link for (Object, Cause) {
             | Cause::Endpoints(_)
             | Cause::NoEndpoints
             | Cause::NoPort { .. }
+            | Cause::OtherProtocol { .. }
             | Cause::NodePort(_)
             | Cause::Stray { .. } => Purpose::Fact,
             Cause::ExplainedAbove => Purpose::Reference,
-            Cause::ControllerWorks => Purpose::Waiting,
+            Cause::ControllerWorks => Purpose::Prediction,
             Cause::SecondFault => Purpose::Aside,
             _ => Purpose::Detail,
         }
@@ -90,6 +91,10 @@ impl Link for (Object, Cause) {
                     if *is_target { &format!(" {number} is its targetPort, which only the pods have.") } else { "" };
                 show(format!("{it} has no port {number}, only {}.{hint}", listed(&numbers)), details)
             }
+            Cause::OtherProtocol { number, protocol } => show(
+                format!("The port {number} of {it} has the protocol {protocol}, but the client connects with TCP."),
+                get(service),
+            ),
             Cause::NodePort(number) => show(format!("{number} is a nodePort of {it}."), get(service)),
             Cause::TargetPort { port, target } => {
                 show(format!("Its port {port} leads to the targetPort {} of the pods.", plain(target)), details)

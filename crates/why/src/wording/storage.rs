@@ -17,7 +17,7 @@ impl Link for (Object, Cause) {
     fn purpose(&self) -> Purpose {
         match self.1 {
             Cause::Bound | Cause::Lost | Cause::Unused | Cause::Unbound | Cause::NoClaim(_) => Purpose::Fact,
-            Cause::Fits { waits_for_pod: false } => Purpose::Waiting,
+            Cause::Fits { waits_for_pod: false } => Purpose::Prediction,
             _ => Purpose::Detail,
         }
     }

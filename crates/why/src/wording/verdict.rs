@@ -1,5 +1,6 @@
 //! The question above a chain, and the errors in place of one.
 
+use super::sent::{client, destination};
 use super::words::{COMMAND_MAX, noun, short};
 use crate::objects::Named;
 use crate::verdict::{BadQuestion, State, Verdict};
@@ -14,6 +15,13 @@ pub fn question(verdict: &Verdict) -> String {
         }
         Verdict::RequestFails { url } => format!("Why does a request to {url} fail?"),
         Verdict::RequestArrives { url } => format!("Does a request to {url} arrive?"),
+        Verdict::RequestFailed(failure) if failure.way.query().is_some() => {
+            format!("Why could {} not look up {}?", client(failure), destination(failure))
+        }
+        Verdict::RequestFailed(failure) => {
+            format!("Why did the request from {} to {} fail?", client(failure), destination(failure))
+        }
+        Verdict::CallsFail(component) => format!("Why do the requests of {component} fail?"),
         Verdict::Down(component) => format!("Why is {component} down?"),
         Verdict::Idle(component) => format!("Why does {component} do nothing?"),
         Verdict::Unready(component) => format!("Why is {component} not ready?"),

@@ -15,7 +15,7 @@ use protocol::Step;
 impl Link for (Object, Cause) {
     fn purpose(&self) -> Purpose {
         match self.1 {
-            Cause::PodsFine => Purpose::Waiting,
+            Cause::PodsFine => Purpose::Prediction,
             Cause::Partition(_) | Cause::Paused | Cause::NoController | Cause::LeavesOut { .. } => Purpose::Detail,
             _ => Purpose::Fact,
         }
@@ -90,6 +90,7 @@ impl Link for (Object, AdmissionCause) {
     fn note(&self) -> Option<&'static str> {
         match self.1 {
             AdmissionCause::PodSecurity => Some(notes::POD_SECURITY),
+            AdmissionCause::Webhook => Some(notes::API_SERVER),
             _ => Some(notes::LIMITS),
         }
     }
@@ -103,6 +104,7 @@ impl Link for (Object, AdmissionCause) {
                  The template does not, and no LimitRange adds them."
             ),
             AdmissionCause::QuotaExceeded => format!("{it} has no room for another pod of this size."),
+            AdmissionCause::Webhook => format!("{it} makes the API server ask this webhook about each new pod."),
             AdmissionCause::LimitRange => format!("{it} sets this bound."),
             AdmissionCause::PodSecurity => {
                 let level = object.label(ENFORCE).unwrap_or_default();

@@ -7,6 +7,7 @@ mod causes;
 mod completion;
 mod decisions;
 mod deletions;
+mod failures;
 mod flows;
 mod graph;
 mod names;
@@ -22,6 +23,7 @@ mod visitors;
 mod witness;
 
 use crate::{World, cluster::Cluster, quiet::written, view};
+pub(crate) use failures::{failed_calls, ways};
 use protocol::{
     ComponentView, Details, Fact, Flow, KubernetesNews, MadeUp, Nodes, Part, Power, Program, ServiceView, Session,
 };

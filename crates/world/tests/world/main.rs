@@ -46,3 +46,5 @@ mod timeline;
 mod trace_hash;
 mod why;
 mod why_clients;
+mod why_damage;
+mod why_experiments;

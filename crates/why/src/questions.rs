@@ -1,0 +1,82 @@
+//! Selects the rules for a question about a Kubernetes cluster, and adds what has failed for you.
+
+use crate::case::{Answer, Case};
+use crate::inquest::Asker;
+use crate::verdict::Verdict;
+use crate::ways::Failure;
+use crate::{last_command, others, overview, requests, sent, units, ways, wording};
+use machine_api::why::Question;
+use net::Url;
+use protocol::{Subject, Why};
+
+/// What the rules answer to a question.
+pub struct Answers {
+    pub all: Vec<Answer>,
+    /// An answer that finds no fault. It is withheld as long as a request of yours still fails.
+    all_clear: Option<Answer>,
+    is_overview: bool,
+}
+
+impl Answers {
+    pub fn to(case: &mut Case, question: &Question, asker: Asker) -> Result<Self, String> {
+        let mut all = match question {
+            Question::Cluster => overview::cluster(case),
+            Question::Object(subject) if subject.kind == "unit" => vec![units::subject(case, subject)?],
+            Question::Object(subject) => vec![others::subject(case, subject)?],
+            Question::Request { url, namespace, from } => vec![requests::url(case, url, namespace, from.as_ref())?],
+        };
+        let is_overview = *question == Question::Cluster;
+        let is_fine = all.iter().all(|answer| answer.verdict.is_fine());
+        let has_own_failures = is_overview && asker == Asker::Console;
+
+        // The answer about your request comes first, so it must not refer to the others.
+        let case = &mut Case::new(case.scene);
+        let failure = (is_fine || has_own_failures).then(|| ways::latest(case, &|it| concerns(case, it, question)));
+        let (line, failure) = failure.flatten().unzip();
+
+        let all_clear = all.pop_if(|_| is_fine && failure.is_some());
+        if let Some(failure) = failure {
+            let mut answer = sent::answer(case, failure);
+            if let Question::Object(subject) = question {
+                answer.subject = subject.clone();
+            }
+            all.insert(0, answer);
+        }
+
+        let is_other_line = case.scene.last_failure().is_some_and(|failed| Some(failed.line.id) != line);
+        if has_own_failures
+            && is_other_line
+            && let Some(verdict) = last_command::explain(case)
+        {
+            all.insert(0, case.close(Subject::default(), verdict));
+        }
+
+        all.truncate(if asker == Asker::Page { 1 } else { usize::MAX });
+        Ok(Self { all, all_clear, is_overview })
+    }
+
+    /// Puts them into words. `outdated` is the position of an answer about a request that works by now.
+    pub fn worded(&self, outdated: Option<usize>) -> Vec<Why> {
+        let current = self.all.iter().enumerate().filter(|(position, _)| Some(*position) != outdated);
+        let current = current.map(|(_, answer)| answer).chain(self.all_clear.iter().filter(|_| outdated.is_some()));
+
+        let word = |answer: &Answer| match answer.verdict {
+            Verdict::RequestFailed(_) => wording::answer(answer),
+            _ if self.is_overview => wording::answer_with_namespace(answer),
+            _ => wording::answer(answer),
+        };
+        current.map(word).collect()
+    }
+}
+
+/// Whether a failed request is part of the answer to a question.
+fn concerns(case: &Case, failure: &Failure, question: &Question) -> bool {
+    match question {
+        Question::Cluster => true,
+        Question::Object(subject) => sent::concerns(case, failure, subject),
+        Question::Request { url, namespace, from } => {
+            Url::parse(url, "http").is_some_and(|url| sent::is_for(case, failure, &url, namespace))
+                && from.as_ref().is_none_or(|client| sent::concerns(case, failure, client))
+        }
+    }
+}

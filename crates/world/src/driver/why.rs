@@ -1,0 +1,58 @@
+//! Answers the page's "Why?": at once from the rules, and again whenever an experiment has ended.
+
+use super::Driver;
+use crate::inquest::Investigation;
+use machine_api::why::Question;
+use protocol::{FromWorld, Progress, Step, Subject, Why};
+use why::Asker;
+
+/// The latest question of the page, while its experiments run.
+pub(super) struct Asked {
+    investigation: Box<dyn Investigation>,
+    /// The progress that the page has.
+    reported: Option<Progress>,
+}
+
+impl Driver {
+    #[inline(never)] // It stays out of the first download.
+    pub(super) fn ask_why(&mut self, subject: Subject, out: &mut Vec<FromWorld>) {
+        let question =
+            if subject == Subject::default() { Question::Cluster } else { Question::Object(subject.clone()) };
+        let can_fork = self.is_ready() && self.world.machine().is_here();
+        self.asked = None;
+
+        let answers = match self.world.supervision {
+            None => why::of_etcd(&self.world, &question),
+            Some(supervision) => (supervision.investigate)(&self.world, &question, Asker::Page, can_fork).map(|it| {
+                let answers = it.answers();
+                let reported = answers.first().and_then(|why| why.progress);
+                self.asked = reported.is_some().then_some(Asked { investigation: it, reported });
+                answers
+            }),
+        };
+
+        let why = answers.map(|answers| answers.into_iter().next()).unwrap_or_else(|error| {
+            let step = Step { text: format!("Kubarium cannot answer: {error}."), ..Step::default() };
+            Some(Why { subject, question: "Why?".into(), steps: vec![step], ..Why::default() })
+        });
+        out.extend(why.map(FromWorld::Why));
+    }
+
+    /// Whether experiments are waiting for the processor. They can call any code, so they are deferred like help.
+    pub(super) fn has_experiments(&self) -> bool {
+        !self.help.is_deferred && self.asked.as_ref().is_some_and(|asked| !asked.investigation.is_fetching())
+    }
+
+    #[inline(never)]
+    pub(super) fn continue_experiments(&mut self, in_time: &mut dyn FnMut() -> bool, out: &mut Vec<FromWorld>) {
+        let Some(mut asked) = self.asked.take_if(|_| !self.help.is_deferred) else { return };
+        let is_over = asked.investigation.advance(in_time);
+
+        if let Some(why) = asked.investigation.answers().into_iter().next().filter(|why| why.progress != asked.reported)
+        {
+            asked.reported = why.progress;
+            out.push(FromWorld::Why(why));
+        }
+        self.asked = (!is_over).then_some(asked);
+    }
+}

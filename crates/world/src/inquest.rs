@@ -1,0 +1,242 @@
+//! Runs the experiments of "Why?" in forks of the world, and limits their work.
+
+use crate::World;
+use calendar::micros::SECOND;
+use etcd::rpc::{DeleteRangeRequest, PutRequest, Request};
+use machine_api::node::Response;
+use machine_api::why::Question;
+use machine_api::{Event, Job, Message, Sending};
+use protocol::{Fault, Why};
+use why::{Asker, Inquest, Intervention};
+
+/// The most records that the forks for one question may add to their traces. Unlike the time of the processor, this is
+/// the same in every run.
+const RECORDS_MAX: u64 = 600_000;
+/// The most budget checks of those forks. This ends programs that compute without sending anything.
+const TURNS_MAX: u32 = 12_000;
+/// The world time that a fork runs without an interruption, in microseconds.
+const STRIDE: u64 = SECOND;
+/// The id of the calls to etcd, which no program uses. Their responses are ignored.
+const CALL: u64 = u64::MAX;
+
+/// Answers that experiments are still checking. Worlds without Kubernetes are linked without its implementation.
+pub(crate) trait Investigation {
+    /// Runs experiments as long as `in_time` returns true, and no code has to load. Returns whether all are over.
+    fn advance(&mut self, in_time: &mut dyn FnMut() -> bool) -> bool;
+
+    /// Whether it waits for the code of a program.
+    fn is_fetching(&self) -> bool;
+
+    /// The answers as they stand.
+    fn answers(&self) -> Vec<Why>;
+}
+
+/// Answers a question with the rules, and plans its experiments if the flag is set.
+pub(crate) type Opener = fn(&World, &Question, Asker, bool) -> Result<Box<dyn Investigation>, String>;
+
+struct Experiments {
+    inquest: Inquest,
+    /// The world at the time of the question; `None` if no experiment remains.
+    origin: Option<World>,
+    fork: Option<Fork>,
+    records_left: u64,
+    turns_left: u32,
+}
+
+/// The world of the current experiment.
+struct Fork {
+    world: World,
+    /// The world times at which the current stride ends, and at which the inquest looks again.
+    stride_end: u64,
+    next_look: u64,
+    /// The scripts that carry out interventions.
+    jobs: Vec<Box<dyn Job>>,
+}
+
+/// See [`Opener`].
+pub(crate) fn open(
+    world: &World,
+    question: &Question,
+    asker: Asker,
+    experiments: bool,
+) -> Result<Box<dyn Investigation>, String> {
+    let mut inquest = Inquest::open(world, question, asker)?;
+    if experiments {
+        inquest.plan(world, question);
+    }
+
+    let origin = inquest.has_experiments().then(|| world.fork());
+    Ok(Box::new(Experiments { inquest, origin, fork: None, records_left: RECORDS_MAX, turns_left: TURNS_MAX }))
+}
+
+impl Investigation for Experiments {
+    fn advance(&mut self, in_time: &mut dyn FnMut() -> bool) -> bool {
+        while self.origin.is_some() {
+            self.take_step();
+            if self.is_fetching() || !in_time() {
+                break;
+            }
+        }
+        self.origin.is_none()
+    }
+
+    fn is_fetching(&self) -> bool {
+        self.fork.as_ref().is_some_and(|fork| fork.world.is_fetching())
+    }
+
+    fn answers(&self) -> Vec<Why> {
+        self.inquest.answers()
+    }
+}
+
+impl Experiments {
+    fn take_step(&mut self) {
+        let has_budget = self.records_left > 0 && self.turns_left > 0;
+        let Some(fork) = self.fork.as_mut().filter(|_| has_budget) else {
+            self.fork = self.origin.as_ref().filter(|_| has_budget && self.inquest.begin_experiment()).map(Fork::of);
+            if self.fork.is_none() {
+                self.inquest.close();
+                self.origin = None;
+            }
+            return;
+        };
+
+        if fork.stride_end <= fork.next_look {
+            let records = fork.run_stride(&mut self.turns_left);
+            self.records_left = self.records_left.saturating_sub(records);
+        } else if fork.jobs.iter().any(|job| job.code().is_some_and(|code| code != 0)) {
+            self.inquest.abandon_experiment();
+            self.fork = None;
+        } else if let Some(orders) = self.inquest.proceed(&fork.world) {
+            fork.intervene(orders.interventions);
+            fork.next_look += orders.wait;
+        } else {
+            self.fork = None;
+        }
+    }
+}
+
+impl Fork {
+    fn of(origin: &World) -> Self {
+        let mut world = origin.fork();
+        world.stop_hashing();
+
+        let now = world.now();
+        Self { world, stride_end: now, next_look: now, jobs: Vec::new() }
+    }
+
+    /// Runs to the end of the stride, unless code has to load. Returns the number of new records.
+    fn run_stride(&mut self, turns_left: &mut u32) -> u64 {
+        let records = |world: &World| world.cluster.sim.trace().last().0;
+        let before = records(&self.world);
+
+        let has_arrived = self.world.advance(self.stride_end, &mut || {
+            *turns_left = turns_left.saturating_sub(1);
+            *turns_left > 0
+        });
+        if has_arrived {
+            self.stride_end += STRIDE;
+        }
+        records(&self.world) - before
+    }
+
+    fn intervene(&mut self, interventions: Vec<Intervention>) {
+        for intervention in interventions {
+            match intervention {
+                Intervention::Store { key, value } => self.store(key, value),
+                Intervention::File { node, path, content } => self.write(&node, &path, content.as_deref()),
+                Intervention::Restart { node, service } => {
+                    self.run_script(
+                        &node,
+                        &format!("systemctl daemon-reload; systemctl restart {}; true", service.unit()),
+                    );
+                }
+                Intervention::Press { process, fault } => self.world.press(&process, fault),
+                Intervention::PowerOn { node } => self.world.switch(&node, Fault::Restart),
+            }
+        }
+    }
+
+    fn store(&mut self, key: String, value: Option<etcd::Bytes>) {
+        let cluster = &mut self.world.cluster;
+        let serving = cluster.members().iter().filter_map(|it| Some((it.node, cluster.server(it.node)?.inside()?)));
+        let Some(to) = serving.max_by_key(|(_, inside)| inside.store.revision()).map(|(node, _)| node) else { return };
+
+        let request = match value {
+            Some(value) => Request::Put(PutRequest { key: key.into(), value, ..PutRequest::default() }),
+            None => Request::DeleteRange(DeleteRangeRequest { key: key.into(), ..DeleteRangeRequest::default() }),
+        };
+        let message = Message::Call { id: CALL, token: None, request: net::Request::Etcd(request) };
+        cluster.inject(Sending { to, message, command: 0 });
+    }
+
+    /// A node only reports the files that its programs change, so a script has to do it.
+    fn write(&mut self, node: &str, path: &str, content: Option<&[u8]>) {
+        let quoted = format!("'{}'", path.replace('\'', r"'\''"));
+        let Some(content) = content else { return self.run_script(node, &format!("rm -f {quoted}")) };
+
+        let copy = format!("/tmp/.experiment-{}", self.jobs.len());
+        self.world.machine.write(&self.world.on_node(node, &copy), content);
+        self.run_script(node, &format!("mkdir -p \"$(dirname {quoted})\" && cat {copy} > {quoted}"));
+    }
+
+    fn run_script(&mut self, node: &str, script: &str) {
+        let file = format!("/tmp/.experiment-{}.sh", self.jobs.len());
+        let place = self.world.on_node(node, &file);
+        self.world.machine.write(&place, script.as_bytes());
+
+        let line = if place == file { format!("sh {file}") } else { format!("ssh {node} sh {file}") };
+        self.jobs.push(self.world.begin(&line));
+    }
+}
+
+impl World {
+    /// Answers a question like the program `why`, with all its experiments, even in a fork. It changes nothing.
+    ///
+    /// # Errors
+    /// If the question names something that this world does not know.
+    pub fn investigate(&self, question: &Question) -> Result<Vec<Why>, String> {
+        let Some(supervision) = self.supervision else { return self.why_of_etcd(question) };
+
+        let mut investigation = (supervision.investigate)(self, question, Asker::Console, true)?;
+        investigation.advance(&mut || true);
+        Ok(investigation.answers())
+    }
+
+    fn why_of_etcd(&self, question: &Question) -> Result<Vec<Why>, String> {
+        let own = (*question == Question::Cluster).then(|| why::of_last_command(self)).flatten();
+        Ok(own.into_iter().chain(why::of_etcd(self, question)?).collect())
+    }
+
+    /// Takes the question of the program `why`.
+    pub(crate) fn ask_why(&mut self, program: u64, question: &Question) {
+        // A check has a budget of its own, and an incident knows its causes.
+        let experiments = !self.is_fork && !self.journal.is_staging();
+
+        match self.supervision.map(|it| (it.investigate)(self, question, Asker::Console, experiments)) {
+            Some(Ok(investigation)) => self.investigations.push((program, investigation)),
+            Some(Err(error)) => self.answer_why(program, Err(error)),
+            None => self.answer_why(program, self.why_of_etcd(question)),
+        }
+    }
+
+    /// Runs the experiments that programs wait for, while the clock stands still. Returns whether all are over.
+    pub(crate) fn finish_investigations(&mut self, in_time: &mut dyn FnMut() -> bool) -> bool {
+        while let Some((_, investigation)) = self.investigations.first_mut() {
+            let is_over = investigation.advance(in_time);
+            self.fetching = investigation.is_fetching();
+            if !is_over {
+                return false;
+            }
+
+            let (program, investigation) = self.investigations.remove(0);
+            self.answer_why(program, Ok(investigation.answers()));
+        }
+        true
+    }
+
+    fn answer_why(&mut self, program: u64, answers: Result<Vec<Why>, String>) {
+        self.journal.keep(answers.as_deref().unwrap_or_default());
+        self.machine.notify(program, Event::Answer(Some(Response::Why(answers))));
+    }
+}
