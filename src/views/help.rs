@@ -1,22 +1,28 @@
 //! How a tip and a line word by word look, in the console, in a note and in a drill.
 
+use crate::base::router::Router;
 use crate::link::store;
 use leptos::{either::Either, prelude::*};
 use page::help::{self, Span};
+use page::route::Route;
 use protocol::help::{Place, Role, Tip, Word};
+use protocol::{Step, Why};
 
 /// Whether the visitor wants tips.
 pub fn tips_are_on() -> bool {
     help::tips_are_on(store::get())
 }
 
-/// A tip, with the line of the file that it is about and a button for its command.
+/// A tip, with the line of the file that it is about, a button for its command, and the ways to learn more.
 #[component]
 pub fn TipCard(
     tip: Tip,
     /// Puts the tip's command at the prompt.
     #[prop(into)]
     on_fill: Callback<String>,
+    /// The key that does the same.
+    #[prop(optional)]
+    key: Option<&'static str>,
     /// More controls, at the end of the card.
     #[prop(optional)]
     children: Option<Children>,
@@ -44,16 +50,41 @@ pub fn TipCard(
             >
                 {text}
             </button>
+            {key.map(|key| view! { <span class="tip-key">{key}</span> })}
         }
+    });
+
+    // In another tab, so that a lab or a round of drills goes on.
+    let note = tip.note.map(|slug| {
+        let href = expect_context::<Router>().href(&Route::Note(slug));
+        view! { <a class="tip-more" href=href target="_blank">"Read the note"</a> }
     });
 
     view! {
         <div class="tip-card" role="note" aria-label="Tip">
             <p class="tip-text"><strong class="tip-label">"Tip "</strong><span>{with_code(&tip.text)}</span></p>
             {excerpt}
+            {tip.explanation.map(|why| view! { <Chain why /> })}
             {correction}
+            {note}
             {children.map(|children| children())}
         </div>
+    }
+}
+
+/// The whole answer of which a tip is the short form, folded.
+#[component]
+fn Chain(why: Why) -> impl IntoView {
+    let step = |step: Step| {
+        let command = step.command.map(|command| view! { <code translate="no">{command}</code> });
+        view! { <li><span>{with_code(&step.text)}</span>{command}</li> }
+    };
+
+    view! {
+        <details class="tip-chain">
+            <summary><span>{with_code(&why.question)}</span></summary>
+            <ol>{why.steps.into_iter().map(step).collect_view()}</ol>
+        </details>
     }
 }
 

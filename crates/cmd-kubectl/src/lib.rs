@@ -13,6 +13,7 @@ mod generate;
 mod kustomize;
 mod manifest;
 mod print;
+mod shown;
 #[cfg(test)]
 mod tests;
 

@@ -1,6 +1,7 @@
 //! With `KUBARIUM_PROVE_TIPS=1`, the provers also check that no successful command of a solution or a note gets a tip.
 
 use machine_api::tips::LineState;
+use protocol::help::Tip;
 use world::{Tact, World};
 
 /// The lines with which the content makes a mistake on purpose.
@@ -37,7 +38,9 @@ impl FalseTips {
 
             self.examined.push(line.id);
             if !ON_PURPOSE.lines().any(|intended| intended == line.text) {
-                let tips = world.tips(line.id, self.tact).into_iter().flatten();
+                // A note shows failing objects on purpose, but a solution has no fault of its own.
+                let is_false = |tip: &Tip| self.tact == Tact::Exercise || tip.explanation.is_none();
+                let tips = world.tips(line.id, self.tact).into_iter().flatten().filter(is_false);
                 self.problems.extend(tips.map(|tip| format!("{} succeeds, but gets a tip: {}", line.text, tip.text)));
             }
         }

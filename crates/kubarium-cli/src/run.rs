@@ -8,7 +8,7 @@ use protocol::{Session, Setup};
 use serde::Serialize;
 use std::io::{self, BufRead};
 use std::process::ExitCode;
-use world::{World, WorldSetup};
+use world::{Told, World, WorldSetup};
 
 /// The most world time for a line before it is interrupted, in microseconds. A script that waits forever is a mistake.
 const LINE_LIMIT: u64 = 3600 * SECOND;
@@ -38,13 +38,26 @@ struct Tip {
     text: String,
     #[serde(skip_serializing_if = "Option::is_none")]
     command: Option<String>,
+    /// The sentences of the whole chain of causes.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    causes: Vec<String>,
+    /// The slug of the note that teaches this.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    note: Option<String>,
+}
+
+impl From<protocol::help::Tip> for Tip {
+    fn from(tip: protocol::help::Tip) -> Self {
+        let steps = tip.explanation.into_iter().flat_map(|why| why.steps);
+        Self { text: tip.text, command: tip.command, causes: steps.map(|step| step.text).collect(), note: tip.note }
+    }
 }
 
 /// The tips for the latest line of the script.
-fn tips(world: &World, text: &str) -> Vec<Tip> {
+fn tips(world: &World, text: &str, told: &mut Told) -> Vec<Tip> {
     let line = world.typed_lines(0).into_iter().rfind(|line| line.text == text.trim_end_matches('\n'));
-    let tips = line.and_then(|line| world.tips(line.id, world::Tact::Open));
-    tips.into_iter().flatten().map(|tip| Tip { text: tip.text, command: tip.command }).collect()
+    let tips = line.and_then(|line| world.new_tips(line.id, world::Tact::Open, told));
+    tips.into_iter().flatten().map(Tip::from).collect()
 }
 
 /// `run [WORLD] [--seed N] [--json] FILE`
@@ -111,6 +124,7 @@ fn statements(world: &mut World, script: impl BufRead, json: bool) -> Result<Exi
     let login = world.log_in();
     let text = |line: Vec<u8>| String::from_utf8_lossy(line.strip_suffix(b"\r").unwrap_or(&line)).into_owned();
     let mut background: Vec<Started> = Vec::new();
+    let mut told = Told::default();
     for line in (Statements { lines: script.split(b'\n').map(|line| line.map(text)) }) {
         let line = line.map_err(|error| format!("standard input: {error}"))?;
         let job = world.exec(&line, login);
@@ -121,7 +135,8 @@ fn statements(world: &mut World, script: impl BufRead, json: bool) -> Result<Exi
         background.iter_mut().for_each(|started| started.collect(&mut streams));
         background.retain(|started| started.job.is_busy());
         let notices = world.take_console(usize::MAX).into_iter().map(|chunk| chunk.text).collect();
-        let is_read = report(world, &line, streams, code, notices, json)?;
+        let tips = json.then(|| tips(world, &line, &mut told));
+        let is_read = report(&line, streams, code, notices, tips)?;
         if has_exited {
             return Ok(ExitCode::from(code.to_le_bytes()[0]));
         }
@@ -145,18 +160,17 @@ fn finish(world: &mut World, job: &dyn Job) -> i32 {
     job.code().unwrap_or(130)
 }
 
-/// Prints the result of a command; `false` if the reader has closed the pipe.
+/// Prints the result of a command; `false` if the reader has closed the pipe. Only JSON has `tips`.
 fn report(
-    world: &World,
     cmd: &str,
     [out, err]: [Vec<u8>; 2],
     code: i32,
     notices: Vec<String>,
-    json: bool,
+    tips: Option<Vec<Tip>>,
 ) -> Result<bool, String> {
-    if json {
+    if let Some(tips) = tips {
         let [stdout, stderr] = [out, err].map(|bytes| String::from_utf8_lossy(&bytes).into_owned());
-        let outcome = LineOutcome { cmd, stdout, stderr, code, notices, tips: tips(world, cmd) };
+        let outcome = LineOutcome { cmd, stdout, stderr, code, notices, tips };
         return output::print(&(serde_json::to_string(&outcome).map_err(|error| error.to_string())? + "\n"));
     }
     let is_read = output::print(&out)?;

@@ -44,6 +44,14 @@ pub struct Write {
 /// No object matches the request.
 pub struct NothingFound;
 
+/// Objects in the output that may have a fault.
+pub struct Shown {
+    /// Each has a `kind` and `metadata`. Only one that was shown in full has more.
+    pub objects: Vec<Value>,
+    /// In seconds since 1970.
+    pub at: i64,
+}
+
 /// A file that the tool has read objects from.
 pub struct Manifest {
     /// As in the command line; `None` for standard input.

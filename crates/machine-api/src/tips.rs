@@ -1,7 +1,7 @@
 //! What the world and the machine exchange to explain a command line. See docs/internals/tips.md.
 
-use protocol::TerminalId;
 use protocol::help::Tip;
+use protocol::{Subject, TerminalId};
 use serde::{Deserialize, Serialize};
 
 /// How much a tip may say.
@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 pub enum Tact {
     /// Whatever explains the result.
     Open,
-    /// Only what is wrong with the line, because finding what is wrong with the cluster is the exercise.
+    /// Only your own mistakes, because finding what the setup has broken is the exercise.
     Exercise,
 }
 
@@ -108,6 +108,29 @@ pub struct Inquiry {
     pub members: Vec<Member>,
     /// The number of trials for this request so far.
     pub trials: u32,
+    /// The world's answers to [`Advice::NeedsCause`] so far.
+    pub causes: Vec<(Topic, Option<Cause>)>,
+}
+
+/// What the rules of tips can have explained by "Why?".
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Topic {
+    /// With its kind as in the API.
+    Object(Subject),
+    /// The request of the line that has failed or hangs.
+    Request,
+    /// The most basic fault of the cluster.
+    Cluster,
+}
+
+/// The explanation of a fault that a tip may reveal.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Cause {
+    /// Its short form.
+    pub text: String,
+    pub explanation: protocol::Why,
+    /// Whether an earlier tip has given it.
+    pub is_told: bool,
 }
 
 /// The answer to an [`Inquiry`].
@@ -118,5 +141,7 @@ pub enum Advice {
     /// The rules need a trial: fork the world, run [`Machine::start_trial`](crate::Machine::start_trial) there, and
     /// ask again.
     NeedsTrial,
+    /// The rules need an explanation: add it to [`Inquiry::causes`], and ask again.
+    NeedsCause(Topic),
     Tips(Vec<Tip>),
 }

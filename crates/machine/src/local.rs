@@ -61,8 +61,9 @@ struct Local {
     /// The terminal of the latest command, which gets the notices.
     latest: Option<TerminalId>,
     inbox: Inbox,
-    /// The files of all machines before the first command. Those of a lab may contain its fault.
-    prepared_files: Vec<shell::Vfs>,
+    /// The state before the first command. That of a lab may contain its fault.
+    prepared: Option<tips::Prepared>,
+    submitted: advice::Submitted,
     trials: Rc<RefCell<advice::Trials>>,
     /// The files with which `os` and `base` were created. A fork has none.
     initial_files: Option<shell::Vfs>,
@@ -117,7 +118,8 @@ impl Local {
             pending_tasks,
             latest,
             inbox: Inbox::default(),
-            prepared_files: Vec::new(),
+            prepared: None,
+            submitted: advice::Submitted::default(),
             trials: Rc::default(),
             initial_files: None,
             initial_base_files: None,
@@ -292,8 +294,12 @@ impl Machine for Local {
                 // What happened before the first command is the preparation of a lab, not something that the learner did.
                 if self.latest.replace(*terminal).is_none() {
                     self.net.notices().clear();
-                    self.prepared_files = self.machines().map(|os| os.files().snapshot()).collect();
+                    self.prepared = Some(tips::Prepared {
+                        files: self.machines().map(|os| os.files().snapshot()).collect(),
+                        at: self.setup.epoch + self.os.now() / calendar::micros::SECOND,
+                    });
                 }
+                self.submitted.add(*terminal, text);
                 let unpowered = self.unpowered_console();
                 self.with_terminal(*terminal, |terminal| match &unpowered {
                     Some(node) => terminal.refuse(text, node),

@@ -2,6 +2,7 @@
 
 use crate::cluster::Phase;
 use crate::store::{Kind, Records};
+use protocol::Part;
 use protocol::help::{LineTips, Place, Request, Tip};
 use std::collections::VecDeque;
 use std::{convert::Infallible, fmt, ops::Range, str::FromStr};
@@ -57,6 +58,13 @@ impl ShownTips {
         self.0.truncate(REMEMBERED_MAX);
         earlier.is_some()
     }
+}
+
+/// What the picture can show of a tip: the object that its explanation is about.
+pub fn subject_of(tip: &Tip) -> Option<Part> {
+    let subject = &tip.explanation.as_ref()?.subject;
+    // A unit of systemd is not an object.
+    (!subject.name.is_empty() && subject.kind != "unit").then(|| Part::of(subject))
 }
 
 /// Where tips belong, by the indexes of the typed rows of a log.
@@ -177,6 +185,17 @@ mod tests {
 
         assert!((0..REMEMBERED_MAX).all(|number| !shown.repeats(&tip(&number.to_string()))));
         assert!(!shown.repeats(&tip("a")));
+    }
+
+    #[test]
+    fn only_an_explanation_of_an_object_has_a_subject() {
+        let about = |kind: &str, name: &str| {
+            let subject = protocol::Subject { kind: kind.into(), namespace: "shop".into(), name: name.into() };
+            subject_of(&Tip { explanation: Some(protocol::Why { subject, ..Default::default() }), ..tip("a") })
+        };
+
+        assert_eq!(about("Pod", "web"), Some(Part::pod("shop", "web")));
+        assert_eq!([about("", ""), about("unit", "etcd"), subject_of(&tip("a"))], [None, None, None]);
     }
 
     #[test]

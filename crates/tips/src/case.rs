@@ -129,7 +129,7 @@ impl<'a> Case<'a> {
 
     /// The data that a command prints in a fork, as JSON.
     pub fn query(&self, args: &Args) -> Option<Value> {
-        json::from_slice(&self.search.trial(&args.line())?.job.stdout()).ok()
+        json::from_slice(&self.search.reading_trial(&args.line())?.job.stdout()).ok()
     }
 
     pub fn path(&self, name: &str) -> String {
@@ -153,6 +153,20 @@ impl<'a> Case<'a> {
     /// Whether a file came with an exercise, so that its name or its content may be the fault to find.
     pub fn is_part_of_exercise(&self, name: &str) -> bool {
         let path = self.path(name);
-        !self.search.is_open() && self.search.evidence.prepared_files.iter().any(|files| files.metadata(&path).is_ok())
+        let mut prepared = self.search.evidence.prepared.iter().flat_map(|prepared| &prepared.files);
+        !self.search.is_open() && prepared.any(|files| files.metadata(&path).is_ok())
+    }
+
+    /// Whether a tip may point at an object. In an exercise, you have to have created it yourself.
+    pub fn may_mention(&self, object: &Value) -> bool {
+        let metadata = &object["metadata"];
+        let created = calendar::rfc3339::parse(metadata["creationTimestamp"].text()).unwrap_or(0);
+        let is_later = self.search.evidence.prepared.is_some_and(|prepared| created.unsigned_abs() > prepared.at);
+        self.search.is_open() || is_later && metadata["ownerReferences"].is_null()
+    }
+
+    /// Whether it runs in the shell of a container.
+    pub fn is_in_container(&self) -> bool {
+        self.search.evidence.reach == crate::Reach::Cluster
     }
 }

@@ -12,6 +12,10 @@ pub fn missing(case: &Case<'_>, name: &str) -> Option<Finding> {
         return None;
     }
 
+    if is_among(case.program(), "cat ls stat") && case.has_removed(name) {
+        return None;
+    }
+
     let instead = |path: &str| case.args.replace_part(name, path);
     let home = case.search.evidence.session.get("HOME")?;
     if let Some(rest) = name.strip_prefix("~/") {
@@ -124,7 +128,7 @@ pub fn operands(case: &Case<'_>) -> Option<Finding> {
         "base64" if !case.exists(last) => {
             return Some(
                 say!(
-                    "`base64` takes the name of a file, not a text. Pass the text through a pipe: `echo -n TEXT | \
+                    "`base64` expects the name of a file, not a text. Pass the text through a pipe: `echo -n TEXT | \
                      base64`."
                 )
                 .at(last),
@@ -147,7 +151,7 @@ pub fn operands(case: &Case<'_>) -> Option<Finding> {
     }
     if program == "grep" && read.first().is_some_and(|name| !name.contains(['/', '.']) && !case.exists(name)) {
         let finding =
-            say!("`grep` takes the second word, `{}`, as a file. Put a pattern with spaces in quotes.", read[0]);
+            say!("`grep` reads the second word, `{}`, as a file. Put a pattern with spaces in quotes.", read[0]);
         let quoted = case.args.replace(read[0], &[]).replace(operands[0], &[&operands[..2].join(" ")]);
         if let Some(finding) = case.confirm(finding, quoted) {
             return Some(finding);

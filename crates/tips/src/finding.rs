@@ -1,6 +1,7 @@
 //! What a rule returns, and helpers for its wording.
 
-use protocol::help::Place;
+use protocol::Why;
+use protocol::help::{Place, Tip};
 use std::ops::Range;
 
 /// The most names in a sentence.
@@ -13,8 +14,9 @@ pub struct Finding {
     /// The wrong word, or a part of it. It determines the place, unless the rule has set one.
     pub word: Option<String>,
     pub place: Option<Place>,
-    /// A line that has worked in a fork.
+    /// A line that has worked in a fork, or the `why` that prints the explanation.
     pub command: Option<String>,
+    pub explanation: Option<Why>,
     /// The slug of the note that teaches this.
     pub note: Option<String>,
 }
@@ -29,20 +31,32 @@ pub(crate) use say;
 
 impl Finding {
     pub fn new(text: std::fmt::Arguments<'_>) -> Self {
-        Self { text: text.to_string(), word: None, place: None, command: None, note: None }
+        Self { text: text.to_string(), word: None, place: None, command: None, explanation: None, note: None }
+    }
+
+    /// Links to the note with this slug.
+    pub fn see(self, slug: &str) -> Self {
+        Self { note: Some(slug.to_owned()), ..self }
+    }
+
+    /// Like [`Finding::see`], unless it has a note already.
+    pub fn or_see(self, slug: &str) -> Self {
+        if self.note.is_some() { self } else { self.see(slug) }
     }
 
     pub fn at(self, word: &str) -> Self {
         Self { word: Some(word.to_owned()), ..self }
     }
 
-    pub fn see(self, slug: &str) -> Self {
-        Self { note: Some(slug.to_owned()), ..self }
-    }
-
     /// Points at bytes of the line.
     pub fn at_span(self, span: Range<usize>) -> Self {
         Self { place: Some(Place::Word { start: span.start as u32, end: span.end as u32 }), ..self }
+    }
+}
+
+impl From<Finding> for Tip {
+    fn from(Finding { text, place, command, explanation, note, .. }: Finding) -> Self {
+        Self { text, place, command, explanation, note }
     }
 }
 

@@ -24,7 +24,7 @@ pub fn explain(call: &Call<'_>) -> Option<Finding> {
         return Some(finding);
     }
     if let Some(value) = call.flags.list("set").iter().find(|value| !value.contains('=')) {
-        return Some(say!("`--set` takes `KEY=VALUE`, with an equals sign and without spaces.").at(value));
+        return Some(say!("`--set` needs `KEY=VALUE`, with an equals sign and without spaces.").at(value));
     }
 
     let operands = call.operands();
@@ -74,7 +74,11 @@ fn names(call: &Call<'_>, words: &[&str]) -> Vec<String> {
 }
 
 fn chart(call: &Call<'_>, source: &str) -> Option<Finding> {
-    if call.exists(source) || source.contains("://") || call.flags.changed("repo") || !call.search.evidence.can_try {
+    if call.exists(source)
+        || source.contains("://")
+        || call.flags.changed("repo")
+        || call.search.evidence.reach != crate::Reach::Shell
+    {
         return None;
     }
     if source.starts_with(['.', '/']) {
@@ -135,11 +139,12 @@ fn release(call: &Call<'_>, name: &str) -> Option<Finding> {
                 )
                 .at(name),
             ),
+            None if call.has_removed(name) => None,
             None => {
                 let names: Vec<&str> = releases.items().iter().map(|release| release["name"].text()).collect();
                 Some(
                     say!(
-                        "This takes the name of a release, and none is called `{name}`. The cluster has {}.",
+                        "This needs the name of a release, and none is called `{name}`. The cluster has {}.",
                         crate::finding::listed(&names, "and")
                     )
                     .at(name),

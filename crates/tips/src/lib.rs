@@ -1,11 +1,12 @@
 //! Explains the mistake in a command line, and corrects it. See docs/internals/tips.md.
 //!
 //! The rules are a function of the [`Evidence`]. If they need to know what another line would do, they ask for a trial
-//! in a fork, and are called again with its result.
+//! in a fork, and are called again with its result. They ask "Why?" for the cause of a fault in the same way.
 
 #![forbid(unsafe_code)]
 
 mod case;
+mod causes;
 mod declared;
 mod etcd;
 mod files;
@@ -13,10 +14,12 @@ mod finding;
 mod helm;
 mod kubectl;
 mod linux;
+mod listings;
 mod manifest;
 mod privileges;
 mod programs;
 mod questions;
+mod removals;
 mod runtimes;
 mod search;
 mod services;
@@ -26,24 +29,44 @@ mod text_tools;
 mod traps;
 mod variables;
 
-use machine_api::tips::{Inquiry, Refusal};
+use machine_api::tips::{Inquiry, Refusal, Topic};
 use protocol::help::Tip;
 use shell::record::{Line, Recorder, Stage};
 use shell::{JobHandle, Session, Vfs};
+use std::rc::Rc;
 
 /// Everything that the rules know.
 pub struct Evidence<'a> {
     pub line: &'a Line,
+    /// The latest lines of all shells, the oldest first.
+    pub lines: &'a [Rc<Line>],
     /// The shell in which the line was typed.
     pub session: &'a Session,
     pub inquiry: &'a Inquiry,
     /// The names of the Kubernetes nodes, beginning with the learner's machine.
     pub nodes: Vec<String>,
-    /// The files of the machines before the learner's first command.
-    pub prepared_files: &'a [Vfs],
-    /// Whether a fork can run a line in that shell. It cannot in a container.
-    pub can_try: bool,
+    /// `None` until a command is typed at a terminal.
+    pub prepared: Option<&'a Prepared>,
+    pub reach: Reach,
     pub trials: &'a [Trial],
+}
+
+/// The state before the learner's first command.
+pub struct Prepared {
+    /// Those of each machine.
+    pub files: Vec<Vfs>,
+    /// In seconds since 1970.
+    pub at: u64,
+}
+
+/// What a trial can do for a line.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Reach {
+    /// It runs in a copy of the same shell.
+    Shell,
+    /// The shell is in a container, which a fork cannot run. A trial only reads the cluster, from the learner's machine.
+    Cluster,
+    Nothing,
 }
 
 /// A line that has run in a fork.
@@ -58,7 +81,9 @@ pub struct Trial {
 pub enum Verdict {
     /// They need a [`Trial`] of this line.
     Try(String),
-    Tip(Option<Tip>),
+    /// They need the cause of this in [`Inquiry::causes`].
+    Ask(Topic),
+    Tips(Vec<Tip>),
 }
 
 /// The type of [`advise`].
@@ -66,12 +91,12 @@ pub type Advise = fn(&Evidence<'_>) -> Verdict;
 
 /// False if a line certainly has no tip. This does not need the code of the rules.
 pub fn may_have_tips(line: &Line) -> bool {
-    let is_suspect = |run: &std::rc::Rc<shell::record::Run>| {
+    let is_suspect = |run: &Rc<shell::record::Run>| {
         run.code() != Some(0)
             || run.has_facts() && !is_plain_listing(line, run)
             || matches!(
                 run.args[0].as_str(),
-                "alias" | "awk" | "base64" | "ctr" | "docker" | "export" | "journalctl" | "scp" | "set"
+                "alias" | "awk" | "base64" | "ctr" | "curl" | "docker" | "export" | "journalctl" | "scp" | "set"
             )
             || line.text.contains('>')
     };
@@ -82,13 +107,14 @@ pub fn may_have_tips(line: &Line) -> bool {
             || questions::may_apply(line))
 }
 
-/// Whether a line is only a `kubectl get` without long flags, templates or shell syntax, and has found something. Most
-/// visits begin with one.
+/// Whether a line is only a `kubectl get` without long flags, templates or shell syntax, and has only shown healthy
+/// objects. Most visits begin with one.
 fn is_plain_listing(line: &Line, run: &shell::record::Run) -> bool {
     matches!(&run.args[..], [program, verb, ..] if program == "kubectl" && verb == "get")
         && line.text.bytes().all(|byte| byte.is_ascii_alphanumeric() || b" -".contains(&byte))
         && !line.text.contains("--")
         && run.fact::<kube_client::facts::NothingFound>().is_none()
+        && run.fact::<kube_client::facts::Shown>().is_none()
 }
 
 /// The last error that a server has sent to a failed program of the line. This does not need the rules either.

@@ -1,12 +1,13 @@
 //! The tools of a node that have no tree of commands: `systemctl`, `crictl`, `ssh`, `curl`, `grep` and others.
 
 use crate::case::Case;
+use crate::causes::topic;
 use crate::finding::{Finding, closest, is_among, listed, say};
 use crate::source::{Args, replaced};
 use machine_api::tips::{ConnectionCause, FailedConnection};
 use shell::options::{RejectedOption, UnknownName};
 
-const STATIC_PODS: &str = "etcd kube-apiserver kube-controller-manager kube-scheduler";
+pub const STATIC_PODS: &str = "etcd kube-apiserver kube-controller-manager kube-scheduler";
 
 pub fn explain(case: &Case<'_>) -> Option<Finding> {
     let program = case.program();
@@ -36,8 +37,8 @@ pub fn explain(case: &Case<'_>) -> Option<Finding> {
                 case.args.splice(0..1, &["kubectl"]),
             ),
         }),
-        "systemctl" | "service" => systemctl(case),
-        "crictl" => crictl(case),
+        "systemctl" | "service" => systemctl(case).or_else(|| failed_unit(case)),
+        "crictl" => crictl(case).map(|finding| finding.see("container-runtime")),
         "apt" | "apt-get" => apt(case),
         "cat" | "head" | "less" | "more" | "tail" => log_file(case),
         "ssh" | "scp" => ssh(case),
@@ -62,12 +63,12 @@ fn option(case: &Case<'_>) -> Option<Finding> {
     let names: Vec<&str> = spec.options().flat_map(|option| option.names()).collect();
     if let Some(word) = case.args.0.iter().find(|word| word.len() > 2 && names.contains(&format!("-{word}").as_str())) {
         return case.offer(
-            say!("A long option begins with two hyphens: `-{word}`.").at(word),
+            say!("A long flag begins with two hyphens: `-{word}`.").at(word),
             case.args.replace(word, &[&format!("-{word}")]),
         );
     }
     if case.program() == "grep" && typed.len() > 2 && closest(typed, &names).is_none() {
-        let finding = say!("`grep` takes a pattern that begins with a hyphen as an option. Put `--` before it.");
+        let finding = say!("`grep` reads a pattern that begins with a hyphen as a flag. Put `--` before it.");
         return case.confirm(finding.at(typed), case.args.replace(typed, &["--", typed]));
     }
     let name = closest(typed, &names).filter(|_| typed.len() > 2)?;
@@ -105,17 +106,18 @@ fn systemctl(case: &Case<'_>) -> Option<Finding> {
             ["systemctl", verb] if is_among(verb, "start stop restart enable disable") => {
                 Some(say!("`systemctl {verb}` needs the name of a service, such as `kubelet`."))
             }
+            ["service", name, _] => unit(case, name),
             _ => unit(case, &unknown_name(case, "unit")?.word),
         };
     };
 
     match words[..] {
         ["systemctl", unit, verb] if unknown.names.iter().any(|name| name == verb) => case.offer(
-            say!("`systemctl` takes the command first, and then the service.").at(unit),
+            say!("`systemctl` expects the command first, and then the service.").at(unit),
             case.args.splice(1..3, &[verb, unit]),
         ),
         ["service", verb, unit] if unknown.names.iter().any(|name| name == verb) => case.offer(
-            say!("Unlike `systemctl`, `service` takes the service first, and then the command."),
+            say!("Unlike `systemctl`, `service` expects the service first, and then the command."),
             case.args.splice(1..3, &[unit, verb]),
         ),
         [_, "log" | "logs", unit] => case.offer(
@@ -123,6 +125,27 @@ fn systemctl(case: &Case<'_>) -> Option<Finding> {
             Args::new(&["journalctl", "-u", unit]),
         ),
         _ => misspelled_command(case, &unknown),
+    }
+}
+
+/// A service that does not start, or whose status shows that it does not run.
+fn failed_unit(case: &Case<'_>) -> Option<Finding> {
+    let words = case.args.words();
+    let operands: Vec<&str> = words[1..].iter().copied().filter(|word| !word.starts_with('-')).collect();
+    let [verb @ ("status" | "start" | "restart"), unit] = operands[..] else { return None };
+    let unit = unit.trim_end_matches(".service");
+    let topic = match unit {
+        "kubelet" | "containerd" => topic("Node", "", &case.run.hostname()?),
+        _ => topic("unit", "", unit),
+    };
+
+    // After `systemctl stop`, you look at the status to see that it has worked.
+    let runs = case.search.evidence.lines.iter().flat_map(|line| line.runs());
+    let has_stopped = runs.into_iter().any(|run| run.args.ends_with(&["stop".to_owned(), unit.to_owned()]));
+    match verb {
+        "status" if has_stopped => None,
+        "status" => case.new_cause(&topic),
+        _ => case.cause(&topic),
     }
 }
 
@@ -141,7 +164,7 @@ fn unit(case: &Case<'_>, name: &str) -> Option<Finding> {
             "With kubeadm, `{name}` is a static pod, not a service of systemd. The kubelet runs it from \
              `/etc/kubernetes/manifests`, and `crictl` shows its container and its log."
         );
-        return Some(finding.at(name));
+        return Some(finding.at(name).see("kubelet"));
     }
     if name == "docker" && units.iter().any(|unit| unit == "containerd") {
         return case.offer_target(
@@ -225,7 +248,7 @@ fn crictl(case: &Case<'_>) -> Option<Finding> {
         {
             Some(
                 say!(
-                    "`crictl {verb}` takes the ID of a container, not a name. `crictl ps -a` shows the IDs in its \
+                    "`crictl {verb}` needs the ID of a container, not a name. `crictl ps -a` shows the IDs in its \
                      first column."
                 )
                 .at(name),
@@ -284,7 +307,10 @@ fn connection(case: &Case<'_>) -> Option<Finding> {
                 "Only pods can resolve the name of a Service, because nodes do not use the cluster's DNS. From a \
                  node, use its cluster IP."
             );
-            case.offer(finding.at(host), case.args.replace_part(host, service["spec"]["clusterIP"].as_str()?))
+            case.offer(
+                finding.at(host).see("cluster-dns"),
+                case.args.replace_part(host, service["spec"]["clusterIP"].as_str()?),
+            )
         }
         _ => None,
     }

@@ -90,6 +90,9 @@ fn not_found(case: &Case<'_>, name: &str) -> Option<Finding> {
         "kubectl" | "helm" | "kubeadm" if case.search.evidence.nodes.is_empty() => {
             return Some(say!("This machine only has etcd, without Kubernetes. `{name}` needs a Kubernetes cluster."));
         }
+        "why" if case.is_in_container() => {
+            return Some(say!("`why` only exists on the nodes. Leave this container's shell with `exit` first."));
+        }
         ":q" | ":q!" | ":wq" | ":x" | "q" | "quit" | "wq" => {
             return Some(say!("You are at the shell's prompt, so there is no editor or pager to leave."));
         }
@@ -110,7 +113,7 @@ fn not_found(case: &Case<'_>, name: &str) -> Option<Finding> {
         }
         _ if name.starts_with('-') && !case.args.0.get(1).is_some_and(|next| has(next)) => {
             return Some(say!(
-                "`{name}` is an option, but the shell takes it as a new command. To continue a command on the next \
+                "`{name}` is a flag, but the shell reads it as a new command. To continue a command on the next \
                  line, end the line before it with `\\`."
             ));
         }

@@ -3,8 +3,8 @@
 use crate::case::Case;
 use crate::finding::{Finding, is_among};
 use crate::source::find_word;
-use crate::{Evidence, Trial, Verdict, declared, etcd, files, linux, programs, syntax, variables};
-use machine_api::tips::{FailedConnection, Tact};
+use crate::{Evidence, Reach, Trial, Verdict, declared, etcd, files, linux, programs, syntax, variables};
+use machine_api::tips::{Cause, FailedConnection, Tact, Topic};
 use protocol::help::Tip;
 use shell::TokenKind;
 use shell::record::{Line, Run, Stage};
@@ -13,6 +13,8 @@ use std::rc::Rc;
 
 /// The most forks for a line.
 const TRIALS_MAX: usize = 6;
+/// The most questions to "Why?" for a line.
+const CAUSES_MAX: usize = 12;
 /// How many further mistakes a correction may turn out to have.
 const DEPTH_MAX: u32 = 2;
 /// A longer text repeats something that nobody has typed by hand, in bytes.
@@ -20,13 +22,13 @@ const TEXT_MAX: usize = 700;
 
 /// The rules for a run. The first finding counts, so a cause comes before its consequences.
 const RULES: &[fn(&Case<'_>) -> Option<Finding>] = &[
-    variables::spaced_assignment,
+    |case| Some(variables::spaced_assignment(case)?.see("the-shell")),
     syntax::broken_continuation,
     programs::not_started,
     files::failed_redirection,
-    variables::unset,
-    variables::single_quoted,
-    variables::not_exported,
+    |case| Some(variables::unset(case)?.see("the-shell")),
+    |case| Some(variables::single_quoted(case)?.see("the-shell")),
+    |case| Some(variables::not_exported(case)?.see("the-shell")),
     syntax::missing_pipe,
     etcd::other_api::explain,
     crate::privileges::explain,
@@ -36,7 +38,7 @@ const RULES: &[fn(&Case<'_>) -> Option<Finding>] = &[
     linux::explain,
     crate::runtimes::explain,
     crate::services::explain,
-    crate::text_tools::explain,
+    |case| Some(crate::text_tools::explain(case)?.or_see("text-tools")),
     files::operands,
     crate::traps::explain,
 ];
@@ -44,8 +46,8 @@ const RULES: &[fn(&Case<'_>) -> Option<Finding>] = &[
 /// One pass of the rules over the evidence.
 pub struct Search<'a> {
     pub evidence: &'a Evidence<'a>,
-    /// The first trial that a rule has missed. It voids the result of this pass.
-    wanted: RefCell<Option<String>>,
+    /// The first trial or cause that a rule has missed. It voids the result of this pass.
+    wanted: RefCell<Option<Verdict>>,
     depth: Cell<u32>,
 }
 
@@ -55,34 +57,36 @@ impl<'a> Search<'a> {
     }
 
     pub fn verdict(&self) -> Verdict {
-        let finding = self.explain(self.evidence.line).filter(|finding| finding.text.len() <= TEXT_MAX);
-        match self.wanted.take() {
-            Some(text) => Verdict::Try(text),
-            None => Verdict::Tip(finding.map(|Finding { text, place, command, note, .. }| Tip {
-                text,
-                note,
-                place,
-                command,
-                ..Tip::default()
-            })),
-        }
+        let line = self.evidence.line;
+        let mut findings = match self.explain(line) {
+            Some(finding) => vec![finding],
+            None => crate::listings::explain(&self.cases(line)),
+        };
+
+        findings.retain(|finding| finding.text.len() <= TEXT_MAX);
+        self.wanted.take().unwrap_or_else(|| Verdict::Tips(findings.into_iter().map(Tip::from).collect()))
     }
 
-    /// Whether a tip may say what is wrong with the cluster or its machines.
+    /// Whether a tip may say whatever is wrong with the cluster or its machines.
     pub fn is_open(&self) -> bool {
         self.evidence.inquiry.tact == Tact::Open
+    }
+
+    /// The commands of a line that may need a tip.
+    fn cases<'b>(&'b self, line: &'b Line) -> Vec<Case<'b>> {
+        if matches!(line.stage(), Stage::Ended(0) | Stage::Running) && expects_failures(&line.text) {
+            return Vec::new();
+        }
+        line.runs().into_iter().filter_map(|run| Case::new(self, line, run)).collect()
     }
 
     fn explain(&self, line: &Line) -> Option<Finding> {
         if let Some(finding) = crate::questions::explain(self, line).or_else(|| syntax::explain(self, line)) {
             return Some(finding);
         }
-        if matches!(line.stage(), Stage::Ended(0) | Stage::Running) && expects_failures(&line.text) {
-            return None;
-        }
 
-        line.runs().into_iter().filter_map(|run| Case::new(self, line, run)).find_map(|case| {
-            let finding = RULES.iter().find_map(|rule| rule(&case))?;
+        self.cases(line).iter().find_map(|case| {
+            let finding = RULES.iter().find_map(|rule| rule(case))?;
             let start = case.source.span.start;
             let span = finding.word.as_ref().and_then(|word| find_word(case.typed(), word));
             Some(match span {
@@ -94,12 +98,32 @@ impl<'a> Search<'a> {
 
     /// The result of a line in a fork; `None` if it cannot be tried, or has yet to be.
     pub fn trial(&self, text: &str) -> Option<&'a Trial> {
-        let Evidence { trials, can_try, .. } = self.evidence;
+        (self.evidence.reach == Reach::Shell).then(|| self.reading_trial(text))?
+    }
+
+    /// Like [`Search::trial`], for a line that only reads the cluster, and so need not run in the same shell.
+    pub fn reading_trial(&self, text: &str) -> Option<&'a Trial> {
+        let Evidence { trials, reach, .. } = self.evidence;
         let found = trials.iter().find(|trial| trial.text == text);
-        if found.is_none() && *can_try && trials.len() < TRIALS_MAX {
-            self.wanted.borrow_mut().get_or_insert_with(|| text.to_owned());
+        if found.is_none() && *reach != Reach::Nothing && trials.len() < TRIALS_MAX {
+            self.wanted.borrow_mut().get_or_insert_with(|| Verdict::Try(text.to_owned()));
         }
         found
+    }
+
+    /// What "Why?" says; `None` if there is no fault that a tip may reveal, or it has yet to be asked.
+    pub fn ask(&self, topic: &Topic) -> Option<&'a Cause> {
+        // The world only knows what has really happened, and not the result of a trial.
+        if self.depth.get() > 0 || self.evidence.reach == Reach::Nothing {
+            return None;
+        }
+
+        let causes = &self.evidence.inquiry.causes;
+        let found = causes.iter().find(|(asked, _)| asked == topic);
+        if found.is_none() && causes.len() < CAUSES_MAX {
+            self.wanted.borrow_mut().get_or_insert_with(|| Verdict::Ask(topic.clone()));
+        }
+        found?.1.as_ref()
     }
 
     /// For a cause that is only likely: the finding with its correction if that works, and otherwise nothing.
@@ -137,6 +161,7 @@ impl<'a> Search<'a> {
 fn expects_failures(text: &str) -> bool {
     text.contains("/dev/null")
         || text.contains("$?")
+        || text.contains("2>&1 | grep")
         || shell::tokens(text).iter().any(|token| match &token.kind {
             TokenKind::Operator(operator) => *operator == "||",
             _ => is_among(&text[token.span.clone()], "if until while !"),

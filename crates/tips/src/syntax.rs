@@ -93,7 +93,7 @@ fn typography(search: &Search<'_>, line: &Line) -> Option<Finding> {
     }
     let span = first?;
     let finding = say!(
-        "`{}` begins with a typographic dash, so it is not an option. Options begin with plain hyphens: `-` or `--`.",
+        "`{}` begins with a typographic dash, so it is not a flag. Flags begin with plain hyphens: `-` or `--`.",
         &text[span.clone()]
     );
     Some(search.offer(finding.at_span(span), corrected))
@@ -241,7 +241,7 @@ pub fn missing_pipe(case: &Case<'_>) -> Option<Finding> {
     let word = case.source.words.iter().skip(2).find(|word| is_among(&text[word.span.clone()], FILTERS))?;
     let filter = &text[word.span.clone()];
     let finding = say!(
-        "`{filter}` is a program of its own. Put the pipe `|` before it, or `{}` takes it as an argument.",
+        "`{filter}` is a program of its own. Put the pipe `|` before it, or `{}` reads it as an argument.",
         case.program()
     );
     case.search.confirm(finding.at(filter), replaced(text, word.span.clone(), &format!("| {filter}")))

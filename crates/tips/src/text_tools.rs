@@ -81,9 +81,8 @@ pub fn explain(case: &Case<'_>) -> Option<Finding> {
             case.args.replace(options, &[&format!("{options}f")]),
         ),
         ["apt" | "apt-get", ..] if case.args.has("install") => {
-            let finding = say!(
-                "This package is on hold. Release it with `apt-mark unhold`, or allow the change with this option."
-            );
+            let finding =
+                say!("This package is on hold. Release it with `apt-mark unhold`, or allow the change with this flag.");
             case.confirm(finding, case.args.add(&["--allow-change-held-packages"])).or_else(|| {
                 case.search.confirm(
                     say!("The list of packages is out of date. Run `apt-get update` first."),
@@ -106,7 +105,7 @@ fn sed(case: &Case<'_>) -> Option<Finding> {
             case.args.replace(script, &[&format!("{script}/")]),
         ),
         4.. => Some(
-            say!("`sed` takes the slashes in your text as delimiters. Choose another delimiter, as in `s|OLD|NEW|`.")
+            say!("`sed` reads the slashes in your text as delimiters. Choose another delimiter, as in `s|OLD|NEW|`.")
                 .at(script),
         ),
         _ => None,

@@ -109,14 +109,28 @@ pub fn unset(case: &Case<'_>) -> Option<Finding> {
         };
         let is_dynamic =
             |name: &str| is_among(name, "RANDOM SECONDS HOSTNAME UID EUID PPID BASHPID LINENO EPOCHSECONDS 0 _");
-        let name = references(typed)
-            .find(|name| session.get(name).is_none() && !is_dynamic(name) && !is_own(name) && !text.contains("()"))?;
+        let is_optional = |name: &str| {
+            case.has_succeeded() && ["FLAGS", "OPTS", "OPTIONS", "ARGS"].iter().any(|end| name.ends_with(end))
+        };
+        let name = references(typed).find(|name| {
+            session.get(name).is_none()
+                && !is_dynamic(name)
+                && !is_own(name)
+                && !is_optional(name)
+                && !text.contains("()")
+        })?;
+        let is_for_container = case.args.has("exec")
+            && case
+                .source
+                .words
+                .iter()
+                .any(|dash| dash.value.as_deref() == Some("--") && dash.span.end < word.span.start);
 
         let mut names: Vec<String> = session.env().keys().cloned().collect();
         names.extend(
             [name.to_lowercase(), name.to_uppercase()].into_iter().filter(|other| session.get(other).is_some()),
         );
-        let finding = match closest(name, &names) {
+        let finding = match closest(name, &names).filter(|other| name.len() > 3 || other.eq_ignore_ascii_case(name)) {
             Some(other) => say!(
                 "The variable `{name}` is not set, so the shell has replaced it with nothing. You have one called \
                  `{other}`."
@@ -125,7 +139,7 @@ pub fn unset(case: &Case<'_>) -> Option<Finding> {
                 "The shell expands `${name}` before the assignment on the same line takes effect. Set the variable in \
                  a command of its own."
             ),
-            None if case.args.has("exec") && case.args.has("--") => say!(
+            None if is_for_container => say!(
                 "Your own shell has replaced `${name}` with nothing before the command reached the container. Use `sh \
                  -c '…'` with single quotes."
             ),

@@ -65,5 +65,6 @@ pub use operations::Operation;
 pub use outside::Outbound;
 pub use readiness::Readiness;
 pub use setup::{EPOCH, WorldSetup};
+pub use tips::Told;
 pub use trial::Trials;
 pub use world::World;

@@ -1,14 +1,56 @@
-//! The world's part in tips: it describes the members to the machine's rules, and runs their trials in forks.
+//! The world's part in tips: it describes the members to the machine's rules, runs their trials in forks, and gives
+//! them the answers of "Why?".
 
 use crate::World;
 use calendar::micros::SECOND;
-use machine_api::tips::{Advice, Inquiry, Member, Tact, TypedLine};
+use machine_api::tips::{Advice, Cause, Inquiry, Member, Tact, Topic, TypedLine};
+use protocol::Subject;
 use protocol::help::Tip;
+use std::collections::VecDeque;
+use why::Origin;
 
 /// The world time after which a trial counts as still running, in microseconds.
 const TRIAL_TIMEOUT: u64 = 3 * SECOND;
 /// The budget checks of all trials for one line. This bounds their work in a large or busy cluster.
 const TURNS_MAX: u32 = 2_000;
+/// The most causes in [`Told`].
+const TOLD_MAX: usize = 64;
+/// The letters of the names that controllers generate (`k8s.io/apimachinery/pkg/util/rand`).
+const GENERATED_LETTERS: &str = "bcdfghjklmnpqrstvwxz2456789";
+
+/// The causes that tips have given lately. A listing does not repeat them.
+#[derive(Clone, Default)]
+pub struct Told(VecDeque<Identity>);
+
+/// What stays the same while a fault lasts.
+#[derive(Clone, PartialEq)]
+struct Identity {
+    /// The first sentence, without counts and generated names.
+    words: Vec<String>,
+    /// The time of the input behind it. A new mistake is news, even if it has the same effect.
+    input: Option<u64>,
+}
+
+impl Identity {
+    fn of(cause: &Cause) -> Self {
+        let sentence = cause.text.split(". ").next().unwrap_or_default();
+        let is_generated = |part: &&str| part.len() >= 5 && part.chars().all(|c| GENERATED_LETTERS.contains(c));
+        let is_count = |part: &&str| part.bytes().all(|byte| byte.is_ascii_digit()) || part.starts_with("time");
+        let parts = sentence.split([' ', '-', ',', '`']).map(|part| part.trim_end_matches([':', '.']));
+
+        Self {
+            words: parts.filter(|part| !is_generated(part) && !is_count(part)).map(str::to_owned).collect(),
+            input: cause.explanation.steps.iter().rev().find_map(|step| step.input),
+        }
+    }
+}
+
+impl Told {
+    fn add(&mut self, cause: &Cause) {
+        self.0.push_front(Identity::of(cause));
+        self.0.truncate(TOLD_MAX);
+    }
+}
 
 impl World {
     /// The latest command lines with an id above `after`, the oldest first.
@@ -18,18 +60,49 @@ impl World {
 
     /// The tips for one of these lines. The world stays as it is. `None` while code is loading: ask again.
     pub fn tips(&self, line: u64, tact: Tact) -> Option<Vec<Tip>> {
-        let mut inquiry = Inquiry { line, tact, members: self.members_for_clients(), trials: 0 };
+        self.new_tips(line, tact, &mut Told::default())
+    }
+
+    /// Like [`World::tips`], for one of a series of lines. It adds the causes that it gives to `told`.
+    pub fn new_tips(&self, line: u64, tact: Tact, told: &mut Told) -> Option<Vec<Tip>> {
+        let mut inquiry = Inquiry { line, tact, members: self.members_for_clients(), trials: 0, causes: Vec::new() };
         let mut turns = TURNS_MAX;
 
         while turns > 0 {
             match self.machine.advise(&inquiry) {
                 Advice::Loading => return None,
-                Advice::Tips(tips) => return Some(tips),
-                Advice::NeedsTrial => self.fork().run_trial(&mut turns)?,
+                Advice::Tips(tips) => {
+                    let is_given =
+                        |cause: &&Cause| tips.iter().any(|tip| tip.explanation.as_ref() == Some(&cause.explanation));
+                    let causes = inquiry.causes.iter().filter_map(|(_, cause)| cause.as_ref());
+                    causes.filter(is_given).filter(|cause| !cause.is_told).for_each(|cause| told.add(cause));
+                    return Some(tips);
+                }
+                Advice::NeedsTrial => {
+                    self.fork().run_trial(&mut turns)?;
+                    inquiry.trials += 1;
+                }
+                Advice::NeedsCause(topic) => {
+                    let cause = self.cause(&topic, &inquiry, told);
+                    inquiry.causes.push((topic, cause));
+                }
             }
-            inquiry.trials += 1;
         }
         Some(Vec::new())
+    }
+
+    /// What "Why?" says about a topic, unless finding that out is the exercise.
+    #[inline(never)] // It stays out of the first download.
+    fn cause(&self, topic: &Topic, inquiry: &Inquiry, told: &Told) -> Option<Cause> {
+        let finding = match topic {
+            Topic::Object(subject) => self.explain_object(subject),
+            Topic::Cluster => self.explain_object(&Subject::default()),
+            Topic::Request => self.explain_request(self.typed_lines(0).iter().find(|line| line.id == inquiry.line)?),
+        };
+        let finding = finding.filter(|finding| inquiry.tact == Tact::Open || finding.origin == Origin::Learner)?;
+
+        let cause = Cause { text: finding.cause, explanation: finding.why, is_told: false };
+        Some(Cause { is_told: told.0.contains(&Identity::of(&cause)), ..cause })
     }
 
     /// Runs a trial until it ends, times out, or has used up `turns`. `None` if it needs code that is loading.

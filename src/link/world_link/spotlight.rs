@@ -9,6 +9,8 @@ pub enum Narrator {
     /// A note or a lab as a whole.
     Text,
     Step,
+    /// A tip in the console, on request.
+    Tip,
     /// A story or a followed command.
     Player,
 }
@@ -17,7 +19,7 @@ pub enum Narrator {
 #[derive(Clone, Copy)]
 pub struct SpotlightSignals {
     /// The subject of each narrator.
-    subjects: RwSignal<[Option<Spotlight>; 3]>,
+    subjects: RwSignal<[Option<Spotlight>; 4]>,
     /// Whose subject it is.
     pub narrator: Memo<Option<Narrator>>,
     /// Whether the reader has asked for the whole cluster. That lasts until the next subject.
@@ -30,12 +32,12 @@ pub struct SpotlightSignals {
 
 impl SpotlightSignals {
     pub(super) fn new() -> Self {
-        let subjects = RwSignal::<[Option<Spotlight>; 3]>::default();
+        let subjects = RwSignal::<[Option<Spotlight>; 4]>::default();
         let shows_all = RwSignal::new(false);
 
         let has_subject = move |narrator: &Narrator| subjects.read()[*narrator as usize].is_some();
-        let narrator =
-            Memo::new(move |_| [Narrator::Player, Narrator::Step, Narrator::Text].into_iter().find(has_subject));
+        let narrators = [Narrator::Player, Narrator::Tip, Narrator::Step, Narrator::Text];
+        let narrator = Memo::new(move |_| narrators.into_iter().find(has_subject));
         let chosen = Memo::new(move |_| subjects.get().into_iter().flatten().next_back().unwrap_or_default());
         let shown = Memo::new(move |_| if shows_all.get() { Spotlight::default() } else { chosen.get() });
         Self { subjects, narrator, shows_all, chosen, shown }
@@ -44,7 +46,11 @@ impl SpotlightSignals {
     /// Sets the subject of a narrator, or withdraws it.
     pub fn set(self, narrator: Narrator, spotlight: Option<Spotlight>) {
         if self.subjects.read_untracked()[narrator as usize] != spotlight {
-            self.subjects.write()[narrator as usize] = spotlight;
+            self.subjects.update(|subjects| {
+                // A tip has no end of its own, so it gives way to any other subject.
+                subjects[Narrator::Tip as usize] = None;
+                subjects[narrator as usize] = spotlight;
+            });
             self.shows_all.set(false);
         }
     }

@@ -28,8 +28,8 @@ pub(super) fn follow(host: NodeRef<html::Div>, objects: Memo<Option<ObjectsView>
         }
     });
     Effect::new(move || {
-        let is_step = spotlight.narrator.get() == Some(Narrator::Step);
-        let subject = if is_step { spotlight.shown.get() } else { Spotlight::default() };
+        let is_lit = matches!(spotlight.narrator.get(), Some(Narrator::Step | Narrator::Tip));
+        let subject = if is_lit { spotlight.shown.get() } else { Spotlight::default() };
         objects.track();
         resized.track();
         if !is_visible.get() {

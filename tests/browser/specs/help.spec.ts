@@ -72,6 +72,26 @@ test('the console goes on if the code for tips cannot be fetched', async ({ page
   await expect(site.log.getByRole('note', { name: 'Tip' })).toBeVisible({ timeout: 30_000 });
 });
 
+test('a listing gives the cause of a failing pod, and so does a request in the shell of a pod', async ({ page, site }) => {
+  const tips = site.log.getByRole('note', { name: 'Tip' });
+  await site.ready('tour');
+  await site.run('kubectl run box --image=busybox -- sleep 999; kubectl run shop --image=ngnix; sleep 6; kubectl get pods');
+  await expect(tips).toContainText('ngnix', { timeout: 60_000 });
+
+  await tips.getByText('Why does the pod shop not start?').click();
+  await expect(tips.getByRole('listitem').first()).toContainText('kubectl describe pod shop');
+  await expect(tips.getByRole('link', { name: 'Read the note' })).toHaveAttribute('href', /notes\//);
+  expect(await violations(page, '.console, .run')).toEqual([]);
+
+  await tips.getByRole('button', { name: 'Show in the picture' }).click();
+  await expect(page.locator('#diagram-subject')).toContainText('shop');
+
+  await site.run('kubectl exec -it box -- sh');
+  await expect(site.log).toContainText('/ #');
+  await site.run('wget -T 1 kubernetes:81');
+  await expect(tips.last()).toContainText('has no port 81', { timeout: 30_000 });
+});
+
 test('a block of a note and the line at the prompt are explained word by word', async ({ page, site }) => {
   const requests: string[] = [];
   page.on('request', (request) => requests.push(request.url()));

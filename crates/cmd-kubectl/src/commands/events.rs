@@ -80,6 +80,7 @@ pub async fn events(cli: &Cli) -> Result<(), Failure> {
     }
     rows.extend(all.iter().map(|event| row(event, wanted.all_namespaces, cli.now())));
     cli.print(writer.rows(&rows));
+    crate::shown::warnings(cli, &all);
     if !watches {
         return Ok(());
     }

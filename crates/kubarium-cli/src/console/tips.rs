@@ -16,9 +16,24 @@ pub fn text(line: &str, tip: &Tip, is_repeat: bool) -> String {
 
     text.extend(tip.place.as_ref().filter(|_| !is_repeat).and_then(|place| excerpt(line, place)));
     text.extend(tip.command.iter().map(|command| format!("     Tab at an empty prompt types: {command}\n")));
+    if !is_repeat {
+        text.extend(further_causes(tip));
+        text.extend(tip.note.iter().map(|slug| format!("     More: {} in `kubarium serve`\n", note_path(slug))));
+    }
 
     // A name from the cluster must not control the terminal.
     text.replace(|letter: char| letter.is_control() && letter != '\n', " ")
+}
+
+/// Says how to get the whole explanation, unless that is the tip's command.
+fn further_causes(tip: &Tip) -> Option<String> {
+    let is_offered = tip.command.as_deref().is_some_and(|command| command.split(' ').next() == Some("why"));
+    (tip.explanation.is_some() && !is_offered)
+        .then(|| "     On a node, `why` shows the whole chain of causes.\n".into())
+}
+
+fn note_path(slug: &str) -> String {
+    format!("/{}", page::route::Route::Note(slug.into()).path())
 }
 
 fn excerpt(typed: &str, place: &Place) -> Option<String> {
@@ -45,5 +60,16 @@ mod tests {
 
         assert_eq!(text("a \\\nä –f x", &tip, false), "tip: Use `-f`.\n     ä –f x\n       ^^\n");
         assert_eq!(text("a \\\nä –f x", &tip, true), "tip: The same as before.\n");
+    }
+
+    #[test]
+    fn a_tip_leads_to_its_explanation_and_its_note() {
+        let explanation = Some(protocol::Why::default());
+        let tip = Tip { text: "It fails.".into(), explanation, note: Some("pods".into()), ..Tip::default() };
+        let printed = text("wget web", &tip, false);
+        assert!(printed.contains("On a node, `why` shows") && printed.contains("More: /notes/pods"), "{printed}");
+
+        let offered = text("kubectl get pods", &Tip { command: Some("why pod/web".into()), ..tip }, false);
+        assert!(offered.contains("types: why pod/web") && !offered.contains("On a node"), "{offered}");
     }
 }

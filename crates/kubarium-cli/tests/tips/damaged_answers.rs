@@ -113,7 +113,9 @@ fn right_answers_get_no_tip_and_corrections_solve_damaged_ones() {
             let mut fork = stage.fork();
             let line = enter(&mut fork, &answer).filter(|line| !matches!(line.state, LineState::Ended(1..)));
             let tips = line.and_then(|line| fork.tips(line.id, Tact::Open));
-            false_tips.extend(tips.into_iter().flatten().map(|tip| format!("{answer}: {}", tip.text)));
+            // A right answer can list an object that the drill has broken.
+            let on_line = tips.into_iter().flatten().filter(|tip| tip.explanation.is_none());
+            false_tips.extend(on_line.map(|tip| format!("{answer}: {}", tip.text)));
         }
 
         false_tips[known..].iter().for_each(|problem| println!("{problem}"));
@@ -122,7 +124,7 @@ fn right_answers_get_no_tip_and_corrections_solve_damaged_ones() {
             let damaged = damage.apply(&question.fill(&drill.right[0]), seed);
             let Some(damaged) = damaged.filter(|line| !solves(&mut bench, &question, line)) else { continue };
             let tip = tip(&mut stage.fork(), &damaged, Tact::Open);
-            let command = tip.as_ref().and_then(|tip| tip.command.as_deref());
+            let command = tip.as_ref().and_then(|tip| tip.command.as_deref()).filter(|line| !line.starts_with("why"));
             let is_solved = command.is_some_and(|command| solves(&mut bench, &question, command));
             println!(
                 "{damage:?}\t{is_solved}\t{damaged}\t{}\t{}",

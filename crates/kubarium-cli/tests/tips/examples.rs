@@ -1,7 +1,7 @@
 //! Compares tips with the files beside this one. `KUBARIUM_REWRITE=1` updates them; read what has changed.
 //!
 //! `$` begins a command that prepares the world, and `?` a mistake that is typed in a fork, with `⏎` for a line break.
-//! The indented lines are its tip, its correction and its notices.
+//! The indented lines are its tip, its correction and its notices. The sentences of `why` have tests of their own.
 
 use crate::{etcd, kubernetes, prepare, tip};
 use protocol::{Session, Setup, Stream};
@@ -21,8 +21,12 @@ fn check(name: &str, mut world: World) {
 
         let mut fork = world.fork();
         if let Some(tip) = tip(&mut fork, &typed.replace('⏎', "\n"), Tact::Open) {
-            found.push(format!("  {}", tip.text));
-            found.extend(tip.command.map(|command| format!("  > {}", command.replace('\n', "⏎"))));
+            if tip.explanation.is_some() && tip.command.as_ref().is_some_and(|command| command.starts_with("why")) {
+                found.push("  (the cause from why)".to_owned());
+            } else {
+                found.push(format!("  {}", tip.text));
+                found.extend(tip.command.map(|command| format!("  > {}", command.replace('\n', "⏎"))));
+            }
         }
         let notices = fork.take_console(usize::MAX).into_iter().filter(|chunk| chunk.stream == Stream::Notice);
         found.extend(notices.map(|notice| format!("  notice: {:.60}", notice.text).trim_end().to_owned()));

@@ -1,5 +1,6 @@
 //! The tips for mistakes that are typed at a terminal.
 
+mod causes;
 mod damaged_answers;
 mod examples;
 mod lost;

@@ -106,11 +106,14 @@ fn a_correction_is_tried_with_the_permissions_of_your_user() {
     let mut world = kubernetes();
     prepare(&mut world, "useradd -m -s /bin/bash ann; echo 'ann ALL=(ALL) NOPASSWD:ALL' >> /etc/sudoers");
     enter(&mut world, "su - ann");
+    let folder = "/etc/kubernetes/pki/etcd";
+    let certificates = format!("--cacert {folder}/ca.crt --cert {folder}/server.crt --key {folder}/server.key");
 
     for (line, correction) in [
         ("ecoh hello", "echo hello"),
         ("crictl ps", "sudo crictl ps"),
         ("crcitl ps", "sudo crictl ps"),
+        (&format!("etcdctl {certificates} member list"), &format!("sudo etcdctl {certificates} member list")),
         ("sudo echo hello > /etc/motd", "sudo bash -c 'echo hello > /etc/motd'"),
     ] {
         let tip = tip(&mut world, line, Tact::Exercise).expect(line);

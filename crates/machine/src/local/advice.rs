@@ -2,9 +2,33 @@
 
 use super::Local;
 use machine_api::tips::{Advice, FailedConnection, FailedLine, Inquiry, LineState, Tact, TypedLine};
-use shell::record::{Line, Stage};
+use protocol::TerminalId;
+use shell::record::{Line, Stage, TEXT_MAX};
 use shell::{JobHandle, Reader, Session, User};
-use tips::{Evidence, Trial, Verdict};
+use std::collections::VecDeque;
+use tips::{Evidence, Reach, Trial, Verdict};
+
+/// The most inputs in [`Submitted`].
+const SUBMITTED_MAX: usize = 16;
+
+/// The latest inputs with their terminals. A shell in a container has a terminal of its own, so only the text shows
+/// where one of its lines was typed.
+#[derive(Default)]
+pub(super) struct Submitted(VecDeque<(TerminalId, String)>);
+
+impl Submitted {
+    pub(super) fn add(&mut self, terminal: TerminalId, text: &str) {
+        if text.len() <= TEXT_MAX {
+            self.0.push_front((terminal, text.to_owned()));
+            self.0.truncate(SUBMITTED_MAX);
+        }
+    }
+
+    fn terminal_of(&self, line: &Line) -> Option<TerminalId> {
+        let last_row = line.text.lines().last()?;
+        self.0.iter().find(|(_, text)| text.lines().any(|row| row == last_row)).map(|(terminal, _)| *terminal)
+    }
+}
 
 /// The trials for the latest inquiry. A machine shares them with its forks, which run them.
 #[derive(Default)]
@@ -22,10 +46,19 @@ struct Wanted {
 }
 
 impl Local {
+    fn is_in_container(&self, line: &Line) -> bool {
+        line.command == 0 && !self.machines().any(|os| line.is_on(os))
+    }
+
+    fn terminal_of(&self, line: &Line) -> Option<TerminalId> {
+        let own = self.terminals.iter().find(|(_, terminal)| terminal.has_read(line)).map(|(id, _)| *id);
+        own.or_else(|| self.submitted.terminal_of(line).filter(|_| self.is_in_container(line)))
+    }
+
     pub(super) fn describe(&self, line: &Line) -> TypedLine {
         TypedLine {
             id: line.id,
-            terminal: self.terminals.iter().find(|(_, terminal)| terminal.has_read(line)).map(|(id, _)| *id),
+            terminal: self.terminal_of(line),
             command: line.command,
             text: line.text.clone(),
             started_at: line.started,
@@ -58,17 +91,24 @@ impl Local {
 
         let verdict = self.code.tips.get()?(&Evidence {
             line: &line,
+            lines: &self.net.notices().recorder().lines(),
             session: &session,
             // The state of the cluster is left to the rules of "Why?".
-            inquiry: &Inquiry { line: line.id, tact: Tact::Exercise, members: Vec::new(), trials: 0 },
+            inquiry: &Inquiry {
+                line: line.id,
+                tact: Tact::Exercise,
+                members: Vec::new(),
+                trials: 0,
+                causes: Vec::new(),
+            },
             nodes: self.kubernetes_nodes(),
-            prepared_files: &[],
-            can_try: false,
+            prepared: None,
+            reach: Reach::Nothing,
             trials: &[],
         });
         match verdict {
-            Verdict::Tip(tip) => Some(tip?.text),
-            Verdict::Try(_) => None,
+            Verdict::Tips(tips) => Some(tips.into_iter().next()?.text),
+            Verdict::Try(_) | Verdict::Ask(_) => None,
         }
     }
 
@@ -91,25 +131,37 @@ impl Local {
         let mut trials = self.trials.borrow_mut();
         trials.started.truncate(inquiry.trials as usize);
 
+        let reach = match node.is_some() || line.is_on(&self.os) {
+            true => Reach::Shell,
+            false if self.is_in_container(line) => Reach::Cluster,
+            false => Reach::Nothing,
+        };
         let verdict = advise(&Evidence {
             line,
+            lines: &lines,
             session: &session,
             inquiry,
             nodes: self.kubernetes_nodes(),
-            prepared_files: &self.prepared_files,
-            can_try: node.is_some() || line.is_on(&self.os),
+            prepared: self.prepared.as_ref(),
+            reach,
             trials: &trials.started,
         });
         match verdict {
+            Verdict::Ask(topic) => Advice::NeedsCause(topic),
+            Verdict::Try(text) if reach == Reach::Cluster => {
+                let session = crate::provision::login_session();
+                trials.wanted = Some(Wanted { text, session, user: User::default(), node: None });
+                Advice::NeedsTrial
+            }
             Verdict::Try(text) => {
                 // A trial has no terminal for the editor of `kubectl edit`.
                 session.set_env("KUBE_EDITOR", "true");
                 trials.wanted = Some(Wanted { text, session, user: User::clone(&line.user), node });
                 Advice::NeedsTrial
             }
-            Verdict::Tip(tip) => {
+            Verdict::Tips(tips) => {
                 *trials = Trials::default();
-                Advice::Tips(tip.into_iter().collect())
+                Advice::Tips(tips)
             }
         }
     }

@@ -389,6 +389,8 @@ impl Round {
             help::Answer::Tips(found) => {
                 if let Some(answer) = turn.answers.iter_mut().rfind(|answer| answer.line == found.line.trim()) {
                     answer.tips = found.tips;
+                    // Looking is free, so it must not reveal the fault that the drill is about.
+                    answer.tips.retain(|tip| tip.explanation.is_none() || answer.judgment.kind != AnswerKind::Look);
                 }
             }
         }

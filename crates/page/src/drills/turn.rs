@@ -151,7 +151,7 @@ impl Turn {
         let gives_away = |line: &str, tip: &Tip| self.question.as_ref().is_some_and(|it| it.is_given_away(line, tip));
         let has_helped = |answer: &Answer| match answer.judgment.kind {
             AnswerKind::Help => true,
-            _ if answer.tips.iter().any(|tip| gives_away(&answer.line, tip)) => true,
+            _ if answer.tips.iter().any(|tip| tip.explanation.is_some() || gives_away(&answer.line, tip)) => true,
             // The correction of a typo tells the learner nothing new.
             AnswerKind::Slip => false,
             _ => answer.tips.iter().any(|tip| tip.command.is_some()),

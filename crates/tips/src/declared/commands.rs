@@ -155,7 +155,7 @@ fn other_tool(call: &Call<'_>, word: &str, positionals: &[&str], children: &[&st
             let next = positionals.get(1).map(|next| if is_among(next, "list ls") { "get" } else { next });
             return match next.filter(|next| children.contains(next)) {
                 Some(verb) => call.confirm(
-                    say!("kubectl takes the verb first, and then what it applies to: `{verb} {word}`."),
+                    say!("kubectl expects the verb first, and then what it applies to: `{verb} {word}`."),
                     call.with_positionals(0..2, &[verb, word]),
                 ),
                 None if closest(word, children).is_some() => None,
@@ -224,7 +224,7 @@ fn misplaced(call: &Call<'_>, word: &str, rest: &[&str], children: &[&str]) -> O
     }
     if let Some(flag) = flag.filter(|_| children.contains(&previous)) {
         let finding =
-            say!("`--{}` needs a value, so it has taken the subcommand `{previous}` as one.", flag.name).at(previous);
+            say!("`--{}` needs a value, so it has read the subcommand `{previous}` as one.", flag.name).at(previous);
         return call.offer(finding, call.args.splice(index - 1..index + 1, &[word, previous]));
     }
 

@@ -61,13 +61,13 @@ fn torn(call: &Call<'_>, index: usize, word: &str, next: Option<&str>) -> Option
                 ) =>
         {
             let finding =
-                say!("`{name}` only takes a value after `=`. With a space, `{next}` is an argument of its own.");
+                say!("`{name}` only accepts a value after `=`. With a space, `{next}` is an argument of its own.");
             call.offer(finding, instead(2, &format!("{name}={next}")))
         }
         ("", _)
             if flag.bare.is_none() && call.has_failed() && call.flags.spelled(next.split('=').next()?).is_some() =>
         {
-            Some(say!("`{name}` needs a value, so it has taken the next flag, `{next}`, as one."))
+            Some(say!("`{name}` needs a value, so it has read the next flag, `{next}`, as one."))
         }
         _ => None,
     }
@@ -115,7 +115,7 @@ fn invalid_value(call: &Call<'_>, index: usize, flag: &Flag, value: &str) -> Opt
         }
         Kind::Int | Kind::Uint => Some(say!("`--{name}` needs a whole number in digits, not `{value}`.")),
         Kind::Bool => {
-            let finding = say!("`--{name}` is a switch, so it does not take the value `{value}`.");
+            let finding = say!("`--{name}` is a switch, so it does not accept the value `{value}`.");
             if call.operands().is_empty() {
                 call.offer(finding, call.args.splice(index..index + 1, &[value, &format!("--{name}")]))
             } else {
@@ -238,7 +238,7 @@ fn unknown(call: &Call<'_>, index: usize, name: &str, value: Option<&str>) -> Op
             Some(say!("`{name}` belongs to a subcommand, which has to come before it."))
         }
         ("describe", "o" | "output") => call.offer(
-            say!("`describe` has only one format. `get` takes `{name}`."),
+            say!("`describe` has only one format. `get` accepts `{name}`."),
             call.args.replace("describe", &["get"]),
         ),
         (_, "A" | "all-namespaces") if call.tool == "kubectl" => {
@@ -256,7 +256,7 @@ fn as_operand(call: &Call<'_>, index: usize, name: &str, value: Option<&str>) ->
     let count = if value.is_some() { 1 } else { 2 };
     let value = value.or(call.args.0.get(index + 1).map(String::as_str))?;
     let start = call.positions().get(call.path.len().checked_sub(1)?)? + 1;
-    let finding = say!("`{}` has no flag `--{name}`. It takes the {name} as a plain argument.", call.title());
+    let finding = say!("`{}` has no flag `--{name}`. It expects the {name} as a plain argument.", call.title());
     call.offer(finding, call.args.splice(index..index + count, &[]).splice(start..start, &[value]))
 }
 
@@ -321,10 +321,10 @@ fn choice(call: &Call<'_>) -> Option<Finding> {
                     call.with_flag(name, &whole.replacen(value, choice, 1)),
                 ),
                 None if *name == "output" && crate::manifest::has_extension(value) => Some(
-                    say!("`-o` takes a format, not a file. To save the output, write `-o yaml > {value}`.").at(value),
+                    say!("`-o` expects a format, not a file. To save the output, write `-o yaml > {value}`.").at(value),
                 ),
                 None => {
-                    Some(say!("`--{name}` does not accept `{value}`. It takes {}.", listed(&choices, "or")).at(value))
+                    Some(say!("`--{name}` does not accept `{value}`. It accepts {}.", listed(&choices, "or")).at(value))
                 }
             }
         },

@@ -15,7 +15,7 @@ const COMMANDS: &[(&str, &str, &str, &str)] = &[
         "rmdir",
         "",
         "belongs to version 2 of etcd's API. Version 3 has no directories: `del --prefix` deletes all keys that begin \
-         alike.",
+         with the same text.",
     ),
     (
         "etcdctl",
@@ -52,6 +52,14 @@ const COMMANDS: &[(&str, &str, &str, &str)] = &[
         "is not a command. `endpoint status` shows the state of the members, and which one leads.",
     ),
     ("kubectl", "create pod|pods|po", "run", "is not a command. You create a single pod with `kubectl run`."),
+    ("kubectl", "deploy", "", "is not a command. `kubectl create deployment NAME --image=IMAGE` creates a Deployment."),
+    (
+        "kubectl",
+        "set volume|volumes",
+        "",
+        "only exists in OpenShift. To mount a ConfigMap or a claim, add it to the pod's `volumes` and to the \
+         container's `volumeMounts`, with `kubectl edit`.",
+    ),
     ("kubectl", "ps", "get pods", "is a command of Docker. `kubectl get pods` lists what runs."),
     ("kubectl", "rollback", "rollout undo", "is not a command. `rollout undo` returns to the previous revision."),
     (
@@ -70,7 +78,7 @@ const COMMANDS: &[(&str, &str, &str, &str)] = &[
     ),
     ("kubectl", "untaint", "", "is not a command. `kubectl taint` removes a taint if you put `-` after it."),
     ("kubectl", "unlabel", "", "is not a command. `kubectl label` removes a label if you put `-` after its key."),
-    ("kubectl", "undrain", "uncordon", "is not a command. `uncordon` lets a drained node take pods again."),
+    ("kubectl", "undrain", "uncordon", "is not a command. `uncordon` lets a drained node accept pods again."),
     (
         "kubectl",
         "get context|contexts",
@@ -135,7 +143,7 @@ const FLAGS: &[(&str, &str, &str)] = &[
     (
         "etcdctl snapshot save",
         "--data-dir",
-        "belongs to `snapshot restore`. `snapshot save` asks a running member, and only takes the file to write.",
+        "belongs to `snapshot restore`. `snapshot save` asks a running member, and only needs the file to write.",
     ),
     ("kubectl run", "-d --detach", "is a flag of Docker. A pod always runs in the background, so leave it out."),
     (
@@ -223,6 +231,12 @@ pub fn command(call: &Call<'_>) -> Option<Finding> {
             let args = call.with_positionals(0..2, &["get", prefix, "--prefix", "--keys-only"]);
             return super::commands::rearranged(call, &words)
                 .or_else(|| call.offer(finding.at(word), args.replace("--recursive", &[]).replace("-r", &[])));
+        }
+        ("etcdctl" | "etcdutl", ["restore", ..]) => {
+            let args =
+                call.without(&["endpoints", "cacert", "cert", "key"]).replace("restore", &["snapshot", "restore"]);
+            let finding = say!("`restore` is not a command. `etcdutl snapshot restore` restores a snapshot.");
+            return call.offer(finding.at("restore").see("backup-and-restore"), args.splice(0..1, &["etcdutl"]));
         }
         ("etcdutl", ["backup" | "check", ..]) if call.version < REMOVALS => return None,
         ("etcdutl", ["snapshot", "save", ..]) => {

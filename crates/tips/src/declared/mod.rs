@@ -61,8 +61,8 @@ pub fn explain(case: &Case<'_>) -> Option<Finding> {
     match call.tool {
         "etcdctl" | "etcdutl" => crate::etcd::explain(&call),
         "kubectl" => crate::kubectl::explain(&call),
-        "helm" => crate::helm::explain(&call),
-        _ => commands::kubeadm(&call),
+        "helm" => Some(crate::helm::explain(&call)?.or_see("helm-and-kustomize")),
+        _ => Some(commands::kubeadm(&call)?.or_see("kubeadm-and-from-scratch")),
     }
 }
 

@@ -77,7 +77,7 @@ pub fn explain(call: &Call<'_>) -> Option<Finding> {
             Some(say!("After the role comes the type of permission: `read`, `write` or `readwrite`.").at(word))
         }
         [_, word, _] if call.path == ["role", "revoke-permission"] && is_among(word, PERMISSIONS) => call.offer(
-            say!("`revoke-permission` takes only the role and the key, without a type.").at(word),
+            say!("`revoke-permission` accepts only the role and the key, without a type.").at(word),
             call.args.replace(word, &[]),
         ),
         _ if is(errors::permission_not_granted()) => Some(say!(

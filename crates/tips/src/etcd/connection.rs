@@ -5,7 +5,7 @@ use crate::finding::{Finding, closest, is_among, is_number, listed, say};
 use crate::source::quote;
 use cmd_etcd::facts::{Declaration, Reply};
 use etcd_api::rpc::{Code, Status};
-use machine_api::tips::{ConnectionCause, FailedConnection, Member};
+use machine_api::tips::{ConnectionCause, FailedConnection, Member, Topic};
 use protocol::Power;
 
 /// Where kubeadm puts the files for each flag.
@@ -73,8 +73,14 @@ pub fn explain(call: &Call<'_>) -> Option<Finding> {
         return None;
     }
     address(call).or_else(|| match failure {
-        Some(failure) => failed_connection(call, &failure),
-        None => certificate_files(call).or_else(|| silence(call)),
+        Some(failure) if matches!(failure.cause, ConnectionCause::Refused | ConnectionCause::NoSuchHost) => {
+            failed_connection(call, &failure)
+        }
+        Some(failure) => Some(failed_connection(call, &failure)?.or_see("tls-in-etcd")),
+        None => match certificate_files(call) {
+            Some(finding) => Some(finding.or_see("tls-in-etcd")),
+            None => Some(silence(call).or_else(|| without_leader(call))?.or_see("quorum-and-raft")),
+        },
     })
 }
 
@@ -106,7 +112,7 @@ fn address(call: &Call<'_>) -> Option<Finding> {
                 && !call.search.evidence.nodes.contains(&member.view.name)
         }) {
             return instead(
-                say!("`{}` is the name of a member, but `--endpoints` takes its address.", member.view.name),
+                say!("`{}` is the name of a member, but `--endpoints` needs its address.", member.view.name),
                 &endpoint_of(member)?,
             );
         }
@@ -150,6 +156,14 @@ fn failed_connection(call: &Call<'_>, FailedConnection { host, port, cause }: &F
             offer_setting(call, finding.at("http"), "endpoints", &endpoints.replace("http://", "https://"))
         }
         ConnectionCause::ServerWithoutTls => {
+            if let Some(unit) = unit_with_tls(call) {
+                let finding = say!(
+                    "Port {port} has no TLS, although `{unit}` has `--cert-file`, so etcd has not got that flag. Check \
+                     that each line of `ExecStart` but the last ends in `\\`, then reload systemd and restart etcd."
+                );
+                return (!call.is_part_of_exercise(&unit)).then_some(finding);
+            }
+
             let line = call.rewrite(&call.without(&["cacert", "cert", "key"])).replace("https://", "http://");
             Some(
                 call.search
@@ -177,8 +191,8 @@ fn failed_connection(call: &Call<'_>, FailedConnection { host, port, cause }: &F
         // If the usual files do not work either, the fault is not in the line.
         ConnectionCause::UntrustedServer => {
             let finding = say!(
-                "The file in `--cacert` is not the authority that has signed etcd's certificate. etcd has its own CA, \
-                 apart from that of Kubernetes."
+                "The file in `--cacert` is not the authority that has signed etcd's certificate. etcd and \
+                 Kubernetes have different CAs."
             );
             call.search.confirm(finding.at(&setting(call, "cacert")), usual)
         }
@@ -192,6 +206,18 @@ fn failed_connection(call: &Call<'_>, FailedConnection { host, port, cause }: &F
             say!("The member's certificate is not valid for `{host}`. Use an address that it lists.").at(host)
         }),
     }
+}
+
+/// The file of your only unit for etcd, if it is meant to serve clients with TLS.
+fn unit_with_tls(call: &Call<'_>) -> Option<String> {
+    const UNITS: &str = "/etc/systemd/system";
+    let files = call.run.files()?;
+    let paths = call.list(UNITS).into_iter().map(|name| format!("{UNITS}/{name}"));
+    let texts = paths.filter_map(|path| Some((String::from_utf8_lossy(&files.read(&path).ok()?).into_owned(), path)));
+
+    let (text, path) =
+        crate::finding::only(texts.filter(|(text, _)| text.contains("/etcd") && !text.contains("--etcd-")))?;
+    (text.contains("--cert-file") && text.contains("https://")).then_some(path)
 }
 
 fn certificate_files(call: &Call<'_>) -> Option<Finding> {
@@ -232,13 +258,13 @@ fn certificate_files(call: &Call<'_>) -> Option<Finding> {
             call.search.offer(say!("A private key only works together with its certificate. Add `--cert`."), usual),
         ),
         _ if is_key(&authority) => call.search.confirm(
-            say!("`--cacert` takes the certificate of the authority, not a private key.").at(&authority),
+            say!("`--cacert` needs the certificate of the authority, not a private key.").at(&authority),
             usual,
         ),
         (true, true) => None,
         _ if is_key(&certificate) || !is_key(&key) => call.search.confirm(
             say!(
-                "The files are mixed up: `--cert` takes the certificate (`.crt`), and `--key` its private key \
+                "The files are mixed up: `--cert` needs the certificate (`.crt`), and `--key` its private key \
                  (`.key`)."
             ),
             usual,
@@ -260,6 +286,11 @@ fn is_working(member: &&Member) -> bool {
 fn refused(call: &Call<'_>, host: &str, port: u16) -> Option<Finding> {
     let evidence = call.search.evidence;
     let members = &evidence.inquiry.members;
+    let is_asked = |member: &Member| member.clients.iter().any(|(_, own)| *own == port);
+    let is_down = members.iter().any(is_asked) && members.iter().all(|member| member.view.power == Power::Stopped);
+    if is_down && let Some(finding) = call.cause(&Topic::Cluster) {
+        return Some(finding);
+    }
     // In an exercise, you are meant to find out which members listen where.
     if !call.search.is_open() {
         return None;
@@ -326,4 +357,15 @@ fn silence(call: &Call<'_>) -> Option<Finding> {
     };
     let finding = say!("`{}` is {state}, and etcdctl only asks the members in `--endpoints`.", asked.view.name);
     offer_setting(call, finding, "endpoints", &endpoint_of(members.iter().find(is_working)?)?)
+}
+
+/// A request that has timed out while no member has a leader.
+fn without_leader(call: &Call<'_>) -> Option<Finding> {
+    let members = &call.search.evidence.inquiry.members;
+    let has_timed_out = call.run.fact::<Status>().is_some() || call.is_stuck() && call.verb() != "watch";
+    let has_leader = members.iter().filter(is_working).any(|member| member.view.leader.is_some());
+    let cause = (has_timed_out && !has_leader && !members.is_empty()).then(|| call.cause(&Topic::Cluster))??;
+
+    let effect = if cause.text.contains("quorum") { "" } else { "etcd has no quorum, so it cannot answer. " };
+    Some(Finding { text: format!("{effect}{}", cause.text), ..cause })
 }

@@ -3,7 +3,7 @@
 use super::{is_refused, query};
 use crate::declared::Call;
 use crate::finding::{Finding, closest, is_number, only, say};
-use cmd_etcd::facts::Reply;
+use cmd_etcd::facts::{Reply, V2Command};
 use etcd_api::rpc::errors;
 
 pub fn put(call: &Call<'_>) -> Option<Finding> {
@@ -93,7 +93,7 @@ fn without_value(call: &Call<'_>, key: &str) -> Option<Finding> {
 
     match key.split_once(['=', ' ', ':']) {
         Some((name, value)) => call.offer(
-            say!("`put` takes the key and the value as two arguments, with a space between them.{waiting}").at(key),
+            say!("`put` needs the key and the value as two arguments, with a space between them.{waiting}").at(key),
             call.with_operands(&[name, value]),
         ),
         None => Some(say!("`put` needs a value after the key.{waiting}").at(key)),
@@ -103,13 +103,16 @@ fn without_value(call: &Call<'_>, key: &str) -> Option<Finding> {
 pub fn explain(call: &Call<'_>) -> Option<Finding> {
     if is_refused(call, errors::future_rev()) || is_refused(call, errors::compacted()) {
         let Reply::Keys { revision, .. } = *query(call, &["get", "/"])? else { return None };
-        return Some(match is_refused(call, errors::compacted()) {
-            true => say!(
-                "A compaction has already removed the history up to this revision. The store is at revision \
+        return Some(
+            match is_refused(call, errors::compacted()) {
+                true => say!(
+                    "A compaction has already removed the history up to this revision. The store is at revision \
                  {revision}."
-            ),
-            false => say!("This revision does not exist yet. The store is at revision {revision}."),
-        });
+                ),
+                false => say!("This revision does not exist yet. The store is at revision {revision}."),
+            }
+            .see("watch-and-revisions"),
+        );
     }
     if call.verb() == "compaction" || call.flags.dash.is_some() {
         return None;
@@ -153,7 +156,7 @@ pub fn explain(call: &Call<'_>) -> Option<Finding> {
         ),
         [first, second, ..] if !second.is_empty() && (operands.len() > 2 || is_empty && second <= first) => Some(
             say!(
-                "`{}` does not take a list of keys: `{second}` is the end of a range that begins at `{first}`, in \
+                "`{}` does not accept a list of keys: `{second}` is the end of a range that begins at `{first}`, in \
                  sorted order. Use one command for each key, or `--prefix`.",
                 call.verb()
             )
@@ -210,12 +213,16 @@ fn no_such_key(call: &Call<'_>, key: &str) -> Option<Finding> {
     let has_prefix = call.flags.bool("prefix");
     let stem = key.trim_end_matches('*');
     let (below, count) = keys(call, stem)?;
-    if below.iter().any(|other| other == key) {
+    if below.iter().any(|other| other == key) || call.verb() != "del" && call.has_removed(key) {
         return None;
     }
+    if let Some(finding) = in_version_2(call, key) {
+        return Some(finding);
+    }
     if count > 0 && stem != key {
-        let finding =
-            say!("etcd has no wildcards, so `*` is a part of the key. `--prefix` matches all keys that begin alike.");
+        let finding = say!(
+            "etcd has no wildcards, so `*` is a part of the key. `--prefix` matches all keys that begin with `{stem}`."
+        );
         return call.offer_target(finding.at(key), call.without(&["prefix"]).replace(key, &[stem, "--prefix"]));
     }
     if count > 0
@@ -229,11 +236,15 @@ fn no_such_key(call: &Call<'_>, key: &str) -> Option<Finding> {
         );
         return call.offer_target(finding.at(key), call.args.add(&["--prefix"]));
     }
-    if call.verb() == "watch" || !call.search.is_open() {
+    if call.verb() == "watch" {
         return None;
     }
 
+    // In an exercise, a key that you have not typed yourself may be the fault to find.
     let (mut names, _) = keys(call, "")?;
+    let history = || call.search.evidence.session.history().map(|(_, line)| line);
+    let is_own = |name: &str| history().any(|line| line.contains("put") && line.split(' ').any(|word| word == name));
+    names.retain(|name| call.search.is_open() || is_own(name));
     if call.verb() == "get" && !names.is_empty() && matches!(key, "/" | "all" | "keys" | ".") {
         let finding = say!("No key begins with `{key}`. The empty prefix, `\"\" --prefix`, matches all keys.");
         return call.offer_target(finding.at(key), call.without(&["prefix"]).replace(key, &["", "--prefix"]));
@@ -270,6 +281,20 @@ fn no_such_key(call: &Call<'_>, key: &str) -> Option<Finding> {
         ),
     };
     call.offer_target(finding.at(key), call.args.replace(key, &[other]))
+}
+
+/// A key that only version 2 of the API has.
+fn in_version_2(call: &Call<'_>, key: &str) -> Option<Finding> {
+    let mut runs = call.search.evidence.lines.iter().flat_map(|line| line.runs());
+    if call.verb() != "get" || !runs.any(|run| run.fact::<V2Command>().is_some()) {
+        return None;
+    }
+
+    let finding = say!(
+        "`{key}` was written with version 2 of etcd's API. Version 3 has a separate store, so it does not see that key."
+    );
+    let read = call.sibling(&["get", key], &["endpoints"]).line();
+    call.search.confirm(finding.at(key), format!("ETCDCTL_API=2 {read}"))
 }
 
 /// Whether two keys differ in the spelling of a word. `/jobs/1` and `/jobs/2` are simply different keys.

@@ -34,19 +34,22 @@ pub fn explain(call: &Call<'_>) -> Option<Finding> {
     let ids: Vec<String> = leases.iter().map(|lease| format!("{lease:016x}")).collect();
     let finding = if let Some(lease) = id.parse().ok().filter(|lease| leases.contains(lease)) {
         call.offer(
-            say!("This is the lease's ID in decimal, as JSON shows it. etcdctl takes it in hexadecimal."),
+            say!("This is the lease's ID in decimal, as JSON shows it. etcdctl needs it in hexadecimal."),
             call.args.replace_part(id, &format!("{lease:x}")),
         )?
     } else if let Some(digits) = id.strip_prefix("0x") {
         call.offer(say!("Write the hexadecimal ID of a lease without `0x`."), call.args.replace_part(id, digits))?
     } else if id.len() < 6 && is_number(id.trim_end_matches(['s', 'm', 'h'])) {
         say!(
-            "This takes the ID of a lease, not a time. `etcdctl lease grant SECONDS` creates a lease, and prints its \
+            "This needs the ID of a lease, not a time. `etcdctl lease grant SECONDS` creates a lease, and prints its \
              ID."
         )
     } else if !id.chars().all(|c| c.is_ascii_hexdigit()) {
-        say!("This takes the hexadecimal ID of a lease, not a key or a name. `etcdctl lease list` shows the IDs.")
-    } else if call.has_succeeded() && call.path != ["lease", "keep-alive"] || ids.iter().any(|known| known == id) {
+        say!("This needs the hexadecimal ID of a lease, not a key or a name. `etcdctl lease list` shows the IDs.")
+    } else if call.has_removed(id) && call.verb() == "lease"
+        || call.has_succeeded() && call.path != ["lease", "keep-alive"]
+        || ids.iter().any(|known| known == id)
+    {
         return None;
     } else {
         say!(
@@ -60,7 +63,7 @@ pub fn explain(call: &Call<'_>) -> Option<Finding> {
 fn lifetime(call: &Call<'_>, operands: &[&str]) -> Option<Finding> {
     if operands.len() == 2 && call.has_failed() {
         return Some(say!(
-            "`lease grant` takes only the number of seconds. You attach a key afterward, with `put KEY VALUE \
+            "`lease grant` accepts only the number of seconds. You attach a key afterward, with `put KEY VALUE \
              --lease=ID`."
         ));
     }
@@ -69,7 +72,7 @@ fn lifetime(call: &Call<'_>, operands: &[&str]) -> Option<Finding> {
         return None;
     }
 
-    let finding = say!("`lease grant` takes the lifetime as a plain number of seconds, without a unit.").at(time);
+    let finding = say!("`lease grant` needs the lifetime as a plain number of seconds, without a unit.").at(time);
     let units = [("s", 1), ("m", 60), ("min", 60), ("h", 3_600)];
     match units.iter().find_map(|(unit, seconds)| time.strip_suffix(unit)?.parse::<u64>().ok()?.checked_mul(*seconds)) {
         Some(seconds) => call.offer(finding, call.with_operands(&[&seconds.to_string()])),

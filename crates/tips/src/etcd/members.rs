@@ -40,8 +40,8 @@ pub fn explain(call: &Call<'_>) -> Option<Finding> {
         }
         _ if is_refused(call, errors::unhealthy()) || is_refused(call, errors::member_not_enough_started()) => {
             Some(say!(
-                "etcd refuses a change that could cost the quorum. Its members have to be running, and connected for \
-                 five seconds."
+                "etcd refuses this change, because too few members might be running afterward. Its members have to \
+                 be running, and connected for five seconds."
             ))
         }
         _ if call.verb() == "move-leader" && call.run.fact::<Status>().is_none() => {
@@ -82,7 +82,7 @@ fn identity(call: &Call<'_>, word: &str) -> Option<Finding> {
     };
     let Some(member) = members.iter().find(is_meant) else {
         return Some(say!(
-            "`{title}` takes the hexadecimal ID of a member, and none has the ID `{word}`. `etcdctl member list` \
+            "`{title}` needs the hexadecimal ID of a member, and none has the ID `{word}`. `etcdctl member list` \
              shows the IDs in its first column."
         ));
     };
@@ -96,7 +96,7 @@ fn identity(call: &Call<'_>, word: &str) -> Option<Finding> {
         "not the decimal one"
     };
     call.offer_target(
-        say!("`{title}` takes the hexadecimal ID of a member, {given}. `{}` has the ID `{id}`.", member.name),
+        say!("`{title}` needs the hexadecimal ID of a member, {given}. `{}` has the ID `{id}`.", member.name),
         call.args.replace(word, &[&id]),
     )
 }

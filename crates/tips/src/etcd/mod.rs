@@ -32,12 +32,12 @@ pub fn explain(call: &Call<'_>) -> Option<Finding> {
     }
 
     let by_command = || match call.verb() {
-        "put" => leases::explain(call).or_else(|| keys::put(call)),
-        "get" | "del" | "watch" | "compaction" => keys::explain(call),
-        "lease" => leases::explain(call),
-        "member" | "move-leader" => members::explain(call),
-        "snapshot" => snapshot(call).or_else(|| server::restored(call)),
-        "txn" => transaction(call),
+        "put" => leases::explain(call).map(|finding| finding.or_see("leases-and-locks")).or_else(|| keys::put(call)),
+        "get" | "del" | "watch" | "compaction" => Some(keys::explain(call)?.or_see("key-value-store")),
+        "lease" => Some(leases::explain(call)?.or_see("leases-and-locks")),
+        "member" | "move-leader" => Some(members::explain(call)?.or_see("quorum-and-raft")),
+        "snapshot" => Some(snapshot(call).or_else(|| server::restored(call))?.or_see("backup-and-restore")),
+        "txn" => Some(transaction(call)?.or_see("transactions")),
         "endpoint" | "defrag" => {
             let address = call.operands().into_iter().find(|word| word.contains(':'))?;
             let finding = say!("`{}` ignores this argument. You choose a member with `--endpoints`.", call.title());
@@ -45,7 +45,10 @@ pub fn explain(call: &Call<'_>) -> Option<Finding> {
         }
         _ => None,
     };
-    connection::explain(call).or_else(|| auth::explain(call)).or_else(by_command).or_else(|| general(call))
+    connection::explain(call)
+        .or_else(|| Some(auth::explain(call)?.or_see("etcd-authentication")))
+        .or_else(by_command)
+        .or_else(|| general(call))
 }
 
 /// Whether a member has refused the command with this error.
@@ -99,7 +102,7 @@ fn snapshot(call: &Call<'_>) -> Option<Finding> {
     }
     if call.is_directory(file) {
         return Some(
-            say!("`{file}` is a directory. This command takes the file that `snapshot save` has written.").at(file),
+            say!("`{file}` is a directory. This command needs the file that `snapshot save` has written.").at(file),
         );
     }
 
@@ -152,7 +155,7 @@ fn transaction(call: &Call<'_>) -> Option<Finding> {
     const PARTS: &str = "comparisons, requests for success, and requests for failure";
     if !call.operands().is_empty() {
         return Some(say!(
-            "`txn` takes no arguments. It reads three parts from standard input, each ended by a blank line: {PARTS}."
+            "`txn` accepts no arguments. It reads three parts from standard input, each ended by a blank line: {PARTS}."
         ));
     }
     if call.waits_for_input() && !call.flags.bool("interactive") {
@@ -191,10 +194,13 @@ fn general(call: &Call<'_>) -> Option<Finding> {
         return None;
     }
     if is_refused(call, errors::no_space()) && call.search.is_open() {
-        return Some(say!(
-            "The database has reached its quota, so etcd refuses writes. Compact, defragment, and then disarm the \
+        return Some(
+            say!(
+                "The database has reached its quota, so etcd refuses writes. Compact, defragment, and then disarm the \
              alarm."
-        ));
+            )
+            .see("etcd-maintenance"),
+        );
     }
     if call.flags.text("write-out") == "table"
         && call.run.fact::<Reply>().is_some()
@@ -226,7 +232,7 @@ fn general(call: &Call<'_>) -> Option<Finding> {
             Some(say!("There are too many arguments. The form is `{form}`.").at(operands[required.len()]))
         }
         None if required == ["revision"] && !is_number(operands[0]) => Some(say!(
-            "`compaction` takes the number of a revision. `etcdctl endpoint status -w json` shows the current one."
+            "`compaction` needs the number of a revision. `etcdctl endpoint status -w json` shows the current one."
         )),
         None if call.verb() == "watch" && operands.is_empty() => {
             Some(say!("`watch` needs a key. `watch \"\" --prefix` watches all keys."))

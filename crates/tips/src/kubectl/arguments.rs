@@ -15,9 +15,10 @@ pub fn explain(call: &Call<'_>) -> Option<Finding> {
     }
     operands(call).or_else(|| pairs(call)).or_else(|| required_flag(call)).or_else(|| match call.path[..] {
         _ if call.run.fact::<kube_client::facts::UnknownType>().is_some() => None,
-        ["label" | "annotate"] | ["set", "env"] => assignment(call),
+        ["label"] => Some(assignment(call)?.see("labels-and-selectors")),
+        ["annotate"] | ["set", "env"] => assignment(call),
         ["set", "image"] => image(call),
-        ["taint"] => taint(call),
+        ["taint"] => Some(taint(call)?.see("placing-pods")),
         ["patch"] => patch(call),
         ["wait"] => wait(call),
         ["drain"] => drain(call),
@@ -85,7 +86,7 @@ fn operands(call: &Call<'_>) -> Option<Finding> {
         }
         [_, word, ..] if call.flags.changed("selector") && is_among(call.verb(), "get describe delete") => Some(
             say!(
-                "kubectl takes `{word}` as a name, which cannot be combined with `-l`. A selector is one argument, \
+                "kubectl reads `{word}` as a name, which cannot be combined with `-l`. A selector is one argument, \
                  such as `app=web`."
             )
             .at(word),
@@ -116,7 +117,7 @@ fn pairs(call: &Call<'_>) -> Option<Finding> {
                 .list(flag)
                 .into_iter()
                 .find(|value| !value.contains('=') && (flag != "selector" || value.contains(':')))?;
-            let finding = say!("`--{flag}` takes `KEY=VALUE`, with an equals sign.").at(&value);
+            let finding = say!("`--{flag}` needs `KEY=VALUE`, with an equals sign.").at(&value);
             call.offer(finding, call.args.replace_part(&value, &value.replacen(": ", ":", 1).replacen(':', "=", 1)))
         },
     )
@@ -150,7 +151,7 @@ fn required_flag(call: &Call<'_>) -> Option<Finding> {
 fn assignment(call: &Call<'_>) -> Option<Finding> {
     let operands = call.operands();
     let (.., count) = target(call)?;
-    let finding = say!("`{}` takes `KEY=VALUE`, with an equals sign and without spaces.", call.path.join(" "));
+    let finding = say!("`{}` needs `KEY=VALUE`, with an equals sign and without spaces.", call.path.join(" "));
     let with_pair = |pair: String| call.with_operands(&[&operands[..count], &[&pair]].concat());
 
     match operands[count..] {
@@ -194,7 +195,7 @@ fn image(call: &Call<'_>) -> Option<Finding> {
     let (.., count) = target(call).filter(|_| !operands.iter().any(|word| word.contains('=')))?;
     let image = operands[count..].last()?;
     let finding =
-        say!("`set image` takes `CONTAINER=IMAGE`, with the name of the container before the image.").at(image);
+        say!("`set image` needs `CONTAINER=IMAGE`, with the name of the container before the image.").at(image);
     match target_object(call).as_ref().map(containers::names).as_deref() {
         Some([container]) => {
             call.offer(finding, call.with_operands(&[&operands[..count], &[&format!("{container}={image}")]].concat()))
@@ -213,9 +214,7 @@ fn taint(call: &Call<'_>) -> Option<Finding> {
         );
     }
 
-    if let Some(key) =
-        taint.strip_suffix('-').and_then(|taint| taint.split(['=', ':']).next()).filter(|_| call.search.is_open())
-    {
+    if let Some(key) = taint.strip_suffix('-').and_then(|taint| taint.split(['=', ':']).next()) {
         let nodes = target_object(call)
             .map(|node| vec![node])
             .or_else(|| objects(call, "nodes").filter(|_| call.flags.bool("all")))?;
@@ -223,11 +222,11 @@ fn taint(call: &Call<'_>) -> Option<Finding> {
             nodes.iter().flat_map(|node| node["spec"]["taints"].items()).map(|taint| taint["key"].text()).collect();
         if !keys.contains(&key) && call.flags.bool("all") {
             return Some(say!(
-                "No node has the taint `{key}` now. With `--all`, kubectl removes it where it finds it, and prints an \
-                 error for each other node."
+                "No node has the taint `{key}` now. If a node is listed as `untainted`, the command has worked: the \
+                 errors are only about the nodes that never had it."
             ));
         }
-        if !keys.contains(&key) {
+        if !keys.contains(&key) && call.search.is_open() {
             return Some(
                 say!("There is no taint `{key}` to remove. Here, you have {}.", listed(&keys, "and")).at(taint),
             );
@@ -285,7 +284,7 @@ fn patch(call: &Call<'_>) -> Option<Finding> {
             call.with_flag("type", "json"),
         ),
         Ok([value]) if value.is_object() && call.flags.text("type") == "json" => call.offer(
-            say!("`--type=json` takes a list of operations, but this patch is a part of an object."),
+            say!("`--type=json` needs a list of operations, but this patch is a part of an object."),
             call.without(&["type"]),
         ),
         Ok([value]) if value.as_str().is_some() => Some(
@@ -333,7 +332,7 @@ fn drain(call: &Call<'_>) -> Option<Finding> {
 
     let pod = local
         .find(|pod| pod["metadata"]["ownerReferences"].is_null())
-        .filter(|_| !call.flags.bool("force") && call.search.is_open())?;
+        .filter(|pod| !call.flags.bool("force") && call.may_mention(pod))?;
     Some(say!("No controller would recreate the pod `{}`, so `drain` only deletes it with `--force`.", name(pod)))
 }
 
@@ -370,7 +369,7 @@ fn other_commands(call: &Call<'_>) -> Option<Finding> {
             call.search.trial(&call.rewrite(&call.with_flag("port", "80")))?.works().then_some(finding)
         }
         (["expose" | "run"], _) if call.flags.text("port").contains(':') => Some(say!(
-            "`--port` takes a single number. A Service maps it to the container's port with `--target-port`."
+            "`--port` accepts only a single number. A Service maps it to the container's port with `--target-port`."
         )),
         (["run"], _) if call.flags.bool("rm") && !call.flags.bool("stdin") && !call.flags.bool("attach") => {
             Some(say!("`--rm` deletes the pod when you leave it, so it needs `-it`."))
@@ -381,7 +380,7 @@ fn other_commands(call: &Call<'_>) -> Option<Finding> {
         ),
         (["create", ..], [_, word, ..]) => Some(
             say!(
-                "`{}` takes one name, and reads `{word}` as a second one. A value with spaces needs quotes, and a \
+                "`{}` accepts one name, and reads `{word}` as a second one. A value with spaces needs quotes, and a \
                  list needs commas without spaces.",
                 call.title()
             )
@@ -391,7 +390,7 @@ fn other_commands(call: &Call<'_>) -> Option<Finding> {
             Some(say!("`{}` needs a name for the new object.", call.title()))
         }
         (["create", _], _) if !account.is_empty() && account.matches(':').count() != 1 => call.offer(
-            say!("`--serviceaccount` takes `NAMESPACE:NAME`.").at(account),
+            say!("`--serviceaccount` needs `NAMESPACE:NAME`.").at(account),
             call.with_flag("serviceaccount", &format!("{}:{account}", super::namespace(call))),
         ),
         (["create", "rolebinding"], _) if call.flags.changed("role") == call.flags.changed("clusterrole") => {
@@ -404,14 +403,14 @@ fn other_commands(call: &Call<'_>) -> Option<Finding> {
         }
         (["create", "ingress"], _) => Some(say!("A rule has the form `--rule='HOST/PATH=SERVICE:PORT'`.")),
         (["create", "job"], _) if call.flags.changed("from") && !call.flags.text("from").contains('/') => call.offer(
-            say!("`--from` takes the type and the name, as `cronjob/NAME`."),
+            say!("`--from` needs the type and the name, as `cronjob/NAME`."),
             call.with_flag("from", &format!("cronjob/{}", call.flags.text("from"))),
         ),
         (["create", "service", _], _) if call.flag("tcp").is_some() && !call.flags.changed("tcp") => {
             Some(say!("A Service needs its ports, as `--tcp=PORT:TARGET_PORT`."))
         }
         (["auth", "can-i"], [] | [_] | [_, _, _]) if !call.flags.bool("list") => {
-            Some(say!("`can-i` takes a verb and a type, such as `get pods`. You name a user with `--as`."))
+            Some(say!("`can-i` needs a verb and a type, such as `get pods`. You name a user with `--as`."))
         }
         (["cp"], [from, _]) if !from.contains(':') && !call.exists(from) => crate::files::missing(call, from),
         (["port-forward"], [_]) => Some(say!("`port-forward` needs the ports after the name, as `LOCAL:REMOTE`.")),
@@ -419,11 +418,11 @@ fn other_commands(call: &Call<'_>) -> Option<Finding> {
             Some(say!("One side of `cp` has to be in a pod, written as `POD:PATH`."))
         }
         (["explain"], [_, _, ..]) => call.offer(
-            say!("`explain` takes one path, with dots between its parts."),
+            say!("`explain` accepts one path, with dots between its parts."),
             call.with_operands(&[&operands.join(".")]),
         ),
         (["apply" | "create" | "delete"], _) if has_extension(call.flags.text("kustomize")) => {
-            Some(say!("`-k` takes a directory with a kustomization. For a manifest, use `-f`."))
+            Some(say!("`-k` needs a directory with a kustomization. For a manifest, use `-f`."))
         }
         (["rollout", "undo" | "history"], _) => {
             let object = target_object(call)?;
@@ -479,7 +478,7 @@ pub fn misunderstood(call: &Call<'_>) -> Option<Finding> {
         }
         (["run"], [kind @ ("pod" | "deployment"), name]) => {
             let finding = say!(
-                "`run` takes no type, so the pod is now called `{kind}`, and `{name}` is an argument of its container."
+                "`run` expects no type, so the pod is now called `{kind}`, and `{name}` is an argument of its container."
             )
             .at(kind);
             if *kind == "pod" { call.offer(finding, call.args.replace(kind, &[])) } else { Some(finding) }

@@ -21,7 +21,7 @@ pub fn separator(call: &Call<'_>) -> Option<Finding> {
         && !second.starts_with("--")
     {
         let finding =
-            say!("`-c` takes one word as the script, so only `{first}` runs. Put the whole script in quotes.");
+            say!("`-c` reads one word as the script, so only `{first}` runs. Put the whole script in quotes.");
         return call.offer(finding, call.args.splice(dash + 3..words.len(), &[&words[dash + 3..].join(" ")]));
     }
     if let [_, command] = words[dash..]

@@ -10,13 +10,14 @@ mod states;
 pub use containers::separator;
 
 use crate::declared::Call;
-use crate::finding::{Finding, closest, listed, say};
+use crate::finding::{Finding, closest, is_among, listed, say};
 use crate::source::Args;
 use json::Value;
 use kube_client::client::Resource;
-use kube_client::facts::{Configuration, Refusal, Resources};
+use kube_client::facts::{Configuration, Refusal, Resources, Shown};
 use kube_client::failure::Failure;
-use machine_api::tips::{ConnectionCause, FailedConnection};
+use machine_api::tips::{ConnectionCause, FailedConnection, Topic};
+use shell::record::Run;
 use std::rc::Rc;
 
 type Rule = fn(&Call<'_>) -> Option<Finding>;
@@ -24,23 +25,35 @@ type Rule = fn(&Call<'_>) -> Option<Finding>;
 const AFTER_FAILURE: &[Rule] = &[
     configuration,
     |call| call.missing_file(&["filename", "from-file", "from-env-file", "patch-file", "kustomize", "cert", "key"]),
-    crate::manifest::explain,
+    refusals::static_pod,
+    |call| Some(crate::manifest::explain(call)?.or_see("yaml")),
     arguments::explain,
-    names::unknown_type,
-    names::not_found,
+    |call| Some(names::unknown_type(call)?.or_see("finding-things")),
+    |call| Some(names::not_found(call)?.or_see("finding-things")),
     containers::explain,
-    states::explain,
-    containers::command,
-    output::explain,
+    states::after_failure,
+    |call| Some(containers::command(call)?.or_see("debugging-a-pod")),
+    |call| Some(output::explain(call)?.or_see("kubectl")),
     refusals::explain,
     arguments::usage,
 ];
-const AFTER_SUCCESS: &[Rule] =
-    &[names::nothing_found, output::explain, containers::without_terminal, arguments::misunderstood];
+const AFTER_SUCCESS: &[Rule] = &[
+    names::nothing_found,
+    |call| Some(output::explain(call)?.or_see("kubectl")),
+    containers::without_terminal,
+    arguments::misunderstood,
+    states::without_output,
+    missing_events,
+];
 
 pub fn explain(call: &Call<'_>) -> Option<Finding> {
     if call.run.code().is_none() {
-        return waiting(call);
+        return waiting(call).or_else(|| states::while_stuck(call));
+    }
+    if call.is_stuck()
+        && let Some(finding) = states::while_stuck(call)
+    {
+        return Some(finding);
     }
     let rules = if call.has_failed() { AFTER_FAILURE } else { AFTER_SUCCESS };
     rules.iter().find_map(|rule| rule(call))
@@ -55,9 +68,25 @@ fn waiting(call: &Call<'_>) -> Option<Finding> {
              discard, and press Enter."
         ));
     }
+    if is_among(call.verb(), "get describe") && !call.flags.bool("watch") && !call.waits_for_input() {
+        return api_fault(call);
+    }
     (call.waits_for_input() && call.flags.text("filename") == "-").then(|| {
         say!("`-f -` waits for a manifest on standard input. Paste one and press Ctrl-D, or cancel with Ctrl-C.")
     })
+}
+
+/// `describe` leaves out the events of several objects, and a filter looks for them.
+fn missing_events(call: &Call<'_>) -> Option<Finding> {
+    let is_wanted = call.line.text[call.source.span.end..].to_lowercase().contains("event");
+    let is_several = call.run.fact::<Shown>().is_some_and(|shown| shown.objects.len() > 1);
+    if call.verb() != "describe" || !is_wanted || !is_several || call.flags.changed("show-events") {
+        return None;
+    }
+    call.offer(
+        say!("For several objects, `describe` only shows events if you add `--show-events`."),
+        call.args.add(&["--show-events"]),
+    )
 }
 
 /// The namespace in which the command has looked.
@@ -135,18 +164,16 @@ pub fn configuration(call: &Call<'_>) -> Option<Finding> {
     }
 
     let evidence = call.search.evidence;
-    let failure = call.run.fact::<FailedConnection>()?;
+    let Some(failure) = call.run.fact::<FailedConnection>() else {
+        return lacks_api(&call.run).then(|| api_fault(call))?;
+    };
     let host = call.run.hostname()?;
     if call.run.fact::<Configuration>()?.has_clusters || call.flags.changed("server") {
-        let is_refused = failure.cause == ConnectionCause::Refused && call.search.is_open();
-        return is_refused.then(|| {
-            say!(
-                "Nothing listens at `{}:{}`: the API server is down, or this is not its address. `why` looks for the \
-                 cause.",
-                failure.host,
-                failure.port
-            )
-        });
+        let FailedConnection { host, port, cause } = &*failure;
+        let finding =
+            say!("Nothing listens at `{host}:{port}`: the API server is not running, or this is not its address.");
+        let is_refused = *cause == ConnectionCause::Refused && call.search.is_open();
+        return api_fault(call).or(is_refused.then(|| finding.see("api-server-does-not-answer")));
     }
 
     match evidence.session.get("KUBECONFIG") {
@@ -174,6 +201,20 @@ pub fn configuration(call: &Call<'_>) -> Option<Finding> {
             call.offer(finding, call.with_flag("kubeconfig", "/etc/kubernetes/admin.conf"))
         }
     }
+}
+
+/// Whether a run has got no answer from the API server, or only one that says that it does not work.
+fn lacks_api(run: &Run) -> bool {
+    let is_unavailable = run.fact::<Refusal>().is_some_and(|refusal| refusal.0["code"].as_u64() >= Some(500));
+    let is_unreachable = run.fact::<Failure>().is_some_and(|failure| matches!(*failure, Failure::Url { .. }));
+    is_unavailable || is_unreachable || run.fact::<FailedConnection>().is_some()
+}
+
+/// The cause of a fault of the API server. If it answers the administrator, the mistake is elsewhere.
+fn api_fault(call: &Call<'_>) -> Option<Finding> {
+    let trial = call.search.trial("kubectl --kubeconfig /etc/kubernetes/admin.conf get namespace default")?;
+    let is_down = trial.runs().iter().any(|run| run.code().is_none() || lacks_api(run));
+    Some(is_down.then(|| call.cause(&Topic::Cluster))??.or_see("api-server-does-not-answer"))
 }
 
 /// The names of the contexts in the kubeconfig.

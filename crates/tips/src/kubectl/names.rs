@@ -3,7 +3,10 @@
 use super::{name, namespace, objects, resource, resources, status, takes_pod, target};
 use crate::declared::Call;
 use crate::finding::{Finding, closest, is_among, listed, only, say};
+use crate::linux::STATIC_PODS;
+use crate::source::find_word;
 use json::Value;
+use kube_client::client::Resource;
 use kube_client::facts::{NothingFound, UnknownType};
 
 /// The types among which a name without the right type is looked up.
@@ -77,19 +80,21 @@ pub fn not_found(call: &Call<'_>) -> Option<Finding> {
     let typed = status["details"]["name"].as_str()?;
     let resource = resource(call, status["details"]["kind"].as_str()?)?;
     if resource.plural == "namespaces" {
-        return absent_namespace(call, typed);
+        return Some(absent_namespace(call, typed)?.see("namespaces"));
     }
-    crate::source::find_word(&call.args.0.join(" "), typed)?;
+    find_word(&call.args.0.join(" "), typed)?;
     if let Some(finding) = not_a_name(call, typed, &resource.singular) {
         return Some(finding.at(typed));
     }
-    if !call.search.is_open() && !is_among(&resource.plural, WORKLOADS) {
+    if has_deleted(call, &resource, typed) {
         return None;
     }
 
     let here = namespace(call);
     let is_common = COMMON_TYPES.split(',').any(|common| common == resource.plural);
-    let all = objects(call, &if is_common { COMMON_TYPES.to_owned() } else { resource.qualified() })?;
+    let mut all = objects(call, &if is_common { COMMON_TYPES.to_owned() } else { resource.qualified() })?;
+    let may_list = call.search.is_open() || is_among(&resource.plural, WORKLOADS);
+    all.retain(|object| may_list || call.may_mention(object));
     let of_type = || all.iter().filter(|object| object["kind"] == resource.kind);
     let local: Vec<&str> = of_type().filter(|object| is_in(object, &here)).map(name).collect();
     let noun = if is_among(&resource.singular, "pod node") { &resource.singular } else { &resource.kind };
@@ -134,11 +139,11 @@ pub fn not_found(call: &Call<'_>) -> Option<Finding> {
                 None => Some(finding),
             }
         }
-        Some((kind, _)) if call.search.is_open() => {
+        Some((kind, object)) if call.may_mention(object) => {
             let hint = if resource.plural == "services" { " `kubectl expose` creates a Service for it." } else { "" };
             Some(say!("{lacks}. The object with that name is a {kind}.{hint}"))
         }
-        _ => match closest(typed, &local).or(only(begun.iter().copied())) {
+        _ => match closest(typed, &local).or(only(begun.iter().copied())).or_else(|| on_other_node(typed, &local)) {
             Some(other) => {
                 call.offer_target(say!("{lacks}, but there is `{other}`."), call.args.replace_part(typed, other))
             }
@@ -153,7 +158,7 @@ pub fn not_found(call: &Call<'_>) -> Option<Finding> {
                     "`{typed}` looks like a placeholder. Replace it with a name from `kubectl get {}`.",
                     resource.plural
                 )),
-                None if local.is_empty() => None,
+                None if local.is_empty() || !may_list => None,
                 None => Some(say!("{lacks}. Here, you have {}.", listed(&local, "and"))),
             },
         },
@@ -161,19 +166,49 @@ pub fn not_found(call: &Call<'_>) -> Option<Finding> {
     finding.map(|finding| finding.at(typed))
 }
 
-/// A word that kubectl has taken as a name, although it is meant as something else.
+/// The name of a static pod ends with that of its node, which is another in a tutorial: `etcd-master`.
+fn on_other_node<'a>(typed: &str, names: &[&'a str]) -> Option<&'a str> {
+    let component = STATIC_PODS.split(' ').find(|component| typed.starts_with(&format!("{component}-")))?;
+    names.iter().copied().find(|name| name.starts_with(&format!("{component}-")))
+}
+
+/// Whether you have deleted an object: by its name, by that of its owner, or together with others.
+fn has_deleted(call: &Call<'_>, of_type: &Resource, name: &str) -> bool {
+    let removals = call.removals();
+    let mut deletions = removals.iter().filter(|words| words.iter().any(|word| word == "delete"));
+
+    deletions.any(|words| {
+        let parts = || words.iter().flat_map(|word| word.split(['/', ',', '=']));
+        let is_type = |part: &str| {
+            part == "all" || resource(call, part).is_some_and(|named| named.qualified() == of_type.qualified())
+        };
+        let is_owner = |part: &str| name.strip_prefix(part).is_some_and(|rest| rest.starts_with('-'));
+        let is_among_others = parts().any(|part| is_among(part, "--all -l --selector"));
+        // The manifest is gone from the cluster, so any name that it mentions is.
+        let is_in_file = |file: &String| {
+            let text = call.run.files().and_then(|files| files.read(&call.path(file)).ok());
+            text.is_some_and(|text| find_word(&String::from_utf8_lossy(&text), name).is_some())
+        };
+
+        parts().any(is_type) && (is_among_others || parts().any(|part| part == name))
+            || parts().any(is_owner) && is_among(&of_type.plural, "pods replicasets") && !parts().any(is_type)
+            || words.iter().any(is_in_file)
+    })
+}
+
+/// A word that kubectl has read as a name, although it is meant as something else.
 fn not_a_name(call: &Call<'_>, typed: &str, singular: &str) -> Option<Finding> {
     let instead = |words: &[&str]| call.args.replace(typed, words);
     match call.operands()[..] {
         [kind, name, ..] if kind == typed && takes_pod(call) && resource(call, kind).is_some() => {
             let finding = say!(
-                "`{}` takes the name of a pod, or `TYPE/NAME` with a slash. It has read `{kind}` as the name.",
+                "`{}` expects the name of a pod, or `TYPE/NAME` with a slash. It has read `{kind}` as the name.",
                 call.verb()
             );
             call.offer(finding, call.args.replace(name, &[]).replace(kind, &[&format!("{kind}/{name}")]))
         }
         [kind, _, ..] if kind == typed && typed.trim_end_matches('s') == singular => {
-            call.offer(say!("`{}` takes only the name, without `{kind}` before it.", call.verb()), instead(&[]))
+            call.offer(say!("`{}` expects only the name, without `{kind}` before it.", call.verb()), instead(&[]))
         }
         _ if typed.contains('=')
             && is_among(typed.split('.').next()?, "metadata spec status")
@@ -193,7 +228,7 @@ fn not_a_name(call: &Call<'_>, typed: &str, singular: &str) -> Option<Finding> {
             instead(&typed.split(',').filter(|name| !name.is_empty()).collect::<Vec<_>>()),
         ),
         _ if typed == "all" && call.flag("all").is_some() => {
-            Some(say!("kubectl has taken `all` as a name. The flag for all objects of a type is `--all`."))
+            Some(say!("kubectl has read `all` as a name. The flag for all objects of a type is `--all`."))
         }
         ["all", _] => call.offer_target(
             say!("The type alone lists all of its objects, without `all`."),
@@ -201,7 +236,7 @@ fn not_a_name(call: &Call<'_>, typed: &str, singular: &str) -> Option<Finding> {
         ),
         [_, _, ..] if call.verb() == "get" && call.operands().iter().all(|word| resource(call, word).is_some()) => call
             .offer(
-                say!("kubectl has taken `{typed}` as a name. Separate several types with commas."),
+                say!("kubectl has read `{typed}` as a name. Separate several types with commas."),
                 call.with_operands(&[&call.operands().join(",")]),
             ),
         _ => None,
@@ -209,10 +244,11 @@ fn not_a_name(call: &Call<'_>, typed: &str, singular: &str) -> Option<Finding> {
 }
 
 pub fn absent_namespace(call: &Call<'_>, typed: &str) -> Option<Finding> {
-    let is_typed = crate::source::find_word(&call.args.0.join(" "), typed).is_some();
+    let is_typed = find_word(&call.args.0.join(" "), typed).is_some();
     let all = objects(call, "namespaces").filter(|_| is_typed || call.search.is_open())?;
     let names: Vec<&str> = all.iter().map(name).collect();
-    if names.contains(&typed) {
+    let is_checking = is_among(call.verb(), "get describe wait") && is_typed && call.has_removed(typed);
+    if names.contains(&typed) || is_checking {
         return None;
     }
 
@@ -233,17 +269,6 @@ pub fn absent_namespace(call: &Call<'_>, typed: &str) -> Option<Finding> {
             say!("{lacks}. Create it first."),
             format!("kubectl create namespace {} && {}", crate::source::quote(typed), call.line.text),
         )),
-        // You may be checking that it is gone.
-        None if call.has_succeeded()
-            && call
-                .search
-                .evidence
-                .session
-                .history()
-                .any(|(_, line)| line.contains("delete") && line.contains(typed)) =>
-        {
-            None
-        }
         None => Some(say!("{lacks}. The cluster has {}.", listed(&names, "and"))),
     };
     finding.map(|finding| finding.at(typed))
@@ -256,10 +281,7 @@ pub fn nothing_found(call: &Call<'_>) -> Option<Finding> {
     if here != "default"
         && let Some(finding) = absent_namespace(call, &here)
     {
-        return Some(finding);
-    }
-    if !call.search.is_open() {
-        return None;
+        return Some(finding.see("namespaces"));
     }
     if let Some(phase) = call.flags.text("field-selector").strip_prefix("status.phase=") {
         let other = closest(phase, &["Pending", "Running", "Succeeded", "Failed"])?;
@@ -276,7 +298,12 @@ pub fn nothing_found(call: &Call<'_>) -> Option<Finding> {
     if selector.is_empty() || selector.contains([',', '!', '(']) || call.flags.changed("field-selector") {
         return None;
     }
-    let all = objects(call, call.operands().first().unwrap_or(&"pods"))?;
+    if call.has_removed(selector) {
+        return None;
+    }
+
+    let mut all = objects(call, call.operands().first().unwrap_or(&"pods"))?;
+    all.retain(|object| call.may_mention(object));
     let labels = |object: &Value| -> Vec<String> {
         object["metadata"]["labels"]
             .as_object()
@@ -288,7 +315,8 @@ pub fn nothing_found(call: &Call<'_>) -> Option<Finding> {
     if let Some(object) = all.iter().find(|object| labels(object).iter().any(|label| label == selector)) {
         let other = object["metadata"]["namespace"].as_str().filter(|other| *other != here)?;
         return call.offer_target(
-            say!("The objects with this label are in the namespace `{other}`, but this command looks in `{here}`."),
+            say!("The objects with this label are in the namespace `{other}`, but this command looks in `{here}`.")
+                .see("namespaces"),
             call.with_flag("namespace", other),
         );
     }
@@ -303,23 +331,34 @@ pub fn nothing_found(call: &Call<'_>) -> Option<Finding> {
     let other =
         closest(selector, &local).filter(|_| !selector.ends_with(|c: char| c.is_ascii_digit())).or_else(same_value)?;
     call.offer_target(
-        say!("Nothing here has the label `{selector}`, but there is `{other}`.").at(selector),
+        say!("Nothing here has the label `{selector}`, but there is `{other}`.")
+            .at(selector)
+            .see("labels-and-selectors"),
         call.with_flag("selector", other),
     )
 }
 
 /// A plain list that is empty, while your objects are all in one other namespace.
 fn other_namespace(call: &Call<'_>, here: &str) -> Option<Finding> {
-    let has_deleted = call.search.evidence.session.history().any(|(_, line)| line.contains("delete"));
-    let all = objects(call, call.operands().first().filter(|_| !has_deleted)?)?;
-    let namespaces = all.iter().filter_map(|object| object["metadata"]["namespace"].as_str());
+    let has_deleted = call.removals().iter().flatten().any(|word| word == "delete");
+    let operands = call.operands();
+    let kind = operands.first().filter(|_| !has_deleted)?;
+    let all = objects(call, kind)?;
+    let namespaces = all
+        .iter()
+        .filter(|object| call.may_mention(object))
+        .filter_map(|object| object["metadata"]["namespace"].as_str());
     let mut own: Vec<&str> =
         namespaces.filter(|name| !name.starts_with("kube-") && !name.ends_with("-system")).collect();
     own.dedup();
 
     let other = only(own.into_iter()).filter(|other| *other != here)?;
+    let plural = resource(call, kind).map_or_else(|| "objects".to_owned(), |resource| resource.plural.clone());
     call.offer_target(
-        say!("This only looks in the namespace `{here}`. There are some in `{other}`, and `-A` lists all namespaces."),
+        say!(
+            "This only looks in the namespace `{here}`. There are {plural} in `{other}`, and `-A` lists all namespaces."
+        )
+        .see("namespaces"),
         call.with_flag("namespace", other),
     )
 }

@@ -45,7 +45,7 @@ pub fn explain(call: &Call<'_>) -> Option<Finding> {
         "" => None,
         column if !column.contains('.') => {
             let finding =
-                say!("`--sort-by` takes the path of a field, such as `.metadata.name`, not the title of a column.")
+                say!("`--sort-by` needs the path of a field, such as `.metadata.name`, not the title of a column.")
                     .at(column);
             match column.to_lowercase().as_str() {
                 "name" => call.offer(finding, call.with_flag("sort-by", ".metadata.name")),
@@ -178,7 +178,7 @@ fn map_key(call: &Call<'_>, path: &str, parents: &[&str], key: &str) -> Option<F
         );
     }
 
-    let object = super::target_object(call).filter(|_| parents == ["data"] && call.search.is_open())?;
+    let object = super::target_object(call).filter(|object| parents == ["data"] && call.may_mention(object))?;
     let keys: Vec<&str> =
         object["data"].as_object().filter(|data| !data.contains_key(key))?.keys().map(|key| key.as_str()).collect();
     Some(say!("`data` has no key `{key}`, only {}.", crate::finding::listed(&keys, "and")).at(key))

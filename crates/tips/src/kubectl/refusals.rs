@@ -31,7 +31,7 @@ pub fn explain(call: &Call<'_>) -> Option<Finding> {
     let status = status(call)?;
     let name = status["details"]["name"].text();
     match status["reason"].text() {
-        "Forbidden" if call.search.is_open() => forbidden(call, &status),
+        "Forbidden" => Some(forbidden(call, &status)?.or_see("roles-and-rights")),
         "AlreadyExists" if call.flags.changed("filename") => Some(say!(
             "`{name}` exists already, and `create` only makes new objects. `kubectl apply` also updates them."
         )),
@@ -64,6 +64,22 @@ pub fn explain(call: &Call<'_>) -> Option<Finding> {
     }
 }
 
+/// A change of a static pod through the API, which only has its mirror.
+pub fn static_pod(call: &Call<'_>) -> Option<Finding> {
+    let status = status(call).filter(|status| status["reason"] == "Invalid" && status["details"]["kind"] == "Pod")?;
+    let pods = super::objects(call, "pods")?;
+    let is_mirror = |pod: &&json::Value| !pod["metadata"]["annotations"]["kubernetes.io/config.mirror"].is_null();
+    let pod = pods.iter().filter(is_mirror).find(|pod| pod["metadata"]["name"] == status["details"]["name"])?;
+
+    let finding = say!(
+        "`{}` is a static pod, so you cannot change it through the API. Edit its manifest on `{}`, usually in \
+         `/etc/kubernetes/manifests`, and the kubelet replaces the pod.",
+        super::name(pod),
+        pod["spec"]["nodeName"].text()
+    );
+    Some(finding.see("kubelet"))
+}
+
 fn forbidden(call: &Call<'_>, status: &json::Value) -> Option<Finding> {
     let resource = super::resource(call, status["details"]["kind"].as_str()?)?;
     let plural = &resource.plural;
@@ -81,15 +97,22 @@ fn forbidden(call: &Call<'_>, status: &json::Value) -> Option<Finding> {
     let bindings = || all.iter().filter(|binding| subject(binding).is_some());
     let applies = |binding: &&json::Value| binding["metadata"]["namespace"].as_str().is_none_or(|own| own == here);
     let Some(binding) = bindings().find(applies).or_else(|| bindings().next()) else {
-        return Some(say!(
-            "No binding names `{user}`. A role only grants its permissions through a RoleBinding or a \
+        return call.search.is_open().then(|| {
+            say!(
+                "No binding names `{user}`. A role only grants its permissions through a RoleBinding or a \
              ClusterRoleBinding."
-        ));
+            )
+        });
     };
 
     let subject = subject(binding)?;
     let role = binding["roleRef"]["name"].text();
-    let has_role = all.iter().any(|object| object["kind"] == "Role" && super::name(object) == role && applies(&object));
+    let own_role = all.iter().find(|object| object["kind"] == "Role" && super::name(object) == role && applies(object));
+    let has_role = own_role.is_some();
+    if !bindings().chain(own_role).all(|object| call.may_mention(object)) {
+        return None;
+    }
+
     Some(if subject["kind"] == "ServiceAccount" && user == short {
         say!(
             "`--as={user}` stands for a user. The ServiceAccount is called `system:serviceaccount:{}:{user}`.",

@@ -1,89 +1,170 @@
-//! Commands that fail because a pod does not run. In an exercise, finding out why is up to you.
+//! Commands that fail, wait or find nothing because of the state of an object. "Why?" names the cause of a fault, so the
+//! sentences here are about states that are none.
 
-use super::{name, namespace, objects, target_object};
+use super::{name, namespace, objects, status, takes_pod, target, target_object};
+use crate::causes::{topic, topic_of};
 use crate::declared::Call;
-use crate::finding::{Finding, is_among, say};
+use crate::finding::{Finding, is_among, only, say};
 use json::Value;
+use kube_client::facts::{NothingFound, Refusal};
 
-pub fn explain(call: &Call<'_>) -> Option<Finding> {
-    let needs_pod = is_among(call.verb(), "logs exec attach port-forward wait rollout");
-    if !needs_pod || !call.search.is_open() || super::status(call).is_some_and(|status| status["reason"] == "Forbidden")
-    {
+/// The status with which the API server refuses an eviction.
+const TOO_MANY_REQUESTS: u64 = 429;
+
+pub fn after_failure(call: &Call<'_>) -> Option<Finding> {
+    if status(call).is_some_and(|status| status["reason"] == "Forbidden") {
+        return None;
+    }
+    match call.verb() {
+        "logs" | "exec" | "attach" | "port-forward" => without_container(call),
+        "rollout" if target_object(call)?["spec"]["paused"] == true && call.search.is_open() => {
+            Some(say!("This Deployment is paused. `kubectl rollout resume` lets it go on.").see("deployments"))
+        }
+        _ => {
+            let awaited = awaited(call)?;
+            completed(call, &awaited).or_else(|| awaited.iter().find_map(|object| call.cause(&topic_of(object))))
+        }
+    }
+}
+
+/// For a command that still runs, or did until you interrupted it.
+pub fn while_stuck(call: &Call<'_>) -> Option<Finding> {
+    let awaited = awaited(call)?;
+    completed(call, &awaited).or_else(|| awaited.iter().find_map(|object| call.new_cause(&topic_of(object))))
+}
+
+/// For an empty log, or an empty list of pods.
+pub fn without_output(call: &Call<'_>) -> Option<Finding> {
+    if call.verb() == "logs" && call.is_alone() && call.args.0.len() <= 5 {
+        let ("pod" | "pods", pod, _) = target(call)? else { return None };
+        let finding = call.new_cause(&topic("Pod", &namespace(call), pod))?;
+        return call.search.trial(call.typed())?.job.stdout().is_empty().then_some(finding);
+    }
+
+    call.run.fact::<NothingFound>().filter(|_| call.verb() == "get" && !call.flags.changed("field-selector"))?;
+    let lists_pods = matches!(call.operands()[..], [kind] if is_among(kind, "po pod pods"));
+    if !lists_pods || call.flags.changed("selector") {
         return None;
     }
 
-    let object = target_object(call)?;
+    let workloads = objects(call, "deployments,statefulsets,daemonsets,jobs")?;
+    let is_waiting = |workload: &&Value| {
+        let spec = &workload["spec"];
+        workload["metadata"]["namespace"] == namespace(call)
+            && workload["metadata"]["deletionTimestamp"].is_null()
+            && spec["replicas"].as_i64() != Some(0)
+            && spec["suspend"] != true
+    };
+    workloads.iter().filter(is_waiting).find_map(|workload| call.new_cause(&topic_of(workload)))
+}
+
+/// The objects that a command waits for.
+fn awaited(call: &Call<'_>) -> Option<Vec<Value>> {
+    let get = |words: &[&str]| {
+        let words = [&["get"], words, &["-o", "json"]].concat();
+        let found = call.query(&call.sibling(&words, &["kubeconfig", "context", "namespace", "selector"]))?;
+        Some(found["items"].as_array().map_or_else(|| vec![found.clone()], |items| items.to_vec()))
+    };
+    let operands = call.operands();
+    let goal = call.flags.text("for").to_lowercase();
+
+    match call.path[..] {
+        _ if operands.is_empty() => None,
+        ["wait"] if goal == "delete" || goal.contains("fail") || goal.contains("false") => None,
+        ["wait"] | ["rollout", "status"] => get(&operands),
+        // Once it is attached, the pod is running.
+        ["run"] if call.flags.bool("stdin") || call.flags.bool("attach") => {
+            get(&["pod", operands[0]]).filter(|pods| pods.iter().all(|pod| pod["status"]["phase"] == "Pending"))
+        }
+        // Without a finalizer, a deletion only takes its grace period.
+        ["delete"] => {
+            let is_held = |object: &Value| {
+                !object["metadata"]["deletionTimestamp"].is_null()
+                    && object["metadata"]["finalizers"].items().iter().any(|name| name.text().contains('/'))
+            };
+            Some(get(&operands)?.into_iter().filter(is_held).collect())
+        }
+        ["drain"] if call.run.fact::<Refusal>()?.0["code"].as_u64() == Some(TOO_MANY_REQUESTS) => {
+            let budgets = objects(call, "poddisruptionbudgets")?.into_iter();
+            Some(vec![only(budgets.filter(|budget| budget["status"]["disruptionsAllowed"].as_i64() == Some(0)))?])
+        }
+        _ => None,
+    }
+}
+
+/// A pod that has done its work is never ready again.
+fn completed(call: &Call<'_>, awaited: &[Value]) -> Option<Finding> {
+    let waits_for_ready = call.flags.text("for").eq_ignore_ascii_case("condition=Ready");
+    let pod = awaited.iter().find(|pod| waits_for_ready && pod["status"]["phase"] == "Succeeded")?;
+    let owner = &pod["metadata"]["ownerReferences"][0];
+    let fact = format!("The pod `{}` has completed, so it never becomes ready.", name(pod));
+
+    if owner["kind"] != "Job" {
+        let finding = say!("{fact} Wait for its phase `Succeeded` instead.").see("pods");
+        return call.offer(finding, call.with_flag("for", "jsonpath={.status.phase}=Succeeded"));
+    }
+    let job = format!("job/{}", owner["name"].text());
+    call.offer(
+        say!("{fact} Wait for the condition `Complete` of its Job instead.").see("jobs"),
+        call.sibling(&["wait", "--for=condition=Complete", &job], &["namespace", "timeout"]),
+    )
+}
+
+/// For a command that needs a container which runs.
+fn without_container(call: &Call<'_>) -> Option<Finding> {
+    let object = target_object(call).filter(|_| takes_pod(call))?;
     if object["kind"] == "Pod" {
-        return pod(call, &object);
-    }
-    if call.verb() == "rollout" && object["spec"]["paused"] == true {
-        return Some(say!("This Deployment is paused. `kubectl rollout resume` lets it go on."));
-    }
-    if call.verb() == "rollout" && call.path != ["rollout", "status"] {
-        return None;
+        return stopped_pod(call, &object, call.may_mention(&object));
     }
     if object["spec"]["replicas"].as_i64() == Some(0) {
-        return Some(say!("`{}` is scaled to 0 replicas, so it has no pods.", name(&object)));
+        let finding = say!("`{}` is scaled to 0 replicas, so it has no pods.", name(&object));
+        return call.may_mention(&object).then(|| finding.see("deployments"));
     }
 
     let labels = object["spec"]["selector"]["matchLabels"].as_object()?;
-    let is_own = |pod: &&Value| {
+    let is_own = |pod: &Value| {
         pod["metadata"]["namespace"] == namespace(call)
             && labels.iter().all(|(key, value)| pod["metadata"]["labels"][key.as_str()] == *value)
     };
-    let pods = objects(call, "pods")?;
-    // `exec` and `logs` choose a pod that runs, if there is one.
-    let has_worked = super::takes_pod(call) && pods.iter().filter(is_own).any(|own| pod(call, own).is_none());
-    pods.iter().filter(is_own).find_map(|own| pod(call, own)).filter(|_| !has_worked)
+    let pods: Vec<Value> = objects(call, "pods")?.into_iter().filter(is_own).collect();
+    match pods.first() {
+        // `exec` and `logs` choose a pod that runs, if there is one.
+        _ if pods.iter().any(|pod| is_running(call, pod)) => None,
+        Some(pod) => stopped_pod(call, pod, call.may_mention(&object)),
+        None => call.cause(&topic_of(&object)),
+    }
 }
 
-fn pod(call: &Call<'_>, pod: &Value) -> Option<Finding> {
-    let title = name(pod);
-    if let Some(condition) =
-        pod["status"]["conditions"].items().iter().find(|condition| condition["reason"] == "Unschedulable")
-    {
-        return Some(say!(
-            "`{title}` is Pending, because no node fits it: {}.",
-            condition["message"].text().split(". ").next()?.trim_end_matches('.')
-        ));
+/// Whether the container that the command means is running.
+fn is_running(call: &Call<'_>, pod: &Value) -> bool {
+    let chosen = call.flags.text("container");
+    let statuses = ["containerStatuses", "initContainerStatuses", "ephemeralContainerStatuses"];
+    let lists = if chosen.is_empty() { &statuses[..1] } else { &statuses[..] };
+
+    let mut statuses = lists.iter().flat_map(|list| pod["status"][*list].items());
+    statuses.any(|status| (chosen.is_empty() || status["name"] == chosen) && !status["state"]["running"].is_null())
+}
+
+/// `may_mention` is false if the pod's state may be a part of an exercise.
+fn stopped_pod(call: &Call<'_>, pod: &Value, may_mention: bool) -> Option<Finding> {
+    if is_running(call, pod) {
+        // The way to the container can fail as well. Then no program has run.
+        let has_run = status(call).is_none_or(|status| status["code"].as_u64() < Some(500));
+        return (!has_run).then(|| call.cause(&topic("Node", "", pod["spec"]["nodeName"].text())))?;
+    }
+    if let Some(finding) = call.cause(&topic_of(pod)) {
+        return Some(finding);
     }
 
-    let statuses = pod["status"]["containerStatuses"].items();
-    let status = statuses.first().filter(|_| statuses.iter().all(|status| status["state"]["running"].is_null()));
-    let Some(status) = status else {
-        return statuses.is_empty().then(|| say!("`{title}` has not started yet. Wait until it is Running."));
-    };
-    let waiting = &status["state"]["waiting"];
-    let ended =
-        [&status["state"]["terminated"], &status["lastState"]["terminated"]].into_iter().find(|state| !state.is_null());
-
-    Some(match (waiting["reason"].text(), ended) {
-        ("ErrImagePull" | "ImagePullBackOff" | "InvalidImageName", _) => {
-            say!(
-                "`{title}` has not started, because its image `{}` cannot be pulled. Check the spelling of the name \
-                 and the tag.",
-                status["image"].text()
-            )
-        }
-        ("CreateContainerConfigError", _) => say!("`{title}` cannot start: {}.", waiting["message"].text()),
-        (_, None) => say!(
-            "The container of `{title}` has not started yet. `kubectl describe pod {title}` shows what it waits for."
-        ),
-        _ if call.verb() == "logs" => return None,
-        (_, Some(ended)) if ended["reason"] == "OOMKilled" => {
-            say!("The container of `{title}` was killed, because it needs more memory than its limit.")
-        }
-        (_, Some(ended)) if ended["reason"] == "StartError" => say!(
-            "The command of `{title}` cannot start. Its first word has to be a program in the image, and each \
-             argument a separate item."
-        ),
-        (_, Some(ended)) if ended["exitCode"].as_i64() == Some(0) => say!(
+    let title = name(pod);
+    let finding = match pod["status"]["phase"].text() {
+        _ if !may_mention => return None,
+        "Pending" => say!("`{title}` has not started yet. Wait until it is Running."),
+        "Succeeded" if call.verb() != "logs" => say!(
             "The container of `{title}` has exited, because its command has completed. To keep it running, give it \
              one that lasts, such as `sleep 3600`."
         ),
-        (_, Some(ended)) => say!(
-            "The container of `{title}` has crashed with the exit code {}. `kubectl logs {title}` shows why.",
-            ended["exitCode"]
-        ),
-    })
+        _ => return None,
+    };
+    Some(finding.see("pods"))
 }

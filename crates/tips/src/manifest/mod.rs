@@ -199,6 +199,10 @@ pub fn invalid_field(status: &Value, object: &Value) -> Option<Problem> {
             ("Invalid", "schedule") => {
                 "A schedule has five fields: minute, hour, day of the month, month, and day of the week.".to_owned()
             }
+            ("Forbidden", _) if field.contains("volumes[") && field.ends_with(&format!("].{last}")) => format!(
+                "A volume has only one type, and this one has another besides `{last}`. If you gave it none at first, \
+                 it became an `emptyDir`: remove that, in a patch with `\"emptyDir\":null`."
+            ),
             ("NotFound", "name") if field.contains("volumeMounts") => {
                 "A volume mount needs an entry with the same name under the pod's `volumes`.".to_owned()
             }

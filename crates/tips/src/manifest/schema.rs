@@ -82,12 +82,12 @@ fn check_value(kind: &'static str, value: &Value, path: &str, outer: &[(&str, &'
             "Each item of `{name}` is a map with fields such as {}, written as `key: value`.",
             listed(&main_fields(kind), "and")
         ),
-        _ if is_map => format!("`{name}` takes indented lines of the form `key: value`, not a single value."),
+        _ if is_map => format!("`{name}` needs indented lines of the form `key: value`, not a single value."),
         ("s", Value::Object(_)) if name == "matchLabels" => {
-            "This selector takes the labels directly, without `matchLabels`.".to_owned()
+            "This selector needs the labels directly, without `matchLabels`.".to_owned()
         }
         ("s", Value::Object(_) | Value::Array(_)) => {
-            format!("`{name}` takes a single text here. Check the indentation, and put a text with `: ` in quotes.")
+            format!("`{name}` needs a single text here. Check the indentation, and put a text with `: ` in quotes.")
         }
         ("s", Value::Number(_)) => {
             format!("`{name}` has to be text, but YAML reads a number here. Put it in quotes: `\"{value}\"`.")
@@ -103,7 +103,7 @@ fn check_value(kind: &'static str, value: &Value, path: &str, outer: &[(&str, &'
                 .as_str()
                 .is_none_or(|text| base64::prelude::BASE64_STANDARD.decode(text.replace('\n', "")).is_err()) =>
         {
-            format!("`{name}` has to be encoded in base64. A Secret takes plain text under `stringData`.")
+            format!("`{name}` has to be encoded in base64. A Secret accepts plain text under `stringData`.")
         }
         _ => return None,
     };

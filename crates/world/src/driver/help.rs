@@ -1,7 +1,7 @@
 //! What a driver does for tips and word-by-word explanations. It works between two frames, so a prompt comes first.
 
 use super::Driver;
-use crate::World;
+use crate::{Told, World};
 use calendar::micros::SECOND;
 use machine_api::tips::{LineState, Tact, TypedLine};
 use protocol::help::{Answer, LineTips, Request, Tip};
@@ -9,8 +9,9 @@ use protocol::objects::Packed;
 use protocol::{FromWorld, Session, TerminalId};
 use sorted::SortedMap;
 
-/// How long a line runs before it may be hanging, in microseconds of world time.
-const HANG_DELAY: u64 = 2 * SECOND;
+/// When a line that still runs without a tip is examined, in microseconds of world time after its start. The fault that
+/// it waits for can take a while to show.
+const HANG_DELAYS: [u64; 5] = [2 * SECOND, 6 * SECOND, 15 * SECOND, 40 * SECOND, 100 * SECOND];
 /// The pause between two attempts while code is loading, in microseconds of wall time. An attempt can fork the world.
 const RETRY_INTERVAL: u64 = SECOND / 10;
 /// How long a replay or a trial waits for that code before it goes without tips, in microseconds of wall time.
@@ -27,12 +28,20 @@ pub(super) struct Help {
     pub is_deferred: bool,
     /// `None` until the page has said so.
     wants_tips: Option<bool>,
-    /// The state in which each line was last examined, by its id.
-    examined: SortedMap<u64, LineState>,
+    /// By the ids of the lines.
+    examined: SortedMap<u64, Examined>,
+    told: Told,
     /// Tips that wait for the output of their lines to be sent, each with the id of the latest line in its `repeats`.
     found: Vec<(u64, LineTips)>,
     /// How long code has been loading, in microseconds of wall time.
     loading_time: Option<u64>,
+}
+
+/// The last look at a line.
+struct Examined {
+    state: LineState,
+    /// The world time of the next one, if the line stays in this state.
+    again_at: Option<u64>,
 }
 
 impl Help {
@@ -45,6 +54,7 @@ impl Help {
             is_deferred: false,
             wants_tips: None,
             examined: SortedMap::new(),
+            told: Told::default(),
             found: Vec::new(),
             loading_time: None,
         }
@@ -68,7 +78,7 @@ impl Help {
     }
 
     fn tips(&mut self, world: &World, line: &TypedLine, tact: Tact) -> Option<Vec<Tip>> {
-        let tips = world.tips(line.id, tact);
+        let tips = world.new_tips(line.id, tact, &mut self.told);
         self.loading_time = tips.is_none().then(|| self.loading_time.unwrap_or(0));
         tips
     }
@@ -81,17 +91,21 @@ impl Help {
         self.count_repeats(&lines);
 
         let is_due = |line: &&TypedLine| {
-            line.may_have_tips
-                && line.started_at >= self.ready_at
-                && (line.state != LineState::Running || world.now() >= line.started_at + HANG_DELAY)
-                && self.examined.get(&line.id) != Some(&line.state)
+            let due_at = match self.examined.get(&line.id).filter(|examined| examined.state == line.state) {
+                Some(examined) => examined.again_at,
+                None if line.state == LineState::Running => Some(line.started_at + HANG_DELAYS[0]),
+                None => Some(0),
+            };
+            line.may_have_tips && line.started_at >= self.ready_at && due_at.is_some_and(|at| world.now() >= at)
         };
         let Some((line, terminal)) = lines.iter().filter(is_due).find_map(|line| Some((line, line.terminal?))) else {
             self.loading_time.take_if(|_| self.requests.is_empty());
             return false;
         };
         let Some(tips) = self.tips(world, line, self.tact) else { return false };
-        self.examined.insert(line.id, line.state);
+        let next_look = HANG_DELAYS.iter().map(|delay| line.started_at + delay).find(|at| *at > world.now());
+        let again_at = next_look.filter(|_| line.state == LineState::Running && tips.is_empty());
+        self.examined.insert(line.id, Examined { state: line.state, again_at });
 
         if !tips.is_empty() {
             self.found.push((line.id, LineTips { terminal, repeats: 0, line: line.text.clone(), tips }));
@@ -163,6 +177,8 @@ impl Driver {
         if let Some(fork) = self.trials.after_line(&self.world)
             && let Some(line) = fork.typed_lines(0).into_iter().rfind(|line| line.terminal.is_some())
         {
+            // Each trial begins with the same stage.
+            self.help.told = Told::default();
             found.tips =
                 self.help.tips(fork, &line, Tact::Open).or_else(|| self.help.has_timed_out().then(Vec::new))?;
             found.line = line.text;

@@ -111,6 +111,20 @@ fn a_line_that_waits_for_input_gets_its_tip_while_it_runs() {
 }
 
 #[test]
+fn a_line_that_waits_gets_its_tip_when_the_fault_shows() {
+    let mut console = Console::open(Session::fresh(7, Setup::Serving(Nodes::FEW)));
+    while !console.0.is_ready() {
+        console.wait();
+    }
+    console.ask(&Request::Tips(true));
+    console.enter("kubectl create job late --image=busybox -- sh -c 'sleep 7; false'");
+
+    assert_eq!(console.enter("kubectl wait --for=condition=Complete job/late --timeout=5m"), []);
+    let found: Vec<LineTips> = (0..15).flat_map(|_| console.wait()).collect();
+    assert!(matches!(&found[..], [line] if line.tips[0].explanation.is_some()), "{found:?}");
+}
+
+#[test]
 fn a_trial_gets_the_tips_for_the_state_before_its_scripts() {
     let mut console = Console::of_etcd();
     console.enter("etcdctl put /shop/host db");

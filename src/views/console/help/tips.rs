@@ -4,13 +4,17 @@ use super::{ask, cards::Cards, is_exam_running, on_page};
 use crate::base::{
     dialog::{SiteDialog, use_dialogs},
     dom,
+    layout::{ClusterView, Layout, Pane},
     paint::{Create, el},
 };
-use crate::link::{store, world_link::ConsoleFacet};
+use crate::link::store;
+use crate::link::world_link::{ConsoleFacet, Narrator};
 use crate::views::console::{Output, log::add_words};
 use crate::views::help::TipCard;
 use leptos::{either::Either, prelude::*};
-use page::help::{ShownTips, WantsTips, place, subscription};
+use lesson::spotlight::{Spotlight, View};
+use page::help::{ShownTips, WantsTips, place, subject_of, subscription};
+use protocol::Part;
 use protocol::help::{LineTips, Tip};
 use std::ops::Range;
 use web_sys::Element;
@@ -43,6 +47,10 @@ impl Tips {
                 on_page(".full .tip-card").iter().for_each(Element::remove);
             }
         });
+
+        // The picture shows the subject of a tip until your next command has ended.
+        let ended = Memo::new(move |_| world.prompt.read().as_ref().map(|prompt| prompt.ended));
+        Effect::new(move |_| ended.with(|_| world.spotlight.set(Narrator::Tip, None)));
 
         let shown = StoredValue::new(ShownTips::default());
         world.on_reset(move || shown.update_value(|shown| *shown = ShownTips::default()));
@@ -91,7 +99,7 @@ impl Tips {
         for tip in &found.tips {
             if let Some(hint) = &screen_hint {
                 dom::set(hint, "aria-live", "polite");
-                let tip = Tip { command: None, ..tip.clone() };
+                let tip = Tip { command: None, explanation: None, note: None, ..tip.clone() };
                 self.cards.insert(hint, None, || view! { <TipCard tip on_fill=|_| () /> });
             } else if let Some(card) = self.earlier_card(root, next_row, tip) {
                 // The line has hung and then failed, and its error has pushed the tip out of sight.
@@ -123,11 +131,11 @@ fn LoggedTip(tips: Tips, tip: Tip, is_repeated: bool) -> impl IntoView {
     let dialogs = use_dialogs();
     let quote = tip.text.clone();
     let report = move |_| dialogs.open(SiteDialog::Report { quote: Some(quote.clone()) });
-    let key = tip.command.is_some().then(|| view! { <span class="tip-key">"Alt-Enter"</span> });
+    let show = subject_of(&tip).map(|part| view! { <ShowSubject world=tips.world part /> });
 
     let card = view! {
-        <TipCard tip on_fill=move |command| tips.world.draft.set(Some(command))>
-            {key}
+        <TipCard tip key="Alt-Enter" on_fill=move |command| tips.world.draft.set(Some(command))>
+            {show}
             <TipSwitch tips />
             <button type="button" class="report" aria-label="Report this message" on:click=report></button>
         </TipCard>
@@ -138,6 +146,22 @@ fn LoggedTip(tips: Tips, tip: Tip, is_repeated: bool) -> impl IntoView {
         }
         false => Either::Right(card),
     }
+}
+
+/// The button that makes a part the subject of the picture.
+#[component]
+fn ShowSubject(world: ConsoleFacet, part: Part) -> impl IntoView {
+    let layout: Layout = expect_context();
+    let show = move |_| {
+        world.spotlight.set(Narrator::Tip, Some(Spotlight::on([part.clone()])));
+        world.spotlight.shows_all.set(false);
+        if layout.view.get_untracked() != ClusterView::Objects {
+            layout.show(&View::Diagram);
+        }
+        layout.reveal(Pane::Cluster);
+    };
+
+    view! { <button type="button" class="tip-more" on:click=show>"Show in the picture"</button> }
 }
 
 /// The button that turns tips off or on.

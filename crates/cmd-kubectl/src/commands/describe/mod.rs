@@ -77,6 +77,7 @@ pub async fn describe(cli: &Cli) -> Result<(), Failure> {
             failures.clear();
         }
     }
+    crate::shown::objects(cli, infos.iter().map(|info| &info.object));
     let client = cli.client().await?;
     let context = Context { client: &client, now: cli.now(), events };
     let mut written = false;

@@ -186,6 +186,7 @@ async fn human(cli: &Cli, targets: &[Target], wanted: &Wanted, wide: bool) -> Re
         let mut rows = Vec::new();
         for table in &block.tables {
             rows.extend(layout.rows(table));
+            crate::shown::rows(cli, &block.resource.kind, table);
         }
         if rows.is_empty() {
             continue;
@@ -261,6 +262,9 @@ async fn generic(cli: &Cli, targets: &[Target], wanted: &Wanted, format: &Format
         (true, 1) => infos.remove(0).object,
         _ => list_of(infos.into_iter().map(|info: Info| info.object).collect()),
     };
+    if single && matches!(format, Format::Yaml) {
+        crate::shown::objects(cli, [&object]);
+    }
     let text = format.object(cli, &object, Order::Sorted)?;
     cli.print(text);
     Failure::all_listed(failures)

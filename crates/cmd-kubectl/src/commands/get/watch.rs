@@ -53,8 +53,9 @@ pub async fn watch(cli: &Cli, format: &Format, wanted: &Wanted) -> Result<(), Fa
         Format::Human { wide } => Some(Layout::of(cli, &resource, wanted, *wide, cli.flags.bool("show-kind"))),
         _ => None,
     };
+    let kind = resource.kind.clone();
     let mut screen =
-        Screen { cli, format, layout, writer: TableWriter::default(), headers: !cli.flags.bool("no-headers") };
+        Screen { cli, kind, format, layout, writer: TableWriter::default(), headers: !cli.flags.bool("no-headers") };
     let version = match name.as_str() {
         // The watch continues after the list. A single object is sent again as the first event.
         "" => first["metadata"]["resourceVersion"].text().to_owned(),
@@ -148,6 +149,7 @@ impl Events {
 
 struct Screen<'a> {
     cli: &'a Cli,
+    kind: String,
     format: &'a Format,
     layout: Option<Layout>,
     writer: TableWriter,
@@ -168,6 +170,9 @@ impl Screen<'_> {
             }
             return Ok(());
         };
+        if event != "DELETED" {
+            crate::shown::rows(self.cli, &self.kind, object);
+        }
         let mut rows = layout.rows(object);
         if rows.is_empty() {
             return Ok(());

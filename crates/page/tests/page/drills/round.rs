@@ -181,6 +181,24 @@ fn a_tip_that_names_the_missing_option_is_help() {
 }
 
 #[test]
+fn the_cause_of_a_fault_is_withheld_after_a_look_and_is_help_otherwise() {
+    for (line, shown, recall) in [("ls", 0, Recall::Unaided), ("etcdctl gte /", 1, Recall::Aided)] {
+        let profile = Profile::default();
+        let store = Store::new(&profile);
+        let mut learner = Learner::new(&store, "ranges/get-prefix", Mode::Asking).start();
+
+        learner.enter(line);
+        let tips = vec![Tip { text: "It is down.".into(), explanation: Some(Default::default()), ..Tip::default() }];
+        let found = LineTips { terminal: TerminalId(0), repeats: 0, line: line.into(), tips };
+        learner.handle(Event::Help(Answer::Tips(found)));
+        assert_eq!(learner.turn().tips().len(), shown, "{line}");
+
+        learner.enter(&learner.model());
+        assert_eq!(learner.turn().grade.map(|grade| grade.recall), Some(recall), "{line}");
+    }
+}
+
+#[test]
 fn help_and_a_corrected_command_bring_a_drill_back_sooner() {
     for (line, correction, recall, days) in [
         ("etcdctl --help", None, Recall::Aided, 3),
