@@ -58,8 +58,8 @@ fn EtcdView(shown: Signal<bool>, only: Option<ClusterView>) -> impl IntoView {
         Some(_) => return EitherOf3::B(view! { <RaftView shown /> }),
         None => {}
     }
-    // A page can ask for a section. The ring above the keys only has its size once the members are known.
-    let wanted = Memo::new(move |_| (layout.view.get(), !world.members.with(Vec::is_empty)));
+    // A page can ask for a section.
+    let wanted = Memo::new(move |_| layout.view.get());
     let is_following = Memo::new(move |_| world.playback.story.with(Option::is_some));
     let restore = use_restore();
     let is_step = move || world.spotlight.narrator.get() == Some(crate::link::world_link::Narrator::Step);
@@ -68,7 +68,7 @@ fn EtcdView(shown: Signal<bool>, only: Option<ClusterView>) -> impl IntoView {
         // Each step brings its section back, and so does another arrangement of the panes.
         step.track();
         layout.narrow.track();
-        let wants_keys = wanted.get() == (ClusterView::Keys, true);
+        let wants_keys = wanted.get() == ClusterView::Keys;
         let (id, _) = if !is_following.get() && wants_keys { KEYS } else { MEMBERS };
         let is_restoring = restore.with_untracked(|chain| chain.as_ref().is_some_and(|chain| !chain.breaks.is_empty()));
 

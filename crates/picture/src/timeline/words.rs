@@ -17,7 +17,10 @@ pub fn followed(event: &Event) -> Option<&CommandView> {
 pub fn labels(event: &Event) -> [String; 2] {
     let (long, short) = match event {
         Event::Command(command) => {
-            let words: Vec<&str> = command.text.split_whitespace().filter(|word| !word.starts_with('-')).collect();
+            let mut words: Vec<&str> = command.text.split_whitespace().filter(|word| !word.starts_with('-')).collect();
+            // Variables before a program, such as `ETCDCTL_API=3`, do not say what it does.
+            words.drain(..words.iter().position(|word| !word.contains('=')).unwrap_or(0));
+
             let program = usize::from(matches!(words[..], ["kubectl" | "k" | "etcdctl", _, ..]));
             let cut = |words: &[&str], most| match words.join(" ") {
                 text if text.chars().count() > most => text.chars().take(most - 1).chain(['…']).collect(),

@@ -125,10 +125,10 @@ fn a_removed_member_frees_its_ports_but_cannot_return_with_its_data() {
     let peer = "http://127.0.0.1:32380";
     let id = "$(etcdctl member list | grep etcd-2 | cut -d, -f1)";
     ask(world, &format!("sleep 2; etcdctl member remove {id}; sleep 6"));
-    ask(world, &format!("export $(etcdctl member add etcd-2 --peer-urls {peer} | grep ^ETCD_ | tr -d '\"')"));
+    ask(world, &format!("etcdctl member add etcd-2 --peer-urls {peer} | grep ^ETCD_ > settings"));
 
     let start = format!(
-        "etcd --data-dir /var/lib/etcd/etcd-2.etcd --listen-peer-urls {peer} \
+        "set -a; . ./settings; etcd --data-dir /var/lib/etcd/etcd-2.etcd --listen-peer-urls {peer} \
          --listen-client-urls http://127.0.0.1:32379 --advertise-client-urls http://127.0.0.1:32379"
     );
     let cause = "2 of its 3 members|permanently removed|/var/lib/etcd/etcd-2.etcd still has the data";

@@ -5,7 +5,7 @@ mod members;
 mod told;
 
 use crate::base::dom;
-use crate::base::layout::Layout;
+use crate::base::layout::{ClusterView, Layout};
 use crate::base::paint::{el, use_painter};
 use crate::link::world_link::EtcdFacet;
 use leptos::{html, prelude::*};
@@ -103,9 +103,15 @@ pub fn RaftView(shown: Signal<bool>, #[prop(optional)] children: Option<Children
     };
 
     let has_keys = children.is_some();
+    let prefers_keys = move || layout.view.get() == ClusterView::Keys && !is_told.get();
 
     view! {
-        <div class="etcd-pictures" class:has-keys=has_keys class:prefers-members=prefers_members>
+        <div
+            class="etcd-pictures"
+            class:has-keys=has_keys
+            class:prefers-keys=prefers_keys
+            class:prefers-members=prefers_members
+        >
             <div class="etcd-switch" role="group" aria-label="Picture">
                 {choice("The store", false)}
                 {choice("The members", true)}
