@@ -331,7 +331,7 @@ fn looking_back_tells_the_command_of_that_time() {
     for line in ["etcdctl put color green", "etcdctl get color", "etcdctl lease grant 60", "etcdctl del color"] {
         visitor.submit(0, line);
         visitor.pass(40);
-        times.push(visitor.driver.world().now());
+        times.push(visitor.driver.world().now() - TICK);
     }
 
     // A moment has no leases, so it cannot tell of the third command.
