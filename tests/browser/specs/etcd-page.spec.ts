@@ -46,13 +46,13 @@ test('in a lab with only etcd, Follow shows the members, and then the keys again
   await button(page, 'Start the lab').click();
   await expect(button(page, 'Check')).toBeEnabled({ timeout: 60_000 });
   await site.answers();
-  await site.outputOf('etcdctl put color blue');
+  await site.run('etcdctl put color blue');
   const sentence = page.locator('#etcd-keys .store-title');
   await expect(sentence).toBeInViewport();
 
   await page.getByRole('button', { name: /^Follow: etcdctl put/ }).click();
   await expect(page.locator('.raft-ring .is-step').first()).toBeInViewport();
-  await site.outputOf('etcdctl get color');
+  await site.run('etcdctl get color');
   await expect(sentence).toHaveText('You read color, and got blue');
   await expect(sentence).toBeInViewport();
 });

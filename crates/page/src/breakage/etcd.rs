@@ -342,9 +342,10 @@ impl<T: Theater> Director<T> {
         let release = self.theater.etcd_release();
         let tool = restore_tool(release);
         let restore = |index: usize| {
+            let name = &members[index].name;
             let parts = [
-                format!("{}{tool} snapshot restore {SNAPSHOT} --name {}", environment(release), members[index].name),
-                "--initial-cluster $PEERS".to_owned(),
+                format!("{}{tool} snapshot restore {SNAPSHOT} --data-dir {name}.etcd", environment(release)),
+                format!("--name {name} --initial-cluster $PEERS"),
                 format!("--initial-advertise-peer-urls {} 2> log", peer_url(index)),
             ];
             parts.join(" \\\n  ")
@@ -367,7 +368,7 @@ impl<T: Theater> Director<T> {
             self.run_line(restore(index)).await?;
         }
         self.run_line("cd -".to_owned()).await?;
-        let text = "All begin with the same file. Only the name and the address differ.";
+        let text = "All begin with the same file. Only the name, the directory and the address differ.";
         self.say(self.now(), "You restore the others", text, members[1..].iter().map(MemberView::part).collect());
         Ok(())
     }
