@@ -38,6 +38,8 @@ test('a command is followed as a waterfall, code of a note runs, and every compo
   await page.getByRole('button', { name: 'Run in console' }).first().click();
   await expect(site.log).toContainText('etcd-v3.6');
 
+  // Follow has opened the picture of the members.
+  await page.getByRole('tab', { name: 'Diagram' }).click();
   const nodes = ['controlplane', 'worker1', 'worker2'];
   const parts = ['kubelet', 'kube-proxy', 'container runtime'].flatMap((part) => nodes.map((node) => `${part} ${node}`));
   const alone = ['kube-apiserver', 'kube-scheduler', 'kube-controller-manager'];
