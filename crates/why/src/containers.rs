@@ -8,7 +8,7 @@ use crate::verdict::{Fault, State};
 use crate::{access, logs, peers, pods, requests, routes, stand_ins};
 use container_api::Missing;
 use json::Value;
-use kube_api::Object;
+use kube_api::{Object, quantity};
 use kube_types::{ContainerStateTerminated, ContainerStatus, Event, Typed};
 
 /// For this many seconds after a restart, a container that runs still counts as restarting.
@@ -220,7 +220,9 @@ fn end(case: &mut Case, container: &Container, end: ContainerStateTerminated) {
     } else if end.reason() == "StartError" {
         case.about(container, Cause::Ended(End::StartError));
         case.about(container, Cause::RuntimeError(end.message().into()));
-        container.blame_unless_stand_in(case, "");
+        if !too_little_memory(case, &container.pod, end.message()) {
+            container.blame_unless_stand_in(case, "");
+        }
     } else if let Some((probe, event)) = probed {
         case.about(container, Cause::Ended(End::Probe(probe)));
         probe_fails(case, container, probe, event.as_event());
@@ -240,6 +242,19 @@ fn end(case: &mut Case, container: &Container, end: ContainerStateTerminated) {
             container.blame_unless_stand_in(case, "");
         }
     }
+}
+
+/// Names the lowest memory limit of a pod, if a message says that the runtime could not even start a process within it.
+/// Returns whether it does.
+pub fn too_little_memory(case: &mut Case, pod: &Object, message: &str) -> bool {
+    let all = of(pod);
+    let limits = all.iter().filter_map(|it| Some((it, it.spec().resources().limits().get("memory")?)));
+    let lowest = limits.min_by_key(|(_, limit)| quantity::milli_of(limit));
+    let Some((container, limit)) = lowest.filter(|_| message.contains("memory limit too low")) else { return false };
+
+    case.about(container, Cause::MemoryLimit(limit.clone()));
+    container.blame(case, field!(Container.resources));
+    true
 }
 
 /// Names the edits that may have changed what the program of a container does.

@@ -52,6 +52,18 @@ pub fn explain(case: &mut Case) -> Fault {
     Some(Verdict::CommandFailed(line.text))
 }
 
+/// The HTTP status with which the API server has refused your last failed line.
+pub fn api_status(case: &Case) -> Option<u16> {
+    if let Some(Refusal::Api { code, .. }) = case.scene.last_failure()?.refusal { Some(code) } else { None }
+}
+
+/// Whether your last failed line is a `kubectl` that might work in another state of the cluster.
+pub fn may_be_fault_of_cluster(case: &Case) -> bool {
+    let Some(failed) = case.scene.last_failure() else { return false };
+    let is_refused = failed.connection.is_some() || matches!(api_status(case), Some(401 | 403 | 500..));
+    is_refused && failed.line.text.starts_with("kubectl ")
+}
+
 /// Whether you have typed a line lately, and the same program has not succeeded since.
 fn is_news(case: &Case, failed: &TypedLine) -> bool {
     let program = failed.text.split_whitespace().next();

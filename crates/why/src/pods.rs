@@ -143,6 +143,10 @@ pub fn creating(case: &mut Case, pod: &Object) {
     };
     let (reason, message) = (event.as_event().reason(), event.as_event().message());
     case.about(pod, Cause::Unprepared { message: message.into() });
+    if containers::too_little_memory(case, pod, message) {
+        return;
+    }
+
     let is_of_node = |path: &str| {
         if message.contains("network for sandbox") {
             path.contains("/cni/")

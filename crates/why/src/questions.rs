@@ -48,6 +48,8 @@ impl Answers {
             && is_other_line
             && let Some(verdict) = last_command::explain(case)
         {
+            // An error of the server is a fault, even if no rule finds it.
+            all.pop_if(|last| last.verdict.is_fine() && last_command::api_status(case) >= Some(500));
             all.insert(0, case.close(Subject::default(), verdict));
         }
 
@@ -59,6 +61,10 @@ impl Answers {
     pub fn worded(&self, outdated: Option<usize>) -> Vec<Why> {
         let current = self.all.iter().enumerate().filter(|(position, _)| Some(*position) != outdated);
         let current = current.map(|(_, answer)| answer).chain(self.all_clear.iter().filter(|_| outdated.is_some()));
+
+        // An experiment may have found what the rules have missed.
+        let has_culprit = outdated.is_none() && self.all.iter().any(|answer| answer.blamed().next().is_some());
+        let current = current.filter(|answer| !(has_culprit && matches!(answer.verdict, Verdict::ClusterFine)));
 
         let word = |answer: &Answer| match answer.verdict {
             Verdict::RequestFailed(_) => wording::answer(answer),

@@ -10,10 +10,10 @@ use protocol::{Fault, Why};
 use why::{Asker, Inquest, Intervention};
 
 /// The most records that the forks for one question may add to their traces. Unlike the time of the processor, this is
-/// the same in every run.
-const RECORDS_MAX: u64 = 600_000;
+/// the same in every run. It is enough for about ten full experiments in a small cluster.
+const RECORDS_MAX: u64 = 150_000;
 /// The most budget checks of those forks. This ends programs that compute without sending anything.
-const TURNS_MAX: u32 = 12_000;
+const TURNS_MAX: u32 = 3_000;
 /// The world time that a fork runs without an interruption, in microseconds.
 const STRIDE: u64 = SECOND;
 /// The id of the calls to etcd, which no program uses. Their responses are ignored.
@@ -152,6 +152,7 @@ impl Fork {
                     );
                 }
                 Intervention::Press { process, fault } => self.world.press(&process, fault),
+                Intervention::Run { line } => drop(self.world.begin(&line)),
                 Intervention::PowerOn { node } => self.world.switch(&node, Fault::Restart),
             }
         }

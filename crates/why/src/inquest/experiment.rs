@@ -53,6 +53,10 @@ pub enum Intervention {
         process: String,
         fault: Fault,
     },
+    /// Runs a command line in a new session on the console's machine. It may fail.
+    Run {
+        line: String,
+    },
     PowerOn {
         node: String,
     },
@@ -131,7 +135,8 @@ impl Experiment {
         }
 
         let is_due = !self.is_prepared && control_plane::has_api(case);
-        let interventions = if is_due { self.prepare(case) } else { Vec::new() };
+        let mut interventions = if is_due { self.prepare(case) } else { Vec::new() };
+        interventions.extend(self.symptom.repetition(case));
         Some(Orders { interventions, wait: LOOKS[self.sights.len()] * SECOND })
     }
 

@@ -14,7 +14,7 @@ pub(crate) use search::Cause;
 
 use crate::Scene;
 use crate::blame::Proof;
-use crate::case::{Case, Purpose};
+use crate::case::{Answer, Case, Purpose};
 use crate::questions::Answers;
 use crate::verdict::Verdict;
 use experiment::Experiment;
@@ -60,10 +60,14 @@ impl Inquest {
         // The programs that you run on plain machines do not continue in a fork.
         let can_fork = !crate::units::is_plain(&case);
 
+        let has_other_faults = self.answers.all.iter().any(|it| !it.verdict.is_fine() && !is_about_command(it));
+
         for (position, answer) in self.answers.all.iter().enumerate().filter(|(_, it)| !it.verdict.is_fine()) {
             answer.blamed().for_each(|blamed| blamed.proof.set(Proof::Open));
 
-            let search = can_fork.then(|| Search::plan(&case, answer, question)).flatten();
+            // A fault of the cluster explains a command as well, and more cheaply.
+            let is_needed = !(has_other_faults && is_about_command(answer));
+            let search = (can_fork && is_needed).then(|| Search::plan(&case, answer, question)).flatten();
             self.searches.extend(search.map(|search| (position, search)));
         }
     }
@@ -120,6 +124,11 @@ impl Inquest {
         if is_request && answer.has(Purpose::Unknown) && search.has_ended_by_itself() {
             self.outdated = Some(position);
         }
+
+        // One change often has several symptoms.
+        if let Some(confirmed) = search.confirmed() {
+            self.searches.iter_mut().for_each(|(_, later)| later.prefer(confirmed));
+        }
         search.revise(answer);
     }
 
@@ -130,4 +139,8 @@ impl Inquest {
 
         self.answers.worded(self.outdated).into_iter().map(|why| Why { progress, ..why }).collect()
     }
+}
+
+fn is_about_command(answer: &Answer) -> bool {
+    matches!(answer.verdict, Verdict::CommandFailed(_))
 }

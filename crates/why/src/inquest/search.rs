@@ -15,6 +15,8 @@ use std::rc::Rc;
 
 /// The most changes that are tried besides those that the rules blame.
 const OTHERS_MAX: usize = 8;
+/// The most of those that are older than the object with the symptom, if a rule has found the fault in its creation.
+const OLDER_MAX: usize = 2;
 /// By how many commands an unlikely change counts as older than it is.
 const HANDICAP: usize = 3;
 /// The control counts as failing if it has the symptom at one of its last looks. A crash loop has pauses.
@@ -60,7 +62,6 @@ pub struct Search {
     /// What the control has shown at each look, and whether it has replaced any pod.
     control: Vec<Sight>,
     has_replaced_pods: bool,
-    /// The position of the latest confirmed change.
     confirmed: Option<usize>,
     /// A confirmed change that no rule has blamed.
     found: Option<Blamed>,
@@ -94,9 +95,21 @@ impl Search {
         let others = candidates(case, answer).into_iter().filter(|it| !suspects.contains(it) && is_testable(it));
         let others = others.filter_map(|position| trial(Aim::Other(undo::describe(case, position)?), &[position]));
 
+        let creation = answer.blamed().filter_map(|it| it.position).find(|position| !is_testable(position));
+        let mut older = 0;
+        let others = others.filter(|trial| {
+            let is_older = matches!(&trial.aim, Aim::Other(blamed) if blamed.position < creation);
+            older += usize::from(is_older);
+            !is_older || older <= OLDER_MAX
+        });
+
         let mut trials = VecDeque::from_iter(trial(Aim::Control, &[]));
         trials.extend(groups.iter().filter_map(|group| trial(Aim::Suspects(group.clone()), group)));
-        trials.extend(others.take(OTHERS_MAX));
+
+        // If a cause is on record and cannot be undone, whatever else ends the symptom is only a way around it.
+        let is_settled =
+            answer.blamed().any(|it| is_on_record(it) && it.position.is_some_and(|it| !suspects.contains(&it)));
+        trials.extend(others.take(if is_settled { 0 } else { OTHERS_MAX }));
 
         let is_open = answer.has(Purpose::Unknown) || answer.has(Purpose::Prediction);
         (trials.len() > 1 || is_open).then(|| Self {
@@ -107,6 +120,20 @@ impl Search {
             confirmed: None,
             found: None,
         })
+    }
+
+    /// The position of the latest confirmed change.
+    pub fn confirmed(&self) -> Option<usize> {
+        self.confirmed
+    }
+
+    /// Tries the change at a position right after the control, before any experiment has run.
+    pub fn prefer(&mut self, position: usize) {
+        self.trials.make_contiguous().sort_by_key(|trial| match &trial.aim {
+            Aim::Control => 0,
+            Aim::Other(blamed) if blamed.position == Some(position) => 1,
+            Aim::Suspects(_) | Aim::Other(_) => 2,
+        });
     }
 
     pub fn remaining(&self) -> u32 {
@@ -215,12 +242,18 @@ fn set_proof(answer: &Answer, positions: &[usize], proof: Proof) {
     named.for_each(|blamed| blamed.proof.set(proof));
 }
 
+/// Whether a change has removed or stopped the very thing that its chain has found missing.
+fn is_on_record(blamed: &Blamed) -> bool {
+    matches!(*blamed.action, Action::Deleted(_) | Action::Imposed(..))
+}
+
 /// Whether a link stays in a chain once the change at a position is confirmed.
 fn survives(link: &dyn Link, confirmed: usize, found: Option<&Blamed>) -> bool {
     let Some(blamed) = link.blamed() else { return !matches!(link.purpose(), Purpose::Unknown | Purpose::Prediction) };
 
     match blamed.proof.get() {
         Proof::Alone | Proof::Together => true,
+        _ if is_on_record(blamed) => true,
         Proof::Failed => false,
         // What you have created after the cause has run into it.
         Proof::NotSought | Proof::Open => {

@@ -6,7 +6,8 @@ use crate::case::{Answer, Case};
 use crate::fields::replicas;
 use crate::processes::{API_SERVER, CONTROLLER_MANAGER, Component, SCHEDULER};
 use crate::verdict::{State, Verdict};
-use crate::{calls, control_plane, names, objects, others, requests};
+use crate::{calls, control_plane, last_command, names, objects, others, requests};
+use machine_api::tips::LineState;
 use machine_api::why::Question;
 use protocol::Subject;
 
@@ -22,6 +23,8 @@ pub enum Symptom {
     },
     /// A request that is really sent.
     Request(Box<Probe>),
+    /// A line with `kubectl` that fails.
+    Line(String),
     Api,
     Etcd,
     /// etcd has started without the data of the cluster.
@@ -43,6 +46,9 @@ impl Symptom {
             (Verdict::NoApi | Verdict::NoConnection | Verdict::Object(_, State::Unreadable), _) => Self::Api,
             (Verdict::NoWrites | Verdict::Degraded, _) => Self::Etcd,
             (Verdict::ClusterEmpty, _) => Self::NoData,
+            (Verdict::CommandFailed(line), _) if last_command::may_be_fault_of_cluster(case) => {
+                Self::Line(line.clone())
+            }
             (Verdict::NoDns, _) => Self::Names,
             (Verdict::Down(it) | Verdict::Idle(it) | Verdict::Unready(it), _) => Self::Component(it.clone()),
             (Verdict::CallsFail(component), _) => Self::Calls(component.clone()),
@@ -67,9 +73,16 @@ impl Symptom {
         if let Self::Request(probe) = self { Some(Intervention::put(case, &probe.pod(case)?)) } else { None }
     }
 
+    /// What has to happen before each look.
+    pub fn repetition(&self, case: &Case) -> Option<Intervention> {
+        let Self::Line(line) = self else { return None };
+        (!has_succeeded(case, line)).then(|| Intervention::Run { line: line.clone() })
+    }
+
     pub fn look(&self, case: &mut Case) -> Sight {
         let is_present = match self {
             Self::Request(probe) => return probe.look(case),
+            Self::Line(line) => !has_succeeded(case, line),
             Self::Etcd => control_plane::etcd(case).is_some(),
             Self::NoData => !case.exists("Service", "kube-system", "kube-dns"),
             // Without the API, everything stays as it was stored.
@@ -95,6 +108,11 @@ impl Symptom {
 
         if is_present { Sight::Present } else { Sight::Gone }
     }
+}
+
+/// A line that creates something only succeeds once.
+fn has_succeeded(case: &Case, text: &str) -> bool {
+    case.scene.lines_after(0).iter().any(|line| line.text == text && line.state == LineState::Ended(0))
 }
 
 /// An object, or the workload of a pod or a ReplicaSet.

@@ -7,7 +7,7 @@ use crate::case::Case;
 use crate::journal::What;
 use crate::objects::{Named, parse};
 use crate::processes::{API_SERVER, CONTROLLER_MANAGER, KUBE_PROXY, KUBELET, RUNTIME, Role, SCHEDULER};
-use crate::{control_plane, workloads};
+use crate::{control_plane, nodes, workloads};
 use etcd::Bytes;
 use json::Value;
 use kube_api::Object;
@@ -249,6 +249,15 @@ fn readers(case: &Case, node: &str, path: &str) -> Vec<Intervention> {
 
 /// Ends a fault of a process, if the process still has it.
 fn lift(case: &Case, name: &str, fault: Fault) -> Option<Intervention> {
+    // A button would start a static pod even without its kubelet.
+    let lacks_kubelet = |node: &String| {
+        let is_there = control_plane::STATIC_PODS.iter().any(|role| case.component(*role, node).process == name);
+        is_there && !nodes::has_kubelet(case, node)
+    };
+    if fault == Fault::Stop && control_plane::hosts(case).iter().any(lacks_kubelet) {
+        return None;
+    }
+
     let process = case.scene.process(name)?;
     let (has_it, remedy) = match fault {
         Fault::Stop => (process.power == Power::Stopped, Fault::Restart),

@@ -52,6 +52,12 @@ impl Link for (Container, Cause) {
                 0 => format!("{it} {}.", ended(end)),
                 restarts => format!("{it} {}. It has been restarted {}.", ended(end), count(restarts, "time")),
             },
+            Cause::MemoryLimit(limit) if limit.text().ends_with('m') => {
+                format!(
+                    "Its memory limit is {}, and `m` means thousandths of a byte. Mebibytes are `Mi`.",
+                    plain(limit)
+                )
+            }
             Cause::MemoryLimit(limit) => format!("Its program needs more than its memory limit of {}.", plain(limit)),
             Cause::RuntimeError(message) => format!("The runtime says: {}", quote(message)),
             Cause::NeedsProcess => {

@@ -51,8 +51,8 @@ const HARMLESS: [&str; 5] = [
 /// Makes everything that starts a pod do its work.
 const EXERCISE: &str = "kubectl rollout restart deployment api front worker client --request-timeout=3s; sleep 60";
 /// Succeeds if the cluster and the application work.
-const HEALTH: &str = "k() { kubectl --request-timeout=3s \"$@\"; }; k get nodes > /tmp/nodes && ! grep NotReady /tmp/nodes \
-    && k rollout status deployment --timeout=3s && k get pods > /tmp/pods && ! grep -e 0/1 -e ago /tmp/pods";
+const HEALTH: &str = "api() { kubectl --request-timeout=3s \"$@\"; }; api get nodes > /tmp/nodes && ! grep NotReady /tmp/nodes \
+    && api rollout status deployment --timeout=3s && api get pods > /tmp/pods && ! grep -e 0/1 -e ago /tmp/pods";
 const REQUEST: &str = "kubectl exec deployment/client --request-timeout=3s -- wget -q -T 3 -O- http://front";
 
 /// How `why` has done with one seed.
@@ -231,10 +231,12 @@ fn play(prepared: &World, seed: u64) -> Outcome {
 #[test]
 fn it_names_a_random_damage_and_no_other_change() {
     let mut prepared = application(Nodes::FEW, include_str!("why_damage.yaml"));
-    let health = ask(&mut prepared, &format!("sleep 130; {HEALTH} && {REQUEST}"));
+    // The files of a worker only exist once somebody has logged in.
+    ask(&mut prepared, "ssh worker1 true; ssh worker2 true");
+    let health = ask(&mut prepared, &format!("{HEALTH} && {REQUEST}"));
     assert!(health.ends_with("open"), "{health}");
 
-    let seeds = sample::seeds(if sample::is_all() { 100 } else { 5 });
+    let seeds = if sample::is_all() { sample::seeds(100) } else { 0..6 };
     let outcomes: Vec<Outcome> = seeds.map(|seed| play(&prepared, seed)).collect();
 
     let count = |outcome| outcomes.iter().filter(|other| **other == outcome).count();

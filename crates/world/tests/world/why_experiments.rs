@@ -159,6 +159,20 @@ fn the_refused_calls_of_a_component_are_a_cause_without_a_rule_for_it() {
 }
 
 #[test]
+fn a_refused_command_is_repeated_without_each_change() {
+    let lines = [
+        "kubectl create clusterrolebinding ana --clusterrole=view --user=ana",
+        "kubectl delete clusterrolebinding ana",
+        "kubectl label service cafe tier=front",
+        "kubectl get pods --as ana",
+    ];
+
+    let expected = format!("status 403|deleted the ClusterRoleBinding ana|{CONFIRMED}");
+    let (_, answer) = check(&application(Nodes::FEW, CAFE), &lines, &expected);
+    assert!(!answer.contains("finds no fault"));
+}
+
+#[test]
 fn it_invents_no_fault_of_a_static_pod() {
     let cafe = &application(Nodes::FEW, CAFE);
 
