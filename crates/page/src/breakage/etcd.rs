@@ -121,7 +121,7 @@ fn copy_caption(Spread { index, holders, .. }: &Spread, leader: &str, all: usize
     };
 
     let text = match &holders[..] {
-        [] if all == 1 => format!("{leader} appends it to its log as entry {index}, and begins to write it to disk."),
+        [] if all == 1 => format!("The only member appends it to its log as entry {index}, and begins to store it."),
         [] => format!("The leader, {leader}, appends it to its log as entry {index}, and sends it to the others."),
         [only] => format!("Only {only} has it on disk. The write could still be lost, so etcdctl has to wait."),
         _ if copies < majority(all) => {
