@@ -70,11 +70,14 @@ impl Row<'_> {
             |column| matches!(self.text(column), "False" | "Unknown") || self.text(column).starts_with("False ");
 
         match kind {
-            _ if matches!(state, "Completed" | "Suspended") => false,
+            // A container that ends and is restarted also shows as completed.
+            "Pod" if state == "Completed" => self.text("Restarts").ends_with("ago)"),
+            _ if state == "Suspended" => false,
             _ if !state.is_empty() && !GOOD_STATES.contains(&state) => true,
             "Pod" => is_short("Ready") || keeps_restarting(self.text("Restarts")),
             "Job" => is_short("Completions"),
             "Endpoints" | "EndpointSlice" => matches!(self.text("Endpoints"), "" | "<none>" | "<unset>"),
+            "Service" => self.text("External-IP") == "<pending>",
             "Ingress" => self.text("Address").is_empty(),
             "HorizontalPodAutoscaler" => self.text("Targets").contains("<unknown>"),
             _ => {
@@ -103,6 +106,7 @@ mod tests {
             ("Pod", pod, json!(["0/1", "Completed", "0"]), false),
             ("Pod", pod, json!(["1/1", "Running", "4 (3m2s ago)"]), false),
             ("Pod", pod, json!(["1/1", "Running", "4 (12s ago)"]), true),
+            ("Pod", pod, json!(["0/1", "Completed", "3 (25s ago)"]), true),
             ("Pod", pod, json!(["1/2", "Running", "0"]), true),
             ("Node", ["Name", "Status", "Age"], json!(["a", "Ready,SchedulingDisabled", "1d"]), false),
             ("Node", ["Name", "Status", "Age"], json!(["a", "NotReady,SchedulingDisabled", "1d"]), true),

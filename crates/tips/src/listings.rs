@@ -2,7 +2,7 @@
 
 use crate::case::Case;
 use crate::causes::{topic, topic_of};
-use crate::finding::{Finding, is_among};
+use crate::finding::{Finding, is_among, say};
 use crate::kubectl::name;
 use crate::source::Args;
 use json::Value;
@@ -15,6 +15,8 @@ const TIPS_MAX: usize = 3;
 /// How long a deletion may be overdue, in seconds. A namespace also waits for the grace periods of its pods.
 const DELETION_DELAY: i64 = 5;
 const NAMESPACE_DELETION_DELAY: i64 = 40;
+/// How long an init container runs before it seems endless, in seconds.
+const INIT_DELAY: i64 = 25;
 /// Kinds whose faults are either intended, or belong to other objects.
 const PASSIVE_KINDS: &str = "CronJob Namespace PersistentVolume PodDisruptionBudget";
 
@@ -26,7 +28,9 @@ pub fn explain(cases: &[Case<'_>]) -> Vec<Finding> {
                 return findings;
             }
 
-            let Some(finding) = case.new_cause(&question(&object)) else { continue };
+            let Some(finding) = case.new_cause(&question(&object)).or_else(|| endless_init(case, &object)) else {
+                continue;
+            };
             let is_new = findings.iter().all(|other| !has_same_origin(&finding, other));
             if is_new && is_visible(case, &object) && !is_idle_service(case, &object) {
                 findings.push(finding);
@@ -105,6 +109,32 @@ fn may_fail(object: &Value, now: i64) -> bool {
     !(is_resting || is_healthy_pod || is_passive)
 }
 
+/// An init container that keeps running is no fault to "Why?", because it may end at any moment.
+fn endless_init(case: &Case<'_>, shown: &Value) -> Option<Finding> {
+    let now = case.run.fact::<Shown>()?.at;
+    let is_old = |time: &Value| calendar::rfc3339::parse(time.text()).is_some_and(|at| now >= at + INIT_DELAY);
+    let metadata = &shown["metadata"];
+    if shown["kind"] != "Pod" || !is_old(&metadata["creationTimestamp"]) || case.search.ask(&topic_of(shown)).is_some()
+    {
+        return None;
+    }
+
+    let get = ["kubectl", "get", "pod", name(shown), "-n", metadata["namespace"].text(), "-o", "json"];
+    let pod = case.query(&Args::new(&get)).filter(|pod| case.may_mention(pod))?;
+    let mut containers =
+        pod["spec"]["initContainers"].items().iter().zip(pod["status"]["initContainerStatuses"].items());
+    let (container, _) = containers
+        .find(|(spec, status)| spec["restartPolicy"].is_null() && is_old(&status["state"]["running"]["startedAt"]))?;
+
+    let finding = say!(
+        "The init container `{}` of `{}` is still running, and the other containers only start when it has ended. If \
+         it should run beside them, make it a sidecar with `restartPolicy: Always`.",
+        container["name"].text(),
+        name(&pod)
+    );
+    Some(finding.see("pods"))
+}
+
 /// Endpoints only mirror their Service.
 fn question(object: &Value) -> Topic {
     let namespace = object["metadata"]["namespace"].text();
@@ -122,7 +152,7 @@ fn service_name(object: &Value) -> Option<&str> {
 /// Whether two explanations end in the same change, as those of a Deployment and of its pod do.
 fn has_same_origin(one: &Finding, other: &Finding) -> bool {
     let origin = |finding: &Finding| Some(finding.explanation.as_ref()?.steps.last()?.text.clone());
-    one.text == other.text || origin(one) == origin(other)
+    one.text == other.text || origin(one).is_some() && origin(one) == origin(other)
 }
 
 /// Whether an object has reached the screen. A filter or a redirection may have taken it.

@@ -3,7 +3,7 @@
 
 use crate::World;
 use calendar::micros::SECOND;
-use machine_api::tips::{Advice, Cause, Inquiry, Member, Tact, Topic, TypedLine};
+use machine_api::tips::{Advice, Cause, Inquiry, LineState, Member, Tact, Topic, TypedLine};
 use protocol::Subject;
 use protocol::help::Tip;
 use std::collections::VecDeque;
@@ -13,14 +13,17 @@ use why::Origin;
 const TRIAL_TIMEOUT: u64 = 3 * SECOND;
 /// The budget checks of all trials for one line. This bounds their work in a large or busy cluster.
 const TURNS_MAX: u32 = 2_000;
-/// The most causes in [`Told`].
+/// The most causes, and the most texts, in [`Told`].
 const TOLD_MAX: usize = 64;
 /// The letters of the names that controllers generate (`k8s.io/apimachinery/pkg/util/rand`).
 const GENERATED_LETTERS: &str = "bcdfghjklmnpqrstvwxz2456789";
 
-/// The causes that tips have given lately. A listing does not repeat them.
+/// What tips have said lately. A line that succeeds does not repeat it.
 #[derive(Clone, Default)]
-pub struct Told(VecDeque<Identity>);
+pub struct Told {
+    causes: VecDeque<Identity>,
+    texts: VecDeque<String>,
+}
 
 /// What stays the same while a fault lasts.
 #[derive(Clone, PartialEq)]
@@ -47,8 +50,18 @@ impl Identity {
 
 impl Told {
     fn add(&mut self, cause: &Cause) {
-        self.0.push_front(Identity::of(cause));
-        self.0.truncate(TOLD_MAX);
+        self.causes.push_front(Identity::of(cause));
+        self.causes.truncate(TOLD_MAX);
+    }
+
+    /// Adds the text of a tip, and returns whether it is new.
+    fn add_text(&mut self, tip: &Tip) -> bool {
+        let is_new = !self.texts.contains(&tip.text);
+        if is_new {
+            self.texts.push_front(tip.text.clone());
+            self.texts.truncate(TOLD_MAX);
+        }
+        is_new
     }
 }
 
@@ -71,11 +84,19 @@ impl World {
         while turns > 0 {
             match self.machine.advise(&inquiry) {
                 Advice::Loading => return None,
-                Advice::Tips(tips) => {
+                Advice::Tips(mut tips) => {
                     let is_given =
                         |cause: &&Cause| tips.iter().any(|tip| tip.explanation.as_ref() == Some(&cause.explanation));
                     let causes = inquiry.causes.iter().filter_map(|(_, cause)| cause.as_ref());
                     causes.filter(is_given).filter(|cause| !cause.is_told).for_each(|cause| told.add(cause));
+
+                    // A tip with a place is about a new mistake in this very line, and a cause is compared above.
+                    let typed = self.typed_lines(0).into_iter().find(|typed| typed.id == line);
+                    let is_look =
+                        typed.is_some_and(|it| it.state == LineState::Ended(0) && it.text.contains("kubectl"));
+                    tips.retain(|tip| {
+                        told.add_text(tip) || !is_look || tip.place.is_some() || tip.explanation.is_some()
+                    });
                     return Some(tips);
                 }
                 Advice::NeedsTrial => {
@@ -102,7 +123,7 @@ impl World {
         let finding = finding.filter(|finding| inquiry.tact == Tact::Open || finding.origin == Origin::Learner)?;
 
         let cause = Cause { text: finding.cause, explanation: finding.why, is_told: false };
-        Some(Cause { is_told: told.0.contains(&Identity::of(&cause)), ..cause })
+        Some(Cause { is_told: told.causes.contains(&Identity::of(&cause)), ..cause })
     }
 
     /// Runs a trial until it ends, times out, or has used up `turns`. `None` if it needs code that is loading.

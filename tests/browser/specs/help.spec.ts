@@ -87,7 +87,7 @@ test('a listing gives the cause of a failing pod, and so does a request in the s
   await expect(page.locator('#diagram-subject')).toContainText('shop');
 
   await site.run('kubectl exec -it box -- sh');
-  await expect(site.log).toContainText('/ #');
+  await expect(site.log).toContainText('root@box');
   await site.run('wget -T 1 kubernetes:81');
   await expect(tips.last()).toContainText('has no port 81', { timeout: 30_000 });
 });

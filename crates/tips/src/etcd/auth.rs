@@ -19,7 +19,7 @@ pub fn explain(call: &Call<'_>) -> Option<Finding> {
         && !call.flags.bool("from-key")
     {
         let finding = say!(
-            "This grants access to the single key `{key}`. For all keys that begin alike, use `--prefix`; etcd has no \
+            "This grants access to the single key `{key}`. For all keys that begin with it, use `--prefix`; etcd has no \
              wildcards."
         );
         return call.offer(finding.at(key), call.args.replace(key, &[key.trim_end_matches('*'), "--prefix"]));

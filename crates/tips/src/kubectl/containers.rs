@@ -201,6 +201,15 @@ pub fn command(call: &Call<'_>) -> Option<Finding> {
             );
             call.confirm(finding, call.args.splice(dash + 2..dash + 2, &flags.each_ref().map(String::as_str)))
         }
+        ["etcdctl", ..] if call.flags.text("namespace") == "kube-system" => {
+            let (flag, usual, typed) = crate::etcd::CERTIFICATES.into_iter().find_map(|(flag, usual)| {
+                let mut words = call.args.0[dash..].iter().flat_map(|word| word.split('='));
+                words.find(|word| word.strip_prefix("--") == Some(flag))?;
+                Some((flag, usual, words.next().filter(|typed| !typed.starts_with("/etc/kubernetes/pki/etcd/"))?))
+            })?;
+            let finding = say!("etcd has its own CA and certificates, so `--{flag}` needs `{usual}`.");
+            call.confirm(finding.at(typed).see("tls-in-etcd"), call.args.replace_part(typed, usual))
+        }
         ["cd", ..] => {
             Some(say!("`cd` is a part of a shell, and `exec` starts a program without one. Use `sh -c 'cd … && …'`."))
         }

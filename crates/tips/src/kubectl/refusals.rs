@@ -31,7 +31,9 @@ pub fn explain(call: &Call<'_>) -> Option<Finding> {
     let status = status(call)?;
     let name = status["details"]["name"].text();
     match status["reason"].text() {
-        "Forbidden" => Some(forbidden(call, &status)?.or_see("roles-and-rights")),
+        "Forbidden" => {
+            not_admitted(call, &status).or_else(|| Some(forbidden(call, &status)?.or_see("roles-and-rights")))
+        }
         "AlreadyExists" if call.flags.changed("filename") => Some(say!(
             "`{name}` exists already, and `create` only makes new objects. `kubectl apply` also updates them."
         )),
@@ -78,6 +80,37 @@ pub fn static_pod(call: &Call<'_>) -> Option<Finding> {
         pod["spec"]["nodeName"].text()
     );
     Some(finding.see("kubelet"))
+}
+
+/// A refusal by an admission plugin, which a `Status` only names in its message.
+fn not_admitted(call: &Call<'_>, status: &json::Value) -> Option<Finding> {
+    let has = |part: &str| call.search.is_open() && status["message"].text().contains(part);
+    Some(if has("failed quota") {
+        say!(
+            "A ResourceQuota of this namespace counts requests or limits, so each container has to declare them. Add \
+             them under `resources`, or give the namespace a LimitRange with defaults."
+        )
+        .see("requests-and-limits")
+    } else if has("exceeded quota") {
+        say!("A ResourceQuota of this namespace has no room for this. `kubectl describe quota` shows what is in use.")
+            .see("requests-and-limits")
+    } else if has("usage per ") {
+        say!(
+            "A LimitRange of this namespace does not allow this amount. `kubectl describe limitrange` shows its bounds."
+        )
+        .see("requests-and-limits")
+    } else if has("violates PodSecurity") {
+        say!(
+            "A label of this namespace enforces a Pod Security level. Change the fields that the error lists, most of \
+             which belong in `securityContext`."
+        )
+        .see("pod-security")
+    } else if has("error looking up service account") {
+        say!("The pod's ServiceAccount does not exist in this namespace. It has to be there before the pod.")
+            .see("roles-and-rights")
+    } else {
+        return None;
+    })
 }
 
 fn forbidden(call: &Call<'_>, status: &json::Value) -> Option<Finding> {

@@ -158,9 +158,17 @@ pub fn only_rehearsed(call: &Call<'_>) -> Option<Finding> {
         None => earlier.text.contains('>') && words.iter().any(|word| is_among(word, "run deployment deploy")),
     };
 
-    let finding =
-        say!("`--dry-run` only shows what a command would create. Apply its output, or run it without that flag.");
-    (is_dry && is_same).then(|| finding.see("kubectl"))
+    let file = earlier.text.rsplit_once('>').map_or("", |(_, file)| file.trim());
+    let finding = match file {
+        _ if file.contains("/manifests/") => return None,
+        _ if file.starts_with("/etc/kubernetes/") || file.contains("/kubelet") => {
+            say!("The kubelet only reads static pods from its `staticPodPath`, usually `/etc/kubernetes/manifests`.")
+                .see("kubelet")
+        }
+        _ => say!("`--dry-run` only shows what a command would create. Apply its output, or run it without that flag.")
+            .see("kubectl"),
+    };
+    (is_dry && is_same).then_some(finding)
 }
 
 pub fn of_look(cluster: &Cluster<'_>, change: &Change) -> Option<Finding> {
