@@ -2,7 +2,10 @@
 
 use crate::manual;
 use program::Tool;
-use shell::{Process, Reader};
+use shell::options::Spec;
+use shell::{Process, Reader, read_options};
+
+const NO_OPTIONS: Spec = Spec::new("");
 
 /// The exit code of `man` if there is no such page.
 const NO_ENTRY: i32 = 16;
@@ -15,14 +18,16 @@ pub static TOOLS: &[Tool] = &[Tool::instant(&["hint"], hint), Tool::new(&["man"]
 
 /// The page of an exercise has the hints, and shows one when you enter this command.
 fn hint(process: &Process) -> i32 {
+    read_options!(process, NO_OPTIONS, 2);
     process.stdout.put("Labs and incidents show their next hint here.\n");
     0
 }
 
 async fn man(process: Process) -> i32 {
-    // Neither options nor the number of a section make a difference.
-    let is_name = |word: &&String| !word.starts_with('-') && word.parse::<u8>().is_err();
-    let mut words: Vec<String> = process.args.iter().skip(1).filter(is_name).cloned().collect();
+    let mut words = read_options!(process, NO_OPTIONS, 1).operands;
+    // The number of a section makes no difference.
+    words.retain(|word| word.parse::<u8>().is_err());
+
     let Some(first) = words.first().cloned() else {
         process.eprint("What manual page do you want?\nFor example, try 'man ls'.\n");
         return 1;

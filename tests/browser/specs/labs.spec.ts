@@ -263,7 +263,7 @@ test('the command hint shows the next hint in the console, but not the commands'
 
   await site.outputOf('etcdctl put /pay/currency EUR');
   for (const reply of [/What is stored/, /must match exactly/, /gives the answer away/]) {
-    await site.outputOf('hint');
+    await site.run('hint');
     await expect(tips.last()).toContainText(reply);
   }
   await expect(hints).toHaveCount(2);
