@@ -18,6 +18,8 @@ pub struct Change {
     pub after: Value,
     /// The number of commands since, not counting those that only wait.
     pub distance: usize,
+    /// Whether its own tip is still in sight.
+    pub is_on_previous_line: bool,
     method: String,
 }
 
@@ -39,6 +41,7 @@ impl Change {
             before: json::from_slice(&write.before).unwrap_or(Value::Null),
             after,
             distance: 0,
+            is_on_previous_line: false,
             method: write.method.clone(),
         })
     }

@@ -16,11 +16,11 @@ pub fn explain(call: &Call<'_>, changes: &[Change]) -> Option<Finding> {
 
     match call.path[..] {
         ["apply" | "create"] => manifests(call, changes),
-        ["create", ..] if !changes.is_empty() => quoted_values(call),
+        ["create", ..] if !changes.is_empty() => quoted_values(call).or_else(|| file_of_variables(call)),
         ["rollout", "undo"] => repeated_undo(call),
         ["set", "image"] => same_image(call, changes),
         ["exec"] => snapshot_in_container(call),
-        ["get" | "describe"] => unapplied_file(call).or_else(|| only_rehearsed(call)),
+        ["get" | "describe"] => contradiction(call).or_else(|| unapplied_file(call)).or_else(|| only_rehearsed(call)),
         _ => None,
     }
 }
@@ -76,6 +76,33 @@ fn quoted_values(call: &Call<'_>) -> Option<Finding> {
         );
         Some(finding.see("settings-and-secrets"))
     })
+}
+
+fn file_of_variables(call: &Call<'_>) -> Option<Finding> {
+    let is_given = call.flags.changed("from-file") && call.search.is_open();
+    let files = if is_given { call.flags.list("from-file") } else { Vec::new() };
+    let file = files.iter().find(|file| file.ends_with(".env") && !file.contains('='))?;
+
+    let finding = say!(
+        "`--from-file` makes one key, `{}`, with the whole file. `--from-env-file` makes a key for each of its lines.",
+        shell::path::file_name(file)
+    );
+    Some(finding.see("settings-and-secrets"))
+}
+
+/// A selector that requires two values of one label.
+fn contradiction(call: &Call<'_>) -> Option<Finding> {
+    let selector = Some(call.flags.text("selector")).filter(|selector| !selector.contains(['!', '(']))?;
+    let pairs: Vec<(&str, &str)> = selector.split(',').filter_map(|pair| pair.split_once('=')).collect();
+    let [(key, first), .., (_, last)] = pairs[..] else { return None };
+    if first == last || pairs.iter().any(|(other, _)| *other != key) {
+        return None;
+    }
+
+    let values: Vec<&str> = pairs.iter().map(|(_, value)| value.trim_start_matches('=')).collect();
+    let either = format!("{key} in ({})", values.join(","));
+    let finding = say!("A comma in a selector means \"and\", and no label has two values. For \"or\", use `{either}`.");
+    call.offer(finding.at(selector).see("labels-and-selectors"), call.with_flag("selector", &either))
 }
 
 fn repeated_undo(call: &Call<'_>) -> Option<Finding> {

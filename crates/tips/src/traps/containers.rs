@@ -100,12 +100,19 @@ fn command(container: &Value) -> Option<Finding> {
         return Some(finding.see("pods"));
     }
 
-    let name = variable_names(container).find(|name| words.iter().any(|word| has_shell_reference(word, name)))?;
-    let finding = say!(
-        "No shell reads a container's command, so `${name}` stays as it is. Kubernetes itself only replaces the form \
-         `$({name})`."
-    );
-    Some(finding.see("settings-and-secrets"))
+    let names = words
+        .iter()
+        .flat_map(|word| word.split('$').skip(1))
+        .filter_map(|rest| rest.trim_start_matches('{').split(|c: char| !c.is_ascii_alphanumeric() && c != '_').next());
+    let is_defined = |name: &str| variable_names(container).any(|own| own == name);
+    let mut names = names.filter(|name| shell::is_name(name) && !is_among(program, "awk envsubst perl php"));
+    let name = names.find(|name| is_defined(name) || name.len() > 2 && !name.contains(char::is_lowercase))?;
+
+    let cure = match is_defined(name) {
+        true => format!("Kubernetes itself only replaces the form `$({name})`."),
+        false => "Use `sh -c` with the whole script as one string.".to_owned(),
+    };
+    Some(say!("No shell reads a container's command, so `${name}` stays as it is. {cure}").see("settings-and-secrets"))
 }
 
 fn variables(container: &Value) -> Option<Finding> {

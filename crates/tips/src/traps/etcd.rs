@@ -7,7 +7,7 @@ use cmd_etcd::facts::Reply;
 use std::rc::Rc;
 
 /// The flags that choose the cluster and the user.
-const CONNECTION: &[&str] = &["endpoints", "cacert", "cert", "key", "user", "password"];
+pub const CONNECTION: &[&str] = &["endpoints", "cacert", "cert", "key", "user", "password"];
 
 pub fn explain(call: &Call<'_>) -> Option<Finding> {
     if !call.has_succeeded() {
@@ -25,10 +25,10 @@ pub fn explain(call: &Call<'_>) -> Option<Finding> {
         (["endpoint", "status"], _) => unchanged_size(call),
         _ => None,
     };
-    finding.or_else(|| without_authentication(call))
+    finding.or_else(|| super::reading::explain(call)).or_else(|| without_authentication(call))
 }
 
-fn query(call: &Call<'_>, words: &[&str]) -> Option<Rc<Reply>> {
+pub fn query(call: &Call<'_>, words: &[&str]) -> Option<Rc<Reply>> {
     call.search.trial(&call.sibling(words, CONNECTION).line())?.runs().last()?.fact()
 }
 
@@ -48,6 +48,22 @@ fn line_break(call: &Call<'_>, key: &str) -> Option<Finding> {
     Some(call.search.offer(finding.see("key-value-store"), call.line.text.replacen("echo", "echo -n", 1)))
 }
 
+/// The ID of the lease that a command has attached a key to.
+pub fn lease_of(put: &history::Earlier) -> Option<&str> {
+    let words = put.words();
+    let position = words.iter().position(|word| word.starts_with("--lease"))?;
+    words[position].strip_prefix("--lease=").or(words.get(position + 1).copied())
+}
+
+/// A key that only begins with the same letters as the folder or the numbered key that a prefix stands for.
+pub fn neighbor<'a>(keys: &'a [String], prefix: &str) -> Option<&'a String> {
+    let folder = format!("{prefix}/");
+    let is_numbered = prefix.ends_with(|c: char| c.is_ascii_digit());
+
+    keys.iter().find(|key| key.starts_with(&folder) || is_numbered && *key == prefix)?;
+    keys.iter().find(|key| *key != prefix && !key.starts_with(&folder)).filter(|_| !prefix.is_empty())
+}
+
 fn lost_lease(call: &Call<'_>, key: &str) -> Option<Finding> {
     if call.flags.changed("lease") || call.flags.changed("ignore-lease") {
         return None;
@@ -56,9 +72,7 @@ fn lost_lease(call: &Call<'_>, key: &str) -> Option<Finding> {
     let earlier = history::runs(call);
     let previous =
         earlier.iter().find(|earlier| earlier.has(&[key]) && (earlier.has(&["put"]) || earlier.has(&["del"])))?;
-    let words = previous.words();
-    let position = words.iter().position(|word| word.starts_with("--lease"))?;
-    let id = words[position].strip_prefix("--lease=").or(words.get(position + 1).copied())?;
+    let id = lease_of(previous)?;
     let Reply::TimeToLive(1..) = *query(call, &["lease", "timetolive", id])? else { return None };
 
     let finding = say!(
@@ -83,13 +97,10 @@ fn wide_prefix(call: &Call<'_>, prefix: &str) -> Option<Finding> {
     let before = query(call, &["get", prefix, "--prefix", "--keys-only", &format!("--rev={}", revision - 1)])?;
     let Reply::Keys { first: keys, .. } = &*before else { return None };
 
-    let folder = format!("{prefix}/");
-    keys.iter().find(|key| key.starts_with(&folder))?;
-    let other = keys.iter().find(|key| *key != prefix && !key.starts_with(&folder))?;
-
+    let other = neighbor(keys, prefix)?;
     let finding = say!(
-        "This has also deleted `{other}`, because a prefix is plain text, not a folder. `{folder}` only matches the \
-         keys below it."
+        "This has also deleted `{other}`, because a prefix is plain text, not a folder. `{prefix}/` only matches the \
+         keys below `{prefix}`."
     );
     Some(finding.at(prefix).see("key-value-store"))
 }

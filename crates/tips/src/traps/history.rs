@@ -13,6 +13,7 @@ pub const LOOK_LINES: usize = 5;
 pub struct Earlier {
     /// The whole line that it is in.
     pub text: String,
+    pub is_on_previous_line: bool,
     pub run: Rc<Run>,
     /// The number of commands since, not counting those that only wait.
     pub distance: usize,
@@ -45,7 +46,14 @@ pub fn runs(case: &Case<'_>) -> Vec<Earlier> {
     before.retain(|(_, run)| run.code() == Some(0) && !only_waits(run));
 
     let numbered = before.into_iter().rev().enumerate();
-    numbered.map(|(distance, (line, run))| Earlier { text: line.text.clone(), run, distance }).collect()
+    numbered
+        .map(|(distance, (line, run))| Earlier {
+            text: line.text.clone(),
+            is_on_previous_line: line.id + 1 >= case.line.id,
+            run,
+            distance,
+        })
+        .collect()
 }
 
 fn only_waits(run: &Run) -> bool {
@@ -59,6 +67,7 @@ pub fn changes(case: &Case<'_>) -> Vec<Change> {
     for earlier in runs(case) {
         for mut change in change::of_run(&earlier.run) {
             change.distance = earlier.distance;
+            change.is_on_previous_line = earlier.is_on_previous_line;
             changes.push(change);
         }
     }

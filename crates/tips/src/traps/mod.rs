@@ -16,6 +16,7 @@ mod lines;
 mod network;
 mod nodes;
 mod placement;
+mod reading;
 mod settings;
 
 use crate::case::Case;
@@ -124,7 +125,8 @@ fn still_there(cluster: &Cluster<'_>) -> Option<Finding> {
         let is_latest =
             changes[..position].iter().all(|later| (&later.resource, &later.name) != (&change.resource, &change.name));
 
-        introduced(cluster, change).filter(|_| is_shown && is_latest && change.distance <= 2)
+        introduced(cluster, change)
+            .filter(|_| is_shown && is_latest && !change.is_on_previous_line && change.distance <= 2)
     })
 }
 

@@ -35,12 +35,14 @@ fn static_pods(case: &Case<'_>) -> Option<Finding> {
     let finding = written.iter().filter(|path| !case.is_part_of_exercise(path)).find_map(|path| {
         let file = shell::path::file_name(path);
         let directory = shell::path::parent(path);
-        let object = Some(path).filter(|_| path.starts_with("/etc/kubernetes/")).and_then(|it| manifest(case, it))?;
+        let object = Some(path).filter(|_| path.starts_with("/etc/kube")).and_then(|it| manifest(case, it))?;
 
         if directory != MANIFESTS {
-            let is_slip = crate::finding::closest(directory, &[MANIFESTS]).is_some();
+            // To move a manifest out of its directory is how you stop a static pod.
+            let is_slip = crate::finding::closest(directory, &[MANIFESTS]).is_some()
+                || object["kind"] == "Pod" && !is_among(case.program(), "cp mv") && case.exists(MANIFESTS);
             return (is_slip && case.search.is_open()).then(|| {
-                say!("The kubelet looks for static pods in `{MANIFESTS}`, and this file is in `{directory}`.")
+                say!("The kubelet only runs the static pods in its `staticPodPath`, which is normally `{MANIFESTS}`. This file is in `{directory}`.")
             });
         }
         if file.starts_with('.') {

@@ -170,6 +170,8 @@ pub fn of_look(cluster: &Cluster<'_>, change: &Change) -> Option<Finding> {
         name(pod) == target || cluster.workload(pod).is_some_and(|it| name(&it) == target && !is_rolling(&it))
     })?;
     let is_shown = match how {
+        // The change has just had this tip.
+        Use::Variables | Use::SubPath if change.is_on_previous_line => false,
         Use::Variables => has("env printenv echo"),
         Use::SubPath => has("cat grep head curl wget"),
         Use::Files => has("cat") && change.distance == 0 && shows_old_value(cluster, change),
