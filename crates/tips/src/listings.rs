@@ -32,7 +32,9 @@ pub fn explain(cases: &[Case<'_>]) -> Vec<Finding> {
                 continue;
             };
             let is_new = findings.iter().all(|other| !has_same_origin(&finding, other));
-            if is_new && is_visible(case, &object) && !is_idle_service(case, &object) {
+            // A controller may have deleted it since.
+            let exists = || !still_existing(case, std::slice::from_ref(&object)).is_empty();
+            if is_new && exists() && is_visible(case, &object) && !is_idle_service(case, &object) {
                 findings.push(finding);
             }
         }
