@@ -40,11 +40,14 @@ pub struct Resource {
 impl Resource {
     /// Whether its lists are merged by keys, which does not apply to custom resources.
     pub fn merges_by_key(&self) -> bool {
-        let own = ["", "apps", "batch", "autoscaling", "policy"];
-        own.contains(&self.group.as_str())
-            || self.group.ends_with(".k8s.io")
-                && self.group != "apiextensions.k8s.io"
-                && self.group != "apiregistration.k8s.io"
+        // The groups of kubectl's scheme (k8s.io/client-go/kubernetes/scheme). Gateway API also ends with `.k8s.io`.
+        const SHORT: &str = "apps autoscaling batch policy";
+        const LONG: &str = "admissionregistration authentication authorization certificates coordination discovery \
+                            events flowcontrol.apiserver internal.apiserver networking node rbac.authorization \
+                            resource scheduling storage storagemigration";
+
+        let (known, group) = self.group.strip_suffix(".k8s.io").map_or((SHORT, &*self.group), |group| (LONG, group));
+        self.group.is_empty() || known.split(' ').any(|known| known == group)
     }
 
     /// `apps/v1` or `v1`
