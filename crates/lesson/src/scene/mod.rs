@@ -11,6 +11,8 @@ use crate::spotlight::Spotlight;
 
 pub use html::{STILL, still_marker};
 
+/// The file with the errors of a setup. It only remains if the setup has not come to its end.
+pub const SETUP_ERRORS: &str = "/tmp/.scene-setup";
 /// What a slider's commands have in the place of its value.
 const VALUE: &str = "{{value}}";
 

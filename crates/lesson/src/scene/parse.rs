@@ -4,6 +4,7 @@ use calendar::micros::SECOND;
 use protocol::objects::TRAFFIC_RATE;
 use protocol::{EtcdRelease, LabSetup, Nodes, Preparation};
 
+use super::SETUP_ERRORS;
 use super::{Act, Chart, Choice, Control, ControlKind, Goal, Position, Scene, SceneBlock, Side, Traffic, VALUE};
 use crate::block::Block;
 use crate::error::ParseError;
@@ -201,7 +202,8 @@ impl Draft {
     fn add_sides(&mut self) {
         let side = |label: &str, more: &str| {
             let mut world = LabSetup { name: format!("{}#scene", LabSetup::NOTE_PREFIX), ..self.world.clone() };
-            let script = format!("set -e\n{}\n{more}\n{SETTLING}", self.setup.join("\n"));
+            let setup = self.setup.join("\n");
+            let script = format!("set -e\n{{\n{setup}\n{more}\n{SETTLING}\n}} 2> {SETUP_ERRORS}\nrm {SETUP_ERRORS}");
             world.steps.push(Preparation::Script(script));
             Side { label: label.to_owned(), world }
         };

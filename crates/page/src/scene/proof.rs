@@ -5,7 +5,7 @@ use super::rehearsal::Rehearsal;
 use super::{Event, LineKind, Run, Stage};
 use crate::breakage::headless::Connection;
 use calendar::micros::SECOND;
-use lesson::scene::{Choice, Control, Goal, Scene};
+use lesson::scene::{Choice, Control, ControlKind, Goal, Scene};
 use std::fmt::Write as _;
 
 /// Errors that are never the point of a control.
@@ -99,6 +99,11 @@ impl<C: Connection> Proof<'_, C> {
         let words = self.scene.words(choice);
         let began = rehearsal.time;
         let in_context = |why: String| format!("after `{words}`: {why}");
+
+        let is_button = self.scene.controls[choice.control].kind == ControlKind::Button;
+        if !is_button && rehearsal.stage.positions[choice.control] == choice.position {
+            return Ok(());
+        }
 
         rehearsal.send(Event::Choose(choice));
         rehearsal.until(|stage| !stage.runs.iter().any(Run::is_busy)).map_err(in_context)?;

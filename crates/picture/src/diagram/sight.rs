@@ -16,7 +16,7 @@ pub struct Sight<'a> {
     pub unfolded: &'a [Fold],
     /// Whether pods say why they fail. In an exercise, finding that out is the task.
     pub tells_causes: bool,
-    /// Whether the pods in the spotlight show their address and their label.
+    /// Whether the pods in the spotlight show their address and their label, and a Service with endpoints its selector.
     pub tells_labels: bool,
     cards: Vec<&'a Card>,
 }

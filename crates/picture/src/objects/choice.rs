@@ -185,7 +185,7 @@ impl Chooser<'_> {
         let flow = self.sight.flow.filter(|_| self.sight.is_visited(view));
         let visitors = flow.and_then(|flow| self.add(Summary::of_visitors(flow), Rank::Visited));
         let rank = if flow.is_some() { Rank::Visited } else { Rank::Main };
-        let Some(service) = self.add(Summary::of_service(card, view), rank) else { return };
+        let Some(service) = self.add(Summary::of_service(card, view, self.sight), rank) else { return };
 
         let all_fail = flow.is_some_and(|flow| flow.failed > 0 && flow.answered == 0);
         let state = if all_fail { LinkState::Broken } else { LinkState::Carries };

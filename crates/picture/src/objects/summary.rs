@@ -196,7 +196,7 @@ impl Summary {
     }
 
     /// A Service. Until the objects have arrived, there is only its `view`.
-    pub fn of_service(card: Option<&Card>, view: &ServiceView) -> Self {
+    pub fn of_service(card: Option<&Card>, view: &ServiceView, sight: &Sight) -> Self {
         let name = qualified(&view.namespace, &view.name);
         let mut summary = Self::titled(Some(Control::Part(view.part())), Some(Style::of("Service")), "Service", name);
         summary.id = card.map_or(0, |card| card.id);
@@ -210,7 +210,9 @@ impl Summary {
             if unready > 0 {
                 words = format!("{} of {} ready", view.pods.len(), count(view.pods.len() + unready, "endpoint"));
             }
-            words = look::selection(&facts.selector).map_or(words.clone(), |selection| format!("{selection}: {words}"));
+            let selection =
+                look::selection(&facts.selector).filter(|_| sight.tells_labels || facts.endpoint_count == 0);
+            words = selection.map_or(words.clone(), |selection| format!("{selection}: {words}"));
             (summary.aside, more) = (address(facts), ports(facts));
         }
         if !matches!(
@@ -221,7 +223,9 @@ impl Summary {
         }
         summary.lines.extend(more.map(Line::plain));
 
-        let failure = card.and_then(|card| card.meter.as_ref()).map_or("", |meter| &meter.failure);
+        // The card remembers a failure for longer than the visitors do.
+        let is_over = sight.is_visited(view) && sight.flow.is_some_and(|flow| flow.failed == 0);
+        let failure = card.and_then(|card| card.meter.as_ref()).filter(|_| !is_over).map_or("", |meter| &meter.failure);
         let stale = stale_rules(view, card).unwrap_or_default();
         let troubles = [
             (stale.as_str(), Health::Bad),

@@ -111,7 +111,17 @@ impl Layout<'_> {
         picture.strip = Some(strip);
 
         let rooms = picture.rooms.iter().zip(contents);
-        let rooms: Vec<Filling> = rooms.map(|(room, contents)| Filling::of(&picture, room, contents)).collect();
+        let mut rooms: Vec<Filling> = rooms.map(|(room, contents)| Filling::of(&picture, room, contents)).collect();
+
+        // The lines to a single row need no lane beside it.
+        let is_one_row = |room: &Filling| room.slots.iter().all(|slot| slot.rect.y == room.area.y);
+        if let ([room], Some(card)) = (&mut rooms[..], lead.and_then(|service| band.find(&service.part())))
+            && room.room.node == ANYWHERE
+            && is_one_row(room)
+        {
+            room.room.trunk = Some(card.rect.center().0);
+        }
+
         let routes = Routes::of(sight, &picture, &rooms, &band, lead);
         Plan { picture, rooms, band, routes }
     }
@@ -163,7 +173,7 @@ impl Layout<'_> {
         heights.pods = heights.pods.max(Filling::ease(picture, &room, &contents).clamp(ONE_ROW - 10.0, ROOM_MAX));
         room.pods.h = heights.pods;
 
-        let bottom = room.pods.bottom() - if has_lines { PADDING } else { 0.0 };
+        let bottom = room.pods.bottom();
         picture.rooms.push(room);
         (vec![contents], bottom)
     }

@@ -123,7 +123,7 @@ impl Run {
             traffic: scene.traffic.clone(),
             renew_at: 0,
             requests: BTreeMap::new(),
-            questions: VecDeque::new(),
+            questions: [Question::Setup].into(),
             asked: (0, None),
             asked_at: None,
             cluster: cluster::Scene::default(),

@@ -1,6 +1,6 @@
 //! Carries out the controls of a scene.
 
-use super::{Order, Run, TERMINAL, Typed};
+use super::{Order, Question, Run, TERMINAL, Typed};
 use calendar::micros::SECOND;
 use lesson::scene::{Act, ControlKind, Traffic};
 use lesson::step::press_targets;
@@ -57,7 +57,7 @@ impl Run {
         self.clock.act(self.now);
         self.has_hung = false;
         // An answer about the cluster before this act must not count for the goal.
-        self.asked.1 = None;
+        self.asked.1.take_if(|question| *question == Question::Goal);
 
         match &act {
             Act::Run(text) => {

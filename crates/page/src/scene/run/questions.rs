@@ -3,14 +3,17 @@
 use super::Run;
 use crate::words::quoted;
 use calendar::micros::SECOND;
-use lesson::scene::Chart;
+use lesson::scene::{Chart, SETUP_ERRORS};
 use protocol::{ToWorld, Verdict};
 
 /// The time between two rounds of questions, at normal speed.
 const ASKING: u64 = SECOND;
+/// Keeps the indentation of a watch's first line, because the world trims what a script prints.
+const FIRST_LINE: &str = "output:";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Question {
+    Setup,
     Chart(usize),
     Watch,
     Goal,
@@ -43,11 +46,12 @@ impl Run {
     fn script_of(&self, question: Question) -> Option<String> {
         let scene = &self.scene;
         match question {
+            Question::Setup => Some(format!("! tail -n 3 {SETUP_ERRORS} 2> /dev/null")),
             Question::Chart(index) => match &scene.charts[index] {
                 Chart::Number { script, .. } => Some(script.clone()),
                 Chart::Requests | Chart::Pods => None,
             },
-            Question::Watch => scene.watch.as_ref().map(|script| format!("{{\n{script}\n}} 2>&1")),
+            Question::Watch => scene.watch.as_ref().map(|script| format!("echo {FIRST_LINE}; {{\n{script}\n}} 2>&1")),
             Question::Goal => {
                 let is_open = !self.is_solved && !self.is_busy() && self.side + 1 == scene.sides.len();
                 let goal = scene.goal.as_ref().filter(|_| is_open)?;
@@ -69,7 +73,11 @@ impl Run {
                     self.series[index].record(self.now / SECOND, (number, 0));
                 }
             }
-            Some(Question::Watch) => self.watched = says,
+            Some(Question::Setup) if reached => {}
+            Some(Question::Setup) => self.fail(format!("its setup has failed, or has taken over two minutes. {says}")),
+            Some(Question::Watch) => {
+                says.strip_prefix(FIRST_LINE).unwrap_or(&says).trim_start_matches('\n').clone_into(&mut self.watched)
+            }
             Some(Question::Goal) => {
                 self.verdict = Some(says);
                 self.is_solved = reached;
