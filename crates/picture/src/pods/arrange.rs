@@ -118,7 +118,11 @@ impl Filling {
     /// The least height in which the pods of a room say everything.
     pub fn ease(picture: &Picture, room: &Room, contents: &Contents) -> f32 {
         let flow = Flow { occupants: &contents.occupants, area: room.pods, picture, has_rails: room.trunk.is_some() };
-        let whole = ATTEMPTS.into_iter().filter(|(detail, _)| *detail == Detail::Notes);
+        // Only the widest tiles have room for a namespace.
+        let has_namespace = contents.occupants.iter().any(|occupant| occupant.pod.namespace != "default");
+        let attempts = ATTEMPTS.into_iter().take(if has_namespace { 1 } else { ATTEMPTS.len() });
+
+        let whole = attempts.filter(|(detail, _)| *detail == Detail::Notes);
         whole.filter_map(|attempt| flow.slots(attempt)).map(|slots| flow.height(&slots)).fold(f32::MAX, f32::min)
     }
 

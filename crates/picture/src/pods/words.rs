@@ -47,7 +47,7 @@ pub fn shortened(pod: &PodView, shares_prefix: bool, room: f32) -> String {
         fit(name, size, room)
     };
     // By the number of letters, so that the pods of one workload look alike.
-    let full = if (at.len() + name.len()) as f32 * size * 0.58 <= room { name } else { &short };
+    let full = if (at.len() + name.len()) as f32 * size * 0.62 <= room { name } else { &short };
     first_fitting(&[&format!("{at}{full}"), &format!("{at}{short}"), &short, &cut], size, room).to_owned()
 }
 

@@ -93,7 +93,10 @@ fn keys(run: &Run) -> Option<Node> {
 }
 
 fn watch(command: &str, output: &str) -> Node {
-    el("div", "scene-watch")
+    // The columns of a table stay together, and scroll.
+    let is_table = output.lines().next().is_some_and(|head| head.trim().contains("   "));
+
+    el("div", if is_table { "scene-watch is-table" } else { "scene-watch" })
         .kid(el("p", "").kid(el("span", "").text("Now: ")).kid(el("code", "").text(command)))
         .kid(el("pre", "").with("tabindex", "0").text(output))
 }
