@@ -14,6 +14,8 @@ use protocol::objects::LinkState;
 const GAP: f32 = 6.0;
 const ARROW: f32 = 24.0;
 const LANE: f32 = 12.0;
+/// The width that a Service needs for its name and its address.
+const SERVICE_MIN: f32 = 280.0;
 /// The height of a row of cards with two lines.
 pub const ROW: f32 = 56.0;
 
@@ -166,7 +168,16 @@ impl<'a> Packer<'a> {
     fn new(choice: &'a Choice, picture: &Picture, is_unfolded: bool) -> Self {
         let target = picture.target;
         let width = picture.width - 2.0 * crate::layout::EDGE;
-        let sizes = choice.cards.iter().map(|card| draw::sizes(&card.summary, width, target)).collect();
+        let mut sizes: Vec<_> = choice.cards.iter().map(|card| draw::sizes(&card.summary, width, target)).collect();
+
+        // The arrow from the visitors needs them in one row with their Service, whose trouble can take two lines.
+        if let Some(tie) = choice.ties.iter().find(|tie| choice.cards[tie.from].summary.part().is_none()) {
+            let room = width - sizes[tie.from][0].0 - ARROW;
+            if room >= SERVICE_MIN {
+                sizes[tie.to] = draw::sizes(&choice.cards[tie.to].summary, room, target);
+            }
+        }
+
         let forms = vec![Form::Whole; choice.cards.len()];
         Self { choice, sizes, forms, width, target, is_unfolded }
     }

@@ -143,7 +143,7 @@ struct Flow<'a> {
 impl Flow<'_> {
     fn height(&self, slots: &[Slot]) -> f32 {
         let end = |slot: &Slot| if self.has_rails { slot.rail + 2.0 } else { slot.rect.bottom() };
-        slots.last().map_or(0.0, |last| end(last) - self.area.y)
+        slots.iter().map(|slot| end(slot) - self.area.y).fold(0.0, f32::max)
     }
 
     /// The tiles, however long they get; `None` if one is too wide.
