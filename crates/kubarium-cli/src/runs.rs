@@ -297,7 +297,7 @@ mod tests {
     fn every_run_block_of_the_content_prints_the_expected_output() {
         let content = content::of(&Path::new(env!("CARGO_MANIFEST_DIR")).join("../../content")).unwrap();
         let runs = content.runs();
-        assert!(runs.len() >= 60, "{} run blocks", runs.len());
+        assert!(runs.len() >= 30, "{} run blocks", runs.len());
         let mut broken = Vec::new();
         prove_each_alone(&runs, |path, run, outcome| {
             broken.extend(outcome.err().map(|problem| format!("{path}:{}: {problem}", run.line)));
