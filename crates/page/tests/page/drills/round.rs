@@ -182,10 +182,10 @@ fn a_tip_that_names_the_missing_option_is_help() {
 
 #[test]
 fn the_cause_of_a_fault_is_withheld_after_a_look_and_is_help_otherwise() {
-    for (line, shown, recall) in [("ls", 0, Recall::Unaided), ("etcdctl gte /", 1, Recall::Aided)] {
+    for (line, shown, recall) in [("ls", 0, Recall::Unaided), ("etcdctl verison", 1, Recall::Aided)] {
         let profile = Profile::default();
         let store = Store::new(&profile);
-        let mut learner = Learner::new(&store, "ranges/get-prefix", Mode::Asking).start();
+        let mut learner = Learner::new(&store, "keys/version", Mode::Asking).start();
 
         learner.enter(line);
         let tips = vec![Tip { text: "It is down.".into(), explanation: Some(Default::default()), ..Tip::default() }];
