@@ -27,8 +27,9 @@ static STEPS: [Step; 24] = [
     step(Lane::Code, "format", &[], format, "rustfmt"),
     step(Lane::Code, "scripts", &[], scripts::step, "types and lints of JavaScript and TypeScript"),
     step(Lane::Code, "clippy", &[], clippy, "no warning from the compiler or Clippy"),
-    step(Lane::Code, "tests", &[], tests, "`cargo test`: all native tests, with samples of the content")
-        .sampling("seeds, exam tasks, incidents, drills, scenes, steps, other solutions of labs, and edits of a node's files"),
+    step(Lane::Code, "tests", &[], tests, "`cargo test`: all native tests, with samples of the content").sampling(
+        "seeds, exam tasks, incidents, drills, scenes, steps, other solutions of labs, and edits of a node's files",
+    ),
     step(Lane::Code, "real-etcd", &[], real_etcd::step, "the same answers as from a real etcd, if it is installed"),
     step(Lane::Code, "clients", &[], clients::step, "the real kubectl, Helm and etcdctl on `kubarium up`"),
     step(Lane::Code, "labs", &[], labs, "the labs outside the sample of `tests` are solved by their solutions"),

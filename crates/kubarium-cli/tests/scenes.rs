@@ -58,6 +58,22 @@ fn a_scene_that_has_lost_its_turn_goes_on_where_it_was() {
 }
 
 #[test]
+fn a_scene_runs_on_if_you_ask_for_it_while_its_worker_starts() {
+    let mut rehearsal = open(COUNTER);
+    rehearsal.send(Event::Choose(COUNT));
+    rehearsal.rest().unwrap();
+    let rested_at = rehearsal.stage.main_run().now;
+
+    rehearsal.send(Event::Turn(false));
+    rehearsal.send(Event::Turn(true));
+    assert_eq!(rehearsal.stage.pace(), Pace::Starting);
+
+    rehearsal.send(Event::ToggleClock);
+    rehearsal.rest().unwrap();
+    assert!(rehearsal.stage.main_run().now > rested_at);
+}
+
+#[test]
 fn a_slider_only_runs_the_latest_of_the_values_that_wait() {
     let mut rehearsal = open(COUNTER);
     (1..5).for_each(|position| rehearsal.send(Event::Choose(Choice { control: 1, position })));

@@ -50,14 +50,15 @@ pub fn Bar(link: SceneLink) -> impl IntoView {
     let world = NoteFacet::from_context();
     let router: Router = expect_context();
     let pace = link.select(Stage::pace);
+    let can_run_on = link.select(Stage::can_run_on);
     let said = link.select(wording::clock);
     let failure = link.select(|stage| stage.failure().map(wording::failure));
     let has_cluster = link.select(|stage| stage.main_run().has_picture);
 
     let toggle = move || match pace.get() {
         Pace::Paused => "Resume",
-        Pace::AtRest => "Run on",
-        Pace::Starting | Pace::Running | Pace::Skipping => "Pause",
+        _ if can_run_on.get() => "Run on",
+        _ => "Pause",
     };
     let open = move |_| {
         let session = link.peek(Stage::session);

@@ -109,10 +109,10 @@ test("another author's scene runs on its own, and its goal ticks", async ({ page
   await expect(page.locator('#pane-console')).toBeHidden();
 
   // A control waits for its cluster.
-  await scene.getByRole('slider', { name: 'Replicas' }).and(page.locator(':enabled')).press('End');
+  await scene.getByRole('slider', { name: 'Replicas' }).and(page.locator(':enabled')).press('Home');
   await expect(scene.getByRole('status')).toHaveText('That is not two.', SLOW);
   await expect(scene.getByText('The ReplicaSet counts them.')).toBeHidden();
-  await scene.getByRole('slider', { name: 'Replicas' }).press('ArrowLeft');
+  await scene.getByRole('slider', { name: 'Replicas' }).fill('2');
   await expect(scene.getByText('The ReplicaSet counts them.')).toBeVisible(SLOW);
 
   await button(page, 'Start again').click();

@@ -81,7 +81,7 @@ impl Stage {
             Event::Seen(is_seen) => self.is_seen = is_seen,
             Event::Choose(choice) => self.choose(choice),
             Event::Act(act) => self.runs.iter_mut().for_each(|run| run.enqueue(None, std::slice::from_ref(&act))),
-            Event::ToggleClock if self.pace() == Pace::AtRest => self.runs.iter_mut().for_each(Run::wake),
+            Event::ToggleClock if self.can_run_on() => self.runs.iter_mut().for_each(Run::wake),
             Event::ToggleClock => self.is_paused = !self.is_paused,
             Event::Restart => {
                 effects.extend((0..self.runs.len()).map(Effect::End));
@@ -127,6 +127,11 @@ impl Stage {
     pub fn pace(&self) -> Pace {
         let busiest = self.runs.iter().map(Run::pace).min().unwrap_or(Pace::AtRest);
         if self.is_paused { Pace::Paused } else { busiest }
+    }
+
+    /// Whether its clocks have stopped by themselves. A worker can still be starting, or answering a check.
+    pub fn can_run_on(&self) -> bool {
+        !self.is_paused && self.runs.iter().all(Run::is_at_rest)
     }
 
     /// Whether a clock is running.

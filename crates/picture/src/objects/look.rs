@@ -87,7 +87,7 @@ impl Mark {
     /// The same for the card of a pod, or of several that are folded.
     pub fn of_card(card: &Card, known: &page::cluster::Known) -> Self {
         let pod = known.pod(&card.subject.namespace, &card.subject.name);
-        pod.map_or(Self::of_health(card.health), |pod| Self::of_pod(pod))
+        pod.map_or(Self::of_health(card.health), Self::of_pod)
     }
 
     /// For a pod of which only the card is known.

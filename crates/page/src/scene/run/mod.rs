@@ -178,7 +178,7 @@ impl Run {
         }
     }
 
-    fn is_at_rest(&self) -> bool {
+    pub(super) fn is_at_rest(&self) -> bool {
         !self.is_busy() && self.clock.is_at_rest(self.now)
     }
 
