@@ -50,7 +50,7 @@ impl Easel {
         let sides = Self::default().draw(stage, &[]);
         let shapes = |side: Node| side.inert::<()>().markup().replace(".0\"", "\"");
         format!(
-            "<div class=\"scene-sides\" aria-hidden=\"true\">{}</div>",
+            "<div class=\"scene-sides\" aria-hidden=\"true\" inert>{}</div>",
             sides.into_iter().map(shapes).collect::<String>()
         )
     }
