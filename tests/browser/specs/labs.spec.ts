@@ -138,7 +138,7 @@ test('a block of a note that needs Kubernetes offers to begin such a cluster, an
   const block = page.locator('.run').filter({ hasText: 'kubectl get nodes -v=6' });
   await block.getByRole('button', { name: 'Run in console' }).click();
   await expect(block.getByRole('status')).toContainText('Kubernetes cluster');
-  await button(page, 'Begin a Kubernetes cluster').click();
+  await block.getByRole('button', { name: 'Begin a Kubernetes cluster' }).click();
   await expect(block.getByRole('button', { name: 'Run in console' })).toBeFocused();
   await expect(block.getByRole('status')).toContainText('once');
   for (const node of ['controlplane', 'worker1', 'worker2']) {
