@@ -57,8 +57,8 @@ test('a note opens its view and its cluster, and your work is there when you ret
   expect(await site.outputOf('etcdctl member list | wc -l')).toEqual(['3']);
   await (await site.sidebar()).getByRole('link', { name: 'Jobs and CronJobs', exact: true }).click();
   await expect(page.getByRole('tab', { name: 'Objects', selected: true })).toBeVisible();
-  await expect(page.getByRole('tabpanel', { name: 'Objects' })).toContainText('website');
-  await expect(site.cluster).toContainText('Yours: Kubernetes with web');
+  await expect(page.getByRole('tabpanel', { name: 'Objects' })).toContainText('kube-system');
+  await expect(site.cluster).toContainText('Yours: Jobs and CronJobs');
   await page.goBack();
   await expect(site.cluster).toContainText('Quorum and Raft');
   await expect(site.log).toContainText('member list');
