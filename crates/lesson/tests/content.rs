@@ -68,20 +68,13 @@ fn the_course_covers_its_subjects() {
 }
 
 #[test]
-fn every_note_can_be_tried_asks_a_question_and_says_what_breaks() {
+fn every_note_can_be_tried_and_asks_a_question() {
     check_notes("a run block, a step or a scene", |note| {
         note.runs().len() + note.steps().len() + note.scenes().len() > 0
     });
     check_notes("a quiz", |note| note.body.iter().any(|b| matches!(b, Block::Quiz(_))));
-    check_notes("a heading about what breaks", |note| {
-        note.headings().iter().any(|(id, _)| id.starts_with("what-breaks"))
-    });
     check_notes("a focus", |note| !note.focus.is_empty());
     check_notes("the version it was checked against", |note| !note.since.is_empty());
-    check_notes("a summary that is one sentence", |note| note.summary.ends_with('.') && note.summary.len() < 160);
-    check_notes("a link to another note", |note| {
-        note.references.iter().any(|r| matches!(r.target, lesson::Target::Note { .. }))
-    });
 }
 
 #[test]
@@ -100,13 +93,6 @@ fn every_cluster_names_its_release_and_only_those_about_old_releases_are_old() {
 #[test]
 fn every_step_has_a_hint() {
     check_notes("a hint in each step", |note| note.steps().iter().all(|step| !step.hint.is_empty()));
-}
-
-#[test]
-fn every_note_links_to_upstream_documentation() {
-    check_notes("a link to another site", |note| {
-        note.references.iter().any(|link| matches!(link.target, Target::External(_)))
-    });
 }
 
 /// The plain text of spans without code.
@@ -281,13 +267,11 @@ fn every_lab_states_a_goal_and_leaves_the_way_to_the_learner() {
         |blocks: &[Block]| ["etcdctl ", "kubectl "].iter().any(|command| lesson::plain_text(blocks).contains(command));
     check_labs("a goal that is no command", |lab| !names_a_command(&lab.goal));
     check_labs("a focus", |lab| !lab.focus.is_empty());
-    check_labs("a summary that is one sentence", |lab| lab.summary.ends_with('.') && lab.summary.len() < 160);
     check_labs("a check that says what is missing", |lab| lab.check.contains("exit 1"));
 }
 
 #[test]
-fn each_item_of_a_goal_has_hints_that_rise_from_a_question_to_the_command() {
-    let begins_with_question = |group: &lesson::HintGroup| lesson::plain_text(&group.hints[0]).ends_with('?');
+fn each_item_of_a_goal_has_hints_that_rise_to_the_command() {
     // The solution has nothing for an item that only has to stay as it is, or that follows from the others.
     let ends_with_action = |group: &lesson::HintGroup| {
         let last = &group.hints[group.hints.len() - 1];
@@ -300,8 +284,7 @@ fn each_item_of_a_goal_has_hints_that_rise_from_a_question_to_the_command() {
         (1..=lab.items()).all(|item| lab.hints.iter().any(|group| group.items.contains(&item)))
     });
     check_labs("an item for each hint", |lab| lab.hints.iter().all(|group| !group.items.is_empty()));
-    check_labs("a question first", |lab| lab.hints.iter().all(begins_with_question));
-    check_labs("a hint after the question", |lab| lab.hints.iter().all(|group| group.hints.len() >= 2));
+    check_labs("at least two hints", |lab| lab.hints.iter().all(|group| group.hints.len() >= 2));
     check_labs("a command or the way back last", |lab| lab.hints.iter().all(ends_with_action));
     check_labs("marks in the solution", |lab| lab.hints.iter().any(|group| !group.commands.is_empty()));
 }

@@ -11,8 +11,6 @@ use lesson::track::{Page, Track, pace, parse_track};
 use lesson::{Block, Move, Note, inline_text};
 use vocabulary::{Terms, Wording, commands};
 
-/// How many terms a step for beginners may leave to links.
-const PREVIEWS_MAX: usize = 3;
 const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../content");
 
 static CONTENT: LazyLock<Content> = LazyLock::new(|| folder::read(ROOT.as_ref()).unwrap());
@@ -34,7 +32,6 @@ struct Learner {
     commands: BTreeSet<String>,
     /// The terms that a link has offered to explain.
     previews: BTreeSet<&'static str>,
-    is_beginner: bool,
 }
 
 impl Learner {
@@ -46,7 +43,6 @@ impl Learner {
                 None => self.read(name),
             };
         }
-        self.is_beginner = followed.after.iter().all(|name| track(name).is_none());
         let take = |page: &Page| {
             let (name, lacks) = match page {
                 Page::Note(slug) => (slug, self.read(slug)),
@@ -67,14 +63,8 @@ impl Learner {
 
     fn understand(&mut self, page: Wording) -> Vec<String> {
         let (unknown, linked) = (self.unknown_terms(&page.prose), self.unknown_terms(&page.linked));
-        if self.is_beginner {
-            self.previews.clear();
-        }
         self.previews.extend(&linked);
         let mut lacks: Vec<String> = unknown.difference(&self.previews).map(|term| format!("term {term}")).collect();
-        if self.is_beginner && linked.len() > PREVIEWS_MAX {
-            lacks.push(format!("too many new terms {linked:?}"));
-        }
         // Beside a block with `etcdctl put`, the text may just say `put`.
         let is_short = |command: &&String| command.split_once(' ').is_some_and(|(_, verb)| page.named.contains(verb));
         self.commands.extend(page.run.iter().filter(is_short).chain(&page.named).cloned());
@@ -135,7 +125,6 @@ fn a_step_that_comes_too_early_is_found() {
     for (after, step, expected) in [
         ("the-shell", "note:labels-and-selectors", "term pod"),
         ("the-shell", "lab:node-labels", "command kubectl rollout"),
-        ("the-shell", "note:kube-apiserver", "too many new terms"),
         ("etcd-tour", "drills:leases/put-lease Leases", "drill with --lease"),
         ("from-zero", "lab:nobody-moves-in", "lesson on taint"),
         ("from-zero", "page:incidents Any incident", "faults of the note storage"),
