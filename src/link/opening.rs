@@ -117,6 +117,7 @@ impl Chosen {
                 import.add_record(Kind::Labs, of_labs)?;
                 if !of_tracks.trim().is_empty() {
                     import.add_record(Kind::Learning, of_tracks)?;
+                    import.add_record(Kind::Levels, of_tracks)?;
                 }
             }
             Sort::Lab => {

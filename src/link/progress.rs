@@ -54,7 +54,8 @@ impl Progress {
 
     /// Formats the progress as a file: the labs, and then the tracks and quizzes.
     pub fn to_text(self) -> String {
-        self.labs.with(|labs| labs::write(labs)) + &Record::read(store::get()).to_text()
+        let record = Record::read(store::get());
+        self.labs.with(|labs| labs::write(labs)) + &record.to_text() + &record.levels.to_text()
     }
 }
 

@@ -3,6 +3,7 @@
 use super::keeper::{Keeper, Standing};
 use super::{Cluster, Phase, wording};
 use crate::session::Record;
+use crate::store::kinds::learning;
 use crate::store::{Browser, Entry, Origin, Store};
 use protocol::{Input, LabSetup, Session};
 
@@ -32,6 +33,19 @@ impl<B: Browser> Cluster<'_, B> {
     /// The slug of the note to which the cluster belongs.
     pub fn note(&self) -> Option<&str> {
         self.session().lab.as_ref()?.note()
+    }
+
+    /// The record of learning. Each call parses it.
+    pub fn learning(&self) -> learning::Record {
+        learning::Record::read(self.store)
+    }
+
+    /// Changes the record of learning.
+    pub fn learn(&mut self, change: impl FnOnce(&mut learning::Record)) {
+        // The next round tries again.
+        if !learning::Record::change(self.store, change) {
+            self.store_soon();
+        }
     }
 
     /// A number that differs for each world on this page; `None` unless it is ready.

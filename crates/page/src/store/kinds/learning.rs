@@ -1,13 +1,15 @@
 //! What the learner has read and answered. Labs have a record of their own, whose format earlier releases insist on.
 
+pub use super::levels::{Level, Levels, Miss, Place};
+
 use crate::route::is_slug;
 use crate::store::{Kind, Records};
 
 /// The first line of the record. In a progress file, it follows the labs.
 pub const HEAD: &str = "kubarium-learning 1";
 /// After how many days a question comes back: after a wrong answer, and after each right one.
-const INTERVALS: [u32; 4] = [1, 3, 7, 21];
-/// The most items of a list. The site has far fewer steps and questions.
+pub(super) const INTERVALS: [u32; 4] = [1, 3, 7, 21];
+/// The most items of a list. The site has far fewer notes and questions.
 const ITEMS_MAX: usize = 1_000;
 /// The former and the current ID of a question that was released in two wordings before questions had IDs of their own.
 const REWORDED: (u32, u32) = (2_481_863_082, 3_282_190_849);
@@ -19,9 +21,10 @@ pub struct Record {
     pub track: String,
     /// The path and the title of the note or lab that was open last.
     pub last: Option<(String, String)>,
-    /// The ids of the finished steps, except for labs.
+    /// The ids of the finished parts of tracks, except for labs.
     pub done: Vec<String>,
     pub cards: Vec<Card>,
+    pub levels: Levels,
 }
 
 /// A question that was answered wrongly.
@@ -36,11 +39,13 @@ pub struct Card {
     pub due: u32,
 }
 
-impl Card {
-    /// A day beyond the longest interval comes from a wrong clock. One more day allows for a change of the time zone.
-    fn is_due(&self, today: u32) -> bool {
-        self.due <= today || self.due - today > INTERVALS[INTERVALS.len() - 1] + 1
-    }
+/// A day beyond the longest interval comes from a wrong clock. One more day allows for a change of the time zone.
+pub(super) fn is_due(due: u32, today: u32) -> bool {
+    due <= today || due - today > INTERVALS[INTERVALS.len() - 1] + 1
+}
+
+pub(super) fn is_path(path: &str) -> bool {
+    path.split_once('/').is_some_and(|(folder, name)| !folder.is_empty() && is_slug(folder) && is_slug(name))
 }
 
 pub(super) fn merge(ours: &str, theirs: &str) -> String {
@@ -60,6 +65,7 @@ impl Record {
     pub fn read(store: &dyn Records) -> Self {
         let mut record = Self::default();
         record.merge(&store.record(Kind::Learning));
+        record.levels.merge(&store.record(Kind::Levels));
         record
     }
 
@@ -67,7 +73,14 @@ impl Record {
     pub fn change(store: &dyn Records, change: impl FnOnce(&mut Self)) -> bool {
         let mut record = Self::read(store);
         change(&mut record);
-        store.set_record(Kind::Learning, record.to_text())
+
+        let are_levels_stored = store.set_record(Kind::Levels, record.levels.to_text());
+        store.set_record(Kind::Learning, record.to_text()) && are_levels_stored
+    }
+
+    /// The best level of what has this path. What is finished without a level, as in earlier releases, counts as seen.
+    pub fn level(&self, path: &str) -> Option<Level> {
+        self.levels.of(path).or_else(|| self.done.iter().any(|done| done == path).then_some(Level::Seen))
     }
 
     /// Marks a step as finished.
@@ -83,7 +96,7 @@ impl Record {
         let streak = match known {
             _ if !is_right => 0,
             // An early answer does not show that it is remembered.
-            Some(at) if self.cards[at].is_due(today) => self.cards[at].streak + 1,
+            Some(at) if is_due(self.cards[at].due, today) => self.cards[at].streak + 1,
             _ => return None,
         };
         if let Some(at) = known {
@@ -96,10 +109,10 @@ impl Record {
 
     /// The questions that are due.
     pub fn due(&self, today: u32) -> impl Iterator<Item = &Card> {
-        self.cards.iter().filter(move |card| card.is_due(today))
+        self.cards.iter().filter(move |card| is_due(card.due, today))
     }
 
-    /// The record as it is stored and exported.
+    /// The record without its levels, as it is stored and exported.
     pub fn to_text(&self) -> String {
         let mut lines = vec![HEAD.to_owned()];
         lines.extend((!self.track.is_empty()).then(|| format!("track {}", self.track)));
@@ -118,7 +131,6 @@ impl Record {
     }
 
     fn merge_line(&mut self, line: &str) -> Option<()> {
-        let is_path = |path: &str| path.split_once('/').is_some_and(|(a, b)| !a.is_empty() && is_slug(a) && is_slug(b));
         match line.split_once(' ')? {
             ("track", slug) if self.track.is_empty() && is_slug(slug) => slug.clone_into(&mut self.track),
             ("last", rest) if self.last.is_none() => {

@@ -8,6 +8,7 @@ pub mod incidents;
 pub mod lab_exam;
 pub mod labs;
 pub mod learning;
+mod levels;
 pub mod texts;
 
 macro_rules! kinds {
@@ -55,6 +56,8 @@ kinds! {
         Labs: "kubarium.progress", "progress in labs";
         /// See [`learning`].
         Learning: "kubarium.learning", "progress in tracks";
+        /// See [`learning::Levels`].
+        Levels: "kubarium.levels", "progress in tracks";
         /// See [`drills`].
         Drills: "kubarium.drills", "progress in drills";
         /// The tickets of the resolved incidents, one on each line. Those of the days make the streak.
@@ -94,6 +97,7 @@ impl Kind {
         match self {
             Self::Labs => labs::merge(ours, theirs),
             Self::Learning => Ok(learning::merge(ours, theirs)),
+            Self::Levels => Ok(levels::merge(ours, theirs)),
             Self::Drills => Ok(drills::merge(ours, theirs)),
             Self::Incidents | Self::IncidentResults => Ok(texts::union(ours, theirs, "\n") + "\n"),
             Self::Exams => exams::merge(ours, theirs),

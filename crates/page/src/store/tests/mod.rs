@@ -135,6 +135,7 @@ fn an_import_merges_records_and_a_second_one_changes_nothing() {
     for (kind, [ours, theirs, merged]) in [
         (Kind::Labs, headed("kubarium-progress 1\n", ["started a\nsolved b\n", "solved a\n", "solved a\nsolved b\n"])),
         (Kind::Drills, headed("", ["day 1\n", "day 2\n", "day 1\nday 2\n"])),
+        (Kind::Levels, headed("", ["seen a/a\n", "alone a/b\n", "seen a/a\nalone a/b\n"])),
         (Kind::Learning, headed("kubarium-learning 1\n", ["done a/a\n", "done a/b\n", "done a/a\ndone a/b\n"])),
         (Kind::Incidents, headed("easy-1\n", ["easy-2\n", "hard-3\n", "easy-2\nhard-3\n"])),
         (
