@@ -65,6 +65,7 @@ Commands for authors; `labs`, `incidents` and `drills` also take a single file i
        [--sample N] [--verbose]    prove only N of them for each seed; also print what each answer does
        [--examples]                instead, print each model answer with its output as JSON, for a cheat sheet
   runs DIR [NAME...]               prove the run blocks and steps of a content folder, or of the file of a note
+       [--steps] [--verbose]       prove only the steps; also print their output
   conformance DIR [--answers OUT]  replay a folder of recorded cases and compare
   bench [NAME]                     time the simulation
 ";

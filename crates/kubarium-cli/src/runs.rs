@@ -31,26 +31,35 @@ const COMPLAINTS: [&str; 8] = [
     "invalid argument",
 ];
 
+#[derive(Clone, Copy)]
+struct Options {
+    is_verbose: bool,
+    has_only_steps: bool,
+}
+
 /// `runs DIR [NAME…]`: proves the run blocks of a content folder, and prints one line for each. A name is that of a
-/// note, or `tour`. The file of a note can take the place of the folder, and `FILE#ID` names one scene.
+/// note, or `tour`. The file of a note can take the place of the folder, and `FILE#ID` names one scene. With `--steps`, it
+/// only proves the steps.
 pub fn run(words: &[String]) -> Result<(), String> {
-    let (flags, operands): (Vec<_>, Vec<_>) = words.iter().cloned().partition(|word| word == "--verbose");
-    let [source, names @ ..] = &operands[..] else { return Err("runs: which content folder?".into()) };
+    let has_flag = |flag: &str| words.iter().any(|word| word == flag);
+    let options = Options { is_verbose: has_flag("--verbose"), has_only_steps: has_flag("--steps") };
+    let operands: Vec<_> = words.iter().filter(|word| !["--verbose", "--steps"].contains(&word.as_str())).collect();
+    let [source, ref names @ ..] = operands[..] else { return Err("runs: which content folder?".into()) };
 
     if let Some((file, id)) = source.rsplit_once(".md#") {
-        return crate::scenes::prove_one(&format!("{file}.md"), id, !flags.is_empty());
+        return crate::scenes::prove_one(&format!("{file}.md"), id, options.is_verbose);
     }
     if std::path::Path::new(source).is_file() {
         let note = read_note(source)?;
         let runs: Vec<_> = note.runs_and_proofs().into_iter().map(|run| (source.as_str(), run)).collect();
-        return report(&runs, &[(source.clone(), note.clone())], !flags.is_empty());
+        return report(&runs, &[(source.clone(), note.clone())], options);
     }
 
     let content = content::of(source.as_ref())?;
-    let is_named = |path: &str| names.is_empty() || names.contains(&lesson::slug_from_path(path));
+    let is_named = |path: &str| names.is_empty() || names.contains(&&lesson::slug_from_path(path));
     let runs: Vec<_> = content.runs().into_iter().filter(|(path, _)| is_named(path)).collect();
     let notes: Vec<_> = content.notes.iter().filter(|(path, _)| is_named(path)).cloned().collect();
-    report(&runs, &notes, !flags.is_empty())
+    report(&runs, &notes, options)
 }
 
 /// Reads the file of a note, or one that only has scenes.
@@ -62,16 +71,18 @@ pub(crate) fn read_note(path: &str) -> Result<lesson::Note, String> {
 }
 
 /// Proves run blocks, and the steps and scenes of notes, and prints the results.
-fn report(runs: &[(&str, &Run)], notes: &[(String, lesson::Note)], is_verbose: bool) -> Result<(), String> {
+fn report(runs: &[(&str, &Run)], notes: &[(String, lesson::Note)], options: Options) -> Result<(), String> {
     let mut failed = 0;
     let mut tell = |path: &str, outcome: Result<String, String>| match outcome {
-        Ok(transcript) => println!("{}ok      {path}", if is_verbose { transcript.as_str() } else { "" }),
+        Ok(transcript) => println!("{}ok      {path}", if options.is_verbose { transcript.as_str() } else { "" }),
         Err(problem) => {
             failed += 1;
             println!("FAILED  {path}:{problem}");
         }
     };
     crate::steps::prove_all(notes, &mut tell);
+
+    let (runs, notes) = if options.has_only_steps { Default::default() } else { (runs, notes) };
     crate::scenes::prove_all(notes, &mut tell);
     prove_each_alone(runs, |path, run, outcome| match outcome {
         Ok(()) => println!("ok      {path}:{}", run.line),

@@ -5,7 +5,7 @@ use crate::parallel;
 use calendar::micros::SECOND;
 use lesson::Note;
 use lesson::proof::{Action, Prover, Report, SEEDS};
-use lesson::step::press_targets;
+use lesson::step::{Step, press_targets};
 use world::Bench;
 
 /// The seed of each reader's cluster, and how long they read before each step.
@@ -22,16 +22,22 @@ fn prove(note: &Note) -> Result<String, String> {
     let mut bench = bench();
     let mut transcript = String::new();
 
-    for (seed, pause) in READERS {
+    for (reader, (seed, pause)) in READERS.into_iter().enumerate() {
         let opened = act(&mut bench, Action::Open { seed, setup: setup.clone() });
         finish(async { opened }).map_err(|problem| format!("1: the setup: {problem}"))?;
         transcript.clear();
 
-        for step in note.steps() {
-            let id = &step.task.id;
+        // The first reader does a step with all its values in a row. The other begins with the second ones.
+        let draws = |step: &Step| if reader == 0 { 0..step.task.draws.len().max(1) } else { 1..2 };
+        for (step, draw) in note.steps().into_iter().flat_map(|step| draws(step).map(move |draw| (step, draw))) {
+            let task = step.task.drawn(draw);
+            let id = match task.values(draw) {
+                Some(_) => format!("{} (draw {})", task.id, draw % task.draws.len() + 1),
+                None => task.id.clone(),
+            };
             let proof = async {
                 act(&mut bench, Action::Pass(pause))?;
-                Prover(async |action| act_on_targets(&mut bench, action)).prove_step(&step.task).await
+                Prover(async |action| act_on_targets(&mut bench, action)).prove_step(&task).await
             };
             let output = finish(proof)
                 .map_err(|problem| format!("{}: {id}, with pauses of {} s: {problem}", step.line, pause / SECOND))?;
@@ -65,6 +71,8 @@ mod tests {
             ("ls\n--- check\ntrue", "The check succeeds."),
             ("echo one\n--- output\necho", "lacks “echo”"),
             ("false", "The commands fail."),
+            ("echo {{n}}\n--- values n=1|2\n--- output\n{{n}}", "--- a (draw 2)\n2"),
+            (&format!("etcdctl put k 1; echo {{{{n}}}}\n--- values n=1|2\n{check}"), "a (draw 2), with pauses of 0"),
             (&format!("ls\n--- press\nRestart all\n{check}"), "No member fits"),
         ] {
             let text = format!("---\ntitle: T\nsummary: S.\nsection: A\n---\n```step a\nT\n--- do\n{sections}\n```");

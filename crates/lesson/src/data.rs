@@ -54,7 +54,6 @@ pub struct LabData {
 
 /// A place in the text that the site brings to life.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[expect(clippy::large_enum_variant, reason = "a page has few, and most of them are steps")]
 pub enum Island {
     Run(RunBlock),
     Step(StepData),
@@ -113,7 +112,8 @@ pub enum RunWorld {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StepData {
     pub task: Task,
-    pub spotlight: Spotlight,
+    /// One for each of its [draws](Task::draws), and at least one.
+    pub spotlights: Vec<Spotlight>,
     pub prediction: Option<Question>,
 }
 

@@ -186,7 +186,7 @@ impl Content {
             checker.references(path, Some(&note.slug), &note.references);
             checker.warnings(path, &note.warnings);
             checker.focus(path, 1, &note.focus);
-            note.steps().iter().for_each(|step| checker.focus(path, step.line, &step.focus));
+            note.steps().iter().for_each(|step| checker.focus(path, step.line, &step.drawn_focus(0)));
             note.scenes().iter().for_each(|scene| checker.focus(path, scene.line, &scene.focus));
         }
         for (path, lab) in &self.labs {

@@ -1,5 +1,6 @@
 //! A step of a note: one thing to do, and how the cluster or the output shows that it is done.
 
+mod gaps;
 pub(crate) mod html;
 pub(crate) mod parse;
 
@@ -8,9 +9,13 @@ use protocol::{Fault, MemberView, Power, Role};
 use serde::{Deserialize, Serialize};
 
 use crate::block::{Block, Inline, Quiz};
+use crate::exam::Values;
 use crate::lab::Move;
 use crate::output::line_fits;
 use crate::spotlight::Spotlight;
+
+/// The most pieces of an output that may come in any order. Each is compared with all others.
+const UNORDERED_MAX: usize = 100;
 
 /// A step with its texts.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -23,12 +28,21 @@ pub struct Step {
     pub hint: Vec<Block>,
     /// What has happened once the step is done.
     pub result: Vec<Block>,
-    pub is_solution_folded: bool,
     /// The words of its `focus`, which replace what its commands are about.
     pub focus: Vec<String>,
     /// What the picture shows during the step.
     pub spotlight: Spotlight,
+    /// The same for each of its [draws](Task::draws) after the first.
+    pub later_spotlights: Vec<Spotlight>,
     pub task: Task,
+}
+
+impl Step {
+    /// The words of its `focus`, with the values of a draw.
+    pub(crate) fn drawn_focus(&self, draw: usize) -> Vec<String> {
+        let fill = |word: &String| self.task.values(draw).map_or_else(|| word.clone(), |values| values.fill(word));
+        self.focus.iter().map(fill).collect()
+    }
 }
 
 /// What it takes to do and to judge a step.
@@ -37,10 +51,16 @@ pub struct Task {
     /// Unique in its note, and the same in every release.
     pub id: String,
     pub solution: Vec<Move>,
+    /// Whether the reader has to find the solution. Otherwise, the step shows it.
+    pub is_asked: bool,
+    /// The values of its placeholders, for one try after the other; empty if it has none. See [`Self::drawn`].
+    pub draws: Vec<Values>,
     /// A script like the check of a lab.
     pub check: Option<String>,
-    /// Pieces of lines that the output has to contain, in this order.
+    /// Pieces of lines that the output has to contain.
     pub expected: Vec<String>,
+    /// Whether they have to come in this order.
+    pub is_ordered: bool,
     /// Pieces of lines that it must not contain.
     pub forbidden: Vec<String>,
     /// How long the goal may take after the solution, in microseconds of world time.
@@ -56,6 +76,24 @@ impl Task {
         })
     }
 
+    /// The task with the values of a draw in place of its placeholders. After the last draw, the first one follows.
+    #[must_use]
+    pub fn drawn(&self, draw: usize) -> Self {
+        let mut task = self.clone();
+        let Some(values) = self.values(draw) else { return task };
+
+        let moves = task.solution.iter_mut().map(|(Move::Commands(text) | Move::Press { component: text, .. })| text);
+        for text in moves.chain(&mut task.check).chain(&mut task.expected).chain(&mut task.forbidden) {
+            *text = values.fill(text);
+        }
+        task
+    }
+
+    /// The values of a draw; `None` without placeholders.
+    pub fn values(&self, draw: usize) -> Option<&Values> {
+        self.draws.get(draw.checked_rem(self.draws.len())?)
+    }
+
     /// Whether the output counts.
     pub fn reads_output(&self) -> bool {
         !self.expected.is_empty() || !self.forbidden.is_empty()
@@ -67,8 +105,20 @@ impl Task {
         let contains = |line: &str, piece: &str| line_fits(&format!("…{}…", single_spaced(piece)), line);
 
         let mut remaining = lines.iter();
-        if let Some(piece) = self.expected.iter().find(|piece| !remaining.any(|line| contains(line, piece))) {
-            return Some(format!("The output lacks “{}”.", single_spaced(piece)));
+        if let Some(late) = self.expected.iter().find(|piece| !remaining.any(|line| contains(line, piece))) {
+            // Each piece needs a line of its own, also if another piece contains it.
+            let is_missing = |piece: &&String| {
+                let needed = self.expected.iter().filter(|other| contains(&single_spaced(other), piece)).count();
+                lines.iter().filter(|line| contains(line, piece)).take(needed).count() < needed
+            };
+            let missing =
+                if self.expected.len() > UNORDERED_MAX { Some(late) } else { self.expected.iter().find(is_missing) };
+
+            match missing {
+                Some(piece) => return Some(format!("The output lacks “{}”.", single_spaced(piece))),
+                None if self.is_ordered => return Some(format!("“{}” comes too early.", single_spaced(late))),
+                None => {}
+            }
         }
 
         let piece = self.forbidden.iter().find(|piece| lines.iter().any(|line| contains(line, piece)))?;
@@ -119,13 +169,40 @@ mod tests {
     }
 
     #[test]
-    fn an_output_fits_if_it_has_the_pieces_in_order_and_nothing_forbidden() {
+    fn an_output_fits_if_it_has_the_pieces_and_nothing_forbidden() {
         let note = parse("```step a\nLook\n--- do\nls\n--- output\nNAME\ncart … Running\n! web\n```").unwrap();
         let task = &note.steps()[0].task;
 
         assert_eq!(task.mismatch("NAME  READY\nother\ncart   1/1   Running  3s"), None);
-        assert_eq!(task.mismatch("cart 1/1 Running\nNAME").unwrap(), "The output lacks “cart … Running”.");
+        assert_eq!(task.mismatch("cart 1/1 Running\nNAME"), None);
+        assert_eq!(task.mismatch("cart 0/1 Pending\nNAME").unwrap(), "The output lacks “cart … Running”.");
         assert!(task.mismatch("NAME\ncart 1/1 Running\nweb").unwrap().contains("should not contain"));
+    }
+
+    #[test]
+    fn each_piece_needs_a_line_and_the_order_only_counts_on_request() {
+        let mismatch = |section: &str, output: &str| {
+            let note = parse(&format!("```step a\nLook\n--- do\nls\n--- {section}\n```")).unwrap();
+            note.steps()[0].task.mismatch(output)
+        };
+
+        assert_eq!(mismatch("output\nfruit/fig\nfig", "fig\nfruit/fig"), None);
+        assert_eq!(mismatch("output\nfruit/fig\nfig", "fruit/fig").unwrap(), "The output lacks “fig”.");
+        assert_eq!(mismatch("output in order\na\nb", "a\nb"), None);
+        assert_eq!(mismatch("output in order\na\nb", "b\na").unwrap(), "“b” comes too early.");
+    }
+
+    #[test]
+    fn no_value_returns_before_the_draws_begin_again() {
+        let sections =
+            "--- values app=a|b|c|d, count=10..99, tag=x\n--- solution\nkubectl run {{app}} {{count}}{{tag}}";
+        let note = parse(&format!("```step a\nRun {{{{app}}}}\n{sections}\n```")).unwrap();
+        let step = note.steps()[0];
+
+        let scripts = [0, 1, 2, 3].map(|draw| step.task.drawn(draw).scripts().collect::<String>());
+        assert_eq!(scripts, ["a 10x", "b 40x", "c 70x", "a 10x"].map(|words| format!("kubectl run {words}")));
+        assert_eq!(step.later_spotlights.len(), 2);
+        assert!(crate::plain_text(&note.body).starts_with("Run a\nkubectl run a 10x"));
     }
 
     #[test]
@@ -146,6 +223,9 @@ mod tests {
             ("```step a\nT\n--- do\n```", 8, "is empty"),
             ("```step a\nT\n--- press\nKill leader\n```", 7, "needs a check"),
             ("> ```step a\n> T\n> ```", 7, "on its own"),
+            ("```step a\nT\n--- values a=1|2\n--- do\nls {{b}}\n```", 8, "does not declare"),
+            ("```step a\nT\n--- values a=2..1\n--- do\nls\n```", 8, "write a value"),
+            (&format!("```step b\nT\n--- values a=1|2\n--- do\nls\n```\n{step}"), 7, "only the last step"),
             (&step.repeat(2), 12, "same ID"),
             (&format!("{step}```run\nls\n```"), 12, "no run blocks"),
         ] {

@@ -96,11 +96,11 @@ fn push_block(out: &mut String, block: &Block) {
             push_blocks(out, &block.result);
         }
         Block::Step(step) => {
-            push_inlines(out, &step.title);
-            out.push('\n');
-            push_blocks(out, &step.text);
-            out.extend(step.task.scripts().flat_map(|script| [script, "\n"]));
-            push_blocks(out, &step.result);
+            let mut text = inline_text(&step.title) + "\n";
+            push_blocks(&mut text, &step.text);
+            text.extend(step.task.scripts().flat_map(|script| [script, "\n"]));
+            push_blocks(&mut text, &step.result);
+            out.push_str(&step.task.values(0).map(|values| values.fill(&text)).unwrap_or(text));
         }
         Block::Rule | Block::Proof(_) => {}
     }

@@ -28,6 +28,18 @@ impl Values {
         values
     }
 
+    /// Fills the placeholders in the text of some HTML with elements, in which the site can replace these values.
+    pub(crate) fn mark_in(&self, html: &str) -> String {
+        let mark = |(name, value): &(String, String)| {
+            (name.clone(), format!("<span data-value=\"{}\">{value}</span>", crate::html::escape(name)))
+        };
+        let marked = Self(self.0.iter().map(mark).collect());
+
+        // All other angle brackets are escaped.
+        let pieces = html.split_inclusive('>').map(|piece| piece.split_at(piece.find('<').unwrap_or(piece.len())));
+        pieces.map(|(text, tag)| marked.fill(text) + tag).collect()
+    }
+
     /// A world with these values in place of its placeholders.
     pub fn fill_setup(&self, mut setup: LabSetup) -> LabSetup {
         for step in &mut setup.steps {
@@ -58,18 +70,7 @@ impl Lab {
     /// Puts the first values into the text of the lab's page, in elements where the site can replace them. Attributes
     /// keep their placeholders.
     pub fn with_marked_values(&self, html: &str) -> String {
-        let Values(values) = Values::of_lab(&self.placeholders, None);
-        if values.is_empty() {
-            return html.to_owned();
-        }
-        let mark = |(name, value): (String, String)| {
-            let element = format!("<span data-value=\"{}\">{value}</span>", crate::html::escape(&name));
-            (name, element)
-        };
-        let marked = Values(values.into_iter().map(mark).collect());
-        // All other angle brackets are escaped.
-        let pieces = html.split_inclusive('>').map(|piece| piece.split_at(piece.find('<').unwrap_or(piece.len())));
-        pieces.map(|(text, tag)| marked.fill(text) + tag).collect()
+        Values::of_lab(&self.placeholders, None).mark_in(html)
     }
 }
 

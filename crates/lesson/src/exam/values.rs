@@ -2,6 +2,8 @@
 //!
 //! A running exam stores only its seeds, so the same seed has to keep giving the same values.
 
+use serde::{Deserialize, Serialize};
+
 /// The placeholders that every task has, in the syntax of the header key `values`.
 const BUILT_IN: &str = "ns=amber|basalt|cobalt|dune|ember|fjord|garnet|heron|indigo|juniper|kelp|lagoon|maple|nickel|\
     onyx|pebble|quartz|reef|saffron|tundra|umber|violet|willow|zinc, app=billing|catalog|checkout|gallery|inventory|\
@@ -12,7 +14,7 @@ const BUILT_IN: &str = "ns=amber|basalt|cobalt|dune|ember|fjord|garnet|heron|ind
 const VALUES_MAX: usize = 100;
 
 /// The names of placeholders with their values.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Values(pub(crate) Vec<(String, String)>);
 
 impl Values {
@@ -27,11 +29,24 @@ impl Values {
 
     /// Like [`Values::draw`]. Without a seed, each placeholder gets its first value.
     pub(crate) fn choose(declared: &str, seed: Option<u64>) -> Result<Self, String> {
+        Self::choose_by(&format!("{declared},{BUILT_IN}"), &|names, _| seed.map_or(0, |seed| mix(seed, names)))
+    }
+
+    /// At most `most` draws of the declared placeholders, in which none has the same value twice, unless it only has one.
+    pub(crate) fn series(declared: &str, most: u64) -> Result<Vec<Self>, String> {
+        let counts = declared.split(',').filter_map(|one| count(one.trim().split_once('=')?.1));
+        let length = counts.filter(|count| *count > 1).min().unwrap_or(1).min(most);
+        let draw = |number| Self::choose_by(declared, &|_, choices| number * count(choices).unwrap_or(0) / length);
+        (0..length).map(draw).collect()
+    }
+
+    /// `position` takes the names and the choices of a declaration, and says which value they get.
+    fn choose_by(declared: &str, position: &dyn Fn(&str, &str) -> u64) -> Result<Self, String> {
         let mut values = Self::default();
-        for one in declared.split(',').chain(BUILT_IN.split(',')).map(str::trim).filter(|one| !one.is_empty()) {
+        for one in declared.split(',').map(str::trim).filter(|one| !one.is_empty()) {
             let (names, choices) = one.split_once('=').unwrap_or_default();
             let fits = |choice: &str| choice.split(' ').count() == names.split(' ').count();
-            let chosen = pick(choices, seed.map_or(0, |seed| mix(seed, names)))
+            let chosen = pick(choices, position(names, choices))
                 .filter(|_| {
                     !names.is_empty()
                         && names.split(' ').all(is_plain)
@@ -49,7 +64,12 @@ impl Values {
 
     /// Checks the declarations, and that they cover the placeholders in a text.
     pub(crate) fn check(declared: &str, text: &str) -> Result<(), String> {
-        match placeholders(&Self::draw(declared, 0)?.fill(text)).next() {
+        Self::draw(declared, 0)?.check_text(text)
+    }
+
+    /// Checks that these values cover the placeholders in a text.
+    pub(crate) fn check_text(&self, text: &str) -> Result<(), String> {
+        match placeholders(&self.fill(text)).next() {
             Some(name) => Err(format!("`values` does not declare the placeholder `{name}`")),
             None => Ok(()),
         }
@@ -76,15 +96,21 @@ pub(crate) fn is_plain(value: &str) -> bool {
     value.len() <= 100 && value.bytes().all(|byte| byte.is_ascii_alphanumeric() || b".:/-_".contains(&byte))
 }
 
+/// The lowest number of a range, and how many values a choice stands for; `None` if the range is invalid.
+fn span(choice: &str) -> Option<(Option<u64>, u64)> {
+    let Some((low, high)) = choice.split_once("..") else { return Some((None, 1)) };
+    let (low, high) = (low.parse::<u32>().ok()?, high.parse::<u32>().ok()?);
+    Some((Some(u64::from(low)), u64::from(high.checked_sub(low)?) + 1))
+}
+
+/// How many values the choices between bars stand for.
+fn count(choices: &str) -> Option<u64> {
+    choices.split('|').try_fold(0, |sum, choice| Some(sum + span(choice)?.1))
+}
+
 /// One of the words and ranges of numbers between bars; `None` if a range is invalid.
 fn pick(choices: &str, random: u64) -> Option<String> {
-    // The lowest number of a range, and how many values a choice stands for.
-    let span = |choice: &str| {
-        let Some((low, high)) = choice.split_once("..") else { return Some((None, 1)) };
-        let (low, high) = (low.parse::<u32>().ok()?, high.parse::<u32>().ok()?);
-        Some((Some(u64::from(low)), u64::from(high.checked_sub(low)?) + 1))
-    };
-    let mut left = random % choices.split('|').try_fold(0, |sum, choice| Some(sum + span(choice)?.1))?;
+    let mut left = random % count(choices)?;
     for choice in choices.split('|') {
         let (low, count) = span(choice)?;
         if left < count {

@@ -26,7 +26,7 @@ pub(crate) fn of_note(note: &Note) -> Vec<Passage> {
 
             // People paste the messages that they get. In a run block, the output of a prediction is its answer.
             if let Block::Step(step) = block {
-                last.text.extend(step.task.expected.iter().flat_map(|piece| [piece, "\n"]));
+                last.text.extend(step.task.drawn(0).expected.iter().flat_map(|piece| [piece, "\n"]));
             }
             if let Block::Run(Run { expect: Some(output), prediction: None, .. }) = block {
                 last.text.push_str(output);

@@ -28,12 +28,19 @@ pub(crate) fn assign(body: &mut [Block], setup: &LabSetup, page: &Spotlight) {
 
     for block in body {
         let Block::Step(step) = block else { continue };
-        let derived: Vec<Target> = step.task.solution.iter().flat_map(|action| reader.read(action)).collect();
-        let chosen = [focus::targets(&step.focus), derived].into_iter().find(|targets| !targets.is_empty());
+        let mut of_draw = |draw| {
+            let solution = step.task.drawn(draw).solution;
+            let derived: Vec<Target> = solution.iter().flat_map(|action| reader.read(action)).collect();
+            let chosen = [focus::targets(&step.drawn_focus(draw)), derived].into_iter().find(|it| !it.is_empty());
 
-        // A step that only waits or looks again is about the same as the one before it.
-        let mut spotlight = Spotlight::about(chosen.unwrap_or(previous));
-        spotlight.view = step.spotlight.view.take().or_else(|| Some(view_for(step, &spotlight, page, setup)));
+            // A step that only waits or looks again is about the same as the one before it.
+            let mut spotlight = Spotlight::about(chosen.unwrap_or_else(|| previous.clone()));
+            spotlight.view = step.spotlight.view.clone().or_else(|| Some(view_for(step, &spotlight, page, setup)));
+            spotlight
+        };
+
+        let spotlight = of_draw(0);
+        step.later_spotlights = (1..step.task.draws.len()).map(of_draw).collect();
         previous = spotlight.targets.clone();
         step.spotlight = spotlight;
     }

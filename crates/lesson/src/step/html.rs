@@ -1,6 +1,6 @@
 //! Renders a step so that it can be read without scripts. The site adds its buttons and its state.
 
-use super::{Step, Task};
+use super::{Step, Task, gaps::with_gaps};
 use crate::block::{Choice, Quiz};
 use crate::data::{Island, StepData};
 use crate::html::{Context, blocks, commands, escape, inlines, question_data};
@@ -9,7 +9,8 @@ use crate::lab::Move;
 pub(crate) fn render(context: &Context<'_>, step: &Step) -> String {
     let id = escape(&step.task.id);
     let prediction = step.prediction.as_ref().map(|quiz| question_data(context, quiz));
-    let data = StepData { task: step.task.clone(), spotlight: step.spotlight.clone(), prediction };
+    let spotlights = [&step.spotlight].into_iter().chain(&step.later_spotlights).cloned().collect();
+    let data = StepData { task: step.task.clone(), spotlights, prediction };
     let island = context.island(Island::Step(data));
     let mut out = format!(
         "<section class=\"note-step\"{island} id=\"step-{id}\" role=\"group\" aria-labelledby=\"title-of-{id}\">\
@@ -21,8 +22,11 @@ pub(crate) fn render(context: &Context<'_>, step: &Step) -> String {
 
     let hint = folded("step-hint", "Hint", &blocks(context, &step.hint));
     let solution: String = step.task.solution.iter().map(instruction).collect();
-    if step.is_solution_folded {
-        out.extend([hint, folded("step-solution", "Solution", &solution)]);
+    if step.task.is_asked {
+        let gaps: String = step.task.scripts().map(|script| commands(&with_gaps(script))).collect();
+        let gaps = folded("step-gaps", "Show the command with gaps", &gaps);
+        let answer = folded("step-solution", "Show the answer", &solution);
+        out += &format!("<div class=\"step-help\">{hint}{gaps}{answer}</div>");
     } else {
         out.extend([solution, hint]);
     }
@@ -36,7 +40,8 @@ pub(crate) fn render(context: &Context<'_>, step: &Step) -> String {
         }
         None => out += &result,
     }
-    out + "</section>\n"
+    out += "</section>\n";
+    step.task.values(0).map(|values| values.mark_in(&out)).unwrap_or(out)
 }
 
 fn question(context: &Context<'_>, quiz: &Quiz) -> String {

@@ -6,6 +6,7 @@ use protocol::LabSetup;
 use super::{Step, Task};
 use crate::block::{Block, Quiz};
 use crate::error::ParseError;
+use crate::exam::Values;
 use crate::front::{self, Front};
 use crate::lab::{self, Move};
 use crate::markdown::only_paragraph;
@@ -18,6 +19,9 @@ pub(crate) const CLUSTER_KEYS: [&str; 7] = ["world", "machines", "members", "tls
 const CHECK_TIMEOUT: u64 = 60 * SECOND;
 /// A program in the background may print after the prompt is back.
 const OUTPUT_TIMEOUT: u64 = 2 * SECOND;
+
+/// How many sets of values a step gets. The prover tries each of them.
+const DRAWS_MAX: u64 = 3;
 
 /// Parses Markdown that begins at a line of the file.
 pub(crate) type Markdown<'a> = dyn FnMut(&str, u32) -> Result<Vec<Block>, ParseError> + 'a;
@@ -56,9 +60,9 @@ pub(crate) fn step(id: &str, text: &str, line: u32, markdown: &mut Markdown<'_>)
         prediction: None,
         hint: Vec::new(),
         result: Vec::new(),
-        is_solution_folded: false,
         focus: Vec::new(),
         spotlight: Spotlight::default(),
+        later_spotlights: Vec::new(),
         task: Task { id: id.to_owned(), ..Task::default() },
     };
 
@@ -70,6 +74,8 @@ pub(crate) fn step(id: &str, text: &str, line: u32, markdown: &mut Markdown<'_>)
             timeout = Some(u64::from(seconds) * SECOND);
         } else if let Some(words) = section.one_line("focus ")? {
             step.focus = front::list(words);
+        } else if let Some(declared) = section.one_line("values ")? {
+            step.task.draws = draws(declared, text).map_err(|what| ParseError::new(section.line, what))?;
         } else if let Some(name) = section.one_line("view ")? {
             step.spotlight.view = Some(focus::view(name, section.line)?);
         } else {
@@ -86,6 +92,18 @@ pub(crate) fn step(id: &str, text: &str, line: u32, markdown: &mut Markdown<'_>)
         }
         _ => Ok(step),
     }
+}
+
+/// The values for a step with these declarations and this text.
+fn draws(declared: &str, text: &str) -> Result<Vec<Values>, String> {
+    let draws = Values::series(declared, DRAWS_MAX)?;
+    draws.iter().try_for_each(|values| values.check_text(text))?;
+
+    // Today asks a prediction again without its step.
+    if sections(text, 0).iter().any(|section| section.name == "predict" && section.text.contains("{{")) {
+        return Err("a prediction cannot have placeholders".to_owned());
+    }
+    Ok(draws)
 }
 
 /// The first section is the text below the title, and has no name.
@@ -119,10 +137,11 @@ fn add_section(step: &mut Step, section: &Section<'_>, markdown: &mut Markdown<'
         "predict" | "check" => return Err(error(format!("the step already has a section `{}`", section.name))),
         "press" => step.task.solution.extend(lab::moves([("press", text)].into_iter()).map_err(error)?),
         "do" | "solution" => {
-            step.is_solution_folded |= section.name == "solution";
+            step.task.is_asked |= section.name == "solution";
             step.task.solution.push(Move::Commands(text.to_owned()));
         }
-        "output" => {
+        "output" | "output in order" => {
+            step.task.is_ordered |= section.name != "output";
             for piece in text.lines().filter(|piece| !piece.trim().is_empty()) {
                 match piece.strip_prefix("! ") {
                     Some(piece) => step.task.forbidden.push(piece.to_owned()),
@@ -131,7 +150,7 @@ fn add_section(step: &mut Step, section: &Section<'_>, markdown: &mut Markdown<'
             }
         }
         name => {
-            let names = "do, solution, press, check, output, predict, hint, result, focus, view or within";
+            let names = "do, solution, press, check, output, predict, hint, result, values, focus, view or within";
             return Err(error(format!("a step has no section `{name}`; use {names}")));
         }
     }
@@ -173,8 +192,14 @@ pub(crate) fn setup(slug: &str, front: &Front, body: &mut Vec<Block>) -> Result<
 
     let has_kubeadm = setup.kubernetes.is_some_and(|nodes| !nodes.is_plain());
     let mut ids = Vec::new();
+    let mut line_with_values = None;
     for block in body {
         let Block::Step(step) = block else { continue };
+        if let Some(line) = line_with_values {
+            return Err(ParseError::new(line, "only the last step can have `values`, because no other builds on it"));
+        }
+        line_with_values = step.task.values(0).map(|_| step.line);
+
         if ids.contains(&step.task.id) {
             return Err(ParseError::new(step.line, "another step has the same ID"));
         }

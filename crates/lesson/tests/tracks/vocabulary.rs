@@ -101,7 +101,7 @@ impl Wording {
                     self.add_blocks(&[&step.text[..], &step.hint, &step.result].concat());
                     self.add_blocks(step.prediction.clone().map(Block::Quiz).as_slice());
 
-                    let list = if step.is_solution_folded { &mut self.run } else { &mut self.named };
+                    let list = if step.task.is_asked { &mut self.run } else { &mut self.named };
                     list.extend(step.task.scripts().flat_map(commands));
                 }
                 // Such a block has no other purpose than to present its commands.

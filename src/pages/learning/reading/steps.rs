@@ -18,7 +18,7 @@ const CONTROLS: &str = ".step-controls";
 /// All steps of a note, each with its place in the text.
 #[component]
 pub fn NoteSteps(note: NoteCluster, steps: Vec<(Place, StepData)>) -> impl IntoView {
-    let tasks = steps.iter().map(|(_, step)| step.task.clone()).collect();
+    let tasks = steps.iter().map(|(_, step)| step.task.drawn(0)).collect();
     let reading = use_steps(Text::Note(note), tasks, None);
     let status = reading.status();
     let on_request = Callback::new(move |request| reading.ask(request));

@@ -33,7 +33,7 @@ pub fn StepSubject(steps: Vec<(Place, StepData)>, status: ReadSignal<StepsStatus
         }
 
         let index = status.read().shown_step(turned_to.get())?;
-        steps.read_value().get(index).map(|(_, step)| step.spotlight.clone())
+        steps.read_value().get(index).and_then(|(_, step)| step.spotlights.first().cloned())
     });
 
     Effect::new(move |previous: Option<(_, Option<_>)>| {

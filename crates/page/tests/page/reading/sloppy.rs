@@ -91,7 +91,7 @@ impl SloppyReader<'_> {
     }
 
     fn read_steps(&mut self) {
-        let tasks: Vec<_> = self.reader.note.steps().iter().map(|step| step.task.clone()).collect();
+        let tasks: Vec<_> = self.reader.note.steps().iter().map(|step| step.task.drawn(0)).collect();
         let done = |reader: &Reader| {
             reader.states().iter().rposition(|state| *state == StepState::Done).map_or(0, |index| index + 1)
         };
