@@ -57,7 +57,7 @@ pub fn Bar(link: SceneLink) -> impl IntoView {
 
     let toggle = move || match pace.get() {
         Pace::Paused => "Resume",
-        _ if can_run_on.get() => "Run on",
+        _ if can_run_on.get() => "Keep running",
         _ => "Pause",
     };
     let open = move |_| {

@@ -84,11 +84,9 @@ impl Operator {
     }
 
     fn camera(self, drawing: &Drawing, window: &Element) -> Camera {
-        let is_following = self.world.playback.shot.read_untracked().is_some();
-        // A whole note needs the overview, and so does a story, whose effects reach beyond its subject.
+        // A whole note needs the overview.
         let magnifies = match self.world.spotlight.narrator.get_untracked() {
-            Some(Narrator::Step | Narrator::Tip) => true,
-            Some(Narrator::Player) => is_following && !untrack(|| self.layout.is_front()),
+            Some(Narrator::Step | Narrator::Tip | Narrator::Player) => true,
             Some(Narrator::Text) => self.router.route.with_untracked(|route| matches!(route, Route::Lab(_))),
             None => false,
         };

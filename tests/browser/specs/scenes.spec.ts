@@ -86,7 +86,7 @@ test('of many scenes, one has a worker, and the others keep what you did', async
   await show(last);
   await expect.poll(() => worlds(page).length).toBeLessThanOrEqual(3);
   await show(first);
-  await first.getByRole('button', { name: 'Run on' }).click();
+  await first.getByRole('button', { name: 'Keep running' }).click();
   await expect(first).toHaveAttribute('data-ticking', '', SLOW);
   expect(await first.getByRole('log').innerText()).toBe(before);
 });
