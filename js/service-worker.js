@@ -16,6 +16,24 @@ const BATCH = 12;
 /** Waits until no cluster's worker is downloading, because a visitor may be waiting for that (start-worker.js). */
 const idleLine = () => navigator.locks?.request('kubarium line', () => {}).catch(() => {});
 
+/** The pause before each further attempt at a batch, in milliseconds. A host that throttles needs a while. */
+const RETRY_DELAYS = [3_000, 15_000];
+
+/**
+ * @param {Cache} cache
+ * @param {Request[]} batch
+ */
+const storeBatch = async (cache, batch) => {
+  for (const delay of RETRY_DELAYS) {
+    try {
+      return await cache.addAll(batch);
+    } catch {
+      await new Promise((done) => setTimeout(done, delay));
+    }
+  }
+  return cache.addAll(batch);
+};
+
 const fillCache = async () => {
   const cache = await caches.open(name);
   let batch = [];
@@ -27,7 +45,7 @@ const fillCache = async () => {
     if (batch.length < BATCH && !isLarge && file !== files.at(-1)) continue;
 
     await idleLine();
-    await cache.addAll(batch);
+    await storeBatch(cache, batch);
     batch = [];
   }
 };
@@ -91,7 +109,7 @@ const answer = async (event) => {
   // A response that stalls halfway gives way to the copy too.
   const complete = fresh.then((response) => response.clone().arrayBuffer().then(() => response));
   const usable = Promise.all([complete, isOwnTab && isReplaced(siteScript)]).then(
-    ([response, isOutdatedTab]) => (isOutdatedTab || response.status >= 500 ? copy : response),
+    ([response, isOutdatedTab]) => (isOutdatedTab || response.status >= 500 || response.status === 429 ? copy : response),
     () => copy,
   );
   return Promise.race([usable, new Promise((resolve) => setTimeout(resolve, HOST_TIMEOUT, copy))]);

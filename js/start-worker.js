@@ -103,6 +103,10 @@ Object.assign(globalThis, { askMachine: (/** @type {Uint8Array} */ question) => 
 let allowPrefetch = () => {};
 const mayPrefetch = new Promise((done) => (allowPrefetch = () => done(true)));
 addEventListener('message', ({ data }) => data === 'prefetch' && allowPrefetch());
+const mayPrefetchCommon = new Promise((done) => {
+  mayPrefetch.then(done);
+  addEventListener('message', ({ data }) => data === 'prefetch common' && done(true));
+});
 let hasCheckpoints = false;
 addEventListener('message', ({ data }) => (hasCheckpoints ||= data === 'checkpoints'));
 
@@ -151,7 +155,7 @@ const canAnswer = machineLoaded.then(async (parts) => {
   return parts;
 });
 
-const commonLoaded = Promise.all([canAnswer, mayPrefetch]).then(async ([parts]) => {
+const commonLoaded = Promise.all([canAnswer, mayPrefetchCommon]).then(async ([parts]) => {
   await Promise.all([fetchStage(STAGE.common), parts.prefetch(COMMON)]);
   return parts;
 });
@@ -170,6 +174,8 @@ const prefetch = async () => {
   const parts = await commonLoaded;
   await serversLoaded;
   postMessage('has common code');
+
+  await mayPrefetch;
   await fetchStage(STAGE.lessons);
   await awaitRest();
 
@@ -290,5 +296,6 @@ const withinBudget = (pump) => {
 };
 
 const prefetched = prefetch();
-claimLine(prefetched);
+// An idle tab must not keep the line, because the copy for offline use of another tab waits for it.
+mayPrefetch.then(() => claimLine(prefetched));
 Promise.all([clusterLoaded.then(run), prefetched]).catch(failed);

@@ -2,11 +2,13 @@
 // The build writes the folder of the two files into the page.
 import { transfer } from './transfer.js';
 import { retryStyles, superviseDownloads, withDeadline } from './page-downloads.js';
+import { offerOfflineCopy } from './offline.js';
 import { showPanic } from './panic.js';
 
 const site = document.querySelector('meta[name="kubarium-site"]');
 const shell = document.querySelector('#shell');
 superviseDownloads(site.content);
+offerOfflineCopy();
 // Without this mark, the styles report that this script has not arrived.
 shell.dataset.started = '';
 
@@ -110,8 +112,3 @@ if (!document.body.classList.contains('embedded')) {
   });
 }
 await start({ module_or_path: new URL(site.dataset.wasm, document.baseURI).href }).catch(notLoaded);
-
-// After everything has loaded, the browser can store the site for offline use. If that fails, nothing else is affected.
-const offline = document.querySelector('meta[name="kubarium-offline"]');
-const keep = () => navigator.serviceWorker.register(new URL(offline.content, document.baseURI).href).catch(() => {});
-if (offline && navigator.serviceWorker && !navigator.connection?.saveData) addEventListener('kubarium-stands', keep, { once: true });

@@ -4,10 +4,23 @@
 export const STALL_TIMEOUT = 20;
 /** The pause before each further attempt, in milliseconds. */
 const RETRY_DELAYS = [300, 1_500];
+/** How long to wait after the status 429 if the host does not say, and at most, in seconds. */
+const THROTTLED_PAUSE = { usual: 3, longest: 15 };
 /** From this many seconds on, a download reports its progress every second. */
 const SLOW_AFTER = 3;
 
 /** @typedef {{ address: string, bytes: number, silentSeconds: number }} Progress */
+
+/** The host has asked for fewer requests, as GitHub Pages does. */
+class Throttled extends Error {
+  /** @param {Response} response */
+  constructor(response) {
+    super('the server has too many requests, so try again in a minute');
+    const seconds = Number(response.headers.get('Retry-After')) || THROTTLED_PAUSE.usual;
+    /** In milliseconds. */
+    this.pause = Math.min(seconds, THROTTLED_PAUSE.longest) * 1_000;
+  }
+}
 
 /** A channel reaches the page even from a worker whose parent is blocked (download.js). */
 export const openProgressChannel = () => {
@@ -44,6 +57,7 @@ const attempt = async (address, options, send) => {
 
   try {
     const response = await send(address, { ...options, signal: deadline.signal });
+    if (response.status === 429) throw new Throttled(response);
     if (response.status >= 500) throw new Error(`the server answered with status ${response.status}`);
 
     const reader = response.clone().body?.getReader();
@@ -58,7 +72,7 @@ const attempt = async (address, options, send) => {
 };
 
 /**
- * Returns a response below status 500 whose whole body has arrived, or fails with a reason for the learner.
+ * Returns a response, other than a failure of the server or a 429, whose whole body has arrived, or fails with a reason for the learner.
  * @param {string} address
  * @param {RequestInit} options
  * @param {typeof fetch} send
@@ -68,7 +82,8 @@ export const transfer = (address, options = {}, send = fetch) => {
 
   let arrival = start();
   for (const delay of RETRY_DELAYS) {
-    arrival = arrival.catch(() => new Promise((done) => setTimeout(done, delay)).then(start));
+    const pauseAfter = (/** @type {unknown} */ error) => (error instanceof Throttled ? error.pause : delay);
+    arrival = arrival.catch((error) => new Promise((done) => setTimeout(done, pauseAfter(error))).then(start));
   }
   return arrival;
 };

@@ -121,3 +121,10 @@ pub fn today() -> u32 {
     let now = js_sys::Date::new_0();
     ((now.get_time() - now.get_timezone_offset() * 60_000.0) / 86_400_000.0) as u32
 }
+
+/// Sends an event without data to the scripts in `js/`.
+pub fn tell_scripts(name: &str) {
+    if let Ok(event) = web_sys::Event::new(name) {
+        let _ = window().dispatch_event(&event);
+    }
+}

@@ -102,6 +102,7 @@ fn ClusterMenu() -> impl IntoView {
             <button type="button" hidden=is_lab on:click=move |_| open(SiteDialog::NewCluster)>"New cluster"</button>
             <button type="button" on:click=move |_| open(SiteDialog::Clusters)>"Your clusters"</button>
             <button type="button" on:click=move |_| open(SiteDialog::Share)>"Share"</button>
+            <button type="button" on:click=|_| dom::tell_scripts("kubarium-save-offline")>"Save for offline use"</button>
             <button type="button" on:click=move |_| open(SiteDialog::Report { quote: None })>"Report a mistake"</button>
         </Menu>
     }

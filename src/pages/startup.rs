@@ -1,6 +1,7 @@
 //! The order in which a visit downloads its code: first what the visitor sees, then what the first answer needs.
 
 use crate::base::{
+    dom,
     layout::{ClusterView, Layout, Stage},
     lazy::use_downloads,
     router::Router,
@@ -10,7 +11,8 @@ use crate::link::{
     world_link::{AppFacet, Phase},
 };
 use crate::views::{breakage::preload_story, diagram::preload_diagram, hooks::after};
-use leptos::{prelude::*, task::spawn_local};
+use leptos::{ev, prelude::*, task::spawn_local};
+use leptos_use_event_listener::use_event_listener;
 
 /// The delay before the worker loads, so that its code does not slow down the first paint.
 const WORKER_DELAY_MS: u64 = 50;
@@ -44,10 +46,17 @@ pub fn schedule_downloads() {
         }
     });
 
+    let is_touched = use_is_touched();
     Effect::new(move || {
         if world.phase.get() == Phase::Ready && world.can_answer.get() {
+            // The page around an embedded cluster can give commands without any touch.
+            let is_in_use = is_touched.get() || router.embedded;
             after(PREFETCH_DELAY_MS, move || {
-                world.prefetch();
+                if is_in_use {
+                    world.prefetch();
+                } else {
+                    world.prefetch_common();
+                }
                 keep_offline(router);
             });
         }
@@ -67,11 +76,20 @@ pub fn schedule_downloads() {
     });
 }
 
-/// Has `js/start.js` let the browser cache the site. Visitors of another site did not ask for that.
+/// Whether the visitor has pointed, typed or scrolled. One who has not may leave again, and needs no further code.
+fn use_is_touched() -> Signal<bool> {
+    let is_touched = RwSignal::new(false);
+    let touch = move || is_touched.maybe_update(|is_touched| !std::mem::replace(is_touched, true));
+
+    _ = use_event_listener(window(), ev::pointerdown, move |_| touch());
+    _ = use_event_listener(window(), ev::keydown, move |_| touch());
+    _ = use_event_listener(window(), ev::wheel, move |_| touch());
+    is_touched.into()
+}
+
+/// Tells `js/offline.js` that the line is free. Visitors of another site did not ask for a copy of this one.
 fn keep_offline(router: Router) {
-    if !router.embedded
-        && let Ok(event) = web_sys::Event::new("kubarium-stands")
-    {
-        let _ = window().dispatch_event(&event);
+    if !router.embedded {
+        dom::tell_scripts("kubarium-stands");
     }
 }

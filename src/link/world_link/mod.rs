@@ -283,6 +283,11 @@ impl WorldLink {
         }
     }
 
+    /// Lets the worker fetch the code of the stories and the next commands, but no more.
+    pub fn prefetch_common(self) {
+        self.inner.with_value(|inner| inner.worker.iter().for_each(WorldWorker::prefetch_common));
+    }
+
     /// Lets the worker fetch the code that the first commands do not need.
     pub fn prefetch(self) {
         self.inner.with_value(|inner| inner.worker.iter().for_each(WorldWorker::prefetch));

@@ -10,6 +10,7 @@ use web_sys::{ErrorEvent, Event, MessageEvent, Worker, WorkerOptions, WorkerType
 /// The words that the page and the worker's script exchange about downloads (`js/start-worker.js`).
 const CAN_ANSWER: &str = "can answer";
 const PREFETCH: &str = "prefetch";
+const PREFETCH_COMMON: &str = "prefetch common";
 const HAS_COMMON_CODE: &str = "has common code";
 /// Asks for the code with which pods answer requests, and says that it has loaded.
 const SERVERS: &str = "servers";
@@ -132,6 +133,11 @@ impl WorldWorker {
 
         let bytes = Uint8Array::from(protocol::encode(message)?.as_slice());
         self.worker.post_message(&bytes).map_err(|_| "the simulation has ended".to_owned())
+    }
+
+    /// Lets it fetch the code of the stories and the next commands, but no more.
+    pub fn prefetch_common(&self) {
+        let _ = self.worker.post_message(&PREFETCH_COMMON.into());
     }
 
     /// Lets it fetch the code that the first commands do not need.

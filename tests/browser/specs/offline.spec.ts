@@ -1,5 +1,5 @@
-// After the first visit, the site opens without a network. With a network, it is always up to date.
-import { expect, test } from '../support/site';
+// Once you have worked with it, the site opens without a network. With a network, it is always up to date.
+import { choose, expect, test } from '../support/site';
 
 test.use({ serviceWorkers: 'allow' });
 
@@ -37,6 +37,23 @@ test('with a network the page is that of the network', async ({ site, page, cont
   await page.reload();
   await site.answers();
   expect(asked).toContain(page.url());
+});
+
+test('a visitor who touches nothing gets no copy and no further code, and can ask for both', async ({ site, page }) => {
+  const fetched: string[] = [];
+  page.on('request', (request) => fetched.push(request.url()));
+  const hasFetched = (file: RegExp) => fetched.some((address) => file.test(address));
+
+  await site.open();
+  // This part of the site is the last one that an idle page loads.
+  await expect.poll(() => hasFetched(/site_stories\.wasm$/)).toBe(true);
+  await site.leader();
+  expect(await page.evaluate(() => navigator.serviceWorker.getRegistrations())).toEqual([]);
+  expect(hasFetched(/_(lessons|rest)\.wasm$/)).toBe(false);
+
+  await choose(page, 'Clusters', 'Save for offline use');
+  await expect(page.getByText('Saved. The site now works without a network.')).toBeVisible({ timeout: 180_000 });
+  expect(hasFetched(/_rest\.wasm$/)).toBe(true);
 });
 
 test('it can be installed', async ({ site, page }) => {

@@ -120,6 +120,16 @@ test.describe('when a part does not come', () => {
     expect(attempts).toBe(3);
   });
 
+  test('a download that the host has throttled is repeated', async ({ site, page }) => {
+    let attempts = 0;
+    const throttled = { status: 429, headers: { 'Retry-After': '1' } };
+    await page.route(FIRST, (route) => (attempts++ === 0 ? route.fulfill(throttled) : route.continue()));
+
+    await site.ready();
+    expect(await site.outputOf('etcdctl put in time')).toEqual(['OK']);
+    expect(attempts).toBe(3);
+  });
+
   test('after a deployment, the page offers a reload, which loses nothing', async ({ site, page }) => {
     const gone = /kubarium-(machine_utilities|site_bg)\.wasm$/;
     await page.route(gone, (route) => route.fulfill({ status: 404 }));
