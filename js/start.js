@@ -2,6 +2,7 @@
 // The build writes the folder of the two files into the page.
 import { transfer } from './transfer.js';
 import { retryStyles, superviseDownloads, withDeadline } from './page-downloads.js';
+import { followKeyboard } from './keyboard.js';
 import { offerOfflineCopy } from './offline.js';
 import { showPanic } from './panic.js';
 
@@ -9,6 +10,7 @@ const site = document.querySelector('meta[name="kubarium-site"]');
 const shell = document.querySelector('#shell');
 superviseDownloads(site.content);
 offerOfflineCopy();
+followKeyboard();
 // Without this mark, the styles report that this script has not arrived.
 shell.dataset.started = '';
 

@@ -129,6 +129,18 @@ test('a note prints whole', async ({ site, page }) => {
 test.describe('on a phone', () => {
   test.use({ viewport: { width: 390, height: 664 }, hasTouch: true, isMobile: true });
 
+  test('the console stays above a keyboard that covers the page without shrinking it, as in Safari', async ({ site, page }) => {
+    await site.ready('');
+    await site.outputOf('seq 40');
+    await page.evaluate(() => {
+      Object.defineProperties(visualViewport!, { height: { value: 360 }, offsetTop: { value: 40 } });
+      visualViewport!.dispatchEvent(new Event('resize'));
+    });
+
+    expect(await box(page, '.pane-console')).toMatchObject({ top: 40, bottom: 400 });
+    await expect.poll(async () => (await box(page, '#console-input')).bottom).toBeLessThanOrEqual(400);
+  });
+
   for (const path of ['', 'console']) {
     test(`the console of /${path} has the screen above an open keyboard`, async ({ site, page }) => {
       await site.ready(path);
