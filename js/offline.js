@@ -46,6 +46,7 @@ const storeOnRequest = async () => {
 export const offerOfflineCopy = () => {
   addEventListener('kubarium-save-offline', storeOnRequest);
 
+  // oxlint-disable-next-line compat/compat -- Only some browsers say so.
   const savesData = /** @type {{ connection?: { saveData: boolean } }} */ (navigator).connection?.saveData;
   const isWanted = Promise.race([beginsToWork(), next('appinstalled')]);
   // If this fails, nothing else is affected.

@@ -8,6 +8,9 @@ use xshell::Cmd;
 use crate::postbuild::read;
 use crate::sh;
 
+/// The browsers of `.browserslistrc`, for which esbuild adds prefixes such as `-webkit-`.
+const TARGETS: &str = "--target=es2022,chrome123,edge123,firefox128,safari17.5,ios17.5";
+
 #[derive(Clone, Copy)]
 pub enum Minifier {
     Off,
@@ -15,7 +18,7 @@ pub enum Minifier {
 }
 
 fn esbuild() -> Cmd<'static> {
-    sh::command(sh::root().join("js/editor/node_modules/.bin/esbuild")).args(["--target=es2022", "--charset=utf8"])
+    sh::command(sh::root().join("js/editor/node_modules/.bin/esbuild")).args([TARGETS, "--charset=utf8"])
 }
 
 impl Minifier {
@@ -62,4 +65,17 @@ fn with_imports(file: &Path) -> Result<String> {
         script.extend(lines.map(|line| line.strip_prefix("export ").unwrap_or(line)));
     }
     Ok(script)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::TARGETS;
+
+    #[test]
+    fn the_targets_are_the_supported_browsers() {
+        let supported = include_str!("../../.browserslistrc").lines().filter(|line| !line.starts_with('#'));
+        let targets: Vec<String> = supported.map(|line| line.replace(" >= ", "").replace("_saf", "")).collect();
+
+        assert_eq!(TARGETS, format!("--target=es2022,{}", targets.join(",")));
+    }
 }

@@ -1,4 +1,5 @@
 //! The step `scripts`: checks the types of every JavaScript and TypeScript file in the repository, and lints them.
+//! It also compares scripts and stylesheets with the browsers in `.browserslistrc`.
 //!
 //! `tsconfig.json` and `oxlint.json` in `tests/browser` list the exceptions by name, so a new file is always checked.
 
@@ -7,9 +8,10 @@ use crate::{setup, sh};
 use anyhow::Result;
 
 /// Each tool with its arguments.
-const TOOLS: [(&str, &[&str]); 2] = [
+const TOOLS: [(&str, &[&str]); 3] = [
     ("tsc", &["--noEmit", "--project", "tests/browser"]),
     ("oxlint", &["--deny-warnings", "--config", "tests/browser/oxlint.json"]),
+    ("stylelint", &["--config", "tests/browser/stylelint.config.mjs", "style/*.css"]),
 ];
 
 pub fn step() -> Result<Outcome> {

@@ -33,6 +33,7 @@ pub fn join(root: &Path, out: &Path, page: &str, minifier: Minifier) -> Result<S
     let Some((first, others)) = heads.split_first() else { return Ok(page.to_string()) };
     let mut links = String::new();
     for (media, css) in joined {
+        let css = with_light_fallback(css);
         let css = minifier.stylesheet(fonts::publish(css, out)?)?;
         let begin = if media.is_some() { LATER } else { "style-" };
         let name = format!("{begin}{:016x}.css", Fnv64::of(css.as_bytes()));
@@ -42,6 +43,20 @@ pub fn join(root: &Path, out: &Path, page: &str, minifier: Minifier) -> Result<S
     }
     let others: String = others.iter().map(|between| between.trim_start()).collect();
     Ok(format!("{first}{links}{others}{rest}"))
+}
+
+/// Repeats the light value of each color token for browsers without `light-dark()`, whose pictures would be black.
+fn with_light_fallback(css: String) -> String {
+    let light_token = |line: &str| {
+        let (name, colors) = line.trim().strip_prefix("--")?.split_once(": light-dark(")?;
+        Some(format!("--{name}: {};", colors.split_once(',')?.0))
+    };
+
+    let tokens: String = css.lines().filter_map(light_token).collect();
+    if tokens.is_empty() {
+        return css;
+    }
+    format!("{css}@supports not (color: light-dark(red, red)) {{ :root:root:root {{ color-scheme: light; {tokens} }} }}")
 }
 
 /// Whether a file is the stylesheet for views that are opened later.
@@ -72,7 +87,17 @@ fn attribute<'a>(tag: &'a str, name: &str) -> Option<&'a str> {
 mod tests {
     use std::path::Path;
 
-    use super::{Minifier, is_later, join};
+    use super::{Minifier, is_later, join, with_light_fallback};
+
+    #[test]
+    fn an_old_browser_gets_the_light_value_of_every_color_token() {
+        let tokens = include_str!("../../style/tokens.css");
+        let whole = with_light_fallback(tokens.to_owned());
+        let fallback = whole.strip_prefix(tokens).unwrap();
+
+        assert!(fallback.contains("--surface: #ffffff;"), "{fallback}");
+        assert_eq!(fallback.matches(": #").count(), tokens.matches(": light-dark(").count());
+    }
 
     #[test]
     fn stylesheets_are_joined_in_order_and_split_by_loading_time() {
