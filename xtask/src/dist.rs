@@ -26,7 +26,7 @@ pub fn main(words: Vec<String>) -> Result<()> {
     setup::for_release()?;
     let build = Build { out, base, dev: false };
     build.run()?;
-    // A site with more notes than ours may be larger, so only the check enforces the budgets.
+    // Only the check enforces the budgets, so that they cannot keep a site from being published.
     for excess in size::measure(&build.out)? {
         println!("note: {excess}");
     }

@@ -1,5 +1,5 @@
 //! `cargo xtask size`: checks the size budgets. They apply to the transferred size, which is measured with the best
-//! brotli compression.
+//! brotli compression. They leave out the content, so that a site with more notes than ours passes too.
 
 use std::path::{Path, PathBuf};
 
@@ -18,8 +18,7 @@ struct Budget {
 
 const BUDGETS: [Budget; 2] = [
     Budget { name: "first paint", limit: 400, counts: is_first_load },
-    // What a browser stores for a visit without a network.
-    Budget { name: "total", limit: 10_000, counts: offline::is_kept },
+    Budget { name: "total", limit: 9_000, counts: is_stored_code },
 ];
 
 /// Measures the first visits in a browser behind a slow line. A sum of files would miss those that a page fetches
@@ -78,8 +77,12 @@ pub fn measure(dir: &Path) -> Result<Vec<String>> {
     Ok(exceeded)
 }
 
-/// Whether a browser needs a file before the page is usable: the page, styles, scripts, the site's wasm and the index
-/// of the notes.
+/// Whether a browser stores a file for a visit without a network.
+fn is_stored_code(file: &Path) -> bool {
+    offline::is_kept(file) && !file.starts_with("content")
+}
+
+/// Whether a browser needs a file before the page is usable: the page, styles, scripts and the site's wasm.
 fn is_first_load(file: &Path) -> bool {
     // The service worker loads after everything else, and only other sites load the elements.
     if worker::owns(file)
@@ -94,7 +97,7 @@ fn is_first_load(file: &Path) -> bool {
     let extension = file.extension().map(|name| name.to_string_lossy().into_owned()).unwrap_or_default();
     let code = matches!(extension.as_str(), "css" | "js" | "wasm") && !file.starts_with("content");
     // A visit begins with one page; the front page is the largest of the common ones.
-    code || file == Path::new("index.html") || file == Path::new("content/index.json")
+    code || file == Path::new("index.html")
 }
 
 fn length(path: &Path) -> Result<u64> {
@@ -119,7 +122,7 @@ mod tests {
 
     #[test]
     fn each_budget_includes_the_earlier_ones() {
-        check(&["index.html", "style-2.css", "content/index.json", "site-1/kubarium-site_bg.wasm"], [true; 2]);
+        check(&["index.html", "style-2.css", "site-1/kubarium-site_bg.wasm"], [true; 2]);
         let later = [
             "style-later-3.css",
             "style-4/instrument-sans.woff2",
@@ -127,10 +130,9 @@ mod tests {
             "worker-1/kubarium-cluster-etcd_bg.wasm",
             "worker-1/kubarium-cluster-kubernetes_rest.wasm",
             "worker-1/kubarium-machine_linux.wasm",
-            "content/search.txt",
             "site-files-1/transfer.js",
         ];
         check(&later, [false, true]);
-        check(&["404.html", "notes/etcd.html"], [false; 2]);
+        check(&["404.html", "notes/etcd.html", "content/index.json", "content/search.txt"], [false; 2]);
     }
 }
