@@ -4,7 +4,7 @@ use anyhow::{Context, Result};
 use serde_json::Value;
 
 /// One test in this many runs. It shares no factor with the samples of labs and notes, or those would miss some.
-const STRIDE: usize = 5;
+const STRIDE: usize = 7;
 
 /// Selects tests from the JSON of `playwright test --list`, as arguments for Playwright. Tests that one loop declares
 /// have the same line, and run together.
