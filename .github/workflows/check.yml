@@ -56,7 +56,6 @@ jobs:
             test-results
 
   macos:
-    # On main, a failure here would keep the site from being published.
     if: github.event_name == 'pull_request'
     runs-on: macos-15
     timeout-minutes: 45

@@ -1,11 +1,13 @@
-# Publishes the site to GitHub Pages after a green check of main. docs/hosting.md says how to enable it.
+# Builds the site, tries that folder, and publishes it to GitHub Pages. docs/hosting.md says how to enable it.
+#
+# It does not wait for the workflow Check, whose failures only report. Pages takes the commit of a run as the version of
+# the site, so a run that another workflow starts could publish one commit under the name of a later one.
 name: Pages
 
 on:
-  workflow_run:
-    workflows: [Check]
-    types: [completed]
+  push:
     branches: [main]
+  workflow_dispatch:
 
 permissions:
   contents: read
@@ -16,10 +18,8 @@ concurrency:
 
 jobs:
   build:
-    # The branch of a pull request from a fork can be called main too.
-    if: github.event.workflow_run.conclusion == 'success' && github.event.workflow_run.event != 'pull_request'
     runs-on: ubuntu-24.04
-    timeout-minutes: 45
+    timeout-minutes: 60
     permissions:
       contents: read
       pages: read
@@ -27,7 +27,6 @@ jobs:
       - uses: actions/checkout@v6.0.2
         with:
           persist-credentials: false
-          ref: ${{ github.event.workflow_run.head_sha }}
       - id: pages
         uses: actions/configure-pages@v6.0.0
       - uses: ./.github/actions/prepare
@@ -39,6 +38,11 @@ jobs:
           KUBARIUM_REPOSITORY: ${{ github.server_url }}/${{ github.repository }}
         run: |
           cargo xtask dist --base "$BASE_PATH/"
+      - name: Try it under its path
+        env:
+          BASE_PATH: ${{ steps.pages.outputs.base_path }}
+        run: |
+          cargo xtask smoke --base "$BASE_PATH/"
       - uses: actions/upload-pages-artifact@v5.0.0
         with:
           path: dist

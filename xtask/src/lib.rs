@@ -51,6 +51,7 @@ pub mod sh;
 pub mod site;
 mod sitemap;
 mod size;
+mod smoke;
 pub mod stills;
 mod storm;
 mod styles;
@@ -70,6 +71,7 @@ usage: cargo xtask COMMAND
   test [--all] [STEP...]                 the whole check, with the site in a browser; `test help` lists its steps
   dist [--base /x/] [--out DIR]          build the folder to put on any static host; under any path with --base ./;
                                          DIR must be new, empty, or hold only an earlier build
+  smoke [--base /x/] [--dir DIR]         open that folder in Chromium, and run a command in each kind of cluster
   archive [--out FILE] [--target TRIPLE] build an archive with the program and the site: unpack, start bin/kubarium
   package [--dev] [--out DIR]            build the npm package; with --dev quickly, for trying it
   release [--dev] [--only-program]       build and try what a tag publishes, in target/publish;
@@ -124,6 +126,7 @@ pub fn main() -> ExitCode {
         "check" => test::quick(rest),
         "test" => test::main(rest),
         "dist" => dist::main(rest),
+        "smoke" => smoke::main(rest),
         "archive" => archive::main(rest),
         "package" => package::main(rest),
         "release" => release::main(rest),

@@ -25,7 +25,7 @@ static STEPS: [Step; 24] = [
     step(Lane::First, "set-up", &[], set_up, "the tools for building and checking"),
     step(Lane::Code, "chromium", &["set-up"], browser_tools, "the tools for browser tests"),
     step(Lane::Code, "format", &[], format, "rustfmt"),
-    step(Lane::Code, "scripts", &[], scripts::step, "types and lints of JavaScript and TypeScript"),
+    step(Lane::Code, "scripts", &[], scripts::step, "types and lints of scripts, and what browsers support"),
     step(Lane::Code, "clippy", &[], clippy, "no warning from the compiler or Clippy"),
     step(Lane::Code, "tests", &[], tests, "`cargo test`: all native tests, with samples of the content").sampling(
         "seeds, exam tasks, incidents, drills, scenes, steps, other solutions of labs, and edits of a node's files",
@@ -63,7 +63,7 @@ static STEPS: [Step; 24] = [
     step(Lane::Last, "mutants", &[], mutants::step, "tests notice mistakes in changed lines; runs only if you name it"),
 ];
 
-const BROWSER_TESTS: &str = "tests/browser";
+pub const BROWSER_TESTS: &str = "tests/browser";
 
 /// The example of `world` that prints its messages to the page.
 const PARITY: &str = "parity";
@@ -257,7 +257,8 @@ pub fn served(dir: &Path, base: &str) -> Result<String> {
     Ok(url)
 }
 
-fn chromium() -> Result<String> {
+/// The path of the browser.
+pub fn chromium() -> Result<String> {
     setup::chromium().context("no Chromium; `cargo xtask setup` installs it on Debian")
 }
 

@@ -15,7 +15,7 @@ runs:
     - uses: actions/setup-node@v6.4.0
       with:
         node-version: 20.20.2
-    - uses: mamba-org/setup-micromamba@v2.0.4
+    - uses: mamba-org/setup-micromamba@v3.0.0
     - shell: bash
       # Nothing is built twice here, and the runner has a browser.
       run: |
@@ -25,6 +25,6 @@ runs:
       shell: bash
       run: sudo apt-get update && sudo apt-get install --yes ${{ inputs.packages }}
     - if: inputs.cache
-      uses: Swatinem/rust-cache@v2.8.2
+      uses: Swatinem/rust-cache@v2.9.2
       with:
         shared-key: ${{ inputs.cache }}
