@@ -56,7 +56,9 @@ fn with_light_fallback(css: String) -> String {
     if tokens.is_empty() {
         return css;
     }
-    format!("{css}@supports not (color: light-dark(red, red)) {{ :root:root:root {{ color-scheme: light; {tokens} }} }}")
+    format!(
+        "{css}@supports not (color: light-dark(red, red)) {{ :root:root:root {{ color-scheme: light; {tokens} }} }}"
+    )
 }
 
 /// Whether a file is the stylesheet for views that are opened later.

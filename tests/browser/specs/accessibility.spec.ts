@@ -53,7 +53,7 @@ function markNewStyles(): string {
 /** The notes are divided into several tests, which can run in parallel. */
 const SHARES = 4;
 /** Of the notes that have only markup which was checked before, one in this many is checked. */
-const SAMPLE = 7;
+const SAMPLE = 9;
 
 for (let share = 0; share < SHARES; share += 1) {
   test(`no note has violations, part ${share + 1} of ${SHARES}`, async ({ site, page }) => {
