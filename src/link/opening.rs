@@ -2,17 +2,17 @@
 
 use crate::link::session::{self, Course};
 use crate::link::store::kinds::{labs, learning};
-use crate::link::store::{self, Draft, Kind, Origin, backup};
+use crate::link::store::{self, Draft, Kind, Origin, backup, compression};
 use crate::link::world_link::WorldLink;
 use leptos::prelude::*;
 use lesson::MAX_FILE_BYTES;
 use protocol::Session;
 use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::JsFuture;
-use web_sys::{Event, File, HtmlInputElement};
+use web_sys::{Blob, Event, HtmlInputElement};
 
 /// The `accept` of such a button.
-pub const ACCEPT: &str = ".txt,.md,text/plain,text/markdown";
+pub const ACCEPT: &str = ".txt,.md,.gz,text/plain,text/markdown,application/gzip";
 /// How much of a file is read at a time, in bytes. Only a backup can be larger.
 const STRETCH: f64 = (256 << 20) as f64;
 
@@ -43,14 +43,15 @@ fn sort_of(text: &str) -> Sort {
     }
 }
 
-async fn stretch(file: &File, from: f64) -> Result<String, String> {
+async fn stretch(file: &Blob, from: f64) -> Result<String, String> {
     let read = async { JsFuture::from(file.slice_with_f64_and_f64(from, from + STRETCH).ok()?.text()).await.ok() };
     read.await.and_then(|text| text.as_string()).ok_or_else(|| "the browser cannot read the file".to_owned())
 }
 
 /// A file that the learner has chosen. Errors are the end of a sentence.
 pub struct Chosen {
-    file: File,
+    /// Its content, which is expanded if it was compressed.
+    file: Blob,
     /// Its first stretch.
     text: String,
     sort: Sort,
@@ -64,7 +65,7 @@ impl Chosen {
         // Allows the same file to be selected again.
         input.iter().for_each(|input| input.set_value(""));
         async move {
-            let file = file.ok_or("no file was chosen")?;
+            let file = compression::expand(file.ok_or("no file was chosen")?.into()).await?;
             let text = stretch(&file, 0.0).await?;
             Ok(Self { file, sort: sort_of(&text), text })
         }

@@ -33,6 +33,7 @@ pub fn App() -> impl IntoView {
         store::forget_with_the_page();
     } else {
         store::watch_for_races();
+        store::carry_ticks();
     }
 
     let prerendered = Prerendered::read();

@@ -28,6 +28,7 @@ pub mod room;
 pub mod route;
 pub mod scene;
 pub mod session;
+pub mod shelf;
 pub mod store;
 pub mod theme;
 pub mod timeline;

@@ -36,7 +36,8 @@ pub fn download(name: &str, text: &str) {
 /// The same for a list of strings, which together may be longer than a string can be.
 pub fn download_parts(name: &str, parts: &js_sys::Array) {
     let options = BlobPropertyBag::new();
-    options.set_type("text/plain");
+    // Some browsers add an extension that fits the type.
+    options.set_type(if name.ends_with(".gz") { "application/gzip" } else { "text/plain" });
     let Ok(blob) = Blob::new_with_str_sequence_and_options(parts, &options) else { return };
     let Ok(address) = Url::create_object_url_with_blob(&blob) else { return };
     download_from(name, &address);

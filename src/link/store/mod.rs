@@ -1,5 +1,6 @@
 //! [`page::store`] in the real browser. No other module touches the browser's storage, so the export is always complete.
 
+pub mod compression;
 mod database;
 mod local;
 pub mod locks;
@@ -63,6 +64,25 @@ fn settle_race(at: u64) -> Result<(), SplitLoaderError> {
     if get().settle_race(at) {
         announce();
     }
+    Ok(())
+}
+
+/// Adds the ticks that an earlier release has only stored with its clusters to the record of learning, once.
+pub fn carry_ticks() {
+    if get().may_have_uncarried_ticks() {
+        wasm_bindgen_futures::spawn_local(async { _ = start_carrying().await });
+    }
+}
+
+#[wasm_split(library, fallible)]
+fn start_carrying() -> Result<(), SplitLoaderError> {
+    wasm_bindgen_futures::spawn_local(async {
+        let before = read(Kind::Levels);
+        get().carry_all_ticks().await;
+        if read(Kind::Levels) != before {
+            announce();
+        }
+    });
     Ok(())
 }
 

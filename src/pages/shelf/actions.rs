@@ -3,11 +3,12 @@
 use crate::base::{dialog::Dialogs, dom, paint};
 use crate::link::{
     opening::Chosen,
-    store::{self, backup},
+    store::{self, backup, compression},
     world_link::WorldLink,
 };
 use crate::views::share::FILE;
 use leptos::{html, prelude::*, task::spawn_local};
+use page::words::count;
 
 /// A sentence about what an action has done, which may be empty, or the end of one about why it has failed.
 type Outcome = Result<String, String>;
@@ -23,11 +24,38 @@ pub struct Shelf {
     pub changes: Trigger,
     /// The result of the last action.
     pub said: RwSignal<Option<String>>,
+    /// The IDs of the clusters whose boxes are checked.
+    pub selected: RwSignal<Vec<String>>,
 }
 
 impl Shelf {
     pub fn new(world: WorldLink, dialogs: Dialogs) -> Self {
-        Self { world, dialogs, heading: NodeRef::new(), changes: Trigger::new(), said: RwSignal::new(None) }
+        Self {
+            world,
+            dialogs,
+            heading: NodeRef::new(),
+            changes: Trigger::new(),
+            said: RwSignal::default(),
+            selected: RwSignal::default(),
+        }
+    }
+
+    /// Whether the tab shows this cluster, which therefore cannot be deleted.
+    pub fn is_open(self, id: &str) -> bool {
+        self.world.entry().id == id
+    }
+
+    pub fn is_selected(self, id: &str) -> bool {
+        self.selected.read().iter().any(|selected| selected == id)
+    }
+
+    /// Checks or clears the boxes of some clusters.
+    pub fn select(self, ids: &[String], is_selected: bool) {
+        let mut selected = self.selected.write();
+        selected.retain(|id| !ids.contains(id));
+        if is_selected {
+            selected.extend_from_slice(ids);
+        }
     }
 
     /// Runs an action to its end, even if the dialog closes, and reports its result.
@@ -64,7 +92,10 @@ impl Shelf {
         self.world.saved().await;
         let lines = js_sys::Array::new();
         let report = store::get().export(&mut |line| _ = lines.push(&line.into())).await;
-        paint::download_parts(backup::FILE, &lines);
+        match compression::compress(&lines).await {
+            Some(pieces) => paint::download_parts(backup::COMPRESSED_FILE, &pieces),
+            None => paint::download_parts(backup::FILE, &lines),
+        }
         Ok(report.words("The file has", "The file is empty, because nothing is stored yet."))
     }
 
@@ -76,12 +107,15 @@ impl Shelf {
         Ok(said.unwrap_or_default())
     }
 
-    pub async fn delete(self, id: String) -> Outcome {
-        self.world.deleted(&id);
-        store::get().delete(&id).await?;
+    pub async fn delete(self, ids: Vec<String>) -> Outcome {
+        for id in &ids {
+            self.world.deleted(id);
+            store::get().delete(id).await?;
+        }
+
         // There may now be room for what was refused.
         self.world.saved().await;
-        Ok("The cluster is deleted.".to_owned())
+        Ok(format!("Deleted {}. Your progress stays.", count(ids.len() as u32, "cluster")))
     }
 
     pub async fn rename(self, id: String, name: String) -> Outcome {

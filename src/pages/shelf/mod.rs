@@ -1,21 +1,19 @@
 //! The dialog "Your clusters".
 
 mod actions;
+mod groups;
 mod row;
 
 use crate::base::{
     dialog::{Dialog, use_dialogs},
     lazy::{LazyView, wasm_split},
 };
-use crate::link::{
-    opening::Chosen,
-    store::{self, Entry, Kind, Origin, kinds::edits},
-    world_link::WorldLink,
-};
+use crate::link::{opening::Chosen, store};
 use crate::views::share::FileButton;
 use actions::Shelf;
+use groups::{Section, Selection};
 use leptos::prelude::*;
-use row::Row;
+use page::shelf::{Group, Listing};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::Event;
 
@@ -28,13 +26,17 @@ pub(crate) fn lazy_clusters() -> LazyView {
 fn ClustersDialog() -> impl IntoView {
     let dialogs = use_dialogs();
     let shelf = Shelf::new(expect_context(), dialogs);
-    let listing = LocalResource::new(move || {
+    let stored = LocalResource::new(move || {
         shelf.changes.track();
-        read_listing(shelf.world)
+        async move {
+            shelf.world.saved().await;
+            Listing::read(store::get()).await
+        }
     });
 
-    let entries = move || listing.get().map(|listing| listing.entries).unwrap_or_default();
-    let status = move || shelf.said.get().or_else(|| listing.get()?.warning);
+    let listing = Memo::new(move |_| stored.get().unwrap_or_default());
+    let is_empty = move || stored.get().is_some_and(|listing| listing.items.is_empty());
+    let status = move || shelf.said.get().or_else(|| listing.read().warning.clone());
     let import = move |event: Event| {
         let chosen = Chosen::of(&event);
         shelf.change(async move { shelf.import(chosen.await?).await });
@@ -45,14 +47,11 @@ fn ClustersDialog() -> impl IntoView {
             <h2 id="clusters" tabindex="-1" node_ref=shelf.heading>"Your clusters"</h2>
             <Safety />
             <Transition fallback=Reading>
-                <Show when=move || !entries().is_empty() fallback=Nothing>
-                    <ul>
-                        <For each=entries key=|entry| (entry.id.clone(), entry.name.clone(), entry.changed_at) let:entry>
-                            <Row shelf entry />
-                        </For>
-                    </ul>
+                <Show when=move || !is_empty() fallback=Nothing>
+                    <div class="groups">{Group::ALL.map(|group| view! { <Section shelf listing group /> })}</div>
                 </Show>
             </Transition>
+            <Selection shelf listing />
             <p role="status">{status}</p>
             <div class="actions">
                 <button type="button" class="button" on:click=move |_| shelf.run(shelf.export())>
@@ -63,25 +62,6 @@ fn ClustersDialog() -> impl IntoView {
             </div>
         </Dialog>
     }
-}
-
-/// The stored clusters in which something was done.
-#[derive(Clone)]
-struct Listing {
-    entries: Vec<Entry>,
-    warning: Option<String>,
-}
-
-async fn read_listing(world: WorldLink) -> Listing {
-    world.saved().await;
-    let (mut entries, trouble) = store::get().list().await;
-
-    let edited = store::read(Kind::Edits);
-    let has_edits = |entry: &Entry| !edits::of(&edited, &entry.id).is_empty();
-    entries.retain(|entry| entry.inputs > 0 || entry.origin == Origin::Damaged || has_edits(entry));
-
-    let warning = trouble.map(|trouble| format!("The list may be incomplete: {}.", String::from(trouble)));
-    Listing { entries, warning }
 }
 
 /// Says whether the browser has promised to keep the data.

@@ -2,10 +2,10 @@
 
 use super::actions::{Shelf, download_files, download_session};
 use crate::base::dom;
-use crate::link::store::{Entry, Origin};
+use crate::link::store::Origin;
 use crate::views::hooks::after;
 use leptos::{html, prelude::*};
-use page::words::count;
+use page::shelf::{Group, Item, size};
 use wasm_bindgen::JsValue;
 use web_sys::SubmitEvent;
 
@@ -17,11 +17,14 @@ enum Mode {
 }
 
 #[component]
-pub fn Row(shelf: Shelf, entry: Entry) -> impl IntoView {
-    let is_open = shelf.world.entry().id == entry.id;
+pub fn Row(shelf: Shelf, item: Item) -> impl IntoView {
+    let facts = facts(&item);
+    let Item { entry, group, .. } = item;
+    let is_open = shelf.is_open(&entry.id);
     let is_readable = entry.origin != Origin::Damaged;
-    let facts = facts(&entry);
-    let last_command = Some(entry.last_command).filter(|line| !line.is_empty());
+    // In these groups, several clusters can have the same name.
+    let needs_command = matches!(group, Group::Own | Group::PutAside);
+    let last_command = Some(entry.last_command).filter(|line| needs_command && !line.is_empty());
     let id = StoredValue::new(entry.id);
     let name = StoredValue::new(entry.name);
 
@@ -44,7 +47,7 @@ pub fn Row(shelf: Shelf, entry: Entry) -> impl IntoView {
         mode.set(Mode::Showing);
     };
     let delete = move |_| {
-        shelf.change(shelf.delete(id.get_value()));
+        shelf.change(shelf.delete(vec![id.get_value()]));
         finish();
     };
     let rename = move |new_name: String| {
@@ -52,37 +55,65 @@ pub fn Row(shelf: Shelf, entry: Entry) -> impl IntoView {
         finish();
     };
 
+    let is_selected = move || shelf.is_selected(&id.read_value());
+    let select = move |event| shelf.select(&[id.get_value()], event_target_checked(&event));
+    let has_more = RwSignal::new(false);
+    let toggle_more = move |_| {
+        has_more.update(|has_more| *has_more = !*has_more);
+        mode.set(Mode::Showing);
+    };
+
     view! {
         <li aria-current=is_open.then_some("true")>
+            <input
+                type="checkbox"
+                aria-label=format!("Select {}", name.get_value())
+                disabled=is_open
+                prop:checked=is_selected
+                on:change=select
+            />
             <p>
                 <strong>{name.get_value()}</strong>
                 {is_open.then(|| view! { <em class="kind">"open"</em> })}
                 <span>{facts}</span>
                 {last_command.map(|line| view! { <span class="last-command">"Last command: "<code>{line}</code></span> })}
             </p>
-            <div class="actions" node_ref=actions>
-                <Show when=move || mode.get() == Mode::Showing>
-                    <Show when=move || is_readable && !is_open>
-                        <Action verb="Open" name on:click=move |_| shelf.run(shelf.open(id.get_value())) />
-                    </Show>
-                    <Action verb="Rename" name on:click=move |_| switch(Mode::Renaming) />
-                    <Action verb="Download" name on:click=move |_| shelf.run(download_session(id.get_value())) />
-                    <Show when=move || is_readable>
-                        <Action verb="Save files" name on:click=move |_| shelf.run(download_files(id.get_value())) />
-                    </Show>
-                    <Show when=move || !is_open>
-                        <Action verb="Delete" name on:click=move |_| switch(Mode::Deleting) />
-                    </Show>
+            <div class="actions">
+                <Show when=move || is_readable && !is_open>
+                    <Action verb="Open" name on:click=move |_| shelf.run(shelf.open(id.get_value())) />
                 </Show>
-                <Show when=move || mode.get() == Mode::Renaming>
-                    <NameForm name=name.get_value() on_save=rename />
-                    <Action verb="Keep" name on:click=move |_| switch(Mode::Showing) />
-                </Show>
-                <Show when=move || mode.get() == Mode::Deleting>
-                    <Action verb="Keep" name on:click=move |_| switch(Mode::Showing) />
-                    <Action verb="Yes, delete" name on:click=delete />
-                </Show>
+                <button
+                    type="button"
+                    class="button small"
+                    aria-label=format!("More for {}", name.get_value())
+                    aria-expanded=move || has_more.get().to_string()
+                    on:click=toggle_more
+                >
+                    "More"
+                </button>
             </div>
+            <Show when=move || has_more.get()>
+                <div class="actions more" node_ref=actions>
+                    <Show when=move || mode.get() == Mode::Showing>
+                        <Action verb="Rename" name on:click=move |_| switch(Mode::Renaming) />
+                        <Action verb="Download" name on:click=move |_| shelf.run(download_session(id.get_value())) />
+                        <Show when=move || is_readable>
+                            <Action verb="Save files" name on:click=move |_| shelf.run(download_files(id.get_value())) />
+                        </Show>
+                        <Show when=move || !is_open>
+                            <Action verb="Delete" name on:click=move |_| switch(Mode::Deleting) />
+                        </Show>
+                    </Show>
+                    <Show when=move || mode.get() == Mode::Renaming>
+                        <NameForm name=name.get_value() on_save=rename />
+                        <Action verb="Keep" name on:click=move |_| switch(Mode::Showing) />
+                    </Show>
+                    <Show when=move || mode.get() == Mode::Deleting>
+                        <Action verb="Keep" name on:click=move |_| switch(Mode::Showing) />
+                        <Action verb="Yes, delete" name on:click=delete />
+                    </Show>
+                </div>
+            </Show>
         </li>
     }
 }
@@ -109,21 +140,15 @@ fn NameForm(name: String, #[prop(into)] on_save: Callback<(String,)>) -> impl In
     }
 }
 
-fn size(bytes: u64) -> String {
-    if bytes < 1_000_000 { format!("{} kB", bytes.div_ceil(1000)) } else { format!("{} MB", bytes.div_ceil(1_000_000)) }
-}
-
 /// The line below a name.
-fn facts(entry: &Entry) -> String {
+fn facts(Item { entry, bytes, progress, .. }: &Item) -> String {
     let origin = match entry.origin {
-        Origin::Own => "Your cluster",
-        Origin::Lab => "Lab",
-        Origin::Exam => "Exam task",
-        Origin::Opened => "From a link or a file",
-        Origin::Damaged => "Damaged",
+        Origin::Own | Origin::Lab | Origin::Exam => "",
+        Origin::Opened => "From a link or a file · ",
+        Origin::Damaged => "Damaged · ",
     };
     let date = js_sys::Date::new(&JsValue::from(entry.changed_at as f64));
     let (year, month, day) = (date.get_full_year(), date.get_month() + 1, date.get_date());
     let time = format!("{year}-{month:02}-{day:02} {:02}:{:02}", date.get_hours(), date.get_minutes());
-    format!("{origin} · {time} · {} · {}", count(entry.inputs, "input"), size(entry.size))
+    format!("{origin}{progress} · {} · {time}", size(*bytes))
 }

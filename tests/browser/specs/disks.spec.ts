@@ -30,6 +30,7 @@ test('after a deployment, a long session starts from its disks and says so', asy
 
   await page.goto('labs');
   await choose(page, 'Clusters', 'Your clusters');
+  await button(page, 'More for A bare machine').click();
   const download = page.waitForEvent('download');
   await button(page, 'Save files A bare machine').click();
   expect(readFileSync(await (await download).path(), 'latin1')).toContain('my-42');

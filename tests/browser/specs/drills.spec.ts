@@ -1,6 +1,7 @@
 // Drills: a round by keyboard, the map, the end of a note on a phone, and an embedded round.
 import type { Page } from '@playwright/test';
 import { readFileSync } from 'node:fs';
+import { gunzipSync } from 'node:zlib';
 import { button, door, excess, expect, test, violations } from '../support/site';
 
 const prompt = (page: Page) => page.getByRole('textbox', { name: 'Your command' });
@@ -48,7 +49,7 @@ test('a new command comes as an example, and then from memory', async ({ page })
   await expect(page.getByText('Safari deletes it after seven days')).toBeVisible();
   await button(page, 'Export or import…').click();
   const [download] = await Promise.all([page.waitForEvent('download'), button(page, 'Export everything').click()]);
-  expect(readFileSync(await download.path(), 'utf8')).toContain('value kubarium.drills ');
+  expect(gunzipSync(readFileSync(await download.path())).toString()).toContain('value kubarium.drills ');
 });
 
 test('a drill says so if the storage is full, and starts no Kubernetes for etcdctl', async ({ page, context }) => {

@@ -2,12 +2,13 @@
 import { button, choose, ETCD, expect, newCluster, Site, test, violations } from '../support/site';
 import { HOUR, sessionFile, sessionLink, WORLDS } from '../support/session';
 import { readFileSync } from 'node:fs';
+import { gunzipSync, gzipSync } from 'node:zlib';
 import type { Page } from '@playwright/test';
 
 const dialog = (page: Page) => page.getByRole('dialog', { name: 'Your clusters' });
 const about = (page: Page) => page.getByRole('status', { name: 'About your session' });
 const elsewhere = (page: Page) => page.getByRole('status', { name: 'Open in another tab' });
-const file = (text: string) => ({ name: 'x.txt', mimeType: 'text/plain', buffer: Buffer.from(text) });
+const file = (text: string | Buffer) => ({ name: 'x.txt', mimeType: 'text/plain', buffer: Buffer.from(text) });
 const putting = (value: string) => [`etcdctl put mine ${value}`];
 const mine = (site: Site) => site.outputOf('etcdctl get mine --print-value-only');
 
@@ -32,7 +33,9 @@ test('two links leave your cluster, which you can rename, open, export, delete a
   await listed(page, 3);
   await expect(dialog(page).getByRole('listitem').first()).toContainText('Last command: etcdctl put mine two');
   expect(await violations(page, 'dialog')).toEqual([]);
-  await dialog(page).getByRole('listitem').filter({ hasText: 'Your cluster' }).getByRole('button', { name: /^Rename/ }).click();
+  const own = dialog(page).getByRole('listitem').filter({ hasNotText: 'From a link' });
+  await own.getByRole('button', { name: /^More/ }).click();
+  await own.getByRole('button', { name: /^Rename/ }).click();
   await expect(dialog(page).getByRole('textbox', { name: 'Name' })).toBeFocused();
   await dialog(page).getByRole('textbox', { name: 'Name' }).fill('<b>work</b>');
   await page.keyboard.press('Enter');
@@ -41,6 +44,8 @@ test('two links leave your cluster, which you can rename, open, export, delete a
   const download = page.waitForEvent('download');
   await button(page, 'Export everything').click();
   const backup = await (await download).path();
+  expect((await download).suggestedFilename()).toBe('kubarium-backup.txt.gz');
+  await button(page, 'More for <b>work</b>').click();
   await button(page, 'Delete <b>work</b>').click();
   await button(page, 'Yes, delete <b>work</b>').click();
   await expect(dialog(page).getByRole('listitem')).toHaveCount(2);
@@ -158,7 +163,7 @@ test('without a database, a hidden page leaves its work, and one that cannot ask
   await listed(page, 1);
   const download = page.waitForEvent('download');
   await button(page, 'Export everything').click();
-  const session = /^session \S+ (.*)$/m.exec(readFileSync(await (await download).path(), 'utf8'))?.[1] ?? '';
+  const session = /^session \S+ (.*)$/m.exec(gunzipSync(readFileSync(await (await download).path())).toString())?.[1] ?? '';
   expect(atob(session)).toContain('put mine refused');
 });
 
@@ -243,13 +248,39 @@ test('any button opens any of the files, and says what it has added', async ({ s
   for (const [text, said] of [
     ['kubarium-progress 1\nsolved watch\n', 'Imported progress in labs.'],
     [`\ufeff${RELEASED.backup.replaceAll('\n', '\r\n')}`, 'already has everything'],
+    [gzipSync(RELEASED.backup).subarray(0, -20), 'it is damaged or cut short'],
     ['---\ntitle: Mine\n---\n', 'Imported drafts of labs.'],
-  ]) {
+  ] as const) {
     await page.getByLabel('Import', { exact: true }).setInputFiles(file(text));
     await expect(dialog(page).getByRole('status')).toContainText(said);
   }
   await button(page, 'Open Three etcd members').click();
   await expect(site.log).toContainText('put mine own');
+});
+
+test('a long list shows your own clusters, folds the others, and deletes several at once', async ({ site, page }) => {
+  await site.open('labs');
+  await choose(page, 'Clusters', 'Your clusters');
+  const links = ['a', 'b', 'c'].map((value) => sessionFile(WORLDS.etcd, putting(value), 6_000_000));
+  for (const [index, text] of [RELEASED.backup, ...links].entries()) {
+    // An entry whose ID and name are the digit of the index.
+    const entry = Buffer.from([1, 48 + index, 1, 48 + index, 0, 1, 1, 1, 1]).toString('base64');
+    await page.getByLabel('Import', { exact: true }).setInputFiles(file(index ? `kubarium-backup 1\nsession ${entry} ${text}` : text));
+    await expect(dialog(page).getByRole('listitem')).toHaveCount(index + 2);
+  }
+  await page.keyboard.press('Escape');
+  await listed(page, 4);
+  await dialog(page).getByText('Labs and incidents').click();
+  await expect(dialog(page).getByRole('listitem').last()).toContainText('First steps');
+
+  await dialog(page).getByRole('checkbox', { name: 'Select all in Your own' }).check();
+  await dialog(page).getByRole('checkbox', { name: 'Select 2', exact: true }).uncheck();
+  await button(page, 'Delete selected').click();
+  await expect(button(page, 'Keep')).toBeFocused();
+  expect(await violations(page, 'dialog')).toEqual([]);
+  await button(page, 'Yes, delete').click();
+  await expect(dialog(page).getByRole('status')).toContainText('Deleted 3 clusters');
+  await expect(dialog(page).getByRole('listitem')).toHaveText([/put mine b/, /First steps/]);
 });
 
 test('two tabs of the editor for labs keep a draft each', async ({ page, context, site: _ }) => {

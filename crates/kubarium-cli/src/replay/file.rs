@@ -30,6 +30,11 @@ fn text_of(operand: &str) -> std::io::Result<String> {
         return Err(std::io::Error::other(format!("it is larger than {} MiB", BYTES_MAX >> 20)));
     }
 
+    if bytes.starts_with(&backup::GZIP_MAGIC) {
+        let advice = "it is damaged, or expands to more than 64 MiB: unpack it with gunzip first";
+        bytes = shell::gunzip(&bytes).ok_or_else(|| std::io::Error::other(advice))?;
+    }
+
     Ok(String::from_utf8_lossy(&bytes).into_owned())
 }
 
@@ -39,7 +44,7 @@ fn in_text(text: &str, cluster: Option<u64>) -> Result<Session, String> {
         return in_export(text, cluster);
     }
     if cluster.is_some() {
-        return Err(format!("--cluster only applies to an export, such as {}", backup::FILE));
+        return Err(format!("--cluster only applies to an export, such as {}", backup::COMPRESSED_FILE));
     }
     if text.is_empty() {
         return Err("it is empty".to_owned());

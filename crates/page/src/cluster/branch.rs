@@ -4,11 +4,10 @@
 use super::handover::Held;
 use super::keeper::{Keeper, Role, Standing};
 use super::{Cluster, wording};
-use crate::session::{self, Course, Record};
+use crate::session::{self, Record};
 use crate::store::heads::{self, Slot};
-use crate::store::{Browser, Draft, Entry, Origin};
+use crate::store::{Browser, Draft, Entry, Origin, Remark};
 use protocol::{ClockControl, EtcdRelease, LabSetup, Session, Setup};
-use std::sync::Arc;
 
 impl<B: Browser> Cluster<'_, B> {
     /// The session that this page has put aside last.
@@ -88,13 +87,17 @@ impl<B: Browser> Cluster<'_, B> {
         self.wake();
     }
 
+    /// Whether this tab writes the session, and has read it. Otherwise, it cannot put it aside.
+    pub(super) fn can_replace_session(&self) -> bool {
+        self.keeper.may_write() && self.keeper.standing != Standing::Awaited
+    }
+
     pub(super) fn start_over(&mut self, lab: LabSetup) {
-        // An attempt that the store has not returned yet cannot be put aside.
-        if !self.keeper.may_write() || self.keeper.standing == Standing::Awaited {
+        if !self.can_replace_session() {
             return self.hold(Held::StartOver(lab));
         }
 
-        self.put_copy_aside(wording::EARLIER_ATTEMPT);
+        self.put_copy_aside(Remark::EarlierAttempt);
         self.keeper.replace(Session::of_lab(self.store.browser().random(), lab).with_alias_k());
         self.keeper.standing = Standing::Current;
         self.restart();
@@ -147,7 +150,7 @@ impl<B: Browser> Cluster<'_, B> {
         let mut earlier = self.session().clone();
         let has_later_inputs = input < earlier.log.len() && self.is_touched();
         earlier.cut(input, at);
-        self.put_copy_aside(wording::BEFORE_GOING_BACK);
+        self.put_copy_aside(Remark::BeforeGoingBack);
         self.keeper.replace(earlier);
         self.restart();
 
@@ -155,24 +158,25 @@ impl<B: Browser> Cluster<'_, B> {
         self.state.notice = Some(wording::went_back(has_later_inputs));
     }
 
-    /// Keeps the current session as an entry of its own, unless the one that was put aside continues it.
-    fn put_copy_aside(&mut self, remark: &str) {
-        let course = self.keeper.record_to_store().course();
-        let entry = &self.keeper.entry;
-        let has_it = |aside: &Draft| aside.entry.id != entry.id && aside.continues(course.digest());
-
-        if self.is_touched() && !self.aside.as_ref().is_some_and(has_it) {
-            self.aside = Some(self.store_copy(course, remark));
+    /// Keeps the current session with its disks as an entry of its own, unless the one that was put aside continues it.
+    pub(super) fn put_copy_aside(&mut self, remark: Remark) {
+        if !self.is_touched() {
+            return;
         }
-    }
 
-    /// Stores a course of the current session under its name with a remark.
-    fn store_copy(&self, course: Arc<Course>, remark: &str) -> Draft {
-        let entry = self.store.new_entry(format!("{} ({remark})", self.entry().name), self.entry().origin);
-        let copy = Draft::of(entry, course, None);
+        let course = self.keeper.record_to_store().course();
+        let has_it = |aside: &Draft| aside.entry.id != self.keeper.entry.id && aside.continues(course.digest());
+        let copy = match self.aside.take().filter(has_it) {
+            // It is stored again, because another tab may have deleted it.
+            Some(aside) => Draft { base: None, ..aside },
+            None => {
+                let entry = self.store.new_entry(remark.add_to(&self.entry().name), self.entry().origin);
+                Draft { disks: self.keeper.disks.clone(), ..Draft::of(entry, course, None) }
+            }
+        };
 
         self.store.post(copy.clone());
-        copy
+        self.aside = Some(copy);
     }
 
     /// Opens a session from a link or a file.
@@ -195,11 +199,19 @@ impl<B: Browser> Cluster<'_, B> {
         }
     }
 
-    /// Opens a session of the store.
+    /// Opens a session of the store. An earlier attempt at a note or a lab becomes the current one.
     ///
     /// # Errors
     /// Why it is invalid; the current one then stays.
     pub fn open_stored(&mut self, draft: Draft) -> Result<(), String> {
+        if let Some(current) = self.current_attempt(&draft) {
+            if current.entry.id != self.entry().id {
+                self.choose(current);
+            }
+            self.bring_back(Box::new(draft));
+            return Ok(());
+        }
+
         let mut keeper = Keeper::of_draft(draft)?;
         // Another tab may have continued it, so it is read again.
         keeper.standing = Standing::Awaited;

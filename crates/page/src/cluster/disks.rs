@@ -9,7 +9,7 @@ use super::worker::Worker;
 use super::{Cluster, Phase, wording};
 use crate::provenance::{self, BootReason};
 use crate::session::Record;
-use crate::store::{Browser, Snapshot};
+use crate::store::{Browser, Remark, Snapshot};
 use calendar::micros::SECOND;
 use protocol::capture::{Report, Request};
 use protocol::{Input, Session, ToWorld};
@@ -177,11 +177,11 @@ impl<B: Browser> Cluster<'_, B> {
             // The new log begins with them. Without them, the copy opens with a replay.
             self.keeper.disks = None;
             if let Some(old) = self.keeper.before_recovery.take() {
-                self.keep_original(old.course(), wording::BEFORE_BOOT);
+                self.keep_original(old.course(), Remark::BeforeBoot);
             }
         } else if self.disks_of_other_build().is_some() && !self.run.captures.has_same_work {
             // They may have work that the replay has not made, and the next capture replaces them.
-            self.keep_original(self.record().course(), wording::BEFORE_UPDATE);
+            self.keep_original(self.record().course(), Remark::BeforeUpdate);
         }
 
         self.store_latest_disks();

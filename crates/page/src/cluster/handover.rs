@@ -2,21 +2,34 @@
 //! with what the writer has stored.
 
 use super::keeper::Role;
+use super::note::Restart;
 use super::{Claim, Cluster, Phase};
-use crate::store::Browser;
+use crate::store::{Browser, Draft};
 use protocol::{Input, LabSetup};
 
 /// A change that waits until this tab is the writer.
 pub enum Held {
     Input(Input),
-    GoBack { input: usize, at: u64 },
+    /// An input with which the page does a step for the reader.
+    Move(Input),
+    GoBack {
+        input: usize,
+        at: u64,
+    },
     StartOver(LabSetup),
+    RestartSteps(Restart),
+    BringBack(Box<Draft>),
 }
 
 impl Held {
-    /// Keys, messages and moments have only meant something on the screen as it was.
+    /// Keys, messages and moments have only meant something on the screen as it was, and another tab may have done
+    /// the step of a move.
     pub fn outlasts_replay(&self) -> bool {
-        matches!(self, Self::Input(Input::Submit { .. } | Input::Fault { .. } | Input::Files(_)) | Self::StartOver(_))
+        match self {
+            Self::Input(input) => matches!(input, Input::Submit { .. } | Input::Fault { .. } | Input::Files(_)),
+            Self::Move(_) | Self::GoBack { .. } => false,
+            Self::StartOver(_) | Self::RestartSteps(_) | Self::BringBack(_) => true,
+        }
     }
 }
 
@@ -81,8 +94,11 @@ impl<B: Browser> Cluster<'_, B> {
             match held {
                 _ if self.is_catching_up() => self.held.push(held),
                 Held::Input(input) => self.give(input),
+                Held::Move(input) => self.make_move(input),
                 Held::GoBack { input, at } => self.go_back(input, at),
                 Held::StartOver(lab) => self.start_over(lab),
+                Held::RestartSteps(restart) => self.restart_with_files(restart),
+                Held::BringBack(attempt) => self.bring_back(attempt),
             }
         }
     }

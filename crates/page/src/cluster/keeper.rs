@@ -115,7 +115,15 @@ impl Keeper {
             self.standing = Standing::Current;
         }
 
-        let Some(stored) = stored else { return false };
+        let Some(stored) = stored else {
+            if is_awaited && self.record.session().log.is_empty() {
+                // The head of a deleted session still has its ticks.
+                let mut start = self.record.session().clone();
+                start.cut(0, 0);
+                self.record = Record::of(start);
+            }
+            return false;
+        };
         let known_digests = [self.base, Some(self.record_to_store().course().digest())];
         let is_new = is_awaited || !known_digests.contains(&Some(stored.entry.digest));
         if is_new {

@@ -4,6 +4,7 @@
 //! worker's messages and for the database later. After an event, draw the state, and carry out
 //! [the effects](Cluster::next_effect) in order.
 
+mod attempt;
 mod branch;
 mod disks;
 mod handover;
@@ -15,6 +16,7 @@ mod navigation;
 mod need;
 mod note;
 mod original;
+mod own_files;
 mod queue;
 mod recovery;
 pub mod saving;

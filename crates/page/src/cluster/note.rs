@@ -1,6 +1,8 @@
 //! What notes need of the cluster: one of their own for steps, the steps that are done in it, and the blocks that have run.
 
+use super::handover::Held;
 use super::keeper::{Keeper, Standing};
+use super::own_files::OwnFiles;
 use super::{Cluster, Phase, wording};
 use crate::session::Record;
 use crate::store::kinds::learning;
@@ -27,6 +29,13 @@ impl NoteCluster {
         let session = Session::of_lab(store.browser().random(), self.setup.clone()).with_alias_k();
         Keeper::new(entry, Record::of(session), Standing::Awaited)
     }
+}
+
+/// The way back to the starting state of a note or a lab.
+pub struct Restart {
+    setup: LabSetup,
+    /// A function, so that its code is no part of the first download.
+    own_files: Box<dyn Fn(&Keeper) -> OwnFiles>,
 }
 
 impl<B: Browser> Cluster<'_, B> {
@@ -61,11 +70,35 @@ impl<B: Browser> Cluster<'_, B> {
         }
     }
 
-    /// Returns the open cluster of a note or a lab to its starting state, and keeps a copy of the work in it.
-    pub(crate) fn restart_steps(&mut self, setup: LabSetup) {
+    /// Returns the open cluster of a note or a lab to its starting state, and keeps a copy of the work in it. In a
+    /// note, the reader keeps the files that do not come from the `scripts` of its steps.
+    pub(crate) fn restart_steps(&mut self, setup: LabSetup, scripts: Vec<String>) {
+        // The hidden scripts of a lab are inputs too, so their files cannot be told from the reader's.
+        let is_note = setup.note().is_some();
+        let own_files =
+            move |keeper: &Keeper| if is_note { OwnFiles::find(keeper, &scripts) } else { OwnFiles::default() };
+        self.restart_with_files(Restart { setup, own_files: Box::new(own_files) });
+    }
+
+    pub(super) fn restart_with_files(&mut self, restart: Restart) {
+        if !self.can_replace_session() {
+            return self.hold(Held::RestartSteps(restart));
+        }
+
         let has_work = self.is_touched();
-        self.start_over(setup);
-        self.state.notice = has_work.then(wording::started_fresh);
+        let files = (restart.own_files)(&self.keeper);
+        self.start_over(restart.setup);
+        self.held.extend(files.inputs.into_iter().map(Held::Input));
+        self.state.notice = has_work.then(|| wording::restarted_steps(&files.names));
+    }
+
+    /// Gives an input with which the page does a step. An outdated tab catches up instead, because the step may be done.
+    pub(crate) fn make_move(&mut self, input: Input) {
+        match input {
+            _ if !self.keeper.may_write() => self.hold(Held::Move(input)),
+            Input::Submit { text, .. } => self.submit(text),
+            _ => self.input(input),
+        }
     }
 
     /// Stores with the session that a step is done.

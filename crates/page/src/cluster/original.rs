@@ -4,7 +4,7 @@ use super::keeper::Standing;
 use super::{Cluster, wording};
 use crate::provenance::{Caveat, Section};
 use crate::session::{Course, encode};
-use crate::store::{Browser, Draft, Entry};
+use crate::store::{Browser, Draft, Entry, Remark};
 use fnv1a::Fnv64;
 use protocol::{CommandView, Ended, SESSION_VERSION, Session, TERMINALS_MAX};
 use std::sync::Arc;
@@ -41,19 +41,19 @@ impl<B: Browser> Cluster<'_, B> {
         self.keeper.replace(session);
 
         if is_only_copy && !preserves(&self.record().course(), &stored) {
-            self.keep_original(stored, wording::BEFORE_UPDATE);
+            self.keep_original(stored, Remark::BeforeUpdate);
         }
         self.store_soon();
     }
 
     /// Stores a copy with its disks, and the open session only after that.
-    pub(super) fn keep_original(&mut self, course: Arc<Course>, remark: &str) {
+    pub(super) fn keep_original(&mut self, course: Arc<Course>, remark: Remark) {
         // Another tab, or this one after a reload, makes the same copy.
         let content =
             Fnv64(course.digest().0).bytes(self.entry().id.as_bytes()).bytes(&encode(&course.session().ended));
         let entry = Entry {
             id: format!("{:x}", content.0),
-            name: format!("{} ({remark})", self.entry().name),
+            name: remark.add_to(&self.entry().name),
             ..self.entry().touched(self.store.browser().now())
         };
         self.store.post(Draft { disks: self.keeper.disks.clone(), ..Draft::of(entry, course, None) });

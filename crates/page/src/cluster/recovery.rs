@@ -6,7 +6,7 @@
 use super::disks::Event;
 use super::{Cluster, Effect, Notice, Phase, wording};
 use crate::session::Record;
-use crate::store::Browser;
+use crate::store::{Browser, Remark};
 use calendar::micros::SECOND;
 use protocol::{ClockControl, Input, Logged, REPLAY_REPORT_INTERVAL, Session, TerminalId};
 
@@ -226,7 +226,7 @@ impl<B: Browser> Cluster<'_, B> {
         if let Some(whole) = self.keeper.before_recovery.take().map(|record| record.course())
             && self.keeper.record.course().inputs_at(whole.digest()).is_none()
         {
-            self.keep_original(whole, wording::BEFORE_RECOVERY);
+            self.keep_original(whole, Remark::BeforeRecovery);
         }
         self.tell_disks(Event::Opened);
         self.store_soon();

@@ -5,6 +5,7 @@
 //!    waits for it.
 //! 3. [`Cluster::end_round`] takes the result, and says whether another round follows.
 
+use super::attempt::Absorbed;
 use super::keeper::{Keeper, Role, Standing};
 use super::worker::Worker;
 use super::{Claim, Cluster, Effect, Phase, wording};
@@ -23,6 +24,7 @@ pub(super) struct Saving {
     pub switches: u64,
     /// The id of the session whose lock this page has.
     locked: Option<String>,
+    pub absorbed: Vec<Absorbed>,
 }
 
 /// One round, with what it has found out so far.
@@ -89,6 +91,12 @@ pub async fn exchange<'store, B: Browser + 'store>(tab: &impl Tab<'store, B>, ro
         store.collect().await;
     }
     flush().await;
+
+    // Until everything is written, a copy may be all that is left of an attempt.
+    while let Some(absorbed) = tab.with(|cluster| cluster.saving.absorbed.pop_if(|_| store.unwritten().is_empty())) {
+        // A copy that stays does no harm.
+        _ = store.delete_absorbed(&absorbed.copy_id, &absorbed.current_id).await;
+    }
 
     let is_awaited = tab.with(|cluster| match cluster.keeper.role {
         Role::Claiming(_) if round.is_writer => true,
@@ -226,6 +234,9 @@ impl<B: Browser> Cluster<'_, B> {
             self.state.restored += 1;
         }
 
+        if self.release_attempt() {
+            return;
+        }
         if is_replaced && !was_awaited {
             self.replay_taken();
         } else if matches!(self.worker, Worker::Idle(_)) {

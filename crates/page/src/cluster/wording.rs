@@ -10,13 +10,6 @@ use protocol::{Input, disks::DISKS_MAX};
 /// The most characters of a command that a notice quotes.
 const QUOTED_MAX: usize = 80;
 
-/// What the name of a copy says about it.
-pub(super) const EARLIER_ATTEMPT: &str = "earlier attempt";
-pub(super) const BEFORE_GOING_BACK: &str = "before you went back";
-pub(super) const BEFORE_RECOVERY: &str = "as it failed";
-pub(super) const BEFORE_UPDATE: &str = "before the update";
-pub(super) const BEFORE_BOOT: &str = "before the restart";
-
 pub(super) const STORE_NOT_LOADED: &str = "the code for storing it could not be loaded";
 
 pub(super) fn cluster_name(entry: &Entry, lab: Option<&str>) -> String {
@@ -66,6 +59,24 @@ fn with_aside(change: &str, aside: Option<&str>) -> Notice {
 
 pub(super) fn started_fresh() -> Notice {
     with_aside("A new cluster was started.", Some("What you did in the one before was put aside."))
+}
+
+/// `names` are the reader's files and folders that the new cluster has too.
+pub(super) fn restarted_steps(names: &[String]) -> Notice {
+    let kept = match names {
+        [] => return started_fresh(),
+        [only] => only.clone(),
+        [first, second] => format!("{first} and {second}"),
+        [first, others @ ..] => format!("{first} and {} more", others.len()),
+    };
+    with_aside(
+        &format!("A new cluster was started with your own files ({kept})."),
+        Some("The one before was put aside."),
+    )
+}
+
+pub(super) fn brought_back() -> Notice {
+    with_aside("You continue with this attempt.", Some("The other one was put aside."))
 }
 
 pub(super) fn opened(is_put_aside: bool) -> Notice {

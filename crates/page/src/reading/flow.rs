@@ -40,8 +40,9 @@ pub enum Event<'a, Request> {
 pub enum Effect {
     /// Turn to the cluster of a note.
     OpenNote(NoteCluster),
-    /// Return the open cluster to this starting state, and keep a copy of the work in it.
-    StartOver(LabSetup),
+    /// Return the open cluster to this starting state, and keep a copy of the work in it. With the commands of all
+    /// steps, by which the reader's own files are told from theirs.
+    StartOver(LabSetup, Vec<String>),
     /// Leave an exercise, and begin a cluster of the reader's own.
     StartFresh(Setup),
     /// Store with the session that the step with this id is done.
@@ -82,16 +83,18 @@ impl Effect {
     pub fn apply(self, cluster: &mut Cluster<impl Browser>) -> Option<Order> {
         match self {
             Self::OpenNote(note) => cluster.open_note(&note),
-            Self::StartOver(setup) => cluster.restart_steps(setup),
+            Self::StartOver(setup, scripts) => cluster.restart_steps(setup, scripts),
             Self::StartFresh(setup) => {
                 cluster.leave_lab();
                 cluster.start_fresh(setup);
             }
             Self::FinishStep(id) => cluster.finish_step(&id),
             Self::Check(script) => cluster.check(script),
-            Self::Submit(script) => cluster.submit(script),
+            Self::Submit(script) => {
+                cluster.make_move(Input::Submit { terminal: cluster.state().terminals.active, text: script })
+            }
             Self::RunBlock { script, clean_up } => cluster.run_block(script, clean_up),
-            Self::Press { component, fault } => cluster.input(Input::Fault { component, fault }),
+            Self::Press { component, fault } => cluster.make_move(Input::Fault { component, fault }),
             Self::Interrupt => cluster.interrupt(),
             Self::Clock(control) => cluster.control_clock(control),
             Self::Order(order) => return Some(order),

@@ -1,13 +1,19 @@
 //! The whole store as one file. It is text with a line for each thing: `session ENTRY TEXT` or `value KEY TEXT`, where
 //! all but the key is in base64. It is written and read line by line, so its size has no limit. A line
-//! `disks HEADER BLOB…` belongs to the session in the next line.
+//! `disks HEADER BLOB…` belongs to the session in the next line. The site compresses the file with gzip.
 
+use super::attempts::{Ticks, current_id};
 use super::{Browser, Draft, Entry, Kind, Origin, Records, Snapshot, Store, Written};
 use crate::session::{self, FILE_BYTES};
 use base64::{Engine, engine::general_purpose::STANDARD};
 use std::sync::Arc;
 
 pub const FILE: &str = "kubarium-backup.txt";
+pub const COMPRESSED_FILE: &str = "kubarium-backup.txt.gz";
+/// The first bytes of a compressed file.
+pub const GZIP_MAGIC: [u8; 2] = [0x1f, 0x8b];
+/// The most bytes to which an import expands a file. A larger export is not compressed.
+pub const COMPRESSIBLE_MAX: u64 = 512 << 20;
 /// The first line.
 pub const HEAD: &str = "kubarium-backup 1";
 
@@ -121,7 +127,7 @@ impl<B: Browser> Store<B> {
     /// Begins an import.
     pub fn import(&self) -> Import<'_, B> {
         self.flush_records();
-        Import { store: self, line: String::new(), lines: 0, disks: None, report: Report::default() }
+        Import { store: self, line: String::new(), lines: 0, disks: None, ticks: Vec::new(), report: Report::default() }
     }
 }
 
@@ -133,6 +139,8 @@ pub struct Import<'a, B> {
     lines: usize,
     /// Those in the previous line.
     disks: Option<Arc<Snapshot>>,
+    /// They wait for the end, because the record of learning, which follows the sessions, knows their true levels.
+    ticks: Vec<Ticks>,
     report: Report,
 }
 
@@ -194,13 +202,18 @@ impl<B: Browser> Import<'_, B> {
 
     /// Stores a session, unless the store has it.
     pub async fn add_session(&mut self, draft: &Draft) {
+        self.ticks.extend(Ticks::of_draft(draft));
+
         let (new, known) = (&draft.entry, self.store.stored_entries().await.unwrap_or_default());
         // An earlier import may have made it a copy. But labs and exams find their session by its id.
         let has_id = known.iter().any(|entry| entry.id == new.id);
-        if (has_id || new.origin == Origin::Opened) && known.iter().any(|entry| entry.digest == new.digest) {
+        let is_put_aside = draft.session().and_then(|session| current_id(new, session)).is_some_and(|id| id != new.id);
+        if (has_id || is_put_aside || new.origin == Origin::Opened)
+            && known.iter().any(|entry| entry.digest == new.digest)
+        {
             return;
         }
-        match self.store.write(draft).await.map_err(String::from) {
+        match self.store.write_imported(draft).await.map_err(String::from) {
             Ok(Written::Outdated) => {}
             Ok(Written::Stored | Written::Copied(_)) => self.report.sessions += 1,
             Err(reason) => self.report.troubles.push(format!("“{}” was not imported: {reason}.", new.name)),
@@ -210,6 +223,7 @@ impl<B: Browser> Import<'_, B> {
     /// Ends the last line, and says what has changed.
     pub async fn finish(mut self) -> Report {
         self.feed("\n").await;
+        self.store.carry(&self.ticks);
         self.report
     }
 }

@@ -1,6 +1,7 @@
 //! The disks of a session in the database: a header, and each blob under its hash. All their keys in [`Table::Files`]
 //! begin with the session's id, so that one request reads or deletes them.
 
+use super::attempts::Ticks;
 use super::snapshot::{Header, Snapshot};
 use super::tables::{Table, Tables, Transaction, Trouble};
 use super::{Browser, Draft, Origin, Store};
@@ -24,7 +25,23 @@ fn end_key(id: &str) -> String {
     header_key(id) + "~"
 }
 
+/// Its key in [`Table::Users`]. Among the blobs, earlier releases would take it for one.
+fn size_key(id: &str) -> String {
+    format!("size {id}")
+}
+
 impl<T: Transaction> Tables<T> {
+    /// The bytes of a session's disks.
+    pub async fn disks_size(&self, id: &str) -> Result<u64, Trouble> {
+        if let Some(size) = self.get(Table::Users, &size_key(id)).await?.and_then(|bytes| bytes.try_into().ok()) {
+            return Ok(u64::from_le_bytes(size));
+        }
+
+        // Earlier releases have not noted it.
+        let values = self.0.values(Table::Files, Some([&header_key(id), &end_key(id)])).await?;
+        Ok(values.iter().map(|value| value.len() as u64).sum())
+    }
+
     async fn read_disks(&self, id: &str) -> Result<Option<Snapshot>, Trouble> {
         let values = self.0.values(Table::Files, Some([&header_key(id), &end_key(id)])).await?;
         if values.is_empty() {
@@ -34,6 +51,7 @@ impl<T: Transaction> Tables<T> {
     }
 
     pub async fn delete_disks(&self, id: &str) -> Result<(), Trouble> {
+        self.0.delete(Table::Users, [&size_key(id), &size_key(id)]).await?;
         self.0.delete(Table::Files, [&header_key(id), &end_key(id)]).await
     }
 
@@ -64,7 +82,11 @@ impl<T: Transaction> Tables<T> {
         for key in unused.iter().map(|hash| blob_key(id, hash)) {
             self.0.delete(Table::Files, [&key, &key]).await?;
         }
-        self.0.put(Table::Files, &header_key(id), &new.header.to_bytes()).await
+
+        let header = new.header.to_bytes();
+        let size = header.len() + new.blobs.values().map(|blob| blob.0.len()).sum::<usize>();
+        self.0.put(Table::Users, &size_key(id), &(size as u64).to_le_bytes()).await?;
+        self.0.put(Table::Files, &header_key(id), &header).await
     }
 }
 
@@ -84,6 +106,9 @@ impl<B: Browser> Store<B> {
             Err(Trouble::Damaged) => return self.replace_damaged_log(id).await.map(Some),
             other => return other,
         };
+
+        // An open tab of an earlier release only stores its ticks here.
+        self.carry(Ticks::of_draft(&draft).as_slice());
 
         match self.disks(id).await {
             Ok(disks) => draft.disks = disks,

@@ -2,7 +2,7 @@
 
 use super::Snapshot;
 use crate::session::{self, Course};
-use protocol::{Digest, Input};
+use protocol::{Digest, Input, Session};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
@@ -91,6 +91,11 @@ impl Draft {
                 Self { entry, course: Err(Unreadable { text: text.into(), reason }), base, disks: None }
             }
         }
+    }
+
+    /// `None` if it cannot be read.
+    pub fn session(&self) -> Option<&Session> {
+        self.course.as_ref().ok().map(|course| course.session())
     }
 
     /// The session as a file.

@@ -3,15 +3,18 @@
 //!
 //! [`Store`] only knows a [`Browser`], so its tests run natively. Its `async` functions belong into a part of the site.
 
+pub mod attempts;
 pub mod backup;
 mod disk_tables;
 mod draft;
 pub mod heads;
 pub mod kinds;
+mod listing;
 pub mod memory;
 mod merge;
 mod outbox;
 mod records;
+mod remark;
 mod sessions;
 mod snapshot;
 mod tables;
@@ -20,7 +23,9 @@ mod tests;
 
 pub use draft::{Draft, Entry, Origin, Unreadable, Written};
 pub use kinds::Kind;
+pub use listing::Listed;
 pub use records::Records;
+pub use remark::Remark;
 pub use snapshot::Snapshot;
 pub use tables::{Table, Transaction, Trouble};
 

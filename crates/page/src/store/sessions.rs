@@ -1,10 +1,11 @@
 //! Lists, reads and writes sessions, wherever they are at the moment: in the database, in the outbox, or left by a page.
 
+use super::attempts::Ticks;
 use super::kinds::edits;
 use super::merge::{self, Merge};
 use super::outbox::{self, Posted};
 use super::tables::{Tables, Transaction, Trouble};
-use super::{Browser, Draft, Entry, Kind, Records, Store, Written};
+use super::{Browser, Draft, Entry, Kind, Records, Remark, Store, Written};
 use crate::session::{self, Course};
 use protocol::Digest;
 use std::rc::Rc;
@@ -167,7 +168,7 @@ impl<B: Browser> Store<B> {
                         return Ok(Written::Outdated);
                     }
                     draft.entry.id = self.browser.new_id();
-                    draft.entry.name += " (copy)";
+                    draft.entry.name = Remark::Copy.add_to(&draft.entry.name);
                     (replaced, written) = (None, Written::Copied(draft.entry.clone()));
                 }
             }
@@ -191,8 +192,13 @@ impl<B: Browser> Store<B> {
         tables.0.commit().await
     }
 
-    /// Deletes a session with its unsaved edits, and the files that no other session has.
+    /// Deletes a session with its unsaved edits, and the files that no other session has. Its done steps stay done.
     pub async fn delete(&self, id: &str) -> Result<(), Trouble> {
+        let entry = self.list().await.0.into_iter().find(|entry| entry.id == id);
+        if let Some((entry, head)) = entry.zip(self.head(id).await.ok().flatten()) {
+            self.carry(Ticks::of(&entry, &head).as_slice());
+        }
+
         self.discard(&|one| one.draft.entry.id == id);
         self.set_record(Kind::Edits, edits::without(&self.record(Kind::Edits), id));
         let tables = Tables(self.browser.begin(true).await?);

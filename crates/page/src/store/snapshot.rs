@@ -121,6 +121,13 @@ impl Snapshot {
         Some(session)
     }
 
+    /// The files of the machine that has the terminals; `None` if the disks are invalid.
+    pub(crate) fn files_of_console(&self) -> Option<Vec<FileRecord>> {
+        let archive = self.archive()?;
+        let system = archive.disks.file_systems.iter().find(|system| matches!(system.owner, Owner::Machine { .. }))?;
+        archive.files(system).ok()
+    }
+
     /// A tar archive with a folder for each machine and volume; `None` if the disks are invalid.
     pub fn to_tar(&self) -> Option<Vec<u8>> {
         let archive = self.archive()?;

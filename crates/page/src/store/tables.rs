@@ -22,7 +22,7 @@ pub enum Table {
     Pieces,
     /// The content for each hash, and the disks of each session (`disk_tables.rs`).
     Files,
-    /// For each hash, the ids of the sessions with that file.
+    /// For each hash, the ids of the sessions with that file, and the size of each session's disks.
     Users,
 }
 
@@ -145,6 +145,13 @@ impl<T: Transaction> Tables<T> {
 
     pub async fn put_row(&self, row: &Row) -> Result<(), Trouble> {
         self.0.put(Table::Entries, &row.entry.id, &encode(row)).await
+    }
+
+    /// The world, the ticks and the clock of a session. `None` for one without pieces, which is too old for ticks.
+    pub async fn head(&self, id: &str) -> Result<Option<Session>, Trouble> {
+        let Some(extent) = self.row(id).await?.and_then(|row| row.extent) else { return Ok(None) };
+        let first: Piece = decode(&self.get(Table::Pieces, &piece_key(id, 0)).await?.ok_or(Trouble::Damaged)?)?;
+        Ok(Some(Session { now: extent.now, ..crate::session::head(&first.added) }))
     }
 
     pub async fn read(&self, Row { entry, extent }: &Row) -> Result<Draft, Trouble> {

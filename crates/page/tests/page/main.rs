@@ -1,5 +1,6 @@
 //! Tests of the core.
 
+mod attempts;
 mod breakage;
 mod console;
 mod disks;
@@ -18,4 +19,5 @@ mod stored;
 mod tab;
 mod today;
 mod visitor;
+mod window;
 mod worker;

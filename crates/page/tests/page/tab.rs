@@ -113,7 +113,7 @@ enum WorkerState {
 pub struct Tab {
     this: Weak<Self>,
     browser: &'static Browser,
-    store: &'static Store<&'static Profile>,
+    pub store: &'static Store<&'static Profile>,
     core: RefCell<Core>,
     pub route: RefCell<Route>,
     pub seen: RefCell<Seen>,

@@ -272,7 +272,8 @@ impl Steps {
         if let Some(setup) = self.text.setup(session) {
             self.plan = Some(Plan { may_restart: false, ..plan });
             self.replaced_seed = Some(session.seed);
-            effects.push(Effect::StartOver(setup));
+            let scripts = self.tasks.iter().flat_map(Task::scripts).map(str::to_owned).collect();
+            effects.push(Effect::StartOver(setup, scripts));
         }
     }
 

@@ -1,0 +1,127 @@
+//! Your clusters: sorts the stored sessions into groups, and says what each one is.
+
+use crate::store::kinds::{edits, learning::Record};
+use crate::store::{Browser, Entry, Kind, Listed, Origin, Records, Store};
+use crate::words::count;
+
+/// Up to this many clusters fit a small screen, so no group is folded.
+const UNFOLDED_MAX: usize = 4;
+
+/// The groups, in their order.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum Group {
+    Own,
+    Notes,
+    Labs,
+    Exams,
+    PutAside,
+}
+
+impl Group {
+    pub const ALL: [Self; 5] = [Self::Own, Self::Notes, Self::Labs, Self::Exams, Self::PutAside];
+
+    fn of(listed: &Listed) -> Self {
+        match listed.entry.origin {
+            _ if listed.is_put_aside => Self::PutAside,
+            Origin::Own if listed.ticks.is_some() => Self::Notes,
+            Origin::Own | Origin::Opened | Origin::Damaged => Self::Own,
+            Origin::Lab => Self::Labs,
+            Origin::Exam => Self::Exams,
+        }
+    }
+
+    pub fn title(self) -> &'static str {
+        match self {
+            Self::Own => "Your own",
+            Self::Notes => "Notes",
+            Self::Labs => "Labs and incidents",
+            Self::Exams => "Exams and trials",
+            Self::PutAside => "Earlier attempts",
+        }
+    }
+}
+
+/// A stored cluster.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Item {
+    pub entry: Entry,
+    pub group: Group,
+    /// With its disks.
+    pub bytes: u64,
+    /// How far it is, such as "17 of 35 steps" or "3 inputs".
+    pub progress: String,
+}
+
+/// The stored clusters in which something was done, the latest first.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Listing {
+    pub items: Vec<Item>,
+    pub warning: Option<String>,
+}
+
+impl Listing {
+    pub async fn read(store: &Store<impl Browser>) -> Self {
+        let (all, trouble) = store.list_with_ticks().await;
+        let edited = store.record(Kind::Edits);
+        let learning = Record::read(store);
+        let has_work = |Listed { entry, .. }: &Listed| {
+            entry.inputs > 0 || entry.origin == Origin::Damaged || !edits::of(&edited, &entry.id).is_empty()
+        };
+
+        let mut items = Vec::new();
+        for listed in all.into_iter().filter(has_work) {
+            // Without a database, no disks are stored.
+            let bytes = match trouble {
+                None => store.size(&listed.entry).await.unwrap_or(listed.entry.size),
+                Some(_) => listed.entry.size,
+            };
+            let progress = progress(&listed, &learning);
+            items.push(Item { group: Group::of(&listed), entry: listed.entry, bytes, progress });
+        }
+
+        let warning = trouble.map(|trouble| format!("The list may be incomplete: {}.", String::from(trouble)));
+        Self { items, warning }
+    }
+
+    pub fn of(&self, group: Group) -> impl Iterator<Item = &Item> {
+        self.items.iter().filter(move |item| item.group == group)
+    }
+
+    /// Whether a group is folded when the dialog opens.
+    pub fn is_folded(&self, group: Group) -> bool {
+        group != Group::Own && self.items.len() > UNFOLDED_MAX
+    }
+}
+
+fn progress(listed: &Listed, learning: &Record) -> String {
+    let Some(ticks) = &listed.ticks else { return count(listed.entry.inputs, "input") };
+
+    // The total is unknown until the note is opened in this release, and a rewritten note may be shorter.
+    let done = ticks.steps.len() as u32;
+    match learning.levels.place(&ticks.note).map(|place| place.total as u32).filter(|total| *total >= done) {
+        Some(total) => format!("{done} of {}", count(total, "step")),
+        None => format!("{} done", count(done, "step")),
+    }
+}
+
+/// Bytes in kB or MB, rounded up.
+pub fn size(bytes: u64) -> String {
+    let (kilobytes, tenths) = (bytes.div_ceil(1_000), bytes.div_ceil(100_000));
+    if kilobytes < 1_000 { format!("{kilobytes} kB") } else { format!("{}.{} MB", tenths / 10, tenths % 10) }
+}
+
+/// Their number and size, such as "3 clusters · 1.5 MB".
+pub fn total<'a>(items: impl Iterator<Item = &'a Item>) -> String {
+    let (number, bytes) = items.fold((0, 0), |(number, bytes), item| (number + 1, bytes + item.bytes));
+    format!("{} · {}", count(number, "cluster"), size(bytes))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_size_is_rounded_up() {
+        assert_eq!([1, 999_000, 999_001, 14_550_000].map(size), ["1 kB", "999 kB", "1.0 MB", "14.6 MB"]);
+    }
+}

@@ -1,0 +1,102 @@
+//! The groups of the list, and the bar that deletes the selected clusters.
+
+use super::actions::Shelf;
+use super::row::Row;
+use crate::base::dom;
+use crate::views::hooks::after;
+use leptos::{html, prelude::*};
+use page::shelf::{self, Group, Item, Listing};
+use page::words::count;
+
+/// A group that can be folded. It shows nothing while it is empty.
+#[component]
+pub fn Section(shelf: Shelf, listing: Memo<Listing>, group: Group) -> impl IntoView {
+    let items = Memo::new(move |_| listing.with(|listing| listing.of(group).cloned().collect::<Vec<_>>()));
+    let total = move || items.with(|items| shelf::total(items.iter()));
+    let is_open = move || !listing.with_untracked(|listing| listing.is_folded(group));
+
+    let deletable = Memo::new(move |_| {
+        let ids = items.get().into_iter().map(|item| item.entry.id);
+        ids.filter(|id| !shelf.is_open(id)).collect::<Vec<_>>()
+    });
+    let are_selected = move || deletable.read().iter().all(|id| shelf.is_selected(id));
+    let select_all = move |event| shelf.select(&deletable.read_untracked(), event_target_checked(&event));
+    let has_several = move || deletable.read().len() > 1;
+
+    // A row keeps the focus while others come and go.
+    let key = |item: &Item| (item.entry.id.clone(), item.entry.name.clone(), item.entry.changed_at, item.bytes);
+
+    view! {
+        <Show when=move || !items.read().is_empty()>
+            <details open=is_open()>
+                <summary><strong>{group.title()}</strong>" "<span>{total}</span></summary>
+                {(group == Group::PutAside).then(|| view! {
+                    <p class="quiet">"If you open one, its note or lab continues with it."</p>
+                })}
+                <Show when=has_several>
+                    <label class="select-all">
+                        <input type="checkbox" prop:checked=are_selected on:change=select_all />
+                        "Select all"
+                        <span class="visually-hidden">{format!(" in {}", group.title())}</span>
+                    </label>
+                </Show>
+                <ul>
+                    <For each=move || items.get() key=key let:item>
+                        <Row shelf item />
+                    </For>
+                </ul>
+            </details>
+        </Show>
+    }
+}
+
+/// Appears once a cluster is selected, and asks before it deletes.
+#[component]
+pub fn Selection(shelf: Shelf, listing: Memo<Listing>) -> impl IntoView {
+    let selected = Memo::new(move |_| {
+        let items = listing.get().items.into_iter();
+        items.filter(|item| shelf.is_selected(&item.entry.id)).collect::<Vec<_>>()
+    });
+
+    // The question is about one selection, so any change withdraws it.
+    let is_asking = RwSignal::new(false);
+    Effect::watch(move || selected.track(), move |_, _, _| is_asking.set(false), false);
+
+    let bar = NodeRef::<html::Div>::new();
+    let ask = move |is_asked: bool| {
+        is_asking.set(is_asked);
+        after(0, move || {
+            let first = bar.get_untracked().and_then(|bar| dom::query(&bar, "button"));
+            first.iter().for_each(dom::focus_element);
+        });
+    };
+    let delete = move |_| {
+        let ids = selected.get_untracked().into_iter().map(|item| item.entry.id).collect();
+        shelf.focus_heading();
+        shelf.selected.set(Vec::new());
+        shelf.change(shelf.delete(ids));
+    };
+
+    let clusters = move || count(selected.read().len() as u32, "cluster");
+    let sentence = move || match is_asking.get() {
+        true => format!("Delete {} with all files? Your progress stays.", clusters()),
+        false => format!("Selected: {}", shelf::total(selected.read().iter())),
+    };
+
+    view! {
+        <Show when=move || !selected.read().is_empty()>
+            <div class="selection" node_ref=bar>
+                <p aria-live="polite">{sentence}</p>
+                <div class="actions">
+                    <Show when=move || !is_asking.get()>
+                        <button type="button" class="button small" on:click=move |_| ask(true)>"Delete selected"</button>
+                    </Show>
+                    <Show when=move || is_asking.get()>
+                        <button type="button" class="button small" on:click=move |_| ask(false)>"Keep"</button>
+                        <button type="button" class="button small" on:click=delete>"Yes, delete"</button>
+                    </Show>
+                </div>
+            </div>
+        </Show>
+    }
+}
