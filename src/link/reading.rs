@@ -6,6 +6,7 @@ use crate::link::world_link::{Core, ReadingFacet};
 use leptos::prelude::*;
 use lesson::step::Task;
 use page::reading::{Event, Flow, Order, Steps, Text, outages};
+use protocol::help::Answer;
 
 /// A flow that follows the world; a handle that can be copied.
 pub struct FlowHandle<F: Flow + 'static> {
@@ -48,6 +49,11 @@ where
         world.on_frame(move |frame| {
             let outages = world.kubernetes.with(|known| outages(&frame.members, known));
             reading.tell(Event::Frame { frame, outages: &outages });
+        });
+        world.on_help(move |answer| {
+            if let Some(Answer::Tips(found)) = answer.open() {
+                reading.tell(Event::Tips(&found.tips));
+            }
         });
         on_cleanup(move || _ = untrack(|| reading.handle(Event::Leave)));
 

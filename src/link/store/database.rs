@@ -25,6 +25,10 @@ const OPEN_TIMEOUT_SECONDS: u32 = 30;
 pub struct Web;
 
 impl Browser for Web {
+    fn today(&self) -> u32 {
+        crate::base::dom::today()
+    }
+
     fn get(&self, key: &str) -> Option<String> {
         local::read(key)
     }

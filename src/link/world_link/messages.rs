@@ -69,7 +69,10 @@ impl WorldLink {
             FromWorld::Inside(inside) => self.inside.take(inside),
             FromWorld::Why(why) => self.inside.why.set(Some(why)),
             FromWorld::Files(news) => self.file_news.update(|all| all.push(news)),
-            FromWorld::Help(answer) => self.help.update(|all| all.push(answer)),
+            FromWorld::Help(answer) => {
+                self.help_listeners.call(&answer);
+                self.help.update(|all| all.push(answer));
+            }
             // Drills have worlds of their own.
             FromWorld::Trial(_) | FromWorld::Proof(_) => {}
             FromWorld::Debrief(debrief) => self.inside.debrief.set(Some(debrief)),

@@ -152,6 +152,7 @@ pub struct Shared {
     /// Tips and explanations that the console has not taken yet.
     help: RwSignal<Vec<protocol::objects::Packed<protocol::help::Answer>>>,
     frame_listeners: Listeners<Frame>,
+    help_listeners: Listeners<protocol::objects::Packed<protocol::help::Answer>>,
     reset_listeners: Listeners<()>,
     inner: StoredValue<Inner, LocalStorage>,
 }
@@ -198,6 +199,7 @@ impl WorldLink {
             file_news: RwSignal::default(),
             help: RwSignal::default(),
             frame_listeners: Listeners::new(),
+            help_listeners: Listeners::new(),
             reset_listeners: Listeners::new(),
             inner: StoredValue::new_local(Inner {
                 core,
@@ -237,6 +239,11 @@ impl WorldLink {
     /// Calls a function for every frame, until the current owner is cleaned up.
     pub fn on_frame(self, listener: impl Fn(&Frame) + 'static) {
         self.frame_listeners.add(listener);
+    }
+
+    /// The same for every tip or explanation that the console gets.
+    pub fn on_help(self, listener: impl Fn(&protocol::objects::Packed<protocol::help::Answer>) + 'static) {
+        self.help_listeners.add(listener);
     }
 
     /// Calls a function when a new world begins and the output of the old one is outdated, until the current owner is

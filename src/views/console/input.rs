@@ -33,6 +33,9 @@ pub fn InputLine() -> impl IntoView {
     let failed = Memo::new(move |_| matches!(world.phase.get(), Phase::Failed { .. }));
     let placeholder = move || match (ready.get(), world.prompt.get().map(|prompt| prompt.state)) {
         (false, _) if failed.get() => "The cluster is not running",
+        (false, _) if keys.early_lines.read().iter().any(|lines| !lines.is_empty()) => {
+            "What you entered runs when the cluster is ready"
+        }
         (false, _) if !world.has_prompt.get() => "The page is loading…",
         (false, _) => "The cluster is being started…",
         // A shell on another node has shown its own prompt.
@@ -46,6 +49,15 @@ pub fn InputLine() -> impl IntoView {
         (true, Some(PromptState::Closed)) => "The shell has ended; Enter starts a new one",
         (true, None) => "The console is loading; what you enter runs when it is ready",
         (true, Some(_)) => "",
+    };
+    let key_down = move |event: web_sys::KeyboardEvent| {
+        let is_early = !ready.get_untracked() && !failed.get_untracked() && event.key().chars().count() == 1;
+        if let Some(area) = keys.area.get_untracked().filter(|_| is_early) {
+            // The signal alone would open the field too late for this key.
+            area.set_read_only(false);
+            keys.early_lines.write().get_or_insert_default();
+        }
+        keys.down(&event);
     };
     let candidate = |Candidate { text, hint, .. }| view! { <li>{text} <span>{hint}</span></li> };
 
@@ -62,9 +74,9 @@ pub fn InputLine() -> impl IntoView {
                 spellcheck="false"
                 enterkeyhint="send"
                 placeholder=placeholder
-                prop:readOnly=move || !ready.get()
+                prop:readOnly=move || !ready.get() && keys.early_lines.read().is_none()
                 node_ref=keys.area
-                on:keydown=move |event| keys.down(&event)
+                on:keydown=key_down
                 on:input=move |event| keys.edited(&event)
                 on:compositionend=move |event: web_sys::CompositionEvent| keys.edited(&event)
             ></textarea>

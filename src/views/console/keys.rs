@@ -2,6 +2,7 @@
 
 use super::{Output, PROMPT, field, selection};
 use crate::base::{dom, layout::Layout};
+use crate::base::{route::Route, router::Router};
 use crate::link::world_link::{ConsoleFacet, Phase};
 use leptos::prelude::*;
 use page::console::{
@@ -50,6 +51,8 @@ pub struct Keys {
     pub leaving: RwSignal<bool>,
     /// Whether the Control button of the key row is active, which applies to the next key.
     pub control: RwSignal<bool>,
+    /// The lines that were entered before the cluster was ready; `None` unless the learner has begun to type then.
+    pub early_lines: RwSignal<Option<Vec<String>>>,
 }
 
 impl Keys {
@@ -67,6 +70,7 @@ impl Keys {
             composition: RwSignal::default(),
             leaving: RwSignal::default(),
             control: RwSignal::default(),
+            early_lines: RwSignal::default(),
         }
     }
 
@@ -105,6 +109,18 @@ impl Keys {
                 dom::focus(PROMPT);
                 world.draft.set(None);
             }
+        });
+
+        let route = expect_context::<Router>().route;
+        Effect::new(move |typed_on: Option<Route>| {
+            // Another page may have another cluster.
+            let has_left = typed_on.is_some_and(|typed_on| typed_on != route.get());
+            let is_ready = world.phase.get() == Phase::Ready && world.has_prompt.get();
+            if has_left || is_ready {
+                let lines = self.early_lines.write().take().filter(|_| !has_left);
+                lines.into_iter().flatten().for_each(|line| world.run(line));
+            }
+            route.get()
         });
 
         // Keys typed before the program was ready to read them still go to it.
@@ -320,6 +336,10 @@ impl Keys {
 
     fn enter(self, text: String) {
         if self.world.phase.get_untracked() != Phase::Ready || !self.world.has_prompt.get_untracked() {
+            if let Some(lines) = self.early_lines.write().as_mut().filter(|_| (1..=INPUT_LIMIT).contains(&text.len())) {
+                lines.push(text);
+                self.show(&Line::default());
+            }
             return;
         }
 

@@ -107,6 +107,17 @@ impl<B: Browser> Cluster<'_, B> {
         self.store_soon();
     }
 
+    /// Stores with the session what help its steps have had.
+    pub(crate) fn store_tries(&mut self, tries: &impl crate::provenance::Section) {
+        self.keeper.record.write_section(tries);
+        self.store_soon();
+    }
+
+    /// See [`Browser::today`].
+    pub(crate) fn today(&self) -> u32 {
+        self.store.browser().today()
+    }
+
     /// Runs the script of a block. If an earlier run has not been cleaned up, its objects would be in the way.
     pub fn run_block(&mut self, script: String, clean_up: Option<String>) {
         if let Some(clean_up) = clean_up.filter(|clean_up| self.has_leftovers(&script, clean_up)) {

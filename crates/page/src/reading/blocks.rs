@@ -77,7 +77,7 @@ impl Flow for Blocks {
             Event::Frame { frame, outages } => self.observe(cluster, frame, outages),
             Event::Asked(RepairBlock(index)) => self.repair(cluster, index),
             Event::Leave => Vec::from_iter(self.fast_forward.stop()),
-            Event::WorldChanged | Event::Judged(_) | Event::Completed(_) => Vec::new(),
+            Event::WorldChanged | Event::Judged(_) | Event::Tips(_) | Event::Completed(_) => Vec::new(),
         }
     }
 
@@ -169,6 +169,7 @@ impl Run {
         };
 
         let cause = match outages {
+            [] if entry.has_hung() => Cause::Hung,
             [] if entry.is_interrupted => Cause::Interrupted,
             [] => Cause::OtherState,
             _ => Cause::Outages(outages.to_vec()),
@@ -200,6 +201,11 @@ impl Block {
         let printed: Vec<&str> = entry.output.lines().map(str::trim_end).collect();
         let missing = shown.iter().find(|line| !printed.iter().any(|other| line_fits(line, other)));
         let extra = printed.iter().find(|line| !shown.iter().any(|other| line_fits(other, line)));
+
+        // Many programs print their lines in no fixed order, such as the events of one second.
+        if missing.or(extra).is_none() && shown.len() == printed.len() {
+            return None;
+        }
 
         Some(match (missing, extra) {
             (Some(line), _) => format!("The output lacks {}.", quoted(line)),

@@ -1,9 +1,10 @@
 //! What steps and run blocks have in common: the events that they take, and the effects that they return.
 
+use super::steps::{Learned, Tries};
 use super::trouble::Outage;
 use crate::cluster::{Cluster, NoteCluster};
 use crate::store::Browser;
-use protocol::{ClockControl, Fault, Frame, Input, LabSetup, Setup, Verdict};
+use protocol::{ClockControl, Fault, Frame, Input, LabSetup, Setup, Verdict, help::Tip};
 
 /// Follows a reader through one text. It only looks at the cluster, and changes it through its effects.
 pub trait Flow {
@@ -27,6 +28,8 @@ pub enum Event<'a, Request> {
     Frame { frame: &'a Frame, outages: &'a [Outage] },
     /// The verdict of [`Effect::Check`].
     Judged(&'a Verdict),
+    /// The console shows these tips.
+    Tips(&'a [Tip]),
     /// An order has ended, or no longer holds up the next one.
     Completed(Order),
     /// The reader has pressed a button.
@@ -47,6 +50,13 @@ pub enum Effect {
     StartFresh(Setup),
     /// Store with the session that the step with this id is done.
     FinishStep(String),
+    /// Store with the session what help its steps have had.
+    StoreTries(Tries),
+    /// Write into the record of learning, for the note with this slug.
+    Learn {
+        note: String,
+        learned: Learned,
+    },
     /// Run this script in a fork of the world, and send [`Event::Judged`].
     Check(String),
     /// Enter a script at the visible terminal, whose prompt is free.
@@ -89,6 +99,11 @@ impl Effect {
                 cluster.start_fresh(setup);
             }
             Self::FinishStep(id) => cluster.finish_step(&id),
+            Self::StoreTries(tries) => cluster.store_tries(&tries),
+            Self::Learn { note, learned } => {
+                let today = cluster.today();
+                cluster.learn(|record| learned.write(record, &note, today));
+            }
             Self::Check(script) => cluster.check(script),
             Self::Submit(script) => {
                 cluster.make_move(Input::Submit { terminal: cluster.state().terminals.active, text: script })

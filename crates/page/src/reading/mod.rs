@@ -14,5 +14,5 @@ mod trouble;
 pub use blocks::{Block, BlockState, Blocks, RepairBlock};
 pub use flow::{Effect, Event, Flow, Order};
 pub use prediction::{Judgment, Prediction};
-pub use steps::{Cue, Progress, Request, StepState, Steps, StepsStatus, Text, bookmark, lab_task};
+pub use steps::{Cue, Progress, Request, StepState, Steps, StepsStatus, Text, bookmark, is_look, lab_task};
 pub use trouble::{Cause, Outage, Repair, Trouble, outages};

@@ -2,11 +2,15 @@
 
 use crate::cluster::{Cluster, is_automatic};
 use crate::store::Browser;
+use calendar::micros::SECOND;
 use protocol::{CommandState, Frame, Input, PromptState, Stream, TerminalId};
 
 const ENTRIES_MAX: usize = 16;
 /// How much of the input and of the output of an entry is kept, in bytes.
 const TEXT_MAX: usize = 64 << 10;
+
+/// A reader who waits this long before Ctrl-C has given up on the command.
+const PATIENCE: u64 = 5 * SECOND;
 
 /// Everything from one free prompt to the next.
 pub(super) struct Entry {
@@ -36,6 +40,11 @@ impl Entry {
     /// Its last command, if that has failed.
     pub fn last_failure(&self) -> Option<&str> {
         self.failure.as_deref().filter(|_| self.exit_code != 0)
+    }
+
+    /// Whether the reader has interrupted it because it did not end.
+    pub fn has_hung(&self) -> bool {
+        self.is_interrupted && self.ended_at.is_some_and(|ended_at| ended_at > self.started_at + PATIENCE)
     }
 
     /// A prompt also looks free while the code of a program loads, but no time passes then.

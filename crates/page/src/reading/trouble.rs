@@ -72,6 +72,8 @@ pub enum Cause {
     /// Never empty.
     Outages(Vec<Outage>),
     Interrupted,
+    /// The commands do not end by themselves, so another try would hang too.
+    Hung,
     /// Another program has the prompt.
     Busy,
     /// All components work, but objects, keys, files or the shell are not as the text assumes.
@@ -102,7 +104,7 @@ impl Trouble {
         let is_removable = match &cause {
             Cause::Outages(outages) => outages.iter().any(|outage| outage.is_from_button(session)),
             Cause::Interrupted | Cause::Busy => true,
-            Cause::OtherState => false,
+            Cause::Hung | Cause::OtherState => false,
         };
         let repair = if is_removable && !was_repaired { Repair::InPlace } else { Repair::NewCluster };
         Self { symptom, cause, repair }
@@ -113,6 +115,9 @@ impl Trouble {
         match &self.cause {
             Cause::Outages(outages) => outages.iter().take(3).map(Outage::sentence).collect::<Vec<_>>().join(" "),
             Cause::Interrupted => "The commands were interrupted.".to_owned(),
+            Cause::Hung => {
+                "The commands were stuck, probably waiting for something that your cluster lacks.".to_owned()
+            }
             Cause::Busy => "Another command is still running in the console.".to_owned(),
             Cause::OtherState => "Your cluster is not in the state that the text assumes.".to_owned(),
         }

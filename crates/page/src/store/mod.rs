@@ -54,6 +54,10 @@ pub trait Browser {
     }
     /// Milliseconds since 1970.
     fn now(&self) -> u64;
+    /// The days since 1970 in the learner's time zone; by default in UTC.
+    fn today(&self) -> u32 {
+        (self.now() / 86_400_000).try_into().unwrap_or(u32::MAX)
+    }
     /// Identifies the code of the simulator.
     fn build(&self) -> String;
     fn random(&self) -> u64;

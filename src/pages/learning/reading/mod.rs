@@ -1,6 +1,8 @@
 //! The steps or the run blocks of a note, with the states that [`page::reading`] gives them.
 
 mod blocks;
+mod offer;
+mod place;
 mod predict;
 mod status;
 mod steps;
@@ -19,7 +21,7 @@ pub fn Reading(text: Text, runs: Vec<Run>) -> impl IntoView {
     let steps = text.islands(|island| if let Island::Step(step) = island { Some(step.clone()) } else { None });
 
     match page::note::own_cluster(&text.data()) {
-        Some(note) => EitherOf3::A(view! { <NoteSteps note steps /> }),
+        Some(note) => EitherOf3::A(view! { <NoteSteps root=text.root() note steps /> }),
         None if !runs.is_empty() => EitherOf3::B(view! { <BlockVerdicts runs /> }),
         None => EitherOf3::C(()),
     }

@@ -15,14 +15,31 @@ pub fn Predict(
     has_happened: Memo<bool>,
     /// Gets the callback that says whether a press of the button may run the commands.
     gate: StoredValue<Option<Callback<(), bool>>>,
+    /// The positions of the selected choices.
+    #[prop(optional)]
+    chosen: RwSignal<Vec<usize>>,
+    /// Is told whether a choice was right. Only the first verdict on a page counts, because it shows the answer.
+    #[prop(optional, into)]
+    on_judged: Option<Callback<bool>>,
 ) -> impl IntoView {
     let prediction = RwSignal::new(Prediction::new(question.clone()));
-    let chosen = RwSignal::new(Vec::new());
     let judgment = Memo::new(move |_| prediction.read().judgment(&chosen.read(), has_happened.get()));
 
     let press = move |()| prediction.write().press(&chosen.read_untracked(), has_happened.get_untracked());
     gate.set_value(Some(Callback::new(press)));
     on_cleanup(move || _ = gate.try_set_value(None));
+
+    Effect::new(move |was_judged: Option<bool>| {
+        let is_right = match judgment.get() {
+            Judgment::Right => Some(true),
+            Judgment::Wrong { .. } => Some(false),
+            _ => None,
+        };
+        if let Some((on_judged, is_right)) = on_judged.zip(is_right).filter(|_| was_judged != Some(true)) {
+            on_judged.run(is_right);
+        }
+        was_judged == Some(true) || is_right.is_some()
+    });
 
     // The folded text gives the answer away.
     let outcome = place.find(".outcome, .step-outcome");
@@ -31,6 +48,11 @@ pub fn Predict(
         if let Some(outcome) = outcome.filter(|_| is_open || has_run.is_some()) {
             let _ = outcome.element().toggle_attribute_with_force("open", is_open);
         }
+    });
+
+    Effect::new(move || {
+        let is_hidden = chosen.read().is_empty() && !has_happened.get();
+        outcome.inspect(|outcome| _ = outcome.element().toggle_attribute_with_force("hidden", is_hidden));
     });
 
     place.find(".predict").map(|at| {

@@ -1,41 +1,42 @@
-//! Gives each step of a note its status and its buttons.
+//! Gives each step of a note its status, its buttons and its values.
 
+use super::offer::{Offer, Situation};
+use super::place::ReadersPlace;
 use super::predict::Predict;
-use super::status::{Sentence, StatusLine, mark_state};
-use super::subject::StepSubject;
+use super::status::{StatusLine, mark_state};
+use super::subject::{StepSubject, Veil};
 use crate::base::island::{Mount, Place};
 use crate::base::{dom, layout::Layout};
-use crate::link::reading::use_steps;
+use crate::link::reading::{FlowHandle, use_steps};
 use crate::views::hooks::{in_next_frame, keep_focus};
-use leptos::{html::Div, prelude::*, tachys::html::node_ref::NodeRefContainer};
-use lesson::data::{Question, StepData};
+use leptos::{ev, html::Div, prelude::*, tachys::html::node_ref::NodeRefContainer};
+use leptos_use_event_listener::use_event_listener;
+use lesson::data::StepData;
+use lesson::step::Task;
 use page::cluster::NoteCluster;
-use page::reading::{Progress, Request, StepState, Text};
+use page::reading::{Progress, Request, StepState, Steps, Text, is_look};
 
 /// The element of a step that the build has left empty for its status and its buttons.
-const CONTROLS: &str = ".step-controls";
+pub(super) const CONTROLS: &str = ".step-controls";
 
-/// All steps of a note, each with its place in the text.
+/// All steps of a note, each with its place in the text, which is in `root`.
 #[component]
-pub fn NoteSteps(note: NoteCluster, steps: Vec<(Place, StepData)>) -> impl IntoView {
-    let tasks = steps.iter().map(|(_, step)| step.task.drawn(0)).collect();
+pub fn NoteSteps(root: Place, note: NoteCluster, steps: Vec<(Place, StepData)>) -> impl IntoView {
+    let tasks = steps.iter().map(|(_, step)| step.task.clone()).collect();
     let reading = use_steps(Text::Note(note), tasks, None);
     let status = reading.status();
-    let on_request = Callback::new(move |request| reading.ask(request));
 
     let places: Vec<Place> = steps.iter().map(|(place, _)| *place).collect();
+    let readers_place = view! { <ReadersPlace root steps=places.clone() reading /> };
     let on_show_current = Callback::new(move |()| {
         let Some(place) = places.get(status.read_untracked().current) else { return };
         dom::query(&place.element(), CONTROLS).iter().for_each(dom::focus_element);
         dom::keep_in_sight(&place.element());
     });
 
-    let count = steps.len();
-    let step = |(index, (place, step)): (usize, (Place, StepData))| {
-        let state = Memo::new(move |_| status.read().states[index].clone());
-        view! { <Step place index count state prediction=step.prediction on_request on_show_current /> }
-    };
+    let step = |(index, (place, step))| view! { <Step place index step reading on_show_current /> };
     view! {
+        {readers_place}
         <StepSubject steps=steps.clone() status />
         {steps.into_iter().enumerate().map(step).collect::<Vec<_>>()}
     }
@@ -44,12 +45,10 @@ pub fn NoteSteps(note: NoteCluster, steps: Vec<(Place, StepData)>) -> impl IntoV
 #[component]
 fn Step(
     place: Place,
-    /// Its position among the `count` steps of the note.
+    /// Its position among the steps of the note.
     index: usize,
-    count: usize,
-    state: Memo<StepState>,
-    prediction: Option<Question>,
-    on_request: Callback<Request>,
+    step: StepData,
+    reading: FlowHandle<Steps>,
     /// Leads the reader to the step that is to be done.
     on_show_current: Callback<()>,
 ) -> impl IntoView {
@@ -57,18 +56,22 @@ fn Step(
     let controls = place.find(CONTROLS)?;
     dom::set(&controls.element(), "tabindex", "-1");
 
-    mark_state(place, move || state_name(&state.read()));
-    Effect::new(move || {
-        if state.read().is_open() {
-            dom::set(&place.element(), "aria-current", "step");
-        } else {
-            let _ = place.element().remove_attribute("aria-current");
-        }
+    let chosen = RwSignal::new(Vec::new());
+    let is_confirming = RwSignal::new(false);
+    let situation = use_situation(index, &step, reading, chosen, is_confirming);
+    let sentence = Memo::new(move |_| situation.read().sentence());
+    let offers = Memo::new(move |_| situation.read().offers());
+    let has_happened = Memo::new(move |_| situation.read().state == StepState::Done);
+
+    let question_about_present = place.find(".predict").filter(|_| is_look(&step.task));
+    let needs_veil = Memo::new(move |_| {
+        let situation = situation.read();
+        situation.awaits_prediction && matches!(situation.state, StepState::Current(Progress::Open(_)))
     });
 
-    let sentence = Memo::new(move |_| sentence(&state.read(), index, count));
-    let offers = Memo::new(move |_| offers(&state.read(), index));
-    let has_happened = Memo::new(move |_| *state.read() == StepState::Done);
+    mark_situation(place, situation);
+    follow_help(place, index, reading);
+    show_values(place, step.task, reading);
 
     let host = NodeRef::<Div>::new();
     host.load(&controls.element());
@@ -81,20 +84,25 @@ fn Step(
 
     let gate = StoredValue::new(None::<Callback<(), bool>>);
     let press = move |offer: Offer| {
-        let Some(request) = offer.request(index) else { return on_show_current.run(()) };
-        if offer == Offer::Solve && gate.get_value().is_some_and(|may_run| !may_run.run(())) {
-            return;
+        match offer {
+            Offer::ShowCurrent => return on_show_current.run(()),
+            Offer::Solve | Offer::GiveUp if gate.get_value().is_some_and(|may_run| !may_run.run(())) => return,
+            _ => is_confirming.set(matches!(offer, Offer::StartAgain | Offer::GoBack)),
         }
 
         // Another button takes its place, which a second Enter must not press.
         dom::focus_element(&controls.element());
-        on_request.run(request);
-        layout.reveal_result();
+        if let Some(request) = offer.request(index) {
+            reading.ask(request);
+            layout.reveal_result();
+        }
         pressed.notify();
     };
+    let on_judged = move |is_right| reading.ask(Request::Predicted { step: index, is_right });
 
     Some(view! {
-        {prediction.map(|question| view! { <Predict place question has_happened gate /> })}
+        {step.prediction.map(|question| view! { <Predict place question has_happened gate chosen on_judged /> })}
+        {move || question_about_present.filter(|_| needs_veil.get()).map(|question| view! { <Veil question /> })}
         <Mount at=controls>
             <StatusLine sentence />
             <For each=move || offers.get() key=|offer| *offer let:offer>
@@ -104,95 +112,79 @@ fn Step(
     })
 }
 
-/// A button of a step.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
-enum Offer {
-    Solve,
-    FastForward,
-    /// With its label.
-    Repair(&'static str),
-    OpenCluster,
-    StartAgain,
-    GoBack,
-    Skip,
-    Cancel,
-    ShowCurrent,
-}
+fn use_situation(
+    index: usize,
+    step: &StepData,
+    reading: FlowHandle<Steps>,
+    chosen: RwSignal<Vec<usize>>,
+    is_confirming: RwSignal<bool>,
+) -> Memo<Situation> {
+    let is_asked = step.task.is_asked;
+    let has_values = step.task.draws.len() > 1;
+    let has_prediction = step.prediction.is_some();
 
-impl Offer {
-    fn label(self) -> &'static str {
-        match self {
-            Self::Solve => "Do it for me",
-            Self::FastForward => "Fast-forward",
-            Self::Repair(label) => label,
-            Self::OpenCluster => "Open their cluster",
-            Self::StartAgain => "Start again",
-            Self::GoBack => "Go back to here",
-            Self::Skip => "Skip to here",
-            Self::Cancel => "Cancel",
-            Self::ShowCurrent => "Show that step",
+    Memo::new(move |_| {
+        let status = reading.status().read();
+        Situation {
+            state: status.states[index].clone(),
+            index,
+            count: status.states.len(),
+            is_asked,
+            has_values,
+            level: status.levels.get(index).copied().flatten(),
+            is_place: status.place == Some(index) && status.is_ready,
+            may_be_stuck: status.may_be_stuck && status.current == index,
+            awaits_prediction: has_prediction && chosen.read().is_empty(),
+            is_confirming: is_confirming.get() && index < status.current,
         }
-    }
+    })
+}
 
-    fn class(self) -> &'static str {
-        match self {
-            Self::Solve | Self::Repair(_) | Self::OpenCluster => "button primary",
-            Self::FastForward | Self::ShowCurrent => "button",
-            Self::StartAgain | Self::GoBack | Self::Skip | Self::Cancel => "button step-jump",
+fn mark_situation(place: Place, situation: Memo<Situation>) {
+    mark_state(place, move || situation.read().state_name());
+
+    Effect::new(move || {
+        let situation = situation.read();
+        let current = situation.state.is_open().then_some("step");
+        let confirming = situation.is_confirming.then_some("");
+
+        let attributes = [("aria-current", current), ("data-level", situation.level_name()), ("data-asks", confirming)];
+        for (name, value) in attributes {
+            match value {
+                Some(value) => dom::set(&place.element(), name, value),
+                None => _ = place.element().remove_attribute(name),
+            }
         }
-    }
+    });
+}
 
-    /// What it asks for at the step with this index; `None` if it only scrolls.
-    fn request(self, index: usize) -> Option<Request> {
-        match self {
-            Self::Solve | Self::FastForward => Some(Request::Solve),
-            Self::Repair(_) => Some(Request::Repair),
-            Self::OpenCluster => Some(Request::OpenCluster),
-            Self::StartAgain | Self::GoBack | Self::Skip => Some(Request::GoTo(index)),
-            Self::Cancel => Some(Request::Cancel),
-            Self::ShowCurrent => None,
+/// Reports each stage of help that the reader opens, even before this code has loaded, and folds it for a new try.
+fn follow_help(place: Place, index: usize, reading: FlowHandle<Steps>) {
+    let new_tries = Memo::new(move |_| reading.status().read().new_tries);
+
+    for stage in place.all(".step-help > details") {
+        let report = move || {
+            if stage.element().has_attribute("open") {
+                reading.ask(Request::Help(index));
+            }
+        };
+        let _ = use_event_listener(stage.element(), ev::toggle, move |_| report());
+
+        Effect::new(move || match new_tries.get() {
+            0 => report(),
+            _ => _ = stage.element().remove_attribute("open"),
+        });
+    }
+}
+
+/// Writes the values of the present draw into the elements that the build has marked.
+fn show_values(place: Place, task: Task, reading: FlowHandle<Steps>) {
+    let draw = Memo::new(move |_| reading.status().read().draw);
+
+    Effect::new(move || {
+        let Some(values) = task.values(draw.get()) else { return };
+        for element in dom::all(&place.element(), "span[data-value]") {
+            element.set_text_content(element.get_attribute("data-value").and_then(|name| values.get(&name)));
         }
-    }
-}
-
-fn offers(state: &StepState, index: usize) -> Vec<Offer> {
-    match state {
-        StepState::Done | StepState::Skipped => vec![if index == 0 { Offer::StartAgain } else { Offer::GoBack }],
-        StepState::Current(Progress::Open(_)) => vec![Offer::Solve],
-        StepState::Current(Progress::Waiting(missing)) if !missing.is_empty() => vec![Offer::FastForward],
-        StepState::Current(_) => Vec::new(),
-        StepState::Troubled(trouble) => vec![Offer::Repair(trouble.offer())],
-        StepState::OtherCluster => vec![Offer::OpenCluster],
-        StepState::Later => vec![Offer::Skip],
-        StepState::TooEarly => vec![Offer::ShowCurrent, Offer::Skip],
-        StepState::Approaching(_) => vec![Offer::Cancel],
-    }
-}
-
-fn sentence(state: &StepState, index: usize, count: usize) -> Sentence {
-    match state {
-        StepState::Done if index + 1 == count => Sentence::plain("Done. That was the last step."),
-        StepState::Done => Sentence::plain(format!("Step {} of {count} is done.", index + 1)),
-        StepState::Skipped => Sentence::plain("Skipped"),
-        StepState::Current(Progress::Open(missing)) => Sentence::plain(missing),
-        StepState::Current(Progress::Running) => Sentence::plain("Running…"),
-        StepState::Current(Progress::Waiting(missing)) if missing.is_empty() => Sentence::plain("Checking…"),
-        StepState::Current(Progress::Waiting(missing)) => Sentence::with_lead("Waiting.", missing),
-        StepState::Troubled(trouble) => Sentence::of_trouble(trouble),
-        StepState::OtherCluster => Sentence::plain("These steps have a cluster of their own, and another one is open."),
-        StepState::Later => Sentence::default(),
-        StepState::TooEarly => Sentence::plain("This step builds on an earlier one that is not done yet."),
-        StepState::Approaching(left) => Sentence::plain(format!("Doing the earlier steps for you: {left} to go…")),
-    }
-}
-
-fn state_name(state: &StepState) -> &'static str {
-    match state {
-        StepState::Done => "done",
-        StepState::Skipped => "skipped",
-        StepState::Current(_) | StepState::OtherCluster => "current",
-        StepState::Troubled(_) => "troubled",
-        StepState::Later | StepState::Approaching(_) => "later",
-        StepState::TooEarly => "early",
-    }
+    });
 }

@@ -33,7 +33,8 @@ pub fn StepSubject(steps: Vec<(Place, StepData)>, status: ReadSignal<StepsStatus
         }
 
         let index = status.read().shown_step(turned_to.get())?;
-        steps.read_value().get(index).and_then(|(_, step)| step.spotlights.first().cloned())
+        let draw = status.read().draw;
+        steps.read_value().get(index).and_then(|(_, step)| step.spotlights.iter().cycle().nth(draw).cloned())
     });
 
     Effect::new(move |previous: Option<(_, Option<_>)>| {
@@ -62,6 +63,17 @@ pub fn StepSubject(steps: Vec<(Place, StepData)>, status: ReadSignal<StepsStatus
 
     let sentence = move || subject.get().map(|subject| format!("The picture shows {}.", describe(&subject.targets)));
     view! { <p class="visually-hidden" aria-live="polite">{sentence}</p> }
+}
+
+/// Covers the picture while a question that it would answer is on the screen.
+#[component]
+pub fn Veil(question: Place) -> impl IntoView {
+    let is_in_view = RwSignal::new(false);
+    use_intersection_observer(question.element(), move |entries, _| {
+        is_in_view.set(entries.last().is_some_and(|entry| entry.is_intersecting()));
+    });
+
+    move || is_in_view.get().then(|| mark_page("predicting"))
 }
 
 /// The step that the reader has turned to: it is current and on the screen, and the result of the one before has had

@@ -15,6 +15,8 @@ use protocol::{Frame, Input, Verdict};
 const SHORT_TIMEOUT: u64 = 8 * SECOND;
 /// How long the commands of a solution may run.
 const COMMAND_TIMEOUT: u64 = 300 * SECOND;
+/// After how long running commands may be stuck.
+const STUCK_TIME: u64 = 15 * SECOND;
 /// The pause after a button, as in the prover.
 const PRESS_PAUSE: u64 = SECOND;
 
@@ -115,6 +117,11 @@ impl Attempt {
         matches!(self.solution, Solution::Due { .. } | Solution::Running { .. } | Solution::Ordered(_))
     }
 
+    /// Whether the commands of the solution have been running for longer than most do.
+    pub fn may_be_stuck(&self, now: u64) -> bool {
+        matches!(self.solution, Solution::Running { since, .. } if now > since + STUCK_TIME)
+    }
+
     pub fn has_ended(&self) -> bool {
         matches!(self.solution, Solution::Ended { .. })
     }
@@ -173,7 +180,8 @@ impl Attempt {
                 effects.extend(self.check_if_due(task, transcript.now));
             }
             Event::Frame { frame, news } => {
-                let is_typed = || task.solution.is_empty() || news.has_activity && has_typed(task, transcript);
+                let was_typed = || stages(task, &transcript.entries).any(|entries| has_typed(task, entries));
+                let is_typed = || task.solution.is_empty() || news.has_activity && was_typed();
                 if self.is_untried() && text.is_proved() && is_typed() {
                     self.solution = Solution::Running { next: task.solution.len(), since: frame.now };
                 }
@@ -186,7 +194,11 @@ impl Attempt {
                 }
 
                 if has_news && self.lacks_output(task, text) {
-                    self.compare_output(task, transcript);
+                    for entries in stages(task, &transcript.entries) {
+                        if !self.is_output_accepted {
+                            self.compare_output(task, entries, transcript.now);
+                        }
+                    }
                 }
                 if !self.lacks_output(task, text) {
                     effects.extend(self.check_if_due(task, frame.now));
@@ -273,8 +285,7 @@ impl Attempt {
         }
     }
 
-    fn compare_output(&mut self, task: &Task, transcript: &Transcript) {
-        let entries = &transcript.entries[..];
+    fn compare_output(&mut self, task: &Task, entries: &[Entry], now: u64) {
         let mismatch = |entries: &[Entry]| {
             let output: String = entries.iter().flat_map(|entry| [&*entry.output, &*entry.other_output]).collect();
             task.mismatch(&output)
@@ -289,7 +300,7 @@ impl Attempt {
         }
 
         // Only the right commands, once they have ended, show that something is absent.
-        let has_ended = latest.iter().all(|entry| entry.has_ended(transcript.now));
+        let has_ended = latest.iter().all(|entry| entry.has_ended(now));
         let is_conclusive = if task.expected.is_empty() {
             has_ended && !self.is_untried() && latest.iter().all(|entry| is_part_of(task, entry))
         } else {
@@ -323,11 +334,21 @@ impl Attempt {
                 };
 
                 let symptom = self.mismatch.as_ref().unwrap_or(&self.objection);
-                let cause = if is_interrupted { Cause::Interrupted } else { Cause::OtherState };
+                let cause = match is_interrupted {
+                    true if transcript.entries.iter().any(Entry::has_hung) => Cause::Hung,
+                    true => Cause::Interrupted,
+                    false => Cause::OtherState,
+                };
                 has_failed.then(|| (symptom.clone(), cause))
             }
         }
     }
+}
+
+/// The entries as they were after each one of a step, and as they are now. A quick reader has already gone on.
+fn stages<'a>(task: &Task, entries: &'a [Entry]) -> impl Iterator<Item = &'a [Entry]> {
+    let earlier = (1..entries.len()).filter(move |count| is_part_of(task, &entries[count - 1]));
+    earlier.chain([entries.len()]).map(move |count| &entries[..count])
 }
 
 /// Whether an entry begins with a line of a step's solution.
@@ -347,15 +368,22 @@ pub(super) fn obeys(task: &Task, input: &Input) -> bool {
 }
 
 fn begins_with_line_of(task: &Task, script: &str) -> bool {
-    let Some(first_line) = script.lines().find(|line| !line.trim().is_empty()) else { return false };
-    let first_line = without_comments(first_line);
-    task.scripts().flat_map(str::lines).any(|line| without_comments(line) == first_line)
+    script.lines().find(|line| !line.trim().is_empty()).is_some_and(|first_line| is_line_of(task, first_line))
+}
+
+/// Whether a command is a line of a step's solution.
+pub(super) fn is_line_of(task: &Task, command: &str) -> bool {
+    task.scripts().flat_map(str::lines).any(|line| is_same_command(line, command))
+}
+
+pub(super) fn is_same_command(one: &str, other: &str) -> bool {
+    without_comments(one) == without_comments(other)
 }
 
 /// Whether the latest input is the whole solution of a step, at once or line by line.
-pub(super) fn has_typed(task: &Task, transcript: &Transcript) -> bool {
+pub(super) fn has_typed(task: &Task, entries: &[Entry]) -> bool {
     let scripts: Vec<&str> = task.scripts().collect();
-    let inputs: Vec<String> = transcript.entries.iter().map(Entry::input).collect();
+    let inputs: Vec<String> = entries.iter().map(Entry::input).collect();
 
     let is_only_commands = !scripts.is_empty() && scripts.len() == task.solution.len();
     is_only_commands && without_comments(&inputs.join("\n")).ends_with(&without_comments(&scripts.join("\n")))

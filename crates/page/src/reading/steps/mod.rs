@@ -1,25 +1,34 @@
 //! Leads through the steps of a note or a lab: which one is current, and how the cluster gets to any other.
 //!
 //! [`attempt`] plays and checks the current step, and [`Text`] has the rules in which notes and labs differ.
+//! [`ahead`] follows a quick reader, and [`credit`] records how each step was done.
 
+mod ahead;
 mod attempt;
+mod credit;
 mod status;
 mod text;
+mod tries;
 
+pub use ahead::is_look;
 pub use attempt::Progress;
+pub use credit::Learned;
 pub use status::{Cue, StepState, StepsStatus};
 pub use text::{Text, bookmark, lab_task};
+pub use tries::Tries;
 
 use super::fast_forward::FastForward;
 use super::flow::{Effect, Event, Flow, Order};
-use super::transcript::Transcript;
+use super::transcript::{News, Transcript};
 use super::trouble::{Cause, Outage, Repair, Trouble};
 use crate::cluster::Cluster;
 use crate::store::Browser;
-use attempt::{Attempt, Step, has_typed, is_part_of, obeys};
+use attempt::{Attempt, Step, obeys};
+use credit::Standing;
 use lesson::Move;
 use lesson::step::{Task, is_role};
 use protocol::{ClockControl, Frame, Part, Session};
+use tries::Help;
 
 /// What the reader can ask for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -28,16 +37,25 @@ pub enum Request {
     Solve,
     /// Bring the cluster to the beginning of the step with this index. Going back takes a new cluster.
     GoTo(usize),
-    /// Stop doing either.
+    /// Begin the last step of a note again, with other values. The page does the steps that the cluster lacks.
+    Again,
+    /// Stop doing any of these.
     Cancel,
     /// Turn to the step of a lab with this index, and leave the cluster as it is. The step can be any that has begun,
     /// or the one after those.
     TurnTo(usize),
     /// Check the current step now.
     Check,
-    /// Carry out the repair of the current step.
+    /// Carry out the repair of the current step, or redo it in a new cluster if it may be stuck.
     Repair,
     OpenCluster,
+    /// The reader has opened some help of the step with this index.
+    Help(usize),
+    /// The prediction of the step with this index has been judged.
+    Predicted {
+        step: usize,
+        is_right: bool,
+    },
 }
 
 /// The steps that the page does by itself.
@@ -51,10 +69,24 @@ struct Plan {
     may_restart: bool,
 }
 
+impl Plan {
+    fn going_to(target: usize) -> Self {
+        Self { target, solves_target: false, may_restart: false }
+    }
+}
+
 /// The steps of the open note or lab.
 pub struct Steps {
     text: Text,
     tasks: Vec<Task>,
+    /// The last task with its placeholders.
+    last_template: Option<Task>,
+    tries: Tries,
+    /// How often the reader has begun steps again on this page.
+    new_tries: usize,
+    /// Whether [`Request::Again`] waits for the cluster.
+    is_again_pending: bool,
+    standing: Standing,
     plan: Option<Plan>,
     /// The seed of a cluster that is about to be replaced. The plan is meant for the next one.
     replaced_seed: Option<u64>,
@@ -82,6 +114,10 @@ struct Turn {
     was_repaired: bool,
     /// Whether the reader may have worked on the step before it became current.
     has_earlier_work: bool,
+    /// Whether anything has been entered or pressed for the step.
+    has_work: bool,
+    /// The commands that tips have shown.
+    suggestions: Vec<String>,
     /// The index of a later step that the reader has tried.
     too_early: Option<usize>,
 }
@@ -109,11 +145,19 @@ impl Flow for Steps {
                     self.finish_step(cluster.session(), &mut effects);
                 }
             }
+            Event::Tips(tips) => self.notice_tips(tips),
             Event::Completed(order) => self.complete(order),
+            Event::Asked(Request::Help(index)) => self.add_help(index, Help::Advice),
+            Event::Asked(Request::Predicted { step, is_right }) => self.credit_prediction(step, is_right, &mut effects),
             Event::Asked(request) => self.request(cluster, request, &mut effects),
         }
 
+        if self.is_again_pending && self.is_in_own_world(cluster.session()) {
+            self.is_again_pending = false;
+            self.begin_again(cluster.session(), &mut effects);
+        }
         self.prepare_if_new(&mut effects);
+        self.store_standing(cluster, &mut effects);
         effects
     }
 
@@ -125,8 +169,14 @@ impl Flow for Steps {
 impl Steps {
     /// Continues where the open session is. A lab needs at least one task.
     pub fn new(text: Text, tasks: Vec<Task>, cluster: &Cluster<impl Browser>) -> Self {
+        let standing = text.note().map(|note| Standing::read(&cluster.learning(), note, &tasks));
         let mut steps = Self {
             text,
+            last_template: tasks.last().cloned(),
+            tries: Tries::default(),
+            new_tries: 0,
+            is_again_pending: false,
+            standing: standing.unwrap_or_default(),
             tasks,
             plan: None,
             replaced_seed: None,
@@ -139,6 +189,7 @@ impl Steps {
             cue: None,
             turn: Turn::default(),
         };
+        steps.fill_values();
         steps.follow_world(cluster);
         steps
     }
@@ -160,6 +211,11 @@ impl Steps {
         self.cue = None;
 
         let session = cluster.session();
+        if self.is_in_own_world(session) {
+            self.tries.follow(session, &self.tasks);
+            self.fill_values();
+        }
+
         let indexes = 0..self.tasks.len();
         if self.text.has_pages() {
             self.begun = indexes.take_while(|index| text::has_bookmark(session, *index)).count();
@@ -175,6 +231,12 @@ impl Steps {
             Turn { has_earlier_work: last_input_at.is_some() && last_input_at >= last_tick_at, ..Turn::default() };
     }
 
+    /// Whether the cluster of the text is open and ready, and is not about to be replaced.
+    fn is_in_own_world(&self, session: &Session) -> bool {
+        let is_elsewhere = self.replaced_seed == Some(session.seed) || self.text.missing_cluster(session).is_some();
+        !is_elsewhere && self.transcript.world.is_some()
+    }
+
     fn is_done(&self, session: &Session, index: usize) -> bool {
         let task = &self.tasks[index];
         let is_stored = session.finished_steps().any(|(_, id)| id == task.id);
@@ -183,7 +245,8 @@ impl Steps {
         if self.text.has_pages() {
             index < self.begun && (is_stored || task.check.is_none())
         } else {
-            is_stored && self.text.missing_cluster(session).is_none()
+            let is_for_other_values = index + 1 == self.tasks.len() && !self.tries.has_tick(session, task);
+            is_stored && !is_for_other_values && self.text.missing_cluster(session).is_none()
         }
     }
 
@@ -216,18 +279,21 @@ impl Steps {
         }
 
         let solving = Plan { target: self.current, solves_target: true, may_restart: false };
-        let going_to = |target| Plan { target, solves_target: false, may_restart: false };
         let only_waits = self.turn.attempt.has_ended() && self.turn.trouble.is_none();
         match request {
-            Request::OpenCluster => {}
+            Request::OpenCluster | Request::Help(_) | Request::Predicted { .. } => {}
+            Request::Again => self.is_again_pending = true,
             Request::Solve if only_waits && !self.text.has_pages() => {
                 if !self.is_catching_up() {
-                    self.plan = Some(going_to(self.current + 1));
+                    self.plan = Some(Plan::going_to(self.current + 1));
                 }
             }
-            Request::Solve => self.plan = self.plan.or(Some(solving)),
-            Request::GoTo(target) if target <= self.current => self.restart(session, going_to(target), effects),
-            Request::GoTo(target) => self.plan = Some(Plan { may_restart: true, ..going_to(target) }),
+            Request::Solve => {
+                self.add_help(self.current, Help::Delegated);
+                self.plan = self.plan.or(Some(solving));
+            }
+            Request::GoTo(target) if target <= self.current => self.go_back(session, target, effects),
+            Request::GoTo(target) => self.plan = Some(Plan { may_restart: true, ..Plan::going_to(target) }),
             Request::Repair => self.repair(cluster, solving, effects),
 
             // The commands of a note's step run to their end, so that the step is not left half done.
@@ -256,10 +322,15 @@ impl Steps {
     }
 
     fn repair(&mut self, cluster: &Cluster<impl Browser>, plan: Plan, effects: &mut Vec<Effect>) {
-        let Some(trouble) = self.turn.trouble.take() else { return };
-        if trouble.repair == Repair::NewCluster {
-            return self.restart(cluster.session(), plan, effects);
+        if self.turn.trouble.is_none() && !self.turn.attempt.may_be_stuck(self.transcript.now) {
+            return;
         }
+
+        // The page enters the solution again.
+        self.add_help(self.current, Help::Advice);
+        let Some(trouble) = self.turn.trouble.take().filter(|trouble| trouble.repair == Repair::InPlace) else {
+            return self.restart(cluster.session(), plan, effects);
+        };
 
         effects.extend(trouble.remedies(cluster));
         self.changed_at = self.transcript.now + trouble.recovery_time(cluster);
@@ -272,7 +343,12 @@ impl Steps {
         if let Some(setup) = self.text.setup(session) {
             self.plan = Some(Plan { may_restart: false, ..plan });
             self.replaced_seed = Some(session.seed);
-            let scripts = self.tasks.iter().flat_map(Task::scripts).map(str::to_owned).collect();
+            self.tries.leave_cluster();
+
+            // The files of an earlier draw would solve the last step when its values return.
+            let draws = self.last_template.iter().flat_map(|last| (0..last.draws.len()).map(|draw| last.drawn(draw)));
+            let tasks: Vec<Task> = self.tasks.iter().cloned().chain(draws).collect();
+            let scripts = tasks.iter().flat_map(Task::scripts).map(str::to_owned).collect();
             effects.push(Effect::StartOver(setup, scripts));
         }
     }
@@ -314,16 +390,28 @@ impl Steps {
     ) {
         let session = cluster.session();
         self.replaced_seed.take_if(|seed| *seed != session.seed);
-        let is_elsewhere = self.replaced_seed.is_some() || self.text.missing_cluster(session).is_some();
-        if is_elsewhere || self.transcript.world.is_none() {
+        if !self.is_in_own_world(session) {
             return;
         }
 
         if !self.is_planned() {
             self.plan = None;
         }
+
+        let new_inputs = session.log.get(self.transcript.inputs_seen..).unwrap_or_default();
+        let mut news = self.transcript.observe(cluster, frame);
+        news.has_activity |= std::mem::take(&mut self.turn.has_earlier_work);
+        self.turn.has_work |= news.has_activity;
+
+        if news.has_activity && self.text.is_proved() && self.plan.is_none() {
+            self.notice_skipped_look(session, effects);
+        }
         if self.current < self.tasks.len() {
-            self.work(cluster, frame, outages, effects);
+            let is_obeyed = new_inputs.iter().any(|logged| obeys(&self.tasks[self.current], &logged.input));
+            if is_obeyed && !self.is_catching_up() {
+                self.give_cue();
+            }
+            self.work(cluster, frame, news, outages, effects);
         }
 
         // After a restart, the change of the speed would reach the next world.
@@ -345,23 +433,24 @@ impl Steps {
     }
 
     /// Takes a frame for the current step.
-    fn work(&mut self, cluster: &Cluster<impl Browser>, frame: &Frame, outages: &[Outage], effects: &mut Vec<Effect>) {
+    fn work(
+        &mut self,
+        cluster: &Cluster<impl Browser>,
+        frame: &Frame,
+        news: News,
+        outages: &[Outage],
+        effects: &mut Vec<Effect>,
+    ) {
         let session = cluster.session();
-        let new_inputs = session.log.get(self.transcript.inputs_seen..).unwrap_or_default();
-        let mut news = self.transcript.observe(cluster, frame);
-        news.has_activity |= std::mem::take(&mut self.turn.has_earlier_work);
-
         if self.turn.attempt.is_untried() {
             if self.plan.is_some() {
+                self.add_help(self.current, if self.is_catching_up() { Help::Passed } else { Help::Advice });
                 self.play_from(frame.now);
             } else if self.is_done(session, self.current) {
                 return;
             } else if news.has_activity && self.text.is_proved() {
                 self.notice_later_step();
             }
-        }
-        if new_inputs.iter().any(|logged| obeys(&self.tasks[self.current], &logged.input)) && !self.is_catching_up() {
-            self.give_cue();
         }
         if news.has_activity {
             self.turn.attempt.notice_activity(frame.now);
@@ -385,25 +474,6 @@ impl Steps {
         self.preparing.is_none() && self.transcript.now >= self.changed_at + pause
     }
 
-    /// Follows a reader who types the commands of a later step.
-    fn notice_later_step(&mut self) {
-        let Some(entry) = self.transcript.entries.last() else { return };
-        let is_tried = |task: &Task| !is_look(task) && has_typed(task, &self.transcript);
-        if self.tasks[..=self.current].iter().any(|task| is_part_of(task, entry)) {
-            return;
-        }
-
-        let Some(index) = (self.current + 1..self.tasks.len()).find(|index| is_tried(&self.tasks[*index])) else {
-            return;
-        };
-        if self.tasks[self.current..index].iter().all(is_look) {
-            self.current = index;
-            self.turn = Turn::default();
-        } else {
-            self.turn.too_early = Some(index);
-        }
-    }
-
     fn give_cue(&mut self) {
         self.cue = Some(Cue { step: self.current, at: self.transcript.now });
     }
@@ -416,7 +486,7 @@ impl Steps {
         }
 
         if !self.is_done(session, self.current) {
-            effects.push(Effect::FinishStep(self.tasks[self.current].id.clone()));
+            self.credit(self.current, effects);
         }
         self.turn.trouble = None;
         self.move_on();
@@ -430,14 +500,9 @@ impl Steps {
             return;
         }
 
-        let finished = &self.tasks[self.current];
         self.current += 1;
-
-        // A quick reader types the next commands while the cluster is still at work. A look would have come too soon.
-        let next = self.tasks.get(self.current).filter(|next| !is_look(next));
-        let entries = &mut self.transcript.entries;
-        entries.retain(|entry| next.is_some_and(|next| is_part_of(next, entry)) && !is_part_of(finished, entry));
-        self.turn = Turn { has_earlier_work: !entries.is_empty(), ..Turn::default() };
+        self.keep_later_entries();
+        self.turn = Turn { has_earlier_work: !self.transcript.entries.is_empty(), ..Turn::default() };
 
         if !self.is_planned() {
             self.plan = None;
@@ -496,9 +561,4 @@ impl Steps {
         let earlier_press = self.tasks[..self.current].iter().rev().find_map(last_press);
         last_press(&self.tasks[self.current]).is_some() || earlier_press.is_some_and(|fault| fault != outage.remedy)
     }
-}
-
-/// Whether a step only looks at something. Its command is in place at any time.
-fn is_look(task: &Task) -> bool {
-    task.check.is_none() && task.reads_output()
 }

@@ -2,6 +2,7 @@
 
 use super::attempt::Progress;
 use super::{Steps, Trouble};
+use crate::store::kinds::learning::Level;
 use protocol::Session;
 
 /// What a step shows.
@@ -42,8 +43,20 @@ pub struct StepsStatus {
     pub is_rejected: bool,
     /// Whether the page can still do the current step.
     pub can_solve: bool,
+    /// Whether the cluster of the text is ready. Until then, nobody knows which steps it has behind it.
+    pub is_ready: bool,
     /// Whether the whole text is solved.
     pub is_solved: bool,
+    /// Whether the commands of the current step have run for so long that [`Request::Repair`](super::Request) is on offer.
+    pub may_be_stuck: bool,
+    /// For each step of a note, how the reader has done it, in whichever cluster.
+    pub levels: Vec<Option<Level>>,
+    /// The index of the step of a note at which the reader has stopped, if that is neither its beginning nor its end.
+    pub place: Option<usize>,
+    /// The [draw](lesson::step::Task::draws) of the last step.
+    pub draw: usize,
+    /// It grows whenever the reader begins steps again, whose help then has to be folded.
+    pub new_tries: usize,
     /// The latest time that the reader has obeyed a step in this cluster.
     pub cue: Option<Cue>,
 }
@@ -83,7 +96,13 @@ impl Steps {
             current: self.current,
             is_rejected: open.is_some() && self.turn.attempt.is_answered(),
             can_solve: open.is_some_and(|task| !task.solution.is_empty()) && self.turn.attempt.is_untried(),
+            is_ready: self.is_in_own_world(session),
             is_solved,
+            may_be_stuck: self.turn.attempt.may_be_stuck(self.transcript.now) && !self.is_catching_up(),
+            levels: self.standing.levels.clone(),
+            place: self.standing.place.filter(|place| (1..self.tasks.len()).contains(place)),
+            draw: self.tries.draw(),
+            new_tries: self.new_tries,
             cue: self.cue,
         }
     }

@@ -41,6 +41,11 @@ impl Text {
         matches!(self, Self::Lab)
     }
 
+    /// The slug of the note; `None` for a lab, whose steps are not in the record of learning.
+    pub(super) fn note(&self) -> Option<&str> {
+        if let Self::Note(note) = self { note.setup.note() } else { None }
+    }
+
     /// The cluster of the text, if a different one is open.
     pub(super) fn missing_cluster(&self, session: &Session) -> Option<&NoteCluster> {
         match self {

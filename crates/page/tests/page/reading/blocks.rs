@@ -78,3 +78,12 @@ fn a_block_that_is_typed_ahead_does_not_get_the_output_of_the_command_before_it(
     reader.tab.act(|core| core.control_clock(protocol::ClockControl::Play));
     assert_eq!(reader.verdict_on_block(0), BlockState::Fits);
 }
+
+#[test]
+fn the_lines_of_a_block_may_come_in_another_order_but_none_may_be_missing() {
+    let block = |script: &str| format!("```run\n{script}\n---\none\ntwo\n```\n");
+    let mut reader = Reader::arrive(Browser::start(), &parse(&(block("echo two; echo one") + &block("echo two"))));
+
+    assert_eq!(reader.run_block(0), BlockState::Fits);
+    assert!(matches!(reader.run_block(1), BlockState::Differs(_)));
+}

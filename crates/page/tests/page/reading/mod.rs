@@ -2,6 +2,7 @@
 
 mod blocks;
 mod lab_steps;
+mod levels;
 mod sloppy;
 mod steps;
 
@@ -97,7 +98,7 @@ impl Reader {
         self.tab.read(&text.slug, need_of(text));
         self.note = text.clone();
 
-        let tasks = text.steps().iter().map(|step| step.task.drawn(0)).collect();
+        let tasks = text.steps().iter().map(|step| step.task.clone()).collect();
         self.steps = own_cluster(text).map(|cluster| Steps::new(Text::Note(cluster), tasks, &self.tab.core()));
         self.blocks = Blocks::new(blocks_of(text), &self.tab.core());
         self.until(|reader| reader.tab.phase() == Phase::Ready);

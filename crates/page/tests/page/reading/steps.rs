@@ -88,6 +88,9 @@ fn you_can_type_past_a_look_but_not_past_a_change() {
     reader.request(Request::Solve);
     reader.enter(COPY);
     assert_eq!(reader.states(), [Done, Skipped, Done]);
+
+    reader.enter("etcdctl get color");
+    assert_eq!(reader.states(), [Done, Done, Done], "a look can be made up for");
 }
 
 #[test]
@@ -129,4 +132,37 @@ fn a_step_gets_the_picture_when_it_is_obeyed_and_keeps_it_when_it_is_done() {
 
     reader.reload();
     assert_eq!(reader.status().cue, None, "a link to an inside survives");
+}
+
+#[test]
+fn a_quick_reader_gets_a_tick_for_each_step_that_they_have_typed() {
+    for ticks_between in 0..6 {
+        let mut reader = reader();
+        for line in ["etcdctl put color blue", "etcdctl get color", COPY] {
+            reader.tab.act(|core| core.run(line.to_owned()));
+            (0..ticks_between).for_each(|_| reader.tick());
+        }
+
+        reader.pause(3);
+        assert_eq!(reader.states(), [Done, Done, Done], "with {ticks_between} frames between the commands");
+    }
+}
+
+#[test]
+fn commands_that_hang_can_be_redone_with_and_without_an_interrupt() {
+    let note = parse("```step wait\nWait\n--- do\nwhile test -e stuck; do sleep 1; done\n```");
+    for is_interrupted in [false, true] {
+        let mut reader = Reader::arrive(Browser::start(), &note);
+        reader.enter("cd /tmp; touch stuck");
+        reader.click(Request::Solve);
+        reader.until(|reader| reader.status().may_be_stuck);
+
+        if is_interrupted {
+            reader.tab.act(Core::interrupt);
+            reader.wait_for_steps();
+            assert!(matches!(&reader.states()[0], Troubled(trouble) if trouble.offer().starts_with("Redo")));
+        }
+        reader.request(Request::Repair);
+        assert_eq!(reader.states(), [Done]);
+    }
 }

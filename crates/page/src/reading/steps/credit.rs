@@ -1,0 +1,214 @@
+//! What the steps of a note earn in the record of learning, and how the last one is done again.
+
+use super::attempt::{is_line_of, is_same_command};
+use super::tries::{Help, Tries};
+use super::{Effect, Plan, Steps, Turn};
+use crate::cluster::Cluster;
+use crate::provenance::Section;
+use crate::store::Browser;
+use crate::store::kinds::learning::{Level, Miss, Place, Record};
+use lesson::step::Task;
+use protocol::Session;
+use protocol::help::Tip;
+
+/// News for the record of learning.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Learned {
+    /// The step with this ID is done.
+    Step(String, Level),
+    /// It has to come back in Today.
+    Missed(String),
+    /// The last step is done. Without more help than it gives by itself, it makes up for all steps that came back.
+    Finished {
+        is_unaided: bool,
+    },
+    Prediction {
+        step: String,
+        is_right: bool,
+    },
+    Place(Place),
+}
+
+impl Learned {
+    /// Writes it for the note with this slug. `today` is the local day since 1970.
+    pub(in crate::reading) fn write(self, record: &mut Record, note: &str, today: u32) {
+        let levels = &mut record.levels;
+        match self {
+            Self::Step(step, level) => levels.reach_step(note, &step, level),
+            Self::Missed(step) => _ = levels.review(Miss::Step { note: note.to_owned(), step }, false, today),
+            Self::Prediction { step, is_right } => {
+                levels.review(Miss::Prediction { note: note.to_owned(), step }, is_right, today);
+            }
+            Self::Place(place) => levels.set_place(note, place),
+            Self::Finished { is_unaided } => {
+                let is_made_up = |miss: &&Miss| is_unaided && matches!(miss, Miss::Step { note: of, .. } if of == note);
+                for miss in levels.due(today).filter(is_made_up).cloned().collect::<Vec<_>>() {
+                    levels.review(miss, true, today);
+                }
+                record.finish(&format!("notes/{note}"));
+            }
+        }
+    }
+}
+
+/// The copy of the record that the steps show, so that they need not read it for each frame.
+#[derive(Default)]
+pub(super) struct Standing {
+    /// For each step, that of the latest try on this page, or else the best so far.
+    pub levels: Vec<Option<Level>>,
+    /// The index of the step where the reader is, whatever has become of their cluster.
+    pub place: Option<usize>,
+}
+
+impl Standing {
+    pub fn read(record: &Record, note: &str, tasks: &[Task]) -> Self {
+        let index_of = |place: &Place| match tasks.iter().position(|task| task.id == place.step) {
+            _ if place.number > place.total => Some(tasks.len()),
+            index => index,
+        };
+
+        Self {
+            levels: tasks.iter().map(|task| record.levels.of_step(note, &task.id)).collect(),
+            place: record.levels.place(note).and_then(index_of),
+        }
+    }
+}
+
+/// The level of a step that the reader does without asking for help. Copying what it shows is not doing it alone.
+fn best_level(task: &Task) -> Level {
+    if task.is_asked { Level::Alone } else { Level::Helped }
+}
+
+impl Steps {
+    fn learn(&self, learned: Learned, effects: &mut Vec<Effect>) {
+        effects.extend(self.text.note().map(|note| Effect::Learn { note: note.to_owned(), learned }));
+    }
+
+    pub(super) fn add_help(&mut self, index: usize, help: Help) {
+        if let Some(task) = self.tasks.get(index) {
+            self.tries.add_help(task, help);
+        }
+    }
+
+    /// A tip that has a line of the solution is help at once. Any other command is if it then solves the step.
+    pub(super) fn notice_tips(&mut self, tips: &[Tip]) {
+        let Some(task) = self.tasks.get(self.current) else { return };
+        for tip in tips {
+            for command in tip.command.as_deref().into_iter().chain(tip.text.split('`').skip(1).step_by(2)) {
+                if is_line_of(task, command) {
+                    self.tries.add_help(task, Help::Advice);
+                } else if !self.turn.suggestions.iter().any(|earlier| earlier == command) {
+                    self.turn.suggestions.push(command.to_owned());
+                }
+            }
+        }
+    }
+
+    /// Ticks a step in the cluster, and records how the reader has done it.
+    pub(super) fn credit(&mut self, index: usize, effects: &mut Vec<Effect>) {
+        let is_suggested = |script: &str| self.turn.suggestions.iter().any(|tip| is_same_command(tip, script));
+        if self.transcript.entries.last().is_some_and(|entry| is_suggested(&entry.script)) {
+            self.add_help(index, Help::Advice);
+        }
+
+        let task = &self.tasks[index];
+        let help = self.tries.help(task);
+        let level = match help {
+            Some(Help::Passed | Help::Delegated) => Level::Seen,
+            _ if !self.turn.has_work => Level::Seen,
+            Some(Help::Advice) => Level::Helped,
+            None => best_level(task),
+        };
+        effects.push(Effect::FinishStep(task.id.clone()));
+        self.learn(Learned::Step(task.id.clone(), level), effects);
+
+        let is_last = index + 1 == self.tasks.len();
+        let is_unaided = level == best_level(task);
+        if help == Some(Help::Delegated) || is_last && help.is_some() && !is_unaided {
+            self.learn(Learned::Missed(task.id.clone()), effects);
+        }
+        if is_last {
+            self.learn(Learned::Finished { is_unaided }, effects);
+        }
+
+        // If the reader goes back in time and types it, they have at least seen it done.
+        self.tries.set_help(task, help.and(Some(Help::Advice)));
+        if let Some(shown) = self.standing.levels.get_mut(index) {
+            *shown = if help == Some(Help::Passed) { (*shown).max(Some(level)) } else { Some(level) };
+        }
+    }
+
+    pub(super) fn credit_prediction(&self, index: usize, is_right: bool, effects: &mut Vec<Effect>) {
+        if let Some(task) = self.tasks.get(index) {
+            self.learn(Learned::Prediction { step: task.id.clone(), is_right }, effects);
+        }
+    }
+
+    /// Stores the tries and the reader's place if they have changed, once the cluster of the note is ready.
+    pub(super) fn store_standing(&mut self, cluster: &Cluster<impl Browser>, effects: &mut Vec<Effect>) {
+        let session = cluster.session();
+        if self.text.note().is_none() || !self.is_in_own_world(session) {
+            return;
+        }
+
+        if Tries::read(session).unwrap_or_default() != self.tries {
+            effects.push(Effect::StoreTries(self.tries.clone()));
+        }
+        // A new cluster says nothing about where the reader was.
+        if self.current > 0 && !self.is_catching_up() {
+            self.store_place(self.current, effects);
+        }
+    }
+
+    fn store_place(&mut self, index: usize, effects: &mut Vec<Effect>) {
+        let Some(task) = self.tasks.get(index).or(self.tasks.last()) else { return };
+        if self.standing.place.replace(index) != Some(index) {
+            let place = Place { step: task.id.clone(), number: index + 1, total: self.tasks.len() };
+            self.learn(Learned::Place(place), effects);
+        }
+    }
+
+    /// Takes a new cluster to a step, from which on the reader has a new try.
+    pub(super) fn go_back(&mut self, session: &Session, target: usize, effects: &mut Vec<Effect>) {
+        if self.current + 1 >= self.tasks.len() {
+            self.tries.next_draw();
+        }
+        self.forget_help(target);
+        self.store_place(target, effects);
+        self.restart(session, Plan::going_to(target), effects);
+    }
+
+    /// Begins the last step with other values: in this cluster, unless their objects may already exist there.
+    pub(super) fn begin_again(&mut self, session: &Session, effects: &mut Vec<Effect>) {
+        let Some(last) = self.tasks.len().checked_sub(1) else { return };
+
+        if self.current < last {
+            self.tries.next_draw();
+            self.plan = Some(Plan { may_restart: true, ..Plan::going_to(last) });
+        } else if self.tries.has_unused_draw(&self.tasks[last]) {
+            self.tries.draw_again(session, &self.tasks[last]);
+            self.plan = None;
+            self.current = last;
+            self.turn = Turn::default();
+            self.transcript.entries.clear();
+        } else {
+            return self.go_back(session, last, effects);
+        }
+        self.forget_help(last);
+    }
+
+    fn forget_help(&mut self, first: usize) {
+        for task in self.tasks.iter().skip(first) {
+            self.tries.set_help(task, None);
+        }
+        self.new_tries += 1;
+        self.fill_values();
+    }
+
+    /// Gives the last step the values of its draw.
+    pub(super) fn fill_values(&mut self) {
+        if let Some((last, template)) = self.tasks.last_mut().zip(self.last_template.as_ref()) {
+            *last = template.drawn(self.tries.draw());
+        }
+    }
+}

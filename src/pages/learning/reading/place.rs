@@ -1,0 +1,53 @@
+//! Leads a reader who comes back to the step where they were, or to a new try of the last one.
+
+use crate::base::island::{Mount, Place};
+use crate::base::{dom, router::Router};
+use crate::link::reading::FlowHandle;
+use crate::views::hooks::in_next_frame;
+use leptos::prelude::*;
+use page::reading::{Request, Steps};
+
+/// The end of an address that begins the last step again. Today links to it.
+const AGAIN: &str = "again";
+
+/// Scrolls to the reader's step, and links to it below the title.
+#[component]
+pub fn ReadersPlace(root: Place, steps: Vec<Place>, reading: FlowHandle<Steps>) -> impl IntoView {
+    let router: Router = expect_context();
+    let status = reading.status();
+    let anchors = StoredValue::new(steps.iter().map(|step| step.element().id()).collect::<Vec<_>>());
+    let place = Memo::new(move |_| status.read().place);
+    let header = root.find("header");
+
+    Effect::new(move || {
+        if router.fragment.get() == AGAIN {
+            reading.ask(Request::Again);
+            router.drop_fragment();
+            router.fragment.set(anchors.read_value().last().cloned().unwrap_or_default());
+        }
+    });
+
+    in_next_frame(move || {
+        let has_scrolled = header.is_some_and(|header| header.element().get_bounding_client_rect().top() < 0.0);
+        let has_target = !router.fragment.read_untracked().is_empty() || router.has_returned.get_untracked();
+        if let Some(index) = place.get_untracked().filter(|_| !has_scrolled && !has_target) {
+            router.fragment.set(anchors.read_value()[index].clone());
+        }
+    });
+
+    // A link that appears while the reader is at the first step would move the text.
+    let is_offered = place.get_untracked().is_some();
+    let link = move || {
+        let index = place.get()?;
+        let step = steps[index];
+        let focus = move |_| step.find(super::steps::CONTROLS).iter().for_each(|at| dom::focus_element(&at.element()));
+        let href = format!("#{}", anchors.read_value()[index]);
+
+        Some(view! {
+            <p class="step-continue">
+                <a class="button primary" href=href on:click=focus>{format!("Continue at step {}", index + 1)}</a>
+            </p>
+        })
+    };
+    header.filter(|_| is_offered).map(|at| view! { <Mount at>{link}</Mount> })
+}
