@@ -27,6 +27,57 @@ blue
 \`\`\`
 `;
 
+const TASK = `---
+title: Fruit
+summary: Store a key.
+section: Sample
+---
+\`\`\`step on-your-own
+Store the key {{fruit}}
+--- values fruit=fig|plum
+--- solution
+etcdctl put {{fruit}} ripe
+--- check
+key_is {{fruit}} ripe || { echo "There is no {{fruit}} yet."; exit 1; }
+--- hint
+The subcommand writes.
+\`\`\`
+`;
+
+test('a closing task has help in stages, and is done alone with other values', async ({ site, page }) => {
+  await page.goto(`embed.htm?page=labs/foreign#lab=${Buffer.from(TASK).toString('base64url')}`);
+  const task = page.locator('#step-on-your-own');
+  await expect(task).toContainText('There is no fig yet.', { timeout: 60_000 });
+
+  for (const [stage, help] of [['Hint', 'The subcommand writes.'], ['Show the command with gaps', 'etcdctl put ___ r___']]) {
+    await expect(task.getByText('Show the answer')).toBeHidden();
+    await task.getByText(stage).click();
+    await expect(task.getByText(help)).toBeVisible();
+  }
+  await task.getByText('Show the answer').click();
+  expect(await violations(page, '.note')).toEqual([]);
+  await site.outputOf('etcdctl put fig ripe');
+  await expect(task).toContainText('You did it with help.');
+
+  await task.getByRole('button', { name: 'Do it again with other values' }).click();
+  await expect(task).toHaveAccessibleName('Store the key plum');
+  await expect(task.getByText('Show the answer')).toBeHidden();
+  await site.outputOf('etcdctl put plum ripe');
+  await expect(task).toContainText('You did it alone.');
+});
+
+test('a command that you enter while the cluster starts runs afterward', async ({ site, page }) => {
+  let release = () => {};
+  const released = new Promise<void>((resolve) => (release = resolve));
+  await page.route('**/worker-*/kubarium-cluster-etcd_bg.wasm', (route) => released.then(() => route.continue()));
+  await page.goto('notes/key-value-store');
+
+  await site.input.pressSequentially('echo $((6 * 7))\n');
+  await expect(site.input).toHaveAttribute('placeholder', /runs when the cluster is ready/);
+  release();
+  await expect(site.log).toContainText(/^42$|\)42/m, { timeout: 60_000 });
+});
+
 test('an author’s step ticks itself, and its prediction is only judged after a repair', async ({ site, page }) => {
   await page.goto(`embed.htm?page=labs/foreign#lab=${Buffer.from(NOTE).toString('base64url')}`);
   const put = page.getByRole('group', { name: 'Store a key' });
@@ -36,7 +87,11 @@ test('an author’s step ticks itself, and its prediction is only judged after a
   await expect(put).toHaveAttribute('data-state', 'done');
 
   await site.outputOf('etcdctl del color');
+  await get.scrollIntoViewIfNeeded();
+  await expect(page.locator('body')).toHaveClass(/predicting/);
+  await expect(get.getByText('What happens')).toBeHidden();
   await get.getByRole('radio', { name: 'only the value' }).check();
+  await expect(page.locator('body')).not.toHaveClass(/predicting/);
   await get.getByRole('button', { name: 'Do it for me' }).click();
   await expect(get).toContainText('The output lacks “blue”.', { timeout: 60_000 });
   await expect(get.locator('.verdict')).toBeEmpty();
@@ -46,7 +101,7 @@ test('an author’s step ticks itself, and its prediction is only judged after a
   await expect(get.locator('.verdict')).toContainText('That takes <b>an option</b>.', { timeout: 60_000 });
 });
 
-test('a note skips to a step, and is still there after a reload', async ({ site, page }) => {
+test('a note skips to a step, and lands there after a reload', async ({ site, page }) => {
   await site.ready('notes/pods');
   const third = page.locator('.note-step').nth(2);
   await third.getByRole('button', { name: 'Skip to here' }).click();
@@ -54,6 +109,9 @@ test('a note skips to a step, and is still there after a reload', async ({ site,
 
   await page.reload();
   await expect(third).toHaveAttribute('aria-current', 'step', { timeout: 60_000 });
+  await expect(third).toBeInViewport();
+  await page.getByRole('link', { name: 'Continue at step 3' }).click();
+  await expect(third).toBeInViewport();
 });
 
 test('a step reminds of its prediction once, and keeps the focus when its button goes', async ({ site: _, page }) => {
@@ -70,6 +128,10 @@ test('a step reminds of its prediction once, and keeps the focus when its button
   await expect(get.locator('.verdict')).toHaveText('The answer: key and value');
 
   await put.getByRole('button', { name: 'Start again' }).click();
+  await put.getByRole('button', { name: 'Keep this one' }).click();
+  await expect(get).toHaveAttribute('data-state', 'done');
+  await put.getByRole('button', { name: 'Start again' }).click();
+  await put.getByRole('button', { name: 'Start a new cluster' }).click();
   await expect(put).toHaveAttribute('aria-current', 'step');
   await expect(get.locator('.verdict')).toBeEmpty();
   await expect(get.locator('.step-outcome')).toHaveJSProperty('open', false);
