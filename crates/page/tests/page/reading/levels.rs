@@ -153,8 +153,9 @@ fn the_last_step_begins_again_with_other_values_and_then_in_a_new_cluster() {
 fn doing_the_last_step_alone_makes_up_for_the_steps_that_are_due() {
     let mut reader = reader();
     let miss = Miss::Step { note: "sample".into(), step: "asked".into() };
-    let today = page::store::Browser::today(&&reader.browser.profile);
-    reader.tab.act(|core| core.learn(|record| _ = record.levels.review(miss, false, today - 1)));
+    let today = 1;
+    reader.browser.profile.now.set(86_400_000);
+    reader.tab.act(|core| core.learn(|record| _ = record.levels.review(miss, false, 0)));
     assert_eq!(reader.record().levels.due(today).count(), 1);
 
     reader.click(Request::Again);
