@@ -10,6 +10,7 @@ mod header;
 mod learning;
 mod notes;
 mod practice;
+mod questions;
 mod routes;
 mod scenes;
 mod shelf;

@@ -20,7 +20,7 @@ pub fn write(out: &Path, base: &str) -> Result<Content> {
     })?;
     // The site only needs the tasks as one file, without their other solutions.
     for file in site::files(&source)?.into_iter().filter(|file| {
-        !["exam", "incidents", "drills", "images", "sheets"].iter().any(|folder| file.starts_with(folder))
+        !["exam", "incidents", "drills", "questions", "images", "sheets"].iter().any(|folder| file.starts_with(folder))
     }) {
         let to = out.join(&file);
         if let Some(folder) = to.parent() {
@@ -35,6 +35,7 @@ pub fn write(out: &Path, base: &str) -> Result<Content> {
     sh::files().write_file(out.join("exam.txt"), content.pool.to_text())?;
     sh::files().write_file(out.join("incidents.txt"), content.incidents.to_text())?;
     sh::files().write_file(out.join("drills.txt"), content.drills.to_text())?;
+    sh::files().write_file(out.join("questions.txt"), content.questions.to_text())?;
     sh::files().write_file(out.join("today.txt"), content.syllabus().to_text())?;
     Ok(content)
 }

@@ -48,6 +48,11 @@ pub enum Block {
     Step(Box<Step>),
     /// A run block that only the prover sees, for a claim in a table or a quiz.
     Proof(Run),
+    /// The [question with the picture](crate::question) that has this name. `line` is its line in the file.
+    Question {
+        name: String,
+        line: u32,
+    },
 }
 
 /// A span inside a paragraph, heading or table cell.

@@ -82,6 +82,8 @@ pub enum Island {
     Track(Outline),
     /// The end of a note or a lab, which leads to the next page.
     Footer,
+    /// The question with the picture that has this name.
+    Question(String),
 }
 
 /// Commands with a button that runs them.
@@ -176,7 +178,7 @@ impl PageData {
 }
 
 /// Unlike Base64, this leaves text as it is, so compression finds most of it again in the HTML of the page.
-fn percent_encoded(bytes: &[u8]) -> String {
+pub(crate) fn percent_encoded(bytes: &[u8]) -> String {
     let mut text = String::with_capacity(bytes.len());
     for &byte in bytes {
         if matches!(byte, b' '..=b'~' | b'\n') && !matches!(byte, b'%' | b'<') {
@@ -188,7 +190,7 @@ fn percent_encoded(bytes: &[u8]) -> String {
     text
 }
 
-fn percent_decoded(text: &str) -> Option<Vec<u8>> {
+pub(crate) fn percent_decoded(text: &str) -> Option<Vec<u8>> {
     let mut pieces = text.split('%');
     let mut bytes = pieces.next()?.as_bytes().to_vec();
     for piece in pieces {

@@ -7,7 +7,7 @@ use std::fs;
 use std::path::Path;
 
 use crate::anchors;
-use crate::block::{Reference, Run, Target};
+use crate::block::{Block, Reference, Run, Target};
 use crate::component::{Components, parse_components};
 use crate::drill::{Drills, parse_deck};
 use crate::error::ParseError;
@@ -17,6 +17,7 @@ use crate::incident::{self, Stock};
 use crate::index::Index;
 use crate::lab::{Lab, parse_lab};
 use crate::note::{Note, parse_note};
+use crate::question::{Questions, parse_question};
 use crate::search::{self, Passage};
 use crate::tour::{Tour, parse_tour};
 use crate::track::{Track, parse_track};
@@ -32,6 +33,7 @@ pub struct Content {
     /// What incidents are drawn from.
     pub incidents: Stock,
     pub drills: Drills,
+    pub questions: Questions,
     pub tour: Tour,
     pub glossary: Glossary,
     pub components: Components,
@@ -53,7 +55,7 @@ impl fmt::Display for Problem {
 }
 
 /// Reads and parses the folder: `notes/**/*.md`, `labs/**/*.md`, `tour.md`, `glossary.md`, `components.md`, and
-/// `anchors.txt`, `tracks/`, `drills/` and `exam/` if they exist.
+/// `anchors.txt`, `tracks/`, `drills/`, `questions/` and `exam/` if they exist.
 ///
 /// # Errors
 /// All files that cannot be read or parsed.
@@ -96,16 +98,26 @@ pub fn read(root: &Path) -> Result<Content, Vec<Problem>> {
         core: optional_list(root, DRILL_CORE),
         blanket_answers: optional_list(root, "drills/blanket.txt"),
     };
+    let questions = questions(root, &mut problems);
     let tour = single(root, "tour.md", parse_tour, &mut problems);
     let glossary = single(root, "glossary.md", parse_glossary, &mut problems);
     let components = single(root, "components.md", parse_components, &mut problems);
     let tracks = pages(root, "tracks", parse_track, &mut problems);
     match (tour, glossary, components) {
         (Some(tour), Some(glossary), Some(components)) if problems.is_empty() => {
-            Ok(Content { notes, labs, pool, incidents, drills, tour, glossary, components, tracks })
+            Ok(Content { notes, labs, pool, incidents, drills, questions, tour, glossary, components, tracks })
         }
         _ => Err(problems),
     }
+}
+
+/// The files in `questions/`, if it exists.
+fn questions(root: &Path, problems: &mut Vec<Problem>) -> Questions {
+    let (paths, questions): (Vec<_>, _) = pages(root, "questions", parse_question, problems).into_iter().unzip();
+    Questions::new(questions).unwrap_or_else(|(position, what)| {
+        problems.push(Problem { file: paths[position].clone(), error: ParseError::new(1, what) });
+        Questions::default()
+    })
 }
 
 /// The files in `incidents/`, if it exists.
@@ -234,6 +246,7 @@ impl Content {
                 }
             }
         }
+        checker.questions();
         checker.components();
         checker.problems
     }
@@ -308,6 +321,24 @@ impl Checker<'_> {
         for id in focus {
             if !crate::spotlight::focus::is_valid(id, |id| self.content.components.components.contains_key(id)) {
                 self.problem(file, line, format!("`focus` names `{id}`, which the diagram does not have"));
+            }
+        }
+    }
+
+    fn questions(&mut self) {
+        let Content { notes, questions, .. } = self.content;
+        for question in &questions.all {
+            let target = Target::Note { slug: question.note.clone(), heading: None };
+            self.references(&question.path(), None, &[Reference { line: 1, target }]);
+        }
+
+        for (path, note) in notes {
+            for block in &note.body {
+                if let Block::Question { name, line } = block
+                    && questions.get(name).is_none()
+                {
+                    self.problem(path, *line, format!("there is no question `{name}`"));
+                }
             }
         }
     }

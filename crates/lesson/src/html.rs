@@ -164,6 +164,13 @@ fn write_block(context: &Context<'_>, out: &mut String, block: &Block) {
             let captions: Vec<String> = drawing.captions.iter().map(|caption| inlines(context, caption)).collect();
             figure::write(out, drawing, &captions);
         }
+        Block::Question { name, .. } => out.push_str(&format!(
+            "<div class=\"question-place\"{}><a class=\"signpost\" href=\"{}questions#{}\">\
+             <span class=\"direction\">Test yourself</span><span>Answer a question with the picture</span></a></div>\n",
+            context.island(Island::Question(name.clone())),
+            context.base,
+            escape(name)
+        )),
         Block::Scene(block) => crate::scene::html::write(context, out, block),
         Block::Live(crate::Live { inside: Some(target), caption, .. }) => out.push_str(&format!(
             "<figure class=\"live live-inside\"><div{}></div>\

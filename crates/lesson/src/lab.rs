@@ -342,7 +342,7 @@ pub(crate) fn server_instructions(text: &str) -> impl Iterator<Item = Preparatio
     lines(text).map(|line| Preparation::Servers(line.to_string()))
 }
 
-fn preparation(blocks: &[Block]) -> Result<Vec<Preparation>, String> {
+pub(crate) fn preparation(blocks: &[Block]) -> Result<Vec<Preparation>, String> {
     let mut steps = Vec::new();
     for (kind, text) in fences(blocks) {
         match kind {

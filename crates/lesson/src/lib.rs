@@ -37,6 +37,7 @@ mod markdown;
 mod note;
 pub mod output;
 pub mod proof;
+pub mod question;
 pub mod releases;
 pub mod scene;
 pub mod search;

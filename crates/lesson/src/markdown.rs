@@ -209,6 +209,10 @@ impl<'a, 'i> Reader<'a, 'i> {
                 let quiz = fence::quiz(&code, line, |words, line| self.fragment(words, line))?;
                 Ok(Block::Quiz(quiz))
             }
+            "question" if self.depth > 0 => {
+                Err(ParseError::new(line, "a question stands on its own, outside lists, callouts and steps"))
+            }
+            "question" => Ok(Block::Question { name: code.trim().to_owned(), line }),
             "live" => Ok(Block::Live(fence::live(&code, line, |words, line| self.fragment(words, line))?)),
             "figure" => {
                 let figure = figure::parse(&code, line, |words, line| self.fragment(words, line))?;

@@ -55,6 +55,12 @@ pub const DRILLS: Page = page(
     "One task, one command. Practice for five minutes a day, until you type etcdctl and kubectl from memory.",
 )
 .found_as("Drills: practice kubectl and etcdctl");
+pub const QUESTIONS: Page = page(
+    "questions",
+    "Questions with the picture",
+    "Build the diagram, trace a command, or find the part that has stopped. A simulated cluster judges your answer.",
+)
+.found_as("Test your knowledge of the Kubernetes architecture");
 pub const LABS: Page =
     page("labs", "Labs", "Each lab gives you a cluster and a goal. How you reach the goal is up to you.")
         .found_as("Hands-on labs for Kubernetes and etcd");
@@ -81,6 +87,7 @@ pub static PAGES: &[Page] = &[
     FRONT,
     LEARN,
     DRILLS,
+    QUESTIONS,
     LABS,
     page(
         "incidents",

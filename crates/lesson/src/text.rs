@@ -102,6 +102,6 @@ fn push_block(out: &mut String, block: &Block) {
             push_blocks(&mut text, &step.result);
             out.push_str(&step.task.values(0).map(|values| values.fill(&text)).unwrap_or(text));
         }
-        Block::Rule | Block::Proof(_) => {}
+        Block::Rule | Block::Proof(_) | Block::Question { .. } => {}
     }
 }

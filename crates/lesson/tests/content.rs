@@ -121,7 +121,7 @@ fn words_of_blocks(blocks: &[Block], out: &mut String) {
                 words_of_blocks(&scene.result, out);
             }
             Block::Step(step) => words_of_blocks(&[&step.text[..], &step.hint, &step.result].concat(), out),
-            Block::Code { .. } | Block::Run(_) | Block::Rule | Block::Proof(_) => {}
+            Block::Code { .. } | Block::Run(_) | Block::Rule | Block::Proof(_) | Block::Question { .. } => {}
         }
         out.push('\n');
     }

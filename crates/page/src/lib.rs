@@ -21,6 +21,7 @@ pub mod note;
 pub mod player;
 pub mod provenance;
 pub mod query;
+pub mod question;
 pub mod quiz;
 pub mod reading;
 pub mod report;

@@ -63,6 +63,8 @@ routes! {
         Incidents: "incidents",
         /// The map of the drills, or a round of those that the part after `#` names.
         Drills: "drills",
+        /// The questions with the picture, or the one that the part after `#` names.
+        Questions: "questions",
         /// Every lab by section.
         Labs: "labs",
         /// The mock exam.
@@ -128,6 +130,7 @@ impl Route {
         match self {
             Self::Tour | Self::Tracks | Self::Track(_) | Self::Today | Self::Notes | Self::Note(_) => Self::Learn,
             Self::Etcd => Self::Playground,
+            Self::Questions => Self::Drills,
             Self::Lab(_) => Self::Labs,
             route => route,
         }

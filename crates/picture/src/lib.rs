@@ -30,6 +30,7 @@ pub mod panel;
 pub mod pods;
 pub mod poster;
 pub mod press;
+pub mod question;
 pub mod raft;
 pub mod restore;
 pub mod routes;

@@ -5,7 +5,7 @@ use crate::base::{dom, route::Route, router::Router};
 use crate::link::store::{self, kinds::drills::Record};
 use leptos::prelude::*;
 use lesson::drill::{Deck, Drill, Drills, TOOLS};
-use lesson::site::{CHEAT_SHEETS, DRILLS};
+use lesson::site::{CHEAT_SHEETS, DRILLS, QUESTIONS};
 use page::drills::{Mastery, ToolProgress};
 use picture::emblem::Emblem;
 use std::sync::Arc;
@@ -43,6 +43,10 @@ pub fn Map(
             <p class="drill-verdict" role="alert">{format!("There are no drills with the name “{unknown}”.")}</p>
         })}
         <div class="drill-tools">{cards}</div>
+        <a class="signpost drill-neighbor" href=QUESTIONS.path>
+            <span class="direction">"Practice the architecture"</span>
+            <span>{QUESTIONS.title}</span>
+        </a>
         {store::is_lasting().then(|| view! { <BackupReminder /> })}
         {maps}
         <p class="site-footer">{sheets}</p>

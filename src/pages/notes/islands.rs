@@ -7,7 +7,7 @@ use crate::base::{
     lazy::Lazy,
 };
 use crate::link::{note::Run, world_link::NoteFacet};
-use crate::pages::{drills::Drills, learning::Learning, scenes::Scenes};
+use crate::pages::{drills::Drills, learning::Learning, questions::QuestionsInText, scenes::Scenes};
 use crate::views::{insides::lazy_inside_figures, objects::lazy_figures};
 use leptos::prelude::*;
 use lesson::data::Island;
@@ -36,6 +36,7 @@ pub fn Islands(text: Text) -> impl IntoView {
         {drills.collect_view()}
         {use_context::<LabIslands>().map(|LabIslands(draw)| draw(text))}
         <Scenes text />
+        <QuestionsInText text />
         <LiveFigures text />
     }
 }

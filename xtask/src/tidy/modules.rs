@@ -14,6 +14,7 @@ const SITE: &Floors = &[
     ("views", "hooks rows map about causes"),
     ("views", "help console player diagram objects etcd_page etcd_view files story panel timeline insides breakage"),
     ("views", "new_cluster share report"),
+    ("pages", "questions"),
     (
         "pages",
         "learning drills scenes notes header practice shelf author banner design routes workbench dialogs startup app",

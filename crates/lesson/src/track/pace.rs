@@ -36,6 +36,7 @@ fn seconds(block: &Block) -> usize {
         Block::Step(_) => 15,
         Block::Figure(figure) => 10 * figure.captions.len(),
         Block::Scene(_) => 90,
+        Block::Question { .. } => 120,
         _ => 0,
     };
     doing + block_text(block).split_whitespace().count() * 60 / WORDS_PER_MINUTE

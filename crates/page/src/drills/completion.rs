@@ -14,7 +14,7 @@ pub struct Candidates {
 }
 
 #[derive(Debug, Default)]
-pub(super) struct Completion {
+pub(crate) struct Completion {
     latest_id: u64,
     asked: Option<Line>,
     /// The words to choose from, if the latest completion has several.

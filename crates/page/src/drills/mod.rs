@@ -7,6 +7,7 @@ mod schedule;
 mod turn;
 
 pub use completion::Candidates;
+pub(crate) use completion::Completion;
 pub use progress::{Mastery, ToolProgress};
 pub use round::{Command, Context, Effect, Event, Round};
 pub use schedule::{Entry, Mode, Purpose, plan};

@@ -10,6 +10,7 @@ mod follow;
 mod inputs;
 mod limits;
 mod navigation;
+mod questions;
 mod reading;
 mod readline;
 mod recovery;

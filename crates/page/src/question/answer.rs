@@ -1,0 +1,135 @@
+//! Your answer, and what a press on the picture does to it. A part is named by its index in [`Draw::parts`].
+
+use lesson::exam::mix;
+use lesson::question::{Draw, Kind};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Where a part of Kubernetes runs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum Zone {
+    ControlPlane,
+    EveryNode,
+}
+
+/// A part that opens a connection, and the part that answers.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Call {
+    pub from: usize,
+    pub to: usize,
+}
+
+impl Call {
+    pub fn reversed(self) -> Self {
+        Self { from: self.to, to: self.from }
+    }
+}
+
+/// What you have done last to a [`Diagram`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Change {
+    Placed(usize, Zone),
+    Connected(Call),
+    Disconnected(Call),
+}
+
+/// The diagram that you build.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Diagram {
+    /// All parts, in an order that gives nothing away.
+    pub shuffled: Vec<usize>,
+    pub zones: BTreeMap<usize, Zone>,
+    pub calls: BTreeSet<Call>,
+    /// The part that the next press places or connects.
+    pub selected: Option<usize>,
+    pub latest: Option<Change>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Answer {
+    Build(Diagram),
+    /// The parts in your order.
+    Trace(Vec<usize>),
+    Find(Option<usize>),
+}
+
+impl Diagram {
+    /// The parts that have no place yet.
+    pub fn unplaced(&self) -> impl Iterator<Item = usize> {
+        self.shuffled.iter().copied().filter(|part| !self.zones.contains_key(part))
+    }
+
+    pub fn is_placed(&self) -> bool {
+        self.unplaced().next().is_none()
+    }
+
+    fn press(&mut self, part: usize) {
+        self.latest = None;
+        if !self.is_placed() {
+            self.selected = Some(part);
+            return;
+        }
+
+        match self.selected.take() {
+            None => self.selected = Some(part),
+            Some(from) if from == part => {}
+            Some(from) => self.toggle(Call { from, to: part }),
+        }
+    }
+
+    fn toggle(&mut self, call: Call) {
+        if self.calls.insert(call) {
+            self.latest = Some(Change::Connected(call));
+        } else {
+            self.calls.remove(&call);
+            self.latest = Some(Change::Disconnected(call));
+        }
+    }
+
+    /// Moves the selected part, and selects the next one without a place.
+    pub(super) fn place(&mut self, zone: Zone) {
+        let Some(part) = self.selected else { return };
+        self.zones.insert(part, zone);
+        self.latest = Some(Change::Placed(part, zone));
+
+        let next = self.unplaced().next();
+        self.selected = next;
+    }
+}
+
+impl Answer {
+    pub(super) fn empty(draw: &Draw, seed: u64) -> Self {
+        match draw.kind {
+            Kind::Trace => Self::Trace(Vec::new()),
+            Kind::Find => Self::Find(None),
+            Kind::Build => {
+                let mut shuffled: Vec<usize> = (0..draw.parts.len()).collect();
+                shuffled.sort_by_key(|part| mix(seed, &draw.parts[*part].to_string()));
+                Self::Build(Diagram { selected: shuffled.first().copied(), shuffled, ..Diagram::default() })
+            }
+        }
+    }
+
+    /// A second press takes a part out of the answer again.
+    pub(super) fn press(&mut self, part: usize) {
+        match self {
+            Self::Build(diagram) => diagram.press(part),
+            Self::Trace(order) if order.contains(&part) => order.retain(|other| *other != part),
+            Self::Trace(order) => order.push(part),
+            Self::Find(chosen) => *chosen = (*chosen != Some(part)).then_some(part),
+        }
+    }
+
+    /// The order in which a keyboard reaches the parts.
+    pub fn reading_order(&self, parts: usize) -> Vec<usize> {
+        if let Self::Build(diagram) = self { diagram.shuffled.clone() } else { (0..parts).collect() }
+    }
+
+    /// Whether there is enough of it to judge.
+    pub fn is_complete(&self) -> bool {
+        match self {
+            Self::Build(diagram) => diagram.is_placed() && !diagram.calls.is_empty(),
+            Self::Trace(order) => !order.is_empty(),
+            Self::Find(chosen) => chosen.is_some(),
+        }
+    }
+}

@@ -1,0 +1,146 @@
+//! The picture of a question: a button for each part and each place, with the arrows above them.
+
+use leptos::{either::Either, prelude::*};
+use page::question::Event;
+use picture::question::{Area, Arrow, Board, Frame, Look, Tile, Tone, WIDTH};
+
+/// A length of the picture, as a share of its width.
+fn length(units: i32) -> String {
+    format!("{}cqw", f64::from(units * 10_000 / WIDTH) / 100.0)
+}
+
+/// The styles that put an element into a frame.
+fn placed(frame: Memo<Frame>) -> impl leptos::attr::Attribute {
+    view! {
+        <{..}
+            style:left=move || length(frame.get().left)
+            style:top=move || length(frame.get().top)
+            style:width=move || length(frame.get().width)
+            style:height=move || length(frame.get().height)
+        />
+    }
+}
+
+#[component]
+pub fn BoardView(
+    board: Memo<Board>,
+    /// The parts in the order in which Tab reaches them.
+    order: Vec<usize>,
+    /// Whether a press counts.
+    #[prop(into)]
+    is_open: Signal<bool>,
+    on_event: Callback<Event>,
+) -> impl IntoView {
+    let areas = move || board.read().areas.iter().map(|(area, _)| area.clone()).collect::<Vec<_>>();
+    let area = move |area| view! { <AreaView area board is_open on_event /> };
+    let tile = move |part: usize| {
+        let tile = Memo::new(move |_| board.read().tiles[part].clone());
+        view! { <TileView tile is_open on_press=Callback::new(move |()| on_event.run(Event::Press(part))) /> }
+    };
+
+    view! {
+        <div class="question-board" role="group" aria-label="The picture" translate="no">
+            <div style:height=move || length(board.read().height)>
+                <For each=areas key=Area::clone children=area />
+                {order.into_iter().map(tile).collect_view()}
+                <svg viewBox=move || format!("0 0 {WIDTH} {}", board.read().height) aria-hidden="true">
+                    <For each=move || board.read().arrows.clone() key=Arrow::clone children=arrow />
+                </svg>
+            </div>
+        </div>
+    }
+}
+
+#[component]
+fn AreaView(area: Area, board: Memo<Board>, is_open: Signal<bool>, on_event: Callback<Event>) -> impl IntoView {
+    let title = area.title().to_owned();
+    let class = match &area {
+        Area::Tray => "question-area is-tray",
+        area if area.has_title_below() => "question-area has-title-below",
+        _ => "question-area",
+    };
+    let zone = if let Area::Zone(zone) = area { Some(zone) } else { None };
+
+    // It keeps its frame until it is removed.
+    let frame = Memo::new(move |last: Option<&Frame>| {
+        let found = board.read().areas.iter().find(|(other, _)| *other == area).map(|(_, frame)| *frame);
+        found.or(last.copied()).unwrap_or_default()
+    });
+
+    let Some(zone) = zone.filter(|_| board.read_untracked().is_built_by_you) else {
+        return Either::Left(view! { <div class=class aria-hidden="true" {..placed(frame)}>{title}</div> });
+    };
+    let is_disabled = move || !(is_open.get() && board.read().has_selection);
+    Either::Right(view! {
+        <button
+            type="button"
+            class=class
+            class:is-inviting=move || !is_disabled() && board.read().areas.iter().any(|(area, _)| *area == Area::Tray)
+            aria-disabled=move || is_disabled().to_string()
+            on:click=move |_| on_event.run(Event::Place(zone))
+            {..placed(frame)}
+        >
+            {title}
+        </button>
+    })
+}
+
+#[component]
+fn TileView(tile: Memo<Tile>, is_open: Signal<bool>, on_press: Callback<()>) -> impl IntoView {
+    let Tile { name, family, .. } = tile.get_untracked();
+    let look = move || match tile.read().look {
+        Look::Plain => "plain",
+        Look::Filled => "filled",
+        Look::Idle => "idle",
+        Look::Stopped => "stopped",
+    };
+
+    let badges = move || {
+        let Tile { own_number, real_number, is_mistaken, .. } = tile.get();
+        let own = own_number.filter(|_| own_number != real_number).map(|number| number.to_string());
+        let own = own.or_else(|| is_mistaken.then(|| "✗".to_owned()));
+        let is_wrong = is_mistaken || real_number.is_some();
+        view! {
+            {real_number.map(|number| view! { <b class="question-number">{number}</b> })}
+            {own.map(|text| view! {
+                <b class="question-number" class:is-wrong=is_wrong class:is-struck=is_wrong && own_number.is_some()>
+                    {text}
+                </b>
+            })}
+        }
+    };
+
+    view! {
+        <button
+            type="button"
+            class=format!("question-part {}", family.class())
+            data-look=look
+            aria-label=move || tile.read().label.clone()
+            aria-pressed=move || is_open.get().then(|| (tile.read().look == Look::Filled).to_string())
+            aria-disabled=move || (!is_open.get()).to_string()
+            on:click=move |_| on_press.run(())
+            {..placed(Memo::new(move |_| tile.read().frame))}
+        >
+            <span>{name}</span>
+            " "
+            <small>{move || tile.read().remark}</small>
+            <i aria-hidden="true">{badges}</i>
+        </button>
+    }
+}
+
+fn arrow(Arrow { shape, tone, delay }: Arrow) -> impl IntoView {
+    let tone = match tone {
+        Tone::Plain => "plain",
+        Tone::Right => "right",
+        Tone::Wrong => "wrong",
+        Tone::Missing => "missing",
+    };
+    view! {
+        <g class="question-arrow" data-arrow=tone style:animation-delay=format!("{}ms", 250 * delay)>
+            <path class="is-halo" d=shape.line.clone() />
+            <path d=shape.line />
+            <path class="is-head" d=shape.head />
+        </g>
+    }
+}

@@ -1,0 +1,123 @@
+//! `/questions`: the list of the questions, or the one that the part after `#` names.
+
+use super::board::BoardView;
+use super::card::Series;
+use super::loading::{Unknown, with_questions};
+use crate::base::{
+    dom,
+    lazy::{LazyView, wasm_split},
+    route::Route,
+    router::{MAIN, Router},
+};
+use crate::link::store::{
+    self,
+    kinds::learning::{Level, Record},
+};
+use crate::views::hooks::in_next_frame;
+use leptos::{either::Either, html, prelude::*};
+use lesson::question::{Kind, Question, Questions};
+use lesson::site::QUESTIONS;
+use picture::question::{example, words};
+use std::sync::Arc;
+
+#[wasm_split(questions, fallible)]
+pub(crate) fn lazy_page() -> LazyView {
+    Ok(ViewFn::from(Page))
+}
+
+#[component]
+fn Page() -> impl IntoView {
+    let router: Router = expect_context();
+    // The link that skips to the content must not end a question.
+    let name = Memo::new(move |last: Option<&String>| match router.fragment.get() {
+        fragment if fragment == MAIN => last.cloned().unwrap_or_default(),
+        fragment => fragment,
+    });
+
+    let title = NodeRef::<html::H1>::new();
+    let focus_title = move || title.get_untracked().iter().for_each(|title| dom::focus_element(title));
+    Effect::watch(move || name.track(), move |(), _, _| in_next_frame(focus_title), false);
+
+    let content = with_questions(move |questions| {
+        let list_or_question = move || match questions.get(&name.read()) {
+            Some(question) => Either::Left(view! { <One question=question.clone() questions=questions.clone() /> }),
+            None => Either::Right(view! { <List questions=questions.clone() unknown=name.get() /> }),
+        };
+        list_or_question.into_any()
+    });
+
+    view! {
+        <div class="note questions" class:is-asking=move || !name.read().is_empty()>
+            <h1 tabindex="-1" node_ref=title>{QUESTIONS.title}</h1>
+            {content}
+        </div>
+    }
+}
+
+fn href(router: Router, question: &Question) -> String {
+    format!("{}#{}", router.href(&Route::Questions), question.slug)
+}
+
+#[component]
+fn One(question: Question, questions: Arc<Questions>) -> impl IntoView {
+    let router: Router = expect_context();
+    let next = questions.all.iter().skip_while(|other| other.slug != question.slug).nth(1);
+    let next = next.map(|next| view! { <a href=href(router, next)>{format!("Next question: {}", next.title)}</a> });
+
+    view! {
+        <Series question starts_at_once=true />
+        <nav class="question-links" aria-label="Other questions">
+            <a href=router.href(&Route::Questions)>"All questions"</a>
+            {next}
+        </nav>
+    }
+}
+
+#[component]
+fn List(
+    questions: Arc<Questions>,
+    /// The name in the address, which no question has; empty if the address has none.
+    unknown: String,
+) -> impl IntoView {
+    let router: Router = expect_context();
+    let record = Record::read(store::get());
+
+    let item = |question: &Question| {
+        let (state, words) = match record.level(&question.path()) {
+            None => ("new", ""),
+            Some(Level::Seen) => ("tried", "Tried"),
+            Some(Level::Helped) => ("helped", "Done with help"),
+            Some(Level::Alone) => ("alone", "Done alone"),
+        };
+        view! {
+            <li>
+                <a href=href(router, question)>{question.title.clone()}</a>
+                <span data-state=state>{words}</span>
+                <p>{question.summary.clone()}</p>
+            </li>
+        }
+    };
+
+    let section = |kind| {
+        let own: Vec<&Question> = questions.all.iter().filter(|question| question.kind == kind).collect();
+        let board = example(own.first()?);
+        let order = (0..board.tiles.len()).collect();
+        let board = Memo::new(move |_| board.clone());
+
+        Some(view! {
+            <section>
+                <div class="question-example" inert>
+                    <BoardView board order is_open=false on_event=Callback::new(|_| ()) />
+                </div>
+                <h2>{words::kind(kind)}</h2>
+                <ul>{own.into_iter().map(item).collect_view()}</ul>
+            </section>
+        })
+    };
+
+    view! {
+        <p class="summary">{QUESTIONS.summary}</p>
+        {(!unknown.is_empty()).then(|| view! { <Unknown name=unknown /> })}
+        <div class="question-kinds">{[Kind::Build, Kind::Trace, Kind::Find].map(section)}</div>
+    }
+}
