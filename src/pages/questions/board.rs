@@ -102,11 +102,7 @@ fn TileView(tile: Memo<Tile>, is_open: Signal<bool>, on_press: Callback<()>) -> 
         let is_wrong = is_mistaken || real_number.is_some();
         view! {
             {real_number.map(|number| view! { <b class="question-number">{number}</b> })}
-            {own.map(|text| view! {
-                <b class="question-number" class:is-wrong=is_wrong class:is-struck=is_wrong && own_number.is_some()>
-                    {text}
-                </b>
-            })}
+            {own.map(|text| view! { <b class="question-number" class:is-wrong=is_wrong>{text}</b> })}
         }
     };
 

@@ -73,12 +73,12 @@ pub fn Card(
             />
             <div class="question-side">
                 <p class="question-status" role="status" tabindex="-1">{link.select(words::status)}</p>
+                <Explanation link />
+                <Buttons link on_again />
                 <Show when=move || has_console.get()>
                     <Console link />
                     {(!terms.is_trial).then(|| view! { <Hint link /> })}
                 </Show>
-                <Explanation link />
-                <Buttons link on_again />
             </div>
         </div>
     }

@@ -47,8 +47,8 @@ fn Page() -> impl IntoView {
     });
 
     view! {
-        <div class="note questions" class:is-asking=move || !name.read().is_empty()>
-            <h1 tabindex="-1" node_ref=title>{QUESTIONS.title}</h1>
+        <div class="note questions">
+            <h1 class:visually-hidden=move || !name.read().is_empty() tabindex="-1" node_ref=title>{QUESTIONS.title}</h1>
             {content}
         </div>
     }

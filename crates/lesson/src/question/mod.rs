@@ -12,8 +12,8 @@ use crate::exam::{Values, mix};
 
 pub use parse::parse_question;
 
-/// The number of different clusters that a question about etcd has, so that the leader varies.
-const ETCD_CLUSTERS: u64 = 3;
+/// All draws begin with the same cluster, so there are few enough to prove each one.
+const CLUSTER_SEED: u64 = 1;
 /// How many seeds are tried in the search for another case.
 const TRIES: u64 = 64;
 
@@ -106,13 +106,12 @@ impl Question {
         // No session is stored, and unused values would make equal draws differ.
         world.steps.retain(|step| !matches!(step, Preparation::Values(_)));
 
-        let clusters = if world.kubernetes.is_some() { 1 } else { ETCD_CLUSTERS };
         Draw {
             kind: self.kind,
             parts: self.parts.clone(),
             task: values.fill(&self.task),
             explanation: case.explanation + &values.fill(&self.explanation),
-            session: Session::of_lab(1 + mix(seed, "cluster") % clusters, world),
+            session: Session::of_lab(CLUSTER_SEED, world),
             command: if self.kind == Kind::Find { String::new() } else { case.command },
             clues: self.cases.iter().filter(|case| case.suspect.is_some()).map(fill).collect(),
         }

@@ -237,7 +237,8 @@ fn only_the_real_diagram_passes() {
 fn real_commands_tell_each_fault_from_the_others_and_only_its_part_passes() {
     for draw in draws(Kind::Find) {
         let mut sitting = Sitting::open(&draw);
-        assert!(sitting.enter("why").contains("why: "), "`why` would give it away");
+        let refusal = sitting.enter("why");
+        assert!(refusal.contains("why: command not found"), "{refusal}");
 
         let mut shown = Vec::new();
         for clue in &draw.clues {

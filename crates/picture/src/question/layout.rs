@@ -14,6 +14,8 @@ const COLUMN_GAP: i32 = 16;
 const ROW_GAP: i32 = 24;
 const AREA_GAP: i32 = 10;
 const TITLE_HEIGHT: i32 = 22;
+/// What the numbers on a box take of its top edge.
+const NUMBERS_WIDTH: i32 = 48;
 /// The length of an arrow's head, and half of its width.
 const HEAD: (f32, f32) = (8.0, 4.5);
 
@@ -172,7 +174,8 @@ impl Layout {
         let (left, right) = (from.left.max(to.left), from.right().min(to.right()));
         let is_between = |other: &Frame| (start.min(end)..start.max(end)).contains(&other.top);
         if right - left > 2 * COLUMN_GAP && !self.frames.iter().any(is_between) {
-            let across = (left + right) / 2 + shift;
+            let after_numbers = if side > 0 { to.left } else { from.left } + NUMBERS_WIDTH;
+            let across = ((left + right) / 2).max(after_numbers) + shift;
             return curve((across, start), (across, start), (across, end));
         }
 

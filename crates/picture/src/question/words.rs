@@ -89,9 +89,12 @@ fn result(parts: &[Part], Verdict { truth, mistakes }: &Verdict) -> String {
     let fact = match truth {
         Truth::Find(part) => format!("{} had stopped.", subject(&parts[*part])),
         Truth::Trace(_) if mistakes.is_empty() => "The command took exactly this way.".into(),
-        Truth::Trace(_) => "The picture now shows the way that the command took.".into(),
+        Truth::Trace(_) => "The picture shows the real order, with yours in red where it differs.".into(),
         Truth::Build(_) if mistakes.is_empty() => "The cluster made exactly these calls.".into(),
-        Truth::Build(_) => "The picture now shows what the cluster did.".into(),
+        Truth::Build(_) if mistakes.iter().all(|mistake| matches!(mistake, Mistake::Misplaced(..))) => {
+            "Your arrows are right, and each part has now moved to where it runs.".into()
+        }
+        Truth::Build(_) => "In the picture, a dotted arrow is wrong, and a dashed one was missing.".into(),
     };
     format!("{opening} {fact}")
 }
