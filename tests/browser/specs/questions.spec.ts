@@ -1,0 +1,86 @@
+// Questions with the picture: each kind once, by keyboard and by touch. `crates/page` proves their answers.
+import type { Page } from '@playwright/test';
+import { button, excess, expect, test, violations } from '../support/site';
+
+const picture = (page: Page) => page.getByRole('group', { name: 'The picture', exact: true });
+const part = (page: Page, name: string) => picture(page).getByRole('button', { name: new RegExp(`^${name}`) });
+const status = (page: Page) => page.locator('.question-status');
+const SLOW = { timeout: 60_000 };
+
+test('a diagram is built by keyboard, and a wrong arrow is explained by the real calls', async ({ page }) => {
+  await page.goto('questions');
+  await page.getByRole('link', { name: 'Build a small cluster' }).press('Enter');
+
+  for (const name of ['API server', 'etcd', 'scheduler', 'kubelet']) {
+    await part(page, name).press('Enter');
+    await part(page, name === 'kubelet' ? 'Every node' : 'Control plane').press('Enter');
+  }
+  for (const name of ['API server', 'etcd', 'kubelet', 'API server', 'scheduler', 'etcd']) await part(page, name).press('Space');
+  await expect(part(page, 'scheduler')).toHaveAccessibleName('scheduler, on the control plane, calls etcd');
+
+  await button(page, 'Check my answer').press('Enter');
+  await expect(status(page)).toContainText('Not quite.', SLOW);
+  await expect(status(page)).toBeFocused();
+  await expect(page.getByRole('list', { name: 'Your mistakes' }).getByRole('listitem')).toHaveText([
+    /^The scheduler never called etcd, only the API server \(\d+ messages\)\.$/,
+    /^An arrow was missing: the scheduler called the API server/,
+  ]);
+  expect(await violations(page)).toEqual([]);
+
+  await page.getByRole('link', { name: 'All questions' }).click();
+  await expect(page.getByRole('listitem').filter({ hasText: 'Build a small cluster' })).toContainText('Tried');
+});
+
+test('a stopped member is found with the console, which counts as done alone', async ({ page }) => {
+  await page.goto('questions#find-member');
+  const prompt = page.getByRole('textbox', { name: 'Your command for this question' });
+  await prompt.fill('etcdctl --endpoints=127.0.0.1:2379,127.0.0.1:22379,127.0.0.1:32379 --command-timeout=1s endpoint health', SLOW);
+  await prompt.press('Enter');
+
+  const line = await page.getByRole('log', { name: 'Output' }).getByText('is unhealthy').textContent(SLOW);
+  const member = `etcd-${[':2379', ':22379', ':32379'].findIndex((port) => line?.includes(port))}`;
+  expect(await violations(page)).toEqual([]);
+
+  await part(page, member).click();
+  await button(page, 'Check my answer').click();
+  await expect(status(page)).toHaveText(`Right. ${member} had stopped.`);
+  await expect(page.getByRole('group', { name: 'Output' })).toContainText('is unhealthy', SLOW);
+
+  await page.getByRole('link', { name: 'All questions' }).click();
+  await expect(page.getByRole('listitem').filter({ hasText: 'Find the member' })).toContainText('Done alone');
+});
+
+test.describe('on a phone', () => {
+  test.use({ viewport: { width: 390, height: 664 }, hasTouch: true });
+
+  test('a note traces a request by touch, and asks again', async ({ page }) => {
+    await page.goto('notes/reading-consistently');
+    await button(page, 'Start the cluster').tap(SLOW);
+    await expect(status(page)).toContainText('Choose the parts in the order', SLOW);
+
+    // The member that you ask always acts first.
+    const command = await page.locator('.question-command').textContent();
+    const asked = [':2379', ':22379', ':32379'].findIndex((port) => command?.includes(port));
+    await part(page, `etcd-${(asked + 1) % 3}`).tap();
+    await button(page, 'Check my answer').tap();
+
+    await expect(page.getByRole('list', { name: 'Your mistakes' })).toContainText(`You left out etcd-${asked}.`, SLOW);
+    await expect(part(page, `etcd-${asked}`)).toHaveAccessibleName(/number 1 in the real order/);
+    expect(await excess(page)).toBe(0);
+    expect(await violations(page, '.question')).toEqual([]);
+
+    await button(page, 'Try another').tap();
+    await expect(status(page)).toContainText('Choose the parts in the order', SLOW);
+    await expect(page.locator('.question-command')).not.toHaveText(command ?? '');
+  });
+});
+
+test('a name that no question has leads to the list, and a damaged file to a second try', async ({ page }) => {
+  await page.route('**/questions.txt', (route) => route.fulfill({ body: 'another file' }), { times: 1 });
+  await page.goto('questions#nothing');
+  await button(page, 'Try again').click();
+
+  await expect(page.getByRole('alert')).toHaveText('There is no question with the name “nothing”.');
+  await expect(page.getByRole('heading', { level: 2 })).toHaveText(['Build it', 'Trace it', 'Find it']);
+  expect(await violations(page)).toEqual([]);
+});
