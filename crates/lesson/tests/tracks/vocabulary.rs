@@ -106,7 +106,7 @@ impl Wording {
                 }
                 // Such a block has no other purpose than to present its commands.
                 Block::Code { language, text } if language == "sh" => self.named.extend(commands(text)),
-                Block::Code { .. } | Block::Rule | Block::Proof(_) => {}
+                Block::Code { .. } | Block::Rule | Block::Proof(_) | Block::Question { .. } => {}
             }
         }
     }
