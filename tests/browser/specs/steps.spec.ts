@@ -114,6 +114,14 @@ test('a note skips to a step, and lands there after a reload', async ({ site, pa
   await expect(third).toBeInViewport();
 });
 
+test('the address #again leads to the last step, with the earlier ones done', async ({ site, page }) => {
+  await site.open('notes/key-value-store#again');
+  const last = page.locator('.note-step').last();
+  await expect(last).toHaveAttribute('aria-current', 'step', { timeout: 60_000 });
+  await expect(last).toBeInViewport();
+  await expect(page).not.toHaveURL(/#again/);
+});
+
 test('a step reminds of its prediction once, and keeps the focus when its button goes', async ({ site: _, page }) => {
   await page.goto(`embed.htm?page=labs/foreign#lab=${Buffer.from(NOTE).toString('base64url')}`);
   const put = page.getByRole('group', { name: 'Store a key' });

@@ -116,6 +116,10 @@ impl Situation {
             StepState::Skipped => Sentence::plain("Skipped. You can still run its command."),
             // What the check misses can be the answer to the prediction.
             StepState::Current(Progress::Open(_)) if self.awaits_prediction => Sentence::default(),
+            StepState::Current(Progress::Open(missing)) if self.is_asked => Sentence::with_lead(
+                "Your turn.",
+                if missing.is_empty() { "Enter your command in the console." } else { missing },
+            ),
             StepState::Current(Progress::Open(missing)) => Sentence::plain(missing),
             StepState::Current(Progress::Running) if self.may_be_stuck => {
                 Sentence::with_lead("Still running.", "You can wait, or redo the step if it seems to be stuck.")

@@ -131,7 +131,7 @@ fn use_situation(
             count: status.states.len(),
             is_asked,
             has_values,
-            level: status.levels.get(index).copied().flatten(),
+            level: status.levels[index],
             is_place: status.place == Some(index) && status.is_ready,
             may_be_stuck: status.may_be_stuck && status.current == index,
             awaits_prediction: has_prediction && chosen.read().is_empty(),

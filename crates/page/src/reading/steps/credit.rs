@@ -52,7 +52,6 @@ impl Learned {
 }
 
 /// The copy of the record that the steps show, so that they need not read it for each frame.
-#[derive(Default)]
 pub(super) struct Standing {
     /// For each step, that of the latest try on this page, or else the best so far.
     pub levels: Vec<Option<Level>>,
@@ -61,15 +60,16 @@ pub(super) struct Standing {
 }
 
 impl Standing {
-    pub fn read(record: &Record, note: &str, tasks: &[Task]) -> Self {
+    /// Without the slug of a note, the record has nothing about the steps.
+    pub fn read(record: &Record, note: Option<&str>, tasks: &[Task]) -> Self {
         let index_of = |place: &Place| match tasks.iter().position(|task| task.id == place.step) {
             _ if place.number > place.total => Some(tasks.len()),
             index => index,
         };
 
         Self {
-            levels: tasks.iter().map(|task| record.levels.of_step(note, &task.id)).collect(),
-            place: record.levels.place(note).and_then(index_of),
+            levels: tasks.iter().map(|task| record.levels.of_step(note?, &task.id)).collect(),
+            place: note.and_then(|note| record.levels.place(note)).and_then(index_of),
         }
     }
 }
@@ -133,9 +133,8 @@ impl Steps {
 
         // If the reader goes back in time and types it, they have at least seen it done.
         self.tries.set_help(task, help.and(Some(Help::Advice)));
-        if let Some(shown) = self.standing.levels.get_mut(index) {
-            *shown = if help == Some(Help::Passed) { (*shown).max(Some(level)) } else { Some(level) };
-        }
+        let shown = &mut self.standing.levels[index];
+        *shown = if help == Some(Help::Passed) { (*shown).max(Some(level)) } else { Some(level) };
     }
 
     pub(super) fn credit_prediction(&self, index: usize, is_right: bool, effects: &mut Vec<Effect>) {

@@ -169,14 +169,14 @@ impl Flow for Steps {
 impl Steps {
     /// Continues where the open session is. A lab needs at least one task.
     pub fn new(text: Text, tasks: Vec<Task>, cluster: &Cluster<impl Browser>) -> Self {
-        let standing = text.note().map(|note| Standing::read(&cluster.learning(), note, &tasks));
+        let standing = Standing::read(&cluster.learning(), text.note(), &tasks);
         let mut steps = Self {
             text,
             last_template: tasks.last().cloned(),
             tries: Tries::default(),
             new_tries: 0,
             is_again_pending: false,
-            standing: standing.unwrap_or_default(),
+            standing,
             tasks,
             plan: None,
             replaced_seed: None,

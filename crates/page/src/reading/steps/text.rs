@@ -41,7 +41,7 @@ impl Text {
         matches!(self, Self::Lab)
     }
 
-    /// The slug of the note; `None` for a lab, whose steps are not in the record of learning.
+    /// The slug of the note; `None` for a lab or another author's text, whose steps are not in the record of learning.
     pub(super) fn note(&self) -> Option<&str> {
         if let Self::Note(note) = self { note.setup.note() } else { None }
     }
