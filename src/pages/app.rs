@@ -119,7 +119,9 @@ fn PageTitle() -> impl IntoView {
         match &*catalog.index.read() {
             // A foreign lab sets its own title.
             _ if router.is_foreign(&route) => keep(),
-            Loaded::Loading if matches!(route, Route::Note(_) | Route::Lab(_) | Route::Track(_)) => keep(),
+            Loaded::Loading if matches!(route, Route::Note(_) | Route::Lab(_) | Route::Track(_) | Route::Trial(_)) => {
+                keep()
+            }
             Loaded::Here(index) => route.title(Some(index)),
             _ => route.title(None),
         }

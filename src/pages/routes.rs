@@ -8,6 +8,10 @@ use leptos::prelude::*;
 pub fn component_of(route: &Route) -> AnyView {
     match route {
         Route::Exam => view! { <Lazy view=practice::exam::lazy_page /> }.into_any(),
+        Route::Trial(track) => {
+            let track = track.clone();
+            view! { <Lazy view=move || practice::exam::lazy_trial(track.clone()) /> }.into_any()
+        }
         Route::Incidents => view! { <Lazy view=practice::incidents::lazy_page /> }.into_any(),
         Route::Questions => view! { <Lazy view=questions::lazy_page /> }.into_any(),
         Route::Design => view! { <Lazy view=design::lazy_page /> }.into_any(),

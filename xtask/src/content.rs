@@ -1,5 +1,5 @@
 //! The shipped content: the Markdown files; `index.json`, their list for the first load; `search.txt`, their text for
-//! the search; `exam.txt`, the tasks of the mock exam; and `pages`, the notes as HTML.
+//! the search; `exam.txt`, the tasks of the mock exam; `trials`, one file for each track; and `pages`, the notes as HTML.
 
 use std::path::Path;
 
@@ -20,7 +20,9 @@ pub fn write(out: &Path, base: &str) -> Result<Content> {
     })?;
     // The site only needs the tasks as one file, without their other solutions.
     for file in site::files(&source)?.into_iter().filter(|file| {
-        !["exam", "incidents", "drills", "questions", "images", "sheets"].iter().any(|folder| file.starts_with(folder))
+        !["exam", "incidents", "drills", "questions", "trials", "images", "sheets"]
+            .iter()
+            .any(|folder| file.starts_with(folder))
     }) {
         let to = out.join(&file);
         if let Some(folder) = to.parent() {
@@ -37,6 +39,9 @@ pub fn write(out: &Path, base: &str) -> Result<Content> {
     sh::files().write_file(out.join("drills.txt"), content.drills.to_text())?;
     sh::files().write_file(out.join("questions.txt"), content.questions.to_text())?;
     sh::files().write_file(out.join("today.txt"), content.syllabus().to_text())?;
+    for trial in &content.trials {
+        sh::files().write_file(out.join(format!("{}{}.txt", lesson::trial::FOLDER, trial.track)), trial.to_text())?;
+    }
     Ok(content)
 }
 

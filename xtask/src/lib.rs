@@ -95,7 +95,7 @@ usage: cargo xtask COMMAND
   bench stutter | lighthouse [RUNS]      its longest tasks under load; Lighthouse's performance score
   bench kubernetes [--nodes N] [--pods N] [--only TEXT] [--profile NAME]
                                          three nodes, an hour of them, 1,000 pods on 100 nodes, and as many as asked
-  labs [NAME...]                         prove labs and exam tasks: unsolved at first, solved by their solutions
+  labs [NAME...]                         prove labs and all tasks: unsolved at first, solved by their solutions
   conformance DIR [--answers OUT]        replay a folder of recorded cases
   replay --throwaway | --kubeconfig FILE | --endpoints URL [--programs DIR] [--jobs N] [--at-least PERCENT] [NAME...]
                                          score the transcripts on real servers; CHANGES AND DELETES data in yours

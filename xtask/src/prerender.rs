@@ -168,6 +168,9 @@ fn routes(content: &Content, index: &Index) -> Vec<Route> {
         let name = format!("tracks/{}", track.slug);
         route(&format!("{name}.html"), Some(&name), &track.title, &track.summary)
     }));
+    routes.extend(content.trials.iter().map(|trial| {
+        route(&format!("{}{}.html", lesson::trial::FOLDER, trial.track), None, &trial.title(), &trial.summary)
+    }));
     routes
 }
 

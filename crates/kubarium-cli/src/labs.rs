@@ -22,7 +22,7 @@ struct Proof {
 }
 
 /// `labs PATH [--sample N] [--from SEED] [--disks] [NAME…]`: prints one line for each lab, for each of its other solutions, and for
-/// each exam task. A sample of everything also has incidents.
+/// each task of the exam or of a trial. A sample of everything also has incidents.
 pub fn run(words: &[String]) -> Result<(), String> {
     let (mut sample, mut seed, mut operands) = (None, SEEDS[0], Vec::new());
     let mut from_disks = false;
@@ -69,6 +69,15 @@ fn proofs(source: &Source, sample: usize, seed: u64) -> Result<Vec<Proof>, Strin
         let name = format!("exam/{}", task.slug);
         if is_named(&name) {
             tasks.push(Proof { file: format!("{name}.md"), name, claims: source.pool.claims(task, seed) });
+        }
+    }
+    for trial in &source.trials {
+        let path = format!("{}{}", lesson::trial::FOLDER, trial.track);
+        for task in &trial.pool.tasks {
+            let name = format!("{path}/{}", task.slug);
+            if is_named(&name) {
+                tasks.push(Proof { file: format!("{path}.md"), name, claims: trial.pool.claims(task, seed) });
+            }
         }
     }
     if let Some(name) = source.names.iter().find(|name| !labs.iter().chain(&tasks).any(|it| fits(&it.name, name))) {

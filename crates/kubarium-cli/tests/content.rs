@@ -1,4 +1,4 @@
-//! Proves the content. Each lab, other solution of a lab, exam task, incident, drill and scene is a test.
+//! Proves the content. Each lab, other solution of a lab, task of the exam or a trial, incident, drill and scene is a test.
 //!
 //! Without arguments, only a sample runs. `--ignored` runs the others, and a name runs whatever it matches.
 
@@ -20,6 +20,7 @@ use world::Bench;
 const LABS: usize = 6;
 const OTHER_SOLUTIONS: usize = 2;
 const TASKS: usize = 2;
+const TRIAL_TASKS: usize = 2;
 const INCIDENTS: usize = 3;
 const DRILLS: usize = 24;
 const SCENES: usize = 3;
@@ -38,7 +39,7 @@ fn main() {
     let arguments = Arguments::from_args();
     let seed = sample::quiet_seed();
 
-    let kinds = [labs, other_solutions, tasks, incidents, drills, scenes];
+    let kinds = [labs, other_solutions, tasks, trial_tasks, incidents, drills, scenes];
     let mut trials: Vec<Trial> = kinds.into_iter().flat_map(|kind| kind(seed)).collect();
     if !arguments.ignored && !arguments.include_ignored {
         trials.retain(|trial| arguments.filter.is_some() || !trial.has_ignored_flag());
@@ -67,6 +68,17 @@ fn tasks(seed: u64) -> Vec<Trial> {
     let pool = &CONTENT.pool;
     let tasks = pool.tasks.iter().map(|task| proof_of_claims(format!("exam::{}", task.slug), pool.claims(task, seed)));
     ignore_all_but(TASKS, tasks.collect(), seed)
+}
+
+fn trial_tasks(seed: u64) -> Vec<Trial> {
+    let mut proofs = Vec::new();
+    for trial in &CONTENT.trials {
+        for task in &trial.pool.tasks {
+            let name = format!("trials::{}::{}", trial.track, task.slug);
+            proofs.push(proof_of_claims(name, trial.pool.claims(task, seed)));
+        }
+    }
+    ignore_all_but(TRIAL_TASKS, proofs, seed)
 }
 
 /// Incidents are drawn, so there is no end to them. "All" are as many as there are faults.

@@ -6,10 +6,14 @@ mod task;
 mod values;
 
 pub use draw::{Drawn, draw};
+#[cfg(not(target_family = "wasm"))]
+pub(crate) use pool::MEMBERS;
 pub use pool::{Pool, SETTLE};
 pub(crate) use pool::{RECORD, UNIT};
 pub(crate) use task::misses;
-pub use task::{Task, parse_task};
+pub use task::{Task, World, parse_task};
+#[cfg(not(target_family = "wasm"))]
+pub(crate) use task::{check, with_body};
 pub use values::{Values, mix};
 pub(crate) use values::{is_plain, placeholders};
 

@@ -21,6 +21,8 @@ use crate::question::{Questions, parse_question};
 use crate::search::{self, Passage};
 use crate::tour::{Tour, parse_tour};
 use crate::track::{Track, parse_track};
+use crate::trial::file::{OWN_TASKS, Sources, own_task};
+use crate::trial::{self, Trial};
 
 const DRILL_CORE: &str = "drills/core.txt";
 
@@ -38,6 +40,8 @@ pub struct Content {
     pub glossary: Glossary,
     pub components: Components,
     pub tracks: Vec<(String, Track)>,
+    /// In the order of their tracks.
+    pub trials: Vec<Trial>,
 }
 
 /// A mistake in a file.
@@ -55,7 +59,7 @@ impl fmt::Display for Problem {
 }
 
 /// Reads and parses the folder: `notes/**/*.md`, `labs/**/*.md`, `tour.md`, `glossary.md`, `components.md`, and
-/// `anchors.txt`, `tracks/`, `drills/`, `questions/` and `exam/` if they exist.
+/// `anchors.txt`, `tracks/`, `trials/`, `drills/`, `questions/` and `exam/` if they exist.
 ///
 /// # Errors
 /// All files that cannot be read or parsed.
@@ -103,9 +107,13 @@ pub fn read(root: &Path) -> Result<Content, Vec<Problem>> {
     let glossary = single(root, "glossary.md", parse_glossary, &mut problems);
     let components = single(root, "components.md", parse_components, &mut problems);
     let tracks = pages(root, "tracks", parse_track, &mut problems);
+    let own_tasks = pages(root, OWN_TASKS, own_task, &mut problems);
+    let sources = Sources { exam: &pool, incidents: &incidents, questions: &questions, own_tasks: &own_tasks };
+    // A task or a track that cannot be parsed would also be reported as missing.
+    let trials = if problems.is_empty() { trials(root, &tracks, &sources, &mut problems) } else { Vec::new() };
     match (tour, glossary, components) {
         (Some(tour), Some(glossary), Some(components)) if problems.is_empty() => {
-            Ok(Content { notes, labs, pool, incidents, drills, questions, tour, glossary, components, tracks })
+            Ok(Content { notes, labs, pool, incidents, drills, questions, tour, glossary, components, tracks, trials })
         }
         _ => Err(problems),
     }
@@ -148,6 +156,23 @@ fn incidents(root: &Path, problems: &mut Vec<Problem>) -> Stock {
         stock.systems.push(own);
     }
     stock
+}
+
+/// The files in `trials/`, each of which has the name of its track.
+fn trials(root: &Path, tracks: &[(String, Track)], sources: &Sources<'_>, problems: &mut Vec<Problem>) -> Vec<Trial> {
+    let mut paths = Vec::new();
+    list(root, trial::FOLDER.trim_end_matches('/'), &mut paths, 0);
+    paths.retain(|path| !path.starts_with(OWN_TASKS));
+
+    let mut trials = Vec::new();
+    for (_, track) in tracks {
+        let Some(at) = paths.iter().position(|path| *path == trial::file::path(&track.slug)) else { continue };
+        trials.extend(single(root, &paths.remove(at), |text| trial::file::trial(track, sources, text), problems));
+    }
+
+    problems
+        .extend(paths.into_iter().map(|file| Problem { file, error: ParseError::new(1, "no track has this name") }));
+    trials
 }
 
 impl Content {

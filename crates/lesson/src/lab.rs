@@ -320,6 +320,15 @@ pub(crate) fn kubernetes_ready(nodes: Nodes) -> Preparation {
     Preparation::Script(KUBERNETES_READY.replace("{nodes}", &names.join(" ")))
 }
 
+/// The steps with which the world of a task or an incident begins: it is ready, has the current etcd, and this many
+/// members are stopped.
+pub(crate) fn first_steps(kubernetes: Option<Nodes>, stopped_members: u8) -> Vec<Preparation> {
+    let mut steps: Vec<_> = kubernetes.map(kubernetes_ready).into_iter().collect();
+    steps.push(Preparation::Etcd(EtcdRelease::CURRENT));
+    steps.extend((0..stopped_members).map(|member| Preparation::Servers(format!("stop etcd-{member}"))));
+    steps
+}
+
 /// The fences of a section, with their kinds and texts.
 fn fences(blocks: &[Block]) -> impl Iterator<Item = (&str, &str)> {
     blocks.iter().filter_map(|block| match block {

@@ -50,6 +50,7 @@ pub mod syllabus;
 mod text;
 mod tour;
 pub mod track;
+pub mod trial;
 mod variant;
 
 pub use attempt::Attempt;

@@ -65,6 +65,13 @@ fn the_site_reads_the_pool_without_the_other_solutions() {
 }
 
 #[test]
+fn the_tasks_that_an_earlier_release_has_kept_have_no_world() {
+    let kept = Pool { common: String::new(), tasks: vec![task("weight: 1", "{{ns}}").expect("it is valid")] };
+    let text = kept.to_text();
+    assert_eq!(Pool::from_text(text.strip_suffix("\u{1f}kubernetes").expect("it is the last field")), Some(kept));
+}
+
+#[test]
 fn a_seed_keeps_its_values() {
     let values = Values::draw("n=2..5, tag=a|b", 7).expect("they are valid");
     assert_eq!(values.fill("{{ns}} {{app}} {{n}} {{tag}} {{.go}}"), "kelp tracker 2 a {{.go}}");

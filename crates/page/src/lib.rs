@@ -35,5 +35,6 @@ pub mod theme;
 pub mod timeline;
 pub mod today;
 pub mod track;
+pub mod trial;
 pub mod viewpoint;
 pub mod words;

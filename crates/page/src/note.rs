@@ -44,6 +44,7 @@ impl Shown {
             Route::Note(slug) => listed(slug.clone(), index.map(|index| index.note(slug).is_some())),
             Route::Lab(slug) => listed(route.path(), index.map(|index| index.lab(slug).is_some())),
             Route::Track(slug) => listed(route.path(), index.map(|index| index.track(slug).is_some())),
+            Route::Trial(slug) if index.is_some_and(|index| index.track(slug).is_none()) => Self::Missing,
             Route::Learn => list("learn"),
             Route::Tracks => list("tracks"),
             Route::Today => list("today"),

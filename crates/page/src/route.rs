@@ -82,6 +82,8 @@ routes! {
         /// The manual, or another document, by its slug.
         Document: "docs",
         Track: "tracks",
+        /// The trial at the end of a track.
+        Trial: "trials",
         Note: "notes",
         Lab: "labs",
     }
@@ -129,6 +131,7 @@ impl Route {
     pub fn door(self) -> Self {
         match self {
             Self::Tour | Self::Tracks | Self::Track(_) | Self::Today | Self::Notes | Self::Note(_) => Self::Learn,
+            Self::Trial(_) => Self::Learn,
             Self::Etcd => Self::Playground,
             Self::Questions => Self::Drills,
             Self::Lab(_) => Self::Labs,
@@ -144,6 +147,9 @@ impl Route {
             Self::Tour => "Tour".to_owned(),
             Self::Design => "Design".to_owned(),
             Self::Track(slug) => listed(slug, index.and_then(|index| Some(index.track(slug)?.title.clone()))),
+            Self::Trial(slug) => {
+                lesson::trial::title(&listed(slug, index.and_then(|index| Some(index.track(slug)?.title.clone()))))
+            }
             Self::Note(slug) => listed(slug, index.and_then(|index| Some(index.note(slug)?.document_title()))),
             Self::Lab(slug) => listed(slug, index.and_then(|index| Some(index.lab(slug)?.document_title()))),
             Self::NotFound => "Not found".to_owned(),
@@ -232,6 +238,7 @@ mod tests {
         check("/", &Route::Front);
         check("index.html", &Route::Front);
         check("tracks/cka", &Route::Track("cka".into()));
+        check("trials/etcd", &Route::Trial("etcd".into()));
         check("notes", &Route::Notes);
         check("notes/", &Route::Notes);
         check("notes/etcd", &Route::Note("etcd".into()));

@@ -1,4 +1,4 @@
-//! Practice: labs, incidents and the mock exam. The crate `page` has their flows. Each has a `link` here, which
+//! Practice: labs, incidents, the mock exam and trials. The crate `page` has their flows. Each has a `link` here, which
 //! connects it to the browser and the cluster, and components that draw its state.
 
 mod cluster;

@@ -5,12 +5,18 @@ use lesson::exam::DOMAINS;
 use lesson::folder::Content;
 use lesson::html::escape;
 use lesson::site::PAGES;
+use lesson::trial;
 
 /// The HTML for the page with this path.
 ///
 /// # Errors
 /// If the site has no such page.
 pub fn introduction(content: &Content, path: &str) -> Result<String> {
+    if let Some(trial) = content.trials.iter().find(|trial| path.strip_prefix(trial::FOLDER) == Some(&trial.track)) {
+        let (title, summary) = (escape(&trial.title()), escape(&trial.summary));
+        return Ok(format!("<div class=\"note\"><h1>{title}</h1><p class=\"summary\">{summary}</p></div>"));
+    }
+
     let page = PAGES.iter().find(|page| page.path == path).with_context(|| format!("there is no page {path}"))?;
     let text = match path {
         "exam" => exam(content),

@@ -5,6 +5,7 @@ use lesson::drill::{Drills, parse_deck};
 use lesson::exam::{Pool, parse_task};
 use lesson::folder::read_text;
 use lesson::incident::Stock;
+use lesson::trial::Trial;
 use lesson::{Lab, ParseError, parse_lab, slug_from_path};
 use std::path::Path;
 
@@ -21,6 +22,7 @@ pub struct Source {
     pub pool: Pool,
     pub incidents: Stock,
     pub drills: Drills,
+    pub trials: Vec<Trial>,
     /// Empty for all.
     pub names: Vec<String>,
 }
@@ -50,8 +52,8 @@ impl Source {
     }
 
     fn with_folder(self, folder: &Path) -> Result<Self, String> {
-        let lesson::folder::Content { labs, pool, incidents, drills, .. } = content::of(folder)?;
-        Ok(Self { labs, pool, incidents, drills, ..self })
+        let lesson::folder::Content { labs, pool, incidents, drills, trials, .. } = content::of(folder)?;
+        Ok(Self { labs, pool, incidents, drills, trials, ..self })
     }
 
     fn with_file(mut self, command: &str, file: &Path, name: &str) -> Result<Self, String> {

@@ -1,11 +1,11 @@
 //! The pool of tasks: the worlds and checks that they share functions for, and the file that the site fetches.
 
 use calendar::micros::SECOND;
-use protocol::{EtcdRelease, LabSetup, Nodes, Preparation};
+use protocol::{LabSetup, Nodes, Preparation};
 
-use super::Task;
+use super::{Task, World};
 use crate::functions;
-use crate::lab::{AS_ADMINISTRATOR, kubernetes_ready};
+use crate::lab::{AS_ADMINISTRATOR, first_steps};
 
 /// How long a cluster runs on by itself before it is scored, in microseconds. Rollouts finish in this time, and broken
 /// containers crash.
@@ -15,6 +15,10 @@ pub const SETTLE: u64 = 60 * SECOND;
 const CONSOLE: &str = "for node in controlplane worker1 worker2; do
   ssh $node 'echo alias k=kubectl >> .bashrc; rm /usr/bin/why'
 done";
+/// The same for the only machine of a world without Kubernetes.
+const CONSOLE_OF_ETCD: &str = "rm /usr/bin/why";
+/// The number of members in such a world.
+pub(crate) const MEMBERS: u8 = 3;
 
 /// The separators of ASCII for tasks and their fields. Text compresses better than postcard in base64.
 pub(crate) const RECORD: &str = "\u{1e}";
@@ -38,11 +42,16 @@ impl Pool {
     pub fn world(&self, task: &Task, seed: u64, name: String) -> LabSetup {
         let hand_over = task.host.as_ref().map(|host| format!("hand_over {host}")).unwrap_or_default();
         let setup = functions::before(&format!("(\n{}\nset -e\n{}\n{hand_over}\n)", self.common, task.setup));
-        let scripts = [CONSOLE.into(), task.values(seed).fill(&setup)].map(Preparation::Script);
-        let base = task.host.as_ref().map(|_| Preparation::Base);
-        let release = Preparation::Etcd(EtcdRelease::CURRENT);
-        let steps = [kubernetes_ready(Nodes::FEW), release].into_iter().chain(scripts).chain(base).collect();
-        LabSetup { name, members: 1, kubernetes: Some(Nodes::FEW), steps, ..LabSetup::default() }
+        let (kubernetes, members, console) = match task.world {
+            World::Kubernetes => (Some(Nodes::FEW), 1, CONSOLE),
+            World::Etcd | World::StoppedEtcd => (None, MEMBERS, CONSOLE_OF_ETCD),
+        };
+        let stopped_members = if task.world == World::StoppedEtcd { members } else { 0 };
+
+        let mut steps = first_steps(kubernetes, stopped_members);
+        steps.extend([console.into(), task.values(seed).fill(&setup)].map(Preparation::Script));
+        steps.extend(task.host.as_ref().map(|_| Preparation::Base));
+        LabSetup { name, members, kubernetes, steps, ..LabSetup::default() }
     }
 
     /// The script that scores a task; [`Task::misses`] reads its output.
@@ -56,6 +65,7 @@ impl Pool {
             let Task { slug, title, note, placeholders, text, setup, check, solution, explanation, .. } = task;
             let (domains, weight, goals) = (&task.domains.join(" "), &task.weight.to_string(), &task.goals.join("\n"));
             let (host, is_hard) = (&task.host.clone().unwrap_or_default(), &task.is_hard.to_string());
+            let world = &task.world.name().to_owned();
             [
                 slug,
                 title,
@@ -71,6 +81,7 @@ impl Pool {
                 check,
                 solution,
                 explanation,
+                world,
             ]
             .map(String::as_str)
             .join(UNIT)
@@ -86,7 +97,7 @@ impl Pool {
             Some(Task {
                 slug: next()?,
                 title: next()?,
-                domains: next()?.split(' ').map(str::to_owned).collect(),
+                domains: next()?.split_whitespace().map(str::to_owned).collect(),
                 weight: next()?.parse().ok()?,
                 note: next()?,
                 host: Some(next()?).filter(|host| !host.is_empty()),
@@ -98,6 +109,8 @@ impl Pool {
                 check: next()?,
                 solution: next()?,
                 explanation: next()?,
+                // The tasks that an exam of an earlier release has kept lack this field.
+                world: next().map_or(Some(World::Kubernetes), |name| World::named(&name))?,
                 attempts: Vec::new(),
             })
         };

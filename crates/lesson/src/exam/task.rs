@@ -18,6 +18,34 @@ const GOALS_MAX: usize = 5;
 /// The last line of a check that has run to its end.
 const CHECKED: &str = "Checked.";
 
+/// The cluster in which a task begins.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum World {
+    #[default]
+    Kubernetes,
+    /// Three members.
+    Etcd,
+    /// The same, but stopped, so that the setup can start them as units.
+    StoppedEtcd,
+}
+
+impl World {
+    const ALL: [Self; 3] = [Self::Kubernetes, Self::Etcd, Self::StoppedEtcd];
+
+    /// Its name in files.
+    pub(crate) fn name(self) -> &'static str {
+        match self {
+            Self::Kubernetes => "kubernetes",
+            Self::Etcd => "etcd",
+            Self::StoppedEtcd => "stopped-etcd",
+        }
+    }
+
+    pub(crate) fn named(name: &str) -> Option<Self> {
+        Self::ALL.into_iter().find(|world| world.name() == name)
+    }
+}
+
 /// A task. Its texts and scripts contain placeholders: see [`Task::values`].
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Task {
@@ -34,6 +62,7 @@ pub struct Task {
     pub host: Option<String>,
     /// Whether it belongs to the hard exams instead of the others.
     pub is_hard: bool,
+    pub world: World,
     /// The declarations of its own placeholders.
     pub placeholders: String,
     /// What the candidate reads, as HTML.
@@ -55,6 +84,11 @@ impl Task {
     pub fn values(&self, seed: u64) -> Values {
         // The parser has checked the declarations.
         Values::draw(&self.placeholders, seed).unwrap_or_default()
+    }
+
+    /// Its title, with the values of its placeholders.
+    pub fn filled_title(&self, seed: u64) -> String {
+        self.values(seed).fill(&self.title)
     }
 
     /// What the candidate reads, with its host, as HTML.
@@ -112,30 +146,42 @@ pub(crate) fn misses(says: &str, goals: usize) -> Vec<Option<String>> {
 pub fn parse_task(path: &str, text: &str) -> Result<Task, ParseError> {
     let text = normalize(text)?;
     let (front, body, first_line) = front::split(&text, &KEYS)?;
-    let name = path.rsplit('/').next().unwrap_or(path);
-    let mut task = Task {
-        slug: name.trim_end_matches(".md").to_owned(),
-        title: front.require("title")?,
+    let task = Task {
         domains: front.list("exam"),
-        weight: front.number("weight", 0)?,
         note: front.require("note")?,
         host: front.get("host").map(str::to_owned),
         is_hard: front.get("level").is_some(),
-        placeholders: front.get("values").unwrap_or_default().to_owned(),
         ..Task::default()
     };
     let of_key = |key: &str, what: &str| ParseError::new(front.line(key), what);
     if task.domains.is_empty() || task.domains.iter().any(|id| DOMAINS.iter().all(|domain| domain.id != id)) {
         return Err(of_key("exam", "`exam` lists domains, such as `cka-storage`"));
     }
-    if !(1..=10).contains(&task.weight) {
-        return Err(of_key("weight", "`weight` is a number from 1 to 10"));
-    }
     if front.get("level").is_some_and(|level| level != "hard") {
         return Err(of_key("level", "`level` is `hard` or left out"));
     }
     if front.get("host").is_some_and(|host| !HOSTS.contains(&host)) {
         return Err(of_key("host", &format!("`host` is one of {}", HOSTS.join(", "))));
+    }
+    with_body(task, path, &front, body, first_line)
+}
+
+/// Adds what the tasks of exams and of trials have in common: the keys `title`, `weight` and `values`, and the sections.
+pub(crate) fn with_body(
+    mut task: Task,
+    path: &str,
+    front: &front::Front,
+    body: &str,
+    first_line: u32,
+) -> Result<Task, ParseError> {
+    task.slug = path.rsplit('/').next().unwrap_or(path).trim_end_matches(".md").to_owned();
+    task.title = front.require("title")?;
+    task.weight = front.number("weight", 0)?;
+    task.placeholders = front.get("values").unwrap_or_default().to_owned();
+
+    let of_key = |key: &str, what: &str| ParseError::new(front.line(key), what);
+    if !(1..=10).contains(&task.weight) {
+        return Err(of_key("weight", "`weight` is a number from 1 to 10"));
     }
     Values::check(&task.placeholders, body).map_err(|what| of_key("values", &what))?;
     let of_body = |what: String| ParseError::new(first_line, what);
@@ -166,7 +212,7 @@ pub fn parse_task(path: &str, text: &str) -> Result<Task, ParseError> {
 }
 
 /// Converts a check to a script that runs the part for each goal in a subshell. Also returns the goals.
-fn check(text: &str) -> (String, Vec<String>) {
+pub(crate) fn check(text: &str) -> (String, Vec<String>) {
     let text = format!("\n{text}");
     let mut parts = text.split("\n# goal: ");
     let (mut script, mut goals) = (format!("{}\n", parts.next().unwrap_or_default()), Vec::new());

@@ -1,10 +1,10 @@
 //! Draws the incident of a ticket, and makes its world.
 
-use protocol::{EtcdRelease, LabSetup, Nodes, Preparation};
+use protocol::{LabSetup, Nodes, Preparation};
 
 use super::{Application, Distraction, Fault, Stock, System, Ticket};
 use crate::exam::Values;
-use crate::lab::{AS_ADMINISTRATOR, kubernetes_ready};
+use crate::lab::{AS_ADMINISTRATOR, first_steps};
 
 /// The number of wrong causes that are offered for each right one.
 const DECOYS: usize = 3;
@@ -80,22 +80,17 @@ impl Incident {
     pub fn world(&self) -> LabSetup {
         let script = |text: &str| Preparation::Script(self.fill(&format!("(\nset -e\n{text}\n)")));
         let kubernetes = (self.system.members == 0).then_some(Nodes::FEW);
-        let mut steps: Vec<_> = kubernetes.map(kubernetes_ready).into_iter().collect();
-        steps.push(Preparation::Etcd(EtcdRelease::CURRENT));
         // The setup starts the members again, in a way that lets you change their settings.
-        steps.extend((0..self.system.members).map(|member| Preparation::Servers(format!("stop etcd-{member}"))));
+        let mut steps = first_steps(kubernetes, self.system.members);
         // All scripts run in one shell, so the functions are defined once.
-        let later: Vec<&str> = self.faults.iter().map(|one| one.release.as_str()).filter(|it| !it.is_empty()).collect();
-        let functions = format!("RELEASED_LATER='{}'\n{}", later.join(" "), self.system.functions);
+        let functions = self.system.functions_for(&self.faults);
         steps.extend([Preparation::Script(self.fill(&functions)), script(&self.system.setup)]);
         steps.extend(self.distractions.iter().map(|one| script(&one.setup)));
-        for fault @ Fault { setup, release, wait, .. } in &self.faults {
-            let released = format!("fault() {{\n{setup}\n}}\nrelease {release} fault");
-            let setup = script(if release.is_empty() { setup } else { &released });
+        for fault in &self.faults {
             // The world keeps the answer: see `protocol::Cause`.
             steps.extend([
-                setup,
-                Preparation::Servers(format!("sleep {wait}")),
+                script(&fault.script()),
+                Preparation::Servers(format!("sleep {}", fault.wait)),
                 script(&(self.question(fault) + " || true")),
             ]);
         }

@@ -93,7 +93,21 @@ pub struct Fault {
     pub attempts: Vec<Attempt>,
 }
 
+impl System {
+    /// Its functions, for a setup that these faults follow.
+    pub(crate) fn functions_for(&self, faults: &[Fault]) -> String {
+        let later: Vec<&str> = faults.iter().map(|one| one.release.as_str()).filter(|it| !it.is_empty()).collect();
+        format!("RELEASED_LATER='{}'\n{}", later.join(" "), self.functions)
+    }
+}
+
 impl Fault {
+    /// The script that brings it about.
+    pub(crate) fn script(&self) -> String {
+        let Self { setup, release, .. } = self;
+        if release.is_empty() { setup.clone() } else { format!("fault() {{\n{setup}\n}}\nrelease {release} fault") }
+    }
+
     /// Whether it belongs to an area; `None` stands for all of them.
     pub fn is_in(&self, area: Option<&str>) -> bool {
         area.is_none_or(|area| self.areas.iter().any(|own| own == area))

@@ -1,5 +1,6 @@
 //! A track uses no term, command or kind of fault before a step has taught it. `content/README.md` has the rules.
 
+mod trials;
 mod vocabulary;
 
 use std::collections::BTreeSet;

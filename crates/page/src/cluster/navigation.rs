@@ -6,7 +6,7 @@ use super::need::{Need, slot_of_exercise};
 use super::{Arrival, Cluster, Effect};
 use crate::route::{INCIDENT, Route, is_slug};
 use crate::store::heads::{self, Slot};
-use crate::store::{Browser, Entry, Kind, Records, Store, kinds::exams};
+use crate::store::{Browser, Entry, Store, kinds::exams};
 use protocol::{EtcdRelease, Session, Setup};
 use std::collections::VecDeque;
 
@@ -101,7 +101,7 @@ impl<B: Browser> Cluster<'_, B> {
         }
 
         match (&self.page.need, self.lab()) {
-            (Need::Exercise(_) | Need::ExamTask, _) => false,
+            (Need::Exercise(_) | Need::Task(_), _) => false,
             (_, None) => self.is_chosen_here(),
             // The notes are the documentation that an exam allows.
             (_, Some(_)) => matches!(self.page.route, Route::Note(_) | Route::Tour) && self.keeper.is_in_exam,
@@ -120,9 +120,7 @@ impl<B: Browser> Cluster<'_, B> {
 
     /// Whether the open cluster is a task of an exam that still has to be ended or scored.
     fn is_in_exam(&self) -> bool {
-        let Some(name) = self.lab() else { return false };
-        let exams = exams::from_text(&self.store.record(Kind::Exams));
-        exams.iter().flatten().any(|exam| exam.is_unfinished() && exam.task_of(name).is_some())
+        self.lab().is_some_and(|name| exams::is_in_unfinished_exam(self.store, name))
     }
 
     pub(super) fn meet_need(&mut self) {
@@ -143,7 +141,9 @@ impl<B: Browser> Cluster<'_, B> {
         if let Need::Note(note) = need {
             return (!suits).then(|| note.keeper(self.store));
         }
-        if *need == Need::Own && !suits {
+        // Any other page would show the faults of a trial in its diagram.
+        let is_in_trial = self.lab().and_then(exams::Series::of_session).is_some_and(|series| series.is_trial());
+        if *need == Need::Own && !suits || *need == Need::Any && is_in_trial {
             return Some(self.own_cluster());
         }
 
@@ -166,7 +166,12 @@ impl<B: Browser> Cluster<'_, B> {
             _ if self.page.is_embedded => true,
             // The address has to name the incident.
             Route::Incidents => false,
-            Route::Exam => self.is_in_exam() || self.lab().is_some_and(|name| name.starts_with(exams::RETRIES)),
+            Route::Exam => {
+                self.is_in_exam()
+                    || self.lab().is_some_and(|name| name.starts_with(&exams::Series::MockExams.retries()))
+            }
+            // Its page opens the cluster of the current task.
+            Route::Trial(_) => false,
             _ => self.may_suit_page(),
         }
     }

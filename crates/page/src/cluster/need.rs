@@ -3,7 +3,7 @@
 use super::NoteCluster;
 use crate::route::{INCIDENT, Route};
 use crate::session::{EMPTY, TOUR};
-use crate::store::{heads::Slot, kinds::exams};
+use crate::store::{heads::Slot, kinds::exams::Series};
 use protocol::{Nodes, Session, Setup};
 
 /// The cluster that a page is about.
@@ -27,8 +27,8 @@ pub enum Need {
     Note(NoteCluster),
     /// That of the lab or incident with this name.
     Exercise(String),
-    /// That of any task of an exam.
-    ExamTask,
+    /// That of any task of the mock exam, or of a track's trial.
+    Task(Series),
 }
 
 impl Need {
@@ -42,7 +42,8 @@ impl Need {
             Route::Playground => Self::Playground,
             Route::Note(_) | Route::Design => Self::Undecided,
             Route::Lab(name) => Self::Exercise(name.clone()),
-            Route::Exam => Self::ExamTask,
+            Route::Exam => Self::Task(Series::MockExams),
+            Route::Trial(track) => Self::Task(Series::Trial(track.clone())),
             _ => Self::Any,
         }
     }
@@ -62,8 +63,8 @@ impl Need {
             (Self::Any, _) => true,
             (Self::Note(note), _) => note.owns(session),
             (Self::Exercise(name), Some(lab)) => lab.name == *name,
-            (Self::ExamTask, Some(lab)) => slot_of_exercise(&lab.name) == Slot::ExamTask,
-            (Self::Exercise(_) | Self::ExamTask, None) | (_, Some(_)) => false,
+            (Self::Task(series), Some(lab)) => Series::of_session(&lab.name).as_ref() == Some(series),
+            (Self::Exercise(_) | Self::Task(_), None) | (_, Some(_)) => false,
             (Self::Undecided | Self::Own, None) => true,
             (Self::Etcd, None) => nodes.is_none(),
             // On bare nodes, the learner sets Kubernetes up.
@@ -83,7 +84,7 @@ impl Need {
             Self::Website => Some(Slot::Website),
             Self::HighlyAvailable => Some(Slot::HighlyAvailable),
             Self::Exercise(name) => Some(slot_of_exercise(name)),
-            Self::ExamTask => Some(Slot::ExamTask),
+            Self::Task(series) => Some(slot_of_series(series)),
         }
     }
 
@@ -94,14 +95,18 @@ impl Need {
             Self::Kubernetes | Self::Website => Some(TOUR),
             Self::Playground => Some(EMPTY),
             Self::HighlyAvailable => Some(Setup::AtWork(Nodes::HIGHLY_AVAILABLE)),
-            Self::Any | Self::Undecided | Self::Own | Self::Note(_) | Self::Exercise(_) | Self::ExamTask => None,
+            Self::Any | Self::Undecided | Self::Own | Self::Note(_) | Self::Exercise(_) | Self::Task(_) => None,
         }
     }
 }
 
+fn slot_of_series(series: &Series) -> Slot {
+    if series.is_trial() { Slot::TrialTask } else { Slot::ExamTask }
+}
+
 pub(super) fn slot_of_exercise(name: &str) -> Slot {
-    if name.starts_with(exams::SESSIONS) {
-        Slot::ExamTask
+    if let Some(series) = Series::of_session(name) {
+        slot_of_series(&series)
     } else if name.starts_with(INCIDENT) {
         Slot::Incident
     } else {

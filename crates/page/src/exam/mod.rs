@@ -1,5 +1,7 @@
 //! The flow of the mock exam: tasks from the pool against the clock, each in its own cluster, and a score from their
 //! final state. The stored exams are the truth, which all tabs share, so each event begins by reading them.
+//!
+//! A trial is such an exam without a clock, some of whose tasks can be questions with the picture.
 
 mod clock;
 pub mod of_labs;
@@ -13,9 +15,11 @@ pub use scoring::Scorer;
 
 use crate::exercise::{Snapshot, Status};
 use crate::kept;
-use crate::store::kinds::exams::{self, Exam};
-use crate::store::{Kind, Records};
+use crate::store::Records;
+use crate::store::kinds::exams::{self, Exam, Series};
+use crate::trial::Outcome;
 use lesson::exam::Pool;
+use lesson::trial::{Trial, question_of};
 use protocol::{ClockControl, LabSetup, Verdict};
 use std::sync::Arc;
 
@@ -45,9 +49,19 @@ pub enum Event {
     Shown,
     /// The answer to [`Effect::LoadPool`], or the reason why there is none.
     PoolLoaded(Result<Arc<Pool>, String>),
+    /// The same for a trial.
+    TrialLoaded(Result<Arc<Trial>, String>),
     Start {
         choice: Choice,
         random: u64,
+    },
+    StartTrial {
+        random: u64,
+    },
+    /// The question with the picture at this position has got its answer.
+    Answered {
+        at: usize,
+        is_right: bool,
     },
     TurnTo(usize),
     ToggleFlag,
@@ -130,12 +144,15 @@ pub enum Practice {
     Checked(Misses),
 }
 
-/// The exams as one tab knows them.
+/// The exams of a series as one tab knows them.
 #[derive(Debug, Default)]
 pub struct Desk {
+    series: Series,
     /// Oldest first. Only the last one can be running.
     exams: Vec<Exam>,
     pool: Option<Arc<Pool>>,
+    trial: Option<Arc<Trial>>,
+    waits_for_exam: bool,
     /// When the last exam began, and its tasks as they were then.
     kept_tasks: Option<(u64, Arc<Pool>)>,
     /// The event that waits for the pool.
@@ -152,8 +169,8 @@ pub struct Desk {
     effects: Vec<Effect>,
 }
 
-fn stored_exams(store: &dyn Records) -> Vec<Exam> {
-    let mut all = exams::from_text(&store.record(Kind::Exams)).unwrap_or_default();
+fn stored_exams(series: &Series, store: &dyn Records) -> Vec<Exam> {
+    let mut all = series.read(store);
     // An import can bring a second unfinished exam, which gets its turn after the first.
     if let Some(at) = all.iter().rposition(Exam::is_unfinished) {
         all[at..].rotate_left(1);
@@ -162,10 +179,30 @@ fn stored_exams(store: &dyn Records) -> Vec<Exam> {
 }
 
 impl Desk {
-    pub fn new(context: &Context<'_>) -> Self {
-        let mut desk = Self::default();
+    pub fn new(series: Series, context: &Context<'_>) -> Self {
+        let mut desk = Self { series, ..Self::default() };
         desk.observe(context);
         desk
+    }
+
+    pub fn series(&self) -> &Series {
+        &self.series
+    }
+
+    /// The trial of its series, once that has loaded.
+    pub fn trial(&self) -> Option<&Arc<Trial>> {
+        self.trial.as_ref()
+    }
+
+    /// What the latest attempt at the trial has shown, once it is scored.
+    pub fn trial_outcome(&self) -> Option<Outcome> {
+        let attempt = self.exams.last().filter(|attempt| !attempt.is_unfinished())?;
+        Some(Outcome::of(self.trial.as_ref()?, attempt))
+    }
+
+    /// Whether it is a trial that does nothing for now, because the open cluster belongs to an unfinished mock exam.
+    pub fn waits_for_exam(&self) -> bool {
+        self.waits_for_exam
     }
 
     /// Oldest first.
@@ -178,7 +215,7 @@ impl Desk {
         self.exams.last().filter(|exam| !exam.is_over)
     }
 
-    /// The name of the open session, if it belongs to a task of any exam or to a retry.
+    /// The name of the open session, if it belongs to a task of any exam in the series, or to a retry.
     pub fn open_session(&self) -> Option<&str> {
         self.open_session.as_deref()
     }
@@ -261,10 +298,11 @@ impl Desk {
         let was_sitting = self.is_sitting();
         self.observe(context);
 
-        let cluster = context.cluster;
-        let can_type = cluster.can_type && self.is_sitting();
-        let is_writer = !cluster.is_elsewhere && self.is_sitting();
-        self.change_running(context, |exam| exam.keep_time(context.now, can_type, is_writer));
+        if !self.series.is_trial() {
+            let can_type = context.cluster.can_type && self.is_sitting();
+            let is_writer = !context.cluster.is_elsewhere && self.is_sitting();
+            self.change_running(context, |exam| exam.keep_time(context.now, can_type, is_writer));
+        }
 
         self.react(event, context);
         self.advance_judgment(context);
@@ -276,10 +314,15 @@ impl Desk {
     }
 
     fn observe(&mut self, context: &Context<'_>) {
-        self.exams = stored_exams(context.store);
+        self.exams = stored_exams(&self.series, context.store);
         self.read_kept_tasks(context.store);
         self.now = context.now;
-        self.open_session = context.cluster.exercise.clone().filter(|name| name.starts_with(exams::SESSIONS));
+
+        let exercise = context.cluster.exercise.as_ref();
+        self.open_session = exercise.filter(|name| name.starts_with(&self.series.sessions())).cloned();
+        self.waits_for_exam =
+            self.series.is_trial() && exercise.is_some_and(|name| exams::is_in_unfinished_exam(context.store, name));
+
         if self.unscored().is_none() && self.scorer != Scorer::ThisTab {
             self.scorer = Scorer::Nobody;
         }
@@ -287,9 +330,10 @@ impl Desk {
 
     fn react(&mut self, event: Event, context: &Context<'_>) {
         match event {
+            Event::Tick | Event::Shown | Event::StartTrial { .. } if self.waits_for_exam => {}
             Event::Tick if self.scorer == Scorer::OtherTab => self.claim_scoring(false, context),
             Event::Tick | Event::Changed => {}
-            Event::Shown if self.stage() == Stage::Rules => {}
+            Event::Shown if self.stage() == Stage::Rules && !self.series.is_trial() => {}
             Event::Shown | Event::Start { .. } if self.pool.is_none() => {
                 self.trouble = None;
                 if self.postponed.replace(event).is_none() {
@@ -304,7 +348,12 @@ impl Desk {
                     self.react(event, context);
                 }
             }
-            Event::PoolLoaded(Err(reason)) => {
+            Event::TrialLoaded(Ok(trial)) => {
+                let pool = Arc::new(trial.pool.clone());
+                self.trial = Some(trial);
+                self.react(Event::PoolLoaded(Ok(pool)), context);
+            }
+            Event::PoolLoaded(Err(reason)) | Event::TrialLoaded(Err(reason)) => {
                 self.postponed = None;
                 self.trouble = Some(Trouble::PoolNotLoaded(reason));
             }
@@ -312,7 +361,20 @@ impl Desk {
                 Stage::Task { began_at, at } => self.open(began_at, at, context),
                 _ => self.claim_scoring(false, context),
             },
-            Event::Start { choice, random } => self.start(&choice, random, context),
+            Event::Start { choice, random } => {
+                self.start(context, |pool, earlier| choice.draw(pool, earlier, random, context.now));
+            }
+            Event::StartTrial { random } => {
+                if let Some(trial) = self.trial.clone() {
+                    self.start(context, |_, earlier| paper::draw_trial(&trial, earlier, random, context.now));
+                }
+            }
+            Event::Answered { at, is_right } => self.change_running(context, |exam| {
+                // Only the first answer counts, also after a reload.
+                if let Some(sheet) = exam.sheets.get_mut(at).filter(|sheet| question_of(&sheet.task).is_some()) {
+                    sheet.misses.get_or_insert_with(|| vec![(!is_right).then(|| "Your answer was wrong.".to_owned())]);
+                }
+            }),
             Event::TurnTo(at) => self.change_running(context, |exam| exam.turn_to(at, exam.clock(context.now))),
             Event::ToggleFlag => self.change_running(context, |exam| exam.sheets[exam.at].is_flagged ^= true),
             Event::End => self.change_running(context, |exam| exam.end(exam.clock(context.now))),
@@ -321,7 +383,7 @@ impl Desk {
                 if let Some(pool) = &self.pool
                     && let Some(task) = pool.task(&assignment.task)
                 {
-                    self.effects.push(paper::open_retry(pool, task, assignment.seed, random));
+                    self.effects.push(paper::open_retry(&self.series, pool, task, assignment.seed, random));
                 }
             }
             Event::Practice(assignment) => self.check_for_practice(assignment),
@@ -346,19 +408,20 @@ impl Desk {
         }
     }
 
-    fn start(&mut self, choice: &Choice, random: u64, context: &Context<'_>) {
+    /// `draw` gets the earlier exams.
+    fn start(&mut self, context: &Context<'_>, draw: impl FnOnce(&Pool, &[Exam]) -> Exam) {
         self.trouble = None;
 
         // A second click or another tab may already have started one.
         if let Some(pool) = self.pool.as_ref().filter(|_| self.running().is_none()) {
             let mut all = self.exams.clone();
-            let exam = choice.draw(pool, &self.exams, random, context.now);
+            let exam = draw(pool, &self.exams);
             all.push(exam.clone());
             all.drain(..all.len().saturating_sub(exams::KEPT));
 
-            let before = context.store.record(Kind::Exams);
-            if !context.store.set_record(Kind::Exams, exams::to_text(&all)) {
-                context.store.set_record(Kind::Exams, before);
+            let before = context.store.record(self.series.kind());
+            if !self.series.write(context.store, &all) {
+                context.store.set_record(self.series.kind(), before);
                 self.trouble = Some(Trouble::NotStored);
                 return;
             }
@@ -373,7 +436,9 @@ impl Desk {
         let Some(exam) = self.exams.iter().find(|exam| exam.began_at == began_at) else { return };
         match context.cluster.status(&exam.session(at)) {
             Status::Closed => {
-                let open = self.pool_of_exam(began_at).and_then(|pool| paper::open_task(pool, exam, at));
+                let open = self
+                    .pool_of_exam(began_at)
+                    .and_then(|pool| paper::open_task(pool, exam, at, self.trial.as_deref()));
                 self.effects.extend(open);
             }
             Status::Failed => self.effects.push(Effect::Reload),
@@ -394,7 +459,7 @@ impl Desk {
         let before = exam.clone();
         change(exam);
         if *exam != before {
-            context.store.set_record(Kind::Exams, exams::to_text(&self.exams));
+            self.series.write(context.store, &self.exams);
         }
     }
 }

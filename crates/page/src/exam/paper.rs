@@ -1,8 +1,9 @@
 //! Draws an exam, and names the sessions of its tasks.
 
 use super::Effect;
-use crate::store::kinds::exams::{Exam, RETRIES, Sheet};
+use crate::store::kinds::exams::{Exam, Series, Sheet};
 use lesson::exam::{Drawn, Pool, Task, draw};
+use lesson::trial::{Trial, Variant};
 
 /// The name of the exam that only has the restore of etcd, and its fragment in the address of the exam's page.
 pub const TIMED_RESTORE: &str = "CKA (restore)";
@@ -41,8 +42,7 @@ impl Choice {
 
     /// An exam whose clock has not started yet.
     pub(super) fn draw(&self, pool: &Pool, earlier: &[Exam], seed: u64, now: u64) -> Exam {
-        let earlier_sheets = earlier.iter().flat_map(|exam| &exam.sheets);
-        let seen: Vec<(&str, u64)> = earlier_sheets.map(|sheet| (sheet.task.as_str(), sheet.seed)).collect();
+        let seen = seen(earlier);
         let sheet = |Drawn { task, domain, seed }| Sheet {
             task: task.slug.clone(),
             seed,
@@ -63,17 +63,35 @@ impl Choice {
             name => draw(pool, name, self.is_hard, self.task_count(), seed, &seen).into_iter().map(sheet).collect(),
         };
 
-        let mut exam = Exam {
-            name: if self.is_hard { format!("{} (hard)", self.name) } else { self.name.clone() },
-            began_at: now,
-            ends_at: now + u64::from(self.minutes) * 60_000,
-            booked_at: now,
-            sheets,
-            ..Exam::default()
-        };
-        exam.turn_to(0, now);
-        exam
+        let name = if self.is_hard { format!("{} (hard)", self.name) } else { self.name.clone() };
+        at_first_task(name, sheets, self.minutes, now)
     }
+}
+
+/// A new attempt at a trial.
+pub(super) fn draw_trial(trial: &Trial, earlier: &[Exam], seed: u64, now: u64) -> Exam {
+    let sheet = |(variant, seed): (&Variant, u64)| Sheet {
+        task: variant.task.clone(),
+        seed,
+        domain: variant.skill.clone(),
+        weight: 1,
+        ..Sheet::default()
+    };
+    let sheets = trial.draw(seed, &seen(earlier)).into_iter().map(sheet).collect();
+
+    at_first_task(Series::Trial(trial.track.clone()).route().path(), sheets, lesson::trial::MINUTES, now)
+}
+
+/// The names and seeds of all tasks in these exams.
+fn seen(exams: &[Exam]) -> Vec<(&str, u64)> {
+    exams.iter().flat_map(|exam| &exam.sheets).map(|sheet| (sheet.task.as_str(), sheet.seed)).collect()
+}
+
+fn at_first_task(name: String, sheets: Vec<Sheet>, minutes: u32, now: u64) -> Exam {
+    let ends_at = now + u64::from(minutes) * 60_000;
+    let mut exam = Exam { name, began_at: now, ends_at, booked_at: now, sheets, ..Exam::default() };
+    exam.turn_to(0, now);
+    exam
 }
 
 /// A task with its values, in a session of its own.
@@ -94,20 +112,21 @@ impl Assignment {
 
     /// The retry to which a session belongs.
     pub fn from_retry_session(session: &str) -> Option<Self> {
-        let (task, seed) = session.strip_prefix(RETRIES)?.split_once('/')?;
+        let (task, seed) = session.strip_prefix(&Series::of_session(session)?.retries())?.split_once('/')?;
         Some(Self { session: session.to_owned(), task: task.to_owned(), seed: seed.parse().ok()? })
     }
 }
 
 /// Opens the cluster of a task; `None` if the pool no longer has that task.
-pub(super) fn open_task(pool: &Pool, exam: &Exam, at: usize) -> Option<Effect> {
+pub(super) fn open_task(pool: &Pool, exam: &Exam, at: usize, trial: Option<&Trial>) -> Option<Effect> {
     let Assignment { session, task, seed } = Assignment::in_exam(exam, at)?;
-    let title = format!("Mock {} exam, task {}", exam.name, at + 1);
+    let title = format!("{}, task {}", trial.map_or_else(|| format!("Mock {} exam", exam.name), Trial::title), at + 1);
     Some(Effect::Open { setup: pool.world(pool.task(&task)?, seed, session), title })
 }
 
 /// Opens a new cluster for a task, with other values than those of `previous_seed`.
-pub(super) fn open_retry(pool: &Pool, task: &Task, previous_seed: u64, random: u64) -> Effect {
+pub(super) fn open_retry(series: &Series, pool: &Pool, task: &Task, previous_seed: u64, random: u64) -> Effect {
     let seed = task.fresh_seed(random, Some(previous_seed));
-    Effect::Open { setup: pool.world(task, seed, format!("{RETRIES}{}/{seed}", task.slug)), title: task.title.clone() }
+    let session = format!("{}{}/{seed}", series.retries(), task.slug);
+    Effect::Open { setup: pool.world(task, seed, session), title: task.filled_title(seed) }
 }

@@ -5,7 +5,7 @@
 
 use super::{Assignment, Context, Desk, Effect, Misses};
 use crate::exercise::Status;
-use crate::store::kinds::exams::{Exam, SESSIONS};
+use crate::store::kinds::exams::Exam;
 use lesson::exam::SETTLE;
 use protocol::{ClockControl, Verdict};
 
@@ -88,6 +88,9 @@ impl Desk {
         if let Some((_, at)) = self.unscored() {
             self.change(context, |exam| exam.sheets[at].misses = Some(misses));
         }
+        if let Some(outcome) = self.trial_outcome() {
+            outcome.record(context.store);
+        }
     }
 
     fn score_next(&mut self, context: &Context<'_>) {
@@ -108,7 +111,7 @@ impl Desk {
         }
 
         self.stop_scoring(Scorer::Nobody);
-        if context.cluster.exercise.as_ref().is_some_and(|name| name.starts_with(SESSIONS)) {
+        if context.cluster.exercise.as_ref().is_some_and(|name| name.starts_with(&self.series.sessions())) {
             self.effects.push(Effect::Leave);
         }
     }

@@ -1,28 +1,43 @@
-//! The latest exam keeps its tasks in a record, because a task has no session until you open it.
+//! The latest exam of each [`Series`] keeps its tasks in a record, because a task has no session until you open it.
 //!
-//! Each of the record's [`texts`] is a line with [`Exam::began_at`], followed by a [`Pool`]. Only an import adds a second.
+//! Each of the record's [`texts`] is a line with [`Exam::began_at`], followed by a [`Pool`]. For a trial, the line begins
+//! with its path. Only an import adds a second text for a series.
 
 use super::markup::sanitize;
-use crate::store::kinds::{exams::Exam, texts};
+use crate::store::kinds::{
+    exams::{Exam, Series},
+    texts,
+};
 use crate::store::{Kind, Records};
 use lesson::exam::Pool;
 use lesson::html::escape;
 
-/// Stores the tasks of an exam in place of earlier ones. If the storage is full, the exam runs on the site's pool.
+/// The record with the tasks of a series, and how each of its texts begins.
+fn place(series: &Series) -> (Kind, String) {
+    if series.is_trial() { (Kind::TrialTasks, series.sessions()) } else { (Kind::ExamTasks, String::new()) }
+}
+
+/// Stores the tasks of an exam in place of the earlier ones of its series. If the storage is full, the exam runs on the
+/// site's pool.
 pub fn keep(store: &dyn Records, exam: &Exam, pool: &Pool) {
     let tasks = exam.sheets.iter().filter_map(|sheet| pool.task(&sheet.task)).cloned().collect();
     let kept = Pool { common: pool.common.clone(), tasks };
 
-    let before = store.record(Kind::ExamTasks);
-    if !store.set_record(Kind::ExamTasks, format!("{}\n{}", exam.began_at, kept.to_text())) {
-        store.set_record(Kind::ExamTasks, before);
+    let (kind, label) = place(&exam.series());
+    let own = format!("{label}{}\n{}", exam.began_at, kept.to_text());
+
+    let before = store.record(kind);
+    let others = texts::all(&before).filter(|text| !text.starts_with(&label));
+    if !store.set_record(kind, texts::join([own.as_str()].into_iter().chain(others))) {
+        store.set_record(kind, before);
     }
 }
 
 /// The tasks that an exam has kept. `current` is the site's pool, whose HTML is trusted.
 pub fn read(store: &dyn Records, exam: &Exam, current: &Pool) -> Option<Pool> {
-    let record = store.record(Kind::ExamTasks);
-    let first_line = format!("{}\n", exam.began_at);
+    let (kind, label) = place(&exam.series());
+    let record = store.record(kind);
+    let first_line = format!("{label}{}\n", exam.began_at);
     let mut kept = texts::all(&record).find_map(|text| Pool::from_text(text.strip_prefix(&first_line)?))?;
 
     for task in &mut kept.tasks {

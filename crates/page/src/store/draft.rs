@@ -14,6 +14,7 @@ const COMMAND_MAX: usize = 100;
 pub enum Origin {
     Own,
     Lab,
+    /// A task of an exam or a trial.
     Exam,
     /// From a link or a file. It may be someone else's, so it solves no lab.
     Opened,

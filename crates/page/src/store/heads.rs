@@ -23,10 +23,11 @@ pub enum Slot {
     Lab,
     Incident,
     ExamTask,
+    TrialTask,
 }
 
 /// The key of each slot, in the order of the enum.
-const KEYS: [(Slot, &str); 9] = [
+const KEYS: [(Slot, &str); 10] = [
     (Slot::Current, "kubarium.current"),
     (Slot::Own, "kubarium.own"),
     (Slot::Etcd, "kubarium.head.etcd"),
@@ -36,6 +37,7 @@ const KEYS: [(Slot, &str); 9] = [
     (Slot::Lab, "kubarium.head.lab"),
     (Slot::Incident, "kubarium.head.incident"),
     (Slot::ExamTask, "kubarium.head.exam"),
+    (Slot::TrialTask, "kubarium.head.trial"),
 ];
 
 /// What a page has written to each slot, which it must find again even if the browser has refused it.

@@ -234,6 +234,23 @@ fn only_a_running_exam_keeps_its_task_beside_the_notes() {
 }
 
 #[test]
+fn the_task_of_a_trial_is_only_open_on_its_page() {
+    let page = Route::Trial("etcd".into());
+    let tab = Browser::start().load(page.clone(), None);
+    tab.start_lab("trials/etcd/1/2");
+
+    for other in [Route::Cluster, Route::Learn, Route::Playground] {
+        tab.visit(other);
+        assert_eq!(tab.core().lab(), None);
+        tab.visit(page.clone());
+        assert_eq!(tab.core().lab(), Some("trials/etcd/1/2"));
+    }
+
+    tab.visit(Route::Trial("cka".into()));
+    assert!(!tab.core().has_prompt());
+}
+
+#[test]
 fn a_link_leads_to_a_page_that_can_show_its_cluster() {
     for (from, exercise, to, fragment) in [
         (Route::Playground, Some("one"), lab_page("one"), ""),

@@ -56,7 +56,7 @@ fn AfterExam() -> impl IntoView {
 }
 
 /// Keeps the diagram and the other views of the cluster closed. `style/exam.css` hides the ways to them.
-fn keep_to_the_console(link: DeskLink) {
+pub fn keep_to_the_console() {
     crate::base::layout::mark_page("in-exam");
     let layout: Layout = expect_context();
     let selected = PracticeFacet::from_context().selected;
@@ -70,19 +70,20 @@ fn keep_to_the_console(link: DeskLink) {
         if selected.with(Option::is_some) {
             selected.set(None);
         }
-        if matches!(link.router.route.get(), Route::Front | Route::Etcd | Route::Playground | Route::Cluster) {
-            link.router.go(&Route::Exam);
-        }
     });
 }
 
 #[component]
 fn Running() -> impl IntoView {
     let link = DeskLink::from_context();
-    keep_to_the_console(link);
+    keep_to_the_console();
+    Effect::new(move |_| {
+        if matches!(link.router.route.get(), Route::Front | Route::Etcd | Route::Playground | Route::Cluster) {
+            link.router.go(&Route::Exam);
+        }
+    });
 
     let name = link.select(|desk| desk.running().map(|exam| exam.name.clone()));
-    let count = link.select(|desk| desk.running().map_or(0, |exam| exam.sheets.len()));
     let left = link.select(|desk| desk.seconds_left().unwrap_or(0));
     view! {
         <section class="exam-top" aria-label="Mock exam">
@@ -92,10 +93,17 @@ fn Running() -> impl IntoView {
                     {move || clock(left.get())}
                 </span>
             </p>
-            <ol aria-label="Tasks"><For each=move || 0..count.get() key=|at| *at let(at)><TaskLink at /></For></ol>
+            <TaskLinks />
             <Actions />
         </section>
     }
+}
+
+/// The numbers of all tasks.
+#[component]
+pub fn TaskLinks() -> impl IntoView {
+    let count = DeskLink::from_context().select(|desk| sheets(desk).len());
+    view! { <ol aria-label="Tasks"><For each=move || 0..count.get() key=|at| *at let(at)><TaskLink at /></For></ol> }
 }
 
 /// The link to the task at a position.
@@ -108,7 +116,7 @@ fn TaskLink(at: usize) -> impl IntoView {
     view! {
         <li>
             <a
-                href=link.router.href(&Route::Exam)
+                href=link.router.href(&link.series().route())
                 class:flagged=is_flagged
                 class:opened=was_opened
                 aria-current=move || is_current.get().then_some("page")

@@ -1,16 +1,16 @@
 //! Gives [`page::exam::Desk`] its events, and carries out its effects.
 
 use super::{TICK, now};
-use crate::base::{dom, fetch, flow::FlowLink, route::Route, router::Router};
+use crate::base::{dom, fetch, flow::FlowLink, router::Router};
 use crate::link::store::locks::{self, Claim, Lock};
 use crate::link::{
-    store::{self, Entry, Origin},
+    store::{self, Entry, Origin, kinds::exams::Series},
     world_link::PracticeFacet,
 };
 use crate::pages::practice::cluster;
 use leptos::{prelude::*, task::spawn_local};
 use leptos_use_interval_fn::use_interval_fn;
-use lesson::exam::Pool;
+use lesson::{exam::Pool, trial::Trial};
 use page::exam::{self, Context, Desk, Event};
 use page::exercise::Snapshot;
 use std::{rc::Rc, sync::Arc};
@@ -28,7 +28,7 @@ pub fn provide_desk() {
     provide_context(DeskSlot { owner: Owner::new(), link: StoredValue::new(None) });
 }
 
-/// The exams of this tab; a handle that can be copied.
+/// The exams of a series in this tab; a handle that can be copied.
 #[derive(Clone, Copy)]
 pub struct DeskLink {
     desk: RwSignal<Desk>,
@@ -41,21 +41,30 @@ fn context(cluster: &Snapshot) -> Context<'_> {
     Context { cluster, store: store::get(), now: now(), monotonic: dom::now() as u64, is_hidden: document().hidden() }
 }
 
+fn parsed<T>(text: Result<String, String>, parse: fn(&str) -> Option<T>) -> Result<Arc<T>, String> {
+    parse(&text?).map(Arc::new).ok_or_else(|| "the file is damaged".to_owned())
+}
+
 impl DeskLink {
-    /// The link of [`provide_desk`].
+    /// That of the trial around the caller, or else the link of [`provide_desk`].
     pub fn from_context() -> Self {
+        use_context().unwrap_or_else(Self::of_mock_exams)
+    }
+
+    fn of_mock_exams() -> Self {
         let slot: DeskSlot = expect_context();
         slot.link.get_value().unwrap_or_else(|| {
-            let link = slot.owner.with(Self::new);
+            let link = slot.owner.with(|| Self::new(Series::MockExams));
             slot.link.set_value(Some(link));
             link
         })
     }
 
-    fn new() -> Self {
+    /// A link that ends with the current owner.
+    pub fn new(series: Series) -> Self {
         let world = PracticeFacet::from_context();
         let link = Self {
-            desk: RwSignal::new(Desk::new(&context(&cluster::snapshot(world)))),
+            desk: RwSignal::new(Desk::new(series, &context(&cluster::snapshot(world)))),
             scoring_lock: StoredValue::new_local(None),
             router: expect_context(),
             world,
@@ -85,10 +94,16 @@ impl DeskLink {
         self.peek(|desk| desk.pool_of_exam(began_at).cloned()).unwrap_or_default()
     }
 
-    async fn load_pool(self) {
-        let text = fetch::text(&self.router.asset("content/exam.txt")).await;
-        let pool = text.and_then(|text| Pool::from_text(&text).ok_or_else(|| "the file is damaged".to_owned()));
-        self.send(Event::PoolLoaded(pool.map(Arc::new)));
+    pub fn series(self) -> Series {
+        self.peek(|desk| desk.series().clone())
+    }
+
+    async fn load_pool(self, series: Series) {
+        let text = fetch::text(&self.router.asset(&format!("content/{}.txt", series.route().path()))).await;
+        self.send(match series {
+            Series::MockExams => Event::PoolLoaded(parsed(text, Pool::from_text)),
+            Series::Trial(_) => Event::TrialLoaded(parsed(text, Trial::from_text)),
+        });
     }
 
     async fn take_over(self) {
@@ -96,10 +111,12 @@ impl DeskLink {
         self.send(Event::TakenOver);
     }
 
-    async fn lock(self, claim: Claim) {
-        match locks::lock("scoring", claim, Rc::new(move || self.send(Event::LockWanted))).await {
+    async fn lock(self, series: Series, claim: Claim) {
+        let name = if series.is_trial() { format!("scoring {}", series.sessions()) } else { "scoring".to_owned() };
+        match locks::lock(&name, claim, Rc::new(move || self.send(Event::LockWanted))).await {
             Some(lock) => {
-                self.scoring_lock.set_value(Some(lock));
+                // The page of a trial may have been left in the meantime, which releases the lock.
+                self.scoring_lock.try_set_value(Some(lock));
                 self.send(Event::Locked);
             }
             None => self.send(Event::LockRefused),
@@ -124,9 +141,10 @@ impl FlowLink for DeskLink {
         use exam::Effect;
 
         let world = self.world;
+        let series = self.series();
         match effect {
-            Effect::LoadPool => spawn_local(self.load_pool()),
-            Effect::ShowPage => self.router.go(&Route::Exam),
+            Effect::LoadPool => spawn_local(self.load_pool(series)),
+            Effect::ShowPage => self.router.go(&series.route()),
             Effect::Open { setup, title } => {
                 let entry = Entry::new(setup.name.clone(), title, Origin::Exam);
                 world.start_lab(setup, entry);
@@ -136,8 +154,8 @@ impl FlowLink for DeskLink {
             Effect::Leave => world.leave_lab(),
             Effect::Clock(control) => world.clock(control),
             Effect::Check(script) => world.check(script),
-            Effect::Lock { takes_over: true } => spawn_local(self.lock(Claim::TakeOver)),
-            Effect::Lock { takes_over: false } => spawn_local(self.lock(Claim::IfFree)),
+            Effect::Lock { takes_over: true } => spawn_local(self.lock(series, Claim::TakeOver)),
+            Effect::Lock { takes_over: false } => spawn_local(self.lock(series, Claim::IfFree)),
             Effect::Unlock => self.scoring_lock.set_value(None),
         }
     }

@@ -13,11 +13,13 @@ mod sheet;
 mod start;
 mod task;
 mod timed_restore;
+mod trial;
 
 pub(crate) use self::page::lazy_page;
 pub use crate::link::store::kinds::exams::SESSIONS;
 pub(crate) use bar::lazy_bar;
 pub use link::provide_desk;
+pub(crate) use trial::lazy_trial;
 
 use ::page::exam::{PASS, Trouble};
 
@@ -28,7 +30,7 @@ fn trouble_text(trouble: &Trouble) -> String {
     match trouble {
         Trouble::PoolNotLoaded(reason) => format!("The tasks could not be loaded: {reason}. Try again."),
         Trouble::NotStored => {
-            "This browser cannot store an exam. Allow this site to store data, and try again.".to_owned()
+            "This browser cannot store your work. Allow this site to store data, and try again.".to_owned()
         }
     }
 }

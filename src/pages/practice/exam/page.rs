@@ -55,7 +55,7 @@ fn Page() -> impl IntoView {
 
 /// Waits for the pool of tasks.
 #[component]
-fn Loading() -> impl IntoView {
+pub fn Loading() -> impl IntoView {
     let link = DeskLink::from_context();
     let trouble = link.select(|desk| desk.trouble().map(trouble_text));
     view! {

@@ -42,7 +42,7 @@ pub fn Results() -> impl IntoView {
 }
 
 /// The date of a moment in milliseconds since 1970, in the learner's time zone.
-fn day(moment: u64) -> String {
+pub fn day(moment: u64) -> String {
     let date = js_sys::Date::new(&(moment as f64).into());
     format!("{}-{:02}-{:02}", date.get_full_year(), date.get_month() + 1, date.get_date())
 }

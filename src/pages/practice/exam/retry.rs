@@ -15,12 +15,13 @@ pub fn Retry(assignment: Assignment) -> impl IntoView {
     };
 
     let seed = assignment.seed;
+    let has_host = task.host.is_some();
     Either::Right(view! {
-        <header class="exam-task-head"><Title text=task.title.clone() scrolls_into_view=true /></header>
+        <header class="exam-task-head"><Title text=task.filled_title(seed) scrolls_into_view=true /></header>
         <Wording task=task.clone() seed />
         <CheckAgain task=task.clone() assignment=assignment.clone() />
         <Solution task seed />
         <div class="actions"><RetryButton assignment /></div>
-        <Help />
+        {has_host.then(Help)}
     })
 }

@@ -10,10 +10,11 @@ pub fn Scoring() -> impl IntoView {
     let link = DeskLink::from_context();
     let scorer = link.select(Desk::scorer);
     let progress = link.select(|desk| desk.unscored().map_or((0, 1), |(exam, at)| (at, exam.sheets.len())));
+    let title = if link.series().is_trial() { "Your trial is being checked" } else { "Your exam is being scored" };
     let score_here = move |_| link.send(Event::ScoreHere);
 
     view! {
-        <h1 class="exam-scoring">"Your exam is being scored"</h1>
+        <h1 class="exam-scoring">{title}</h1>
         <p class="summary">"Each cluster runs on for a minute of its time, and is then checked as you left it."</p>
         <div class="exam-meter" aria-hidden="true">
             <span style:width=move || progress.with(|(at, count)| format!("{}%", at * 100 / count))></span>

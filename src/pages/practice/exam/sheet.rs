@@ -10,7 +10,7 @@ use lesson::exam::Task;
 use page::exam::{Assignment, Event, Misses, Practice};
 use std::sync::Arc;
 
-/// The task at a position of a scored exam. It is unfolded if a goal was missed.
+/// The task at a position of a scored exam. In a mock exam, it is unfolded if a goal was missed.
 #[component]
 pub fn SheetResult(exam: Arc<Exam>, at: usize) -> impl IntoView {
     let link = DeskLink::from_context();
@@ -27,7 +27,11 @@ pub fn SheetResult(exam: Arc<Exam>, at: usize) -> impl IntoView {
         _ => format!("{reached} of {all} goals"),
     };
     let flagged = if sheet.is_flagged { " · flagged" } else { "" };
-    let facts = format!("{points} · weight {} % · {}{flagged}", exam.share(&sheet), duration(sheet.spent / 1000));
+    let is_trial = exam.series().is_trial();
+    let facts = match is_trial {
+        true => points,
+        false => format!("{points} · weight {} % · {}{flagged}", exam.share(&sheet), duration(sheet.spent / 1000)),
+    };
 
     let can_retry = link.peek(|desk| desk.pool().is_some_and(|current| current.task(&sheet.task).is_some()));
     let open = move |_| {
@@ -37,10 +41,10 @@ pub fn SheetResult(exam: Arc<Exam>, at: usize) -> impl IntoView {
 
     Some(view! {
         <li>
-            <details open={reached < all} class:solved=sheet.is_solved()>
+            <details open={reached < all && !is_trial} class:solved=sheet.is_solved()>
                 <summary>
                     <span class="exam-number">{at + 1}</span>
-                    <strong>{task.title.clone()}</strong>
+                    <strong>{task.filled_title(sheet.seed)}</strong>
                     <span class="quiet">{facts}</span>
                 </summary>
                 <div class="prose" inner_html=task.wording(sheet.seed)></div>

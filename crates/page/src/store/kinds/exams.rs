@@ -1,12 +1,14 @@
-//! The exams that the browser stores: the running one, and earlier ones with their results.
+//! The exams that the browser stores: the running one, and earlier ones with their results. Trials have the same
+//! format, in a record of their own.
 
+use crate::route::Route;
+use crate::store::{Kind, Records};
 use base64::{Engine, engine::general_purpose::STANDARD};
+use lesson::trial::FOLDER;
 use serde::{Deserialize, Serialize};
 
 /// The beginning of the names of the tasks' sessions.
 pub const SESSIONS: &str = "exam/";
-/// The same for a task that is tried again, outside of an exam.
-pub const RETRIES: &str = "exam/retry/";
 /// The first line of the stored text. New fields need a new version, because the rest is in postcard's encoding.
 const HEAD: &str = "kubarium-exams 1\n";
 /// The number of exams beyond which a new one replaces the oldest.
@@ -14,10 +16,76 @@ pub const KEPT: usize = 100;
 /// A longer time without a sign of life means that the page was closed. Timers of hidden tabs run once a minute.
 const PRESENT: u64 = 70_000;
 
+/// The exams that follow each other on one page. Only the last of a series can be running.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub enum Series {
+    #[default]
+    MockExams,
+    /// The attempts at the trial of this track.
+    Trial(String),
+}
+
+impl Series {
+    /// The series to which the session of a task or of a retry belongs.
+    pub fn of_session(session: &str) -> Option<Self> {
+        if session.starts_with(SESSIONS) {
+            return Some(Self::MockExams);
+        }
+        let (track, _) = session.strip_prefix(FOLDER)?.split_once('/')?;
+        Some(Self::Trial(track.to_owned()))
+    }
+
+    pub fn is_trial(&self) -> bool {
+        matches!(self, Self::Trial(_))
+    }
+
+    pub fn route(&self) -> Route {
+        match self {
+            Self::MockExams => Route::Exam,
+            Self::Trial(track) => Route::Trial(track.clone()),
+        }
+    }
+
+    /// The beginning of the names of its sessions.
+    pub fn sessions(&self) -> String {
+        self.route().path() + "/"
+    }
+
+    /// The same for a task that is tried again, without a score.
+    pub fn retries(&self) -> String {
+        self.sessions() + "retry/"
+    }
+
+    /// Its stored exams, oldest first.
+    pub fn read(&self, store: &dyn Records) -> Vec<Exam> {
+        let mut all = from_text(&store.record(self.kind())).unwrap_or_default();
+        all.retain(|exam| exam.series() == *self);
+        all
+    }
+
+    /// Replaces its exams. Returns whether they are stored.
+    pub fn write(&self, store: &dyn Records, exams: &[Exam]) -> bool {
+        let mut all = from_text(&store.record(self.kind())).unwrap_or_default();
+        all.retain(|exam| exam.series() != *self);
+        all.extend_from_slice(exams);
+        store.set_record(self.kind(), to_text(&all))
+    }
+
+    /// The record that has its exams. The trials of all tracks share one.
+    pub fn kind(&self) -> Kind {
+        if self.is_trial() { Kind::Trials } else { Kind::Exams }
+    }
+}
+
+/// Whether a session is a task of a mock exam that still has to be ended or scored.
+pub fn is_in_unfinished_exam(store: &dyn Records, session: &str) -> bool {
+    Series::MockExams.read(store).iter().any(|exam| exam.is_unfinished() && exam.task_of(session).is_some())
+}
+
 /// An exam. Times are in milliseconds, and moments since 1970.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Exam {
-    /// CKA or CKAD, with its level if it is hard.
+    /// CKA or CKAD, with its level if it is hard; or the path of a trial.
     pub name: String,
     /// Also identifies the exam.
     pub began_at: u64,
@@ -36,6 +104,7 @@ pub struct Sheet {
     pub task: String,
     /// The seed of its values.
     pub seed: u64,
+    /// The id of its domain, or its skill in a trial.
     pub domain: String,
     pub weight: u32,
     pub was_opened: bool,
@@ -69,6 +138,10 @@ pub fn score<'a>(sheets: impl Iterator<Item = &'a Sheet>) -> u32 {
 }
 
 impl Exam {
+    pub fn series(&self) -> Series {
+        self.name.strip_prefix(FOLDER).map_or(Series::MockExams, |track| Series::Trial(track.to_owned()))
+    }
+
     /// The weight of one of its tasks in percent, rounded.
     pub fn share(&self, sheet: &Sheet) -> u32 {
         let all = self.sheets.iter().map(|sheet| sheet.weight).sum::<u32>().max(1);
@@ -77,7 +150,7 @@ impl Exam {
 
     /// The name of a task's session, which is also its id in the store.
     pub fn session(&self, at: usize) -> String {
-        format!("{SESSIONS}{}/{}", self.began_at, at + 1)
+        format!("{}{}/{}", self.series().sessions(), self.began_at, at + 1)
     }
 
     /// The position of the task to which a session belongs.

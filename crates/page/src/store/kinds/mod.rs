@@ -68,6 +68,10 @@ kinds! {
         Exams: "kubarium.exams", "exams";
         /// See [`crate::kept::exam`].
         ExamTasks: "kubarium.exam-tasks", "exams";
+        /// In the format of [`exams`].
+        Trials: "kubarium.trials", "trials";
+        /// See [`crate::kept::exam`].
+        TrialTasks: "kubarium.trial-tasks", "trials";
         /// [`texts`] in the format of [`lab_exam`].
         LabExam: "kubarium.exam", "exams";
         /// The [`texts`] of `/write`.
@@ -100,8 +104,10 @@ impl Kind {
             Self::Levels => Ok(levels::merge(ours, theirs)),
             Self::Drills => Ok(drills::merge(ours, theirs)),
             Self::Incidents | Self::IncidentResults => Ok(texts::union(ours, theirs, "\n") + "\n"),
-            Self::Exams => exams::merge(ours, theirs),
-            Self::ExamTasks | Self::LabExam | Self::LabDrafts | Self::Edits => Ok(texts::merge(ours, theirs)),
+            Self::Exams | Self::Trials => exams::merge(ours, theirs),
+            Self::ExamTasks | Self::TrialTasks | Self::LabExam | Self::LabDrafts | Self::Edits => {
+                Ok(texts::merge(ours, theirs))
+            }
             any_setting!() => Ok(if ours.is_empty() { theirs } else { ours }.to_owned()),
         }
     }

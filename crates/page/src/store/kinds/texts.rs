@@ -10,7 +10,7 @@ pub fn all(record: &str) -> impl Iterator<Item = &str> {
 }
 
 /// The record of these texts.
-pub(super) fn join<'a>(texts: impl Iterator<Item = &'a str>) -> String {
+pub(crate) fn join<'a>(texts: impl Iterator<Item = &'a str>) -> String {
     texts.filter(|text| !text.is_empty()).collect::<Vec<_>>().join(BETWEEN)
 }
 

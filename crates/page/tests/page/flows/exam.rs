@@ -2,7 +2,7 @@ use super::{failed, own_cluster, preparing, ready};
 use lesson::exam::{Pool, Task};
 use page::exam::{Advice, Assignment, Choice, Context, Desk, Effect, Event, Stage, Trouble, advice};
 use page::exercise::Snapshot;
-use page::store::kinds::exams::{self, Exam, Sheet};
+use page::store::kinds::exams::{self, Exam, Series, Sheet};
 use page::store::{Kind, Records, Store, memory::Profile};
 use std::sync::Arc;
 
@@ -42,15 +42,16 @@ pub struct Tab<'a> {
 
 impl<'a> Tab<'a> {
     pub fn without_pool(profile: &'a Profile) -> Self {
+        Self::of_series(profile, Series::MockExams)
+    }
+
+    pub fn of_series(profile: &'a Profile, series: Series) -> Self {
         let store = Store::new(profile);
         let cluster = own_cluster();
-        let desk = Desk::new(&Context {
-            cluster: &cluster,
-            store: &store,
-            now: BEGAN_AT,
-            monotonic: BEGAN_AT,
-            is_hidden: false,
-        });
+        let desk = Desk::new(
+            series,
+            &Context { cluster: &cluster, store: &store, now: BEGAN_AT, monotonic: BEGAN_AT, is_hidden: false },
+        );
         Self { desk, store, cluster, now: BEGAN_AT, clock_error: 0, is_hidden: false }
     }
 
@@ -92,7 +93,7 @@ impl<'a> Tab<'a> {
 
     /// The last exam in the store.
     pub fn stored(&self) -> Exam {
-        exams::from_text(&self.store.record(Kind::Exams)).unwrap().pop().unwrap()
+        self.desk.series().read(&self.store).pop().unwrap()
     }
 
     /// The effect that opens a task.

@@ -8,6 +8,7 @@ mod lab_exam;
 mod played;
 mod scoring;
 mod sweep;
+mod trial;
 
 use page::cluster::{Phase, Stage};
 use page::exercise::Snapshot;

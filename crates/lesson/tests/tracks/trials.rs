@@ -1,0 +1,100 @@
+//! The trial at the end of each track. The program's test `content` proves their tasks.
+
+use std::collections::BTreeSet;
+
+use lesson::trial::{MINUTES, Trial, Variant, question_of};
+
+use super::vocabulary::commands;
+use super::{CONTENT, Learner, track};
+
+const QUESTION_MINUTES: u32 = 2;
+/// How far the estimate of a draw may be from [`MINUTES`].
+const LEEWAY_MINUTES: u32 = 5;
+
+#[test]
+fn every_track_has_a_trial() {
+    let tracks: Vec<&String> = CONTENT.tracks.iter().map(|(_, track)| &track.slug).collect();
+    assert_eq!(CONTENT.trials.iter().map(|trial| &trial.track).collect::<Vec<_>>(), tracks);
+}
+
+#[test]
+fn a_trial_uses_only_commands_that_its_track_has_shown() {
+    let mut unknown = Vec::new();
+    for trial in &CONTENT.trials {
+        let mut learner = Learner::default();
+        learner.follow(track(&trial.track).unwrap());
+
+        for task in &trial.pool.tasks {
+            // The page of a task with a host explains this alias.
+            let solution = format!("\n{}", task.solution);
+            let solution = if task.host.is_some() { solution.replace("\nk ", "\nkubectl ") } else { solution };
+
+            let used = commands(&task.values(0).fill(&solution));
+            unknown.extend(used.difference(&learner.commands).map(|it| format!("{}/{}: {it}", trial.track, task.slug)));
+        }
+    }
+    assert!(unknown.is_empty(), "no step of the track shows these commands:\n{}", unknown.join("\n"));
+}
+
+#[test]
+fn every_draw_takes_about_twenty_minutes() {
+    for trial in &CONTENT.trials {
+        let minutes = |variant: &Variant| trial.pool.task(&variant.task).map_or(QUESTION_MINUTES, |task| task.weight);
+        let shortest: u32 = trial.skills().filter_map(|variants| variants.iter().map(minutes).min()).sum();
+        let longest: u32 = trial.skills().filter_map(|variants| variants.iter().map(minutes).max()).sum();
+
+        let is_near = |total: u32| total.abs_diff(MINUTES) <= LEEWAY_MINUTES;
+        assert!(is_near(shortest) && is_near(longest), "{}: {shortest} to {longest} minutes", trial.track);
+    }
+}
+
+#[test]
+fn attempts_in_a_row_go_through_all_variants_with_new_values() {
+    for (trial, first_seed) in CONTENT.trials.iter().zip(sample::seeds(100)) {
+        let most_variants = trial.skills().map(<[Variant]>::len).max().unwrap();
+        let mut seen: Vec<(&str, u64)> = Vec::new();
+
+        for attempt in 0..most_variants as u64 {
+            let drawn = trial.draw(first_seed.wrapping_add(attempt), &seen);
+            assert!(drawn.iter().map(|(one, _)| &one.skill).eq(trial.skills().map(|variants| &variants[0].skill)));
+
+            for (variant, seed) in drawn {
+                let before = seen.iter().rfind(|(task, _)| *task == variant.task);
+                if let Some((task, (_, before))) = trial.pool.task(&variant.task).zip(before) {
+                    assert_ne!(task.wording(seed), task.wording(*before));
+                }
+                seen.push((&variant.task, seed));
+            }
+        }
+        assert_eq!(seen.iter().map(|(task, _)| task).collect::<BTreeSet<_>>().len(), trial.variants.len());
+    }
+}
+
+#[test]
+fn the_wording_of_a_task_has_neither_its_title_nor_a_placeholder() {
+    for task in CONTENT.trials.iter().flat_map(|trial| &trial.pool.tasks) {
+        let wording = task.wording(1);
+        assert!(!wording.contains(&task.filled_title(1)) && !wording.contains("{{"), "{}: {wording}", task.slug);
+    }
+}
+
+#[test]
+fn the_architecture_has_every_kind_of_question_with_the_picture() {
+    let trial = CONTENT.trials.iter().find(|trial| trial.track == "architecture").unwrap();
+    for seed in sample::seeds(10) {
+        let drawn = trial.draw(seed, &[]);
+        let questions = drawn.iter().filter_map(|(variant, _)| CONTENT.questions.get(question_of(&variant.task)?));
+        let kinds: std::collections::HashSet<_> = questions.map(|it| std::mem::discriminant(&it.kind)).collect();
+        assert_eq!(kinds.len(), 3);
+    }
+}
+
+#[test]
+fn the_site_reads_a_trial_without_the_other_solutions() {
+    for mut trial in CONTENT.trials.iter().cloned() {
+        let text = trial.to_text();
+        trial.pool.tasks.iter_mut().for_each(|task| task.attempts.clear());
+        assert!(Trial::from_text(&text).as_ref() == Some(&trial), "{}", trial.track);
+    }
+    assert_eq!(Trial::from_text("<!doctype html>"), None);
+}

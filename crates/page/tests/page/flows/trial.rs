@@ -1,0 +1,181 @@
+use super::exam::{Tab, pool};
+use super::{own_cluster, ready};
+use lesson::exam::SETTLE;
+use lesson::trial::{Trial, Variant};
+use page::exam::{Assignment, Effect, Event, Stage};
+use page::exercise::Snapshot;
+use page::store::kinds::exams::Series;
+use page::store::kinds::learning::{Level, Record};
+use page::store::{Kind, Records, memory::Profile};
+use page::trial::Skill;
+use protocol::Verdict;
+use std::sync::Arc;
+
+/// A question and two tasks. The note `shared` is covered by both tasks.
+fn trial(track: &str) -> Arc<Trial> {
+    let words = |text: &str| text.split(' ').map(str::to_owned).collect();
+    let variant =
+        |skill: &str, task: &str, notes| Variant { skill: skill.into(), task: task.into(), notes: words(notes) };
+    Arc::new(Trial {
+        track: track.into(),
+        track_title: "Title".into(),
+        summary: String::new(),
+        notes: words("two shared one picture uncovered"),
+        variants: vec![
+            variant("Draw it", "question:build", "picture"),
+            variant("Run it", "task-1", "one shared"),
+            variant("Repair it", "task-2", "shared two"),
+        ],
+        pool: (*pool()).clone(),
+    })
+}
+
+fn at_trial<'a>(profile: &'a Profile, track: &str) -> Tab<'a> {
+    let mut tab = Tab::of_series(profile, Series::Trial(track.into()));
+    assert_eq!(tab.send(Event::Shown), [Effect::LoadPool]);
+    tab.send(Event::TrialLoaded(Ok(trial(track))));
+    tab
+}
+
+fn started<'a>(profile: &'a Profile, track: &str) -> Tab<'a> {
+    let mut tab = at_trial(profile, track);
+    assert_eq!(tab.send(Event::StartTrial { random: 1 }), [Effect::ShowPage]);
+    tab
+}
+
+/// Opens both tasks, finishes the trial, and gives their checks these outputs; `None` for a cluster without work.
+fn finish(tab: &mut Tab<'_>, outputs: [Option<&str>; 2]) {
+    for event in [Event::TurnTo(1), Event::TurnTo(2), Event::End, Event::Shown, Event::Locked] {
+        tab.send(event);
+    }
+
+    for (at, output) in (1..).zip(outputs) {
+        let session = tab.stored().session(at);
+        tab.switch_to(Snapshot { is_touched: output.is_some(), ..ready(&session) });
+        tab.send(Event::TakenOver);
+        if let Some(says) = output {
+            tab.cluster.now += SETTLE;
+            tab.send(Event::Changed);
+            tab.send(Event::Judged(Verdict { reached: true, says: says.into() }));
+        }
+    }
+    tab.switch_to(own_cluster());
+    assert_eq!(tab.desk.stage(), Stage::Results);
+}
+
+/// The levels of the trial, and of the notes in the order of the track.
+fn levels(tab: &Tab<'_>) -> Vec<Option<Level>> {
+    let record = Record::read(&tab.store);
+    let notes = trial("etcd").notes.iter().map(|note| record.level(&format!("notes/{note}"))).collect::<Vec<_>>();
+    [vec![record.level("trials/etcd")], notes].concat()
+}
+
+fn sentences(tab: &Tab<'_>) -> Vec<String> {
+    tab.desk.trial_outcome().unwrap().skills.iter().map(Skill::sentence).collect()
+}
+
+#[test]
+fn doing_nothing_passes_nothing() {
+    let profile = Profile::default();
+    let mut tab = started(&profile, "etcd");
+    finish(&mut tab, [None, None]);
+
+    let outcome = tab.desk.trial_outcome().unwrap();
+    assert_eq!(outcome.summary(), "You passed none of the 3 tasks this time.");
+    assert_eq!(outcome.first_to_repeat.as_deref(), Some("two"));
+    assert_eq!(sentences(&tab)[0], "You did not try to draw it.");
+    assert_eq!(levels(&tab), [Some(Level::Seen), None, None, None, None, None]);
+}
+
+#[test]
+fn a_note_is_done_alone_if_you_pass_all_its_tasks() {
+    let profile = Profile::default();
+    let mut tab = started(&profile, "etcd");
+    tab.send(Event::Answered { at: 0, is_right: false });
+    finish(&mut tab, [Some("Checked."), Some("2 No pod.\nChecked.")]);
+
+    let expected = ["You did not yet manage to draw it.", "You can run it.", "You partly managed to repair it."];
+    assert_eq!(sentences(&tab), expected);
+    assert_eq!(levels(&tab), [Some(Level::Seen), None, None, Some(Level::Alone), None, None]);
+
+    tab.now += 1;
+    tab.send(Event::StartTrial { random: 2 });
+    tab.send(Event::Answered { at: 0, is_right: true });
+    finish(&mut tab, [Some("Checked."); 2]);
+
+    assert_eq!(tab.desk.trial_outcome().unwrap().first_to_repeat, None);
+    assert_eq!(levels(&tab), [[Some(Level::Alone); 5].as_slice(), &[None]].concat());
+}
+
+#[test]
+fn only_the_first_answer_to_a_question_counts() {
+    let profile = Profile::default();
+    started(&profile, "etcd").send(Event::Answered { at: 0, is_right: false });
+
+    let mut reloaded = at_trial(&profile, "etcd");
+    for at in 0..4 {
+        reloaded.send(Event::Answered { at, is_right: true });
+    }
+    assert_eq!(
+        reloaded.stored().sheets.iter().map(|sheet| sheet.goals()).collect::<Vec<_>>(),
+        [(0, 1), (0, 0), (0, 0)]
+    );
+}
+
+#[test]
+fn a_trial_waits_for_you_with_the_tasks_that_it_began_with() {
+    let profile = Profile::default();
+    let mut tab = started(&profile, "etcd");
+    assert_eq!(tab.send(Event::Shown), [], "a question has no cluster");
+    tab.send(Event::TurnTo(1));
+    let opening = tab.send(Event::Shown);
+    assert!(matches!(&opening[..], [Effect::Open { setup, .. }] if setup.name == "trials/etcd/9000/2"));
+    tab.now += 1_000;
+    tab.switch_to(ready("trials/etcd/9000/2"));
+
+    started(&profile, "cka");
+
+    let mut next_release = (*trial("etcd")).clone();
+    next_release.pool.tasks.iter_mut().for_each(|task| task.setup = "changed".into());
+    let mut next_day = Tab::of_series(&profile, Series::Trial("etcd".into()));
+    next_day.now += 86_400_000;
+    next_day.send(Event::Shown);
+    assert_eq!(next_day.send(Event::TrialLoaded(Ok(Arc::new(next_release)))), opening);
+}
+
+#[test]
+fn a_trial_leaves_a_mock_exam_alone() {
+    let profile = Profile::default();
+    let mut exam = Tab::sitting(&profile);
+    let records = |tab: &Tab<'_>| [Kind::Exams, Kind::ExamTasks].map(|kind| tab.store.record(kind));
+    let before = records(&exam);
+
+    let mut tab = started(&profile, "etcd");
+    tab.send(Event::TurnTo(1));
+    tab.switch_to(ready("exam/9000/1"));
+    assert!(tab.desk.waits_for_exam());
+    assert_eq!(tab.send(Event::Shown), []);
+
+    tab.switch_to(own_cluster());
+    finish(&mut tab, [Some("Checked."); 2]);
+    assert_eq!(records(&exam), before);
+
+    exam.switch_to(ready("trials/etcd/9000/1"));
+    assert_eq!((exam.desk.open_session(), exam.desk.exams().len()), (None, 1));
+}
+
+#[test]
+fn a_retry_stays_on_the_page_of_its_trial() {
+    let profile = Profile::default();
+    let mut tab = at_trial(&profile, "etcd");
+    let assignment = Assignment { session: "trials/etcd/1/2".into(), task: "task-1".into(), seed: 5 };
+    let effects = tab.send(Event::Retry { assignment, random: 5 });
+    let [Effect::Open { setup, .. }] = &effects[..] else { panic!("{effects:?}") };
+
+    tab.switch_to(ready(&setup.name));
+    assert!(matches!(tab.desk.stage(), Stage::Retry(retry) if retry.task == "task-1"));
+
+    let mut exam = Tab::new(&profile);
+    exam.switch_to(ready(&setup.name));
+    assert_eq!(exam.desk.stage(), Stage::Rules);
+}

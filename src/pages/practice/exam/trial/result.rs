@@ -1,0 +1,115 @@
+//! The result of the latest attempt: what you can do, and what to repeat. It prints on one page.
+
+use super::{DeskLink, Eyebrow, offer::StartButton};
+use crate::base::{dom, flow::FlowLink, route::Route};
+use crate::link::catalog::Catalog;
+use crate::pages::practice::exam::{result::day, sheet::SheetResult};
+use crate::pages::practice::titles::LinkToNote;
+use crate::views::hooks::in_next_frame;
+use leptos::{html::H1, prelude::*};
+use page::exam::{Desk, Event};
+use page::trial::{Outcome, Skill};
+use std::sync::Arc;
+
+/// Its title takes the focus.
+#[component]
+pub fn TrialResult() -> impl IntoView {
+    let link = DeskLink::from_context();
+    let outcome = link.peek(Desk::trial_outcome)?;
+    let attempt = Arc::new(link.peek(|desk| desk.exams().last().cloned())?);
+
+    let title = NodeRef::<H1>::new();
+    in_next_frame(move || title.get_untracked().iter().for_each(|title| dom::focus_element(title)));
+
+    let heading = if outcome.is_passed() { "You can do it alone" } else { "Your result" };
+    let summary = outcome.summary();
+    let date = day(attempt.began_at);
+    let sheets = (0..attempt.sheets.len()).map(|at| view! { <SheetResult exam=attempt.clone() at /> }).collect_view();
+    let Outcome { skills, known_notes, first_to_repeat, .. } = outcome;
+    let (passed, missed): (Vec<_>, Vec<_>) = skills.into_iter().partition(Skill::is_passed);
+
+    let has_cluster = link.select(|desk| desk.open_session().is_some());
+    let print = move |_| _ = window().print();
+
+    Some(view! {
+        <header>
+            <Eyebrow />
+            <h1 id="exam-title" tabindex="-1" node_ref=title>{heading}</h1>
+            <p class="summary">{summary}" "<time class="trial-date">{date}</time></p>
+        </header>
+        {first_to_repeat.map(|note| view! { <FirstToRepeat note /> })}
+        <div class="trial-outcome">
+            <Skills title="What you can do" skills=passed>
+                {(!known_notes.is_empty()).then(|| view! {
+                    <p class="quiet">"This counts as done alone: "<Notes slugs=known_notes />"."</p>
+                })}
+            </Skills>
+            <Skills title="What to repeat" skills=missed />
+        </div>
+        <div class="actions trial-afterward">
+            <StartButton label="Take the trial again" is_primary=false />
+            <button type="button" class="button" on:click=print>"Print the result"</button>
+            <button
+                type="button"
+                class="button"
+                hidden=move || !has_cluster.get()
+                on:click=move |_| link.send(Event::Leave)
+            >
+                "Close the cluster"
+            </button>
+        </div>
+        <section class="trial-tasks" aria-labelledby="trial-tasks">
+            <h2 id="trial-tasks">"Your tasks in the console"</h2>
+            <p class="quiet">"Open a task to see what was missing, read its solution, or try it again."</p>
+            <ol class="exam-sheets">{sheets}</ol>
+        </section>
+    })
+}
+
+#[component]
+fn FirstToRepeat(note: String) -> impl IntoView {
+    let catalog: Catalog = expect_context();
+    let href = DeskLink::from_context().router.href(&Route::Note(note.clone()));
+    view! {
+        <a class="signpost trial-next" href=href>
+            <span class="eyebrow">"Repeat this first"</span>
+            {move || catalog.title(&note).unwrap_or_else(|| note.clone())}
+        </a>
+    }
+}
+
+/// A card with a sentence for each skill; nothing if there are none.
+#[component]
+fn Skills(title: &'static str, skills: Vec<Skill>, #[prop(optional)] children: Option<Children>) -> impl IntoView {
+    let item = |skill: &Skill| {
+        let slugs = skill.notes.clone();
+        let advice = (!skill.is_passed() && !slugs.is_empty()).then(|| view! { " Read "<Notes slugs />"." });
+        view! { <li class:missed=!skill.is_passed()>{skill.sentence()}{advice}</li> }
+    };
+    let items = skills.iter().map(item).collect_view();
+
+    (!skills.is_empty()).then(|| {
+        view! {
+            <section class="card-surface">
+                <h2>{title}</h2>
+                <ul>{items}</ul>
+                {children.map(|children| children())}
+            </section>
+        }
+    })
+}
+
+/// Links to notes, as a part of a sentence.
+#[component]
+fn Notes(slugs: Vec<String>) -> impl IntoView {
+    let count = slugs.len();
+    let link = |(at, slug)| {
+        let before = match at {
+            0 => "",
+            _ if at + 1 == count => " and ",
+            _ => ", ",
+        };
+        view! { {before}<LinkToNote slug /> }
+    };
+    slugs.into_iter().enumerate().map(link).collect_view()
+}

@@ -1,0 +1,36 @@
+// The trial of a track: tasks without help, and a result that says what you can do and what to repeat.
+import { button, excess, expect, test, violations } from '../support/site';
+
+test.use({ viewport: { width: 390, height: 664 }, hasTouch: true, isMobile: true });
+
+test('a trial survives a reload on a phone, and its result leads to the first note to repeat', async ({ site, page }) => {
+  await page.goto('trials/etcd');
+  await button(page, 'Start the trial').tap();
+  await page.getByRole('link', { name: 'Task 2' }).tap();
+  const task = page.locator('.exam-task');
+  await expect(task).toContainText('A script has written');
+  const key = await task.getByRole('button', { name: '/limit' }).innerText();
+  expect(await excess(page)).toBeLessThanOrEqual(0);
+  await expect(page.getByRole('tab', { name: 'Cluster' })).toBeHidden();
+
+  await page.getByRole('tab', { name: 'Console' }).tap();
+  await expect(site.input).toBeEditable({ timeout: 90_000 });
+  expect((await site.outputOf('why')).join('\n')).toContain('command not found');
+  const history = await site.outputOf(`timeout 2 etcdctl watch ${key} --rev=1 | grep '^[1-9]' | tail -n 1`);
+  await site.outputOf(`etcdctl put ${key} ${history[0]}`);
+
+  await page.reload();
+  await expect(task).toContainText(key);
+  await button(page, 'Finish the trial').tap();
+  await expect(page.getByText('You have left out 4 tasks.')).toBeVisible();
+  await button(page, 'Yes, finish the trial').tap();
+
+  await expect(page.getByText('You passed 1 of 6 tasks without help.')).toBeVisible({ timeout: 90_000 });
+  await expect(page.getByText('You can get a value back from the history.')).toBeVisible();
+  await expect(page.getByRole('link', { name: 'Repeat this first' })).toHaveAttribute('href', /notes\/etcd-tour$/);
+  expect(await excess(page)).toBeLessThanOrEqual(0);
+  expect(await violations(page, '.trial-page')).toEqual([]);
+
+  const printed = (await page.pdf({ format: 'Letter' })).toString('latin1');
+  expect(printed.match(/\/Type\s*\/Page\b/g)).toHaveLength(1);
+});
