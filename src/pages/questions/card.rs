@@ -55,7 +55,7 @@ pub fn Card(
 
     // The button that you have pressed may be gone, and the status says what has happened.
     let root = NodeRef::<html::Div>::new();
-    let phase = link.select(|asking| std::mem::discriminant(&asking.phase));
+    let phase = link.select(|asking| (std::mem::discriminant(&asking.phase), asking.is_handed_in));
     on_lost_focus(root, move || phase.track(), focus_status);
 
     view! {

@@ -72,7 +72,8 @@ export class Site {
 
   /** The button of a component on the diagram. */
   component(name: string): Locator {
-    return this.page.getByRole('button', { name: new RegExp(`^${escaped(name)}(?![\\w-])`) });
+    const buttons = this.page.getByRole('button', { name: new RegExp(`^${escaped(name)}(?![\\w-])`) });
+    return buttons.and(this.page.locator(':not(.question-part)'));
   }
 
   /** Opens the panel of a component. */
