@@ -6,13 +6,14 @@ use crate::link::store::kinds::{
 };
 use crate::link::store::{self, Kind};
 use leptos::prelude::*;
+use page::today::Round;
 
 /// The track that the learner follows.
 #[derive(Clone, PartialEq)]
 pub struct Trail {
     pub slug: String,
     pub title: String,
-    /// The path and the title of each step, and whether it is finished.
+    /// The path and the title of each page, and whether it is finished.
     pub steps: Vec<(String, String, bool)>,
 }
 
@@ -24,6 +25,8 @@ pub struct Progress {
     pub kept: RwSignal<bool>,
     /// Known once a note or a lab has been opened.
     pub trail: RwSignal<Option<Trail>>,
+    /// The round of Today, which leads through several pages. After a reload, a new one takes what is still due.
+    pub round: RwSignal<Option<Round>>,
 }
 
 impl Progress {
@@ -36,7 +39,7 @@ impl Progress {
                 labs.update(|labs| labs::add(labs, &news));
             }
         });
-        Self { labs, kept: RwSignal::new(true), trail: RwSignal::new(None) }
+        Self { labs, kept: RwSignal::new(true), trail: RwSignal::new(None), round: RwSignal::new(None) }
     }
 
     /// Whether a lab was solved; `None` if it was never started.

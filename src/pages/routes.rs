@@ -1,7 +1,7 @@
 //! The components of the pages whose content is not a text from the build.
 
 use crate::base::{lazy::Lazy, route::Route};
-use crate::pages::{author, design, practice, questions};
+use crate::pages::{author, design, learning::NextUp, practice, questions};
 use leptos::prelude::*;
 
 /// What the pane of the notes shows at a route.
@@ -13,7 +13,10 @@ pub fn component_of(route: &Route) -> AnyView {
             view! { <Lazy view=move || practice::exam::lazy_trial(track.clone()) /> }.into_any()
         }
         Route::Incidents => view! { <Lazy view=practice::incidents::lazy_page /> }.into_any(),
-        Route::Questions => view! { <Lazy view=questions::lazy_page /> }.into_any(),
+        Route::Questions => {
+            let next_up = || view! { <NextUp /> }.into_any();
+            view! { <Lazy view=move || questions::lazy_page(next_up) /> }.into_any()
+        }
         Route::Design => view! { <Lazy view=design::lazy_page /> }.into_any(),
         // Any other lab is a text.
         Route::Lab(_) => view! { <Lazy view=author::lazy_foreign_lab /> }.into_any(),

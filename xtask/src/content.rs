@@ -39,6 +39,8 @@ pub fn write(out: &Path, base: &str) -> Result<Content> {
     sh::files().write_file(out.join("drills.txt"), content.drills.to_text())?;
     sh::files().write_file(out.join("questions.txt"), content.questions.to_text())?;
     sh::files().write_file(out.join("today.txt"), content.syllabus().to_text())?;
+    let predictions = lesson::syllabus::predictions::to_text(&content.predictions(base));
+    sh::files().write_file(out.join("predictions.txt"), predictions)?;
     for trial in &content.trials {
         sh::files().write_file(out.join(format!("{}{}.txt", lesson::trial::FOLDER, trial.track)), trial.to_text())?;
     }

@@ -50,7 +50,7 @@ pub fn write(content: &Content, base: &str, folder: &Path) -> Result<()> {
     }
     lab::write(&context, content, &index, &folder.join("labs"))?;
     lists::write(&context, content, &index, &folder.join("lists"))?;
-    tracks::write(&context, content, &index, folder)?;
+    tracks::write(&context, content, folder)?;
     sh::files().write_file(folder.join("tour.html"), tour(&context, &content.tour))?;
     sh::files().write_file(folder.join("front.html"), with_islands(&context, |page| front::page(page, content)))?;
     sh::files().create_dir(folder.join("docs"))?;
@@ -86,10 +86,7 @@ fn note(context: &Context<'_>, note: &Note, drills: &[&Drill], index: &Index) ->
         let _ = write!(page, "<p class=\"since\">Checked against {}</p>", escape(&note.since));
     }
     let address = |entry: &IndexEntry| Target::Note { slug: entry.slug.clone(), heading: None };
-    let (before, after) = index.neighbours(&note.slug);
-    // The front page tells people to begin with the essay.
-    let before = before.filter(|_| lesson::site::ESSAY.strip_prefix("notes/") != Some(&note.slug));
-    page.push_str(&neighbours(context.base, (before, after), address));
+    page.push_str(&neighbours(context.base, index.neighbours(&note.slug), address));
     page.extend([REPORT, "</footer>"]);
     context.finish(page, note.data())
 }
@@ -190,8 +187,9 @@ fn tour(context: &Context<'_>, tour: &Tour) -> String {
     let _ = write!(
         page,
         "<footer class=\"note-footer\"><nav class=\"neighbours\" aria-label=\"Reading order\"><a class=\"after\" \
-         href=\"{}tracks\"><span class=\"direction\">Next</span><span>Choose a track</span></a></nav></footer>",
-        escape(context.base)
+         href=\"{}{}\"><span class=\"direction\">Next</span><span>How Kubernetes works</span></a></nav></footer>",
+        escape(context.base),
+        lesson::site::ESSAY
     );
     let spotlight = Spotlight { view: Some(View::Diagram), ..Spotlight::default() };
     context.finish(page, PageData { title: tour.title.clone(), spotlight, ..PageData::default() })

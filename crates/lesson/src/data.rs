@@ -11,7 +11,6 @@ use crate::lab_list::Subject;
 use crate::scene::Scene;
 use crate::spotlight::Spotlight;
 use crate::step::Task;
-use crate::track::Outline;
 
 /// The attribute whose value is the position of an element's island in [`PageData::islands`].
 pub const ISLAND: &str = "data-island";
@@ -66,10 +65,12 @@ pub enum Island {
     Scene(Packed<Scene>),
     /// A round of the drills with these ids; without any, the map of all drills.
     Drills(Vec<String>),
-    /// Where a returning visitor sees what to do next. A newcomer may be offered the tour there.
-    Resume {
-        offers_tour: bool,
-    },
+    /// Where a returning visitor sees what to do next.
+    Resume,
+    /// The cluster whose parts light up with the learner's progress.
+    Mastery,
+    /// The card of the essay, beside those of the tracks.
+    EssayCard,
     /// The goal of a lab, which its controls follow. See [`PageData::lab`].
     Goal,
     /// The list of all labs.
@@ -78,8 +79,8 @@ pub enum Island {
     Today,
     /// The card of the track with this slug, in the list of tracks.
     TrackCard(String),
-    /// The steps on the page of a track.
-    Track(Outline),
+    /// The page of the track with this slug.
+    Track(String),
     /// The end of a note or a lab, which leads to the next page.
     Footer,
     /// The question with the picture that has this name.

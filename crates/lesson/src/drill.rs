@@ -134,7 +134,7 @@ impl Drills {
     }
 
     /// The drills of ordinary rounds.
-    fn current(&self) -> impl Iterator<Item = (&Deck, &Drill)> {
+    pub(crate) fn current(&self) -> impl Iterator<Item = (&Deck, &Drill)> {
         self.all().filter(|(deck, _)| deck.old_release().is_none())
     }
 

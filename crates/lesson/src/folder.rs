@@ -20,7 +20,7 @@ use crate::note::{Note, parse_note};
 use crate::question::{Questions, parse_question};
 use crate::search::{self, Passage};
 use crate::tour::{Tour, parse_tour};
-use crate::track::{Track, parse_track};
+use crate::track::{Page, Track, parse_track};
 use crate::trial::file::{OWN_TASKS, Sources, own_task};
 use crate::trial::{self, Trial};
 
@@ -264,7 +264,10 @@ impl Content {
         checker.references("components.md", None, &self.components.references);
         for (path, track) in &self.tracks {
             checker.references(path, None, &track.references());
-            for (line, page) in track.stages.iter().flat_map(|stage| &stage.steps) {
+            for (line, page) in track.stages.iter().flat_map(|stage| &stage.pages) {
+                if matches!(page, Page::Question(_) | Page::Trial(_)) && self.title_of(page).is_none() {
+                    checker.problem(path, *line, "there is no such question or trial".into());
+                }
                 let names = page.drills().into_iter().flat_map(|names| names.split(','));
                 for name in names.filter(|name| self.drills.named(name).is_empty()) {
                     checker.problem(path, *line, format!("there is no tool, deck or drill `{name}`"));

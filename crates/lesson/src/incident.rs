@@ -17,7 +17,7 @@ pub use ticket::{LEVELS, Ticket};
 /// The [`System::parts`] of a system that names none, from the front of the application to the foundation of the cluster.
 pub const PARTS: [&str; 8] = ["web", "worker", "api", "db", "namespace", "network", "node", "control-plane"];
 
-/// The subjects of faults. `basics` has those that need no more than the track "From zero" teaches. The address
+/// The subjects of faults. `basics` has those that need no more than the track "Run an application" teaches. The address
 /// `incidents?area=basics` only offers the faults of that area.
 pub const AREAS: [&str; 10] = [
     "basics",

@@ -39,14 +39,12 @@ pub const FRONT: Page = page(
     "A Kubernetes cluster you can break",
     "It is simulated in this tab, from etcd to the kubelet. No account, no server.",
 );
-pub const LEARN: Page =
-    page("learn", "Learn", "Short notes beside a live cluster, from your first command to the CKA.")
-        .found_as("Learn Kubernetes and etcd");
-pub const TRACKS: Page =
-    page("tracks", "Tracks", "A track leads you through notes and labs in small steps, and remembers where you are.")
-        .found_as("Tracks for Kubernetes, etcd, CKA and CKAD");
+pub const LEARN: Page = page("learn", "Learn", "One path through Kubernetes. Each part lights up as you learn it.")
+    .found_as("Learn Kubernetes and etcd");
+pub const TRACKS: Page = page("tracks", "Tracks", "A track leads you through notes and labs, and ends with a trial.")
+    .found_as("Tracks for Kubernetes, etcd, CKA and CKAD");
 pub const TODAY: Page =
-    page("today", "Today", "Review the drills and questions that are due, and take your next step.");
+    page("today", "Today", "Repeat what you have missed, in about ten minutes, and then continue where you were.");
 pub const NOTES: Page = page("notes", "Notes", "How a Kubernetes cluster works, one component at a time.")
     .found_as("Notes on Kubernetes and etcd");
 pub const DRILLS: Page = page(

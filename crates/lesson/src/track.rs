@@ -1,18 +1,24 @@
 //! A track: notes, labs and other pages in the order in which to work through them.
 
+mod outline;
 #[cfg(not(target_family = "wasm"))]
 pub mod pace;
 
-use serde::{Deserialize, Serialize};
+pub use outline::{Item, ItemKind, Outline, read_outlines};
+
+use protocol::decisions::{self, Component};
 
 use crate::block::{Reference, Target};
 use crate::error::ParseError;
-use crate::index::{Index, IndexEntry};
+use crate::index::IndexEntry;
 use crate::note::{normalize, number_and_name};
 use crate::{front, slugify};
 
 /// The address of a round of drills, before their names.
 pub const ROUND: &str = "drills#";
+
+/// The tracks that lead on from the essay, in their order. All others are side roads.
+pub const PATH: [&str; 3] = ["architecture", "etcd", "applications"];
 
 /// A track as in its file.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -25,21 +31,27 @@ pub struct Track {
     pub stages: Vec<Stage>,
 }
 
-/// The steps below a heading.
+/// The pages below a heading.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Stage {
     pub title: String,
     /// What you learn in it, as plain text.
     pub about: String,
+    /// The component that lights up on the learner's map with these pages.
+    pub part: Option<Component>,
     /// Each with its line in the file.
-    pub steps: Vec<(u32, Page)>,
+    pub pages: Vec<(u32, Page)>,
 }
 
-/// Where a step leads.
+/// A page of a track.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Page {
     Note(String),
     Lab(String),
+    /// A question that you answer with the picture.
+    Question(String),
+    /// The trial of the track with this slug.
+    Trial(String),
     /// Another page of the site, such as `exam` or `incidents?area=basics`.
     Link {
         path: String,
@@ -55,24 +67,6 @@ impl Page {
     }
 }
 
-/// What the site needs to know about a track on other pages.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Outline {
-    pub slug: String,
-    pub title: String,
-    pub steps: Vec<Step>,
-}
-
-/// A step of an [`Outline`].
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Step {
-    /// Its name in the learner's progress. For notes and labs, that is the path, so they count for all tracks.
-    pub id: String,
-    /// Its address below the site's base.
-    pub path: String,
-    pub title: String,
-}
-
 impl Track {
     /// Its entry in the index.
     pub fn entry(&self) -> IndexEntry {
@@ -82,7 +76,7 @@ impl Track {
 
     /// The pages of all stages.
     pub fn pages(&self) -> impl Iterator<Item = &Page> {
-        self.stages.iter().flat_map(|stage| &stage.steps).map(|(_, page)| page)
+        self.stages.iter().flat_map(|stage| &stage.pages).map(|(_, page)| page)
     }
 
     /// The notes and labs that it names.
@@ -91,46 +85,12 @@ impl Track {
             let target = match page {
                 Page::Note(slug) => Target::Note { slug: slug.clone(), heading: None },
                 Page::Lab(slug) => Target::Lab(slug.clone()),
-                Page::Link { .. } => return None,
+                Page::Question(_) | Page::Trial(_) | Page::Link { .. } => return None,
             };
             Some(Reference { line: *line, target })
         };
-        self.stages.iter().flat_map(|stage| &stage.steps).filter_map(reference).collect()
+        self.stages.iter().flat_map(|stage| &stage.pages).filter_map(reference).collect()
     }
-
-    /// The step that leads to one of its pages.
-    pub fn step(&self, page: &Page, index: &Index) -> Step {
-        let (path, entry) = match page {
-            Page::Note(slug) => (format!("notes/{slug}"), index.note(slug)),
-            Page::Lab(slug) => (format!("labs/{slug}"), index.lab(slug)),
-            Page::Link { path, title } => {
-                let id = format!("{}/{}", self.slug, slugify(title));
-                return Step { id, path: path.clone(), title: title.clone() };
-            }
-        };
-        Step { id: path.clone(), title: entry.map_or_else(|| path.clone(), |entry| entry.title.clone()), path }
-    }
-
-    /// The lines of its outline: one for the track and one for each step, with tabs between the fields.
-    pub fn outline_text(&self, index: &Index) -> String {
-        let steps = self.pages().map(|page| self.step(page, index));
-        let lines = steps.map(|step| format!("{}\t{}\t{}\n", step.id, step.path, step.title));
-        format!("{}\t{}\n{}", self.slug, self.title, lines.collect::<String>())
-    }
-}
-
-/// Reads what [`Track::outline_text`] has written for any number of tracks.
-pub fn read_outlines(text: &str) -> Vec<Outline> {
-    let mut all: Vec<Outline> = Vec::new();
-    for line in text.lines() {
-        let mut fields = line.split('\t').map(str::to_owned);
-        match (fields.next(), fields.next(), fields.next(), all.last_mut()) {
-            (Some(id), Some(path), Some(title), Some(track)) => track.steps.push(Step { id, path, title }),
-            (Some(slug), Some(title), None, _) => all.push(Outline { slug, title, steps: Vec::new() }),
-            _ => {}
-        }
-    }
-    all
 }
 
 /// Parses a track; `path` is its path under `content/`.
@@ -148,21 +108,26 @@ pub fn parse_track(path: &str, text: &str) -> Result<Track, ParseError> {
     let mut track = Track { slug: slug.to_owned(), title, summary, after: front.list("after"), stages: Vec::new() };
     for (number, line) in (first_line..).zip(body.lines().map(str::trim)).filter(|(_, line)| !line.is_empty()) {
         if let Some(title) = line.strip_prefix("## ") {
-            track.stages.push(Stage { title: title.to_owned(), about: String::new(), steps: Vec::new() });
+            track.stages.push(Stage { title: title.to_owned(), about: String::new(), part: None, pages: Vec::new() });
+            continue;
+        }
+        if let (Some(name), Some(stage)) = (line.strip_prefix("part: "), track.stages.last_mut()) {
+            let unknown = || ParseError::new(number, format!("there is no component `{name}`"));
+            stage.part = Some(decisions::Target::parse(name).ok_or_else(unknown)?.component);
             continue;
         }
         let page = line.strip_prefix("- ").map(page).transpose().map_err(|what| ParseError::new(number, what))?;
         if page.as_ref().is_some_and(|page| track.pages().any(|known| known == page)) {
-            return Err(ParseError::new(number, "the track already has this step"));
+            return Err(ParseError::new(number, "the track already has this page"));
         }
         match (track.stages.last_mut(), page) {
             (None, _) => return Err(ParseError::new(number, "a track begins with a `##` heading")),
-            (Some(stage), Some(page)) => stage.steps.push((number, page)),
+            (Some(stage), Some(page)) => stage.pages.push((number, page)),
             (Some(stage), None) => stage.about = format!("{} {line}", stage.about).trim_start().to_owned(),
         }
     }
-    if track.stages.is_empty() || track.stages.iter().any(|stage| stage.steps.is_empty()) {
-        return Err(ParseError::new(first_line, "a track needs `##` headings, each with a list of steps"));
+    if track.stages.is_empty() || track.stages.iter().any(|stage| stage.pages.is_empty()) {
+        return Err(ParseError::new(first_line, "a track needs `##` headings, each with a list of pages"));
     }
     Ok(track)
 }
@@ -176,13 +141,17 @@ fn page(item: &str) -> Result<Page, &'static str> {
     let page = match item.split_once(':') {
         Some(("note", slug)) => Some(Page::Note(slug.to_owned())),
         Some(("lab", slug)) => Some(Page::Lab(slug.to_owned())),
+        Some(("question", slug)) => Some(Page::Question(slug.to_owned())),
+        Some(("trial", slug)) => Some(Page::Trial(slug.to_owned())),
         Some(("page", rest)) => link(rest),
         Some(("drills", rest)) => rest
             .split_once(' ')
             .map(|(names, title)| Page::Link { path: format!("{ROUND}{names}"), title: title.trim().to_owned() }),
         _ => None,
     };
-    page.ok_or("a step is `note:NAME`, `lab:NAME`, `drills:NAMES A title` or `page:ADDRESS A title`")
+    page.ok_or(
+        "write `note:`, `lab:`, `question:` or `trial:` and a name, `drills:NAMES A title`, or `page:ADDRESS A title`",
+    )
 }
 
 #[cfg(test)]
@@ -194,12 +163,12 @@ mod tests {
     }
 
     #[test]
-    fn the_outline_has_the_steps_of_all_stages() {
-        let track = parse("## One\n\nTwo\nlines.\n\n- note:pods\n\n## Two\n\n- page:exam Take an exam\n").unwrap();
+    fn a_stage_has_its_text_its_part_and_its_pages() {
+        let track = parse("## One\n\nTwo\nlines.\n\npart: etcd\n\n- question:a\n\n## Two\n\n- trial:short\n").unwrap();
+
         assert_eq!(track.stages[0].about, "Two lines.");
-        let outlines = read_outlines(&track.outline_text(&Index::default()).repeat(2));
-        let steps: Vec<_> = outlines[1].steps.iter().map(|step| (step.id.as_str(), step.path.as_str())).collect();
-        assert_eq!(steps, [("notes/pods", "notes/pods"), ("short/take-an-exam", "exam")]);
+        assert_eq!([track.stages[0].part, track.stages[1].part], [Some(Component::Etcd), None]);
+        assert_eq!(Vec::from_iter(track.pages()), [&Page::Question("a".into()), &Page::Trial("short".into())]);
     }
 
     #[test]
@@ -208,6 +177,7 @@ mod tests {
             ("- note:pods\n", 5),
             ("## One\n", 5),
             ("## One\n- pods\n", 6),
+            ("## One\npart: toaster\n- lab:a\n", 6),
             ("## One\n- page://elsewhere Title\n", 6),
             ("## One\n- lab:a\n- lab:a\n", 7),
         ] {

@@ -172,7 +172,7 @@ fn the_index_lists_every_page_and_stays_small() {
     let index = content.index();
     assert_eq!(index.notes.len(), content.notes.len());
     let sections: Vec<&str> = index.sections().iter().map(|s| s.title).collect();
-    assert_eq!(sections.first(), Some(&"From zero"));
+    assert_eq!(sections.first(), Some(&"Start here"));
     assert_eq!(sections.len(), sections.iter().collect::<BTreeSet<_>>().len(), "sections are not torn apart");
     let (before, after) = index.neighbours("key-value-store");
     assert_eq!(before.map(|n| n.slug.as_str()), Some("etcd-tour"));

@@ -1,6 +1,7 @@
 //! The flow of a lab: starting it, checking its goal while you work, its hints, and the way back from a dead end.
 
 use crate::exercise::{HintOffer, Hints, Ladder, Snapshot, Status};
+use crate::store::kinds::learning::{Level, Miss, Record};
 use lesson::goals;
 use protocol::{Debrief, Input, Logged, Verdict};
 
@@ -32,9 +33,12 @@ pub enum Event {
         log: Vec<Logged>,
     },
     Start,
+    /// Today has brought the lab back, so an earlier attempt has to make room for a new one.
+    Again,
     Check,
     Hint,
     Why,
+    SolutionOpened,
     GoBack,
     Leave,
 }
@@ -56,10 +60,32 @@ pub enum Effect {
     RecordProgress {
         is_solved: bool,
     },
+    /// [Apply](Merit::apply) this to the record of learning.
+    RecordMerit(Merit),
     /// Record the marks in the exam of labs.
     RecordMarks(Vec<bool>),
     /// Tell a page that embeds this one.
     AnnounceSolved,
+}
+
+/// What decides whether a lab is solved with help or alone.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Merit {
+    TookHelp,
+    Solved,
+}
+
+impl Merit {
+    /// Help counts for the rest of its local day, so that neither a reload nor a new start hides it.
+    pub fn apply(self, record: &mut Record, lab: &str, today: u32) {
+        let miss = Miss::Lab(lab.to_owned());
+        let has_taken_help = record.levels.misses().any(|(other, due)| *other == miss && due == today + 1);
+
+        if self == Self::Solved {
+            record.levels.reach(&format!("labs/{lab}"), if has_taken_help { Level::Helped } else { Level::Alone });
+        }
+        record.levels.review(miss, self == Self::Solved, today);
+    }
 }
 
 /// What the learner is told about the goal.
@@ -102,6 +128,8 @@ struct Attempt {
     /// The length of the log at the last check that found no dead end.
     harmless_inputs: Option<usize>,
     way_back: Option<WayBack>,
+    /// Whether the page has seen the work before its end. Opening a solved session again earns nothing.
+    was_unsolved: bool,
 }
 
 /// The state of a lab's page.
@@ -113,6 +141,8 @@ pub struct Lab {
     item_count: usize,
     status: Status,
     is_confirming: bool,
+    /// Whether to start over as soon as it turns out that the open session has been worked in.
+    wants_new_attempt: bool,
     has_timer: bool,
     /// How long the last check took, in milliseconds.
     check_duration: u64,
@@ -199,6 +229,8 @@ impl Lab {
             self.is_confirming = false;
         }
 
+        self.attempt.was_unsolved |= is_ready && !cluster.is_touched;
+
         let mut effects = Vec::new();
         match event {
             Event::Loaded { item_count, ladders } => {
@@ -218,8 +250,16 @@ impl Lab {
                 }
             }
             Event::Start => self.start(cluster, &mut effects),
+            Event::Again => {
+                self.wants_new_attempt = true;
+                effects.extend((self.status == Status::Closed).then_some(Effect::Open));
+            }
+            Event::SolutionOpened => self.record_help(&mut effects),
             Event::Leave => effects.extend((self.status != Status::Closed).then_some(Effect::Leave)),
-            Event::Hint if !is_ready => self.hints.reveal(),
+            Event::Hint if !is_ready => {
+                self.hints.reveal();
+                self.record_help(&mut effects);
+            }
             _ if !is_ready => {}
             Event::Judged { verdict, log } => self.take_verdict(verdict, &log, cluster, now, &mut effects),
             Event::Check => {
@@ -236,6 +276,11 @@ impl Lab {
                 self.help_when_current(now, &mut effects);
             }
             Event::GoBack => effects.extend(self.attempt.way_back.as_ref().map(|way| Effect::Rewind(way.input))),
+        }
+
+        if is_ready && std::mem::take(&mut self.wants_new_attempt) && cluster.is_touched {
+            self.hints.hide_all();
+            effects.push(Effect::Open);
         }
 
         if self.needs_check() && !self.has_timer {
@@ -286,10 +331,16 @@ impl Lab {
     fn help(&mut self, effects: &mut Vec<Effect>) {
         if std::mem::take(&mut self.attempt.awaits_hint) && !self.is_dead_end() {
             self.hints.reveal();
+            self.record_help(effects);
         }
         if std::mem::take(&mut self.attempt.awaits_why) {
             effects.push(Effect::AskWhy(self.hints.unfinished().next()));
+            self.record_help(effects);
         }
+    }
+
+    fn record_help(&self, effects: &mut Vec<Effect>) {
+        effects.extend((!self.is_solved()).then_some(Effect::RecordMerit(Merit::TookHelp)));
     }
 
     fn take_verdict(
@@ -315,6 +366,12 @@ impl Lab {
             effects.push(Effect::AnnounceSolved);
         }
 
+        let was_unsolved = std::mem::replace(&mut self.attempt.was_unsolved, !verdict.reached);
+        if verdict.reached && was_unsolved && !cluster.is_foreign {
+            effects.extend(log.iter().any(asks_why).then_some(Effect::RecordMerit(Merit::TookHelp)));
+            effects.push(Effect::RecordMerit(Merit::Solved));
+        }
+
         let marks = goals::marks(&verdict, self.item_count);
         effects.extend(self.exam_session.is_some().then(|| Effect::RecordMarks(marks.clone())));
         self.hints.set_marks(marks);
@@ -326,6 +383,10 @@ impl Lab {
         }
         self.help(effects);
     }
+}
+
+fn asks_why(logged: &Logged) -> bool {
+    matches!(&logged.input, Input::Submit { text, .. } if text.split_whitespace().next() == Some("why"))
 }
 
 /// The first action since the goal was last within reach. If there is none, an earlier action has had a late effect, or

@@ -1,10 +1,7 @@
-//! Quizzes: judges the answers, schedules the review of those that were missed, and finishes their note.
+//! Quizzes: judges the answers, and brings those that were missed back in Today.
 
-use crate::store::kinds::learning::{Card, Record};
+use crate::store::kinds::learning::{Level, Miss, Record};
 use lesson::data::{Html, Question, QuizData};
-
-/// The most questions in a review, so that a long break does not end in a wall of them.
-const REVIEW_MAX: usize = 10;
 
 /// Whether exactly the right choices are selected; `None` if nothing is. `chosen` has their positions in the question.
 pub fn judge(question: &Question, chosen: &[usize]) -> Option<bool> {
@@ -31,18 +28,15 @@ pub fn shuffled(question: &Question, mut random: impl FnMut() -> u64) -> Vec<usi
     order
 }
 
-/// The questions of today's review, and whether more are due after them.
-pub fn review(record: &Record, today: u32) -> (Vec<Card>, bool) {
-    (record.due(today).take(REVIEW_MAX).cloned().collect(), record.due(today).count() > REVIEW_MAX)
-}
-
 /// Where quizzes are asked, which decides what their answers change.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Setting {
-    /// In the note with this slug. It is finished when all of them are answered correctly.
+    /// In the note with this slug. It counts as seen when all of them are answered correctly.
     Note(String),
-    /// In the review, for the note with this slug.
+    /// In Today, for the note with this slug.
     Review(String),
+    /// In Today, as the prediction of a step.
+    Prediction { note: String, step: String },
     /// On a page that records nothing.
     Unrecorded,
 }
@@ -74,7 +68,7 @@ pub enum Verdict {
     Wrong(Vec<Html>),
 }
 
-/// When a question comes back in the review.
+/// When a question comes back in Today.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Repetition {
     InDays(u32),
@@ -136,16 +130,22 @@ impl Quizzes {
         };
         asked.verdict = if is_right { Verdict::Right } else { Verdict::Wrong(feedback(&asked.quiz.question, chosen)) };
 
-        let (Setting::Note(note) | Setting::Review(note)) = &self.setting else { return };
         // A second try may be a guess among the remaining choices.
         if !asked.is_answered {
             asked.is_answered = true;
-            asked.repetition = record.answer(note, asked.quiz.id, is_right, today).map(Repetition::InDays);
+            let days = match self.setting.clone() {
+                Setting::Note(note) | Setting::Review(note) => record.answer(&note, asked.quiz.id, is_right, today),
+                Setting::Prediction { note, step } => {
+                    record.levels.review(Miss::Prediction { note, step }, is_right, today)
+                }
+                Setting::Unrecorded => None,
+            };
+            asked.repetition = days.map(Repetition::InDays);
         }
 
         let are_all_right = self.asked.iter().all(|asked| asked.verdict == Verdict::Right);
-        if are_all_right && matches!(self.setting, Setting::Note(_)) {
-            record.finish(&format!("notes/{note}"));
+        if let (Setting::Note(note), true) = (&self.setting, are_all_right) {
+            record.levels.reach(&format!("notes/{note}"), Level::Seen);
         }
     }
 }
@@ -200,17 +200,17 @@ mod tests {
     }
 
     #[test]
-    fn a_note_is_finished_when_all_its_quizzes_are_right() {
+    fn a_note_is_seen_when_all_its_quizzes_are_right() {
         let mut quizzes = quizzes(Setting::Note("pods".to_owned()), 2);
         let mut record = Record::default();
 
         check(&mut quizzes, &mut record, 0, &[0]);
         check(&mut quizzes, &mut record, 1, &[1]);
         assert_eq!(*quizzes.verdict(1), Verdict::Wrong(vec!["not b".to_owned()]));
-        assert!(record.done.is_empty());
+        assert_eq!(record.level("notes/pods"), None);
 
         check(&mut quizzes, &mut record, 1, &[0]);
-        assert_eq!(record.done, ["notes/pods"]);
+        assert_eq!((record.level("notes/pods"), record.done.len()), (Some(Level::Seen), 0));
     }
 
     #[test]
@@ -223,7 +223,7 @@ mod tests {
         assert_eq!((quizzes.verdict(0), quizzes.repetition(0)), (&Verdict::NothingChosen, None));
 
         check(&mut quizzes, &mut record, 0, &[0]);
-        assert!(record.done.is_empty());
+        assert_eq!(record.level("notes/pods"), None);
 
         check(&mut quizzes, &mut record, 0, &[1]);
         assert_eq!(quizzes.repetition(0), Some(Repetition::InDays(3)));
@@ -241,13 +241,13 @@ mod tests {
     }
 
     #[test]
-    fn a_review_asks_ten_questions_at_a_time() {
+    fn a_prediction_that_is_right_in_today_comes_back_later() {
+        let (note, step) = ("pods".to_owned(), "crash".to_owned());
         let mut record = Record::default();
-        for question in 0..11 {
-            record.answer("pods", question, false, TODAY - 1);
-        }
-        let (cards, has_more) = review(&record, TODAY);
-        assert_eq!((cards.len(), has_more), (10, true));
-        assert_eq!(review(&record, TODAY - 1), (Vec::new(), false));
+        record.levels.review(Miss::Prediction { note: note.clone(), step: step.clone() }, false, TODAY - 1);
+
+        let mut quizzes = quizzes(Setting::Prediction { note, step }, 1);
+        check(&mut quizzes, &mut record, 0, &[0]);
+        assert_eq!((quizzes.repetition(0), record.levels.due(TODAY).count()), (Some(Repetition::InDays(3)), 0));
     }
 }

@@ -1,5 +1,7 @@
 //! The small map of a cluster: the part that acts in its color, and the numbered path that has led to it.
 
+pub mod mastery;
+
 use crate::component::{Family, target_of};
 use crate::element::{self, el};
 use crate::insides::profile::profile;

@@ -2,8 +2,9 @@
 
 use super::progress::{CoreBar, Dots, Streak};
 use super::text::{CommandLine, Heading, Prose};
-use super::{backup::BackupReminder, link::RoundLink};
+use super::{Setting, backup::BackupReminder, link::RoundLink};
 use crate::base::{dom, flow::FlowLink, route::Route};
+use crate::pages::learning::NextUp;
 use leptos::{html::Button, prelude::*};
 use lesson::drill::TOOLS;
 use page::drills::{Command, Event, Round, Turn};
@@ -36,9 +37,10 @@ pub fn Summary(link: RoundLink) -> impl IntoView {
                 {format!("{} of {asked} from memory", asked - missed)}
             </Heading>
             <div>{has_record.then(|| view! { <Standing link missed /> })}</div>
+            {(link.setting == Setting::Page).then(|| view! { <NextUp takes_focus=missed == 0 /> })}
             <div class="drill-buttons">
                 {(missed > 0).then(|| view! {
-                    <button type="button" class="button primary" node_ref=repeat_button on:click=repeat>
+                    <button type="button" class="button primary repeat" node_ref=repeat_button on:click=repeat>
                         "Repeat what you missed"
                     </button>
                 })}
@@ -46,7 +48,7 @@ pub fn Summary(link: RoundLink) -> impl IntoView {
                     "Start another round"
                 </button>
                 {has_record.then(|| view! {
-                    <a href=link.router.href(&Route::Drills)>"See your map"</a>
+                    <a href=link.router.href(&Route::Drills)>"See all drills"</a>
                     <a href=link.router.href(&Route::Today)>"Go to Today"</a>
                 })}
             </div>

@@ -2,8 +2,8 @@
 
 use crate::base::router::Router;
 use crate::link::store::{self, kinds::learning::Record};
-use leptos::prelude::*;
-use page::track::Following;
+use leptos::{html, prelude::*};
+use page::track::{Following, Lead};
 
 #[component]
 pub fn Link(
@@ -19,23 +19,39 @@ pub fn Link(
 /// A large link with a small line above its title.
 #[component]
 pub fn Signpost(
-    /// The address below the site's base.
-    #[prop(into)]
-    path: String,
-    #[prop(into)] above: String,
-    #[prop(into)] title: String,
-    /// What is recorded when it is followed, also into another tab.
-    #[prop(optional)]
-    following: Following,
+    lead: Lead,
+    /// Runs when it is followed in this tab.
+    #[prop(optional, into)]
+    on_follow: Option<Callback<()>>,
+    #[prop(optional)] node_ref: NodeRef<html::A>,
 ) -> impl IntoView {
     let router: Router = expect_context();
-    let follow = move |_| record(&following);
+    let Lead { address, reason, title, following } = lead;
+
+    let follow_elsewhere = {
+        let following = following.clone();
+        move |_| record(&following)
+    };
+    let follow = move |_| {
+        record(&following);
+        on_follow.inspect(|callback| callback.run(()));
+    };
+
     view! {
-        <a class="signpost" href=router.asset(&path) on:click=follow.clone() on:auxclick=follow>
-            <span class="direction">{above}</span>
+        <a class="signpost" href=router.asset(&address) node_ref=node_ref on:click=follow on:auxclick=follow_elsewhere>
+            <span class="direction">{reason}</span>
             <span>{title}</span>
         </a>
     }
+}
+
+/// Small links with their reasons, for what is not the one next thing.
+#[component]
+pub fn Suggestions(leads: Vec<Lead>) -> impl IntoView {
+    let item = |Lead { address, reason, title, .. }| {
+        view! { <li><Link path=address text=title /><span class="direction">{reason}</span></li> }
+    };
+    (!leads.is_empty()).then(|| view! { <ul class="suggestions">{leads.into_iter().map(item).collect_view()}</ul> })
 }
 
 /// Stores what following a link changes.

@@ -1,18 +1,20 @@
-//! The learner's path: Today, tracks, the next step, quizzes with their review, and the steps of notes.
+//! The learner's path: Today, tracks, what comes next, quizzes, and the steps of notes.
 //!
 //! All but [`Learning`] is the part `learning`. Without it, the page stays as the build has written it, and answers are
 //! folded away.
 
 mod choices;
+mod course;
 mod links;
-mod next_step;
+mod next_up;
 mod quiz;
 mod reading;
+mod resume;
 mod review;
 mod today;
 mod tracks;
 
-pub use next_step::NextStep;
+pub use next_up::NextUp;
 
 use crate::base::{
     island::{Mount, Text},
@@ -23,12 +25,13 @@ use crate::base::{
 use crate::link::{note::Run, store};
 use leptos::prelude::*;
 use lesson::data::Island;
-use next_step::Footer;
+use next_up::Footer;
 use page::today::is_returning;
 use quiz::QuizIslands;
 use reading::Reading;
-use today::{ResumeCard, TodayPlan};
-use tracks::{TrackCards, TrackSteps};
+use resume::ResumeCard;
+use today::Today;
+use tracks::TrackIslands;
 
 /// Adds the learner's path to a text that has places for it.
 #[component]
@@ -36,7 +39,7 @@ pub fn Learning(text: Text, runs: Vec<Run>) -> impl IntoView {
     let router: Router = expect_context();
     let needs_part = |island: &Island| match island {
         // A first visit does not need the part.
-        Island::Resume { .. } => is_returning(store::get()),
+        Island::Resume => is_returning(store::get()),
         // The blocks of the tour do without verdicts.
         Island::Run(block) => block.prediction.is_some(),
         Island::Step(_) | Island::Quiz(_) | Island::Footer => true,
@@ -64,25 +67,20 @@ fn lazy_learning(text: Text, runs: Vec<Run>) -> LazyView {
 /// The islands that show the stored progress, which an embedded page does not have.
 #[component]
 fn Progress(text: Text) -> impl IntoView {
-    let resume = text.islands(|island| match island {
-        Island::Resume { offers_tour } if is_returning(store::get()) => Some(*offers_tour),
-        _ => None,
-    });
+    let resume = text.islands(|island| (matches!(island, Island::Resume) && is_returning(store::get())).then_some(()));
     let today = text.islands(|island| matches!(island, Island::Today).then_some(()));
-    let cards = text.islands(|island| if let Island::TrackCard(slug) = island { Some(slug.clone()) } else { None });
-    let track = text.islands(|island| if let Island::Track(track) = island { Some(track.clone()) } else { None });
     let footer = text.islands(|island| matches!(island, Island::Footer).then(|| text.data().title.clone()));
+    let has_tracks = text.data().islands.iter().any(|it| matches!(it, Island::TrackCard(_) | Island::Track(_)));
 
     view! {
-        {resume.into_iter().next().map(|(place, offers_tour)| view! { <ResumeCard place offers_tour /> })}
-        {today.into_iter().next().map(|(at, ())| view! { <Mount at replace=true><TodayPlan /></Mount> })}
-        {(!cards.is_empty()).then(|| view! { <TrackCards cards /> })}
-        {track.into_iter().next().map(|(place, track)| view! { <TrackSteps place track /> })}
+        {resume.into_iter().next().map(|(place, ())| view! { <ResumeCard place /> })}
+        {today.into_iter().next().map(|(at, ())| view! { <Mount at replace=true><Today /></Mount> })}
+        {has_tracks.then(|| view! { <TrackIslands text /> })}
         {footer.into_iter().next().map(|(place, title)| view! { <Footer place title /> })}
     }
 }
 
 /// `1 question`, `2 questions`
 pub(super) fn count(number: usize, noun: &str) -> String {
-    format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
+    page::words::count(number as u32, noun)
 }

@@ -94,8 +94,8 @@ pub fn Quiz(
 
 fn describe(repetition: Repetition) -> String {
     match repetition {
-        Repetition::InDays(1) => "This question comes back in your review tomorrow.".to_owned(),
-        Repetition::InDays(days) => format!("This question comes back in your review in {days} days."),
+        Repetition::InDays(1) => "This question comes back tomorrow, in Today.".to_owned(),
+        Repetition::InDays(days) => format!("This question comes back in {days} days, in Today."),
         Repetition::NotStored => page::words::NOT_STORED.to_owned(),
     }
 }

@@ -1,87 +1,102 @@
-//! Asks the quiz questions that are due again. They are taken from the pages of their notes.
+//! Asks a missed quiz or prediction again, outside its note.
 
 use super::links::Link;
 use super::quiz::{Quiz, QuizLink};
-use crate::base::{dom, fetch, router::Router};
+use crate::base::{dom, fetch, flow::FlowLink, island::decorate, router::Router};
 use crate::link::store::{
     self,
-    kinds::learning::{Card, Record},
+    kinds::learning::{Miss, Record},
 };
-use leptos::{either::EitherOf3, prelude::*};
-use lesson::data::{PageData, QuizData};
-use page::quiz::{Quizzes, Setting, review};
+use leptos::{either::EitherOf4, prelude::*};
+use lesson::data::{Html, PageData, QuizData};
+use lesson::syllabus::predictions::{self, Prediction};
+use page::quiz::{Quizzes, Setting, Verdict};
 
-/// What has become of a question that is due.
-#[derive(Clone)]
-enum Due {
-    Found { note: String, title: String, quiz: QuizData },
-    Gone,
-    Failed(String),
-}
+/// A question with what leads up to it; `None` if the notes no longer have it. An error is the end of a sentence.
+type Fetched = Result<Option<(Html, QuizData)>, String>;
 
 #[component]
-pub fn Review() -> impl IntoView {
+pub fn AskedQuiz(note: String, id: u32, on_answer: Callback<()>) -> impl IntoView {
     let router: Router = expect_context();
-    let (cards, has_more) = review(&Record::read(store::get()), dom::today());
-    let questions = LocalResource::new(move || fetch_questions(router, cards.clone()));
+    let source = format!("notes/{note}");
+    let setting = Setting::Review(note.clone());
 
-    view! {
-        <div class="prose">
-            <Suspense>
-                {move || questions.get().map(|all| all.into_iter().map(|due| view! { <DueQuestion due /> }).collect_view())}
-                {has_more.then(|| view! { <p>"When you have answered these, open this page again for more."</p> })}
-            </Suspense>
-        </div>
-    }
+    let fetched = LocalResource::new(move || fetch_quiz(router, note.clone(), id));
+    view! { <Asked fetched setting source on_answer /> }
 }
 
 #[component]
-fn DueQuestion(due: Due) -> impl IntoView {
-    match due {
-        Due::Found { note, title, quiz } => {
-            let path = format!("notes/{note}");
-            let link = QuizLink::new(Quizzes::new(Setting::Review(note), [quiz.clone()]));
-            EitherOf3::A(view! {
-                <section class="quiz"><Quiz quiz link index=0 /></section>
-                <p class="quiz-source">"From the note " <Link path text=title /></p>
+pub fn AskedPrediction(note: String, step: String, on_answer: Callback<()>) -> impl IntoView {
+    let router: Router = expect_context();
+    let source = format!("notes/{note}#step-{step}");
+    let setting = Setting::Prediction { note: note.clone(), step: step.clone() };
+
+    let fetched = LocalResource::new(move || fetch_prediction(router, note.clone(), step.clone()));
+    view! { <Asked fetched setting source on_answer /> }
+}
+
+#[component]
+fn Asked(
+    fetched: LocalResource<Fetched>,
+    setting: Setting,
+    /// The address of the question in its note.
+    source: String,
+    on_answer: Callback<()>,
+) -> impl IntoView {
+    move || match fetched.get() {
+        None => EitherOf4::A(view! { <p class="late" role="status">"Loading the question…"</p> }),
+        Some(Err(reason)) => EitherOf4::B(view! {
+            <p class="verdict wrong" role="alert">{format!("The question could not be loaded: {reason}.")}</p>
+            <button type="button" class="button" on:click=move |_| fetched.refetch()>"Try again"</button>
+        }),
+        Some(Ok(None)) => EitherOf4::C(view! { <p class="today-due">"The note no longer has this question."</p> }),
+        Some(Ok(Some((situation, quiz)))) => {
+            let link = QuizLink::new(Quizzes::new(setting.clone(), [quiz.clone()]));
+            let is_answered = link.select(|quizzes| matches!(quizzes.verdict(0), Verdict::Right | Verdict::Wrong(_)));
+            Effect::new(move || {
+                if is_answered.get() {
+                    on_answer.run(());
+                }
+            });
+
+            EitherOf4::D(view! {
+                <div class="prose">
+                    <div class="situation" inner_html=situation use:decorate></div>
+                    <section class="quiz"><Quiz quiz link index=0 /></section>
+                    <p class="quiz-source"><Link path=source.clone() text="Open the note" /></p>
+                </div>
             })
         }
-        Due::Gone => EitherOf3::B(view! {
-            <p class="quiz-source">"One of your questions is no longer in the notes, so it has left your review."</p>
-        }),
-        Due::Failed(reason) => {
-            EitherOf3::C(view! { <p class="verdict wrong">{format!("A question could not be loaded: {reason}.")}</p> })
-        }
     }
 }
 
-/// Stops at the first failure, and removes the cards whose questions are gone from the record.
-async fn fetch_questions(router: Router, cards: Vec<Card>) -> Vec<Due> {
-    let mut questions = Vec::new();
-    for card in cards {
-        let note = match fetch_note(router, &card.note).await {
-            Ok(note) => note,
-            Err(reason) => {
-                questions.push(Due::Failed(reason));
-                break;
-            }
-        };
+/// Removes a quiz that is gone from the record.
+async fn fetch_quiz(router: Router, note: String, id: u32) -> Fetched {
+    let data = match fetch::text(&router.asset(&format!("content/pages/{note}.html"))).await {
+        Ok(html) => PageData::read(&html)?,
+        Err(reason) if reason.contains("404") => PageData::default(),
+        Err(reason) => return Err(reason),
+    };
 
-        if let Some(quiz) = note.quizzes().find(|quiz| quiz.id == card.question) {
-            questions.push(Due::Found { note: card.note, title: note.title.clone(), quiz: quiz.clone() });
-        } else {
-            Record::change(store::get(), |record| record.cards.retain(|other| *other != card));
-            questions.push(Due::Gone);
-        }
+    let quiz = data.quizzes().find(|quiz| quiz.id == id).cloned();
+    if quiz.is_none() {
+        Record::change(store::get(), |record| record.cards.retain(|card| card.note != note || card.question != id));
     }
-    questions
+    Ok(quiz.map(|quiz| (Html::new(), quiz)))
 }
 
-/// The data of a note; empty if the site no longer has it.
-async fn fetch_note(router: Router, slug: &str) -> Result<PageData, String> {
-    match fetch::text(&router.asset(&format!("content/pages/{slug}.html"))).await {
-        Ok(html) => PageData::read(&html),
-        Err(reason) if reason.contains("404") => Ok(PageData::default()),
-        Err(reason) => Err(reason),
+/// A prediction that is gone counts as answered, so that it leaves the record over time.
+async fn fetch_prediction(router: Router, note: String, step: String) -> Fetched {
+    let text = fetch::text(&router.asset("content/predictions.txt")).await?;
+    let all = predictions::from_text(&text).ok_or("its file could not be read")?;
+
+    let found = all.into_iter().find(|prediction| prediction.note == note && prediction.step == step);
+    if found.is_none() {
+        Record::change(store::get(), |record| {
+            _ = record.levels.review(Miss::Prediction { note, step }, true, dom::today())
+        });
     }
+    Ok(found.map(|Prediction { situation, question, explanation, .. }| {
+        (situation, QuizData { id: 0, question, explanation })
+    }))
 }

@@ -1,189 +1,154 @@
-//! Draws [`Today`]: as the page `/today`, and as a card on the front page and the indexes.
+//! The page `/today`, which draws a [`Round`].
 
-use super::links::{Link, Signpost};
-use super::{count, review::Review, tracks::fetch_outlines};
-use crate::base::{
-    dom, fetch,
-    island::{Mount, Place},
-    route::Route,
-    router::Router,
+use super::course::use_course;
+use super::links::{Link, Signpost, Suggestions};
+use super::review::{AskedPrediction, AskedQuiz};
+use crate::base::dom;
+use crate::link::{progress::Progress, store};
+use crate::pages::questions::PictureQuestion;
+use leptos::{
+    either::{Either, EitherOf3, EitherOf4},
+    html,
+    prelude::*,
 };
-use crate::link::store;
-use leptos::{either::Either, prelude::*};
-use lesson::{drill::TOOLS, syllabus::Syllabus};
-use page::drills::ToolProgress;
-use page::today::{Suggestion, Today};
-use page::track::Following;
+use page::today::{Exercise, Round, Turn, days_until_next, suggestions};
+use page::track::{Course, History};
+use page::words::count;
+use std::sync::Arc;
 
-/// [`Today`] in words.
-#[derive(Clone)]
-struct Plan {
-    due: String,
-    rounds: Vec<Item>,
-    /// The number of quiz questions that are due.
-    questions: usize,
-    next: Vec<Item>,
-}
+#[component]
+pub fn Today() -> impl IntoView {
+    let course = use_course();
 
-/// A link with its reason.
-#[derive(Clone)]
-struct Item {
-    path: String,
-    reason: String,
-    title: String,
-    following: Following,
-}
-
-impl Item {
-    fn new(path: &str, reason: &str, title: &str) -> Self {
-        Self {
-            path: path.to_owned(),
-            reason: reason.to_owned(),
-            title: title.to_owned(),
-            following: Following::default(),
-        }
+    move || match course.get() {
+        None => EitherOf3::A(view! { <p class="late" role="status">"Loading your round…"</p> }),
+        Some(None) => EitherOf3::B(view! {
+            <div class="late">
+                <p role="alert">"Your round could not be loaded."</p>
+                <button type="button" class="button" on:click=move |_| course.refetch()>"Try again"</button>
+            </div>
+        }),
+        Some(Some(course)) => EitherOf3::C(view! { <RoundOfToday course /> }),
     }
 }
 
-/// `None` if the files about the content cannot be fetched.
-async fn fetch_plan(router: Router) -> Option<Plan> {
-    let syllabus = Syllabus::from_text(&fetch::text(&router.asset("content/today.txt")).await.ok()?)?;
-    let tracks = fetch_outlines(router).await?;
-    let today = Today::new(store::get(), &syllabus, &tracks, dom::today());
-
-    Some(Plan {
-        due: describe_due(&today),
-        rounds: today.rounds.iter().map(round_item).collect(),
-        questions: today.questions,
-        next: today.next.iter().map(suggestion_item).collect(),
-    })
-}
-
-/// The card for a returning visitor. Without its files, the page stays as it is for a newcomer.
 #[component]
-pub fn ResumeCard(place: Place, offers_tour: bool) -> impl IntoView {
-    let router: Router = expect_context();
-    let plan = LocalResource::new(move || fetch_plan(router));
+fn RoundOfToday(course: Arc<Course>) -> impl IntoView {
+    let progress: Progress = expect_context();
+    let history = History::read(store::get(), &course);
+    let continuation = history.continuation().title;
 
-    move || {
-        let Plan { due, rounds, questions, next } = plan.get()??;
-        let review = (questions > 0).then(|| {
-            let title = format!("Review {}", count(questions, "question"));
-            Item::new("today", "From the quizzes that you got wrong", &title)
-        });
-        let items = rounds.into_iter().chain(review).chain(next).collect();
+    let round = RwSignal::new(Round::resume(progress.round.get_untracked(), &history, dom::today()));
+    Effect::new(move || progress.round.set(Some(round.get())));
 
-        // The first screen of the front page ends with its heading, so Today goes before that.
-        if let Some(parent) = place.element().parent_element().filter(|_| router.route.get_untracked() == Route::Front)
-        {
-            let _ = parent.insert_adjacent_element("afterbegin", &place.element());
+    // The button that was pressed disappears with its turn.
+    let stage = NodeRef::<html::Section>::new();
+    let show = Callback::new(move |next: Round| {
+        round.set(next);
+        stage.get_untracked().iter().for_each(|stage| dom::focus_element(stage));
+    });
+    let on_next = Callback::new(move |()| {
+        let mut next = round.get_untracked();
+        next.advance();
+        show.run(next);
+    });
+
+    let current = move || match round.read().current().cloned() {
+        Some(turn) => Either::Left(view! { <CurrentTurn turn on_next /> }),
+        None => {
+            let has_practiced = !round.read().turns.is_empty();
+            Either::Right(view! { <End course=course.clone() has_practiced on_more=show /> })
         }
-        Some(view! {
-            <Mount at=place replace=true>
-                <section class="resume" aria-label="Where you were">
-                    <h2><Link path="today" text="Today" /><span>" " {due}</span></h2>
-                    <Items items />
-                    {offers_tour.then(|| view! { <p><Link path="tour" text="Take the tour" /></p> })}
-                </section>
-            </Mount>
-        })
-    }
-}
-
-/// The content of the page `/today`.
-#[component]
-pub fn TodayPlan() -> impl IntoView {
-    let router: Router = expect_context();
-    let plan = LocalResource::new(move || fetch_plan(router));
+    };
 
     view! {
-        <Suspense fallback=|| view! { <p class="late" role="status">"Loading your plan…"</p> }>
-            {move || plan.get().map(|plan| match plan {
-                Some(plan) => Either::Left(view! { <Sections plan /> }),
-                None => Either::Right(view! {
-                    <p class="late" role="alert">"Your plan could not be loaded. Reload the page to try again."</p>
-                }),
-            })}
-        </Suspense>
+        <div class="today">
+            <section class="today-stage" tabindex="-1" aria-labelledby="turn-title" node_ref=stage>{current}</section>
+            {move || {
+                let (round, continuation) = (round.get(), continuation.clone());
+                (!round.turns.is_empty()).then(|| view! { <Plan round continuation /> })
+            }}
+        </div>
     }
 }
 
+/// All turns of the round, and the title of what follows them.
 #[component]
-fn Sections(plan: Plan) -> impl IntoView {
-    let Plan { due, mut rounds, next, .. } = plan;
-    if rounds.is_empty() {
-        rounds.push(Item::new("drills", "One task, one command", &format!("Practice {}", TOOLS.join(" or "))));
-    }
+fn Plan(round: Round, continuation: String) -> impl IntoView {
+    let state = |index: usize| (index < round.position, (index == round.position).then_some("step"));
+    let row = |index: usize, title: String, reason: &'static str| {
+        let (is_over, current) = state(index);
+        view! { <li class:over=is_over aria-current=current>{title}<span class="direction">{reason}</span></li> }
+    };
+
+    let turns = round.turns.iter().enumerate().map(|(index, turn)| row(index, turn.title.clone(), turn.reason()));
+    let heading = match round.minutes() {
+        0 => "Your round".to_owned(),
+        minutes => format!("About {} to go", count(minutes, "minute")),
+    };
 
     view! {
-        <h2 class="index-title">"Practice"</h2>
-        <p class="today-due">{due}</p>
-        <Items items=rounds />
-        <Review />
-        <h2 class="index-title">"Your next step"</h2>
-        <Items items=next />
+        <section class="today-plan" aria-label="Your round">
+            <h2>{heading}</h2>
+            <ol>{turns.collect_view()}{row(round.turns.len(), continuation, "Where you continue")}</ol>
+        </section>
     }
 }
 
 #[component]
-fn Items(items: Vec<Item>) -> impl IntoView {
-    let item =
-        |Item { path, reason, title, following }| view! { <li><Signpost path above=reason title following /></li> };
-    view! { <ul class="today-list">{items.into_iter().map(item).collect_view()}</ul> }
-}
+fn CurrentTurn(turn: Turn, on_next: Callback<()>) -> impl IntoView {
+    let is_answered = RwSignal::new(false);
+    let on_answer = Callback::new(move |()| is_answered.set(true));
+    let lead = turn.lead();
+    let reason = turn.reason();
 
-fn describe_due(today: &Today<'_>) -> String {
-    let drills = today.rounds.iter().map(|tool| tool.due).sum();
-    match (drills, today.questions, today.next_review) {
-        (0, 0, None) => "Nothing is due. Drills that you practice and quizzes that you miss come back here.".to_owned(),
-        (0, 0, Some(1)) => "Nothing is due. Your next review is tomorrow.".to_owned(),
-        (0, 0, Some(days)) => format!("Nothing is due. Your next review is in {days} days."),
-        (drills, 0, _) => format!("You have {} to review.", count(drills, "drill")),
-        (0, questions, _) => format!("You have {} to review.", count(questions, "question")),
-        (drills, questions, _) => {
-            format!("You have {} and {} to review.", count(drills, "drill"), count(questions, "question"))
-        }
+    let exercise = match turn.exercise {
+        Exercise::Quiz { note, id } => EitherOf4::A(view! { <AskedQuiz note id on_answer /> }),
+        Exercise::Prediction { note, step } => EitherOf4::B(view! { <AskedPrediction note step on_answer /> }),
+        Exercise::Question(name) => EitherOf4::C(view! {
+            <PictureQuestion name seed=dom::random_seed() on_answer=Callback::new(move |_| on_answer.run(())) />
+        }),
+        Exercise::Drills(_) | Exercise::ClosingTask(_) | Exercise::Lab(_) => EitherOf4::D(lead.map(|mut lead| {
+            "It opens on its own page, and then leads on".clone_into(&mut lead.reason);
+            "Try it without help".clone_into(&mut lead.title);
+            view! { <Signpost lead /> }
+        })),
+    };
+
+    view! {
+        <p class="eyebrow">{reason}</p>
+        <h2 id="turn-title">{turn.title}</h2>
+        {exercise}
+        <button type="button" class="button next-turn" class:primary=is_answered on:click=move |_| on_next.run(())>
+            {move || if is_answered.get() { "Next" } else { "Skip for now" }}
+        </button>
     }
 }
 
-fn round_item(progress: &ToolProgress) -> Item {
-    let tool = progress.tool;
-    let title = match progress.due {
-        0 => format!("Learn the next {tool} commands"),
-        due => format!("Review {}", count(due, &format!("{tool} drill"))),
-    };
-    Item::new(&format!("drills#{tool}"), &progress.summary(), &title)
-}
+/// The end of the round, or the whole page if nothing is due.
+#[component]
+fn End(course: Arc<Course>, has_practiced: bool, on_more: Callback<Round>) -> impl IntoView {
+    let today = dom::today();
+    let history = History::read(store::get(), &course);
+    let more = Round::plan(&history, today);
 
-fn suggestion_item(suggestion: &Suggestion<'_>) -> Item {
-    let timed_restore = format!("exam#{}", page::exam::TIMED_RESTORE_FRAGMENT);
-    let (path, reason, title): (&str, String, &str) = match suggestion {
-        Suggestion::MissedTask(lab) => {
-            (&lab.path, format!("You lost points on “{}” in your last exam", lab.subject), &lab.title)
-        }
-        Suggestion::MissedFault(lab) => {
-            (&lab.path, format!("An incident that you did not resolve involved “{}”", lab.subject), &lab.title)
-        }
-        Suggestion::TimedRestore => {
-            (&timed_restore, "Can you still do it alone?".to_owned(), "Restore a cluster against the clock")
-        }
-        Suggestion::Track(progress, Some(step)) => {
-            let done = format!("{} of {} steps done", progress.finished(), progress.done.len());
-            (&step.path, format!("Continue your track “{}”: {done}", progress.track.title), &step.title)
-        }
-        Suggestion::Track(progress, None) => {
-            ("tracks", format!("You have finished “{}”", progress.track.title), "Choose another track")
-        }
-        Suggestion::Resume { path, title } => (path, "Continue where you were".to_owned(), title),
-        Suggestion::MoreLabs { solved } => {
-            ("labs", format!("You have solved {}", count(*solved, "lab")), "Continue with the labs")
-        }
-        Suggestion::ChooseTrack => ("tracks", "Notes and labs in small steps".to_owned(), "Choose a track"),
+    let outlook = match (more.remaining(), days_until_next(&history, today)) {
+        (0, None) => "What you miss or do with help comes back here on the next day.".to_owned(),
+        (0, Some(1)) => "Your next round is tomorrow.".to_owned(),
+        (0, Some(days)) => format!("Your next round is in {days} days."),
+        _ => "More is due, but it can wait until tomorrow.".to_owned(),
     };
+    let another = (more.remaining() > 0).then(|| {
+        let start = move |_| on_more.run(more.clone());
+        view! { <button type="button" class="button next-turn" on:click=start>"Start another round"</button> }
+    });
 
-    let following = match suggestion {
-        Suggestion::Track(progress, Some(step)) => Following::step(progress.track, step),
-        _ => Following::default(),
-    };
-    Item { following, ..Item::new(path, &reason, title) }
+    view! {
+        <h2 id="turn-title">{if has_practiced { "That was your round" } else { "Nothing is due" }}</h2>
+        <p class="today-due">{outlook}</p>
+        <Signpost lead=history.continuation() />
+        <Suggestions leads=suggestions(&history, today) />
+        {another}
+        <p class="today-due">"For more practice, choose some " <Link path="drills" text="drills" /> "."</p>
+    }
 }

@@ -1,106 +1,140 @@
-//! The learner's progress on the list of tracks and on the page of a track (`xtask/src/pages/tracks.rs`).
+//! The learner's progress on Learn and on the page of a track (`xtask/src/pages/tracks.rs`).
 
+use super::course::use_course;
 use super::links::{Signpost, record};
 use crate::base::{
-    dom, fetch,
-    island::{Mount, Place},
+    dom,
+    island::{Mount, Place, Text},
+    route::{Route, below_base},
     router::Router,
 };
 use crate::link::store;
-use leptos::{either::Either, ev, prelude::*};
+use leptos::{ev, prelude::*};
 use leptos_use_event_listener::use_event_listener;
-use lesson::track::{Outline, read_outlines};
-use page::today::{History, TrackProgress};
-use page::track::Following;
-
-/// The outlines of all tracks; `None` if they cannot be fetched.
-pub async fn fetch_outlines(router: Router) -> Option<Vec<Outline>> {
-    fetch::text(&router.asset("content/pages/tracks.txt")).await.ok().map(|text| read_outlines(&text))
-}
+use lesson::data::Island;
+use lesson::site::ESSAY;
+use page::track::{Following, History, Standing, TrackProgress};
+use picture::map::mastery;
+use wasm_bindgen::JsCast;
 
 #[component]
-pub fn TrackCards(
-    /// Each with the slug of its track.
-    cards: Vec<(Place, String)>,
-) -> impl IntoView {
-    let router: Router = expect_context();
-    let tracks = LocalResource::new(move || fetch_outlines(router));
+pub fn TrackIslands(text: Text) -> impl IntoView {
+    let course = use_course();
+    let map = text.islands(|island| matches!(island, Island::Mastery).then_some(()));
+    let essay = text.islands(|island| matches!(island, Island::EssayCard).then_some(()));
+    let cards = text.islands(|island| if let Island::TrackCard(slug) = island { Some(slug.clone()) } else { None });
+    let pages = text.islands(|island| if let Island::Track(slug) = island { Some(slug.clone()) } else { None });
 
     move || {
-        let tracks = tracks.get()??;
-        let history = History::read(store::get());
-        let card = |(place, slug): &(Place, String)| {
-            let progress = TrackProgress::new(tracks.iter().find(|track| track.slug == *slug)?, &history);
-            let (finished, count) = (progress.finished(), progress.done.len());
-            let is_followed = *slug == history.learning.track;
-            Some(view! { <TrackCard place=*place is_followed finished count /> })
-        };
-        Some(cards.iter().filter_map(card).collect_view())
+        let course = course.get()??;
+        let history = History::read(store::get(), &course);
+        let progress_of = |slug: &str| Some(TrackProgress::new(course.track(slug)?, &history));
+
+        // The essay is the first page of a track, but has a card of its own.
+        let way_back = history.way_back();
+        let is_at_essay = way_back.address.starts_with(ESSAY);
+        let current_track = way_back.following.track().filter(|_| !is_at_essay);
+
+        for (place, ()) in &map {
+            light_up(*place, &history);
+        }
+        let essay = essay.iter().map(|(place, ())| essay_card(*place, &history, is_at_essay));
+        let cards = cards
+            .iter()
+            .filter_map(|(place, slug)| Some(track_card(*place, &progress_of(slug)?, current_track == Some(slug))));
+        let pages = pages.iter().filter_map(|(place, slug)| Some(track_page(*place, &progress_of(slug)?, &history)));
+
+        Some((essay.collect_view(), cards.collect_view(), pages.collect_view()))
     }
 }
 
-#[component]
-fn TrackCard(place: Place, is_followed: bool, finished: usize, count: usize) -> impl IntoView {
-    let mark = |at| view! { <Mount at after=true><span class="lab-state your-track">"Your track"</span></Mount> };
-    view! {
-        {place.find("a").filter(|_| is_followed).map(mark)}
-        {(finished > 0).then(|| view! { <Mount at=place><ProgressBar finished count /></Mount> })}
+fn light_up(place: Place, history: &History<'_>) {
+    let router: Router = expect_context();
+    let base = router.asset("");
+    place.element().set_inner_html(&mastery::markup(&base, |part| history.of_part(part)));
+
+    // The router only follows links of HTML.
+    let _ = use_event_listener(place.element(), ev::click, move |event| {
+        let target = event.target().and_then(|target| target.dyn_into::<web_sys::Element>().ok());
+        let address = target.and_then(|target| target.closest("a").ok()??.get_attribute("href"));
+        let is_plain = !(event.ctrl_key() || event.meta_key() || event.shift_key());
+
+        if let Some(path) = address.as_deref().and_then(|address| below_base(&base, address)).filter(|_| is_plain) {
+            event.prevent_default();
+            router.go(&Route::parse(path));
+        }
+    });
+}
+
+fn essay_card(place: Place, history: &History<'_>, is_current: bool) -> impl IntoView + use<> {
+    let standing = history.of_page(ESSAY);
+    let words = match history.open_step(ESSAY) {
+        Some((number, _)) if !standing.is_done() => Some(format!("You are at step {number}")),
+        _ => (standing != Standing::New).then(|| standing.words().to_owned()),
+    };
+
+    mark_current(place, is_current);
+    words.map(|words| {
+        let class = format!("track-progress standing {}", standing.class());
+        view! { <Mount at=place><p class=class>{words}</p></Mount> }
+    })
+}
+
+fn track_card(place: Place, progress: &TrackProgress<'_>, is_current: bool) -> impl IntoView + use<> {
+    mark_current(place, is_current);
+    progress_bar(progress).map(|bar| view! { <Mount at=place>{bar}</Mount> })
+}
+
+fn mark_current(place: Place, is_current: bool) {
+    if is_current {
+        dom::set(&place.element(), "aria-current", "step");
     }
 }
 
-/// Marks the steps on the page of a track, and says where to go on.
-#[component]
-pub fn TrackSteps(place: Place, track: Outline) -> impl IntoView {
-    let history = History::read(store::get());
-    let progress = TrackProgress::new(&track, &history);
-    let current = progress.current(&history);
-    let (finished, count) = (progress.finished(), progress.done.len());
+/// Marks the items of a track, and says where to go on.
+fn track_page(place: Place, progress: &TrackProgress<'_>, history: &History<'_>) -> impl IntoView + use<> {
+    let track = progress.track;
+    let current = progress.current(history);
 
-    let items = place.all("[data-step]").into_iter().zip(&track.steps).zip(&progress.done);
-    let items = items.map(|((place, step), &is_done)| {
-        view! { <StepItem place is_done is_current=current == Some(step) following=Following::step(&track, step) /> }
+    let items = place.all(".stages li").into_iter().zip(&track.items).zip(&progress.standings);
+    let items = items.map(|((place, item), &standing)| {
+        view! { <TrackItem place standing is_current=current == Some(item) following=Following::item(track, item) /> }
     });
 
-    let signpost = match current {
-        Some(step) => {
-            let has_begun = finished > 0 || history.learning.track == track.slug;
-            let above = if has_begun { "Continue" } else { "Start the track" };
-            let following = Following::step(&track, step);
-            Either::Left(view! { <Signpost path=step.path.clone() above title=step.title.clone() following /> })
+    let bar = progress_bar(progress);
+    let lead = match current {
+        Some(item) => {
+            let has_begun = bar.is_some() || history.open_step(&item.id).is_some();
+            history.lead_to(track, item, if has_begun { "Continue" } else { "Start the track" })
         }
-        None => Either::Right(view! {
-            <Signpost path="tracks" above="You have finished this track" title="Choose another track" />
-        }),
+        None => history.after_track(track),
     };
-    let state = place.find(".track-state");
-    let state = state.map(|at| view! { <Mount at replace=true>{signpost}<ProgressBar finished count /></Mount> });
+    let state = place.find(".track-state").map(|at| view! { <Mount at replace=true><Signpost lead />{bar}</Mount> });
 
     (items.collect_view(), state)
 }
 
 #[component]
-fn StepItem(place: Place, is_done: bool, is_current: bool, following: Following) -> impl IntoView {
+fn TrackItem(place: Place, standing: Standing, is_current: bool, following: Following) -> impl IntoView {
     if let Some(link) = place.find("a") {
         let follow = move |_| record(&following);
         let _ = use_event_listener(link.element(), ev::click, follow.clone());
         let _ = use_event_listener(link.element(), ev::auxclick, follow);
     }
-    if is_done {
-        place.element().set_class_name("done");
-    } else if is_current {
-        dom::set(&place.element(), "aria-current", "step");
-    }
+    let _ = place.element().class_list().add_1(standing.class());
+    mark_current(place, is_current);
 
-    is_done.then(|| view! { <Mount at=place><span class="visually-hidden">"Done"</span></Mount> })
+    let facts = place.find(".lab-facts").filter(|_| standing != Standing::New);
+    facts.map(|at| view! { <Mount at>" · " <strong>{standing.words()}</strong></Mount> })
 }
 
-#[component]
-fn ProgressBar(finished: usize, count: usize) -> impl IntoView {
+/// One segment for each item; `None` before the learner has begun.
+fn progress_bar(progress: &TrackProgress<'_>) -> Option<impl IntoView + use<>> {
+    let summary = progress.summary()?;
+    let segments = progress.standings.iter().map(|standing| view! { <i class=standing.class()></i> }).collect_view();
+
     // The text beside the bar says the same.
-    view! {
-        <p class="track-progress">
-            <progress max=count value=finished aria-hidden="true"></progress>
-            <span>{format!("{finished} of {count} steps done")}</span>
-        </p>
-    }
+    Some(view! {
+        <p class="track-progress segmented"><span class="segments" aria-hidden="true">{segments}</span><span>{summary}</span></p>
+    })
 }

@@ -1,4 +1,4 @@
-//! The list that unfolds above a page: the steps of the learner's track, the labs of one subject, or all notes.
+//! The list that unfolds above a page: the pages of the learner's track, the labs of one subject, or all notes.
 
 use crate::base::{dom, layout::Piece, route::Route, router::Router};
 use crate::link::{
@@ -144,7 +144,7 @@ fn PageLink(path: String, title: String, is_read: bool) -> impl IntoView {
     let router: Router = expect_context();
     let progress: Progress = expect_context();
     let route = Route::parse(&path);
-    let href = router.href_like(&route, &path);
+    let href = if path.contains('#') { router.asset(&path) } else { router.href_like(&route, &path) };
 
     let lab = if let Route::Lab(slug) = &route { Some(slug.clone()) } else { None };
     let mark = move || {

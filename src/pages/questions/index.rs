@@ -20,13 +20,14 @@ use lesson::site::QUESTIONS;
 use picture::question::{example, words};
 use std::sync::Arc;
 
+/// `next_up` draws the way on in the learner's track, which is built on the questions.
 #[wasm_split(questions, fallible)]
-pub(crate) fn lazy_page() -> LazyView {
-    Ok(ViewFn::from(Page))
+pub(crate) fn lazy_page(next_up: fn() -> AnyView) -> LazyView {
+    Ok(ViewFn::from(move || view! { <Page next_up /> }))
 }
 
 #[component]
-fn Page() -> impl IntoView {
+fn Page(next_up: fn() -> AnyView) -> impl IntoView {
     let router: Router = expect_context();
     // The link that skips to the content must not end a question.
     let name = Memo::new(move |last: Option<&String>| match router.fragment.get() {
@@ -40,7 +41,9 @@ fn Page() -> impl IntoView {
 
     let content = with_questions(move |questions| {
         let list_or_question = move || match questions.get(&name.read()) {
-            Some(question) => Either::Left(view! { <One question=question.clone() questions=questions.clone() /> }),
+            Some(question) => {
+                Either::Left(view! { <One question=question.clone() questions=questions.clone() next_up /> })
+            }
             None => Either::Right(view! { <List questions=questions.clone() unknown=name.get() /> }),
         };
         list_or_question.into_any()
@@ -59,13 +62,14 @@ fn href(router: Router, question: &Question) -> String {
 }
 
 #[component]
-fn One(question: Question, questions: Arc<Questions>) -> impl IntoView {
+fn One(question: Question, questions: Arc<Questions>, next_up: fn() -> AnyView) -> impl IntoView {
     let router: Router = expect_context();
     let next = questions.all.iter().skip_while(|other| other.slug != question.slug).nth(1);
     let next = next.map(|next| view! { <a href=href(router, next)>{format!("Next question: {}", next.title)}</a> });
 
     view! {
         <Series question starts_at_once=true />
+        {next_up()}
         <nav class="question-links" aria-label="Other questions">
             <a href=router.href(&Route::Questions)>"All questions"</a>
             {next}

@@ -16,7 +16,7 @@ test('every title begins below the name of the site, and every index has a pictu
   const check = async (name: string) => {
     await expect(title).toContainText(name, { ignoreCase: true });
     await expect.poll(() => left(title), name).toBe(edge);
-    const picture = page.locator('.emblem').first();
+    const picture = page.locator('.emblem, .mastery svg').first();
     await expect(picture, name).toBeInViewport({ ratio: 1 });
     pictures.add(await picture.getAttribute('aria-label'));
   };
@@ -24,8 +24,8 @@ test('every title begins below the name of the site, and every index has a pictu
     await door(page, name).click();
     await check(name);
   }
-  await page.locator('.tiles').getByRole('link', { name: 'From zero' }).click();
-  await check('From zero');
+  await page.locator('.tiles').getByRole('link', { name: 'The shell and containers' }).click();
+  await check('The shell and containers');
   expect(pictures.size).toBe(6);
 
   await page.getByRole('link', { name: /^Start the track/ }).click();

@@ -93,14 +93,13 @@ test('a drill stays recorded if another tab writes its progress at the same inst
 
 test('Today has the due drills, on the front page and at its former address', async ({ page }) => {
   await remember(page, 'keys/put', 'keys/get');
-  const round = page.getByRole('link', { name: 'Review 2 etcdctl drills' });
   await page.goto('');
-  await expect(round).toBeVisible();
+  await expect(page.getByRole('link', { name: /Repeat 2 things/ })).toBeVisible();
 
   await page.goto('review');
-  await expect(page.getByRole('link', { name: 'Choose a track' })).toBeVisible();
+  await expect(page.getByRole('region', { name: 'Your round' })).toContainText(/2 drills.*How Kubernetes works/);
   expect(await violations(page)).toEqual([]);
-  await round.click();
+  await page.getByRole('link', { name: /Try it without help/ }).click();
   await task(page, /^Store \w+ under the key/);
 });
 

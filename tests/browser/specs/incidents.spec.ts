@@ -37,7 +37,7 @@ test('an incident shows its symptom, accepts a repair, and explains its cause', 
   await expect(page.getByRole('link', { name: 'Hard' })).toBeHidden();
   expect(await violations(page, '.incidents')).toEqual([]);
 
-  await page.goto('tracks/from-zero');
+  await page.goto('tracks/applications');
   await page.getByRole('link', { name: 'Repair your first incident' }).click();
   await expect(page.getByRole('radio', { name: /^Basics 1 of/ })).toBeChecked();
 });

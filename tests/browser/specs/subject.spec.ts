@@ -7,7 +7,7 @@ import { button, expect, test, violations } from '../support/site';
 const LAPTOP = { width: 1366, height: 650 };
 const PHONE = { width: 390, height: 664 };
 const TRACK = readFileSync(new URL('../../../content/tracks/20-architecture.md', import.meta.url), 'utf8');
-const NOTES = ['how-kubernetes-works', ...[...TRACK.matchAll(/^- note:(\S+)/gm)].map(([, slug]) => slug)];
+const NOTES = [...TRACK.matchAll(/^- note:(\S+)/gm)].map(([, slug]) => slug);
 /** How many steps of a note a sample does. */
 const SAMPLED_STEPS = 2;
 

@@ -1,4 +1,4 @@
-// The learner's path: a track with its next steps, the home page, predictions, and the review of wrong answers.
+// The learner's path: Learn, a track with its next pages, predictions, and Today. crates/page/tests/page/{track,today}.rs have the rules.
 import { button, door, excess, expect, test, violations } from '../support/site';
 
 const DAY = 24 * 60 * 60 * 1000;
@@ -10,7 +10,7 @@ test('a track continues where you were, and a wrong answer comes back', async ({
   await door(page, 'Learn').click();
   await expect(page.getByRole('link', { name: 'Take the tour' })).toBeVisible();
   await page.locator('.tiles').getByRole('link', { name: 'etcd', exact: true }).click();
-  await expect(page.getByText(/^1 of \d+ steps done$/)).toBeVisible();
+  await expect(page.getByText(/^1 of \d+ done$/)).toBeVisible();
   expect(await violations(page, '.note')).toEqual([]);
   await page.getByRole('link', { name: /^Continue/ }).click();
   await expect((await site.sidebar('Your track')).getByRole('link', { name: 'First steps' })).toBeVisible();
@@ -19,24 +19,68 @@ test('a track continues where you were, and a wrong answer comes back', async ({
   const quiz = page.locator('.quiz').filter({ hasText: 'Two of three members are down' });
   await quiz.getByRole('radio', { name: /^accept writes/ }).check();
   await quiz.getByRole('button', { name: 'Check the answer' }).click();
-  await expect(quiz).toContainText('comes back in your review tomorrow');
-  await page.getByRole('link', { name: /^Next step/ }).click();
+  await expect(quiz).toContainText('comes back tomorrow');
+  await page.getByRole('link', { name: /^Next note/ }).click();
 
   await expect(page.getByRole('heading', { level: 1 })).toContainText('key-value store');
   // The lab after this note is already solved.
-  await expect(page.getByRole('link', { name: /^Next step/ })).toContainText('Search etcd for a value');
+  await expect(page.getByRole('link', { name: /^Next lab/ })).toContainText('Search etcd for a value');
 
   await page.clock.setSystemTime(Date.now() + 1.1 * DAY);
   await page.setViewportSize({ width: 390, height: 664 });
   await site.open('');
   const resume = page.getByRole('region', { name: 'Where you were' });
-  await expect(resume.getByRole('link', { name: /^Continue/ })).toContainText('key-value store');
-  await expect(resume).toContainText(/2 of \d+ steps done/);
+  await expect(resume).toContainText(/After that: .*key-value store/);
   expect(await excess(page)).toBeLessThanOrEqual(0);
-  await resume.getByRole('link', { name: 'Review 1 question' }).click();
+  await resume.getByRole('link', { name: /Repeat 1 thing/ }).click();
   await page.getByRole('radio', { name: /^keep its data/ }).check();
   await button(page, 'Check the answer').click();
-  await expect(quiz).toContainText('comes back in your review in 3 days');
+  await expect(quiz).toContainText('comes back in 3 days');
+  await button(page, 'Next').click();
+  await expect(page.getByRole('link', { name: /^Continue/ })).toContainText('key-value store');
+});
+
+test('Learn begins with the essay, and its parts light up with what you have done', async ({ site, page }) => {
+  await site.open('learn');
+  const parts = page.getByRole('group', { name: 'What you know of each component' });
+  await expect(parts.getByRole('link', { name: /not yet$/ })).toHaveCount(8);
+  await expect(page.getByRole('link', { name: /^New here/ })).toHaveAttribute('href', /notes\/how-kubernetes-works$/);
+
+  await page.evaluate(() => {
+    localStorage.setItem('kubarium.learning', 'kubarium-learning 1\ndone notes/how-kubernetes-works\n');
+    localStorage.setItem('kubarium.levels', 'alone notes/kubelet\nhelped notes/kube-scheduler\n');
+  });
+  await page.reload();
+  await expect(parts.getByRole('link', { name: /: seen$/ })).toHaveCount(6);
+  await expect(parts.getByRole('link', { name: 'scheduler: done with help' })).toBeVisible();
+  await expect(page.getByText(/^3 of \d+ done, 1 of them alone$/)).toBeVisible();
+  expect(await violations(page, '.note')).toEqual([]);
+  await parts.getByRole('link', { name: 'kubelet: done alone' }).click();
+  await expect(page.getByRole('heading', { level: 1 })).toHaveText('kubelet');
+});
+
+test('a lab with a hint comes back from its beginning, and Today then leads on', async ({ site, page }) => {
+  const solve = async () => {
+    await site.answers();
+    await site.run('etcdctl put /pay/currency EUR; etcdctl put /pay/retries 3');
+    await expect(page.getByRole('region', { name: 'After the lab' })).toBeVisible();
+  };
+  const levels = () => page.evaluate(() => localStorage.getItem('kubarium.levels'));
+
+  await site.open('labs/first-steps');
+  await page.getByRole('button', { name: /hint/i }).click();
+  await button(page, 'Start the lab').click();
+  await solve();
+  await expect.poll(levels).toContain('helped labs/first-steps');
+
+  await page.clock.setSystemTime(Date.now() + 1.1 * DAY);
+  await door(page, 'Learn').click();
+  await page.getByRole('link', { name: /Repeat 1 thing/ }).click();
+  await page.getByRole('link', { name: /Try it without help/ }).click();
+  await expect(page.getByRole('region', { name: 'Goal' }).getByRole('img', { name: 'Reached' })).toHaveCount(1);
+  await solve();
+  await expect.poll(levels).toContain('alone labs/first-steps');
+  await expect(page.getByRole('region', { name: 'After the lab' })).toContainText('1 of 1 in Today');
 });
 
 test('a block asks for a prediction before it runs', async ({ site, page }) => {
@@ -53,10 +97,10 @@ test('a block asks for a prediction before it runs', async ({ site, page }) => {
   await expect(site.log).toContainText(/OK.*meeting\s*at noon/s);
 });
 
-test('the right answer to its quiz finishes a note', async ({ site, page }) => {
+test('the right answer to its quiz only marks a note as seen', async ({ site, page }) => {
   await site.ready('notes/etcd-tour');
   await page.getByRole('radio', { name: /^keep its data/ }).check();
   await button(page, 'Check the answer').click();
   await site.open('tracks/etcd');
-  await expect(page.getByText(/^1 of \d+ steps done$/)).toBeVisible();
+  await expect(page.getByText(/^0 of \d+ done · 1 only seen$/)).toBeVisible();
 });

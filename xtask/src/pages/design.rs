@@ -122,7 +122,6 @@ fn emblems() -> String {
         ("Administration", Emblem::Administration),
         ("Application", Emblem::Application),
         ("FromScratch", Emblem::FromScratch),
-        ("Today", Emblem::Today),
         ("EtcdctlDrill", Emblem::EtcdctlDrill),
         ("KubectlDrill", Emblem::KubectlDrill),
         ("Lab", Emblem::Lab),

@@ -70,7 +70,7 @@ pub fn page(context: &Context<'_>, content: &Content) -> String {
         FRONT.title,
         FRONT.summary,
         buttons(BUTTONS),
-        context.island(Island::Resume { offers_tour: false }),
+        context.island(Island::Resume),
         doors(base, content),
         footer(base),
     )
@@ -78,8 +78,10 @@ pub fn page(context: &Context<'_>, content: &Content) -> String {
 
 /// A card for each way to go on.
 fn doors(base: &str, content: &Content) -> String {
-    let notes =
-        format!("{} notes beside a live cluster, from your first command to the inside of etcd.", content.notes.len());
+    let notes = format!(
+        "Go on through the architecture, etcd and applications, or look up one of {} notes.",
+        content.notes.len()
+    );
     let labs = format!("{} tasks with a goal that the site checks, however you reach it.", content.labs.len());
 
     let doors = [
@@ -87,15 +89,9 @@ fn doors(base: &str, content: &Content) -> String {
             ESSAY,
             Emblem::Essay,
             "How Kubernetes works",
-            "Do the job of each component by hand, then start the real one. About half an hour.",
+            "Start here. Do the job of each component by hand, then start the real one.",
         ),
-        (
-            "tour",
-            Emblem::FirstPod,
-            "Take the tour",
-            "Six steps with this cluster, in which you type the commands yourself.",
-        ),
-        ("learn", Emblem::Architecture, "Learn by topic", &notes),
+        ("learn", Emblem::Architecture, "Follow the path", &notes),
         (
             "drills",
             Emblem::KubectlDrill,
@@ -126,6 +122,12 @@ fn doors(base: &str, content: &Content) -> String {
             Emblem::Etcd,
             "etcd playground",
             "etcd on its own: write a key, kill the leader, and split the network.",
+        ),
+        (
+            "tour",
+            Emblem::FirstPod,
+            "Take the tour",
+            "A quick look around the cluster above, with commands that you type.",
         ),
     ];
     let card = |(path, emblem, title, about)| pictured_card("", &emblem, &format!("{base}{path}"), title, about, "");

@@ -24,9 +24,9 @@ pub fn write(context: &Context<'_>, content: &Content, index: &Index, folder: &P
     let base = context.base;
     let learn = with_islands(context, |page| {
         format!(
-            "{}{}<h2 class=\"index-title\">Or look up a subject <a href=\"{base}notes\">All notes with summaries</a></h2>{}",
-            opening(&[index_head(&LEARN), tracks::resume(page), main_notes(index, base)].concat(), &Emblem::Essay),
-            tracks::list(page, content),
+            "{}<h2 class=\"index-title\">Look up a subject <a href=\"{base}notes\">All notes with summaries</a></h2>{}{}",
+            tracks::overview(page, content, &index_head(&LEARN)),
+            main_notes(index, base),
             subjects(index, base) + &footer(base)
         )
     });

@@ -1,4 +1,4 @@
-//! How long the steps of a track take. The pace is an assumption, which `content/README.md` states.
+//! How long the pages of a track take. The pace is an assumption, which `content/README.md` states.
 
 use crate::folder::Content;
 use crate::track::{Page, Track};
@@ -6,22 +6,25 @@ use crate::{Block, block_text};
 
 /// For technical text and commands that are new to the reader.
 const WORDS_PER_MINUTE: usize = 150;
+const QUESTION_MINUTES: usize = 2;
 const ROUND_MINUTES: usize = 5;
 const INCIDENT_MINUTES: usize = 10;
 
-/// The minutes for all steps of a track.
+/// The minutes for all pages of a track.
 pub fn of_track(content: &Content, track: &Track) -> usize {
-    track.pages().filter_map(|page| of_step(content, page)).sum()
+    track.pages().filter_map(|page| of_page(content, page)).sum()
 }
 
-/// The minutes for a step; `None` if the learner chooses its length, as in the exam.
-pub fn of_step(content: &Content, page: &Page) -> Option<usize> {
+/// The minutes for a page; `None` if the learner chooses its length, as in the exam.
+pub fn of_page(content: &Content, page: &Page) -> Option<usize> {
     match page {
         Page::Note(slug) => {
             let (_, note) = content.notes.iter().find(|(_, note)| note.slug == *slug)?;
             Some(note.body.iter().map(seconds).sum::<usize>().div_ceil(60))
         }
         Page::Lab(slug) => content.labs.iter().find(|(_, lab)| lab.slug == *slug).map(|(_, lab)| lab.minutes as usize),
+        Page::Question(_) => Some(QUESTION_MINUTES),
+        Page::Trial(_) => Some(crate::trial::MINUTES as usize),
         Page::Link { .. } if page.drills().is_some() => Some(ROUND_MINUTES),
         Page::Link { path, .. } => path.starts_with("incidents").then_some(INCIDENT_MINUTES),
     }
@@ -36,7 +39,7 @@ fn seconds(block: &Block) -> usize {
         Block::Step(_) => 15,
         Block::Figure(figure) => 10 * figure.captions.len(),
         Block::Scene(_) => 90,
-        Block::Question { .. } => 120,
+        Block::Question { .. } => QUESTION_MINUTES * 60,
         _ => 0,
     };
     doing + block_text(block).split_whitespace().count() * 60 / WORDS_PER_MINUTE

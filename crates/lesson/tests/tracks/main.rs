@@ -8,8 +8,10 @@ use std::path::Path;
 use std::sync::LazyLock;
 
 use lesson::folder::{self, Content};
-use lesson::track::{Page, Track, pace, parse_track};
+use lesson::site::ESSAY;
+use lesson::track::{Item, Outline, PATH, Page, Track, pace, parse_track, read_outlines};
 use lesson::{Block, Move, Note, inline_text};
+use protocol::decisions::{COMPONENTS, Component};
 use vocabulary::{Terms, Wording, commands};
 
 const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../content");
@@ -48,6 +50,8 @@ impl Learner {
             let (name, lacks) = match page {
                 Page::Note(slug) => (slug, self.read(slug)),
                 Page::Lab(slug) => (slug, self.solve(slug)),
+                // A question needs no command, and the trials have a test of their own.
+                Page::Question(slug) | Page::Trial(slug) => (slug, Vec::new()),
                 Page::Link { path, .. } => {
                     (path, page.drills().map_or_else(|| self.repair(path), |names| self.practice(names)))
                 }
@@ -127,8 +131,8 @@ fn a_step_that_comes_too_early_is_found() {
         ("the-shell", "note:labels-and-selectors", "term pod"),
         ("the-shell", "lab:node-labels", "command kubectl rollout"),
         ("etcd-tour", "drills:leases/put-lease Leases", "drill with --lease"),
-        ("from-zero", "lab:nobody-moves-in", "lesson on taint"),
-        ("from-zero", "page:incidents Any incident", "faults of the note storage"),
+        ("applications", "lab:nobody-moves-in", "lesson on taint"),
+        ("applications", "page:incidents Any incident", "faults of the note storage"),
     ] {
         let text = format!("---\ntitle: T\nsummary: S.\nafter: {after}\n---\n## One\n- {step}\n");
         let lacks = Learner::default().follow(&parse_track("tracks/1-t.md", &text).unwrap()).concat();
@@ -162,8 +166,30 @@ fn every_teaching_note_is_in_a_track() {
 fn the_time_of_a_track_adds_up_its_steps() {
     let text = "---\ntitle: T\nsummary: S.\n---\n## One\n- note:etcd-tour\n- page:incidents Repair\n- page:exam Exam\n";
     let minutes = pace::of_track(&CONTENT, &parse_track("tracks/1-t.md", text).unwrap());
+    let note = pace::of_page(&CONTENT, &Page::Note("etcd-tour".into())).unwrap();
 
-    assert!((14..=20).contains(&minutes), "a short note and an incident take {minutes} minutes");
+    assert!((4..=20).contains(&note), "a short note takes {note} minutes");
+    assert_eq!(minutes, note + 10, "an incident takes ten minutes, and the length of an exam is open");
+}
+
+#[test]
+fn the_path_begins_with_the_essay_and_has_all_components_before_the_installation_of_etcd() {
+    let path = PATH.map(|slug| track(slug).unwrap());
+    let items = CONTENT.outline(path[0]).items;
+    assert!(path[0].after.is_empty() && items[0].path == ESSAY, "the essay needs no earlier note");
+
+    let installation = items.iter().position(|item| item.id == "notes/etcd-quick-start").unwrap();
+    for (component, name) in COMPONENTS {
+        let is_taught = |items: &[Item]| items.iter().any(|item| item.part == Some(component));
+        assert!(path.iter().any(|track| is_taught(&CONTENT.outline(track).items)), "nothing lights up {name}");
+        assert!(component == Component::Dns || is_taught(&items[..installation]), "{name} comes too late");
+    }
+}
+
+#[test]
+fn an_outline_can_be_read_again() {
+    let outlines: Vec<Outline> = CONTENT.tracks.iter().map(|(_, track)| CONTENT.outline(track)).collect();
+    assert_eq!(read_outlines(&outlines.iter().map(Outline::to_text).collect::<String>()), outlines);
 }
 
 #[test]

@@ -19,6 +19,7 @@ mod sessions;
 mod stored;
 mod tab;
 mod today;
+mod track;
 mod visitor;
 mod window;
 mod worker;

@@ -1,84 +1,154 @@
 //! What Today makes of the stored records.
 
 use crate::drills::CONTENT;
-use lesson::syllabus::Syllabus;
+use lesson::syllabus::{Syllabus, predictions};
 use page::store::kinds::exams::{self, Exam, Sheet};
 use page::store::{Kind, Records, Store, memory::Profile};
-use page::today::{Suggestion, Today, is_returning};
+use page::today::{Exercise, Round, days_until_next, is_returning, suggestions};
+use page::track::{Course, History};
 
+const TODAY: u32 = 100;
 const SYLLABUS: &str = "drill\ta/put\tetcdctl\ttrue\ndrill\ta/get\tetcdctl\ttrue\ndrill\tb/run\tkubectl\ttrue\n\
     task\tsmall\tS\tlabs/small\tT\ntask\tlarge\tS\tlabs/large\tT\ntask\tsolved\tS\tlabs/other\tT\n\
-    fault\ttaint\tS\tlabs/taints\tT\nfault\tdns\tS\tnotes/dns\tT\n";
-const TRACKS: &str = "etcd\tetcd\nnotes/a\tnotes/a\tA\nlabs/b\tlabs/b\tB\nnotes/c\tnotes/c\tC\n";
+    fault\ttaint\tS\tlabs/taints\tT\nfault\tdns\tS\tnotes/dns\tT\n\
+    note\ta\tA\trun=b/run\tedit\tend\nlab\tb\tB\t5\nlab\tlong\tL\t20\nquestion\tq\tQ\n";
 
-/// Looks at the plan for day 100.
-fn with_today<T>(records: &[(Kind, &str)], look: impl Fn(Today<'_>) -> T) -> T {
+/// Looks at what these records say about a course.
+pub fn with_history<T>(course: &Course, records: &[(Kind, &str)], look: impl FnOnce(History<'_>) -> T) -> T {
     let profile = Profile::default();
     let store = Store::new(&profile);
     for (kind, text) in records {
         let head = if *kind == Kind::Labs { "kubarium-progress 1\n" } else { "" };
         store.set_record(*kind, format!("{head}{text}"));
     }
-    assert_eq!(is_returning(&store), !records.is_empty());
+    assert_eq!(is_returning(&store), records.iter().any(|(kind, _)| *kind != Kind::Levels));
 
-    look(Today::new(&store, &Syllabus::from_text(SYLLABUS).unwrap(), &lesson::track::read_outlines(TRACKS), 100))
+    look(History::read(&store, course))
+}
+
+fn with_today<T>(records: &[(Kind, &str)], look: impl FnOnce(History<'_>) -> T) -> T {
+    with_history(&Course::read("", SYLLABUS).unwrap(), records, look)
+}
+
+fn plan(records: &[(Kind, &str)]) -> Round {
+    with_today(records, |history| Round::plan(&history, TODAY))
+}
+
+/// The address of each turn, or the reason of one that is asked on the page Today.
+fn turns(records: &[(Kind, &str)]) -> Vec<String> {
+    plan(records).turns.iter().map(|turn| turn.lead().map_or(turn.reason().into(), |lead| lead.address)).collect()
 }
 
 fn next(records: &[(Kind, &str)]) -> String {
-    let describe = |suggestion: &Suggestion<'_>| match suggestion {
-        Suggestion::MissedTask(remedy) => format!("exam {}", remedy.path),
-        Suggestion::MissedFault(remedy) => format!("incident {}", remedy.path),
-        Suggestion::Track(track, step) => {
-            format!("{} done, {}", track.finished(), step.map_or("end", |step| &step.path))
-        }
-        Suggestion::Resume { path, .. } => format!("resume {path}"),
-        Suggestion::MoreLabs { solved } => format!("{solved} solved"),
-        Suggestion::TimedRestore => "restore".to_owned(),
-        Suggestion::ChooseTrack => "choose".to_owned(),
-    };
-    with_today(records, |today| today.next.iter().map(describe).collect::<Vec<_>>().join("; "))
+    let leads = with_today(records, |history| suggestions(&history, TODAY));
+    Vec::from_iter(leads.into_iter().map(|lead| lead.address)).join("; ")
+}
+
+const ALL_KINDS: [(Kind, &str); 4] = [
+    (Kind::Learning, "last notes/a A\nreview a 1 0 100\nreview a 2 0 105"),
+    (Kind::Labs, "solved b"),
+    (Kind::Drills, "drill a/put 99 0\ndrill a/get 99 1\ndrill a/removed 1 0"),
+    (
+        Kind::Levels,
+        "repeat lab b 0 99\nrepeat step a#edit 0 99\nrepeat step a#end 0 99\nrepeat step a#run 0 99\n\
+         repeat question q 0 99\nrepeat prediction a#run 0 99\nrepeat prediction a#gone 0 99\nhelped notes/a#end",
+    ),
+];
+
+#[test]
+fn a_round_brings_back_each_kind_of_miss_once() {
+    let expected = [
+        "A quiz that you missed",
+        "A prediction that you missed",
+        "A question that you missed",
+        "drills#b/run,a/put",
+        "notes/a#again",
+        "labs/b#again",
+    ];
+    assert_eq!(turns(&ALL_KINDS), expected);
+    assert_eq!(turns(&[]), [""; 0]);
+    assert_eq!(with_today(&ALL_KINDS, |history| days_until_next(&history, TODAY)), Some(2));
 }
 
 #[test]
-fn a_round_is_offered_for_reviews_and_once_a_day_for_a_begun_core() {
-    for (record, expected) in [
-        ("drill a/put 99 0\ndrill a/get 97 1\ndrill b/run 50 2", vec![("etcdctl", 2), ("kubectl", 1)]),
-        ("drill a/put 99 1", vec![("etcdctl", 0)]),
-        ("drill a/put 100 1", vec![]),
-        ("drill b/run 99 1", vec![]),
-        ("drill b/run 465 2", vec![("kubectl", 1)]),
-        ("drill a/removed 1 0", vec![]),
+fn what_another_way_brings_back_stays_out_of_the_round() {
+    for (levels, drills, why) in [
+        ("repeat step a#run 0 99", "drill b/run 100 1", "the drill has a schedule of its own"),
+        ("repeat step a#edit 0 99", "", "the note is unfinished"),
+        ("repeat lab b 0 99", "", "the lab is unsolved"),
+        ("repeat question q 0 100", "", "it was missed today"),
     ] {
-        let rounds: Vec<_> =
-            with_today(&[(Kind::Drills, record)], |today| today.rounds.iter().map(|it| (it.tool, it.due)).collect());
-        assert_eq!(rounds, expected, "{record}");
+        assert_eq!(turns(&[(Kind::Levels, levels), (Kind::Drills, drills)]), [""; 0], "{why}");
     }
 }
 
 #[test]
-fn drills_and_questions_share_the_day_of_the_next_review() {
-    let reviews = |records: &[_]| with_today(records, |today| (today.questions, today.next_review));
-    let quizzes = (Kind::Learning, "review a 1 0 100\nreview a 2 0 105");
+fn a_long_break_ends_in_ten_minutes_of_all_kinds() {
+    let quizzes: String = (0..200).map(|id| format!("review a {id} 0 50\n")).collect();
+    let round = plan(&[(Kind::Learning, &quizzes), (Kind::Levels, "repeat question q 0 50")]);
 
-    assert_eq!(reviews(&[]), (0, None));
-    assert_eq!(reviews(&[quizzes]), (1, Some(5)));
-    assert_eq!(reviews(&[quizzes, (Kind::Drills, "drill a/put 99 1")]), (1, Some(2)));
+    assert_eq!(round.minutes(), 10);
+    assert_eq!(round.turns.last().unwrap().exercise, Exercise::Question("q".into()));
+    assert_eq!(turns(&[(Kind::Labs, "solved long"), (Kind::Levels, "repeat lab long 0 9")]), ["labs/long#again"]);
 }
 
 #[test]
-fn the_next_step_continues_where_you_were() {
-    for (learning, labs, expected) in [
-        ("", "", "choose"),
-        ("track etcd", "solved other", "0 done, notes/a"),
-        ("track etcd\nlast labs/b B", "solved b", "1 done, notes/c"),
-        ("track etcd\nlast notes/c C\ndone notes/c", "solved b", "2 done, notes/a"),
-        ("track etcd\ndone notes/a\ndone notes/c", "solved b", "3 done, end"),
-        ("last notes/a A\ndone notes/a", "", "resume notes/a"),
-        ("last labs/b B", "", "resume labs/b"),
-        ("last labs/b B", "solved b", "1 solved"),
-    ] {
-        assert_eq!(next(&[(Kind::Learning, learning), (Kind::Labs, labs)]), expected);
+fn a_round_leads_from_page_to_page_and_then_to_where_you_were() {
+    let mut round = plan(&ALL_KINDS);
+    round.position = 3;
+    assert!(round.is_at("drills#b/run,a/put") && !round.is_at("drills#etcdctl") && !round.is_at("notes/a"));
+
+    let mut visited = Vec::new();
+    while round.current().is_some() {
+        let lead = with_today(&[(Kind::Learning, "last notes/z Z")], |history| round.onward(&history));
+        round.advance();
+        assert_eq!(round.is_at(lead.address.trim_end_matches("#again")), round.current().is_some());
+        visited.push(lead.address);
     }
+    assert_eq!(visited, ["notes/a#again", "labs/b#again", "notes/z"]);
+}
+
+#[test]
+fn a_begun_round_skips_what_is_done_and_ends_with_its_day() {
+    let resume =
+        |records: &[_], day| with_today(records, |history| Round::resume(Some(plan(&ALL_KINDS)), &history, day));
+
+    assert_eq!(resume(&ALL_KINDS, TODAY).position, 0);
+    assert_eq!(resume(&ALL_KINDS[1..], TODAY).position, 1);
+    assert_eq!(resume(&[], TODAY).current(), None);
+    assert_eq!(resume(&[], TODAY + 1).turns, []);
+}
+
+#[test]
+fn a_begun_core_of_drills_is_suggested_once_a_day() {
+    for (record, expected) in
+        [("drill a/put 99 1", "drills#etcdctl"), ("drill a/put 100 1", ""), ("drill b/run 99 1", "")]
+    {
+        assert_eq!(next(&[(Kind::Drills, record)]), expected, "{record}");
+    }
+}
+
+#[test]
+fn every_prediction_can_be_asked_outside_its_note() {
+    let all = CONTENT.predictions("/");
+    let steps = CONTENT.notes.iter().flat_map(|(_, note)| note.steps());
+
+    assert_eq!(all.len(), steps.filter(|step| step.prediction.is_some()).count());
+    assert_eq!(predictions::from_text("<!doctype html>"), None);
+    assert_eq!(predictions::from_text(&predictions::to_text(&all)), Some(all));
+}
+
+#[test]
+fn a_step_is_matched_with_the_drill_of_its_command() {
+    let mut content = lesson::folder::read("../../content".as_ref()).unwrap();
+    let lines = ["kubectl scale deployment cart --replicas=2", "etcdctl get /a --prefix", "kubectl get pods | wc -l"];
+    let steps: String = (0..).zip(lines).map(|(id, line)| format!("```step s{id}\nT\n--- do\n{line}\n```\n")).collect();
+    let note = lesson::parse_note("notes/1-t.md", &format!("---\ntitle: T\nsummary: S.\nsection: A\n---\n{steps}"));
+    content.notes = vec![("notes/1-t.md".into(), note.unwrap())];
+
+    let syllabus = content.syllabus();
+    let drills = Vec::from_iter(syllabus.notes[0].steps.iter().map(|step| step.drill.as_deref()));
+    assert_eq!(drills, [Some("deployments/scale"), Some("ranges/get-prefix"), None]);
 }
 
 #[test]
@@ -99,11 +169,11 @@ fn the_costliest_task_of_the_latest_exam_leads_to_its_lab_until_that_is_solved()
             ),
             exam(3, false, vec![sheet("solved", 9, 0)]),
         ]);
-        let after = |labs| next(&[(Kind::Exams, &exams), (Kind::Labs, labs), (Kind::Learning, "track etcd")]);
+        let after = |labs| next(&[(Kind::Exams, &exams), (Kind::Labs, labs)]);
 
-        assert_eq!(after(""), "exam labs/large; 0 done, notes/a");
-        assert_eq!(after("solved large"), "exam labs/small; 0 done, notes/a");
-        assert_eq!(after("solved large\nsolved small"), "0 done, notes/a");
+        assert_eq!(after(""), "labs/large");
+        assert_eq!(after("solved large"), "labs/small");
+        assert_eq!(after("solved large\nsolved small"), "");
     }
 }
 
@@ -111,9 +181,9 @@ fn the_costliest_task_of_the_latest_exam_leads_to_its_lab_until_that_is_solved()
 fn a_recent_incident_that_was_not_resolved_leads_to_a_lab() {
     let after = |results| next(&[(Kind::IncidentResults, results)]);
 
-    assert_eq!(after("easy-1 5 1 - dns\neasy-2 5 1 0 taint\n"), "incident labs/taints");
-    assert_eq!(after("easy-1 5 1 - dns\neasy-2 5 1 1 taint\n"), "incident notes/dns");
-    assert_eq!(after("easy-1 5 1 - dns\neasy-2 5 1 1 a\neasy-3 5 1 1 a\neasy-4 5 1 1 a\n"), "choose");
+    assert_eq!(after("easy-1 5 1 - dns\neasy-2 5 1 0 taint\n"), "labs/taints");
+    assert_eq!(after("easy-1 5 1 - dns\neasy-2 5 1 1 taint\n"), "notes/dns");
+    assert_eq!(after("easy-1 5 1 - dns\neasy-2 5 1 1 a\neasy-3 5 1 1 a\neasy-4 5 1 1 a\n"), "");
 }
 
 #[test]
@@ -122,6 +192,7 @@ fn every_task_and_fault_has_something_to_practice() {
 
     assert_eq!(syllabus.tasks.len(), CONTENT.pool.tasks.len());
     assert_eq!(syllabus.faults.len(), CONTENT.incidents.faults.len());
+    assert_eq!(syllabus.introductions.len(), 8, "the essay has a step about each component");
     assert!(!syllabus.to_text().contains("{{"));
     assert_eq!(Syllabus::from_text(&syllabus.to_text()), Some(syllabus));
     assert_eq!(Syllabus::from_text("<!doctype html>"), None);

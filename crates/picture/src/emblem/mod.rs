@@ -22,7 +22,6 @@ pub enum Emblem {
     Administration,
     Application,
     FromScratch,
-    Today,
     EtcdctlDrill,
     KubectlDrill,
     Lab,
@@ -73,7 +72,6 @@ impl Emblem {
             Self::Administration => administration(),
             Self::Application => application(),
             Self::FromScratch => from_scratch(),
-            Self::Today => today(),
             Self::EtcdctlDrill => etcdctl_drill(),
             Self::KubectlDrill => kubectl_drill(),
             Self::Lab => lab(),
@@ -179,17 +177,6 @@ fn from_scratch() -> Drawing {
         }
     }
     ("Three machines. Only etcd and the API server run so far, and you start the other programs.".into(), shapes)
-}
-
-fn today() -> Drawing {
-    let shapes = vec![
-        arrow(Tone::Calm, (180.0, 35.0), (180.0, 65.0)),
-        arrow(Tone::Calm, (180.0, 95.0), (180.0, 125.0)),
-        part(Look::Calm(Family::ControllerManager), (70.0, 5.0), 220.0, "Drills that are due"),
-        part(Look::Calm(Family::Kubelet), (70.0, 65.0), 220.0, "Questions that you missed"),
-        part(Look::Acting(Family::Learner), (70.0, 125.0), 220.0, "Your next step"),
-    ];
-    ("First the drills that are due, then the questions that you missed, then your next step.".into(), shapes)
 }
 
 fn etcdctl_drill() -> Drawing {

@@ -6,9 +6,7 @@ use crate::link::reading::FlowHandle;
 use crate::views::hooks::in_next_frame;
 use leptos::prelude::*;
 use page::reading::{Request, Steps};
-
-/// The end of an address that begins the last step again. Today links to it.
-const AGAIN: &str = "again";
+use page::today::AGAIN;
 
 /// Scrolls to the reader's step, and links to it below the title.
 #[component]

@@ -4,8 +4,8 @@ use super::record::share_line;
 use super::{href, link::CaseLink};
 use crate::base::{clipboard, dom, flow::FlowLink, router::Router};
 use crate::link::store;
-use crate::pages::notes::Body;
 use crate::pages::practice::{findings::FindingItem, titles::LinkToNote};
+use crate::pages::{learning::NextUp, notes::Body};
 use crate::views::hooks::after;
 use leptos::either::Either;
 use leptos::{prelude::*, task::spawn_local};
@@ -105,6 +105,7 @@ fn Report(link: CaseLink, stock: Arc<Stock>, title: &'static str, remark: Option
                     <Body html=html::solution(&[Move::Commands(repair.join("\n"))]) class="lab-part" />
                 </div>
             </div>
+            <NextUp />
             <div class="actions">
                 {next.map(|next| view! { <a class="button primary" href=href(router, &next)>"Next incident"</a> })}
             </div>

@@ -5,7 +5,7 @@ use crate::link::{
     catalog::Catalog,
     embed,
     progress::Progress,
-    store::{Entry, Origin},
+    store::{self, Entry, Origin, kinds::learning::Record},
     world_link::PracticeFacet,
 };
 use crate::pages::practice::{cluster, exam::of_labs::SittingLink};
@@ -17,6 +17,7 @@ use page::exercise::Ladder;
 use page::kept::lab::{Version, new_world};
 use page::lab::{self, Event, Lab};
 use page::query::Parameter;
+use page::today::AGAIN;
 use protocol::{Debrief, ToWorld};
 use std::time::Duration;
 
@@ -83,6 +84,10 @@ impl LabLink {
             } else {
                 let ladders = self.data.read_value().hints.iter().map(Ladder::from).collect();
                 self.send(Event::Loaded { item_count, ladders });
+                if self.router.fragment.get_untracked() == AGAIN {
+                    self.router.drop_fragment();
+                    self.send(Event::Again);
+                }
             }
         });
     }
@@ -158,6 +163,9 @@ impl FlowLink for LabLink {
             Effect::AskWhy(ladder) => self.ask_why(ladder),
             Effect::Rewind(input) => self.world.rewind(input),
             Effect::RecordProgress { is_solved } => self.progress.note(&self.slug(), is_solved),
+            Effect::RecordMerit(merit) => {
+                Record::change(store::get(), |record| merit.apply(record, &self.slug(), dom::today()));
+            }
             Effect::RecordMarks(marks) => {
                 if let Some(sitting) = self.sitting {
                     sitting.send(of_labs::Event::Marked(marks));

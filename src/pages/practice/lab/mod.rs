@@ -14,7 +14,7 @@ use crate::base::{
     router::Router,
 };
 use crate::link::{catalog::Catalog, progress::Progress};
-use crate::pages::{learning::NextStep, notes::Body};
+use crate::pages::{learning::NextUp, notes::Body};
 use crate::views::hooks::in_next_frame;
 use debrief::CommandsDebrief;
 use leptos::{html::Button, prelude::*};
@@ -130,7 +130,7 @@ fn WayBackButton(way_back: WayBack, on_go_back: Callback<()>) -> impl IntoView {
     }
 }
 
-/// A link to the next lab or step, and the explanation from the folded solution.
+/// A link to what comes next, and the explanation from the folded solution.
 #[component]
 fn AfterLab(link: LabLink) -> impl IntoView {
     let router: Router = expect_context();
@@ -149,7 +149,7 @@ fn AfterLab(link: LabLink) -> impl IntoView {
     };
     view! {
         <section class="solved-card" aria-label="After the lab">
-            <NextStep>{next_lab}</NextStep>
+            <NextUp>{next_lab}</NextUp>
             <Body html=explanation class="lab-part" />
         </section>
     }

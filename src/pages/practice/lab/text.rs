@@ -5,7 +5,8 @@ use crate::base::flow::FlowLink;
 use crate::base::island::{Mount, Place};
 use crate::pages::practice::hints::Hints;
 use crate::pages::practice::ticks::{Tick, Ticks};
-use leptos::prelude::*;
+use leptos::{ev, prelude::*};
+use leptos_use_event_listener::use_event_listener;
 use page::exercise::Status;
 use page::kept::lab::Outdated;
 use page::lab::{Event, Lab};
@@ -14,6 +15,15 @@ use page::lab::{Event, Lab};
 #[component]
 pub fn LiveText(link: LabLink, text: Place) -> impl IntoView {
     show_values(link, text);
+
+    if let Some(solution) = text.find("details.solution") {
+        let report = move |_| {
+            if solution.element().has_attribute("open") {
+                link.send(Event::SolutionOpened);
+            }
+        };
+        let _ = use_event_listener(solution.element(), ev::toggle, report);
+    }
 
     let goal = text.find(".goal").zip(text.find(".goal > .prose"));
     let hints = text.find(".hints");

@@ -45,7 +45,6 @@ impl Learned {
                 for miss in levels.due(today).filter(is_made_up).cloned().collect::<Vec<_>>() {
                     levels.review(miss, true, today);
                 }
-                record.finish(&format!("notes/{note}"));
             }
         }
     }

@@ -51,6 +51,11 @@ impl Card {
     pub fn is_known(self) -> bool {
         self.level > 0
     }
+
+    /// Whether it was also given without an example or other help.
+    pub fn is_known_unaided(self) -> bool {
+        self.level > AIDED
+    }
 }
 
 pub(super) fn merge(ours: &str, theirs: &str) -> String {

@@ -1,9 +1,12 @@
 use super::{failed, missing, own_cluster, preparing, reached, ready, typed};
 use page::exercise::{HintOffer, Hints, Ladder, Snapshot, Status};
-use page::lab::{Effect, Event, Feedback, Lab, WayBack};
+use page::lab::{Effect, Event, Feedback, Lab, Merit, WayBack};
+use page::store::kinds::learning::{Level, Miss, Record};
 use protocol::{Debrief, Fault, Finding, Input, Logged, TerminalId, Verdict};
 
 const STARTS: [Effect; 2] = [Effect::RecordProgress { is_solved: false }, Effect::Open];
+const TOOK_HELP: Effect = Effect::RecordMerit(Merit::TookHelp);
+const SOLVED: Effect = Effect::RecordMerit(Merit::Solved);
 
 fn ladder(items: &[usize], length: usize, ends_with_commands: bool) -> Ladder {
     Ladder { items: items.to_vec(), length, ends_with_commands }
@@ -153,6 +156,47 @@ fn success_ends_the_checks_and_counts_unless_the_session_is_foreign() {
 }
 
 #[test]
+fn only_work_that_the_page_has_seen_earns_a_level_and_a_typed_why_is_help() {
+    let merits =
+        |effects: Vec<Effect>| Vec::from_iter(effects.into_iter().filter(|it| [TOOK_HELP, SOLVED].contains(it)));
+    assert_eq!(merits(Page::new(ready("lab")).work(&["ls"], reached())), [], "it was solved on an earlier visit");
+
+    for (command, expected) in [("ls", &[SOLVED][..]), ("why pod/web", &[TOOK_HELP, SOLVED])] {
+        let mut page = Page::new(Snapshot { is_touched: false, ..ready("lab") });
+        page.cluster = ready("lab");
+        assert_eq!(merits(page.work(&[command], reached())), expected);
+        assert_eq!(page.send(Event::SolutionOpened), []);
+    }
+    assert_eq!(Page::new(own_cluster()).send(Event::SolutionOpened), [TOOK_HELP]);
+}
+
+#[test]
+fn a_lab_with_help_comes_back_and_counts_as_alone_on_another_day() {
+    let mut record = Record::default();
+    for merit in [Merit::TookHelp, Merit::Solved, Merit::Solved] {
+        merit.apply(&mut record, "lab", 100);
+    }
+    assert_eq!(record.level("labs/lab"), Some(Level::Helped));
+    assert_eq!(Vec::from_iter(record.levels.due(101)), [&Miss::Lab("lab".into())]);
+
+    Merit::Solved.apply(&mut record, "lab", 101);
+    assert_eq!((record.level("labs/lab"), record.levels.due(101).count()), (Some(Level::Alone), 0));
+}
+
+#[test]
+fn a_lab_that_comes_back_replaces_the_earlier_attempt_once() {
+    let opens = |effects: Vec<Effect>| effects.contains(&Effect::Open);
+
+    for is_touched in [true, false] {
+        let mut page = Page::new(own_cluster());
+        assert!(opens(page.send(Event::Again)));
+        assert!(!opens(page.switch_to(preparing("lab"))));
+        assert_eq!(opens(page.switch_to(Snapshot { is_touched, ..ready("lab") })), is_touched);
+        assert!(!opens(page.switch_to(ready("lab"))));
+    }
+}
+
+#[test]
 fn a_new_world_forgets_the_verdict_and_ignores_a_late_one() {
     let mut page = Page::new(ready("lab"));
     page.work(&[], reached());
@@ -195,15 +239,15 @@ fn hints_rise_to_the_commands_and_stay_until_the_lab_starts_over() {
 fn hints_and_why_skip_what_was_done_a_moment_ago() {
     let mut page = Page::new(ready("lab"));
     page.work(&[], missing("1 2 3"));
-    assert_eq!(page.send(Event::Hint), []);
-    assert_eq!(page.send(Event::Why), [Effect::AskWhy(Some(0))]);
+    assert_eq!(page.send(Event::Hint), [TOOK_HELP]);
+    assert_eq!(page.send(Event::Why), [Effect::AskWhy(Some(0)), TOOK_HELP]);
     assert_eq!(page.lab.hints().shown(), [1, 0]);
 
     page.send(Event::ClusterChanged);
     assert_eq!(page.send(Event::Hint), [Effect::Check]);
     assert_eq!(page.send(Event::Why), []);
     assert_eq!(page.lab.hint_offer(), HintOffer::Checking);
-    assert_eq!(page.answer(missing("3")), [Effect::AskWhy(Some(1))]);
+    assert_eq!(page.answer(missing("3")), [TOOK_HELP, Effect::AskWhy(Some(1)), TOOK_HELP]);
     assert_eq!(page.lab.hints().shown(), [0, 1]);
 
     page.work(&[], missing("1"));

@@ -65,7 +65,7 @@ fn only_an_answer_of_your_own_is_done_alone_and_the_last_step_finishes_the_note(
 
     reader.enter("etcdctl put fig ripe");
     assert_eq!(reader.levels(), [Some(Helped), Some(Alone), Some(Alone)]);
-    assert_eq!(reader.record().done, ["notes/sample"]);
+    assert_eq!(reader.record().done, [""; 0], "the level of the last step says how the note was done");
     assert!(reader.missed_steps().is_empty());
 }
 

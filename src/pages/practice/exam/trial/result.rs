@@ -3,10 +3,11 @@
 use super::{DeskLink, Eyebrow, offer::StartButton};
 use crate::base::{dom, flow::FlowLink, route::Route};
 use crate::link::catalog::Catalog;
+use crate::pages::learning::NextUp;
 use crate::pages::practice::exam::{result::day, sheet::SheetResult};
 use crate::pages::practice::titles::LinkToNote;
 use crate::views::hooks::in_next_frame;
-use leptos::{html::H1, prelude::*};
+use leptos::{either::Either, html::H1, prelude::*};
 use page::exam::{Desk, Event};
 use page::trial::{Outcome, Skill};
 use std::sync::Arc;
@@ -37,7 +38,10 @@ pub fn TrialResult() -> impl IntoView {
             <h1 id="exam-title" tabindex="-1" node_ref=title>{heading}</h1>
             <p class="summary">{summary}" "<time class="trial-date">{date}</time></p>
         </header>
-        {first_to_repeat.map(|note| view! { <FirstToRepeat note /> })}
+        {match first_to_repeat {
+            Some(note) => Either::Left(view! { <FirstToRepeat note /> }),
+            None => Either::Right(view! { <NextUp /> }),
+        }}
         <div class="trial-outcome">
             <Skills title="What you can do" skills=passed>
                 {(!known_notes.is_empty()).then(|| view! {

@@ -1,0 +1,147 @@
+//! What the site needs to know about the tracks, and the file in which it gets that.
+
+use protocol::decisions::{Component, Target};
+
+use super::ROUND;
+
+/// A track without its stages and texts.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Outline {
+    pub slug: String,
+    pub title: String,
+    pub items: Vec<Item>,
+}
+
+/// A page in an [`Outline`].
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Item {
+    /// Its name in the learner's progress. Only rounds of drills and other links have the track in it, so all other
+    /// pages count for every track that has them.
+    pub id: String,
+    /// Its address below the site's base.
+    pub path: String,
+    pub title: String,
+    /// See [`super::Stage::part`].
+    pub part: Option<Component>,
+}
+
+/// What an [`Item`] leads to.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ItemKind<'a> {
+    Note(&'a str),
+    Lab(&'a str),
+    Question,
+    Trial,
+    /// With their names, which have commas between them.
+    Drills(&'a str),
+    /// With its area, if it has one.
+    Incident(Option<&'a str>),
+    Exam,
+    Other,
+}
+
+impl Item {
+    pub fn kind(&self) -> ItemKind<'_> {
+        if let Some(names) = self.path.strip_prefix(ROUND) {
+            return ItemKind::Drills(names);
+        }
+
+        match self.path.split_once(['/', '#', '?']).unwrap_or((&self.path, "")) {
+            ("notes", slug) if !slug.is_empty() => ItemKind::Note(slug),
+            ("labs", slug) if !slug.is_empty() => ItemKind::Lab(slug),
+            ("questions", _) => ItemKind::Question,
+            ("trials", _) => ItemKind::Trial,
+            ("incidents", query) => ItemKind::Incident(query.strip_prefix("area=")),
+            ("exam", _) => ItemKind::Exam,
+            _ => ItemKind::Other,
+        }
+    }
+}
+
+impl ItemKind<'_> {
+    /// What the learner calls it, in lower case.
+    pub fn noun(self) -> &'static str {
+        match self {
+            Self::Note(_) => "note",
+            Self::Lab(_) => "lab",
+            Self::Question => "question",
+            Self::Trial => "trial",
+            Self::Drills(_) => "drills",
+            Self::Incident(_) => "incident",
+            Self::Exam => "exam",
+            Self::Other => "page",
+        }
+    }
+}
+
+impl Outline {
+    /// One line for the track and one for each item, with tabs between the fields.
+    pub fn to_text(&self) -> String {
+        let line = |Item { id, path, title, part }: &Item| {
+            let part = part.map(|part| Target::new(part).address()).unwrap_or_default();
+            format!("{id}\t{path}\t{title}\t{part}\n")
+        };
+        format!("{}\t{}\n{}", self.slug, self.title, self.items.iter().map(line).collect::<String>())
+    }
+}
+
+/// Reads what [`Outline::to_text`] has written for any number of tracks.
+pub fn read_outlines(text: &str) -> Vec<Outline> {
+    let mut all: Vec<Outline> = Vec::new();
+    for line in text.lines() {
+        let mut fields = line.split('\t').map(str::to_owned);
+        match (fields.next(), fields.next(), fields.next(), all.last_mut()) {
+            (Some(id), Some(path), Some(title), Some(track)) => {
+                let part = fields.next().and_then(|name| Some(Target::parse(&name)?.component));
+                track.items.push(Item { id, path, title, part });
+            }
+            (Some(slug), Some(title), None, _) => all.push(Outline { slug, title, items: Vec::new() }),
+            _ => {}
+        }
+    }
+    all
+}
+
+#[cfg(not(target_family = "wasm"))]
+mod build {
+    use super::{Item, Outline};
+    use crate::folder::Content;
+    use crate::slugify;
+    use crate::track::{Page, Stage, Track};
+    use crate::trial::Trial;
+
+    impl Content {
+        pub fn outline(&self, track: &Track) -> Outline {
+            let items = track.stages.iter().flat_map(|stage| self.items(track, stage)).collect();
+            Outline { slug: track.slug.clone(), title: track.title.clone(), items }
+        }
+
+        /// One for each page of the stage. A page that does not exist, which [`Content::check`] reports, has its
+        /// address as its title.
+        pub fn items(&self, track: &Track, stage: &Stage) -> Vec<Item> {
+            let item = |(_, page): &(u32, Page)| {
+                let same = |path: String| (path.clone(), path);
+                let (id, path) = match page {
+                    Page::Note(slug) => same(format!("notes/{slug}")),
+                    Page::Lab(slug) => same(format!("labs/{slug}")),
+                    Page::Trial(slug) => same(format!("trials/{slug}")),
+                    Page::Question(slug) => (format!("questions/{slug}"), format!("questions#{slug}")),
+                    Page::Link { path, title } => (format!("{}/{}", track.slug, slugify(title)), path.clone()),
+                };
+                Item { title: self.title_of(page).unwrap_or_else(|| path.clone()), id, path, part: stage.part }
+            };
+            stage.pages.iter().map(item).collect()
+        }
+
+        /// `None` if there is no such page.
+        pub(crate) fn title_of(&self, page: &Page) -> Option<String> {
+            match page {
+                Page::Note(slug) => self.notes.iter().find(|(_, it)| it.slug == *slug).map(|(_, it)| it.title.clone()),
+                Page::Lab(slug) => self.labs.iter().find(|(_, it)| it.slug == *slug).map(|(_, it)| it.title.clone()),
+                Page::Question(slug) => self.questions.get(slug).map(|question| question.title.clone()),
+                Page::Trial(slug) => self.trials.iter().find(|trial| trial.track == *slug).map(Trial::title),
+                Page::Link { title, .. } => Some(title.clone()),
+            }
+        }
+    }
+}

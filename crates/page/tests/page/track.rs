@@ -1,0 +1,160 @@
+//! The way through the tracks, and the standings on it.
+
+use crate::drills::CONTENT;
+use crate::today::with_history;
+use lesson::site::ESSAY;
+use lesson::track::{ItemKind, PATH};
+use page::store::Kind;
+use page::track::{Course, Standing, TrackProgress};
+use protocol::decisions::{COMPONENTS, Component};
+
+const TRACKS: &str = "architecture\tA\nnotes/a\tnotes/a\tA\tetcd\nlabs/b\tlabs/b\tB\n\
+    architecture/practice\tdrills#x/y,x/z\tP\ntrials/architecture\ttrials/architecture\tT\n\
+    etcd\tE\nnotes/a\tnotes/a\tA\nnotes/c\tnotes/c\tC\netcd/repair\tincidents?area=etcd\tR\n";
+const SYLLABUS: &str = "note\ta\tA\tfirst\tsecond\tend\nnote\tc\tC\nnote\tz\tZ\tfirst\tend\npart\tcoredns\tdns\n";
+
+fn course() -> Course {
+    Course::read(TRACKS, SYLLABUS).unwrap()
+}
+
+fn real_course() -> Course {
+    Course {
+        tracks: CONTENT.tracks.iter().map(|(_, track)| CONTENT.outline(track)).collect(),
+        syllabus: CONTENT.syllabus(),
+    }
+}
+
+fn records<'a>(learning: &'a str, levels: &'a str) -> [(Kind, &'a str); 2] {
+    [(Kind::Learning, learning), (Kind::Levels, levels)]
+}
+
+#[test]
+fn going_on_leads_once_through_the_whole_path_and_earns_nothing_but_seen() {
+    let course = real_course();
+    with_history(&course, &[], |mut history| {
+        let mut lead = history.continuation();
+        assert_eq!(lead.address, ESSAY);
+
+        let mut visited = Vec::new();
+        loop {
+            lead.following.apply(&mut history.learning);
+            let Some(onward) = history.onward(&lead.address) else { break };
+            assert!(!visited.contains(&lead.address), "{} comes twice", lead.address);
+            visited.push(std::mem::replace(&mut lead, onward.lead).address);
+        }
+
+        let trials = visited.iter().filter_map(|address| address.strip_prefix("trials/"));
+        assert_eq!((Vec::from_iter(trials), lead.address.as_str()), (PATH.to_vec(), "learn"));
+        for slug in PATH {
+            let progress = TrackProgress::new(course.track(slug).unwrap(), &history);
+            assert!(progress.standings.iter().all(|standing| *standing == Standing::Seen), "{slug}");
+        }
+        assert!(COMPONENTS.iter().all(|(part, _)| history.of_part(*part) == Standing::Seen));
+    });
+}
+
+#[test]
+fn every_track_ends_with_its_trial() {
+    for track in real_course().tracks {
+        let last = track.items.last().unwrap();
+        assert_eq!((last.kind(), &last.id), (ItemKind::Trial, &format!("trials/{}", track.slug)));
+    }
+}
+
+#[test]
+fn a_visit_continues_where_you_were() {
+    for (learning, levels, expected) in [
+        ("", "", "notes/a"),
+        ("last notes/a A", "place a second 2 3", "notes/a#step-second"),
+        ("last notes/a A", "place a second 2 3\nseen notes/a", "notes/a#step-second"),
+        ("last notes/a A", "place a gone 2 3", "notes/a"),
+        ("last notes/a A", "place a end 4 3\nhelped notes/a#end", "labs/b"),
+        ("track architecture\nlast labs/b B", "seen labs/b", "drills#x/y,x/z"),
+        ("track architecture\nlast trials/architecture T", "seen trials/architecture", "notes/a"),
+        ("track architecture", "alone trials/architecture\nalone notes/a", "notes/c"),
+        ("track architecture\nlast notes/z Z", "", "notes/a"),
+        ("track architecture\nlast notes/z Z", "place z end 2 2", "notes/z#step-end"),
+        ("last labs/other O", "", "labs/other"),
+        ("track removed", "", "notes/a"),
+    ] {
+        let lead = with_history(&course(), &records(learning, levels), |history| history.continuation());
+        assert_eq!(lead.address, expected, "{learning} {levels}");
+    }
+
+    let labs_only = [(Kind::Learning, "last labs/b B"), (Kind::Labs, "solved b")];
+    assert_eq!(with_history(&course(), &labs_only, |history| history.continuation().address), "labs");
+}
+
+#[test]
+fn only_a_page_of_your_track_leads_on_in_it() {
+    for (learning, address, expected) in [
+        ("", "notes/a#step-end", Some("labs/b")),
+        ("track etcd", "notes/a", Some("notes/c")),
+        ("track architecture", "notes/c", None),
+        ("", "labs/b", None),
+        ("track architecture", "drills#x/y,x/z", Some("trials/architecture")),
+        ("track architecture", "drills#etcdctl", None),
+        ("track etcd\nlast etcd/repair R", "incidents#easy-3-etcd", Some("notes/a")),
+        ("track etcd", "incidents#today", None),
+    ] {
+        let onward = with_history(&course(), &records(learning, ""), |history| history.onward(address));
+        assert_eq!(onward.map(|onward| onward.lead.address).as_deref(), expected, "{learning} {address}");
+    }
+}
+
+#[test]
+fn a_note_and_its_part_count_by_the_closing_task() {
+    for (levels, expected) in [
+        ("alone notes/a#first", Standing::New),
+        ("alone notes/a#first\nseen notes/a", Standing::Seen),
+        ("helped notes/a#end\nseen notes/a", Standing::Helped),
+        ("alone notes/a#end", Standing::Alone),
+        ("alone notes/a", Standing::Alone),
+    ] {
+        with_history(&course(), &records("", levels), |history| {
+            assert_eq!([history.of_page("notes/a"), history.of_part(Component::Etcd)], [expected; 2], "{levels}");
+        });
+    }
+
+    let essay = format!("alone {ESSAY}#dns");
+    let parts = with_history(&course(), &records("", &essay), |it| {
+        [Component::Dns, Component::Etcd].map(|part| it.of_part(part))
+    });
+    assert_eq!(parts, [Standing::Seen, Standing::New]);
+}
+
+#[test]
+fn a_round_of_drills_counts_as_much_as_its_weakest() {
+    let course = course();
+    for (drills, expected) in [
+        ("drill x/y 9 2", Standing::New),
+        ("drill x/y 9 2\ndrill x/z 9 1", Standing::Helped),
+        ("drill x/y 9 2\ndrill x/z 9 3", Standing::Alone),
+    ] {
+        assert_eq!(
+            with_history(&course, &[(Kind::Drills, drills)], |it| it.standing(&course.tracks[0].items[2])),
+            expected
+        );
+    }
+}
+
+#[test]
+fn what_an_earlier_release_has_finished_stays_finished() {
+    let course = real_course();
+    let done = [
+        "notes/how-kubernetes-works",
+        "from-zero/practice-your-first-commands",
+        "from-zero/practice-the-commands-for-applications",
+        "from-zero/repair-your-first-incident",
+        "architecture/practice-etcdctl",
+        "architecture/practice-the-commands-for-controllers",
+        "architecture/practice-the-commands-for-nodes",
+    ];
+    let learning = done.map(|id| format!("done {id}\n")).concat();
+
+    with_history(&course, &[(Kind::Learning, &learning), (Kind::Labs, "solved first-pod")], |history| {
+        let summary = |slug| TrackProgress::new(course.track(slug).unwrap(), &history).summary().unwrap();
+        assert!(summary("architecture").starts_with("6 of ") && summary("architecture").ends_with(" done"));
+        assert!(summary("applications").starts_with("2 of "));
+    });
+}

@@ -1,0 +1,158 @@
+//! The one next thing, at the end of a note, a lab or a round.
+
+use super::course::use_course;
+use super::links::{Link, Signpost};
+use crate::base::{
+    dom,
+    island::{Mount, Place},
+    lazy::{Lazy, LazyView, wasm_split},
+    route::Route,
+    router::Router,
+};
+use crate::link::{
+    progress::{Progress, Trail},
+    store::{self, kinds::learning::Record},
+};
+use leptos::{either::Either, html, prelude::*};
+use lesson::site::TODAY;
+use lesson::track::Item;
+use page::today::Round;
+use page::track::{History, Lead, Standing, TrackProgress};
+
+/// Where the open page leads.
+#[derive(Clone, PartialEq)]
+struct Next {
+    lead: Lead,
+    /// The page's place in its track or in Today, with the address and the title of that.
+    position: Option<(String, String, String)>,
+    is_in_today: bool,
+}
+
+/// The next thing in the round of Today or in the learner's track, if the open page is in one of them.
+#[component]
+pub fn NextUp(
+    /// Whether its link gets the focus.
+    #[prop(optional)]
+    takes_focus: bool,
+    /// Where the page leads otherwise.
+    #[prop(optional)]
+    children: Option<ChildrenFn>,
+) -> impl IntoView {
+    let router: Router = expect_context();
+    let otherwise = ViewFn::from(move || children.as_ref().map(|children| children()));
+
+    if router.embedded {
+        return Either::Left(otherwise.run());
+    }
+    Either::Right(view! { <Lazy view=move || lazy_next_up(takes_focus, otherwise.clone()) fallback=|| () /> })
+}
+
+#[wasm_split(learning, fallible)]
+fn lazy_next_up(takes_focus: bool, otherwise: ViewFn) -> LazyView {
+    Ok(ViewFn::from(move || {
+        let next = use_next(false);
+        let otherwise = otherwise.clone();
+
+        move || match next.get()? {
+            Some(next) => Some(Either::Left(view! { <NextLink next takes_focus /> })),
+            None => Some(Either::Right(otherwise.run())),
+        }
+    }))
+}
+
+/// Remembers the open note or lab, and adds the next thing to its footer.
+#[component]
+pub fn Footer(place: Place, title: String) -> impl IntoView {
+    let router: Router = expect_context();
+    let progress: Progress = expect_context();
+    let route = router.route.get_untracked();
+
+    // After the round of Today, the learner continues where they were before it.
+    if !progress.round.read_untracked().as_ref().is_some_and(|round| round.is_at(&route.path())) {
+        Record::change(store::get(), |record| record.last = Some((route.path(), title)));
+    }
+
+    // Outside a track, a lab leads to the next lab, and a note back to the path.
+    let next = use_next(matches!(route, Route::Note(_)));
+    let link = move || {
+        let next = next.get()??;
+        if let Some(neighbours) = place.find(".neighbours").map(Place::element) {
+            match next.position {
+                Some(_) => neighbours.remove(),
+                None => neighbours.set_class_name("neighbours aside"),
+            }
+        }
+        Some(view! { <NextLink next takes_focus=false /> })
+    };
+    view! { <Mount at=place>{link}</Mount> }
+}
+
+/// `None` while the course is loading, and then `None` within if the page leads nowhere. It also updates the trail in
+/// the list of notes.
+fn use_next(leads_back: bool) -> Memo<Option<Option<Next>>> {
+    let router: Router = expect_context();
+    let progress: Progress = expect_context();
+    let course = use_course();
+
+    let path = router.route.get_untracked().path();
+    let address = format!("{path}#{}", router.fragment.get_untracked());
+    let round = progress.round.get_untracked().filter(|round| round.is_at(&address));
+
+    Effect::new(move || {
+        let Some(Some(course)) = course.get() else { return };
+        let history = History::read(store::get(), &course);
+        progress.trail.set(history.followed().map(|track| trail(&TrackProgress::new(track, &history))));
+    });
+
+    Memo::new(move |_| {
+        let next = course.get()?.and_then(|course| {
+            let history = History::read(store::get(), &course);
+            let back = || Next { lead: history.way_back(), position: None, is_in_today: false };
+
+            let next = round.as_ref().map(|round| in_today(round, &history));
+            next.or_else(|| in_track(&address, &history)).or_else(|| leads_back.then(back))
+        });
+        Some(next)
+    })
+}
+
+fn in_today(round: &Round, history: &History<'_>) -> Next {
+    let place = format!("{} of {} in ", round.position + 1, round.turns.len());
+    let position = Some((place, TODAY.path.to_owned(), TODAY.title.to_owned()));
+    Next { lead: round.onward(history), position, is_in_today: true }
+}
+
+fn in_track(address: &str, history: &History<'_>) -> Option<Next> {
+    let onward = history.onward(address)?;
+    let place = format!("{} of {} in ", onward.number, onward.track.items.len());
+    let position = Some((place, format!("tracks/{}", onward.track.slug), onward.track.title));
+    Some(Next { lead: onward.lead, position, is_in_today: false })
+}
+
+fn trail(progress: &TrackProgress<'_>) -> Trail {
+    let page = |(item, standing): (&Item, &Standing)| (item.path.clone(), item.title.clone(), standing.is_done());
+    let steps = progress.track.items.iter().zip(&progress.standings).map(page).collect();
+    Trail { slug: progress.track.slug.clone(), title: progress.track.title.clone(), steps }
+}
+
+#[component]
+fn NextLink(next: Next, takes_focus: bool) -> impl IntoView {
+    let progress: Progress = expect_context();
+    let Next { lead, position, is_in_today } = next;
+
+    let link = NodeRef::<html::A>::new();
+    Effect::new(move || link.get().filter(|_| takes_focus).iter().for_each(|link| dom::focus_element(link)));
+
+    let on_follow = move |()| {
+        if is_in_today {
+            progress.round.write().iter_mut().for_each(Round::advance);
+        }
+    };
+
+    view! {
+        <div class="track-nav">
+            {position.map(|(place, path, text)| view! { <p>{place}<Link path text /></p> })}
+            <Signpost lead on_follow node_ref=link />
+        </div>
+    }
+}
