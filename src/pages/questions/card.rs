@@ -56,7 +56,7 @@ pub fn Card(
     // The button that you have pressed may be gone, and the status says what has happened.
     let root = NodeRef::<html::Div>::new();
     let phase = link.select(|asking| (std::mem::discriminant(&asking.phase), asking.is_handed_in));
-    on_lost_focus(root, move || phase.track(), focus_status);
+    on_lost_focus(root, move || _ = phase.get(), focus_status);
 
     view! {
         <div class="question" role="group" aria-label=title.clone() data-tone=tone node_ref=root>
