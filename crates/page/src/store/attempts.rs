@@ -99,6 +99,16 @@ impl<B: Browser> Store<B> {
         self.write(&Draft { base, ..draft.clone() }).await
     }
 
+    /// A page that closes leaves an attempt that it has just put aside without its disks, which the current attempt
+    /// still has. A write only takes them if they fit.
+    pub(super) async fn with_inherited_disks(&self, mut draft: Draft) -> Draft {
+        let is_put_aside = matches!(Remark::of(&draft.entry.name), Some(Remark::EarlierAttempt | Remark::BeforeGoingBack));
+        if is_put_aside && let Some(id) = draft.session().and_then(|session| current_id(&draft.entry, session)) {
+            draft.disks = self.disks(&id).await.ok().flatten();
+        }
+        draft
+    }
+
     /// Deletes a copy that was brought back, if the current attempt in the database has all its inputs.
     pub(crate) async fn delete_absorbed(&self, copy_id: &str, current_id: &str) -> Result<(), Trouble> {
         let tables = Tables(self.browser.begin(true).await?);

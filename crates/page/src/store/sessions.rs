@@ -66,7 +66,10 @@ impl<B: Browser> Store<B> {
                 Some(base) => self.complete(header.entry, base, text).await,
             };
             match left {
-                Ok(Some(draft)) => self.adopt(self.rebase(draft, header.unacknowledged).await, key),
+                Ok(Some(draft)) => {
+                    let draft = self.with_inherited_disks(draft).await;
+                    self.adopt(self.rebase(draft, header.unacknowledged).await, key);
+                }
                 // The learner has deleted the session.
                 Ok(None) => self.browser.remove(&key),
                 Err(_) => {}

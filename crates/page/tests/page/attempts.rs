@@ -243,6 +243,17 @@ fn a_cluster_that_is_put_aside_keeps_its_disks_and_the_list_counts_them() {
 }
 
 #[test]
+fn it_also_keeps_them_if_the_page_closes_at_once() {
+    let (browser, mut window) = after_steps(2);
+    window.click(Request::GoTo(0));
+    window.tab.close();
+
+    let window = self::window(browser);
+    let copy = window.listing().of(Group::PutAside).next().expect("there is a copy").entry.id.clone();
+    assert!(run(window.tab.store.disks(&copy)).unwrap().is_some());
+}
+
+#[test]
 fn an_outdated_tab_catches_up_instead_of_doing_a_step_again() {
     let (browser, mut first) = after_steps(1);
     let mut second = window(browser);
