@@ -51,6 +51,8 @@ impl Shelf {
 
     /// Checks or clears the boxes of some clusters.
     pub fn select(self, ids: &[String], is_selected: bool) {
+        self.said.set(None);
+
         let mut selected = self.selected.write();
         selected.retain(|id| !ids.contains(id));
         if is_selected {

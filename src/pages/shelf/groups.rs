@@ -2,9 +2,7 @@
 
 use super::actions::Shelf;
 use super::row::Row;
-use crate::base::dom;
-use crate::views::hooks::after;
-use leptos::{html, prelude::*};
+use leptos::prelude::*;
 use page::shelf::{self, Group, Item, Listing};
 use page::words::count;
 
@@ -62,14 +60,7 @@ pub fn Selection(shelf: Shelf, listing: Memo<Listing>) -> impl IntoView {
     let is_asking = RwSignal::new(false);
     Effect::watch(move || selected.track(), move |_, _, _| is_asking.set(false), false);
 
-    let bar = NodeRef::<html::Div>::new();
-    let ask = move |is_asked: bool| {
-        is_asking.set(is_asked);
-        after(0, move || {
-            let first = bar.get_untracked().and_then(|bar| dom::query(&bar, "button"));
-            first.iter().for_each(dom::focus_element);
-        });
-    };
+    let toggle = move |_| is_asking.update(|is_asking| *is_asking = !*is_asking);
     let delete = move |_| {
         let ids = selected.get_untracked().into_iter().map(|item| item.entry.id).collect();
         shelf.focus_heading();
@@ -85,16 +76,16 @@ pub fn Selection(shelf: Shelf, listing: Memo<Listing>) -> impl IntoView {
 
     view! {
         <Show when=move || !selected.read().is_empty()>
-            <div class="selection" node_ref=bar>
+            <div class="selection">
                 <p aria-live="polite">{sentence}</p>
                 <div class="actions">
-                    <Show when=move || !is_asking.get()>
-                        <button type="button" class="button small" on:click=move |_| ask(true)>"Delete selected"</button>
-                    </Show>
                     <Show when=move || is_asking.get()>
-                        <button type="button" class="button small" on:click=move |_| ask(false)>"Keep"</button>
                         <button type="button" class="button small" on:click=delete>"Yes, delete"</button>
                     </Show>
+                    // It keeps its place and the focus, so a second press deletes nothing.
+                    <button type="button" class="button small" on:click=toggle>
+                        {move || if is_asking.get() { "Keep" } else { "Delete selected" }}
+                    </button>
                 </div>
             </div>
         </Show>

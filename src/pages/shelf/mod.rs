@@ -45,12 +45,14 @@ fn ClustersDialog() -> impl IntoView {
     view! {
         <Dialog class="search share clusters" attr:aria-labelledby="clusters" on_close=move || dialogs.close()>
             <h2 id="clusters" tabindex="-1" node_ref=shelf.heading>"Your clusters"</h2>
-            <Safety />
-            <Transition fallback=Reading>
-                <Show when=move || !is_empty() fallback=Nothing>
-                    <div class="groups">{Group::ALL.map(|group| view! { <Section shelf listing group /> })}</div>
-                </Show>
-            </Transition>
+            <div class="stored">
+                <Safety />
+                <Transition fallback=Reading>
+                    <Show when=move || !is_empty() fallback=Nothing>
+                        <div class="groups">{Group::ALL.map(|group| view! { <Section shelf listing group /> })}</div>
+                    </Show>
+                </Transition>
+            </div>
             <Selection shelf listing />
             <p role="status">{status}</p>
             <div class="actions">

@@ -4,6 +4,7 @@ use super::actions::{Shelf, download_files, download_session};
 use crate::base::dom;
 use crate::link::store::Origin;
 use crate::views::hooks::after;
+use js_sys::Date;
 use leptos::{html, prelude::*};
 use page::shelf::{Group, Item, size};
 use wasm_bindgen::JsValue;
@@ -147,8 +148,14 @@ fn facts(Item { entry, bytes, progress, .. }: &Item) -> String {
         Origin::Opened => "From a link or a file · ",
         Origin::Damaged => "Damaged · ",
     };
-    let date = js_sys::Date::new(&JsValue::from(entry.changed_at as f64));
-    let (year, month, day) = (date.get_full_year(), date.get_month() + 1, date.get_date());
-    let time = format!("{year}-{month:02}-{day:02} {:02}:{:02}", date.get_hours(), date.get_minutes());
-    format!("{origin}{progress} · {} · {time}", size(*bytes))
+    format!("{origin}{progress} · {} · {}", size(*bytes), moment(entry.changed_at))
+}
+
+/// The local time of a moment today, and otherwise its date. `at` is in milliseconds since 1970.
+fn moment(at: u64) -> String {
+    let day = |date: &Date| format!("{}-{:02}-{:02}", date.get_full_year(), date.get_month() + 1, date.get_date());
+    let date = Date::new(&JsValue::from(at as f64));
+
+    let is_today = day(&date) == day(&Date::new_0());
+    if is_today { format!("{:02}:{:02}", date.get_hours(), date.get_minutes()) } else { day(&date) }
 }

@@ -34,11 +34,7 @@ impl Ticks {
     /// `None` for other sessions, and for those from a link, which may be someone else's.
     pub fn of(entry: &Entry, session: &Session) -> Option<Self> {
         let note = session.lab.as_ref()?.note().filter(|_| entry.origin == Origin::Own)?;
-
-        let mut steps: Vec<String> = session.finished_steps().map(|(_, id)| id.to_owned()).collect();
-        steps.sort_unstable();
-        steps.dedup();
-        Some(Self { note: note.to_owned(), steps })
+        Some(Self { note: note.to_owned(), steps: ticked_steps(session) })
     }
 
     pub(crate) fn of_draft(draft: &Draft) -> Option<Self> {
@@ -46,9 +42,17 @@ impl Ticks {
     }
 }
 
+/// A step that is done again has several ticks.
+fn ticked_steps(session: &Session) -> Vec<String> {
+    let mut steps: Vec<String> = session.finished_steps().map(|(_, id)| id.to_owned()).collect();
+    steps.sort_unstable();
+    steps.dedup();
+    steps
+}
+
 /// How far an attempt has come. Without ticks, any work is more than none.
 fn reach(draft: &Draft) -> (usize, bool) {
-    (draft.session().map_or(0, |session| session.finished_steps().count()), draft.entry.inputs > 0)
+    (draft.session().map_or(0, |session| ticked_steps(session).len()), draft.entry.inputs > 0)
 }
 
 impl<B: Browser> Store<B> {
@@ -102,7 +106,8 @@ impl<B: Browser> Store<B> {
     /// A page that closes leaves an attempt that it has just put aside without its disks, which the current attempt
     /// still has. A write only takes them if they fit.
     pub(super) async fn with_inherited_disks(&self, mut draft: Draft) -> Draft {
-        let is_put_aside = matches!(Remark::of(&draft.entry.name), Some(Remark::EarlierAttempt | Remark::BeforeGoingBack));
+        let is_put_aside =
+            matches!(Remark::of(&draft.entry.name), Some(Remark::EarlierAttempt | Remark::BeforeGoingBack));
         if is_put_aside && let Some(id) = draft.session().and_then(|session| current_id(&draft.entry, session)) {
             draft.disks = self.disks(&id).await.ok().flatten();
         }

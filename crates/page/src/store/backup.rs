@@ -34,8 +34,11 @@ impl Report {
     pub fn words(&self, beginning: &str, nothing: &str) -> String {
         let clusters = format!("{} cluster{}", self.sessions, if self.sessions == 1 { "" } else { "s" });
         let mut things = Vec::from_iter((self.sessions > 0).then_some(clusters.as_str()));
-        things.extend(self.kinds.iter().map(|kind| kind.noun()));
-        things.dedup();
+        for noun in self.kinds.iter().map(|kind| kind.noun()) {
+            if !things.contains(&noun) {
+                things.push(noun);
+            }
+        }
         let mut sentences = match things.as_slice() {
             [] if self.troubles.is_empty() => vec![nothing.to_owned()],
             [] => Vec::new(),

@@ -1,8 +1,10 @@
 //! A visitor opens pages, starts and leaves exercises, types, goes back in time and reloads, often without waiting for
 //! the worker or the store. Every command must reach the cluster that its page names, and none that a world has
-//! confirmed may be lost.
+//! confirmed may be lost. As a [`learner`], the visitor also does the steps of notes.
 //!
 //! `KUBARIUM_SEEDS=0..2000` plays other seeds than those of the commit.
+
+mod learner;
 
 use crate::tab::{Browser, Core, Tab, lines, note};
 use page::cluster::{Need, Phase};
@@ -260,24 +262,37 @@ impl Visitor {
     }
 }
 
-#[test]
-fn every_command_reaches_the_cluster_of_its_page_and_is_kept() {
-    let mut confirmed = 0;
+/// Plays a visit for each seed, and returns the sum of their results.
+fn play(visit: fn(u64) -> usize) -> usize {
+    let mut sum = 0;
     let mut failed = Vec::new();
-    let seeds = sample::seeds(VISITORS);
-    for seed in seeds.clone() {
-        let visit = || {
-            let mut visitor = Visitor::arrive(seed);
-            (0..ACTIONS).for_each(|number| visitor.act(number));
-            visitor.depart()
-        };
-        match std::panic::catch_unwind(visit) {
-            Ok(count) => confirmed += count,
+    for seed in sample::seeds(VISITORS) {
+        match std::panic::catch_unwind(|| visit(seed)) {
+            Ok(count) => sum += count,
             Err(_) => failed.push(seed),
         }
     }
 
-    println!("{confirmed} commands were confirmed in the seeds {seeds:?}");
     assert!(failed.is_empty(), "these seeds fail: {failed:?}");
+    sum
+}
+
+#[test]
+fn every_command_reaches_the_cluster_of_its_page_and_is_kept() {
+    let confirmed = play(|seed| {
+        let mut visitor = Visitor::arrive(seed);
+        (0..ACTIONS).for_each(|number| visitor.act(number));
+        visitor.depart()
+    });
+
+    println!("{confirmed} commands were confirmed");
     assert!(confirmed > 0);
+}
+
+#[test]
+fn no_done_step_is_ever_lost() {
+    let done = play(learner::visit);
+
+    println!("{done} steps were done");
+    assert!(done > 0);
 }
