@@ -5,7 +5,7 @@ use super::keeper::{Keeper, Standing};
 use super::{Cluster, wording};
 use crate::session::Record;
 use crate::store::{Browser, Draft, Entry, Remark, attempts};
-use protocol::{Input, Session};
+use protocol::Session;
 
 /// A copy that has become the current attempt, and can be deleted once that is stored.
 pub(super) struct Absorbed {
@@ -37,8 +37,6 @@ impl<B: Browser> Cluster<'_, B> {
             self.put_copy_aside(Remark::EarlierAttempt);
         }
 
-        // These files were on their way from an attempt that was put aside, which still has them.
-        self.held.retain(|held| !matches!(held, Held::Input(Input::Files(_))));
         self.keeper.replace(session.clone());
         self.keeper.disks.clone_from(&attempt.disks);
         self.keeper.standing = Standing::Current;

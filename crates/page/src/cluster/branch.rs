@@ -208,6 +208,9 @@ impl<B: Browser> Cluster<'_, B> {
             if current.entry.id != self.entry().id {
                 self.choose(current);
             }
+
+            // What has not reached the current attempt yet is not meant for this one.
+            self.held.clear();
             self.bring_back(Box::new(draft));
             return Ok(());
         }

@@ -54,6 +54,7 @@ impl<B: Browser> Cluster<'_, B> {
     /// Adds an input that has taken effect to the session.
     fn confirm_input(&mut self, logged: &Logged) {
         self.run.unconfirmed.pop_front();
+        self.run.moves.retain(|input| *input != logged.input);
         self.run.confirmed += 1;
 
         if self.session().log.is_empty() {

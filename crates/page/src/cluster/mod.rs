@@ -99,6 +99,8 @@ pub struct Cluster<'store, B> {
 struct Run {
     /// Inputs that the worker has not confirmed yet.
     unconfirmed: VecDeque<Input>,
+    /// Those of them with which the page does a step.
+    moves: Vec<Input>,
     /// The number of inputs that it has confirmed.
     confirmed: u64,
     /// How far the world or its replay has come, in microseconds of world time.

@@ -216,7 +216,9 @@ impl<B: Browser> Cluster<'_, B> {
 
     /// Keeps what has not reached the open cluster yet.
     pub(super) fn park(&mut self) {
-        let unconfirmed = self.run.unconfirmed.drain(..).map(Held::Input);
+        // Another tab may do a step before the learner returns.
+        let unconfirmed =
+            self.run.unconfirmed.drain(..).filter(|input| !self.run.moves.contains(input)).map(Held::Input);
         let held: Vec<Held> = unconfirmed.chain(self.held.drain(..)).filter(Held::outlasts_replay).collect();
         let queue = std::mem::take(&mut self.queue);
 

@@ -94,8 +94,12 @@ impl<B: Browser> Cluster<'_, B> {
 
     /// Gives an input with which the page does a step. An outdated tab catches up instead, because the step may be done.
     pub(crate) fn make_move(&mut self, input: Input) {
+        if !self.keeper.may_write() {
+            return self.hold(Held::Move(input));
+        }
+
+        self.run.moves.push(input.clone());
         match input {
-            _ if !self.keeper.may_write() => self.hold(Held::Move(input)),
             Input::Submit { text, .. } => self.submit(text),
             _ => self.input(input),
         }

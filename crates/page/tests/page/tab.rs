@@ -340,13 +340,20 @@ impl saving::Tab<'static, &'static Profile> for Tab {
 
     async fn lock(&self, id: &str, claim: Claim) -> bool {
         let holder = || self.browser.tabs().into_iter().find(|tab| tab.lock.borrow().as_deref() == Some(id));
-        if let Some(other) = holder().filter(|_| !self.browser.has_no_locks.get()) {
+        if holder().is_some() && !self.browser.has_no_locks.get() {
             if claim == Claim::IfFree {
                 return false;
             }
-            other.is_lock_wanted.set(true);
-            other.act(Core::store_soon);
-            std::future::poll_fn(|_| if holder().is_some() { Poll::Pending } else { Poll::Ready(()) }).await;
+
+            // Unlike in a browser, there is no queue, so the other tab can take the lock again, and is then asked again.
+            let ask = |_: &mut Context| {
+                let Some(other) = holder() else { return Poll::Ready(()) };
+                if !other.is_lock_wanted.replace(true) {
+                    other.act(Core::store_soon);
+                }
+                Poll::Pending
+            };
+            std::future::poll_fn(ask).await;
         }
 
         self.lock.replace(Some(id.to_owned()));
