@@ -222,6 +222,13 @@ impl<B: Browser> Cluster<'_, B> {
 
     /// Continues with the stored session if the page has waited for it, or if another tab has changed it.
     fn take_stored(&mut self, round: Round) {
+        // The world has confirmed an input since the round read the session. The next round stores it first.
+        if let (Ok(Some(found)), Some(own)) = (&round.stored, self.store.posted(&round.id))
+            && own.entry.digest != found.entry.digest
+        {
+            return self.store_soon();
+        }
+
         let stored = round.stored.and_then(|draft| draft.map(Keeper::of_draft).transpose());
         let was_awaited = self.keeper.standing == Standing::Awaited;
         if let Some(reason) = stored.as_ref().err().filter(|_| was_awaited && self.entry().inputs > 0) {
