@@ -141,7 +141,7 @@ mod build {
     use super::{LabEntry, NoteEntry, Remedy, StepEntry, Syllabus};
     use crate::drill::Drill;
     use crate::site::ESSAY;
-    use crate::spotlight::{ETCD, named};
+    use crate::spotlight::{ETCD, Target, named};
     use crate::step::Step;
     use crate::{Lab, Move, Note, folder::Content};
     use protocol::decisions::{COMPONENTS, Component};
@@ -194,13 +194,15 @@ mod build {
         }
 
         fn introduction(&self, component: Component) -> Option<(Component, String)> {
-            let part = match component {
-                Component::Etcd => named(ETCD),
-                Component::Program(program) => program.all(),
-                Component::Dns => named("coredns"),
+            let is_component = |target: &Target| match (component, target) {
+                (Component::Program(program), Target::Part(part)) => part.program() == Some(program),
+                (Component::Etcd, _) => target.contains(&named(ETCD)),
+                (Component::Dns, _) => target.contains(&named("coredns")),
+                _ => false,
             };
+
             let (_, essay) = self.notes.iter().find(|(_, note)| ESSAY.strip_prefix("notes/") == Some(&note.slug))?;
-            let step = essay.steps().into_iter().find(|step| step.spotlight.contains(&part))?;
+            let step = essay.steps().into_iter().find(|step| step.spotlight.targets.iter().any(is_component))?;
             Some((component, step.task.id.clone()))
         }
 

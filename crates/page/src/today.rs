@@ -24,7 +24,7 @@ const MILLISECONDS_PER_DAY: u64 = 86_400_000;
 
 /// Whether the visitor has done anything that Today builds on. It parses nothing, because the first paint asks.
 pub fn is_returning(store: &dyn Records) -> bool {
-    let kinds = [Kind::Learning, Kind::Labs, Kind::Drills, Kind::Exams, Kind::IncidentResults];
+    let kinds = [Kind::Learning, Kind::Levels, Kind::Labs, Kind::Drills, Kind::Exams, Kind::IncidentResults];
     kinds.into_iter().any(|kind| !store.record(kind).is_empty())
 }
 

@@ -53,7 +53,7 @@ pub fn page(context: &Context<'_>, content: &Content) -> String {
     let hint = hint(
         "New here?",
         "Build a cluster, part by part",
-        "Do the job of each component by hand, then start the real one. It takes about half an hour.",
+        "Do the job of each component by hand, then start the real one. It takes about 45 minutes.",
         &format!("<a class=\"button primary\" href=\"{base}{ESSAY}\">Learn how Kubernetes works</a>"),
         "Or explore: click any part of this cluster, or break it.",
     );

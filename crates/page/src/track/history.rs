@@ -200,7 +200,7 @@ impl<'a> TrackProgress<'a> {
         items.any(|(item, standing)| item.kind() == ItemKind::Trial && *standing == Standing::Alone)
     }
 
-    /// Such as `3 of 16 done, 1 of them alone · 2 only seen`; `None` before the learner has begun.
+    /// Such as `3 of 16 done, 1 alone · 2 only seen`; `None` before the learner has begun.
     pub fn summary(&self) -> Option<String> {
         let done = self.count(Standing::is_done);
         let alone = self.count(|standing| standing == Standing::Alone);

@@ -11,7 +11,7 @@ const TODAY: u32 = 100;
 const SYLLABUS: &str = "drill\ta/put\tetcdctl\ttrue\ndrill\ta/get\tetcdctl\ttrue\ndrill\tb/run\tkubectl\ttrue\n\
     task\tsmall\tS\tlabs/small\tT\ntask\tlarge\tS\tlabs/large\tT\ntask\tsolved\tS\tlabs/other\tT\n\
     fault\ttaint\tS\tlabs/taints\tT\nfault\tdns\tS\tnotes/dns\tT\n\
-    note\ta\tA\trun=b/run\tedit\tend\nlab\tb\tB\t5\nlab\tlong\tL\t20\nquestion\tq\tQ\n";
+    note\ta\tA\trun=b/run\tedit\tend\nlab\tb\tB\t2\nlab\tlong\tL\t20\nquestion\tq\tQ\n";
 
 /// Looks at what these records say about a course.
 pub fn with_history<T>(course: &Course, records: &[(Kind, &str)], look: impl FnOnce(History<'_>) -> T) -> T {
@@ -21,7 +21,7 @@ pub fn with_history<T>(course: &Course, records: &[(Kind, &str)], look: impl FnO
         let head = if *kind == Kind::Labs { "kubarium-progress 1\n" } else { "" };
         store.set_record(*kind, format!("{head}{text}"));
     }
-    assert_eq!(is_returning(&store), records.iter().any(|(kind, _)| *kind != Kind::Levels));
+    assert_eq!(is_returning(&store), records.iter().any(|(kind, text)| *kind == Kind::Labs || !text.is_empty()));
 
     look(History::read(&store, course))
 }
