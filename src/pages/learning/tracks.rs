@@ -135,6 +135,9 @@ fn progress_bar(progress: &TrackProgress<'_>) -> Option<impl IntoView + use<>> {
 
     // The text beside the bar says the same.
     Some(view! {
-        <p class="track-progress segmented"><span class="segments" aria-hidden="true">{segments}</span><span>{summary}</span></p>
+        <p class="track-progress segmented">
+            <span class="segments" aria-hidden="true">{segments}</span>
+            <span>{summary}</span>
+        </p>
     })
 }

@@ -24,7 +24,8 @@ pub fn write(context: &Context<'_>, content: &Content, index: &Index, folder: &P
     let base = context.base;
     let learn = with_islands(context, |page| {
         format!(
-            "{}<h2 class=\"index-title\">Look up a subject <a href=\"{base}notes\">All notes with summaries</a></h2>{}{}",
+            "{}<h2 class=\"index-title\">Look up a subject <a href=\"{base}notes\">All notes with \
+             summaries</a></h2>{}{}",
             tracks::overview(page, content, &index_head(&LEARN)),
             main_notes(index, base),
             subjects(index, base) + &footer(base)

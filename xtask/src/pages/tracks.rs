@@ -70,7 +70,8 @@ pub fn overview(context: &Context<'_>, content: &Content, head: &str) -> String 
     let legend = standings.map(|it| format!("<li class=\"standing {}\">{}</li>", it.class(), it.words())).concat();
     let resume = resume(context);
     let cluster = format!(
-        "<figure class=\"mastery\"><div{}>{}</div><figcaption><ul aria-label=\"Legend\">{legend}</ul></figcaption></figure>",
+        "<figure class=\"mastery\"><div{}>{}</div><figcaption><ul \
+         aria-label=\"Legend\">{legend}</ul></figcaption></figure>",
         context.island(Island::Mastery),
         mastery::markup(base, |_| Standing::New),
     );
@@ -86,9 +87,10 @@ pub fn overview(context: &Context<'_>, content: &Content, head: &str) -> String 
 
     format!(
         "<div class=\"overview\"><div>{head}{resume}{cluster}</div><div><ol class=\"tiles path\" aria-label=\"The \
-         path\">{}</ol><p class=\"shortcuts\"><span>Never used a terminal? <a href=\"{base}tracks/from-zero\">Start with \
-         the shell</a></span> <span>Only want a look around? <a href=\"{base}tour\">Take the tour</a></span></p></div>\
-         </div><h2 class=\"index-title\">Beside the path</h2><ul class=\"tiles pictured side-roads\">{side_roads}</ul>",
+         path\">{}</ol><p class=\"shortcuts\"><span>Never used a terminal? <a href=\"{base}tracks/from-zero\">Start \
+         with the shell</a></span> <span>Only want a look around? <a href=\"{base}tour\">Take the tour</a>\
+         </span></p></div></div><h2 class=\"index-title\">Beside the path</h2><ul \
+         class=\"tiles pictured side-roads\">{side_roads}</ul>",
         path(context, content),
     )
 }
