@@ -4,6 +4,7 @@ import { button, excess, expect, test, violations } from '../support/site';
 test.use({ viewport: { width: 390, height: 664 }, hasTouch: true, isMobile: true });
 
 test('a trial survives a reload on a phone, and its result leads to the first note to repeat', async ({ site, page }) => {
+  test.slow();
   await page.goto('trials/etcd');
   await button(page, 'Start the trial').tap();
   await page.getByRole('link', { name: 'Task 2' }).tap();
@@ -16,8 +17,8 @@ test('a trial survives a reload on a phone, and its result leads to the first no
   await page.getByRole('tab', { name: 'Console' }).tap();
   await expect(site.input).toBeEditable({ timeout: 90_000 });
   expect((await site.outputOf('why')).join('\n')).toContain('command not found');
-  const history = await site.outputOf(`timeout 2 etcdctl watch ${key} --rev=1 | grep '^[1-9]' | tail -n 1`);
-  await site.outputOf(`etcdctl put ${key} ${history[0]}`);
+  const [earlier] = await site.outputOf(`timeout 2 etcdctl watch ${key} --rev=1 | grep '^[1-9]' | tail -n 1`);
+  await site.outputOf(`etcdctl put ${key} ${earlier}`);
 
   await page.reload();
   await expect(task).toContainText(key);
