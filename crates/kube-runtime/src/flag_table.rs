@@ -49,8 +49,9 @@ pub fn flags(component: &str) -> impl Iterator<Item = Flag> {
     TABLE.lines().filter_map(parse_line).flatten()
 }
 
-/// Finds a flag of a component by its name without hyphens.
+/// Finds a flag of a component by its name without hyphens. An underscore in the name counts as a hyphen.
 pub fn find(component: &str, name: &str) -> Option<Flag> {
+    let name = name.replace('_', "-");
     flags(component).find(|flag| flag.name == name)
 }
 

@@ -80,7 +80,9 @@ impl Program {
                 None if !known.needs_value() => "true",
                 None => words.next().ok_or_else(|| format!("flag needs an argument: --{name}"))?,
             };
-            known.check(value).map_err(|why| format!("invalid argument {value:?} for \"--{name}\" flag: {why}"))?;
+            known
+                .check(value)
+                .map_err(|why| format!("invalid argument {value:?} for \"--{}\" flag: {why}", known.name))?;
         }
         Ok(())
     }
@@ -102,6 +104,7 @@ mod tests {
     fn invalid_flags_are_reported_with_the_real_messages() {
         check("kube-scheduler --leader-elect --bind-address=127.0.0.1", Ok(()));
         check("kube-scheduler --kubeconfig /etc/kubernetes/scheduler.conf", Ok(()));
+        check("kube-scheduler --leader_elect --bind_address 127.0.0.1", Ok(()));
         check("kube-scheduler --leader-elekt=true", Err("unknown flag: --leader-elekt"));
         check("kube-scheduler -v=2 -leader-elect", Err("unknown shorthand flag: 'l' in -leader-elect"));
         check("kube-scheduler --kubeconfig", Err("flag needs an argument: --kubeconfig"));

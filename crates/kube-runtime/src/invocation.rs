@@ -45,7 +45,7 @@ impl Invocation {
     /// All values of a flag that can be repeated, or list several with commas.
     pub fn list(&self, name: &str) -> Vec<&str> {
         let words: Vec<&str> = self.arguments.iter().map(String::as_str).collect();
-        let value = |at: usize| match words[at].strip_prefix("--")?.strip_prefix(name)? {
+        let value = |at: usize| match after_flag(words[at], name)? {
             "" => words.get(at + 1).copied(),
             rest => rest.strip_prefix('='),
         };
@@ -58,7 +58,7 @@ impl Invocation {
 
     /// The value of a flag that is true if it has none.
     pub fn switch(&self, name: &str) -> Option<bool> {
-        self.arguments.iter().rev().find_map(|word| match word.strip_prefix("--")?.strip_prefix(name)? {
+        self.arguments.iter().rev().find_map(|word| match after_flag(word, name)? {
             "" => Some(true),
             rest => Some(rest.strip_prefix('=')?.starts_with(['t', 'T', '1'])),
         })
@@ -162,9 +162,14 @@ fn beneath<'a>(path: &'a str, folder: &str) -> Option<&'a str> {
 
 /// The value of a flag on a command line. It can be the next word.
 pub fn value_of<'a>(words: &[&'a str], name: &str) -> Option<&'a str> {
-    let at = words.iter().rposition(|word| {
-        let flag = word.strip_prefix("--").and_then(|flag| flag.strip_prefix(name));
-        flag.is_some_and(|rest| rest.is_empty() || rest.starts_with('='))
-    })?;
+    let at = words.iter().rposition(|word| after_flag(word, name).is_some())?;
     words[at].split_once('=').map(|(_, value)| value).or_else(|| words.get(at + 1).copied())
+}
+
+/// The rest of a word that is the flag with this name: nothing, or `=` and a value. The components read an underscore in
+/// a name as a hyphen (`component-base/cli/flag`, `WordSepNormalizeFunc`).
+pub fn after_flag<'a>(word: &'a str, name: &str) -> Option<&'a str> {
+    let (typed, rest) = word.strip_prefix("--")?.split_at_checked(name.len())?;
+    let is_same = typed.bytes().zip(name.bytes()).all(|pair| pair.0 == pair.1 || pair == (b'_', b'-'));
+    (is_same && (rest.is_empty() || rest.starts_with('='))).then_some(rest)
 }

@@ -192,7 +192,7 @@ pub fn of_command_line(words: &[&str]) -> Vec<String> {
             && !matches!(marks.of(name), Mark::Gap(Gap { when: When::Only(_), .. }))
             && !HAVE_DEFAULTS.contains(&name)
     };
-    let is_given = |name: &str| words.iter().any(|word| word.trim_start_matches('-').split('=').next() == Some(name));
+    let is_given = |name: &str| words.iter().any(|word| kube_runtime::invocation::after_flag(word, name).is_some());
     let starts = words.iter().filter_map(|word| word.strip_prefix("--")?.split('=').next()).all(exists);
     let gone = usual.filter(|name| starts && is_built_in(name) && !is_given(name));
     let gone = gone.map(|name| removal(&format!("the flag --{name} of {program}")));
@@ -216,7 +216,8 @@ fn marked_name<'a>(program: &str, name: &'a str) -> &'a str {
 }
 
 fn has_flag(program: &str, name: &str) -> bool {
-    flag_names(program).is_none_or(|all| all.contains(&marked_name(program, name)))
+    kube_runtime::flag_table::find(program, name).is_some()
+        || flag_names(program).is_none_or(|all| all.contains(&marked_name(program, name)))
 }
 
 /// The notices for the flags that a program is given.

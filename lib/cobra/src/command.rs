@@ -27,6 +27,8 @@ pub struct Command<R: 'static> {
     pub children: &'static [&'static Self],
     pub run: Option<R>,
     pub versions: Versions,
+    /// Whether `_` counts as `-` in the names of its flags and those of its subcommands (`SetGlobalNormalizationFunc`).
+    pub accepts_underscores: bool,
 }
 
 impl<R: Copy> Command<R> {
@@ -63,7 +65,12 @@ impl<R: Copy> Command<R> {
             children,
             run: None,
             versions: Versions::ALL,
+            accepts_underscores: false,
         }
+    }
+
+    pub const fn accepting_underscores(self) -> Self {
+        Self { accepts_underscores: true, ..self }
     }
 
     pub const fn aliases(self, aliases: &'static [&'static str]) -> Self {

@@ -93,6 +93,7 @@ impl<R: Copy> Found<R> {
     pub fn unparsed(&self) -> Flags {
         let mut flags = Flags::of(self.command.local_flags().chain([&HELP_FLAG]).collect::<Vec<&Flag>>());
         self.chain.iter().rev().skip(1).for_each(|parent| flags.inherit(parent.persistent));
+        flags.accepts_underscores = self.chain.iter().any(|command| command.accepts_underscores);
         flags
     }
 

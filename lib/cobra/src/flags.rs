@@ -22,6 +22,7 @@ pub struct Flags {
     given: Vec<(&'static Flag, String)>,
     /// The flags that lost their default to an invalid value.
     zeroed: Vec<&'static str>,
+    pub(crate) accepts_underscores: bool,
     /// The words that are neither flags nor their values.
     pub args: Vec<String>,
     /// The number of `args` before `--`, if there is one.
@@ -31,7 +32,15 @@ pub struct Flags {
 impl Flags {
     /// These flags with their defaults.
     pub fn of(known: Vec<&'static Flag>) -> Self {
-        Self { own: known.len(), known, given: Vec::new(), zeroed: Vec::new(), args: Vec::new(), dash: None }
+        Self {
+            own: known.len(),
+            known,
+            given: Vec::new(),
+            zeroed: Vec::new(),
+            accepts_underscores: false,
+            args: Vec::new(),
+            dash: None,
+        }
     }
 
     /// Adds the flags of a parent, except those whose name is taken.
@@ -65,6 +74,9 @@ impl Flags {
     }
 
     fn named(&self, name: &str) -> Option<&'static Flag> {
+        if self.accepts_underscores && name.contains('_') {
+            return self.named(&name.replace('_', "-"));
+        }
         self.known.iter().copied().find(|flag| flag.name == name)
     }
 

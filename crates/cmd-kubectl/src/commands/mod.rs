@@ -103,6 +103,7 @@ pub static ROOT: Command = Command::group(
     ],
 )
 .persistent(&kube_client::GLOBAL_FLAGS)
+.accepting_underscores()
 .long(
     "kubectl talks to the control plane of a Kubernetes cluster.\n\n Find more information at: \
      https://kubernetes.io/docs/reference/kubectl/",

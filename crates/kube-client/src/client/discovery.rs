@@ -271,9 +271,9 @@ impl Discovery {
     pub async fn of_kind(&self, api_version: &str, kind: &str) -> Result<Option<Rc<Resource>>, Failure> {
         let look = || {
             let resources = self.resources.borrow();
-            // If the case of the kind is wrong, the resource is still found, and the server returns the error.
+            // A kind in lowercase also finds its resource, and the server returns the error.
             let fits = |exact: bool| {
-                let same = |known: &str| if exact { known == kind } else { known.eq_ignore_ascii_case(kind) };
+                let same = |known: &str| if exact { known == kind } else { known.to_lowercase() == kind };
                 resources.iter().find(|r| r.api_version() == api_version && same(&r.kind)).cloned()
             };
             fits(true).or_else(|| fits(false))

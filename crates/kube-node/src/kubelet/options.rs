@@ -4,7 +4,7 @@
 use super::startup::{Disk, Failure, failed};
 use json::{Value, json};
 use kube_runtime::feature_gates;
-use kube_runtime::invocation::value_of;
+use kube_runtime::invocation::{after_flag, value_of};
 
 /// The form of a flag's value.
 #[derive(Clone, Copy)]
@@ -49,7 +49,7 @@ const FLAGS: [(&str, &str, Form); 24] = [
 /// The value of a flag as a setting; `None` if the command line does not contain it.
 fn setting(words: &[&str], flag: &str, form: Form) -> Option<Value> {
     if let Form::Switch = form {
-        let own = |word: &&str| word.strip_prefix("--").is_some_and(|word| word.split('=').next() == Some(flag));
+        let own = |word: &&str| after_flag(word, flag).is_some();
         let value = words.iter().copied().rfind(own)?.split_once('=').map_or("true", |(_, value)| value);
         return Some(value.starts_with(['t', 'T', '1']).into());
     }

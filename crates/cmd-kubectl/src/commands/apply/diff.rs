@@ -143,6 +143,7 @@ async fn states(one: &One<'_>, object: Value) -> Result<(Value, Value), Failure>
     if patch == json!({}) {
         return Ok((live.clone(), live));
     }
+    one.check_kind(&wanted, &live, &patch)?;
     patch["metadata"].make_object().insert("resourceVersion", live["metadata"]["resourceVersion"].clone());
     let (kind, text) = one.patch(&patch);
     match client.send("PATCH", &format!("{path}?{pairs}"), Body::Patch(kind, text)).await {

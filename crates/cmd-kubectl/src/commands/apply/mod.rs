@@ -274,6 +274,10 @@ impl One<'_> {
         if patch == json!({}) {
             return Ok(Outcome { object: current, done: "unchanged" });
         }
+        if self.dry.is_sent() {
+            self.check_kind(&modified, &current, &patch)
+                .map_err(|failure| failure.while_doing(&self.applying("", &modified), self.source))?;
+        }
         let before = current.clone();
         let object = match self.patched(&path, current, &patch).await {
             Err(failure) if self.cli.flags.bool("force") && matches!(failure.reason(), "Conflict" | "Invalid") => {
@@ -327,17 +331,52 @@ impl One<'_> {
             Ok(object) => Ok(object),
             Err(failure @ Failure::Url { .. }) => Err(failure),
             Err(failure) => {
-                let name = current["metadata"]["name"].text();
-                let about = format!(
-                    "applying patch:\n{text}\nto:\nResource: {}, GroupVersionKind: {}\nName: {}, Namespace: {}\nfor:",
-                    go_compat::quote(&self.resource.gvr()),
-                    go_compat::quote(&self.resource.gvk()),
-                    go_compat::quote(name),
-                    go_compat::quote(self.namespace)
-                );
+                let about = self.applying(&text, &current);
                 Err(failure.while_doing("patching", self.source).while_doing(&about, self.source))
             }
         }
+    }
+
+    /// The action in the error of a patch for an object.
+    fn applying(&self, patch: &str, object: &Value) -> String {
+        format!(
+            "applying patch:\n{patch}\nto:\nResource: {}, GroupVersionKind: {}\nName: {}, Namespace: {}\nfor:",
+            go_compat::quote(&self.resource.gvr()),
+            go_compat::quote(&self.resource.gvk().replace(&*self.resource.kind, object["kind"].text())),
+            go_compat::quote(object["metadata"]["name"].text()),
+            go_compat::quote(self.namespace)
+        )
+    }
+
+    /// Refuses a patch that changes the kind, as that of a manifest with `kind: deployment` does.
+    fn check_kind(&self, wanted: &Value, live: &Value, patch: &Value) -> Result<(), Failure> {
+        if wanted["kind"] == live["kind"] {
+            return Ok(());
+        }
+
+        let message = format!(
+            "creating patch with:\noriginal:\n{}\nmodified:\n{}\n\ncurrent:\n{}\n\nfor:: precondition failed for: {}",
+            live["metadata"]["annotations"][LAST_APPLIED].text(),
+            go_compat::go_json::compact(wanted),
+            go_compat::go_json::compact(live),
+            as_in_go(patch)
+        );
+        Err(Failure::plain(message).while_doing("patching", self.source))
+    }
+}
+
+/// A value as Go's `%v` prints it.
+fn as_in_go(value: &Value) -> String {
+    match value {
+        Value::Null => "<nil>".to_owned(),
+        Value::String(_) => value.text().to_owned(),
+        Value::Array(items) => format!("[{}]", items.iter().map(as_in_go).collect::<Vec<_>>().join(" ")),
+        Value::Object(fields) => {
+            let mut pairs: Vec<String> = fields.iter().map(|(name, it)| format!("{name}:{}", as_in_go(it))).collect();
+            pairs.sort();
+            format!("map[{}]", pairs.join(" "))
+        }
+        _ => value.to_string(),
     }
 }
 
