@@ -137,12 +137,18 @@ async fn documents(cli: &Cli, is_checked: bool, failures: &mut Vec<Failure>) -> 
         }
         objects.into_iter().for_each(|object| flatten(object, &source, is_checked, &mut found, failures));
         if let Some(why) = why {
+            if why.ends_with("exceeded max depth of 10000") || why.ends_with("excessive aliasing") {
+                cli.process.notice(LARGE_YAML);
+            }
             let place = if why.starts_with("yaml: ") { "error converting YAML to JSON: " } else { "" };
             failures.push(Failure::plain(format!("error parsing {source}: {place}{why}")));
         }
     }
     Ok(found)
 }
+
+const LARGE_YAML: &str = "Kubarium reads YAML with up to 200 levels and 200,000 values, while the real kubectl allows \
+    more: the document is rejected; make it smaller.";
 
 /// The maximum number of redirects.
 const REDIRECTS: usize = 10;

@@ -12,6 +12,3 @@ mod toml;
 
 pub use containerd::{Containerd, containerd_config};
 pub use systemd::Systemd;
-
-/// The number of lines that the log of a container keeps.
-const LOG_LINES: usize = 500;

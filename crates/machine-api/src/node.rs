@@ -326,6 +326,25 @@ pub struct Container {
     pub started: u64,
     /// The time of its end, and its exit code; `None` while it runs.
     pub exit: Option<(u64, i64)>,
+    /// The number of lines that its log still has, if it has lost older ones.
+    pub remaining_lines: Option<usize>,
+}
+
+/// The most bytes in the log of a container. Forks and checkpoints copy every log, so a real node keeps much more.
+pub const LOG_BYTES: usize = 256 << 10;
+
+impl Container {
+    /// The notice for a reader of its whole log, or of its last lines, who misses some of them.
+    pub fn log_notice(&self, last_lines: Option<usize>) -> Option<String> {
+        self.remaining_lines.filter(|remaining| last_lines.is_none_or(|wanted| wanted > *remaining))?;
+        Some(format!(
+            "Kubarium keeps only the last {} KiB of a container's log, while a real kubelet keeps 10 MiB: the oldest \
+             lines of {} in the pod {} are gone; write longer output to a file.",
+            LOG_BYTES >> 10,
+            self.name,
+            self.pod.name
+        ))
+    }
 }
 
 /// The sandbox of a pod.

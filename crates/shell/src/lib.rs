@@ -13,6 +13,7 @@ mod grammar;
 mod interp;
 mod io;
 mod lazy;
+mod limits;
 mod notices;
 pub mod options;
 mod order;

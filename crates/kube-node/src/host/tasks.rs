@@ -3,33 +3,34 @@
 
 use super::traffic::Origin;
 use super::{Host, Running};
-use crate::LOG_LINES;
 use container_api::{Channel, Event, Packet, PacketAnswer, PacketRequest, Task};
 use kube_runtime::Msg;
 use kube_runtime::addresses::SHIMS;
 use kube_runtime::client::Out;
 use kube_runtime::host::{Container, Exec, HostMsg};
+use machine_api::node::LOG_BYTES;
 use net::Bytes;
 use sim::{Micros, NodeId};
 use std::sync::Arc;
 
 /// The id of a container's first process.
 const FIRST: u64 = 0;
-/// The length in bytes at which a line that has no end yet goes to the log.
-const LINE_MAX: usize = 64 << 10;
+/// This many lines at once are a flood.
+const FLOOD_LINES: usize = 500;
 
 /// Adds output to the unfinished line, and returns the messages for the log. Each is a line, except that a flood is one
-/// message with as many lines as a log keeps.
+/// message. A line without an end waits until it is longer than a log.
 fn complete_lines(partial: &mut String, text: &str) -> Vec<String> {
     partial.push_str(text);
     let Some(end) = partial.rfind('\n') else {
-        return (partial.len() >= LINE_MAX).then(|| std::mem::take(partial)).into_iter().collect();
+        return (partial.len() >= LOG_BYTES).then(|| std::mem::take(partial)).into_iter().collect();
     };
-    let mut lines: Vec<&str> =
-        partial[..end].rsplit('\n').take(LOG_LINES).map(|line| line.trim_end_matches('\r')).collect();
-    lines.reverse();
-    let messages =
-        if lines.len() == LOG_LINES { vec![lines.join("\n")] } else { lines.into_iter().map(str::to_owned).collect() };
+
+    let lines = partial[..end].split('\n');
+    let messages = match lines.clone().nth(FLOOD_LINES - 1) {
+        Some(_) => vec![partial[..end].trim_end_matches('\r').replace("\r\n", "\n")],
+        None => lines.map(|line| line.trim_end_matches('\r').to_owned()).collect(),
+    };
     partial.drain(..=end);
     messages
 }

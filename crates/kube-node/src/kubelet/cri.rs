@@ -82,6 +82,7 @@ impl Kubelet {
             image_id: image_id(&one.image),
             started: one.started.0,
             exit: one.exit(now).map(|(at, code)| (at.0, code)),
+            remaining_lines: one.printed.remaining_lines(),
         };
         let mut containers: Vec<node::Container> = self.all_containers().map(container).collect();
         containers.sort_by_key(|container| std::cmp::Reverse(container.started));

@@ -73,7 +73,7 @@ impl Kubelet {
     /// such a server.
     pub(super) fn log_of(&self, uid: &str, container: &Container, now: Time) -> Vec<(Time, String)> {
         let spec = self.workers.get(uid).and_then(|worker| Some((worker, worker.container(&container.name)?)));
-        let mut log = container.log(now);
+        let mut log = container.printed.lines(|at| at <= now);
         if let Some((worker, spec)) = spec {
             let (command, args) = (string_list(spec, "command"), string_list(spec, "args"));
             let words = Command { image: &container.image, command: &command, args: &args, env: &[] }.words();
@@ -134,8 +134,7 @@ impl Kubelet {
                 out.send(follower.client, Msg::End { id: follower.id });
                 return false;
             };
-            let mut lines = container.log(now);
-            lines.retain(|(at, _)| *at > follower.told_until);
+            let lines = container.printed.lines(|at| at > follower.told_until && at <= now);
             follower.told_until = now;
             if !lines.is_empty() {
                 let text = lines.iter().map(|(at, line)| line_of(*at, line, follower.timestamps, clock)).collect();

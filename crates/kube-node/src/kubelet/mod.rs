@@ -30,6 +30,7 @@ mod network;
 mod network_plugins;
 mod node;
 mod options;
+mod output;
 mod plugins;
 mod probes;
 mod profiles;

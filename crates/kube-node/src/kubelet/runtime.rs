@@ -1,13 +1,13 @@
 //! The container runtime as the kubelet uses it through the CRI: sandboxes, containers, images. The host runs the
 //! programs in the containers.
 
+use super::output::Output;
 use super::resize::Pending;
 use container_api::{Command, Missing, Rest};
 use json::Text;
 use kube_api::Object;
 use sim::{Micros, NodeId, Time};
 use sorted::SortedMap;
-use std::collections::VecDeque;
 use std::sync::Arc;
 
 /// How long a process takes to end after SIGTERM.
@@ -44,8 +44,7 @@ pub(super) struct Container {
     pub(super) sockets: Vec<crate::listeners::Socket>,
     /// The last message to the host about it.
     pub(super) sent: Option<Arc<kube_runtime::host::Container>>,
-    /// The output with its times.
-    printed: VecDeque<(Time, String)>,
+    pub(super) printed: Output,
     /// Whether it has to be restarted to get its new resources.
     pub(super) is_resized: bool,
     /// When its process is killed, if it has not ended after SIGTERM.
@@ -107,11 +106,6 @@ impl Container {
     /// Whether its first process only waits, so that it does not have to run.
     pub(super) fn is_idle(&self) -> bool {
         self.rest.is_some()
-    }
-
-    /// Its output: the time and the line.
-    pub(super) fn log(&self, now: Time) -> Vec<(Time, String)> {
-        self.printed.iter().filter(|(at, _)| *at <= now).cloned().collect()
     }
 }
 
@@ -316,7 +310,7 @@ impl Runtime {
             process,
             sockets: Vec::new(),
             sent: None,
-            printed: VecDeque::new(),
+            printed: Output::default(),
             is_resized: false,
             kill_at: None,
         });
@@ -405,11 +399,8 @@ impl Runtime {
         let Some(container) = self.last_with_process(process) else { return };
         for line in lines {
             // All lines have different times, so that a follower can distinguish them.
-            let at = container.printed.back().map_or(now, |(last, _)| now.max(*last + Micros(1)));
-            container.printed.push_back((at, line.clone()));
-            if container.printed.len() > crate::LOG_LINES {
-                container.printed.pop_front();
-            }
+            let at = container.printed.latest().map_or(now, |last| now.max(last + Micros(1)));
+            container.printed.add(at, line);
         }
     }
 
@@ -427,12 +418,8 @@ impl Runtime {
 
     /// Stores lines from the host that a container has written.
     pub(super) fn log_written(&mut self, id: &str, now: Time, lines: &str) {
-        let Some(container) = self.by_id(id) else { return };
-        for line in lines.split('\n') {
-            container.printed.push_back((now, line.to_owned()));
-            if container.printed.len() > crate::LOG_LINES {
-                container.printed.pop_front();
-            }
+        if let Some(container) = self.by_id(id) {
+            container.printed.add(now, lines);
         }
     }
 

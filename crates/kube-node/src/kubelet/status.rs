@@ -219,7 +219,7 @@ fn terminated(place: &Place, spec: &Value, container: &Container, (at, code): (T
     let mut terminated = json!({ "exitCode": code, "reason": container.reason.unwrap_or(by_code) });
     let wants_log = spec["terminationMessagePolicy"] == "FallbackToLogsOnError" && code != 0;
     let message = match container.message.is_empty() && wants_log {
-        true => last_lines(&container.log(place.now)),
+        true => last_lines(&container.printed.lines(|at| at <= place.now)),
         false => container.message.clone(),
     };
     if !message.is_empty() {

@@ -6,6 +6,7 @@ use super::ast::{
 };
 use super::error::ParseError;
 use super::lexer::{Pending, Token, is_name};
+use crate::limits::Limit;
 use std::rc::Rc;
 
 /// The maximum nesting depth of commands. Deeper ones are rejected, because they could overflow the stack.
@@ -106,6 +107,7 @@ impl Parser {
     pub(super) fn enter(&mut self) -> Parsed<()> {
         self.depth += 1;
         if self.depth > MAX_DEPTH {
+            Limit::Nesting.report();
             return Err(ParseError::other("syntax error: commands are nested too deeply", self.line));
         }
         Ok(())

@@ -8,6 +8,7 @@ use super::shell::{Called, Dialect, MAX_NESTING, Shell};
 use super::{Flow, Ran};
 use crate::grammar::ast::{AssignValue, Assignment, Function, Part, Redirect, Simple, Word};
 use crate::grammar::{Parser, is_name};
+use crate::limits::Limit;
 use crate::os::future::LocalBoxFuture;
 use crate::os::loader;
 use crate::os::process::{Process, Signal, SpawnError, Spec, Stdio, start};
@@ -264,6 +265,7 @@ impl Shell {
         Box::pin(async move {
             if self.nesting.get() >= MAX_NESTING {
                 let name = &function.name;
+                Limit::Nesting.report();
                 self.complain(io, &format!("{name}: maximum function nesting level exceeded ({MAX_NESTING})"));
                 return Err(Flow::Abort(1));
             }

@@ -5,6 +5,7 @@ use super::script::Step;
 use super::shell::{MAX_NESTING, Shell};
 use super::{Flow, Ran};
 use crate::grammar::ast::{CaseArm, CaseEnd, Command, Kind, List, Word};
+use crate::limits::Limit;
 use crate::os::future::LocalBoxFuture;
 use std::rc::Rc;
 
@@ -18,6 +19,7 @@ impl Shell {
                 return self.simple(simple, &command.redirects, io, false).await;
             }
             if self.nesting.get() >= MAX_NESTING {
+                Limit::Nesting.report();
                 self.complain(io, &format!("maximum nesting level exceeded ({MAX_NESTING})"));
                 return Err(Flow::Abort(1));
             }

@@ -7,6 +7,7 @@ use super::shell::Shell;
 use super::{Flow, Ran};
 use crate::grammar::ast::{Command, Item, Kind, Link, List, Pipeline, TimeFormat};
 use crate::io::pipe;
+use crate::limits::Limit;
 use crate::os::future::LocalBoxFuture;
 use crate::os::process::{Child, Signal, SpawnError};
 use std::rc::Rc;
@@ -129,6 +130,7 @@ impl Shell {
     /// with `shopt -s lastpipe`.
     async fn concurrent(&self, commands: &[Rc<Command>], io: &Io) -> Result<(i32, Vec<i32>), Flow> {
         if commands.len() > MAX_PIPELINE {
+            Limit::Pipeline.report();
             return Err(self.cannot_fork(SpawnError::TooMany, io));
         }
         let group = Some(self.process.record.group.get());

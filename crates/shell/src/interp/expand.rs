@@ -9,6 +9,7 @@ use super::{brace, glob};
 use crate::grammar::ast::{Kind, List, Part, Redirect, Target, Word};
 use crate::grammar::{Parser, arith};
 use crate::io::{Capture, Reader, pipe};
+use crate::limits::Limit;
 use crate::os::future::LocalBoxFuture;
 use std::rc::Rc;
 
@@ -41,6 +42,7 @@ impl Shell {
         let mut size = 0;
         for word in words {
             let Some(expanded) = brace::expand(word) else {
+                Limit::Words.report();
                 self.complain(io, &format!("brace expansion: more than {} words", brace::MAX_WORDS));
                 return Err(Flow::Abort(1));
             };
@@ -49,6 +51,7 @@ impl Shell {
                 self.word_fields(&word, io, &mut out).await?;
                 size += out[start..].iter().map(|w| w.len() + 1).sum::<usize>();
                 if size > ARGUMENTS_LIMIT {
+                    Limit::Words.report();
                     self.complain(io, "Argument list too long");
                     return Err(Flow::Abort(1));
                 }

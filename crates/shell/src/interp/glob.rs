@@ -1,6 +1,7 @@
 //! Matches path patterns against the file system.
 
 use super::pattern::{Pattern, is_pattern, unescape};
+use crate::limits::Limit;
 use crate::vfs::{Kind, Vfs, path};
 
 /// The maximum number of matches of a pattern.
@@ -35,6 +36,7 @@ pub fn expand(files: &Vfs, cwd: &str, pattern: &str, options: Options) -> Vec<St
                 step(files, cwd, base, part, last, options, &mut next);
             }
             if next.len() > MAX_MATCHES {
+                Limit::Matches.report();
                 return Vec::new();
             }
         }

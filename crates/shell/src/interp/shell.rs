@@ -9,6 +9,7 @@ use super::session::{Session, SessionHandle};
 use crate::grammar::ast::{Kind, List};
 use crate::grammar::{ParseError, Parser};
 use crate::io::{Reader, Writer};
+use crate::limits::Limit;
 use crate::os::future::{Either, LocalBoxFuture, race};
 use crate::os::kernel::Kernel;
 use crate::os::meter::{self, Work};
@@ -363,6 +364,7 @@ impl Shell {
             let trap =
                 self.script.signal_traps.borrow().iter().find(|(of, _)| *of == signal).map(|(_, trap)| trap.clone());
             if self.nesting.get() >= MAX_NESTING {
+                Limit::Nesting.report();
                 self.complain(&self.io, &format!("maximum nesting level exceeded ({MAX_NESTING})"));
                 return Err(Flow::Abort(1));
             }
@@ -445,7 +447,8 @@ impl Shell {
     ) -> Result<Child, SpawnError> {
         let size = self.session.borrow().size();
         meter::count(Work::Transfer, size);
-        let copied = self.kernel().usage.copy(size).ok_or(SpawnError::NoMemory)?;
+        let copied =
+            self.kernel().usage.copy(size).ok_or(SpawnError::NoMemory).inspect_err(|_| Limit::Variables.report())?;
         let session = Rc::new(RefCell::new(self.session.borrow().clone()));
         let spec = Spec {
             args: vec!["bash".to_owned()],

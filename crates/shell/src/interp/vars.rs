@@ -3,6 +3,7 @@
 use super::session::{Session, Value, Var, array_of};
 use super::slice::change_case;
 use crate::grammar::arith::Variables;
+use crate::limits::Limit;
 use std::collections::BTreeMap;
 
 /// The maximum size of a variable in bytes.
@@ -36,6 +37,7 @@ pub struct Refused(pub String);
 
 impl Refused {
     fn too_large(name: &str, length: usize) -> Self {
+        Limit::Variables.report();
         Self(format!("{name}: cannot allocate {length} bytes"))
     }
 }

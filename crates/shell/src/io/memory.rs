@@ -2,6 +2,7 @@
 
 use super::IoError;
 use super::writer::{Sink, Writer};
+use crate::limits::Limit;
 use std::cell::RefCell;
 use std::rc::Rc;
 
@@ -35,6 +36,13 @@ impl Capture {
         let mut kept = self.0.borrow_mut();
         let room = kept.limit.saturating_sub(kept.bytes.len());
         kept.bytes.extend_from_slice(&data[..data.len().min(room)]);
-        if data.len() > room { Err(IoError::TooLarge) } else { Ok(()) }
+        if data.len() > room {
+            // A smaller limit is the choice of a program that wants no more.
+            if kept.limit >= crate::os::job::CAPTURE_LIMIT {
+                Limit::Capture.report();
+            }
+            return Err(IoError::TooLarge);
+        }
+        Ok(())
     }
 }

@@ -2,6 +2,7 @@
 
 use super::pipe::PipeReader;
 use super::{IoError, Stream, Tty};
+use crate::limits::Limit;
 use crate::os::kernel::Kernel;
 use crate::os::meter::{self, Work};
 use std::cell::Cell;
@@ -15,6 +16,8 @@ const DEVICE_COST: u64 = 20;
 /// After this number of reads, each one costs more, so that the simulation keeps up with a program that never stops.
 const QUICK_READS: u32 = 1_024;
 const SLOW_DEVICE_COST: u64 = 1_000;
+/// The lowest limit, in bytes, of a tool that is meant to read whole lines.
+const LONG_LINE: usize = 4 << 20;
 /// Reading a file takes this many microseconds for each chunk, so you can interrupt a program whose input keeps growing.
 const FILE_COST: u64 = 200;
 
@@ -130,6 +133,10 @@ impl Reader {
                 break;
             }
         }
+        // A smaller limit is the choice of a program that wants no more.
+        if line.len() >= limit.max(LONG_LINE) && line.last() != Some(&b'\n') {
+            Limit::Line.report();
+        }
         Ok(if line.is_empty() { None } else { Some(line) })
     }
 
@@ -145,6 +152,7 @@ impl Reader {
                 return Ok(all);
             }
             if all.len() + part.len() > limit {
+                Limit::Input.report();
                 return Err(IoError::TooLarge);
             }
             all.extend_from_slice(&part);

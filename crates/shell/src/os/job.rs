@@ -7,7 +7,7 @@ use crate::interp::session::SessionHandle;
 use crate::io::{Capture, Reader};
 
 /// The maximum size of a captured stream. Further writes fail.
-const CAPTURE_LIMIT: usize = 16 << 20;
+pub(crate) const CAPTURE_LIMIT: usize = 16 << 20;
 
 /// A running or finished command line with its output so far.
 #[derive(Clone)]

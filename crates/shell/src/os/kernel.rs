@@ -57,6 +57,8 @@ pub(crate) struct Kernel {
     pub outside: RefCell<Option<Rc<dyn super::Outside>>>,
     /// Whether its tools are those of BusyBox.
     pub is_busybox: Cell<bool>,
+    /// The address of its network interface. A container only has its own in `/etc/hosts`.
+    pub address: RefCell<Option<String>>,
     pub usage: Usage,
     pub spent: Cell<Spent>,
     pub notices: RefCell<crate::Notices>,
@@ -89,6 +91,7 @@ impl Kernel {
             mirrors: RefCell::default(),
             outside: RefCell::default(),
             is_busybox: Cell::new(false),
+            address: RefCell::default(),
             usage: Usage::default(),
             spent: Cell::default(),
             notices: RefCell::default(),
@@ -119,6 +122,7 @@ impl Kernel {
         fork.epoch.set(self.epoch.get());
         fork.first_epoch.set(self.first_epoch.get());
         fork.is_busybox.set(self.is_busybox.get());
+        fork.address.replace(self.address.borrow().clone());
         fork.user.replace(self.user.borrow().clone());
         if let Some(limits) = self.usage.limits() {
             fork.usage.set_limits(limits);

@@ -138,7 +138,8 @@ pub(super) async fn run(kernel: &Rc<Kernel>, process: &Rc<Proc>, body: LocalBoxF
         let free = turn.work.min(turn.allowance);
         kernel.spent.set(Spent { work: spent + free, at: now });
         owed = turn.work - free;
-        if let Some(notice) = turn.refusal {
+        // A process that is killed runs into other limits on its way out.
+        if let Some(notice) = turn.refusal.filter(|_| turn.excess.is_none()) {
             kernel.notices.borrow().give(process.command.get(), notice.to_owned());
         }
         if let Some(excess) = turn.excess {

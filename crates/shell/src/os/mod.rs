@@ -255,6 +255,11 @@ impl Os {
         self.0.kernel.notices.borrow().give(0, text);
     }
 
+    /// Sets the address of its network interface.
+    pub fn set_address(&self, address: &str) {
+        self.0.kernel.address.replace(Some(address.to_owned()));
+    }
+
     /// Makes the tools behave like those of BusyBox.
     pub fn set_busybox(&self) {
         self.0.kernel.is_busybox.set(true);

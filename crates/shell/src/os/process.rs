@@ -9,6 +9,7 @@ use super::{Program, loader};
 use crate::interp::script::Script;
 use crate::io::{Reader, Writer};
 use crate::lazy::Lazy;
+use crate::limits::Limit;
 use crate::vfs::{Files, User, path};
 use sorted::SortedMap;
 use std::cell::{Cell, RefCell};
@@ -521,7 +522,11 @@ pub(crate) fn start_with(
     spec: Spec,
     body: impl FnOnce(Process) -> LocalBoxFuture<'static, i32>,
 ) -> Result<Child, SpawnError> {
-    if kernel.processes.borrow().len() >= super::kernel::MAX_PROCESSES || meter::is_exceeded() {
+    if meter::is_exceeded() {
+        return Err(SpawnError::TooMany);
+    }
+    if kernel.processes.borrow().len() >= super::kernel::MAX_PROCESSES {
+        Limit::Processes.report();
         return Err(SpawnError::TooMany);
     }
     let pid = kernel.next_pid();

@@ -2,6 +2,7 @@
 
 use super::session::COMMAND_LIMIT;
 use crate::interp::slice::shell_quote;
+use crate::limits::Limit;
 
 /// A line after the expansion.
 #[derive(Debug, PartialEq, Eq)]
@@ -184,6 +185,7 @@ impl Cursor<'_> {
             }
             // Each modifier can make the text several times as long.
             if text.len() > COMMAND_LIMIT / self.chars.len() {
+                Limit::Command.report();
                 return Err("the command is too long".to_owned());
             }
             let all = self.accept('g') || self.accept('a');

@@ -8,6 +8,7 @@ use crate::interp::Flow;
 use crate::interp::session::Session;
 use crate::interp::shell::Shell;
 use crate::io::{Reader, Stream, Tty};
+use crate::limits::Limit;
 use crate::os::future::{Either, race};
 use crate::os::process::{ExitStatus, Process, Signal};
 use crate::record::{Line, Stage};
@@ -151,6 +152,7 @@ impl Console {
             let recalled = if continued { Some(line) } else { self.recall(line) };
             let Some(line) = recalled else { return Input::Nothing };
             if text.len() + line.len() > COMMAND_LIMIT {
+                Limit::Command.report();
                 self.complain("the command is too long");
                 return Input::Nothing;
             }

@@ -1,10 +1,12 @@
 //! `diff` of files and directories, with normal and unified output.
 
+use super::edits::{self, Change};
 use super::input::{lines, open};
 use super::sides::side_by_side;
 use super::stat::kind_of;
 use crate::interp::pattern::Pattern;
 use crate::io::Capture;
+use crate::limits::Limit;
 use crate::options::{Options, Spec};
 use crate::os::future::LocalBoxFuture;
 use crate::os::process::Process;
@@ -18,17 +20,8 @@ const OPTIONS: Spec = Spec::new(
 )
 .unsupported("-t");
 
-/// The maximum number of lines of both files together that are compared line by line.
-const MAX_LINES: usize = 6000;
-
 /// Printed after a last line without a line break.
 const UNENDED: &str = "\n\\ No newline at end of file";
-
-/// Lines of the left file that are replaced by lines of the right one.
-pub struct Change {
-    pub left: (usize, usize),
-    pub right: (usize, usize),
-}
 
 pub fn run(process: Process) -> LocalBoxFuture<'static, i32> {
     Box::pin(async move {
@@ -157,12 +150,12 @@ async fn compare(process: &Process, options: &Options, left_name: &str, right_na
         if options.has('i') { text.to_lowercase() } else { text }
     };
     let (left, right) = (shown(&texts[0]), shown(&texts[1]));
-    if left.len() + right.len() > MAX_LINES {
+    let [ours, theirs] = [&left, &right].map(|lines| lines.iter().map(normal).collect::<Vec<_>>());
+    let Some(mut changes) = edits::between(&ours, &theirs) else {
+        Limit::Diff.report();
         process.print(verdict("differ")).await;
         return 1;
-    }
-    let mut changes =
-        changes(&left.iter().map(normal).collect::<Vec<_>>(), &right.iter().map(normal).collect::<Vec<_>>());
+    };
     if options.has('B') {
         let is_blank = |line: &String| line.trim_end_matches(UNENDED).trim().is_empty();
         let all_blank = |lines: &[String], (from, to): (usize, usize)| lines[from..to].iter().all(is_blank);
@@ -188,32 +181,6 @@ async fn compare(process: &Process, options: &Options, left_name: &str, right_na
 
 fn width(options: &Options) -> usize {
     options.value('W').and_then(|width| width.parse::<usize>().ok()).unwrap_or(130).clamp(1, 10_000)
-}
-
-/// Computes the changes with the longest common subsequence.
-fn changes(left: &[String], right: &[String]) -> Vec<Change> {
-    let (n, m) = (left.len(), right.len());
-    let mut table = vec![vec![0u32; m + 1]; n + 1];
-    for i in (0..n).rev() {
-        for j in (0..m).rev() {
-            table[i][j] =
-                if left[i] == right[j] { table[i + 1][j + 1] + 1 } else { table[i + 1][j].max(table[i][j + 1]) };
-        }
-    }
-    let mut changes = Vec::new();
-    let (mut i, mut j) = (0, 0);
-    while i < n || j < m {
-        if i < n && j < m && left[i] == right[j] {
-            (i, j) = (i + 1, j + 1);
-            continue;
-        }
-        let (from_i, from_j) = (i, j);
-        while (i < n || j < m) && !(i < n && j < m && left[i] == right[j]) {
-            if j >= m || i < n && table[i + 1][j] >= table[i][j + 1] { i += 1 } else { j += 1 }
-        }
-        changes.push(Change { left: (from_i, i), right: (from_j, j) });
-    }
-    changes
 }
 
 /// The lines of a file in printed form.

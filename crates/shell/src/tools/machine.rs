@@ -19,7 +19,15 @@ fn say(process: Process, text: String) -> Running {
     })
 }
 
-/// Prints the name in `/etc/hostname`, or with `-f` and `-i` the full name and the address in `/etc/hosts`.
+impl Process {
+    /// The address of its machine's network interface; `None` in a container.
+    pub fn address(&self) -> Option<String> {
+        self.kernel.address.borrow().clone()
+    }
+}
+
+/// Prints the name in `/etc/hostname`, or with `-f` and `-i` the full name and the address in `/etc/hosts`. `-I`
+/// prints the address of the network interface instead, with a space after it.
 pub fn hostname(process: Process) -> Running {
     let options =
         lenient(&process, &Spec::new("-f --fqdn --long, -i --ip-address, -I --all-ip-addresses").inert("-s --short"));
@@ -28,15 +36,17 @@ pub fn hostname(process: Process) -> Running {
     let hosts = process.fs().read("/etc/hosts").map(|text| String::from_utf8_lossy(&text).into_owned());
     let hosts = hosts.unwrap_or_default();
     let mut rows = hosts.lines().map(|line| line.split_whitespace().collect::<Vec<_>>());
-    // `-I` leaves out the loopback interface.
-    let counts = |row: &[&str]| !options.has('I') || !row[0].starts_with("127.");
-    let row = rows.find(|row| row.iter().skip(1).any(|known| *known == name) && counts(row)).unwrap_or_default();
-    let shown = match options.last_of("fiI") {
-        Some('f') => row.get(1),
-        Some('i' | 'I') => row.first(),
-        _ => None,
+    let row = rows.find(|row| row.iter().skip(1).any(|known| *known == name)).unwrap_or_default();
+
+    let address = process.address();
+    let listed = row.first().copied();
+    let line = match options.last_of("fiI") {
+        Some('f') => format!("{}\n", row.get(1).copied().unwrap_or(&name)),
+        Some('i') => format!("{}\n", listed.or(address.as_deref()).unwrap_or(&name)),
+        Some('I') => address.as_deref().or(listed).map(|address| format!("{address} ")).unwrap_or_default() + "\n",
+        _ => format!("{name}\n"),
     };
-    say(process, format!("{}\n", shown.copied().unwrap_or(&name)))
+    say(process, line)
 }
 
 /// The value of a file in one line, or `otherwise`.

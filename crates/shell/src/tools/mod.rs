@@ -16,6 +16,7 @@ mod digest;
 mod dump;
 mod echo;
 mod editors;
+mod edits;
 pub(crate) mod escape;
 mod fallocate;
 mod files;

@@ -2,6 +2,7 @@
 
 use super::escape::{Style, expand};
 use crate::interp::slice::protect;
+use crate::limits::Limit;
 use crate::os::future::LocalBoxFuture;
 use crate::os::process::Process;
 
@@ -128,6 +129,7 @@ impl Printer {
         }
         if width.unsigned_abs().max(precision.unwrap_or(0).unsigned_abs()) > MAX_WIDTH {
             let shown = String::from_utf8_lossy(&format[start - 1..at]).into_owned();
+            Limit::Field.report();
             self.give_up(&format!("`{shown}': a field is at most {MAX_WIDTH} wide"));
             return at;
         }

@@ -1,6 +1,6 @@
 //! The two columns of `diff -y` (diffutils: side.c).
 
-use super::diff::Change;
+use super::edits::Change;
 
 const TAB: usize = 8;
 /// The minimum distance between the columns.

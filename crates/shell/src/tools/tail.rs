@@ -3,6 +3,7 @@
 use super::head::{amount, first, modern, open_or_say, title};
 use super::input::{WHOLE_LIMIT, exhaust, or_stdin};
 use crate::io::{IoError, Reader};
+use crate::limits::Limit;
 use crate::options::Spec;
 use crate::os::future::LocalBoxFuture;
 use crate::os::process::Process;
@@ -73,6 +74,7 @@ async fn rest(process: &Process, reader: &Reader, bytes: bool, last: Option<u64>
             return Ok(());
         }
         if trimmed > WHOLE_LIMIT {
+            Limit::Input.report();
             return Err(IoError::TooLarge);
         }
     }

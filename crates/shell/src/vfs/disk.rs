@@ -4,11 +4,16 @@
 use std::rc::Rc;
 
 use super::{Body, FsError, Node, Vfs};
+use crate::limits::Limit;
 
 impl Node {
     /// The node, if all of its content is stored.
     pub(super) fn stored(&self) -> Result<&Self, FsError> {
-        if self.reserved == 0 { Ok(self) } else { Err(FsError::TooLarge) }
+        if self.reserved > 0 {
+            Limit::Zeros.report();
+            return Err(FsError::TooLarge);
+        }
+        Ok(self)
     }
 }
 
@@ -76,12 +81,9 @@ impl Vfs {
     /// # Errors
     /// Like [`Vfs::read`].
     pub fn head(&self, name: &str) -> Result<Rc<Vec<u8>>, FsError> {
-        match self.read(name) {
-            Err(FsError::TooLarge) => match &self.readable(&self.locate(name, true)?)?.body {
-                Body::File(data) => Ok(data.clone()),
-                _ => Err(FsError::Invalid),
-            },
-            read => read,
+        match self.locate(name, true).and_then(|name| self.readable(&name)) {
+            Ok(Node { reserved: 1.., body: Body::File(data), .. }) => Ok(data.clone()),
+            _ => self.read(name),
         }
     }
 

@@ -142,6 +142,58 @@ fn a_process_beyond_a_limit_is_killed_and_changes_nothing() {
 }
 
 #[test]
+fn a_limit_that_changes_a_result_gives_a_notice() {
+    for (script, notice) in [
+        ("f() { f; }; f".to_owned(), "nests at most"),
+        (format!("eval '{}:{}'", "{ ".repeat(50), "; }".repeat(50)), "nests at most"),
+        ("for i in {1..300}; do sleep 1 & done".to_owned(), "256 processes"),
+        (format!("echo{}", " | cat".repeat(100)), "100 commands in a pipeline"),
+        ("x=x; for i in {1..25}; do x=$x$x; done".to_owned(), "16 MiB in a variable"),
+        ("echo {1..200000}".to_owned(), "100,000 words"),
+        ("mkdir d; cd d; mkdir {1..300}; : */../*".to_owned(), "50,000 files"),
+        ("x=$(head -c 17M /dev/zero)".to_owned(), "16 MiB of output"),
+        ("head -c 65M /dev/zero | tac > /dev/null".to_owned(), "64 MiB at once"),
+        ("head -c 5M /dev/zero | read line".to_owned(), "in pieces"),
+        ("printf %2000000s".to_owned(), "1,048,576 characters"),
+        ("echo | sed ':a;ba'".to_owned(), "200,000 steps"),
+        ("echo | awk '{ $200000 = 1 }'".to_owned(), "100,000 fields"),
+        ("jq -n '.[2000000] = 1'".to_owned(), "1,000,000 items"),
+    ] {
+        let outcome = run(&mut etcd(), &script);
+        assert!(outcome.notices.contains(notice), "{script:.60}: {} {:.200}", outcome.notices, outcome.text);
+    }
+
+    let world = &mut cluster();
+    assert_eq!(run(world, "fallocate -l 1G big; mkswap big; ls -l big").notices, "");
+    assert!(run(world, "cat big").notices.contains("file of zeros"));
+}
+
+#[test]
+fn a_log_is_limited_by_bytes_and_says_when_you_miss_lines() {
+    let world = &mut cluster();
+    let start =
+        |name, count| format!("kubectl run {name} --image=busybox -- sh -c 'echo FIRST; seq {count}; sleep 99'");
+    run(world, &format!("{}; {}; sleep 10", start("short", 3_000), start("long", 100_000)));
+
+    for (script, expected, has_notice) in [
+        ("kubectl logs short | sed -n '1p;$p'", "FIRST\n3000\n", false),
+        ("kubectl logs long --tail=1", "100000\n", false),
+        ("kubectl logs long | grep -c -e FIRST -e 100000", "1\n", true),
+    ] {
+        let outcome = run(world, script);
+        assert_eq!((outcome.text.as_str(), outcome.notices.contains("256 KiB")), (expected, has_notice), "{script}");
+    }
+}
+
+#[test]
+fn kubectl_diff_shows_one_change_in_a_large_object() {
+    let script = "seq -f 'key%g=a' 4000 > env; map() { kubectl create configmap large --from-env-file=env \"$@\"; }; \
+        map > /dev/null; sed -i s/key2000=a/key2000=b/ env; \
+        map --dry-run=client -o yaml | kubectl diff -f - | grep '^[-+] '";
+    assert_eq!(run(&mut cluster(), script).text, "-  key2000: a\n+  key2000: b\n");
+}
+
+#[test]
 fn patterns_and_arrays_take_linear_work() {
     for (script, expected) in [
         ("x=$(seq 50000); a=${x//*x/} b=${x##*x} c=${x%1*x*}; echo ${#a} ${#b} ${#c}", "288893 288893 288893\n"),

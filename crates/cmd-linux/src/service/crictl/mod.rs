@@ -216,12 +216,17 @@ async fn one<T: Object>(node: &Services, id: &str) -> Result<T, String> {
 }
 
 async fn logs(process: &Process, node: &Services, line: &Options, id: &str) -> Result<String, String> {
+    let tail: Option<usize> = line.value("--tail").and_then(|tail| tail.parse().ok());
+    let containers = node.containers().await.unwrap_or_default();
+    if let Some(notice) = containers.iter().find(|it| it.id.starts_with(id)).and_then(|it| it.log_notice(tail)) {
+        process.notice(notice);
+    }
+
     let mut shown: Option<usize> = None;
     loop {
         let text = node.log(id).await.ok_or_else(refused)?.ok_or_else(|| not_found(Container::MISSING, id))?;
         let lines: Vec<&str> = text.lines().collect();
-        let tail = line.value("--tail").and_then(|tail| tail.parse().ok()).unwrap_or(usize::MAX);
-        let from = shown.unwrap_or_else(|| lines.len().saturating_sub(tail)).min(lines.len());
+        let from = shown.unwrap_or_else(|| lines.len().saturating_sub(tail.unwrap_or(usize::MAX))).min(lines.len());
         let new: String = lines[from..].iter().map(|line| format!("{line}\n")).collect();
         if !line.has("-f --follow") {
             return Ok(new);

@@ -78,7 +78,7 @@ impl Object for Container {
     }
 
     fn json(&self, process: &Process) -> Value {
-        let Self { id, name, attempt, pod, image, image_id, started, exit } = self;
+        let Self { id, name, attempt, pod, image, image_id, started, exit, .. } = self;
         let (state, finished, code, reason) = match *exit {
             None => ("CONTAINER_RUNNING", "0001-01-01T00:00:00Z".to_owned(), 0, ""),
             Some((at, code)) => {

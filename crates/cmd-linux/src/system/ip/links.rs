@@ -71,8 +71,12 @@ fn parent(address: &str) -> &str {
     address.rsplit_once('.').map_or(address, |(network, _)| network)
 }
 
-/// The address of a machine that is not a node, such as a container, by its host name.
+/// The address of a machine that is not a node. That of a container is found by its host name.
 fn own_address(process: &Process) -> String {
+    if let Some(address) = process.address() {
+        return address;
+    }
+
     let name = text(process, "/etc/hostname").trim().to_owned();
     address_of(process, &name).map_or_else(|| "172.18.0.10".to_owned(), |address| address.to_string())
 }

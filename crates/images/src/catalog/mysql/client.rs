@@ -122,6 +122,11 @@ struct Connection<'a> {
     address: String,
 }
 
+/// The numbers of the errors for a full table, and for a statement that takes too long.
+const LIMIT_ERRORS: [&str; 2] = ["1114", "3024"];
+const LIMITS: &str = "Kubarium's MySQL keeps 5,000 rows in a table, and takes 50,000,000 steps for a statement, while a \
+    real one allows far more: the statement fails; use fewer rows.";
+
 impl Connection<'_> {
     /// Sends a statement.
     ///
@@ -132,7 +137,12 @@ impl Connection<'_> {
         let password = password.clone().unwrap_or_default();
         let words = vec![user.clone(), password, database.clone(), statement.to_owned()];
         match self.net.send_request(&self.address, *port, PacketRequest::Command(words)).await {
-            Some(PacketAnswer::Reply(Reply::Error(words))) => Err(words),
+            Some(PacketAnswer::Reply(Reply::Error(words))) => {
+                if words.split(' ').next().is_some_and(|number| LIMIT_ERRORS.contains(&number)) {
+                    self.process.notice(LIMITS);
+                }
+                Err(words)
+            }
             Some(PacketAnswer::Reply(reply)) => Ok(reply),
             _ if host.is_empty() => {
                 let socket = "/var/run/mysqld/mysqld.sock";

@@ -4,6 +4,7 @@ use super::{Builtin, layout};
 use crate::interp::io::Io;
 use crate::interp::shell::{Called, MAX_NESTING, Shell};
 use crate::interp::{Flow, Ran};
+use crate::limits::Limit;
 use crate::os::future::LocalBoxFuture;
 use crate::os::loader::{self, DEFAULT_PATH};
 use crate::vfs::{Kind, path};
@@ -15,6 +16,7 @@ impl Shell {
     fn run_nested<'a>(&'a self, text: String, io: &'a Io) -> Future<'a> {
         Box::pin(async move {
             if self.nesting.get() >= MAX_NESTING {
+                Limit::Nesting.report();
                 self.complain(io, &format!("maximum nesting level exceeded ({MAX_NESTING})"));
                 return Err(Flow::Abort(1));
             }

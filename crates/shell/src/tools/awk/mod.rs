@@ -11,6 +11,7 @@ mod value;
 use super::input::{LINE_LIMIT, WHOLE_LIMIT, breathe, open};
 use crate::interp::redirect::{Open, open_reader, open_writer};
 use crate::io::{Capture, Reader, Writer};
+use crate::limits::Limit;
 use crate::options::Spec;
 use crate::os::future::LocalBoxFuture;
 use crate::os::process::Process;
@@ -137,6 +138,7 @@ impl Host {
             let left = part(&mut self.machine);
             let Err(Leave::Ask(question)) = left else { return self.settle(left, printed).await };
             if self.machine.answers.len() >= MOST_QUESTIONS {
+                Limit::Awk.report();
                 let message = format!("more than {MOST_QUESTIONS} commands and files for a record");
                 return self.settle(Err(Leave::Error(message)), printed).await;
             }

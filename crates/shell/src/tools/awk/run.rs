@@ -4,6 +4,7 @@ use super::arrays::{Array, Arrays};
 use super::eval::split_by;
 use super::parse::{Block, Expr, Program, Statement};
 use super::value::{Value, number_text};
+use crate::limits::Limit;
 use crate::os::meter::{self, Work};
 use crate::tools::input;
 use crate::tools::printf::Printer;
@@ -221,6 +222,7 @@ impl Machine {
         meter::count(Work::Step, 1);
         let fits = meter::need(self.arrays.size() + self.out.len() as u64);
         if self.steps > STEP_LIMIT || !fits {
+            Limit::Awk.report();
             Err(Leave::Error("the program takes too long".to_owned()))
         } else {
             Ok(())
@@ -492,6 +494,7 @@ impl Machine {
         }
         let index = index as usize;
         if index > 100_000 {
+            Limit::Awk.report();
             return Err(Leave::Error(format!("field {index} is too far")));
         }
         if index > self.fields.len() {

@@ -3,6 +3,7 @@
 use super::parse::{Filter, Function, Node, Pattern, Piece};
 use super::paths::{index, slice};
 use super::value::{DEEPEST, Value};
+use crate::limits::Limit;
 use crate::os::meter::{self, Work};
 use sorted::SortedMap;
 use std::cell::{Cell, RefCell};
@@ -133,16 +134,22 @@ impl Machine {
         let steps = self.steps.get() + 1;
         self.steps.set(steps);
         meter::count(Work::Step, 1);
-        if steps > STEP_LIMIT || meter::is_exceeded() { error("the filter takes too long") } else { Ok(()) }
+        if steps > STEP_LIMIT || meter::is_exceeded() {
+            Limit::Jq.report();
+            return error("the filter takes too long");
+        }
+        Ok(())
     }
 
     pub fn eval(&self, filter: &Filter, scope: &Scope, input: Item, out: Out) -> Step {
         self.tick()?;
         let depth = self.depth.get();
         if depth >= DEPTH_LIMIT {
+            Limit::Jq.report();
             return error("the filter nests too deeply");
         }
         if input.value.depth() > DEEPEST {
+            Limit::Jq.report();
             return error("the value nests too deeply");
         }
         self.depth.set(depth + 1);

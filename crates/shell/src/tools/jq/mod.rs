@@ -14,6 +14,7 @@ mod text;
 mod value;
 
 use super::input::whole;
+use crate::limits::Limit;
 use crate::os::future::LocalBoxFuture;
 use crate::os::process::Process;
 use eval::{Item, Machine, Scope, Stop};
@@ -243,6 +244,7 @@ pub fn run(process: Process) -> LocalBoxFuture<'static, i32> {
                 }
                 if out.len() > value::LONGEST {
                     out.clear();
+                    Limit::Jq.report();
                     return Err(Stop::Error(Value::text("the output is too long")));
                 }
                 if !options.join {

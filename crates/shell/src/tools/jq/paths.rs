@@ -2,6 +2,7 @@
 
 use super::eval::{Stop, error};
 use super::value::Value;
+use crate::limits::Limit;
 use std::rc::Rc;
 
 /// The maximum length of an array that an assignment creates.
@@ -80,6 +81,7 @@ pub fn get(value: &Value, path: &[Value]) -> Result<Value, Stop> {
 pub fn set(value: &Value, path: &[Value], new: Value) -> Result<Value, Stop> {
     let Some((key, rest)) = path.split_first() else { return Ok(new) };
     if path.len() + new.depth() > super::value::DEEPEST {
+        Limit::Jq.report();
         return error("the value nests too deeply");
     }
     match (value, key) {
@@ -104,6 +106,7 @@ pub fn set(value: &Value, path: &[Value], new: Value) -> Result<Value, Stop> {
                 return error("Out of bounds negative array index");
             };
             if at >= MAX_LENGTH {
+                Limit::Jq.report();
                 return error("Array index too large");
             }
             let child = set(items.get(at).unwrap_or(&Value::Null), rest, new)?;

@@ -6,6 +6,7 @@ mod run;
 use super::input::{LINE_LIMIT, WHOLE_LIMIT, open, or_stdin, records};
 use crate::interp::redirect::{Open, open_writer};
 use crate::io::Writer;
+use crate::limits::Limit;
 use crate::options::Spec;
 use crate::os::future::LocalBoxFuture;
 use crate::os::meter;
@@ -142,6 +143,7 @@ pub fn run(mut process: Process) -> LocalBoxFuture<'static, i32> {
                     }
                 }
                 if machine.endless {
+                    Limit::Sed.report();
                     process.eprint(ENDLESS);
                     return 4;
                 }
@@ -214,6 +216,7 @@ pub fn run(mut process: Process) -> LocalBoxFuture<'static, i32> {
         machine.end();
         write_output(&process, &mut machine, &files).await;
         if machine.endless {
+            Limit::Sed.report();
             process.eprint(ENDLESS);
         }
         machine.quit.unwrap_or(code)
