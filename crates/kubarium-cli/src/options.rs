@@ -91,7 +91,7 @@ impl World {
         let release = self.etcd.as_deref().map(|name| EtcdRelease::requested(name, setup.has_fixed_etcd()));
         let release = release.transpose().map_err(|reason| format!("--etcd: {reason}"))?;
 
-        let session = Session::fresh(self.seed.unwrap_or(1), setup).with_etcd(release);
+        let session = Session::fresh(self.seed.unwrap_or(1), setup).with_etcd_variables().with_etcd(release);
         session.check()?;
         Ok(session)
     }

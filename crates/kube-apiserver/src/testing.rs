@@ -132,6 +132,7 @@ fn a_machine() -> machine_api::Setup {
         has_base: false,
         has_alias_k: false,
         variables: Vec::new(),
+        neighbors: Vec::new(),
         names_release: false,
         nodes: protocol::Nodes::FEW,
         epoch: 1_767_225_600,

@@ -33,6 +33,8 @@ pub struct Setup {
     pub has_alias_k: bool,
     /// The names and values of the variables with which the shells at the terminals begin.
     pub variables: Vec<(String, String)>,
+    /// The names and addresses of other machines that have etcd installed. Only a world without nodes has any.
+    pub neighbors: Vec<(String, String)>,
     /// Whether the session names its release of etcd: see [`protocol::Session::etcd_release`].
     pub names_release: bool,
     /// The nodes of that cluster.

@@ -78,6 +78,8 @@ pub struct Network {
     pub stopped: Vec<NodeId>,
     /// The members whose peer port serves no gRPC clients.
     pub without_clients_on_peer_port: Vec<NodeId>,
+    /// The addresses and ports in `names` that stand for [`Launch::local_ports`].
+    pub local_only: Vec<(String, u16)>,
 }
 
 /// A member that the program `etcd` asks the world to start.
@@ -99,6 +101,10 @@ pub struct Launch {
     /// `None` if the program runs on a node itself.
     #[serde(default)]
     pub container: Option<InContainer>,
+    /// The client ports that are only open on the loopback interface, although `clients` has the machine's address for
+    /// them. The world only knows the loopback interface of the learner's machine.
+    #[serde(default)]
+    pub local_ports: Vec<u16>,
 }
 
 /// The container in which a member runs.

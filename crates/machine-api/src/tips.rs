@@ -94,6 +94,8 @@ pub struct Member {
     pub view: protocol::MemberView,
     /// Its hosts and ports for clients.
     pub clients: Vec<(String, u16)>,
+    /// See [`crate::Launch::local_ports`].
+    pub local_ports: Vec<u16>,
     pub peer_port: u16,
     /// The directory with its data, as a path on its node.
     pub data_dir: String,

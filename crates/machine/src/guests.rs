@@ -43,23 +43,23 @@ struct Guest {
 }
 
 impl Guests {
-    /// The nodes other than the learner's machine.
+    /// The nodes other than the learner's machine, or its neighbors.
     pub fn of(setup: &Setup, code: Code, net: &Net, hosting: &Hosting, first: &Os) -> Self {
         let count = if setup.kubernetes { setup.nodes.count() } else { 1 };
-        let guest = |number| {
-            let name = setup.nodes.name(number);
+        let nodes = (1..count).map(|number| (setup.nodes.name(number), Nodes::address(number)));
+        let guest = |((name, address), number): ((String, String), u32)| {
             let can_control = number < u32::from(setup.nodes.control_planes);
-            let hosting = hosting.at(&name, &Nodes::address(number));
-            let node = Node { name, address: Nodes::address(number), can_control, hosting };
+            let hosting = hosting.at(&name, &address);
+            let node = Node { name, address, can_control, hosting };
             Guest { node, os: OnceCell::new(), has_disk: Cell::new(false), initial_files: OnceCell::new() }
         };
-        Self::build(setup, code, net, first, (1..count).map(guest).collect())
+        Self::build(setup, code, net, first, nodes.chain(setup.neighbors.clone()).zip(1..).map(guest).collect())
     }
 
     fn build(setup: &Setup, code: Code, net: &Net, first: &Os, others: Vec<Guest>) -> Self {
         let (setup, net, first) = (setup.clone(), net.clone(), first.clone());
         let guests = Self(Rc::new(Cluster { setup, code, net, first, is_first_off: Cell::new(false), others }));
-        if guests.0.setup.kubernetes {
+        if guests.0.setup.kubernetes || !guests.0.others.is_empty() {
             ssh::install(&guests.0.first, &guests.reach(), guests.0.code.containers);
         }
         guests
@@ -97,7 +97,8 @@ impl Guests {
         let Cluster { setup, code, net, .. } = &*self.0;
         os.set_notices(net.notices());
         crate::data_dirs::follow(os, &guest.node.hosting, net.notices());
-        let net = net.at(&guest.node.address).with_kernel(&guest.node.hosting);
+        let net = net.at(&guest.node.address);
+        let net = if setup.kubernetes { net.with_kernel(&guest.node.hosting) } else { net };
         let transport = Rc::new(FromNode { net, address: guest.node.address.clone() });
         provision::install_programs(os, *code, transport, &guest.node, setup);
         ssh::install(os, &self.reach(), self.0.code.containers);
@@ -106,10 +107,10 @@ impl Guests {
     /// The machine of a node, which is created on first use.
     fn machine<'a>(&self, guest: &'a Guest) -> &'a Os {
         guest.os.get_or_init(|| {
-            let Cluster { setup, code, first, .. } = &*self.0;
+            let Cluster { setup, code, first, others, .. } = &*self.0;
             let (Node { name, address, .. }, seed) = (&guest.node, setup.seed);
-            let number = setup.nodes.index(name).unwrap_or_default();
-            let os = Os::with_code(Vfs::new(DISK), seed.wrapping_add(u64::from(number)), code.shell);
+            let number = 1 + others.iter().take_while(|other| other.node.name != *name).count() as u64;
+            let os = Os::with_code(Vfs::new(DISK), seed.wrapping_add(number), code.shell);
             os.set_epoch(setup.epoch.cast_signed());
             let files = os.files();
             crate::system::lay_out(&files, true);
@@ -118,8 +119,13 @@ impl Guests {
                 let _ = files.mkdir_all(directory);
             }
             let _ = files.write("/etc/hostname", format!("{name}\n"));
-            provision::add_packages(&files, setup);
-            if !setup.bare {
+            if setup.kubernetes {
+                provision::add_packages(&files, setup);
+            } else {
+                provision::add_neighbors(&files, setup);
+                provision::add_etcd(&files);
+            }
+            if setup.kubernetes && !setup.bare {
                 provision::set_up(&files, setup, name, address);
             }
             self.install(guest, &os);
@@ -165,7 +171,7 @@ impl MachinesHandle {
         let guests = Guests(self.0.upgrade()?);
         let cluster = &*guests.0;
         let is_own = matches!(host, "localhost" | "127.0.0.1");
-        if is_own || host == cluster.setup.nodes.name(0) || host == Nodes::address(0) {
+        if is_own || host == provision::host_name(&cluster.setup) || host == Nodes::address(0) {
             return Some(cluster.first.clone());
         }
         let is_it = |guest: &&Guest| guest.node.name == host || guest.node.address == host;
@@ -239,12 +245,12 @@ impl Transport for FromNode {
                 Err(CallError::Refused)
             });
         }
-        Transport::connect(&self.net, command, &self.resolve(to))
+        Transport::connect(&self.net.toward(to), command, &self.resolve(to))
     }
 
     fn connect_grpc(&self, command: u64, to: &Endpoint) -> LocalBoxFuture<'static, Result<Endpoint, CallError>> {
         if !self.is_own(to) || self.net.listens(&self.address, to.port) {
-            return self.net.connect_grpc(command, &self.resolve(to));
+            return self.net.toward(to).connect_grpc(command, &self.resolve(to));
         }
 
         // A closed port refuses the connection without a packet.
@@ -257,11 +263,11 @@ impl Transport for FromNode {
     }
 
     fn dial(&self, command: u64, to: &Endpoint) -> LocalBoxFuture<'static, Result<(), CallError>> {
-        self.net.dial(command, &self.resolve(to))
+        self.net.toward(to).dial(command, &self.resolve(to))
     }
 
     fn talk(&self, command: u64, to: &Endpoint, text: String) -> LocalBoxFuture<'static, Result<String, CallError>> {
-        self.net.talk(command, &self.resolve(to), text)
+        self.net.toward(to).talk(command, &self.resolve(to), text)
     }
 
     fn key_pair(&self, certificate: &[u8], key: &[u8]) -> Result<(), String> {

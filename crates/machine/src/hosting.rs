@@ -128,8 +128,13 @@ impl Hosting {
 
         let tls = |listens: &[Listen]| listens.iter().find_map(|listen| listen.tls.clone());
         let sockets = |listens: &[Listen]| listens.iter().map(|at| (self.in_world(&at.host), at.port)).collect();
+        let is_local = |port: &u16| {
+            let mut listens = launch.clients.iter().filter(|at| at.port == *port);
+            self.address.is_some() && listens.all(|at| container_api::is_loopback(&at.host))
+        };
         machine_api::Launch {
             config,
+            local_ports: launch.clients.iter().map(|at| at.port).filter(is_local).collect(),
             data_dir: self.path_in_world(launch.data_dir),
             wal_dir: self.path_in_world(launch.wal_dir),
             clients: sockets(&launch.clients),

@@ -164,12 +164,7 @@ impl Local {
             Some(base) => ConsoleTerminal::open(base, id, base::login_session).with_aliases(aliases),
             None => {
                 let variables = self.setup.variables.clone();
-                let login = move || {
-                    let mut session = provision::login_session();
-                    variables.iter().for_each(|(name, value)| session.set(name, value));
-                    session
-                };
-                ConsoleTerminal::open(&self.os, id, login).with_aliases(aliases)
+                ConsoleTerminal::open(&self.os, id, move || provision::session_with(&variables)).with_aliases(aliases)
             }
         }));
     }
@@ -297,6 +292,7 @@ impl Machine for Local {
                     self.prepared = Some(tips::Prepared {
                         files: self.machines().map(|os| os.files().snapshot()).collect(),
                         at: self.setup.epoch + self.os.now() / calendar::micros::SECOND,
+                        last_line: self.net.notices().recorder().lines().last().map_or(0, |line| line.id),
                     });
                 }
                 self.submitted.add(*terminal, text);
@@ -451,7 +447,7 @@ impl Machine for Local {
     }
 
     fn log_in(&mut self) -> SessionId {
-        self.open_session(provision::login_session().into_handle())
+        self.open_session(provision::session_with(&self.setup.variables).into_handle())
     }
 
     fn copy(&mut self, session: SessionId) -> SessionId {

@@ -78,6 +78,7 @@ struct State {
     /// As in [`Network`].
     stopped: Vec<NodeId>,
     without_clients_on_peer_port: Vec<NodeId>,
+    local_only: Vec<(String, u16)>,
     /// The services of the first node, for containers.
     hosting: Option<Hosting>,
     presented: Presented,
@@ -161,6 +162,11 @@ impl State {
         Some((end, member.clone()))
     }
 
+    /// Whether an endpoint stands for a port on the loopback interface of another machine than the learner's.
+    fn is_local_only(&self, to: &Endpoint) -> bool {
+        self.local_only.iter().any(|(host, port)| *host == to.host && *port == to.port)
+    }
+
     /// Whether a gateway leads to an endpoint.
     fn is_beyond(&self, to: &Endpoint) -> bool {
         self.is_routed(to) && self.names.find(&to.host, to.port).is_some()
@@ -212,6 +218,7 @@ impl Net {
             tls: state.tls.clone(),
             stopped: state.stopped.clone(),
             without_clients_on_peer_port: state.without_clients_on_peer_port.clone(),
+            local_only: state.local_only.clone(),
             last_call: state.last_call,
             ..State::default()
         };
@@ -251,6 +258,7 @@ impl Net {
         state.tls = network.tls.into_iter().collect();
         state.stopped = network.stopped;
         state.without_clients_on_peer_port = network.without_clients_on_peer_port;
+        state.local_only = network.local_only;
     }
 
     /// Sets the services of the first node.
@@ -306,7 +314,9 @@ impl Net {
         state.last_call += 1;
         let id = state.last_call;
         let mut call = Call::default();
-        match (state.find_socket(self.address(), to), state.resolve(to)) {
+        let is_hidden = state.is_local_only(to) && to.host != self.address();
+        let found = if is_hidden { Err(CallError::Refused) } else { state.resolve(to) };
+        match (state.find_socket(self.address(), to), found) {
             (Some(socket), _) => call = state.hand_over(id, socket, message(id)),
             (None, Ok(node)) => {
                 let kernel = self.1.as_ref().filter(|_| state.is_routed(to)).and_then(|own| state.names.kernel(own));

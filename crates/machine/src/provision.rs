@@ -43,8 +43,10 @@ pub(crate) fn build(setup: &Setup, code: Code, net: &Net, hosting: &Hosting) -> 
     if !setup.nodes.is_plain() {
         let _ = files.mkdir_all("/var/lib/etcd");
     }
-    let name = if setup.kubernetes { hosting.node() } else { "kubarium" };
-    let _ = files.write("/etc/hostname", format!("{name}\n"));
+    let _ = files.write("/etc/hostname", host_name(setup) + "\n");
+    if !setup.neighbors.is_empty() {
+        add_neighbors(&files, setup);
+    }
     if setup.tls && !setup.bare {
         let _ = files.mkdir_all(PKI);
         for (path, content) in pki::of_node(NAME, ADDRESS, &setup.nodes.endpoint(), false) {
@@ -70,6 +72,25 @@ pub(crate) fn build(setup: &Setup, code: Code, net: &Net, hosting: &Hosting) -> 
     }
     install_own_programs(&os, code, net, hosting, setup);
     os
+}
+
+/// The host name of the learner's machine.
+pub(crate) fn host_name(setup: &Setup) -> String {
+    if setup.kubernetes { setup.nodes.name(0) } else { "kubarium".to_owned() }
+}
+
+/// Makes the learner's machine and its neighbors known to one of them, which can then have units of its own.
+pub(crate) fn add_neighbors(files: &Files, setup: &Setup) {
+    let neighbors: String = setup.neighbors.iter().map(|(name, address)| format!("{address}\t{name}\n")).collect();
+    // A new file system has enough space for both.
+    let _ = files.write("/etc/hosts", format!("127.0.0.1\tlocalhost\n{ADDRESS}\t{}\n{neighbors}", host_name(setup)));
+    let _ = files.mkdir_all("/etc/systemd/system");
+}
+
+/// Installs the file of the server `etcd`.
+pub(crate) fn add_etcd(files: &Files) {
+    let _ = files.mkdir_all("/usr/bin");
+    let _ = files.write_executable("/usr/bin/etcd", &Os::executable_image("etcd"));
 }
 
 /// Writes the files that kubeadm has created on a node, and those that the administrator has copied.
@@ -104,7 +125,7 @@ pub(crate) fn install_own_programs(os: &Os, code: Code, net: &Net, hosting: &Hos
     install_programs(os, code, Rc::new(net), &node, setup);
     // Otherwise, its file comes from an archive.
     if setup.etcd {
-        let _ = os.files().write_executable("/usr/bin/etcd", &Os::executable_image("etcd"));
+        add_etcd(&os.files());
     }
 }
 
@@ -117,12 +138,14 @@ pub(crate) fn install_programs(os: &Os, code: Code, transport: Rc<dyn Transport>
         node: setup.kubernetes.then(|| Rc::new(node.clone()) as Rc<dyn program::Node>),
         host: Some(Rc::new(node.hosting.clone())),
     };
+    os.set_address(&node.address);
+
     let is_plain = setup.nodes.is_plain();
     for (name, listing, program) in code.programs(environment) {
         let has_it = match listing.machines {
             Machines::All => true,
             Machines::Nodes => setup.kubernetes,
-            Machines::Learners => node.address == ADDRESS || is_plain,
+            Machines::Learners => node.address == ADDRESS || is_plain || !setup.kubernetes,
             Machines::None => false,
         };
         if !has_it || is_plain && FOR_KUBEADM.contains(&name) {
@@ -178,6 +201,13 @@ pub(crate) fn add_packages(files: &Files, setup: &Setup) {
     }
 
     let _ = files.mkdir_all(shell::path::parent(SOCKET)).map(|()| files.with(|vfs| vfs.add_socket(SOCKET)));
+}
+
+/// Like [`login_session`], with the variables of a setup.
+pub(crate) fn session_with(variables: &[(String, String)]) -> Session {
+    let mut session = login_session();
+    variables.iter().for_each(|(name, value)| session.set(name, value));
+    session
 }
 
 /// The session of a new terminal.

@@ -165,6 +165,21 @@ impl<'a> Case<'a> {
         self.search.is_open() || is_later && metadata["ownerReferences"].is_null()
     }
 
+    /// Your recorded lines before this one, the oldest first. Those of an exercise's setup are left out.
+    pub fn earlier_lines(&self) -> Vec<Rc<Line>> {
+        let setup = self.search.evidence.prepared.filter(|_| !self.search.is_open());
+        let mut lines = self.line.earlier();
+        lines.retain(|line| setup.is_none_or(|setup| line.id > setup.last_line));
+        lines
+    }
+
+    /// Whether a tip may name a state that a line with this text brings about. In an exercise, you have to have typed one.
+    pub fn may_mention_effect_of(&self, text: &str) -> bool {
+        self.search.is_open()
+            || self.line.text.contains(text)
+            || self.earlier_lines().iter().any(|line| line.text.contains(text))
+    }
+
     /// Whether it runs in the shell of a container.
     pub fn is_in_container(&self) -> bool {
         self.search.evidence.reach == crate::Reach::Cluster

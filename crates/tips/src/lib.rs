@@ -57,6 +57,8 @@ pub struct Prepared {
     pub files: Vec<Vfs>,
     /// In seconds since 1970.
     pub at: u64,
+    /// The id of the last line that the setup has run; 0 if there is none.
+    pub last_line: u64,
 }
 
 /// What a trial can do for a line.

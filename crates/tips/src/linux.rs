@@ -331,7 +331,7 @@ fn grep(case: &Case<'_>) -> Option<Finding> {
 
     // The text may have appeared since.
     let finding = case.confirm(finding.at(pattern), case.args.splice(1..1, &[option]))?;
-    (case.search.is_open() && !case.search.trial(&case.line.text)?.works()).then_some(finding)
+    (!case.search.trial(&case.line.text)?.works()).then_some(finding)
 }
 
 fn jq(case: &Case<'_>) -> Option<Finding> {

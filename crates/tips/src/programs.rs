@@ -98,8 +98,7 @@ fn not_found(case: &Case<'_>, name: &str) -> Option<Finding> {
         }
         _ if has(name) && !is_among(name, "cd export source") => {
             return case
-                .search
-                .is_open()
+                .may_mention_effect_of("PATH=")
                 .then(|| say!("`{name}` is installed, but the variable `PATH` does not list its directory."));
         }
         _ if name.ends_with(':') => {

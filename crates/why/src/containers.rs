@@ -34,6 +34,8 @@ pub enum Cause {
     MemoryLimit(Value),
     RuntimeError(String),
     NeedsProcess,
+    SharesPortsInPod,
+    SharesPortsWithNode,
     InitRunning,
     Unready(Probe),
     AwaitsProbe(Probe),
@@ -232,15 +234,28 @@ fn end(case: &mut Case, container: &Container, end: ContainerStateTerminated) {
         container.blame_unless_stand_in(case, "");
     } else {
         case.about(container, Cause::Ended(End::Code(end.exit_code())));
-        let line = container.log(case, true).and_then(|mut log| {
-            let line = logs::complaint(&log.lines).or_else(|| log.lines.pop());
+        let line = container.log(case, true).and_then(|log| {
+            let line = logs::reason_for_exit(&log.lines);
             case.about(&log.source, line.clone().map_or(logs::Cause::Empty, logs::Cause::BeforeExit));
             line
         });
+        if line.as_deref().is_some_and(logs::reports_taken_port) {
+            shared_ports(case, container);
+        }
         if !follow(case, container, line.as_deref()) && !line.is_some_and(|line| blame_settings(case, container, &line))
         {
             container.blame_unless_stand_in(case, "");
         }
+    }
+}
+
+/// Adds with whom a container shares its ports, if it does.
+fn shared_ports(case: &mut Case, container: &Container) {
+    let spec = container.pod.as_pod().spec();
+    if spec.host_network() {
+        case.about(container, Cause::SharesPortsWithNode);
+    } else if of(&container.pod).iter().filter(|other| !other.is_init).count() > 1 {
+        case.about(container, Cause::SharesPortsInPod);
     }
 }
 

@@ -10,6 +10,9 @@ use machine_api::tips::{ConnectionCause, FailedConnection, FailedLine, LineState
 /// How long a failure is news, in microseconds.
 pub const RECENT: u64 = 600 * SECOND;
 
+/// The programs that only fail if their request does. The exit codes of others, such as `grep`, are often an answer.
+const CLIENTS: [&str; 10] = ["curl", "dig", "mysql", "nc", "ncat", "nslookup", "ping", "psql", "redis-cli", "wget"];
+
 /// Times are those at which the command began.
 pub enum Cause {
     NoConnection {
@@ -29,6 +32,15 @@ pub enum Cause {
     EtcdctlAtApiServer,
     /// The text of a tip.
     Mistake(String),
+    /// A client has failed, and nothing has recorded why.
+    Unrecorded {
+        at: u64,
+        client: &'static str,
+    },
+    /// A program on a node has looked up this name of a Service.
+    ServiceOnNode(String),
+    /// The rules find nothing else.
+    NothingElse,
 }
 
 pub fn explain(case: &mut Case) -> Fault {
@@ -43,13 +55,36 @@ pub fn explain(case: &mut Case) -> Fault {
         case.add(Cause::NoConnection { at, connection: connection.clone() });
         server_side(case, &line, &connection);
     } else if mistake.is_none() {
-        return None;
+        let client = client_of(&line).filter(|_| !matches!(line.state, LineState::Ended(124 | 130)))?;
+        case.add(Cause::Unrecorded { at, client });
     }
 
     if let Some(text) = mistake {
         case.add(Cause::Mistake(text));
     }
     Some(Verdict::CommandFailed(line.text))
+}
+
+/// The last client that a line names.
+fn client_of(line: &TypedLine) -> Option<&'static str> {
+    let mut words = line.text.split(|c: char| c.is_whitespace() || "'\"();&|".contains(c));
+    words.rfind(|word| CLIENTS.contains(word)).and_then(|word| CLIENTS.into_iter().find(|client| *client == word))
+}
+
+/// The first label of the host to which your last failed line got no connection.
+pub fn host_label(case: &Case) -> Option<String> {
+    let host = case.scene.last_failure()?.connection?.host;
+    host.split('.').next().map(str::to_owned)
+}
+
+/// Adds that a node cannot resolve the names of Services, if your last failed line has tried that.
+pub fn service_on_node(case: &mut Case) {
+    let connection = case.scene.last_failure().and_then(|failed| failed.connection);
+    let name = host_label(case).filter(|_| connection.is_some_and(|it| it.cause == ConnectionCause::NoSuchHost));
+
+    if let Some(name) = name.filter(|name| !case.select("Service", "", &|it| it.name() == name).is_empty()) {
+        case.add(Cause::ServiceOnNode(name));
+    }
 }
 
 /// The HTTP status with which the API server has refused your last failed line.
@@ -66,9 +101,10 @@ pub fn may_be_fault_of_cluster(case: &Case) -> bool {
 
 /// Whether you have typed a line lately, and the same program has not succeeded since.
 fn is_news(case: &Case, failed: &TypedLine) -> bool {
-    let program = failed.text.split_whitespace().next();
-    let is_retry =
-        |line: &TypedLine| line.state == LineState::Ended(0) && line.text.split_whitespace().next() == program;
+    fn program(line: &TypedLine) -> Option<&str> {
+        client_of(line).or(line.text.split_whitespace().next())
+    }
+    let is_retry = |line: &TypedLine| line.state == LineState::Ended(0) && program(line) == program(failed);
 
     case.scene.journal().is_after_setup(failed.started_at)
         && case.scene.now() < failed.started_at + RECENT

@@ -69,7 +69,7 @@ pub use side_effects::side_effects;
 pub use ways::Way;
 pub use wording::notes::NOTES;
 
-use case::Case;
+use case::{Answer, Case};
 use machine_api::tips::TypedLine;
 use machine_api::why::Question;
 use protocol::{Subject, Why};
@@ -102,18 +102,34 @@ pub fn of_members(scene: &dyn Scene) -> Option<Finding> {
 /// # Errors
 /// If the question is about an object or a request.
 pub fn of_etcd(scene: &dyn Scene, question: &Question) -> Result<Vec<Why>, String> {
-    let case = &mut Case::new(scene);
-    let answer = match question {
-        Question::Cluster => members::overview(case),
-        Question::Object(subject) if subject.kind == "unit" => units::subject(case, subject)?,
-        _ => return Err(BadQuestion::NoKubernetes.into()),
-    };
-    Ok(vec![wording::answer(&answer)])
+    Ok(vec![wording::answer(&about_etcd(scene, question)?)])
 }
 
-/// Explains your last failed command, if it is recent and its cause is known.
-pub fn of_last_command(scene: &dyn Scene) -> Option<Why> {
+/// Like [`of_etcd`], for the program `why`. Its overview begins with your last failed command, if that is recent, and
+/// then only lists faults.
+///
+/// # Errors
+/// If the question is about an object or a request.
+pub fn of_etcd_in_console(scene: &dyn Scene, question: &Question) -> Result<Vec<Why>, String> {
+    let answer = about_etcd(scene, question)?;
     let case = &mut Case::new(scene);
-    let verdict = last_command::explain(case)?;
-    Some(wording::answer(&case.close(Subject::default(), verdict)))
+    let Some(verdict) = (*question == Question::Cluster).then(|| last_command::explain(case)).flatten() else {
+        return Ok(vec![wording::answer(&answer)]);
+    };
+
+    let fault = Some(answer).filter(|answer| !answer.verdict.is_fine());
+    if fault.is_none() {
+        case.add(last_command::Cause::NothingElse);
+    }
+    let own = case.close(Subject::default(), verdict);
+    Ok(std::iter::once(own).chain(fault).map(|answer| wording::answer(&answer)).collect())
+}
+
+fn about_etcd(scene: &dyn Scene, question: &Question) -> Result<Answer, String> {
+    let case = &mut Case::new(scene);
+    match question {
+        Question::Cluster => Ok(members::overview(case)),
+        Question::Object(subject) if subject.kind == "unit" => units::subject(case, subject).map_err(Into::into),
+        _ => Err(BadQuestion::NoKubernetes.into()),
+    }
 }

@@ -9,6 +9,22 @@ use machine_api::node::{Container, Cri, Request, Response, Service};
 /// How far back an error is searched, in lines.
 const TAIL: usize = 12;
 
+/// How many lines before its end a program names the reason, at most.
+const LAST_WORDS: usize = 4;
+/// The system's words for a port that another socket has, in lowercase.
+const PORT_TAKEN: &str = "address already in use";
+/// Errors of system calls, in lowercase.
+const SYSTEM_ERRORS: [&str; 8] = [
+    PORT_TAKEN,
+    "cannot assign requested address",
+    "connection refused",
+    "no space left on device",
+    "no such file or directory",
+    "operation not permitted",
+    "permission denied",
+    "read-only file system",
+];
+
 /// The end of a container's log.
 pub struct Log {
     pub lines: Vec<String>,
@@ -111,6 +127,22 @@ pub fn is_complaint(line: &str) -> bool {
 pub fn complaint(lines: &[String]) -> Option<String> {
     let line = lines.iter().rev().take(TAIL).find(|line| is_complaint(line))?;
     Some(klog(line).map_or(line.as_str(), |(_, message)| message).to_owned())
+}
+
+/// The line that best explains why a program has ended. The last complaint often only says that it gives up, so the
+/// error of a system call just before it comes first.
+pub fn reason_for_exit(lines: &[String]) -> Option<String> {
+    let has_system_error = |line: &&String| SYSTEM_ERRORS.iter().any(|error| line.to_lowercase().contains(error));
+    let is_information = |line: &&String| klog(line).is_some_and(|(level, _)| level == "I");
+    let specific = lines.iter().rev().take(LAST_WORDS).filter(|line| !is_information(line)).find(has_system_error);
+
+    let specific = specific.map(|line| klog(line).map_or(line.as_str(), |(_, message)| message).to_owned());
+    specific.or_else(|| complaint(lines)).or_else(|| lines.last().cloned())
+}
+
+/// Whether a line says that another program listens on a port.
+pub fn reports_taken_port(line: &str) -> bool {
+    line.to_lowercase().contains(PORT_TAKEN)
 }
 
 /// The part of a program's message between two texts, or else up to the end.

@@ -34,7 +34,7 @@ impl Answers {
         let failure = (is_fine || has_own_failures).then(|| ways::latest(case, &|it| concerns(case, it, question)));
         let (line, failure) = failure.flatten().unzip();
 
-        let all_clear = all.pop_if(|_| is_fine && failure.is_some());
+        let mut all_clear = all.pop_if(|_| is_fine && failure.is_some());
         if let Some(failure) = failure {
             let mut answer = sent::answer(case, failure);
             if let Question::Object(subject) = question {
@@ -44,12 +44,19 @@ impl Answers {
         }
 
         let is_other_line = case.scene.last_failure().is_some_and(|failed| Some(failed.line.id) != line);
-        if has_own_failures
+        let is_asked_for = has_own_failures || asker == Asker::Console && is_fine && names_failed_host(case, question);
+        if is_asked_for
             && is_other_line
             && let Some(verdict) = last_command::explain(case)
         {
-            // An error of the server is a fault, even if no rule finds it.
-            all.pop_if(|last| last.verdict.is_fine() && last_command::api_status(case) >= Some(500));
+            last_command::service_on_node(case);
+
+            // An error of the server may be a fault, even if no rule finds it.
+            let is_alone = all.pop_if(|last| last.verdict.is_fine()).is_some();
+            if is_alone && is_overview && !last_command::may_be_fault_of_cluster(case) {
+                case.add(last_command::Cause::NothingElse);
+            }
+            all_clear = None;
             all.insert(0, case.close(Subject::default(), verdict));
         }
 
@@ -72,6 +79,18 @@ impl Answers {
             _ => wording::answer(answer),
         };
         current.map(word).collect()
+    }
+}
+
+/// Whether a question is about the Service or the host to which your last failed line got no connection.
+fn names_failed_host(case: &Case, question: &Question) -> bool {
+    let Some(label) = last_command::host_label(case) else { return false };
+    match question {
+        Question::Cluster => false,
+        Question::Object(subject) => subject.name == label,
+        Question::Request { url, from, .. } => {
+            from.is_none() && Url::parse(url, "http").is_some_and(|url| url.host.split('.').next() == Some(&label))
+        }
     }
 }
 

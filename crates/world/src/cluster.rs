@@ -34,6 +34,8 @@ pub(crate) struct Member {
     /// Addresses and ports for clients and for peers.
     pub clients: Vec<(String, u16)>,
     pub peers: Vec<(String, u16)>,
+    /// See [`Launch::local_ports`].
+    pub local_ports: Vec<u16>,
     /// Additional addresses for metrics, without TLS.
     pub metrics: Vec<(String, u16)>,
     /// The TLS settings of these ports.
@@ -68,6 +70,7 @@ impl Member {
             peer_port: port(&launch.peers),
             clients: launch.clients.clone(),
             peers: launch.peers.clone(),
+            local_ports: launch.local_ports.clone(),
             metrics: launch.metrics.clone(),
             tls: launch.tls.clone(),
             peer_tls: launch.peer_tls.clone(),
@@ -76,6 +79,11 @@ impl Member {
             container: launch.container.clone(),
             condition: Condition::default(),
         }
+    }
+
+    /// The name of the machine with its data, unless that is the learner's.
+    pub fn other_machine(&self) -> Option<&str> {
+        self.data_dir.split_once(":/").map(|(machine, _)| machine)
     }
 
     /// Whether it runs in a container that has an address of its own.
@@ -216,6 +224,7 @@ impl Cluster {
             node,
             clients: listens(&host, node, client_port),
             peers: listens(&host, node, peer_port),
+            local_ports: Vec::new(),
             metrics: if self.setup.kubernetes && node.0 == 0 { vec![metrics()] } else { Vec::new() },
             host,
             client_port,
@@ -362,7 +371,7 @@ impl Cluster {
     pub fn machine_of(&self, member: &Member) -> u32 {
         let node = match &member.container {
             Some(container) => Some(container.node.as_str()),
-            None => member.data_dir.split_once(":/").map(|(node, _)| node),
+            None => member.other_machine(),
         };
         node.and_then(|node| self.setup.nodes.index(node)).unwrap_or(0)
     }

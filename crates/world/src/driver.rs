@@ -86,6 +86,7 @@ pub struct Driver {
     trials: Trials,
     help: help::Help,
     asked: Option<why::Asked>,
+    dots: why::Dots,
     captures: capture::Captures,
     bench: Option<Box<Bench>>,
     behind: bool,
@@ -205,6 +206,7 @@ impl Driver {
             queries: Queries::default(),
             trials: Trials::default(),
             asked: None,
+            dots: why::Dots::default(),
             captures: capture::Captures::default(),
             bench: None,
             behind: false,
@@ -496,7 +498,9 @@ impl Driver {
         let (mut console, mut budget) = (Vec::new(), CONSOLE_MAX);
         while budget > 0 {
             let Some(chunk) = self.printed.pop() else {
+                console.extend(self.dots.end(&self.world));
                 console.extend(self.world.take_console(budget));
+                console.extend(self.dots.advance(&self.world));
                 break;
             };
             budget = budget.saturating_sub(chunk.text.len());

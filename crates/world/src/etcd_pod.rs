@@ -102,6 +102,7 @@ impl World {
         let tls = |ports: &[Port]| ports.iter().find_map(|port| port.tls.clone());
         member.clients = ports.clients.iter().rev().flat_map(|port| addresses(&machine, port)).collect();
         member.clients.dedup();
+        member.local_ports.clear();
         member.tls = tls(&ports.clients);
 
         // Only the first node has a loopback interface that others can see.

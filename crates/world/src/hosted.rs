@@ -3,6 +3,7 @@
 
 use crate::contained::{self, is_contained};
 use crate::{World, cluster::Member};
+use kube_runtime::connection::LOOPBACK;
 use kube_runtime::process::number;
 use machine_api::node::{Process, Request, Response, Socket};
 use machine_api::{Event, Launch, MachineRequest};
@@ -40,7 +41,7 @@ pub(crate) fn sockets(member: &Member) -> impl Iterator<Item = Socket> {
     let places = member.clients.iter().chain(&member.peers).chain(&member.metrics);
     let pid = number(member.node);
     places.map(move |(host, port)| Socket {
-        address: host.clone(),
+        address: if member.local_ports.contains(port) { LOOPBACK.into() } else { host.clone() },
         port: *port,
         program: "etcd".into(),
         pid,
@@ -98,8 +99,8 @@ impl World {
                 }
                 request => match (self.supervision, request) {
                     (Some(supervision), request) => (supervision.execute_order)(self, request),
-                    (None, MachineRequest::Ask { program, request, .. }) => {
-                        let answer = self.answer_of_members(&request);
+                    (None, MachineRequest::Ask { program, node, request }) => {
+                        let answer = self.answer_of_members(&node, &request);
                         self.machine.notify(program, Event::Answer(answer));
                     }
                     _ => {}
@@ -109,10 +110,11 @@ impl World {
         self.forward_member_events();
     }
 
-    /// Lists the processes of members that were not started by hand, or the sockets of all members; `None` for
-    /// other requests.
-    fn answer_of_members(&self, request: &Request) -> Option<Response> {
-        let running = self.cluster.members().iter().filter(|member| self.cluster.is_running(member.node));
+    /// Lists the processes of a machine's members that were not started by hand, or the sockets of all its members;
+    /// `None` for other requests.
+    fn answer_of_members(&self, machine: &str, request: &Request) -> Option<Response> {
+        let is_here = |member: &&Member| member.other_machine().unwrap_or(protocol::Nodes::FIRST) == machine;
+        let running = self.cluster.members().iter().filter(is_here).filter(|it| self.cluster.is_running(it.node));
         match request {
             Request::Sockets => Some(Response::Sockets(running.flat_map(sockets).collect())),
             Request::Processes => {

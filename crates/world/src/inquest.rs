@@ -4,6 +4,7 @@ use crate::World;
 use calendar::micros::SECOND;
 use etcd::rpc::{DeleteRangeRequest, PutRequest, Request};
 use machine_api::node::Response;
+use machine_api::tips::{LineState, TypedLine};
 use machine_api::why::Question;
 use machine_api::{Event, Job, Message, Sending};
 use protocol::{Fault, Why};
@@ -26,6 +27,9 @@ pub(crate) trait Investigation {
 
     /// Whether it waits for the code of a program.
     fn is_fetching(&self) -> bool;
+
+    /// The number of experiments that have ended.
+    fn finished(&self) -> u32;
 
     /// The answers as they stand.
     fn answers(&self) -> Vec<Why>;
@@ -82,6 +86,10 @@ impl Investigation for Experiments {
 
     fn is_fetching(&self) -> bool {
         self.fork.as_ref().is_some_and(|fork| fork.world.is_fetching())
+    }
+
+    fn finished(&self) -> u32 {
+        self.inquest.finished()
     }
 
     fn answers(&self) -> Vec<Why> {
@@ -197,16 +205,11 @@ impl World {
     /// # Errors
     /// If the question names something that this world does not know.
     pub fn investigate(&self, question: &Question) -> Result<Vec<Why>, String> {
-        let Some(supervision) = self.supervision else { return self.why_of_etcd(question) };
+        let Some(supervision) = self.supervision else { return why::of_etcd_in_console(self, question) };
 
         let mut investigation = (supervision.investigate)(self, question, Asker::Console, true)?;
         investigation.advance(&mut || true);
         Ok(investigation.answers())
-    }
-
-    fn why_of_etcd(&self, question: &Question) -> Result<Vec<Why>, String> {
-        let own = (*question == Question::Cluster).then(|| why::of_last_command(self)).flatten();
-        Ok(own.into_iter().chain(why::of_etcd(self, question)?).collect())
     }
 
     /// Takes the question of the program `why`.
@@ -217,7 +220,7 @@ impl World {
         match self.supervision.map(|it| (it.investigate)(self, question, Asker::Console, experiments)) {
             Some(Ok(investigation)) => self.investigations.push((program, investigation)),
             Some(Err(error)) => self.answer_why(program, Err(error)),
-            None => self.answer_why(program, self.why_of_etcd(question)),
+            None => self.answer_why(program, why::of_etcd_in_console(self, question)),
         }
     }
 
@@ -236,7 +239,23 @@ impl World {
         true
     }
 
+    /// The number of the program whose experiments are running, and how many of them have ended.
+    pub(crate) fn investigation_progress(&self) -> Option<(u64, u32)> {
+        let (program, investigation) = self.investigations.first()?;
+        Some((*program, investigation.finished()))
+    }
+
+    /// The latest line that is running `why` at a terminal.
+    pub(crate) fn asking_line(&self) -> Option<TypedLine> {
+        let is_asking = |line: &TypedLine| {
+            line.state == LineState::Running && line.text.split([' ', ';', '\n']).any(|word| word == "why")
+        };
+        self.typed_lines(0).into_iter().rfind(|line| line.terminal.is_some() && is_asking(line))
+    }
+
     fn answer_why(&mut self, program: u64, answers: Result<Vec<Why>, String>) {
+        let note = answers.iter().flatten().find_map(|why| why.note.clone());
+        self.note_of_answer = note.and_then(|note| Some((self.asking_line()?, note)));
         self.journal.keep(answers.as_deref().unwrap_or_default());
         self.machine.notify(program, Event::Answer(Some(Response::Why(answers))));
     }

@@ -21,7 +21,11 @@ pub(crate) fn addresses(machine: &str, port: &Port) -> Vec<(String, u16)> {
 fn of_member(member: &Member) -> Listener {
     let other = member.clients.iter().map(|(address, _)| address).find(|address| !machine_api::is_own(address));
     let port = |(address, number): &(String, u16)| Port {
-        address: if other.is_none() { address.clone() } else { "0.0.0.0".into() },
+        address: match other {
+            None => address.clone(),
+            Some(_) if member.local_ports.contains(number) => LOOPBACK.into(),
+            Some(_) => "0.0.0.0".into(),
+        },
         number: *number,
         tls: member.tls.clone(),
     };

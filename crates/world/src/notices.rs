@@ -4,7 +4,7 @@
 use crate::World;
 use etcd::apply::MEMORY_QUOTA;
 use etcd::server::Server;
-use machine_api::{Arrival, Message};
+use machine_api::{Arrival, Message, node};
 use net::{Request, Response};
 
 /// The most writes that wait for their response. A client that has gone leaves its call behind.
@@ -20,7 +20,47 @@ fn write_of(message: &Message) -> Option<u64> {
     (matches!(request.method.as_str(), "POST" | "PUT" | "PATCH") && counts).then_some(*id)
 }
 
+/// A request for the log of a container, unless it only asks for a recent period.
+struct LogRequest<'a> {
+    namespace: &'a str,
+    pod: &'a str,
+    container: Option<&'a str>,
+    last_lines: Option<usize>,
+}
+
+impl<'a> LogRequest<'a> {
+    fn of(message: &'a Message) -> Option<Self> {
+        let Message::Call { request: Request::Http(request), .. } = message else { return None };
+        let (path, query) = request.target.split_once('?').unwrap_or((&request.target, ""));
+        let (namespace, pod) = path.strip_prefix("/api/v1/namespaces/")?.strip_suffix("/log")?.split_once("/pods/")?;
+
+        let value = |name: &str| query.split('&').find_map(|pair| pair.strip_prefix(name));
+        let last_lines = value("tailLines=").and_then(|count| count.parse().ok());
+        value("since").is_none().then_some(Self { namespace, pod, container: value("container="), last_lines })
+    }
+}
+
 impl World {
+    /// Gives a notice if a call asks for lines that the log of a container has lost.
+    pub(crate) fn review_log_request(&mut self, message: &Message) {
+        let Some(wanted) = LogRequest::of(message) else { return };
+        let is_wanted = |container: &&node::Container| {
+            (container.pod.namespace.as_str(), container.pod.name.as_str()) == (wanted.namespace, wanted.pod)
+                && wanted.container.is_none_or(|name| name == container.name)
+        };
+
+        let nodes = self.cluster.setup().nodes;
+        for index in 0..nodes.count() {
+            let kubelet = protocol::Program::Kubelet.on(&nodes.name(index)).to_string();
+            let answer = self.cluster.answer(&kubelet, &node::Request::Cri(node::Cri::Containers));
+            let Some(node::Response::Containers(all)) = answer else { continue };
+
+            if let Some(notice) = all.iter().filter(is_wanted).find_map(|it| it.log_notice(wanted.last_lines)) {
+                self.machine.notice(notice);
+            }
+        }
+    }
+
     /// Remembers a call if it stores an object, or lists pods sooner after that than a real program could.
     pub(crate) fn note_write(&mut self, message: &Message) {
         self.writes.extend(write_of(message));
@@ -114,15 +154,22 @@ impl World {
         }
     }
 
-    /// Gives a notice if etcd refuses a write although its quota would allow it.
+    /// Gives a notice if a server refuses something that a real one allows: a long expression, or a write within etcd's
+    /// quota.
     pub(crate) fn review_refusal(&mut self, arrival: &Arrival) {
         let why = match arrival {
             Arrival::Answer { result: Err(status), .. } => status.message.as_str(),
-            Arrival::Answer { result: Ok(Response::Http(response)), .. } if response.status >= 429 => {
+            Arrival::Answer { result: Ok(Response::Http(response)), .. } if response.status >= 422 => {
                 str::from_utf8(&response.body).unwrap_or_default()
             }
             _ => return,
         };
+        if why.contains("expression has too many operations") {
+            let text = "Kubarium allows 600 operators and selections in an expression of CEL, while a real API server allows \
+                more: it is rejected; divide it into several rules.";
+            self.machine.notice(text.to_owned());
+        }
+
         let mut servers = self.cluster.all_members().filter_map(|member| self.cluster.server(member.node));
         let has_more = |server: &Server| !(0..=MEMORY_QUOTA).contains(&server.config().quota());
         if why.contains("database space exceeded") && servers.all(has_more) {

@@ -2,7 +2,7 @@
 
 use crate::{Operation, World, cluster::MIRROR, kubernetes, view};
 use etcd::store::Store;
-use kube_api::kubeadm::kubeconfig::{ADMIN, referring};
+use kube_api::kubeadm::kubeconfig::{ADMIN, CURRENT, decode, embedded, referring};
 use kube_api::kubeadm::pki;
 use kube_runtime::Invocation;
 use kube_runtime::connection::Network;
@@ -110,7 +110,12 @@ impl World {
             for (path, text) in
                 credentials.into_iter().filter(|(path, _)| is_set_up && (index == 0 || !path.contains("super-admin")))
             {
-                all.push((path.clone(), if path.ends_with("kubelet.conf") { referring(&text) } else { text }));
+                if path.ends_with("kubelet.conf") {
+                    let identity = text.lines().filter_map(embedded).map(|(_, data)| decode(data)).collect();
+                    all.extend([(CURRENT.to_owned(), identity), (path, referring(&text))]);
+                } else {
+                    all.push((path, text));
+                }
             }
             all
         };

@@ -6,6 +6,9 @@ use sim::Drift;
 /// The default calendar time when a world begins: 2026-01-01, in seconds since 1970.
 pub const EPOCH: u64 = 1_767_225_600;
 
+/// The last numbers of the addresses in `10.240.0.0/24` at which the tutorials of etcd.io start their servers.
+const TUTORIAL_HOSTS: std::ops::RangeInclusive<u8> = 13..=19;
+
 /// The etcd release on a control plane node.
 fn kubeadm_etcd() -> String {
     machine_api::release::of_tag(machine_api::release::KUBEADM_ETCD_TAG).to_owned()
@@ -38,7 +41,7 @@ pub struct WorldSetup {
     pub has_base: bool,
     /// See [`protocol::Session::has_alias_k`].
     pub has_alias_k: bool,
-    /// See [`protocol::Session::has_etcd_variables`].
+    /// See [`protocol::Session::has_etcd_variables`]. Such a world also has the machines of those tutorials.
     pub has_etcd_variables: bool,
     /// See [`protocol::Session::reads_objects_as_json`].
     pub reads_objects_as_json: bool,
@@ -151,6 +154,7 @@ impl WorldSetup {
     pub(crate) fn machine(&self, seed: u64) -> machine_api::Setup {
         let Self { tls, kubelet, kubernetes, nodes, bare, epoch, .. } = *self;
         let (version, etcd) = (self.version.clone(), self.members > 0 && !bare);
+        let hosts = TUTORIAL_HOSTS.filter(|_| self.has_etcd_variables);
         machine_api::Setup {
             seed: seed ^ self.drift.chance,
             version,
@@ -162,6 +166,7 @@ impl WorldSetup {
             has_base: self.has_base,
             has_alias_k: self.has_alias_k,
             variables: if self.has_etcd_variables { self.etcd_variables() } else { Vec::new() },
+            neighbors: hosts.map(|number| (format!("host{number}"), format!("10.240.0.{number}"))).collect(),
             names_release: self.names_release,
             nodes,
             epoch,

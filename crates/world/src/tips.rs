@@ -147,7 +147,8 @@ impl World {
         let describe = |view: protocol::MemberView| {
             let member = self.cluster.members().iter().find(|member| member.name == view.name)?;
             let data_dir = crate::restores::local(&member.data_dir).to_owned();
-            Some(Member { view, clients: member.clients.clone(), peer_port: member.peer_port, data_dir })
+            let local_ports = member.local_ports.clone();
+            Some(Member { view, clients: member.clients.clone(), local_ports, peer_port: member.peer_port, data_dir })
         };
         self.members().into_iter().filter_map(describe).collect()
     }

@@ -49,6 +49,8 @@ pub struct World {
     pub(crate) journal: why::Journal,
     /// The questions of `why` that wait for their experiments, each with its program. Meanwhile, no time passes.
     pub(crate) investigations: Vec<(u64, Box<dyn crate::inquest::Investigation>)>,
+    /// The line that has last run `why`, and the slug of the note on its answer, until a driver has offered that note.
+    pub(crate) note_of_answer: Option<(machine_api::tips::TypedLine, String)>,
     pub(crate) is_fork: bool,
     /// What the learner's programs have asked of etcd, for the picture of its store.
     pub(crate) etcd_calls: crate::inside::EtcdCalls,
@@ -95,6 +97,7 @@ impl World {
             units: Vec::new(),
             journal: why::Journal::default(),
             investigations: Vec::new(),
+            note_of_answer: None,
             is_fork: false,
             etcd_calls: Default::default(),
             etcd_pods: Default::default(),
@@ -128,8 +131,7 @@ impl World {
     /// If it does not become idle.
     pub fn at_work(seed: u64, nodes: Nodes, machines: &Maker, kubernetes: Kubernetes) -> Result<Self, String> {
         let setup = WorldSetup::of_nodes(nodes).with_etcd(Some(protocol::EtcdRelease::CURRENT));
-        let world = Self::new(seed, &setup, machines);
-        world.prepared(Preparation::of_cluster_at_work(Some(kubernetes), false)?)
+        Self::new(seed, &setup, machines).put_to_work(kubernetes, false)
     }
 
     /// Like [`World::at_work`], with a Service ([`protocol::Setup::Serving`]).
@@ -138,8 +140,15 @@ impl World {
     /// If it does not become idle.
     pub fn serving(seed: u64, nodes: Nodes, machines: &Maker, kubernetes: Kubernetes) -> Result<Self, String> {
         let setup = WorldSetup::of_nodes(nodes).with_etcd(Some(protocol::EtcdRelease::CURRENT));
-        let world = Self::new(seed, &setup, machines);
-        world.prepared(Preparation::of_cluster_at_work(Some(kubernetes), true)?)
+        Self::new(seed, &setup, machines).put_to_work(kubernetes, true)
+    }
+
+    /// Starts Kubernetes and the Deployment `web` in a new world with nodes, and perhaps its Service.
+    ///
+    /// # Errors
+    /// If it does not become idle.
+    pub fn put_to_work(self, kubernetes: Kubernetes, has_service: bool) -> Result<Self, String> {
+        self.prepared(Preparation::of_cluster_at_work(Some(kubernetes), has_service)?)
     }
 
     fn prepared(mut self, mut preparation: Preparation) -> Result<Self, String> {
@@ -186,6 +195,8 @@ impl World {
             if self.cluster.is_running(member.node) {
                 member.listen(&mut network.taken);
                 network.held.push(member.data_dir.clone());
+                let local = member.clients.iter().filter(|(_, port)| member.local_ports.contains(port));
+                network.local_only.extend(local.cloned());
             } else {
                 network.stopped.push(member.node);
             }
@@ -402,6 +413,7 @@ impl World {
                 self.senders.drain(..self.senders.len().saturating_sub(SENDERS_MAX));
             }
             self.note_write(&sending.message);
+            self.review_log_request(&sending.message);
             self.note_request(&sending);
             self.note_etcd_call(&sending);
             self.cluster.inject(sending);
@@ -490,6 +502,7 @@ impl World {
             units: self.units.clone(),
             journal: self.journal.clone(),
             investigations: Vec::new(),
+            note_of_answer: None,
             is_fork: true,
             etcd_calls: Default::default(),
             etcd_pods: self.etcd_pods.clone(),

@@ -10,7 +10,9 @@ const QUIET: u64 = 6 * SECOND;
 
 /// A healthy etcd cluster.
 pub fn etcd(Etcd { release, members, tls }: Etcd) -> World {
-    let mut world = settled(&WorldSetup { version: release.into(), tls, ..WorldSetup::of_members(members) });
+    let setup =
+        WorldSetup { version: release.into(), tls, has_etcd_variables: true, ..WorldSetup::of_members(members) };
+    let mut world = settled(&setup);
     world.run_until(world.now() + QUIET);
     world
 }

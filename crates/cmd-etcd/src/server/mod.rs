@@ -29,9 +29,6 @@ const TEXT_LOG: &str = "Kubarium's etcd always logs the JSON of release 3.5, whi
 const PEERS_AT_LOOPBACK: &str = "Kubarium lets other machines reach this member although it only listens on localhost, \
     while real peers could not connect; name the machine's address in --listen-peer-urls.";
 
-const CLIENTS_AT_LOOPBACK: &str = "Kubarium lets clients on other machines reach this member although it only listens \
-    on localhost, while real ones could not connect; name the machine's address in --listen-client-urls.";
-
 /// Exit codes.
 mod code {
     pub const FAILED: i32 = 1;
@@ -311,11 +308,6 @@ impl Run {
         let is_hidden = settings.listen_peer.iter().all(is_loopback) && settings.advertise_peer.iter().any(is_remote);
         if !self.host.is_container() && members.len() > 1 && is_hidden {
             self.process.notice(PEERS_AT_LOOPBACK);
-        }
-
-        let is_shared = settings.advertise_peer.iter().chain(&settings.advertise_client).any(is_remote);
-        if !self.host.is_container() && is_shared && settings.listen_client.iter().all(is_loopback) {
-            self.process.notice(CLIENTS_AT_LOOPBACK);
         }
 
         if !self.release.has(Feature::StructuredLog) && settings.values.text("logger") != "zap" {

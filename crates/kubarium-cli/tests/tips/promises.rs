@@ -120,3 +120,44 @@ fn a_correction_is_tried_with_the_permissions_of_your_user() {
         assert_eq!(tip.command.as_deref(), Some(correction), "{}", tip.text);
     }
 }
+
+#[test]
+fn an_exercise_explains_your_own_mistakes() {
+    let mut prepared = kubernetes();
+    prepare(
+        &mut prepared,
+        "kubectl create configmap mode --from-literal=A=a; kubectl set env deploy/web --from=cm/mode",
+    );
+    prepare(&mut prepared, "kubectl rollout status deploy/web; sleep 5");
+
+    for (line, expected) in [
+        ("kubectl expose deploy web --name=own --port=8080", "listens on port 80"),
+        (r#"kubectl patch configmap mode -p '{"data": {"A": "b"}}'"#, "keep the old values"),
+        ("kubectl create rolebinding own --role=raeder --user=ann", "there is no Role"),
+        ("echo '{apiVersion: v1, kind: Deployment}' | kubectl apply -f -", "apps/v1"),
+        ("KUBECONFIG=/nowhere; export KUBECONFIG; kubectl get pods", "`KUBECONFIG` points to"),
+    ] {
+        let mut world = prepared.fork();
+        enter(&mut world, "sleep 2");
+        let text = tip(&mut world, line, Tact::Exercise).map(|tip| tip.text);
+        assert!(text.as_ref().is_some_and(|text| text.contains(expected)), "{line}: {text:?}");
+    }
+
+    // The right port of a Service from the setup is what you have to find.
+    let wrong_port = r#"kubectl patch service website -p '{"spec": {"ports": [{"port": 80, "targetPort": 81}]}}'"#;
+    assert!(tip(&mut prepared.fork(), wrong_port, Tact::Open).is_some());
+    assert_eq!(tip(&mut prepared, wrong_port, Tact::Exercise), None);
+}
+
+#[test]
+fn the_address_of_another_machine_leads_there() {
+    let session = protocol::Session::fresh(1, protocol::Setup::default()).with_etcd_variables();
+    let mut world = world::World::new(1, &world::WorldSetup::of_session(&session), &machine::maker());
+
+    let start = tip(&mut world, "etcd --listen-peer-urls http://10.240.0.17:2380", Tact::Open).expect("a tip");
+    assert!(start.text.contains("`ssh 10.240.0.17`"), "{}", start.text);
+
+    enter(&mut world, "ssh host17 etcd 2> log & sleep 3");
+    let client = tip(&mut world, "etcdctl --endpoints=10.240.0.17:2379 get a", Tact::Open).expect("a tip");
+    assert!(client.text.contains("only listens on the loopback interface"), "{}", client.text);
+}

@@ -27,6 +27,12 @@ impl Net {
         }
     }
 
+    /// The network for a connection to an endpoint as a program has named it. A port on the loopback interface is closed
+    /// at the machine's own address, just as it is for other machines.
+    pub fn toward(&self, to: &Endpoint) -> Self {
+        if self.0.borrow().is_local_only(to) { Self(self.0.clone(), None, None) } else { self.clone() }
+    }
+
     /// The same port at the address of this node.
     pub fn at_own_address(&self, to: &Endpoint) -> Endpoint {
         // The certificate has to be valid for the name that the client has used.

@@ -200,10 +200,15 @@ pub fn kubeadm(call: &Call<'_>) -> Option<Finding> {
                  `kubeadm token create --print-join-command` prints the whole line."
             ))
         }
-        ["init" | "join"] if call.search.is_open() && call.exists("/etc/kubernetes/kubelet.conf") => Some(say!(
-            "`{host}` already belongs to a cluster. `{}` is for a machine that has not been set up.",
-            call.title()
-        )),
+        ["init" | "join"]
+            if call.exists("/etc/kubernetes/kubelet.conf")
+                && !call.is_part_of_exercise("/etc/kubernetes/kubelet.conf") =>
+        {
+            Some(say!(
+                "`{host}` already belongs to a cluster. `{}` is for a machine that has not been set up.",
+                call.title()
+            ))
+        }
         _ => None,
     })
 }

@@ -39,7 +39,7 @@ pub fn explain(call: &Call<'_>) -> Option<Finding> {
             Some(say!("The password is missing. Write `--user NAME:PASSWORD`, with a colon."))
         }
         _ if is(errors::auth_failed()) => Some(say!("The password for `{user}` is wrong, or etcd has no such user.")),
-        _ if is(errors::permission_denied()) && call.search.is_open() && !user.is_empty() => {
+        _ if is(errors::permission_denied()) && !user.is_empty() => {
             Some(match is_among(call.verb(), "get put del watch txn lock elect lease") {
                 true => say!(
                     "`{user}` is logged in, but none of its roles permits this `{}` on these keys. As root, `user get \

@@ -291,10 +291,6 @@ fn refused(call: &Call<'_>, host: &str, port: u16) -> Option<Finding> {
     if is_down && let Some(finding) = call.cause(&Topic::Cluster) {
         return Some(finding);
     }
-    // In an exercise, you are meant to find out which members listen where.
-    if !call.search.is_open() {
-        return None;
-    }
 
     let machine = evidence.nodes.iter().position(|node| Some(node) == call.run.hostname().as_ref());
     if let Some(machine) =
@@ -305,6 +301,22 @@ fn refused(call: &Call<'_>, host: &str, port: u16) -> Option<Finding> {
             evidence.nodes[machine],
             evidence.nodes[0]
         ));
+    }
+
+    let is_local =
+        |member: &&Member| member.local_ports.contains(&port) && member.clients.iter().any(|it| it.0 == host);
+    if let Some(member) = members.iter().filter(is_working).find(is_local)
+        && call.may_mention_effect_of("listen-client-urls")
+    {
+        return Some(say!(
+            "`{}` only listens on the loopback interface of its machine. To reach it at `{host}`, add that address to \
+             its `--listen-client-urls`.",
+            member.view.name
+        ));
+    }
+    // In an exercise, you are meant to find out which members listen where.
+    if !call.search.is_open() {
+        return None;
     }
 
     let host = host.replace("localhost", "127.0.0.1");

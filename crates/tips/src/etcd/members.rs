@@ -34,7 +34,6 @@ pub fn explain(call: &Call<'_>) -> Option<Finding> {
         _ if is_refused(call, errors::member_not_learner()) => {
             Some(say!("This member already votes. You only promote one that you have added with `--learner`."))
         }
-        _ if !call.search.is_open() => None,
         _ if is_refused(call, errors::learner_not_ready()) => {
             Some(say!("The learner has not caught up with the leader. Start it, and try again a moment later."))
         }

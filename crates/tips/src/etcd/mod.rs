@@ -66,7 +66,6 @@ pub fn server_for_client(case: &Case<'_>) -> Option<Finding> {
     let finding = say!("`etcd` is the server. The client that you type commands into is called `etcdctl`.").at("etcd");
     match case.args.words()[1..] {
         [] if case.run.fact::<shell::SpawnError>().is_none()
-            && case.search.is_open()
             && case
                 .search
                 .evidence

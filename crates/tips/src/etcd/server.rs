@@ -32,10 +32,7 @@ pub fn failed_start(case: &Case<'_>) -> Option<Finding> {
             say!("With `--listen-client-urls`, etcd also needs the address to tell its clients: `--advertise-client-urls`."),
             case.args.add(&["--advertise-client-urls", listening]),
         ),
-        StartFailure::ForeignAddress(host) => Some(say!(
-            "etcd can only listen on an address of this machine, and `{host}` is not one. To run several members here, \
-             give each `127.0.0.1` and ports of its own."
-        )),
+        StartFailure::ForeignAddress(host) => Some(foreign_address(case, host)),
         StartFailure::PortTaken(port) => is_taken(case, *port).then(|| {
             say!(
                 "Another etcd already has port {port}. Each server on a machine needs ports of its own, in \
@@ -57,9 +54,25 @@ pub fn failed_start(case: &Case<'_>) -> Option<Finding> {
     }
 }
 
+fn foreign_address(case: &Case<'_>, host: &str) -> Finding {
+    let hosts = case.run.files().map(|files| program::resolver::hosts(&files)).unwrap_or_default();
+    let Some((name, _)) = hosts.iter().find(|(_, address)| address == host) else {
+        return say!(
+            "etcd can only listen on an address of this machine, and `{host}` is not one. To run several members here, \
+             give each `127.0.0.1` and ports of its own."
+        );
+    };
+
+    say!(
+        "`{host}` is the address of another machine, `{name}`, so this member has to start there. In a terminal of its \
+         own, log in with `ssh {host}`, set any variables again, and repeat the command."
+    )
+}
+
 fn is_taken(case: &Case<'_>, port: u16) -> bool {
     let mut running = case.search.evidence.inquiry.members.iter().filter(|member| member.view.power != Power::Stopped);
-    case.search.is_open()
+    (case.search.is_open()
+        || case.earlier_lines().iter().any(|line| line.runs().iter().any(|run| run.args[0] == "etcd")))
         && running.any(|member| member.peer_port == port || member.clients.iter().any(|(_, own)| *own == port))
 }
 

@@ -184,7 +184,7 @@ pub fn configuration(call: &Call<'_>) -> Option<Finding> {
                 evidence.nodes[0]
             ))
         }
-        _ if !call.search.is_open() => None,
+        _ if !call.may_mention_effect_of("KUBECONFIG=") => None,
         Some(path) => {
             let finding = say!(
                 "`KUBECONFIG` points to `{path}`, where there is no kubeconfig, so {} falls back to `localhost:8080`.",

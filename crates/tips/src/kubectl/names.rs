@@ -245,7 +245,7 @@ fn not_a_name(call: &Call<'_>, typed: &str, singular: &str) -> Option<Finding> {
 
 pub fn absent_namespace(call: &Call<'_>, typed: &str) -> Option<Finding> {
     let is_typed = find_word(&call.args.0.join(" "), typed).is_some();
-    let all = objects(call, "namespaces").filter(|_| is_typed || call.search.is_open())?;
+    let all = objects(call, "namespaces").filter(|_| is_typed || call.may_mention_effect_of("set-context"))?;
     let names: Vec<&str> = all.iter().map(name).collect();
     let is_checking = is_among(call.verb(), "get describe wait") && is_typed && call.has_removed(typed);
     if names.contains(&typed) || is_checking {

@@ -31,9 +31,7 @@ pub fn explain(call: &Call<'_>) -> Option<Finding> {
     let status = status(call)?;
     let name = status["details"]["name"].text();
     match status["reason"].text() {
-        "Forbidden" => {
-            not_admitted(call, &status).or_else(|| Some(forbidden(call, &status)?.or_see("roles-and-rights")))
-        }
+        "Forbidden" => not_admitted(&status).or_else(|| Some(forbidden(call, &status)?.or_see("roles-and-rights"))),
         "AlreadyExists" if call.flags.changed("filename") => Some(say!(
             "`{name}` exists already, and `create` only makes new objects. `kubectl apply` also updates them."
         )),
@@ -83,8 +81,8 @@ pub fn static_pod(call: &Call<'_>) -> Option<Finding> {
 }
 
 /// A refusal by an admission plugin, which a `Status` only names in its message.
-fn not_admitted(call: &Call<'_>, status: &json::Value) -> Option<Finding> {
-    let has = |part: &str| call.search.is_open() && status["message"].text().contains(part);
+fn not_admitted(status: &json::Value) -> Option<Finding> {
+    let has = |part: &str| status["message"].text().contains(part);
     Some(if has("failed quota") {
         say!(
             "A ResourceQuota of this namespace counts requests or limits, so each container has to declare them. Add \
@@ -130,7 +128,7 @@ fn forbidden(call: &Call<'_>, status: &json::Value) -> Option<Finding> {
     let bindings = || all.iter().filter(|binding| subject(binding).is_some());
     let applies = |binding: &&json::Value| binding["metadata"]["namespace"].as_str().is_none_or(|own| own == here);
     let Some(binding) = bindings().find(applies).or_else(|| bindings().next()) else {
-        return call.search.is_open().then(|| {
+        return call.may_mention_effect_of("create role").then(|| {
             say!(
                 "No binding names `{user}`. A role only grants its permissions through a RoleBinding or a \
              ClusterRoleBinding."

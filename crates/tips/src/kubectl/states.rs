@@ -17,7 +17,7 @@ pub fn after_failure(call: &Call<'_>) -> Option<Finding> {
     }
     match call.verb() {
         "logs" | "exec" | "attach" | "port-forward" => without_container(call),
-        "rollout" if target_object(call)?["spec"]["paused"] == true && call.search.is_open() => {
+        "rollout" if target_object(call)?["spec"]["paused"] == true && call.may_mention_effect_of("rollout pause") => {
             Some(say!("This Deployment is paused. `kubectl rollout resume` lets it go on.").see("deployments"))
         }
         _ => {

@@ -52,7 +52,8 @@ pub fn of_change(cluster: &Cluster<'_>, change: &Change) -> Option<Finding> {
 pub fn of_refusal(cluster: &Cluster<'_>) -> Option<Finding> {
     let status = crate::kubectl::status(cluster).filter(|it| it["reason"] == "Forbidden" && cluster.has_failed())?;
     let resources = crate::kubectl::resources(cluster);
-    let roles = cluster.all("Role", &crate::kubectl::namespace(cluster))?;
+    let mut roles = cluster.all("Role", &crate::kubectl::namespace(cluster))?;
+    roles.retain(|role| cluster.may_mention(role));
 
     let finding = roles.iter().find_map(|role| idle_rule(role, &resources, Some(status["details"]["kind"].text())))?;
     Some(finding.see(NOTE))

@@ -1,7 +1,8 @@
 //! What a run of kubectl has written, and how to read the objects.
 
+use crate::case::Case;
 use json::Value;
-use kube_client::facts::{Write, Writes};
+use kube_client::facts::{Manifest, Write, Writes};
 use shell::record::Run;
 
 /// A request that has changed an object.
@@ -20,6 +21,8 @@ pub struct Change {
     pub distance: usize,
     /// Whether its own tip is still in sight.
     pub is_on_previous_line: bool,
+    /// Whether its manifest may have the fault of an exercise: it came with that, or is an export from its cluster.
+    pub repeats_exercise: bool,
     method: String,
 }
 
@@ -42,6 +45,7 @@ impl Change {
             after,
             distance: 0,
             is_on_previous_line: false,
+            repeats_exercise: false,
             method: write.method.clone(),
         })
     }
@@ -61,9 +65,15 @@ impl Change {
     }
 }
 
-pub fn of_run(run: &Run) -> Vec<Change> {
+pub fn of_run(case: &Case<'_>, run: &Run) -> Vec<Change> {
+    let repeats_exercise = run.facts::<Manifest>().iter().any(|manifest| {
+        manifest.path.as_ref().is_some_and(|path| case.is_part_of_exercise(&shell::path::resolve(&run.cwd, path)))
+            || !case.search.is_open() && manifest.text.contains("resourceVersion")
+    });
+
     let all = run.facts::<Writes>();
-    all.iter().flat_map(|writes| writes.0.borrow().iter().filter_map(Change::new).collect::<Vec<_>>()).collect()
+    let changes = all.iter().flat_map(|writes| writes.0.borrow().iter().filter_map(Change::new).collect::<Vec<_>>());
+    changes.map(|change| Change { repeats_exercise, ..change }).collect()
 }
 
 pub fn name(object: &Value) -> &str {

@@ -79,8 +79,7 @@ fn quoted_values(call: &Call<'_>) -> Option<Finding> {
 }
 
 fn file_of_variables(call: &Call<'_>) -> Option<Finding> {
-    let is_given = call.flags.changed("from-file") && call.search.is_open();
-    let files = if is_given { call.flags.list("from-file") } else { Vec::new() };
+    let files = if call.flags.changed("from-file") { call.flags.list("from-file") } else { Vec::new() };
     let file = files.iter().find(|file| file.ends_with(".env") && !file.contains('='))?;
 
     let finding = say!(
@@ -106,7 +105,7 @@ fn contradiction(call: &Call<'_>) -> Option<Finding> {
 }
 
 fn repeated_undo(call: &Call<'_>) -> Option<Finding> {
-    let is_write = |earlier: &history::Earlier| !super::change::of_run(&earlier.run).is_empty();
+    let is_write = |earlier: &history::Earlier| !super::change::of_run(call, &earlier.run).is_empty();
     let previous = history::runs(call).into_iter().find(is_write)?;
 
     let finding = say!(
@@ -118,10 +117,7 @@ fn repeated_undo(call: &Call<'_>) -> Option<Finding> {
 
 fn same_image(call: &Call<'_>, changes: &[Change]) -> Option<Finding> {
     let is_rehearsal = call.flags.changed("dry-run") || call.flags.changed("local");
-    if is_rehearsal
-        || !call.search.is_open()
-        || changes.iter().any(|change| change.before.is_null() || change.alters("/spec"))
-    {
+    if is_rehearsal || changes.iter().any(|change| change.before.is_null() || change.alters("/spec")) {
         return None;
     }
 
@@ -138,7 +134,7 @@ fn snapshot_in_container(call: &Call<'_>) -> Option<Finding> {
         "`{file}` is inside the container, not on the node, and is lost with it. Of the node's directories, etcd's \
          pod can write to `/var/lib/etcd`, so save it there."
     );
-    call.search.is_open().then(|| finding.at(&file).see("backup-and-restore"))
+    Some(finding.at(&file).see("backup-and-restore"))
 }
 
 /// The file that `kubectl exec` has saved a snapshot to, unless it is in a volume of etcd's static pod.

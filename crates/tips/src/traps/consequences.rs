@@ -15,7 +15,7 @@ pub fn explain(case: &Case<'_>) -> Option<Finding> {
         return snapshot_elsewhere(case).or_else(|| only_enabled(case));
     };
 
-    let cluster = Some(Cluster::new(&call)).filter(|_| call.is_valid && call.search.is_open());
+    let cluster = Some(Cluster::new(&call)).filter(|_| call.is_valid);
     commands::only_rehearsed(&call)
         .or_else(|| cluster.and_then(|cluster| access::of_refusal(&cluster).or_else(|| lost_file(&cluster))))
 }

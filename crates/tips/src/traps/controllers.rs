@@ -55,7 +55,9 @@ fn deletion(cluster: &Cluster<'_>, change: &Change) -> Option<Finding> {
             .see("kubelet"),
         ),
         // To replace one of several pods, or pods with old settings, is common and right.
-        "pods" if has_deleted_all(cluster, change, &super::change::of_run(&cluster.run)) => returned(cluster, change),
+        "pods" if has_deleted_all(cluster, change, &super::change::of_run(cluster, &cluster.run)) => {
+            returned(cluster, change)
+        }
         "replicasets" => {
             let again = cluster.find("ReplicaSet", &change.namespace, &change.name)?;
             let owner = cluster.workload(&again).filter(|_| again["metadata"]["deletionTimestamp"].is_null())?;

@@ -88,7 +88,7 @@ fn unused_lease(call: &Call<'_>, key: &str) -> Option<Finding> {
     let finding =
         say!("A lease only applies to the keys that you attach with `--lease=ID`, so `{key}` does not expire.");
     let is_plain = !call.flags.changed("lease") && !call.flags.changed("ignore-lease");
-    (latest.has(&["lease", "grant"]) && is_plain && call.search.is_open()).then(|| finding.see("leases-and-locks"))
+    (latest.has(&["lease", "grant"]) && is_plain).then(|| finding.see("leases-and-locks"))
 }
 
 fn wide_prefix(call: &Call<'_>, prefix: &str) -> Option<Finding> {
@@ -161,7 +161,7 @@ fn new_member(call: &Call<'_>) -> Option<Finding> {
         "With two members, the quorum is two, so etcd accepts no writes until the new one runs. A member that you add \
          with `--learner` does not count."
     );
-    (is_second && call.search.is_open()).then(|| finding.see("quorum-and-raft"))
+    is_second.then(|| finding.see("quorum-and-raft"))
 }
 
 /// You look at the size of the database after a step that does not shrink it.
@@ -170,7 +170,7 @@ fn unchanged_size(call: &Call<'_>) -> Option<Finding> {
     let names_members = latest.words().iter().any(|word| *word == "--cluster" || word.starts_with("--endpoints"));
     let has_variable = call.search.evidence.session.get("ETCDCTL_ENDPOINTS").is_some_and(|all| all.contains(','));
 
-    let finding = if call.flags.text("write-out") == "json" || !call.search.is_open() {
+    let finding = if call.flags.text("write-out") == "json" {
         return None;
     } else if latest.has(&["compact"]) || latest.has(&["compaction"]) {
         say!(
@@ -188,7 +188,7 @@ fn unchanged_size(call: &Call<'_>) -> Option<Finding> {
 
 /// You log in as a user, but etcd does not check that yet.
 fn without_authentication(call: &Call<'_>) -> Option<Finding> {
-    if !call.flags.changed("user") || !matches!(call.verb(), "get" | "put" | "del") || !call.search.is_open() {
+    if !call.flags.changed("user") || !matches!(call.verb(), "get" | "put" | "del") {
         return None;
     }
 

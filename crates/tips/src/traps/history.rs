@@ -38,7 +38,7 @@ impl Earlier {
 
 /// The commands that have succeeded before this one, the latest first.
 pub fn runs(case: &Case<'_>) -> Vec<Earlier> {
-    let earlier = case.line.earlier();
+    let earlier = case.earlier_lines();
     let lines = earlier.iter().map(|line| &**line).chain([case.line]);
 
     let all = lines.flat_map(|line| line.runs().into_iter().map(move |run| (line, run)));
@@ -65,7 +65,7 @@ fn only_waits(run: &Run) -> bool {
 pub fn changes(case: &Case<'_>) -> Vec<Change> {
     let mut changes = Vec::new();
     for earlier in runs(case) {
-        for mut change in change::of_run(&earlier.run) {
+        for mut change in change::of_run(case, &earlier.run) {
             change.distance = earlier.distance;
             change.is_on_previous_line = earlier.is_on_previous_line;
             changes.push(change);

@@ -25,20 +25,41 @@ use crate::finding::{Finding, is_among};
 use change::Change;
 use cluster::Cluster;
 use json::Value;
-use kube_client::facts::{Manifest, Writes};
+use kube_client::facts::Writes;
 use shell::record::Line;
 
 /// The rules that only need the object that a command has written.
 const OF_OBJECT: &[fn(&Value) -> Option<Finding>] =
     &[containers::explain, settings::of_object, network::of_object, controllers::of_object, access::of_object];
 
+/// A rule about a change, and what its tips tell.
+type Rule = (fn(&Cluster<'_>, &Change) -> Option<Finding>, Tells);
+
+#[derive(PartialEq)]
+enum Tells {
+    /// What your change does, or does not do.
+    Effect,
+    /// What is wrong with the changed object. If the setup of an exercise has created it, that may be the fault to find.
+    State,
+}
+
 /// The rules that compare a change with the state of the cluster.
-const OF_CHANGE: &[fn(&Cluster<'_>, &Change) -> Option<Finding>] =
-    &[controllers::of_change, settings::of_change, network::of_change, access::of_change, placement::of_change];
+const OF_CHANGE: &[Rule] = &[
+    (controllers::of_change, Tells::State),
+    (settings::of_change, Tells::Effect),
+    (network::of_change, Tells::State),
+    (access::of_change, Tells::State),
+    (placement::of_change, Tells::State),
+];
 
 /// The rules for a command that looks at the cluster, with one of the changes before it.
-const OF_LOOK: &[fn(&Cluster<'_>, &Change) -> Option<Finding>] =
-    &[controllers::of_look, settings::of_look, placement::of_look, network::of_look, commands::of_look];
+const OF_LOOK: &[Rule] = &[
+    (controllers::of_look, Tells::State),
+    (settings::of_look, Tells::Effect),
+    (placement::of_look, Tells::Effect),
+    (network::of_look, Tells::State),
+    (commands::of_look, Tells::Effect),
+];
 
 /// The programs that a trap can be about, although they succeed without recording a fact.
 const WATCHED: &str = "[ apt apt-get bash cp install mv nano read sed sh ssh sysctl systemctl test vi vim wc";
@@ -74,15 +95,19 @@ fn kubectl(call: &Call<'_>) -> Option<Finding> {
         return None;
     }
 
-    let changes = change::of_run(&call.run);
-    let in_line = commands::explain(call, &changes).or_else(|| changes.iter().find_map(|it| introduced(call, it)));
-    if in_line.is_some() || !call.search.is_open() {
+    let changes = change::of_run(call, &call.run);
+    let in_line = commands::explain(call, &changes).or_else(|| changes.iter().find_map(introduced));
+    if in_line.is_some() {
         return in_line;
     }
 
     let cluster = Cluster::new(call);
-    let of_change = |change: &Change| OF_CHANGE.iter().find_map(|rule| rule(&cluster, change));
-    let of_look = |change: &Change| OF_LOOK.iter().find_map(|rule| rule(&cluster, change));
+    let apply = |rules: &[Rule], change: &Change| {
+        let is_own = call.may_mention(&change.after) && !change.repeats_exercise;
+        rules.iter().filter(|(_, tells)| is_own || *tells == Tells::Effect).find_map(|(rule, _)| rule(&cluster, change))
+    };
+    let of_change = |change: &Change| apply(OF_CHANGE, change);
+    let of_look = |change: &Change| apply(OF_LOOK, change);
 
     if is_among(call.verb(), "get describe exec logs") {
         return history::changes(call).iter().find_map(of_look).or_else(|| still_there(&cluster));
@@ -91,8 +116,8 @@ fn kubectl(call: &Call<'_>) -> Option<Finding> {
 }
 
 /// A trap in an object that the object did not have before this change.
-fn introduced(call: &Call<'_>, change: &Change) -> Option<Finding> {
-    if change.is_deletion() || !change.is_new && change.before.is_null() || may_repeat_exercise(call) {
+fn introduced(change: &Change) -> Option<Finding> {
+    if change.is_deletion() || !change.is_new && change.before.is_null() || change.repeats_exercise {
         return None;
     }
 
@@ -125,15 +150,6 @@ fn still_there(cluster: &Cluster<'_>) -> Option<Finding> {
         let is_latest =
             changes[..position].iter().all(|later| (&later.resource, &later.name) != (&change.resource, &change.name));
 
-        introduced(cluster, change)
-            .filter(|_| is_shown && is_latest && !change.is_on_previous_line && change.distance <= 2)
-    })
-}
-
-/// Whether a manifest came with an exercise or is an export from its cluster, and so may have the fault to find.
-fn may_repeat_exercise(call: &Call<'_>) -> bool {
-    call.run.facts::<Manifest>().iter().any(|manifest| {
-        manifest.path.as_ref().is_some_and(|path| call.is_part_of_exercise(path))
-            || !call.search.is_open() && manifest.text.contains("resourceVersion")
+        introduced(change).filter(|_| is_shown && is_latest && !change.is_on_previous_line && change.distance <= 2)
     })
 }

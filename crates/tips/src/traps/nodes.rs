@@ -39,9 +39,10 @@ fn static_pods(case: &Case<'_>) -> Option<Finding> {
 
         if directory != MANIFESTS {
             // To move a manifest out of its directory is how you stop a static pod.
-            let is_slip = crate::finding::closest(directory, &[MANIFESTS]).is_some()
-                || object["kind"] == "Pod" && !is_among(case.program(), "cp mv") && case.exists(MANIFESTS);
-            return (is_slip && case.search.is_open()).then(|| {
+            let is_misspelled = crate::finding::closest(directory, &[MANIFESTS]).is_some();
+            let is_astray = object["kind"] == "Pod" && !is_among(case.program(), "cp mv") && case.exists(MANIFESTS);
+            // The setup of an exercise may have given the kubelet another directory.
+            return (is_misspelled || is_astray && case.search.is_open()).then(|| {
                 say!("The kubelet only runs the static pods in its `staticPodPath`, which is normally `{MANIFESTS}`. This file is in `{directory}`.")
             });
         }
@@ -111,7 +112,7 @@ fn without_restart(case: &Case<'_>, history: &[Earlier]) -> Option<Finding> {
         _ => is_among(case.program(), "ps crictl"),
     };
     let latest = history.iter().find(|earlier| !earlier.has(&["daemon-reload"]) && !earlier.has(&["apt-mark"]));
-    let latest = latest.filter(|latest| is_look && latest.distance <= 2 && case.search.is_open())?;
+    let latest = latest.filter(|latest| is_look && latest.distance <= 2)?;
 
     let written = latest.written_files();
     let changed = |is_it: fn(&str) -> bool| written.iter().find(|path| is_it(path));

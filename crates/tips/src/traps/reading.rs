@@ -1,4 +1,4 @@
-//! Answers of etcd that are right, but surprise you. In an exercise, they may be what you are to find out.
+//! Answers of etcd that are right, but surprise you.
 
 use super::etcd::{CONNECTION, query};
 use super::history;
@@ -10,10 +10,6 @@ use protocol::store::ToolReport;
 const NOTE: &str = "key-value-store";
 
 pub fn explain(call: &Call<'_>) -> Option<Finding> {
-    if !call.search.is_open() {
-        return None;
-    }
-
     let operands = call.operands();
     match (call.verb(), &operands[..]) {
         ("get", [key]) if call.flags.bool("prefix") => {

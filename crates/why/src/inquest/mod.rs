@@ -76,6 +76,11 @@ impl Inquest {
         !self.searches.is_empty()
     }
 
+    /// The number of experiments that have ended.
+    pub fn finished(&self) -> u32 {
+        self.finished
+    }
+
     /// Prepares the next experiment, which needs a new fork. Returns `false` if none remains.
     pub fn begin_experiment(&mut self) -> bool {
         self.running = self.searches.front().and_then(|(_, search)| search.next_experiment());

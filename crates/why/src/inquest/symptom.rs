@@ -15,6 +15,8 @@ use protocol::Subject;
 pub enum Symptom {
     /// Any fault of this object. For a pod, it is the workload, because pods come and go.
     Object(Subject),
+    /// Like [`Symptom::Object`], for a Service that works, but not for every client.
+    Walled(Subject),
     /// A request that the rules follow.
     Url {
         url: String,
@@ -56,7 +58,12 @@ impl Symptom {
                 return None;
             }
             (Verdict::Object(..) | Verdict::PeerUnreachable { .. } | Verdict::Denied { .. }, _) => {
-                Self::Object(holder(case, &answer.subject)?)
+                let subject = holder(case, &answer.subject)?;
+                // A working Service often has walls on purpose, which stay when a worse fault has ended.
+                let service =
+                    case.get("Service", &subject.namespace, &subject.name).filter(|_| subject.kind == "Service");
+                let is_walled = service.is_some_and(|it| others::object(&mut Case::new(case.scene), &it).is_none());
+                if is_walled { Self::Walled(subject) } else { Self::Object(subject) }
             }
             _ => return None,
         })
@@ -64,7 +71,9 @@ impl Symptom {
 
     /// The key of the object that has it, if it is an object's.
     pub fn key(&self, case: &Case) -> Option<String> {
-        let (Self::Object(subject) | Self::Url { from: Some(subject), .. }) = self else { return None };
+        let (Self::Object(subject) | Self::Walled(subject) | Self::Url { from: Some(subject), .. }) = self else {
+            return None;
+        };
         Some(case.key(&subject.kind, &subject.namespace, &subject.name))
     }
 
@@ -90,7 +99,10 @@ impl Symptom {
             Self::Api => control_plane::connection(case).is_some(),
             Self::Object(Subject { kind, namespace, name }) => case
                 .get(kind, namespace, name)
-                .is_none_or(|object| replicas(&object) == Some(0) || others::fault(case, &object).is_some()),
+                .is_none_or(|object| replicas(&object) == Some(0) || others::object(case, &object).is_some()),
+            Self::Walled(Subject { kind, namespace, name }) => {
+                case.get(kind, namespace, name).is_none_or(|service| others::fault(case, &service).is_some())
+            }
             Self::Url { url, namespace, from } => {
                 !requests::url(case, url, namespace, from.as_ref()).is_ok_and(|answer| answer.verdict.is_fine())
             }

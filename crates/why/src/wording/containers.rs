@@ -18,6 +18,7 @@ impl Link for (Container, Cause) {
             Cause::MemoryLimit(_) | Cause::RuntimeError(_) | Cause::NeedsProcess | Cause::ProbeFails { .. } => {
                 Purpose::Detail
             }
+            Cause::SharesPortsInPod | Cause::SharesPortsWithNode => Purpose::Detail,
             Cause::AwaitsProbe(_) | Cause::InitRunning => Purpose::Waiting,
             Cause::LogsToFile { .. } => Purpose::Aside,
             _ => Purpose::Fact,
@@ -62,6 +63,14 @@ impl Link for (Container, Cause) {
             Cause::RuntimeError(message) => format!("The runtime says: {}", quote(message)),
             Cause::NeedsProcess => {
                 return say("A container only runs as long as its first process, so that process has to keep running.");
+            }
+            Cause::SharesPortsInPod => {
+                return say("The containers of a pod share one address, so only one of them can listen on each port.");
+            }
+            Cause::SharesPortsWithNode => {
+                return say(
+                    "With hostNetwork, a pod shares the ports of its node, and only one program can listen on each.",
+                );
             }
             Cause::InitRunning => format!("{it} is still running, and the other containers wait for its end."),
             Cause::Unready(probe) => format!("{it} runs, but is not ready, because its {probe} fails."),

@@ -17,6 +17,18 @@ impl Link for Cause {
             Self::Refused { at, refusal } => say(format!("At {}, {}", clock(*at), answer(refusal))),
             Self::Rejection { member, error } => say(format!("The log of the member {member} says: {}", quote(error))),
             Self::Mistake(text) => say(text.clone()),
+            Self::Unrecorded { at, client } => say(format!(
+                "At {}, {client} failed, and Kubarium has no record of the cause. Compare its error message with the \
+                 host and the port in the command.",
+                clock(*at)
+            )),
+            Self::ServiceOnNode(name) => show(
+                format!(
+                    "{name} is a Service, but only pods ask the cluster's DNS. On a node, use the cluster IP of the Service."
+                ),
+                "kubectl get services -A",
+            ),
+            Self::NothingElse => say("Apart from this, the cluster looks healthy."),
             Self::EtcdctlAtApiServer => {
                 say("That is the port of the API server. etcd serves its clients on port 2379.")
             }

@@ -29,9 +29,11 @@ pub(super) fn read_all(world: &World) -> Vec<CapturedMember> {
         let (state, store) = disk.split();
 
         let Member { name, data_dir, wal_dir, clients, tls, peers, peer_tls, metrics, container, .. } = member.clone();
+        let local_ports = member.local_ports.clone();
         // The addresses in the simulation belong to this build, and a start finds them again.
         let config = Config { addresses: Default::default(), ..server.config().clone() };
-        let launch = Launch { config, data_dir, wal_dir, clients, tls, peers, peer_tls, metrics, container };
+        let launch =
+            Launch { config, data_dir, wal_dir, clients, tls, peers, peer_tls, metrics, container, local_ports };
         Some(CapturedMember { name, launch, process: process(world, member), cluster_id, state, store })
     };
 

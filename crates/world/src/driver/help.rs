@@ -114,6 +114,16 @@ impl Help {
         true
     }
 
+    /// Links to the note that teaches the cause in an answer of `why`.
+    fn offer_note(&mut self, line: TypedLine, note: String) {
+        let is_wanted = self.wants_tips == Some(true) && line.started_at >= self.ready_at;
+        let Some(terminal) = line.terminal.filter(|_| is_wanted) else { return };
+
+        let text = "A note explains how this part works, and what can go wrong there.".to_owned();
+        let tips = vec![Tip { text, note: Some(note), ..Tip::default() }];
+        self.found.push((line.id, LineTips { terminal, repeats: 0, line: line.text, tips }));
+    }
+
     fn count_repeats(&mut self, lines: &[TypedLine]) {
         for (counted, found) in &mut self.found {
             for line in lines.iter().filter(|line| line.terminal == Some(found.terminal)) {
@@ -149,6 +159,9 @@ impl Driver {
         self.help.requests = requests;
 
         if self.is_ready() && self.waiting.is_empty() && !self.help.is_output_pending {
+            if let Some((line, note)) = self.world.note_of_answer.take() {
+                self.help.offer_note(line, note);
+            }
             self.help.examine_next(&self.world);
             out.extend(self.help.found.drain(..).map(|(_, found)| message(&Answer::Tips(found))));
         }

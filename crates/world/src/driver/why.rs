@@ -1,9 +1,11 @@
-//! Answers the page's "Why?": at once from the rules, and again whenever an experiment has ended.
+//! Answers the page's "Why?": at once from the rules, and again whenever an experiment has ended. Also shows the
+//! progress of the program `why`.
 
 use super::Driver;
+use crate::World;
 use crate::inquest::Investigation;
 use machine_api::why::Question;
-use protocol::{FromWorld, Progress, Step, Subject, Why};
+use protocol::{ConsoleChunk, FromWorld, Progress, Step, Stream, Subject, TerminalId, Why};
 use why::Asker;
 
 /// The latest question of the page, while its experiments run.
@@ -11,6 +13,46 @@ pub(super) struct Asked {
     investigation: Box<dyn Investigation>,
     /// The progress that the page has.
     reported: Option<Progress>,
+}
+
+/// The line in the console that gets a dot for each experiment of the program `why`. What it shows depends on the speed
+/// of your computer, so it is no output of that program.
+#[derive(Default)]
+pub(super) struct Dots(Option<OpenLine>);
+
+struct OpenLine {
+    program: u64,
+    terminal: TerminalId,
+    dots: u32,
+}
+
+impl Dots {
+    /// Ends the line once the experiments are over. This has to come before the answer.
+    pub fn end(&mut self, world: &World) -> Option<ConsoleChunk> {
+        let running = world.investigation_progress().map(|(program, _)| program);
+        Some(self.0.take_if(|line| Some(line.program) != running)?.chunk("\n".to_owned()))
+    }
+
+    /// Begins the line, or adds the dots that are due.
+    pub fn advance(&mut self, world: &World) -> Option<ConsoleChunk> {
+        let (program, finished) = world.investigation_progress()?;
+        let mut text = String::new();
+        if self.0.is_none() {
+            self.0 = Some(OpenLine { program, terminal: world.asking_line()?.terminal?, dots: 0 });
+            text.push_str("Testing possible causes in copies of the cluster.");
+        }
+
+        let line = self.0.as_mut()?;
+        text.extend((line.dots..finished).map(|_| '.'));
+        line.dots = finished;
+        (!text.is_empty()).then(|| line.chunk(text))
+    }
+}
+
+impl OpenLine {
+    fn chunk(&self, text: String) -> ConsoleChunk {
+        ConsoleChunk { terminal: self.terminal, stream: Stream::Out, text, command: 0 }
+    }
 }
 
 impl Driver {

@@ -1,6 +1,8 @@
 //! The program `etcd` as a learner uses it: started by hand, stopped with Ctrl-C, and started again with its data.
 
+use crate::stored::Page;
 use calendar::micros::SECOND;
+use protocol::{Session, Setup};
 use world::{Job, World, WorldSetup};
 
 /// A machine, and the session used on it.
@@ -235,4 +237,18 @@ fn the_log_goes_to_a_file_and_names_rejected_clients() {
             r#""error":"remote error: tls: bad certificate""#,
         ],
     );
+}
+
+#[test]
+fn a_server_on_a_machine_of_the_tutorials_comes_back_with_its_stored_session() {
+    let mut page = Page::open(Session::fresh(7, Setup::default()).with_etcd_variables());
+    let urls = "--listen-client-urls http://$THIS_IP:2379 --advertise-client-urls http://$THIS_IP:2379";
+    for line in ["ssh 10.240.0.17", "THIS_IP=10.240.0.17", &format!("etcd --data-dir=data.etcd {urls}")] {
+        page.submit(1, line);
+        page.wait(2 * SECOND);
+    }
+    assert_eq!(page.run("etcdctl --endpoints=10.240.0.17:2379 put color blue"), ["OK"]);
+
+    let mut again = Page::open(page.session.clone());
+    assert_eq!(again.run("etcdctl --endpoints=host17:2379 get color; etcdctl get color"), ["color", "blue"]);
 }

@@ -42,7 +42,8 @@ fn server(number: u8, scheme: &str) -> String {
 #[test]
 fn it_begins_with_the_failed_command_until_that_works() {
     let world = &mut kubernetes();
-    check(world, "etcdctl get a", "Why did `etcdctl get a` fail?|requires TLS|finds no fault");
+    let answer = check(world, "etcdctl get a", "Why did `etcdctl get a` fail?|requires TLS|Apart from this");
+    assert!(!answer.contains("no fault"));
 
     ask(
         world,
@@ -224,7 +225,8 @@ fn the_repair_of_one_line_is_not_the_cause_of_another_fault() {
 #[test]
 fn it_begins_with_a_mistake_in_the_line_before_it() {
     let world = &mut etcd();
-    check(world, "etcdctl get a --prefx", "Why did `etcdctl get a --prefx` fail?|`--prefix`|finds no fault");
+    let answer = check(world, "etcdctl get a --prefx", "Why did `etcdctl get a --prefx` fail?|`--prefix`|Apart from");
+    assert!(!answer.contains("no fault"));
     check(world, "cat /etc", "Why did|is a directory");
 
     assert!(!check(world, "true", "finds no fault").contains("Why did"));

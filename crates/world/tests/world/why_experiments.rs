@@ -4,7 +4,8 @@ use crate::stored::Page;
 use crate::why::{ask, lacks};
 use calendar::micros::SECOND;
 use machine_api::why::Question;
-use protocol::{CommandState, FromWorld, Input, Nodes, Session, Setup, Subject, TerminalId, ToWorld};
+use protocol::objects::Packed;
+use protocol::{CommandState, FromWorld, Input, Nodes, Session, Setup, Subject, TerminalId, ToWorld, help};
 use why::Origin;
 use world::{Kubernetes, World};
 
@@ -127,6 +128,35 @@ fn a_request_that_works_by_now_is_no_fault() {
 }
 
 #[test]
+fn the_mistake_of_a_client_is_never_followed_by_no_fault() {
+    let cafe = &application(Nodes::FEW, CAFE);
+    let loopback = "kubectl exec tool -- wget -q -T 2 -O- http://localhost";
+
+    let (_, answer) = check(cafe, &[loopback, "kubectl get pods"], "wget failed|no record of the cause");
+    assert!(!answer.contains("no fault"));
+    check(cafe, &[loopback, REQUEST], "finds no fault");
+
+    let (mut world, answer) = check(cafe, &["curl http://cafe"], "no address|cafe is a Service|cluster IP");
+    assert!(!answer.contains("no fault"));
+    for question in ["why service/cafe", "why http://cafe"] {
+        assert_eq!(lacks(&ask(&mut world, question), "Why did `curl|cafe is a Service"), None);
+    }
+    assert_eq!(lacks(&ask(&mut world, "why pod/tool"), "finds no fault"), None);
+}
+
+#[test]
+fn the_log_line_about_a_taken_port_is_quoted_instead_of_the_last_one() {
+    let cafe = &application(Nodes::FEW, CAFE);
+    for image in ["nginx", "httpd", "redis"] {
+        let containers = format!("[{{name: a, image: {image}}}, {{name: b, image: {image}}}]");
+        let pod = apply(&format!(
+            "{{apiVersion: v1, kind: Pod, metadata: {{name: two}}, spec: {{containers: {containers}}}}}"
+        ));
+        check(cafe, &[&pod, "sleep 20"], "exits with code 1|Address already in use|share one address");
+    }
+}
+
+#[test]
 fn a_line_in_the_shell_of_a_pod_has_its_own_request() {
     let world = &mut application(Nodes::FEW, CAFE);
     for line in ["kubectl exec -it tool -- sh", "wget -T 3 -O- cafe:81", "wget -T 3 -O- cafe"] {
@@ -212,6 +242,25 @@ fn an_experiment_clears_the_latest_edit_and_finds_the_change_that_no_rule_knows(
 }
 
 #[test]
+fn a_policy_that_keeps_others_out_on_purpose_does_not_spoil_an_experiment() {
+    let policy = |client: &str| {
+        apply(&format!(
+            "{{apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {{name: door}}, \
+             spec: {{podSelector: {{matchLabels: {{app: cafe}}}}, \
+             ingress: [{{from: [{{podSelector: {{matchLabels: {{run: {client}}}}}}}]}}]}}}}"
+        ))
+    };
+    let lines = [&policy("tool"), "sleep 2", &policy("tolo"), "sleep 2"];
+    check(&application(Nodes::FEW, CAFE), &lines, &format!("No other pod|from tool to tolo|{CONFIRMED}"));
+}
+
+#[test]
+fn the_first_change_on_a_node_can_be_to_the_certificate_of_its_kubelet() {
+    let damage = "sed -i 2d /var/lib/kubelet/pki/kubelet-client-current.pem; systemctl restart kubelet; sleep 55";
+    check(&application(Nodes::FEW, CAFE), &[damage], &format!("NotReady|kubelet-client-current.pem|{CONFIRMED}"));
+}
+
+#[test]
 fn a_change_that_no_experiment_confirms_is_a_suspicion() {
     let cafe = &application(Nodes::FEW, CAFE);
     let image = |name| format!("kubectl set image deployment/cafe nginx={name}; sleep 10");
@@ -290,6 +339,32 @@ fn the_page_gets_an_answer_at_once_and_its_proof_later() {
 
     let typed = page.run("why deployment/web").join("\n");
     assert_eq!(lacks(&typed, &ending(last)), None);
+}
+
+#[test]
+fn the_console_shows_the_progress_of_experiments_and_then_offers_the_note() {
+    let mut page = Page::open(Session::fresh(7, Setup::AtWork(Nodes::FEW)));
+    page.run("kubectl set image deployment/web nginx=ngnix; sleep 10");
+
+    let mut out = Vec::new();
+    page.driver.handle(ToWorld::Help(Packed::of(&help::Request::Tips(true))), &mut out);
+    page.driver
+        .handle(ToWorld::Input(Input::Submit { terminal: TERMINAL, text: "why deployment/web".into() }), &mut out);
+    let link = |message: &FromWorld| {
+        let FromWorld::Help(answer) = message else { return None };
+        let help::Answer::Tips(found) = answer.open()? else { return None };
+        found.tips.into_iter().find_map(|tip| tip.note).filter(|_| found.line.starts_with("why"))
+    };
+    let note = (0..10_000).find_map(|_| {
+        let seen = out.len();
+        page.driver.pump(SECOND / 10, &mut || false, &mut out);
+        out[seen..].iter().find_map(link)
+    });
+    assert_eq!(note.as_deref(), Some("images"));
+
+    let frames = out.iter().filter_map(|it| if let FromWorld::Frame(frame) = it { Some(frame) } else { None });
+    let shown: String = frames.flat_map(|frame| &frame.console).map(|chunk| chunk.text.as_str()).collect();
+    assert_eq!(lacks(&shown, "Testing possible causes in copies of the cluster..|\nWhy |the fault is gone"), None);
 }
 
 #[test]

@@ -135,6 +135,7 @@ impl Place {
 
         if self.container.has_own_network {
             order.config.hosts.clear();
+            order.local_ports.clear();
             for (host, _) in [&mut order.clients, &mut order.peers, &mut order.metrics].into_iter().flatten() {
                 host.clone_from(&self.name);
             }
