@@ -37,6 +37,13 @@ struct Options {
     has_only_steps: bool,
 }
 
+/// A run block, with the file of its page and the release of etcd that the page names.
+struct Block<'a> {
+    path: &'a str,
+    run: &'a Run,
+    release: Option<EtcdRelease>,
+}
+
 /// `runs DIR [NAME…]`: proves the run blocks of a content folder, and prints one line for each. A name is that of a
 /// note, or `tour`. The file of a note can take the place of the folder, and `FILE#ID` names one scene. With `--steps`, it
 /// only proves the steps.
@@ -51,15 +58,24 @@ pub fn run(words: &[String]) -> Result<(), String> {
     }
     if std::path::Path::new(source).is_file() {
         let note = read_note(source)?;
-        let runs: Vec<_> = note.runs_and_proofs().into_iter().map(|run| (source.as_str(), run)).collect();
+        let block = |run| Block { path: source, run, release: note.etcd_release };
+        let runs: Vec<_> = note.runs_and_proofs().into_iter().map(block).collect();
         return report(&runs, &[(source.clone(), note.clone())], options);
     }
 
     let content = content::of(source.as_ref())?;
     let is_named = |path: &str| names.is_empty() || names.contains(&&lesson::slug_from_path(path));
-    let runs: Vec<_> = content.runs().into_iter().filter(|(path, _)| is_named(path)).collect();
+    let runs: Vec<_> = blocks(&content).filter(|block| is_named(block.path)).collect();
     let notes: Vec<_> = content.notes.iter().filter(|(path, _)| is_named(path)).cloned().collect();
     report(&runs, &notes, options)
+}
+
+fn blocks(content: &lesson::folder::Content) -> impl Iterator<Item = Block<'_>> {
+    content.runs().into_iter().map(|(path, run)| {
+        // Only the tour has blocks without being a note.
+        let note = content.notes.iter().find(|(of_note, _)| of_note == path);
+        Block { path, run, release: note.map_or(Some(EtcdRelease::CURRENT), |(_, note)| note.etcd_release) }
+    })
 }
 
 /// Reads the file of a note, or one that only has scenes.
@@ -71,7 +87,7 @@ pub(crate) fn read_note(path: &str) -> Result<lesson::Note, String> {
 }
 
 /// Proves run blocks, and the steps and scenes of notes, and prints the results.
-fn report(runs: &[(&str, &Run)], notes: &[(String, lesson::Note)], options: Options) -> Result<(), String> {
+fn report(runs: &[Block<'_>], notes: &[(String, lesson::Note)], options: Options) -> Result<(), String> {
     let mut failed = 0;
     let mut tell = |path: &str, outcome: Result<String, String>| match outcome {
         Ok(transcript) => println!("{}ok      {path}", if options.is_verbose { transcript.as_str() } else { "" }),
@@ -98,23 +114,23 @@ fn report(runs: &[(&str, &Run)], notes: &[(String, lesson::Note)], options: Opti
     if failed == 0 { Ok(()) } else { Err(format!("{failed} run blocks do not hold")) }
 }
 
-fn prove_each_alone(runs: &[(&str, &Run)], mut tell: impl FnMut(&str, &Run, Result<(), String>)) {
+fn prove_each_alone(runs: &[Block<'_>], mut tell: impl FnMut(&str, &Run, Result<(), String>)) {
     parallel::each(
         runs,
-        || |(_, run): &(&str, &Run)| prove_alone(run),
-        |(path, run), outcome| tell(path, run, outcome),
+        || |block: &Block<'_>| prove_alone(block.run, block.release),
+        |block, outcome| tell(block.path, block.run, outcome),
     );
 }
 
 /// Runs a block twice in each of several fresh worlds.
-fn prove_alone(run: &Run) -> Result<(), String> {
+fn prove_alone(run: &Run, release: Option<EtcdRelease>) -> Result<(), String> {
     for seed in SEEDS {
         let world = match run.kubernetes {
             None => Setup::default(),
             Some(nodes) if run.with_pods => of_site(nodes),
             Some(nodes) => Setup::Kubernetes(nodes),
         };
-        let mut reader = open(seed, world)?;
+        let mut reader = open(seed, world, release)?;
         for time in ["at first", "when it is run again"] {
             hold(&mut reader, run).map_err(|problem| format!("{time}, seed {seed}: {problem}"))?;
         }
@@ -124,27 +140,30 @@ fn prove_alone(run: &Run) -> Result<(), String> {
 
 /// Runs all blocks for the same kind of world one after the other in a single one, and returns the failures with file
 /// and line. The world with Kubernetes is the site's, in which pods are already running.
-fn prove_together(runs: &[(&str, &Run)]) -> Vec<String> {
-    let worlds = [None, Some(Nodes::FEW), Some(Nodes::HIGHLY_AVAILABLE)];
+fn prove_together(runs: &[Block<'_>]) -> Vec<String> {
+    let mut worlds = Vec::new();
+    for world in runs.iter().map(|block| (block.run.kubernetes, block.release)) {
+        if !worlds.contains(&world) {
+            worlds.push(world);
+        }
+    }
+
     let mut problems = Vec::new();
     parallel::each(
         &worlds,
-        || |kubernetes: &Option<Nodes>| prove_in_one_world(runs, *kubernetes),
+        || |(kubernetes, release): &(Option<Nodes>, _)| prove_in_one_world(runs, *kubernetes, *release),
         |_, found| problems.extend(found),
     );
     problems
 }
 
-fn prove_in_one_world(runs: &[(&str, &Run)], kubernetes: Option<Nodes>) -> Vec<String> {
-    let mut runs = runs.iter().filter(|(_, run)| run.kubernetes == kubernetes).peekable();
-    if runs.peek().is_none() {
-        return Vec::new();
-    }
-    let mut reader = match open(SEEDS[0], kubernetes.map_or_else(Setup::default, of_site)) {
+fn prove_in_one_world(runs: &[Block<'_>], kubernetes: Option<Nodes>, release: Option<EtcdRelease>) -> Vec<String> {
+    let runs = runs.iter().filter(|block| (block.run.kubernetes, block.release) == (kubernetes, release));
+    let mut reader = match open(SEEDS[0], kubernetes.map_or_else(Setup::default, of_site), release) {
         Ok(reader) => reader,
         Err(problem) => return vec![problem],
     };
-    runs.filter_map(|(path, run)| {
+    runs.filter_map(|Block { path, run, .. }| {
         let problem = hold(&mut reader, run).err()?;
         Some(format!("{path}:{}: after the blocks before it: {problem}", run.line))
     })
@@ -156,15 +175,17 @@ fn of_site(nodes: Nodes) -> Setup {
     if nodes.is_highly_available() { Setup::AtWork(nodes) } else { Setup::Serving(nodes) }
 }
 
-fn open(seed: u64, setup: Setup) -> Result<Reader, String> {
-    let release = Some(EtcdRelease::CURRENT);
+fn open(seed: u64, setup: Setup, release: Option<EtcdRelease>) -> Result<Reader, String> {
     let mut world = match setup {
         Setup::Kubernetes(nodes) => crate::kubernetes::of_nodes_on(seed, nodes, release, &machine::maker()),
-        Setup::AtWork(nodes) => crate::kubernetes::at_work(seed, nodes)?,
-        Setup::Serving(nodes) => crate::kubernetes::serving(seed, nodes)?,
+        Setup::AtWork(nodes) | Setup::Serving(nodes) => {
+            let has_service = matches!(setup, Setup::Serving(_));
+            let setup = WorldSetup::of_nodes(nodes).with_etcd(release);
+            World::new(seed, &setup, &machine::maker()).put_to_work(world::Kubernetes::kubeadm(), has_service)?
+        }
         setup => World::new(
             seed,
-            &WorldSetup::of_session(&Session::fresh(seed, setup).with_etcd(release)),
+            &WorldSetup::of_session(&Session::fresh(seed, setup).with_etcd_variables().with_etcd(release)),
             &machine::maker(),
         ),
     };
@@ -221,6 +242,20 @@ fn enter(reader: &mut Reader, run: &Run) -> Result<(), String> {
 mod tests {
     use super::*;
     use std::path::Path;
+
+    fn prove_alone(run: &Run) -> Result<(), String> {
+        super::prove_alone(run, Some(EtcdRelease::CURRENT))
+    }
+
+    #[test]
+    fn a_note_has_the_etcd_that_it_names_or_else_that_of_earlier_releases() {
+        for (header, version) in [("", "3.5"), ("etcd: 3.4\n", "3.4"), ("etcd: current\n", "3.6")] {
+            let block = format!("```run\netcdctl version | head -1\n---\netcdctl version: {version}…\n```");
+            let text = format!("---\ntitle: A\nsummary: B.\nsection: etcd\n{header}---\n{block}\n");
+            let note = lesson::parse_note("a.md", &text).unwrap();
+            assert_eq!(super::prove_alone(note.runs()[0], note.etcd_release), Ok(()), "{header}");
+        }
+    }
 
     fn check(script: &str, expect: Option<&str>, expected: Result<(), &str>) {
         let run = Run {
@@ -300,14 +335,15 @@ mod tests {
             prediction: None,
         };
         let (first, second) = (run("etcdctl put k 1; cd /tmp", "OK"), run("etcdctl get k; pwd", "/root"));
-        let problems = prove_together(&[("a.md", &first), ("b.md", &second)]);
+        let block = |path, run| Block { path, run, release: None };
+        let problems = prove_together(&[block("a.md", &first), block("b.md", &second)]);
         assert!(matches!(problems.as_slice(), [one] if one.starts_with("b.md:7: after the blocks")), "{problems:?}");
     }
 
     #[test]
     fn every_run_block_of_the_content_prints_the_expected_output() {
         let content = content::of(&Path::new(env!("CARGO_MANIFEST_DIR")).join("../../content")).unwrap();
-        let runs = content.runs();
+        let runs: Vec<_> = blocks(&content).collect();
         assert!(runs.len() >= 30, "{} run blocks", runs.len());
         let mut broken = Vec::new();
         prove_each_alone(&runs, |path, run, outcome| {

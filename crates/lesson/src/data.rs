@@ -3,7 +3,7 @@
 //! The renderer numbers each interactive place of the text, an [`Island`], and ends the page with a block of data that
 //! browsers neither show nor run.
 
-use protocol::{LabSetup, decisions, objects::Packed};
+use protocol::{EtcdRelease, LabSetup, decisions, objects::Packed};
 use serde::{Deserialize, Serialize};
 
 use crate::hints::HintLadder;
@@ -29,6 +29,8 @@ pub struct PageData {
     pub spotlight: Spotlight,
     /// The starting state of a note with steps.
     pub setup: Option<LabSetup>,
+    /// See [`crate::Note::etcd_release`].
+    pub etcd_release: Option<EtcdRelease>,
     pub lab: Option<LabData>,
     /// In reading order.
     pub islands: Vec<Island>,

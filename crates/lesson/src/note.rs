@@ -1,6 +1,6 @@
 //! A note: one page of the course.
 
-use protocol::LabSetup;
+use protocol::{EtcdRelease, LabSetup};
 use serde::{Deserialize, Serialize};
 
 use crate::block::{Block, Reference, Run};
@@ -33,6 +33,8 @@ pub struct Note {
     pub body: Vec<Block>,
     /// The cluster in which its steps begin; `None` without steps.
     pub setup: Option<LabSetup>,
+    /// The release of etcd that its header names: see [`protocol::Session::etcd_release`].
+    pub etcd_release: Option<EtcdRelease>,
     /// All links of the body, with their lines.
     pub references: Vec<Reference>,
     /// Mistakes for the author to fix that do not prevent the page from being read.
@@ -56,6 +58,7 @@ impl Note {
             title: self.title.clone(),
             spotlight: self.spotlight.clone(),
             setup: self.setup.clone(),
+            etcd_release: self.etcd_release,
             ..PageData::default()
         }
     }
@@ -143,6 +146,9 @@ pub fn parse_note(path: &str, text: &str) -> Result<Note, ParseError> {
         spotlight::commands::assign(&mut body.blocks, setup, &spotlight);
     }
 
+    let etcd_release = front.get("etcd").map(str::parse).transpose();
+    let etcd_release = etcd_release.map_err(|what: String| ParseError::new(front.line("etcd"), what))?;
+
     Ok(Note {
         slug: slug.to_string(),
         title,
@@ -153,6 +159,7 @@ pub fn parse_note(path: &str, text: &str) -> Result<Note, ParseError> {
         spotlight,
         since: front.get("since").unwrap_or("").to_string(),
         setup,
+        etcd_release,
         body: body.blocks,
         references: body.references,
         warnings: body.warnings,

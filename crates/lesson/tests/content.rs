@@ -88,6 +88,10 @@ fn every_cluster_names_its_release_and_only_those_about_old_releases_are_old() {
     let others = all.filter(|(_, world)| world.etcd_release() != Some(protocol::EtcdRelease::CURRENT));
     let others: Vec<&str> = others.map(|(slug, _)| slug.as_str()).collect();
     assert_eq!(others, ["upgrade-etcd", "version-2", "version-2", "removed-commands"], "add `etcd: current`");
+
+    for (path, note) in content.notes.iter().filter(|(_, note)| !note.runs_and_proofs().is_empty()) {
+        assert!(note.etcd_release.is_some(), "add `etcd: current` to {path}");
+    }
 }
 
 #[test]

@@ -6,6 +6,7 @@ use crate::route::Route;
 use crate::session::TOUR;
 use lesson::Index;
 use lesson::data::{PageData, RunWorld};
+use protocol::EtcdRelease;
 use protocol::{Nodes, Setup};
 
 /// The command that creates the Deployment of the tour, as in the tour's cluster.
@@ -71,7 +72,11 @@ pub fn need(note: &PageData) -> Need {
     let worlds: Vec<RunWorld> = note.runs().map(|block| block.world).collect();
     let with_kubernetes: Vec<RunWorld> = worlds.iter().copied().filter(|world| *world != RunWorld::Etcd).collect();
     let typical = if with_kubernetes.len() * 2 > worlds.len() { with_kubernetes.first() } else { worlds.first() };
-    typical.map_or(Need::Own, |world| Need::of_setup(setup_of(*world)))
+    let Some(setup) = typical.map(|world| setup_of(*world)) else { return Need::Own };
+
+    // Nodes have the current release whichever the note names.
+    let release = note.etcd_release.map(|release| if setup.has_fixed_etcd() { EtcdRelease::CURRENT } else { release });
+    if release == Some(EtcdRelease::CURRENT) { Need::of_setup(setup) } else { Need::OtherEtcd(setup, release) }
 }
 
 /// The world that is started for a run block.
@@ -186,13 +191,22 @@ mod tests {
     fn a_note_needs_the_world_of_its_first_block_unless_most_need_kubernetes() {
         let need_of = |worlds: &[RunWorld]| {
             let islands = worlds.iter().map(|&world| Island::Run(RunBlock { world, ..RunBlock::default() })).collect();
-            need(&PageData { islands, ..PageData::default() })
+            need(&PageData { islands, etcd_release: Some(EtcdRelease::CURRENT), ..PageData::default() })
         };
 
         assert_eq!(need_of(&[]), Need::Own);
         assert_eq!(need_of(&[Etcd, Kubernetes]), Need::Etcd);
         assert_eq!(need_of(&[Etcd, HighlyAvailable, Web]), Need::HighlyAvailable);
         assert_eq!(need_of(&[Web, Etcd, Etcd]), Need::Kubernetes);
+    }
+
+    #[test]
+    fn a_note_without_the_current_etcd_needs_its_own_release() {
+        for etcd_release in [None, Some(EtcdRelease::V3_4)] {
+            let note =
+                PageData { islands: vec![Island::Run(RunBlock::default())], etcd_release, ..PageData::default() };
+            assert_eq!(need(&note), Need::OtherEtcd(Setup::default(), etcd_release));
+        }
     }
 
     #[test]

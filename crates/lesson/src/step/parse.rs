@@ -169,7 +169,7 @@ fn prediction(text: &str, line: u32, markdown: &mut Markdown<'_>) -> Result<Quiz
 /// The cluster in which the steps of a note begin; `None` without steps. Takes the `setup` blocks out of the body.
 pub(crate) fn setup(slug: &str, front: &Front, body: &mut Vec<Block>) -> Result<Option<LabSetup>, ParseError> {
     if !body.iter().any(|block| matches!(block, Block::Step(_))) {
-        return match CLUSTER_KEYS.into_iter().find(|key| front.get(key).is_some()) {
+        return match CLUSTER_KEYS.into_iter().find(|key| *key != "etcd" && front.get(key).is_some()) {
             Some(key) => Err(ParseError::new(front.line(key), format!("`{key}` is for notes with steps"))),
             None => Ok(None),
         };

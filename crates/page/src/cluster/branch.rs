@@ -59,7 +59,7 @@ impl<B: Browser> Cluster<'_, B> {
     /// Starts another session with a new seed and this world, or starts the lab over. It has the current release of etcd,
     /// except in an embedded page, which keeps the choice of its author.
     pub fn start_fresh(&mut self, setup: Setup) {
-        let release = if self.page.is_embedded { self.session().etcd_release() } else { Some(EtcdRelease::CURRENT) };
+        let release = if self.page.is_embedded { self.session().etcd_release() } else { self.page.etcd_release() };
         self.start_with_release(setup, release);
     }
 

@@ -48,7 +48,12 @@ impl Page {
     /// the blocks of a note need the current one.
     fn placeholder(&self, store: &Store<impl Browser>, setup: Setup) -> Keeper {
         let is_current = !self.is_embedded || matches!(self.route, Route::Note(_) | Route::Tour);
-        Keeper::placeholder(store, setup, is_current.then_some(EtcdRelease::CURRENT))
+        Keeper::placeholder(store, setup, self.etcd_release().filter(|_| is_current))
+    }
+
+    /// The release of etcd that the commands of the page are written for.
+    pub fn etcd_release(&self) -> Option<EtcdRelease> {
+        self.need.etcd_release()
     }
 }
 
@@ -81,6 +86,20 @@ impl<B: Browser> Cluster<'_, B> {
         if !self.page.is_embedded {
             self.page.need = need;
             self.meet_need();
+        } else if self.keeper.is_unused() && matches!(self.page.route, Route::Note(_)) {
+            self.start_for_embedded_note(&need);
+        }
+    }
+
+    /// Replaces the placeholder of an embedded page whose author has only named a note.
+    fn start_for_embedded_note(&mut self, need: &Need) {
+        let keeper = match need {
+            _ if need.is_met_by(self.session()) => None,
+            Need::Note(note) => Some(note.keeper(self.store)),
+            _ => need.setup().map(|setup| Keeper::placeholder(self.store, setup, need.etcd_release())),
+        };
+        if let Some(keeper) = keeper {
+            self.switch(keeper);
         }
     }
 
@@ -150,7 +169,7 @@ impl<B: Browser> Cluster<'_, B> {
         let remembered = Keeper::of_slot(self.store, need.slot()?);
         remembered.filter(|keeper| need.is_met_by(keeper.record.session())).or_else(|| {
             let setup = need.setup()?;
-            let stays = if self.keeper.is_unused() { self.setup() == setup } else { suits };
+            let stays = suits && (!self.keeper.is_unused() || self.setup() == setup);
             (!stays).then(|| self.page.placeholder(self.store, setup))
         })
     }

@@ -4,7 +4,7 @@ use super::NoteCluster;
 use crate::route::{INCIDENT, Route};
 use crate::session::{EMPTY, TOUR};
 use crate::store::{heads::Slot, kinds::exams::Series};
-use protocol::{Nodes, Session, Setup};
+use protocol::{EtcdRelease, Nodes, Session, Setup};
 
 /// The cluster that a page is about.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -23,6 +23,8 @@ pub enum Need {
     /// One that has begun with the Deployment `web`.
     Website,
     HighlyAvailable,
+    /// One like this world, for a note that names another release of etcd than the current one, or none.
+    OtherEtcd(Setup, Option<EtcdRelease>),
     /// That of a note with steps.
     Note(NoteCluster),
     /// That of the lab or incident with this name.
@@ -67,6 +69,9 @@ impl Need {
             (Self::Exercise(_) | Self::Task(_), None) | (_, Some(_)) => false,
             (Self::Undecided | Self::Own, None) => true,
             (Self::Etcd, None) => nodes.is_none(),
+            (Self::OtherEtcd(setup, release), None) => {
+                session.etcd_release() == *release && Self::of_setup(*setup).is_met_by(session)
+            }
             // On bare nodes, the learner sets Kubernetes up.
             (Self::Kubernetes | Self::Playground, None) => nodes.is_some_and(|nodes| !nodes.is_plain()),
             (Self::HighlyAvailable, None) => nodes.is_some_and(Nodes::is_highly_available),
@@ -80,6 +85,7 @@ impl Need {
         match self {
             Self::Any | Self::Undecided | Self::Own | Self::Note(_) => None,
             Self::Etcd => Some(Slot::Etcd),
+            Self::OtherEtcd(setup, _) => Self::of_setup(*setup).slot(),
             Self::Kubernetes | Self::Playground => Some(Slot::Kubernetes),
             Self::Website => Some(Slot::Website),
             Self::HighlyAvailable => Some(Slot::HighlyAvailable),
@@ -88,10 +94,16 @@ impl Need {
         }
     }
 
+    /// The release of etcd in a cluster that such a page starts.
+    pub(super) fn etcd_release(&self) -> Option<EtcdRelease> {
+        if let Self::OtherEtcd(_, release) = self { *release } else { Some(EtcdRelease::CURRENT) }
+    }
+
     /// The world that such a page starts by itself.
     pub(super) fn setup(&self) -> Option<Setup> {
         match self {
             Self::Etcd => Some(Setup::default()),
+            Self::OtherEtcd(setup, _) => Some(*setup),
             Self::Kubernetes | Self::Website => Some(TOUR),
             Self::Playground => Some(EMPTY),
             Self::HighlyAvailable => Some(Setup::AtWork(Nodes::HIGHLY_AVAILABLE)),

@@ -1,12 +1,12 @@
 //! Each page has the right cluster.
 
 use crate::tab::{Browser, Core, Tab, lab, note};
-use page::cluster::{Arrival, Module, Need, Phase};
+use page::cluster::{Arrival, Module, Need, NoteCluster, Phase};
 use page::route::{Route, asks_for_tour};
 use page::session::{EMPTY, TOUR};
 use page::store::kinds::exams::{self, Exam, Sheet};
 use page::store::{Kind, Records, Store};
-use protocol::{Input, Nodes, Session, Setup, TerminalId};
+use protocol::{EtcdRelease, Input, LabSetup, Nodes, Session, Setup, TerminalId};
 
 fn id(tab: &Tab) -> String {
     tab.core().entry().id.clone()
@@ -291,6 +291,41 @@ fn a_new_cluster_has_the_current_etcd_unless_its_author_has_named_none() {
         tab.act(|core| core.start_fresh_with(Setup::default(), EtcdRelease::V3_3));
         assert_eq!(tab.core().session().etcd_release(), Some(EtcdRelease::V3_3));
     }
+}
+
+#[test]
+fn a_note_for_another_release_of_etcd_gets_a_cluster_with_that() {
+    let tab = Browser::start().load(Route::Etcd, None);
+    use_cluster(&tab);
+
+    for release in [None, Some(EtcdRelease::V3_4)] {
+        tab.read("old", Need::OtherEtcd(Setup::default(), release));
+        assert_eq!(tab.core().session().etcd_release(), release);
+        tab.visit(Route::Labs);
+    }
+}
+
+#[test]
+fn an_embedded_note_starts_its_cluster_unless_the_author_has_chosen_one() {
+    let embed = || {
+        let arrival = Arrival { route: note("pods"), need: None, fallback: Setup::default(), is_embedded: true };
+        Browser::start().arrive(arrival)
+    };
+    let setup = LabSetup { name: format!("{}pods", LabSetup::NOTE_PREFIX), members: 1, ..LabSetup::default() };
+    let steps = Need::Note(NoteCluster { title: "Pods".into(), setup });
+
+    let tab = embed();
+    tab.act(|core| core.require(steps.clone()));
+    assert_eq!(tab.core().note(), Some("pods"));
+
+    let tab = embed();
+    tab.act(|core| core.require(Need::Kubernetes));
+    assert_eq!(tab.core().setup(), TOUR);
+
+    let tab = embed();
+    tab.act(|core| core.start_fresh(Setup::Bare));
+    tab.act(|core| core.require(steps.clone()));
+    assert_eq!((tab.core().note(), tab.core().setup()), (None, Setup::Bare));
 }
 
 #[test]
