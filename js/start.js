@@ -60,6 +60,16 @@ for (const [type, wait] of Object.entries({ pointerdown: 5000, pointerup: 500, p
   });
 }
 
+// The browser would open a file that you drop before the code for it has loaded. It waits for `listen` in files/transfer.js,
+// which then gets these events first.
+for (const type of ['dragover', 'drop']) {
+  addEventListener(type, (event) => {
+    if (event.defaultPrevented || !event.dataTransfer?.types.includes('Files') || !document.querySelector('.console')) return;
+    event.preventDefault();
+    if (type === 'drop') (globalThis.earlyDrop ??= []).push(...[...event.dataTransfer.items].map((item) => item.webkitGetAsEntry() ?? item.getAsFile()));
+  });
+}
+
 // The prerendered page looks complete, so it has to say that its buttons will not work.
 const banner = document.querySelector('#not-loaded').content.firstElementChild;
 banner.querySelector('button').addEventListener('click', () => location.reload());

@@ -48,6 +48,11 @@ export function listen(over, dropped) {
   };
   addEventListener('dragover', handle, true);
   addEventListener('drop', handle, true);
+
+  // js/start.js has kept what you have dropped so far.
+  const page = /** @type {{ earlyDrop?: (Source | null)[] }} */ (globalThis);
+  const early = page.earlyDrop?.splice(0).filter((item) => item !== null);
+  if (early?.length) dropped([early, undefined]);
 }
 
 /**
