@@ -13,7 +13,7 @@ use picture::question::{board, words};
 
 /// Asks a question with new values, as often as you like.
 #[component]
-pub fn Series(question: Question, #[prop(optional)] starts_at_once: bool) -> impl IntoView {
+pub fn Series(question: Question, is_in_text: bool) -> impl IntoView {
     let question = StoredValue::new(question);
     let first_seed = dom::random_seed();
     let seed = RwSignal::new(first_seed);
@@ -23,8 +23,9 @@ pub fn Series(question: Question, #[prop(optional)] starts_at_once: bool) -> imp
     let on_again = Callback::new(move |()| seed.update(|seed| *seed = question.read_value().seed_after(*seed)));
     let card = move || {
         let seed = seed.get();
-        let starts_at_once = starts_at_once || seed != first_seed;
-        let terms = Terms { on_answer, is_trial: false, starts_at_once, is_repeated: has_missed.get_value() };
+        let starts_at_once = !is_in_text || seed != first_seed;
+        let is_repeated = has_missed.get_value();
+        let terms = Terms { on_answer, is_trial: false, starts_at_once, is_repeated, is_in_text };
         view! { <Card question=question.get_value() seed terms on_again /> }
     };
 

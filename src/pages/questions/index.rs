@@ -68,7 +68,7 @@ fn One(question: Question, questions: Arc<Questions>, next_up: fn() -> AnyView) 
     let next = next.map(|next| view! { <a href=href(router, next)>{format!("Next question: {}", next.title)}</a> });
 
     view! {
-        <Series question starts_at_once=true />
+        <Series question is_in_text=false />
         {next_up()}
         <nav class="question-links" aria-label="Other questions">
             <a href=router.href(&Route::Questions)>"All questions"</a>

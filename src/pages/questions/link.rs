@@ -8,7 +8,7 @@ use crate::link::store::{
 use crate::link::world_link::{Report, WorldWorker};
 use crate::views::console::field;
 use leptos::{html::Textarea, prelude::*};
-use lesson::question::Question;
+use lesson::question::{Kind, Question};
 use page::console::line::Line;
 use page::question::{Asking, Effect, Event, Outcome};
 
@@ -21,6 +21,8 @@ pub struct Terms {
     pub starts_at_once: bool,
     /// Whether you have just read the explanation of a wrong answer to the same question.
     pub is_repeated: bool,
+    /// Whether it stands in a note, whose diagram shows how a cluster is built.
+    pub is_in_text: bool,
 }
 
 /// One draw of a question, whose worker ends with its owner; a handle that can be copied.
@@ -75,8 +77,10 @@ impl QuestionLink {
 
     fn finish(self, outcome: Outcome) {
         let (path, slug) = self.question.with_value(|question| (question.path(), question.slug.clone()));
+        let is_on_show = self.terms.is_in_text && self.peek(|asking| asking.draw.kind == Kind::Build);
+
         Record::change(store::get(), |record| {
-            record.levels.reach(&path, outcome.level(self.terms.is_repeated));
+            record.levels.reach(&path, outcome.level(self.terms.is_repeated || is_on_show));
             // An answer that you have just read says nothing about tomorrow.
             if !self.terms.is_repeated {
                 record.levels.review(Miss::Question(slug), outcome.is_right, dom::today());

@@ -35,7 +35,7 @@ pub fn PictureQuestion(
     #[prop(optional)]
     is_trial: bool,
 ) -> impl IntoView {
-    let terms = Terms { on_answer, is_trial, starts_at_once: true, is_repeated: false };
+    let terms = Terms { on_answer, is_trial, starts_at_once: true, is_repeated: false, is_in_text: false };
     view! { <Lazy view=move || lazy_question(name.clone(), seed, terms) /> }
 }
 
@@ -57,7 +57,8 @@ pub fn QuestionsInText(text: Text) -> impl IntoView {
 fn lazy_in_text(text: Text) -> LazyView {
     Ok(ViewFn::from(move || {
         let names = text.islands(|island| if let Island::Question(name) = island { Some(name.clone()) } else { None });
-        let series = move |name| with_question(name, |question| view! { <Series question /> }.into_any());
+        let show = |question| view! { <Series question is_in_text=true /> }.into_any();
+        let series = move |name| with_question(name, show);
         names.into_iter().map(move |(at, name)| view! { <Mount at replace=true>{series(name)}</Mount> }).collect_view()
     }))
 }

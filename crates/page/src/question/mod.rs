@@ -68,9 +68,9 @@ pub struct Outcome {
 }
 
 impl Outcome {
-    /// `is_repeated` says that you have just read the explanation of a wrong answer to the same question.
-    pub fn level(self, is_repeated: bool) -> Level {
-        match (self.is_right, self.has_used_hint || is_repeated) {
+    /// `could_look_it_up` says that the page has shown the answer, which counts as help.
+    pub fn level(self, could_look_it_up: bool) -> Level {
+        match (self.is_right, self.has_used_hint || could_look_it_up) {
             (false, _) => Level::Seen,
             (true, true) => Level::Helped,
             (true, false) => Level::Alone,
