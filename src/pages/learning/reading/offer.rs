@@ -133,7 +133,7 @@ impl Situation {
             }
             StepState::Later if self.is_place => Sentence::with_lead(
                 "You were here.",
-                "Your cluster is new, so the page does the earlier steps for you.",
+                "Your cluster lacks the earlier steps, so the page does them for you.",
             ),
             StepState::Later => Sentence::default(),
             StepState::TooEarly => Sentence::plain("This step builds on an earlier one that is not done yet."),

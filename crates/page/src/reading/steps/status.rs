@@ -47,7 +47,7 @@ pub struct StepsStatus {
     pub is_ready: bool,
     /// Whether the whole text is solved.
     pub is_solved: bool,
-    /// Whether the commands of the current step have run for so long that [`Request::Repair`](super::Request) is on offer.
+    /// Whether the commands of the current step have run for so long that the page offers to redo it.
     pub may_be_stuck: bool,
     /// For each step of a note, how the reader has done it, in whichever cluster.
     pub levels: Vec<Option<Level>>,
