@@ -2,7 +2,6 @@
 
 use crate::{etcd, kubernetes};
 use calendar::micros::SECOND;
-use lesson::search::Passage;
 use world::World;
 
 const SOURCE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../tips/src");
@@ -54,7 +53,7 @@ fn man_shows_the_help_of_a_program() {
     assert_eq!(output(&mut world, "man kubectl").0, Some(16));
 }
 
-/// `KUBARIUM_REWRITE=1` writes the outlines again, so that questions find new notes and headings.
+/// `KUBARIUM_REWRITE=1` writes the index again, so that questions find new notes and words.
 #[test]
 fn questions_and_traps_only_lead_to_notes_that_exist() {
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../content");
@@ -62,27 +61,18 @@ fn questions_and_traps_only_lead_to_notes_that_exist() {
     let read = |path: &str| std::fs::read_to_string(format!("{SOURCE}/{path}")).expect("the file exists");
 
     if std::env::var_os("KUBARIUM_REWRITE").is_some() {
-        let mut outlines = content.passages();
-        outlines.retain(|passage| passage.page.as_ref().is_some_and(|page| page.starts_with("notes/")));
-
-        let outline = |note: &[Passage]| {
-            let headings = note.iter().map(|passage| passage.heading.as_str());
-            let lines: Vec<&str> = note[0].text.lines().take(1).chain(headings).collect();
-            Passage { text: lines.join("\n"), ..note[0].clone() }
-        };
-        let outlines: Vec<Passage> = outlines.chunk_by(|one, next| one.page == next.page).map(outline).collect();
-        std::fs::write(format!("{SOURCE}/questions/outlines.txt"), lesson::search::write(&outlines)).unwrap();
+        std::fs::write(format!("{SOURCE}/questions/index.txt"), crate::index::write(&content)).unwrap();
     }
 
-    let outlines = read("questions/outlines.txt");
+    let index = read("questions/index.txt");
     let tasks = read("questions/tasks.txt");
     let traps = std::fs::read_dir(format!("{SOURCE}/traps")).unwrap();
     let traps: String = traps.map(|file| std::fs::read_to_string(file.unwrap().path()).unwrap()).collect();
 
-    let of_outlines = outlines.lines().filter_map(|line| line.strip_prefix("/notes/")?.split('\t').next());
+    let of_index = index.lines().filter_map(|line| line.split('\t').next());
     let of_tasks = tasks.lines().filter_map(|line| line.rsplit(" | ").next());
     let of_traps = traps.split(".see(\"").skip(1).filter_map(|rest| rest.split('"').next());
-    for slug in of_outlines.chain(of_tasks).chain(of_traps) {
+    for slug in of_index.chain(of_tasks).chain(of_traps) {
         assert!(content.notes.iter().any(|(_, note)| note.slug == slug), "there is no note {slug}");
     }
 }

@@ -3,6 +3,7 @@
 mod causes;
 mod damaged_answers;
 mod examples;
+mod index;
 mod lost;
 mod promises;
 mod solutions;

@@ -86,9 +86,15 @@ fn answer(search: &Search<'_>, typed: &[&str]) -> Finding {
         has("what whats explain define difference mean means vs") && !terms.is_empty() && !has("running my i");
     let is_trouble = has("why wrong broken stuck fails failing failed crashing crashes pending error");
 
-    if let Some(task) =
-        tasks::find(&words, !search.evidence.nodes.is_empty()).filter(|_| !wants_definition && !is_trouble)
-    {
+    // A question with further words may be about something else than the task that some of them name.
+    let note = notes::best(&question);
+    let is_all_of_it = |task: &tasks::Task| {
+        lesson::search::keywords(&question).count() <= task.words + 1
+            || note.as_ref().is_none_or(|it| it.slug == task.note)
+    };
+
+    let task = tasks::find(&words, !search.evidence.nodes.is_empty()).filter(is_all_of_it);
+    if let Some(task) = task.filter(|_| !wants_definition && !is_trouble) {
         let finding = say!("{}", task.answer).see(&task.note);
         return match task.command {
             Some(command) => search.offer(finding, command),
@@ -96,8 +102,7 @@ fn answer(search: &Search<'_>, typed: &[&str]) -> Finding {
         };
     }
 
-    let mut sentences = if is_trouble { Vec::new() } else { terms };
-    let note = notes::best(&question);
+    let mut sentences = if is_trouble || has("how") && note.is_some() { Vec::new() } else { terms };
     if let Some(note) = &note {
         let summary = if sentences.is_empty() { format!(": {}", note.summary) } else { ".".to_owned() };
         let verb = if sentences.is_empty() { "fits your question" } else { "has more" };

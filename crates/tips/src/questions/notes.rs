@@ -1,10 +1,15 @@
-//! Searches the glossary, and the titles, summaries and headings of the notes.
+//! Searches the glossary, and the words that set each note apart from the others.
 
-use lesson::search::{Library, Passage};
+use lesson::search::keywords;
 
 const GLOSSARY: &str = include_str!("../../../../content/glossary.md");
-/// A test of the program writes this file. The notes themselves would make the download ten times as large.
-const OUTLINES: &str = include_str!("outlines.txt");
+/// A line for each note, with tabs between its slug, its title, its summary, and groups of words. A group begins with the
+/// weight of its words. A test of the program writes this file, because the notes themselves are far too large.
+const INDEX: &str = include_str!("index.txt");
+/// The least weight of a question's words in a note that fits it.
+const WEIGHT_MIN: u32 = 8;
+/// An unknown word with fewer letters is more likely an everyday word than a typing error.
+const MISSPELLED_MIN: usize = 8;
 
 /// The most terms in an answer, and the most words in the name of a term.
 const TERMS_MAX: usize = 2;
@@ -53,21 +58,39 @@ pub fn definitions(words: &[&str]) -> Vec<String> {
     found
 }
 
-/// The note that fits a question best; `None` if no note has any of its words.
+/// The weight of a word among the groups of a note.
+fn weight(groups: &str, word: &str) -> Option<u32> {
+    let group = groups.split('\t').find(|group| group.split(' ').skip(1).any(|known| known == word))?;
+    group.split(' ').next()?.parse().ok()
+}
+
+/// The words to search for: those of a question without their typing errors, and the terms that they are synonyms of.
+fn search_words(question: &str, vocabulary: &[&str]) -> Vec<String> {
+    let mut words: Vec<String> = keywords(question).collect();
+    let is_asked = |name: &String| keywords(name).next().is_some() && keywords(name).all(|word| words.contains(&word));
+    let meant: Vec<lesson::Term> = terms().into_iter().filter(|term| term.synonyms.iter().any(is_asked)).collect();
+    words.extend(meant.iter().flat_map(|term| keywords(&term.name)));
+
+    for word in words.iter_mut().filter(|word| word.len() >= MISSPELLED_MIN && !vocabulary.contains(&word.as_str())) {
+        if let Some(meant) = crate::finding::closest(word, vocabulary) {
+            *word = meant.to_owned();
+        }
+    }
+    words.sort();
+    words.dedup();
+    words
+}
+
+/// The note that fits a question best; `None` if its words matter in no note.
 pub fn best(question: &str) -> Option<Note> {
-    let synonyms =
-        terms().into_iter().map(|term| Passage { title: term.name, synonyms: term.synonyms, ..Passage::default() });
-    let library = Library::read(&[OUTLINES, &lesson::search::write(&synonyms.collect::<Vec<_>>())].concat());
+    let notes: Vec<[&str; 4]> =
+        INDEX.lines().filter_map(|line| line.splitn(4, '\t').collect::<Vec<_>>().try_into().ok()).collect();
+    let vocabulary: Vec<&str> = notes.iter().flat_map(|[.., groups]| groups.split(['\t', ' '])).collect();
+    let words = search_words(question, &vocabulary);
 
-    // Without a word to search for, the library lists its first pages.
-    let is_match = |hit: &lesson::search::Hit| library.find("", 1).first() != Some(hit);
-    let hit = library.find(question, usize::MAX).into_iter().find(|hit| hit.passage.page.is_some()).filter(is_match)?;
-    let page = hit.passage.page?;
-
-    let mut lines = OUTLINES.lines().skip_while(|line| !line.starts_with(&format!("/{page}\t")));
-    Some(Note {
-        slug: page.strip_prefix("notes/")?.to_owned(),
-        title: hit.passage.title,
-        summary: lines.nth(1)?.trim().to_owned(),
-    })
+    let score = |[.., groups]: &[&str; 4]| words.iter().filter_map(|word| weight(groups, word)).sum::<u32>();
+    // Among equals, the earlier note is the more basic one.
+    let [slug, title, summary, _] =
+        *notes.iter().rev().max_by_key(|note| score(note)).filter(|it| score(it) >= WEIGHT_MIN)?;
+    Some(Note { slug: slug.to_owned(), title: title.to_owned(), summary: summary.to_owned() })
 }

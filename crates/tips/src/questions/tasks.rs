@@ -17,6 +17,8 @@ pub struct Task {
     /// A line that you can run as it is.
     pub command: Option<String>,
     pub note: String,
+    /// How many words of the question it accounts for.
+    pub words: usize,
 }
 
 /// The task that these lowercase words ask for. Without Kubernetes, only those of other tools count.
@@ -41,6 +43,6 @@ pub fn find(words: &[&str], has_kubernetes: bool) -> Option<Task> {
         let has_placeholder =
             |code: &str| code.as_bytes().windows(2).any(|pair| pair.iter().all(u8::is_ascii_uppercase));
         let command = answer.split('`').nth(1).filter(|code| !has_placeholder(code)).map(str::to_owned);
-        Some(Task { answer, command, note: note.to_owned() })
+        Some(Task { answer, command, note: note.to_owned(), words: groups.split(" & ").count() })
     })
 }
