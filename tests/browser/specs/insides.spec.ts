@@ -7,7 +7,7 @@ const SLOW = { timeout: 60_000 };
 
 /** The name of each component on the small map, words of its definition, and its note. */
 const COMPONENTS = [
-  ['API server', 'checks who asks', 'kube-apiserver'],
+  ['API server', 'checks each request', 'kube-apiserver'],
   ['etcd', 'stores each object under a key', 'key-value-store'],
   ['controllers', 'compares the desired state', 'kube-controller-manager'],
   ['scheduler', 'finds the nodes where the pod fits', 'kube-scheduler'],
