@@ -1,13 +1,15 @@
-// The tour in Firefox and WebKit. Playwright only drives its own builds of these browsers, so this script drives the
-// system's: Firefox by WebDriver BiDi, and WebKitGTK by its WebDriver.
+// The tour, and visits at a phone's size, in Firefox and WebKit. Playwright only drives its own builds of these browsers, so
+// this script drives the system's: Firefox by WebDriver BiDi, and WebKitGTK by its WebDriver.
 import { spawn } from 'node:child_process';
 import { accessSync, constants } from 'node:fs';
 import { createServer } from 'node:net';
 import { delimiter, join } from 'node:path';
 import puppeteer from 'puppeteer-core';
+import { phoneVisits } from './support/phone-visits.mjs';
 
 const url = process.env.KUBARIUM_URL ?? 'http://127.0.0.1:8080/';
 const SIZE = { width: 1280, height: 800 };
+const PHONE = { width: 390, height: 664 };
 
 /** The full path of a program on PATH. */
 function which(name) {
@@ -55,6 +57,7 @@ const BROWSERS = {
       open: (address) => page.goto(address),
       run: (call, ...words) => page.evaluate(call, ...words),
       type: (text) => page.keyboard.type(text),
+      resize: (size) => page.setViewport(size),
       close: () => browser.close(),
     };
   },
@@ -97,6 +100,7 @@ const BROWSERS = {
         version: `${capabilities.browserName}/${capabilities.browserVersion}`,
         open: (address) => ask(`${session}/url`, { url: address }),
         run: (call, ...args) => ask(`${session}/execute/sync`, { script: `return (${call})(...arguments)`, args }),
+        resize: (size) => ask(`${session}/window/rect`, size),
         type(text) {
           const keys = [...text].map((key) => (key === '\n' ? '\uE007' : key));
           const actions = keys.flatMap((value) => [{ type: 'keyDown', value }, { type: 'keyUp', value }]);
@@ -187,6 +191,20 @@ async function tour(browser) {
   if (errors.length) throw new Error(errors.join('; '));
 }
 
+/** The seed chooses one visit, unless everything is asked for. */
+async function visitAsPhone(browser) {
+  const visits = Object.entries(phoneVisits(browser, until));
+  const isChosen = (_, index) => process.env.KUBARIUM_ALL || index === Number(process.env.KUBARIUM_SEED ?? 0) % visits.length;
+  await browser.resize(PHONE);
+
+  for (const [name, visit] of visits.filter(isChosen)) {
+    await visit(url);
+    const [width, excess] = [await browser.run(() => innerWidth), await browser.run(inPage.leaves)];
+    if (excess > 0) throw new Error(`${name}: the page is ${excess} pixels wider than the window`);
+    console.log(`        ${name} works at a width of ${width} pixels`);
+  }
+}
+
 let failed = 0;
 let walked = 0;
 for (const [name, start] of Object.entries(BROWSERS)) {
@@ -198,6 +216,7 @@ for (const [name, start] of Object.entries(BROWSERS)) {
   }
   try {
     await tour(browser);
+    await visitAsPhone(browser);
     walked += 1;
     console.log(`ok      ${name} (${browser.version}) in ${((Date.now() - began) / 1000).toFixed(0)} s`);
   } catch (error) {

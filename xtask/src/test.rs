@@ -48,8 +48,9 @@ static STEPS: [Step; 24] = [
         "browsers",
         &["build", "chromium"],
         other_browsers,
-        "the tour in Firefox and WebKit, if installed",
-    ),
+        "the tour and visits at a phone's size in Firefox and WebKit, if installed",
+    )
+    .sampling("the visits"),
     step(Lane::Site, "package", &["build", "chromium"], npm_package, "the npm package in a project of its own"),
     step(
         Lane::Last,
