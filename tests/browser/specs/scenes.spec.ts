@@ -45,7 +45,7 @@ test('a leader without links loses its write, and the scene runs only in view', 
   await expect(scene).toHaveAttribute('data-ticking');
   await page.getByRole('heading', { level: 1 }).scrollIntoViewIfNeeded();
   await expect(scene).not.toHaveAttribute('data-ticking');
-  await page.locator('.prose').getByRole('link', { name: 'reading consistently', exact: true }).click();
+  await page.locator('.prose').getByRole('link', { name: 'Reading consistently', exact: true }).click();
   await expect.poll(() => worlds(page).length).toBe(1);
 });
 

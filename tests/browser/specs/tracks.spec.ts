@@ -86,7 +86,7 @@ test('a lab with a hint comes back from its beginning, and Today then leads on',
 test('a block asks for a prediction before it runs', async ({ site, page }) => {
   await site.ready();
   const block = page.locator('.run').filter({ hasText: 'put meeting' });
-  await expect(block.getByRole('group', { name: /the other member/ })).toBeVisible();
+  await expect(block.getByRole('group', { name: /read it from etcd-2/ })).toBeVisible();
   await expect(block.locator('.outcome')).toHaveJSProperty('open', false);
   await block.getByRole('button', { name: 'Run in console' }).click();
   await expect(block.getByText(/^Choose what you expect/)).toBeVisible();
