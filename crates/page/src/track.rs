@@ -78,9 +78,14 @@ impl<'a> History<'a> {
         PATH.into_iter().filter_map(|slug| course.track(slug))
     }
 
+    /// The track that the learner has begun from its page.
+    pub fn chosen(&self) -> Option<&'a Outline> {
+        self.course.track(&self.learning.track)
+    }
+
     /// The track that the learner has chosen, or else the first with the note that they have opened last.
     pub fn followed(&self) -> Option<&'a Outline> {
-        self.course.track(&self.learning.track).or_else(|| self.home_of(&self.learning.last.as_ref()?.0))
+        self.chosen().or_else(|| self.home_of(&self.learning.last.as_ref()?.0))
     }
 
     /// The first track with a note or a trial. Labs have an order of their own, so they lead into no track.
@@ -108,7 +113,7 @@ impl<'a> History<'a> {
     /// The address is below the site's base, and has its part after `#`.
     pub fn onward(&self, address: &str) -> Option<Onward> {
         let page = page_of(address);
-        let track = self.course.track(&self.learning.track).or_else(|| self.home_of(page))?;
+        let track = self.chosen().or_else(|| self.home_of(page))?;
 
         // An incident draws its own address, so only the link that has led to it tells which item it is.
         let was_opened = |item: &Item| self.learning.last.as_ref().is_some_and(|(id, _)| *id == item.id);

@@ -101,7 +101,7 @@ fn use_next(leads_back: bool) -> Memo<Option<Option<Next>>> {
     Effect::new(move || {
         let Some(Some(course)) = course.get() else { return };
         let history = History::read(store::get(), &course);
-        progress.trail.set(history.followed().map(|track| trail(&TrackProgress::new(track, &history))));
+        progress.trail.set(history.chosen().map(|track| trail(&TrackProgress::new(track, &history))));
     });
 
     Memo::new(move |_| {

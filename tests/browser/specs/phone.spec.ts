@@ -51,7 +51,7 @@ test('what a command of the notes does is seen below them', async ({ site, page 
 
 test('the list of notes opens and closes on request', async ({ site, page }) => {
   await site.open('notes/pods');
-  const link = page.getByRole('navigation', { name: 'Your track' }).getByRole('link', { name: 'Deployments', exact: true });
+  const link = page.getByRole('navigation', { name: 'Notes' }).getByRole('link', { name: 'Deployments', exact: true });
   const contents = page.getByRole('button', { name: /Contents$/ });
   await contents.tap();
   await expect(link).toBeVisible();
