@@ -138,6 +138,11 @@ impl Window {
         run(Listing::read(self.tab.store))
     }
 
+    pub fn open(&self, id: &str) {
+        let draft = run(self.tab.store.open(id)).expect("it is whole").expect("it is listed");
+        self.tab.act(|core| core.open_stored(draft)).expect("it is valid");
+    }
+
     /// Returns whether anything was put aside.
     pub fn bring_back(&self) -> bool {
         let aside = self.tab.core().aside().cloned();
