@@ -84,7 +84,8 @@ fn the_architecture_has_every_kind_of_question_with_the_picture() {
     for seed in sample::seeds(10) {
         let drawn = trial.draw(seed, &[]);
         let questions = drawn.iter().filter_map(|(variant, _)| CONTENT.questions.get(question_of(&variant.task)?));
-        let kinds: std::collections::HashSet<_> = questions.map(|it| std::mem::discriminant(&it.kind)).collect();
+        let all: Vec<_> = questions.map(|it| std::mem::discriminant(&it.kind)).collect();
+        let kinds: Vec<_> = all.iter().enumerate().filter(|(at, kind)| !all[..*at].contains(kind)).collect();
         assert_eq!(kinds.len(), 3);
     }
 }
