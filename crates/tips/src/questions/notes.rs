@@ -88,7 +88,11 @@ pub fn best(question: &str) -> Option<Note> {
     let vocabulary: Vec<&str> = notes.iter().flat_map(|[.., groups]| groups.split(['\t', ' '])).collect();
     let words = search_words(question, &vocabulary);
 
-    let score = |[.., groups]: &[&str; 4]| words.iter().filter_map(|word| weight(groups, word)).sum::<u32>();
+    // A word such as "pod" sets no note apart, but one note has it as its whole title.
+    let is_title = |title: &str| !words.is_empty() && keywords(title).eq(keywords(question));
+    let score = |[_, title, _, groups]: &[&str; 4]| {
+        if is_title(title) { u32::MAX } else { words.iter().filter_map(|word| weight(groups, word)).sum() }
+    };
     // Among equals, the earlier note is the more basic one.
     let [slug, title, summary, _] =
         *notes.iter().rev().max_by_key(|note| score(note)).filter(|it| score(it) >= WEIGHT_MIN)?;
