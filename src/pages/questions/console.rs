@@ -61,7 +61,7 @@ pub fn Console(link: QuestionLink) -> impl IntoView {
                 <textarea
                     node_ref=link.prompt
                     aria-label="Your command for this question"
-                    placeholder=move || if is_busy.get() { "Running. Ctrl-C stops it." } else { "Type a command" }
+                    placeholder=move || if is_busy.get() { "Type on, or press Ctrl-C to stop" } else { "Type a command" }
                     rows="1"
                     maxlength="2000"
                     enterkeyhint="go"

@@ -204,6 +204,8 @@ pub fn Console(
                 type_on();
                 dialogs.open(SiteDialog::Report { quote: Some(notice) });
             }
+            // The space below the output has nothing to read, so a tap there asks for the keyboard.
+            None if event_target::<web_sys::Element>(&event).matches(".flow") == Ok(true) => dom::focus(PROMPT),
             None => type_on(),
         }
     };

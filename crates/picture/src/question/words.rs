@@ -94,9 +94,21 @@ fn result(parts: &[Part], Verdict { truth, mistakes }: &Verdict) -> String {
         Truth::Build(_) if mistakes.iter().all(|mistake| matches!(mistake, Mistake::Misplaced(..))) => {
             "Your arrows are right, and each part has now moved to where it runs.".into()
         }
-        Truth::Build(_) => "In the picture, a dotted arrow is wrong, and a dashed one was missing.".into(),
+        Truth::Build(_) => arrow_legend(mistakes).into(),
     };
     format!("{opening} {fact}")
+}
+
+/// What the marked arrows of a diagram mean.
+fn arrow_legend(mistakes: &[Mistake]) -> &'static str {
+    let has_wrong = mistakes.iter().any(|mistake| matches!(mistake, Mistake::NoSuchCall(_) | Mistake::Reversed(_)));
+    let has_missing = mistakes.iter().any(|mistake| matches!(mistake, Mistake::MissingCall(_) | Mistake::Reversed(_)));
+
+    match (has_wrong, has_missing) {
+        (true, true) => "In the picture, a dotted arrow is wrong, and a dashed one was missing.",
+        (true, false) => "In the picture, a dotted arrow is wrong.",
+        (false, _) => "In the picture, a dashed arrow was missing.",
+    }
 }
 
 /// For each mistake, what has happened instead.

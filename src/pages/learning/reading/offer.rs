@@ -135,6 +135,8 @@ impl Situation {
                 "You were here.",
                 "Your cluster lacks the earlier steps, so the page does them for you.",
             ),
+            // Readers try the closing task first, and wonder why it does not tick.
+            StepState::Later if self.has_values => Sentence::plain("Do or skip the earlier steps first."),
             StepState::Later => Sentence::default(),
             StepState::TooEarly => Sentence::plain("This step builds on an earlier one that is not done yet."),
             StepState::Approaching(left) => Sentence::plain(format!("Doing the earlier steps for you: {left} to go…")),

@@ -33,7 +33,7 @@ pub fn OpenTask(began_at: u64, at: usize) -> impl IntoView {
         None => Either::Right(view! { <ConsoleTask began_at sheet at session=trial.session(at) /> }),
     };
     Some(view! {
-        <header class="exam-task-head"><Title text=format!("Task {} of {count}", at + 1) /></header>
+        <header class="exam-task-head"><Title text=format!("Task {} of {count}", at + 1) scrolls_into_view=true /></header>
         {work}
         <Turning at count />
     })
