@@ -331,7 +331,8 @@ fn an_embedded_note_starts_its_cluster_unless_the_author_has_chosen_one() {
 #[test]
 fn an_embedded_page_keeps_the_cluster_of_its_author() {
     let browser = Browser::start();
-    let tab = browser.arrive(Arrival { route: Route::Tour, need: None, fallback: Setup::Bare, is_embedded: true });
+    let tab = browser.arrive(Arrival { route: Route::Tour, need: None, fallback: TOUR, is_embedded: true });
+    tab.act(|core| core.start_fresh(Setup::Bare));
     tab.read("pods", Need::Kubernetes);
     assert_eq!(tab.core().setup(), Setup::Bare);
 
