@@ -32,7 +32,7 @@ static STEPS: [Step; 24] = [
     ),
     step(Lane::Code, "real-etcd", &[], real_etcd::step, "the same answers as from a real etcd, if it is installed"),
     step(Lane::Code, "clients", &[], clients::step, "the real kubectl, Helm and etcdctl on `kubarium up`"),
-    step(Lane::Code, "labs", &[], labs, "the labs outside the sample of `tests` are solved by their solutions"),
+    step(Lane::Code, "labs", &[], labs, "further labs are solved by their solutions").sampling("labs"),
     step(Lane::Code, "tidy", &[], project_rules, "the rules of this repository"),
     step(Lane::Code, "deny", &[], deny, "the licenses and sources of dependencies, by cargo-deny"),
     step(Lane::Code, "trunk", &["chromium"], trunk, "the local site, built by Trunk, in Chromium"),

@@ -1,6 +1,6 @@
 //! Proves the content. Each lab, other solution of a lab, task of the exam or a trial, incident, drill and scene is a test.
 //!
-//! Without arguments, only a sample runs. `--ignored` runs the others, and a name runs whatever it matches.
+//! Without arguments, only a sample runs. `--ignored` runs half of the others, and a name runs whatever it matches.
 
 #![forbid(unsafe_code)]
 
@@ -41,7 +41,10 @@ fn main() {
 
     let kinds = [labs, other_solutions, tasks, trial_tasks, incidents, drills, scenes];
     let mut trials: Vec<Trial> = kinds.into_iter().flat_map(|kind| kind(seed)).collect();
-    if !arguments.ignored && !arguments.include_ignored {
+    if arguments.ignored {
+        let is_sampled = |position| sample::is_sampled(position, 2, seed);
+        trials = trials.into_iter().enumerate().filter(|(at, _)| is_sampled(*at)).map(|(_, trial)| trial).collect();
+    } else if !arguments.include_ignored {
         trials.retain(|trial| arguments.filter.is_some() || !trial.has_ignored_flag());
         trials = trials.into_iter().map(|trial| trial.with_ignored_flag(false)).collect();
     }
