@@ -36,6 +36,8 @@ const [FIRST, COMMON, LATER] = self.name === 'kubernetes'
   : [['interpreter', 'etcd'], [], ['editors', 'linux']];
 /** The pause before a download in the background is tried again, in milliseconds. */
 const RETRY_DELAY = 30_000;
+/** For how long a worker keeps the line for code that it may not fetch yet, in milliseconds. */
+const IDLE_CLAIM = 60_000;
 
 /**
  * The page receives errors from a worker, but not rejected promises.
@@ -296,6 +298,7 @@ const withinBudget = (pump) => {
 };
 
 const prefetched = prefetch();
-// An idle tab must not keep the line, because the copy for offline use of another tab waits for it.
+// A tab that stays idle gives up the line, because the copy for offline use of another tab may be waiting for it.
+claimLine(Promise.race([prefetched, new Promise((done) => setTimeout(done, IDLE_CLAIM))]));
 mayPrefetch.then(() => claimLine(prefetched));
 Promise.all([clusterLoaded.then(run), prefetched]).catch(failed);

@@ -39,7 +39,7 @@ fn Page(next_up: fn() -> AnyView) -> impl IntoView {
     let focus_title = move || title.get_untracked().iter().for_each(|title| dom::focus_element(title));
     Effect::watch(move || name.track(), move |(), _, _| in_next_frame(focus_title), false);
 
-    let content = with_questions(move |questions| {
+    let content = with_questions(super::loading::download(), move |questions| {
         let list_or_question = move || match questions.get(&name.read()) {
             Some(question) => {
                 Either::Left(view! { <One question=question.clone() questions=questions.clone() next_up /> })

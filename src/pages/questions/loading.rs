@@ -10,11 +10,16 @@ async fn load(router: Router) -> Result<Arc<Questions>, String> {
     Questions::from_text(&text).map(Arc::new).ok_or_else(|| "their file could not be read".to_owned())
 }
 
-/// Shows a view once the questions are here, or offers to try again.
-pub fn with_questions(show: impl Fn(Arc<Questions>) -> AnyView + Send + 'static) -> AnyView {
-    let router: Router = expect_context();
-    let questions = LocalResource::new(move || load(router));
+/// One download of the file, which several views can share.
+pub type Download = LocalResource<Result<Arc<Questions>, String>>;
 
+pub fn download() -> Download {
+    let router: Router = expect_context();
+    LocalResource::new(move || load(router))
+}
+
+/// Shows a view once the questions are here, or offers to try again.
+pub fn with_questions(questions: Download, show: impl Fn(Arc<Questions>) -> AnyView + Send + 'static) -> AnyView {
     let content = move || match questions.get() {
         Some(Ok(questions)) => untrack(|| show(questions)),
         Some(Err(reason)) => view! {
@@ -30,8 +35,12 @@ pub fn with_questions(show: impl Fn(Arc<Questions>) -> AnyView + Send + 'static)
 }
 
 /// The same for the question with a name.
-pub fn with_question(name: String, show: impl Fn(Question) -> AnyView + Send + 'static) -> AnyView {
-    with_questions(move |questions| match questions.get(&name) {
+pub fn with_question(
+    questions: Download,
+    name: String,
+    show: impl Fn(Question) -> AnyView + Send + 'static,
+) -> AnyView {
+    with_questions(questions, move |questions| match questions.get(&name) {
         Some(question) => show(question.clone()),
         None => view! { <Unknown name=name.clone() /> }.into_any(),
     })

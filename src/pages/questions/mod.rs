@@ -20,7 +20,7 @@ use card::{Card, Series};
 use leptos::prelude::*;
 use lesson::data::Island;
 use link::Terms;
-use loading::with_question;
+use loading::{download, with_question};
 use page::question::Outcome;
 
 /// Asks one draw of a question, starts its cluster at once, and records how it has gone.
@@ -42,7 +42,7 @@ pub fn PictureQuestion(
 #[wasm_split(questions, fallible)]
 fn lazy_question(name: String, seed: u64, terms: Terms) -> LazyView {
     Ok(ViewFn::from(move || {
-        with_question(name.clone(), move |question| view! { <Card question seed terms /> }.into_any())
+        with_question(download(), name.clone(), move |question| view! { <Card question seed terms /> }.into_any())
     }))
 }
 
@@ -58,7 +58,8 @@ fn lazy_in_text(text: Text) -> LazyView {
     Ok(ViewFn::from(move || {
         let names = text.islands(|island| if let Island::Question(name) = island { Some(name.clone()) } else { None });
         let show = |question| view! { <Series question is_in_text=true /> }.into_any();
-        let series = move |name| with_question(name, show);
+        let questions = download();
+        let series = move |name| with_question(questions, name, show);
         names.into_iter().map(move |(at, name)| view! { <Mount at replace=true>{series(name)}</Mount> }).collect_view()
     }))
 }
