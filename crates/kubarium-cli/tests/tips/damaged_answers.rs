@@ -14,8 +14,14 @@ use world::{Bench, Tact};
 
 /// The sample has one of this many drills.
 const SAMPLE_RATE: usize = 10;
-/// These drills draw a port or a label that no pod has, so a tip rightly warns about the result of their answers.
-const WITH_UNUSABLE_VALUES: [&str; 3] = ["pods/run-port", "services/expose-target-port", "services/set-selector"];
+/// These drills do on purpose what is usually a trap: they name a port or a label that no pod has, or end a range at a key.
+const WITH_TRAPS: [&str; 5] = [
+    "pods/run-port",
+    "services/expose-target-port",
+    "services/set-selector",
+    "ranges/get-from-to",
+    "ranges/del-from-to",
+];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Damage {
@@ -111,7 +117,7 @@ fn right_answers_get_no_tip_and_corrections_solve_damaged_ones() {
         let stage = bench.stage().expect("the question has one").fork();
 
         let known = false_tips.len();
-        let harmless = drill.right.iter().filter(|_| !WITH_UNUSABLE_VALUES.contains(&drill.id.as_str()));
+        let harmless = drill.right.iter().filter(|_| !WITH_TRAPS.contains(&drill.id.as_str()));
         for answer in harmless.map(|answer| question.fill(answer)) {
             let mut fork = stage.fork();
             let line = enter(&mut fork, &answer).filter(|line| !matches!(line.state, LineState::Ended(1..)));

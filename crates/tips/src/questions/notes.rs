@@ -67,6 +67,12 @@ fn weight(groups: &str, word: &str) -> Option<u32> {
 /// The words to search for: those of a question without their typing errors, and the terms that they are synonyms of.
 fn search_words(question: &str, vocabulary: &[&str]) -> Vec<String> {
     let mut words: Vec<String> = keywords(question).collect();
+    // The notes write "config map" as one word.
+    if let Some(at) = words.windows(2).position(|pair| vocabulary.contains(&pair.concat().as_str())) {
+        let second = words.remove(at + 1);
+        words[at].push_str(&second);
+    }
+
     let is_asked = |name: &String| keywords(name).next().is_some() && keywords(name).all(|word| words.contains(&word));
     let meant: Vec<lesson::Term> = terms().into_iter().filter(|term| term.synonyms.iter().any(is_asked)).collect();
     words.extend(meant.iter().flat_map(|term| keywords(&term.name)));

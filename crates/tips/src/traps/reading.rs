@@ -94,9 +94,7 @@ fn listing(call: &Call<'_>, prefix: &str) -> Option<Finding> {
     Some(finding.see(NOTE))
 }
 
-/// A range that was meant to have two keys. One with more keys often ends at the next key on purpose.
 fn excluded_end(call: &Call<'_>, first: &str, end: &str) -> Option<Finding> {
-    let (Reply::Keys { count: 1, .. } | Reply::Deleted(1)) = *call.run.fact::<Reply>()? else { return None };
     let Reply::Keys { count: 1, .. } = *query(call, &["get", end])? else { return None };
     let finding = say!("A range includes its first key, but excludes its end, so this has left out `{end}`.");
     (first < end).then(|| finding.at(end).see(NOTE))
