@@ -60,21 +60,15 @@ fn Screen(
         }
     });
 
+    // A `Suspense` would take the summary out of the page, and its focus away, while the link to the next thing loads.
     let content = move || {
         let names = names.get();
-        let failure = failure.get();
-        Suspend::new(async move {
-            match failure.map_or(drills.await, Err) {
-                Ok(drills) => Either::Left(view! { <RoundsOrMap drills names setting on_stop /> }),
-                Err(reason) => Either::Right(view! { <Stopped reason setting on_retry /> }),
-            }
+        Some(match failure.get().map(Err).or_else(|| drills.get())? {
+            Ok(drills) => Either::Left(view! { <RoundsOrMap drills names setting on_stop /> }),
+            Err(reason) => Either::Right(view! { <Stopped reason setting on_retry /> }),
         })
     };
-    view! {
-        <div tabindex="-1" node_ref=root>
-            <Suspense>{content}</Suspense>
-        </div>
-    }
+    view! { <div tabindex="-1" node_ref=root>{content}</div> }
 }
 
 #[component]
