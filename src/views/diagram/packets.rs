@@ -31,9 +31,9 @@ const READING: f64 = 1_300.0;
 /// How long the words take to reach their place.
 const ARRIVING: f64 = 160.0;
 /// The time between two frames, in milliseconds: while a message moves, and while only slow things do.
-const FRAMES: (f64, f64) = (33.0, 66.0);
+const FRAMES: (f64, f64) = (33.0, 83.0);
 /// How long a visitor's request takes for a unit of its way, and the time between two that are reported together.
-const VISIT: (f64, f64) = (7.0, 125.0);
+const VISIT: (f64, f64) = (8.5, 125.0);
 
 /// A message that is being replayed.
 struct Packet {
