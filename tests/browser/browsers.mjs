@@ -9,7 +9,7 @@ import { phoneVisits } from './support/phone-visits.mjs';
 
 const url = process.env.KUBARIUM_URL ?? 'http://127.0.0.1:8080/';
 const SIZE = { width: 1280, height: 800 };
-const PHONE = { width: 390, height: 664 };
+const PHONE = { width: 390, height: 720 };
 
 /** The full path of a program on PATH. */
 function which(name) {
