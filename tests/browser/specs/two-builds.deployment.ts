@@ -9,6 +9,7 @@ type Build = 'OLD' | 'NEW';
 
 /** Every release has this page. A note would change its cluster if it gained steps. */
 const START = 'playground';
+const ESSAY = 'notes/how-kubernetes-works';
 
 function folder(build: Build): string {
   const path = process.env[`KUBARIUM_${build}`];
@@ -134,5 +135,36 @@ test.describe('with a service worker', () => {
     host.isReachable = false;
     await site.open(START);
     await expectWork(site, 'NEW');
+  });
+
+  // The old build needs the essay, which came with release 0.5.
+  test('a half-done essay and a finished note outlast a deployment under an open tab', async ({ site, page, context, host }) => {
+    const doneSteps = () => page.locator('.note-step[data-state=done]').evaluateAll((steps) => steps.map(({ id }) => id));
+
+    await site.ready('notes/etcd-tour');
+    await page.getByRole('radio', { name: /^keep its data/ }).check();
+    await button(page, 'Check the answer').click();
+
+    await site.ready(ESSAY);
+    await page.locator('.note-step').nth(16).getByRole('button', { name: 'Skip to here' }).click();
+    await expect.poll(doneSteps, { timeout: 180_000 }).toHaveLength(16);
+    await site.outputOf('echo my work > ~/essay');
+    await page.waitForFunction(() => navigator.serviceWorker.controller);
+    const done = await doneSteps();
+
+    host.folder = folder('NEW');
+    await expectWork(site, 'OLD');
+
+    await clearHttpCache(page);
+    const later = new Site(await context.newPage());
+    await later.open('tracks/etcd');
+    await expectBuild(later.page, 'NEW');
+    await expect(later.page.getByText(/^1 of \d+ .*done/)).toBeVisible();
+    await expectWork(site, 'OLD');
+
+    await page.reload();
+    await expectWork(site, 'NEW');
+    for (const id of done) await expect(page.locator(`#${id}`)).toHaveAttribute('data-state', 'done');
+    await expect(page.getByRole('link', { name: /^Continue at step/ })).toBeVisible();
   });
 });
