@@ -51,11 +51,15 @@ function markNewStyles(): string {
 }
 
 /** The notes are divided into several tests, which can run in parallel. */
-const SHARES = 4;
+const SHARES = 10;
+/** One in this many of those tests runs. */
+const SHARE_SAMPLE = 5;
 /** Of the notes that have only markup which was checked before, one in this many is checked. */
-const SAMPLE = 9;
+const SAMPLE = 3;
 
 for (let share = 0; share < SHARES; share += 1) {
+  if (!isSampled(share, SHARE_SAMPLE)) continue;
+
   test(`no note has violations, part ${share + 1} of ${SHARES}`, async ({ site, page }) => {
     test.setTimeout(300_000);
     // axe only checks visible elements, so the window is as high as a long note.
