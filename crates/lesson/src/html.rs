@@ -280,7 +280,7 @@ fn write_run(context: &Context<'_>, out: &mut String, run: &Run) {
     out.push_str("</figure>\n");
 }
 
-fn run_block(run: &Run) -> RunBlock {
+pub(crate) fn run_block(run: &Run) -> RunBlock {
     let world = match run.kubernetes {
         None => RunWorld::Etcd,
         Some(_) if run.with_pods => RunWorld::Web,

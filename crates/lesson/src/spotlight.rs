@@ -3,7 +3,7 @@
 pub(crate) mod commands;
 pub mod focus;
 pub(crate) mod objects;
-mod script;
+pub(crate) mod script;
 
 use protocol::{Nodes, Part, Program, Subject, decisions};
 use serde::{Deserialize, Serialize};

@@ -5,12 +5,22 @@ use protocol::{LabSetup, Preparation};
 use crate::exam::{Values, is_plain};
 use crate::{Lab, Move};
 
+/// Enough to find other values for each placeholder of a lab, even if several have only two.
+const SEEDS_COMPARED: u64 = 256;
+
 impl Values {
     /// The values of a lab with these declarations; without a seed, the first ones. A lab that declares none has no
     /// placeholders at all, so its braces stay as they are.
     pub fn of_lab(declared: &str, seed: Option<u64>) -> Self {
         // The parser has checked the declarations.
         Self::choose(declared, seed).ok().filter(|_| !declared.is_empty()).unwrap_or_default()
+    }
+
+    /// A seed near this one whose values for a lab have the least in common with these.
+    pub fn seed_unlike(&self, declared: &str, seed: u64) -> u64 {
+        let shared =
+            |seed: &u64| Self::of_lab(declared, Some(*seed)).0.iter().filter(|value| self.0.contains(value)).count();
+        (0..SEEDS_COMPARED).map(|offset| seed.wrapping_add(offset)).min_by_key(shared).unwrap_or(seed)
     }
 
     /// The values with which a session of such a lab began. A placeholder that is newer than the session has its first value.

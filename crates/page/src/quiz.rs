@@ -35,7 +35,7 @@ pub enum Setting {
     Note(String),
     /// In Today, for the note with this slug.
     Review(String),
-    /// In Today, as the prediction of a step.
+    /// In Today, as the prediction of a step or a run block.
     Prediction { note: String, step: String },
     /// On a page that records nothing.
     Unrecorded,

@@ -12,6 +12,7 @@ use crate::track::{History, Lead, Standing};
 use lesson::drill::TOOLS;
 use lesson::syllabus::Remedy;
 use lesson::track::ROUND;
+use std::collections::BTreeSet;
 
 /// How many of the latest incidents can lead to a lab.
 const RECENT_INCIDENTS: usize = 3;
@@ -34,8 +35,10 @@ pub fn days_until_next(history: &History<'_>, today: u32) -> Option<u32> {
     let quizzes = history.learning.cards.iter().map(|card| card.due);
     let misses = history.learning.levels.misses().map(|(_, due)| due);
 
-    let days = drills.map(|card| card.due()).chain(quizzes).chain(misses);
-    days.filter(|day| *day > today).min().map(|day| day - today)
+    // A round leaves some misses out, such as a lab that is still unsolved.
+    let due_now = round::count_due(history, today);
+    let days: BTreeSet<u32> = drills.map(|card| card.due()).chain(quizzes).chain(misses).collect();
+    days.into_iter().find(|day| *day > today && round::count_due(history, *day) > due_now).map(|day| day - today)
 }
 
 /// What the learner's exams, incidents and drills suggest beside the round, the most pressing first.

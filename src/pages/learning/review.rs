@@ -9,7 +9,7 @@ use crate::link::store::{
 };
 use leptos::{either::EitherOf4, prelude::*};
 use lesson::data::{Html, PageData, QuizData};
-use lesson::syllabus::predictions::{self, Prediction};
+use lesson::syllabus::predictions::{self, Prediction, is_block_id};
 use page::quiz::{Quizzes, Setting, Verdict};
 
 /// A question with what leads up to it; `None` if the notes no longer have it. An error is the end of a sentence.
@@ -28,7 +28,7 @@ pub fn AskedQuiz(note: String, id: u32, on_answer: Callback<()>) -> impl IntoVie
 #[component]
 pub fn AskedPrediction(note: String, step: String, on_answer: Callback<()>) -> impl IntoView {
     let router: Router = expect_context();
-    let source = format!("notes/{note}#step-{step}");
+    let source = if is_block_id(&step) { format!("notes/{note}") } else { format!("notes/{note}#step-{step}") };
     let setting = Setting::Prediction { note: note.clone(), step: step.clone() };
 
     let fetched = LocalResource::new(move || fetch_prediction(router, note.clone(), step.clone()));
@@ -96,7 +96,8 @@ async fn fetch_prediction(router: Router, note: String, step: String) -> Fetched
             _ = record.levels.review(Miss::Prediction { note, step }, true, dom::today())
         });
     }
-    Ok(found.map(|Prediction { situation, question, explanation, .. }| {
+    Ok(found.map(|prediction| {
+        let Prediction { situation, question, explanation, .. } = prediction.drawn(dom::today());
         (situation, QuizData { id: 0, question, explanation })
     }))
 }

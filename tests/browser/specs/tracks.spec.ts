@@ -95,6 +95,11 @@ test('a block asks for a prediction before it runs', async ({ site, page }) => {
   await block.getByRole('button', { name: 'Run in console' }).click();
   await expect(block).toContainText('The answer: the new value');
   await expect(site.log).toContainText(/OK.*meeting\s*at noon/s);
+
+  await page.clock.setSystemTime(Date.now() + 1.1 * DAY);
+  await site.open('today');
+  await expect(page.getByRole('group', { name: /read it from etcd-2/ })).toBeVisible();
+  await expect(page.locator('.situation')).toContainText(/put (?!meeting)(\w+) .*get \1/s);
 });
 
 test('the right answer to its quiz only marks a note as seen', async ({ site, page }) => {

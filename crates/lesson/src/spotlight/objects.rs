@@ -32,7 +32,7 @@ const KINDS: [(&str, &str); 19] = [
 ];
 
 /// The options of `kubectl` whose value may be the next word.
-const WITH_VALUE: [&str; 14] = [
+pub(crate) const WITH_VALUE: [&str; 14] = [
     "-c",
     "-f",
     "-k",
@@ -50,7 +50,7 @@ const WITH_VALUE: [&str; 14] = [
 ];
 
 /// The kind that a word such as `deploy` or `networkpolicies` stands for.
-pub(super) fn kind_of(word: &str) -> Option<&'static str> {
+pub(crate) fn kind_of(word: &str) -> Option<&'static str> {
     let word = word.split('.').next()?.to_lowercase();
     let is_named = |(kind, short): &&(&str, &str)| {
         let kind = kind.to_lowercase();

@@ -5,7 +5,7 @@ const PREFIXES: [&str; 11] = ["!", "{", "do", "elif", "else", "if", "sudo", "the
 
 /// A program with its arguments.
 #[derive(Debug, Default, PartialEq, Eq)]
-pub(super) struct Command {
+pub(crate) struct Command {
     /// Without quotes, redirections and leading assignments.
     pub words: Vec<String>,
     /// Its here-document.
@@ -43,7 +43,7 @@ pub(super) fn file_name(path: &str) -> &str {
 }
 
 /// The commands of a script in order, including those in pipes, loops and substitutions.
-pub(super) fn commands(script: &str) -> Vec<Command> {
+pub(crate) fn commands(script: &str) -> Vec<Command> {
     let script = script.replace("\\\n", " ");
     let mut lines = script.lines();
     let mut all = Vec::new();

@@ -48,6 +48,14 @@ pub fn new_world(lab: &LabData, seed: Option<u64>) -> LabSetup {
     world
 }
 
+/// A seed for a new session of a lab. If the open session is an attempt at the same lab, it gives other values.
+pub fn next_seed(lab: &LabData, open: &Session, random: u64) -> u64 {
+    match open.lab.as_ref().filter(|world| world.name == lab.setup.name) {
+        Some(world) => Values::of_session(&lab.placeholders, world).seed_unlike(&lab.placeholders, random),
+        None => random,
+    }
+}
+
 /// How a session differs from the lab that the site has now.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Outdated {

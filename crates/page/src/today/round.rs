@@ -3,6 +3,7 @@
 use crate::store::kinds::learning::Miss;
 use crate::track::{History, Lead, page_of};
 use crate::words::count;
+use lesson::syllabus::predictions::is_block_id;
 use lesson::track::ROUND;
 
 /// The part after `#` with which a lab, or the closing task of a note, begins again with new values.
@@ -152,6 +153,11 @@ impl Round {
     }
 }
 
+/// How many things a day can bring back.
+pub(super) fn count_due(history: &History<'_>, day: u32) -> usize {
+    due(history, day).iter().map(Vec::len).sum()
+}
+
 /// All that is due, by kind in the order of a round, and with one turn for each drill.
 fn due(history: &History<'_>, today: u32) -> [Vec<Turn>; 6] {
     let syllabus = &history.course.syllabus;
@@ -176,7 +182,8 @@ fn due(history: &History<'_>, today: u32) -> [Vec<Turn>; 6] {
     for miss in history.learning.levels.due(today) {
         match miss {
             Miss::Prediction { note, step } => {
-                let Some((entry, _)) = step_of(note, step) else { continue };
+                let is_known = is_block_id(step) || step_of(note, step).is_some();
+                let Some(entry) = syllabus.note(note).filter(|_| is_known) else { continue };
                 let exercise = Exercise::Prediction { note: note.clone(), step: step.clone() };
                 add(predictions, exercise, &entry.title, PREDICTION_SECONDS);
             }

@@ -1,11 +1,19 @@
 //! What Today makes of the stored records.
 
 use crate::drills::CONTENT;
-use lesson::syllabus::{Syllabus, predictions};
+use lesson::data::LabData;
+use lesson::exam::Values;
+use lesson::html::Context;
+use lesson::syllabus::Syllabus;
+use lesson::syllabus::predictions::{self, Prediction};
+use page::kept::lab::{new_world, next_seed};
 use page::store::kinds::exams::{self, Exam, Sheet};
+use page::store::kinds::learning::{Miss, Record};
 use page::store::{Kind, Records, Store, memory::Profile};
 use page::today::{Exercise, Round, days_until_next, is_returning, suggestions};
 use page::track::{Course, History};
+use protocol::Session;
+use std::collections::{BTreeMap, BTreeSet};
 
 const TODAY: u32 = 100;
 const SYLLABUS: &str = "drill\ta/put\tetcdctl\ttrue\ndrill\ta/get\tetcdctl\ttrue\ndrill\tb/run\tkubectl\ttrue\n\
@@ -80,6 +88,9 @@ fn what_another_way_brings_back_stays_out_of_the_round() {
     ] {
         assert_eq!(turns(&[(Kind::Levels, levels), (Kind::Drills, drills)]), [""; 0], "{why}");
     }
+
+    let unsolved = [(Kind::Levels, "repeat lab b 0 100")];
+    assert_eq!(with_today(&unsolved, |history| days_until_next(&history, TODAY)), None);
 }
 
 #[test]
@@ -132,10 +143,103 @@ fn a_begun_core_of_drills_is_suggested_once_a_day() {
 fn every_prediction_can_be_asked_outside_its_note() {
     let all = CONTENT.predictions("/");
     let steps = CONTENT.notes.iter().flat_map(|(_, note)| note.steps());
+    let blocks = CONTENT.notes.iter().flat_map(|(_, note)| note.runs()).filter(|run| run.prediction.is_some());
 
-    assert_eq!(all.len(), steps.filter(|step| step.prediction.is_some()).count());
+    assert_eq!(all.len(), steps.filter(|step| step.prediction.is_some()).count() + blocks.count());
     assert_eq!(predictions::from_text("<!doctype html>"), None);
     assert_eq!(predictions::from_text(&predictions::to_text(&all)), Some(all));
+}
+
+#[test]
+fn the_wrong_prediction_of_a_run_block_comes_back() {
+    let course = Course::read("", &CONTENT.syllabus().to_text()).unwrap();
+    let mut blocks = CONTENT.notes.iter().flat_map(|(_, note)| note.runs().into_iter().map(move |run| (note, run)));
+    let (note, run) = blocks.find(|(_, run)| run.prediction.is_some()).unwrap();
+
+    let mut record = Record::default();
+    record.levels.review(Miss::of_block(&note.slug, &run.script), false, TODAY - 1);
+    let records = [(Kind::Levels, &*record.levels.to_text())];
+    let round = with_history(&course, &records, |history| Round::plan(&history, TODAY));
+
+    let Exercise::Prediction { note, step } = &round.turns[0].exercise else { panic!("{round:?}") };
+    assert!(CONTENT.predictions("/").iter().any(|it| it.note == *note && it.step == *step));
+}
+
+/// The words and signs of a prediction, each with whether it is code.
+fn tokens(prediction: &Prediction) -> Vec<(String, bool)> {
+    let choices = prediction.question.choices.iter().map(|it| format!("{} {} {}", it.is_right, it.text, it.feedback));
+    let choices = choices.collect::<Vec<_>>().join(" ");
+    let html = [&*prediction.situation, &prediction.question.text, &choices, &prediction.explanation].join(" ");
+
+    let mut tokens = Vec::new();
+    for (index, stretch) in html.replace("</code>", "<code>").split("<code>").enumerate() {
+        let chunks = stretch.as_bytes().chunk_by(|a, b| a.is_ascii_alphanumeric() == b.is_ascii_alphanumeric());
+        tokens.extend(chunks.map(|chunk| (String::from_utf8_lossy(chunk).into_owned(), index % 2 == 1)));
+    }
+    tokens
+}
+
+/// The words that a draw has replaced, with their substitutes. Panics unless that is a consistent renaming in code.
+fn renaming(literal: &Prediction, drawn: &Prediction) -> BTreeMap<String, String> {
+    let place = format!("{}#{}", literal.note, literal.step);
+    let (before, after) = (tokens(literal), tokens(drawn));
+    assert_eq!(before.len(), after.len(), "{place}");
+
+    let pairs = || before.iter().zip(&after);
+    let changed = pairs().filter(|(old, new)| old != new);
+    let renaming: BTreeMap<_, _> = changed.map(|(old, new)| (old.0.clone(), new.0.clone())).collect();
+    assert_eq!(BTreeSet::from_iter(renaming.values()).len(), renaming.len(), "{place}: two names have become one");
+
+    for (index, ((old, is_code), (new, _))) in pairs().enumerate() {
+        assert!(renaming.values().all(|substitute| substitute != old), "{place}: `{old}` was already in use");
+        let Some(substitute) = renaming.get(&old.to_lowercase()) else { continue };
+
+        let lead: String = before[index.saturating_sub(2)..index].iter().map(|(text, _)| text.as_str()).collect();
+        let is_fixed = ["image=", "image: ", "-", ".", "kubectl ", "etcdctl "].iter().any(|end| lead.ends_with(end));
+        // A link keeps its address.
+        let is_address = !is_code && new == old && lead.ends_with(['/', '#', '-']);
+        assert!(is_address || *is_code && new == substitute && !is_fixed, "{place}: `{old}` after `{lead}`");
+    }
+    renaming
+}
+
+#[test]
+fn a_prediction_comes_back_with_other_names_and_nothing_else_changed() {
+    let context = Context::new("/", &CONTENT.glossary);
+    let (mut total, mut varied) = (0, 0);
+
+    for (_, note) in &CONTENT.notes {
+        for (literal, prediction) in note.literal_predictions(&context).iter().zip(note.predictions(&context)) {
+            let on_day = |day| renaming(literal, &prediction.clone().drawn(day));
+            let reviews = [1, 2, 5, 12, 33].map(on_day);
+            assert!(reviews.windows(2).all(|pair| pair[0].is_empty() || pair[0] != pair[1]), "{reviews:?}");
+
+            println!("{}#{}: {:?}", literal.note, literal.step, reviews[0]);
+            total += 1;
+            varied += usize::from(!reviews[0].is_empty());
+        }
+    }
+    println!("{varied} of {total} predictions vary");
+    assert!(varied * 5 > total);
+}
+
+#[test]
+fn a_lab_comes_back_with_another_value_for_each_placeholder() {
+    for (_, lab) in CONTENT.labs.iter().filter(|(_, lab)| !lab.placeholders.is_empty()) {
+        let declared = &lab.placeholders;
+        let data = LabData { setup: lab.lab_setup.clone(), placeholders: declared.clone(), ..LabData::default() };
+
+        for seed in [0, 7, u64::MAX] {
+            let earlier = Session::of_lab(1, new_world(&data, Some(seed)));
+            let next = next_seed(&data, &earlier, seed);
+            let [old, new] = [seed, next].map(|seed| Values::of_lab(declared, Some(seed)));
+
+            let alternatives = declared.split(',').filter(|one| one.contains('|') || one.contains(".."));
+            for names in alternatives.filter_map(|one| Some(one.trim().split_once('=')?.0)) {
+                assert!(names.split(' ').any(|name| old.get(name) != new.get(name)), "{}: {names}", lab.slug);
+            }
+        }
+    }
 }
 
 #[test]

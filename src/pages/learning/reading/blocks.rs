@@ -2,7 +2,11 @@
 
 use super::predict::Predict;
 use super::status::{Sentence, StatusLine, mark_state};
-use crate::base::{dom, island::Mount, layout::Layout};
+use crate::base::{dom, island::Mount, layout::Layout, route::Route, router::Router};
+use crate::link::store::{
+    self,
+    kinds::learning::{Miss, Record},
+};
 use crate::link::{note::Run, reading::FlowHandle};
 use leptos::{html::Button, prelude::*};
 use page::reading::{Block, BlockState, Blocks, RepairBlock};
@@ -48,8 +52,19 @@ fn BlockVerdict(run: Run, state: Memo<BlockState>, #[prop(into)] on_repair: Call
         Memo::new(move |_| if let BlockState::Differs(trouble) = state.get() { Some(trouble.offer()) } else { None });
     let has_happened = Memo::new(move |_| *state.read() == BlockState::Fits);
 
+    let router: Router = expect_context();
+    let miss = match router.route.get_untracked() {
+        Route::Note(slug) if !router.embedded => Some(Miss::of_block(&slug, &block.script)),
+        _ => None,
+    };
+    let on_judged = move |is_right| {
+        if let Some(miss) = miss.clone() {
+            Record::change(store::get(), |record| _ = record.levels.review(miss, is_right, dom::today()));
+        }
+    };
+
     view! {
-        {block.prediction.map(|question| view! { <Predict place question has_happened gate /> })}
+        {block.prediction.map(|question| view! { <Predict place question has_happened gate on_judged /> })}
         <Mount at=place>
             <div class="step-controls">
                 <StatusLine sentence />

@@ -19,8 +19,8 @@ pub fn Predict(
     #[prop(optional)]
     chosen: RwSignal<Vec<usize>>,
     /// Is told whether a choice was right. Only the first verdict on a page counts, because it shows the answer.
-    #[prop(optional, into)]
-    on_judged: Option<Callback<bool>>,
+    #[prop(into)]
+    on_judged: Callback<bool>,
 ) -> impl IntoView {
     let prediction = RwSignal::new(Prediction::new(question.clone()));
     let judgment = Memo::new(move |_| prediction.read().judgment(&chosen.read(), has_happened.get()));
@@ -35,7 +35,7 @@ pub fn Predict(
             Judgment::Wrong { .. } => Some(false),
             _ => None,
         };
-        if let Some((on_judged, is_right)) = on_judged.zip(is_right).filter(|_| was_judged != Some(true)) {
+        if let Some(is_right) = is_right.filter(|_| was_judged != Some(true)) {
             on_judged.run(is_right);
         }
         was_judged == Some(true) || is_right.is_some()

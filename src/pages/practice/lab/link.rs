@@ -14,7 +14,7 @@ use leptos::prelude::*;
 use lesson::data::LabData;
 use page::exam::of_labs::{self, Sitting};
 use page::exercise::Ladder;
-use page::kept::lab::{Version, new_world};
+use page::kept::lab::{Version, new_world, next_seed};
 use page::lab::{self, Event, Lab};
 use page::query::Parameter;
 use page::today::AGAIN;
@@ -109,7 +109,8 @@ impl LabLink {
     }
 
     fn open(self) {
-        let setup = new_world(&self.data.read_value(), self.draws_values().then(dom::random_seed));
+        let seed = next_seed(&self.data.read_value(), &self.world.session(), dom::random_seed());
+        let setup = new_world(&self.data.read_value(), self.draws_values().then_some(seed));
         let title = self.catalog.lab_title(&setup.name).unwrap_or_else(|| setup.name.clone());
         let entry = match self.sitting {
             Some(sitting) => Entry::new(sitting.peek(Sitting::session_id), title, Origin::Exam),

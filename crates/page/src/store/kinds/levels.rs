@@ -5,6 +5,7 @@
 
 use super::learning::{INTERVALS, is_due, is_path};
 use crate::route::is_slug;
+use lesson::syllabus::predictions::block_id;
 
 /// The most items of a list, which is far more than the site has.
 const ITEMS_MAX: usize = 10_000;
@@ -46,13 +47,25 @@ pub struct Place {
 /// Something that the learner has missed or has needed help with. Notes, labs and questions are named by their slugs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Miss {
-    Prediction { note: String, step: String },
-    Step { note: String, step: String },
+    /// With the ID of a step or of a run block.
+    Prediction {
+        note: String,
+        step: String,
+    },
+    Step {
+        note: String,
+        step: String,
+    },
     Lab(String),
     Question(String),
 }
 
 impl Miss {
+    /// The prediction of the run block with these commands.
+    pub fn of_block(note: &str, script: &str) -> Self {
+        Self::Prediction { note: note.to_owned(), step: block_id(script) }
+    }
+
     /// Its two words in the record.
     fn to_text(&self) -> String {
         match self {
