@@ -136,6 +136,11 @@ fn connection(case: &mut Case, failure: &Failure, client: Option<&Object>) -> bo
         return blocked(case, failure);
     }
 
+    // A machine has refused it, so the address exists, even if no Node says whose it is.
+    if matches!(way.last.fate, Fate::Closed) && case.list("Node", "").is_empty() {
+        return true;
+    }
+
     let url = Url::parse(&way.first.asked.to_string(), "http");
     url.is_some_and(|url| case.confirm(&mut |case| requests::fails(case, &url, failure.namespace(), client)))
         || blocked(case, failure)
