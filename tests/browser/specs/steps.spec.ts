@@ -89,9 +89,10 @@ test('an author’s step ticks itself, and its prediction is only judged after a
   await site.outputOf('etcdctl del color');
   await get.scrollIntoViewIfNeeded();
   await expect(page.locator('body')).toHaveClass(/predicting/);
+  await expect(page.locator('body')).toHaveClass(/awaits-prediction/);
   await expect(get.getByText('What happens')).toBeHidden();
   await get.getByRole('radio', { name: 'only the value' }).check();
-  await expect(page.locator('body')).not.toHaveClass(/predicting/);
+  await expect(page.locator('body')).not.toHaveClass(/predict/);
   await get.getByRole('button', { name: 'Do it for me' }).click();
   await expect(get).toContainText('The output lacks “blue”.', { timeout: 60_000 });
   await expect(get.locator('.verdict')).toBeEmpty();

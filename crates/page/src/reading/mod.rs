@@ -4,6 +4,7 @@
 //! of the world as an [`Event`], answer with [`Effect`]s, and report a [`Trouble`] with its repair.
 
 mod blocks;
+mod discretion;
 mod fast_forward;
 mod flow;
 mod prediction;
@@ -12,6 +13,7 @@ mod transcript;
 mod trouble;
 
 pub use blocks::{Block, BlockState, Blocks, RepairBlock};
+pub use discretion::{Discretion, Fold};
 pub use flow::{Effect, Event, Flow, Order};
 pub use prediction::{Judgment, Prediction};
 pub use steps::{Cue, Progress, Request, StepState, Steps, StepsStatus, Text, bookmark, is_look, lab_task};

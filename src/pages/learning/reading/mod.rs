@@ -1,12 +1,14 @@
 //! The steps or the run blocks of a note, with the states that [`page::reading`] gives them.
 
 mod blocks;
+mod console_bar;
 mod offer;
 mod place;
 mod predict;
 mod status;
 mod steps;
 mod subject;
+mod veil;
 
 use crate::base::island::Text;
 use crate::link::note::Run;

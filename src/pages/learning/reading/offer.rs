@@ -88,6 +88,11 @@ impl Offer {
 }
 
 impl Situation {
+    /// Whether it is the reader's turn to predict.
+    pub fn is_predicting(&self) -> bool {
+        self.awaits_prediction && matches!(self.state, StepState::Current(Progress::Open(_)))
+    }
+
     pub fn offers(&self) -> Vec<Offer> {
         match &self.state {
             _ if self.is_confirming => vec![Offer::Stay, Offer::Confirm],
@@ -115,7 +120,7 @@ impl Situation {
             StepState::Done => Sentence::plain(self.when_done()),
             StepState::Skipped => Sentence::plain("Skipped. You can still run its command."),
             // What the check misses can be the answer to the prediction.
-            StepState::Current(Progress::Open(_)) if self.awaits_prediction => Sentence::default(),
+            _ if self.is_predicting() => Sentence::plain("Until you predict, the page hides what could give it away."),
             StepState::Current(Progress::Open(missing)) if self.is_asked => Sentence::with_lead(
                 "Your turn.",
                 if missing.is_empty() { "Enter your command in the console." } else { missing },

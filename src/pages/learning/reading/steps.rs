@@ -1,10 +1,12 @@
 //! Gives each step of a note its status, its buttons and its values.
 
+use super::console_bar::ConsoleBar;
 use super::offer::{Offer, Situation};
 use super::place::ReadersPlace;
 use super::predict::Predict;
 use super::status::{StatusLine, mark_state};
-use super::subject::{StepSubject, Veil};
+use super::subject::StepSubject;
+use super::veil::{Veil, keep_tips_back};
 use crate::base::island::{Mount, Place};
 use crate::base::{dom, layout::Layout};
 use crate::link::reading::{FlowHandle, use_steps};
@@ -14,7 +16,7 @@ use leptos_use_event_listener::use_event_listener;
 use lesson::data::StepData;
 use lesson::step::Task;
 use page::cluster::NoteCluster;
-use page::reading::{Progress, Request, StepState, Steps, Text, is_look};
+use page::reading::{Request, StepState, Steps, Text, is_look};
 
 /// The element of a step that the build has left empty for its status and its buttons.
 pub(super) const CONTROLS: &str = ".step-controls";
@@ -34,11 +36,19 @@ pub fn NoteSteps(root: Place, note: NoteCluster, steps: Vec<(Place, StepData)>) 
         dom::keep_in_sight(&place.element());
     });
 
-    let step = |(index, (place, step))| view! { <Step place index step reading on_show_current /> };
+    let signals: Vec<_> =
+        steps.iter().enumerate().map(|(index, (_, step))| Signals::new(index, step, reading)).collect();
+    let placed: Vec<_> = steps.iter().zip(&signals).map(|((place, _), signals)| (*place, signals.situation)).collect();
+    keep_tips_back(steps.iter().map(|(_, step)| step.clone()).collect(), placed.clone(), status);
+
+    let step = |(index, (place, step)): (usize, _)| {
+        view! { <Step place index step signals=signals[index] reading on_show_current /> }
+    };
     view! {
         {readers_place}
         <StepSubject steps=steps.clone() status />
         {steps.into_iter().enumerate().map(step).collect::<Vec<_>>()}
+        <ConsoleBar steps=placed status />
     }
 }
 
@@ -48,6 +58,7 @@ fn Step(
     /// Its position among the steps of the note.
     index: usize,
     step: StepData,
+    signals: Signals,
     reading: FlowHandle<Steps>,
     /// Leads the reader to the step that is to be done.
     on_show_current: Callback<()>,
@@ -56,18 +67,14 @@ fn Step(
     let controls = place.find(CONTROLS)?;
     dom::set(&controls.element(), "tabindex", "-1");
 
-    let chosen = RwSignal::new(Vec::new());
-    let is_confirming = RwSignal::new(false);
-    let situation = use_situation(index, &step, reading, chosen, is_confirming);
+    let Signals { chosen, is_confirming, situation } = signals;
     let sentence = Memo::new(move |_| situation.read().sentence());
     let offers = Memo::new(move |_| situation.read().offers());
     let has_happened = Memo::new(move |_| situation.read().state == StepState::Done);
 
-    let question_about_present = place.find(".predict").filter(|_| is_look(&step.task));
-    let needs_veil = Memo::new(move |_| {
-        let situation = situation.read();
-        situation.awaits_prediction && matches!(situation.state, StepState::Current(Progress::Open(_)))
-    });
+    let question = place.find(".predict");
+    let covers_picture = is_look(&step.task);
+    let needs_veil = Memo::new(move |_| situation.read().is_predicting());
 
     mark_situation(place, situation);
     follow_help(place, index, reading);
@@ -102,7 +109,7 @@ fn Step(
 
     Some(view! {
         {step.prediction.map(|question| view! { <Predict place question has_happened gate chosen on_judged /> })}
-        {move || question_about_present.filter(|_| needs_veil.get()).map(|question| view! { <Veil question /> })}
+        {move || question.filter(|_| needs_veil.get()).map(|question| view! { <Veil question covers_picture /> })}
         <Mount at=controls>
             <StatusLine sentence />
             <For each=move || offers.get() key=|offer| *offer let:offer>
@@ -112,32 +119,40 @@ fn Step(
     })
 }
 
-fn use_situation(
-    index: usize,
-    step: &StepData,
-    reading: FlowHandle<Steps>,
+/// What the reader has entered in a step, and the situation that follows from it.
+#[derive(Clone, Copy)]
+struct Signals {
+    /// The positions of the selected choices of its prediction.
     chosen: RwSignal<Vec<usize>>,
     is_confirming: RwSignal<bool>,
-) -> Memo<Situation> {
-    let is_asked = step.task.is_asked;
-    let has_values = step.task.draws.len() > 1;
-    let has_prediction = step.prediction.is_some();
+    situation: Memo<Situation>,
+}
 
-    Memo::new(move |_| {
-        let status = reading.status().read();
-        Situation {
-            state: status.states[index].clone(),
-            index,
-            count: status.states.len(),
-            is_asked,
-            has_values,
-            level: status.levels[index],
-            is_place: status.place == Some(index) && status.is_ready,
-            may_be_stuck: status.may_be_stuck && status.current == index,
-            awaits_prediction: has_prediction && chosen.read().is_empty(),
-            is_confirming: is_confirming.get() && index < status.current,
-        }
-    })
+impl Signals {
+    fn new(index: usize, step: &StepData, reading: FlowHandle<Steps>) -> Self {
+        let is_asked = step.task.is_asked;
+        let has_values = step.task.draws.len() > 1;
+        let has_prediction = step.prediction.is_some();
+
+        let chosen = RwSignal::new(Vec::new());
+        let is_confirming = RwSignal::new(false);
+        let situation = Memo::new(move |_| {
+            let status = reading.status().read();
+            Situation {
+                state: status.states[index].clone(),
+                index,
+                count: status.states.len(),
+                is_asked,
+                has_values,
+                level: status.levels[index],
+                is_place: status.place == Some(index) && status.is_ready,
+                may_be_stuck: status.may_be_stuck && status.current == index,
+                awaits_prediction: has_prediction && chosen.read().is_empty(),
+                is_confirming: is_confirming.get() && index < status.current,
+            }
+        });
+        Self { chosen, is_confirming, situation }
+    }
 }
 
 fn mark_situation(place: Place, situation: Memo<Situation>) {

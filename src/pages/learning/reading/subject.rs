@@ -65,17 +65,6 @@ pub fn StepSubject(steps: Vec<(Place, StepData)>, status: ReadSignal<StepsStatus
     view! { <p class="visually-hidden" aria-live="polite">{sentence}</p> }
 }
 
-/// Covers the picture while a question that it would answer is on the screen.
-#[component]
-pub fn Veil(question: Place) -> impl IntoView {
-    let is_in_view = RwSignal::new(false);
-    use_intersection_observer(question.element(), move |entries, _| {
-        is_in_view.set(entries.last().is_some_and(|entry| entry.is_intersecting()));
-    });
-
-    move || is_in_view.get().then(|| mark_page("predicting"))
-}
-
 /// The step that the reader has turned to: it is current and on the screen, and the result of the one before has had
 /// its time. A step with a prediction waits until it is obeyed, so that its subject is no clue.
 fn use_turn(steps: StoredValue<Vec<(Place, StepData)>>, status: ReadSignal<StepsStatus>) -> RwSignal<Option<usize>> {

@@ -7,13 +7,14 @@ use crate::base::{
     layout::{ClusterView, Layout, Pane},
     paint::{Create, el},
 };
-use crate::link::store;
 use crate::link::world_link::{ConsoleFacet, Narrator};
+use crate::link::{reading::fold_of, store};
 use crate::views::console::{Output, log::add_words};
 use crate::views::help::TipCard;
 use leptos::{either::Either, prelude::*};
 use lesson::spotlight::{Spotlight, View};
 use page::help::{ShownTips, WantsTips, place, subject_of, subscription};
+use page::reading::Fold;
 use protocol::Part;
 use protocol::help::{LineTips, Tip};
 use std::ops::Range;
@@ -107,8 +108,13 @@ impl Tips {
                 let _ = root.insert_before(&card, next_row.map(|row| &**row));
             } else {
                 let is_repeated = self.shown.write_value().repeats(tip);
+                let summary = match fold_of(&found.line, tip) {
+                    Some(Fold::Intended) => Some("A tip with more detail"),
+                    Some(Fold::BeforePrediction) => Some("A tip, which may give a prediction away"),
+                    None => is_repeated.then_some("The same tip again"),
+                };
                 let card =
-                    self.cards.insert(root, next_row, || view! { <LoggedTip tips=self tip=tip.clone() is_repeated /> });
+                    self.cards.insert(root, next_row, || view! { <LoggedTip tips=self tip=tip.clone() summary /> });
                 self.placed.write_value().extend(card.map(|card| (card, tip.clone())));
             }
         }
@@ -125,9 +131,9 @@ impl Tips {
     }
 }
 
-/// A tip in the log, which is folded if you have just seen it.
+/// A tip in the log, which is folded if it has a summary.
 #[component]
-fn LoggedTip(tips: Tips, tip: Tip, is_repeated: bool) -> impl IntoView {
+fn LoggedTip(tips: Tips, tip: Tip, summary: Option<&'static str>) -> impl IntoView {
     let dialogs = use_dialogs();
     let quote = tip.text.clone();
     let report = move |_| dialogs.open(SiteDialog::Report { quote: Some(quote.clone()) });
@@ -140,11 +146,11 @@ fn LoggedTip(tips: Tips, tip: Tip, is_repeated: bool) -> impl IntoView {
             <button type="button" class="report" aria-label="Report this message" on:click=report></button>
         </TipCard>
     };
-    match is_repeated {
-        true => {
-            Either::Left(view! { <details class="tip-repeat"><summary>"The same tip again"</summary>{card}</details> })
+    match summary {
+        Some(summary) => {
+            Either::Left(view! { <details class="tip-repeat"><summary>{summary}</summary>{card}</details> })
         }
-        false => Either::Right(card),
+        None => Either::Right(card),
     }
 }
 

@@ -372,7 +372,7 @@ fn begins_with_line_of(task: &Task, script: &str) -> bool {
 }
 
 /// Whether a command is a line of a step's solution.
-pub(super) fn is_line_of(task: &Task, command: &str) -> bool {
+pub(in crate::reading) fn is_line_of(task: &Task, command: &str) -> bool {
     task.scripts().flat_map(str::lines).any(|line| is_same_command(line, command))
 }
 

@@ -12,6 +12,7 @@ mod tries;
 
 pub use ahead::is_look;
 pub use attempt::Progress;
+pub(super) use attempt::is_line_of;
 pub use credit::Learned;
 pub use status::{Cue, StepState, StepsStatus};
 pub use text::{Text, bookmark, lab_task};

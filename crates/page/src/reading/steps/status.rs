@@ -77,6 +77,13 @@ impl StepsStatus {
         let has_begun = [self.cue.map(|cue| cue.step), turned_to].contains(&Some(self.current));
         if has_begun { Some(self.current) } else { self.current.checked_sub(1) }
     }
+
+    /// The index of the step to repeat above the console, for a reader who left the text when the step `arrived_at` was
+    /// current. A step that they finish there stays until they obey the next, because the text between is still unread.
+    pub fn step_in_console(&self, arrived_at: usize) -> usize {
+        let turned_to = (self.current <= arrived_at).then_some(self.current);
+        self.shown_step(turned_to).unwrap_or(0).min(self.states.len().saturating_sub(1))
+    }
 }
 
 impl Steps {
