@@ -54,6 +54,7 @@ pub fn BoardView(
 #[component]
 fn AreaView(area: Area, board: Memo<Board>, is_open: Signal<bool>, on_event: Callback<Event>) -> impl IntoView {
     let title = area.title().to_owned();
+    let is_tray = area == Area::Tray;
     let class = match &area {
         Area::Tray => "question-area is-tray",
         area if area.has_title_below() => "question-area has-title-below",
@@ -68,14 +69,18 @@ fn AreaView(area: Area, board: Memo<Board>, is_open: Signal<bool>, on_event: Cal
     });
 
     let Some(zone) = zone.filter(|_| board.read_untracked().is_built_by_you) else {
-        return Either::Left(view! { <div class=class aria-hidden="true" {..placed(frame)}>{title}</div> });
+        let text = move || if is_tray { board.read().instruction.clone() } else { title.clone() };
+        let has_part = move || is_tray && board.read().has_unplaced();
+        return Either::Left(view! {
+            <div class=class class:has-part=has_part aria-hidden="true" {..placed(frame)}>{text}</div>
+        });
     };
     let is_disabled = move || !(is_open.get() && board.read().has_selection);
     Either::Right(view! {
         <button
             type="button"
             class=class
-            class:is-inviting=move || !is_disabled() && board.read().areas.iter().any(|(area, _)| *area == Area::Tray)
+            class:is-inviting=move || !is_disabled() && board.read().has_unplaced()
             aria-disabled=move || is_disabled().to_string()
             on:click=move |_| on_event.run(Event::Place(zone))
             {..placed(frame)}
@@ -110,6 +115,7 @@ fn TileView(tile: Memo<Tile>, is_open: Signal<bool>, on_press: Callback<()>) -> 
         <button
             type="button"
             class=format!("question-part {}", family.class())
+            class:is-covered=move || tile.read().is_covered
             data-look=look
             aria-label=move || tile.read().label.clone()
             aria-pressed=move || is_open.get().then(|| (tile.read().look == Look::Filled).to_string())

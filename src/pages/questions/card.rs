@@ -60,7 +60,14 @@ pub fn Card(
     on_lost_focus(root, move || _ = phase.get(), focus_status);
 
     view! {
-        <div class="question" role="group" aria-label=title.clone() data-tone=tone node_ref=root>
+        <div
+            class="question"
+            class:is-find=kind == Kind::Find
+            role="group"
+            aria-label=title.clone()
+            data-tone=tone
+            node_ref=root
+        >
             <div class="question-task">
                 <p class="question-title"><span>{words::kind(kind)}</span>" "<b>{title.clone()}</b></p>
                 <div inner_html=task></div>

@@ -72,7 +72,6 @@ pub fn Console(link: QuestionLink) -> impl IntoView {
                     on:keydown=press
                 />
             </label>
-            <p class="question-choices" role="status">{choices}</p>
             // The prompt keeps the focus, and with it a phone's keyboard.
             <div class="question-keys" on:mousedown=|event: MouseEvent| event.prevent_default()>
                 <button type="button" on:click=move |_| run(Command::Complete)>"Tab"</button>
@@ -82,6 +81,7 @@ pub fn Console(link: QuestionLink) -> impl IntoView {
                 {SYMBOLS.map(symbol)}
                 <button type="button" on:click=move |_| follow(link, readline, Outcome::Interrupt)>"Ctrl-C"</button>
             </div>
+            <p class="question-choices" role="status">{choices}</p>
         </div>
     }
 }

@@ -11,9 +11,10 @@ test('a diagram is built by keyboard, and a wrong arrow is explained by the real
   await page.goto('questions');
   await page.getByRole('link', { name: 'Build a small cluster' }).press('Enter');
 
-  for (const name of ['API server', 'etcd', 'scheduler', 'kubelet']) {
-    await part(page, name).press('Enter');
-    await part(page, name === 'kubelet' ? 'Every node' : 'Control plane').press('Enter');
+  for (let placed = 0; placed < 4; placed++) {
+    await expect(picture(page)).toContainText(`Part ${placed + 1} of 4`);
+    const name = await picture(page).getByRole('button', { name: 'not placed' }).innerText();
+    await part(page, name.includes('kubelet') ? 'Every node' : 'Control plane').press('Enter');
   }
   for (const name of ['API server', 'etcd', 'kubelet', 'API server', 'scheduler', 'etcd']) await part(page, name).press('Space');
   await expect(part(page, 'scheduler')).toHaveAccessibleName('scheduler, on the control plane, calls etcd');
@@ -25,10 +26,11 @@ test('a diagram is built by keyboard, and a wrong arrow is explained by the real
     /^The scheduler never called etcd, only the API server \(\d+ messages\)\.$/,
     /^An arrow was missing: the scheduler called the API server/,
   ]);
+  await expect(page.getByRole('link', { name: 'Next question' })).toContainText('Build the whole cluster');
   expect(await violations(page)).toEqual([]);
 
   await page.getByRole('link', { name: 'All questions' }).click();
-  await expect(page.getByRole('listitem').filter({ hasText: 'Build a small cluster' })).toContainText('Tried');
+  await expect(page.getByRole('listitem').filter({ hasText: 'Build a small cluster' })).toContainText('seen');
 });
 
 test('a stopped member is found with the console, which counts as done alone', async ({ page }) => {
@@ -47,11 +49,31 @@ test('a stopped member is found with the console, which counts as done alone', a
   await expect(page.getByRole('group', { name: 'Output' })).toContainText('is unhealthy', SLOW);
 
   await page.getByRole('link', { name: 'All questions' }).click();
-  await expect(page.getByRole('listitem').filter({ hasText: 'Find the member' })).toContainText('Done alone');
+  await expect(page.getByRole('listitem').filter({ hasText: 'Find the member' })).toContainText('done alone');
 });
 
 test.describe('on a phone', () => {
   test.use({ viewport: { width: 390, height: 664 }, hasTouch: true });
+
+  test('the places and the buttons of a diagram stay where they are between taps', async ({ page }) => {
+    await page.goto('questions#build-cluster');
+    await page.getByRole('link', { name: 'Next question' }).waitFor();
+    await page.evaluate(() => document.fonts.ready);
+    await button(page, 'Clear').scrollIntoViewIfNeeded();
+
+    const targets = [part(page, 'Control plane'), part(page, 'Every node'), button(page, 'Clear')];
+    const boxes = () => Promise.all(targets.map((target) => target.boundingBox()));
+    const before = await boxes();
+
+    // Most parts go to the wrong place, each with a tap on the title of the place.
+    for (let placed = 0; placed < 7; placed++) {
+      await expect(picture(page)).toContainText(`Part ${placed + 1} of 7`);
+      const box = before[placed < 6 ? 1 : 0];
+      if (box) await page.touchscreen.tap(box.x + box.width / 2, placed < 6 ? box.y + box.height - 10 : box.y + 10);
+      expect(await boxes()).toEqual(before);
+    }
+    await expect(status(page)).toContainText('To draw an arrow');
+  });
 
   test('a note traces a request by touch, and asks again', async ({ page }) => {
     await page.goto('notes/reading-consistently');

@@ -69,8 +69,10 @@ fn from_header(slug: String, front: &Front) -> Result<Question, ParseError> {
     }
 
     let parts: Option<Vec<Part>> = front.list("parts").iter().map(|word| component(word)).collect();
-    let parts = parts.filter(|parts| (2..=PARTS_MAX).contains(&parts.len()));
-    let parts = parts.ok_or_else(|| refused("parts", &format!("`parts` lists 2 to {PARTS_MAX} components")))?;
+    let are_different = |parts: &[Part]| (0..parts.len()).all(|at| !parts[..at].contains(&parts[at]));
+    let parts = parts.filter(|parts| (2..=PARTS_MAX).contains(&parts.len()) && are_different(parts));
+    let parts =
+        parts.ok_or_else(|| refused("parts", &format!("`parts` lists 2 to {PARTS_MAX} different components")))?;
 
     Ok(Question {
         slug,
@@ -203,6 +205,7 @@ mod tests {
             ("kind: find", "kind: guess", "line 4: `kind` is"),
             ("kubelet/worker2", "kubelt", "line 7: `parts` lists"),
             ("kubelet/worker2", "etcd", "needs exactly one case"),
+            ("kubelet/worker2", "kubelet/worker1", "line 7: `parts` lists"),
             ("Case: kubelet", "Case: etcd", "is not one of the `parts`"),
             ("---\ngone\n", "", "needs the output"),
             ("```run", "```sh", "one `run` block"),

@@ -4,6 +4,9 @@ use lesson::exam::mix;
 use lesson::question::{Draw, Kind};
 use std::collections::{BTreeMap, BTreeSet};
 
+/// How many parts fit into a zone of the diagram that you build. No zone of a real cluster has as many.
+pub const ZONE_CAPACITY: usize = 6;
+
 /// Where a part of Kubernetes runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Zone {
@@ -28,6 +31,8 @@ impl Call {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Change {
     Placed(usize, Zone),
+    /// You have chosen a zone that is full.
+    Refused(Zone),
     Connected(Call),
     Disconnected(Call),
 }
@@ -38,6 +43,8 @@ pub struct Diagram {
     /// All parts, in an order that gives nothing away.
     pub shuffled: Vec<usize>,
     pub zones: BTreeMap<usize, Zone>,
+    /// Each time that you have put a part somewhere, oldest first. The picture finds the spot of each part from this.
+    pub moves: Vec<(usize, Zone)>,
     pub calls: BTreeSet<Call>,
     /// The part that the next press places or connects.
     pub selected: Option<usize>,
@@ -88,7 +95,13 @@ impl Diagram {
     /// Moves the selected part, and selects the next one without a place.
     pub(super) fn place(&mut self, zone: Zone) {
         let Some(part) = self.selected else { return };
+        if self.zones.iter().filter(|(other, own)| **other != part && **own == zone).count() >= ZONE_CAPACITY {
+            self.latest = Some(Change::Refused(zone));
+            return;
+        }
+
         self.zones.insert(part, zone);
+        self.moves.push((part, zone));
         self.latest = Some(Change::Placed(part, zone));
 
         let next = self.unplaced().next();

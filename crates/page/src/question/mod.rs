@@ -7,7 +7,7 @@ mod reports;
 mod terminal;
 mod truth;
 
-pub use answer::{Answer, Call, Change, Diagram, Zone};
+pub use answer::{Answer, Call, Change, Diagram, ZONE_CAPACITY, Zone};
 pub use terminal::{Printed, Terminal};
 pub use truth::{Mistake, Truth, Turn, Way, Wiring};
 

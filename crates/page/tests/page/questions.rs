@@ -4,7 +4,9 @@ use crate::worker::Worker;
 use lesson::output::{fits, line_fits};
 use lesson::question::{Draw, Kind, Question, Questions};
 use page::console::line::Line;
-use page::question::{Answer, Asking, Call, Diagram, Effect, Event, Mistake, Outcome, Phase, Truth, Way, Wiring, Zone};
+use page::question::{
+    Answer, Asking, Call, Change, Diagram, Effect, Event, Mistake, Outcome, Phase, Truth, Way, Wiring, Zone,
+};
 use protocol::{FromWorld, Part, Program, Stream, ToWorld};
 use std::collections::BTreeSet;
 use std::sync::LazyLock;
@@ -231,6 +233,18 @@ fn only_the_real_diagram_passes() {
             }
         }
     }
+}
+
+#[test]
+fn a_full_zone_refuses_the_last_part_and_keeps_it_selected() {
+    let mut asking = Asking::new(QUESTIONS.get("build-cluster").unwrap().draw(1), sample::seed());
+    for _ in 0..7 {
+        asking.handle(Event::Place(Zone::ControlPlane));
+    }
+
+    let Answer::Build(diagram) = &asking.answer else { panic!("{:?}", asking.answer) };
+    assert_eq!(diagram.latest, Some(Change::Refused(Zone::ControlPlane)));
+    assert_eq!(Vec::from_iter(diagram.unplaced()), [diagram.selected.unwrap()]);
 }
 
 #[test]

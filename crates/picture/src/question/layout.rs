@@ -1,13 +1,14 @@
 //! Where the boxes and the arrows of a question's picture are.
 
-use page::question::{Call, Zone};
+use super::cells::Cell;
+use page::question::{Call, ZONE_CAPACITY, Zone};
 use protocol::{Part, Program};
 
 /// About the pixels that a phone has for the picture.
 pub const WIDTH: i32 = 340;
 const PADDING: i32 = 7;
 const INNER: i32 = WIDTH - 2 * PADDING;
-const COLUMNS: usize = 3;
+pub(super) const COLUMNS: usize = 3;
 const BOX_HEIGHT: i32 = 42;
 /// The room between two boxes of a row, two rows and two areas. An arrow fits into each.
 const COLUMN_GAP: i32 = 16;
@@ -25,7 +26,7 @@ pub enum Area {
     Zone(Zone),
     Node(String),
     Members,
-    /// The parts that you have not placed yet.
+    /// Has the next part to place.
     Tray,
 }
 
@@ -88,22 +89,31 @@ impl Layout {
         let mut layout = Self::empty(parts);
         for (first, area) in areas.iter().enumerate() {
             if !areas[..first].contains(area) {
-                layout.add(area, parts, (0..parts.len()).filter(|part| areas[*part] == *area), 1);
+                layout.add(area, parts, (0..parts.len()).filter(|part| areas[*part] == *area));
             }
         }
         layout
     }
 
-    /// Both zones have their size from the start, so that they stay under your finger.
-    pub fn to_build(parts: &[Part], areas: &[Area], shuffled: &[usize]) -> Self {
+    /// The tray and both zones have their size from the start, so that nothing moves under your finger. The parts
+    /// without a cell lie on top of each other in the tray.
+    pub fn to_build(parts: &[Part], cells: &[Option<Cell>]) -> Self {
         let mut layout = Self::empty(parts);
-        for (zone, least_rows) in [(Zone::ControlPlane, 2), (Zone::EveryNode, 1)] {
-            let area = Area::Zone(zone);
-            layout.add(&area, parts, (0..parts.len()).filter(|part| areas[*part] == area), least_rows);
-        }
+        layout.frames.fill(box_in_column(1, 0));
+        layout.push(Area::Tray, BOX_HEIGHT);
 
-        if areas.contains(&Area::Tray) {
-            layout.add(&Area::Tray, parts, shuffled.iter().copied().filter(|part| areas[*part] == Area::Tray), 1);
+        for zone in [Zone::ControlPlane, Zone::EveryNode] {
+            let area = Area::Zone(zone);
+            let top = layout.next_top() + PADDING + if area.has_title_below() { 0 } else { TITLE_HEIGHT };
+            let mut rows = ZONE_CAPACITY / COLUMNS;
+
+            for (part, cell) in cells.iter().enumerate() {
+                let Some(Cell { number, .. }) = cell.filter(|cell| cell.zone == zone) else { continue };
+                let row = number / COLUMNS;
+                layout.frames[part] = box_in_column(number % COLUMNS, top + row as i32 * (BOX_HEIGHT + ROW_GAP));
+                rows = rows.max(row + 1);
+            }
+            layout.push(area, area_height(rows));
         }
         layout
     }
@@ -113,35 +123,38 @@ impl Layout {
     }
 
     /// Adds an area below the others. The API server gets a row of its own, between the parts of both zones.
-    fn add(&mut self, area: &Area, parts: &[Part], inside: impl Iterator<Item = usize>, least_rows: usize) {
-        let is_wide = |part: &usize| *area != Area::Tray && parts[*part].program() == Some(Program::ApiServer);
+    fn add(&mut self, area: &Area, parts: &[Part], inside: impl Iterator<Item = usize>) {
+        let is_wide = |part: &usize| parts[*part].program() == Some(Program::ApiServer);
         let (wide, narrow): (Vec<usize>, Vec<usize>) = inside.partition(is_wide);
 
         let mut rows: Vec<&[usize]> = match area {
-            Area::Members => narrow[..1].chunks(1).chain(narrow[1..].chunks(2)).collect(),
+            Area::Members => narrow.chunks(1).take(1).chain(narrow.get(1..).unwrap_or_default().chunks(2)).collect(),
             _ => narrow.chunks(COLUMNS).collect(),
         };
-        rows.resize(rows.len().max(least_rows.saturating_sub(wide.len())), &[]);
         if !wide.is_empty() {
-            rows.insert(if area.has_title_below() { 0 } else { rows.len() }, &wide);
+            rows.push(&wide);
         }
 
-        let top = if self.areas.is_empty() { 0 } else { self.height + AREA_GAP };
-        let (title, gap) = if *area == Area::Tray { (0, PADDING) } else { (TITLE_HEIGHT, ROW_GAP) };
-        let mut row_top = top + PADDING + if area.has_title_below() { 0 } else { title };
-
+        let mut row_top = self.next_top() + PADDING + if area.has_title_below() { 0 } else { TITLE_HEIGHT };
         for row in &rows {
             let columns = match area {
                 _ if *row == wide => 1,
                 Area::Members => 2,
-                _ => COLUMNS as i32,
+                _ => COLUMNS,
             };
-            self.add_row(row, row_top, (INNER + COLUMN_GAP) / columns - COLUMN_GAP);
-            row_top += BOX_HEIGHT + gap;
+            self.add_row(row, row_top, box_width(columns));
+            row_top += BOX_HEIGHT + ROW_GAP;
         }
+        self.push(area.clone(), area_height(rows.len()));
+    }
 
-        let height = 2 * PADDING + title + rows.len() as i32 * (BOX_HEIGHT + gap) - gap;
-        self.areas.push((area.clone(), Frame { left: 0, top, width: WIDTH, height }));
+    fn next_top(&self) -> i32 {
+        if self.areas.is_empty() { 0 } else { self.height + AREA_GAP }
+    }
+
+    fn push(&mut self, area: Area, height: i32) {
+        let top = self.next_top();
+        self.areas.push((area, Frame { left: 0, top, width: WIDTH, height }));
         self.height = top + height;
     }
 
@@ -179,9 +192,30 @@ impl Layout {
             return curve((across, start), (across, start), (across, end));
         }
 
+        // Two boxes in different columns are joined at the corners that face each other.
+        if right < left && !self.frames.iter().any(is_between) {
+            let inset = 24 * if from.left < to.left { 1 } else { -1 };
+            let (first, last) = if inset > 0 { (from.right(), to.left) } else { (from.left, to.right()) };
+            let (first, last) = (first - inset + 2 * shift, last + inset + 2 * shift);
+            return curve((first, start), (first, start), (last, end));
+        }
+
         let (first, last) = (from.center() + 28 + shift, to.center() + 28 + shift);
         curve((first, start), ((first + last) / 2 + 36, (start + end) / 2), (last, end))
     }
+}
+
+fn area_height(rows: usize) -> i32 {
+    2 * PADDING + TITLE_HEIGHT + rows as i32 * (BOX_HEIGHT + ROW_GAP) - ROW_GAP
+}
+
+fn box_width(columns: usize) -> i32 {
+    (INNER + COLUMN_GAP) / columns as i32 - COLUMN_GAP
+}
+
+fn box_in_column(column: usize, top: i32) -> Frame {
+    let width = box_width(COLUMNS);
+    Frame { left: PADDING + column as i32 * (width + COLUMN_GAP), top, width, height: BOX_HEIGHT }
 }
 
 /// A quadratic curve with a head at its end.
@@ -203,28 +237,49 @@ fn curve(start: (i32, i32), control: (i32, i32), (x, y): (i32, i32)) -> Shape {
 
 #[cfg(test)]
 mod tests {
+    use super::super::cells::assign;
     use super::*;
 
+    fn assert_tidy(layout: &Layout, zones: &[Option<Zone>]) {
+        for (part, frame) in layout.frames.iter().enumerate() {
+            let Some(zone) = zones[part] else { continue };
+            let (_, around) = layout.areas.iter().find(|(area, _)| *area == Area::Zone(zone)).unwrap();
+
+            assert!(around.left < frame.left && frame.right() < around.right(), "{zones:?}");
+            assert!(around.top < frame.top && frame.bottom() < around.bottom(), "{zones:?}");
+            assert!(!layout.frames[..part].contains(frame), "{zones:?}");
+        }
+    }
+
     #[test]
-    fn wherever_you_put_the_parts_each_is_inside_its_area_and_covers_no_other() {
+    fn placing_a_part_moves_nothing_else_and_the_verdict_only_moves_the_misplaced() {
         let programs = Program::CONTROL_PLANE.into_iter().chain(Program::ON_EVERY_NODE);
         let parts: Vec<Part> = programs.map(Program::all).chain([Part::Member("etcd".into())]).collect();
-        let order: Vec<usize> = (0..parts.len()).collect();
-        let choices = [Area::Tray, Area::Zone(Zone::ControlPlane), Area::Zone(Zone::EveryNode)];
+        let lay_out = |moves: &[_], zones: &[_]| Layout::to_build(&parts, &assign(&parts, moves, zones));
 
-        for digits in 0..3_usize.pow(7) {
-            let areas: Vec<Area> = (0..7).map(|part| choices[digits / 3_usize.pow(part) % 3].clone()).collect();
-            let layout = Layout::to_build(&parts, &areas, &order);
+        // Each bit is the zone of a part. All parts in one zone would not fit.
+        let zone = |bits: usize, part: usize| [Zone::ControlPlane, Zone::EveryNode][bits >> part & 1];
+        for (bits, first) in (1..127).flat_map(|bits| (0..7).map(move |first| (bits, first))) {
+            let mut moves = Vec::new();
+            let mut zones = vec![None; 7];
+            let mut before = lay_out(&moves, &zones);
 
-            for (part, frame) in layout.frames.iter().enumerate() {
-                let (_, around) = layout.areas.iter().find(|(area, _)| *area == areas[part]).unwrap();
-                assert!(around.left < frame.left && frame.right() < around.right(), "{areas:?}");
-                assert!(around.top < frame.top && frame.bottom() < around.bottom(), "{areas:?}");
+            for moved in (first..7).chain(0..first) {
+                moves.push((moved, zone(bits, moved)));
+                zones[moved] = Some(zone(bits, moved));
+                let after = lay_out(&moves, &zones);
 
-                let is_apart =
-                    |other: &Frame| other.top != frame.top || other.right() < frame.left || frame.right() < other.left;
-                assert!(layout.frames[..part].iter().all(is_apart), "{areas:?}");
+                assert_tidy(&after, &zones);
+                assert_eq!(after.areas, before.areas);
+                assert!((0..7).all(|part| part == moved || after.frames[part] == before.frames[part]), "{moves:?}");
+                before = after;
             }
+
+            let real: Vec<_> = (0..7).map(|part| Some(zone(0b011_1000, part))).collect();
+            let judged = lay_out(&moves, &real);
+            assert_tidy(&judged, &real);
+            assert_eq!(judged.areas, before.areas);
+            assert!((0..7).all(|part| (zones[part] == real[part]) == (judged.frames[part] == before.frames[part])));
         }
     }
 }

@@ -1,5 +1,6 @@
 //! The picture of a question: its parts, your answer, and what has really happened, drawn over that.
 
+mod cells;
 mod layout;
 pub mod words;
 
@@ -22,6 +23,8 @@ pub struct Board {
     /// Whether you put the parts into the zones, and whether a part waits for that or for the end of its arrow.
     pub is_built_by_you: bool,
     pub has_selection: bool,
+    /// What the tray says.
+    pub instruction: String,
 }
 
 /// The box of a part.
@@ -30,6 +33,8 @@ pub struct Tile {
     pub name: String,
     pub family: Family,
     pub frame: Frame,
+    /// Whether it waits in the tray below another part.
+    pub is_covered: bool,
     pub look: Look,
     /// A word below the name, or nothing.
     pub remark: &'static str,
@@ -72,8 +77,8 @@ pub fn board(asking: &Asking) -> Board {
     let parts = &asking.draw.parts;
     let layout = match &asking.answer {
         Answer::Build(diagram) => {
-            let area = |part| zone_of(asking, diagram, part).map_or(Area::Tray, Area::Zone);
-            Layout::to_build(parts, &(0..parts.len()).map(area).collect::<Vec<_>>(), &diagram.shuffled)
+            let zones: Vec<_> = (0..parts.len()).map(|part| zone_of(asking, diagram, part)).collect();
+            Layout::to_build(parts, &cells::assign(parts, &diagram.moves, &zones))
         }
         _ => {
             Layout::new(parts, &parts.iter().map(|part| usual_area(part, asking.has_kubernetes())).collect::<Vec<_>>())
@@ -91,7 +96,16 @@ pub fn board(asking: &Asking) -> Board {
 
     let is_built_by_you = matches!(asking.answer, Answer::Build(_));
     let has_selection = matches!(asking.answer, Answer::Build(Diagram { selected: Some(_), .. }));
-    Board { height: layout.height, areas: layout.areas, tiles, arrows, is_built_by_you, has_selection }
+    let instruction = words::instruction(asking);
+    Board { height: layout.height, areas: layout.areas, tiles, arrows, is_built_by_you, has_selection, instruction }
+}
+
+impl Board {
+    /// Whether a part is still in the tray.
+    pub fn has_unplaced(&self) -> bool {
+        let tray = self.areas.iter().find(|(area, _)| *area == Area::Tray);
+        tray.is_some_and(|(_, tray)| self.tiles.iter().any(|tile| tile.frame.top == tray.top))
+    }
 }
 
 /// The picture of a question with the beginning of an answer, to show what its kind is like.
@@ -161,6 +175,7 @@ fn tile(asking: &Asking, index: usize, frame: Frame) -> Tile {
         name: short_title(part),
         family: Family::of(part),
         frame,
+        is_covered: false,
         look: Look::Plain,
         remark: "",
         own_number: None,
@@ -171,7 +186,10 @@ fn tile(asking: &Asking, index: usize, frame: Frame) -> Tile {
     let filled_if = |is_chosen| if is_chosen { Look::Filled } else { Look::Plain };
 
     match (&asking.answer, verdict.map(|verdict| &verdict.truth)) {
-        (Answer::Build(diagram), truth) => tile.look = filled_if(truth.is_none() && diagram.selected == Some(index)),
+        (Answer::Build(diagram), truth) => {
+            tile.is_covered = diagram.unplaced().skip(1).any(|part| part == index);
+            tile.look = filled_if(truth.is_none() && diagram.selected == Some(index));
+        }
         (Answer::Trace(order), truth) => {
             let is_leader = asking.cluster.members.iter().any(|it| it.part() == *part && it.role == Role::Leader);
             tile.remark = if is_leader { "leader" } else { "" };

@@ -65,11 +65,26 @@ pub fn status(asking: &Asking) -> String {
     }
 }
 
+/// The short form of [`status`] above the diagram that you build, because a phone may not show both.
+pub(super) fn instruction(asking: &Asking) -> String {
+    let Answer::Build(diagram) = &asking.answer else { return String::new() };
+    let parts = &asking.draw.parts;
+
+    match diagram.selected {
+        _ if asking.verdict().is_some() => "Your diagram, compared with the real cluster".into(),
+        _ if matches!(diagram.latest, Some(Change::Refused(_))) && !diagram.is_placed() => "That place is full.".into(),
+        _ if !diagram.is_placed() => format!("Part {} of {}", diagram.zones.len() + 1, parts.len()),
+        Some(part) => format!("Now choose the end of the arrow from {}.", name(&parts[part])),
+        None => "To draw an arrow, choose the part that calls.".into(),
+    }
+}
+
 fn latest_change(parts: &[Part], diagram: &Diagram) -> String {
     let ends = |Call { from, to }| format!("from {} to {}", name(&parts[from]), name(&parts[to]));
     match diagram.latest {
         None => String::new(),
         Some(Change::Placed(part, zone)) => format!("You put {} {}. ", name(&parts[part]), on_zone(zone)),
+        Some(Change::Refused(zone)) => format!("There is no more room {}. ", on_zone(zone)),
         Some(Change::Connected(call)) => format!("You drew an arrow {}. ", ends(call)),
         Some(Change::Disconnected(call)) => format!("You removed the arrow {}. ", ends(call)),
     }
