@@ -28,6 +28,7 @@ test('an incident shows its symptom, accepts a repair, and explains its cause', 
   const debrief = page.getByRole('region', { name: 'Resolved' });
   await expect(debrief.getByRole('listitem').last()).toContainText('from 2 to 0');
   await expect(debrief.locator('pre').first()).toContainText(repair);
+  await expect(page.locator('#debrief')).toBeFocused();
   expect(await violations(page, '.incidents')).toEqual([]);
 
   await door(page, 'Incidents').click();

@@ -18,7 +18,8 @@ use crate::base::{
 use crate::link::world_link::PracticeFacet;
 use crate::views::hooks::in_next_frame;
 use case::CasePage;
-use leptos::{either::Either, html::H1, prelude::*};
+use leptos::either::{Either, EitherOf3};
+use leptos::{html::H1, prelude::*};
 use lesson::incident::{Stock, Ticket};
 use offer::Offer;
 use std::sync::Arc;
@@ -61,17 +62,18 @@ fn Page() -> impl IntoView {
     Effect::new(move || layout.set_working(name.read().is_some()));
 
     let stock = LocalResource::new(move || load(router));
-    let content = move || {
-        Suspend::new(async move {
-            match stock.await {
-                Ok(stock) => Either::Left(view! { <CaseOrOffer stock name /> }),
-                Err(reason) => Either::Right(view! { <NotLoaded reason on_retry=move || stock.refetch() /> }),
-            }
-        })
+    let retry = move || {
+        stock.set(None);
+        stock.refetch();
     };
-    let loading = || view! { <h1>"Incidents"</h1><p role="status">"The incidents are loading."</p> };
 
-    view! { <div class="note lab-page incidents"><Suspense fallback=loading>{content}</Suspense></div> }
+    // A `Suspense` would take the incident out of the page, and its focus away, whenever a part of it loads.
+    let content = move || match stock.get() {
+        None => EitherOf3::A(view! { <h1>"Incidents"</h1><p role="status">"The incidents are loading."</p> }),
+        Some(Ok(stock)) => EitherOf3::B(view! { <CaseOrOffer stock name /> }),
+        Some(Err(reason)) => EitherOf3::C(view! { <NotLoaded reason on_retry=retry /> }),
+    };
+    view! { <div class="note lab-page incidents">{content}</div> }
 }
 
 #[component]
