@@ -41,11 +41,16 @@ pub(super) fn of_fault(stock: &Stock, fault: &Fault) -> Result<Task, String> {
         _ => return Err(format!("a trial can only have {MEMBERS} members")),
     };
 
+    // The other items of the goal hold already, and a learner may not know how to check them.
+    let mut items = system.goal.split("<li>").skip(1).filter_map(|item| Some(item.split_once("</li>")?.0));
+    let broken = items.nth((fault.breaks as usize).wrapping_sub(1)).ok_or("the fault breaks no item of the goal")?;
     let text = format!(
-        "{}{}<p>Find the cause, and repair it. Then all of this has to be true:</p>{}\
+        "{}{}<p>Find the cause, and repair it, so that this is true again:</p><ul><li>{broken}</li></ul>\
+         <p>Change nothing else. Before you begin, read how the application is built.</p>\
          <details class=\"runbook\"><summary>How the application is built</summary>{}</details>",
-        application.story, fault.symptom, system.goal, system.runbook
+        application.story, fault.symptom, system.runbook
     );
+
     let functions = system.functions_for(std::slice::from_ref(fault));
     let setup = format!("{functions}\n{}\n{}\nsleep {}", system.setup, fault.script(), fault.wait);
     // An incident's check ends with its reason, and a line with the numbers of the missed items.

@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use lesson::trial::{MINUTES, Trial, Variant, question_of};
 
-use super::vocabulary::commands;
-use super::{CONTENT, Learner, track};
+use super::vocabulary::{Wording, commands, options};
+use super::{CONTENT, Learner, note, track};
 
 const QUESTION_MINUTES: u32 = 2;
 /// How far the estimate of a draw may be from [`MINUTES`].
@@ -17,23 +17,48 @@ fn every_track_has_a_trial() {
     assert_eq!(CONTENT.trials.iter().map(|trial| &trial.track).collect::<Vec<_>>(), tracks);
 }
 
+/// The commands and options that the notes of a track show, with those of the tracks before it.
+fn shown_by_notes(slug: &str) -> BTreeSet<String> {
+    let mut learner = Learner::default();
+    learner.follow(track(slug).unwrap());
+
+    let pages = learner.notes.iter().map(|slug| Wording::of(&note(slug).body));
+    pages.flat_map(|page| page.options().into_iter().chain(page.named).chain(page.run)).collect()
+}
+
+/// What you type to solve a task, or to find the part that has stopped.
+fn solution(trial: &Trial, variant: &Variant) -> String {
+    if let Some(name) = question_of(&variant.task) {
+        let clues = CONTENT.questions.get(name).unwrap().draw(0).clues;
+        return clues.into_iter().map(|clue| clue.command + "\n").collect();
+    }
+
+    // The page of a task with a host explains this alias.
+    let task = trial.pool.task(&variant.task).unwrap();
+    let script = format!("\n{}", task.values(0).fill(&task.solution));
+    if task.host.is_some() { script.replace("\nk ", "\nkubectl ") } else { script }
+}
+
 #[test]
-fn a_trial_uses_only_commands_that_its_track_has_shown() {
+fn a_trial_needs_only_commands_and_options_that_a_note_before_it_shows() {
     let mut unknown = Vec::new();
     for trial in &CONTENT.trials {
-        let mut learner = Learner::default();
-        learner.follow(track(&trial.track).unwrap());
+        let shown = shown_by_notes(&trial.track);
 
-        for task in &trial.pool.tasks {
-            // The page of a task with a host explains this alias.
-            let solution = format!("\n{}", task.solution);
-            let solution = if task.host.is_some() { solution.replace("\nk ", "\nkubectl ") } else { solution };
-
-            let used = commands(&task.values(0).fill(&solution));
-            unknown.extend(used.difference(&learner.commands).map(|it| format!("{}/{}: {it}", trial.track, task.slug)));
+        for variant in &trial.variants {
+            let script = solution(trial, variant);
+            let used = &commands(&script) | &options(&script);
+            unknown.extend(used.difference(&shown).map(|it| format!("{}/{}: {it}", trial.track, variant.task)));
         }
     }
-    assert!(unknown.is_empty(), "no step of the track shows these commands:\n{}", unknown.join("\n"));
+    assert!(unknown.is_empty(), "no note of the track shows these:\n{}", unknown.join("\n"));
+}
+
+#[test]
+fn a_fault_only_asks_for_the_item_of_the_goal_that_it_breaks() {
+    let trial = CONTENT.trials.iter().find(|trial| trial.track == "applications").unwrap();
+    let wording = trial.pool.task("no-replicas").unwrap().wording(0);
+    assert!(wording.contains("curl worker1:") && !wording.contains("Secrets"), "{wording}");
 }
 
 #[test]

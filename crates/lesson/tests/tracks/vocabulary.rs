@@ -57,6 +57,8 @@ pub struct Wording {
     /// The commands that its text names or a comment explains, and those that its blocks run.
     pub named: BTreeSet<String>,
     pub run: BTreeSet<String>,
+    /// Its pieces of code, and the scripts of its blocks.
+    code: Vec<String>,
 }
 
 impl Wording {
@@ -64,6 +66,15 @@ impl Wording {
         let mut wording = Self::default();
         wording.add_blocks(blocks);
         wording
+    }
+
+    /// The [`options`] that it shows. One that the text names by itself counts for each program of the page.
+    pub fn options(&self) -> BTreeSet<String> {
+        let programs = self.named.union(&self.run).filter_map(|command| command.split(' ').next());
+        let alone = self.code.iter().filter(|code| code.starts_with('-'));
+        let completed = programs.flat_map(|program| alone.clone().map(move |code| format!("{program} {code}")));
+
+        self.code.iter().cloned().chain(completed).flat_map(|code| options(&code)).collect()
     }
 
     fn add_blocks(&mut self, blocks: &[Block]) {
@@ -92,6 +103,7 @@ impl Wording {
                 Block::Figure(figure) => figure.captions.iter().for_each(|text| self.add(text)),
                 Block::Live(live) => self.add(&live.caption),
                 Block::Run(run) => {
+                    self.code.push(run.script.clone());
                     self.run.extend(commands(&run.script));
                     self.named.extend(run.script.lines().filter(|line| line.contains(" # ")).flat_map(commands));
                 }
@@ -103,19 +115,25 @@ impl Wording {
 
                     let list = if step.task.is_asked { &mut self.run } else { &mut self.named };
                     list.extend(step.task.scripts().flat_map(commands));
+                    self.code.extend(step.task.scripts().map(str::to_owned));
                 }
                 // Such a block has no other purpose than to present its commands.
-                Block::Code { language, text } if language == "sh" => self.named.extend(commands(text)),
+                Block::Code { language, text } if language == "sh" => self.present(text),
                 Block::Code { .. } | Block::Rule | Block::Proof(_) | Block::Question { .. } => {}
             }
         }
+    }
+
+    fn present(&mut self, code: &str) {
+        self.named.extend(commands(code));
+        self.code.push(code.to_owned());
     }
 
     fn add(&mut self, spans: &[Inline]) {
         for span in spans {
             match span {
                 Inline::Text(text) => self.prose += text,
-                Inline::Code(code) => self.named.extend(commands(code)),
+                Inline::Code(code) => self.present(code),
                 Inline::Link { target: Target::Term(_) | Target::Component(_) | Target::Note { .. }, text } => {
                     self.linked += &(inline_text(text) + "\n");
                     self.add(text);
@@ -130,6 +148,45 @@ impl Wording {
 
 /// The commands of a script, such as `grep` and `kubectl get`. Quoted text and here-documents are skipped.
 pub fn commands(script: &str) -> BTreeSet<String> {
+    calls(script).into_iter().map(|(command, _)| command).collect()
+}
+
+/// The options of a script with their programs, such as `grep -i` and `kubectl --image`. An output format is part of
+/// its option, and a command after `ssh HOST` counts as a command.
+pub fn options(script: &str) -> BTreeSet<String> {
+    let mut found = BTreeSet::new();
+    for (command, line) in calls(script) {
+        let program = command.split(' ').next().unwrap();
+        let words: Vec<&str> = line.split_whitespace().take_while(|word| !matches!(*word, "--" | "#")).collect();
+
+        if let ["ssh", _, remote @ ..] = &words[..] {
+            found.extend(commands(&remote.join(" ")));
+            found.extend(options(&remote.join(" ")));
+            continue;
+        }
+        for (at, word) in words.iter().enumerate() {
+            let format =
+                words.get(at + 1).filter(|_| matches!((program, *word), ("kubectl", "-o") | ("etcdctl", "-w")));
+            let option = [Some(word), format].into_iter().flatten().map(|word| word.split('=').next().unwrap());
+            let option = option.collect::<Vec<_>>().join(" ");
+
+            match option.strip_prefix('-') {
+                Some(name) if name.starts_with('-') || format.is_some() => {
+                    _ = found.insert(format!("{program} {option}"))
+                }
+                Some(letters) => {
+                    let letters = letters.chars().take_while(char::is_ascii_alphabetic);
+                    found.extend(letters.map(|letter| format!("{program} -{letter}")));
+                }
+                None => {}
+            }
+        }
+    }
+    found
+}
+
+/// Each command of a script, with its whole line.
+fn calls(script: &str) -> Vec<(String, String)> {
     let (mut bare, mut quote, mut end) = (String::new(), None, None);
     for line in script.lines() {
         if end.is_some() {
@@ -150,8 +207,8 @@ pub fn commands(script: &str) -> BTreeSet<String> {
     bare.replace("\\\n", " ")
         .replace("$((", "$")
         .split(['\n', ';', '|', '&', '('])
-        .filter_map(command)
-        .filter(|name| !is_its_own(name))
+        .filter_map(|line| Some((command(line)?, line.split(')').next()?.to_owned())))
+        .filter(|(name, _)| !is_its_own(name))
         .collect()
 }
 
@@ -176,4 +233,11 @@ fn commands_are_found_wherever_the_shell_would_run_them() {
     let script =
         "f() { ls; }\nA=1 kubectl -n x get pod | grep 'a; b'\ncat <<'EOF'\nkind\nEOF\nuntil f; do x=$(date); done";
     assert_eq!(Vec::from_iter(commands(script)), ["cat", "date", "grep", "kubectl get", "ls"]);
+}
+
+#[test]
+fn options_are_found_with_their_programs() {
+    let found = options("kubectl run a --image=b -o wide -- ls -l | cut -f1; ssh far docker run -it c");
+    let expected = ["cut -f", "docker -i", "docker -t", "docker run", "kubectl --image", "kubectl -o wide"];
+    assert_eq!(Vec::from_iter(found), expected);
 }
