@@ -1,6 +1,9 @@
 //! The components of the pages whose content is not a text from the build.
 
-use crate::base::{lazy::Lazy, route::Route};
+use crate::base::{
+    lazy::{Lazy, LazyView, wasm_split},
+    route::Route,
+};
 use crate::pages::{author, design, learning::NextUp, practice, questions};
 use leptos::prelude::*;
 
@@ -13,10 +16,7 @@ pub fn component_of(route: &Route) -> AnyView {
             view! { <Lazy view=move || practice::exam::lazy_trial(track.clone()) /> }.into_any()
         }
         Route::Incidents => view! { <Lazy view=practice::incidents::lazy_page /> }.into_any(),
-        Route::Questions => {
-            let next_up = || view! { <NextUp /> }.into_any();
-            view! { <Lazy view=move || questions::lazy_page(next_up) /> }.into_any()
-        }
+        Route::Questions => view! { <Lazy view=lazy_questions /> }.into_any(),
         Route::Design => view! { <Lazy view=design::lazy_page /> }.into_any(),
         // Any other lab is a text.
         Route::Lab(_) => view! { <Lazy view=author::lazy_foreign_lab /> }.into_any(),
@@ -40,4 +40,14 @@ pub fn component_of(route: &Route) -> AnyView {
         | Route::Note(_)
         | Route::NotFound => ().into_any(),
     }
+}
+
+/// The learner's path is built on the questions, so their page gets its next step from here.
+#[wasm_split(questions, fallible)]
+fn lazy_questions() -> LazyView {
+    let next_up: questions::DrawNextUp = |otherwise| match otherwise {
+        Some(otherwise) => view! { <NextUp>{otherwise.run()}</NextUp> }.into_any(),
+        None => view! { <NextUp leads_back=true /> }.into_any(),
+    };
+    Ok(ViewFn::from(move || view! { <questions::Page next_up /> }))
 }

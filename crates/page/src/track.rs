@@ -1,7 +1,9 @@
 //! The way through the course: the one thing that comes after each page, and what following a link records.
 
+mod gaps;
 mod history;
 
+pub use gaps::Gap;
 pub use history::{Course, History, Standing, TrackProgress};
 
 use crate::store::kinds::learning::{Level, Record};

@@ -4,6 +4,7 @@ use crate::route::Route;
 use crate::store::Records;
 use crate::store::kinds::exams::{Exam, Sheet};
 use crate::store::kinds::learning::{Level, Record};
+use crate::track::Gap;
 use lesson::trial::Trial;
 
 /// What you can do, and what to repeat.
@@ -15,8 +16,8 @@ pub struct Outcome {
     pub skills: Vec<Skill>,
     /// The notes of which you have passed every task, in the order of the track.
     pub known_notes: Vec<String>,
-    /// The first note in the track of which you have missed a task.
-    pub first_to_repeat: Option<String>,
+    /// The notes of which you have missed a task, in the same order.
+    pub gaps: Vec<Gap>,
 }
 
 /// What one task has shown.
@@ -77,13 +78,16 @@ impl Outcome {
         };
         let skills: Vec<Skill> = attempt.sheets.iter().map(skill).collect();
 
-        let has = |note: &String, is_passed: bool| {
-            skills.iter().any(|skill| skill.is_passed() == is_passed && skill.notes.contains(note))
+        let first_task = |note: &String, is_passed: bool| {
+            skills.iter().position(|skill| skill.is_passed() == is_passed && skill.notes.contains(note))
         };
+        let is_known = |note: &&String| first_task(note, true).is_some() && first_task(note, false).is_none();
+        let gap = |note: &String| Some(Gap { note: note.clone(), task: first_task(note, false)? + 1 });
+
         Self {
             path: attempt.name.clone(),
-            known_notes: trial.notes.iter().filter(|note| has(note, true) && !has(note, false)).cloned().collect(),
-            first_to_repeat: trial.notes.iter().find(|note| has(note, false)).cloned(),
+            known_notes: trial.notes.iter().filter(is_known).cloned().collect(),
+            gaps: trial.notes.iter().filter_map(gap).collect(),
             skills,
         }
     }

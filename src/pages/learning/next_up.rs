@@ -17,7 +17,7 @@ use leptos::{either::Either, html, prelude::*};
 use lesson::site::TODAY;
 use lesson::track::Item;
 use page::today::Round;
-use page::track::{History, Lead, Standing, TrackProgress};
+use page::track::{Gap, History, Lead, Standing, TrackProgress};
 
 /// Where the open page leads.
 #[derive(Clone, PartialEq)]
@@ -34,6 +34,12 @@ pub fn NextUp(
     /// Whether its link gets the focus.
     #[prop(optional)]
     takes_focus: bool,
+    /// What a result has shown to be missing, which comes before anything new.
+    #[prop(optional)]
+    gaps: Vec<Gap>,
+    /// Whether the page otherwise leads back to the path.
+    #[prop(optional)]
+    leads_back: bool,
     /// Where the page leads otherwise.
     #[prop(optional)]
     children: Option<ChildrenFn>,
@@ -44,13 +50,14 @@ pub fn NextUp(
     if router.embedded {
         return Either::Left(otherwise.run());
     }
-    Either::Right(view! { <Lazy view=move || lazy_next_up(takes_focus, otherwise.clone()) fallback=|| () /> })
+    let load = move || lazy_next_up(takes_focus, gaps.clone(), leads_back, otherwise.clone());
+    Either::Right(view! { <Lazy view=load fallback=|| () /> })
 }
 
 #[wasm_split(learning, fallible)]
-fn lazy_next_up(takes_focus: bool, otherwise: ViewFn) -> LazyView {
+fn lazy_next_up(takes_focus: bool, gaps: Vec<Gap>, leads_back: bool, otherwise: ViewFn) -> LazyView {
     Ok(ViewFn::from(move || {
-        let next = use_next(false);
+        let next = use_next(gaps.clone(), leads_back);
         let otherwise = otherwise.clone();
 
         move || match next.get()? {
@@ -73,7 +80,7 @@ pub fn Footer(place: Place, title: String) -> impl IntoView {
     }
 
     // Outside a track, a lab leads to the next lab, and a note back to the path.
-    let next = use_next(matches!(route, Route::Note(_)));
+    let next = use_next(Vec::new(), matches!(route, Route::Note(_)));
     let link = move || {
         let next = next.get()??;
         if let Some(neighbours) = place.find(".neighbours").map(Place::element) {
@@ -89,7 +96,7 @@ pub fn Footer(place: Place, title: String) -> impl IntoView {
 
 /// `None` while the course is loading, and then `None` within if the page leads nowhere. It also updates the trail in
 /// the list of notes.
-fn use_next(leads_back: bool) -> Memo<Option<Option<Next>>> {
+fn use_next(gaps: Vec<Gap>, leads_back: bool) -> Memo<Option<Option<Next>>> {
     let router: Router = expect_context();
     let progress: Progress = expect_context();
     let course = use_course();
@@ -107,10 +114,12 @@ fn use_next(leads_back: bool) -> Memo<Option<Option<Next>>> {
     Memo::new(move |_| {
         let next = course.get()?.and_then(|course| {
             let history = History::read(store::get(), &course);
-            let back = || Next { lead: history.way_back(), position: None, is_in_today: false };
+            let aside = |lead| Next { lead, position: None, is_in_today: false };
 
             let next = round.as_ref().map(|round| in_today(round, &history));
-            next.or_else(|| in_track(&address, &history)).or_else(|| leads_back.then(back))
+            next.or_else(|| history.close_gap(&gaps).map(aside))
+                .or_else(|| in_track(&address, &history))
+                .or_else(|| leads_back.then(|| aside(history.way_back())))
         });
         Some(next)
     })

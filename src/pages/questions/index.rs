@@ -5,29 +5,23 @@ use super::card::Series;
 use super::loading::{Unknown, with_questions};
 use crate::base::{
     dom,
-    lazy::{LazyView, wasm_split},
     route::Route,
     router::{MAIN, Router},
 };
-use crate::link::store::{
-    self,
-    kinds::learning::{Level, Record},
-};
+use crate::link::store::{self, kinds::learning::Record};
 use crate::views::hooks::in_next_frame;
 use leptos::{either::Either, html, prelude::*};
 use lesson::question::{Kind, Question, Questions};
 use lesson::site::QUESTIONS;
+use page::track::Standing;
 use picture::question::{example, words};
 use std::sync::Arc;
 
-/// `next_up` draws the way on in the learner's track, which is built on the questions.
-#[wasm_split(questions, fallible)]
-pub(crate) fn lazy_page(next_up: fn() -> AnyView) -> LazyView {
-    Ok(ViewFn::from(move || view! { <Page next_up /> }))
-}
+/// Draws the next step in the learner's track. Outside a track, it draws its argument, or else the way back to the path.
+pub type DrawNextUp = fn(Option<ViewFn>) -> AnyView;
 
 #[component]
-fn Page(next_up: fn() -> AnyView) -> impl IntoView {
+pub fn Page(next_up: DrawNextUp) -> impl IntoView {
     let router: Router = expect_context();
     // The link that skips to the content must not end a question.
     let name = Memo::new(move |last: Option<&String>| match router.fragment.get() {
@@ -44,7 +38,7 @@ fn Page(next_up: fn() -> AnyView) -> impl IntoView {
             Some(question) => {
                 Either::Left(view! { <One question=question.clone() questions=questions.clone() next_up /> })
             }
-            None => Either::Right(view! { <List questions=questions.clone() unknown=name.get() /> }),
+            None => Either::Right(view! { <List questions=questions.clone() unknown=name.get() />{next_up(None)} }),
         };
         list_or_question.into_any()
     });
@@ -62,18 +56,26 @@ fn href(router: Router, question: &Question) -> String {
 }
 
 #[component]
-fn One(question: Question, questions: Arc<Questions>, next_up: fn() -> AnyView) -> impl IntoView {
+fn One(question: Question, questions: Arc<Questions>, next_up: DrawNextUp) -> impl IntoView {
     let router: Router = expect_context();
-    let next = questions.all.iter().skip_while(|other| other.slug != question.slug).nth(1);
-    let next = next.map(|next| view! { <a href=href(router, next)>{format!("Next question: {}", next.title)}</a> });
+    let following = questions.all.iter().skip_while(|other| other.slug != question.slug).nth(1);
+    let to_following = following
+        .map(|next| (href(router, next), next.title.clone()))
+        .map(|(href, title)| ViewFn::from(move || view! { <NextQuestion href=href.clone() title=title.clone() /> }));
 
     view! {
         <Series question is_in_text=false />
-        {next_up()}
-        <nav class="question-links" aria-label="Other questions">
-            <a href=router.href(&Route::Questions)>"All questions"</a>
-            {next}
-        </nav>
+        {next_up(to_following)}
+        <p class="question-links"><a href=router.href(&Route::Questions)>"All questions"</a></p>
+    }
+}
+
+#[component]
+fn NextQuestion(href: String, title: String) -> impl IntoView {
+    view! {
+        <div class="track-nav">
+            <a class="signpost" href=href><span class="direction">"Next question"</span><span>{title}</span></a>
+        </div>
     }
 }
 
@@ -87,16 +89,12 @@ fn List(
     let record = Record::read(store::get());
 
     let item = |question: &Question| {
-        let (state, words) = match record.level(&question.path()) {
-            None => ("new", ""),
-            Some(Level::Seen) => ("tried", "Tried"),
-            Some(Level::Helped) => ("helped", "Done with help"),
-            Some(Level::Alone) => ("alone", "Done alone"),
-        };
+        let standing = Standing::from(record.level(&question.path()));
+        let words = (standing != Standing::New).then(|| standing.words());
         view! {
             <li>
                 <a href=href(router, question)>{question.title.clone()}</a>
-                <span data-state=state>{words}</span>
+                <span data-state=standing.class()>{words}</span>
                 <p>{question.summary.clone()}</p>
             </li>
         }

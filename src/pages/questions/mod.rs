@@ -10,7 +10,7 @@ mod link;
 mod loading;
 mod verdict;
 
-pub(crate) use index::lazy_page;
+pub(crate) use index::{DrawNextUp, Page};
 
 use crate::base::{
     island::{Mount, Text},

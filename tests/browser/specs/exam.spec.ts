@@ -62,6 +62,7 @@ test('an exam keeps the work on each task, and scores the final state, whatever 
   await second.page.close();
   await page.evaluate(() => Reflect.deleteProperty(document, 'hidden'));
   await expect(page.getByText('.spec.revisionHistoryLimit is 10, not')).toBeVisible();
+  await expect(page.getByRole('link', { name: 'Read this first, because task' })).toHaveAttribute('href', /notes\//);
   expect(await violations(page, '.exam-page')).toEqual([]);
   await button(page, 'Open my cluster as I left it').click();
   await expect(site.log).toContainText('resumed', { timeout: 60_000 });

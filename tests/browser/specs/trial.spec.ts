@@ -22,13 +22,14 @@ test('a trial survives a reload on a phone, and its result leads to the first no
 
   await page.reload();
   await expect(task).toContainText(key);
+  await expect(page.getByRole('link', { name: 'worked on' })).toHaveText(['2']);
   await button(page, 'Finish the trial').tap();
-  await expect(page.getByText('You have left out 4 tasks.')).toBeVisible();
+  await expect(page.getByText('You have left out tasks 1, 3, 4, 5 and 6.')).toBeVisible();
   await button(page, 'Yes, finish the trial').tap();
 
   await expect(page.getByText('You passed 1 of 6 tasks without help.')).toBeVisible({ timeout: 90_000 });
   await expect(page.getByText('You can get a value back from the history.')).toBeVisible();
-  await expect(page.getByRole('link', { name: 'Repeat this first' })).toHaveAttribute('href', /notes\/etcd-tour$/);
+  await expect(page.getByRole('link', { name: 'Read this first, because task 4 needs it' })).toHaveAttribute('href', /notes\/etcd-tour$/);
   expect(await excess(page)).toBeLessThanOrEqual(0);
   expect(await violations(page, '.trial-page')).toEqual([]);
 

@@ -10,7 +10,7 @@ mod review;
 mod scoring;
 
 pub use paper::{Assignment, Choice, TIMED_RESTORE, TIMED_RESTORE_FRAGMENT};
-pub use review::{Advice, PASS, advice};
+pub use review::{Advice, PASS, advice, gaps};
 pub use scoring::Scorer;
 
 use crate::exercise::{Snapshot, Status};
@@ -298,7 +298,9 @@ impl Desk {
         let was_sitting = self.is_sitting();
         self.observe(context);
 
-        if !self.series.is_trial() {
+        if self.series.is_trial() {
+            self.notice_work(context);
+        } else {
             let can_type = context.cluster.can_type && self.is_sitting();
             let is_writer = !context.cluster.is_elsewhere && self.is_sitting();
             self.change_running(context, |exam| exam.keep_time(context.now, can_type, is_writer));
@@ -325,6 +327,16 @@ impl Desk {
 
         if self.unscored().is_none() && self.scorer != Scorer::ThisTab {
             self.scorer = Scorer::Nobody;
+        }
+    }
+
+    /// A task of a trial has begun with the first input to its cluster.
+    fn notice_work(&mut self, context: &Context<'_>) {
+        let cluster = context.cluster;
+        let session = self.open_session().filter(|name| cluster.is_touched && cluster.status(name) == Status::Ready);
+
+        if let Some(at) = self.running().zip(session).and_then(|(trial, session)| trial.task_of(session)) {
+            self.change(context, |trial| trial.sheets[at].is_begun = true);
         }
     }
 
@@ -373,6 +385,7 @@ impl Desk {
                 // Only the first answer counts, also after a reload.
                 if let Some(sheet) = exam.sheets.get_mut(at).filter(|sheet| question_of(&sheet.task).is_some()) {
                     sheet.misses.get_or_insert_with(|| vec![(!is_right).then(|| "Your answer was wrong.".to_owned())]);
+                    sheet.is_begun = true;
                 }
             }),
             Event::TurnTo(at) => self.change_running(context, |exam| exam.turn_to(at, exam.clock(context.now))),

@@ -1,6 +1,7 @@
 //! What to learn from a scored exam.
 
-use crate::store::kinds::exams::{Exam, score};
+use crate::store::kinds::exams::{Exam, Sheet, score};
+use crate::track::Gap;
 use lesson::exam::Pool;
 use std::cmp::Reverse;
 
@@ -30,4 +31,17 @@ pub fn advice<'a>(pool: &'a Pool, exam: &Exam) -> Vec<Advice<'a>> {
 
     let total = exam.sheets.iter().map(|sheet| sheet.weight).sum::<u32>().max(1);
     losses.into_iter().map(|(note, points)| Advice { note, percent_to_gain: (points + total / 2) / total }).collect()
+}
+
+/// The notes of the [`advice`], each with its first unsolved task; none if the exam is passed.
+pub fn gaps(pool: &Pool, exam: &Exam) -> Vec<Gap> {
+    if score(exam.sheets.iter()) >= PASS {
+        return Vec::new();
+    }
+
+    let gap = |Advice { note, .. }: Advice<'_>| {
+        let needs_it = |sheet: &Sheet| !sheet.is_solved() && pool.task(&sheet.task).is_some_and(|it| it.note == note);
+        Some(Gap { note: note.to_owned(), task: exam.sheets.iter().position(needs_it)? + 1 })
+    };
+    advice(pool, exam).into_iter().filter_map(gap).collect()
 }

@@ -98,7 +98,7 @@ impl Desk {
         let Some(pool) = pool.cloned() else { return self.stop_scoring(Scorer::Nobody) };
 
         while let Some((exam, at)) = self.unscored() {
-            let can_have_work = |task: &Assignment| exam.sheets[at].was_opened && pool.task(&task.task).is_some();
+            let can_have_work = |task: &Assignment| exam.sheets[at].is_begun && pool.task(&task.task).is_some();
             let Some(assignment) = Assignment::in_exam(exam, at).filter(can_have_work) else {
                 self.record_score(Vec::new(), context);
                 continue;

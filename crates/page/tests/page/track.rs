@@ -4,8 +4,8 @@ use crate::drills::CONTENT;
 use crate::today::with_history;
 use lesson::site::ESSAY;
 use lesson::track::{ItemKind, PATH};
-use page::store::Kind;
-use page::track::{Course, Standing, TrackProgress};
+use page::store::{Kind, kinds::learning::Level};
+use page::track::{Course, Gap, Standing, TrackProgress};
 use protocol::decisions::{COMPONENTS, Component};
 
 const TRACKS: &str = "architecture\tA\nnotes/a\tnotes/a\tA\tetcd\nlabs/b\tlabs/b\tB\n\
@@ -50,6 +50,27 @@ fn going_on_leads_once_through_the_whole_path_and_earns_nothing_but_seen() {
             assert!(progress.standings.iter().all(|standing| *standing == Standing::Seen), "{slug}");
         }
         assert!(COMPONENTS.iter().all(|(part, _)| history.of_part(*part) == Standing::Seen));
+    });
+}
+
+#[test]
+fn a_result_leads_to_a_note_that_is_not_done_alone_and_says_why() {
+    let gaps = [("removed", 1), ("a", 4), ("z", 2)].map(|(note, task)| Gap { note: note.into(), task });
+
+    with_history(&course(), &[], |mut history| {
+        assert_eq!(history.close_gap(&[]), None);
+        let mut lead_after = |note: &str, level| {
+            history.learning.levels.reach_step(note, "end", level);
+            let lead = history.close_gap(&gaps).unwrap();
+            format!("{}: {}", lead.address, lead.reason)
+        };
+
+        assert_eq!(lead_after("a", Level::Helped), "notes/a: Repeat this first, because task 4 needs it");
+        assert_eq!(lead_after("a", Level::Alone), "notes/z: Read this first, because task 2 needs it");
+        assert_eq!(
+            lead_after("z", Level::Alone),
+            "notes/a: You have done this note alone, but missed task 4, which needs it"
+        );
     });
 }
 

@@ -112,15 +112,22 @@ fn TaskLink(at: usize) -> impl IntoView {
     let link = DeskLink::from_context();
     let is_current = link.select(move |desk| desk.running().is_some_and(|exam| exam.at == at));
     let is_flagged = link.select(move |desk| sheets(desk).get(at).is_some_and(|sheet| sheet.is_flagged));
-    let was_opened = link.select(move |desk| sheets(desk).get(at).is_some_and(|sheet| sheet.was_opened));
+    let is_begun = link.select(move |desk| sheets(desk).get(at).is_some_and(|sheet| sheet.is_begun));
+    let is_trial = link.series().is_trial();
+    let remark = move || match (is_flagged.get(), is_trial && is_begun.get()) {
+        (true, _) => ", flagged",
+        (false, true) => ", worked on",
+        (false, false) => "",
+    };
+
     view! {
         <li>
             <a
                 href=link.router.href(&link.series().route())
                 class:flagged=is_flagged
-                class:opened=was_opened
+                class:begun=is_begun
                 aria-current=move || is_current.get().then_some("page")
-                aria-label=move || format!("Task {}{}", at + 1, if is_flagged.get() { ", flagged" } else { "" })
+                aria-label=move || format!("Task {}{}", at + 1, remark())
                 on:click=move |_| link.send(Event::TurnTo(at))
             >
                 {at + 1}
@@ -148,7 +155,7 @@ fn Actions() -> impl IntoView {
     let end = move |_| if is_asking.get() { link.send(Event::End) } else { is_asking.set(true) };
     let unfinished = link.select(|desk| {
         let flagged = sheets(desk).iter().filter(|sheet| sheet.is_flagged).count();
-        let unopened = sheets(desk).iter().filter(|sheet| !sheet.was_opened).count();
+        let unopened = sheets(desk).iter().filter(|sheet| !sheet.is_begun).count();
         format!("Flagged: {flagged}. Not opened: {unopened}.")
     });
     let search = move |_| dialogs.open(SiteDialog::Search);

@@ -3,11 +3,11 @@
 use super::{PASS, duration, link::DeskLink, sheet::SheetResult, start::Start};
 use crate::base::{dom, flow::FlowLink};
 use crate::link::store::kinds::exams::{Exam, score};
-use crate::pages::practice::titles::LinkToNote;
+use crate::pages::{learning::NextUp, practice::titles::LinkToNote};
 use crate::views::hooks::in_next_frame;
 use leptos::{html::H1, prelude::*};
 use lesson::exam::DOMAINS;
-use page::exam::{Advice, advice};
+use page::exam::{Advice, advice, gaps};
 use std::sync::Arc;
 
 /// The most subjects that are recommended.
@@ -87,10 +87,12 @@ fn Outcome(exam: Arc<Exam>) -> impl IntoView {
     });
     let domains = domains.collect_view();
     let sheets = (0..count).map(|at| view! { <SheetResult exam=exam.clone() at /> }).collect_view();
+    let gaps = gaps(&DeskLink::from_context().pool_of_exam(exam.began_at), &exam);
 
     view! {
         <h1 id="exam-title" tabindex="-1" node_ref=title>{format!("Mock {} exam: {total} %", exam.name)}</h1>
         <p class="summary">{summary}</p>
+        <div class="exam-next"><NextUp gaps leads_back=true /></div>
         <h2>"Domains"</h2>
         <ul class="exam-bars">{domains}</ul>
         <NextSubjects exam=exam.clone() />

@@ -107,7 +107,8 @@ pub struct Sheet {
     /// The id of its domain, or its skill in a trial.
     pub domain: String,
     pub weight: u32,
-    pub was_opened: bool,
+    /// Whether you have opened it in an exam, or worked on it in a trial. Only then can it have work to check.
+    pub is_begun: bool,
     pub is_flagged: bool,
     pub spent: u64,
     /// Once it is scored: for each goal, why it was missed. Empty if nothing was typed.
@@ -170,8 +171,11 @@ impl Exam {
     /// Changes to another task.
     pub fn turn_to(&mut self, at: usize, now: u64) {
         self.book(now);
+
+        let begins_by_opening = !self.series().is_trial();
         if let Some(sheet) = self.sheets.get_mut(at) {
-            (self.at, sheet.was_opened) = (at, true);
+            self.at = at;
+            sheet.is_begun |= begins_by_opening;
         }
     }
 

@@ -1,6 +1,6 @@
 use super::{failed, own_cluster, preparing, ready};
 use lesson::exam::{Pool, Task};
-use page::exam::{Advice, Assignment, Choice, Context, Desk, Effect, Event, Stage, Trouble, advice};
+use page::exam::{Advice, Assignment, Choice, Context, Desk, Effect, Event, Stage, Trouble, advice, gaps};
 use page::exercise::Snapshot;
 use page::store::kinds::exams::{self, Exam, Series, Sheet};
 use page::store::{Kind, Records, Store, memory::Profile};
@@ -283,7 +283,14 @@ fn advice_adds_up_the_points_lost_on_each_subject() {
     ];
 
     let expected = [Advice { note: "note-1", percent_to_gain: 23 }, Advice { note: "note-0", percent_to_gain: 17 }];
-    assert_eq!(advice(&pool(), &Exam { sheets, ..Exam::default() }), expected);
+    let mut exam = Exam { sheets, ..Exam::default() };
+    assert_eq!(advice(&pool(), &exam), expected);
+
+    let to_repeat: Vec<_> = gaps(&pool(), &exam).into_iter().map(|gap| (gap.note, gap.task)).collect();
+    assert_eq!(to_repeat, [("note-1".to_owned(), 2), ("note-0".to_owned(), 1)]);
+
+    exam.sheets = exam.sheets[2..4].to_vec();
+    assert_eq!(gaps(&pool(), &exam), [], "69 % pass");
 }
 
 #[test]

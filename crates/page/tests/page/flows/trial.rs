@@ -45,19 +45,23 @@ fn started<'a>(profile: &'a Profile, track: &str) -> Tab<'a> {
 
 /// Opens both tasks, finishes the trial, and gives their checks these outputs; `None` for a cluster without work.
 fn finish(tab: &mut Tab<'_>, outputs: [Option<&str>; 2]) {
-    for event in [Event::TurnTo(1), Event::TurnTo(2), Event::End, Event::Shown, Event::Locked] {
+    for (at, output) in (1..).zip(outputs) {
+        tab.send(Event::TurnTo(at));
+        let session = tab.stored().session(at);
+        tab.switch_to(Snapshot { is_touched: output.is_some(), ..ready(&session) });
+    }
+    for event in [Event::End, Event::Shown, Event::Locked] {
         tab.send(event);
     }
 
-    for (at, output) in (1..).zip(outputs) {
+    for (at, says) in (1..).zip(outputs).filter_map(|(at, output)| Some((at, output?))) {
         let session = tab.stored().session(at);
-        tab.switch_to(Snapshot { is_touched: output.is_some(), ..ready(&session) });
+        tab.switch_to(ready(&session));
         tab.send(Event::TakenOver);
-        if let Some(says) = output {
-            tab.cluster.now += SETTLE;
-            tab.send(Event::Changed);
-            tab.send(Event::Judged(Verdict { reached: true, says: says.into() }));
-        }
+
+        tab.cluster.now += SETTLE;
+        tab.send(Event::Changed);
+        tab.send(Event::Judged(Verdict { reached: true, says: says.into() }));
     }
     tab.switch_to(own_cluster());
     assert_eq!(tab.desk.stage(), Stage::Results);
@@ -82,7 +86,8 @@ fn doing_nothing_passes_nothing() {
 
     let outcome = tab.desk.trial_outcome().unwrap();
     assert_eq!(outcome.summary(), "You passed none of the 3 tasks this time.");
-    assert_eq!(outcome.first_to_repeat.as_deref(), Some("two"));
+    let gaps: Vec<_> = outcome.gaps.iter().map(|gap| (gap.note.as_str(), gap.task)).collect();
+    assert_eq!(gaps, [("two", 3), ("shared", 2), ("one", 2), ("picture", 1)]);
     assert_eq!(sentences(&tab)[0], "You did not try to draw it.");
     assert_eq!(levels(&tab), [Some(Level::Seen), None, None, None, None, None]);
 }
@@ -103,8 +108,27 @@ fn a_note_is_done_alone_if_you_pass_all_its_tasks() {
     tab.send(Event::Answered { at: 0, is_right: true });
     finish(&mut tab, [Some("Checked."); 2]);
 
-    assert_eq!(tab.desk.trial_outcome().unwrap().first_to_repeat, None);
+    assert_eq!(tab.desk.trial_outcome().unwrap().gaps, []);
     assert_eq!(levels(&tab), [[Some(Level::Alone); 5].as_slice(), &[None]].concat());
+}
+
+#[test]
+fn looking_at_a_task_does_not_begin_it() {
+    let profile = Profile::default();
+    let mut tab = started(&profile, "etcd");
+    let begun = |tab: &Tab<'_>| tab.stored().sheets.iter().map(|sheet| sheet.is_begun).collect::<Vec<_>>();
+
+    tab.send(Event::TurnTo(1));
+    tab.switch_to(Snapshot { is_touched: false, ..ready("trials/etcd/9000/2") });
+    assert_eq!(begun(&tab), [false; 3]);
+
+    // The command came after the last tick.
+    tab.cluster.is_touched = true;
+    tab.send(Event::TurnTo(2));
+    assert_eq!(begun(&tab), [false, true, false]);
+
+    tab.send(Event::Answered { at: 0, is_right: false });
+    assert_eq!(begun(&tab), [true, true, false]);
 }
 
 #[test]

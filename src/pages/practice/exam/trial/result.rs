@@ -1,13 +1,12 @@
 //! The result of the latest attempt: what you can do, and what to repeat. It prints on one page.
 
 use super::{DeskLink, Eyebrow, offer::StartButton};
-use crate::base::{dom, flow::FlowLink, route::Route};
-use crate::link::catalog::Catalog;
+use crate::base::{dom, flow::FlowLink};
 use crate::pages::learning::NextUp;
 use crate::pages::practice::exam::{result::day, sheet::SheetResult};
 use crate::pages::practice::titles::LinkToNote;
 use crate::views::hooks::in_next_frame;
-use leptos::{either::Either, html::H1, prelude::*};
+use leptos::{html::H1, prelude::*};
 use page::exam::{Desk, Event};
 use page::trial::{Outcome, Skill};
 use std::sync::Arc;
@@ -26,8 +25,8 @@ pub fn TrialResult() -> impl IntoView {
     let summary = outcome.summary();
     let date = day(attempt.began_at);
     let sheets = (0..attempt.sheets.len()).map(|at| view! { <SheetResult exam=attempt.clone() at /> }).collect_view();
-    let Outcome { skills, known_notes, first_to_repeat, .. } = outcome;
-    let (passed, missed): (Vec<_>, Vec<_>) = skills.into_iter().partition(Skill::is_passed);
+    let Outcome { skills, known_notes, gaps, .. } = outcome;
+    let (passed, missed): (Vec<_>, Vec<_>) = (1..).zip(skills).partition(|(_, skill)| skill.is_passed());
 
     let has_cluster = link.select(|desk| desk.open_session().is_some());
     let print = move |_| _ = window().print();
@@ -38,10 +37,7 @@ pub fn TrialResult() -> impl IntoView {
             <h1 id="exam-title" tabindex="-1" node_ref=title>{heading}</h1>
             <p class="summary">{summary}" "<time class="trial-date">{date}</time></p>
         </header>
-        {match first_to_repeat {
-            Some(note) => Either::Left(view! { <FirstToRepeat note /> }),
-            None => Either::Right(view! { <NextUp /> }),
-        }}
+        <div class="exam-next"><NextUp gaps leads_back=true /></div>
         <div class="trial-outcome">
             <Skills title="What you can do" skills=passed>
                 {(!known_notes.is_empty()).then(|| view! {
@@ -70,25 +66,20 @@ pub fn TrialResult() -> impl IntoView {
     })
 }
 
-#[component]
-fn FirstToRepeat(note: String) -> impl IntoView {
-    let catalog: Catalog = expect_context();
-    let href = DeskLink::from_context().router.href(&Route::Note(note.clone()));
-    view! {
-        <a class="signpost trial-next" href=href>
-            <span class="eyebrow">"Repeat this first"</span>
-            {move || catalog.title(&note).unwrap_or_else(|| note.clone())}
-        </a>
-    }
-}
-
 /// A card with a sentence for each skill; nothing if there are none.
 #[component]
-fn Skills(title: &'static str, skills: Vec<Skill>, #[prop(optional)] children: Option<Children>) -> impl IntoView {
-    let item = |skill: &Skill| {
+fn Skills(
+    title: &'static str,
+    /// With the numbers of their tasks.
+    skills: Vec<(usize, Skill)>,
+    #[prop(optional)] children: Option<Children>,
+) -> impl IntoView {
+    let item = |(number, skill): &(usize, Skill)| {
         let slugs = skill.notes.clone();
         let advice = (!skill.is_passed() && !slugs.is_empty()).then(|| view! { " Read "<Notes slugs />"." });
-        view! { <li class:missed=!skill.is_passed()>{skill.sentence()}{advice}</li> }
+        view! {
+            <li class:missed=!skill.is_passed()><b>{format!("Task {number}: ")}</b>{skill.sentence()}{advice}</li>
+        }
     };
     let items = skills.iter().map(item).collect_view();
 

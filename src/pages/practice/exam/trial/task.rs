@@ -27,13 +27,18 @@ pub fn OpenTask(began_at: u64, at: usize) -> impl IntoView {
     let trial = link.peek(|desk| desk.running().cloned())?;
     let sheet = trial.sheets.get(at)?.clone();
     let count = trial.sheets.len();
+    // A question has a title of its own.
+    let skill = question_of(&sheet.task).is_none().then(|| sheet.domain.clone());
 
     let work = match question_of(&sheet.task).map(str::to_owned) {
         Some(name) => Either::Left(view! { <Question name sheet at /> }),
         None => Either::Right(view! { <ConsoleTask began_at sheet at session=trial.session(at) /> }),
     };
     Some(view! {
-        <header class="exam-task-head"><Title text=format!("Task {} of {count}", at + 1) scrolls_into_view=true /></header>
+        <header class="exam-task-head">
+            <Title text=format!("Task {} of {count}", at + 1) scrolls_into_view=true />
+            {skill.map(|skill| view! { <span class="quiet">{skill}</span> })}
+        </header>
         {work}
         <Turning at count />
     })
@@ -68,7 +73,8 @@ fn ConsoleTask(began_at: u64, sheet: Sheet, at: usize, session: String) -> impl 
     Either::Right(view! {
         <Wording task seed=sheet.seed />
         <p class="quiet">
-            "Work in the console. Each task has its own cluster, which is checked when you finish the trial."
+            "Work in the console, and then go on. There is nothing to hand in: each task keeps its own cluster, which is "
+            "checked when you finish the trial."
         </p>
         <div class="actions" hidden=is_open>
             <button type="button" class="button" on:click=open>"Open the task's cluster"</button>
@@ -79,11 +85,13 @@ fn ConsoleTask(began_at: u64, sheet: Sheet, at: usize, session: String) -> impl 
 
 /// What you should know before you finish.
 fn warning(trial: &Exam) -> String {
-    let is_left = |sheet: &&Sheet| !sheet.was_opened || question_of(&sheet.task).is_some() && sheet.misses.is_none();
-    match trial.sheets.iter().filter(is_left).count() {
-        0 => "After this, you cannot change your work.".to_owned(),
-        1 => "You have left out one task.".to_owned(),
-        left => format!("You have left out {left} tasks."),
+    let left_out = (1..).zip(&trial.sheets).filter(|(_, sheet)| !sheet.is_begun);
+    let numbers: Vec<String> = left_out.map(|(number, _): (usize, _)| number.to_string()).collect();
+
+    match &numbers[..] {
+        [] => "After this, you cannot change your work.".to_owned(),
+        [only] => format!("You have left out task {only}."),
+        [others @ .., last] => format!("You have left out tasks {} and {last}.", others.join(", ")),
     }
 }
 
