@@ -76,15 +76,18 @@ pub enum Merit {
 }
 
 impl Merit {
-    /// Help counts for the rest of its local day, so that neither a reload nor a new start hides it.
+    /// Help counts until the lab is first solved, and for the rest of its local day, so that neither a reload nor a new
+    /// start hides it.
     pub fn apply(self, record: &mut Record, lab: &str, today: u32) {
         let miss = Miss::Lab(lab.to_owned());
-        let has_taken_help = record.levels.misses().any(|(other, due)| *other == miss && due == today + 1);
+        let path = format!("labs/{lab}");
+        let was_solved = record.levels.of(&path) >= Some(Level::Helped);
+        let has_taken_help = record.levels.failed_on(&miss).is_some_and(|day| day == today || !was_solved);
 
         if self == Self::Solved {
-            record.levels.reach(&format!("labs/{lab}"), if has_taken_help { Level::Helped } else { Level::Alone });
+            record.levels.reach(&path, if has_taken_help { Level::Helped } else { Level::Alone });
         }
-        record.levels.review(miss, self == Self::Solved, today);
+        record.levels.review(miss, self == Self::Solved && !has_taken_help, today);
     }
 }
 

@@ -208,6 +208,11 @@ impl Levels {
         INTERVALS.get(streak).copied()
     }
 
+    /// The local day since 1970 of the latest try that counted, if that was a failure.
+    pub fn failed_on(&self, miss: &Miss) -> Option<u32> {
+        self.repeats.iter().find(|repeat| repeat.miss == *miss && repeat.streak == 0).map(|repeat| repeat.tried_on)
+    }
+
     /// All that still has to come back, with its due day, in the order in which it was first missed.
     pub fn misses(&self) -> impl Iterator<Item = (&Miss, u32)> {
         self.repeats.iter().filter_map(|repeat| Some((&repeat.miss, repeat.due()?)))

@@ -184,6 +184,17 @@ fn a_lab_with_help_comes_back_and_counts_as_alone_on_another_day() {
 }
 
 #[test]
+fn a_lab_that_you_finish_on_the_day_after_its_hints_is_done_with_help() {
+    let mut record = Record::default();
+    record.levels.reach("labs/lab", Level::Seen);
+    Merit::TookHelp.apply(&mut record, "lab", 100);
+    Merit::Solved.apply(&mut record, "lab", 101);
+
+    assert_eq!(record.levels.of("labs/lab"), Some(Level::Helped));
+    assert_eq!([101, 102].map(|day| record.levels.due(day).count()), [0, 1]);
+}
+
+#[test]
 fn a_lab_that_comes_back_replaces_the_earlier_attempt_once() {
     let opens = |effects: Vec<Effect>| effects.contains(&Effect::Open);
 
