@@ -198,7 +198,12 @@ impl Exam {
 /// Of two states of one exam, the one that has come further is kept.
 pub(super) fn merge(ours: &str, theirs: &str) -> Result<String, String> {
     let mut all = from_text(ours).unwrap_or_default();
-    let progress = |exam: &Exam| (exam.is_over, exam.unscored().unwrap_or(usize::MAX), exam.booked_at);
+    let progress = |exam: &Exam| {
+        // A trial goes on after `ends_at`, where its time stops.
+        let opened = exam.sheets.iter().filter(|sheet| sheet.was_opened).count();
+        let scored = exam.sheets.iter().filter(|sheet| sheet.misses.is_some()).count();
+        (exam.is_over, scored, opened, exam.booked_at)
+    };
     let order = |exam: &Exam| (exam.is_unfinished(), exam.began_at);
     for exam in from_text(theirs).filter(|exams| exams.len() <= 10 * KEPT).ok_or("its exams are damaged")? {
         all.retain(|known| known.began_at != exam.began_at || progress(known) >= progress(&exam));
@@ -243,6 +248,20 @@ mod tests {
         exam.book(590_000);
         exam.end(900_000);
         assert_eq!([exam.sheets[0].spent, exam.sheets[1].spent], [5_000, 13_000]);
+    }
+
+    #[test]
+    fn a_trial_that_has_come_further_after_its_time_wins_a_merge() {
+        let earlier = Exam { ends_at: 9, booked_at: 9, sheets: vec![Sheet::default(); 3], ..Exam::default() };
+        let mut opened = earlier.clone();
+        opened.turn_to(2, 50);
+        let mut answered = opened.clone();
+        answered.sheets[2].misses = Some(vec![None]);
+
+        for pair in [earlier, opened, answered].map(|exam| to_text(&[exam])).windows(2) {
+            assert_eq!(merge(&pair[0], &pair[1]).as_ref(), Ok(&pair[1]));
+            assert_eq!(merge(&pair[1], &pair[0]).as_ref(), Ok(&pair[1]));
+        }
     }
 
     #[test]
