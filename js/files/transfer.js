@@ -13,7 +13,7 @@ const PATIENCE = 20_000;
 /** How many files are opened or read at the same time. */
 const AT_ONCE = 100;
 /** The names under which the site offers its own files. */
-const OWN_FILE = /^kubarium-(session|backup|progress)[^/]*\.txt$/;
+const OWN_FILE = /^kubarium-(session|backup|progress)[^/]*\.(txt|gz)$/;
 
 let running = new AbortController();
 const begin = () => (running = new AbortController()).signal;
