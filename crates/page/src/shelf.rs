@@ -1,6 +1,6 @@
 //! Your clusters: sorts the stored sessions into groups, and says what each one is.
 
-use crate::store::kinds::{edits, learning::Record};
+use crate::store::kinds::{edits, exams::Series, learning::Record};
 use crate::store::{Browser, Entry, Kind, Listed, Origin, Records, Store};
 use crate::words::count;
 
@@ -50,6 +50,8 @@ pub struct Item {
     pub bytes: u64,
     /// How far it is, such as "17 of 35 steps" or "3 inputs".
     pub progress: String,
+    /// Whether it has the work for a task of an unfinished exam or trial, which no record has yet.
+    pub awaits_score: bool,
 }
 
 /// The stored clusters in which something was done, the latest first.
@@ -76,7 +78,9 @@ impl Listing {
                 Some(_) => listed.entry.size,
             };
             let progress = progress(&listed, &learning);
-            items.push(Item { group: Group::of(&listed), entry: listed.entry, bytes, progress });
+            let id = &listed.entry.id;
+            let awaits_score = Series::of_session(id).is_some_and(|series| series.has_unfinished_task(store, id));
+            items.push(Item { group: Group::of(&listed), entry: listed.entry, bytes, progress, awaits_score });
         }
 
         let warning = trouble.map(|trouble| format!("The list may be incomplete: {}.", String::from(trouble)));

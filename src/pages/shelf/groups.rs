@@ -14,7 +14,7 @@ pub fn Section(shelf: Shelf, listing: Memo<Listing>, group: Group) -> impl IntoV
     let is_open = move || !listing.with_untracked(|listing| listing.is_folded(group));
 
     let deletable = Memo::new(move |_| {
-        let ids = items.get().into_iter().map(|item| item.entry.id);
+        let ids = items.get().into_iter().filter(|item| !item.awaits_score).map(|item| item.entry.id);
         ids.filter(|id| !shelf.is_open(id)).collect::<Vec<_>>()
     });
     let are_selected = move || deletable.read().iter().all(|id| shelf.is_selected(id));
@@ -70,6 +70,9 @@ pub fn Selection(shelf: Shelf, listing: Memo<Listing>) -> impl IntoView {
 
     let clusters = move || count(selected.read().len() as u32, "cluster");
     let sentence = move || match is_asking.get() {
+        true if selected.read().iter().any(|item| item.awaits_score) => {
+            format!("Delete {} with all files? You lose work that is not scored yet.", clusters())
+        }
         true => format!("Delete {} with all files? Your progress stays.", clusters()),
         false => format!("Selected: {}", shelf::total(selected.read().iter())),
     };

@@ -1,13 +1,14 @@
 //! A note has one current attempt, and what the learner has done outlasts all of them.
 
-use crate::tab::{Browser, Core};
+use crate::tab::{Browser, Core, lab};
 use crate::window::{STEPS, Window, command, sample, without_levels};
 use page::reading::Request;
 use page::route::Route;
-use page::shelf::Group;
+use page::shelf::{Group, Listing};
+use page::store::kinds::exams::{Exam, Series, Sheet};
 use page::store::kinds::learning::{Level, Place, Record};
 use page::store::memory::run;
-use page::store::{Kind, Records, Store};
+use page::store::{Entry, Kind, Origin, Records, Store};
 
 /// Long enough for the disks to be taken.
 const REST: usize = 30;
@@ -240,6 +241,28 @@ fn a_cluster_that_is_put_aside_keeps_its_disks_and_the_list_counts_them() {
     // Earlier releases have not noted the sizes.
     browser.profile.rows.borrow_mut().retain(|(_, key), _| !key.starts_with("size "));
     assert_eq!(window.listing(), listing);
+}
+
+#[test]
+fn the_list_knows_the_work_of_a_trial_that_is_not_scored_yet() {
+    let series = Series::Trial("etcd".into());
+    let mut trial = Exam { name: series.route().path(), sheets: vec![Sheet::default()], ..Exam::default() };
+    let task = trial.session(0);
+
+    let tab = Browser::start().load(series.route(), None);
+    tab.act(|core| core.start_lab(lab(&task), Entry::new(task.clone(), "Task 1".to_owned(), Origin::Exam)));
+    tab.settle();
+    tab.enter("echo a");
+
+    let awaits_score = |trial: &Exam| {
+        series.write(tab.store, std::slice::from_ref(trial));
+        Vec::from_iter(run(Listing::read(tab.store)).of(Group::Exams).map(|item| item.awaits_score))
+    };
+    assert_eq!(awaits_score(&trial), [true]);
+
+    trial.end(1);
+    trial.sheets[0].misses = Some(Vec::new());
+    assert_eq!(awaits_score(&trial), [false]);
 }
 
 #[test]

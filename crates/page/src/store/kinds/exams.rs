@@ -71,15 +71,20 @@ impl Series {
         store.set_record(self.kind(), to_text(&all))
     }
 
+    /// Whether a session is a task of one of its exams that still has to be ended or scored.
+    pub fn has_unfinished_task(&self, store: &dyn Records, session: &str) -> bool {
+        self.read(store).iter().any(|exam| exam.is_unfinished() && exam.task_of(session).is_some())
+    }
+
     /// The record that has its exams. The trials of all tracks share one.
     pub fn kind(&self) -> Kind {
         if self.is_trial() { Kind::Trials } else { Kind::Exams }
     }
 }
 
-/// Whether a session is a task of a mock exam that still has to be ended or scored.
+/// See [`Series::has_unfinished_task`], for the mock exam.
 pub fn is_in_unfinished_exam(store: &dyn Records, session: &str) -> bool {
-    Series::MockExams.read(store).iter().any(|exam| exam.is_unfinished() && exam.task_of(session).is_some())
+    Series::MockExams.has_unfinished_task(store, session)
 }
 
 /// An exam. Times are in milliseconds, and moments since 1970.
