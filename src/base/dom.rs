@@ -1,9 +1,11 @@
 //! Helpers for the browser's document: timers, focus and queries. Elements come from `view!` or `paint`.
 
+use leptos::ev::{Custom, EventDescriptor};
 use leptos::prelude::{document, set_timeout, window};
-use std::time::Duration;
+use leptos_use_event_listener::use_event_listener;
+use std::{borrow::Cow, time::Duration};
 use wasm_bindgen::{JsCast, closure::Closure};
-use web_sys::Element;
+use web_sys::{Element, Event, EventTarget};
 
 /// Sets an attribute. All names are valid, so the browser never refuses one.
 pub fn set(element: &Element, name: &str, value: &str) {
@@ -15,6 +17,19 @@ pub fn set_if_changed(element: &Element, name: &str, value: &str) {
     if element.get_attribute(name).as_deref() != Some(value) {
         set(element, name, value);
     }
+}
+
+/// Calls a function for each such event, until the current owner is cleaned up.
+pub fn listen<E>(target: impl Into<EventTarget>, event: E, mut handle: impl FnMut(E::EventType) + 'static)
+where
+    E: EventDescriptor<EventType: JsCast>,
+{
+    listen_by_name(target.into(), event.name(), Box::new(move |event| handle(event.unchecked_into())));
+}
+
+// Without type parameters, the code of `use_event_listener` is downloaded once, and not for each handler.
+fn listen_by_name(target: EventTarget, name: Cow<'static, str>, handle: Box<dyn FnMut(Event)>) {
+    _ = use_event_listener(target, Custom::<Event>::new(name), handle);
 }
 
 /// Calls a function once after `milliseconds`, even if the current owner is gone by then.

@@ -10,7 +10,6 @@ use crate::base::{
     route::{self, FOREIGN, FRAME, Route, below_base, directory},
 };
 use leptos::{ev, prelude::*};
-use leptos_use_event_listener::use_event_listener;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{Element, MouseEvent, Url};
 
@@ -84,11 +83,11 @@ impl Router {
         };
         router.read_address();
 
-        _ = use_event_listener(window(), ev::popstate, move |_| {
+        dom::listen(window(), ev::popstate, move |_| {
             router.has_returned.set(true);
             router.read_address();
         });
-        _ = use_event_listener(document(), ev::click, move |event| router.follow_click(&event));
+        dom::listen(document(), ev::click, move |event| router.follow_click(&event));
         router
     }
 

@@ -3,13 +3,13 @@
 //! `docs/embed.md` describes both sides; `npm/elements.js` is the outer side.
 
 use crate::base::{
+    dom,
     dom::random_seed,
     route::Route,
     router::{Parameter, Router},
 };
 use crate::link::world_link::{Notice, Phase, WorldLink};
 use leptos::{ev, prelude::*};
-use leptos_use_event_listener::use_event_listener;
 use page::{player::Direction, theme::Theme};
 use protocol::{ClockControl, EtcdRelease, Nodes, Session, Setup};
 
@@ -74,7 +74,7 @@ pub fn use_outer_page(router: Router, world: WorldLink) -> Requests {
     let is_away = RwSignal::new(false);
     pause_while(world, is_away);
 
-    _ = use_event_listener(window(), ev::message, move |event| match event.data().as_string().as_deref() {
+    dom::listen(window(), ev::message, move |event| match event.data().as_string().as_deref() {
         Some("listen") => wants_remote.set(true),
         Some("away") => is_away.set(true),
         Some("back") => is_away.set(false),

@@ -2,12 +2,12 @@
 
 use crate::base::{
     dialog::{SiteDialog, use_dialogs},
+    dom,
     lazy::{Lazy, LazyView},
 };
 use crate::pages::{notes::search::lazy_search, shelf::lazy_clusters};
 use crate::views::{new_cluster::lazy_new_cluster, report::lazy_report, share::lazy_share};
 use leptos::{ev, prelude::*};
-use leptos_use_event_listener::use_event_listener;
 use web_sys::Element;
 
 #[component]
@@ -15,7 +15,7 @@ pub fn OpenDialog() -> impl IntoView {
     let dialogs = use_dialogs();
 
     // Markup from the build has no listeners of its own.
-    _ = use_event_listener(document(), ev::click, move |event| {
+    dom::listen(document(), ev::click, move |event| {
         let target = event_target::<Element>(&event);
         if target.has_attribute("data-report") {
             dialogs.open(SiteDialog::Report { quote: None });

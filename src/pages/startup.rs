@@ -12,7 +12,6 @@ use crate::link::{
 };
 use crate::views::{breakage::preload_story, diagram::preload_diagram, hooks::after};
 use leptos::{ev, prelude::*, task::spawn_local};
-use leptos_use_event_listener::use_event_listener;
 
 /// The delay before the worker loads, so that its code does not slow down the first paint.
 const WORKER_DELAY_MS: u64 = 50;
@@ -81,9 +80,9 @@ fn use_is_touched() -> Signal<bool> {
     let is_touched = RwSignal::new(false);
     let touch = move || is_touched.maybe_update(|is_touched| !std::mem::replace(is_touched, true));
 
-    _ = use_event_listener(window(), ev::pointerdown, move |_| touch());
-    _ = use_event_listener(window(), ev::keydown, move |_| touch());
-    _ = use_event_listener(window(), ev::wheel, move |_| touch());
+    dom::listen(window(), ev::pointerdown, move |_| touch());
+    dom::listen(window(), ev::keydown, move |_| touch());
+    dom::listen(window(), ev::wheel, move |_| touch());
     is_touched.into()
 }
 

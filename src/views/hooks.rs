@@ -2,7 +2,6 @@
 
 use crate::base::dom;
 use leptos::{ev, html::ElementType, prelude::*};
-use leptos_use_event_listener::use_event_listener;
 use std::time::Duration;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, Event};
@@ -47,11 +46,10 @@ where
     Effect::new(move || {
         host.track();
         let Some(host) = element() else { return };
-        let _ =
-            use_event_listener(host.clone(), ev::focusin, move |event| focused.set_value(Some(event_target(&event))));
+        dom::listen(host.clone(), ev::focusin, move |event| focused.set_value(Some(event_target(&event))));
 
         // Only some browsers report the removal of an element in this way, and they do so just before it.
-        let _ = use_event_listener(host, ev::focusout, move |_| {
+        dom::listen(host, ev::focusout, move |_| {
             let is_left =
                 |element: &mut Element| element.is_connected() && document().active_element().as_ref() != Some(element);
             dom::after(0, move || drop(focused.try_update_value(|focused| focused.take_if(is_left))));

@@ -11,9 +11,9 @@ pub use local::{forget_with_the_page, is_lasting};
 pub use page::store::*;
 pub use setting::use_setting;
 
+use crate::base::dom;
 use crate::base::lazy::wasm_split;
 use leptos::{ev, prelude::window};
-use leptos_use_event_listener::use_event_listener;
 use wasm_split_helpers::SplitLoaderError;
 use web_sys::Event;
 
@@ -38,7 +38,7 @@ pub fn change(kind: Kind, change: impl FnOnce(&str) -> String) -> bool {
 
 /// Calls a function whenever another tab or an import may have changed a record, until the current owner is cleaned up.
 pub fn watch(changed: impl Fn() + 'static) {
-    _ = use_event_listener(window(), ev::Custom::<Event>::new("storage"), move |_| changed());
+    dom::listen(window(), ev::Custom::<Event>::new("storage"), move |_| changed());
 }
 
 /// Calls the functions of [`watch`]. The browser only does so for changes in other tabs.
@@ -95,7 +95,7 @@ pub fn guard(post: impl Fn() + Copy + 'static) {
 
     // A phone may end a hidden page without another event.
     for name in ["visibilitychange", "pagehide", "beforeunload"] {
-        _ = use_event_listener(window(), ev::Custom::<Event>::new(name), move |event| {
+        dom::listen(window(), ev::Custom::<Event>::new(name), move |event| {
             post();
             if !get().leave() || get().has_unwritten_work() {
                 event.prevent_default();

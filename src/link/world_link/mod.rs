@@ -15,6 +15,7 @@ mod terminals;
 mod time;
 mod worker;
 
+use crate::base::dom;
 use crate::base::router::Router;
 use crate::link::{
     session,
@@ -24,7 +25,6 @@ pub use facets::*;
 pub use history::History;
 use inside::InsideSignals;
 use leptos::{ev, prelude::*};
-use leptos_use_event_listener::use_event_listener;
 use listeners::Listeners;
 use page::cluster::{Arrival, Cluster};
 pub use page::cluster::{Known, Notice, Offer, Phase, Scene};
@@ -220,7 +220,7 @@ impl WorldLink {
             router.route.track();
             world.follow_route();
         });
-        _ = use_event_listener(window(), ev::focus, move |_| world.act(Core::take_over_if_free));
+        dom::listen(window(), ev::focus, move |_| world.act(Core::take_over_if_free));
         Effect::new(move |_| {
             world.inside.is_page_hidden.track();
             untrack(|| world.tell_visibility());

@@ -5,6 +5,7 @@
 use super::typist::{Typist, use_typist};
 use super::{message, property, with};
 use crate::base::{
+    dom,
     layout::mark_page,
     lazy::{LazyView, wasm_split},
     route::Route,
@@ -16,7 +17,6 @@ use crate::link::{
 };
 use js_sys::{Array, Object};
 use leptos::{ev, prelude::*};
-use leptos_use_event_listener::use_event_listener;
 use tutorial::blocks::{self, Item, Role};
 use tutorial::runner::{ENDLESS, End, News, Order, Stay, Ticket};
 use tutorial::{play::INTERRUPTED, scripts};
@@ -72,7 +72,7 @@ fn Remote() -> impl IntoView {
     // The host of the page that has sent the latest order.
     let sender = RwSignal::new(None::<String>);
 
-    let _ = use_event_listener(window(), ev::message, move |event| {
+    dom::listen(window(), ev::message, move |event| {
         if property(&event, "source") != property(&window(), "parent") {
             return;
         }

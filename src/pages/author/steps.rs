@@ -11,7 +11,6 @@ use crate::base::{
 use crate::pages::notes::Body;
 use crate::views::hooks::in_next_frame;
 use leptos::{ev, html::H1, prelude::*};
-use leptos_use_event_listener::use_event_listener;
 use page::reading::{Request, StepsStatus};
 use std::sync::Arc;
 use tutorial::scenario::{ACTION, Scenario};
@@ -99,7 +98,7 @@ fn Actions(text: Text, step: usize, scripts: Scripts) -> impl IntoView {
 #[component]
 fn ActionButton(button: Place, step: usize, action: usize, scripts: Scripts) -> impl IntoView {
     let layout: Layout = expect_context();
-    let _ = use_event_listener(button.element(), ev::click, move |_| {
+    dom::listen(button.element(), ev::click, move |_| {
         reveal_console(layout);
         scripts.run_action(step, action);
     });

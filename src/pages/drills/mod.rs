@@ -16,11 +16,11 @@ mod turn;
 mod verdict;
 mod world;
 
+use crate::base::dom;
 use crate::base::island::{Mount, Place};
 use crate::base::lazy::Lazy;
 use crate::base::router::{MAIN, Router};
 use leptos::{either::Either, ev, prelude::*};
-use leptos_use_event_listener::use_event_listener;
 use screen::lazy_screen;
 
 /// Where drills are shown.
@@ -71,7 +71,7 @@ fn OnPage(stand_in: Place) -> impl IntoView {
 fn InNote(link: Place, names: String) -> impl IntoView {
     let names = Signal::stored(names);
     let is_started = RwSignal::new(false);
-    let _ = use_event_listener(link.element(), ev::click, move |event| {
+    dom::listen(link.element(), ev::click, move |event| {
         event.prevent_default();
         is_started.set(true);
     });

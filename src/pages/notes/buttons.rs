@@ -10,7 +10,6 @@ use crate::base::{
 use crate::link::world_link::NoteFacet;
 use crate::views::console::lazy_explanation;
 use leptos::{ev, prelude::*, task::spawn_local};
-use leptos_use_event_listener::use_event_listener;
 use std::time::Duration;
 
 /// How long a button shows whether it has copied.
@@ -46,7 +45,7 @@ pub fn CopyButton(block: Place) -> impl IntoView {
 fn WrittenCopyButton(button: Place) -> impl IntoView {
     let label = RwSignal::new(COPY);
     if let Some(block) = button.element().parent_element().map(Place::new) {
-        let _ = use_event_listener(button.element(), ev::click, move |_| copy(commands(block), label));
+        dom::listen(button.element(), ev::click, move |_| copy(commands(block), label));
     }
     view! { <Mount at=button replace=true>{label}</Mount> }
 }

@@ -8,7 +8,6 @@ use crate::base::{
 };
 use crate::views::console::PROMPT;
 use leptos::{either::Either, ev, html, prelude::*};
-use leptos_use_event_listener::use_event_listener;
 use lesson::search::{Hit, Library};
 use std::sync::Arc;
 use wasm_bindgen::JsCast;
@@ -26,7 +25,7 @@ pub fn SearchButton() -> impl IntoView {
         }
     };
 
-    _ = use_event_listener(window(), ev::keydown, move |event| {
+    dom::listen(window(), ev::keydown, move |event| {
         // At the prompt, Ctrl-K belongs to the shell.
         let is_at_prompt = || document().active_element().is_some_and(|focused| focused.id() == PROMPT);
         let has_modifier = event.meta_key() || event.ctrl_key() && !is_at_prompt();

@@ -6,7 +6,6 @@ use crate::base::{
 };
 use crate::views::hooks::closest;
 use leptos::{ev, prelude::*};
-use leptos_use_event_listener::use_event_listener;
 use web_sys::Element;
 
 const TERM: &str = ".term[title]";
@@ -24,9 +23,8 @@ pub fn Terms(root: Place) -> impl IntoView {
     };
 
     let toggle_by_key = toggle.clone();
-    let _ =
-        use_event_listener(root.element(), ev::click, move |event| closest(&event, TERM).into_iter().for_each(&toggle));
-    let _ = use_event_listener(root.element(), ev::keydown, move |event| {
+    dom::listen(root.element(), ev::click, move |event| closest(&event, TERM).into_iter().for_each(&toggle));
+    dom::listen(root.element(), ev::keydown, move |event| {
         if let Some(term) = closest(&event, TERM).filter(|_| matches!(event.key().as_str(), "Enter" | " ")) {
             event.prevent_default();
             toggle_by_key(term);

@@ -1,13 +1,12 @@
 //! Tells `page::room` where you point and what you use.
 
-use crate::base::{layout::Layout, route::Route, router::Router};
+use crate::base::{dom, layout::Layout, route::Route, router::Router};
 use crate::link::{
     store::{Kind, use_setting},
     world_link::WorkbenchFacet,
 };
 use crate::views::hooks::closest;
 use leptos::{ev, prelude::*};
-use leptos_use_event_listener::use_event_listener;
 use page::room::{Emphasis, Event, Pointer, Sizes};
 
 /// The parts of the cluster's pane that are laid out from its top, and so stay in place when it grows.
@@ -56,19 +55,19 @@ pub fn follow(layout: Layout) {
 fn listen(layout: Layout) {
     let is_in = |event: &web_sys::Event, selector: &str| closest(event, selector).is_some();
 
-    _ = use_event_listener(document(), ev::pointerover, move |event| {
+    dom::listen(document(), ev::pointerover, move |event| {
         let would_move = is_in(&event, ".column") && !is_in(&event, ANCHORED);
         let pointer = if would_move { Pointer::Column } else { Pointer::Elsewhere };
         layout.report(Event::PointerMoved(pointer));
     });
 
-    _ = use_event_listener(document(), ev::pointerup, move |event| {
+    dom::listen(document(), ev::pointerup, move |event| {
         if is_in(&event, CLUSTER_VIEWS) {
             layout.report(Event::ClusterUsed);
         }
     });
 
-    _ = use_event_listener(document(), ev::keydown, move |event| {
+    dom::listen(document(), ev::keydown, move |event| {
         // Tab only passes through. With any other key, the mouse is not in use.
         if is_in(&event, CLUSTER_VIEWS) && !matches!(event.key().as_str(), "Tab" | "Shift") {
             layout.report(Event::PointerMoved(Pointer::Elsewhere));

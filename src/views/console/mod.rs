@@ -31,7 +31,6 @@ use input::InputLine;
 use key_row::KeyRow;
 use keys::Keys;
 use leptos::{ev, html, prelude::*};
-use leptos_use_event_listener::use_event_listener;
 use log::{Action, Log};
 use page::{console::split::Split, room};
 use protocol::{ConsoleChunk, Frame, PromptState, TerminalId};
@@ -299,7 +298,7 @@ fn ask_for_room(world: ConsoleFacet, layout: Layout) {
 
 /// Ctrl-W deletes a word in an editor, but closes the page in a browser.
 fn ask_before_closing(world: ConsoleFacet, output: Output) {
-    let _ = use_event_listener(window(), ev::beforeunload, move |event| {
+    dom::listen(window(), ev::beforeunload, move |event| {
         if world.terminals.open.get_untracked().into_iter().any(|terminal| output.has_unsaved_text(terminal)) {
             event.prevent_default();
         }

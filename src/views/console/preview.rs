@@ -9,7 +9,6 @@ use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use js_sys::{Array, Function, Reflect};
 use leptos::{ev, html, prelude::*};
-use leptos_use_event_listener::use_event_listener;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{Document, HtmlElement};
 
@@ -107,7 +106,7 @@ fn Frame(page: Page, is_loaded: RwSignal<bool>) -> impl IntoView {
     // After a click into the frame, the keys arrive there.
     Effect::new(move || {
         let Some(document) = document() else { return };
-        let _ = use_event_listener(document, ev::keydown, move |event| {
+        dom::listen(document, ev::keydown, move |event| {
             let key = event.key();
             if matches!(key.as_str(), "q" | "r") && !event.ctrl_key() && !event.meta_key() {
                 event.prevent_default();

@@ -11,7 +11,6 @@ use crate::base::{
 use crate::link::{embed, world_link::PlayerFacet};
 use crate::views::{console::PROMPT, hooks::closest};
 use leptos::{ev, prelude::*};
-use leptos_use_event_listener::use_event_listener;
 use page::player::remote::{self, Command, Focus, Setting};
 use page::player::{Direction, Event};
 use protocol::ClockControl;
@@ -36,11 +35,11 @@ fn Presenter() -> impl IntoView {
     let remote = Remote { world, players, router, layout };
 
     viewpoint::follow_address();
-    _ = use_event_listener(window(), ev::keydown, move |event| untrack(|| remote.press(&event)));
+    dom::listen(window(), ev::keydown, move |event| untrack(|| remote.press(&event)));
     Effect::watch(move || players.left.get(), move |left, _, _| left.iter().for_each(|way| remote.leave(*way)), false);
 
     // The browser's own key can end full-screen mode.
-    _ = use_event_listener(document(), ev::fullscreenchange, move |_| {
+    dom::listen(document(), ev::fullscreenchange, move |_| {
         if document().fullscreen_element().is_none() {
             is_presented.set(false);
         }

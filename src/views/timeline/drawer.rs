@@ -10,7 +10,6 @@ use crate::base::{
 use crate::link::world_link::{Phase, TimelineFacet, clock_text, seconds_text};
 use crate::views::{diagram, hooks::closest, rows::Rows, story::TRACK};
 use leptos::{either::Either, ev, prelude::*};
-use leptos_use_event_listener::use_event_listener;
 use picture::timeline::events::{self, Entry, Kind};
 use picture::timeline::speed;
 use protocol::{ClockControl, Part, WireFate, WireMessage};
@@ -64,9 +63,9 @@ fn close_when_left(is_open: RwSignal<bool>) {
             is_open.set(false);
         }
     };
-    let _ = use_event_listener(window(), ev::pointerdown, move |event| close_if_outside(&event));
-    let _ = use_event_listener(window(), ev::focusin, move |event| close_if_outside(&event));
-    let _ = use_event_listener(window(), ev::keydown, move |event| {
+    dom::listen(window(), ev::pointerdown, move |event| close_if_outside(&event));
+    dom::listen(window(), ev::focusin, move |event| close_if_outside(&event));
+    dom::listen(window(), ev::keydown, move |event| {
         if event.key() == "Escape" {
             dom::focus(CLOCK);
             is_open.set(false);

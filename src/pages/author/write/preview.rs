@@ -1,11 +1,11 @@
 //! The frame in which the author's lab runs.
 
+use crate::base::dom;
 use crate::base::route::{FOREIGN, FRAME};
 use crate::base::router::Router;
 use crate::link::store::{Kind, use_setting};
 use crate::views::{hooks::after, share::snippet};
 use leptos::{ev, html::Iframe, prelude::*};
-use leptos_use_event_listener::use_event_listener;
 use page::theme::Theme;
 use tutorial::foreign;
 
@@ -44,7 +44,7 @@ pub fn Preview(
     };
     Effect::new(move || tell_theme(theme.get()));
     // The frame has no listener for its theme until its code runs, and then says so.
-    let _ = use_event_listener(window(), ev::message, move |_| tell_theme(theme.get_untracked()));
+    dom::listen(window(), ev::message, move |_| tell_theme(theme.get_untracked()));
 
     view! {
         <section class="write-preview" aria-label="Preview">

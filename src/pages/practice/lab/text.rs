@@ -1,12 +1,12 @@
 //! Keeps the text of a lab, which the build has written, in step with the open session: its values, goal and hints.
 
 use super::link::LabLink;
+use crate::base::dom;
 use crate::base::flow::FlowLink;
 use crate::base::island::{Mount, Place};
 use crate::pages::practice::hints::Hints;
 use crate::pages::practice::ticks::{Tick, Ticks};
 use leptos::{ev, prelude::*};
-use leptos_use_event_listener::use_event_listener;
 use page::exercise::Status;
 use page::kept::lab::Outdated;
 use page::lab::{Event, Lab};
@@ -22,7 +22,7 @@ pub fn LiveText(link: LabLink, text: Place) -> impl IntoView {
                 link.send(Event::SolutionOpened);
             }
         };
-        let _ = use_event_listener(solution.element(), ev::toggle, report);
+        dom::listen(solution.element(), ev::toggle, report);
     }
 
     let goal = text.find(".goal").zip(text.find(".goal > .prose"));
