@@ -80,9 +80,10 @@ fn use_is_touched() -> Signal<bool> {
     let is_touched = RwSignal::new(false);
     let touch = move || is_touched.maybe_update(|is_touched| !std::mem::replace(is_touched, true));
 
-    dom::listen(window(), ev::pointerdown, move |_| touch());
-    dom::listen(window(), ev::keydown, move |_| touch());
-    dom::listen(window(), ev::wheel, move |_| touch());
+    // A screen reader or voice control may only click, or dictate.
+    for name in ["pointerdown", "keydown", "wheel", "click", "input"] {
+        dom::listen(window(), ev::Custom::<web_sys::Event>::new(name), move |_| touch());
+    }
     is_touched.into()
 }
 
