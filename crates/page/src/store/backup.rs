@@ -32,7 +32,7 @@ impl Report {
 
     /// Lists the things after `beginning`, or says `nothing`. The troubles follow.
     pub fn words(&self, beginning: &str, nothing: &str) -> String {
-        let clusters = format!("{} cluster{}", self.sessions, if self.sessions == 1 { "" } else { "s" });
+        let clusters = crate::words::count(self.sessions as u32, "cluster");
         let mut things = Vec::from_iter((self.sessions > 0).then_some(clusters.as_str()));
         for noun in self.kinds.iter().map(|kind| kind.noun()) {
             if !things.contains(&noun) {

@@ -21,7 +21,7 @@ pub struct Record {
     pub track: String,
     /// The path and the title of the note or lab that was open last.
     pub last: Option<(String, String)>,
-    /// The ids of the finished parts of tracks, except for labs.
+    /// The IDs of the pages that were finished in an earlier release, which had no levels.
     pub done: Vec<String>,
     pub cards: Vec<Card>,
     pub levels: Levels,
@@ -78,12 +78,12 @@ impl Record {
         store.set_record(Kind::Learning, record.to_text()) && are_levels_stored
     }
 
-    /// The best level of what has this path. What is finished without a level, as in earlier releases, counts as seen.
+    /// The best level of what has this path. [`crate::track::History`] also knows [`Self::done`].
     pub fn level(&self, path: &str) -> Option<Level> {
-        self.levels.of(path).or_else(|| self.done.iter().any(|done| done == path).then_some(Level::Seen))
+        self.levels.of(path)
     }
 
-    /// Marks a step as finished.
+    /// Adds an ID to [`Self::done`].
     pub fn finish(&mut self, step: &str) {
         if self.done.len() < ITEMS_MAX && !self.done.iter().any(|done| done == step) {
             self.done.push(step.to_owned());
