@@ -205,9 +205,9 @@ pub(super) fn merge(ours: &str, theirs: &str) -> Result<String, String> {
     let mut all = from_text(ours).unwrap_or_default();
     let progress = |exam: &Exam| {
         // A trial goes on after `ends_at`, where its time stops.
-        let opened = exam.sheets.iter().filter(|sheet| sheet.was_opened).count();
+        let begun = exam.sheets.iter().filter(|sheet| sheet.is_begun).count();
         let scored = exam.sheets.iter().filter(|sheet| sheet.misses.is_some()).count();
-        (exam.is_over, scored, opened, exam.booked_at)
+        (exam.is_over, scored, begun, exam.booked_at)
     };
     let order = |exam: &Exam| (exam.is_unfinished(), exam.began_at);
     for exam in from_text(theirs).filter(|exams| exams.len() <= 10 * KEPT).ok_or("its exams are damaged")? {
@@ -258,12 +258,12 @@ mod tests {
     #[test]
     fn a_trial_that_has_come_further_after_its_time_wins_a_merge() {
         let earlier = Exam { ends_at: 9, booked_at: 9, sheets: vec![Sheet::default(); 3], ..Exam::default() };
-        let mut opened = earlier.clone();
-        opened.turn_to(2, 50);
-        let mut answered = opened.clone();
+        let mut begun = earlier.clone();
+        begun.sheets[2].is_begun = true;
+        let mut answered = begun.clone();
         answered.sheets[2].misses = Some(vec![None]);
 
-        for pair in [earlier, opened, answered].map(|exam| to_text(&[exam])).windows(2) {
+        for pair in [earlier, begun, answered].map(|exam| to_text(&[exam])).windows(2) {
             assert_eq!(merge(&pair[0], &pair[1]).as_ref(), Ok(&pair[1]));
             assert_eq!(merge(&pair[1], &pair[0]).as_ref(), Ok(&pair[1]));
         }
