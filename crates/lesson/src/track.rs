@@ -29,6 +29,8 @@ pub struct Track {
     /// The tracks and notes that teach what this one takes for granted.
     pub after: Vec<String>,
     pub stages: Vec<Stage>,
+    /// How many of the first stages are enough for its trial; 0 if it has no such short way.
+    pub short_stages: usize,
 }
 
 /// The pages below a heading.
@@ -79,6 +81,14 @@ impl Track {
         self.stages.iter().flat_map(|stage| &stage.pages).map(|(_, page)| page)
     }
 
+    /// The track with only the pages of its short way and its trial; `None` if it has no short way.
+    pub fn short_way(&self) -> Option<Self> {
+        let first = self.stages.iter().take(self.short_stages);
+        let stages = first.chain(self.stages.last()).cloned().collect();
+
+        (self.short_stages > 0).then(|| Self { stages, short_stages: 0, ..self.clone() })
+    }
+
     /// The notes and labs that it names.
     pub fn references(&self) -> Vec<Reference> {
         let reference = |(line, page): &(u32, Page)| {
@@ -99,13 +109,14 @@ impl Track {
 /// The first mistake, with its line.
 pub fn parse_track(path: &str, text: &str) -> Result<Track, ParseError> {
     let text = normalize(text)?;
-    let (front, body, first_line) = front::split(&text, &["title", "summary", "after"])?;
+    let (front, body, first_line) = front::split(&text, &["title", "summary", "after", "short"])?;
     let (_, slug) = number_and_name(path);
     if slug.is_empty() || slugify(slug) != slug {
         return Err(ParseError::new(1, format!("`{path}`: name the file NN-words-with-hyphens.md")));
     }
     let (title, summary) = (front.require("title")?, front.require("summary")?);
-    let mut track = Track { slug: slug.to_owned(), title, summary, after: front.list("after"), stages: Vec::new() };
+    let after = front.list("after");
+    let mut track = Track { slug: slug.to_owned(), title, summary, after, stages: Vec::new(), short_stages: 0 };
     for (number, line) in (first_line..).zip(body.lines().map(str::trim)).filter(|(_, line)| !line.is_empty()) {
         if let Some(title) = line.strip_prefix("## ") {
             track.stages.push(Stage { title: title.to_owned(), about: String::new(), part: None, pages: Vec::new() });
@@ -128,6 +139,12 @@ pub fn parse_track(path: &str, text: &str) -> Result<Track, ParseError> {
     }
     if track.stages.is_empty() || track.stages.iter().any(|stage| stage.pages.is_empty()) {
         return Err(ParseError::new(first_line, "a track needs `##` headings, each with a list of pages"));
+    }
+
+    if let Some(last) = front.get("short") {
+        let mut before_trial = track.stages.iter().take(track.stages.len() - 1);
+        let unknown = || ParseError::new(front.line("short"), "`short` is the heading of a stage before the last one");
+        track.short_stages = before_trial.position(|stage| stage.title == last).ok_or_else(unknown)? + 1;
     }
     Ok(track)
 }
@@ -169,6 +186,19 @@ mod tests {
         assert_eq!(track.stages[0].about, "Two lines.");
         assert_eq!([track.stages[0].part, track.stages[1].part], [Some(Component::Etcd), None]);
         assert_eq!(Vec::from_iter(track.pages()), [&Page::Question("a".into()), &Page::Trial("short".into())]);
+    }
+
+    #[test]
+    fn a_short_way_has_the_first_stages_and_the_last() {
+        let stages = "## One\n- lab:a\n## Two\n- lab:b\n## End\n- trial:t\n";
+        let until = |last: &str| {
+            parse_track("tracks/1-t.md", &format!("---\ntitle: T\nsummary: S.\nshort: {last}\n---\n{stages}"))
+        };
+
+        let short = until("One").unwrap().short_way().unwrap();
+        assert_eq!(Vec::from_iter(short.pages()), [&Page::Lab("a".into()), &Page::Trial("t".into())]);
+        assert_eq!(parse(stages).unwrap().short_way(), None);
+        assert_eq!(["End", "Three"].map(|last| until(last).unwrap_err().line), [4, 4]);
     }
 
     #[test]

@@ -66,6 +66,8 @@ pub struct Onward {
     /// The page's place in the track, counted from 1.
     pub number: usize,
     pub lead: Lead,
+    /// The link to the trial, if the lead leaves the short way.
+    pub shortcut: Option<Lead>,
 }
 
 impl<'a> History<'a> {
@@ -130,12 +132,24 @@ impl<'a> History<'a> {
         progress.standings[at] = progress.standings[at].max(Standing::Seen);
         let has_just_passed = progress.is_passed() && track.items[at].kind() == ItemKind::Trial;
 
-        let mut lead = match progress.open_from(at).filter(|_| !has_just_passed) {
+        let next = progress.open_from(at).filter(|_| !has_just_passed);
+        let mut lead = match next {
             Some(item) => self.lead_to(track, item, announce(item)),
             None => self.after_track(track),
         };
-        lead.following.seen = Some(track.items[at].id.clone());
-        Some(Onward { track: track.clone(), number: at + 1, lead })
+
+        let ends_short_way = track.items[at].is_on_short_way
+            && next.is_some_and(|next| !next.is_on_short_way && next.kind() != ItemKind::Trial);
+        let trial = track.items.last().filter(|_| ends_short_way && !progress.is_passed());
+        let mut shortcut = trial.map(|trial| self.lead_to(track, trial, "The short way ends here"));
+        if shortcut.is_some() {
+            "Or go on with the whole track".clone_into(&mut lead.reason);
+        }
+
+        for lead in shortcut.iter_mut().chain([&mut lead]) {
+            lead.following.seen = Some(track.items[at].id.clone());
+        }
+        Some(Onward { track: track.clone(), number: at + 1, lead, shortcut })
     }
 
     /// The next track of the path that has something left. A side road leads to the beginning of the path.

@@ -6,7 +6,7 @@ use lesson::html::Context;
 use lesson::site::{ESSAY, FRONT};
 use picture::emblem::Emblem;
 
-use super::{CONTROLS, footer, pictured_card};
+use super::{CONTROLS, footer, pictured_card, tracks::essay_duration};
 
 /// For each button: its name for the site's code, its label, the line below it, and the path of its icon.
 pub type Buttons = [(&'static str, &'static str, &'static str, &'static str); 4];
@@ -53,7 +53,10 @@ pub fn page(context: &Context<'_>, content: &Content) -> String {
     let hint = hint(
         "New here?",
         "Build a cluster, part by part",
-        "Do the job of each component by hand, then start the real one. It takes about 45 minutes.",
+        &format!(
+            "Do the job of each component by hand, then start the real one. It takes about {}.",
+            essay_duration(content)
+        ),
         &format!("<a class=\"button primary\" href=\"{base}{ESSAY}\">Learn how Kubernetes works</a>"),
         "Or explore: click any part of this cluster, or break it.",
     );

@@ -10,7 +10,7 @@ use lesson::data::Island;
 use lesson::folder::Content;
 use lesson::html::{Context, escape};
 use lesson::site::{ESSAY, TODAY, TRACKS};
-use lesson::track::{ItemKind, PATH, Page, Track, pace};
+use lesson::track::{ItemKind, PATH, Page, Stage, Track, pace};
 use page::track::Standing;
 use page::words::count;
 use picture::emblem::Emblem;
@@ -107,16 +107,13 @@ fn path(context: &Context<'_>, content: &Content) -> String {
         )
     };
 
-    let note = Page::Note(ESSAY.trim_start_matches("notes/").to_owned());
     let essay = card(
         Island::EssayCard,
         mastery::thumbnail(&COMPONENTS.map(|(component, _)| component), Standing::Helped),
         ESSAY,
         ESSAY_TITLE,
         "Do the job of each component by hand, and then start the real one. Everybody starts here.",
-        pace::of_page(content, &note)
-            .map(|minutes| format!("One note · about {}", duration(minutes)))
-            .unwrap_or_default(),
+        format!("The first page of the track below · about {}", essay_duration(content)),
     );
 
     let tracks = PATH.iter().filter_map(|slug| content.tracks.iter().find(|(_, track)| track.slug == *slug));
@@ -154,28 +151,56 @@ fn page(context: &Context<'_>, content: &Content, track: &Track) -> String {
         start.unwrap_or_default(),
         trial.unwrap_or_default(),
     );
-    let mut out = format!(
-        "<div class=\"track-page\"{}>{}<div class=\"learning stages\">",
+    format!(
+        "<div class=\"track-page\"{}>{}{}<p class=\"shortcuts\">The times are estimates, for a reader to whom the \
+         subject is new. A page that you have done in another track also counts here.</p></div>",
         context.island(Island::Track(track.slug.clone())),
         opening(&words, &emblem(track)),
-    );
+        stages(content, base, track),
+    )
+}
 
-    for stage in &track.stages {
-        let (title, about) = (escape(&stage.title), escape(&stage.about));
-        let _ = write!(out, "<section><h2>{title}</h2><p>{about}</p><ol class=\"cards\">");
-        for (item, (_, page)) in content.items(track, stage).iter().zip(&stage.pages) {
-            let address = escape(&format!("{base}{}", item.path));
-            let kind = item.kind().noun();
-            let facts = pace::of_page(content, page).map_or(kind.to_owned(), |time| format!("{kind} · {time} minutes"));
-            let _ = write!(
-                out,
-                "<li class=\"standing\"><a href=\"{address}\">{}</a><p class=\"lab-facts\">{facts}</p></li>",
-                escape(&item.title)
-            );
-        }
-        out.push_str("</ol></section>");
+/// The cards of all stages, in two groups if the track has a short way.
+fn stages(content: &Content, base: &str, track: &Track) -> String {
+    let cards = |stages: &[Stage], heading: &str| -> String {
+        stages.iter().map(|stage| stage_card(content, base, track, stage, heading)).collect()
+    };
+    let Some(short_way) = track.short_way() else {
+        return format!("<div class=\"learning stages\">{}</div>", cards(&track.stages, "h2"));
+    };
+
+    let (first, others) = track.stages.split_at(track.short_stages);
+    let short_minutes = pace::of_track(content, &short_way);
+    format!(
+        "<h2 class=\"index-title\">The short way, in about {}</h2><div class=\"learning stages\">{}<section><h3>Then \
+         the trial</h3><p>These pages are enough for the trial, whose {} minutes are included. <a \
+         href=\"{base}trials/{}\">Take it now</a>, or at the end of the track.</p></section></div><h2 \
+         class=\"index-title\">The rest of the track, in about {}</h2><div class=\"learning stages\">{}</div>",
+        duration(short_minutes),
+        cards(first, "h3"),
+        lesson::trial::MINUTES,
+        track.slug,
+        duration(pace::of_track(content, track) - short_minutes),
+        cards(others, "h3"),
+    )
+}
+
+/// `heading` is the name of the element with its title.
+fn stage_card(content: &Content, base: &str, track: &Track, stage: &Stage, heading: &str) -> String {
+    let (title, about) = (escape(&stage.title), escape(&stage.about));
+    let mut out = format!("<section><{heading}>{title}</{heading}><p>{about}</p><ol class=\"cards\">");
+
+    for (item, (_, page)) in content.items(track, stage).iter().zip(&stage.pages) {
+        let address = escape(&format!("{base}{}", item.path));
+        let kind = item.kind().noun();
+        let facts = pace::of_page(content, page).map_or(kind.to_owned(), |time| format!("{kind} · {time} minutes"));
+        let _ = write!(
+            out,
+            "<li class=\"standing\"><a href=\"{address}\">{}</a><p class=\"lab-facts\">{facts}</p></li>",
+            escape(&item.title)
+        );
     }
-    out + "</div></div>"
+    out + "</ol></section>"
 }
 
 /// Links to the tracks and notes that a track builds on.
@@ -189,18 +214,35 @@ fn prerequisites(content: &Content, base: &str, track: &Track) -> String {
     if links.is_empty() { String::new() } else { format!(" · builds on {}", links.join(", ")) }
 }
 
-/// The numbers of notes and labs, and the time for all pages.
+/// The number of pages, which is also the total of the learner's progress, and their time.
 fn extent(content: &Content, track: &Track) -> String {
-    let notes = track.pages().filter(|page| matches!(page, Page::Note(_))).count();
-    let labs = track.pages().filter(|page| matches!(page, Page::Lab(_))).count();
-    let [notes, labs] = [(notes, "note"), (labs, "lab")].map(|(number, noun)| count(number as u32, noun));
+    let pages = count(track.pages().count() as u32, "page");
+    let time = |track: &Track| duration(pace::of_track(content, track));
+    let short_way = track.short_way().map(|short| format!(", or <strong>{} on the short way</strong>", time(&short)));
 
-    format!("{notes}, {labs} · about {}", duration(pace::of_track(content, track)))
+    format!("{pages} · about {}{}", time(track), short_way.unwrap_or_default())
+}
+
+/// Such as `45 minutes`.
+pub fn essay_duration(content: &Content) -> String {
+    let note = Page::Note(ESSAY.trim_start_matches("notes/").to_owned());
+    pace::of_page(content, &note).map(duration).unwrap_or_default()
 }
 
 fn duration(minutes: usize) -> String {
+    let half_hours = (minutes + 15) / 30;
     match minutes {
         ..90 => format!("{} minutes", (minutes + 2) / 5 * 5),
+        90..600 if half_hours % 2 == 1 => format!("{}½ hours", half_hours / 2),
         _ => format!("{} hours", (minutes + 30) / 60),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn a_longer_time_is_rounded_more() {
+        let times = [43, 100, 185, 200, 640].map(super::duration);
+        assert_eq!(times, ["45 minutes", "1½ hours", "3 hours", "3½ hours", "11 hours"]);
     }
 }

@@ -4,6 +4,9 @@ use protocol::decisions::{Component, Target};
 
 use super::ROUND;
 
+/// The last field of an item on the short way.
+const SHORT: &str = "short";
+
 /// A track without its stages and texts.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Outline {
@@ -23,6 +26,8 @@ pub struct Item {
     pub title: String,
     /// See [`super::Stage::part`].
     pub part: Option<Component>,
+    /// Whether it is one of the first pages, which are enough for the trial. See [`super::Track::short_stages`].
+    pub is_on_short_way: bool,
 }
 
 /// What an [`Item`] leads to.
@@ -77,9 +82,10 @@ impl ItemKind<'_> {
 impl Outline {
     /// One line for the track and one for each item, with tabs between the fields.
     pub fn to_text(&self) -> String {
-        let line = |Item { id, path, title, part }: &Item| {
+        let line = |Item { id, path, title, part, is_on_short_way }: &Item| {
             let part = part.map(|part| Target::new(part).address()).unwrap_or_default();
-            format!("{id}\t{path}\t{title}\t{part}\n")
+            let way = if *is_on_short_way { SHORT } else { "" };
+            format!("{id}\t{path}\t{title}\t{part}\t{way}\n")
         };
         format!("{}\t{}\n{}", self.slug, self.title, self.items.iter().map(line).collect::<String>())
     }
@@ -93,7 +99,8 @@ pub fn read_outlines(text: &str) -> Vec<Outline> {
         match (fields.next(), fields.next(), fields.next(), all.last_mut()) {
             (Some(id), Some(path), Some(title), Some(track)) => {
                 let part = fields.next().and_then(|name| Some(Target::parse(&name)?.component));
-                track.items.push(Item { id, path, title, part });
+                let is_on_short_way = fields.next().is_some_and(|way| way == SHORT);
+                track.items.push(Item { id, path, title, part, is_on_short_way });
             }
             (Some(slug), Some(title), None, _) => all.push(Outline { slug, title, items: Vec::new() }),
             _ => {}
@@ -119,6 +126,7 @@ mod build {
         /// One for each page of the stage. A page that does not exist, which [`Content::check`] reports, has its
         /// address as its title.
         pub fn items(&self, track: &Track, stage: &Stage) -> Vec<Item> {
+            let is_on_short_way = track.stages.iter().take(track.short_stages).any(|short| short == stage);
             let item = |(_, page): &(u32, Page)| {
                 let same = |path: String| (path.clone(), path);
                 let (id, path) = match page {
@@ -128,7 +136,8 @@ mod build {
                     Page::Question(slug) => (format!("questions/{slug}"), format!("questions#{slug}")),
                     Page::Link { path, title } => (format!("{}/{}", track.slug, slugify(title)), path.clone()),
                 };
-                Item { title: self.title_of(page).unwrap_or_else(|| path.clone()), id, path, part: stage.part }
+                let title = self.title_of(page).unwrap_or_else(|| path.clone());
+                Item { id, path, title, part: stage.part, is_on_short_way }
             };
             stage.pages.iter().map(item).collect()
         }

@@ -35,8 +35,10 @@ fn seconds(block: &Block) -> usize {
     let doing = match block {
         Block::Run(run) if run.prediction.is_some() => 60,
         Block::Run(_) | Block::Quiz(_) | Block::Live(_) => 30,
-        Block::Step(step) if step.prediction.is_some() => 45,
-        Block::Step(_) => 15,
+        Block::Step(step) => {
+            let typing = if step.task.is_asked { 60 } else { 15 };
+            typing + if step.prediction.is_some() { 30 } else { 0 }
+        }
         Block::Figure(figure) => 10 * figure.captions.len(),
         Block::Scene(_) => 90,
         Block::Question { .. } => QUESTION_MINUTES * 60,

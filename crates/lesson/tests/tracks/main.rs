@@ -187,6 +187,12 @@ fn the_path_begins_with_the_essay_and_has_all_components_before_the_installation
 }
 
 #[test]
+fn the_short_way_through_the_architecture_fits_into_an_afternoon() {
+    let minutes = pace::of_track(&CONTENT, &track(PATH[0]).unwrap().short_way().unwrap());
+    assert!(minutes <= 4 * 60, "it takes {minutes} minutes");
+}
+
+#[test]
 fn an_outline_can_be_read_again() {
     let outlines: Vec<Outline> = CONTENT.tracks.iter().map(|(_, track)| CONTENT.outline(track)).collect();
     assert_eq!(read_outlines(&outlines.iter().map(Outline::to_text).collect::<String>()), outlines);

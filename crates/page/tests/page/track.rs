@@ -75,6 +75,28 @@ fn a_result_leads_to_a_note_that_is_not_done_alone_and_says_why() {
 }
 
 #[test]
+fn only_the_end_of_the_short_way_offers_the_trial() {
+    let course = real_course();
+    let items = &course.track("architecture").unwrap().items;
+    let last = items.iter().rfind(|item| item.is_on_short_way).unwrap();
+
+    with_history(&course, &records("track architecture", ""), |mut history| {
+        let offering = items.iter().filter(|item| history.onward(&item.path).unwrap().shortcut.is_some());
+        assert_eq!(Vec::from_iter(offering), [last]);
+
+        let onward = history.onward(&last.path).unwrap();
+        let shortcut = onward.shortcut.unwrap();
+        assert_eq!([shortcut.address, onward.lead.address], ["trials/architecture", "notes/kube-apiserver"]);
+
+        shortcut.following.apply(&mut history.learning);
+        assert_eq!(history.standing(last), Standing::Seen);
+    });
+
+    let passed = records("track architecture", "alone trials/architecture");
+    assert_eq!(with_history(&course, &passed, |history| history.onward(&last.path).unwrap().shortcut), None);
+}
+
+#[test]
 fn every_track_ends_with_its_trial() {
     for track in real_course().tracks {
         let last = track.items.last().unwrap();
