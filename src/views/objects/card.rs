@@ -1,7 +1,7 @@
 //! A card, and the buttons that send traffic.
 
 use super::Controls;
-use crate::link::world_link::{Known, ObjectsFacet};
+use crate::link::world_link::ObjectsFacet;
 use crate::views::rows::Rows;
 use leptos::{either::Either, prelude::*};
 use picture::objects::look::{self, Mark, Style, health_class};
@@ -96,6 +96,8 @@ pub(super) fn AnyCard(card: Memo<Card>, look: Look, controls: Controls) -> impl 
 #[component]
 fn ObjectCard(card: Memo<Card>, look: Look, controls: Controls) -> impl IntoView {
     let known = ObjectsFacet::from_context().kubernetes;
+    // The state of a pod and its card arrive separately, so the mark has to follow both.
+    let state = Memo::new(move |_| (look == Look::Row).then(|| Mark::of_card(&card.read(), &known.read())));
     let is_open = move || {
         let card = card.read();
         controls.opened.read().as_ref() == Some(&card.subject) && card.role != CardRole::Fold
@@ -111,14 +113,14 @@ fn ObjectCard(card: Memo<Card>, look: Look, controls: Controls) -> impl IntoView
             aria-expanded=move || is_open().to_string()
             on:click=move |_| controls.toggle(&card.get_untracked().subject)
         >
-            {move || heading(&card.read(), look, &known.read_untracked())}
+            {move || heading(&card.read(), look, state.get())}
             {move || facts(&card.read())}
             {move || card.with(|card| card.meter.as_ref().map(|meter| traffic(card, meter, look)))}
         </button>
     }
 }
 
-fn heading(card: &Card, look: Look, known: &Known) -> impl IntoView + use<> {
+fn heading(card: &Card, look: Look, state: Option<Mark>) -> impl IntoView + use<> {
     let (_, path, caption) = family(card);
     let kind = match look {
         Look::Row if card.role == CardRole::Fold => None,
@@ -129,7 +131,7 @@ fn heading(card: &Card, look: Look, known: &Known) -> impl IntoView + use<> {
     // Screen readers get the whole kind and name instead of the short ones.
     view! {
         <span class="visually-hidden">{format!("{},", whole_name(card))}</span>
-        {(look == Look::Row).then(|| mark(Mark::of_card(card, known)))}
+        {state.map(mark)}
         {kind.map(|kind| view! { <span class="object-kind" aria-hidden="true">{kind}</span> })}
         <span class="object-name" aria-hidden=(look != Look::Group).then_some("true")>{card.title.clone()}</span>
         {is_cluster_wide(card).then(|| view! { <span class="object-scope">"cluster-wide"</span> })}
