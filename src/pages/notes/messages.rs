@@ -25,6 +25,7 @@ pub fn Missing() -> impl IntoView {
             <h1>"There is no such page"</h1>
             <p class="summary">"There is nothing at this address. Your work is kept."</p>
             <ul class="tiles">
+                <li><a href="learn">"Learn"</a></li>
                 <li><a href="./">"Break a cluster"</a></li>
                 <li><a href="notes">"All notes"</a></li>
                 <li><a href="labs">"All labs"</a></li>

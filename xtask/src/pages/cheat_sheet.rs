@@ -80,9 +80,10 @@ impl Sheets<'_> {
              your command.</span></p><input type=\"checkbox\" id=\"print-all\"> <label for=\"print-all\">Print all \
              commands with their output, instead of the everyday ones on one page</label>{}<nav \
              aria-label=\"Subjects\"><ul>{contents}{appendix_contents}</ul></nav>{sections}<div \
-             class=\"prose\">{appendix}</div></div>{}",
+             class=\"prose\">{appendix}</div><div class=\"track-nav\">{}</div></div>{}",
             index_head(page),
             self.everyday(tool),
+            super::signpost(&format!("{}drills#{tool}", self.base), "Next", &format!("Type {tool} from memory")),
             footer(self.base),
         )
     }

@@ -4,10 +4,14 @@ use std::fmt::Write as _;
 
 use anyhow::Result;
 use lesson::html::escape;
-use lesson::site::{CHEAT_SHEETS, PAGES, Page};
+use lesson::site::{CHEAT_SHEETS, LEARN, PAGES, Page};
 use pulldown_cmark::{Event, HeadingLevel, Options, Parser, Tag, TagEnd};
 
+use super::signpost;
 use crate::{postbuild::read, sh};
+
+/// The only document for learners, which therefore leads back to the path.
+const MANUAL: &str = "docs/manual";
 
 /// The pages that show a document.
 pub fn all() -> impl Iterator<Item = &'static Page> {
@@ -30,8 +34,14 @@ pub fn page(base: &str, shown: &Page) -> Result<String> {
         let current = if page.path == shown.path { " aria-current=\"page\"" } else { "" };
         let _ = write!(list, "<li><a href=\"{base}{}\"{current}>{}</a></li>", page.path, page.title);
     }
+
+    let next = all().skip_while(|page| page.path != shown.path).nth(1);
+    let next = match next.filter(|_| shown.path != MANUAL) {
+        Some(page) => signpost(&format!("{base}{}", page.path), "Next guide", page.title),
+        None => signpost(&format!("{base}{}", LEARN.path), "Next", LEARN.document_title),
+    };
     Ok(format!(
-        "<div class=\"guide\"><div class=\"prose\">{text}</div><nav aria-label=\"Documentation\"><p \
+        "<div class=\"guide\"><div class=\"prose\">{text}<div class=\"track-nav\">{next}</div></div><nav aria-label=\"Documentation\"><p \
          class=\"nav-section\">Documentation</p><ul>{list}</ul><p class=\"nav-section\">On this page</p><ul>{contents}</ul></nav></div>"
     ))
 }

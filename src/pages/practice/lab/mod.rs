@@ -139,10 +139,15 @@ fn AfterLab(link: LabLink) -> impl IntoView {
     let explanation = link.version.read_untracked().values.fill(&link.data.read_value().explanation);
 
     let next_lab = move || {
-        let (slug, title) = catalog.lab_after(&link.slug(), progress)?;
+        let (route, direction, title) = match catalog.lab_after(&link.slug(), progress) {
+            Some((slug, title)) => (Route::Lab(slug), "Next lab", title),
+            None if router.embedded => return None,
+            None => (Route::Labs, "Next", "Choose another lab".to_owned()),
+        };
+
         Some(view! {
-            <a class="signpost next-lab" href=router.href(&Route::Lab(slug))>
-                <span class="direction">"Next lab"</span>
+            <a class="signpost next-lab" href=router.href(&route)>
+                <span class="direction">{direction}</span>
                 <span>{title}</span>
             </a>
         })
