@@ -36,7 +36,7 @@ fn sort_of(text: &str) -> Sort {
         _ => match session::from_text(text) {
             Ok(session) => Sort::Session(Box::new(session)),
             Err(reason) if reason == session::NO_SESSION => {
-                Sort::Other("it is not a progress file, a backup or a lab, and not a stored session either".to_owned())
+                Sort::Other("it is not a progress file, a backup or a lab, and not a stored cluster either".to_owned())
             }
             Err(reason) => Sort::Other(reason),
         },
@@ -105,7 +105,7 @@ impl Chosen {
         let (mut import, mut remark) = (store::get().import(), String::new());
         match self.sort {
             Sort::Other(reason) => return Err(reason),
-            _ if !store::is_lasting() => return Err("an embedded page only opens sessions".to_owned()),
+            _ if !store::is_lasting() => return Err("an embedded page only opens stored clusters".to_owned()),
             Sort::Backup => {
                 import.feed(&self.text).await;
                 for at in 1..(self.file.size() / STRETCH).ceil() as u32 {
@@ -128,7 +128,7 @@ impl Chosen {
             Sort::Session(session) => {
                 let entry = store::get().new_entry(session::name(&session), Origin::Opened);
                 import.add_session(&Draft::of(entry, Course::of(*session), None)).await;
-                remark += " Sessions are listed in Your clusters.";
+                remark += " Its clusters are in Your clusters.";
             }
         }
         let report = import.finish().await;

@@ -123,7 +123,7 @@ pub fn NotStored(reason: String) -> impl IntoView {
 
     view! {
         <section class="banner failed" role="alert" aria-label="Your work is not stored">
-            <p>{format!("The browser cannot store this session: {reason}. You may lose it when you close this tab.")}</p>
+            <p>{format!("The browser cannot store this cluster: {reason}. You may lose it when you close this tab.")}</p>
             <div class="actions">
                 <button type="button" class="button" on:click=download>"Download what is not stored"</button>
             </div>
@@ -142,7 +142,7 @@ fn SessionNotice(notice: Notice) -> impl IntoView {
     });
 
     view! {
-        <section class="banner" role="status" aria-label="About your session">
+        <section class="banner" role="status" aria-label="About your cluster">
             <p>{notice.text}</p>
             <div class="actions">
                 {offer}
@@ -160,12 +160,12 @@ fn OldSessionButtons(draft: Draft) -> impl IntoView {
     let download = move |_| paint::download(FILE, &draft.read_value().to_text());
     let bring_back = move |_| {
         if let Err(reason) = world.open_stored(draft.get_value()) {
-            world.notify(Some(Notice::plain(format!("The old session was not opened: {reason}."))));
+            world.notify(Some(Notice::plain(format!("The old cluster was not opened: {reason}."))));
         }
     };
 
     view! {
-        <button type="button" class="button" on:click=download>"Download the old session"</button>
+        <button type="button" class="button" on:click=download>"Download the old cluster"</button>
         <button type="button" class="button" on:click=bring_back>"Bring it back"</button>
     }
 }

@@ -56,7 +56,7 @@ fn ReportDialog(
             <label>"What is wrong, and what did you expect?"<textarea rows="3" bind:value=description></textarea></label>
             <label>
                 <input type="checkbox" on:change=choose_session />
-                " Add a link to my session, with everything that I typed or uploaded in it"
+                " Add a link to my cluster, with everything that I typed or uploaded in it"
             </label>
             <p class="quiet">"This is the whole report. Nothing is sent unless you send it."</p>
             <CopyField text what="report" label="The report" said=status />

@@ -56,7 +56,7 @@ pub const DRILLS: Page = page(
 pub const QUESTIONS: Page = page(
     "questions",
     "Questions with the picture",
-    "Build the diagram, trace a command, or find the part that has stopped. A simulated cluster judges your answer.",
+    "Build the diagram, follow a command, or find the part that has stopped. A simulated cluster judges your answer.",
 )
 .found_as("Test your knowledge of the Kubernetes architecture");
 pub const LABS: Page =

@@ -23,7 +23,7 @@ impl Report {
     /// The report as Markdown.
     pub fn text(&self) -> String {
         let mut text = format!("{}\n\n- Kubarium: {}\n- Page: /{}\n", self.description.trim(), self.version, self.page);
-        for (label, value) in [("Message", &self.quote), ("Panic", &self.panic), ("Session", &self.session_link)] {
+        for (label, value) in [("Message", &self.quote), ("Panic", &self.panic), ("Cluster", &self.session_link)] {
             if let Some(value) = value {
                 text.extend(["- ", label, ": ", value, "\n"]);
             }
@@ -49,7 +49,7 @@ mod tests {
         assert_eq!(report.text(), "- Kubarium: 1.0\n- Page: /etcd\n");
 
         let report = Report { description: "A typo.".into(), session_link: Some("link".into()), ..report };
-        assert_eq!(report.text(), "A typo.\n\n- Kubarium: 1.0\n- Page: /etcd\n- Session: link\n");
+        assert_eq!(report.text(), "A typo.\n\n- Kubarium: 1.0\n- Page: /etcd\n- Cluster: link\n");
     }
 
     #[test]

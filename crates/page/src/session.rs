@@ -21,7 +21,7 @@ pub const LINK_BYTES: usize = 48_000;
 /// The largest file of a session, with room for line breaks.
 pub const FILE_BYTES: usize = SESSION_LIMITS.bytes / 2 * 3;
 /// Why a text that is not even in base64 is refused.
-pub const NO_SESSION: &str = "it is not a stored session at all";
+pub const NO_SESSION: &str = "it is not a stored cluster at all";
 
 /// Postcard's encoding of stored data.
 pub fn encode(value: &impl serde::Serialize) -> Vec<u8> {
@@ -36,7 +36,7 @@ pub fn encode(value: &impl serde::Serialize) -> Vec<u8> {
 pub fn to_link(session: &Session) -> Result<String, String> {
     let text = URL_SAFE_NO_PAD.encode(encode(&crate::kept::without_content(session.clone())));
     if text.len() > LINK_BYTES {
-        return Err(format!("this session is too long for one ({} kB)", text.len() / 1000));
+        return Err(format!("this cluster is too large for one ({} kB)", text.len() / 1000));
     }
     Ok(format!("{LINK}{text}"))
 }
@@ -318,7 +318,7 @@ mod tests {
         for after in [".", ").", ",", "%3E", "%22;", "%E3%80%82"] {
             assert_eq!(from_link(&format!("{}{after}", &link[LINK.len()..])).as_ref(), Ok(record.session()), "{after}");
         }
-        check_not("%20", from_link, "not a stored session");
+        check_not("%20", from_link, "not a stored cluster");
         check_not("AAAA", from_link, "another version");
         record.add(submit(6, &"x".repeat(LINK_BYTES)));
         assert!(to_link(record.session()).is_err_and(|reason| reason.contains("too long")));
@@ -335,7 +335,7 @@ mod tests {
 
     #[test]
     fn invalid_sessions_are_rejected_with_a_reason() {
-        check_refused("{\"not\": \"base64\"}", "not a stored session");
+        check_refused("{\"not\": \"base64\"}", "not a stored cluster");
         check_refused(&STANDARD.encode([0xff; 40]), "another version");
         let cut = protocol::encode(&Session::fresh(1, Setup::default())).expect("plain data can be written");
         check_refused(&STANDARD.encode(&cut[..3]), "cut short");

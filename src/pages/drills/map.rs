@@ -104,7 +104,7 @@ fn ToolMap(tool: &'static str, drills: Arc<Drills>, record: Arc<Record>) -> impl
 
     view! {
         <div class="drill-top drill-legend">
-            <h2>{format!("Your map of {tool}")}</h2>
+            <h2>{format!("All drills for {tool}")}</h2>
             <p class="drill-chips">{legend}<span class="is-core" data-state="new">"everyday"</span></p>
         </div>
         <div class="drill-map">{decks}</div>

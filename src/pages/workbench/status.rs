@@ -41,7 +41,7 @@ pub fn Starting() -> impl IntoView {
     });
     let activity = move || match world.inputs().is_empty() && world.prepared_for().is_some() {
         true => "Preparing the cluster… ",
-        false => "Restoring your session… ",
+        false => "Restoring your cluster… ",
     };
 
     view! {

@@ -426,6 +426,7 @@ impl Sheet {
             let follow = el("button", "follow")
                 .with("type", "button")
                 .with("aria-label", &format!("Follow: {quoted}{dots}"))
+                .with("title", "Follow this command through the components")
                 .text("Follow");
             self.buttons.extend(follow.add_to(&slot).map(|button| (button, Action::Follow(command.clone()))));
         }

@@ -179,7 +179,7 @@ impl Hub {
             self.world.taken_over().await;
         }
         if !self.world.has_room_for(&input) {
-            return Err(format!("the session would be larger than {} MiB", SESSION_LIMITS.bytes >> 20));
+            return Err(format!("the stored cluster would be larger than {} MiB", SESSION_LIMITS.bytes >> 20));
         }
         let Some(FileNews::Stored { refusal }) = self.request(|_| ToWorld::Input(input)).await else {
             return Err("the cluster is not ready".to_owned());

@@ -88,7 +88,7 @@ pub fn offer(hub: Hub, all: Vec<Wanted>) -> Option<impl IntoView> {
 pub fn Addresses(hub: Hub) -> impl IntoView {
     let row = move |Address { wanted, is_fetched }: Address| {
         let state = match (is_fetched, wanted.is_built_in) {
-            (true, _) => "Stored with this session",
+            (true, _) => "Stored with this cluster",
             (false, true) => "Built-in adaptation",
             (false, false) => "Not built in",
         };

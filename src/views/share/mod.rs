@@ -34,7 +34,7 @@ pub fn ShareButton() -> impl IntoView {
             type="button"
             class="icon-button new-cluster shares"
             aria-label="Share"
-            title="Share: this session as a link or a file"
+            title="Share this cluster as a link or a file"
             on:click=move |_| dialogs.open(SiteDialog::Share)
         >
             <svg viewBox="0 0 20 20" width="16" height="16" aria-hidden="true">
@@ -65,7 +65,7 @@ fn ShareDialog() -> impl IntoView {
     let link = match session::to_link(&linked_session(world, &viewpoint)) {
         Ok(fragment) => Either::Left(view! { <Link viewpoint fragment said /> }),
         Err(reason) => Either::Right(view! {
-            <p>{format!("There is no link: {reason}. You can still share the session as a file.")}</p>
+            <p>{format!("There is no link: {reason}. You can still share the cluster as a file.")}</p>
         }),
     };
 
@@ -83,15 +83,15 @@ fn ShareDialog() -> impl IntoView {
 
     view! {
         <Dialog class="search share" attr:aria-labelledby="share" on_close=move || dialogs.close()>
-            <h2 id="share">"Share this session"</h2>
+            <h2 id="share">"Share this cluster"</h2>
             <p class="quiet">
-                "A session contains a random seed and everything that you typed and did. Anyone who opens it replays \
+                "The link and the file contain everything that you typed and did. Anyone who opens them replays \
                 your inputs, and gets exactly this cluster. After an update of the site, the results can differ: to \
                 keep your files and objects, export them in Your clusters."
             </p>
             <Show when=move || world.is_cut()>
                 <p role="alert">
-                    "This session has reached its limit, so your latest inputs are missing from the link and the file."
+                    "This cluster cannot store any more inputs, so your latest ones are missing from the link and the file."
                 </p>
             </Show>
             {link}
@@ -141,7 +141,7 @@ fn Link(viewpoint: Viewpoint, fragment: String, said: RwSignal<String>) -> impl 
     });
 
     view! {
-        {move || view! { <CopyField text=link.get() what="link" label="Link to this session" said /> }}
+        {move || view! { <CopyField text=link.get() what="link" label="Link to this cluster" said /> }}
         <p class="quiet">{explanation}</p>
         <label class="share-choice">
             <input type="checkbox" bind:checked=is_presented />
@@ -168,12 +168,12 @@ fn PutAside(
     let draft = StoredValue::new_local(draft);
     let bring_back = move |_| match world.open_stored(draft.get_value()) {
         Ok(()) => dialogs.close(),
-        Err(reason) => said.set(format!("The session could not be opened: {reason}.")),
+        Err(reason) => said.set(format!("The cluster could not be opened: {reason}.")),
     };
     let download = move |_| paint::download(FILE, &draft.read_value().to_text());
 
     view! {
-        <h3>"The session that was put aside"</h3>
+        <h3>"The cluster that was put aside"</h3>
         <p class="quiet">{size}</p>
         <div class="actions">
             <button type="button" class="button" on:click=bring_back>"Bring it back"</button>

@@ -92,7 +92,7 @@ fn Follow(story: Story, map_place: NodeRef<html::Div>) -> impl IntoView {
                     hidden=world.playback.is_presented
                     on:click=trace
                 >
-                    "Trace"
+                    "List all messages"
                 </button>
             </PlayerBar>
         </Seat>

@@ -95,8 +95,8 @@ fn Bar() -> impl IntoView {
             <button
                 type="button"
                 class="icon-button"
-                aria-label="Step"
-                title="Step to the next message"
+                aria-label="Next message"
+                title="Go on to the next message"
                 hidden=move || !is_paused.get()
                 on:click=move |_| world.clock(ClockControl::Step)
             >

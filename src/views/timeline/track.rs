@@ -137,7 +137,7 @@ pub fn Track(report: Memo<Timeline>) -> impl IntoView {
                 hidden=move || command.get().is_none()
                 on:click=move |_| follow()
             >
-                "Follow"
+                "Follow this command"
             </button>
             <button
                 type="button"

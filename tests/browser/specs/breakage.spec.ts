@@ -53,7 +53,7 @@ test('a first visit has traffic, which does not count as work', async ({ site, p
   await expect(page.getByRole('group', { name: 'Timeline' })).toContainText('answered requests', SLOW);
   // A cluster with work would come along.
   await site.open('playground');
-  await expect(site.cluster).toHaveText(/Yours: Kubernetes$/);
+  await expect(site.cluster).toHaveText(/Cluster: Kubernetes$/);
 });
 
 test('the next page gets a cluster that works', async ({ site, page }) => {

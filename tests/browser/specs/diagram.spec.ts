@@ -101,7 +101,7 @@ test('a link leads to a step of a followed command, with the whole page for diag
   }
   await expect(story).toContainText(caption);
   await choose(page, 'Clusters', 'Share');
-  const link = await page.getByRole('textbox', { name: 'Link to this session' }).inputValue();
+  const link = await page.getByRole('textbox', { name: 'Link to this cluster' }).inputValue();
 
   const room = await context.newPage();
   await room.setViewportSize({ width: 1920, height: 1080 });

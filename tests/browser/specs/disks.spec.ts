@@ -38,7 +38,7 @@ test('after a deployment, a long session starts from its disks and says so', asy
   await deploy(page);
   for (let visit = 0; visit < 2; visit++) {
     await site.open();
-    await expect(page.getByRole('status', { name: 'About your session' })).toContainText('started from their disks');
+    await expect(page.getByRole('status', { name: 'About your cluster' })).toContainText('started from their disks');
     await expect(site.log).toContainText('> notes.txt');
   }
   expect(await site.outputOf('cat notes.txt')).toEqual(['my-42']);

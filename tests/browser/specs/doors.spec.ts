@@ -58,7 +58,7 @@ test('a note opens its view and its cluster, and your work is there when you ret
   await (await site.sidebar()).getByRole('link', { name: 'Jobs and CronJobs', exact: true }).click();
   await expect(page.getByRole('tab', { name: 'Objects', selected: true })).toBeVisible();
   await expect(page.getByRole('tabpanel', { name: 'Objects' })).toContainText('kube-system');
-  await expect(site.cluster).toContainText('Yours: Jobs and CronJobs');
+  await expect(site.cluster).toContainText('Cluster: Jobs and CronJobs');
   await page.goBack();
   await expect(site.cluster).toContainText('Quorum and Raft');
   await expect(site.log).toContainText('member list');
@@ -79,7 +79,7 @@ test('the Playground shows the application of the manifest in its editor, also d
   await button(page, 'Start the lab').click();
   await site.answers();
   await door(page, 'Playground').click();
-  await expect(site.cluster).toContainText('Yours: Kubernetes');
+  await expect(site.cluster).toContainText('Cluster: Kubernetes');
   await button(page, 'Apply').click();
   await expect(site.log).toContainText('service/cache created');
   await expect(page.getByRole('tabpanel', { name: 'Objects' })).toContainText('shop');

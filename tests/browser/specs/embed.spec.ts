@@ -101,7 +101,7 @@ test('one file shows every page, in the world and the look its address asks for'
 
 test('a world that cannot be is refused in words', async ({ page, baseURL, site: _ }) => {
   const frame = await embed(page, baseURL, 'embed.htm?world=kubernetes&workers=1000');
-  await expect(frame.getByRole('status', { name: 'About your session' })).toContainText('1 to 100 workers, not 1000');
+  await expect(frame.getByRole('status', { name: 'About your cluster' })).toContainText('1 to 100 workers, not 1000');
 });
 
 test('a remote steps through a story in a frame, and then reaches the page around it', async ({ page, baseURL, site: _ }) => {

@@ -155,6 +155,6 @@ test('a report quotes its tip, and has the session only if you agree', async ({ 
   await dialog.getByRole('textbox', { name: /^What is wrong/ }).fill('It is unclear.');
   await expect(report).toHaveValue(/^It is unclear[^]*Page: \/etcd\n- Message: .*--prefix.*\n$/);
   await dialog.getByRole('checkbox').check();
-  await expect(report).toHaveValue(/Session: http/);
+  await expect(report).toHaveValue(/Cluster: http/);
   expect(await violations(page, 'dialog')).toEqual([]);
 });

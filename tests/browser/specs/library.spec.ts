@@ -6,7 +6,7 @@ import { gunzipSync, gzipSync } from 'node:zlib';
 import type { Page } from '@playwright/test';
 
 const dialog = (page: Page) => page.getByRole('dialog', { name: 'Your clusters' });
-const about = (page: Page) => page.getByRole('status', { name: 'About your session' });
+const about = (page: Page) => page.getByRole('status', { name: 'About your cluster' });
 const elsewhere = (page: Page) => page.getByRole('status', { name: 'Open in another tab' });
 const file = (text: string | Buffer) => ({ name: 'x.txt', mimeType: 'text/plain', buffer: Buffer.from(text) });
 const putting = (value: string) => [`etcdctl put mine ${value}`];
@@ -330,7 +330,7 @@ test('a link that takes too long is canceled, and is never stored', async ({ sit
   await site.outputOf('etcdctl put mine own');
   for (const leave of [() => button(page, 'Cancel').click(), () => page.goto(ETCD)]) {
     await page.evaluate((hash) => (location.hash = hash), sessionLink(WORLDS.etcd, [], 1000 * HOUR));
-    await expect(page.getByText('Restoring your session')).toBeVisible();
+    await expect(page.getByText('Restoring your cluster')).toBeVisible();
     await leave();
     await expect(site.log).toContainText('put mine own');
   }

@@ -7,7 +7,7 @@ const consoleHeight = async (page: Page) => (await page.locator('.pane-console')
 
 async function sharedLink(page: Page): Promise<string> {
   await choose(page, 'Clusters', 'Share');
-  const link = await page.getByRole('textbox', { name: 'Link to this session' }).inputValue();
+  const link = await page.getByRole('textbox', { name: 'Link to this cluster' }).inputValue();
   await page.keyboard.press('Escape');
   return link;
 }
@@ -93,7 +93,7 @@ test('a link restores the layout, the inside, its step and the pause', async ({ 
   await expect(inside.locator('.player-caption')).toHaveText(caption);
   await expect(button(room, 'Play')).toBeVisible();
   await expect(room.getByRole('group', { name: 'Stories' })).toBeVisible();
-  await expect(room.getByText('Another session was opened')).toBeHidden();
+  await expect(room.getByText('Another cluster was opened')).toBeHidden();
 
   await inside.getByRole('button', { name: 'Present' }).click();
   await expect(button(room, 'Leave the presentation')).toBeVisible();

@@ -103,6 +103,6 @@ test('a name that no question has leads to the list, and a damaged file to a sec
   await button(page, 'Try again').click();
 
   await expect(page.getByRole('alert')).toHaveText('There is no question with the name “nothing”.');
-  await expect(page.getByRole('heading', { level: 2 })).toHaveText(['Build it', 'Trace it', 'Find it']);
+  await expect(page.getByRole('heading', { level: 2 })).toHaveText(['Build it', 'Follow it', 'Find it']);
   expect(await violations(page)).toEqual([]);
 });

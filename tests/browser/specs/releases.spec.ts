@@ -12,7 +12,7 @@ for (const name of NAMES) {
   test(`a link of an earlier release opens: ${name}`, async ({ site, page }) => {
     const { fragment, see, seen } = JSON.parse(readFileSync(join(FOLDER, name), 'utf8'));
     await site.open(fragment);
-    await expect(page.getByRole('status', { name: 'About your session' })).toContainText('Another session was opened');
+    await expect(page.getByRole('status', { name: 'About your cluster' })).toContainText('Another cluster was opened');
     // A long session takes minutes to replay on a busy machine.
     await expect(site.input).toBeEditable({ timeout: 240_000 });
     await site.answers();
@@ -24,7 +24,7 @@ test('a link of a later format, and one cut short, leave the session alone and c
   await site.ready();
   await site.outputOf('etcdctl put mine kept');
   const { fragment } = JSON.parse(readFileSync(join(FOLDER, 'leases.json'), 'utf8'));
-  const about = page.getByRole('status', { name: 'About your session' });
+  const about = page.getByRole('status', { name: 'About your cluster' });
   for (const [bad, words] of [
     [`#s=Y${fragment.slice(4)}`, 'another version'],
     [fragment.slice(0, -40), 'cut short'],

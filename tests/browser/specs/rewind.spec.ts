@@ -16,7 +16,7 @@ test('the cluster goes back by keys alone, stands still, and takes another turn'
   expect(await violations(page, '.timeline')).toEqual([]);
   await tabTo(page, 'Continue from here');
   await page.keyboard.press('Enter');
-  await expect(button(page, 'Step')).toBeVisible();
+  await expect(button(page, 'Next message')).toBeVisible();
   await expect(site.log).toContainText('color red');
   await expect(site.log).not.toContainText('color blue');
   expect(await site.outputOf('etcdctl get color --print-value-only')).toEqual(['red']);

@@ -30,7 +30,7 @@ test('a stored session that is none is refused in words, and the cluster starts'
       // The page stores its session when it is closed. This listener overwrites it afterwards.
       await page.evaluate((text) => addEventListener('pagehide', () => localStorage.setItem('kubarium.session', text)), stored);
       await page.reload();
-      await expect(page.getByRole('status').filter({ hasText: /session could not be read/ })).toBeVisible();
+      await expect(page.getByRole('status').filter({ hasText: /cluster could not be read/ })).toBeVisible();
       await site.answers();
       await site.leader();
       expect(await site.outputOf('etcdctl put after damage')).toEqual(['OK']);

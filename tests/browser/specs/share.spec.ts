@@ -2,12 +2,12 @@
 import { button, choose, expect, test, violations } from '../support/site';
 import type { Page } from '@playwright/test';
 
-const dialog = (page: Page) => page.getByRole('dialog', { name: 'Share this session' });
-const about = (page: Page) => page.getByRole('status', { name: 'About your session' });
+const dialog = (page: Page) => page.getByRole('dialog', { name: 'Share this cluster' });
+const about = (page: Page) => page.getByRole('status', { name: 'About your cluster' });
 
 async function link(page: Page): Promise<string> {
   await choose(page, 'Clusters', 'Share');
-  const text = await dialog(page).getByRole('textbox', { name: 'Link to this session' }).inputValue();
+  const text = await dialog(page).getByRole('textbox', { name: 'Link to this cluster' }).inputValue();
   await page.keyboard.press('Escape');
   await expect(dialog(page)).toBeHidden();
   return text;
@@ -59,7 +59,7 @@ test('a link that is no session is refused in words, and nothing changes', async
   await site.ready();
   await site.outputOf('etcdctl put mine kept');
   for (const [fragment, words] of [
-    ['#s=%20', 'not a stored session'],
+    ['#s=%20', 'not a stored cluster'],
     ['#s=AAAA', 'another version'],
     [`#s=${'A'.repeat(100_000)}`, 'longer than'],
   ]) {
@@ -78,7 +78,7 @@ test('a session goes out as a file and comes back', async ({ site, page }) => {
   const file = await (await download).path();
   const chooser = page.getByLabel('Open a file');
   await chooser.setInputFiles({ name: 'x.txt', mimeType: 'text/plain', buffer: Buffer.from('no session') });
-  await expect(dialog(page).getByRole('status')).toContainText('not a stored session');
+  await expect(dialog(page).getByRole('status')).toContainText('not a stored cluster');
   await chooser.setInputFiles(file);
   await expect(dialog(page)).toBeHidden();
   await site.answers();

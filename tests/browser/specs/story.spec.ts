@@ -25,7 +25,7 @@ test('a command is followed as a waterfall, code of a note runs, and every compo
   await site.leader();
   await site.outputOf('etcdctl put greeting "Hello, etcd"');
   await page.getByRole('button', { name: /^Follow: .*put greeting/ }).first().click();
-  await page.getByRole('region', { name: /^Follow / }).getByRole('button', { name: 'Trace' }).click();
+  await page.getByRole('region', { name: /^Follow / }).getByRole('button', { name: 'List all messages' }).click();
   const waterfall = page.getByRole('region', { name: /^Trace of/ });
   await expect(waterfall).toBeVisible();
   for (const name of MEMBERS) await expect(waterfall).toContainText(name);
@@ -86,13 +86,13 @@ test('time can be paused, stepped and played', async ({ site, page }) => {
   await site.ready();
   await site.leader();
   await page.getByRole('button', { name: 'Pause time' }).click();
-  await page.getByRole('button', { name: 'Step', exact: true }).click();
+  await page.getByRole('button', { name: 'Next message', exact: true }).click();
   await site.run('etcdctl put while paused');
   const play = page.getByRole('button', { name: 'Play', exact: true });
   await expect(play).toBeVisible();
   const before = await site.log.innerText();
-  await page.getByRole('button', { name: 'Step', exact: true }).click();
-  await page.getByRole('button', { name: 'Step', exact: true }).click();
+  await page.getByRole('button', { name: 'Next message', exact: true }).click();
+  await page.getByRole('button', { name: 'Next message', exact: true }).click();
   expect(before).not.toMatch(/^OK$/m);
   await play.click();
   await expect.poll(() => site.log.innerText()).toMatch(/^OK$/m);

@@ -39,7 +39,7 @@ test('another cluster is begun by keys alone, and the old one can be downloaded'
   expect(await site.outputOf('etcdctl get mine')).toEqual([]);
 
   const download = page.waitForEvent('download');
-  await button(page, 'Download the old session').click();
+  await button(page, 'Download the old cluster').click();
   expect((await download).suggestedFilename()).toBe('kubarium-session.txt');
 });
 

@@ -15,10 +15,9 @@ pub(super) const STORE_NOT_LOADED: &str = "the code for storing it could not be 
 pub(super) fn cluster_name(entry: &Entry, lab: Option<&str>) -> String {
     let owner = match lab.map(slot_of_exercise) {
         _ if entry.origin == Origin::Opened => "Shared: ",
-        None => "Yours: ",
         Some(Slot::Lab) => "Lab: ",
         // Their names say what they are.
-        Some(_) => "",
+        _ => "",
     };
     [owner, &entry.name].concat()
 }
@@ -31,8 +30,8 @@ pub fn failure(during: Stage) -> (&'static str, &'static str) {
             "What you typed is kept. Start again to replay it and bring the cluster back to where it was.",
         ),
         Stage::Replaying => (
-            "The cluster stopped while your session was replayed",
-            "What you typed is kept. If it stops at the same place again, start fresh: the old session stays stored.",
+            "The cluster stopped while your commands were replayed",
+            "What you typed is kept. If it stops at the same place again, start fresh: the old cluster stays stored.",
         ),
         Stage::Loading => (
             "The cluster could not be started",
@@ -80,7 +79,7 @@ pub(super) fn brought_back() -> Notice {
 }
 
 pub(super) fn opened(is_put_aside: bool) -> Notice {
-    with_aside("Another session was opened.", is_put_aside.then_some("Your previous one was put aside."))
+    with_aside("Another cluster was opened.", is_put_aside.then_some("Your previous one was put aside."))
 }
 
 pub(super) fn went_back(has_later_inputs: bool) -> Notice {
@@ -91,17 +90,15 @@ pub(super) fn went_back(has_later_inputs: bool) -> Notice {
 }
 
 pub(super) fn damaged(Unreadable { text, reason }: Unreadable) -> Notice {
-    with_file(format!("The stored session could not be read: {reason}. It is kept in Your clusters."), &text)
+    with_file(format!("The stored cluster could not be read: {reason}. It is kept in Your clusters."), &text)
 }
 
 pub(super) fn unread(reason: &str) -> Notice {
-    Notice::plain(format!(
-        "The stored session could not be read: {reason}. It is unchanged, and this cluster starts again."
-    ))
+    Notice::plain(format!("The stored cluster could not be read: {reason}. It is unchanged, and a new one starts."))
 }
 
 pub(super) fn bad_link(reason: &str, file: &str) -> Notice {
-    with_file(format!("The session was not opened: {reason}."), file)
+    with_file(format!("The cluster was not opened: {reason}."), file)
 }
 
 pub(super) fn lab_refused(reason: &str, file: &str) -> Notice {
@@ -109,7 +106,7 @@ pub(super) fn lab_refused(reason: &str, file: &str) -> Notice {
 }
 
 pub(super) fn session_refused(reason: &str, file: &str) -> Notice {
-    with_file(format!("The stored session could not be replayed: {reason}. A fresh cluster was started."), file)
+    with_file(format!("The stored cluster could not be replayed: {reason}. A fresh cluster was started."), file)
 }
 
 pub(super) fn copied() -> Notice {
@@ -119,7 +116,7 @@ pub(super) fn copied() -> Notice {
 }
 
 pub(super) fn limit_reached() -> Notice {
-    Notice::plain("This session has reached its limit. You can go on, but later inputs are not stored or shared.")
+    Notice::plain("This cluster cannot store any more inputs. You can go on, but what you do is not stored or shared.")
 }
 
 pub(super) fn disks_too_large() -> Notice {
@@ -132,18 +129,18 @@ pub(super) fn disks_too_large() -> Notice {
 
 fn from_disks(reason: BootReason, is_complete: bool) -> String {
     let cause = match reason {
-        BootReason::ReplayFailed => "The replay of this session failed",
+        BootReason::ReplayFailed => "The replay of your commands failed",
         BootReason::OtherWork => "The site was updated, and a replay no longer gives the same files and objects",
-        BootReason::LongReplay => "The site was updated, and replaying this session would take too long",
+        BootReason::LongReplay => "The site was updated, and replaying your commands would take too long",
         BootReason::OtherRelease => "The site now simulates another release",
-        BootReason::DamagedLog => "The stored inputs of this session are damaged",
+        BootReason::DamagedLog => "The stored inputs of this cluster are damaged",
     };
     let gap = if is_complete { "" } else { " The work of the latest commands may be missing." };
 
     format!(
         "{cause}, so the machines started from their disks, as after a power cut. Files and objects are kept, but \
         running commands and shell variables are gone. Unlike on real machines, so are the logs of containers.{gap} \
-        The earlier session is in Your clusters."
+        The earlier cluster is in Your clusters."
     )
 }
 
@@ -169,7 +166,7 @@ pub(super) fn caveat(shown: Option<Notice>, caveat: &Caveat) -> Notice {
         }
     };
 
-    let shown = shown.unwrap_or_else(|| Notice::plain("Your session was replayed."));
+    let shown = shown.unwrap_or_else(|| Notice::plain("Your commands were replayed."));
     if shown.text.ends_with(&text) {
         return shown;
     }
@@ -186,12 +183,12 @@ fn consequence(failure: Failure) -> &'static str {
 }
 
 pub(super) fn recovering(failure: Failure) -> Notice {
-    Notice::plain(format!("One of your inputs {}. Your session is being replayed to find it.", consequence(failure)))
+    Notice::plain(format!("One of your inputs {}. Your inputs are being replayed to find it.", consequence(failure)))
 }
 
 pub(super) fn recovered(omitted: &Input, failure: Failure) -> Notice {
     Notice::plain(format!(
-        "{} {}. Your session was opened again without it.",
+        "{} {}. Your cluster was opened again without it.",
         input_name(omitted),
         consequence(failure)
     ))

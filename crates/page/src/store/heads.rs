@@ -107,7 +107,7 @@ pub fn move_in(store: &Store<impl Browser>) -> Option<Unreadable> {
     let mut damaged = None;
     for (key, was_open) in OLD {
         let Some(text) = store.browser.get(key) else { continue };
-        let entry = store.new_entry("A session that cannot be read".to_owned(), Origin::Own);
+        let entry = store.new_entry("A cluster that cannot be read".to_owned(), Origin::Own);
         let mut draft = Draft::of_text(entry, &text, None);
         match &draft.course {
             Err(unreadable) if was_open => damaged = Some(unreadable.clone()),

@@ -186,7 +186,7 @@ fn a_failed_replay_falls_back_to_the_disks_and_a_failed_start_to_the_log() {
 
         assert_has_work(&tab);
         assert_eq!(tab.core().session().first_disks().is_some(), starts_from_disks);
-        assert_eq!(tab.notice().starts_with("The replay of this session failed"), starts_from_disks);
+        assert_eq!(tab.notice().starts_with("The replay of your commands failed"), starts_from_disks);
     }
 }
 

@@ -36,7 +36,7 @@ fn a_first_page_starts_the_world_that_it_is_about() {
         let browser = Browser::start();
         let tab = browser.load(route, need);
         assert_eq!(tab.core().setup(), setup);
-        assert_eq!(tab.core().name(), format!("Yours: {name}"));
+        assert_eq!(tab.core().name(), name);
 
         tab.close();
         assert!(browser.profile.values.borrow().is_empty(), "looking stores nothing");

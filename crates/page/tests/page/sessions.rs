@@ -34,7 +34,7 @@ fn going_back_pauses_and_keeps_one_copy_with_the_later_inputs() {
 
     tab.act(|core| core.open_stored(core.aside().cloned().expect("there is a copy"))).expect("it is valid");
     tab.settle();
-    assert_eq!(tab.core().name(), "Yours: Three etcd members (before you went back)");
+    assert_eq!(tab.core().name(), "Three etcd members (before you went back)");
     assert_eq!(tab.lines().len(), 3);
     assert_eq!(tab.notice(), "");
 
@@ -74,7 +74,7 @@ fn a_new_cluster_offers_the_old_one_until_that_is_deleted() {
     assert_eq!(offer(&tab), Some(Offer::Aside));
     tab.act(|core| core.renamed(&core.entry().id.clone(), "new".into()));
     tab.act(|core| core.renamed(&old, "old".into()));
-    assert_eq!(tab.core().name(), "Yours: new");
+    assert_eq!(tab.core().name(), "new");
 
     tab.act(|core| core.deleted(&old));
     assert!(tab.core().aside().is_none());
@@ -146,7 +146,8 @@ fn a_replay_names_the_commands_with_other_results() {
         state: CommandState::Ended { code: 0, at: 1, digest: 0 },
         started_at: 0,
     };
-    let first = "Your session was replayed. In this version of the site, the command \"date\" has a different result.";
+    let first =
+        "Your commands were replayed. In this version of the site, the command \"date\" has a different result.";
     for (count, expected) in [
         (0, String::new()),
         (1, first.to_owned()),

@@ -11,7 +11,7 @@ use protocol::{Part, Program};
 pub fn kind(kind: Kind) -> &'static str {
     match kind {
         Kind::Build => "Build it",
-        Kind::Trace => "Trace it",
+        Kind::Trace => "Follow it",
         Kind::Find => "Find it",
     }
 }

@@ -126,7 +126,7 @@ const FORMAT: [(&str, &str); 10] = [
     ("Solution", "`sh` blocks for the console, and `press` blocks with lines such as `Restart etcd-1`."),
     ("Explanation", "Optional. Why the solution works; shown when the lab is solved."),
     ("Also right, Wrong", "Optional. One `sh` block for each solution that the check has to accept or reject."),
-    ("Values", "With `values: port=80..89` in the header, each session draws another number for `{{port}}`."),
+    ("Values", "With `values: port=80..89` in the header, each start draws another number for `{{port}}`."),
 ];
 
 /// A folded summary of the format.

@@ -22,7 +22,7 @@ pub fn Transfer() -> impl IntoView {
         spawn_local(async move {
             status.try_set(match async { chosen.await?.open(*world).await }.await {
                 Ok(Some(report)) => report,
-                Ok(None) => "The file has a session, which is now your open cluster.".to_owned(),
+                Ok(None) => "The file has a cluster, which is now open.".to_owned(),
                 Err(reason) => format!("This file was not imported: {reason}."),
             });
         });

@@ -58,16 +58,16 @@ pub fn WaterfallPane() -> impl IntoView {
     let content = move || match world.followed.get() {
         Followed::Found(waterfall) => Either::Left(view! { <Lazy view=move || lazy_tree(waterfall.clone()) /> }),
         Followed::Forgotten => {
-            remark("Only the latest traces are kept, and this one is gone. Run the command again to follow it.")
+            remark("Only the messages of the latest commands are kept. Run this one again to follow it.")
         }
-        Followed::Nothing | Followed::Asked(_) => remark("Collecting the steps…"),
+        Followed::Nothing | Followed::Asked(_) => remark("Collecting the messages…"),
     };
 
     view! {
         <Show when=is_open>
             <section class="waterfall" aria-label=move || format!("Trace of {}", command()) on:keydown=key>
                 <div class="waterfall-head">
-                    <h3>"Trace of " <code>{command}</code></h3>
+                    <h3>"Messages caused by " <code>{command}</code></h3>
                     <button type="button" class="button small" node_ref=back on:click=move |_| close()>
                         "Back to the output"
                     </button>
@@ -89,7 +89,7 @@ fn Tree(waterfall: Waterfall) -> impl IntoView {
     let layout: Layout = expect_context();
     let rows = rows(&waterfall);
     let whole = rows.iter().map(|row| row.start + row.took).max().unwrap_or(0);
-    let summary = format!("{} steps in {}", waterfall.spans.len(), duration(whole));
+    let summary = format!("{} actions in {}", waterfall.spans.len(), duration(whole));
     let (omitted, command) = (waterfall.omitted, waterfall.command);
     let all: Vec<(WaterfallSpan, Row)> = waterfall.spans.into_iter().zip(rows).collect();
     let count = all.len();
@@ -133,7 +133,7 @@ fn Tree(waterfall: Waterfall) -> impl IntoView {
     };
     view! {
         <div class="waterfall-scroll" tabindex="0" role="group" aria-label="Steps">
-            <button type="button" class="button small" on:click=replay>"▶ Follow it step by step"</button>
+            <button type="button" class="button small" on:click=replay>"▶ Follow it in the picture"</button>
             <table>
                 <caption>
                     {summary}
