@@ -1,6 +1,7 @@
-//! Fetches what the site knows about the content.
+//! Fetches what the site knows about the content, and tells when the progress in it changes.
 
 use crate::base::{fetch, router::Router};
+use crate::link::store;
 use leptos::prelude::*;
 use page::track::Course;
 use std::sync::Arc;
@@ -14,4 +15,11 @@ pub fn use_course() -> LocalResource<Option<Arc<Course>>> {
         let syllabus = fetch::text(&router.asset("content/today.txt")).await.ok()?;
         Course::read(&tracks, &syllabus).map(Arc::new)
     })
+}
+
+/// Notifies its readers when another tab or an import may have changed the learner's progress.
+pub fn use_progress_changes() -> Trigger {
+    let changes = Trigger::new();
+    store::watch(move || changes.notify());
+    changes
 }

@@ -1,6 +1,6 @@
 //! The card with which a returning visitor continues, on the front page and the indexes.
 
-use super::course::use_course;
+use super::course::{use_course, use_progress_changes};
 use super::links::{Link, Signpost, Suggestions};
 use crate::base::{
     dom,
@@ -21,8 +21,10 @@ pub fn ResumeCard(place: Place) -> impl IntoView {
     let router: Router = expect_context();
     let progress: Progress = expect_context();
     let course = use_course();
+    let changes = use_progress_changes();
 
     move || {
+        changes.track();
         let course = course.get()??;
         let history = History::read(store::get(), &course);
         let round = Round::resume(progress.round.get_untracked(), &history, dom::today());

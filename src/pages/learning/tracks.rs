@@ -1,6 +1,6 @@
 //! The learner's progress on Learn and on the page of a track (`xtask/src/pages/tracks.rs`).
 
-use super::course::use_course;
+use super::course::{use_course, use_progress_changes};
 use super::links::{Signpost, record};
 use crate::base::{
     dom,
@@ -20,12 +20,14 @@ use wasm_bindgen::JsCast;
 #[component]
 pub fn TrackIslands(text: Text) -> impl IntoView {
     let course = use_course();
+    let changes = use_progress_changes();
     let map = text.islands(|island| matches!(island, Island::Mastery).then_some(()));
     let essay = text.islands(|island| matches!(island, Island::EssayCard).then_some(()));
     let cards = text.islands(|island| if let Island::TrackCard(slug) = island { Some(slug.clone()) } else { None });
     let pages = text.islands(|island| if let Island::Track(slug) = island { Some(slug.clone()) } else { None });
 
     move || {
+        changes.track();
         let course = course.get()??;
         let history = History::read(store::get(), &course);
         let progress_of = |slug: &str| Some(TrackProgress::new(course.track(slug)?, &history));
@@ -88,6 +90,8 @@ fn track_card(place: Place, progress: &TrackProgress<'_>, is_current: bool) -> i
 fn mark_current(place: Place, is_current: bool) {
     if is_current {
         dom::set(&place.element(), "aria-current", "step");
+    } else {
+        let _ = place.element().remove_attribute("aria-current");
     }
 }
 
@@ -121,7 +125,7 @@ fn TrackItem(place: Place, standing: Standing, is_current: bool, following: Foll
         let _ = use_event_listener(link.element(), ev::click, follow.clone());
         let _ = use_event_listener(link.element(), ev::auxclick, follow);
     }
-    let _ = place.element().class_list().add_1(standing.class());
+    place.element().set_class_name(&format!("standing {}", standing.class()));
     mark_current(place, is_current);
 
     let facts = place.find(".lab-facts").filter(|_| standing != Standing::New);

@@ -170,10 +170,15 @@ impl<'a> History<'a> {
     /// The number and the ID of the step at which the learner has left a note, unless that is its beginning or its end.
     pub fn open_step(&self, id: &str) -> Option<(usize, &'a str)> {
         let note = self.course.syllabus.note(id.strip_prefix("notes/")?)?;
-        let place = self.learning.levels.place(&note.slug).filter(|place| (2..=place.total).contains(&place.number))?;
+        let levels = &self.learning.levels;
 
-        let mut steps = (1..).zip(&note.steps);
-        steps.find(|(_, step)| step.id == place.step).map(|(number, step)| (number, step.id.as_str()))
+        let at = match levels.place(&note.slug) {
+            Some(place) if !(2..=place.total).contains(&place.number) => return None,
+            Some(place) => note.steps.iter().position(|step| step.id == place.step)?,
+            // An earlier release has only stored which steps are done.
+            None => note.steps.iter().rposition(|step| levels.of_step(&note.slug, &step.id).is_some())? + 1,
+        };
+        Some((at + 1, note.steps.get(at)?.id.as_str()))
     }
 }
 

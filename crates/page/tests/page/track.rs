@@ -110,6 +110,7 @@ fn a_visit_continues_where_you_were() {
         ("", "", "notes/a"),
         ("last notes/a A", "place a second 2 3", "notes/a#step-second"),
         ("last notes/a A", "place a second 2 3\nseen notes/a", "notes/a#step-second"),
+        ("last notes/a A", "seen notes/a#first\nseen notes/a#second", "notes/a#step-end"),
         ("last notes/a A", "place a gone 2 3", "notes/a"),
         ("last notes/a A", "place a end 4 3\nhelped notes/a#end", "labs/b"),
         ("track architecture\nlast labs/b B", "seen labs/b", "drills#x/y,x/z"),
