@@ -17,10 +17,11 @@ fn every_track_has_a_trial() {
     assert_eq!(CONTENT.trials.iter().map(|trial| &trial.track).collect::<Vec<_>>(), tracks);
 }
 
-/// The commands and options that the notes of a track show, with those of the tracks before it.
+/// The commands and options that the notes of a track or of its short way show, with those of the tracks before it.
 fn shown_by_notes(slug: &str) -> BTreeSet<String> {
+    let whole = track(slug).unwrap();
     let mut learner = Learner::default();
-    learner.follow(track(slug).unwrap());
+    learner.follow(whole.short_way().as_ref().unwrap_or(whole));
 
     let pages = learner.notes.iter().map(|slug| Wording::of(&note(slug).body));
     pages.flat_map(|page| page.options().into_iter().chain(page.named).chain(page.run)).collect()
