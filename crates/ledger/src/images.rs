@@ -1,20 +1,15 @@
 //! The marks for known images whose servers do less than the real ones, and for their settings in ConfigMaps.
 
-use container_api::{Runner, SHALLOW_SERVERS, shallow_notice};
+use container_api::{Runner, shallow_notice};
 use json::Value;
 
-use crate::marks::{Gap, Marks, gap, marks};
-
-/// Images by their names in `container_api`.
-pub fn shallow_images() -> [Gap; SHALLOW_SERVERS.len()] {
-    SHALLOW_SERVERS.map(|(names, instead)| gap(names, instead))
-}
+use crate::marks::{Gap, Marks, gap, marks, not_simulated};
 
 /// The directives that nginx accepts and ignores.
 pub static NGINX: Gap = gap(
     "auth_basic auth_request expires fastcgi_pass geo grpc_pass limit_conn limit_rate limit_req mirror proxy_cache \
      split_clients stream sub_filter uwsgi_pass",
-    "nginx answers as without it",
+    "nginx accepts the directive in its configuration, but ignores it.",
 );
 
 /// The keys in the ConfigMap of ingress-nginx.
@@ -23,7 +18,9 @@ pub(crate) const INGRESS_NGINX: Marks = marks(
     "denylist-source-range force-ssl-redirect proxy-body-size proxy-connect-timeout proxy-read-timeout ssl-redirect \
      use-forwarded-headers whitelist-source-range",
 )
-.gaps(&[gap("allow-snippet-annotations", "snippets have no effect").only("true")]);
+.gaps(
+    &[gap("allow-snippet-annotations", "The controller ignores configuration snippets in annotations.").only("true")],
+);
 
 pub(crate) fn of_image(reference: &str) -> Option<String> {
     shallow_notice(reference, Runner::Pod)
@@ -47,8 +44,7 @@ pub(crate) fn of_config_map(object: &Value) -> Vec<String> {
         let text = value.as_str().filter(|text| text.contains("location ") || text.contains("server {"));
         let directives = text.into_iter().flat_map(container_api::nginx::directive_names);
         let ignored = directives.filter(|name| NGINX.names.split(' ').any(|known| known == name));
-        found
-            .extend(ignored.map(|name| format!("Kubarium does not simulate the directive {name}: {}.", NGINX.instead)));
+        found.extend(ignored.map(|name| not_simulated(&format!("the directive {name}"), NGINX.instead)));
     }
     found
 }

@@ -21,7 +21,7 @@ pub use annotations::{ANNOTATIONS, GROUPS};
 pub use by_hand::of_start;
 pub use components::of_kernel;
 pub use fields::fields;
-pub use images::{NGINX, shallow_images};
+pub use images::NGINX;
 pub use marks::{Gap, Mark, Marks, When};
 pub use nodes::of_node;
 pub use objects::{of_manifest, of_object};

@@ -20,7 +20,8 @@ pub struct Marks {
 pub struct Gap {
     pub names: &'static str,
     pub when: When,
-    /// What happens instead, and what to use: the second half of a sentence.
+    /// What happens instead, and what to use: whole sentences, with code in backticks. The note shows them without
+    /// `when`, so they name the values that matter.
     pub instead: &'static str,
 }
 
@@ -43,7 +44,7 @@ pub enum Mark {
 }
 
 /// What happens with a name that has no mark.
-const WITHOUT: &str = "it is accepted, and everything works as without it";
+const WITHOUT: &str = "You can set it, but it has no effect.";
 
 pub(crate) const fn marks(subject: &'static str, simulated: &'static str) -> Marks {
     Marks { subject, simulated, inert: "", gaps: &[] }
@@ -53,9 +54,18 @@ pub(crate) const fn gap(names: &'static str, instead: &'static str) -> Gap {
     Gap { names, when: When::Set, instead }
 }
 
-/// A gap for all values but those that the simulation has built in.
-pub(crate) const fn fixed(names: &'static str, values: &'static str) -> Gap {
-    gap(names, "everything works as with the value that kubeadm writes").unless(values)
+/// A gap for all values but the one that the simulation has built in.
+macro_rules! fixed {
+    ($names:literal, $value:literal) => {
+        $crate::marks::gap($names, concat!("The simulation ignores your value, and always uses `", $value, "`."))
+            .unless($value)
+    };
+}
+pub(crate) use fixed;
+
+/// The notice for a gap. It is plain text, so it has no backticks.
+pub(crate) fn not_simulated(what: &str, instead: &str) -> String {
+    format!("Kubarium does not simulate {what}. {}", instead.replace('`', ""))
 }
 
 fn is_in(list: &str, name: &str) -> bool {
@@ -121,7 +131,7 @@ impl Marks {
         let what = || format!("the flag --{} of {}", flag.name, self.subject);
         match self.of(flag.name) {
             Mark::Unmarked if flag.is_default(value) => None,
-            Mark::Unmarked => Some(format!("Kubarium does not simulate {}: {WITHOUT}.", what())),
+            Mark::Unmarked => Some(not_simulated(&what(), WITHOUT)),
             _ => self.notice(flag.name, &value.into(), &what),
         }
     }
@@ -138,6 +148,6 @@ impl Marks {
             Some(text) => format!("the value {text} of "),
             None => "this value of ".to_owned(),
         };
-        Some(format!("Kubarium does not simulate {which}{}: {instead}.", what()))
+        Some(not_simulated(&(which + &what()), instead))
     }
 }

@@ -1,7 +1,7 @@
 //! Compares the files of a node with those that the packages and kubeadm have written. A setting that is new, changed
 //! or gone gives a notice, unless it is marked as simulated or inert.
 
-use crate::marks::{Mark, Marks};
+use crate::marks::{Mark, Marks, not_simulated};
 use crate::settings::{SETTINGS, of_command_line, of_settings};
 use crate::spelling::{is_alike, misspelt};
 use certificate::{Certificate, Usage};
@@ -11,6 +11,7 @@ use machine_api::{Disk, Unit};
 
 /// The most notices for one file.
 const MOST: usize = 3;
+const UNCHANGED: &str = "Your change has no effect.";
 
 /// Names with their values.
 type Settings = Vec<(String, String)>;
@@ -106,7 +107,7 @@ pub(crate) fn compare(subject: &str, before: &[(String, String)], now: &[(String
             false if known.split(' ').any(|known| is_alike(known, name)) => return misspelt(subject, name, &known),
             false => "the setting",
         };
-        format!("Kubarium does not simulate {what} {name} of {subject}: everything works as before.")
+        not_simulated(&format!("{what} {name} of {subject}"), UNCHANGED)
     });
     let gone = before.iter().filter(|(name, _)| !has(now, name) && !is_covered(marks, name));
     changed.chain(gone.map(|(name, _)| removal(&format!("the setting {name} of {subject}")))).take(MOST).collect()
@@ -118,5 +119,5 @@ pub(crate) fn is_covered(marks: &Marks, name: &str) -> bool {
 
 /// The notice for something that is gone.
 pub(crate) fn removal(what: &str) -> String {
-    format!("Kubarium does not simulate the removal of {what}: everything works as before.")
+    not_simulated(&format!("the removal of {what}"), UNCHANGED)
 }

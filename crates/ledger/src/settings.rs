@@ -16,23 +16,25 @@ const TUNING: &str = "v vmodule help version log-flush-frequency log-json-* log-
     pod-infra-container-image runtime-request-timeout event-burst event-qps registry-burst registry-qps max-open-files \
     housekeeping-interval global-housekeeping-interval storage-driver-* config-sync-period";
 /// What happens with the files for a connection that has no handshake here.
-const FILES: &str = "the file is parsed, but nothing is signed or verified with it";
+const FILES: &str =
+    "The component checks that it can read the file, but does not use the file to sign or verify anything.";
 
 /// Flags with a gap for some values that have the real default when you remove them.
 const HAVE_DEFAULTS: [&str; 4] =
     ["advertise-address", "feature-gates", "requestheader-client-ca-file", "service-account-private-key-file"];
 
-const USUAL: &str = "containerd works as with its default";
 /// The most notices for containerd's configuration, of which people paste long ones.
 const MOST: usize = 3;
 
 /// The settings inside `authentication` and `authorization` of a kubelet.
 const ACCESS: &str =
     "anonymous cacheAuthorizedTTL cacheTTL cacheUnauthorizedTTL clientCAFile enabled mode webhook x509";
-const ROTATION: &str = "no kubelet renews its certificate, which is valid for a year";
-const MODE: &str = "kube-proxy reports this mode, but writes the rules of iptables";
-const DEFAULT: &str = "everything works as with the default";
-const GATES: &str = "the names are checked, but no feature changes";
+const ROTATION: &str =
+    "The kubelet never renews its certificate, whichever value you set. The certificate is valid for one year.";
+const MODE: &str = "If you choose `ipvs` or `nftables`, kube-proxy reports that mode, but still writes iptables rules.";
+const PROFILING: &str = "The component never serves profiling data at `/debug/pprof`, even with the value `true`.";
+const NO_GATES: &str = "You cannot turn features on or off.";
+const GATES: &str = "You cannot turn features on or off. The kubelet only checks that the feature names are valid.";
 
 /// The flags, by program.
 pub static FLAGS: &[Marks] = &[
@@ -50,13 +52,32 @@ pub static FLAGS: &[Marks] = &[
     )
     .inert(TUNING)
     .gaps(&[
-        gap("audit-log-maxsize", "the log is never rotated").only("1 2 3 4 5 6 7 8 9"),
-        fixed("advertise-address", "172.18.0.10 172.18.0.11 172.18.0.12 172.18.0.13 172.18.0.14"),
+        gap(
+            "audit-log-maxsize",
+            "The API server never starts a new audit log file, however large the current file gets.",
+        )
+        .only("1 2 3 4 5 6 7 8 9"),
+        gap(
+            "advertise-address",
+            "The API server always advertises the address of its machine, whichever address you set.",
+        )
+        .unless("172.18.0.10 172.18.0.11 172.18.0.12 172.18.0.13 172.18.0.14"),
         gap("proxy-client-cert-file proxy-client-key-file", FILES).unless("/etc/kubernetes/pki/front-proxy-client.*"),
-        gap("authorization-config", "the authorizers are Node and RBAC"),
-        gap("feature-gates", "the names are checked and appear in /metrics, but no feature changes"),
-        gap("oidc-issuer-url oidc-client-id", "no identity provider can be reached; use certificates or ServiceAccounts"),
-        gap("profiling", "there is no /debug/pprof").unless("false"),
+        gap(
+            "authorization-config",
+            "The API server ignores the authorizers that your file lists, and uses Node and RBAC.",
+        ),
+        gap(
+            "feature-gates",
+            "You cannot turn features on or off. The API server only checks that the feature names are valid, and \
+             lists them at `/metrics`.",
+        ),
+        gap(
+            "oidc-issuer-url oidc-client-id",
+            "The API server cannot reach an external identity provider. Authenticate with a certificate or a \
+             ServiceAccount instead.",
+        ),
+        gap("profiling", PROFILING).unless("false"),
     ]),
     marks(
         "kube-controller-manager",
@@ -70,9 +91,14 @@ pub static FLAGS: &[Marks] = &[
     .inert(TUNING)
     .gaps(&[
         gap("requestheader-client-ca-file", FILES).unless("/etc/kubernetes/pki/front-proxy-ca.crt"),
-        gap("service-cluster-ip-range", "nodes can get pod ranges that overlap with it").only("10.244.* 10.0.0.0/8"),
+        gap(
+            "service-cluster-ip-range",
+            "The controller manager does not reserve this range for Services. If the range overlaps with the pod \
+             network, a pod can get an address that is meant for a Service.",
+        )
+        .only("10.244.* 10.0.0.0/8"),
         gap("service-account-private-key-file", FILES).unless("/etc/kubernetes/pki/sa.key"),
-        gap("profiling", "there is no /debug/pprof").unless("false"),
+        gap("profiling", PROFILING).unless("false"),
     ]),
     marks(
         "kube-scheduler",
@@ -80,7 +106,10 @@ pub static FLAGS: &[Marks] = &[
          secure-port tls-cert-file tls-private-key-file",
     )
     .inert(TUNING)
-    .gaps(&[gap("requestheader-client-ca-file", FILES).unless("/etc/kubernetes/pki/front-proxy-ca.crt"),gap("profiling", "there is no /debug/pprof").unless("false")]),
+    .gaps(&[
+        gap("requestheader-client-ca-file", FILES).unless("/etc/kubernetes/pki/front-proxy-ca.crt"),
+        gap("profiling", PROFILING).unless("false"),
+    ]),
     marks(
         "kubelet",
         "allowed-unsafe-sysctls anonymous-auth authentication-token-webhook authorization-mode bootstrap-kubeconfig \
@@ -93,13 +122,17 @@ pub static FLAGS: &[Marks] = &[
     .gaps(&[
         gap("feature-gates", GATES),
         gap("rotate-certificates", ROTATION).only("false"),
-        gap("node-labels register-with-taints", "the node registers without them; use kubectl label or kubectl taint"),
-        gap("node-ip", "a node has the only address of its machine").unless("172.18.0.1*"),
-        fixed("cgroup-driver", "systemd"),
+        gap(
+            "node-labels register-with-taints",
+            "The node joins the cluster without your labels and taints. Add them afterward with `kubectl label` or \
+             `kubectl taint`.",
+        ),
+        gap("node-ip", "Each machine has one address, and its node always uses that address.").unless("172.18.0.1*"),
+        fixed!("cgroup-driver", "systemd"),
     ]),
     marks("kube-proxy", "cluster-cidr config hostname-override kubeconfig")
         .inert(TUNING)
-        .gaps(&[gap("feature-gates", "no feature changes"), gap("proxy-mode", MODE).only("ipvs nftables")]),
+        .gaps(&[gap("feature-gates", NO_GATES), gap("proxy-mode", MODE).only("ipvs nftables")]),
     marks(
         "etcd",
         "advertise-client-urls auto-compaction-mode auto-compaction-retention cert-file client-cert-auth config-file \
@@ -111,8 +144,13 @@ pub static FLAGS: &[Marks] = &[
     )
     .inert("initial-cluster-token watch-progress-notify-interval")
     .gaps(&[
-        gap("feature-gates", "only InitialCorruptCheck has an effect").unless("InitialCorruptCheck=true InitialCorruptCheck=false"),
-        gap("corrupt-check-time", "the leader compares the data this often, but no test proves it for a static pod"),
+        gap("feature-gates", "The only feature that you can turn on or off is `InitialCorruptCheck`.")
+            .unless("InitialCorruptCheck=true InitialCorruptCheck=false"),
+        gap(
+            "corrupt-check-time",
+            "At the interval that you set, the leader checks that all members have the same data. This check might \
+             not work if etcd runs as a static pod.",
+        ),
     ]),
 ];
 
@@ -124,25 +162,30 @@ pub static SETTINGS: &[Marks] = &[
          evictionPressureTransitionPeriod failSwapOn kubeReserved maxPods readOnlyPort resolvConf seccompDefault \
          serverTLSBootstrap staticPodPath staticPodURL systemReserved tlsCertFile tlsPrivateKeyFile",
     )
-    .inert("logging eventBurst eventRecordQPS kubeAPIBurst kubeAPIQPS maxOpenFiles registryBurst registryPullQPS runtimeRequestTimeout").gaps(&[gap("rotateCertificates", ROTATION).only("false"),
-        fixed("cgroupDriver", "systemd"),
+    .inert("logging eventBurst eventRecordQPS kubeAPIBurst kubeAPIQPS maxOpenFiles registryBurst registryPullQPS runtimeRequestTimeout")
+    .gaps(&[
+        gap("rotateCertificates", ROTATION).only("false"),
+        fixed!("cgroupDriver", "systemd"),
         gap("featureGates", GATES),
-        gap("memorySwap", "no container uses swap").only(r#"{"swapBehavior":"LimitedSwap"}"#),
-        gap("address", DEFAULT).unless("0.0.0.0"),
-        gap("port", DEFAULT).unless("10250 0"),
-        gap(
+        gap("memorySwap", "Containers never use swap space, even if you choose `LimitedSwap`.")
+            .only(r#"{"swapBehavior":"LimitedSwap"}"#),
+        fixed!("address", "0.0.0.0"),
+        fixed!("port", "10250").unless("10250 0"),
+        fixed!(
             "cgroupsPerQOS cpuCFSQuota enableControllerAttachDetach enableDebuggingHandlers enableServer makeIPTablesUtilChains \
              registerNode serializeImagePulls",
-            DEFAULT,
-        )
-        .unless("true"),
-        gap("evictionSoft evictionSoftGracePeriod", "pods are only evicted at the limits in evictionHard"),
-        fixed("healthzBindAddress", "127.0.0.1"),
-        fixed("healthzPort", "10248"),
+            "true"
+        ),
+        gap(
+            "evictionSoft evictionSoftGracePeriod",
+            "The kubelet ignores soft eviction thresholds, and uses only the thresholds in `evictionHard`.",
+        ),
+        fixed!("healthzBindAddress", "127.0.0.1"),
+        fixed!("healthzPort", "10248"),
     ]),
     marks("KubeProxyConfiguration", "clientConnection clusterCIDR").inert("logging").gaps(&[
         gap("mode", MODE).only("ipvs nftables"),
-        fixed("bindAddress", "0.0.0.0"),
+        fixed!("bindAddress", "0.0.0.0"),
     ]),
     marks(
         "ClusterConfiguration",
@@ -150,21 +193,29 @@ pub static SETTINGS: &[Marks] = &[
          imageRepository kubernetesVersion networking scheduler",
     )
     .gaps(&[
-        fixed("clusterName", "kubernetes"),
-        fixed("certificatesDir", "/etc/kubernetes/pki"),
-        fixed("encryptionAlgorithm", "RSA-2048"),
+        fixed!("clusterName", "kubernetes"),
+        fixed!("certificatesDir", "/etc/kubernetes/pki"),
+        fixed!("encryptionAlgorithm", "RSA-2048"),
     ]),
     marks("containerd", "disabled_plugins runtime_type").inert("SystemdCgroup").gaps(&[
-        gap("version", "the tables are read as in versions 2 and 3").only("1"),
-        gap("root", USUAL).unless("/var/lib/containerd"),
-        gap("state", USUAL).unless("/run/containerd"),
-        gap("address", USUAL).unless("/run/containerd/containerd.sock"),
-        gap("snapshotter", USUAL).unless("overlayfs"),
-        gap("sandbox sandbox_image", USUAL).unless("registry.k8s.io/pause:*"),
-        gap("default_runtime_name", USUAL).unless("runc"),
-        gap("bin_dir bin_dirs", USUAL).unless("/opt/cni/bin"),
-        gap("conf_dir", USUAL).unless("/etc/cni/net.d"),
-        gap("config_path endpoint", "images come from their own registries, and never from a mirror"),
+        gap("version", "Even if you set the version to 1, containerd reads the file in the format of versions 2 and 3.")
+            .only("1"),
+        fixed!("root", "/var/lib/containerd"),
+        fixed!("state", "/run/containerd"),
+        fixed!("address", "/run/containerd/containerd.sock"),
+        fixed!("snapshotter", "overlayfs"),
+        gap(
+            "sandbox sandbox_image",
+            "The simulation ignores your value, and always uses the image `registry.k8s.io/pause`.",
+        )
+        .unless("registry.k8s.io/pause:*"),
+        fixed!("default_runtime_name", "runc"),
+        fixed!("bin_dir bin_dirs", "/opt/cni/bin"),
+        fixed!("conf_dir", "/etc/cni/net.d"),
+        gap(
+            "config_path endpoint",
+            "containerd always pulls an image from the registry in the image's name, never from a mirror.",
+        ),
     ]),
     marks("Corefile", "fallthrough forward health hosts kubernetes log loop namespaces pods ready reload rewrite").inert("cache errors loadbalance max_concurrent"),
     marks("kubelet.service", "Service.Environment Service.EnvironmentFile Service.ExecStart Service.WorkingDirectory Unit.Description").inert("Unit.After Unit.Documentation Unit.Wants"),
@@ -252,8 +303,9 @@ pub fn of_settings(text: &str) -> Vec<String> {
             });
         }
         if ["kubeReserved", "systemReserved"].iter().any(|list| !file[*list]["memory"].is_null()) {
-            let text = "Kubarium's kubelet only keeps back its eviction threshold once you reserve memory, while a real one \
-                always does: the new allocatable memory is right, but the old one was 100Mi too high.";
+            let text = "A real kubelet always subtracts its eviction threshold from the node's allocatable memory. \
+                Kubarium's kubelet only does so once you reserve memory. So the new amount is right, but the \
+                previous amount was 100Mi too high.";
             found.push(text.to_owned());
         }
         if file["resolvConf"].text().starts_with("/run/systemd/resolve/") {

@@ -53,8 +53,8 @@ pub(crate) fn is_alike(one: &str, other: &str) -> bool {
 /// The notice for an unknown name, with a similar one from a list.
 pub(crate) fn misspelt(subject: &str, name: &str, known: &str) -> String {
     let hint = match known.split(' ').find(|known| is_alike(known, name)) {
-        Some(meant) => format!("it is probably a misspelling of {meant}"),
-        None => "check its spelling and its indentation".to_owned(),
+        Some(meant) => format!("You probably mean {meant}"),
+        None => "Check its spelling and its indentation".to_owned(),
     };
-    format!("There is no {name} in {subject}, on a real cluster either: {hint}.")
+    format!("There is no {name} in {subject}, here or on a real cluster. {hint}.")
 }

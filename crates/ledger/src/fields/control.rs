@@ -2,6 +2,8 @@
 
 use crate::marks::{Marks, gap, marks};
 
+const NO_PRIORITIES: &str = "The API server never delays or rejects a request because of its priority.";
+
 pub(super) static TYPES: &[Marks] = &[
     marks("Binding", "target"),
     marks("ComponentStatus", "").inert("conditions"),
@@ -42,7 +44,7 @@ pub(super) static TYPES: &[Marks] = &[
         "ValidatingAdmissionPolicySpec",
         "failurePolicy matchConditions matchConstraints paramKind validations variables",
     )
-    .gaps(&[gap("auditAnnotations", "the audit log does not get them")]),
+    .gaps(&[gap("auditAnnotations", "The annotations do not appear in the audit log.")]),
     marks("Validation", "expression message messageExpression reason"),
     marks("ValidatingAdmissionPolicyBinding", "spec"),
     marks("ValidatingAdmissionPolicyBindingSpec", "matchResources paramRef policyName validationActions"),
@@ -84,7 +86,8 @@ pub(super) static TYPES: &[Marks] = &[
     marks("APIService", "spec"),
     marks("APIServiceSpec", "caBundle group groupPriorityMinimum service version versionPriority").gaps(&[gap(
         "insecureSkipTLSVerify",
-        "the certificate of the server is not checked",
+        "Even with the value `false`, Kubarium does not check the certificate of the server that the \
+             APIService points to.",
     )
     .only("false")]),
     marks("apiregistration.ServiceReference", "name namespace port"),
@@ -93,8 +96,11 @@ pub(super) static TYPES: &[Marks] = &[
     marks("LocalSubjectAccessReview", "spec"),
     marks("SubjectAccessReviewSpec", "extra groups nonResourceAttributes resourceAttributes uid user"),
     marks("NonResourceAttributes", "path verb"),
-    marks("ResourceAttributes", "group name namespace resource subresource verb version")
-        .gaps(&[gap("fieldSelector labelSelector", "the answer is the one for all objects")]),
+    marks("ResourceAttributes", "group name namespace resource subresource verb version").gaps(&[gap(
+        "fieldSelector labelSelector",
+        "The permission check ignores selectors, and answers as if you had asked about all objects of the \
+             kind.",
+    )]),
     marks("SelfSubjectAccessReview", "spec"),
     marks("SelfSubjectAccessReviewSpec", "nonResourceAttributes resourceAttributes"),
     marks("SelfSubjectRulesReview", "spec"),
@@ -102,19 +108,24 @@ pub(super) static TYPES: &[Marks] = &[
     marks("SubjectAccessReview", "spec"),
     marks("CertificateSigningRequest", "spec"),
     marks("CertificateSigningRequestSpec", "expirationSeconds extra groups request signerName uid usages username"),
-    marks("ClusterTrustBundle", "").gaps(&[gap("spec", "pods cannot mount it; use a ConfigMap")]),
+    marks("ClusterTrustBundle", "").gaps(&[gap(
+        "spec",
+        "Pods cannot mount the bundle of certificates. Put the certificates in a ConfigMap instead.",
+    )]),
     marks("Lease", "spec"),
-    marks("LeaseSpec", "acquireTime holderIdentity leaseDurationSeconds leaseTransitions renewTime")
-        .gaps(&[gap("strategy preferredHolder", "candidates elect their leader themselves")]),
+    marks("LeaseSpec", "acquireTime holderIdentity leaseDurationSeconds leaseTransitions renewTime").gaps(&[gap(
+        "strategy preferredHolder",
+        "You cannot influence which process becomes the leader. The first process that acquires the Lease \
+             wins.",
+    )]),
     marks(
         "events.Event",
         "action deprecatedCount deprecatedFirstTimestamp deprecatedLastTimestamp deprecatedSource eventTime \
          note reason regarding related reportingController reportingInstance series type",
     ),
     marks("events.EventSeries", "count lastObservedTime"),
-    marks("FlowSchema", "").gaps(&[gap("spec", "the API server never queues or rejects a request for its priority")]),
-    marks("PriorityLevelConfiguration", "")
-        .gaps(&[gap("spec", "the API server never queues or rejects a request for its priority")]),
+    marks("FlowSchema", "").gaps(&[gap("spec", NO_PRIORITIES)]),
+    marks("PriorityLevelConfiguration", "").gaps(&[gap("spec", NO_PRIORITIES)]),
     marks("ClusterRoleBinding", "roleRef subjects"),
     marks("RoleRef", "apiGroup name"),
     marks("rbac.Subject", "apiGroup name namespace"),

@@ -34,9 +34,16 @@ pub(super) static TYPES: &[Marks] = &[
          publishNotReadyAddresses selector sessionAffinity sessionAffinityConfig type",
     )
     .gaps(&[
-        gap("loadBalancerSourceRanges", "all clients can connect; use a NetworkPolicy"),
-        gap("trafficDistribution", "requests go to all endpoints; use internalTrafficPolicy"),
-        gap("ipFamilies", "the cluster has only IPv4").only("IPv6"),
+        gap(
+            "loadBalancerSourceRanges",
+            "Clients can connect from any address. To restrict access, use a NetworkPolicy.",
+        ),
+        gap(
+            "trafficDistribution",
+            "Requests go to all endpoints, not only to the closest ones. To keep requests on the client's node, \
+             set `internalTrafficPolicy` to `Local`.",
+        ),
+        gap("ipFamilies", "The cluster has only IPv4 addresses, so a Service cannot use IPv6.").only("IPv6"),
     ]),
     marks("ServicePort", "appProtocol name nodePort port protocol targetPort"),
     marks("SessionAffinityConfig", "clientIP"),
@@ -73,7 +80,8 @@ pub(super) static TYPES: &[Marks] = &[
     marks("HPAScalingPolicy", "periodSeconds type value"),
     marks("MetricSpec", "containerResource resource type").gaps(&[gap(
         "external object pods",
-        "no adapter provides such metrics, so the autoscaler reports an error; use cpu or memory",
+        "Nothing provides custom or external metrics here, so the autoscaler reports an error. Scale on CPU \
+             or memory usage instead.",
     )]),
     marks("ContainerResourceMetricSource", "container name target"),
     marks("MetricTarget", "averageUtilization averageValue type value"),
@@ -102,17 +110,23 @@ pub(super) static TYPES: &[Marks] = &[
     marks("EndpointSlice", "addressType endpoints ports"),
     marks("Endpoint", "addresses conditions hostname nodeName targetRef zone")
         .inert("deprecatedTopology")
-        .gaps(&[gap("hints", "requests go to all endpoints")]),
+        .gaps(&[gap("hints", "Requests go to all endpoints of the Service, regardless of the hints.")]),
     marks("EndpointConditions", "ready serving terminating"),
     marks("discovery.EndpointPort", "appProtocol name port protocol"),
     marks("IngressClass", "spec"),
     marks("IngressClassSpec", "").gaps(&[
-        gap("parameters", "the controller does not read them"),
-        gap("controller", "no such controller runs here; install ingress-nginx").unless("k8s.io/ingress-nginx"),
+        gap("parameters", "The Ingress controller does not read the parameters."),
+        gap(
+            "controller",
+            "The only Ingress controller that you can install here is ingress-nginx. To use it, set this field \
+             to `k8s.io/ingress-nginx`.",
+        )
+        .unless("k8s.io/ingress-nginx"),
     ]),
     marks("Ingress", "spec"),
     marks("IngressSpec", "defaultBackend ingressClassName rules tls"),
-    marks("IngressBackend", "service").gaps(&[gap("resource", "only a Service can be a backend")]),
+    marks("IngressBackend", "service")
+        .gaps(&[gap("resource", "An Ingress can send requests only to a Service, not to another kind of object.")]),
     marks("IngressServiceBackend", "name port"),
     marks("ServiceBackendPort", "name number"),
     marks("IngressRule", "host http"),
@@ -133,7 +147,8 @@ pub(super) static TYPES: &[Marks] = &[
     marks("ServiceCIDRSpec", "cidrs"),
     marks("RuntimeClass", "overhead scheduling").gaps(&[gap(
         "handler",
-        "nodes have only runc, so pods of this class do not start",
+        "`runc` is the only container runtime on the nodes. A pod that needs another runtime does not \
+             start.",
     )
     .unless("runc")]),
     marks("Overhead", "podFixed"),
@@ -147,21 +162,38 @@ pub(super) static TYPES: &[Marks] = &[
             "fsGroupPolicy nodeAllocatableUpdatePeriodSeconds podInfoOnMount requiresRepublish seLinuxMount \
          serviceAccountTokenInSecrets tokenRequests volumeLifecycleModes",
         )
-        .gaps(&[gap("preventPodSchedulingIfMissing storageCapacity", "the scheduler does not check it")]),
-    marks("CSINode", "").gaps(&[gap("spec", "no CSI driver runs here; use local-path-provisioner")]),
+        .gaps(&[gap(
+            "preventPodSchedulingIfMissing storageCapacity",
+            "The scheduler does not check whether a node has the storage driver, or whether the driver has \
+             enough free space.",
+        )]),
+    marks("CSINode", "").gaps(&[gap(
+        "spec",
+        "No CSI storage driver runs here. To have volumes created for you, install the add-on \
+             local-path-provisioner.",
+    )]),
     marks("CSIStorageCapacity", "").gaps(&[gap(
         "capacity maximumVolumeSize nodeTopology storageClassName",
-        "the scheduler ignores the capacity of storage",
+        "The scheduler does not consider free storage space when it chooses a node.",
     )]),
     marks("StorageClass", "allowVolumeExpansion reclaimPolicy volumeBindingMode").gaps(&[
-        gap("allowedTopologies", "volumes are created on any node"),
-        gap("mountOptions parameters", "volumes are created without them"),
+        gap("allowedTopologies", "A volume can be created on any node, even on a node that you have not allowed."),
+        gap("mountOptions parameters", "New volumes do not get the mount options or the parameters of the class."),
         gap(
             "provisioner",
-            "nothing creates volumes for this class; create them yourself, or install local-path-provisioner",
+            "The only provisioner that can create volumes here is `rancher.io/local-path`, from the add-on \
+             local-path-provisioner. If you set another provisioner, you have to create the PersistentVolumes \
+             yourself.",
         )
         .unless("kubernetes.io/no-provisioner rancher.io/local-path"),
     ]),
-    marks("VolumeAttachment", "").gaps(&[gap("spec", "no CSI driver runs here; set status.attached in its place")]),
-    marks("VolumeAttributesClass", "").gaps(&[gap("driverName parameters", "no CSI driver changes volumes")]),
+    marks("VolumeAttachment", "").gaps(&[gap(
+        "spec",
+        "No CSI storage driver runs here to attach the volume. To mark the volume as attached, set \
+             `status.attached` yourself.",
+    )]),
+    marks("VolumeAttributesClass", "").gaps(&[gap(
+        "driverName parameters",
+        "Volumes stay as they are, because no storage driver runs here to apply the attributes.",
+    )]),
 ];

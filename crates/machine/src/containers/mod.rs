@@ -39,8 +39,8 @@ const FILES_FULL: &str = "Kubarium stores at most 64 MiB in a container or a vol
     writes fail with \"No space left on device\"; for a larger file of zeros, use dd with if=/dev/zero.";
 /// The programs that show processes or shared memory, and the notice in a container that would see those of its node.
 const LISTERS: &[&str] = &["ipcs", "lsof", "nsenter", "pgrep", "pidof", "pkill", "ps", "top"];
-const OWN_PROCESSES: &str = "Kubarium does not simulate the field hostPID of PodSpec: the container sees only its own \
-    processes; to see those of the node, use ssh.";
+const OWN_PROCESSES: &str = "Kubarium does not simulate the field hostPID of PodSpec. The container sees only its own \
+    processes. To see the processes of the node, log in to the node with ssh.";
 /// The number of a container's first process.
 const FIRST: u64 = 0;
 

@@ -1,12 +1,9 @@
 //! Notices reach the learner once, and the note "What is simulated" agrees with the ledger.
 
-use ledger::{Mark, Marks, When};
+mod the_note;
+
 use protocol::{Input, Nodes, Stream, TerminalId};
 use world::World;
-
-const NOTE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../content/notes/55-what-is-simulated.md");
-/// The first heading of the generated part.
-const GENERATED: &str = "## Programs\n";
 
 fn cluster() -> World {
     World::at_work(1, Nodes::default(), &machine::maker(), world::Kubernetes::kubeadm()).expect("a cluster")
@@ -153,80 +150,4 @@ fn what_is_simulated_gives_no_notice() {
     ] {
         assert_eq!(typed(&mut world, line).1, [""; 0], "{line}");
     }
-}
-
-fn codes<'a>(names: impl IntoIterator<Item = &'a str>) -> String {
-    let mut names: Vec<_> = names.into_iter().map(|name| format!("`{name}`")).collect();
-    names.sort();
-    names.dedup();
-    if names.is_empty() { "none".to_owned() } else { names.join(", ") }
-}
-
-/// The gaps of a subject as the items of a list.
-fn gaps(marks: &Marks, subject: &str) -> String {
-    let item = |gap: &ledger::Gap| {
-        let when = match gap.when {
-            When::Set => String::new(),
-            When::Only(values) => format!(" with {}", codes(values.split(' '))),
-            When::Unless(values) => format!(" except with {}", codes(values.split(' '))),
-        };
-        format!("- {subject}{}{when}: {}.\n", codes(gap.names.split_whitespace()), gap.instead)
-    };
-    marks.gaps.iter().map(item).collect()
-}
-
-/// The section for the flags of a program, or the settings in a file.
-fn section(marks: &Marks) -> String {
-    let known = ledger::flag_names(marks.subject);
-    let inert = known.clone().unwrap_or_else(|| marks.inert.split_whitespace().collect());
-    let inert = inert.into_iter().filter(|name| matches!(marks.of(name), Mark::Inert));
-    let (simulated, inert) = (codes(marks.simulated.split_whitespace()), codes(inert));
-    let is_unmarked = |name: &&str| matches!(marks.of(name), Mark::Unmarked);
-    let others = known.map_or("all others".to_owned(), |known| codes(known.into_iter().filter(is_unmarked)));
-    let lists = format!("- Simulated: {simulated}.\n- Without a visible effect: {inert}.\n{}", gaps(marks, ""));
-    format!("\n### {}\n\n{lists}- Not simulated: {others}.\n", marks.subject)
-}
-
-fn generated() -> String {
-    let (installed, _) = typed(&mut cluster(), "ls -1 /usr/bin /usr/sbin /usr/local/bin");
-    let installed = installed.lines().filter(|name| !name.is_empty() && !name.ends_with(':'));
-    let listings = machine::Code::LINKED.packages.iter().flat_map(|package| package.listings);
-    let downloaded = listings.filter(|listing| listing.directory.is_none()).flat_map(|listing| listing.names).copied();
-    let images = container_api::images().map(|image| image.name);
-    let fields: String = ledger::fields()
-        .map(|marks| gaps(marks, &format!("{}: ", marks.subject.rsplit('.').next().unwrap_or_default())))
-        .collect();
-    let inert = ledger::fields().flat_map(|marks| marks.inert.split_whitespace());
-    let [flags, settings] = [ledger::FLAGS, ledger::SETTINGS].map(|all| all.iter().map(section).collect::<String>());
-    let annotation = |marks: &Marks| format!("- `{}/`: {}\n", marks.subject, codes(marks.simulated.split_whitespace()));
-    let group = |gap: &ledger::Gap| format!("- {}: {}.\n", codes(gap.names.split(' ')), gap.instead);
-    format!(
-        "{GENERATED}\nNodes have these programs, with their common options: {}.\n\nYou can download these: {}.\n\n\
-         ## Images\n\nKubarium knows these images by the end of their names: {}.\n\nNone contains the real program. Their \
-         servers start, listen and answer common requests. The SQL of `mysql` and `postgres` has no transactions, and compares \
-         text without regard to case.\n\n{}\n\
-         ## Fields\n\nThe API server stores every field. These are not simulated:\n\n{fields}\n\
-         These have no effect that you could see on a real cluster of this kind either: {}.\n\n\
-         ## Flags of components\n{flags}\n## Settings\n{settings}\n\
-         ## Annotations\n\nUnder these prefixes, only the listed annotations have an effect:\n\n{}\n\
-         ## Custom kinds\n\nYou can store objects of these groups, but their controllers do not run:\n\n{}",
-        codes(installed),
-        codes(downloaded),
-        codes(images),
-        ledger::shallow_images().iter().chain([&ledger::NGINX]).map(group).collect::<String>(),
-        codes(inert),
-        ledger::ANNOTATIONS.iter().map(annotation).collect::<String>(),
-        ledger::GROUPS.iter().map(group).collect::<String>(),
-    )
-}
-
-#[test]
-fn the_note_lists_what_is_simulated() {
-    let note = std::fs::read_to_string(NOTE).expect("the note exists");
-    let (written, _) = note.split_once(GENERATED).expect("it has the generated part");
-    let current = format!("{written}{}", generated());
-    if std::env::var_os("KUBARIUM_REWRITE").is_some() {
-        return std::fs::write(NOTE, current).expect("the note can be written");
-    }
-    assert!(note == current, "{NOTE} is out of date: run this test with KUBARIUM_REWRITE=1");
 }
