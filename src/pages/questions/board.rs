@@ -57,6 +57,7 @@ fn AreaView(area: Area, board: Memo<Board>, is_open: Signal<bool>, on_event: Cal
     let is_tray = area == Area::Tray;
     let class = match &area {
         Area::Tray => "question-area is-tray",
+        _ if board.read_untracked().is_built_by_you => "question-area has-title-aside",
         area if area.has_title_below() => "question-area has-title-below",
         _ => "question-area",
     };

@@ -59,7 +59,7 @@ test.describe('on a phone', () => {
     await page.goto('questions#build-cluster');
     await page.getByRole('link', { name: 'Next question' }).waitFor();
     await page.evaluate(() => document.fonts.ready);
-    await button(page, 'Clear').scrollIntoViewIfNeeded();
+    await picture(page).evaluate((board) => board.scrollIntoView({ block: 'center', behavior: 'instant' }));
 
     const targets = [part(page, 'Control plane'), part(page, 'Every node'), button(page, 'Clear')];
     const boxes = () => Promise.all(targets.map((target) => target.boundingBox()));
@@ -69,7 +69,7 @@ test.describe('on a phone', () => {
     for (let placed = 0; placed < 7; placed++) {
       await expect(picture(page)).toContainText(`Part ${placed + 1} of 7`);
       const box = before[placed < 6 ? 1 : 0];
-      if (box) await page.touchscreen.tap(box.x + box.width / 2, placed < 6 ? box.y + box.height - 10 : box.y + 10);
+      if (box) await page.touchscreen.tap(box.x + box.width / 2, box.y + 10);
       expect(await boxes()).toEqual(before);
     }
     await expect(status(page)).toContainText('To draw an arrow');

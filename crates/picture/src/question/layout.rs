@@ -96,7 +96,7 @@ impl Layout {
     }
 
     /// The tray and both zones have their size from the start, so that nothing moves under your finger. The parts
-    /// without a cell lie on top of each other in the tray.
+    /// without a cell lie on top of each other in the tray. Both titles are at the top, which a phone shows first.
     pub fn to_build(parts: &[Part], cells: &[Option<Cell>]) -> Self {
         let mut layout = Self::empty(parts);
         layout.frames.fill(box_in_column(1, 0));
@@ -104,7 +104,7 @@ impl Layout {
 
         for zone in [Zone::ControlPlane, Zone::EveryNode] {
             let area = Area::Zone(zone);
-            let top = layout.next_top() + PADDING + if area.has_title_below() { 0 } else { TITLE_HEIGHT };
+            let top = layout.next_top() + PADDING + TITLE_HEIGHT;
             let mut rows = ZONE_CAPACITY / COLUMNS;
 
             for (part, cell) in cells.iter().enumerate() {
