@@ -4,7 +4,7 @@ test.use({ viewport: { width: 390, height: 664 }, hasTouch: true });
 
 test('on a phone, the essay shows your first container, and its crash', async ({ site, page }) => {
   await site.open('./');
-  await expect(page.locator('.front-hint .button')).toBeInViewport({ ratio: 1 });
+  await expect(page.getByRole('link', { name: 'Learn how Kubernetes works' })).toBeInViewport({ ratio: 1 });
   await site.open('notes/how-kubernetes-works');
   const container = page.locator('.diagram .container');
 
