@@ -21,8 +21,12 @@ impl Content {
 impl Note {
     /// Its predictions, with placeholders for the names that can change.
     pub fn predictions(&self, context: &Context<'_>) -> Vec<Prediction> {
-        let names = names::chosen_in(&scripts(self));
-        self.literal_predictions(context).into_iter().map(|prediction| names::vary(prediction, &names)).collect()
+        let all = scripts(self);
+        let vary = |prediction: Prediction| {
+            let names = names::chosen_in(&shown_scripts(self, &prediction.step), &all);
+            names::vary(prediction, &names)
+        };
+        self.literal_predictions(context).into_iter().map(vary).collect()
     }
 
     /// Its predictions with the names that the note has.
@@ -41,6 +45,16 @@ fn scripts(note: &Note) -> Vec<&str> {
     });
     let steps = note.steps().into_iter().flat_map(|step| step.task.scripts());
     setup.chain(steps).chain(note.runs().into_iter().map(|run| run.script.as_str())).collect()
+}
+
+/// The commands that the prediction of a step or a run block shows. A name from elsewhere has to stay, because the
+/// reader only knows from the note what it stands for.
+fn shown_scripts<'a>(note: &'a Note, id: &str) -> Vec<&'a str> {
+    let steps = note.steps();
+    match steps.iter().position(|step| step.task.id == id) {
+        Some(at) => steps[at.saturating_sub(RECALLED_STEPS)..=at].iter().flat_map(|step| step.task.scripts()).collect(),
+        None => note.runs().into_iter().map(|run| run.script.as_str()).filter(|it| block_id(it) == id).collect(),
+    }
 }
 
 /// That of the last of the steps.

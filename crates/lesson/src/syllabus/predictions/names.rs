@@ -19,12 +19,12 @@ const SUBSTITUTES_PER_PREDICTION: usize = 8;
 const MEANINGFUL: [&str; 10] =
     ["admin", "controlplane", "default", "edit", "etcd", "kubernetes", "registry", "root", "view", "worker"];
 
-/// The names that these scripts give to objects, containers, labels and keys.
-pub(super) fn chosen_in(scripts: &[&str]) -> BTreeSet<String> {
-    let all: Vec<Command> = scripts.iter().flat_map(|script| commands(script)).collect();
+/// The names that some scripts give to objects, containers, labels and keys, unless their note needs the same word.
+pub(super) fn chosen_in(scripts: &[&str], of_note: &[&str]) -> BTreeSet<String> {
+    let [own, all]: [Vec<Command>; 2] = [scripts, of_note].map(|it| it.iter().flat_map(|one| commands(one)).collect());
     let fixed: BTreeSet<&str> = all.iter().flat_map(fixed_words).flat_map(words).chain(MEANINGFUL).collect();
 
-    let given = all.iter().flat_map(given_names).map(without_number);
+    let given = own.iter().flat_map(given_names).map(without_number);
     let is_free = |name: &&str| {
         let is_word = name.len() >= 3 && name.bytes().all(|byte| byte.is_ascii_lowercase());
         is_word && !fixed.contains(name) && kind_of(name).is_none()
@@ -43,7 +43,7 @@ fn given_names(command: &Command) -> Vec<&str> {
         _ => Vec::new(),
     };
 
-    let labels = command.words.iter().flat_map(|word| word.trim_start_matches("--labels=").split(','));
+    let labels = command.option(&["--labels"]).into_iter().flat_map(|labels| labels.split(','));
     names.extend(labels.filter_map(|label| label.strip_prefix("app=")));
 
     let lines: Vec<&str> = command.document.lines().collect();
@@ -199,6 +199,7 @@ mod tests {
             ("kubectl run soup --env=SOUP=1", "What happens?"),
             ("kubectl run hello; kubectl get hello", "What happens?"),
             ("kubectl create serviceaccount default", "What happens?"),
+            ("kubectl get pods -l app=cafe", "What happens?"),
         ] {
             assert_eq!(asked(script, question), script);
         }
