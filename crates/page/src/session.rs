@@ -321,7 +321,7 @@ mod tests {
         check_not("%20", from_link, "not a stored cluster");
         check_not("AAAA", from_link, "another version");
         record.add(submit(6, &"x".repeat(LINK_BYTES)));
-        assert!(to_link(record.session()).is_err_and(|reason| reason.contains("too long")));
+        assert!(to_link(record.session()).is_err_and(|reason| reason.contains("too large")));
     }
 
     fn check_refused(text: &str, part: &str) {
