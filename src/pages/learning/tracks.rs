@@ -10,7 +10,6 @@ use crate::base::{
 };
 use crate::link::store;
 use leptos::{ev, prelude::*};
-use leptos_use_event_listener::use_event_listener;
 use lesson::data::Island;
 use lesson::site::ESSAY;
 use page::track::{Following, History, Standing, TrackProgress};
@@ -56,7 +55,7 @@ fn light_up(place: Place, history: &History<'_>) {
     place.element().set_inner_html(&mastery::markup(&base, |part| history.of_part(part)));
 
     // The router only follows links of HTML.
-    let _ = use_event_listener(place.element(), ev::click, move |event| {
+    dom::listen(place.element(), ev::click, move |event| {
         let target = event.target().and_then(|target| target.dyn_into::<web_sys::Element>().ok());
         let address = target.and_then(|target| target.closest("a").ok()??.get_attribute("href"));
         let is_plain = !(event.ctrl_key() || event.meta_key() || event.shift_key());
@@ -122,8 +121,8 @@ fn track_page(place: Place, progress: &TrackProgress<'_>, history: &History<'_>)
 fn TrackItem(place: Place, standing: Standing, is_current: bool, following: Following) -> impl IntoView {
     if let Some(link) = place.find("a") {
         let follow = move |_| record(&following);
-        let _ = use_event_listener(link.element(), ev::click, follow.clone());
-        let _ = use_event_listener(link.element(), ev::auxclick, follow);
+        dom::listen(link.element(), ev::click, follow.clone());
+        dom::listen(link.element(), ev::auxclick, follow);
     }
     place.element().set_class_name(&format!("standing {}", standing.class()));
     mark_current(place, is_current);

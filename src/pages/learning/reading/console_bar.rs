@@ -8,7 +8,6 @@ use crate::base::island::{Mount, Place};
 use crate::base::layout::{Layout, Pane, Stage};
 use crate::views::{console::PROMPT, hooks::in_next_frame};
 use leptos::{ev, prelude::*};
-use leptos_use_event_listener::use_event_listener;
 use page::reading::{StepState, StepsStatus};
 use web_sys::Element;
 
@@ -101,7 +100,7 @@ fn use_arrival(status: ReadSignal<StepsStatus>) -> RwSignal<usize> {
     Effect::watch(move || layout.tab.track(), move |(), _, _| arrive(), false);
 
     // Below the note, the console covers it while the keyboard is open.
-    let _ = use_event_listener(document(), ev::focusin, move |event| {
+    dom::listen(document(), ev::focusin, move |event| {
         if event_target::<Element>(&event).id() == PROMPT && layout.tab.get_untracked() == Pane::Notes {
             arrive();
         }

@@ -12,7 +12,6 @@ use crate::base::{dom, layout::Layout};
 use crate::link::reading::{FlowHandle, use_steps};
 use crate::views::hooks::{in_next_frame, keep_focus};
 use leptos::{ev, html::Div, prelude::*, tachys::html::node_ref::NodeRefContainer};
-use leptos_use_event_listener::use_event_listener;
 use lesson::data::StepData;
 use lesson::step::Task;
 use page::cluster::NoteCluster;
@@ -183,7 +182,7 @@ fn follow_help(place: Place, index: usize, reading: FlowHandle<Steps>) {
                 reading.ask(Request::Help(index));
             }
         };
-        let _ = use_event_listener(stage.element(), ev::toggle, move |_| report());
+        dom::listen(stage.element(), ev::toggle, move |_| report());
 
         Effect::new(move || match new_tries.get() {
             0 => report(),

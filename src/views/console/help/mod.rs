@@ -15,7 +15,6 @@ use crate::link::world_link::ConsoleFacet;
 use cards::Cards;
 use explanations::Explanation;
 use leptos::{either::Either, ev, prelude::*};
-use leptos_use_event_listener::use_event_listener;
 use protocol::ToWorld;
 use protocol::help::{Answer, Request};
 use protocol::objects::Packed;
@@ -71,7 +70,7 @@ fn Help() -> impl IntoView {
         log.to_end();
     };
 
-    let _ = use_event_listener(prompt, ev::keydown, move |event| {
+    dom::listen(prompt, ev::keydown, move |event| {
         match event.key().as_str() {
             _ if untrack(|| world.takes_keys()) => return,
             "F1" if !is_exam_running() => explain_prompt(),
