@@ -15,6 +15,7 @@ use crate::link::world_link::ConsoleFacet;
 use cards::Cards;
 use explanations::Explanation;
 use leptos::{either::Either, ev, prelude::*};
+use leptos_use_event_listener::use_event_listener;
 use protocol::ToWorld;
 use protocol::help::{Answer, Request};
 use protocol::objects::Packed;
@@ -70,7 +71,7 @@ fn Help() -> impl IntoView {
         log.to_end();
     };
 
-    dom::listen(prompt, ev::keydown, move |event| {
+    let _ = use_event_listener(prompt, ev::keydown, move |event| {
         match event.key().as_str() {
             _ if untrack(|| world.takes_keys()) => return,
             "F1" if !is_exam_running() => explain_prompt(),
