@@ -149,7 +149,7 @@ mod tests {
         assert_eq!(sort_of("kubarium-backup 1\r\nvalue a b"), Sort::Backup);
         assert_eq!(sort_of("\nkubarium-progress 1\n"), Sort::Progress);
         assert_eq!(sort_of("---\ntitle: A lab\n---\n"), Sort::Lab);
-        for (text, part) in [("kubarium-backup 2\n", "later version"), ("---\nkind: Pod\n", "not a stored session")] {
+        for (text, part) in [("kubarium-backup 2\n", "later version"), ("---\nkind: Pod\n", "not a stored cluster")] {
             assert!(matches!(sort_of(text), Sort::Other(reason) if reason.contains(part)), "{text}");
         }
     }
