@@ -211,7 +211,8 @@ impl<B: Browser> Cluster<'_, B> {
 
             // What has not reached the current attempt yet is not meant for this one.
             self.held.clear();
-            self.bring_back(Box::new(draft));
+            // Even the writer reads the store first, because an import in another tab may have replaced its attempt.
+            self.hold(Held::BringBack(Box::new(draft)));
             return Ok(());
         }
 

@@ -290,6 +290,12 @@ fn every_command_reaches_the_cluster_of_its_page_and_is_kept() {
 }
 
 #[test]
+fn an_attempt_is_brought_back_after_an_import_in_the_other_tab() {
+    // This visitor once got a copy instead.
+    assert!(learner::visit(1811) > 0);
+}
+
+#[test]
 fn no_done_step_is_ever_lost() {
     let done = play(learner::visit);
 
