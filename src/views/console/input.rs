@@ -31,11 +31,11 @@ pub fn InputLine() -> impl IntoView {
         }
     });
     let failed = Memo::new(move |_| matches!(world.phase.get(), Phase::Failed { .. }));
+    let has_early_input =
+        move || keys.early_lines.read().as_ref().is_some_and(|lines| !lines.is_empty() || world.queued.get() > 0);
     let placeholder = move || match (ready.get(), world.prompt.get().map(|prompt| prompt.state)) {
         (false, _) if failed.get() => "The cluster is not running",
-        (false, _) if keys.early_lines.read().iter().any(|lines| !lines.is_empty()) => {
-            "What you entered runs when the cluster is ready"
-        }
+        (false, _) if has_early_input() => "What you entered runs when the cluster is ready",
         (false, _) if !world.has_prompt.get() => "The page is loading…",
         (false, _) => "The cluster is being started…",
         // A shell on another node has shown its own prompt.
@@ -50,12 +50,17 @@ pub fn InputLine() -> impl IntoView {
         (true, None) => "The console is loading; what you enter runs when it is ready",
         (true, Some(_)) => "",
     };
-    let key_down = move |event: web_sys::KeyboardEvent| {
-        let is_early = !ready.get_untracked() && !failed.get_untracked() && event.key().chars().count() == 1;
+    let open_early = move || {
+        let is_early = !ready.get_untracked() && !failed.get_untracked();
         if let Some(area) = keys.area.get_untracked().filter(|_| is_early) {
-            // The signal alone would open the field too late for this key.
+            // The signal alone would open the field too late for this event.
             area.set_read_only(false);
             keys.early_lines.write().get_or_insert_default();
+        }
+    };
+    let key_down = move |event: web_sys::KeyboardEvent| {
+        if event.key().chars().count() == 1 {
+            open_early();
         }
         keys.down(&event);
     };
@@ -77,6 +82,8 @@ pub fn InputLine() -> impl IntoView {
                 prop:readOnly=move || !ready.get() && keys.early_lines.read().is_none()
                 node_ref=keys.area
                 on:keydown=key_down
+                // A phone shows no keyboard for a field that is read-only.
+                on:pointerdown=move |_| open_early()
                 on:input=move |event| keys.edited(&event)
                 on:compositionend=move |event: web_sys::CompositionEvent| keys.edited(&event)
             ></textarea>

@@ -51,7 +51,8 @@ pub struct Keys {
     pub leaving: RwSignal<bool>,
     /// Whether the Control button of the key row is active, which applies to the next key.
     pub control: RwSignal<bool>,
-    /// The lines that were entered before the cluster was ready; `None` unless the learner has begun to type then.
+    /// The lines that were entered before the page had its cluster; `None` unless the learner has begun to type before
+    /// the cluster was ready.
     pub early_lines: RwSignal<Option<Vec<String>>>,
 }
 
@@ -115,10 +116,13 @@ impl Keys {
         Effect::new(move |typed_on: Option<Route>| {
             // Another page may have another cluster.
             let has_left = typed_on.is_some_and(|typed_on| typed_on != route.get());
-            let is_ready = world.phase.get() == Phase::Ready && world.has_prompt.get();
+            let has_prompt = world.has_prompt.get();
+            let is_ready = world.phase.get() == Phase::Ready && has_prompt;
+            if has_prompt && !has_left {
+                self.queue_early_lines();
+            }
             if has_left || is_ready {
-                let lines = self.early_lines.write().take().filter(|_| !has_left);
-                lines.into_iter().flatten().for_each(|line| world.run(line));
+                self.early_lines.set(None);
             }
             route.get()
         });
@@ -132,6 +136,12 @@ impl Keys {
                 self.show(&Line::default());
             }
         });
+    }
+
+    /// The queue belongs to a cluster, so the lines wait for that one even if the learner turns to another task.
+    fn queue_early_lines(self) {
+        let lines = self.early_lines.write().as_mut().map(std::mem::take);
+        lines.into_iter().flatten().for_each(|line| self.world.run(line));
     }
 
     /// Switches to another terminal, with its history and unsent text.
@@ -339,6 +349,9 @@ impl Keys {
             if let Some(lines) = self.early_lines.write().as_mut().filter(|_| (1..=INPUT_LIMIT).contains(&text.len())) {
                 lines.push(text);
                 self.show(&Line::default());
+            }
+            if self.world.has_prompt.get_untracked() {
+                self.queue_early_lines();
             }
             return;
         }

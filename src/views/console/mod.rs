@@ -10,7 +10,7 @@ mod log;
 mod operations;
 mod preview;
 mod prose;
-mod selection;
+pub mod selection;
 mod split;
 mod tabs;
 pub mod waterfall;

@@ -1,5 +1,5 @@
 // The trial of a track: tasks without help, and a result that says what you can do and what to repeat.
-import { button, excess, expect, test, violations } from '../support/site';
+import { button, excess, expect, hold, test, violations } from '../support/site';
 
 test.use({ viewport: { width: 390, height: 664 }, hasTouch: true, isMobile: true });
 
@@ -35,4 +35,31 @@ test('a trial survives a reload on a phone, and its result leads to the first no
 
   const printed = (await page.pdf({ format: 'Letter' })).toString('latin1');
   expect(printed.match(/\/Type\s*\/Page\b/g)).toHaveLength(1);
+});
+
+test('a command that you enter while a cluster starts stays with its task', async ({ site, page }) => {
+  const turnTo = async (task: string) => {
+    await page.getByRole('tab').first().tap();
+    await page.getByRole('link', { name: task }).tap();
+    await page.getByRole('tab', { name: 'Console' }).tap();
+  };
+  const release = await hold(page, '**/worker-*/kubarium-cluster-etcd_bg.wasm');
+  await page.goto('trials/etcd');
+  await button(page, 'Start the trial').tap();
+  await page.getByRole('link', { name: 'Task 2' }).tap();
+  await page.getByRole('tab', { name: 'Console' }).tap();
+  await expect(page.locator('#pane-console')).toContainText('task 2');
+
+  // A phone's keyboard inserts text without a key for each letter.
+  await site.input.tap();
+  await page.keyboard.insertText('echo $((6 * 7))nd');
+  await page.keyboard.press('Enter');
+  await expect(site.input).toHaveAttribute('placeholder', /runs when the cluster is ready/);
+
+  await turnTo('Task 3');
+  release();
+  await site.answers();
+  await expect(site.log).not.toContainText('42nd');
+  await turnTo('Task 2');
+  await expect(site.log).toContainText('42nd');
 });
