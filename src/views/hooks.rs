@@ -1,7 +1,8 @@
-//! Timers and care for the focus that end with their owner. In an effect, its next run cancels them.
+//! Timers, observers and care for the focus that end with their owner. In an effect, its next run cancels them.
 
 use crate::base::dom;
 use leptos::{ev, html::ElementType, prelude::*};
+use leptos_use_intersection_observer::use_intersection_observer;
 use std::time::Duration;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, Event};
@@ -11,6 +12,17 @@ pub fn in_next_frame(call: impl FnOnce() + 'static) {
     if let Ok(request) = request_animation_frame_with_handle(call) {
         on_cleanup(move || request.cancel());
     }
+}
+
+/// Whether an element is on the screen. On a phone, another tab hides it, which does not count as scrolling away.
+pub fn use_is_in_view(element: Element) -> Signal<bool> {
+    let is_in_view = RwSignal::new(false);
+    use_intersection_observer(element, move |entries, _| {
+        if let Some(entry) = entries.last().filter(|entry| entry.target().client_height() > 0) {
+            is_in_view.set(entry.is_intersecting());
+        }
+    });
+    is_in_view.into()
 }
 
 /// Calls a function once after `milliseconds`.

@@ -4,11 +4,11 @@ use super::board::BoardView;
 use super::console::{Console, Hint};
 use super::link::{QuestionLink, Terms};
 use super::verdict::Explanation;
-use crate::base::{dom, flow::FlowLink, route::Route, router::Router};
-use crate::views::hooks::{keep_focus, on_lost_focus};
+use crate::base::{dom, flow::FlowLink, layout::mark_page, route::Route, router::Router};
+use crate::views::hooks::{keep_focus, on_lost_focus, use_is_in_view};
 use leptos::{html, prelude::*};
 use lesson::question::{Kind, Question};
-use page::question::{Asking, Event, Outcome, Phase};
+use page::question::{Answer, Asking, Event, Outcome, Phase};
 use picture::question::{board, words};
 
 /// Asks a question with new values, as often as you like.
@@ -59,7 +59,17 @@ pub fn Card(
     let phase = link.select(|asking| (std::mem::discriminant(&asking.phase), asking.is_handed_in));
     on_lost_focus(root, move || _ = phase.get(), focus_status);
 
+    // Before you begin, you may still be watching the step above.
+    let is_building = link.select(|asking| {
+        asking.takes_answer() && matches!(&asking.answer, Answer::Build(diagram) if !diagram.zones.is_empty())
+    });
+    let cover = move || {
+        let question = root.get().filter(|_| terms.is_in_text && is_building.get())?;
+        Some(view! { <CoverPicture question=question.into() /> })
+    };
+
     view! {
+        {cover}
         <div
             class="question"
             class:is-find=kind == Kind::Find
@@ -89,6 +99,17 @@ pub fn Card(
                 </Show>
             </div>
         </div>
+    }
+}
+
+/// Covers the diagram beside a note while a question that it would answer is on the screen.
+#[component]
+fn CoverPicture(question: web_sys::Element) -> impl IntoView {
+    let is_in_view = use_is_in_view(question);
+    move || {
+        if is_in_view.get() {
+            mark_page("predicting");
+        }
     }
 }
 

@@ -3,8 +3,8 @@
 use super::console_bar::PlacedStep;
 use crate::base::{island::Place, layout::mark_page};
 use crate::link::reading::set_discretion;
+use crate::views::hooks::use_is_in_view;
 use leptos::prelude::*;
-use leptos_use_intersection_observer::use_intersection_observer;
 use lesson::data::StepData;
 use page::reading::{Discretion, StepsStatus};
 
@@ -17,13 +17,7 @@ pub fn Veil(
 ) -> impl IntoView {
     mark_page("awaits-prediction");
 
-    let is_in_view = RwSignal::new(false);
-    use_intersection_observer(question.element(), move |entries, _| {
-        // On a phone, another tab hides the question, and must not show its answer instead.
-        if let Some(entry) = entries.last().filter(|entry| entry.target().client_height() > 0) {
-            is_in_view.set(entry.is_intersecting());
-        }
-    });
+    let is_in_view = use_is_in_view(question.element());
 
     move || {
         if is_in_view.get() {
