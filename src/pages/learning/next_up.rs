@@ -135,7 +135,7 @@ fn in_today(round: &Round, history: &History<'_>) -> Next {
 
 fn in_track(address: &str, history: &History<'_>) -> Option<Next> {
     let onward = history.onward(address)?;
-    let place = format!("{} of {} in ", onward.number, onward.track.items.len());
+    let place = format!("Page {} of {} in ", onward.number, onward.track.items.len());
     let position = Some((place, format!("tracks/{}", onward.track.slug), onward.track.title));
     Some(Next { lead: onward.lead, shortcut: onward.shortcut, position, is_in_today: false })
 }

@@ -1,8 +1,8 @@
 //! The console in which you look for the part that has stopped, and the hint about what to type.
 
 use super::link::QuestionLink;
-use crate::base::flow::FlowLink;
-use crate::views::console::field;
+use crate::base::{dom, flow::FlowLink};
+use crate::views::console::{field, selection};
 use leptos::{attr::custom::custom_attribute, prelude::*};
 use page::console::{
     keyboard::Chord,
@@ -53,15 +53,23 @@ pub fn Console(link: QuestionLink) -> impl IntoView {
         view! { <button type="button" on:click=insert>{symbol}</button> }
     };
 
+    let type_on = move |_| {
+        if let Some(area) = link.prompt.get_untracked().filter(|_| selection::in_page().is_none()) {
+            dom::focus_element(&area);
+        }
+    };
+
     view! {
         <div class="question-console" translate="no">
-            <div class="question-log" role="log" aria-label="Output" tabindex="0"><div><Lines printed /></div></div>
+            <div class="question-log" role="log" aria-label="Output" tabindex="0" on:click=type_on>
+                <div><Lines printed /></div>
+            </div>
             <label class="question-prompt">
                 <span aria-hidden="true">{prompt}</span>
                 <textarea
                     node_ref=link.prompt
                     aria-label="Your command for this question"
-                    placeholder=move || if is_busy.get() { "Type on, or press Ctrl-C to stop" } else { "Type a command" }
+                    placeholder=move || if is_busy.get() { "Running… Ctrl-C stops it" } else { "Type a command" }
                     rows="1"
                     maxlength="2000"
                     enterkeyhint="go"

@@ -26,7 +26,8 @@ pub fn Offer() -> impl IntoView {
                     </li>
                     <li>
                         <strong>"No help"</strong>
-                        "There are no hints, no tips and no Why, and no diagram shows you a fault."
+                        "There are no hints, and no diagram shows you a fault. As on a real cluster, you have Tab and "
+                        <code>"--help"</code>"."
                     </li>
                     <li>
                         <strong>"You can take it first"</strong>

@@ -74,7 +74,8 @@ fn ConsoleTask(began_at: u64, sheet: Sheet, at: usize, session: String) -> impl 
         <Wording task seed=sheet.seed />
         <p class="quiet">
             "Work in the console, and then go on. There is nothing to hand in: each task keeps its own cluster, which is "
-            "checked when you finish the trial."
+            "checked when you finish the trial. A repair can take a minute to show, and a cluster stands still while you "
+            "work on another task."
         </p>
         <div class="actions" hidden=is_open>
             <button type="button" class="button" on:click=open>"Open the task's cluster"</button>
