@@ -168,9 +168,21 @@ async function measure(browser, { path, milestones }) {
 /** Each visit has a world with a new seed, and a rare seed calls code of a later stage. */
 const SEEDS = 3;
 
+/**
+ * The whole check sets a seed, which chooses every second visit.
+ * @param {Visit} visit
+ * @param {number} index
+ */
+function isChosen({ name }, index) {
+  const { KUBARIUM_ALL: all, KUBARIUM_SEED: seed } = process.env;
+  if (names.length > 0) return names.includes(name);
+
+  return Boolean(all) || seed === undefined || index % 2 === Number(seed) % 2;
+}
+
 const browser = await chromium.launch(CHROMIUM);
 try {
-  for (const visit of VISITS.filter(({ name }) => names.length === 0 || names.includes(name))) {
+  for (const visit of VISITS.filter(isChosen)) {
     let isGood = false;
     for (let seed = 0; seed < SEEDS && !isGood; seed += 1) isGood = await measure(browser, visit);
     if (!isGood) process.exitCode = 1;

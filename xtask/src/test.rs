@@ -58,7 +58,8 @@ static STEPS: [Step; 24] = [
         &["build", "chromium"],
         first_answer,
         "the downloads of each first visit behind a slow line",
-    ),
+    )
+    .sampling("the visits"),
     step(Lane::Site, "stutter", &["build", "chromium"], stutter, "the page does bounded work under load"),
     step(Lane::Last, "lighthouse", &["build", "chromium"], lighthouse, "Lighthouse's scores, except performance"),
     step(Lane::Last, "mutants", &[], mutants::step, "tests notice mistakes in changed lines; runs only if you name it"),
