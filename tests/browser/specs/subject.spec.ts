@@ -32,7 +32,7 @@ function visibleSubject(page: Page): Promise<string> {
       // The store or the members have to be in the middle of etcd's view. The files are about their subject as a whole.
       const { left, top, width, height } = stage.getBoundingClientRect();
       const middle = document.elementFromPoint(left + width / 2, top + height / 2);
-      return middle?.closest('#etcd-keys, [class*="raft-"], .files')?.textContent ?? '';
+      return middle?.closest('#etcd-keys, .raft-cluster, .files')?.textContent ?? '';
     }
 
     const room = pane.getBoundingClientRect();
