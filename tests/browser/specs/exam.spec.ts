@@ -1,4 +1,5 @@
 // The mock exam: tasks against the clock, each in its own cluster, and a score from their final state.
+import { putSetting } from '../support/lab-values';
 import { button, excess, expect, Site, test, violations } from '../support/site';
 
 const outcome = (name: string | RegExp) => ({ level: 2, name });
@@ -107,7 +108,7 @@ test.describe('on a phone', () => {
     await expect.poll(stored, { timeout: 60_000 }).toContain('first-steps 1 1 3');
     await page.getByRole('tab', { name: 'Console' }).tap();
     await site.answers();
-    await site.outputOf('etcdctl put /pay/currency EUR');
+    await site.outputOf(await putSetting(page, 'currency'));
     await expect.poll(stored, { timeout: 60_000 }).toContain('first-steps 1 2 3');
     await page.reload();
     await button(page, 'End the exam').tap();

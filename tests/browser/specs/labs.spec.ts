@@ -1,5 +1,6 @@
 // Labs: the solution of each lab works in the console and on the diagram, the learner's own cluster is restored after a lab,
 // and the progress is stored.
+import { drawnValue, putSetting } from '../support/lab-values';
 import { isSampled } from '../support/sample';
 import { button, clock, door, excess, expect, newCluster, setSpeed, type Site, test, violations } from '../support/site';
 import type { Page } from '@playwright/test';
@@ -155,18 +156,18 @@ test('a lab leaves the learner their own cluster, and a reload leaves them the l
   await expect(site.input).toBeHidden();
   await start(page);
   expect(await site.outputOf('etcdctl get mine')).toEqual([]);
-  await site.outputOf('etcdctl put /pay/currency EUR');
+  await site.outputOf(await putSetting(page, 'currency'));
 
   await page.reload();
   await expect(button(page, 'Check')).toBeEnabled({ timeout: 60_000 });
   await check(page, /Not yet\. .*retries/);
-  expect(await site.outputOf('etcdctl get /pay/currency')).toEqual(['/pay/currency', 'EUR']);
+  expect(await site.outputOf('etcdctl get /pay/currency')).toEqual(['/pay/currency', await drawnValue(page, 'currency')]);
 
   await site.ready();
   expect(await site.outputOf('etcdctl get mine')).toEqual(['mine', 'yes']);
   await openLab(page, 'First steps with etcd');
   await expect(site.cluster).toContainText('Lab: First steps');
-  await expect(site.log).toContainText('/pay/currency EUR');
+  await expect(site.log).toContainText(await putSetting(page, 'currency'));
   await button(page, 'Leave the lab').click();
   await expect(site.input).toBeHidden();
 });
@@ -175,7 +176,7 @@ test('going back keeps a copy, and work is given up only when asked twice', asyn
   await site.open('labs/first-steps');
   await start(page);
   await site.answers();
-  await site.run('etcdctl put /pay/currency EUR; etcdctl put /pay/retries 3');
+  await site.run(`${await putSetting(page, 'currency')}; ${await putSetting(page, 'retries')}`);
   await expect(site.log).toContainText('OK');
   await check(page, /^Solved/);
   await clock(page).click();
@@ -215,10 +216,10 @@ test('the items of a goal are ticked as they are reached, and what is solved is 
   await site.answers();
   const ticks = page.getByRole('region', { name: 'Goal' }).getByRole('img', { name: 'Reached' });
   await expect(ticks).toHaveCount(1);
-  await site.run('etcdctl put /pay/currency EUR');
+  await site.run(await putSetting(page, 'currency'));
   await expect(ticks).toHaveCount(2);
   await expect(verdict(page)).toBeEmpty();
-  await site.run('etcdctl put /pay/retries 3');
+  await site.run(await putSetting(page, 'retries'));
   await expect(ticks).toHaveCount(3);
   await expect(verdict(page)).toHaveText(/^Solved\./);
   const after = page.getByRole('region', { name: 'After the lab' });
@@ -240,14 +241,14 @@ test('hints skip what is done and rise to the commands, and the solution is put 
   await button(page, 'Show a hint').click();
   await expect(hints).toHaveText([/^Which command stores/]);
 
-  await site.outputOf('etcdctl put /pay/currency EUR');
+  await site.outputOf(await putSetting(page, 'currency'));
   for (const label of ['Show a hint', 'Show another hint', 'Show the commands']) await button(page, label).click();
-  await expect(hints).toHaveText([/^What is stored/, /must match exactly/, /^etcdctl put \/pay\/retries 3/]);
+  await expect(hints).toHaveText([/^What is stored/, /must match exactly/, /^etcdctl put \/pay\/retries \d/]);
   await expect(button(page, 'That was the last hint')).toBeFocused();
 
   await hints.getByRole('button', { name: 'Put into the console' }).click();
   await expect(site.input).toBeFocused();
-  await expect(site.input).toHaveValue(/^etcdctl put \/pay\/retries 3/);
+  await expect(site.input).toHaveValue(/^etcdctl put \/pay\/retries \d/);
   expect(await site.log.innerText()).not.toContain('/pay/retries');
   await button(page, 'Ask Why?').click();
   await expect(site.log).toContainText(/[$#] why/);
@@ -261,7 +262,7 @@ test('the command hint shows the next hint in the console, but not the commands'
   const tips = site.log.getByRole('note', { name: 'Tip' });
   const hints = page.getByRole('region', { name: 'Hints' }).getByRole('listitem');
 
-  await site.outputOf('etcdctl put /pay/currency EUR');
+  await site.outputOf(await putSetting(page, 'currency'));
   for (const reply of [/What is stored/, /must match exactly/, /gives the answer away/]) {
     await site.run('hint');
     await expect(tips.last()).toContainText(reply);

@@ -1,4 +1,5 @@
 // The learner's path: Learn, a track with its next pages, predictions, and Today. crates/page/tests/page/{track,today}.rs have the rules.
+import { putSetting } from '../support/lab-values';
 import { button, door, excess, expect, test, violations } from '../support/site';
 
 const DAY = 24 * 60 * 60 * 1000;
@@ -62,7 +63,7 @@ test('Learn begins with the essay, and its parts light up with what you have don
 test('a lab with a hint comes back from its beginning, and Today then leads on', async ({ site, page }) => {
   const solve = async () => {
     await site.answers();
-    await site.run('etcdctl put /pay/currency EUR; etcdctl put /pay/retries 3');
+    await site.run(`${await putSetting(page, 'currency')}; ${await putSetting(page, 'retries')}`);
     await expect(page.getByRole('region', { name: 'After the lab' })).toBeVisible();
   };
   const levels = () => page.evaluate(() => localStorage.getItem('kubarium.levels'));

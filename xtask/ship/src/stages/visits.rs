@@ -149,7 +149,8 @@ impl Cluster {
         }
 
         for (_, lab) in content.labs.iter().filter(|(_, lab)| lab.slug == LAB && suits(&lab.lab_setup)) {
-            // The page adds the goal to the session.
+            // The page adds the values and the goal to the session.
+            let lab = lab.drawn(Some(seed));
             let mut setup = lab.lab_setup.clone();
             Goal { items: vec![lab.title.clone()], check: lab.check.clone() }.keep_in(&mut setup);
             worker.start(Session::of_lab(seed, setup).with_alias_k())?;
