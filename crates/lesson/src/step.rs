@@ -25,6 +25,8 @@ pub struct Step {
     pub title: Vec<Inline>,
     pub text: Vec<Block>,
     pub prediction: Option<Quiz>,
+    /// What Today asks after a wrong prediction.
+    pub again: Option<OtherCase>,
     pub hint: Vec<Block>,
     /// What has happened once the step is done.
     pub result: Vec<Block>,
@@ -43,6 +45,14 @@ impl Step {
         let fill = |word: &String| self.task.values(draw).map_or_else(|| word.clone(), |values| values.fill(word));
         self.focus.iter().map(fill).collect()
     }
+}
+
+/// A question about the same idea as a prediction, which needs no note beside it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct OtherCase {
+    pub quiz: Quiz,
+    /// The values of its placeholders, for one day after the other; at least one set.
+    pub draws: Vec<Values>,
 }
 
 /// What it takes to do and to judge a step.

@@ -90,14 +90,13 @@ async fn fetch_prediction(router: Router, note: String, step: String) -> Fetched
     let text = fetch::text(&router.asset("content/predictions.txt")).await?;
     let all = predictions::from_text(&text).ok_or("its file could not be read")?;
 
-    let found = all.into_iter().find(|prediction| prediction.note == note && prediction.step == step);
+    let found = predictions::of_day(&all, &note, &step, dom::today()).cloned();
     if found.is_none() {
         Record::change(store::get(), |record| {
             _ = record.levels.review(Miss::Prediction { note, step }, true, dom::today())
         });
     }
-    Ok(found.map(|prediction| {
-        let Prediction { situation, question, explanation, .. } = prediction.drawn(dom::today());
+    Ok(found.map(|Prediction { situation, question, explanation, .. }| {
         (situation, QuizData { id: 0, question, explanation })
     }))
 }

@@ -3,7 +3,7 @@
 use calendar::micros::SECOND;
 use protocol::LabSetup;
 
-use super::{Step, Task};
+use super::{OtherCase, Step, Task};
 use crate::block::{Block, Quiz};
 use crate::error::ParseError;
 use crate::exam::Values;
@@ -44,6 +44,11 @@ impl Section<'_> {
             rest => Ok(rest),
         }
     }
+
+    /// The declarations of a section `again`, which may be empty; `None` for any other section.
+    fn again_values(&self) -> Option<&str> {
+        self.name.strip_prefix("again").filter(|rest| rest.is_empty() || rest.starts_with(' '))
+    }
 }
 
 /// Parses the text of a `step` fence, which begins at `line`.
@@ -58,6 +63,7 @@ pub(crate) fn step(id: &str, text: &str, line: u32, markdown: &mut Markdown<'_>)
         title: only_paragraph(markdown(title, line)?, line)?,
         text: Vec::new(),
         prediction: None,
+        again: None,
         hint: Vec::new(),
         result: Vec::new(),
         focus: Vec::new(),
@@ -76,6 +82,11 @@ pub(crate) fn step(id: &str, text: &str, line: u32, markdown: &mut Markdown<'_>)
             step.focus = front::list(words);
         } else if let Some(declared) = section.one_line("values ")? {
             step.task.draws = draws(declared, text).map_err(|what| ParseError::new(section.line, what))?;
+        } else if let Some(declared) = section.again_values() {
+            if step.prediction.is_none() || step.again.is_some() {
+                return Err(ParseError::new(section.line, "a section `again` comes once, after a section `predict`"));
+            }
+            step.again = Some(other_case(declared, &section, markdown)?);
         } else if let Some(name) = section.one_line("view ")? {
             step.spotlight.view = Some(focus::view(name, section.line)?);
         } else {
@@ -97,13 +108,26 @@ pub(crate) fn step(id: &str, text: &str, line: u32, markdown: &mut Markdown<'_>)
 /// The values for a step with these declarations and this text.
 fn draws(declared: &str, text: &str) -> Result<Vec<Values>, String> {
     let draws = Values::series(declared, DRAWS_MAX)?;
-    draws.iter().try_for_each(|values| values.check_text(text))?;
 
-    // Today asks a prediction again without its step.
-    if sections(text, 0).iter().any(|section| section.name == "predict" && section.text.contains("{{")) {
-        return Err("a prediction cannot have placeholders".to_owned());
+    // A section `again` has its own values.
+    for section in sections(text, 0).iter().filter(|section| section.again_values().is_none()) {
+        // Today can ask a prediction again without its step.
+        if section.name == "predict" && section.text.contains("{{") {
+            return Err("a prediction cannot have placeholders".to_owned());
+        }
+        draws.iter().try_for_each(|values| values.check_text(section.name).and(values.check_text(&section.text)))?;
     }
     Ok(draws)
+}
+
+fn other_case(declared: &str, section: &Section<'_>, markdown: &mut Markdown<'_>) -> Result<OtherCase, ParseError> {
+    let error = |what: String| ParseError::new(section.line, what);
+    let draws = Values::series(declared, DRAWS_MAX).map_err(error)?;
+    draws.iter().try_for_each(|values| values.check_text(&section.text)).map_err(error)?;
+
+    let paragraph = |text: &str, line| only_paragraph(markdown(text, line)?, line);
+    let quiz = fence::question(&section.text, section.line + 1, paragraph)?;
+    Ok(OtherCase { quiz, draws })
 }
 
 /// The first section is the text below the title, and has no name.
@@ -150,7 +174,8 @@ fn add_section(step: &mut Step, section: &Section<'_>, markdown: &mut Markdown<'
             }
         }
         name => {
-            let names = "do, solution, press, check, output, predict, hint, result, values, focus, view or within";
+            let names =
+                "do, solution, press, check, output, predict, again, hint, result, values, focus, view or within";
             return Err(error(format!("a step has no section `{name}`; use {names}")));
         }
     }

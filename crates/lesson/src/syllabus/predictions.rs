@@ -2,54 +2,30 @@
 
 #[cfg(not(target_family = "wasm"))]
 mod build;
-#[cfg(not(target_family = "wasm"))]
-mod names;
 
 use crate::data::{Answer, Html, Question};
-use crate::exam::{RECORD, UNIT, Values};
+use crate::exam::{RECORD, UNIT};
 use fnv1a::Fnv32;
 
 /// What the ID of a run block begins with. That of a step has no underscore.
 const BLOCK_PREFIX: &str = "run_";
 
-/// A prediction outside its note. Its texts have placeholders until it is [drawn](Self::drawn).
+/// A prediction outside its note. There is one for each set of values that it has.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Prediction {
     pub note: String,
     /// The ID of its step, or a [`block_id`].
     pub step: String,
-    /// What has been done before, and what the step does.
+    /// What has been done before, and what the step does; empty if the question says that itself.
     pub situation: Html,
     pub question: Question,
     pub explanation: Html,
-    /// Names that can take the place of those in the note; empty if it has none that can change.
-    pub substitutes: Vec<String>,
 }
 
-impl Prediction {
-    /// The prediction with the names for a day.
-    #[must_use]
-    pub fn drawn(mut self, day: u32) -> Self {
-        let mut values = Values::default();
-        for position in 0..self.substitutes.len() {
-            let substitute = &self.substitutes[(day as usize + position) % self.substitutes.len()];
-            values.add(&placeholder(position), substitute);
-        }
-
-        for text in self.texts_mut() {
-            *text = values.fill(text);
-        }
-        self
-    }
-
-    fn texts_mut(&mut self) -> impl Iterator<Item = &mut Html> {
-        let choices = self.question.choices.iter_mut().flat_map(|choice| [&mut choice.text, &mut choice.feedback]);
-        [&mut self.situation, &mut self.question.text, &mut self.explanation].into_iter().chain(choices)
-    }
-}
-
-fn placeholder(position: usize) -> String {
-    format!("name-{position}")
+/// The prediction of a step or a run block with the values for a day; `None` if the note no longer has it.
+pub fn of_day<'a>(all: &'a [Prediction], note: &str, step: &str, day: u32) -> Option<&'a Prediction> {
+    let draws = Vec::from_iter(all.iter().filter(|prediction| prediction.note == note && prediction.step == step));
+    draws.get((day as usize).checked_rem(draws.len())?).copied()
 }
 
 /// What a run block is called in the record of learning. It lasts as long as the commands stay the same.
@@ -64,9 +40,8 @@ pub fn is_block_id(id: &str) -> bool {
 
 /// The content of `predictions.txt`.
 pub fn to_text(predictions: &[Prediction]) -> String {
-    let record = |Prediction { note, step, situation, question, explanation, substitutes }: &Prediction| {
-        let substitutes = substitutes.join(" ");
-        let mut fields: Vec<&str> = vec![note, step, &substitutes, situation, explanation, &question.text];
+    let record = |Prediction { note, step, situation, question, explanation }: &Prediction| {
+        let mut fields: Vec<&str> = vec![note, step, situation, explanation, &question.text];
         for choice in &question.choices {
             fields.extend([if choice.is_right { "right" } else { "wrong" }, &choice.text, &choice.feedback]);
         }
@@ -83,14 +58,13 @@ pub fn from_text(text: &str) -> Option<Vec<Prediction>> {
     };
     let prediction = |record: &str| {
         let fields: Vec<&str> = record.split(UNIT).collect();
-        let [note, step, substitutes, situation, explanation, text, ref choices @ ..] = fields[..] else { return None };
+        let [note, step, situation, explanation, text, ref choices @ ..] = fields[..] else { return None };
         Some(Prediction {
             note: note.into(),
             step: step.into(),
             situation: situation.into(),
             question: Question { text: text.into(), choices: choices.chunks(3).map(answer).collect::<Option<_>>()? },
             explanation: explanation.into(),
-            substitutes: substitutes.split_terminator(' ').map(str::to_owned).collect(),
         })
     };
     text.split_terminator(RECORD).map(prediction).collect()

@@ -112,6 +112,7 @@ impl Wording {
                     self.add(&step.title);
                     self.add_blocks(&[&step.text[..], &step.hint, &step.result].concat());
                     self.add_blocks(step.prediction.clone().map(Block::Quiz).as_slice());
+                    self.add_blocks(step.again.clone().map(|case| Block::Quiz(case.quiz)).as_slice());
 
                     let list = if step.task.is_asked { &mut self.run } else { &mut self.named };
                     list.extend(step.task.scripts().flat_map(commands));

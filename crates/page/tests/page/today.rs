@@ -5,7 +5,7 @@ use lesson::data::LabData;
 use lesson::exam::Values;
 use lesson::html::Context;
 use lesson::syllabus::Syllabus;
-use lesson::syllabus::predictions::{self, Prediction};
+use lesson::syllabus::predictions;
 use page::kept::lab::{new_world, next_seed};
 use page::store::kinds::exams::{self, Exam, Sheet};
 use page::store::kinds::learning::{Miss, Record};
@@ -13,7 +13,7 @@ use page::store::{Kind, Records, Store, memory::Profile};
 use page::today::{Exercise, Round, days_until_next, is_returning, suggestions};
 use page::track::{Course, History};
 use protocol::Session;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 const TODAY: u32 = 100;
 const SYLLABUS: &str = "drill\ta/put\tetcdctl\ttrue\ndrill\ta/get\tetcdctl\ttrue\ndrill\tb/run\tkubectl\ttrue\n\
@@ -145,7 +145,8 @@ fn every_prediction_can_be_asked_outside_its_note() {
     let steps = CONTENT.notes.iter().flat_map(|(_, note)| note.steps());
     let blocks = CONTENT.notes.iter().flat_map(|(_, note)| note.runs()).filter(|run| run.prediction.is_some());
 
-    assert_eq!(all.len(), steps.filter(|step| step.prediction.is_some()).count() + blocks.count());
+    let places = BTreeSet::from_iter(all.iter().map(|prediction| (&prediction.note, &prediction.step)));
+    assert_eq!(places.len(), steps.filter(|step| step.prediction.is_some()).count() + blocks.count());
     assert_eq!(predictions::from_text("<!doctype html>"), None);
     assert_eq!(predictions::from_text(&predictions::to_text(&all)), Some(all));
 }
@@ -165,62 +166,46 @@ fn the_wrong_prediction_of_a_run_block_comes_back() {
     assert!(CONTENT.predictions("/").iter().any(|it| it.note == *note && it.step == *step));
 }
 
-/// The words and signs of a prediction, each with whether it is code.
-fn tokens(prediction: &Prediction) -> Vec<(String, bool)> {
-    let choices = prediction.question.choices.iter().map(|it| format!("{} {} {}", it.is_right, it.text, it.feedback));
-    let choices = choices.collect::<Vec<_>>().join(" ");
-    let html = [&*prediction.situation, &prediction.question.text, &choices, &prediction.explanation].join(" ");
+#[test]
+fn the_prediction_of_each_step_comes_back_with_other_values_on_each_day() {
+    let all = CONTENT.predictions("/");
 
-    let mut tokens = Vec::new();
-    for (index, stretch) in html.replace("</code>", "<code>").split("<code>").enumerate() {
-        let chunks = stretch.as_bytes().chunk_by(|a, b| a.is_ascii_alphanumeric() == b.is_ascii_alphanumeric());
-        tokens.extend(chunks.map(|chunk| (String::from_utf8_lossy(chunk).into_owned(), index % 2 == 1)));
+    for (_, note) in &CONTENT.notes {
+        for step in note.steps().into_iter().filter(|step| step.prediction.is_some()) {
+            let place = format!("{}#{}", note.slug, step.task.id);
+            let on_day = |day| &predictions::of_day(&all, &note.slug, &step.task.id, day).unwrap().question;
+            let questions = [TODAY, TODAY + 1, TODAY + 2].map(on_day);
+
+            let texts = BTreeSet::from(questions.map(|question| &question.text));
+            assert_eq!(texts.len(), 3, "{place} needs a section `again` with three sets of values");
+            for question in questions {
+                let choices = BTreeSet::from_iter(question.choices.iter().map(|choice| &choice.text));
+                assert_eq!(choices.len(), question.choices.len(), "{place}: two choices are the same");
+            }
+        }
     }
-    tokens
-}
-
-/// The words that a draw has replaced, with their substitutes. Panics unless that is a consistent renaming in code.
-fn renaming(literal: &Prediction, drawn: &Prediction) -> BTreeMap<String, String> {
-    let place = format!("{}#{}", literal.note, literal.step);
-    let (before, after) = (tokens(literal), tokens(drawn));
-    assert_eq!(before.len(), after.len(), "{place}");
-
-    let pairs = || before.iter().zip(&after);
-    let changed = pairs().filter(|(old, new)| old != new);
-    let renaming: BTreeMap<_, _> = changed.map(|(old, new)| (old.0.clone(), new.0.clone())).collect();
-    assert_eq!(BTreeSet::from_iter(renaming.values()).len(), renaming.len(), "{place}: two names have become one");
-
-    for (index, ((old, is_code), (new, _))) in pairs().enumerate() {
-        assert!(renaming.values().all(|substitute| substitute != old), "{place}: `{old}` was already in use");
-        let Some(substitute) = renaming.get(&old.to_lowercase()) else { continue };
-
-        let lead: String = before[index.saturating_sub(2)..index].iter().map(|(text, _)| text.as_str()).collect();
-        let is_fixed = ["image=", "image: ", "-", ".", "kubectl ", "etcdctl "].iter().any(|end| lead.ends_with(end));
-        // A link keeps its address.
-        let is_address = !is_code && new == old && lead.ends_with(['/', '#', '-']);
-        assert!(is_address || *is_code && new == substitute && !is_fixed, "{place}: `{old}` after `{lead}`");
-    }
-    renaming
+    assert_eq!(predictions::of_day(&all, "pods", "no-such-step", TODAY), None);
 }
 
 #[test]
-fn a_prediction_comes_back_with_other_names_and_nothing_else_changed() {
-    let context = Context::new("/", &CONTENT.glossary);
-    let (mut total, mut varied) = (0, 0);
+fn a_prediction_without_another_case_comes_back_below_its_commands() {
+    let asked = |again: &str| {
+        let step = format!("```step a\nT\n--- predict\nQ?\n- [x] y\n- [ ] n\n{again}--- do\nls /tmp\n```");
+        let note = lesson::parse_note("notes/1-n.md", &format!("---\ntitle: T\nsummary: S.\nsection: A\n---\n{step}"));
+        let all = note.map_err(|error| error.to_string())?.predictions(&Context::new("/", &CONTENT.glossary));
+        Ok(Vec::from_iter(all.into_iter().map(|it| (it.situation.contains("ls /tmp"), it.question.text))))
+    };
+    let case = "Is it {{n}}?\n- [x] y\n- [ ] n\n";
 
-    for (_, note) in &CONTENT.notes {
-        for (literal, prediction) in note.literal_predictions(&context).iter().zip(note.predictions(&context)) {
-            let on_day = |day| renaming(literal, &prediction.clone().drawn(day));
-            let reviews = [1, 2, 5, 12, 33].map(on_day);
-            assert!(reviews.windows(2).all(|pair| pair[0].is_empty() || pair[0] != pair[1]), "{reviews:?}");
-
-            println!("{}#{}: {:?}", literal.note, literal.step, reviews[0]);
-            total += 1;
-            varied += usize::from(!reviews[0].is_empty());
-        }
-    }
-    println!("{varied} of {total} predictions vary");
-    assert!(varied * 5 > total);
+    assert_eq!(asked(""), Ok(vec![(true, "Q?".to_owned())]));
+    assert_eq!(
+        asked(&format!("--- again n=1|2\n{case}")),
+        Ok(vec![(false, "Is it 1?".to_owned()), (false, "Is it 2?".to_owned())])
+    );
+    assert_eq!(
+        asked(&format!("--- again\n{case}")),
+        Err("line 12: `values` does not declare the placeholder `n`".to_owned())
+    );
 }
 
 #[test]

@@ -1,11 +1,11 @@
 //! Takes the predictions out of their notes.
 
-use super::{Prediction, block_id, names};
+use super::{Prediction, block_id};
+use crate::exam::Values;
 use crate::folder::Content;
 use crate::html::{self, Context, blocks, escape, inlines, question_data};
-use crate::step::Step;
+use crate::step::{OtherCase, Step};
 use crate::{Move, Note, Run};
-use protocol::Preparation;
 
 /// How many of the earlier steps a prediction recalls.
 const RECALLED_STEPS: usize = 3;
@@ -19,46 +19,43 @@ impl Content {
 }
 
 impl Note {
-    /// Its predictions, with placeholders for the names that can change.
+    /// Its predictions, as Today asks them.
     pub fn predictions(&self, context: &Context<'_>) -> Vec<Prediction> {
-        let all = scripts(self);
-        let vary = |prediction: Prediction| {
-            let names = names::chosen_in(&shown_scripts(self, &prediction.step), &all);
-            names::vary(prediction, &names)
-        };
-        self.literal_predictions(context).into_iter().map(vary).collect()
-    }
-
-    /// Its predictions with the names that the note has.
-    pub fn literal_predictions(&self, context: &Context<'_>) -> Vec<Prediction> {
         let steps = self.steps();
-        let of_steps = (0..steps.len()).filter_map(|at| of_step(context, self, &steps[..=at]));
-        of_steps.chain(self.runs().into_iter().filter_map(|run| of_block(self, run))).collect()
+        let of_step = |(at, step): (usize, &&Step)| match &step.again {
+            Some(case) => other_cases(context, self, step, case),
+            None => Vec::from_iter(recalled(context, self, &steps[..=at])),
+        };
+
+        let of_blocks = self.runs().into_iter().filter_map(|run| of_block(self, run));
+        steps.iter().enumerate().flat_map(of_step).chain(of_blocks).collect()
     }
 }
 
-/// All commands of a note, also the hidden ones.
-fn scripts(note: &Note) -> Vec<&str> {
-    let setup = note.setup.iter().flat_map(|setup| &setup.steps).filter_map(|preparation| match preparation {
-        Preparation::Script(script) => Some(script.as_str()),
-        _ => None,
-    });
-    let steps = note.steps().into_iter().flat_map(|step| step.task.scripts());
-    setup.chain(steps).chain(note.runs().into_iter().map(|run| run.script.as_str())).collect()
-}
-
-/// The commands that the prediction of a step or a run block shows. A name from elsewhere has to stay, because the
-/// reader only knows from the note what it stands for.
-fn shown_scripts<'a>(note: &'a Note, id: &str) -> Vec<&'a str> {
-    let steps = note.steps();
-    match steps.iter().position(|step| step.task.id == id) {
-        Some(at) => steps[at.saturating_sub(RECALLED_STEPS)..=at].iter().flat_map(|step| step.task.scripts()).collect(),
-        None => note.runs().into_iter().map(|run| run.script.as_str()).filter(|it| block_id(it) == id).collect(),
+impl Prediction {
+    fn filled(mut self, values: &Values) -> Self {
+        let choices = self.question.choices.iter_mut().flat_map(|choice| [&mut choice.text, &mut choice.feedback]);
+        for text in [&mut self.situation, &mut self.question.text, &mut self.explanation].into_iter().chain(choices) {
+            *text = values.fill(text);
+        }
+        self
     }
 }
 
-/// That of the last of the steps.
-fn of_step(context: &Context<'_>, note: &Note, steps: &[&Step]) -> Option<Prediction> {
+/// The section `again` of a step, with each of its sets of values.
+fn other_cases(context: &Context<'_>, note: &Note, step: &Step, case: &OtherCase) -> Vec<Prediction> {
+    let prediction = Prediction {
+        note: note.slug.clone(),
+        step: step.task.id.clone(),
+        situation: String::new(),
+        question: question_data(context, &case.quiz),
+        explanation: inlines(context, &case.quiz.explanation),
+    };
+    case.draws.iter().map(|values| prediction.clone().filled(values)).collect()
+}
+
+/// The prediction of the last of the steps, as the note has it.
+fn recalled(context: &Context<'_>, note: &Note, steps: &[&Step]) -> Option<Prediction> {
     let (step, earlier) = steps.split_last()?;
     let quiz = step.prediction.as_ref()?;
 
@@ -76,20 +73,16 @@ fn of_step(context: &Context<'_>, note: &Note, steps: &[&Step]) -> Option<Predic
         html::solution(&step.task.solution),
     );
 
-    let mut prediction = Prediction {
+    let prediction = Prediction {
         note: note.slug.clone(),
         step: step.task.id.clone(),
         situation,
         question: question_data(context, quiz),
         explanation: blocks(context, &step.result),
-        substitutes: Vec::new(),
     };
 
     // The reader of a closing task has seen its first values.
-    if let Some(values) = step.task.values(1) {
-        prediction.texts_mut().for_each(|text| *text = values.fill(text));
-    }
-    Some(prediction)
+    Some(step.task.values(1).into_iter().fold(prediction, Prediction::filled))
 }
 
 fn of_block(note: &Note, run: &Run) -> Option<Prediction> {
@@ -101,6 +94,5 @@ fn of_block(note: &Note, run: &Run) -> Option<Prediction> {
         question: block.prediction?,
         explanation: format!("<p>It prints:</p><pre><code>{}</code></pre>", escape(&block.expected?)),
         situation: html::solution(&[Move::Commands(block.script)]),
-        substitutes: Vec::new(),
     })
 }
