@@ -5,7 +5,7 @@ use crate::store::Records;
 use crate::store::kinds::exams::{Exam, Sheet};
 use crate::store::kinds::learning::{Level, Record};
 use crate::track::Gap;
-use lesson::trial::Trial;
+use lesson::trial::{Trial, question_of};
 
 /// What you can do, and what to repeat.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -26,6 +26,8 @@ pub struct Skill {
     /// As an imperative: "Draw the cluster from memory".
     pub title: String,
     pub mark: Mark,
+    /// What was wrong in the answer to a question with the picture. A task in the console has goals instead.
+    pub mistakes: Option<String>,
     /// The notes that teach it; none if a later release has removed its task.
     pub notes: Vec<String>,
 }
@@ -74,7 +76,8 @@ impl Outcome {
         let skill = |sheet: &Sheet| {
             let variant = trial.variants.iter().find(|variant| variant.task == sheet.task);
             let notes = variant.map(|variant| variant.notes.clone()).unwrap_or_default();
-            Skill { title: sheet.domain.clone(), mark: Mark::of(sheet), notes }
+            let mistakes = question_of(&sheet.task).and_then(|_| sheet.misses.as_ref()?.first()?.clone());
+            Skill { title: sheet.domain.clone(), mark: Mark::of(sheet), mistakes, notes }
         };
         let skills: Vec<Skill> = attempt.sheets.iter().map(skill).collect();
 

@@ -8,7 +8,7 @@ use crate::base::{dom, flow::FlowLink, layout::mark_page, route::Route, router::
 use crate::views::hooks::{keep_focus, on_lost_focus, use_is_in_view};
 use leptos::{html, prelude::*};
 use lesson::question::{Kind, Question};
-use page::question::{Answer, Asking, Event, Outcome, Phase};
+use page::question::{Answer, Asking, Event, Phase};
 use picture::question::{board, words};
 
 /// Asks a question with new values, as often as you like.
@@ -19,7 +19,7 @@ pub fn Series(question: Question, is_in_text: bool) -> impl IntoView {
     let seed = RwSignal::new(first_seed);
     let has_missed = StoredValue::new(false);
 
-    let on_answer = Some(Callback::new(move |outcome: Outcome| has_missed.set_value(!outcome.is_right)));
+    let on_answer = Some(Callback::new(move |mistakes: Vec<String>| has_missed.set_value(!mistakes.is_empty())));
     let on_again = Callback::new(move |()| seed.update(|seed| *seed = question.read_value().seed_after(*seed)));
     let card = move || {
         let seed = seed.get();

@@ -11,11 +11,12 @@ use leptos::{html::Textarea, prelude::*};
 use lesson::question::{Kind, Question};
 use page::console::line::Line;
 use page::question::{Asking, Effect, Event, Outcome};
+use picture::question::words::mistakes;
 
 /// How a question is asked.
 #[derive(Clone, Copy)]
 pub struct Terms {
-    pub on_answer: Option<Callback<Outcome>>,
+    pub on_answer: Option<Callback<Vec<String>>>,
     pub is_trial: bool,
     /// Otherwise its cluster waits for the first press.
     pub starts_at_once: bool,
@@ -88,7 +89,7 @@ impl QuestionLink {
         });
 
         store::announce();
-        self.terms.on_answer.iter().for_each(|on_answer| on_answer.run(outcome));
+        self.terms.on_answer.iter().for_each(|on_answer| on_answer.run(self.peek(mistakes)));
     }
 }
 

@@ -21,16 +21,15 @@ use leptos::prelude::*;
 use lesson::data::Island;
 use link::Terms;
 use loading::{download, with_question};
-use page::question::Outcome;
 
 /// Asks one draw of a question, starts its cluster at once, and records how it has gone.
 #[component]
 pub fn PictureQuestion(
     name: String,
     seed: u64,
-    /// Runs when the simulation has judged the answer.
+    /// Runs when the simulation has judged the answer, with a sentence on each mistake.
     #[prop(optional, into)]
-    on_answer: Option<Callback<Outcome>>,
+    on_answer: Option<Callback<Vec<String>>>,
     /// Whether it goes without its hint, and without the link to its note.
     #[prop(optional)]
     is_trial: bool,

@@ -61,7 +61,8 @@ pub enum Event {
     /// The question with the picture at this position has got its answer.
     Answered {
         at: usize,
-        is_right: bool,
+        /// A sentence on each mistake; empty if the answer is right.
+        mistakes: Vec<String>,
     },
     TurnTo(usize),
     ToggleFlag,
@@ -381,10 +382,10 @@ impl Desk {
                     self.start(context, |_, earlier| paper::draw_trial(&trial, earlier, random, context.now));
                 }
             }
-            Event::Answered { at, is_right } => self.change_running(context, |exam| {
+            Event::Answered { at, mistakes } => self.change_running(context, |exam| {
                 // Only the first answer counts, also after a reload.
                 if let Some(sheet) = exam.sheets.get_mut(at).filter(|sheet| question_of(&sheet.task).is_some()) {
-                    sheet.misses.get_or_insert_with(|| vec![(!is_right).then(|| "Your answer was wrong.".to_owned())]);
+                    sheet.misses.get_or_insert_with(|| vec![(!mistakes.is_empty()).then(|| mistakes.join(" "))]);
                     sheet.is_begun = true;
                 }
             }),

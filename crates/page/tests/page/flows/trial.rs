@@ -96,16 +96,17 @@ fn doing_nothing_passes_nothing() {
 fn a_note_is_done_alone_if_you_pass_all_its_tasks() {
     let profile = Profile::default();
     let mut tab = started(&profile, "etcd");
-    tab.send(Event::Answered { at: 0, is_right: false });
+    tab.send(Event::Answered { at: 0, mistakes: vec!["You left out etcd.".into()] });
     finish(&mut tab, [Some("Checked."), Some("2 No pod.\nChecked.")]);
 
     let expected = ["You did not yet manage to draw it.", "You can run it.", "You partly managed to repair it."];
     assert_eq!(sentences(&tab), expected);
+    assert_eq!(tab.desk.trial_outcome().unwrap().skills[0].mistakes.as_deref(), Some("You left out etcd."));
     assert_eq!(levels(&tab), [Some(Level::Seen), None, None, Some(Level::Alone), None, None]);
 
     tab.now += 1;
     tab.send(Event::StartTrial { random: 2 });
-    tab.send(Event::Answered { at: 0, is_right: true });
+    tab.send(Event::Answered { at: 0, mistakes: Vec::new() });
     finish(&mut tab, [Some("Checked."); 2]);
 
     assert_eq!(tab.desk.trial_outcome().unwrap().gaps, []);
@@ -127,18 +128,18 @@ fn looking_at_a_task_does_not_begin_it() {
     tab.send(Event::TurnTo(2));
     assert_eq!(begun(&tab), [false, true, false]);
 
-    tab.send(Event::Answered { at: 0, is_right: false });
+    tab.send(Event::Answered { at: 0, mistakes: vec!["You left out etcd.".into()] });
     assert_eq!(begun(&tab), [true, true, false]);
 }
 
 #[test]
 fn only_the_first_answer_to_a_question_counts() {
     let profile = Profile::default();
-    started(&profile, "etcd").send(Event::Answered { at: 0, is_right: false });
+    started(&profile, "etcd").send(Event::Answered { at: 0, mistakes: vec!["You left out etcd.".into()] });
 
     let mut reloaded = at_trial(&profile, "etcd");
     for at in 0..4 {
-        reloaded.send(Event::Answered { at, is_right: true });
+        reloaded.send(Event::Answered { at, mistakes: Vec::new() });
     }
     assert_eq!(
         reloaded.stored().sheets.iter().map(|sheet| sheet.goals()).collect::<Vec<_>>(),

@@ -77,8 +77,11 @@ fn Skills(
     let item = |(number, skill): &(usize, Skill)| {
         let slugs = skill.notes.clone();
         let advice = (!skill.is_passed() && !slugs.is_empty()).then(|| view! { " Read "<Notes slugs />"." });
+        let mistakes = skill.mistakes.as_ref().map(|mistakes| format!(" {mistakes}"));
         view! {
-            <li class:missed=!skill.is_passed()><b>{format!("Task {number}: ")}</b>{skill.sentence()}{advice}</li>
+            <li class:missed=!skill.is_passed()>
+                <b>{format!("Task {number}: ")}</b>{skill.sentence()}{mistakes}{advice}
+            </li>
         }
     };
     let items = skills.iter().map(item).collect_view();

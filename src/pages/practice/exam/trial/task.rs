@@ -54,9 +54,7 @@ fn Question(name: String, sheet: Sheet, at: usize) -> impl IntoView {
         );
     }
 
-    let on_answer = Callback::new(move |outcome: page::question::Outcome| {
-        link.send(Event::Answered { at, is_right: outcome.is_right });
-    });
+    let on_answer = Callback::new(move |mistakes| link.send(Event::Answered { at, mistakes }));
     Either::Right(view! { <PictureQuestion name seed=sheet.seed on_answer is_trial=true /> })
 }
 
