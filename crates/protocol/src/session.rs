@@ -20,7 +20,7 @@ const OLDEST_VERSION: u32 = 5;
 const EPOCH: u32 = 1;
 /// The tag of the empty section for [`Session::has_alias_k`].
 const ALIAS_K: u32 = 2;
-// The tags 3 and 4 belong to `page::provenance`.
+// The tags 3 and 4 belong to `page::provenance`, and 20 to `page::reading`.
 /// The tag of the section with [`Session::etcd_release`].
 const ETCD_RELEASE: u32 = 5;
 /// The tag of the empty section for [`Session::has_etcd_variables`].

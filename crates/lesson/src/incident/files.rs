@@ -52,6 +52,17 @@ impl File {
         render(self.blocks(title))
     }
 
+    /// Each item of the lists in a section, as a list of its own.
+    fn items(&self, title: &str) -> Vec<String> {
+        let of_block = |block: &Block| match block {
+            Block::List { start, items } => {
+                items.iter().map(|item| render(&[Block::List { start: *start, items: vec![item.clone()] }])).collect()
+            }
+            _ => Vec::new(),
+        };
+        self.blocks(title).iter().flat_map(of_block).collect()
+    }
+
     fn script(&self, title: &str) -> String {
         lab::script(self.blocks(title))
     }
@@ -114,6 +125,7 @@ pub(crate) fn system(shape: &str, text: &str) -> Result<System, ParseError> {
         values: file.values()?,
         runbook: file.html("Runbook"),
         goal: file.html("Goal"),
+        items: file.items("Goal"),
         functions: file.script("Functions"),
         setup: file.script("Setup"),
         check: goals::script(&file.script("Check")).0,

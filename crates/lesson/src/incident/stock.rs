@@ -23,6 +23,8 @@ pub struct System {
     pub runbook: String,
     /// A list of what holds when nothing is wrong.
     pub goal: String,
+    /// Each item of that list on its own. The site does not get them.
+    pub items: Vec<String>,
     /// The shell functions of every setup and of the check.
     pub functions: String,
     pub setup: String,
@@ -176,6 +178,7 @@ impl Stock {
                         values: next()?,
                         runbook: next()?,
                         goal: next()?,
+                        items: Vec::new(),
                         functions: next()?,
                         setup: next()?,
                         check: next()?,

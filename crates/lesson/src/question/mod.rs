@@ -12,6 +12,9 @@ use crate::exam::{Values, mix};
 
 pub use parse::parse_question;
 
+/// About how long a question takes.
+pub const MINUTES: u32 = 2;
+
 /// All draws begin with the same cluster, so there are few enough to prove each one.
 const CLUSTER_SEED: u64 = 1;
 /// How many seeds are tried in the search for another case.

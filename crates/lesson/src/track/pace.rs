@@ -6,7 +6,7 @@ use crate::{Block, block_text};
 
 /// For technical text and commands that are new to the reader.
 const WORDS_PER_MINUTE: usize = 150;
-const QUESTION_MINUTES: usize = 2;
+const QUESTION_MINUTES: usize = crate::question::MINUTES as usize;
 const ROUND_MINUTES: usize = 5;
 const INCIDENT_MINUTES: usize = 10;
 

@@ -42,10 +42,10 @@ pub(super) fn of_fault(stock: &Stock, fault: &Fault) -> Result<Task, String> {
     };
 
     // The other items of the goal hold already, and a learner may not know how to check them.
-    let mut items = system.goal.split("<li>").skip(1).filter_map(|item| Some(item.split_once("</li>")?.0));
-    let broken = items.nth((fault.breaks as usize).wrapping_sub(1)).ok_or("the fault breaks no item of the goal")?;
+    let broken = system.items.get((fault.breaks as usize).wrapping_sub(1));
+    let broken = broken.ok_or("the fault breaks no item of the goal")?;
     let text = format!(
-        "{}{}<p>Find the cause, and repair it, so that this is true again:</p><ul><li>{broken}</li></ul>\
+        "{}{}<p>Find the cause, and repair it, so that this is true again:</p>{broken}\
          <p>Change nothing else. Before you begin, read how the application is built.</p>\
          <details class=\"runbook\"><summary>How the application is built</summary>{}</details>",
         application.story, fault.symptom, system.runbook

@@ -2,12 +2,12 @@
 
 use std::collections::BTreeSet;
 
+use lesson::question;
 use lesson::trial::{MINUTES, Trial, Variant, question_of};
 
 use super::vocabulary::{Wording, commands, options};
 use super::{CONTENT, Learner, note, track};
 
-const QUESTION_MINUTES: u32 = 2;
 /// How far the estimate of a draw may be from [`MINUTES`].
 const LEEWAY_MINUTES: u32 = 5;
 
@@ -65,7 +65,7 @@ fn a_fault_only_asks_for_the_item_of_the_goal_that_it_breaks() {
 #[test]
 fn every_draw_takes_about_twenty_minutes() {
     for trial in &CONTENT.trials {
-        let minutes = |variant: &Variant| trial.pool.task(&variant.task).map_or(QUESTION_MINUTES, |task| task.weight);
+        let minutes = |variant: &Variant| trial.pool.task(&variant.task).map_or(question::MINUTES, |task| task.weight);
         let shortest: u32 = trial.skills().filter_map(|variants| variants.iter().map(minutes).min()).sum();
         let longest: u32 = trial.skills().filter_map(|variants| variants.iter().map(minutes).max()).sum();
 

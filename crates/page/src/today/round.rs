@@ -14,7 +14,7 @@ const ROUND_SECONDS: u32 = 600;
 const QUIZ_SECONDS: u32 = 30;
 const PREDICTION_SECONDS: u32 = 45;
 const DRILL_SECONDS: u32 = 30;
-const QUESTION_SECONDS: u32 = 120;
+const QUESTION_SECONDS: u32 = lesson::question::MINUTES * 60;
 const TASK_SECONDS: u32 = 180;
 /// A round of drills asks no more.
 const DRILLS_MAX: usize = 12;
