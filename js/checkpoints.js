@@ -15,6 +15,8 @@ const PAGE = 64 << 10;
 const KEPT = 4;
 /** Also named in src/link/store/database.rs, which deletes it when the storage is full. */
 const NAME = 'kubarium-checkpoints';
+/** How long the database may take, in milliseconds. In Safari, the frozen worker of an earlier page can block it for good. */
+const READ_TIMEOUT = 15_000;
 /** The worker's folder has a hash of its files in its name. */
 const BUILD = `${import.meta.url} ${self.name}`;
 
@@ -106,14 +108,18 @@ export const store = async (label, memories) => {
  * @returns {Promise<((memories: WebAssembly.Memory[]) => void) | undefined>}
  */
 export const find = async (fit) => {
-  /** @type {Image[] | undefined} */
-  const images = await withStore('readonly', async (store) => {
+  /** @type {Promise<Image[] | undefined>} */
+  const reading = withStore('readonly', async (store) => {
     const own = (await keysOf(store)).filter(([, build]) => build === BUILD);
     const times = own.map(([, , label]) => fit(label) ?? -1);
     const best = own[times.indexOf(Math.max(0, ...times))];
     return best && result(store.get(best));
   });
+  /** @type {Promise<undefined>} */
+  const deadline = new Promise((done) => setTimeout(done, READ_TIMEOUT));
+  const images = await Promise.race([reading, deadline]);
   if (!images) return undefined;
+
   const contents = await Promise.all(images.map(async ({ data }) => (data instanceof Blob ? data.arrayBuffer() : data)));
   if (images.some(({ pages }, at) => contents[at].byteLength !== pages.length * PAGE)) return undefined;
   return (memories) => {

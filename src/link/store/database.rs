@@ -6,6 +6,7 @@ use idb::{
     DatabaseEvent, Factory, KeyRange, ObjectStore, ObjectStoreParams, Query, TransactionMode, TransactionResult,
 };
 use js_sys::Uint8Array;
+use leptos::{ev, prelude::*};
 use std::future::{Future, IntoFuture, poll_fn};
 use std::pin::pin;
 use std::task::Poll;
@@ -81,18 +82,18 @@ impl Browser for Web {
         let transaction = database.transaction(&STORES, mode);
         // It closes after the transaction, so it never blocks the upgrade of a later release.
         database.close();
-        Ok(Open(Some(transaction.map_err(refused)?)))
+        Open::new(transaction.map_err(refused)?)
     }
 
     async fn make_room(&self) {
         if let Ok(Ok(deleting)) = factory().map(|factory| factory.delete(CHECKPOINTS)) {
-            let _ = deleting.await;
+            let _ = with_deadline(deleting.into_future()).await;
         }
     }
 
     fn persist(&self) {
         // A page without HTTPS cannot ask.
-        let storage = leptos::prelude::window().navigator().storage();
+        let storage = window().navigator().storage();
         if !storage.is_undefined() {
             let _ = storage.persist();
         }
@@ -128,11 +129,29 @@ async fn with_deadline<T>(opening: impl Future<Output = T>) -> Result<T, Trouble
 }
 
 /// A transaction until its commit.
-struct Open(Option<idb::Transaction>);
+struct Open {
+    transaction: Option<idb::Transaction>,
+    on_page_hide: Option<WindowListenerHandle>,
+}
 
 impl Open {
+    /// Safari freezes a page that you leave, for its Back button, and an open transaction of that page would block all
+    /// later pages. So it is aborted. [`super::guard`] keeps the unwritten work, which the page finds after a reload.
+    fn new(transaction: idb::Transaction) -> Result<Self, Trouble> {
+        let handle = JsValue::from(transaction);
+        let transaction = idb::Transaction::try_from(handle.clone()).map_err(refused)?;
+
+        let on_page_hide = window_event_listener(ev::pagehide, move |event| {
+            let abort = || idb::Transaction::try_from(handle.clone()).and_then(idb::Transaction::abort);
+            if event.persisted() && abort().is_ok() {
+                window_event_listener(ev::pageshow, |_| _ = location().reload());
+            }
+        });
+        Ok(Self { transaction: Some(transaction), on_page_hide: Some(on_page_hide) })
+    }
+
     fn store(&self, table: Table) -> Result<ObjectStore, Trouble> {
-        self.0.as_ref().ok_or(Trouble::Refused)?.object_store(STORES[table as usize]).map_err(refused)
+        self.transaction.as_ref().ok_or(Trouble::Refused)?.object_store(STORES[table as usize]).map_err(refused)
     }
 }
 
@@ -166,14 +185,16 @@ impl Transaction for Open {
     }
 
     async fn commit(mut self) -> Result<(), Trouble> {
-        let result = self.0.take().ok_or(Trouble::Refused)?.await.map_err(refused)?;
+        let result = self.transaction.take().ok_or(Trouble::Refused)?.await.map_err(refused)?;
         (result == TransactionResult::Committed).then_some(()).ok_or(Trouble::Refused)
     }
 }
 
 impl Drop for Open {
     fn drop(&mut self) {
+        self.on_page_hide.take().into_iter().for_each(WindowListenerHandle::remove);
+
         // Otherwise, the browser would commit the first half of a write that has failed.
-        let _ = self.0.take().map(idb::Transaction::abort);
+        let _ = self.transaction.take().map(idb::Transaction::abort);
     }
 }

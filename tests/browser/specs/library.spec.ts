@@ -336,3 +336,28 @@ test('a link that takes too long is canceled, and is never stored', async ({ sit
   }
   await listed(page, 1);
 });
+
+test('a page that is frozen for the Back button gives up its transaction, and loses no work', async ({ site, page }) => {
+  await site.ready();
+
+  // Chromium does not freeze such a page, so the test sends Safari's events, in the middle of the next write.
+  await page.evaluate(() => {
+    const put = IDBObjectStore.prototype.put;
+    IDBObjectStore.prototype.put = function (...given) {
+      IDBObjectStore.prototype.put = put;
+      this.transaction.addEventListener('abort', () => sessionStorage.setItem('aborted', 'yes'));
+
+      const request = put.apply(this, given);
+      request.addEventListener('success', () => dispatchEvent(new PageTransitionEvent('pagehide', { persisted: true })));
+      return request;
+    };
+  });
+  await site.outputOf('etcdctl put kept yes');
+  await expect.poll(() => page.evaluate(() => sessionStorage.getItem('aborted'))).toBe('yes');
+
+  const reloaded = page.waitForEvent('load');
+  await page.evaluate(() => dispatchEvent(new PageTransitionEvent('pageshow', { persisted: true })));
+  await reloaded;
+  await site.answers();
+  expect(await site.outputOf('etcdctl get kept')).toEqual(['kept', 'yes']);
+});
