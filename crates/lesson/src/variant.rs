@@ -113,6 +113,12 @@ mod tests {
     }
 
     #[test]
+    fn a_declared_name_replaces_the_built_in_one() {
+        let values = Values::of_lab("app=till|oven", Some(1));
+        assert_eq!(Values::of_session("app=till|oven", &values.fill_setup(LabSetup::default())), values);
+    }
+
+    #[test]
     fn only_a_lab_with_values_has_placeholders() {
         assert_eq!(lab("").map(|lab| lab.drawn(Some(1))), lab(""));
         assert_eq!(lab("port=1").unwrap_err(), "line 4: `values` does not declare the placeholder `from`");

@@ -59,6 +59,13 @@ impl Values {
         if values.0.len() > VALUES_MAX {
             return Err(format!("there can be at most {VALUES_MAX} placeholders"));
         }
+
+        // The first declaration of a name hides later ones, such as a built-in one.
+        for later in (0..values.0.len()).rev() {
+            if values.0[..later].iter().any(|(name, _)| *name == values.0[later].0) {
+                values.0.remove(later);
+            }
+        }
         Ok(values)
     }
 
