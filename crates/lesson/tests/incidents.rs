@@ -14,6 +14,7 @@ fn every_area_has_faults_and_the_site_gets_all_of_them() {
     assert!(stock.faults.len() >= 50, "{}", stock.faults.len());
     assert!(AREAS.iter().all(|area| stock.faults.iter().any(|fault| fault.is_in(Some(area)))));
     stock.systems.iter_mut().for_each(|system| system.blind.clear());
+    stock.systems.iter_mut().for_each(|system| system.items.clear());
     stock.faults.iter_mut().for_each(|fault| fault.attempts.clear());
     assert_eq!(Stock::from_text(&stock.to_text()), Some(stock));
     assert_eq!(Stock::from_text("<!doctype html>"), None);
