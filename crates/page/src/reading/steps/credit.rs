@@ -71,6 +71,11 @@ impl Standing {
             place: note.and_then(|note| record.levels.place(note)).and_then(index_of),
         }
     }
+
+    /// The index of the step where the reader is. An earlier release has only stored which steps are done.
+    pub fn last_place(&self) -> Option<usize> {
+        self.place.or_else(|| Some(self.levels.iter().rposition(Option::is_some)? + 1))
+    }
 }
 
 /// The level of a step that the reader does without asking for help. Copying what it shows is not doing it alone.

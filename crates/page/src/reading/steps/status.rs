@@ -107,7 +107,7 @@ impl Steps {
             is_solved,
             may_be_stuck: self.turn.attempt.may_be_stuck(self.transcript.now) && !self.is_catching_up(),
             levels: self.standing.levels.clone(),
-            place: self.standing.place.filter(|place| (1..self.tasks.len()).contains(place)),
+            place: self.standing.last_place().filter(|place| (1..self.tasks.len()).contains(place)),
             draw: self.tries.draw(),
             new_tries: self.new_tries,
             cue: self.cue,
