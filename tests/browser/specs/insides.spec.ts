@@ -142,6 +142,8 @@ test('each inside tells what its component does about a command, without scrolli
   ] as const) {
     await onMap(page, component).click();
     await button(page, command).click();
+    // The picture follows the latest write, and a kubelet can write at any moment.
+    if (component === 'etcd') await button(page, 'namespaces/default').click(SLOW);
     await expect(caption(page)).toContainText(sentence, SLOW);
 
     const picture = site.inside.getByRole('group', { name: 'Its decision' });
