@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 use crate::figure::Figure;
 use crate::output;
 use crate::scene::SceneBlock;
-use crate::step::Step;
+use crate::step::{OtherCase, Step};
 
 /// One block of a page.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -148,6 +148,8 @@ pub struct Prediction {
     pub question: String,
     /// Each with whether it is the right one.
     pub choices: Vec<(String, bool)>,
+    /// What Today asks after a wrong answer.
+    pub again: Option<OtherCase>,
 }
 
 /// A figure that shows objects or a component of the reader's cluster as they are now.

@@ -2,14 +2,24 @@
 
 use crate::block::{Choice, Inline, Live, Prediction, Quiz, Run};
 use crate::error::ParseError;
+use crate::step::parse::{Markdown, split_other_case};
 use fnv1a::Fnv32;
 use protocol::{Nodes, Subject};
 
 /// Parses the text of a `run` fence, which begins at line `line` of the file: commands, then a line `---` and their
-/// expected output, then a line `--- clean up` and more commands. A line `predict:` can come first.
-pub(crate) fn run(text: &str, line: u32, kubernetes: Option<Nodes>) -> Result<Run, ParseError> {
+/// expected output, then a line `--- clean up` and more commands. A line `predict:` can come first, and its section
+/// `again` last.
+pub(crate) fn run(
+    text: &str,
+    line: u32,
+    kubernetes: Option<Nodes>,
+    markdown: &mut Markdown<'_>,
+) -> Result<Run, ParseError> {
     let (prediction, text, line) = match text.strip_prefix("predict:").and_then(|rest| rest.split_once('\n')) {
-        Some((words, text)) => (Some(prediction(words, line)?), text, line + 1),
+        Some((words, text)) => {
+            let (text, again) = split_other_case(text, line + 1, markdown)?;
+            (Some(Prediction { again, ..prediction(words, line)? }), text, line + 1)
+        }
         None => (None, text, line),
     };
     let (text, clean_up) = match text.split_once("\n--- clean up\n") {
@@ -56,7 +66,7 @@ fn prediction(words: &str, line: u32) -> Result<Prediction, ParseError> {
     if question.is_empty() || choices.len() < 2 || !has_one_answer || choices.iter().any(|(text, _)| text.is_empty()) {
         return Err(ParseError::new(line, "write `predict: A question? [x] the right choice [ ] another one`"));
     }
-    Ok(Prediction { question, choices })
+    Ok(Prediction { question, choices, again: None })
 }
 
 /// Parses the text of a `live` fence: a line of objects such as `Deployment/web`, then the caption. `inlines` parses a

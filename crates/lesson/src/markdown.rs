@@ -196,10 +196,11 @@ impl<'a, 'i> Reader<'a, 'i> {
             return Ok(Block::Scene(Box::new(scene)));
         }
 
-        let run = || {
+        let mut run = || {
             let world = info.split_whitespace().nth(1);
             let nodes = world.map(|world| if world == "ha" { Nodes::HIGHLY_AVAILABLE } else { Nodes::FEW });
-            fence::run(&code, line, nodes).map(|run| Run { with_pods: world == Some("web"), ..run })
+            let run = fence::run(&code, line, nodes, &mut |text, line| self.inner_blocks(text, line));
+            run.map(|run| Run { with_pods: world == Some("web"), ..run })
         };
         match info.trim() {
             "setup servers" => Ok(Block::Code { language: "setup servers".to_owned(), text: code }),

@@ -134,11 +134,31 @@ fn a_run_block_can_ask_for_a_prediction() {
     let blocks = body("```run\npredict: How many? [ ] one [x] two\necho 2\n---\n2\n```\n");
     let [Block::Run(run)] = &blocks[..] else { panic!("{blocks:?}") };
     let choices = vec![("one".into(), false), ("two".into(), true)];
-    assert_eq!(run.prediction, Some(lesson::Prediction { question: "How many?".into(), choices }));
+    assert_eq!(run.prediction, Some(lesson::Prediction { question: "How many?".into(), choices, again: None }));
     assert_eq!(run.script, "echo 2");
     for wrong in ["Q [x] a [ ] b\nls", "Q [ ] a [ ] b\nls\n---\na", "[x] a [ ] b\nls\n---\na", "Q [x] a\nls\n---\na"] {
         assert!(parse_note("notes/01-t.md", &format!("{HEADER}```run\npredict: {wrong}\n```\n")).is_err(), "{wrong}");
     }
+}
+
+#[test]
+fn the_other_case_of_a_run_block_comes_last() {
+    let start = "```run\npredict: How many? [ ] one [x] two\necho 2\n---\n2\n";
+    let clean_up = "--- clean up\nclear\n";
+    let case = "--- again n=3|4\nWhat does `echo {{n}}` print?\n- [x] {{n}}\n- [ ] 2\n";
+
+    let blocks = body(&format!("{start}{clean_up}{case}```\n"));
+    let [Block::Run(run)] = &blocks[..] else { panic!("{blocks:?}") };
+    assert_eq!((run.expect.as_deref(), run.clean_up.as_deref()), (Some("2"), Some("clear")));
+    assert_eq!(run.prediction.clone().and_then(|it| it.again).map(|case| case.draws.len()), Some(2));
+
+    let error = parse_note("notes/01-t.md", &format!("{HEADER}{start}{case}{clean_up}```\n")).unwrap_err();
+    let line = format!("{HEADER}{start}{case}").lines().count() + 1;
+    assert_eq!(error.to_string(), format!("line {line}: the section `again` of a run block comes last"));
+
+    // Without a prediction, such a line is output.
+    let blocks = body("```run\necho --- again\n---\n--- again\n```\n");
+    assert!(matches!(&blocks[..], [Block::Run(run)] if run.expect.as_deref() == Some("--- again")), "{blocks:?}");
 }
 
 #[test]

@@ -99,8 +99,7 @@ test('a block asks for a prediction before it runs', async ({ site, page }) => {
 
   await page.clock.setSystemTime(Date.now() + 1.1 * DAY);
   await site.open('today');
-  await expect(page.getByRole('group', { name: /read it from etcd-2/ })).toBeVisible();
-  await expect(page.locator('.situation')).toContainText(/put meeting .*get meeting/s);
+  await expect(page.getByRole('group', { name: /put (?!meeting)(\w+) .*get \1/s })).toBeVisible();
 });
 
 test('the right answer to its quiz only marks a note as seen', async ({ site, page }) => {

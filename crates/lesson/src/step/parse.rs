@@ -130,6 +130,26 @@ fn other_case(declared: &str, section: &Section<'_>, markdown: &mut Markdown<'_>
     Ok(OtherCase { quiz, draws })
 }
 
+/// Takes a section `again` off the end of a text, which begins at `line`.
+pub(crate) fn split_other_case<'a>(
+    text: &'a str,
+    line: u32,
+    markdown: &mut Markdown<'_>,
+) -> Result<(&'a str, Option<OtherCase>), ParseError> {
+    let sections = sections(text, line - 1);
+    let mut from_case = sections.iter().skip_while(|section| section.again_values().is_none());
+    let Some((declared, section)) = from_case.next().and_then(|it| Some((it.again_values()?, it))) else {
+        return Ok((text, None));
+    };
+    if let Some(later) = from_case.next() {
+        return Err(ParseError::new(later.line, "the section `again` of a run block comes last"));
+    }
+
+    let lines_before = text.split_inclusive('\n').take((section.line - line) as usize);
+    let end = lines_before.map(str::len).sum();
+    Ok((&text[..end], Some(other_case(declared, section, markdown)?)))
+}
+
 /// The first section is the text below the title, and has no name.
 pub(crate) fn sections(text: &str, title_line: u32) -> Vec<Section<'_>> {
     let mut finished = Vec::new();

@@ -106,6 +106,9 @@ impl Wording {
                     self.code.push(run.script.clone());
                     self.run.extend(commands(&run.script));
                     self.named.extend(run.script.lines().filter(|line| line.contains(" # ")).flat_map(commands));
+
+                    let case = run.prediction.clone().and_then(|prediction| prediction.again);
+                    self.add_blocks(case.map(|case| Block::Quiz(case.quiz)).as_slice());
                 }
                 // A step presents its commands, unless it leaves them to the reader.
                 Block::Step(step) => {

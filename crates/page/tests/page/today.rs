@@ -167,21 +167,18 @@ fn the_wrong_prediction_of_a_run_block_comes_back() {
 }
 
 #[test]
-fn the_prediction_of_each_step_comes_back_with_other_values_on_each_day() {
+fn each_prediction_comes_back_with_other_values_on_each_day() {
     let all = CONTENT.predictions("/");
 
-    for (_, note) in &CONTENT.notes {
-        for step in note.steps().into_iter().filter(|step| step.prediction.is_some()) {
-            let place = format!("{}#{}", note.slug, step.task.id);
-            let on_day = |day| &predictions::of_day(&all, &note.slug, &step.task.id, day).unwrap().question;
-            let questions = [TODAY, TODAY + 1, TODAY + 2].map(on_day);
+    for (note, step) in BTreeSet::from_iter(all.iter().map(|prediction| (&prediction.note, &prediction.step))) {
+        let on_day = |day| &predictions::of_day(&all, note, step, day).unwrap().question;
+        let questions = [TODAY, TODAY + 1, TODAY + 2].map(on_day);
 
-            let texts = BTreeSet::from(questions.map(|question| &question.text));
-            assert_eq!(texts.len(), 3, "{place} needs a section `again` with three sets of values");
-            for question in questions {
-                let choices = BTreeSet::from_iter(question.choices.iter().map(|choice| &choice.text));
-                assert_eq!(choices.len(), question.choices.len(), "{place}: two choices are the same");
-            }
+        let texts = BTreeSet::from(questions.map(|question| &question.text));
+        assert_eq!(texts.len(), 3, "{note}#{step} needs a section `again` with three sets of values");
+        for question in questions {
+            let choices = BTreeSet::from_iter(question.choices.iter().map(|choice| &choice.text));
+            assert_eq!(choices.len(), question.choices.len(), "{note}#{step}: two choices are the same");
         }
     }
     assert_eq!(predictions::of_day(&all, "pods", "no-such-step", TODAY), None);

@@ -23,12 +23,16 @@ impl Note {
     pub fn predictions(&self, context: &Context<'_>) -> Vec<Prediction> {
         let steps = self.steps();
         let of_step = |(at, step): (usize, &&Step)| match &step.again {
-            Some(case) => other_cases(context, self, step, case),
+            Some(case) => other_cases(context, self, &step.task.id, case),
             None => Vec::from_iter(recalled(context, self, &steps[..=at])),
         };
 
-        let of_blocks = self.runs().into_iter().filter_map(|run| of_block(self, run));
-        steps.iter().enumerate().flat_map(of_step).chain(of_blocks).collect()
+        let of_run = |run: &Run| match run.prediction.as_ref().and_then(|prediction| prediction.again.as_ref()) {
+            Some(case) => other_cases(context, self, &block_id(&run.script), case),
+            None => Vec::from_iter(of_block(self, run)),
+        };
+
+        steps.iter().enumerate().flat_map(of_step).chain(self.runs().into_iter().flat_map(of_run)).collect()
     }
 }
 
@@ -42,11 +46,11 @@ impl Prediction {
     }
 }
 
-/// The section `again` of a step, with each of its sets of values.
-fn other_cases(context: &Context<'_>, note: &Note, step: &Step, case: &OtherCase) -> Vec<Prediction> {
+/// The section `again` of the step or the block with this ID, with each of its sets of values.
+fn other_cases(context: &Context<'_>, note: &Note, id: &str, case: &OtherCase) -> Vec<Prediction> {
     let prediction = Prediction {
         note: note.slug.clone(),
-        step: step.task.id.clone(),
+        step: id.to_owned(),
         situation: String::new(),
         question: question_data(context, &case.quiz),
         explanation: inlines(context, &case.quiz.explanation),
