@@ -51,6 +51,8 @@ pub struct LabData {
     /// The situation, the goal and the code of the solution as plain text. The debrief doubts changes to objects that it
     /// does not name.
     pub subject: String,
+    /// See [`crate::Lab::spotlight`].
+    pub spotlight: Spotlight,
 }
 
 /// A place in the text that the site brings to life.

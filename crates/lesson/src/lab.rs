@@ -105,7 +105,7 @@ impl Move {
 
 impl Lab {
     /// What the picture shows beside it: the objects that its situation and its goal name, and its `focus`. Unlike its
-    /// solution, these do not give a hidden fault away.
+    /// solution, these do not give a hidden fault away. Its placeholders are not filled in.
     pub fn spotlight(&self) -> Spotlight {
         let targets = [objects::of_text(&self.situation), objects::of_text(&self.goal), focus::targets(&self.focus)];
         Spotlight { view: self.view.clone(), ..Spotlight::about(targets.concat()) }

@@ -2,6 +2,7 @@
 
 use crate::block::{Block, Inline};
 use crate::data::{Html, Island, LabData, PageData};
+use crate::exam::Values;
 use crate::hints::{HintGroup, HintLadder};
 use crate::html::{Context, blocks, escape, solution};
 use crate::text::{block_text, plain_text};
@@ -47,9 +48,11 @@ impl Lab {
             hints: self.hint_ladders(|hint| context.piece(|context| blocks(context, hint))),
             explanation: context.piece(explanation),
             subject: self.subject(),
+            spotlight: self.spotlight(),
         };
 
-        let data = PageData { title: self.title.clone(), spotlight: self.spotlight(), ..PageData::default() };
+        let spotlight = self.spotlight().filled(&Values::of_lab(&self.placeholders, None));
+        let data = PageData { title: self.title.clone(), spotlight, ..PageData::default() };
         context.finish(self.with_marked_values(&html), PageData { lab: Some(lab), ..data })
     }
 

@@ -8,6 +8,8 @@ pub(crate) mod script;
 use protocol::{Nodes, Part, Program, Subject, decisions};
 use serde::{Deserialize, Serialize};
 
+use crate::exam::Values;
+
 /// The name with which the notes refer to all etcd members.
 pub const ETCD: &str = "etcd";
 /// The id of Podman's containers on the learner's machine, which Kubernetes does not know.
@@ -87,6 +89,16 @@ impl Spotlight {
             }
         }
         Self { targets, ..Self::default() }
+    }
+
+    /// The same, with these values for the placeholders in the names of objects and nodes.
+    pub fn filled(mut self, values: &Values) -> Self {
+        for target in &mut self.targets {
+            if let Target::Objects(Objects { name: Some(name), .. }) | Target::Part(Part::Node(name)) = target {
+                *name = values.fill(name);
+            }
+        }
+        self
     }
 
     /// Whether it names nothing in the cluster, so that the diagram shows all of it.

@@ -1,5 +1,6 @@
 //! The subject of a step follows from its commands, unless its Markdown says otherwise.
 
+use lesson::exam::Values;
 use lesson::spotlight::{Objects, Spotlight, Target, View};
 use lesson::{Note, ParseError};
 use protocol::{Part, Subject};
@@ -150,4 +151,19 @@ fn a_lab_is_about_what_its_text_names() {
 
     let (_, lab) = content.labs.iter().find(|(_, lab)| lab.slug == "service").unwrap();
     assert!(words(&lab.spotlight()).starts_with("Service/*/shop, Deployment/*/shop"));
+}
+
+#[test]
+fn a_lab_is_about_the_objects_with_the_names_that_it_has_drawn() {
+    let content = content();
+    for (_, lab) in &content.labs {
+        let subject = words(&lab.spotlight().filled(&Values::of_lab(&lab.placeholders, Some(7))));
+        assert!(!subject.contains('{'), "{}: {subject}", lab.slug);
+    }
+
+    let (_, lab) = content.labs.iter().find(|(_, lab)| lab.slug == "first-pod").unwrap();
+    for seed in 0..10 {
+        let values = Values::of_lab(&lab.placeholders, Some(seed));
+        assert!(words(&lab.spotlight().filled(&values)).starts_with(&values.fill("Pod/*/{{pod}}")), "{seed}");
+    }
 }

@@ -8,6 +8,8 @@ use lesson::spotlight::{Spotlight, View};
 pub enum Narrator {
     /// A note or a lab as a whole.
     Text,
+    /// A lab, with the values of its session.
+    Lab,
     Step,
     /// A tip in the console, on request.
     Tip,
@@ -19,7 +21,7 @@ pub enum Narrator {
 #[derive(Clone, Copy)]
 pub struct SpotlightSignals {
     /// The subject of each narrator.
-    subjects: RwSignal<[Option<Spotlight>; 4]>,
+    subjects: RwSignal<[Option<Spotlight>; 5]>,
     /// Whose subject it is.
     pub narrator: Memo<Option<Narrator>>,
     /// Whether the reader has asked for the whole cluster. That lasts until the next subject.
@@ -32,11 +34,11 @@ pub struct SpotlightSignals {
 
 impl SpotlightSignals {
     pub(super) fn new() -> Self {
-        let subjects = RwSignal::<[Option<Spotlight>; 4]>::default();
+        let subjects = RwSignal::<[Option<Spotlight>; 5]>::default();
         let shows_all = RwSignal::new(false);
 
         let has_subject = move |narrator: &Narrator| subjects.read()[*narrator as usize].is_some();
-        let narrators = [Narrator::Player, Narrator::Tip, Narrator::Step, Narrator::Text];
+        let narrators = [Narrator::Player, Narrator::Tip, Narrator::Step, Narrator::Lab, Narrator::Text];
         let narrator = Memo::new(move |_| narrators.into_iter().find(has_subject));
         let chosen = Memo::new(move |_| subjects.get().into_iter().flatten().next_back().unwrap_or_default());
         let shown = Memo::new(move |_| if shows_all.get() { Spotlight::default() } else { chosen.get() });

@@ -10,7 +10,7 @@ use crate::base::{
 };
 use crate::link::{
     store::{Entry, Origin},
-    world_link::{AuthorFacet, Narrator},
+    world_link::AuthorFacet,
 };
 use crate::pages::notes::Page;
 use leptos::{either::EitherOf3, prelude::*};
@@ -140,10 +140,6 @@ fn start(router: Router, world: AuthorFacet, lab: &Foreign, encoded: String) {
     }
     if is_first && !lab.is_on_its_own() {
         world.wake();
-    }
-
-    if let Foreign::Task(task) = lab {
-        world.spotlight.set(Narrator::Text, Some(task.spotlight()));
     }
 }
 

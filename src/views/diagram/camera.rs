@@ -87,7 +87,9 @@ impl Operator {
         // A whole note needs the overview.
         let magnifies = match self.world.spotlight.narrator.get_untracked() {
             Some(Narrator::Step | Narrator::Tip | Narrator::Player) => true,
-            Some(Narrator::Text) => self.router.route.with_untracked(|route| matches!(route, Route::Lab(_))),
+            Some(Narrator::Text | Narrator::Lab) => {
+                self.router.route.with_untracked(|route| matches!(route, Route::Lab(_)))
+            }
             None => false,
         };
         let size = window.get_bounding_client_rect();

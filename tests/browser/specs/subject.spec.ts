@@ -126,6 +126,21 @@ test.describe('on a laptop', () => {
     await expect(faded.first()).toBeAttached();
   });
 
+  test('a lab shows the objects with the names that it has drawn', async ({ site, page }) => {
+    const drawn = page.locator('[data-value=app]').first();
+    const subject = page.locator('#diagram-subject');
+    await site.open('labs/update');
+    await button(page, 'Start the lab').click();
+    await expect(button(page, 'Check')).toBeEnabled({ timeout: 120_000 });
+    const first = await drawn.innerText();
+    await expect(subject).toContainText(`Deployment ${first}`);
+
+    await button(page, 'Start over').click();
+    await button(page, 'Yes, give it up').click();
+    await expect(drawn).not.toHaveText(first, { timeout: 120_000 });
+    await expect(subject).toContainText(`Deployment ${await drawn.innerText()}`, { timeout: 120_000 });
+  });
+
   test('a lesson on editors shows its file, which follows your commands', async ({ site, page }) => {
     await site.ready('notes/editing-files');
     await expect(page.locator('#view-files')).toContainText('cake: plum');

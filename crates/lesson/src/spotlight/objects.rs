@@ -62,8 +62,8 @@ pub(crate) fn kind_of(word: &str) -> Option<&'static str> {
 
 /// What shows the objects of a resource: themselves, or what they belong to.
 fn target(resource: &str, namespace: Option<&str>, name: Option<&str>) -> Option<Target> {
-    // The value of a variable or a placeholder is not known.
-    let name = name.filter(|name| !name.contains(['$', '{']));
+    // What the shell expands is not known. A lab's placeholder stays, for `Spotlight::filled`.
+    let name = name.filter(|name| !name.replace("{{", "").contains(['$', '{']));
     let kind = match resource.to_lowercase().trim_end_matches('s') {
         "endpoint" | "endpointslice" | "ep" => "Service",
         "binding" => "Pod",

@@ -6,7 +6,7 @@ use crate::link::{
     embed,
     progress::Progress,
     store::{self, Entry, Origin, kinds::learning::Record},
-    world_link::PracticeFacet,
+    world_link::{Narrator, PracticeFacet},
 };
 use crate::pages::practice::{cluster, exam::of_labs::SittingLink};
 use crate::views::console::type_on_after_click;
@@ -66,6 +66,7 @@ impl LabLink {
         };
 
         link.follow_cluster();
+        link.show_subject();
         Effect::watch(move || check_requests.track(), move |(), _, _| link.send(Event::Check), false);
         on_cleanup(move || link.timer.get_value().iter().for_each(TimeoutHandle::clear));
         link
@@ -90,6 +91,14 @@ impl LabLink {
                 }
             }
         });
+    }
+
+    fn show_subject(self) {
+        Effect::new(move || {
+            let subject = self.data.read_value().spotlight.clone().filled(&self.version.read().values);
+            self.world.spotlight.set(Narrator::Lab, Some(subject));
+        });
+        on_cleanup(move || self.world.spotlight.set(Narrator::Lab, None));
     }
 
     pub fn slug(self) -> String {
