@@ -136,7 +136,6 @@ test.describe('on a laptop', () => {
     await expect(subject).toContainText(`Deployment ${first}`);
 
     await button(page, 'Start over').click();
-    await button(page, 'Yes, give it up').click();
     await expect(drawn).not.toHaveText(first, { timeout: 120_000 });
     await expect(subject).toContainText(`Deployment ${await drawn.innerText()}`, { timeout: 120_000 });
   });
