@@ -318,7 +318,7 @@ impl<'a> Case<'a> {
                 continue;
             }
             let edit = match (before, after, now) {
-                (_, None, None) => Some(FileEdit::Removed),
+                (_, None, now) if now.is_none() || journal.is_lost(index) => Some(FileEdit::Removed),
                 (None, Some(_), Some(_)) => Some(FileEdit::Created),
                 (Some(before), Some(after), _) if repairs::restores_file(self, node, path, before, after) => None,
                 (Some(before), Some(after), Some(now)) => FileEdit::of(path, [before, after, now]),

@@ -7,7 +7,7 @@ use etcd::Bytes;
 use etcd::store::Store;
 use machine_api::{MANIFESTS, firewall};
 use protocol::{CommandState, CommandView, Fault, Nodes};
-use sorted::SortedMap;
+use sorted::{SortedMap, SortedSet};
 use std::collections::VecDeque;
 
 /// The most deeds, and the most bytes in them.
@@ -169,12 +169,33 @@ impl Journal {
         self.deeds.get(position)
     }
 
-    /// An object or a file before the deed at a position. What is created right after its removal, such as a manifest
-    /// that is moved away and back, counts as edited.
+    /// An object or a file before the deed at a position. What comes back after its removal, such as a manifest that is
+    /// moved away and back, counts as edited.
     pub(crate) fn version_before(&self, position: usize) -> Option<&Bytes> {
         let own = &self.deeds.get(position)?.what;
-        let previous = || self.deeds.range(..position).rev().find(|deed| deed.what.has_same_target(own));
-        own.before().or_else(|| previous()?.what.before())
+        own.before().or_else(|| {
+            let removal = self.deeds.range(..position).rposition(|deed| deed.what.has_same_target(own))?;
+            self.deeds[removal].what.before().filter(|_| !self.is_lost(removal))
+        })
+    }
+
+    /// Whether the deed at a position has removed a file, and no later file of that name has any of its lines.
+    pub(crate) fn is_lost(&self, position: usize) -> bool {
+        let Some(own @ What::File { before: Some(old), after: None, .. }) = self.deed(position).map(|it| &it.what)
+        else {
+            return false;
+        };
+
+        let old = old.to_lossy();
+        let old_lines: SortedSet<&str> = old.lines().filter(|line| !line.trim().is_empty()).collect();
+        let has_old_line = |new: &Bytes| new.to_lossy().lines().any(|line| old_lines.contains(line));
+        let brings_back = |deed: &Deed| match &deed.what {
+            What::File { after: Some(new), .. } if deed.what.has_same_target(own) => {
+                old_lines.is_empty() || has_old_line(new)
+            }
+            _ => false,
+        };
+        !self.deeds.range(position..).any(brings_back)
     }
 
     /// The content of a file that a node has reported; `None` if it does not exist or is not known.

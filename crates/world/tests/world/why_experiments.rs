@@ -119,6 +119,16 @@ fn a_failed_request_is_explained_from_its_recorded_way() {
 }
 
 #[test]
+fn a_removed_file_stays_the_cause_if_another_one_takes_its_name() {
+    let cafe = &application(Nodes::FEW, CAFE);
+    let removal = "ssh worker1 'rm /var/lib/kubelet/config.yaml; systemctl restart kubelet'";
+    let comment = r"ssh worker1 'echo \# later >> /var/lib/kubelet/config.yaml'";
+
+    let (_, answer) = check(cafe, &[removal, comment, "sleep 60"], removal);
+    assert!(!answer.contains("replaced") && !answer.contains(CONFIRMED));
+}
+
+#[test]
 fn a_request_that_works_by_now_is_no_fault() {
     let cafe = &application(Nodes::FEW, CAFE);
     let scale = |replicas| format!("kubectl scale deployment cafe --replicas={replicas}; sleep 10");
