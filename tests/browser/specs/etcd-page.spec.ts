@@ -23,10 +23,12 @@ test('a write stops at each copy, and Follow stays in the picture', async ({ sit
   await site.ready('etcd');
   const newest = page.getByRole('list', { name: 'The newest log entries' }).getByRole('listitem').first();
   const story = player(page, 'Write a key');
+  // The seed is random, so both followers can store the entry at the same moment. A native test has the exact stops.
+  const onMajority = /on [23] of 3 disks/;
 
   await page.getByRole('button', { name: /^Write a key/ }).click();
   await expect(newest).toContainText('on no disk yet', { timeout: 60_000 });
-  for (const fate of ['on 1 of 3 disks', 'on 2 of 3 disks']) {
+  for (const fate of ['on 1 of 3 disks', onMajority]) {
     await next(story);
     await expect(newest).toContainText(fate);
     await expect(site.log).not.toContainText('OK');
@@ -34,7 +36,7 @@ test('a write stops at each copy, and Follow stays in the picture', async ({ sit
   await next(story);
   await expect(site.log).toContainText('OK');
   await story.getByRole('button', { name: 'Back' }).click();
-  await expect(newest).toContainText('on 2 of 3 disks');
+  await expect(newest).toContainText(onMajority);
 
   await page.getByRole('button', { name: /^Follow: etcdctl put/ }).click();
   await expect(player(page, /^Follow etcdctl put/)).toBeVisible();
