@@ -62,7 +62,8 @@ test.describe('disasters', () => {
     await site.run(`time etcdctl ${ALL_ENDPOINTS} put slow disk`);
     await expect(site.log).toContainText(/real\s+0m[1-9]/, { timeout: 30_000 });
     for (const name of ['etcd-0', 'etcd-1', 'etcd-2']) await site.act(name, 'Normal disk');
-    expect(await site.outputOf(`etcdctl ${ALL_ENDPOINTS} put quick disk`)).toContain('OK');
+    // Slow disks cause elections, and a write can fail until the last one has ended.
+    await expect.poll(() => site.outputOf(`etcdctl ${ALL_ENDPOINTS} put quick disk`)).toContain('OK');
   });
 
   test('a database with zeros in it keeps a member from starting', async ({ site }) => {
