@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use raft::{
     ConfChangeSingle, ConfChangeTransition, ConfChangeType, ConfChangeV2, MemStorage, Message, MessageKind, Role,
-    SnapshotStatus,
+    SnapshotStatus, Status,
 };
 
 use crate::member::{Member, State};
@@ -83,7 +83,7 @@ impl Cluster {
         Ok(())
     }
 
-    /// Ends all faults, and expects the members to agree soon.
+    /// Ends all faults, and expects the members to agree soon, unless they wait for a former voter.
     pub fn calm(&mut self) -> Result<(), String> {
         let before = self.applied();
         self.side = 0;
@@ -110,7 +110,9 @@ impl Cluster {
                 self.settle()?;
             }
         }
-        let Some(leader) = self.leader() else { return Err("no leader in calm weather".to_owned()) };
+        let Some(leader) = self.leader() else {
+            return if self.waits_for_former_voter() { Ok(()) } else { Err("no leader in calm weather".to_owned()) };
+        };
         let last = self.members[leader].state.index;
         if last <= before {
             return Err(format!("nothing was applied after {before} in calm weather"));
@@ -122,6 +124,21 @@ impl Cluster {
             }
         }
         Ok(())
+    }
+
+    /// Whether a voter asks for the vote of a member that has applied its own removal and has the longer log. That
+    /// member neither votes for it nor campaigns, so the group can stay without a leader. Upstream has the same limit,
+    /// because changes take effect when they are applied (etcd-io/raft: doc.go, "Implementation notes").
+    pub fn waits_for_former_voter(&self) -> bool {
+        let statuses = self.members.iter().map(|member| member.node.status());
+        let (voters, others): (Vec<_>, Vec<_>) = statuses.partition(|it| it.membership.voters.contains(it.basic.id));
+
+        let waits_for = |voter: &Status, former: &Status| {
+            voter.membership.voters.contains(former.basic.id)
+                && voter.basic.applied < former.basic.applied
+                && voter.basic.last_index < former.basic.last_index
+        };
+        voters.iter().any(|voter| others.iter().any(|former| waits_for(voter, former)))
     }
 
     fn leader(&self) -> Option<usize> {

@@ -40,6 +40,14 @@ fn nothing_acknowledged_is_lost_while_the_membership_changes() {
 }
 
 #[test]
+fn a_removed_member_with_the_longest_log_can_block_elections() {
+    let mut cluster = Cluster::new(152_950_081, Weather { membership: true, ..STORM });
+    cluster.storm(1500).and_then(|()| cluster.calm()).expect("no harm");
+
+    assert!(cluster.waits_for_former_voter());
+}
+
+#[test]
 fn nothing_acknowledged_is_lost_when_writes_lag_behind() {
     check(Weather { asynchronous: true, membership: true, ..STORM }, 5_000_001);
 }
