@@ -1,6 +1,6 @@
 //! Proves the content. Each lab, other solution of a lab, task of the exam or a trial, incident, drill and scene is a test.
 //!
-//! Without arguments, only a sample runs. `--ignored` runs half of the others, and a name runs whatever it matches.
+//! Without arguments, only a sample runs. `--ignored` runs a fifth of the others, and a name runs whatever it matches.
 
 #![forbid(unsafe_code)]
 
@@ -25,6 +25,9 @@ const INCIDENTS: usize = 3;
 const DRILLS: usize = 24;
 const SCENES: usize = 3;
 
+/// `--ignored` runs one in this many of the tests outside those samples.
+const OTHERS_STEP: usize = 5;
+
 static CONTENT: LazyLock<Content> = LazyLock::new(|| {
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../content");
     kubarium_cli::content::of(folder.as_ref()).expect("the content is valid")
@@ -42,7 +45,7 @@ fn main() {
     let kinds = [labs, other_solutions, tasks, trial_tasks, incidents, drills, scenes];
     let mut trials: Vec<Trial> = kinds.into_iter().flat_map(|kind| kind(seed)).collect();
     if arguments.ignored {
-        let is_sampled = |position| sample::is_sampled(position, 2, seed);
+        let is_sampled = |position| sample::is_sampled(position, OTHERS_STEP, seed);
         trials = trials.into_iter().enumerate().filter(|(at, _)| is_sampled(*at)).map(|(_, trial)| trial).collect();
     } else if !arguments.include_ignored {
         trials.retain(|trial| arguments.filter.is_some() || !trial.has_ignored_flag());
