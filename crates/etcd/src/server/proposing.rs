@@ -60,11 +60,18 @@ impl Process {
         if !self.proposals.has_queued() || self.lead() == 0 {
             return None;
         }
+
+        // Raft can lose its leader during a disk write, before the server learns of it. Proposals then wait for the
+        // next one (etcd-io/raft: node.go, `run`).
+        let status = self.raft.basic_status();
+        if status.soft_state.lead == raft::NONE {
+            return None;
+        }
+
         let mut cause = None;
         let queued = self.proposals.queued();
         let mut ids = Vec::with_capacity(queued);
         let mut entries = Vec::with_capacity(queued);
-        let status = self.raft.basic_status();
         let leads_in = (status.soft_state.role == raft::Role::Leader).then_some(status.hard_state.term);
         while let Some((id, of, entry)) = self.proposals.next_queued(leads_in) {
             cause = Some(of);

@@ -238,6 +238,27 @@ fn only_an_active_leader_answers_forwarded_calls_about_leases() {
 }
 
 #[test]
+fn a_write_waits_for_the_next_leader_if_the_leader_steps_down_during_a_disk_write() {
+    let mut cluster = cluster(3, 1);
+    let leader = NodeId(0);
+    let followers = [NodeId(1), NodeId(2)];
+
+    cluster.fault(slow_disk(0, Micros::secs(3)));
+    followers.into_iter().for_each(|from| cluster.fault(Fault::Cut { from, to: leader }));
+    cluster.send(0, put("a", "1"));
+    cluster.run(Micros::millis(100));
+    cluster.fault(Fault::SlowDisk { node: leader, sync: None });
+
+    let waiting = cluster.send(0, put("b", "2"));
+    cluster.run(Micros::millis(3_500));
+    assert_eq!(cluster.take_reply(waiting), None);
+
+    followers.into_iter().for_each(|from| cluster.fault(Fault::Heal { from, to: leader }));
+    cluster.wait(waiting, Micros::secs(3)).expect("the member has a leader again");
+    assert_eq!(cluster.get(1, "b"), Ok(Some("2".into())));
+}
+
+#[test]
 fn a_transfer_to_a_member_that_does_not_answer_times_out() {
     let mut cluster = cluster(3, 1);
     cluster.fault(pause(1));
