@@ -1,4 +1,4 @@
-// Shows what the build of the local site is doing, and reloads the page after each one (xtask/src/local).
+// Shows what the build of the local site is doing, and reloads the page after each one (xtask/src/build/local).
 const POLL_INTERVAL_MS = 150;
 const SCROLL_KEY = 'kubarium.live-reload.scroll';
 const STATUS = new URL('live-reload.json', import.meta.url);

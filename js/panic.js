@@ -25,7 +25,7 @@ export const showPanic = (message, place, version) => {
   const banner = find(document, '#panicked', HTMLTemplateElement).content.firstElementChild;
   if (!banner) return;
 
-  // The lines of crates/page/src/report.rs. The rest of the address is left out, because it can contain a session.
+  // The lines of crates/site/page/src/report.rs. The rest of the address is left out, because it can contain a session.
   const panic = `panicked at ${place}: ${message.slice(0, MESSAGE_LIMIT)}`;
   const report = `- Kubarium: ${version}\n- Page: ${location.pathname}\n- Panic: ${panic}\n`;
   find(banner, 'code', HTMLElement).textContent = panic;

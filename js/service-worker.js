@@ -1,5 +1,5 @@
 // Caches the site, so that it opens without a network. The build adds its name (`build`) and the files to cache
-// (`files`) before this text: what every visit needs, and all notes (xtask/src/offline.rs).
+// (`files`) before this text: what every visit needs, and all notes (xtask/src/build/offline.rs).
 //
 // With a network, pages and content are always requested, but a tab whose code has been replaced keeps its content.
 // Files with a hash in their path never change, so they are taken from the cache first.

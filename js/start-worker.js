@@ -4,7 +4,7 @@ import { STAGE, stages } from './stages.js';
 import { requireCode, transfer } from './transfer.js';
 
 /**
- * The exports of crates/wasm-cluster.
+ * The exports of crates/cluster/wasm-cluster.
  * @typedef {object} Cluster
  * @property {(message: Uint8Array) => void} receive
  * @property {(hasRest: boolean) => boolean} pump
@@ -30,7 +30,7 @@ const UNREAD = 8;
 /** The memory of both modules together, in bytes. Beyond it, the page opens the session without its last command. */
 const BUDGET = 768 << 20;
 // The parts of the machine that the first commands need, those of the next commands, and those that are fetched later,
-// one after another (crates/wasm-machine/src/parts.rs). A part that is needed earlier is fetched at once.
+// one after another (crates/machine/wasm-machine/src/parts.rs). A part that is needed earlier is fetched at once.
 const [FIRST, COMMON, LATER] = self.name === 'kubernetes'
   ? [['interpreter', 'kubectl'], ['extras'], ['editors', 'etcd', 'linux']]
   : [['interpreter', 'etcd'], [], ['editors', 'linux']];
@@ -95,7 +95,7 @@ const load = async (name) => {
   return module;
 };
 
-// The world's calls to the machine. They return nothing until the machine is loaded (crates/wasm-cluster, `ask_machine`).
+// The world's calls to the machine. They return nothing until the machine is loaded (crates/cluster/wasm-cluster, `ask_machine`).
 /** @type {{ answer: (question: Uint8Array) => Uint8Array } | undefined} */
 let machine;
 Object.assign(globalThis, { askMachine: (/** @type {Uint8Array} */ question) => machine?.answer(question) });

@@ -1,4 +1,4 @@
-// Downloads with progress, a deadline and retries. The build puts this text into each script that imports it (xtask/src/page.rs).
+// Downloads with progress, a deadline and retries. The build puts this text into each script that imports it (xtask/src/build/page.rs).
 
 /** A download may be slow, but it counts as broken after this many seconds without a byte. */
 export const STALL_TIMEOUT = 20;

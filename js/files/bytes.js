@@ -1,7 +1,7 @@
 // The limits of a transfer, and compression in steps that are too short to delay the page. The message of each error in
 // these scripts is the end of a sentence (src/views/files/intake.rs).
 
-/** The same as in crates/protocol/src/files.rs. */
+/** The same as in crates/shared/protocol/src/files.rs. */
 export const [BYTES_MAX, FILES_MAX] = [64 << 20, 10_000];
 export const TOO_LARGE = 'it is larger than 64 MiB';
 export const TOO_MANY = 'there are more than 10,000 files';

@@ -6,7 +6,7 @@ import { documents, places } from './outline.js';
 /** @typedef {{ from: number, to: number, message: string, severity: 'error' | 'warning' }} Mistake */
 /** @typedef {(documents: string[]) => Promise<string[] | undefined>} Apply */
 
-/** The same as in crates/protocol/src/files.rs. */
+/** The same as in crates/shared/protocol/src/files.rs. */
 const DOCUMENTS_MAX = 50;
 const TEXT_MAX = 256 << 10;
 /** What `kubectl` says before a message, with the name of the fork's file. */

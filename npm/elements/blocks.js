@@ -1,5 +1,5 @@
 // Gives the blocks of a page their buttons. The frame decides what each block is, by the rules that `kubarium check` uses
-// too (crates/tutorial).
+// too (crates/site/tutorial).
 import { sheetOf } from './sheet.js';
 
 /** @typedef {{ kind: 'code' | 'comment' | 'heading' | 'prose', text: string, info?: string }} Item */

@@ -5,7 +5,7 @@ use protocol::TerminalId;
 
 const ENTER: &str = "\x1b[?1049h";
 const LEAVE: &str = "\x1b[?1049l";
-/// Editors and pagers report their [`Document`] with `h` or `l` after this (`crates/shell/src/tools/editors.rs`).
+/// Editors and pagers report their [`Document`] with `h` or `l` after this (`crates/machine/shell/src/tools/editors.rs`).
 const DOCUMENT_MODE: &str = "\x1b[?8450";
 
 /// The state of the text in an editor or a pager.

@@ -1,6 +1,6 @@
 // Checks that the shipped worker answers with the same bytes as the native world. Usage: node parity.mjs MESSAGES WORKER
 //
-// MESSAGES is the output of crates/world/examples/parity.rs, and WORKER is the path of the worker's script in the site.
+// MESSAGES is the output of crates/cluster/world/examples/parity.rs, and WORKER is the path of the worker's script in the site.
 import { readFileSync } from 'node:fs';
 import { chromium } from '@playwright/test';
 import { CHROMIUM } from './support/chromium.mjs';

@@ -7,58 +7,12 @@
 use anyhow::{Result, anyhow, bail};
 use std::process::ExitCode;
 
-mod archive;
-mod bench;
-mod browser_sample;
-pub mod cache;
-mod chaos;
-mod clients;
+pub mod build;
+mod check;
 mod codegen;
-mod conformance;
-mod content;
-mod dist;
-mod file_scripts;
-mod fonts;
-mod fuzz;
-mod install;
-mod installer;
-mod labs;
-mod local;
-mod minify;
-pub mod modules;
-mod mutants;
-mod offline;
-pub mod optimize;
-mod output;
-mod package;
-mod page;
-mod pages;
-pub mod postbuild;
-mod prerender;
-mod processor;
-mod progress;
-mod raft_scenarios;
-mod real_etcd;
 mod release;
-mod replay;
-mod schedule;
-mod scope;
-mod screenshot;
-mod scripts;
-mod serve;
 mod setup;
 pub mod sh;
-pub mod site;
-mod sitemap;
-mod size;
-mod smoke;
-pub mod stills;
-mod storm;
-mod styles;
-mod test;
-mod third_party;
-mod tidy;
-pub mod worker;
 
 const USAGE: &str = "\
 usage: cargo xtask COMMAND
@@ -122,31 +76,31 @@ pub fn main() -> ExitCode {
     let command = words.next().unwrap_or_default();
     let rest: Vec<String> = words.collect();
     let result = match command.as_str() {
-        "serve" => serve::main(rest),
-        "check" => test::quick(rest),
-        "test" => test::main(rest),
-        "dist" => dist::main(rest),
-        "smoke" => smoke::main(rest),
-        "archive" => archive::main(rest),
-        "package" => package::main(rest),
+        "serve" => build::serve::main(rest),
+        "check" => check::test::quick(rest),
+        "test" => check::test::main(rest),
+        "dist" => build::dist::main(rest),
+        "smoke" => check::smoke::main(rest),
+        "archive" => release::archive::main(rest),
+        "package" => release::package::main(rest),
         "release" => release::main(rest),
-        "screenshot" => without_arguments(rest, screenshot::main),
-        "size" => size::main(rest),
-        "tidy" => without_arguments(rest, tidy::main),
+        "screenshot" => without_arguments(rest, release::screenshot::main),
+        "size" => check::size::main(rest),
+        "tidy" => without_arguments(rest, check::tidy::main),
         "codegen" => codegen::main(rest),
-        "trunk" => without_arguments(rest, local::trunk::main),
-        "lay-out" => local::lay_out(rest),
-        "licenses" => without_arguments(rest, third_party::main),
+        "trunk" => without_arguments(rest, build::local::trunk::main),
+        "lay-out" => build::local::lay_out(rest),
+        "licenses" => without_arguments(rest, release::third_party::main),
         "setup" => without_arguments(rest, setup::main),
-        "bench" => bench::main(rest),
-        "labs" => labs::main(rest),
-        "conformance" => conformance::main(rest),
-        "replay" => replay::main(rest),
-        "raft-scenarios" => raft_scenarios::main(rest),
-        "chaos" => chaos::main(rest),
-        "fuzz" => fuzz::main(rest),
-        "mutants" => mutants::main(rest),
-        "storm" => storm::main(rest),
+        "bench" => check::bench::main(rest),
+        "labs" => check::labs::main(rest),
+        "conformance" => check::conformance::main(rest),
+        "replay" => check::replay::main(rest),
+        "raft-scenarios" => check::raft_scenarios::main(rest),
+        "chaos" => check::chaos::main(rest),
+        "fuzz" => check::fuzz::main(rest),
+        "mutants" => check::mutants::main(rest),
+        "storm" => check::storm::main(rest),
         "" | "help" | "-h" | "--help" => {
             println!("{USAGE}");
             Ok(())

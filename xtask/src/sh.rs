@@ -8,7 +8,7 @@ use std::time::Duration;
 use anyhow::{Context, Result, ensure};
 use xshell::{Cmd, Shell};
 
-use crate::scope::Scope;
+use crate::check::scope::Scope;
 
 /// The root folder of the project, which contains this crate's folder.
 pub fn root() -> PathBuf {

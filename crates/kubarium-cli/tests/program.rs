@@ -280,7 +280,7 @@ fn up_reports_why_it_cannot_start() {
 
 #[test]
 fn replay_prints_a_stored_session_up_to_an_input() {
-    let stored = concat!(env!("CARGO_MANIFEST_DIR"), "/../world/testdata/sessions/leader-killed.json");
+    let stored = concat!(env!("CARGO_MANIFEST_DIR"), "/../cluster/world/testdata/sessions/leader-killed.json");
     let link = std::fs::read_to_string(stored).unwrap();
     let whole = start(PROGRAM, &["replay", stored], "");
     assert_eq!((whole.code, whole.complaint.as_str()), (Some(0), ""));
@@ -296,7 +296,7 @@ fn replay_prints_a_stored_session_up_to_an_input() {
 
 #[test]
 fn replay_shows_where_a_program_was_interrupted() {
-    let stored = concat!(env!("CARGO_MANIFEST_DIR"), "/../world/testdata/sessions/two-terminals.json");
+    let stored = concat!(env!("CARGO_MANIFEST_DIR"), "/../cluster/world/testdata/sessions/two-terminals.json");
     let Ended { out, .. } = start(PROGRAM, &["replay", stored], "");
     assert!(out.contains("kubarium: in terminal 2\n^C\n"), "{out}");
 }

@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use lesson::data::PageData;
 use web_sys::Element;
 
-/// A page that the build wrote into the document (`xtask/src/prerender.rs`); a handle that can be copied.
+/// A page that the build wrote into the document (`xtask/src/build/prerender.rs`); a handle that can be copied.
 #[derive(Clone, Copy)]
 pub struct Prerendered(StoredValue<Option<Page>, LocalStorage>);
 

@@ -1,6 +1,6 @@
 //! `/design`: the tokens, and every component and picture in its states, for people who work on the site.
 //!
-//! What the build renders, such as steps and still pictures, comes from `xtask/src/pages/design.rs`.
+//! What the build renders, such as steps and still pictures, comes from `xtask/src/build/pages/design.rs`.
 
 mod components;
 mod tokens;

@@ -1,4 +1,4 @@
-//! The learner's progress on Learn and on the page of a track (`xtask/src/pages/tracks.rs`).
+//! The learner's progress on Learn and on the page of a track (`xtask/src/build/pages/tracks.rs`).
 
 use super::course::{use_course, use_progress_changes};
 use super::links::{Signpost, record};

@@ -1,5 +1,5 @@
 //! The front page and `/etcd`: text and four buttons around the cluster and the console. The build writes their HTML
-//! (`xtask/src/pages/front.rs`).
+//! (`xtask/src/build/pages/front.rs`).
 
 use crate::base::{
     dom, fetch,

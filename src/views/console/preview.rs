@@ -1,4 +1,4 @@
-//! The preview of a web page, which covers the screen of `xdg-open` (`crates/cmd-minikube/src/browser`).
+//! The preview of a web page, which covers the screen of `xdg-open` (`crates/machine/cmd-minikube/src/browser`).
 //!
 //! Any program can send the control sequence, so its content is foreign. The browser never parses it as HTML: this module
 //! creates the elements and attributes that it knows, in a frame that can neither run scripts nor load anything.

@@ -1,4 +1,4 @@
-// What a terminal user does without thinking. The keys themselves are tested in crates/page.
+// What a terminal user does without thinking. The keys themselves are tested in crates/site/page.
 import { button, expect, test } from '../support/site';
 
 test('a double click selects a name, and copy and paste work at once', async ({ site, page }) => {

@@ -31,7 +31,7 @@ test('a panic of the page offers a report and a reload, which loses nothing', as
 });
 
 test('a panic of the worker is shown and reported, also after the cluster has recovered', async ({ site, page }) => {
-  const panic = 'panicked at crates/world/src/lib.rs:12:5: planned';
+  const panic = 'panicked at crates/cluster/world/src/lib.rs:12:5: planned';
   await site.ready();
   await site.run('sleep 12345');
   await page.workers()[0].evaluate((message) => {

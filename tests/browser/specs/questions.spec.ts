@@ -1,4 +1,4 @@
-// Questions with the picture: each kind once, by keyboard and by touch. `crates/page` proves their answers.
+// Questions with the picture: each kind once, by keyboard and by touch. `crates/site/page` proves their answers.
 import type { Page } from '@playwright/test';
 import { button, excess, expect, test, violations } from '../support/site';
 

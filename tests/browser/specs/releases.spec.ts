@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { button, expect, test } from '../support/site';
 
-const FOLDER = fileURLToPath(new URL('../../../crates/world/testdata/sessions', import.meta.url));
-// The tests of crates/world open all sessions. These are one for each kind of world, and those with several terminals.
+const FOLDER = fileURLToPath(new URL('../../../crates/cluster/world/testdata/sessions', import.meta.url));
+// The tests of crates/cluster/world open all sessions. These are one for each kind of world, and those with several terminals.
 const NAMES = ['batch', 'five-members', 'highly-available', 'join', 'by-hand', 'two-terminals', '0d361ef-work'].map((name) => `${name}.json`);
 
 for (const name of NAMES) {

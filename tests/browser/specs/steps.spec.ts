@@ -1,4 +1,4 @@
-// Steps and run blocks look at their results. crates/page/tests/page/reading has the rules.
+// Steps and run blocks look at their results. crates/site/page/tests/page/reading has the rules.
 import { expect, test, violations } from '../support/site';
 
 const NOTE = `---

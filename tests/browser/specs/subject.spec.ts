@@ -1,4 +1,4 @@
-// The picture shows what a step is about. crates/lesson/tests/spotlight.rs and picture::{camera, subject} have the rules.
+// The picture shows what a step is about. crates/shared/lesson/tests/spotlight.rs and picture::{camera, subject} have the rules.
 import { readFileSync } from 'node:fs';
 import type { Locator, Page } from '@playwright/test';
 import { isSampled } from '../support/sample';

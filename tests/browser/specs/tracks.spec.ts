@@ -1,4 +1,4 @@
-// The learner's path: Learn, a track with its next pages, predictions, and Today. crates/page/tests/page/{track,today}.rs have the rules.
+// The learner's path: Learn, a track with its next pages, predictions, and Today. crates/site/page/tests/page/{track,today}.rs have the rules.
 import { putSetting } from '../support/lab-values';
 import { button, door, excess, expect, test, violations } from '../support/site';
 

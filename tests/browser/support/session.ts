@@ -1,4 +1,4 @@
-// Writes sessions in format 6 (crates/protocol/src/session.rs), for tests that need one without typing it.
+// Writes sessions in format 6 (crates/shared/protocol/src/session.rs), for tests that need one without typing it.
 
 /** The encoded worlds: three etcd members, a bare machine, and a cluster at work with two workers. */
 export const WORLDS = { etcd: [0, 3], bare: [1], atWork: [5, 1, 2] };

@@ -73,7 +73,7 @@ pub fn manifests() -> Vec<Vec<u8>> {
 
 /// Sessions stored by earlier releases.
 pub fn sessions() -> Vec<Vec<u8>> {
-    let files = files("crates/world/testdata/sessions");
+    let files = files("crates/cluster/world/testdata/sessions");
     let stored = files.iter().filter_map(|text| json::from_slice(text).ok());
     let links = stored.filter_map(|value| Some(value["fragment"].as_str()?.strip_prefix("#s=")?.to_owned()));
     links.filter_map(|text| URL_SAFE_NO_PAD.decode(text).ok()).collect()
@@ -82,7 +82,7 @@ pub fn sessions() -> Vec<Vec<u8>> {
 /// The scripts whose results were recorded with bash and its tools.
 pub fn scripts() -> Vec<Vec<u8>> {
     let mut scripts = Vec::new();
-    for file in files("crates/shell/tests/scenarios") {
+    for file in files("crates/machine/shell/tests/scenarios") {
         let text = String::from_utf8_lossy(&file).into_owned();
         let cases = text.split("\n== ").filter_map(|case| Some(case.split_once('\n')?.1.split_once("\n-- stdout")?.0));
         scripts.extend(cases.map(|script| script.as_bytes().to_vec()));

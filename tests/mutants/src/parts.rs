@@ -7,8 +7,10 @@ pub const USUAL: [&str; 2] = ["crates/", "lib/"];
 pub fn of(file: &str) -> Option<&str> {
     match file.strip_suffix(".rs")?.split('/').collect::<Vec<_>>()[..] {
         ["src", ..] => Some("site"),
-        [_, _, "src", "main" | "bin", ..] => None,
-        ["crates" | "lib", name, "src", ..] if !name.starts_with("wasm-") => Some(name),
+        [_, _, "src", "main" | "bin", ..] | [_, _, _, "src", "main" | "bin", ..] => None,
+        ["crates" | "lib", name, "src", ..] | ["crates", _, name, "src", ..] if !name.starts_with("wasm-") => {
+            Some(name)
+        }
         _ => None,
     }
 }

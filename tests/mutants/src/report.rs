@@ -42,7 +42,7 @@ mod tests {
 
     fn verdicts(caught: usize, missed: usize) -> Vec<(&'static str, Verdict)> {
         let caught = vec![("lib/raft/src/log.rs", Verdict::Caught(String::new())); caught];
-        [caught, vec![("crates/shell/src/os.rs", Verdict::Missed); missed]].concat()
+        [caught, vec![("crates/machine/shell/src/os.rs", Verdict::Missed); missed]].concat()
     }
 
     #[test]

@@ -6,7 +6,8 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use anyhow::{Context, Result};
-use xtask::{postbuild, sh};
+use xtask::build::postbuild;
+use xtask::sh;
 
 use crate::split::Part;
 

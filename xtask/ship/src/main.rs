@@ -12,8 +12,9 @@ mod stages;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result};
-use xtask::modules::{self, For, MODULES, Module};
-use xtask::{cache, optimize, postbuild, sh, site, worker};
+use xtask::build::modules::{self, For, MODULES, Module};
+use xtask::build::{cache, optimize, postbuild, site, worker};
+use xtask::sh;
 
 use split::Sharing;
 
@@ -50,7 +51,7 @@ const TOOLS: [&str; 8] = [
     "js/fetch-parts.js",
     "xtask/optimize.mjs",
     "xtask/compress.mjs",
-    "xtask/src/optimize.rs",
+    "xtask/src/build/optimize.rs",
     "xtask/ship/src/main.rs",
     "xtask/ship/src/split.rs",
     "xtask/ship/src/gather.rs",
@@ -110,7 +111,7 @@ fn divide(modules: &[Module]) -> Result<()> {
 
     let notes = sh::root().join("content/notes");
     made_from.extend(site::files(&notes)?.iter().map(|file| notes.join(file)));
-    cache::update(&xtask::stills::folder(), &made_from, |scratch, files| {
+    cache::update(&xtask::build::stills::folder(), &made_from, |scratch, files| {
         println!("build: drawing the scenes");
         stages::draw_stills(&modules, scratch, files)
     })

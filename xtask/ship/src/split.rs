@@ -5,8 +5,8 @@ use std::path::Path;
 use anyhow::{Result, anyhow, bail};
 use wasm_split_cli_support::{Options, transform};
 
-use xtask::modules::parts_script;
-use xtask::postbuild::{read, write};
+use xtask::build::modules::parts_script;
+use xtask::build::postbuild::{read, write};
 use xtask::sh;
 
 use crate::gather;

@@ -7,9 +7,9 @@ use std::path::Path;
 use std::process::Command;
 
 /// The table that `kube_runtime::flags` reads.
-pub const COMPONENT_TABLE: &str = "crates/kube-runtime/src/flags.txt";
+pub const COMPONENT_TABLE: &str = "crates/cluster/kube-runtime/src/flags.txt";
 /// The table with which the tests of `cmd-kubeadm` compare its commands.
-pub const KUBEADM_TABLE: &str = "crates/cmd-kubeadm/testdata/commands.txt";
+pub const KUBEADM_TABLE: &str = "crates/machine/cmd-kubeadm/testdata/commands.txt";
 
 /// The components, each with the flags that its help leaves out (`MarkDeprecated` and `MarkHidden` in its source).
 const COMPONENTS: [(&str, &str); 5] = [

@@ -1,4 +1,4 @@
-//! `cargo xtask codegen`: extracts `crates/kube-api/src/facts.txt` from the OpenAPI document of a Kubernetes release.
+//! `cargo xtask codegen`: extracts `crates/shared/kube-api/src/facts.txt` from the OpenAPI document of a Kubernetes release.
 
 mod document;
 mod flags;
@@ -13,8 +13,8 @@ use serde_json::Value;
 use crate::sh;
 use document::Tables;
 
-const FACTS: &str = "crates/kube-api/src/facts.txt";
-const GO: &str = "crates/kube-api/src/schema/go.txt";
+const FACTS: &str = "crates/shared/kube-api/src/facts.txt";
+const GO: &str = "crates/shared/kube-api/src/schema/go.txt";
 
 pub fn main(words: Vec<String>) -> Result<()> {
     let mut go_types = None;

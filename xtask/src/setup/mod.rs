@@ -7,12 +7,14 @@
 
 use std::time::Instant;
 
-use crate::{fonts, modules, sh};
+use crate::build::{fonts, modules};
+use crate::sh;
 use anyhow::Result;
 use xshell::Cmd;
 
 mod chromium;
 mod components;
+pub mod installer;
 mod node;
 mod wasm_target;
 

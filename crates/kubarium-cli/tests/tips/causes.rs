@@ -127,7 +127,7 @@ fn an_exercise_only_hides_what_its_setup_has_broken() {
 fn every_note_of_a_rule_exists() {
     let root = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
     let Ok(content) = lesson::folder::read(&root.join("content")) else { panic!("the content has a mistake") };
-    let mut paths = vec![root.join("crates/tips/src")];
+    let mut paths = vec![root.join("crates/machine/tips/src")];
     let mut links = 0;
 
     while let Some(path) = paths.pop() {

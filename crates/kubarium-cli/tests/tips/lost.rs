@@ -4,7 +4,7 @@ use crate::{etcd, kubernetes};
 use calendar::micros::SECOND;
 use world::World;
 
-const SOURCE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../tips/src");
+const SOURCE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../machine/tips/src");
 
 fn output(world: &mut World, script: &str) -> (Option<i32>, String) {
     let job = world.begin(script);

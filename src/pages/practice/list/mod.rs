@@ -1,5 +1,5 @@
 //! `/labs`: the labs by subject, with filters and the learner's progress. Until this code has loaded, the page shows
-//! the same list without them (`xtask/src/pages/lists.rs`).
+//! the same list without them (`xtask/src/build/pages/lists.rs`).
 
 mod filters;
 mod transfer;

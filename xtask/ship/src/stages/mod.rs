@@ -22,8 +22,9 @@ use anyhow::{Context, Result, anyhow};
 use division::{Calls, Division, SMALL_FILE};
 use visits::Cluster;
 
-use xtask::postbuild::{plain_files, read, write};
-use xtask::{sh, worker};
+use xtask::build::postbuild::{plain_files, read, write};
+use xtask::build::worker;
+use xtask::sh;
 
 type Error = wasm_encoder::reencode::Error;
 

@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 
 use super::trial::Worker;
 use super::visits;
-use xtask::postbuild::write;
+use xtask::build::postbuild::write;
 
 /// How long the world runs on after the last caption, in milliseconds.
 const AFTERMATH: u64 = 1_000;

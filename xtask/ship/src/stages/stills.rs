@@ -11,8 +11,8 @@ use picture::scene::Easel;
 use protocol::{FromWorld, ToWorld};
 
 use super::trial::Worker;
-use xtask::postbuild::write;
-use xtask::{stills, worker};
+use xtask::build::postbuild::write;
+use xtask::build::{stills, worker};
 
 /// The number of scenes that are drawn at the same time.
 const THREADS: usize = 2;

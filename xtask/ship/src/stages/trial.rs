@@ -11,7 +11,8 @@ use protocol::trial::{Outcome, Trial};
 use protocol::{CommandState, FromWorld, Input, MemberView, Session, TerminalId, ToWorld, objects::Packed};
 use serde_json::{Value, json};
 
-use xtask::{sh, worker};
+use xtask::build::worker;
+use xtask::sh;
 
 pub(super) const TERMINAL: TerminalId = TerminalId(0);
 /// How long anything may take, in milliseconds of the trial's clock.

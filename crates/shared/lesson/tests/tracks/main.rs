@@ -1,0 +1,211 @@
+//! A track uses no term, command or kind of fault before a step has taught it. `content/README.md` has the rules.
+
+mod trials;
+mod vocabulary;
+
+use std::collections::BTreeSet;
+use std::path::Path;
+use std::sync::LazyLock;
+
+use lesson::folder::{self, Content};
+use lesson::site::ESSAY;
+use lesson::track::{Item, Outline, PATH, Page, Track, pace, parse_track, read_outlines};
+use lesson::{Block, Move, Note, inline_text};
+use protocol::decisions::{COMPONENTS, Component};
+use vocabulary::{Terms, Wording, commands};
+
+const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../content");
+
+static CONTENT: LazyLock<Content> = LazyLock::new(|| folder::read(ROOT.as_ref()).unwrap());
+static TERMS: LazyLock<Terms> =
+    LazyLock::new(|| Terms::read(&std::fs::read_to_string(Path::new(ROOT).join("terms.txt")).unwrap()));
+
+fn note(slug: &str) -> &'static Note {
+    &CONTENT.notes.iter().find(|(_, note)| note.slug == slug).unwrap_or_else(|| panic!("there is no note {slug}")).1
+}
+
+fn track(slug: &str) -> Option<&'static Track> {
+    CONTENT.tracks.iter().map(|(_, track)| track).find(|track| track.slug == slug)
+}
+
+/// Someone who knows only what the steps so far have taught.
+#[derive(Default)]
+struct Learner {
+    notes: BTreeSet<String>,
+    commands: BTreeSet<String>,
+    /// The terms that a link has offered to explain.
+    previews: BTreeSet<&'static str>,
+}
+
+impl Learner {
+    /// Returns what the learner lacks, with a line for each step that is affected.
+    fn follow(&mut self, followed: &Track) -> Vec<String> {
+        for name in &followed.after {
+            match track(name) {
+                Some(earlier) => self.follow(earlier),
+                None => self.read(name),
+            };
+        }
+        let take = |page: &Page| {
+            let (name, lacks) = match page {
+                Page::Note(slug) => (slug, self.read(slug)),
+                Page::Lab(slug) => (slug, self.solve(slug)),
+                // A question needs no command, and the trials have a test of their own.
+                Page::Question(slug) | Page::Trial(slug) => (slug, Vec::new()),
+                Page::Link { path, .. } => {
+                    (path, page.drills().map_or_else(|| self.repair(path), |names| self.practice(names)))
+                }
+            };
+            (!lacks.is_empty()).then(|| format!("{}, {name}: {}", followed.slug, lacks.join(", ")))
+        };
+        followed.pages().filter_map(take).collect()
+    }
+
+    fn unknown_terms(&self, text: &str) -> BTreeSet<&'static str> {
+        let is_unknown = |term: &&str| !TERMS.teachers[*term].iter().any(|note| self.notes.contains(note));
+        TERMS.within(text).into_iter().filter(is_unknown).collect()
+    }
+
+    fn understand(&mut self, page: Wording) -> Vec<String> {
+        let (unknown, linked) = (self.unknown_terms(&page.prose), self.unknown_terms(&page.linked));
+        self.previews.extend(&linked);
+        let mut lacks: Vec<String> = unknown.difference(&self.previews).map(|term| format!("term {term}")).collect();
+        // Beside a block with `etcdctl put`, the text may just say `put`.
+        let is_short = |command: &&String| command.split_once(' ').is_some_and(|(_, verb)| page.named.contains(verb));
+        self.commands.extend(page.run.iter().filter(is_short).chain(&page.named).cloned());
+        lacks.extend(page.run.difference(&self.commands).map(|command| format!("command {command}")));
+        // A command is only reported once.
+        self.commands.extend(page.run);
+        lacks
+    }
+
+    fn read(&mut self, slug: &str) -> Vec<String> {
+        self.notes.insert(slug.to_owned());
+        self.understand(Wording::of(&note(slug).body))
+    }
+
+    fn solve(&mut self, slug: &str) -> Vec<String> {
+        let (_, lab) = CONTENT.labs.iter().find(|(_, lab)| lab.slug == slug).unwrap();
+        let hints: Vec<_> = lab.hints.iter().flat_map(|group| group.hints.concat()).collect();
+        let mut page = Wording::of(&[&lab.goal[..], &hints, &lab.situation].concat());
+        for step in &lab.solution {
+            if let Move::Commands(script) = step {
+                page.run.extend(commands(script));
+            }
+        }
+        let needed = self.unknown_terms(&Wording::of(&[&lab.goal[..], &hints].concat()).prose);
+        let mut lacks: Vec<String> = needed.iter().map(|term| format!("lesson on {term}")).collect();
+        lacks.extend(self.understand(page));
+        lacks
+    }
+
+    /// A round of drills needs notes that mention their commands and options.
+    fn practice(&self, names: &str) -> Vec<String> {
+        let taught: String = self.notes.iter().map(|slug| lesson::plain_text(&note(slug).body) + "\n").collect();
+        let drills = CONTENT.drills.named(names).into_iter().map(|(_, drill)| drill);
+
+        drills.flat_map(|drill| drill.untaught_words(&taught)).map(|word| format!("drill with {word}")).collect()
+    }
+
+    /// An incident needs the note of each fault that its address can lead to.
+    fn repair(&self, path: &str) -> Vec<String> {
+        let Some(choice) = path.strip_prefix("incidents") else { return Vec::new() };
+        let area = choice.strip_prefix("?area=");
+        let faults = CONTENT.incidents.faults.iter();
+        let offered = faults.filter(|fault| area.is_none_or(|area| fault.areas.iter().any(|own| own == area)));
+        let notes: BTreeSet<String> = offered.map(|fault| fault.note.clone()).collect();
+        assert!(!notes.is_empty(), "{path} has no faults");
+        notes.difference(&self.notes).map(|note| format!("faults of the note {note}")).collect()
+    }
+}
+
+#[test]
+fn no_track_uses_what_it_has_not_taught() {
+    let lacks: Vec<String> = CONTENT.tracks.iter().flat_map(|(_, track)| Learner::default().follow(track)).collect();
+    assert!(lacks.is_empty(), "these steps use something that no step has taught:\n{}", lacks.join("\n"));
+}
+
+#[test]
+fn a_step_that_comes_too_early_is_found() {
+    for (after, step, expected) in [
+        ("the-shell", "note:labels-and-selectors", "term pod"),
+        ("the-shell", "lab:node-labels", "command kubectl rollout"),
+        ("etcd-tour", "drills:leases/put-lease Leases", "drill with --lease"),
+        ("applications", "lab:nobody-moves-in", "lesson on taint"),
+        ("applications", "page:incidents Any incident", "faults of the note storage"),
+    ] {
+        let text = format!("---\ntitle: T\nsummary: S.\nafter: {after}\n---\n## One\n- {step}\n");
+        let lacks = Learner::default().follow(&parse_track("tracks/1-t.md", &text).unwrap()).concat();
+        assert!(lacks.contains(expected), "{step}: {lacks}");
+    }
+}
+
+#[test]
+fn every_term_of_the_glossary_has_a_note_that_teaches_it() {
+    let letters = |term: &String| term.to_lowercase().replace([' ', '-'], "");
+    let listed: BTreeSet<String> = TERMS.teachers.keys().chain(&TERMS.everyday).map(letters).collect();
+    let unlisted = CONTENT.glossary.terms.keys().filter(|id| !listed.contains(&letters(id)));
+    let mut wrong: Vec<String> = unlisted.map(|id| format!("{id} is missing")).collect();
+    for (term, notes) in &TERMS.teachers {
+        let is_silent = |slug: &&String| !TERMS.within(&lesson::plain_text(&note(slug).body)).contains(term.as_str());
+        wrong.extend(notes.iter().filter(is_silent).map(|slug| format!("{slug} does not mention {term}")));
+    }
+    assert!(wrong.is_empty(), "terms.txt: {wrong:#?}");
+}
+
+#[test]
+fn every_teaching_note_is_in_a_track() {
+    let pages: Vec<&Page> = CONTENT.tracks.iter().flat_map(|(_, track)| track.pages()).collect();
+    let slugs = CONTENT.notes.iter().map(|(_, note)| note.slug.clone());
+    let outside: Vec<String> = slugs.filter(|slug| !pages.contains(&&Page::Note(slug.clone()))).collect();
+
+    assert_eq!(outside, ["what-is-simulated", "etcd-playground"], "only these references belong to no track");
+}
+
+#[test]
+fn the_time_of_a_track_adds_up_its_steps() {
+    let text = "---\ntitle: T\nsummary: S.\n---\n## One\n- note:etcd-tour\n- page:incidents Repair\n- page:exam Exam\n";
+    let minutes = pace::of_track(&CONTENT, &parse_track("tracks/1-t.md", text).unwrap());
+    let note = pace::of_page(&CONTENT, &Page::Note("etcd-tour".into())).unwrap();
+
+    assert!((4..=20).contains(&note), "a short note takes {note} minutes");
+    assert_eq!(minutes, note + 10, "an incident takes ten minutes, and the length of an exam is open");
+}
+
+#[test]
+fn the_path_begins_with_the_essay_and_has_all_components_before_the_installation_of_etcd() {
+    let path = PATH.map(|slug| track(slug).unwrap());
+    let items = CONTENT.outline(path[0]).items;
+    assert!(path[0].after.is_empty() && items[0].path == ESSAY, "the essay needs no earlier note");
+
+    let installation = items.iter().position(|item| item.id == "notes/etcd-quick-start").unwrap();
+    for (component, name) in COMPONENTS {
+        let is_taught = |items: &[Item]| items.iter().any(|item| item.part == Some(component));
+        assert!(path.iter().any(|track| is_taught(&CONTENT.outline(track).items)), "nothing lights up {name}");
+        assert!(component == Component::Dns || is_taught(&items[..installation]), "{name} comes too late");
+    }
+}
+
+#[test]
+fn the_short_way_through_the_architecture_fits_into_an_afternoon() {
+    let minutes = pace::of_track(&CONTENT, &track(PATH[0]).unwrap().short_way().unwrap());
+    assert!(minutes <= 4 * 60, "it takes {minutes} minutes");
+}
+
+#[test]
+fn an_outline_can_be_read_again() {
+    let outlines: Vec<Outline> = CONTENT.tracks.iter().map(|(_, track)| CONTENT.outline(track)).collect();
+    assert_eq!(read_outlines(&outlines.iter().map(Outline::to_text).collect::<String>()), outlines);
+}
+
+#[test]
+fn choosing_the_longest_answer_is_no_better_than_guessing() {
+    let (mut longest, mut guessed) = (0.0, 0.0);
+    for block in CONTENT.notes.iter().flat_map(|(_, note)| &note.body) {
+        let Block::Quiz(quiz) = block else { continue };
+        let choice = quiz.choices.iter().max_by_key(|choice| inline_text(&choice.text).len()).unwrap();
+        longest += f64::from(choice.right);
+        guessed += quiz.choices.iter().filter(|choice| choice.right).count() as f64 / quiz.choices.len() as f64;
+    }
+    assert!(longest <= guessed, "the longest choice is right {longest} times, and a guess {guessed:.0} times");
+}
