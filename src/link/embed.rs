@@ -10,8 +10,8 @@ use crate::base::{
 };
 use crate::link::world_link::{Notice, Phase, WorldLink};
 use leptos::{ev, prelude::*};
-use page::{player::Direction, theme::Theme};
-use protocol::{ClockControl, EtcdRelease, Nodes, Session, Setup};
+use page::{embed::setup_of, player::Direction, theme::Theme};
+use protocol::{ClockControl, EtcdRelease, Session};
 
 /// An event for the outer page.
 #[derive(Clone, Copy)]
@@ -119,45 +119,4 @@ fn pause_while(world: WorldLink, is_away: RwSignal<bool>) {
             world.clock(ClockControl::Pause);
         }
     });
-}
-
-/// The world with this name in an address, with the number of workers if it has nodes.
-fn setup_of(name: &str, workers: Option<&str>) -> Result<Setup, String> {
-    // An invalid number is replaced with one that sessions reject.
-    let nodes =
-        |nodes: Nodes| Nodes { workers: workers.map_or(nodes.workers, |text| text.parse().unwrap_or(0)), ..nodes };
-    Ok(match name {
-        "etcd" => Setup::Etcd { members: 3 },
-        "etcd-1" => Setup::Etcd { members: 1 },
-        "etcd-5" => Setup::Etcd { members: 5 },
-        "machine" => Setup::Bare,
-        "control-plane" => Setup::ControlPlane,
-        "kubernetes" => Setup::Kubernetes(nodes(Nodes::FEW)),
-        "at-work" => Setup::AtWork(nodes(Nodes::FEW)),
-        "ha" => Setup::Kubernetes(nodes(Nodes::HIGHLY_AVAILABLE)),
-        "nodes" => Setup::BareNodes(nodes(Nodes::FEW)),
-        "ha-nodes" => Setup::BareNodes(nodes(Nodes::HIGHLY_AVAILABLE)),
-        _ => return Err(format!("there is no world “{name}”")),
-    })
-}
-
-#[cfg(test)]
-mod tests {
-    use super::setup_of;
-    use protocol::{Nodes, Setup};
-
-    #[test]
-    fn an_address_selects_the_world_and_its_workers() {
-        let kubernetes = |workers| Ok(Setup::Kubernetes(Nodes::new(1, workers)));
-        for (name, workers, expected) in [
-            ("etcd", None, Ok(Setup::Etcd { members: 3 })),
-            ("kubernetes", None, kubernetes(2)),
-            ("at-work", None, Ok(Setup::AtWork(Nodes::FEW))),
-            ("kubernetes", Some("5"), kubernetes(5)),
-            ("kubernetes", Some("many"), kubernetes(0)),
-            ("Kubernetes", None, Err("there is no world “Kubernetes”".to_owned())),
-        ] {
-            assert_eq!(setup_of(name, workers), expected, "{name} {workers:?}");
-        }
-    }
 }

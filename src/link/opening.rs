@@ -2,11 +2,11 @@
 
 use crate::link::session::{self, Course};
 use crate::link::store::kinds::{labs, learning};
-use crate::link::store::{self, Draft, Kind, Origin, backup, compression};
+use crate::link::store::{self, Draft, Kind, Origin, compression};
 use crate::link::world_link::WorldLink;
 use leptos::prelude::*;
 use lesson::MAX_FILE_BYTES;
-use protocol::Session;
+use page::store::file::{Sort, sort_of};
 use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{Blob, Event, HtmlInputElement};
@@ -15,33 +15,6 @@ use web_sys::{Blob, Event, HtmlInputElement};
 pub const ACCEPT: &str = ".txt,.md,.gz,text/plain,text/markdown,application/gzip";
 /// How much of a file is read at a time, in bytes. Only a backup can be larger.
 const STRETCH: f64 = (256 << 20) as f64;
-
-/// What a file is.
-#[derive(Debug, PartialEq)]
-enum Sort {
-    Backup,
-    Progress,
-    Lab,
-    Session(Box<Session>),
-    /// With the reason why it is none of these.
-    Other(String),
-}
-
-fn sort_of(text: &str) -> Sort {
-    match text.trim_start().lines().next().unwrap_or_default().trim_end() {
-        backup::HEAD => Sort::Backup,
-        labs::HEAD => Sort::Progress,
-        "---" if text.lines().any(|line| line.starts_with("title:")) => Sort::Lab,
-        head if head.starts_with("kubarium-") => Sort::Other("it needs a later version of this site".to_owned()),
-        _ => match session::from_text(text) {
-            Ok(session) => Sort::Session(Box::new(session)),
-            Err(reason) if reason == session::NO_SESSION => {
-                Sort::Other("it is not a progress file, a backup or a lab, and not a stored cluster either".to_owned())
-            }
-            Err(reason) => Sort::Other(reason),
-        },
-    }
-}
 
 async fn stretch(file: &Blob, from: f64) -> Result<String, String> {
     let read = async { JsFuture::from(file.slice_with_f64_and_f64(from, from + STRETCH).ok()?.text()).await.ok() };
@@ -134,23 +107,5 @@ impl Chosen {
         let report = import.finish().await;
         store::announce();
         Ok(report.words("Imported", "This browser already has everything in the file.") + &remark)
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn each_of_the_sites_files_is_recognized() {
-        let session = Session::fresh(u64::MAX, protocol::Setup::default());
-        let text = session::to_text(&session);
-        assert_eq!(sort_of(&format!("{}\r\n{}\r\n", &text[..9], &text[9..])), Sort::Session(Box::new(session)));
-        assert_eq!(sort_of("kubarium-backup 1\r\nvalue a b"), Sort::Backup);
-        assert_eq!(sort_of("\nkubarium-progress 1\n"), Sort::Progress);
-        assert_eq!(sort_of("---\ntitle: A lab\n---\n"), Sort::Lab);
-        for (text, part) in [("kubarium-backup 2\n", "later version"), ("---\nkind: Pod\n", "not a stored cluster")] {
-            assert!(matches!(sort_of(text), Sort::Other(reason) if reason.contains(part)), "{text}");
-        }
     }
 }

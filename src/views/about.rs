@@ -1,7 +1,7 @@
 //! The introduction of a part, with which its inside and its panel begin.
 
 use crate::base::{
-    component::{Family, content_ids, named},
+    component::{Family, content_ids, named, section},
     dom,
 };
 use crate::link::catalog::{Catalog, Loaded};
@@ -10,7 +10,13 @@ use protocol::Part;
 
 /// What a part is, why it exists, and what happens without it, with a link to its note.
 #[component]
-pub fn About(#[prop(into)] part: Signal<Part>, #[prop(into)] has_kubernetes: Signal<bool>) -> impl IntoView {
+pub fn About(
+    #[prop(into)] part: Signal<Part>,
+    #[prop(into)] has_kubernetes: Signal<bool>,
+    /// The name of a controller, which is introduced instead of its manager.
+    #[prop(optional, into)]
+    controller: Signal<Option<String>>,
+) -> impl IntoView {
     let catalog: Catalog = expect_context();
     catalog.fetch_components();
 
@@ -36,27 +42,10 @@ pub fn About(#[prop(into)] part: Signal<Part>, #[prop(into)] has_kubernetes: Sig
         })),
         Loaded::Here(words) => {
             let part = part.get();
-            let html = content_ids(&part, has_kubernetes.get()).iter().find_map(|id| section(&words, id))?.to_owned();
+            let controller = controller.get();
+            let mut ids = controller.as_deref().into_iter().chain(content_ids(&part, has_kubernetes.get()));
+            let html = ids.find_map(|id| section(&words, id))?.to_owned();
             Some(EitherOf3::C(view! { <div class="about" node_ref=prose inner_html=html></div> }))
         }
-    }
-}
-
-/// The description of a component in the build's output. Sections are not nested.
-fn section<'a>(words: &'a str, id: &str) -> Option<&'a str> {
-    let (_, rest) = words.split_once(&format!("<section data-about=\"{id}\">"))?;
-    rest.split_once("</section>").map(|(part, _)| part)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::section;
-
-    #[test]
-    fn the_description_of_a_component_is_found_by_its_id() {
-        let words = "<section data-about=\"etcd\"><p>A store.</p></section><section data-about=\"pods\">P</section>";
-        assert_eq!(section(words, "etcd"), Some("<p>A store.</p>"));
-        assert_eq!(section(words, "pods"), Some("P"));
-        assert_eq!(section(words, "etc"), None);
     }
 }

@@ -12,7 +12,6 @@ mod saving;
 mod spotlight;
 mod story;
 mod terminals;
-mod time;
 mod worker;
 
 use crate::base::dom;
@@ -36,7 +35,6 @@ pub use spotlight::{Narrator, SpotlightSignals};
 use std::cell::RefCell;
 pub use story::{Playback, Shot};
 pub use terminals::Terminals;
-pub use time::{clock_text, duration, seconds_text};
 pub use worker::{Report, WorldWorker};
 
 /// The world time, and the state of the clock.

@@ -17,6 +17,7 @@ use crate::link::{
 };
 use js_sys::{Array, Object};
 use leptos::{ev, prelude::*};
+use page::embed::in_home;
 use tutorial::blocks::{self, Item, Role};
 use tutorial::runner::{ENDLESS, End, News, Order, Stay, Ticket};
 use tutorial::{play::INTERRUPTED, scripts};
@@ -226,27 +227,5 @@ fn described(role: &Role) -> Object {
         Role::Setup(_) => message("isSetup", true),
         Role::Mistake(what) => message("mistake", what),
         role => message("label", role.label()),
-    }
-}
-
-/// The path of a file in the home directory.
-fn in_home(name: &str) -> Result<String, &'static str> {
-    let is_plain = |c: char| c.is_ascii_alphanumeric() || "._-".contains(c);
-    if !name.chars().all(is_plain) || name.trim_matches('.').is_empty() {
-        return Err("The name of a file can only have letters, digits, dots, hyphens and underscores.");
-    }
-    Ok(format!("~/{name}"))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::in_home;
-
-    #[test]
-    fn a_file_stays_in_the_home_directory() {
-        assert_eq!(in_home("a.yaml").unwrap(), "~/a.yaml");
-        for name in ["", "..", "../a", "a b", "a;ls", "$(ls)"] {
-            assert!(in_home(name).is_err(), "{name}");
-        }
     }
 }

@@ -33,7 +33,8 @@ use cluster::ClusterPane;
 use editor::Editor;
 use front::{FrontHead, FrontTail};
 use leptos::prelude::*;
-use separator::{Axis, Separator};
+use page::separator::Axis;
+use separator::{Separator, share};
 
 #[component]
 pub fn Workbench() -> impl IntoView {
@@ -73,8 +74,8 @@ pub fn Workbench() -> impl IntoView {
             class:width-chosen=move || layout.room().sizes().notes_width.is_some()
             class:height-chosen=move || layout.room().sizes().cluster_height.is_some()
             data-room=move || room::name(layout.room().emphasis())
-            style:--across=move || format!("{}%", Axis::Across.share(layout))
-            style:--down=move || format!("{}%", Axis::Down.share(layout))
+            style:--across=move || format!("{}%", share(Axis::Across, layout))
+            style:--down=move || format!("{}%", share(Axis::Down, layout))
         >
             <Piece><PaneTabs /></Piece>
             <Show when=move || !layout.shows(Pane::Notes) && !layout.is_front()>

@@ -6,74 +6,42 @@ use crate::base::{
 };
 use crate::link::store::{Kind, use_setting};
 use leptos::prelude::*;
-use page::room::{Event, SHARES, Sizes};
+use page::room::{Event, Sizes};
+use page::separator::{Axis, LEAST, MOST, moved};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, KeyboardEvent, PointerEvent};
 
-/// The minimum share of a pane in percent.
-const LEAST: i32 = *SHARES.start();
-const MOST: i32 = *SHARES.end();
-const STEP: i32 = 2;
-const LEAP: i32 = 10;
-
-/// The axis along which a separator moves.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Axis {
-    Across,
-    Down,
-}
-
-impl Axis {
-    /// The share of the first pane in percent, while no pane is in use.
-    pub fn share(self, layout: Layout) -> i32 {
-        let sizes = layout.room().sizes();
-        match self {
-            Self::Across => sizes.notes_width.unwrap_or(38),
-            Self::Down => sizes.cluster_height.unwrap_or(if dom::matches_media(HIGH) { 67 } else { 70 }),
-        }
-    }
-
-    /// Fixes the share, or lets it follow the work again.
-    fn choose(self, layout: Layout, share: Option<i32>) {
-        let mut sizes = untrack(|| layout.room().sizes());
-        match self {
-            Self::Across => sizes.notes_width = share,
-            Self::Down => sizes.cluster_height = share,
-        }
-        layout.report(Event::Resized(sizes));
-    }
-
-    /// The share at a point of the window, or else at the separator that an event is about.
-    fn measure(self, event: &web_sys::Event, point: Option<(f64, f64)>) -> Option<i32> {
-        let slot = event.target()?.dyn_into::<Element>().ok()?.parent_element()?;
-        let line = slot.get_bounding_client_rect();
-        let (x, y) = point.unwrap_or((line.left(), line.top()));
-
-        let container = slot.parent_element()?.get_bounding_client_rect();
-        let fraction = match self {
-            Self::Across => (x - container.left()) / container.width(),
-            Self::Down => (y - container.top()) / container.height(),
-        };
-        Some(((fraction * 100.0).round() as i32).clamp(LEAST, MOST))
+/// The share of the first pane in percent, while no pane is in use.
+pub fn share(axis: Axis, layout: Layout) -> i32 {
+    let sizes = layout.room().sizes();
+    match axis {
+        Axis::Across => sizes.notes_width.unwrap_or(38),
+        Axis::Down => sizes.cluster_height.unwrap_or(if dom::matches_media(HIGH) { 67 } else { 70 }),
     }
 }
 
-/// The new share after a key, given the current one in percent; `None` for other keys.
-fn moved(axis: Axis, key: &str, now: i32) -> Option<i32> {
-    let (less, more) = match axis {
-        Axis::Across => ("ArrowLeft", "ArrowRight"),
-        Axis::Down => ("ArrowUp", "ArrowDown"),
+/// Fixes the share, or lets it follow the work again.
+fn set_share(axis: Axis, layout: Layout, share: Option<i32>) {
+    let mut sizes = untrack(|| layout.room().sizes());
+    match axis {
+        Axis::Across => sizes.notes_width = share,
+        Axis::Down => sizes.cluster_height = share,
+    }
+    layout.report(Event::Resized(sizes));
+}
+
+/// The share at a point of the window, or else at the separator that an event is about.
+fn measure(axis: Axis, event: &web_sys::Event, point: Option<(f64, f64)>) -> Option<i32> {
+    let slot = event.target()?.dyn_into::<Element>().ok()?.parent_element()?;
+    let line = slot.get_bounding_client_rect();
+    let (x, y) = point.unwrap_or((line.left(), line.top()));
+
+    let container = slot.parent_element()?.get_bounding_client_rect();
+    let fraction = match axis {
+        Axis::Across => (x - container.left()) / container.width(),
+        Axis::Down => (y - container.top()) / container.height(),
     };
-    let next = match key {
-        key if key == less => now - STEP,
-        key if key == more => now + STEP,
-        "PageUp" => now - LEAP,
-        "PageDown" => now + LEAP,
-        "Home" => LEAST,
-        "End" => MOST,
-        _ => return None,
-    };
-    Some(next.clamp(LEAST, MOST))
+    Some(((fraction * 100.0).round() as i32).clamp(LEAST, MOST))
 }
 
 #[component]
@@ -83,11 +51,11 @@ pub fn Separator(axis: Axis, label: &'static str, controls: Pane) -> impl IntoVi
     let store_sizes = move || set_stored_sizes.set(untrack(|| layout.room().sizes()));
 
     let choose = move |share| {
-        axis.choose(layout, share);
+        set_share(axis, layout, share);
         store_sizes();
     };
     let key = move |event: KeyboardEvent| {
-        let next = axis.measure(&event, None).and_then(|share| moved(axis, &event.key(), share));
+        let next = measure(axis, &event, None).and_then(|share| moved(axis, &event.key(), share));
         if next.is_some() || event.key() == "Enter" {
             event.prevent_default();
             choose(next);
@@ -104,7 +72,7 @@ pub fn Separator(axis: Axis, label: &'static str, controls: Pane) -> impl IntoVi
     };
     let drag = move |event: PointerEvent| {
         if dragging.get_untracked() {
-            axis.choose(layout, axis.measure(&event, Some((event.client_x().into(), event.client_y().into()))));
+            set_share(axis, layout, measure(axis, &event, Some((event.client_x().into(), event.client_y().into()))));
         }
     };
     let up = move |_: PointerEvent| {
@@ -124,7 +92,7 @@ pub fn Separator(axis: Axis, label: &'static str, controls: Pane) -> impl IntoVi
             aria-controls=controls.id()
             aria-valuemin=LEAST.to_string()
             aria-valuemax=MOST.to_string()
-            aria-valuenow=move || axis.share(layout).to_string()
+            aria-valuenow=move || share(axis, layout).to_string()
             title="Drag to set the size. Double-click or press Enter to reset it."
             on:dblclick=move |_| choose(None)
             on:keydown=key
@@ -133,32 +101,5 @@ pub fn Separator(axis: Axis, label: &'static str, controls: Pane) -> impl IntoVi
             on:pointerup=up
             on:pointercancel=up
         ></div>
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn check(axis: Axis, key: &str, expected: Option<i32>) {
-        assert_eq!(moved(axis, key, 50), expected, "{axis:?} {key}");
-    }
-
-    #[test]
-    fn only_arrow_keys_along_the_axis_move_the_separator() {
-        check(Axis::Across, "ArrowRight", Some(52));
-        check(Axis::Across, "ArrowLeft", Some(48));
-        check(Axis::Across, "ArrowUp", None);
-        check(Axis::Down, "ArrowDown", Some(52));
-        check(Axis::Down, "ArrowLeft", None);
-        check(Axis::Down, "Home", Some(LEAST));
-        check(Axis::Across, "PageDown", Some(60));
-        check(Axis::Across, "x", None);
-    }
-
-    #[test]
-    fn every_pane_keeps_a_minimum_size() {
-        assert_eq!(moved(Axis::Across, "ArrowLeft", LEAST), Some(LEAST));
-        assert_eq!(moved(Axis::Down, "PageDown", MOST - 1), Some(MOST));
     }
 }

@@ -1,14 +1,14 @@
 //! The output as text nodes, which are added in one batch per frame: a loop of a thousand puts must not delay a frame.
 
-use super::operations::{LINE_LIMIT, Op, clipped, ops};
-use super::prose::{is_prose, pieces};
 use crate::base::{
     dom,
     paint::{Create, el},
 };
-use crate::link::world_link::duration;
 use leptos::prelude::*;
-use page::console::text::{LastColumn, cells, is_progress, is_ruled};
+use page::console::operations::{LINE_LIMIT, Op, clipped, ops};
+use page::console::prose::{is_prose, pieces};
+use page::console::text::{LastColumn, cells, is_echo_of, is_progress, is_ruled};
+use page::time::duration;
 use protocol::{CommandState, CommandView, ConsoleChunk, Stream};
 use std::cell::RefCell;
 use std::collections::{BTreeMap, VecDeque};
@@ -451,34 +451,11 @@ pub fn add_words(parent: &Element, text: &str) {
     }
 }
 
-/// Whether an echoed line, including its prompt, shows this command. Long commands are truncated.
-fn is_echo_of(echoed: &str, command: &str) -> bool {
-    let first = command.lines().next().unwrap_or("").trim();
-    match first.strip_suffix('…') {
-        Some(part) => echoed.contains(part),
-        None => echoed.trim_end().ends_with(first),
-    }
-}
-
 /// Takes the color of errors from the output of a command that has succeeded. Programs also report their progress on
 /// the error stream.
 fn calm_down(echo: &Element) {
     let lines = std::iter::successors(echo.next_element_sibling(), Element::next_element_sibling);
     for line in lines.take_while(|line| !line.class_list().contains("echo")) {
         dom::all(&line, ".err").iter().for_each(|text| text.set_class_name(""));
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::is_echo_of;
-
-    #[test]
-    fn a_command_matches_its_echoed_line() {
-        assert!(is_echo_of("root@kubarium:~# etcdctl get a", "etcdctl get a"));
-        assert!(is_echo_of("root@kubarium:~# for i in 1 2; do", "for i in 1 2; do\necho $i\ndone"));
-        assert!(is_echo_of("$ echo aaaa and so on", "echo aaaa…"));
-        assert!(!is_echo_of("root@kubarium:~# etcdctl get ab", "etcdctl get a"));
-        assert!(!is_echo_of("^C", "etcdctl get a"));
     }
 }

@@ -7,9 +7,7 @@ mod input;
 mod key_row;
 mod keys;
 mod log;
-mod operations;
 mod preview;
-mod prose;
 pub mod selection;
 mod split;
 mod tabs;
@@ -20,12 +18,13 @@ use crate::base::{
     dom,
     layout::{Layout, Pane, Piece},
     lazy::{InBackground, Lazy},
-    screen_output::{Document, ScreenOutput},
+    screen_output::ScreenOutput,
 };
 use crate::link::world_link::{ConsoleFacet, Phase};
 use crate::views::console::waterfall::WaterfallPane;
 pub(crate) use help::{Explanations, lazy_explanation};
 pub use input::ID as PROMPT;
+use page::console::screen::Document;
 
 use input::InputLine;
 use key_row::KeyRow;

@@ -3,13 +3,13 @@
 use super::edits::Edits;
 use super::hub::Hub;
 use super::scripts::{self, Editor};
-use super::{size, split, suggestion};
 use crate::base::{
     dom,
     layout::{Layout, Pane},
 };
 use js_sys::{Array, Uint8Array};
 use leptos::{html, prelude::*};
+use page::files::{size, split, suggestion};
 use protocol::Input;
 use protocol::files::{FileAnswer, FileEntry, FileQuery, Parcel, ParcelFile};
 use wasm_bindgen::{JsCast, JsValue};

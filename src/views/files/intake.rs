@@ -2,9 +2,9 @@
 
 use super::hub::{Hub, Report};
 use super::scripts::{self, Packed, PackedFile};
-use super::{size, split, suggestion};
 use js_sys::Uint8Array;
 use leptos::prelude::*;
+use page::files::{size, split, suggestion};
 use protocol::Input;
 use protocol::files::{FileAnswer, FileQuery, Parcel, ParcelFile};
 use std::pin::Pin;

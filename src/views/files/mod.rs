@@ -6,7 +6,6 @@ mod hub;
 mod intake;
 mod internet;
 mod scripts;
-mod suggestion;
 mod transfers;
 mod tree;
 
@@ -25,12 +24,11 @@ use hub::Hub;
 use internet::Addresses;
 use leptos::{html, prelude::*, task::spawn_local_scoped_with_cancellation};
 use lesson::spotlight::View;
+use page::files::{HOME, path_of};
 use transfers::LatestTransfer;
 use tree::{Folders, Tree};
 use wasm_bindgen_futures::spawn_local;
 
-/// The learner's home directory.
-const HOME: &str = "/root";
 /// The pause between two looks at the open folders, in milliseconds.
 const PAUSE: u32 = 1_000;
 /// The world time by which a new cluster can check a manifest, if it ever can, in microseconds.
@@ -204,63 +202,5 @@ fn NameForm(
             />
             <button type="button" class="button small primary" on:click=move |_| create()>"Create"</button>
         </div>
-    }
-}
-
-/// The absolute path for a name as the shell would read it in the home directory; `None` if it is not that of a file.
-fn path_of(name: &str) -> Option<String> {
-    let name = name.trim();
-    let whole =
-        if name.starts_with('/') { name.to_owned() } else { format!("{HOME}/{}", name.trim_start_matches("~/")) };
-    let mut parts = Vec::new();
-    for part in whole.split('/').filter(|part| !matches!(*part, "" | ".")) {
-        if part == ".." {
-            parts.pop();
-        } else {
-            parts.push(part);
-        }
-    }
-    (!matches!(whole.rsplit('/').next(), Some("" | "." | ".."))).then(|| format!("/{}", parts.join("/")))
-}
-
-/// Splits an absolute path into its folder and its name.
-fn split(path: &str) -> (&str, &str) {
-    match path.rsplit_once('/') {
-        Some(("", name)) => ("/", name),
-        Some(parts) => parts,
-        None => ("/", path),
-    }
-}
-
-/// A number of bytes, in the units of the limits.
-fn size(bytes: u64) -> String {
-    match bytes {
-        1 => "1 byte".to_owned(),
-        ..1_024 => format!("{bytes} bytes"),
-        1_024..1_048_576 => format!("{} KiB", (bytes + 512) >> 10),
-        _ => {
-            let tenths = (bytes * 10 + (1 << 19)) >> 20;
-            format!("{}.{} MiB", tenths / 10, tenths % 10)
-        }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::path_of;
-
-    #[test]
-    fn a_new_file_is_in_the_home_directory_unless_its_path_says_otherwise() {
-        for (name, expected) in [
-            (" pod.yaml ", Some("/root/pod.yaml")),
-            ("~/a//./b", Some("/root/a/b")),
-            ("../../tmp/a", Some("/tmp/a")),
-            ("/etc/hosts", Some("/etc/hosts")),
-            ("", None),
-            ("a/", None),
-            ("..", None),
-        ] {
-            assert_eq!(path_of(name).as_deref(), expected, "{name}");
-        }
     }
 }

@@ -1,8 +1,9 @@
 //! The folders of the learner's machine. The page only knows those that are open.
 
 use super::document::Documents;
-use super::{HOME, hub::Hub};
+use super::hub::Hub;
 use leptos::{either::Either, prelude::*};
+use page::files::HOME;
 use protocol::files::{FileAnswer, FileQuery};
 
 /// The most entries that a folder shows.

@@ -1,8 +1,9 @@
 //! The view as one tab stop: the arrow keys move the focus between its cards.
 
-use super::{geometry::Rect, lines::CARD};
+use super::lines::{CARD, rect_of};
 use crate::base::dom;
 use leptos::prelude::document;
+use picture::objects::geometry::Rect;
 use protocol::objects::ObjectsView;
 use wasm_bindgen::JsCast;
 use web_sys::Element;
@@ -40,9 +41,9 @@ pub(super) fn step(host: &Element, key: &str) -> bool {
         .collect();
     let at = all.iter().position(|one| *one == from).unwrap_or(0);
     let (next, previous) = (all.get(at + 1), at.checked_sub(1).and_then(|at| all.get(at)));
-    let here = Rect::of(&from);
+    let here = rect_of(&from);
     let nearest = |gap: fn(Rect, Rect) -> f64| {
-        let distances = all.iter().map(|one| (one, Rect::of(one))).filter(|(_, there)| gap(here, *there) >= 0.0);
+        let distances = all.iter().map(|one| (one, rect_of(one))).filter(|(_, there)| gap(here, *there) >= 0.0);
         let distances = distances.map(|(one, there)| (one, gap(here, there) + 2.0 * (there.top - here.top).abs()));
         distances.min_by(|one, other| one.1.total_cmp(&other.1)).map(|(one, _)| one)
     };

@@ -1,11 +1,11 @@
 //! Draws the lines between the cards, and the requests that move along them.
 
-use super::geometry::{Course, Point, Rect, are_neighbours, at, branch, call, course};
 use crate::base::{
     dom,
     paint::{Create, Node, Painter, el},
 };
 use leptos::prelude::document;
+use picture::objects::geometry::{Course, Point, Rect, are_neighbours, at, branch, call, course};
 use protocol::objects::{Flight, Link, LinkState};
 use web_sys::Element;
 
@@ -27,7 +27,7 @@ impl Cards {
     fn of(host: &Element, layer: &Element) -> Self {
         let with_id = |element: Element| Some((element.get_attribute(CARD)?.parse().ok()?, element));
         let elements = dom::all(host, &format!("[{CARD}]")).into_iter().filter_map(with_id).collect();
-        Self { elements, origin: Rect::of(layer) }
+        Self { elements, origin: rect_of(layer) }
     }
 
     fn get(&self, card: u64) -> Option<&Element> {
@@ -78,17 +78,17 @@ impl Lines {
 fn between(from: u64, to: u64, state: LinkState, cards: &Cards) -> Option<Course> {
     let (from, to, origin) = (cards.get(from)?, cards.get(to)?, cards.origin);
     let around = |element: &Element, selector: &str| element.closest(selector).ok().flatten();
-    let mut target = Rect::of(to).within(origin);
-    let source = Rect::of(from).within(origin);
+    let mut target = rect_of(to).within(origin);
+    let source = rect_of(from).within(origin);
     // An image has no buttons.
     if source.left == source.right {
         return None;
     }
     if state == LinkState::Blocked {
         target.left =
-            around(to, ".object-fence").map_or(target.left - 9.0, |fence| Rect::of(&fence).within(origin).left);
+            around(to, ".object-fence").map_or(target.left - 9.0, |fence| rect_of(&fence).within(origin).left);
     }
-    let place = |element: &Element| Rect::of(element).within(origin);
+    let place = |element: &Element| rect_of(element).within(origin);
     let is_used = [from, to].map(|end| around(end, ".object-uses").is_some());
     Some(
         match (
@@ -132,7 +132,7 @@ fn line(Course { start, way, end, heading: (dx, dy) }: &Course, state: LinkState
 /// The path of a request, and its end. Between two lines, it passes behind their card.
 fn way(flight: &Flight, cards: &Cards) -> Option<(String, Point)> {
     if let [only] = flight.path[..] {
-        let card = Rect::of(cards.get(only)?).within(cards.origin);
+        let card = rect_of(cards.get(only)?).within(cards.origin);
         let end = (card.right + 9.0, card.anchor());
         return Some((format!("M{}L{}", at((card.right, card.anchor())), at(end)), end));
     }
@@ -160,4 +160,10 @@ fn fly(drawing: &Element, way: &str, end: Point, state: LinkState) {
     }
     let Some(group) = el("g", class).kids(paths).add_to(drawing) else { return };
     dom::after(FLIGHT_TIME, move || group.remove());
+}
+
+/// The place of an element in the window.
+pub(super) fn rect_of(element: &Element) -> Rect {
+    let rect = element.get_bounding_client_rect();
+    Rect { left: rect.left(), top: rect.top(), right: rect.right(), bottom: rect.bottom() }
 }

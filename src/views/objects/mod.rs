@@ -4,7 +4,6 @@ mod card;
 mod command;
 mod figure;
 mod focus;
-mod geometry;
 mod lines;
 mod rollout;
 mod sheet;

@@ -7,9 +7,10 @@ use crate::base::{
     dom,
     layout::{Tab, TabList},
 };
-use crate::link::world_link::{Phase, TimelineFacet, clock_text, seconds_text};
+use crate::link::world_link::{Phase, TimelineFacet};
 use crate::views::{diagram, hooks::closest, rows::Rows, story::TRACK};
 use leptos::{either::Either, ev, prelude::*};
+use page::time::{clock_text, seconds_text};
 use picture::timeline::events::{self, Entry, Kind};
 use picture::timeline::speed;
 use protocol::{ClockControl, Part, WireFate, WireMessage};

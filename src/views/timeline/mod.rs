@@ -4,9 +4,10 @@ mod drawer;
 mod track;
 
 use crate::base::lazy::{Lazy, LazyView, wasm_split};
-use crate::link::world_link::{History, Phase, TimelineFacet, clock_text, seconds_text};
+use crate::link::world_link::{History, Phase, TimelineFacet};
 use crate::views::hooks::after;
 use leptos::prelude::*;
+use page::time::{clock_text, seconds_text};
 use picture::timeline::{speed, words};
 use protocol::ClockControl;
 use protocol::timeline::{self, SKIP_LIMIT, Skipped, TimelineRequest};

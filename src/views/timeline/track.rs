@@ -1,10 +1,11 @@
 //! The track: a slider over the marks, and what you can do at an earlier moment.
 
 use crate::base::{dom, paint::use_painter};
-use crate::link::world_link::{TimelineFacet, seconds_text};
+use crate::link::world_link::TimelineFacet;
 use crate::views::story::TRACK;
 use leptos::{html, prelude::*, svg};
 use leptos_use_resize_observer::use_resize_observer;
+use page::time::seconds_text;
 use picture::timeline::track::{self, Action, moved};
 use picture::timeline::{axis::Axis, words};
 use protocol::timeline::Timeline;

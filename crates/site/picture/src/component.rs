@@ -133,6 +133,12 @@ fn component_in(name: &str) -> Option<&'static str> {
     programs.chain([ETCD, "coredns"]).find(is_named_after)
 }
 
+/// The description of a component in the build's output. Sections are not nested.
+pub fn section<'a>(words: &'a str, id: &str) -> Option<&'a str> {
+    let (_, rest) = words.split_once(&format!("<section data-about=\"{id}\">"))?;
+    rest.split_once("</section>").map(|(part, _)| part)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -240,5 +246,13 @@ mod tests {
         assert!(means("kubelet", "kubelet worker2") && !means("kubelet worker1", "kubelet worker2"));
         assert!(means("kubectl", "learner"));
         assert!(!means("kubelet", "node controlplane"));
+    }
+
+    #[test]
+    fn the_description_of_a_component_is_found_by_its_id() {
+        let words = "<section data-about=\"etcd\"><p>A store.</p></section><section data-about=\"pods\">P</section>";
+        assert_eq!(section(words, "etcd"), Some("<p>A store.</p>"));
+        assert_eq!(section(words, "pods"), Some("P"));
+        assert_eq!(section(words, "etc"), None);
     }
 }

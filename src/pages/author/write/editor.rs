@@ -2,6 +2,7 @@
 
 use crate::base::dom;
 use leptos::{html, prelude::*};
+use page::lab_source::classified;
 use web_sys::{Element, HtmlTextAreaElement};
 
 /// Edits the Markdown of a lab.
@@ -78,40 +79,5 @@ fn go_to(field: &HtmlTextAreaElement, copy: &Element, line: u32) {
     let mut rows = std::iter::successors(copy.first_element_child(), Element::next_element_sibling);
     if let Some(row) = rows.nth(lines_before) {
         dom::keep_in_sight(&row);
-    }
-}
-
-/// Each line of a text, after the classes that color it.
-fn classified(text: &str) -> impl Iterator<Item = (&'static str, &str)> {
-    let mut is_in_header = false;
-    let mut is_in_fence = false;
-
-    text.split('\n').enumerate().map(move |(index, line)| {
-        let class = if (index == 0 || is_in_header) && line.trim_end() == "---" {
-            is_in_header = index == 0;
-            "edge"
-        } else if is_in_header {
-            "key"
-        } else if line.trim_start().starts_with("```") {
-            is_in_fence = !is_in_fence;
-            "fenced edge"
-        } else if is_in_fence {
-            if line.starts_with('#') { "fenced key" } else { "fenced" }
-        } else if line.starts_with('#') {
-            "heading"
-        } else {
-            ""
-        };
-        (class, line)
-    })
-}
-
-#[cfg(test)]
-mod tests {
-    #[test]
-    fn each_line_has_the_class_of_its_place() {
-        let lines = super::classified("---\na: b\n---\n## A\n```\n# goal\n```\n---");
-        let classes: Vec<&str> = lines.map(|(class, _)| class).collect();
-        assert_eq!(classes, ["edge", "key", "edge", "heading", "fenced edge", "fenced key", "fenced edge", ""]);
     }
 }

@@ -1,6 +1,6 @@
 //! The bar above every page while the cluster of a task is open. During the exam, it replaces the site's header.
 
-use super::{clock, link::DeskLink};
+use super::link::DeskLink;
 use crate::base::{
     dialog::{SiteDialog, use_dialogs},
     flow::FlowLink,
@@ -11,6 +11,7 @@ use crate::base::{
 use crate::link::{store::kinds::exams::Sheet, world_link::PracticeFacet};
 use leptos::prelude::*;
 use page::exam::{Assignment, Desk, Event, Scorer};
+use page::time::countdown;
 
 /// The seconds from which the clock warns.
 const SHORT: u64 = 300;
@@ -90,7 +91,7 @@ fn Running() -> impl IntoView {
             <p>
                 <strong>{name}</strong>
                 <span role="timer" aria-label="Time left" class="exam-clock" class:short=move || left.get() <= SHORT>
-                    {move || clock(left.get())}
+                    {move || countdown(left.get())}
                 </span>
             </p>
             <TaskLinks />

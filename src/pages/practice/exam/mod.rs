@@ -40,21 +40,7 @@ fn now() -> u64 {
     js_sys::Date::now() as u64
 }
 
-/// `41:07`, or `1:59:59`.
-fn clock(seconds: u64) -> String {
-    let (hours, minutes, seconds) = (seconds / 3600, seconds / 60 % 60, seconds % 60);
-    if hours > 0 { format!("{hours}:{minutes:02}:{seconds:02}") } else { format!("{minutes}:{seconds:02}") }
-}
-
 /// A time in seconds, with its units.
 fn duration(seconds: u64) -> String {
     if seconds < 60 { format!("{seconds} s") } else { format!("{} min {} s", seconds / 60, seconds % 60) }
-}
-
-#[cfg(test)]
-mod tests {
-    #[test]
-    fn the_clock_shows_hours_only_if_there_are_any() {
-        assert_eq!([7, 2467, 7199].map(super::clock), ["0:07", "41:07", "1:59:59"]);
-    }
 }

@@ -8,7 +8,6 @@ use crate::base::{
     route::Route,
     router::Router,
 };
-use crate::link::world_link::seconds_text;
 use crate::pages::notes::Body;
 use crate::pages::practice::{controls::Controls, hints::Hints, ticks::Ticks};
 use leptos::html::{Div, H1};
@@ -17,6 +16,7 @@ use lesson::goals;
 use lesson::incident::{Incident, Stock};
 use page::exercise::Status;
 use page::incident::{Case, Event, Stage};
+use page::time::seconds_text;
 use std::sync::Arc;
 
 #[component]

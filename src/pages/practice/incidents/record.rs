@@ -1,9 +1,9 @@
 //! Dates and words for [`page::incident::Record`].
 
-use crate::link::world_link::seconds_text;
 use crate::pages::learning::count;
 use lesson::incident::Ticket;
 use page::incident::{Record, Repair};
+use page::time::seconds_text;
 
 /// The date some days ago in the learner's time zone, such as 20260309.
 pub fn date(days_ago: i32) -> u32 {

@@ -1,6 +1,6 @@
 //! Paints the picture of the members, and moves its messages.
 
-use super::{Shared, flights};
+use super::Shared;
 use crate::base::dom;
 use crate::base::paint::{el, use_painter};
 use crate::link::world_link::Narrator;
@@ -8,6 +8,7 @@ use crate::views::hooks::in_next_frame;
 use leptos::{html, prelude::*};
 use leptos_use_timeout_fn::use_timeout_fn;
 use picture::layers::NOBODY;
+use picture::raft::flights;
 use picture::raft::{self, Action, Overlay, Packet, members::Clusters, replay::Replay};
 use protocol::{Frame, MemberView, Part, StoryStep};
 use web_sys::{KeyboardEvent, MouseEvent};

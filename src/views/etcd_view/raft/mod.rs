@@ -1,6 +1,5 @@
 //! Raft: the picture of the members and their logs, and below it the same in tables, with the messages in flight.
 
-mod flights;
 mod members;
 mod told;
 
@@ -11,7 +10,7 @@ use crate::link::world_link::EtcdFacet;
 use leptos::{html, prelude::*};
 use leptos_use_timeout_fn::use_timeout_fn;
 use members::Members;
-use picture::raft::{Action, Node, members::Clusters, table};
+use picture::raft::{Action, Node, flights, members::Clusters, table};
 use protocol::{ClockControl, Input, MemberView, Part, SLOW, ToWorld};
 use web_sys::MouseEvent;
 

@@ -2,7 +2,7 @@
 
 use super::Node;
 use crate::base::component::Family;
-use crate::link::world_link::{clock_text, duration};
+use page::time::{clock_text, duration};
 use picture::element::el;
 use picture::raft::table::table;
 use picture::state::role_word;

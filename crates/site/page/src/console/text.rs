@@ -80,3 +80,26 @@ pub fn name_at(text: &str, at: usize) -> Option<Range<usize>> {
     let end = text[..end].trim_end_matches(['.', ':']).len();
     (at < end).then_some(start..end)
 }
+
+/// Whether an echoed line, including its prompt, shows this command. Long commands are truncated.
+pub fn is_echo_of(echoed: &str, command: &str) -> bool {
+    let first = command.lines().next().unwrap_or("").trim();
+    match first.strip_suffix('…') {
+        Some(part) => echoed.contains(part),
+        None => echoed.trim_end().ends_with(first),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::is_echo_of;
+
+    #[test]
+    fn a_command_matches_its_echoed_line() {
+        assert!(is_echo_of("root@kubarium:~# etcdctl get a", "etcdctl get a"));
+        assert!(is_echo_of("root@kubarium:~# for i in 1 2; do", "for i in 1 2; do\necho $i\ndone"));
+        assert!(is_echo_of("$ echo aaaa and so on", "echo aaaa…"));
+        assert!(!is_echo_of("root@kubarium:~# etcdctl get ab", "etcdctl get a"));
+        assert!(!is_echo_of("^C", "etcdctl get a"));
+    }
+}

@@ -7,6 +7,7 @@ pub mod attempts;
 pub mod backup;
 mod disk_tables;
 mod draft;
+pub mod file;
 pub mod heads;
 pub mod kinds;
 mod listing;

@@ -1,5 +1,7 @@
 //! The whole diagram of a moment: it shares the height of the pane between components, pods and objects.
 
+pub mod keys;
+pub mod pointing;
 mod sight;
 #[cfg(test)]
 mod tests;

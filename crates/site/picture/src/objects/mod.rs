@@ -4,5 +4,6 @@
 pub mod band;
 pub mod choice;
 mod draw;
+pub mod geometry;
 pub mod look;
 pub mod summary;

@@ -1,5 +1,6 @@
 //! The members of etcd as etcd sees them: each cluster with its member list, its quorum, its links and its logs.
 
+pub mod flights;
 pub mod logs;
 pub mod members;
 pub mod replay;

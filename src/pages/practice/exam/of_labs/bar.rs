@@ -3,10 +3,11 @@
 use crate::base::{flow::FlowLink, route::Route, router::Router};
 use crate::link::store::kinds::lab_exam::Task;
 use crate::link::{catalog::Catalog, store};
-use crate::pages::practice::exam::{TICK, clock, now};
+use crate::pages::practice::exam::{TICK, now};
 use leptos::prelude::*;
 use leptos_use_interval_fn::use_interval_fn;
 use page::exam::of_labs::{Effect, Event, Sitting};
+use page::time::countdown;
 
 /// Gives a [`Sitting`] its events; a handle that can be copied.
 #[derive(Clone, Copy)]
@@ -66,7 +67,7 @@ pub fn Bar(link: SittingLink) -> impl IntoView {
         <section class="exam-bar" aria-label="Mock exam">
             <p>
                 {format!("Mock {} exam: ", exam.name)}
-                <span role="timer" class="exam-clock">{move || clock(seconds_left.get())}</span>
+                <span role="timer" class="exam-clock">{move || countdown(seconds_left.get())}</span>
                 " left"
             </p>
             <ol>{(1..).zip(exam.tasks).map(task).collect_view()}</ol>

@@ -1,17 +1,16 @@
 //! Follow the request: the effects of one command, as a tree with times.
 
-mod layout;
-
 use crate::base::{
     component::{Family, title},
     dom,
     layout::{Layout, Pane},
     lazy::{Lazy, LazyView, wasm_split},
 };
-use crate::link::world_link::{Followed, WaterfallFacet, duration};
+use crate::link::world_link::{Followed, WaterfallFacet};
 use crate::views::hooks::after;
-use layout::{Row, rows};
 use leptos::{either::Either, html, prelude::*};
+use page::time::duration;
+use picture::waterfall::{Row, rows};
 use protocol::{Waterfall, WaterfallSpan};
 use web_sys::KeyboardEvent;
 

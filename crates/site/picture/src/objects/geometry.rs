@@ -1,7 +1,5 @@
 //! The course of a line between two cards. Lines stay in the gaps between the columns and beside them.
 
-use web_sys::Element;
-
 /// Lines meet a card at most this far below its top, so they stay still when it grows.
 const ANCHOR: f64 = 19.0;
 /// Cards with at most this gap are next to each other in a column.
@@ -13,18 +11,18 @@ const CALL_LANE: f64 = 20.0;
 
 /// The place of a card, in pixels.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub(super) struct Rect {
+pub struct Rect {
     pub left: f64,
     pub top: f64,
     pub right: f64,
     pub bottom: f64,
 }
 
-pub(super) type Point = (f64, f64);
+pub type Point = (f64, f64);
 
 /// A line.
 #[derive(Clone, Debug, PartialEq)]
-pub(super) struct Course {
+pub struct Course {
     pub start: Point,
     /// The commands of an SVG path from the start.
     pub way: String,
@@ -34,12 +32,6 @@ pub(super) struct Course {
 }
 
 impl Rect {
-    /// The place of an element in the window.
-    pub fn of(element: &Element) -> Self {
-        let rect = element.get_bounding_client_rect();
-        Self { left: rect.left(), top: rect.top(), right: rect.right(), bottom: rect.bottom() }
-    }
-
     /// Its place within another one.
     pub fn within(self, outer: Self) -> Self {
         let [left, right] = [self.left, self.right].map(|x| (x - outer.left).round());
@@ -54,12 +46,12 @@ impl Rect {
 }
 
 /// Formats a point for a path.
-pub(super) fn at((x, y): Point) -> String {
+pub fn at((x, y): Point) -> String {
     format!("{} {}", x.round() as i32, y.round() as i32)
 }
 
 /// The line between two cards. Within a column, it runs along the left side, or the right one if `is_right`.
-pub(super) fn course(from: Rect, to: Rect, is_right: bool) -> Course {
+pub fn course(from: Rect, to: Rect, is_right: bool) -> Course {
     let (y, end_y) = (from.anchor(), to.anchor());
     if from.right <= to.left || to.right <= from.left {
         let (x, end_x, sign) =
@@ -94,7 +86,7 @@ pub(super) fn course(from: Rect, to: Rect, is_right: bool) -> Course {
 }
 
 /// Whether two tiers are in the same column, or side by side with only a gap between them.
-pub(super) fn are_neighbours(one: Rect, other: Rect) -> bool {
+pub fn are_neighbours(one: Rect, other: Rect) -> bool {
     one.left == other.left
         || one.top == other.top
             && (0.0..3.0 * CALL_LANE).contains(&(other.left - one.right).max(one.left - other.right))
@@ -102,7 +94,7 @@ pub(super) fn are_neighbours(one: Rect, other: Rect) -> bool {
 
 /// The line from a card of one tier to a card of another, each given with its tier. It leaves on the right and arrives on
 /// the left, and passes above the tiers that are in its way.
-pub(super) fn call((from, from_tier): (Rect, Rect), (to, to_tier): (Rect, Rect)) -> Course {
+pub fn call((from, from_tier): (Rect, Rect), (to, to_tier): (Rect, Rect)) -> Course {
     let (start, end) = ((from.right, from.anchor()), (to.left, to.anchor()));
     let (out, into, above) = (from_tier.right + CALL_LANE, to_tier.left - CALL_LANE, to_tier.top - 9.0);
     let corners = match (into - out).abs() < CALL_LANE {
@@ -119,7 +111,7 @@ pub(super) fn call((from, from_tier): (Rect, Rect), (to, to_tier): (Rect, Rect))
 }
 
 /// The line from a card to one that it uses, below its frame and indented.
-pub(super) fn branch(frame: Rect, to: Rect) -> Course {
+pub fn branch(frame: Rect, to: Rect) -> Course {
     let (x, end) = (frame.left + 8.0, (to.left, to.anchor()));
     let way = format!("L{}Q{} {}L{}", at((x, end.1 - 5.0)), at((x, end.1)), at((x + 5.0, end.1)), at(end));
     Course { start: (x, frame.bottom), way, end, heading: (1.0, 0.0) }

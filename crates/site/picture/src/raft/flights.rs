@@ -2,9 +2,9 @@
 //! diagram.
 
 use super::{Action, Node};
-use crate::link::world_link::duration;
-use picture::element::{button, el};
-use picture::kinds::mark;
+use crate::element::{button, el};
+use crate::kinds::mark;
+use page::time::duration;
 use protocol::{RaftView, WireMessage};
 
 /// The most messages in the list, which are the same as on the diagram.
@@ -13,7 +13,7 @@ const LISTED: usize = 12;
 const DELAYS: [u64; 2] = [200_000, 2_000_000];
 
 /// The list, or a hint on how to catch a message while the clock is too fast.
-pub(super) fn list(raft: &RaftView, now: u64, slow: bool, chosen: Option<u64>) -> Vec<Node> {
+pub fn list(raft: &RaftView, now: u64, slow: bool, chosen: Option<u64>) -> Vec<Node> {
     let next = button("button small", Action::Catch, "Stop at the next message");
     if !slow {
         let hint =
@@ -35,7 +35,7 @@ pub(super) fn list(raft: &RaftView, now: u64, slow: bool, chosen: Option<u64>) -
 }
 
 /// The message that you have clicked in the picture, for as long as it is in flight.
-pub(super) fn chosen(raft: &RaftView, message: u64, now: u64) -> Option<Node> {
+pub fn chosen(raft: &RaftView, message: u64, now: u64) -> Option<Node> {
     let flight = raft.flights.iter().find(|flight| flight.id == message)?;
     Some(el("ul", "flights raft-chosen").kid(row(flight, now, false)))
 }

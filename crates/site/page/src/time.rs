@@ -1,4 +1,4 @@
-//! World time in words.
+//! Times in words.
 
 /// Formats world time as `MM:SS`, with hours if there are any.
 pub fn seconds_text(micros: u64) -> String {
@@ -23,6 +23,12 @@ pub fn duration(micros: u64) -> String {
     }
 }
 
+/// Formats the seconds on the clock of an exam: `41:07`, or `1:59:59`.
+pub fn countdown(seconds: u64) -> String {
+    let (hours, minutes, seconds) = (seconds / 3600, seconds / 60 % 60, seconds % 60);
+    if hours > 0 { format!("{hours}:{minutes:02}:{seconds:02}") } else { format!("{minutes}:{seconds:02}") }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -40,5 +46,10 @@ mod tests {
         assert_eq!(duration(6_240), "6.2 ms");
         assert_eq!(duration(40_250), "40.2 ms");
         assert_eq!(duration(1_500_000), "1.5 s");
+    }
+
+    #[test]
+    fn the_clock_shows_hours_only_if_there_are_any() {
+        assert_eq!([7, 2467, 7199].map(countdown), ["0:07", "41:07", "1:59:59"]);
     }
 }
