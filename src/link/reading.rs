@@ -5,24 +5,12 @@ use crate::link::embed;
 use crate::link::world_link::{Core, ReadingFacet};
 use leptos::prelude::*;
 use lesson::step::Task;
-use page::reading::{Discretion, Event, Flow, Fold, Order, Steps, Text, outages};
-use protocol::help::{Answer, Tip};
-use std::cell::RefCell;
+use page::reading::{Discretion, Event, Flow, Order, Steps, Text, outages};
+use protocol::help::Answer;
 
-thread_local! {
-    /// The note and the console are in different parts, and a context for both would add to the first download.
-    static DISCRETION: RefCell<Discretion> = RefCell::default();
-}
-
-/// Says which tips the console has to fold from now on.
-pub fn set_discretion(discretion: Discretion) {
-    DISCRETION.set(discretion);
-}
-
-/// Why the open note wants a tip about a typed line folded, if it does.
-pub fn fold_of(line: &str, tip: &Tip) -> Option<Fold> {
-    DISCRETION.with_borrow(|discretion| discretion.fold(line, tip))
-}
+/// Which tips the open note wants the console to fold; a context.
+#[derive(Clone, Copy, Default)]
+pub struct NoteDiscretion(pub StoredValue<Discretion>);
 
 /// A flow that follows the world; a handle that can be copied.
 pub struct FlowHandle<F: Flow + 'static> {

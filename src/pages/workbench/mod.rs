@@ -14,7 +14,7 @@ use crate::base::{
     lazy::{InBackground, Lazy},
     router::{MAIN, Router},
 };
-use crate::link::world_link::WorkbenchFacet;
+use crate::link::{reading::NoteDiscretion, world_link::WorkbenchFacet};
 use crate::pages::{
     banner::{Banners, NoticePlace},
     notes::NotesPane,
@@ -24,7 +24,7 @@ use crate::views::{
     breakage::lazy_story_buttons,
     console::{Console, Explanations, PROMPT},
     diagram::Surface,
-    files::lazy_transfers,
+    files::{Hub, lazy_transfers},
     hooks::in_next_frame,
     panel::Panel,
     timeline::Timeline,
@@ -42,6 +42,8 @@ pub fn Workbench() -> impl IntoView {
     let world = WorkbenchFacet::from_context();
     // Views in different panes share these.
     Surface::provide();
+    Hub::provide();
+    provide_context(NoteDiscretion::default());
     provide_context(Explanations::default());
 
     let front_text = front::use_front_text();

@@ -52,21 +52,13 @@ struct Waiting {
 }
 
 thread_local! {
-    // A context would have to be provided by code that the first paint downloads.
-    static HUB: Cell<Option<Hub>> = const { Cell::new(None) };
     static WAITING: RefCell<Vec<Waiting>> = const { RefCell::new(Vec::new()) };
     static LAST_ID: Cell<u64> = const { Cell::new(0) };
 }
 
 impl Hub {
-    /// The page's hub. The first caller owns it, and must live as long as the page.
-    pub fn get() -> Self {
-        let hub = HUB.get().unwrap_or_else(Self::new);
-        HUB.set(Some(hub));
-        hub
-    }
-
-    fn new() -> Self {
+    /// Lets the views below the caller share one hub.
+    pub fn provide() {
         let world = FilesFacet::from_context();
         let hub = Self {
             world,
@@ -99,7 +91,7 @@ impl Hub {
             hub.commands.set(Vec::new());
             WAITING.take().into_iter().filter_map(|waiting| waiting.waker).for_each(Waker::wake);
         });
-        hub
+        provide_context(hub);
     }
 
     fn take(self, news: FileNews) {

@@ -9,6 +9,7 @@ mod scripts;
 mod transfers;
 mod tree;
 
+pub use hub::Hub;
 pub(crate) use transfers::lazy_transfers;
 
 use crate::base::{
@@ -20,7 +21,6 @@ use crate::link::world_link::Phase;
 use calendar::micros::SECOND;
 use document::{Documents, OpenDocument, Unsaved};
 use gloo_timers::future::TimeoutFuture;
-use hub::Hub;
 use internet::Addresses;
 use leptos::{html, prelude::*, task::spawn_local_scoped_with_cancellation};
 use lesson::spotlight::View;
@@ -42,7 +42,7 @@ pub(crate) fn lazy_files(shown: Signal<bool>) -> LazyView {
 /// The tab.
 #[component]
 fn Files(shown: Signal<bool>) -> impl IntoView {
-    let (hub, layout): (Hub, Layout) = (Hub::get(), expect_context());
+    let (hub, layout): (Hub, Layout) = (expect_context(), expect_context());
     let (tree, documents) = (Tree::new(hub), Documents::new(hub));
     let is_visible = move || shown.get() && hub.world.phase.get() == Phase::Ready;
 

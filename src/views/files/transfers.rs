@@ -19,7 +19,7 @@ pub(crate) fn lazy_transfers() -> LazyView {
 
 #[component]
 fn Transfers() -> impl IntoView {
-    let (hub, layout): (Hub, Layout) = (Hub::get(), expect_context());
+    let (hub, layout): (Hub, Layout) = (expect_context(), expect_context());
     let is_dragging = RwSignal::new(false);
     let over = scripts::listener(move |is_over| _ = is_dragging.try_set(is_over.is_truthy()));
     let dropped = scripts::listener(move |pair| {

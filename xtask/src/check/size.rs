@@ -18,7 +18,7 @@ struct Budget {
 }
 
 const BUDGETS: [Budget; 2] = [
-    Budget { name: "first paint", limit: 400, counts: is_first_load },
+    Budget { name: "first paint", limit: 450, counts: is_first_load },
     Budget { name: "total", limit: 9_000, counts: is_stored_code },
 ];
 

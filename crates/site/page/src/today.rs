@@ -23,7 +23,7 @@ const RESTORE_LESSONS: [&str; 2] = ["notes/restore-a-control-plane", "labs/resto
 const RESTORE_INTERVALS: [u64; 4] = [1, 7, 30, 90];
 const MILLISECONDS_PER_DAY: u64 = 86_400_000;
 
-/// Whether the visitor has done anything that Today builds on. It parses nothing, because the first paint asks.
+/// Whether the visitor has done anything that Today builds on.
 pub fn is_returning(store: &dyn Records) -> bool {
     let kinds = [Kind::Learning, Kind::Levels, Kind::Labs, Kind::Drills, Kind::Exams, Kind::IncidentResults];
     kinds.into_iter().any(|kind| !store.record(kind).is_empty())

@@ -2,7 +2,7 @@
 
 use super::console_bar::PlacedStep;
 use crate::base::{island::Place, layout::mark_page};
-use crate::link::reading::set_discretion;
+use crate::link::reading::NoteDiscretion;
 use crate::views::hooks::use_is_in_view;
 use leptos::prelude::*;
 use lesson::data::StepData;
@@ -31,10 +31,11 @@ pub fn Veil(
 
 /// Tells the console which tips would run ahead of the text.
 pub fn keep_tips_back(steps: Vec<StepData>, placed: Vec<PlacedStep>, status: ReadSignal<StepsStatus>) {
+    let NoteDiscretion(discretion) = expect_context();
     Effect::new(move || {
         let status = status.read();
         let awaits_prediction = placed.get(status.current).is_some_and(|(_, step)| step.read().is_predicting());
-        set_discretion(Discretion::new(&steps, &status, awaits_prediction));
+        discretion.set_value(Discretion::new(&steps, &status, awaits_prediction));
     });
-    on_cleanup(|| set_discretion(Discretion::default()));
+    on_cleanup(move || discretion.set_value(Discretion::default()));
 }

@@ -8,13 +8,13 @@ use crate::base::{
     paint::{Create, el},
 };
 use crate::link::world_link::{ConsoleFacet, Narrator};
-use crate::link::{reading::fold_of, store};
+use crate::link::{reading::NoteDiscretion, store};
 use crate::views::console::{Output, log::add_words};
 use crate::views::help::TipCard;
 use leptos::{either::Either, prelude::*};
 use lesson::spotlight::{Spotlight, View};
 use page::help::{ShownTips, WantsTips, place, subject_of, subscription};
-use page::reading::Fold;
+use page::reading::{Discretion, Fold};
 use protocol::Part;
 use protocol::help::{LineTips, Tip};
 use std::ops::Range;
@@ -28,6 +28,7 @@ pub struct Tips {
     are_on: Signal<bool>,
     set_wanted: SignalSetter<WantsTips>,
     shown: StoredValue<ShownTips>,
+    discretion: StoredValue<Discretion>,
     cards: Cards,
     /// The cards in the logs, each with its tip.
     placed: StoredValue<Vec<(Element, Tip)>, LocalStorage>,
@@ -55,7 +56,9 @@ impl Tips {
 
         let shown = StoredValue::new(ShownTips::default());
         world.on_reset(move || shown.update_value(|shown| *shown = ShownTips::default()));
-        Self { world, output, are_on, set_wanted, shown, cards, placed: StoredValue::new_local(Vec::new()) }
+
+        let NoteDiscretion(discretion) = expect_context();
+        Self { world, output, are_on, set_wanted, shown, discretion, cards, placed: StoredValue::new_local(Vec::new()) }
     }
 
     /// Turns tips off, or on again.
@@ -108,7 +111,7 @@ impl Tips {
                 let _ = root.insert_before(&card, next_row.map(|row| &**row));
             } else {
                 let is_repeated = self.shown.write_value().repeats(tip);
-                let summary = match fold_of(&found.line, tip) {
+                let summary = match self.discretion.read_value().fold(&found.line, tip) {
                     Some(Fold::Intended) => Some("A tip with more detail"),
                     Some(Fold::BeforePrediction) => Some("A tip, which may give a prediction away"),
                     None => is_repeated.then_some("The same tip again"),

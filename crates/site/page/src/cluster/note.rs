@@ -34,8 +34,8 @@ impl NoteCluster {
 /// The way back to the starting state of a note or a lab.
 pub struct Restart {
     setup: LabSetup,
-    /// A function, so that its code is no part of the first download.
-    own_files: Box<dyn Fn(&Keeper) -> OwnFiles>,
+    /// The commands of its steps.
+    scripts: Vec<String>,
 }
 
 impl<B: Browser> Cluster<'_, B> {
@@ -73,11 +73,7 @@ impl<B: Browser> Cluster<'_, B> {
     /// Returns the open cluster of a note or a lab to its starting state, and keeps a copy of the work in it. In a
     /// note, the reader keeps the files that do not come from the `scripts` of its steps.
     pub(crate) fn restart_steps(&mut self, setup: LabSetup, scripts: Vec<String>) {
-        // The hidden scripts of a lab are inputs too, so their files cannot be told from the reader's.
-        let is_note = setup.note().is_some();
-        let own_files =
-            move |keeper: &Keeper| if is_note { OwnFiles::find(keeper, &scripts) } else { OwnFiles::default() };
-        self.restart_with_files(Restart { setup, own_files: Box::new(own_files) });
+        self.restart_with_files(Restart { setup, scripts });
     }
 
     pub(super) fn restart_with_files(&mut self, restart: Restart) {
@@ -86,7 +82,10 @@ impl<B: Browser> Cluster<'_, B> {
         }
 
         let has_work = self.is_touched();
-        let files = (restart.own_files)(&self.keeper);
+        // The hidden scripts of a lab are inputs too, so their files cannot be told from the reader's.
+        let is_note = restart.setup.note().is_some();
+        let files = if is_note { OwnFiles::find(&self.keeper, &restart.scripts) } else { OwnFiles::default() };
+
         self.start_over(restart.setup);
         self.held.extend(files.inputs.into_iter().map(Held::Input));
         self.state.notice = has_work.then(|| wording::restarted_steps(&files.names));

@@ -119,10 +119,9 @@ pub fn common_prefix<'a>(mut candidates: impl Iterator<Item = &'a str>) -> &'a s
     })
 }
 
-/// Whether a character counts as a letter or a digit. Outside of ASCII, all but spaces do, because the tables of Unicode
-/// would add several kilobytes to the first download.
+/// Whether a character belongs to a word. As in Readline, letters and digits do.
 pub fn in_word(character: char) -> bool {
-    character.is_ascii_alphanumeric() || !(character.is_ascii() || character.is_whitespace())
+    character.is_alphanumeric()
 }
 
 #[cfg(test)]

@@ -8,6 +8,7 @@ use crate::labels::cut;
 use crate::layout::{Point, distance, tenths};
 use fnv1a::Fnv64;
 use protocol::{Part, Power, Role, WireFate, WireKind, WireMessage};
+use std::f32::consts::TAU;
 
 /// The radius of a member's circle, and the distance from its center at which links end.
 pub(super) const RADIUS: f32 = 36.0;
@@ -42,8 +43,8 @@ pub(super) fn places(seats: usize) -> Vec<Point> {
     }
 
     let on_circle = |seat: usize| {
-        let turn = seat as f32 / seats as f32;
-        (-sine(turn), -sine(turn + 0.25))
+        let angle = TAU * seat as f32 / seats as f32;
+        (-angle.sin(), -angle.cos())
     };
     let points: Vec<Point> = (0..seats).map(on_circle).collect();
     let widest = points.iter().map(|(x, _)| *x).fold(0.0, f32::max);
@@ -55,15 +56,6 @@ pub(super) fn places(seats: usize) -> Vec<Point> {
         (width / 2.0 + across, MARGIN.1 + down)
     };
     points.into_iter().map(stretch).collect()
-}
-
-/// The sine of a non-negative number of turns, by Bhaskara's formula. The error is below 0.002, which is a fifth of a
-/// pixel here; the exact function would add two kilobytes of tables.
-fn sine(turns: f32) -> f32 {
-    let part = turns.fract() * 2.0;
-    let (part, sign) = if part < 1.0 { (part, 1.0) } else { (part - 1.0, -1.0) };
-    let bulge = part * (1.0 - part);
-    sign * 16.0 * bulge / (5.0 - 4.0 * bulge)
 }
 
 /// A straight way from the edge of one circle to that of another.

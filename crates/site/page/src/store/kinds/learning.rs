@@ -55,9 +55,11 @@ pub(super) fn merge(ours: &str, theirs: &str) -> String {
     record.to_text()
 }
 
-/// Whether a record has a finished step or an answer. The first paint needs this, and so does without the parser.
+/// Whether a record has a finished step or an answer.
 pub(super) fn has_results(text: &str) -> bool {
-    text.lines().any(|line| line.starts_with("done ") || line.starts_with("review "))
+    let mut record = Record::default();
+    record.merge(text);
+    !record.done.is_empty() || !record.cards.is_empty()
 }
 
 impl Record {

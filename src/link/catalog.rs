@@ -1,7 +1,5 @@
 //! The list of all notes, and the files that every page needs.
 
-mod json;
-
 use crate::base::{fetch, router::Router};
 use crate::link::progress::Progress;
 use leptos::prelude::*;
@@ -39,7 +37,9 @@ impl Catalog {
         self.index.set(Loaded::Loading);
         let address = self.router.asset("content/index.json");
         wasm_bindgen_futures::spawn_local(async move {
-            let found = fetch::text(&address).await.and_then(|text| json::index(&text));
+            let parse =
+                |text: String| serde_json::from_str(&text).map_err(|_| "the list of notes is not JSON".to_owned());
+            let found: Result<Index, String> = fetch::text(&address).await.and_then(parse);
             self.index.set(found.map_or_else(Loaded::Failed, |index| Loaded::Here(Arc::new(index))));
         });
     }
