@@ -9,6 +9,8 @@ use crate::sh;
 #[derive(Debug, Default)]
 pub struct Package {
     pub name: String,
+    /// The path of its manifest from the project's root.
+    pub manifest: String,
     /// The folder of its manifest, and the source file of its first target.
     pub root_files: Vec<String>,
     pub ours: Vec<String>,
@@ -56,7 +58,8 @@ fn package(value: &Value) -> Package {
     let targets: Vec<Target> = list(&value["targets"]).filter_map(target).collect();
     let root_files = targets.iter().filter(|target| !target.is_test).map(|target| target.root_file.clone()).collect();
     let name = string(&value["name"]);
-    Package { name, root_files, ours, tested_with, others, tested_with_others, targets }
+    let manifest = super::short_path(string(&value["manifest_path"]).as_ref());
+    Package { name, manifest, root_files, ours, tested_with, others, tested_with_others, targets }
 }
 
 /// `None` for an example, a benchmark or a build script.

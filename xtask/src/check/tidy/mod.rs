@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use crate::check::schedule::Tally;
+use crate::check::steps::Tally;
 use crate::sh;
 use anyhow::{Context, Result, anyhow};
 
@@ -10,7 +10,7 @@ mod documents;
 mod fields;
 mod files;
 mod flags;
-mod floors;
+mod layers;
 mod licences;
 mod locks;
 pub mod manifests;
@@ -27,9 +27,9 @@ struct Rule {
 }
 
 const RULES: [Rule; 22] = [
-    Rule { claim: "a crate uses only crates on lower floors", check: floors::lower_floors_only },
-    Rule { claim: "modules of the site and the API server form no cycle", check: modules::lower_modules_only },
-    Rule { claim: "only the modules for the browser use its interfaces", check: floors::browser_only_on_top },
+    Rule { claim: "a crate uses only its own layer and those below it", check: layers::one_way },
+    Rule { claim: "modules of the site and the API server form no cycle", check: modules::no_cycles },
+    Rule { claim: "only the modules for the browser use its interfaces", check: layers::browser_only_on_top },
     Rule { claim: "every test build gives the simulator the same features", check: native_tests::same_features },
     Rule { claim: "no manifest turns off a test that exists", check: native_tests::none_is_left_out },
     Rule { claim: "no file is longer than 600 lines", check: files::short },
