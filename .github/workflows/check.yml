@@ -1,11 +1,10 @@
-# The steps of `cargo xtask test`, in parallel jobs.
+# The gate, for each push. Nightly and Release run the whole check.
 name: Check
 
 on:
   pull_request:
   push:
-    branches: [main]
-  workflow_call:
+    branches: ["**"]
   workflow_dispatch:
 
 permissions:
@@ -16,44 +15,22 @@ concurrency:
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
-  check:
-    name: ${{ matrix.name }}
+  gate:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
-    strategy:
-      fail-fast: false
-      matrix:
-        include:
-          - name: lints
-            steps: format scripts clippy tidy deny
-          - name: tests
-            steps: tests
-          - name: program
-            steps: real-etcd clients labs
-            packages: etcd-server etcd-client
-          - name: site
-            steps: set-up chromium build size browser package first-answer stutter lighthouse
-          - name: local-site
-            steps: set-up chromium trunk
-          - name: native-and-wasm
-            steps: set-up chromium build parity install
     steps:
       - uses: actions/checkout@v6.0.2
         with:
           persist-credentials: false
       - uses: ./.github/actions/prepare
         with:
-          cache: ${{ matrix.name }}
-          packages: ${{ matrix.packages }}
-      - run: cargo xtask test --strict ${{ matrix.steps }}
-      - name: Keep the logs of the steps and the screenshots of failed tests
+          cache: gate
+      - run: bash .ci/run
+      - name: Keep the screenshots and sessions of failed tests
         if: failure()
         uses: actions/upload-artifact@v7.0.1
         with:
-          name: ${{ matrix.name }}
-          path: |
-            target/steps
-            test-results
+          path: test-results
 
   macos:
     if: github.event_name == 'pull_request'

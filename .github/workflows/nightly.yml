@@ -1,4 +1,4 @@
-# Proves everything that a check only samples, and tries new seeds.
+# The whole check without samples, and searches for faults. Only this workflow tries new seeds.
 name: Nightly
 
 on:
@@ -40,14 +40,12 @@ jobs:
         with:
           packages: ${{ matrix.packages }}
       - run: cargo xtask ${{ matrix.command }}
-      - name: Keep the logs of the steps and the screenshots of failed tests
+      - name: Keep the screenshots and sessions of failed tests
         if: failure()
         uses: actions/upload-artifact@v7.0.1
         with:
           name: ${{ matrix.name }}
-          path: |
-            target/steps
-            test-results
+          path: test-results
 
   transcripts:
     name: transcripts against kind and etcd

@@ -30,6 +30,8 @@ jobs:
       - id: pages
         uses: actions/configure-pages@v6.0.0
       - uses: ./.github/actions/prepare
+        with:
+          cache: pages
       - name: Build the site
         env:
           # /REPOSITORY for the site of a project; empty for the site of an account, and with a custom domain.

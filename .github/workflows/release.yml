@@ -13,7 +13,16 @@ env:
 
 jobs:
   check:
-    uses: ./.github/workflows/check.yml
+    runs-on: ubuntu-24.04
+    timeout-minutes: 300
+    steps:
+      - uses: actions/checkout@v6.0.2
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/prepare
+        with:
+          packages: etcd-server etcd-client webkit2gtk-driver xvfb
+      - run: cargo xtask test --strict
 
   program:
     runs-on: ${{ matrix.system }}

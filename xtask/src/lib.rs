@@ -33,7 +33,7 @@ usage: cargo xtask COMMAND
   licenses                               print the licenses of the shipped crates, as releases contain them
   screenshot                             record the pictures in docs/ from dist/, which is built if it is missing
   size [--dir DIR]                       compare the built site with the budgets for downloads
-  tidy                                   check the rules of the project: floors, file sizes, wording, licenses
+  tidy                                   check the rules of the project: layers, file sizes, wording, licenses
   codegen --release 1.36 --openapi PATH [--only PLURAL]
                                          write the tables of the Kubernetes API from the OpenAPI document of a release;
                                          with --only, add one resource of a later release

@@ -46,7 +46,16 @@ pub fn cargo() -> Cmd<'static> {
 
 /// The same in another folder.
 pub fn cargo_in(folder: impl AsRef<Path>) -> Cmd<'static> {
-    command_in(folder, cargo_program()).env("CARGO_TARGET_DIR", target_dir())
+    let mut cargo = command_in(folder, cargo_program()).env("CARGO_TARGET_DIR", target_dir());
+
+    // `cargo run` describes this package in these. The build script of `ring` watches them, so everything above it
+    // would compile again after a plain `cargo test`.
+    for (name, _) in std::env::vars_os() {
+        if ["CARGO_PKG_", "CARGO_MANIFEST_"].iter().any(|prefix| name.to_string_lossy().starts_with(prefix)) {
+            cargo = cargo.env_remove(name);
+        }
+    }
+    cargo
 }
 
 /// The folder for build output: `CARGO_TARGET_DIR` if it is set, otherwise `target`.

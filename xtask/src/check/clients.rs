@@ -1,7 +1,7 @@
 //! The step `clients`: runs the scripts in `tests/clients`, which use the real programs on `kubarium up`.
 
 use crate::build::postbuild;
-use crate::check::schedule::{Outcome, Tally};
+use crate::check::steps::{Outcome, Tally};
 use crate::check::test;
 use crate::setup::installer::{CONDA, PIP};
 use crate::sh;

@@ -1,7 +1,6 @@
 //! Checks the code, the content and the built site, and searches them for faults.
 
 pub mod bench;
-pub mod browser_sample;
 pub mod chaos;
 pub mod clients;
 pub mod conformance;
@@ -12,11 +11,11 @@ pub mod processor;
 pub mod raft_scenarios;
 pub mod real_etcd;
 pub mod replay;
-pub mod schedule;
 pub mod scope;
 pub mod scripts;
 pub mod size;
 pub mod smoke;
+pub mod steps;
 pub mod storm;
 pub mod test;
 pub mod tidy;

@@ -1,6 +1,6 @@
 //! `cargo xtask mutants`: checks that the tests notice small mistakes in the code (`tests/mutants`).
 
-use crate::check::schedule::Outcome;
+use crate::check::steps::Outcome;
 use crate::check::test;
 use crate::sh;
 use anyhow::Result;

@@ -1,7 +1,7 @@
 //! `cargo xtask replay`: installs the real programs and their sandbox, and compares them with the transcripts or the
 //! simulation.
 
-use crate::check::schedule::Outcome;
+use crate::check::steps::Outcome;
 use crate::check::{clients, test};
 use crate::setup::installer::CONDA;
 use crate::sh;

@@ -1,8 +1,7 @@
-//! How much a check covers. The steps get it as environment variables, because they run in processes of their own.
+//! How much a check covers. The test programs get it as environment variables.
 
 use std::sync::OnceLock;
 
-use crate::check::schedule::ALONE;
 use anyhow::{Context, Result, bail, ensure};
 use lexopt::{Parser, prelude::*};
 use sample::{ALL, SEED};
@@ -36,7 +35,6 @@ impl Scope {
                 Long("seed") => seed = Some(parser.value()?),
                 Long("all") => is_all = true,
                 Long("strict") => is_strict = true,
-                Long("alone") => others.push(ALONE.to_owned()),
                 Value(step) => others.push(step.string()?),
                 _ => bail!(argument.unexpected()),
             }
@@ -44,7 +42,7 @@ impl Scope {
 
         let seed = match seed {
             Some(text) => text.parse().with_context(|| format!("a seed is a number up to {}", u32::MAX))?,
-            None => sample::seed_of_commit(),
+            None => sample::FIXED_SEED,
         };
         ensure!(CHOSEN.set(Scope { seed, is_all, is_strict }).is_ok(), "a process runs only one check");
         Ok(others)

@@ -3,7 +3,7 @@
 //!
 //! `tsconfig.json` and `oxlint.json` in `tests/browser` list the exceptions by name, so a new file is always checked.
 
-use crate::check::schedule::{Outcome, Tally};
+use crate::check::steps::{Outcome, Tally};
 use crate::{setup, sh};
 use anyhow::Result;
 

@@ -12,59 +12,53 @@ use serde_json::Value;
 use xshell::Cmd;
 
 use crate::build::site::{self, Build};
-use crate::build::{postbuild, worker};
-use crate::check::schedule::{self, Lane, Outcome, Step, Tally, step};
+use crate::build::{local, postbuild, worker};
 use crate::check::scope::Scope;
-use crate::check::{browser_sample, clients, mutants, real_etcd, scripts, size, tidy};
+use crate::check::steps::{self, Outcome, Step, Tally, step};
+use crate::check::{clients, mutants, real_etcd, scripts, size, tidy};
 use crate::release::{install, package};
 use crate::setup::installer::CONDA;
 use crate::{setup, sh};
 use static_server::Server;
 
 /// The steps in the order of the table. Each one comes after those that it needs.
-static STEPS: [Step; 24] = [
-    step(Lane::First, "set-up", &[], set_up, "the tools for building and checking"),
-    step(Lane::Code, "chromium", &["set-up"], browser_tools, "the tools for browser tests"),
-    step(Lane::Code, "format", &[], format, "rustfmt"),
-    step(Lane::Code, "scripts", &[], scripts::step, "types and lints of scripts, and what browsers support"),
-    step(Lane::Code, "clippy", &[], clippy, "no warning from the compiler or Clippy"),
-    step(Lane::Code, "tests", &[], tests, "`cargo test`: all native tests, with samples of the content").sampling(
-        "seeds, exam tasks, incidents, drills, scenes, steps, other solutions of labs, and edits of a node's files",
+static STEPS: [Step; 27] = [
+    step("format", &[], format, "rustfmt"),
+    step("tidy", &[], project_rules, "the rules of this repository"),
+    step("scripts", &[], scripts::step, "types and lints of scripts, and what browsers support"),
+    step("clippy", &[], clippy, "no warning from the compiler or Clippy"),
+    step("tests", &[], tests, "`cargo test`: the native tests, changed content, and a sample of the rest"),
+    step("real-etcd", &[], real_etcd::step, "the same answers as from a real etcd, if it is installed"),
+    step("clients", &[], clients::step, "the real kubectl, Helm and etcdctl on `kubarium up`"),
+    step("chromium", &[], browser_tools, "the tools for browser tests"),
+    step("local-site", &[], local_site, "the site as `cargo xtask serve` builds it"),
+    step(
+        "local-browser",
+        &["local-site", "chromium"],
+        local_browser,
+        "the browser tests with the tag @gate, on that site",
     ),
-    step(Lane::Code, "real-etcd", &[], real_etcd::step, "the same answers as from a real etcd, if it is installed"),
-    step(Lane::Code, "clients", &[], clients::step, "the real kubectl, Helm and etcdctl on `kubarium up`"),
-    step(Lane::Code, "labs", &[], labs, "further labs are solved by their solutions").sampling("labs"),
-    step(Lane::Code, "tidy", &[], project_rules, "the rules of this repository"),
-    step(Lane::Code, "deny", &[], deny, "the licenses and sources of dependencies, by cargo-deny"),
-    step(Lane::Code, "trunk", &["chromium"], trunk, "the local site, built by Trunk, in Chromium"),
-    step(Lane::Site, "build", &["set-up"], build, "the site as it is shipped, for the tests below"),
-    step(Lane::Site, "size", &["build"], sizes, "the site's downloads are within their budgets"),
-    step(Lane::Code, "parity", &["build", "chromium"], parity, "the simulation does the same natively and in wasm"),
-    step(Lane::Code, "install", &["build"], installs, "the program from an archive"),
-    step(Lane::Code, "cargo-install", &[], cargo_installs, "the program by `cargo install`; runs only if you name it"),
-    step(Lane::Site, "browser", &["build", "chromium"], browser, "the site in Chromium")
-        .sampling("the tests of each file, labs, and notes for axe"),
-    step(
-        Lane::Site,
-        "browsers",
-        &["build", "chromium"],
-        other_browsers,
-        "the tour and visits at a phone's size in Firefox and WebKit, if installed",
-    )
-    .sampling("the visits"),
-    step(Lane::Site, "package", &["build", "chromium"], npm_package, "the npm package in a project of its own"),
-    step(
-        Lane::Last,
-        "first-answer",
-        &["build", "chromium"],
-        first_answer,
-        "the downloads of each first visit behind a slow line",
-    )
-    .sampling("the visits"),
-    step(Lane::Site, "stutter", &["build", "chromium"], stutter, "the page does bounded work under load"),
-    step(Lane::Last, "lighthouse", &["build", "chromium"], lighthouse, "Lighthouse's scores, except performance"),
-    step(Lane::Last, "mutants", &[], mutants::step, "tests notice mistakes in changed lines; runs only if you name it"),
+    step("tools", &[], tools, "the tests of the tools for shipping, benchmarks and mutants"),
+    step("labs", &[], labs, "every lab is solved by its solution"),
+    step("deny", &[], deny, "the licenses and sources of dependencies, by cargo-deny"),
+    step("trunk", &["chromium"], trunk, "the local site, built by Trunk, in Chromium"),
+    step("set-up", &[], set_up, "the tools for the shipped site"),
+    step("build", &["set-up"], build, "the site as it is shipped, for the tests below"),
+    step("size", &["build"], sizes, "the site's downloads are within their budgets"),
+    step("parity", IN_CHROMIUM, parity, "the simulation does the same natively and in wasm"),
+    step("install", &["build"], installs, "the program from an archive"),
+    step("browser", IN_CHROMIUM, browser, "all browser tests, in Chromium"),
+    step("browsers", IN_CHROMIUM, other_browsers, "the tour and a phone's visits in Firefox and WebKit, if installed"),
+    step("package", IN_CHROMIUM, npm_package, "the npm package in a project of its own"),
+    step("first-answer", IN_CHROMIUM, first_answer, "the downloads of each first visit behind a slow line"),
+    step("stutter", IN_CHROMIUM, stutter, "the page does bounded work under load"),
+    step("lighthouse", IN_CHROMIUM, lighthouse, "Lighthouse's scores, except performance"),
+    step("cargo-install", &[], cargo_installs, "the program by `cargo install`; runs only if you name it"),
+    step("mutants", &[], mutants::step, "tests notice mistakes in changed lines; runs only if you name it"),
 ];
+
+/// What a step needs to open the shipped site.
+const IN_CHROMIUM: &[&str] = &["build", "chromium"];
 
 pub const BROWSER_TESTS: &str = "tests/browser";
 
@@ -77,14 +71,11 @@ const BY_NAME: [&str; 2] = ["cargo-install", "mutants"];
 /// The steps of `cargo xtask check`. None of them needs Node, a browser or a system package.
 const QUICK: [&str; 4] = ["format", "clippy", "tests", "tidy"];
 
-/// Names a file with the output of `cargo test`, if that has already run, so that the step `tests` only counts it.
-const TEST_LOG: &str = "KUBARIUM_TEST_LOG";
-
 const USAGE: &str = "\
 usage: cargo xtask test [--all] [--seed N] [--strict] [STEP...]
 
   --all          prove everything, instead of samples
-  --seed N       select the samples; by default, the commit does
+  --seed N       explore other samples and random cases than the fixed ones
   --strict       fail instead of skipping a step whose program is not installed
 ";
 
@@ -97,14 +88,13 @@ pub fn main(words: Vec<String>) -> Result<()> {
     }
     let words = Scope::choose(words)?;
     let usual = || STEPS.iter().filter(|step| !BY_NAME.contains(&step.name)).map(|step| step.name.to_owned()).collect();
-    schedule::main(&STEPS, &if words.is_empty() { usual() } else { words })
+    steps::main(&STEPS, &if words.is_empty() { usual() } else { words })
 }
 
 /// `cargo xtask check`
 pub fn quick(words: Vec<String>) -> Result<()> {
     ensure!(Scope::choose(words)?.is_empty(), "`check` has fixed steps; `cargo xtask test STEP` runs a single one");
-    setup::for_code()?;
-    schedule::main(&STEPS, &QUICK.map(str::to_owned))
+    steps::main(&STEPS, &QUICK.map(str::to_owned))
 }
 
 /// The outcome of a step that is a single command.
@@ -113,8 +103,7 @@ pub fn one(result: Result<(), impl Into<Error>>) -> Result<Outcome> {
 }
 
 fn set_up() -> Result<Outcome> {
-    setup::for_release()?;
-    one(setup::for_code())
+    one(setup::for_release())
 }
 
 fn browser_tools() -> Result<Outcome> {
@@ -122,31 +111,27 @@ fn browser_tools() -> Result<Outcome> {
 }
 
 fn format() -> Result<Outcome> {
+    setup::for_code()?;
     one(sh::cargo().args(["fmt", "--all", "--check"]).run())
 }
 
 fn clippy() -> Result<Outcome> {
+    setup::for_code()?;
     let words = ["clippy", "--workspace", "--all-targets", "--locked", "--quiet", "--", "-D", "warnings"];
     one(sh::cargo().args(words).run())
 }
 
 fn tests() -> Result<Outcome> {
-    let Some(log) = std::env::var_os(TEST_LOG) else { return cargo_test(&[]) };
-    outcome_of_log(&sh::files().read_file(log)?)
+    cargo_test(&[])
 }
 
-/// Reads the output of an earlier `cargo test`, whose last line must be `exit code N`.
-fn outcome_of_log(log: &str) -> Result<Outcome> {
-    let mut tally = Tally::default();
-    log.lines().for_each(|line| add_test(&mut tally, line));
-
-    let end = log.lines().last().unwrap_or_default();
-    ensure!(end == "exit code 0" || !tally.failures.is_empty(), "`cargo test` has failed outside a test: {end}");
-    Ok(Outcome::Done(tally))
+/// Tests the packages that are not among the workspace's default members.
+fn tools() -> Result<Outcome> {
+    cargo_test(&["--package=xtask-ship", "--package=kubarium-bench", "--package=kubarium-mutants"])
 }
 
-/// Runs `cargo test` with these arguments. They must not name a package: with fewer of them, Cargo would compile some
-/// libraries of the program again.
+/// Runs `cargo test` with these arguments. Name a test program rather than its package: with fewer packages, Cargo
+/// compiles some libraries of the program again.
 pub fn cargo_test(arguments: &[&str]) -> Result<Outcome> {
     let mut tally = Tally::default();
     let cargo = sh::cargo().args(["test", "--locked", "--no-fail-fast"]).args(arguments);
@@ -167,7 +152,7 @@ fn add_test(tally: &mut Tally, line: &str) {
 }
 
 fn labs() -> Result<Outcome> {
-    cargo_test(&["--test", "content", "--", "--ignored", "labs::"])
+    cargo_test(&["--test", "content", "labs::"])
 }
 
 /// Compiles the example `parity`, and these targets. An example makes Cargo resolve features as for the tests, so
@@ -208,6 +193,14 @@ fn deny() -> Result<Outcome> {
     }
     let program = CONDA.install("deny", &["cargo-deny=0.19.0"])?.join("bin/cargo-deny");
     one(sh::command(program).args(["--log-level=error", "check", "bans", "licenses", "sources"]).run())
+}
+
+fn local_site() -> Result<Outcome> {
+    one(local::build())
+}
+
+fn local_browser() -> Result<Outcome> {
+    playwright(&local::folder(), "gate", |command| command)
 }
 
 fn trunk() -> Result<Outcome> {
@@ -267,22 +260,7 @@ pub fn chromium() -> Result<String> {
 
 fn browser() -> Result<Outcome> {
     let elsewhere = served(&elsewhere_dir(), ELSEWHERE)?;
-    let sample = if Scope::get().is_all { Vec::new() } else { sampled_browser_tests()? };
-    playwright(&site::dist_dir(), "site", |command| command.args(sample).env("KUBARIUM_BASE_URL", elsewhere))
-}
-
-fn sampled_browser_tests() -> Result<Vec<String>> {
-    let list = sh::command_in(BROWSER_TESTS, "npx").args([
-        "--no-install",
-        "playwright",
-        "test",
-        "--project=site",
-        "--list",
-        "--reporter=json",
-    ]);
-
-    let listing = list.read()?;
-    browser_sample::select(&listing, Scope::get().seed)
+    playwright(&site::dist_dir(), "site", |command| command.env("KUBARIUM_BASE_URL", elsewhere))
 }
 
 /// The browser tests that count the work of the page.
@@ -320,7 +298,7 @@ pub fn try_package(project: &package::Project) -> Result<Outcome> {
     })
 }
 
-/// Runs the browser tests of a Playwright project on the site in a folder. Two projects can run at the same time.
+/// Runs the browser tests of a Playwright project on the site in a folder.
 fn playwright(folder: &Path, project: &str, more: impl FnOnce(Cmd) -> Cmd) -> Result<Outcome> {
     let report = sh::target_dir().join(format!("playwright-{project}.json"));
     // The report of an earlier run must not be mistaken for the current one.
@@ -382,49 +360,21 @@ pub fn browser_script(name: &str) -> Result<Cmd<'static>> {
 
 #[cfg(test)]
 mod tests {
-    use super::{BY_NAME, Lane, Outcome, QUICK, STEPS, Tally, add_test, outcome_of_log, playwright_tally};
+    use super::{QUICK, STEPS, Tally, add_test, playwright_tally};
 
     #[test]
     fn steps_only_need_earlier_steps() {
         for (at, step) in STEPS.iter().enumerate() {
             for name in step.needs {
-                let needed = STEPS[..at].iter().find(|step| step.name == *name);
-                let needed = needed.unwrap_or_else(|| panic!("{} comes before {name}", step.name));
-                let is_later = step.lane == Lane::First || needed.lane == Lane::Last;
-                assert!(step.lane == needed.lane || !is_later, "{} runs before {name}", step.name);
+                assert!(STEPS[..at].iter().any(|step| step.name == *name), "{} comes before {name}", step.name);
             }
-        }
-    }
-
-    #[test]
-    fn the_jobs_of_the_workflow_cover_the_check() {
-        let lines = include_str!("../../../.github/workflows/check.yml").lines();
-        let jobs: Vec<Vec<&str>> =
-            lines.filter_map(|line| Some(line.trim().strip_prefix("steps: ")?.split(' ').collect())).collect();
-        // Other browsers are installed at night.
-        for step in STEPS.iter().filter(|step| !BY_NAME.contains(&step.name) && step.name != "browsers") {
-            let runs = |job: &Vec<&str>| step.needs.iter().chain([&step.name]).all(|name| job.contains(name));
-            assert!(jobs.iter().any(runs), "no job runs {} with the steps that it needs", step.name);
         }
     }
 
     #[test]
     fn the_quick_check_needs_no_setup_and_no_site() {
         for name in QUICK {
-            let step = STEPS.iter().find(|step| step.name == name).unwrap_or_else(|| panic!("no step {name}"));
-            assert!(step.lane == Lane::Code && step.needs.is_empty(), "{name}");
-        }
-    }
-
-    #[test]
-    fn an_earlier_run_of_the_tests_only_passes_if_cargo_has_succeeded() {
-        let done = |failures: &[&str]| {
-            Some(Outcome::Done(Tally { passed: 1, failures: failures.iter().map(ToString::to_string).collect() }))
-        };
-        assert_eq!(outcome_of_log("test a ... ok\nexit code 0\n").ok(), done(&[]));
-        assert_eq!(outcome_of_log("test a ... ok\ntest b    ... FAILED\nexit code 101\n").ok(), done(&["b"]));
-        for log in ["test a ... ok\nexit code 101\n", "test a ... ok\n", ""] {
-            assert!(outcome_of_log(log).is_err(), "{log}");
+            assert!(STEPS.iter().any(|step| step.name == name && step.needs.is_empty()), "{name}");
         }
     }
 

@@ -13,7 +13,7 @@ use lexopt::{Parser, prelude::*};
 use sha2::{Digest, Sha256};
 
 use crate::build::{postbuild, site};
-use crate::check::schedule::Outcome;
+use crate::check::steps::Outcome;
 use crate::check::test;
 use crate::{setup, sh};
 

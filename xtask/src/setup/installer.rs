@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use crate::build::postbuild;
-use crate::check::schedule::Outcome;
+use crate::check::steps::Outcome;
 use crate::sh;
 use anyhow::Result;
 

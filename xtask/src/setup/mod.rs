@@ -1,5 +1,4 @@
-//! `cargo xtask setup`: installs everything that the build and the tests need, except for rustup, Node and system
-//! packages.
+//! `cargo xtask setup`: installs everything that the build and the tests need, except for rustup and Node.
 //!
 //! Only missing tools are installed, so running this again takes a second. All versions are pinned: Rust in
 //! `rust-toolchain.toml`, crates in `Cargo.lock`, node packages in the lock files of `xtask` and `tests/browser`. Playwright uses
@@ -16,6 +15,7 @@ mod chromium;
 mod components;
 pub mod installer;
 mod node;
+pub mod system;
 mod wasm_target;
 
 pub use chromium::path as chromium;
@@ -27,7 +27,6 @@ pub enum Outcome {
 }
 
 pub fn main() -> Result<()> {
-    part("wasm32 target", || wasm_target::ensure(wasm_target::Sudo::Allowed))?;
     for_release()?;
     for_code()?;
     for_browsers()
@@ -35,7 +34,7 @@ pub fn main() -> Result<()> {
 
 /// Installs the tools for the local site.
 pub fn for_build() -> Result<()> {
-    part("wasm32 target", || wasm_target::ensure(wasm_target::Sudo::Never))
+    part("wasm32 target", wasm_target::ensure)
 }
 
 /// Installs the tools for the shipped site, which is optimized for size.

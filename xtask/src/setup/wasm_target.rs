@@ -6,7 +6,7 @@
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 
-use super::{Outcome, chromium, installing};
+use super::{Outcome, installing, system};
 use crate::sh;
 use anyhow::{Context, Result, anyhow};
 
@@ -15,14 +15,7 @@ const TARGET: &str = "wasm32-unknown-unknown";
 /// The name of the fallback's toolchain in rustup.
 const FALLBACK: &str = "kubarium-wasm";
 
-/// Whether an installation may ask for the permissions of root. Only `cargo xtask setup` may.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Sudo {
-    Allowed,
-    Never,
-}
-
-pub fn ensure(sudo: Sudo) -> Result<Outcome> {
+pub fn ensure() -> Result<Outcome> {
     if has_std(&sysroot(None)?) {
         return Ok(Outcome::Found(TARGET.to_string()));
     }
@@ -33,10 +26,6 @@ pub fn ensure(sudo: Sudo) -> Result<Outcome> {
     let rustup = sh::command("rustup").args(["target", "add", TARGET]).run();
     match rustup {
         Ok(()) => Ok(Outcome::Installed(TARGET.to_string())),
-        Err(error) if sudo == Sudo::Never && !chromium::is_root() => Err(anyhow!(
-            "{error}. Check your connection, and try again. On Debian, `cargo xtask setup` can build the target from \
-             system packages instead, which it installs with sudo"
-        )),
         Err(error) => {
             println!("setup: {error}; trying the standard library of Debian's packages instead");
             from_debian().map_err(|second| {
@@ -85,17 +74,12 @@ fn has_std(sysroot: &Path) -> bool {
 /// Installs Debian's Rust with the source of its standard library, builds the library once, and links the result as a
 /// rustup toolchain.
 fn from_debian() -> Result<()> {
-    installing("rustc-web by apt-get and its standard library for wasm32", "one or two minutes");
-    chromium::apt(&["update", "--quiet"])?;
-    chromium::apt(&[
-        "install",
-        "--yes",
-        "--quiet",
-        "--no-install-recommends",
-        "rustc-web",
-        "cargo-web",
-        "rust-web-src",
-    ])?;
+    let reason = format!(
+        "Debian's Rust can build the wasm target. The result goes into that compiler's folder, which becomes \
+         rustup's toolchain {FALLBACK}."
+    );
+    system::install(&reason, &["rustc-web", "cargo-web", "rust-web-src"])?;
+    installing("the standard library for wasm32", "one or two minutes");
 
     let folder = sh::target_dir().join("wasm-std");
     let place = || folder.display().to_string();
@@ -118,7 +102,7 @@ fn from_debian() -> Result<()> {
     // Debian's compiler searches for libraries in its own directory, so they have to be copied there.
     let debian = sh::command("/usr/bin/rustc").args(["--print", "sysroot"]).read()?;
     let debian = Path::new(debian.trim());
-    let mut copy = chromium::as_root("install").args(["-D", "--mode=644", "--target-directory"]).arg(libraries(debian));
+    let mut copy = system::as_root("install").args(["-D", "--mode=644", "--target-directory"]).arg(libraries(debian));
     for entry in
         std::fs::read_dir(folder.join("target").join(TARGET).join("release/deps")).with_context(place)?.flatten()
     {

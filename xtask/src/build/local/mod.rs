@@ -43,6 +43,16 @@ pub fn folder() -> PathBuf {
     sh::target_dir().join("site")
 }
 
+/// Builds the local site once, without following the sources.
+///
+/// # Errors
+/// If the code or the text has mistakes.
+pub fn build() -> Result<()> {
+    setup::for_build()?;
+    modules::build_quickly(&|_| {})?;
+    lay_out(Vec::new())
+}
+
 impl LocalSite {
     /// Lays out the text, and starts the threads that compile the modules and follow the sources.
     ///
