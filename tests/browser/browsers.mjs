@@ -6,6 +6,7 @@ import { createServer } from 'node:net';
 import { delimiter, join } from 'node:path';
 import puppeteer from 'puppeteer-core';
 import { phoneVisits } from './support/phone-visits.mjs';
+import { SEED, seedRandom } from './support/sample.mjs';
 
 const url = process.env.KUBARIUM_URL ?? 'http://127.0.0.1:8080/';
 const SIZE = { width: 1280, height: 800 };
@@ -52,6 +53,7 @@ const BROWSERS = {
     if (!executablePath) return undefined;
     const browser = await puppeteer.launch({ browser: 'firefox', executablePath, defaultViewport: SIZE });
     const [page] = await browser.pages();
+    await page.evaluateOnNewDocument(seedRandom, SEED);
     return {
       version: await browser.version(),
       open: (address) => page.goto(address),
@@ -191,13 +193,11 @@ async function tour(browser) {
   if (errors.length) throw new Error(errors.join('; '));
 }
 
-/** The seed chooses one visit, unless everything is asked for. */
 async function visitAsPhone(browser) {
   const visits = Object.entries(phoneVisits(browser, until));
-  const isChosen = (_, index) => process.env.KUBARIUM_ALL || index === Number(process.env.KUBARIUM_SEED ?? 0) % visits.length;
   await browser.resize(PHONE);
 
-  for (const [name, visit] of visits.filter(isChosen)) {
+  for (const [name, visit] of visits) {
     await visit(url);
     const [width, excess] = [await browser.run(() => innerWidth), await browser.run(inPage.leaves)];
     if (excess > 0) throw new Error(`${name}: the page is ${excess} pixels wider than the window`);

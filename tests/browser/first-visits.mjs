@@ -7,6 +7,7 @@ import { chromium } from '@playwright/test';
 import { parseArgs } from 'node:util';
 import { CHROMIUM } from './support/chromium.mjs';
 import { watchMemory } from './support/memory.mjs';
+import { SEED, seedRandom } from './support/sample.mjs';
 import { slowLine } from './support/slow-line.mjs';
 
 /**
@@ -146,6 +147,7 @@ async function measure(browser, { path, milestones }) {
   const line = await slowLine(site);
   const page = await browser.newPage({ viewport: { width: 1366, height: 650 } });
   page.setDefaultTimeout(180_000);
+  await page.addInitScript(seedRandom, SEED);
 
   const stopWatching = await watchMemory(browser);
   const startedAt = performance.now();
@@ -165,27 +167,10 @@ async function measure(browser, { path, milestones }) {
   return verdicts.every(Boolean) && memory <= MEMORY_LIMIT;
 }
 
-/** Each visit has a world with a new seed, and a rare seed calls code of a later stage. */
-const SEEDS = 3;
-
-/**
- * The whole check sets a seed, which chooses every second visit.
- * @param {Visit} visit
- * @param {number} index
- */
-function isChosen({ name }, index) {
-  const { KUBARIUM_ALL: all, KUBARIUM_SEED: seed } = process.env;
-  if (names.length > 0) return names.includes(name);
-
-  return Boolean(all) || seed === undefined || index % 2 === Number(seed) % 2;
-}
-
 const browser = await chromium.launch(CHROMIUM);
 try {
-  for (const visit of VISITS.filter(isChosen)) {
-    let isGood = false;
-    for (let seed = 0; seed < SEEDS && !isGood; seed += 1) isGood = await measure(browser, visit);
-    if (!isGood) process.exitCode = 1;
+  for (const visit of VISITS.filter(({ name }) => names.length === 0 || names.includes(name))) {
+    if (!(await measure(browser, visit))) process.exitCode = 1;
   }
 } finally {
   await browser.close();

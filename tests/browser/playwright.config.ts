@@ -17,6 +17,7 @@ export default defineConfig({
   fullyParallel: true,
   projects: [
     { name: 'site', testIgnore: UNDER_LOAD },
+    { name: 'gate', testMatch: /\.(spec|local)\.ts$/, grep: /@gate/ },
     { name: 'load', testMatch: UNDER_LOAD },
     { name: 'bench', testMatch: /\.bench\.ts$/ },
     { name: 'local', testMatch: /\.local\.ts$/ },

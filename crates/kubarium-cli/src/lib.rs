@@ -23,7 +23,7 @@ mod run;
 mod runs;
 pub mod scenes;
 mod serve;
-mod steps;
+pub mod steps;
 mod up;
 
 pub use conformance::check_recorded_case;

@@ -17,7 +17,11 @@ pub fn prove_all(notes: &[(String, Note)], mut report: impl FnMut(&str, Result<S
     parallel::each(&notes, || |(_, note): &&(String, Note)| prove(note), |(path, _), result| report(path, result));
 }
 
-fn prove(note: &Note) -> Result<String, String> {
+/// Proves the steps of one note, and returns their output.
+///
+/// # Errors
+/// The first step that does not hold, after its line.
+pub fn prove(note: &Note) -> Result<String, String> {
     let setup = note.setup.as_ref().ok_or("1: the note has no steps")?;
     let mut bench = bench();
     let mut transcript = String::new();
@@ -79,18 +83,5 @@ mod tests {
             let (Ok(found) | Err(found)) = prove(&lesson::parse_note("a.md", &text).unwrap());
             assert!(found.contains(expected), "{sections}: {found}");
         }
-    }
-
-    #[test]
-    fn the_steps_of_the_notes_hold() {
-        let content = crate::content::of(concat!(env!("CARGO_MANIFEST_DIR"), "/../../content").as_ref()).unwrap();
-
-        let is_sampled = sample::one_in(3);
-        let notes = content.notes.iter().filter(|(_, note)| note.setup.is_some()).enumerate();
-        let notes: Vec<_> = notes.filter(|(position, _)| is_sampled(*position)).map(|(_, note)| note.clone()).collect();
-
-        let mut broken = Vec::new();
-        prove_all(&notes, |path, result| broken.extend(result.err().map(|what| format!("{path}:{what}"))));
-        assert!(broken.is_empty(), "{}", broken.join("\n"));
     }
 }

@@ -1,6 +1,6 @@
 // Runs axe on every kind of page and its dialogs, in the light and the dark theme.
 import { readdirSync } from 'node:fs';
-import { isSampled } from '../support/sample';
+import { isSampled } from '../support/sample.mjs';
 import { button, door, expect, hold, test, violations } from '../support/site';
 
 const notes = readdirSync(new URL('../../../content/notes', import.meta.url)).filter((name) => name.endsWith('.md'));
@@ -86,7 +86,7 @@ for (let share = 0; share < SHARES; share += 1) {
   });
 }
 
-test('an open panel and a used console have no violations', async ({ site, page }) => {
+test('an open panel and a used console have no violations', { tag: '@gate' }, async ({ site, page }) => {
   await site.ready();
   await site.inspect(await site.leader());
   await site.outputOf('etcdctl put a b; frobnicate');
@@ -102,7 +102,7 @@ test('a phone has no violations', async ({ site, page }) => {
   }
 });
 
-test('controls have the names of earlier releases', async ({ site, page }) => {
+test('controls have the names of earlier releases', { tag: '@gate' }, async ({ site, page }) => {
   await site.ready('notes/etcd-playground');
   const timeline = page.getByRole('group', { name: 'Clock of the cluster', exact: true });
   await expect(timeline.getByRole('timer', { name: 'Time in the cluster', exact: true })).toHaveText(/\d:\d\d/);

@@ -35,7 +35,7 @@ test('names in a code page stay apart, and are read in the language of the visit
   }
 });
 
-test('every file that is counted arrives', async ({ page }) => {
+test('every file that is counted arrives', { tag: '@gate' }, async ({ page }) => {
   await expect(drop(page, 'x.zip', zip(['a/b', 'a\\b'], ''))).rejects.toThrow('two files have the name a/b');
   const appended = tar(...['old', 'new'].map((text) => tarEntry('a/b', Buffer.from(text))));
   expect(await drop(page, 'x.tar', appended)).toEqual({ paths: ['a/b'], text: 'new' });

@@ -7,7 +7,7 @@ const SLOW = { timeout: 60_000 };
 const card = (page: Page) => player(page, /^(Kill a pod|Ship a bad image|Pull a node's plug|Stop etcd|Without the scheduler)$/);
 const press = (page: Page, name: string) => page.locator(`button[data-break="${name}"]`).click();
 
-test('each button tells its story, answers Why? and has a way back', async ({ site, page }) => {
+test('each button tells its story, answers Why? and has a way back', { tag: '@gate' }, async ({ site, page }) => {
   test.slow();
   await site.open('./');
   for (const [name, told, cause, back] of [
@@ -28,7 +28,7 @@ test('each button tells its story, answers Why? and has a way back', async ({ si
   expect((await site.outputOf('why')).join(' ')).toContain('finds no fault');
 });
 
-test('the stories follow a changed cluster, and leave its work alone', async ({ site, page }) => {
+test('the stories follow a changed cluster, and leave its work alone', { tag: '@gate' }, async ({ site, page }) => {
   test.slow();
   await site.ready('./');
   await site.outputOf('kubectl scale deployment web --replicas=5; kubectl rollout status deployment web; kubectl cordon worker1 worker2');
@@ -48,7 +48,7 @@ test('the stories follow a changed cluster, and leave its work alone', async ({ 
   await expect(button(page, 'Bring it back')).toBeVisible();
 });
 
-test('a first visit has traffic, which does not count as work', async ({ site, page }) => {
+test('a first visit has traffic, which does not count as work', { tag: '@gate' }, async ({ site, page }) => {
   await site.open('./');
   await expect(page.getByRole('group', { name: 'Timeline' })).toContainText('answered requests', SLOW);
   // A cluster with work would come along.
@@ -56,7 +56,7 @@ test('a first visit has traffic, which does not count as work', async ({ site, p
   await expect(site.cluster).toHaveText(/Cluster: Kubernetes$/);
 });
 
-test('the next page gets a cluster that works', async ({ site, page }) => {
+test('the next page gets a cluster that works', { tag: '@gate' }, async ({ site, page }) => {
   await site.ready('./');
   await press(page, 'etcd');
   await next(card(page));
@@ -65,7 +65,7 @@ test('the next page gets a cluster that works', async ({ site, page }) => {
   expect(await site.outputOf('kubectl get deployments -o name')).toEqual(['deployment.apps/web']);
 });
 
-test('on a phone, an inside tells what happens without it, with caption and picture in view', async ({ site, page }) => {
+test('on a phone, an inside tells what happens without it, with caption and picture in view', { tag: '@gate' }, async ({ site, page }) => {
   await page.setViewportSize({ width: 390, height: 664 });
   await site.open('./?inside=scheduler');
   await button(page, 'What happens without it?').click(SLOW);

@@ -18,7 +18,7 @@ test('the worker is asked for only after the page has painted', async ({ site, p
   expect(times.worker).toBeGreaterThan(times.paint);
 });
 
-test('an address can be opened directly, and the browser goes back', async ({ site, page }) => {
+test('an address can be opened directly, and the browser goes back', { tag: '@gate' }, async ({ site, page }) => {
   await site.open('notes/etcd-quick-start');
   await expect(page.getByRole('heading', { level: 1 })).toContainText(/quick start/i);
   await choose(page, 'Layout', 'Only the cluster');

@@ -65,7 +65,7 @@ test('the development page has its fonts, and pictures whose words fit', async (
   await expect(page.locator('.live .in-figure')).toHaveCount(8);
 });
 
-test('the controls of /etcd are named by the words that they show', async ({ site, page }) => {
+test('the controls of /etcd are named by the words that they show', { tag: '@gate' }, async ({ site, page }) => {
   await site.ready('etcd');
   await expect(page.getByRole('button', { name: /etcd-2/ }).first()).toBeVisible();
   // axe leaves this rule out unless it is asked for.

@@ -4,7 +4,7 @@ import { button, choose, expect, test, violations } from '../support/site';
 const WORLD = 'tour';
 const MACHINE = { name: /^your machine/ };
 
-test('a Service with the wrong selector is seen to lead nowhere, and its panel says why', async ({ site, page }) => {
+test('a Service with the wrong selector is seen to lead nowhere, and its panel says why', { tag: '@gate' }, async ({ site, page }) => {
   await site.ready(WORLD);
   await site.outputOf('kubectl create service clusterip shop --tcp=80; kubectl expose deployment web --port=80');
   const shop = button(page, 'service default/shop');
@@ -19,7 +19,7 @@ test('a Service with the wrong selector is seen to lead nowhere, and its panel s
   await expect(shop).toContainText('leads to 3 pods');
 });
 
-test('a command is replayed as a story, and the diagram shows each moment', async ({ site, page }) => {
+test('a command is replayed as a story, and the diagram shows each moment', { tag: '@gate' }, async ({ site, page }) => {
   await site.ready(WORLD);
   await site.run('kubectl create deployment api --image=nginx --replicas=2');
   const pods = page.getByRole('button', { name: /^pod default\/api-/ });
@@ -41,7 +41,7 @@ test('a command is replayed as a story, and the diagram shows each moment', asyn
   await expect(page.getByRole('button', { name: /^pod default\/api-.*, Running$/ })).toHaveCount(2);
 });
 
-test('a pod appears after the request for it has left the learner\'s machine', async ({ site, page }) => {
+test('a pod appears after the request for it has left the learner\'s machine', { tag: '@gate' }, async ({ site, page }) => {
   await site.ready(WORLD);
   await expect(page.getByRole('button', MACHINE)).toBeVisible();
   const order = page.evaluate(
@@ -62,7 +62,7 @@ test('a pod appears after the request for it has left the learner\'s machine', a
   expect(await order).toEqual(['request', 'pod']);
 });
 
-test('what starts in the cluster costs the page what changes, and no more', async ({ site, page }) => {
+test('what starts in the cluster costs the page what changes, and no more', { tag: '@gate' }, async ({ site, page }) => {
   await site.ready(WORLD);
   await page.evaluate(() => {
     const counts = { pods: 0, parts: 0 };
@@ -89,7 +89,7 @@ test('what starts in the cluster costs the page what changes, and no more', asyn
   expect(parts).toBe(0);
 });
 
-test('a link leads to a step of a followed command, with the whole page for diagram and caption', async ({ site, page, context }) => {
+test('a link leads to a step of a followed command, with the whole page for diagram and caption', { tag: '@gate' }, async ({ site, page, context }) => {
   await site.ready(WORLD);
   await site.run('kubectl create deployment api --image=nginx --replicas=2');
   await expect(page.getByRole('button', { name: /^pod default\/api-.*, Running$/ })).toHaveCount(2);
@@ -124,7 +124,7 @@ test('a link leads to a step of a followed command, with the whole page for diag
   await room.close();
 });
 
-test('an arrow says what it carried, and a switch cuts the power of a node', async ({ site, page }) => {
+test('an arrow says what it carried, and a switch cuts the power of a node', { tag: '@gate' }, async ({ site, page }) => {
   await site.ready(WORLD);
   await site.outputOf('kubectl run solo --image=nginx');
   await button(page, 'Explain the arrows').press('Enter');
@@ -141,7 +141,7 @@ test('an arrow says what it carried, and a switch cuts the power of a node', asy
   await expect(site.component('worker2')).not.toContainText('no power');
 });
 
-test('the console ends with the power of the first node, and returns with it', async ({ site, page }) => {
+test('the console ends with the power of the first node, and returns with it', { tag: '@gate' }, async ({ site, page }) => {
   await site.ready(WORLD);
   await site.outputOf('echo kept > file');
   await button(page, 'Switch controlplane off').click();

@@ -24,7 +24,7 @@ const deploy = (page: Page) =>
     };
   });
 
-test('after a deployment, a long session starts from its disks and says so', async ({ site, page }) => {
+test('after a deployment, a long session starts from its disks and says so', { tag: '@gate' }, async ({ site, page }) => {
   await site.open(`${ETCD}${sessionLink(WORLDS.bare, ['echo my-$((6 * 7)) > notes.txt'], 5 * HOUR)}`);
   await expect.poll(() => hasDisks(page), { timeout: 60_000 }).toBe(true);
 

@@ -1,7 +1,7 @@
 // Each feature has a door, and each page decides what stands beside it.
 import { button, door, expect, hold, test } from '../support/site';
 
-test('the first screen has a picture before any code, and few controls', async ({ site, page }) => {
+test('the first screen has a picture before any code, and few controls', { tag: '@gate' }, async ({ site, page }) => {
   await page.setViewportSize({ width: 1366, height: 650 });
   const come = await hold(page, /site.*\.wasm/);
   await page.goto('', { waitUntil: 'domcontentloaded' });
@@ -22,7 +22,7 @@ test('the first screen has a picture before any code, and few controls', async (
   expect(controls).toBeLessThanOrEqual(25);
 });
 
-test('a press before the code has loaded is remembered', async ({ site, page }) => {
+test('a press before the code has loaded is remembered', { tag: '@gate' }, async ({ site, page }) => {
   const come = await hold(page, /site.*\.wasm/);
   await hold(page, /story-pod\.json/);
   await page.goto('', { waitUntil: 'domcontentloaded' });
@@ -32,7 +32,7 @@ test('a press before the code has loaded is remembered', async ({ site, page }) 
   await expect(site.log).toContainText(/pod "web-\S+" deleted/, { timeout: 60_000 });
 });
 
-test('the anchors of the tour still work on the front page, and Back returns to your place', async ({ site, page }) => {
+test('the anchors of the tour still work on the front page, and Back returns to your place', { tag: '@gate' }, async ({ site, page }) => {
   await site.ready('#step-5');
   await expect(page.getByRole('heading', { name: 'Stop a worker' })).toBeInViewport();
   await (await site.sidebar()).getByRole('link', { name: 'Pods', exact: true }).click();
@@ -47,7 +47,7 @@ test('the anchors of the tour still work on the front page, and Back returns to 
   await expect(heading).toBeInViewport();
 });
 
-test('a note opens its view and its cluster, and your work is there when you return', async ({ site, page }) => {
+test('a note opens its view and its cluster, and your work is there when you return', { tag: '@gate' }, async ({ site, page }) => {
   await site.open('');
   await expect(site.input).toBeEditable();
   await door(page, 'Learn').click();
@@ -64,7 +64,7 @@ test('a note opens its view and its cluster, and your work is there when you ret
   await expect(site.log).toContainText('member list');
 });
 
-test('a page without a cluster starts none, and the front page has its own', async ({ site, page }) => {
+test('a page without a cluster starts none, and the front page has its own', { tag: '@gate' }, async ({ site, page }) => {
   await site.ready();
   await site.open('labs');
   await expect(page.getByText(/\d+ solved$/)).toBeVisible();
@@ -74,7 +74,7 @@ test('a page without a cluster starts none, and the front page has its own', asy
   await expect(site.log).toContainText(/pod "web-\S+" deleted/, { timeout: 60_000 });
 });
 
-test('the Playground shows the application of the manifest in its editor, also during a lab', async ({ site, page }) => {
+test('the Playground shows the application of the manifest in its editor, also during a lab', { tag: '@gate' }, async ({ site, page }) => {
   await site.open('labs/first-steps');
   await button(page, 'Start the lab').click();
   await site.answers();

@@ -24,7 +24,7 @@ async function remember(page: Page, ...ids: string[]) {
   await page.addInitScript((text) => localStorage.getItem('kubarium.drills') ?? localStorage.setItem('kubarium.drills', text), record);
 }
 
-test('a new command comes as an example, and then from memory', async ({ page }) => {
+test('a new command comes as an example, and then from memory', { tag: '@gate' }, async ({ page }) => {
   await page.goto('drills#keys/get');
   const [shown] = await task(page, /^Read the key/);
   await expect(page.locator('#drill-example').getByRole('term')).toHaveText(['etcdctl', 'get', `${shown}`]);
@@ -52,7 +52,7 @@ test('a new command comes as an example, and then from memory', async ({ page })
   expect(gunzipSync(readFileSync(await download.path())).toString()).toContain('value kubarium.drills ');
 });
 
-test('a drill says so if the storage is full, and starts no Kubernetes for etcdctl', async ({ page, context }) => {
+test('a drill says so if the storage is full, and starts no Kubernetes for etcdctl', { tag: '@gate' }, async ({ page, context }) => {
   const requested: string[] = [];
   context.on('request', (request) => requested.push(request.url()));
   await remember(page, 'keys/get');
@@ -76,7 +76,7 @@ test('a drill says so if the storage is full, and starts no Kubernetes for etcdc
   expect(requested.join()).not.toContain('cluster-kubernetes');
 });
 
-test('a drill stays recorded if another tab writes its progress at the same instant', async ({ page, context }) => {
+test('a drill stays recorded if another tab writes its progress at the same instant', { tag: '@gate' }, async ({ page, context }) => {
   await remember(page, 'keys/get');
   await page.goto('drills#keys/get');
   const [key] = await task(page, /^Read the key/);

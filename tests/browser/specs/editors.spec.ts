@@ -1,7 +1,7 @@
 // Full-screen programs in the terminal, as users see them.
 import { button, expect, test, violations } from '../support/site';
 
-test('vi writes a file, and what was printed before is there again', async ({ site, page }) => {
+test('vi writes a file, and what was printed before is there again', { tag: '@gate' }, async ({ site, page }) => {
   await site.ready('console');
   await site.outputOf('echo before');
   await site.run('vi pod.yaml');

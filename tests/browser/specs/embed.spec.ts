@@ -28,7 +28,7 @@ async function embed(page: Page, baseURL: string | undefined, path: string): Pro
   return page.frameLocator('iframe');
 }
 
-test('cluster and console stand in a frame, and what was done there goes along', async ({ page, baseURL, context, site: _ }) => {
+test('cluster and console stand in a frame, and what was done there goes along', { tag: '@gate' }, async ({ page, baseURL, context, site: _ }) => {
   const frame = await embed(page, baseURL, 'embed?console');
   const input = frame.getByRole('textbox', { name: 'Console input' });
   await expect(input).toBeEditable({ timeout: 30_000 });

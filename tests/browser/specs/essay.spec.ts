@@ -2,7 +2,7 @@ import { button, expect, test } from '../support/site';
 
 test.use({ viewport: { width: 390, height: 664 }, hasTouch: true });
 
-test('on a phone, the essay shows your first container, and its crash', async ({ site, page }) => {
+test('on a phone, the essay shows your first container, and its crash', { tag: '@gate' }, async ({ site, page }) => {
   await site.open('./');
   await expect(page.getByRole('link', { name: 'Learn how Kubernetes works' })).toBeInViewport({ ratio: 1 });
   await site.open('notes/how-kubernetes-works');

@@ -2,7 +2,7 @@
 import { next, player, playToEnd } from '../support/player';
 import { button, expect, test, violations } from '../support/site';
 
-test('the etcd playground tells a story without loading Kubernetes', async ({ site, page }) => {
+test('the etcd playground tells a story without loading Kubernetes', { tag: '@gate' }, async ({ site, page }) => {
   const requested: string[] = [];
   page.context().on('request', (request) => requested.push(request.url()));
   await site.ready('etcd');
@@ -19,16 +19,14 @@ test('the etcd playground tells a story without loading Kubernetes', async ({ si
   expect(requested.join()).not.toContain('cluster-kubernetes');
 });
 
-test('a write stops at each copy, and Follow stays in the picture', async ({ site, page }) => {
+test('a write stops at each copy, and Follow stays in the picture', { tag: '@gate' }, async ({ site, page }) => {
   await site.ready('etcd');
   const newest = page.getByRole('list', { name: 'The newest log entries' }).getByRole('listitem').first();
   const story = player(page, 'Write a key');
-  // The seed is random, so both followers can store the entry at the same moment. A native test has the exact stops.
-  const onMajority = /on [23] of 3 disks/;
 
   await page.getByRole('button', { name: /^Write a key/ }).click();
   await expect(newest).toContainText('on no disk yet', { timeout: 60_000 });
-  for (const fate of ['on 1 of 3 disks', onMajority]) {
+  for (const fate of ['on 1 of 3 disks', 'on 2 of 3 disks']) {
     await next(story);
     await expect(newest).toContainText(fate);
     await expect(site.log).not.toContainText('OK');
@@ -36,14 +34,14 @@ test('a write stops at each copy, and Follow stays in the picture', async ({ sit
   await next(story);
   await expect(site.log).toContainText('OK');
   await story.getByRole('button', { name: 'Back' }).click();
-  await expect(newest).toContainText(onMajority);
+  await expect(newest).toContainText('on 2 of 3 disks');
 
   await page.getByRole('button', { name: /^Follow: etcdctl put/ }).click();
   await expect(player(page, /^Follow etcdctl put/)).toBeVisible();
   await expect(page.locator('.raft-ring .is-step').first()).toBeVisible();
 });
 
-test('in a lab with only etcd, Follow shows the members, and then the keys again', async ({ site, page }) => {
+test('in a lab with only etcd, Follow shows the members, and then the keys again', { tag: '@gate' }, async ({ site, page }) => {
   await site.open('labs/first-steps');
   await button(page, 'Start the lab').click();
   await expect(button(page, 'Check')).toBeEnabled({ timeout: 60_000 });
@@ -59,7 +57,7 @@ test('in a lab with only etcd, Follow shows the members, and then the keys again
   await expect(sentence).toBeInViewport();
 });
 
-test('a restore puts its chain in sight, with the broken link', async ({ site, page }) => {
+test('a restore puts its chain in sight, with the broken link', { tag: '@gate' }, async ({ site, page }) => {
   await site.ready('notes/restore-a-control-plane');
   await site.outputOf('etcdutl snapshot restore /opt/backup.db --data-dir /var/lib/etcd-new');
   const broken = page.locator('.restore-chain .is-broken:visible');
@@ -71,7 +69,7 @@ test('a restore puts its chain in sight, with the broken link', async ({ site, p
   await expect(broken).toHaveCount(0);
 });
 
-test('a watch offers a second terminal, in which a wide table scrolls', async ({ site, page }) => {
+test('a watch offers a second terminal, in which a wide table scrolls', { tag: '@gate' }, async ({ site, page }) => {
   await site.ready('etcd');
   await site.run('etcdctl --endpoints=$ENDPOINTS watch color');
   await button(page, 'Open a second terminal').click({ timeout: 30_000 });
@@ -92,7 +90,7 @@ test('a watch offers a second terminal, in which a wide table scrolls', async ({
   await expect(site.log).toContainText('ENDPOINT');
 });
 
-test('a click cuts a link, and another one repairs it', async ({ site, page }) => {
+test('a click cuts a link, and another one repairs it', { tag: '@gate' }, async ({ site, page }) => {
   await site.ready('etcd');
   await site.leader();
   for (const other of ['etcd-1', 'etcd-2']) await button(page, `Cut the link between etcd-0 and ${other}`).press('Enter');
@@ -102,7 +100,7 @@ test('a click cuts a link, and another one repairs it', async ({ site, page }) =
   await expect(button(page, 'Cut the link between etcd-0 and etcd-1')).toBeVisible();
 });
 
-test('the etcd playground starts the release that you choose, and keeps it', async ({ site, page }) => {
+test('the etcd playground starts the release that you choose, and keeps it', { tag: '@gate' }, async ({ site, page }) => {
   const release = (name: string) => page.getByRole('group', { name: 'Release of etcd' }).getByRole('button', { name });
   await site.ready('etcd');
   await expect(release('3.6')).toHaveAttribute('aria-pressed', 'true');
@@ -121,7 +119,7 @@ test('the etcd playground starts the release that you choose, and keeps it', asy
   await expect(release('3.3')).toHaveAttribute('aria-pressed', 'true');
 });
 
-test('the front page and the Playground lead to the etcd playground, and that leads on', async ({ page }) => {
+test('the front page and the Playground lead to the etcd playground, and that leads on', { tag: '@gate' }, async ({ page }) => {
   for (const [path, onward, address] of [
     ['', 'Learn etcd step by step', /tracks\/etcd$/],
     ['playground', 'Practice etcdctl', /drills#etcdctl$/],
@@ -135,7 +133,7 @@ test('the front page and the Playground lead to the etcd playground, and that le
   }
 });
 
-test('a line of a cheat sheet has its output, and leads to its drill', async ({ page }) => {
+test('a line of a cheat sheet has its output, and leads to its drill', { tag: '@gate' }, async ({ page }) => {
   await page.goto('docs/etcdctl-cheat-sheet');
   await expect(page.locator('#shell')).toHaveCount(0);
   const line = page.locator('[id="leases/lease-grant"]');
@@ -146,7 +144,7 @@ test('a line of a cheat sheet has its output, and leads to its drill', async ({ 
   await expect(page.locator('.drills')).toContainText('Create a lease', { timeout: 60_000 });
 });
 
-test('a report quotes its tip, and has the session only if you agree', async ({ site, page }) => {
+test('a report quotes its tip, and has the session only if you agree', { tag: '@gate' }, async ({ site, page }) => {
   await site.ready('etcd');
   await expect(button(page, 'Explain')).toBeAttached({ timeout: 30_000 });
   await site.run('etcdctl get a --prefx');

@@ -4,7 +4,7 @@ import { button, excess, expect, Site, test, violations } from '../support/site'
 
 const outcome = (name: string | RegExp) => ({ level: 2, name });
 
-test('an exam keeps the work on each task, and scores the final state, whatever a second tab does', async ({ site, page, context }) => {
+test('an exam keeps the work on each task, and scores the final state, whatever a second tab does', { tag: '@gate' }, async ({ site, page, context }) => {
   test.slow();
   // With a pool of two tasks, the test knows what is drawn.
   let fetches = 0;
@@ -93,7 +93,7 @@ test('an exam keeps the work on each task, and scores the final state, whatever 
 test.describe('on a phone', () => {
   test.use({ viewport: { width: 390, height: 664 }, hasTouch: true, isMobile: true });
 
-  test('an exam of an earlier release can be finished, also after a reload', async ({ site, page }) => {
+  test('an exam of an earlier release can be finished, also after a reload', { tag: '@gate' }, async ({ site, page }) => {
     await site.open('labs');
     // The releases 899eb4f and 0d361efc stored an exam in this format.
     const exam = `kubarium-exam 1\nCKAD ${Date.now() + 600_000}\nfirst-steps 0 0 0\n`;

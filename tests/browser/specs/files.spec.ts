@@ -20,7 +20,7 @@ async function choose(page: Page, action: string, name: string, content: string 
   await (await chooser).setFiles({ name, mimeType: 'application/octet-stream', buffer: Buffer.from(content) });
 }
 
-test('a dropped manifest is corrected in the editor, applied and downloaded', async ({ site, page }) => {
+test('a dropped manifest is corrected in the editor, applied and downloaded', { tag: '@gate' }, async ({ site, page }) => {
   await site.ready('tour');
   const view = await tab(page);
   await expect(view.getByRole('button', { name: '.kube', exact: true })).toBeVisible();
@@ -69,7 +69,7 @@ test('archives are unpacked, and bad ones change nothing', async ({ site, page }
   expect(await site.outputOf('cat app/a loose/b; ls -d x /x /etc/x up cut bomb *.tgz *.yaml 2> /dev/null')).toEqual(['one', 'two']);
 });
 
-test('text that is not saved survives a reload, also in a cluster without a command', async ({ site, page }) => {
+test('text that is not saved survives a reload, also in a cluster without a command', { tag: '@gate' }, async ({ site, page }) => {
   await site.open();
   await site.leader();
   const view = await tab(page);
@@ -88,7 +88,7 @@ test('text that is not saved survives a reload, also in a cluster without a comm
   await expect(text).toHaveText('');
 });
 
-test('beside 30 MB of files, a command writes little, and a reload loses nothing', async ({ site, page }) => {
+test('beside 30 MB of files, a command writes little, and a reload loses nothing', { tag: '@gate' }, async ({ site, page }) => {
   await site.ready();
   await tab(page);
   await page.evaluate(() => {

@@ -1,7 +1,7 @@
 // What all pages share: stored settings, dialogs, and views whose code loads later.
 import { button, choose, expect, test } from '../support/site';
 
-test('a setting outlasts a reload, and other tabs follow it', async ({ site, page, context }) => {
+test('a setting outlasts a reload, and other tabs follow it', { tag: '@gate' }, async ({ site, page, context }) => {
   await site.open('learn');
   const other = await context.newPage();
   await other.goto('labs');

@@ -20,7 +20,7 @@ test('a double click selects a name, and copy and paste work at once', async ({ 
   expect(await site.outputOf('k get deploy -o name')).toEqual(['deployment.apps/web']);
 });
 
-test('the keys of readline reach the prompt, also on a Russian layout', async ({ site, page }) => {
+test('the keys of readline reach the prompt, also on a Russian layout', { tag: '@gate' }, async ({ site, page }) => {
   await site.ready('console');
   await site.run('echo one two');
   for (const key of ['Control+r', 't', 'w', 'Control+e', 'Control+b', 'x']) await page.keyboard.press(key);

@@ -7,7 +7,7 @@ const TIPS_CODE = /machine.*tips.*\.wasm/;
 
 test.use({ serviceWorkers: 'block', expectedComplaints: [/ERR_FAILED/] });
 
-test('a tip marks the word, fills the prompt, folds, and can be turned off', async ({ page, site }) => {
+test('a tip marks the word, fills the prompt, folds, and can be turned off', { tag: '@gate' }, async ({ page, site }) => {
   const tips = site.log.getByRole('note', { name: 'Tip' });
   await site.ready();
   await site.run(TYPO);

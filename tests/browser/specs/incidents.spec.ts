@@ -1,7 +1,7 @@
 // Incidents: from a symptom to the repair, the cause and the debrief.
 import { button, door, expect, test, violations } from '../support/site';
 
-test('an incident shows its symptom, accepts a repair, and explains its cause', async ({ site, page }) => {
+test('an incident shows its symptom, accepts a repair, and explains its cause', { tag: '@gate' }, async ({ site, page }) => {
   await page.goto('incidents');
   await expect(page.getByRole('link', { name: 'Incident of the day' })).toHaveAttribute('href', /incidents#(\w+-)?medium-20\d{6}$/);
   await page.goto('incidents#easy-35');

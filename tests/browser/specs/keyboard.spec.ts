@@ -12,7 +12,7 @@ test('a skip link leads to the console, and Shift+Tab out of it', async ({ site,
   await expect(site.input).not.toBeFocused();
 });
 
-test('a member is killed and restarted by keys alone', async ({ site, page }) => {
+test('a member is killed and restarted by keys alone', { tag: '@gate' }, async ({ site, page }) => {
   await site.ready();
   const leader = await site.leader();
   const member = MEMBERS.find((name) => name !== leader) ?? '';
@@ -34,7 +34,7 @@ test('a member is killed and restarted by keys alone', async ({ site, page }) =>
   await expect.poll(() => site.saysOf(member), { timeout: 30_000 }).toContain('follower');
 });
 
-test('the diagram is one tab stop, and a panel that a key opens gets the focus', async ({ site, page }) => {
+test('the diagram is one tab stop, and a panel that a key opens gets the focus', { tag: '@gate' }, async ({ site, page }) => {
   await site.ready('tour');
   await arrowTo(page, 'kubelet worker1', 'Shift+Tab');
   await page.keyboard.press('ArrowUp');
@@ -66,7 +66,7 @@ test('the line is edited as in a terminal', async ({ site, page }) => {
   await expect(site.input).toHaveValue('');
 });
 
-test('history, completion and a clean screen', async ({ site, page }) => {
+test('history, completion and a clean screen', { tag: '@gate' }, async ({ site, page }) => {
   await site.ready('console');
   await site.outputOf('echo first');
   await site.input.focus();

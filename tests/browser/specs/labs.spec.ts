@@ -1,8 +1,8 @@
 // Labs: the solution of each lab works in the console and on the diagram, the learner's own cluster is restored after a lab,
 // and the progress is stored.
 import { drawnValue, putSetting } from '../support/lab-values';
-import { isSampled } from '../support/sample';
-import { button, clock, door, excess, expect, newCluster, setSpeed, type Site, test, violations } from '../support/site';
+import { isSampled } from '../support/sample.mjs';
+import { button, clock, door, excess, expect, newCluster, setSpeed, type Site, test, violations, newMark } from '../support/site';
 import type { Page } from '@playwright/test';
 import { readdirSync, readFileSync } from 'node:fs';
 
@@ -22,7 +22,7 @@ async function check(page: Page, expected: RegExp) {
 
 /** Submits the text in the console's input, and waits until it has run. */
 async function runDraft(site: Site) {
-  const mark = Math.random().toString(36).slice(2, 10);
+  const mark = newMark();
   await site.input.fill(`${await site.input.inputValue()}\necho e''${mark}`);
   await site.input.press('Enter');
   await expect(site.log).toContainText(`e${mark}`, { timeout: 60_000 });
@@ -149,7 +149,7 @@ test('a block of a note that needs Kubernetes offers to begin such a cluster, an
   await expect(block.getByRole('status')).toBeHidden();
 });
 
-test('a lab leaves the learner their own cluster, and a reload leaves them the lab', async ({ site, page }) => {
+test('a lab leaves the learner their own cluster, and a reload leaves them the lab', { tag: '@gate' }, async ({ site, page }) => {
   await site.ready();
   await site.outputOf('etcdctl put mine yes');
   await openLab(page, 'First steps with etcd');
@@ -172,7 +172,7 @@ test('a lab leaves the learner their own cluster, and a reload leaves them the l
   await expect(site.input).toBeHidden();
 });
 
-test('going back keeps a copy, and work is given up only when asked twice', async ({ site, page }) => {
+test('going back keeps a copy, and work is given up only when asked twice', { tag: '@gate' }, async ({ site, page }) => {
   await site.open('labs/first-steps');
   await start(page);
   await site.answers();
@@ -210,7 +210,7 @@ test('labs are chosen by exam, level and time, and the choice stays', async ({ s
   await expect(shown).toHaveCount(all);
 });
 
-test('the items of a goal are ticked as they are reached, and what is solved is explained', async ({ site, page }) => {
+test('the items of a goal are ticked as they are reached, and what is solved is explained', { tag: '@gate' }, async ({ site, page }) => {
   await site.open('labs/first-steps');
   await start(page);
   await site.answers();
@@ -284,7 +284,7 @@ test('a lab offers the way back from a dead end', async ({ site, page }) => {
   await check(page, /^Not yet\. The password can still be read/);
 });
 
-test('progress is taken along as a file, and other files are refused in words', async ({ site, page }) => {
+test('progress is taken along as a file, and other files are refused in words', { tag: '@gate' }, async ({ site, page }) => {
   await site.open('labs/watch');
   await start(page);
   await site.open('labs');
@@ -309,7 +309,7 @@ test('progress is taken along as a file, and other files are refused in words', 
   await expect(page.getByRole('heading', { level: 1 })).toHaveText('There is no such page');
 });
 
-test('two tabs keep the progress of each other', async ({ page, context }) => {
+test('two tabs keep the progress of each other', { tag: '@gate' }, async ({ page, context }) => {
   const other = await context.newPage();
   await other.goto('labs/ranges');
   await expect(other.getByRole('button', { name: 'Start the lab' })).toBeEnabled();
@@ -322,7 +322,7 @@ test('two tabs keep the progress of each other', async ({ page, context }) => {
   expect(await progress()).toContain('started first-steps');
 });
 
-test('a lab draws its values, and its session keeps them', async ({ site, page }) => {
+test('a lab draws its values, and its session keeps them', { tag: '@gate' }, async ({ site, page }) => {
   await site.open('labs/find-the-key');
   const values = async () => (await page.locator('.lab-page [data-value]').allTextContents()).join(' ');
   await expect(button(page, 'Start the lab')).toBeEnabled();
@@ -372,7 +372,7 @@ test.describe('on a phone', () => {
 test.describe('when the page of a lab changes', () => {
   test.use({ serviceWorkers: 'block' });
 
-  test('a running attempt keeps its goal and its check, and a new one gets the new ones', async ({ site, page }) => {
+  test('a running attempt keeps its goal and its check, and a new one gets the new ones', { tag: '@gate' }, async ({ site, page }) => {
     await page.goto('labs/first-steps');
     await start(page);
     await site.outputOf('echo begun');

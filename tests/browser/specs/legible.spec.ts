@@ -49,7 +49,7 @@ async function start(site: Site, page: Page, world: string, node: string) {
   await expect.poll(() => site.saysOf(node), { timeout: 90_000 }).toContain('node, ready');
 }
 
-test('the first cluster is legible through a rollout, a stuck rollout and a lost node', async ({ site, page }) => {
+test('the first cluster is legible through a rollout, a stuck rollout and a lost node', { tag: '@gate' }, async ({ site, page }) => {
   await site.ready('tour');
   await expect(pods(page)).toHaveCount(3);
   await check(page, 'first');
@@ -71,7 +71,7 @@ test('the first cluster is legible through a rollout, a stuck rollout and a lost
   await check(page, 'lost');
 });
 
-test('twelve workloads fit a laptop, each with its card, and a failing one says why', async ({ site, page }) => {
+test('twelve workloads fit a laptop, each with its card, and a failing one says why', { tag: '@gate' }, async ({ site, page }) => {
   await page.setViewportSize({ width: 1366, height: 650 });
   await site.ready('');
   await site.outputOf('for n in $(seq 10); do kubectl create deployment shop$n --image=nginx; done; kubectl create deployment bad --image=nginx:nope');
@@ -84,19 +84,19 @@ test('twelve workloads fit a laptop, each with its card, and a failing one says 
   await expect(page.getByRole('button', { name: /^replicaset default\// })).toHaveCount(12);
 });
 
-test('three control planes are legible', async ({ site, page }) => {
+test('three control planes are legible', { tag: '@gate' }, async ({ site, page }) => {
   await start(site, page, 'world=ha', 'worker2');
   await site.act('kube-apiserver controlplane2', 'Stop');
   await button(page, 'Close the details').click();
   await check(page, 'three');
 });
 
-test('a hundred workers are legible', async ({ site, page }) => {
+test('a hundred workers are legible', { tag: '@gate' }, async ({ site, page }) => {
   await start(site, page, 'world=at-work&workers=100', 'worker100');
   await check(page, 'hundred');
 });
 
-test('an election is legible', async ({ site, page }) => {
+test('an election is legible', { tag: '@gate' }, async ({ site, page }) => {
   await site.ready();
   const leader = await site.leader();
   await check(page, 'etcd');
@@ -107,7 +107,7 @@ test('an election is legible', async ({ site, page }) => {
   await check(page, 'election');
 });
 
-test('pointing shows the partners, the diagram is saved, and a remote steps through the latest change', async ({ site, page }) => {
+test('pointing shows the partners, the diagram is saved, and a remote steps through the latest change', { tag: '@gate' }, async ({ site, page }) => {
   await site.ready('tour');
   await site.component('etcd controlplane').hover();
   await expect(page.locator('.part[data-lit] .label')).toHaveText(['kube-apiserver', 'etcd']);

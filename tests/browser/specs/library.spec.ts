@@ -23,7 +23,7 @@ async function written(page: Page, count = 1) {
   await page.keyboard.press('Escape');
 }
 
-test('two links leave your cluster, which you can rename, open, export, delete and import', async ({ site, page }) => {
+test('two links leave your cluster, which you can rename, open, export, delete and import', { tag: '@gate' }, async ({ site, page }) => {
   await site.ready();
   await site.outputOf('etcdctl put mine own');
   for (const value of ['one', 'two']) {
@@ -56,7 +56,7 @@ test('two links leave your cluster, which you can rename, open, export, delete a
   expect(await mine(site)).toEqual(['own']);
 });
 
-test('a second tab says so, and catches up when it takes over', async ({ site, page, context }) => {
+test('a second tab says so, and catches up when it takes over', { tag: '@gate' }, async ({ site, page, context }) => {
   await site.ready();
   await site.outputOf('etcdctl put mine first');
   await written(page);
@@ -80,7 +80,7 @@ test('a second tab says so, and catches up when it takes over', async ({ site, p
   await expect(elsewhere(page)).toBeVisible();
 });
 
-test('without locks, an idle tab replaces nothing, and two tabs that type keep a cluster each', async ({ site, page, context }) => {
+test('without locks, an idle tab replaces nothing, and two tabs that type keep a cluster each', { tag: '@gate' }, async ({ site, page, context }) => {
   await context.addInitScript(() => Reflect.deleteProperty(Navigator.prototype, 'locks'));
   await site.ready();
   await site.outputOf('etcdctl put mine first');
@@ -114,7 +114,7 @@ test('without locks, an idle tab replaces nothing, and two tabs that type keep a
   await listed(page, 2);
 });
 
-test('a full storage is reported with the download, until a write succeeds', async ({ site, page }) => {
+test('a full storage is reported with the download, until a write succeeds', { tag: '@gate' }, async ({ site, page }) => {
   await site.ready();
   await page.evaluate(() => {
     const { put } = IDBObjectStore.prototype;
@@ -137,7 +137,7 @@ test('a full storage is reported with the download, until a write succeeds', asy
   await listed(page, 2);
 });
 
-test('without a database, a hidden page leaves its work, and one that cannot asks and exports it', async ({ site, page }) => {
+test('without a database, a hidden page leaves its work, and one that cannot asks and exports it', { tag: '@gate' }, async ({ site, page }) => {
   await page.addInitScript(() => Reflect.deleteProperty(window, 'indexedDB'));
   await site.ready();
   await site.outputOf('etcdctl put mine left');
@@ -167,7 +167,7 @@ test('without a database, a hidden page leaves its work, and one that cannot ask
   expect(atob(session)).toContain('put mine refused');
 });
 
-test('a tab that dies between the two halves of a write leaves the session before it', async ({ site, page, context }) => {
+test('a tab that dies between the two halves of a write leaves the session before it', { tag: '@gate' }, async ({ site, page, context }) => {
   await site.ready();
   await site.outputOf('etcdctl put mine whole');
   await written(page);
@@ -191,7 +191,7 @@ test('a tab that dies between the two halves of a write leaves the session befor
   expect(await mine(next)).toEqual(['whole']);
 });
 
-test('what earlier releases have stored moves in whole', async ({ site, page }) => {
+test('what earlier releases have stored moves in whole', { tag: '@gate' }, async ({ site, page }) => {
   await page.goto('robots.txt');
   const old = {
     'kubarium.session': sessionFile(WORLDS.etcd, putting('own'), 6_000_000),
@@ -212,7 +212,7 @@ const RELEASED: { values: object; rows: { id: string; entry: string; session: st
   readFileSync(new URL('../support/stored-08b8b677.json', import.meta.url), 'utf8'),
 );
 
-test('the first version of the database moves in whole', async ({ site, page }) => {
+test('the first version of the database moves in whole', { tag: '@gate' }, async ({ site, page }) => {
   await page.goto('robots.txt');
   await page.evaluate(async ({ values, rows }) => {
     Object.assign(localStorage, values);
@@ -238,7 +238,7 @@ test('the first version of the database moves in whole', async ({ site, page }) 
   await expect(site.log).toContainText(/put mine own[^]*later/);
 });
 
-test('any button opens any of the files, and says what it has added', async ({ site, page }) => {
+test('any button opens any of the files, and says what it has added', { tag: '@gate' }, async ({ site, page }) => {
   await site.open();
   await choose(page, 'Clusters', 'Share');
   await page.getByLabel('Open a file').setInputFiles(file(RELEASED.backup));
@@ -258,7 +258,7 @@ test('any button opens any of the files, and says what it has added', async ({ s
   await expect(site.log).toContainText('put mine own');
 });
 
-test('a long list shows your own clusters, folds the others, and deletes several at once', async ({ site, page }) => {
+test('a long list shows your own clusters, folds the others, and deletes several at once', { tag: '@gate' }, async ({ site, page }) => {
   await site.open('labs');
   await choose(page, 'Clusters', 'Your clusters');
   const links = ['a', 'b', 'c'].map((value) => sessionFile(WORLDS.etcd, putting(value), 6_000_000));
@@ -283,7 +283,7 @@ test('a long list shows your own clusters, folds the others, and deletes several
   await expect(dialog(page).getByRole('listitem')).toHaveText([/put mine b/, /First steps/]);
 });
 
-test('two tabs of the editor for labs keep a draft each', async ({ page, context, site: _ }) => {
+test('two tabs of the editor for labs keep a draft each', { tag: '@gate' }, async ({ page, context, site: _ }) => {
   const editor = (tab: Page) => tab.getByRole('textbox', { name: 'The lab in Markdown' });
   await page.goto('robots.txt');
   await page.evaluate(() => localStorage.setItem('kubarium.draft', 'old'));
@@ -308,7 +308,7 @@ test('two tabs of the editor for labs keep a draft each', async ({ page, context
   await expect(editor(page)).toHaveValue('much work');
 });
 
-test('each task of an exam of 0d361efc keeps its cluster, also the one that was open', async ({ site, page }) => {
+test('each task of an exam of 0d361efc keeps its cluster, also the one that was open', { tag: '@gate' }, async ({ site, page }) => {
   await page.goto('robots.txt');
   const exam = `kubarium-exam 1\nCKA ${Date.now() + 600_000}\nfirst-steps 0 0 0\nranges 0 0 0\n`;
   const old = { 'kubarium.exam': exam, 'kubarium.session.lab': RELEASED.rows.find(({ id }) => id === 'lab/first-steps')?.session };
@@ -325,7 +325,7 @@ test('each task of an exam of 0d361efc keeps its cluster, also the one that was 
   expect(await mine(site)).toEqual(['lab']);
 });
 
-test('a link that takes too long is canceled, and is never stored', async ({ site, page }) => {
+test('a link that takes too long is canceled, and is never stored', { tag: '@gate' }, async ({ site, page }) => {
   await site.ready();
   await site.outputOf('etcdctl put mine own');
   for (const leave of [() => button(page, 'Cancel').click(), () => page.goto(ETCD)]) {
@@ -337,7 +337,7 @@ test('a link that takes too long is canceled, and is never stored', async ({ sit
   await listed(page, 1);
 });
 
-test('a page that is frozen for the Back button gives up its transaction, and loses no work', async ({ site, page }) => {
+test('a page that is frozen for the Back button gives up its transaction, and loses no work', { tag: '@gate' }, async ({ site, page }) => {
   await site.ready();
 
   // Chromium does not freeze such a page, so the test sends Safari's events, in the middle of the next write.

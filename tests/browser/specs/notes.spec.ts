@@ -29,7 +29,7 @@ test('what a block creates stays until it is cleaned up, and its commands can be
   await expect(site.log).toContainText(/rm ~\/quick.yaml.*rm ~\/quick.yaml/s);
 });
 
-test('the anchor of a renamed heading leads to its section', async ({ site, page }) => {
+test('the anchor of a renamed heading leads to its section', { tag: '@gate' }, async ({ site, page }) => {
   await site.ready('notes/probes#dead-is-restarted');
   await expect(page.getByRole('heading', { name: /^Liveness/ })).toBeInViewport();
   await page.evaluate(() => {

@@ -1,6 +1,7 @@
 // The npm package in an otherwise empty project: its command, and its elements in other people's pages.
 import { Site } from '../support/site';
-import { expect, test, type FrameLocator, type Page } from '@playwright/test';
+import { expect, type FrameLocator, type Page } from '@playwright/test';
+import { seededTest as test } from '../support/site';
 import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';

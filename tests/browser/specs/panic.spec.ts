@@ -3,7 +3,7 @@ import { button, choose, expect, test, violations } from '../support/site';
 
 test.use({ expectedComplaints: [/panicked|unreachable|RuntimeError/] });
 
-test('a panic of the page offers a report and a reload, which loses nothing', async ({ site, page }) => {
+test('a panic of the page offers a report and a reload, which loses nothing', { tag: '@gate' }, async ({ site, page }) => {
   await site.ready();
   await site.outputOf('etcdctl put before panic');
   // Leptos expects that it can create any element.

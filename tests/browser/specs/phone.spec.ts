@@ -15,7 +15,7 @@ test('every page fits the screen, and its tabs a thumb', async ({ site, page }) 
   }
 });
 
-test('reading, watching and typing are a tap apart', async ({ site, page }) => {
+test('reading, watching and typing are a tap apart', { tag: '@gate' }, async ({ site, page }) => {
   await site.open();
   await page.getByRole('tab', { name: 'Console' }).tap();
   await site.answers();

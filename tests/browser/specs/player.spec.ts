@@ -26,7 +26,7 @@ function textsBelow(root: Locator, pixels: number): Promise<string[]> {
   }, pixels);
 }
 
-test('a story waits for you, goes back, leaves the console working, and is saved under its step', async ({ site, page }) => {
+test('a story waits for you, goes back, leaves the console working, and is saved under its step', { tag: '@gate' }, async ({ site, page }) => {
   await site.ready('./');
   await page.getByRole('button', { name: /^Pull a node's plug/ }).click();
   const story = player(page, "Pull a node's plug");
@@ -53,7 +53,7 @@ test('a story waits for you, goes back, leaves the console working, and is saved
   await expect(notReady).toBeHidden();
 });
 
-test('a link presents a step of a story in large text, and a remote goes on from there', async ({ site, page }) => {
+test('a link presents a step of a story in large text, and a remote goes on from there', { tag: '@gate' }, async ({ site, page }) => {
   await page.setViewportSize({ width: 1280, height: 720 });
   await site.open('./?story=pod&step=2&present');
   const story = player(page, 'Kill a pod');
@@ -75,7 +75,7 @@ test('a link presents a step of a story in large text, and a remote goes on from
   await expect(story).toContainText('picks a node');
 });
 
-test('a link restores the layout, the inside, its step and the pause', async ({ site, page, browser }) => {
+test('a link restores the layout, the inside, its step and the pause', { tag: '@gate' }, async ({ site, page, browser }) => {
   await site.ready('./');
   await page.getByRole('link', { name: /^Teach/ }).click();
   await expect(page.getByRole('group', { name: 'Stories' }).getByRole('button', { name: 'Kill a pod' })).toBeVisible();
@@ -101,7 +101,7 @@ test('a link restores the layout, the inside, its step and the pause', async ({ 
   await room.close();
 });
 
-test('Follow leaves the console its room, keeps the path on the map, and ends with your next command', async ({ site, page }) => {
+test('Follow leaves the console its room, keeps the path on the map, and ends with your next command', { tag: '@gate' }, async ({ site, page }) => {
   await page.setViewportSize({ width: 1366, height: 650 });
   await site.open('tour');
   await expect(site.input).toBeEditable();

@@ -21,7 +21,7 @@ test('minikube service shows the page of a Service, and q closes it', async ({ s
   await expect(preview).toBeHidden();
 });
 
-test('a page keeps its styles, but runs nothing and loads nothing', async ({ site, page }) => {
+test('a page keeps its styles, but runs nothing and loads nothing', { tag: '@gate' }, async ({ site, page }) => {
   await site.ready('console');
   const requests: string[] = [];
   page.on('requestfinished', (request) => requests.push(request.url()));

@@ -1,7 +1,7 @@
 // Typed text goes to the prompt, regardless of which part of the console had the focus.
 import { button, expect, test } from '../support/site';
 
-test('typing leads to the prompt from the output, and Ctrl-K there is the shell\'s', async ({ site, page }) => {
+test('typing leads to the prompt from the output, and Ctrl-K there is the shell\'s', { tag: '@gate' }, async ({ site, page }) => {
   await site.ready();
   await site.log.click();
   await expect(site.input).toBeFocused();

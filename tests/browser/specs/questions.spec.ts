@@ -7,7 +7,7 @@ const part = (page: Page, name: string) => picture(page).getByRole('button', { n
 const status = (page: Page) => page.locator('.question-status');
 const SLOW = { timeout: 60_000 };
 
-test('a diagram is built by keyboard, and a wrong arrow is explained by the real calls', async ({ page }) => {
+test('a diagram is built by keyboard, and a wrong arrow is explained by the real calls', { tag: '@gate' }, async ({ page }) => {
   await page.goto('questions');
   await page.getByRole('link', { name: 'Build a small cluster' }).press('Enter');
 

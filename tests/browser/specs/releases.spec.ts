@@ -9,7 +9,7 @@ const FOLDER = fileURLToPath(new URL('../../../crates/cluster/world/testdata/ses
 const NAMES = ['batch', 'five-members', 'highly-available', 'join', 'by-hand', 'two-terminals', '0d361ef-work'].map((name) => `${name}.json`);
 
 for (const name of NAMES) {
-  test(`a link of an earlier release opens: ${name}`, async ({ site, page }) => {
+  test(`a link of an earlier release opens: ${name}`, { tag: '@gate' }, async ({ site, page }) => {
     const { fragment, see, seen } = JSON.parse(readFileSync(join(FOLDER, name), 'utf8'));
     await site.open(fragment);
     await expect(page.getByRole('status', { name: 'About your cluster' })).toContainText('Another cluster was opened');
@@ -20,7 +20,7 @@ for (const name of NAMES) {
   });
 }
 
-test('a link of a later format, and one cut short, leave the session alone and can be kept', async ({ site, page }) => {
+test('a link of a later format, and one cut short, leave the session alone and can be kept', { tag: '@gate' }, async ({ site, page }) => {
   await site.ready();
   await site.outputOf('etcdctl put mine kept');
   const { fragment } = JSON.parse(readFileSync(join(FOLDER, 'leases.json'), 'utf8'));

@@ -4,7 +4,7 @@ import type { Page } from '@playwright/test';
 
 const track = (page: Page) => page.getByRole('slider', { name: 'Moment' });
 
-test('the cluster goes back by keys alone, stands still, and takes another turn', async ({ site, page }) => {
+test('the cluster goes back by keys alone, stands still, and takes another turn', { tag: '@gate' }, async ({ site, page }) => {
   await site.ready();
   await site.outputOf('etcdctl put color red');
   await site.run('etcdctl put color blue');

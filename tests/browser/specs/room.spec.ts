@@ -31,7 +31,7 @@ async function checkRoom(site: Site, page: Page) {
   await expect.poll(() => box(page, '#pane-console')).toEqual(before);
 }
 
-test('beside a note, the console has 14 lines and an editor 24', async ({ site, page }) => {
+test('beside a note, the console has 14 lines and an editor 24', { tag: '@gate' }, async ({ site, page }) => {
   await site.ready('notes/kubectl');
   await checkRoom(site, page);
 

@@ -29,7 +29,7 @@ async function show(scene: Locator) {
   await expect(scene).toHaveAttribute('data-has-picture', '', SLOW);
 }
 
-test('a leader without links loses its write, and the scene runs only in view', async ({ site, page }) => {
+test('a leader without links loses its write, and the scene runs only in view', { tag: '@gate' }, async ({ site, page }) => {
   await site.ready('notes/quorum-and-raft');
   const scene = page.locator('#scene-raft');
   expect(worlds(page)).toHaveLength(1);

@@ -1,7 +1,7 @@
 // The search finds text on all pages, and leads to the matching section.
 import { expect, test } from '../support/site';
 
-test('a word of the text leads to its passage, other names and slips do as well', async ({ page }) => {
+test('a word of the text leads to its passage, other names and slips do as well', { tag: '@gate' }, async ({ page }) => {
   await page.goto('notes/quorum-and-raft');
   await page.getByRole('button', { name: /^Search/ }).click();
   const dialog = page.getByRole('dialog', { name: 'Search the site' });

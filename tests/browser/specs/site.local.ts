@@ -1,7 +1,7 @@
 // The local site, which `cargo xtask serve` and Trunk build. Its modules are not cut, and its pages follow the build.
 import { expect, test, violations } from '../support/site';
 
-test('the cluster answers, and a lazy view opens', async ({ site, page }) => {
+test('the cluster answers, and a lazy view opens', { tag: '@gate' }, async ({ site, page }) => {
   await site.ready('tour');
   expect(await site.outputOf('kubectl get nodes --no-headers | grep -c " Ready "')).toEqual(['3']);
 
@@ -9,7 +9,7 @@ test('the cluster answers, and a lazy view opens', async ({ site, page }) => {
   await expect(page.getByRole('button', { name: 'New file' })).toBeVisible();
 });
 
-test('a page shows the progress and the mistakes of a build, and reloads after it', async ({ page, request, site: _ }) => {
+test('a page shows the progress and the mistakes of a build, and reloads after it', { tag: '@gate' }, async ({ page, request, site: _ }) => {
   const finished = await (await request.get('live-reload.json')).json();
   let status = { ...finished, progress: { step: 'compiling', done: 3, total: 12, crates: 'leptos' } };
   await page.route('**/live-reload.json', (route) => route.fulfill({ json: status }));

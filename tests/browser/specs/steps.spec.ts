@@ -44,7 +44,7 @@ The subcommand writes.
 \`\`\`
 `;
 
-test('a closing task has help in stages, and is done alone with other values', async ({ site, page }) => {
+test('a closing task has help in stages, and is done alone with other values', { tag: '@gate' }, async ({ site, page }) => {
   await page.goto(`embed.htm?page=labs/foreign#lab=${Buffer.from(TASK).toString('base64url')}`);
   const task = page.locator('#step-on-your-own');
   await expect(task).toContainText('There is no fig yet.', { timeout: 60_000 });
@@ -102,7 +102,7 @@ test('an author’s step ticks itself, and its prediction is only judged after a
   await expect(get.locator('.verdict')).toContainText('That takes <b>an option</b>.', { timeout: 60_000 });
 });
 
-test('a note skips to a step, and lands there after a reload', async ({ site, page }) => {
+test('a note skips to a step, and lands there after a reload', { tag: '@gate' }, async ({ site, page }) => {
   await site.ready('notes/pods');
   const third = page.locator('.note-step').nth(2);
   await third.getByRole('button', { name: 'Skip to here' }).click();

@@ -1,7 +1,7 @@
 // A learner's first steps: read, elect, write, follow, kill, write again.
 import { ALL_ENDPOINTS, clock, expect, MEMBERS, setSpeed, test } from '../support/site';
 
-test('a write survives the death of the leader', async ({ site, page }) => {
+test('a write survives the death of the leader', { tag: '@gate' }, async ({ site, page }) => {
   await site.ready();
   await expect(page.getByRole('navigation', { name: 'Notes' })).toBeVisible();
   const first = await site.leader();
@@ -20,7 +20,7 @@ test('a write survives the death of the leader', async ({ site, page }) => {
   expect(await site.outputOf('etcdctl get greeting', 45_000)).toEqual(['greeting', 'Still here']);
 });
 
-test('a command is followed as a waterfall, code of a note runs, and every component explains itself', async ({ site, page }) => {
+test('a command is followed as a waterfall, code of a note runs, and every component explains itself', { tag: '@gate' }, async ({ site, page }) => {
   await site.ready();
   await site.leader();
   await site.outputOf('etcdctl put greeting "Hello, etcd"');
@@ -53,7 +53,7 @@ test('a command is followed as a waterfall, code of a note runs, and every compo
   }
 });
 
-test('each member can be paused, cut off and brought back', async ({ site }) => {
+test('each member can be paused, cut off and brought back', { tag: '@gate' }, async ({ site }) => {
   await site.ready();
   const leader = await site.leader();
   const follower = MEMBERS.find((name) => name !== leader) ?? '';
@@ -67,7 +67,7 @@ test('each member can be paused, cut off and brought back', async ({ site }) => 
   await expect.poll(() => site.saysOf(leader), { timeout: 30_000 }).toContain('follower');
 });
 
-test('two members of three gone means no writes, and nothing is lost', async ({ site }) => {
+test('two members of three gone means no writes, and nothing is lost', { tag: '@gate' }, async ({ site }) => {
   await site.ready();
   const leader = await site.leader();
   expect(await site.outputOf('etcdctl put kept yes')).toEqual(['OK']);
@@ -82,7 +82,7 @@ test('two members of three gone means no writes, and nothing is lost', async ({ 
   expect(['yes', 'no']).toContain(value);
 });
 
-test('time can be paused, stepped and played', async ({ site, page }) => {
+test('time can be paused, stepped and played', { tag: '@gate' }, async ({ site, page }) => {
   await site.ready();
   await site.leader();
   await page.getByRole('button', { name: 'Pause time' }).click();

@@ -1,7 +1,7 @@
 // The picture shows what a step is about. crates/shared/lesson/tests/spotlight.rs and picture::{camera, subject} have the rules.
 import { readFileSync } from 'node:fs';
 import type { Locator, Page } from '@playwright/test';
-import { isSampled } from '../support/sample';
+import { isSampled } from '../support/sample.mjs';
 import { button, expect, test, violations } from '../support/site';
 
 const LAPTOP = { width: 1366, height: 650 };
@@ -100,7 +100,7 @@ for (const [number, slug] of NOTES.entries()) {
 test.describe('on a laptop', () => {
   test.use({ viewport: LAPTOP });
 
-  test('obeying a step closes an inside and moves no pane, and the whole cluster is one press away', async ({ site, page }) => {
+  test('obeying a step closes an inside and moves no pane, and the whole cluster is one press away', { tag: '@gate' }, async ({ site, page }) => {
     await site.open('notes/taking-it-apart');
     await expect(site.input).toBeEditable({ timeout: 120_000 });
     const atRest = await page.locator('#pane-console').boundingBox();

@@ -4,7 +4,7 @@ import { button, door, excess, expect, test, violations } from '../support/site'
 
 const DAY = 24 * 60 * 60 * 1000;
 
-test('a track continues where you were, and a wrong answer comes back', async ({ site, page }) => {
+test('a track continues where you were, and a wrong answer comes back', { tag: '@gate' }, async ({ site, page }) => {
   // The progress of a release without tracks counts.
   await page.addInitScript(() => localStorage.setItem('kubarium.progress', 'kubarium-progress 1\nsolved first-steps\n'));
   await site.ready();
@@ -41,7 +41,7 @@ test('a track continues where you were, and a wrong answer comes back', async ({
   await expect(page.getByRole('link', { name: /^Continue/ })).toContainText('key-value store');
 });
 
-test('Learn begins with the essay, and its parts light up with what you have done', async ({ site, page }) => {
+test('Learn begins with the essay, and its parts light up with what you have done', { tag: '@gate' }, async ({ site, page }) => {
   await site.open('learn');
   const parts = page.getByRole('group', { name: 'What you know of each component' });
   await expect(parts.getByRole('link', { name: /not yet$/ })).toHaveCount(8);

@@ -3,7 +3,7 @@ import { button, excess, expect, hold, test, violations } from '../support/site'
 
 test.use({ viewport: { width: 390, height: 664 }, hasTouch: true, isMobile: true });
 
-test('a trial survives a reload on a phone, and its result leads to the first note to repeat', async ({ site, page }) => {
+test('a trial survives a reload on a phone, and its result leads to the first note to repeat', { tag: '@gate' }, async ({ site, page }) => {
   test.slow();
   await page.goto('trials/etcd');
   await button(page, 'Start the trial').tap();

@@ -1,9 +1,9 @@
 // Deploys two release builds in turn. It is not part of the check: see "Deployments" in docs/internals/site.md.
-import { test as base, expect, type Page } from '@playwright/test';
+import { expect, type Page } from '@playwright/test';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { PagesHost } from '../support/pages-host';
-import { Site, button } from '../support/site';
+import { Site, button, seededTest } from '../support/site';
 
 type Build = 'OLD' | 'NEW';
 
@@ -20,7 +20,7 @@ function folder(build: Build): string {
 const read = (build: Build, file: string) => readFileSync(join(folder(build), file), 'utf8');
 const workerScript = (build: Build) => /worker-\w+\/start-worker\.js/.exec(read(build, 'index.html'))![0];
 
-const test = base.extend<{ host: PagesHost; site: Site }>({
+const test = seededTest.extend<{ host: PagesHost; site: Site }>({
   host: async ({ browserName: _ }, use) => {
     expect(workerScript('OLD'), 'the builds differ').not.toBe(workerScript('NEW'));
     const host = new PagesHost(folder('OLD'));

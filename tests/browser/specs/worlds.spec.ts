@@ -11,7 +11,7 @@ async function begin(site: Site, page: Page, world: RegExp) {
   await site.answers();
 }
 
-test('another cluster is begun by keys alone, and the old one can be downloaded', async ({ site, page }) => {
+test('another cluster is begun by keys alone, and the old one can be downloaded', { tag: '@gate' }, async ({ site, page }) => {
   await site.ready();
   await site.outputOf('etcdctl put mine yes');
   await door(page, 'Playground').focus();
@@ -43,7 +43,7 @@ test('another cluster is begun by keys alone, and the old one can be downloaded'
   expect((await download).suggestedFilename()).toBe('kubarium-session.txt');
 });
 
-test('on a bare machine a downloaded etcd brings the first member', async ({ site, page }) => {
+test('on a bare machine a downloaded etcd brings the first member', { tag: '@gate' }, async ({ site, page }) => {
   await site.ready();
   await begin(site, page, /^A bare machine/);
   await expect(nobody(page)).toBeVisible();
@@ -70,7 +70,7 @@ test('on a bare machine a downloaded etcd brings the first member', async ({ sit
   expect(await site.outputOf('etcdctl get greeting --print-value-only')).toEqual(['hello']);
 });
 
-test('on a control plane etcd is a static pod that asks for its certificates', async ({ site, page }) => {
+test('on a control plane etcd is a static pod that asks for its certificates', { tag: '@gate' }, async ({ site, page }) => {
   const tls =
     '--cacert=/etc/kubernetes/pki/etcd/ca.crt --cert=/etc/kubernetes/pki/etcd/server.crt --key=/etc/kubernetes/pki/etcd/server.key';
   await site.ready();
@@ -97,7 +97,7 @@ test('on a control plane etcd is a static pod that asks for its certificates', a
   await expect.poll(() => site.saysOf('etcd controlplane'), { timeout: 30_000 }).toContain('stopped');
 });
 
-test('an untouched world of another kind is there after a reload, without violations', async ({ site, page }) => {
+test('an untouched world of another kind is there after a reload, without violations', { tag: '@gate' }, async ({ site, page }) => {
   await site.ready();
   await newCluster(page, /^A bare machine/);
   await expect(nobody(page)).toBeVisible();

@@ -1,11 +1,20 @@
 // The site as users see it: by roles and names only, which are the contract between the page and these tests.
 import AxeBuilder from '@axe-core/playwright';
-import { test as base, expect, type Locator, type Page } from '@playwright/test';
+import { test as base, expect, type Locator, type Page, type TestInfo } from '@playwright/test';
+import { SEED, seedRandom } from './sample.mjs';
 
 /** A page about etcd without steps, so it shows your own cluster. If it is opened first, that has three members. */
 export const ETCD = 'notes/etcd-playground';
 export const MEMBERS = ['etcd-0', 'etcd-1', 'etcd-2'];
 export const ALL_ENDPOINTS = '--endpoints=127.0.0.1:2379,127.0.0.1:22379,127.0.0.1:32379';
+
+let marks = 0;
+
+/** A word that the current test has not typed yet. */
+export function newMark(): string {
+  marks += 1;
+  return `mark${String(marks).padStart(4, '0')}`;
+}
 
 export class Site {
   readonly input: Locator;
@@ -37,7 +46,7 @@ export class Site {
   }
 
   /** Waits until the console runs a command. The quotes distinguish the command from its output. */
-  async answers(mark = `ready-${Math.random().toString(36).slice(2, 8)}`) {
+  async answers(mark = `ready-${newMark()}`) {
     await expect(this.input).toBeEditable({ timeout: 120_000 });
     await this.run(`echo ${mark.slice(0, 3)}''${mark.slice(3)}`);
     await expect(this.log).toContainText(mark);
@@ -51,7 +60,7 @@ export class Site {
 
   /** Runs a command and returns the lines of its output. */
   async outputOf(command: string, timeout = 30_000): Promise<string[]> {
-    const mark = Math.random().toString(36).slice(2, 10);
+    const mark = newMark();
     await this.run(`echo b''${mark}; ${command}; echo e''${mark}`);
     await expect(this.log).toContainText(`e${mark}`, { timeout });
     const lines = (await this.log.innerText()).split('\n').map((line) => line.trimEnd());
@@ -230,6 +239,33 @@ function escaped(text: string): string {
   return text.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
 }
 
+/** Keeps the cluster of a failed test for `kubarium replay`, or the browser's storage if the page offers no file. */
+async function keepSession(page: Page, info: TestInfo) {
+  page.setDefaultTimeout(5_000);
+  try {
+    await page.setViewportSize({ width: 1280, height: 800 });
+    await page.keyboard.press('Escape');
+    await choose(page, 'Clusters', 'Share');
+    const [download] = await Promise.all([page.waitForEvent('download'), button(page, 'Download it as a file').click()]);
+    await download.saveAs(info.outputPath('session.txt'));
+  } catch {
+    await page.context().storageState({ indexedDB: true, path: info.outputPath('storage.json') });
+  }
+}
+
+/** The base of all tests: the same seed gives the same clusters. */
+export const seededTest = base.extend({
+  context: async ({ context }, use) => {
+    marks = 0;
+    await context.addInitScript(seedRandom, SEED);
+    await use(context);
+  },
+  page: async ({ page }, use, info) => {
+    await use(page);
+    if (info.status !== info.expectedStatus) await keepSession(page, info);
+  },
+});
+
 interface Fixtures {
   site: Site;
   /** Patterns for errors that the test expects from the page. All others make the test fail. */
@@ -237,7 +273,7 @@ interface Fixtures {
 }
 
 /** A test fails on uncaught errors, errors in the browser's console (also policy violations) and foreign requests. */
-export const test = base.extend<Fixtures>({
+export const test = seededTest.extend<Fixtures>({
   expectedComplaints: [[], { option: true }],
   site: async ({ page, baseURL, expectedComplaints }, use) => {
     const complaints: string[] = [];

@@ -1,8 +1,8 @@
-//! The seeds and samples of the tests. The commit selects them, so every commit tries other cases, and a failure repeats.
+//! The seeds and samples of the tests. They are fixed, so the same code gives the same result.
 //!
 //! | variable | effect |
 //! | --- | --- |
-//! | `KUBARIUM_SEED=N` | takes the place of the commit |
+//! | `KUBARIUM_SEED=N` | explores other samples and seeds |
 //! | `KUBARIUM_ALL=1` | takes everything instead of a sample, and ten times as many seeds |
 //! | `KUBARIUM_SEEDS=0..2000` | gives exactly these seeds to the tests that play several |
 //!
@@ -13,10 +13,11 @@
 
 use std::env;
 use std::ops::Range;
-use std::process::Command;
 use std::sync::LazyLock;
 
-/// The variable that takes the place of the commit.
+/// The seed of every run that does not ask for another one.
+pub const FIXED_SEED: u32 = 1;
+/// The variable that asks for another seed.
 pub const SEED: &str = "KUBARIUM_SEED";
 /// The variable that asks for everything instead of samples.
 pub const ALL: &str = "KUBARIUM_ALL";
@@ -27,20 +28,8 @@ const MORE_SEEDS: u64 = 10;
 
 static CHOSEN_SEED: LazyLock<u32> = LazyLock::new(|| match env::var(SEED) {
     Ok(text) => text.parse().unwrap_or_else(|_| panic!("{SEED} must be a number up to {}, not {text:?}", u32::MAX)),
-    Err(_) => seed_of_commit(),
+    Err(_) => FIXED_SEED,
 });
-
-/// The first digits of the current commit, or 1 outside a git repository. It is read when the tests run, so that a
-/// commit compiles nothing again.
-pub fn seed_of_commit() -> u32 {
-    let output = Command::new("git").args(["rev-parse", "HEAD"]).output();
-    let commit = output.map(|output| String::from_utf8_lossy(&output.stdout).into_owned()).unwrap_or_default();
-    seed_of(&commit)
-}
-
-fn seed_of(commit: &str) -> u32 {
-    commit.get(..5).and_then(|digits| u32::from_str_radix(digits, 16).ok()).unwrap_or(1)
-}
 
 /// Whether the tests should take everything instead of samples.
 pub fn is_all() -> bool {
@@ -101,14 +90,6 @@ pub fn is_sampled(position: usize, step: usize, seed: u64) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn the_seed_is_the_start_of_the_commit_or_else_one() {
-        assert_eq!(seed_of("8d5d3ab6c0ffee\n"), 0x8d5d3);
-        assert_eq!(seed_of(""), 1);
-        // Git answers this in a repository without commits.
-        assert_eq!(seed_of("HEAD\n"), 1);
-    }
 
     #[test]
     fn a_range_of_seeds_must_contain_one() {
