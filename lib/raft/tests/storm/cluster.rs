@@ -2,9 +2,10 @@
 
 use std::collections::BTreeMap;
 
+use raft::quorum::VoteResult;
 use raft::{
     ConfChangeSingle, ConfChangeTransition, ConfChangeType, ConfChangeV2, MemStorage, Message, MessageKind, Role,
-    SnapshotStatus, Status,
+    SnapshotStatus,
 };
 
 use crate::member::{Member, State};
@@ -126,19 +127,28 @@ impl Cluster {
         Ok(())
     }
 
-    /// Whether a voter asks for the vote of a member that has applied its own removal and has the longer log. That
-    /// member neither votes for it nor campaigns, so the group can stay without a leader. Upstream has the same limit,
-    /// because changes take effect when they are applied (etcd-io/raft: doc.go, "Implementation notes").
+    /// Whether no voter can get a majority, and one lacks only the votes of members that have applied their own removal
+    /// and have the longer log. Those neither vote for it nor campaign, so the group stays without a leader. Upstream
+    /// has the same limit, because changes take effect when they are applied (etcd-io/raft: doc.go, "Implementation
+    /// notes").
     pub fn waits_for_former_voter(&self) -> bool {
-        let statuses = self.members.iter().map(|member| member.node.status());
-        let (voters, others): (Vec<_>, Vec<_>) = statuses.partition(|it| it.membership.voters.contains(it.basic.id));
+        let mut is_waiting = false;
+        for candidate in self.members.iter().filter(|member| member.is_voter()) {
+            let is_willing = |member: &Member| member.last_entry() <= candidate.last_entry();
+            if self.has_majority(candidate, is_willing) {
+                return false;
+            }
 
-        let waits_for = |voter: &Status, former: &Status| {
-            voter.membership.voters.contains(former.basic.id)
-                && voter.basic.applied < former.basic.applied
-                && voter.basic.last_index < former.basic.last_index
-        };
-        voters.iter().any(|voter| others.iter().any(|former| waits_for(voter, former)))
+            let has_left = |member: &Member| !member.is_voter() && member.state.index > candidate.state.index;
+            is_waiting |= self.has_majority(candidate, |member| is_willing(member) || has_left(member));
+        }
+        is_waiting
+    }
+
+    /// Whether these votes win an election among the voters that the candidate knows.
+    fn has_majority(&self, candidate: &Member, grants: impl Fn(&Member) -> bool) -> bool {
+        let votes = (1..).zip(self.members.iter().map(grants)).collect();
+        candidate.node.status().membership.voters.vote_result(&votes) == VoteResult::Won
     }
 
     fn leader(&self) -> Option<usize> {

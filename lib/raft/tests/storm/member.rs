@@ -137,6 +137,18 @@ impl Member {
         self.node.storage().clone()
     }
 
+    /// Whether it is a voter in the configuration that it has applied.
+    pub fn is_voter(&self) -> bool {
+        let status = self.node.status();
+        status.membership.voters.contains(status.basic.id)
+    }
+
+    /// The term and the index of its last stored entry, by which voters compare logs.
+    pub fn last_entry(&self) -> (u64, u64) {
+        let disk = self.node.storage();
+        (disk.term(disk.last_index()).expect("the last entry has a term"), disk.last_index())
+    }
+
     /// Takes a snapshot and drops most of the log before it.
     pub fn compact(&mut self) {
         let state = self.state;

@@ -52,8 +52,7 @@ const PROCESSES: [&str; 5] = [
     "kube-scheduler",
 ];
 
-/// Returns how often the diagram could be checked.
-fn play(seed: u64) -> usize {
+fn play(seed: u64) {
     let mut random = Random::new(seed);
     let mut pick = |count: usize| random.below(count as u64) as usize;
     let mut session = Session::open(seed);
@@ -69,14 +68,14 @@ fn play(seed: u64) -> usize {
             session.check();
         }
     }
-    session.checks
+    assert!(session.checks >= ACTIONS, "the rules have rarely stood still: {} checks", session.checks);
 }
 
 #[test]
 fn the_diagram_is_true_after_random_commands_and_faults() {
-    // With some seeds, the rules keep changing, so only the sum says that the test looks at enough.
-    let checks: usize = sample::seeds(3).map(play).sum();
-    assert!(checks >= ACTIONS, "the rules have rarely stood still: {checks} checks");
+    for seed in sample::seeds(3) {
+        play(seed);
+    }
 }
 
 #[test]
