@@ -206,6 +206,16 @@ impl Router {
             Route::Front if route::asks_for_tour(&query(), &fragment) => Route::Tour,
             route => route,
         };
+
+        let moved = page::moved::new_address(&route, &fragment);
+        if let Some((route, fragment)) = &moved
+            && !self.embedded
+        {
+            let address = format!("{}{}#{fragment}", self.href(route), location.search().unwrap_or_default());
+            HistoryEntry::Current.write(address.trim_end_matches('#'));
+        }
+
+        let (route, fragment) = moved.unwrap_or((route, fragment));
         if self.route.with_untracked(|shown| *shown != route) {
             self.route.set(route);
         }

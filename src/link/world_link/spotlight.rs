@@ -10,6 +10,8 @@ pub enum Narrator {
     Text,
     /// A lab, with the values of its session.
     Lab,
+    /// The section of an overview that the reader is at.
+    Section,
     Step,
     /// A tip in the console, on request.
     Tip,
@@ -21,7 +23,7 @@ pub enum Narrator {
 #[derive(Clone, Copy)]
 pub struct SpotlightSignals {
     /// The subject of each narrator.
-    subjects: RwSignal<[Option<Spotlight>; 5]>,
+    subjects: RwSignal<[Option<Spotlight>; 6]>,
     /// Whose subject it is.
     pub narrator: Memo<Option<Narrator>>,
     /// Whether the reader has asked for the whole cluster. That lasts until the next subject.
@@ -34,11 +36,12 @@ pub struct SpotlightSignals {
 
 impl SpotlightSignals {
     pub(super) fn new() -> Self {
-        let subjects = RwSignal::<[Option<Spotlight>; 5]>::default();
+        let subjects = RwSignal::<[Option<Spotlight>; 6]>::default();
         let shows_all = RwSignal::new(false);
 
         let has_subject = move |narrator: &Narrator| subjects.read()[*narrator as usize].is_some();
-        let narrators = [Narrator::Player, Narrator::Tip, Narrator::Step, Narrator::Lab, Narrator::Text];
+        let narrators =
+            [Narrator::Player, Narrator::Tip, Narrator::Step, Narrator::Section, Narrator::Lab, Narrator::Text];
         let narrator = Memo::new(move |_| narrators.into_iter().find(has_subject));
         let chosen = Memo::new(move |_| subjects.get().into_iter().flatten().next_back().unwrap_or_default());
         let shown = Memo::new(move |_| if shows_all.get() { Spotlight::default() } else { chosen.get() });

@@ -28,7 +28,7 @@ use lesson::data::Island;
 use next_up::Footer;
 use page::today::is_returning;
 use quiz::QuizIslands;
-use reading::Reading;
+use reading::{Overview, Reading};
 use resume::ResumeCard;
 use today::Today;
 use tracks::TrackIslands;
@@ -59,6 +59,7 @@ fn lazy_learning(text: Text, runs: Vec<Run>) -> LazyView {
         view! {
             <QuizIslands text />
             <Reading text runs=runs.clone() />
+            {text.data().is_overview().then(|| view! { <Overview text /> })}
             {(!router.embedded).then(|| view! { <Progress text /> })}
         }
     }))

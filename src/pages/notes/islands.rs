@@ -19,8 +19,9 @@ pub struct LabIslands(pub fn(Text) -> AnyView);
 #[component]
 pub fn Islands(text: Text) -> impl IntoView {
     let runs = Run::all_in(text);
+    let label = if text.data().is_overview() { "Run" } else { "Run in console" };
     let run_buttons = runs.iter().enumerate().map(|(index, run)| {
-        view! { <RunButtons run=run.clone() is_first=index == 0 /> }
+        view! { <RunButtons run=run.clone() label is_first=index == 0 /> }
     });
     let has_data = |block: &Place| runs.iter().any(|run| run.place.element() == block.element());
     let plain_blocks = text.root().all("figure.run").into_iter().filter(|block| !has_data(block));

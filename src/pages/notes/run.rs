@@ -22,6 +22,7 @@ pub fn RunButtons(
     run: Run,
     /// The first block of a page offers its world without being pressed.
     is_first: bool,
+    label: &'static str,
 ) -> impl IntoView {
     let world = NoteFacet::from_context();
     let layout: Layout = expect_context();
@@ -75,7 +76,7 @@ pub fn RunButtons(
 
     view! {
         <Mount at=place>
-            <button type="button" class="run-button" node_ref=button on:click=press>"Run in console"</button>
+            <button type="button" class="run-button" node_ref=button on:click=press>{label}</button>
             <CopyButton block=place />
             <ExplainButton block=place />
             <Show when=move || advice.with(Option::is_some)>

@@ -7,7 +7,8 @@ import { button, expect, test, violations } from '../support/site';
 const LAPTOP = { width: 1366, height: 650 };
 const PHONE = { width: 390, height: 664 };
 const TRACK = readFileSync(new URL('../../../content/tracks/20-architecture.md', import.meta.url), 'utf8');
-const NOTES = [...TRACK.matchAll(/^- note:(\S+)/gm)].map(([, slug]) => slug);
+// The overview has no steps: see overview.spec.ts.
+const NOTES = [...TRACK.matchAll(/^- note:(\S+)/gm)].map(([, slug]) => slug).filter((slug) => slug !== 'cluster-architecture');
 /** How many steps of a note a sample does. */
 const SAMPLED_STEPS = 2;
 

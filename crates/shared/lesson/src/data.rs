@@ -89,6 +89,16 @@ pub enum Island {
     Footer,
     /// The question with the picture that has this name.
     Question(String),
+    /// A heading of an [overview](crate::overview).
+    Section(SectionData),
+}
+
+/// What ties a section of an overview to the picture.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SectionData {
+    pub spotlight: Spotlight,
+    /// See [`crate::overview::Section::parts`].
+    pub parts: Vec<String>,
 }
 
 /// Commands with a button that runs them.
@@ -169,6 +179,11 @@ impl PageData {
     pub(crate) fn to_block(&self) -> Html {
         let bytes = protocol::encode(self).expect("plain data can be encoded");
         [BLOCK_START, &percent_encoded(&bytes), BLOCK_END].concat()
+    }
+
+    /// Whether the page is an [overview](crate::overview).
+    pub fn is_overview(&self) -> bool {
+        self.islands.iter().any(|island| matches!(island, Island::Section(_)))
     }
 
     /// Its run blocks, in reading order.

@@ -6,7 +6,6 @@ use std::fmt;
 use std::fs;
 use std::path::Path;
 
-use crate::anchors;
 use crate::block::{Block, Reference, Run, Target};
 use crate::component::{Components, parse_components};
 use crate::drill::{Drills, parse_deck};
@@ -16,6 +15,7 @@ use crate::glossary::{Glossary, parse_glossary};
 use crate::incident::{self, Stock};
 use crate::index::Index;
 use crate::lab::{Lab, parse_lab};
+use crate::moved;
 use crate::note::{Note, parse_note};
 use crate::question::{Questions, parse_question};
 use crate::search::{self, Passage};
@@ -25,6 +25,8 @@ use crate::trial::file::{OWN_TASKS, Sources, own_task};
 use crate::trial::{self, Trial};
 
 const DRILL_CORE: &str = "drills/core.txt";
+/// The table of moved content, and its name in the folders of earlier releases.
+const MOVED: [&str; 2] = ["moved.txt", "anchors.txt"];
 
 /// All parsed files under `content/`. Pages have their path relative to it, with forward slashes.
 pub struct Content {
@@ -59,16 +61,18 @@ impl fmt::Display for Problem {
 }
 
 /// Reads and parses the folder: `notes/**/*.md`, `labs/**/*.md`, `tour.md`, `glossary.md`, `components.md`, and
-/// `anchors.txt`, `tracks/`, `trials/`, `drills/`, `questions/` and `exam/` if they exist.
+/// `moved.txt`, `tracks/`, `trials/`, `drills/`, `questions/` and `exam/` if they exist.
 ///
 /// # Errors
 /// All files that cannot be read or parsed.
 pub fn read(root: &Path) -> Result<Content, Vec<Problem>> {
     let mut problems = Vec::new();
     let mut notes = pages(root, "notes", parse_note, &mut problems);
-    // A note that cannot be parsed would also be reported as missing.
-    if problems.is_empty() && root.join("anchors.txt").exists() {
-        single(root, "anchors.txt", |text| anchors::add(text, &mut notes), &mut problems);
+    for table in MOVED {
+        // A note that cannot be parsed would also be reported as missing.
+        if problems.is_empty() && root.join(table).exists() {
+            single(root, table, |text| moved::check::apply(text, &mut notes), &mut problems);
+        }
     }
     let mut labs = pages(root, "labs", parse_lab, &mut problems);
     for (path, lab) in &mut labs {
@@ -223,6 +227,12 @@ impl Content {
             checker.references(path, Some(&note.slug), &note.references);
             checker.warnings(path, &note.warnings);
             checker.focus(path, 1, &note.focus);
+            for section in &note.sections {
+                checker.focus(path, 1, &section.focus);
+                for id in &section.parts {
+                    checker.references(path, None, &[Reference { line: 1, target: Target::Component(id.clone()) }]);
+                }
+            }
             note.steps().iter().for_each(|step| checker.focus(path, step.line, &step.drawn_focus(0)));
             note.scenes().iter().for_each(|scene| checker.focus(path, scene.line, &scene.focus));
         }

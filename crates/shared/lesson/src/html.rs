@@ -4,11 +4,12 @@
 use std::cell::RefCell;
 
 use crate::block::{Align, Block, Choice, Inline, Prediction, Quiz, Run, Target};
-use crate::data::{Answer, Html, ISLAND, Island, PageData, Question, QuizData, RunBlock, RunWorld};
+use crate::data::{Answer, Html, ISLAND, Island, PageData, Question, QuizData, RunBlock, RunWorld, SectionData};
 use crate::figure;
 use crate::glossary::Glossary;
 use crate::lab::Move;
 use crate::note::Note;
+use crate::overview::Section;
 use crate::step;
 
 /// The parts of the site's configuration that the renderer needs.
@@ -78,12 +79,20 @@ pub fn body(context: &Context<'_>, note: &Note) -> String {
     for block in &note.body {
         match block {
             Block::Heading { level, id, text } => {
-                write_heading(&mut out, *level, id, &(former(Some(id)) + &inlines(context, text)));
+                let section = note.sections.iter().find(|section| section.heading == *id);
+                let attributes = section.map(|section| section_attributes(context, section)).unwrap_or_default();
+                write_heading(&mut out, *level, id, &attributes, &(former(Some(id)) + &inlines(context, text)));
             }
             block => write_block(context, &mut out, block),
         }
     }
     out + "</div>"
+}
+
+/// The parts are in the markup too, for clicks on the poster before the site's code has loaded.
+fn section_attributes(context: &Context<'_>, section: &Section) -> String {
+    let data = SectionData { spotlight: section.spotlight(), parts: section.parts.clone() };
+    format!("{} data-parts=\"{}\"", context.island(Island::Section(data)), escape(&section.parts.join(" ")))
 }
 
 /// Renders the solution of a lab: the commands, and the buttons on the diagram.
@@ -136,7 +145,7 @@ pub fn href(base: &str, target: &Target) -> String {
 
 fn write_block(context: &Context<'_>, out: &mut String, block: &Block) {
     match block {
-        Block::Heading { level, id, text } => write_heading(out, *level, id, &inlines(context, text)),
+        Block::Heading { level, id, text } => write_heading(out, *level, id, "", &inlines(context, text)),
         Block::Paragraph(spans) => wrap(out, "p", |out| write_inlines(context, out, spans)),
         Block::List { start, items } => write_list(context, out, *start, items),
         Block::Table { align, head, rows } => write_table(context, out, align, head, rows),
@@ -190,9 +199,9 @@ fn write_block(context: &Context<'_>, out: &mut String, block: &Block) {
     }
 }
 
-fn write_heading(out: &mut String, level: u8, id: &str, html: &str) {
+fn write_heading(out: &mut String, level: u8, id: &str, attributes: &str, html: &str) {
     let level = level.clamp(1, 6);
-    out.push_str(&format!("<h{level} id=\"{}\">{html}</h{level}>\n", escape(id)));
+    out.push_str(&format!("<h{level} id=\"{}\"{attributes}>{html}</h{level}>\n", escape(id)));
 }
 
 /// Each line is an element, so that a long one can wrap with an indent.

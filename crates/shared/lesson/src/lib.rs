@@ -9,8 +9,6 @@
 
 #![forbid(unsafe_code)]
 
-#[cfg(not(target_family = "wasm"))]
-mod anchors;
 mod attempt;
 mod block;
 mod component;
@@ -34,8 +32,10 @@ mod lab;
 pub mod lab_list;
 pub mod lab_page;
 mod markdown;
+pub mod moved;
 mod note;
 pub mod output;
+pub mod overview;
 pub mod proof;
 pub mod question;
 pub mod releases;

@@ -6,11 +6,12 @@ use serde::{Deserialize, Serialize};
 use crate::block::{Block, Reference, Run};
 use crate::data::PageData;
 use crate::error::ParseError;
+use crate::overview::{self, Section};
 use crate::spotlight::{self, Spotlight, View, focus};
 use crate::step::{self, Step};
 use crate::{MAX_FILE_BYTES, front, markdown};
 
-const KEYS: [&str; 7] = ["title", "summary", "order", "section", "focus", "view", "since"];
+const KEYS: [&str; 8] = ["title", "summary", "order", "section", "focus", "view", "layout", "since"];
 
 /// One page of the course, parsed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -39,8 +40,12 @@ pub struct Note {
     pub references: Vec<Reference>,
     /// Mistakes for the author to fix that do not prevent the page from being read.
     pub warnings: Vec<ParseError>,
-    /// The ids that its headings had in earlier releases, from `anchors.txt`.
+    /// The ids that its headings had in earlier releases, from `moved.txt`.
     pub former_ids: Vec<FormerId>,
+    /// The notes that it has replaced, from the same table.
+    pub former_slugs: Vec<String>,
+    /// Only an [overview](crate::overview) has any.
+    pub sections: Vec<Section>,
 }
 
 /// An id that links from outside may still use.
@@ -52,6 +57,11 @@ pub struct FormerId {
 }
 
 impl Note {
+    /// Whether it is an [overview](crate::overview).
+    pub fn is_overview(&self) -> bool {
+        !self.sections.is_empty()
+    }
+
     /// The data of its page, without the islands.
     pub fn data(&self) -> PageData {
         PageData {
@@ -140,6 +150,7 @@ pub fn parse_note(path: &str, text: &str) -> Result<Note, ParseError> {
     let spotlight = Spotlight { view, ..Spotlight::about(focus::targets(&focus)) };
 
     let mut body = markdown::parse(body, first_line)?;
+    let sections = overview::take_sections(&front, &mut body.blocks)?;
     crate::scene::parse::place_in_note(slug, &mut body.blocks)?;
     let setup = step::parse::setup(slug, &front, &mut body.blocks)?;
     if let Some(setup) = &setup {
@@ -164,6 +175,8 @@ pub fn parse_note(path: &str, text: &str) -> Result<Note, ParseError> {
         references: body.references,
         warnings: body.warnings,
         former_ids: Vec::new(),
+        former_slugs: Vec::new(),
+        sections,
     })
 }
 

@@ -72,7 +72,9 @@ fn every_note_can_be_tried_and_asks_a_question() {
     check_notes("a run block, a step or a scene", |note| {
         note.runs().len() + note.steps().len() + note.scenes().len() > 0
     });
-    check_notes("a quiz", |note| note.body.iter().any(|b| matches!(b, Block::Quiz(_))));
+    check_notes("a quiz, unless it is an overview", |note| {
+        note.is_overview() != note.body.iter().any(|b| matches!(b, Block::Quiz(_)))
+    });
     check_notes("a focus", |note| !note.focus.is_empty());
     check_notes("the version it was checked against", |note| !note.since.is_empty());
 }
@@ -92,6 +94,20 @@ fn every_cluster_names_its_release_and_only_those_about_old_releases_are_old() {
     for (path, note) in content.notes.iter().filter(|(_, note)| !note.runs_and_proofs().is_empty()) {
         assert!(note.etcd_release.is_some(), "add `etcd: current` to {path}");
     }
+}
+
+#[test]
+fn the_overview_has_a_section_for_each_component_and_takes_a_quarter_of_an_hour_to_read() {
+    let content = content();
+    let (_, note) = content.notes.iter().find(|(_, note)| note.slug == "cluster-architecture").unwrap();
+    let parts: Vec<&str> = note.sections.iter().flat_map(|section| &section.parts).map(String::as_str).collect();
+
+    let drawn = "controlplane worker1 worker2 etcd kube-apiserver kube-scheduler kube-controller-manager kubelet \
+        container-runtime kube-proxy pods services coredns kubectl";
+    for id in drawn.split_whitespace() {
+        assert!(parts.contains(&id), "no section explains {id}");
+    }
+    assert!(lesson::plain_text(&note.body).split_whitespace().count() <= 15 * 150);
 }
 
 #[test]

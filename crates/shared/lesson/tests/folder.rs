@@ -59,20 +59,42 @@ fn warnings_and_parse_errors_are_reported_with_their_file() {
 }
 
 #[test]
-fn a_former_id_needs_a_heading_to_lead_to() {
+fn a_row_of_moved_content_leads_from_what_is_gone_to_what_exists() {
     for (line, expected) in [
         ("first#old here", None),
         ("first#old -", None),
-        ("first#old there", Some("the note `first` has no heading `there`")),
-        ("first#here here", Some("the note `first` already has the id `here`")),
-        ("third#old here", Some("there is no note `third`")),
-        ("first old here", Some("write `NOTE#OLD-ID NEW-ID`")),
+        ("third first\nthird#step-old second#-\nthird#here first#here", None),
+        ("first#old there", Some("the note `first` has no id `there`")),
+        ("first#step-old second#step-new", Some("the note `second` has no id `step-new`")),
+        ("first#here here", Some("the old address still exists")),
+        ("first second", Some("the old address still exists")),
+        ("first#old here\nfirst#old -", Some("the old address has another line too")),
+        ("third#old first#here", Some("there is no note `third`")),
+        ("fourth third\nthird first", Some("there is no note `third`")),
+        ("first old here", Some("write the old address, and the new one")),
     ] {
-        let root = content_with("anchors", "");
-        fs::write(root.join("anchors.txt"), format!("# A comment\n{line}\n")).unwrap();
-        let problem = folder::read(&root).err().map(|problems| problems[0].to_string());
-        fs::remove_dir_all(&root).unwrap();
-        assert_eq!(problem, expected.map(|what| format!("anchors.txt:2: {what}")));
+        for file in ["moved.txt", "anchors.txt"] {
+            let root = content_with("moved", "");
+            fs::write(root.join(file), format!("# A comment\n{line}\n")).unwrap();
+            let problem = folder::read(&root).err().map(|problems| problems[0].to_string());
+            fs::remove_dir_all(&root).unwrap();
+            assert_eq!(problem, expected.map(|what| format!("{file}:2: {what}")));
+        }
+    }
+}
+
+#[test]
+fn the_sections_of_an_overview_belong_to_headings() {
+    let parse = |body: &str| lesson::parse_note("a.md", &(NOTE.replace("focus", "layout: overview\nfocus") + body));
+    let note = parse("## Store\n```section\nparts: etcd, pods\n```\n").unwrap();
+    assert_eq!((note.body.len(), note.sections[0].heading.as_str(), note.sections[0].parts.len()), (1, "store", 2));
+
+    for (body, expected) in [
+        ("## Store\n", "needs a `section`"),
+        ("Words.\n```section\n```\n", "follow a heading"),
+        ("## Store\n```section\npart: etcd\n```\n", "in the section `store`: unknown"),
+    ] {
+        assert!(parse(body).unwrap_err().what.contains(expected), "{body}");
     }
 }
 

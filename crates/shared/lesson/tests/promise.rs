@@ -1,6 +1,8 @@
 //! Content written for the first release keeps working: addresses that courses link to, and pages in its format.
 
+use lesson::moved::{Moved, PREDICTION, QUIZ, Spot};
 use lesson::{folder, html, parse_lab, parse_note};
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 fn read(name: &str) -> String {
@@ -12,7 +14,8 @@ fn read(name: &str) -> String {
 fn every_address_of_the_first_release_leads_to_its_page() {
     let content = folder::read(&Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../content"));
     let content = content.unwrap_or_else(|problems| panic!("{} files cannot be read", problems.len()));
-    let notes = content.notes.iter().map(|(_, note)| format!("notes/{}", note.slug));
+    let slugs = content.notes.iter().flat_map(|(_, note)| note.former_slugs.iter().chain([&note.slug]));
+    let notes = slugs.map(|slug| format!("notes/{slug}"));
     let labs = content.labs.iter().map(|(_, lab)| format!("labs/{}", lab.slug));
     let pages: Vec<String> = notes.chain(labs).collect();
     let promised = read("addresses.txt");
@@ -32,23 +35,82 @@ fn pages_written_for_the_first_release_are_read_whole() {
     assert_eq!(lab.lab_setup.check(), Ok(()));
 }
 
-/// `anchors.txt` lists the ids of all headings that a release had.
+/// `released.txt` lists each note that a release had, with its IDs. `KUBARIUM_REWRITE=1` adds those of today.
 #[test]
-fn every_anchor_of_a_release_is_on_its_page_once() {
-    let content = folder::read(&Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../content"));
-    let content = content.unwrap_or_else(|problems| panic!("{problems:#?}"));
-    let context = html::Context::new("/", &content.glossary);
-    let page = |slug: &str| {
-        let (_, note) = content.notes.iter().find(|(_, note)| note.slug == slug).expect("the note exists");
-        html::body(&context, note)
-    };
-    let promised = read("anchors.txt");
-    let mut lost = Vec::new();
-    for (slug, ids) in promised.lines().filter_map(|line| line.split_once(": ")) {
-        let page = page(slug);
-        let is_lost = |id: &&str| page.matches(&format!(" id=\"{id}\"")).count() != 1;
-        lost.extend(ids.split(' ').filter(is_lost).map(|id| format!("{slug}#{id}")));
+fn everything_that_a_release_had_leads_somewhere() {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../content");
+    let content = folder::read(&root).unwrap_or_else(|problems| panic!("{problems:#?}"));
+    if std::env::var_os("KUBARIUM_REWRITE").is_some() {
+        add_to_released(&content);
     }
-    assert!(lost.is_empty(), "add these to content/anchors.txt: {lost:#?}");
-    assert!(page("probes").contains("<h2 id=\"three-kinds-of-probes\"><span id=\"three-questions\"></span>"));
+
+    let table = folder::read_text(&root.join("moved.txt")).unwrap();
+    let moved = Moved::parse(&table);
+    let find = |slug: &str| content.notes.iter().map(|(_, note)| note).find(|note| note.slug == slug);
+    let exists = |prefix: &str, Spot { note, id }: Spot<'_>| {
+        find(note).is_some_and(|note| id.is_empty() || note.ids().contains(&format!("{prefix}{id}")))
+    };
+    let context = html::Context::new("/", &content.glossary);
+
+    let released = read("released.txt");
+    let mut lost = Vec::new();
+    for (slug, ids) in released.lines().map(|line| line.split_once(':').unwrap()) {
+        let served = find(moved.note(slug)).unwrap_or_else(|| panic!("add {slug} to content/moved.txt"));
+        let page = html::body(&context, served);
+
+        for id in ids.split_whitespace() {
+            let new = moved.address(slug, id);
+            let has_row = table.contains(&format!("\n{slug}#{id} "));
+            let is_found = if let Some(quiz) = id.strip_prefix(QUIZ) {
+                has_row || exists(QUIZ, moved.quiz(slug, quiz))
+            } else if let Some(step) = id.strip_prefix(PREDICTION) {
+                has_row || exists(PREDICTION, moved.prediction(slug, step))
+            } else if has_row {
+                exists("", new)
+            } else {
+                // Another note's step or heading with the same ID may be about something else.
+                new.note == slug && page.matches(&format!(" id=\"{id}\"")).count() == 1
+            };
+            if !is_found {
+                lost.push(format!("{slug}#{id}"));
+            }
+        }
+    }
+    assert!(lost.is_empty(), "add these to content/moved.txt: {lost:#?}");
+
+    let probes = html::body(&context, find("probes").unwrap());
+    assert!(probes.contains("<h2 id=\"three-kinds-of-probes\"><span id=\"three-questions\"></span>"));
+}
+
+fn add_to_released(content: &folder::Content) {
+    let released = read("released.txt");
+    let mut all: BTreeMap<&str, BTreeSet<String>> = BTreeMap::new();
+    for (slug, ids) in released.lines().filter_map(|line| line.split_once(':')) {
+        all.insert(slug, ids.split_whitespace().map(str::to_owned).collect());
+    }
+    for (_, note) in &content.notes {
+        all.entry(&note.slug).or_default().extend(note.ids());
+    }
+
+    let lines = all.into_iter().map(|(slug, ids)| format!("{slug}: {}\n", Vec::from_iter(ids).join(" ")));
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("testdata/released.txt");
+    std::fs::write(path, Vec::from_iter(lines).concat()).unwrap();
+}
+
+#[test]
+fn the_steps_of_merged_notes_do_not_collide() {
+    let moved = Moved::parse("a b\na#step-create b#step-create-a\na#step-look b#heading\na#step-end b#-");
+
+    for (old, new) in [
+        ("notes/a", "notes/b"),
+        ("notes/a#create", "notes/b#create-a"),
+        ("notes/a#look", "notes/a#look"),
+        ("notes/a#end", "notes/b"),
+        ("notes/b#create", "notes/b#create"),
+        ("labs/a", "labs/a"),
+    ] {
+        assert_eq!([moved.key(old), moved.key(new)], [new; 2]);
+    }
+    assert_eq!(moved.prediction("a", "create"), Spot { note: "b", id: "create-a" });
+    assert_eq!(moved.quiz("a", "7"), Spot { note: "b", id: "7" });
 }

@@ -3,12 +3,15 @@
 mod blocks;
 mod console_bar;
 mod offer;
+mod overview;
 mod place;
 mod predict;
 mod status;
 mod steps;
 mod subject;
 mod veil;
+
+pub use overview::Overview;
 
 use crate::base::island::Text;
 use crate::link::note::Run;

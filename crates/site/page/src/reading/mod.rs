@@ -7,6 +7,7 @@ mod blocks;
 mod discretion;
 mod fast_forward;
 mod flow;
+pub mod overview;
 mod prediction;
 mod steps;
 mod transcript;

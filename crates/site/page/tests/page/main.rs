@@ -9,6 +9,7 @@ mod flows;
 mod follow;
 mod inputs;
 mod limits;
+mod moved;
 mod navigation;
 mod questions;
 mod reading;

@@ -47,7 +47,11 @@ fn going_on_leads_once_through_the_whole_path_and_earns_nothing_but_seen() {
         assert_eq!((Vec::from_iter(trials), lead.address.as_str()), (PATH.to_vec(), "learn"));
         for slug in PATH {
             let progress = TrackProgress::new(course.track(slug).unwrap(), &history);
-            assert!(progress.standings.iter().all(|standing| *standing == Standing::Seen), "{slug}");
+            for (item, standing) in progress.track.items.iter().zip(&progress.standings) {
+                // The overview asks nothing, so reading finishes it.
+                let expected = if item.id == lesson::site::ARCHITECTURE { Standing::Done } else { Standing::Seen };
+                assert_eq!(*standing, expected, "{}", item.id);
+            }
         }
         assert!(COMPONENTS.iter().all(|(part, _)| history.of_part(*part) == Standing::Seen));
     });

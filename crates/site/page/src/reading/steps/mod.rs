@@ -240,7 +240,7 @@ impl Steps {
 
     fn is_done(&self, session: &Session, index: usize) -> bool {
         let task = &self.tasks[index];
-        let is_stored = session.finished_steps().any(|(_, id)| id == task.id);
+        let is_stored = crate::moved::ticks(session, &task.id) > 0;
 
         // A page without a check only has to be opened.
         if self.text.has_pages() {

@@ -93,5 +93,5 @@ impl Tries {
 }
 
 fn ticks(session: &Session, task: &Task) -> u8 {
-    session.finished_steps().filter(|(_, id)| *id == task.id).count().try_into().unwrap_or(u8::MAX)
+    crate::moved::ticks(session, &task.id).try_into().unwrap_or(u8::MAX)
 }

@@ -2,6 +2,7 @@
 
 pub use super::levels::{Level, Levels, Miss, Place};
 
+use crate::moved::MOVED;
 use crate::route::is_slug;
 use crate::store::{Kind, Records};
 
@@ -11,8 +12,6 @@ pub const HEAD: &str = "kubarium-learning 1";
 pub(super) const INTERVALS: [u32; 4] = [1, 3, 7, 21];
 /// The most items of a list. The site has far fewer notes and questions.
 const ITEMS_MAX: usize = 1_000;
-/// The former and the current ID of a question that was released in two wordings before questions had IDs of their own.
-const REWORDED: (u32, u32) = (2_481_863_082, 3_282_190_849);
 
 /// The whole record.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -137,15 +136,15 @@ impl Record {
             ("track", slug) if self.track.is_empty() && is_slug(slug) => slug.clone_into(&mut self.track),
             ("last", rest) if self.last.is_none() => {
                 let (path, title) = rest.split_once(' ').filter(|(path, _)| is_path(path))?;
-                self.last = Some((path.to_owned(), title.to_owned()));
+                self.last = Some((MOVED.key(path), title.to_owned()));
             }
-            ("done", step) if is_path(step) => self.finish(step),
+            ("done", step) if is_path(step) => self.finish(&MOVED.key(step)),
             ("review", rest) if self.cards.len() < ITEMS_MAX => {
                 let mut words = rest.split(' ');
-                let note = words.next().filter(|note| is_slug(note))?.to_owned();
+                let quiz = MOVED.quiz(words.next().filter(|note| is_slug(note))?, words.next()?);
+                let (note, question) = (quiz.note.to_owned(), quiz.id.parse().ok()?);
                 let mut number = || words.next()?.parse::<u32>().ok();
-                let (question, streak, due) = (number()?, (number()? as usize).min(INTERVALS.len()), number()?);
-                let question = if question == REWORDED.0 { REWORDED.1 } else { question };
+                let (streak, due) = ((number()? as usize).min(INTERVALS.len()), number()?);
                 if !self.cards.iter().any(|card| card.note == note && card.question == question) {
                     self.cards.push(Card { note, question, streak, due });
                 }

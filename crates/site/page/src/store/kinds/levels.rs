@@ -4,7 +4,9 @@
 //! earlier release drops the lines that it does not know.
 
 use super::learning::{INTERVALS, is_due, is_path};
+use crate::moved::MOVED;
 use crate::route::is_slug;
+use lesson::moved::Spot;
 use lesson::syllabus::predictions::block_id;
 
 /// The most items of a list, which is far more than the site has.
@@ -79,8 +81,14 @@ impl Miss {
     fn parse(kind: &str, name: &str) -> Option<Self> {
         let in_note = name.split_once('#').filter(|(note, step)| is_slug(note) && is_step_id(step));
         match (kind, in_note) {
-            ("prediction", Some((note, step))) => Some(Self::Prediction { note: note.into(), step: step.into() }),
-            ("step", Some((note, step))) => Some(Self::Step { note: note.into(), step: step.into() }),
+            ("prediction", Some((note, step))) => {
+                let Spot { note, id } = MOVED.prediction(note, step);
+                Some(Self::Prediction { note: note.into(), step: id.into() })
+            }
+            ("step", Some((note, step))) => {
+                let Spot { note, id } = MOVED.step(note, step);
+                Some(Self::Step { note: note.into(), step: id.into() })
+            }
             ("lab", _) if is_slug(name) => Some(Self::Lab(name.into())),
             ("question", _) if is_slug(name) => Some(Self::Question(name.into())),
             _ => None,
@@ -152,16 +160,17 @@ impl Levels {
 
     /// Raises the level of what has this path. A path is two slugs with a slash; any other is ignored.
     pub fn reach(&mut self, path: &str, level: Level) {
-        match self.position(path) {
+        let key = MOVED.key(path);
+        match self.position(&key) {
             Ok(index) => self.best[index].1 = self.best[index].1.max(level),
-            Err(index) if is_key(path) && self.best.len() < ITEMS_MAX => self.best.insert(index, (path.into(), level)),
+            Err(index) if is_key(path) && self.best.len() < ITEMS_MAX => self.best.insert(index, (key, level)),
             Err(_) => {}
         }
     }
 
     /// The best level of a step, by the slug of its note and its ID.
     pub fn of_step(&self, note: &str, step: &str) -> Option<Level> {
-        self.of(&step_key(note, step))
+        self.of(&MOVED.key(&step_key(note, step)))
     }
 
     /// Raises the level of a step.
@@ -249,6 +258,7 @@ impl Levels {
     fn merge_line(&mut self, line: &str) -> Option<()> {
         match line.split_whitespace().collect::<Vec<_>>()[..] {
             ["place", note, step, number, total, ..] if is_slug(note) && is_step_id(step) => {
+                let Spot { note, id: step } = MOVED.step(note, step);
                 let place = Place { step: step.to_owned(), number: number.parse().ok()?, total: total.parse().ok()? };
                 // A note also takes the attempt that has come further.
                 if self.place(note).is_none_or(|known| known.number < place.number) {

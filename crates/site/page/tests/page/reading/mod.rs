@@ -4,6 +4,7 @@ mod blocks;
 mod console;
 mod lab_steps;
 mod levels;
+mod overview;
 mod sloppy;
 mod steps;
 

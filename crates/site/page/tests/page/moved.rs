@@ -1,0 +1,85 @@
+//! What a reader has stored about a note follows the table of moved content.
+
+use crate::drills::CONTENT;
+use crate::tab::{Browser, lines, note};
+use crate::today::with_history;
+use crate::window::{Window, command, sample};
+use page::moved::new_address;
+use page::reading::Request;
+use page::store::Kind;
+use page::store::memory::run;
+use page::today::{Exercise, Round};
+use page::track::{Course, Standing};
+
+const OVERVIEW: &str = "cluster-architecture";
+
+fn course() -> Course {
+    Course::read("", &CONTENT.syllabus().to_text()).unwrap()
+}
+
+#[test]
+fn a_moved_address_keeps_its_session() {
+    let brief = note("cluster-in-brief");
+    assert_eq!(new_address(&brief, "session=abc"), Some((note(OVERVIEW), "session=abc".into())));
+    assert_eq!(new_address(&brief, "step-nodes"), Some((note(OVERVIEW), "two-kinds-of-nodes".into())));
+    assert_eq!(new_address(&note(OVERVIEW), "the-control-plane"), None);
+}
+
+#[test]
+fn a_finished_note_stays_finished_at_its_level() {
+    let course = course();
+    for (learning, levels, expected) in [
+        ("done notes/cluster-in-brief", "", Standing::Done),
+        ("", "helped notes/cluster-in-brief#on-your-own", Standing::Helped),
+        ("", "alone notes/cluster-architecture#on-your-own\nseen notes/cluster-in-brief", Standing::Alone),
+        ("", "alone notes/cluster-in-brief#nodes\nplace cluster-in-brief pod 2 3", Standing::New),
+    ] {
+        let learning = format!("last notes/cluster-in-brief A cluster in brief\n{learning}");
+        with_history(&course, &[(Kind::Learning, &learning), (Kind::Levels, levels)], |history| {
+            assert_eq!(history.of_page(lesson::site::ARCHITECTURE), expected, "{learning} {levels}");
+            assert_eq!(history.learning.last.unwrap().0, lesson::site::ARCHITECTURE);
+        });
+    }
+}
+
+#[test]
+fn today_asks_a_missed_question_from_its_new_note() {
+    let records = [
+        (Kind::Learning, "review cluster-in-brief 586398512 0 100"),
+        (Kind::Levels, "repeat prediction cluster-architecture#delete 0 99"),
+    ];
+    let round = with_history(&course(), &records, |history| Round::plan(&history, 100));
+
+    let expected = [
+        Exercise::Quiz { note: "kube-controller-manager".into(), id: 586_398_512 },
+        Exercise::Prediction { note: "first-application".into(), step: "delete".into() },
+    ];
+    assert_eq!(Vec::from_iter(round.turns.into_iter().map(|turn| turn.exercise)), expected);
+}
+
+#[test]
+fn the_cluster_of_a_replaced_note_opens_beside_its_successor() {
+    let (_, overview) = CONTENT.notes.iter().find(|(_, note)| note.slug == OVERVIEW).unwrap();
+    let context = lesson::html::Context::new("/", &CONTENT.glossary).for_page();
+    let text = lesson::html::body(&context, overview);
+    let need = page::note::need(&lesson::data::PageData::of(&context.finish(text, overview.data())));
+
+    for slug in ["cluster-in-brief", OVERVIEW] {
+        let browser = Browser::start();
+        let mut window = Window::load(browser, &sample(slug, ""));
+        window.rest(30);
+        window.click(Request::GoTo(1));
+        window.rest(30);
+        let id = window.listing().items[0].entry.id.clone();
+        window.tab.close();
+
+        let tab = browser.load(note(OVERVIEW), Some(need.clone()));
+        assert_eq!(tab.core().note(), None, "the page has a cluster of its own");
+        tab.act(|core| core.open_stored(run(tab.store.open(&id)).unwrap().unwrap())).unwrap();
+        tab.finish_saving();
+
+        assert_eq!(lines(tab.core().session()), [command(0)]);
+        assert!(tab.core().has_prompt());
+        assert_eq!(*tab.route.borrow(), note(OVERVIEW));
+    }
+}

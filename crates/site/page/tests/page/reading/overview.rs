@@ -1,0 +1,16 @@
+//! The sections of an overview.
+
+use page::reading::overview::section_in_view;
+
+#[test]
+fn the_reader_is_at_the_first_heading_above_the_reading_line_or_else_the_last_one_passed() {
+    for (tops, expected) in [
+        ([500.0, 900.0, 1_400.0], 0),
+        ([-200.0, 500.0, 900.0], 0),
+        ([-400.0, 300.0, 700.0], 1),
+        ([-650.0, 50.0, 200.0], 1),
+        ([-900.0, -500.0, -10.0], 2),
+    ] {
+        assert_eq!(section_in_view(&tops, 1_000.0), expected, "{tops:?}");
+    }
+}
