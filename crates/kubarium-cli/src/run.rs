@@ -38,6 +38,9 @@ struct Tip {
     text: String,
     #[serde(skip_serializing_if = "Option::is_none")]
     command: Option<String>,
+    /// A line that defines an alias, after which the typed line works.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    alias: Option<String>,
     /// The sentences of the whole chain of causes.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     causes: Vec<String>,
@@ -49,7 +52,13 @@ struct Tip {
 impl From<protocol::help::Tip> for Tip {
     fn from(tip: protocol::help::Tip) -> Self {
         let steps = tip.explanation.into_iter().flat_map(|why| why.steps);
-        Self { text: tip.text, command: tip.command, causes: steps.map(|step| step.text).collect(), note: tip.note }
+        Self {
+            text: tip.text,
+            command: tip.command,
+            alias: tip.alias,
+            causes: steps.map(|step| step.text).collect(),
+            note: tip.note,
+        }
     }
 }
 

@@ -37,11 +37,27 @@ struct Options {
     has_only_steps: bool,
 }
 
-/// A run block, with the file of its page and the release of etcd that the page names.
+/// A run block, with the file of its page.
 struct Block<'a> {
     path: &'a str,
     run: &'a Run,
+    etcd: Etcd,
+}
+
+/// What a page expects of etcd and its client.
+#[derive(Clone, Copy, Default, PartialEq)]
+struct Etcd {
     release: Option<EtcdRelease>,
+    /// See [`Session::has_alias_etcdctl`]. Only an overview can rely on it.
+    has_alias: bool,
+}
+
+impl Etcd {
+    const CURRENT: Self = Self { release: Some(EtcdRelease::CURRENT), has_alias: false };
+
+    fn of_note(note: &lesson::Note) -> Self {
+        Self { release: note.etcd_release, has_alias: note.is_overview() }
+    }
 }
 
 /// `runs DIR [NAME…]`: proves the run blocks of a content folder, and prints one line for each. A name is that of a
@@ -58,7 +74,7 @@ pub fn run(words: &[String]) -> Result<(), String> {
     }
     if std::path::Path::new(source).is_file() {
         let note = read_note(source)?;
-        let block = |run| Block { path: source, run, release: note.etcd_release };
+        let block = |run| Block { path: source, run, etcd: Etcd::of_note(&note) };
         let runs: Vec<_> = note.runs_and_proofs().into_iter().map(block).collect();
         return report(&runs, &[(source.clone(), note.clone())], options);
     }
@@ -74,7 +90,7 @@ fn blocks(content: &lesson::folder::Content) -> impl Iterator<Item = Block<'_>> 
     content.runs().into_iter().map(|(path, run)| {
         // Only the tour has blocks without being a note.
         let note = content.notes.iter().find(|(of_note, _)| of_note == path);
-        Block { path, run, release: note.map_or(Some(EtcdRelease::CURRENT), |(_, note)| note.etcd_release) }
+        Block { path, run, etcd: note.map_or(Etcd::CURRENT, |(_, note)| Etcd::of_note(note)) }
     })
 }
 
@@ -117,20 +133,20 @@ fn report(runs: &[Block<'_>], notes: &[(String, lesson::Note)], options: Options
 fn prove_each_alone(runs: &[Block<'_>], mut tell: impl FnMut(&str, &Run, Result<(), String>)) {
     parallel::each(
         runs,
-        || |block: &Block<'_>| prove_alone(block.run, block.release),
+        || |block: &Block<'_>| prove_alone(block.run, block.etcd),
         |block, outcome| tell(block.path, block.run, outcome),
     );
 }
 
 /// Runs a block twice in each of several fresh worlds.
-fn prove_alone(run: &Run, release: Option<EtcdRelease>) -> Result<(), String> {
+fn prove_alone(run: &Run, etcd: Etcd) -> Result<(), String> {
     for seed in SEEDS {
         let world = match run.kubernetes {
             None => Setup::default(),
-            Some(nodes) if run.with_pods => of_site(nodes),
+            Some(nodes) if run.with_pods || etcd.has_alias => of_site(nodes),
             Some(nodes) => Setup::Kubernetes(nodes),
         };
-        let mut reader = open(seed, world, release)?;
+        let mut reader = open(seed, world, etcd)?;
         for time in ["at first", "when it is run again"] {
             hold(&mut reader, run).map_err(|problem| format!("{time}, seed {seed}: {problem}"))?;
         }
@@ -142,7 +158,7 @@ fn prove_alone(run: &Run, release: Option<EtcdRelease>) -> Result<(), String> {
 /// and line. The world with Kubernetes is the site's, in which pods are already running.
 fn prove_together(runs: &[Block<'_>]) -> Vec<String> {
     let mut worlds = Vec::new();
-    for world in runs.iter().map(|block| (block.run.kubernetes, block.release)) {
+    for world in runs.iter().map(|block| (block.run.kubernetes, block.etcd)) {
         if !worlds.contains(&world) {
             worlds.push(world);
         }
@@ -151,15 +167,15 @@ fn prove_together(runs: &[Block<'_>]) -> Vec<String> {
     let mut problems = Vec::new();
     parallel::each(
         &worlds,
-        || |(kubernetes, release): &(Option<Nodes>, _)| prove_in_one_world(runs, *kubernetes, *release),
+        || |(kubernetes, etcd): &(Option<Nodes>, _)| prove_in_one_world(runs, *kubernetes, *etcd),
         |_, found| problems.extend(found),
     );
     problems
 }
 
-fn prove_in_one_world(runs: &[Block<'_>], kubernetes: Option<Nodes>, release: Option<EtcdRelease>) -> Vec<String> {
-    let runs = runs.iter().filter(|block| (block.run.kubernetes, block.release) == (kubernetes, release));
-    let mut reader = match open(SEEDS[0], kubernetes.map_or_else(Setup::default, of_site), release) {
+fn prove_in_one_world(runs: &[Block<'_>], kubernetes: Option<Nodes>, etcd: Etcd) -> Vec<String> {
+    let runs = runs.iter().filter(|block| (block.run.kubernetes, block.etcd) == (kubernetes, etcd));
+    let mut reader = match open(SEEDS[0], kubernetes.map_or_else(Setup::default, of_site), etcd) {
         Ok(reader) => reader,
         Err(problem) => return vec![problem],
     };
@@ -175,12 +191,12 @@ fn of_site(nodes: Nodes) -> Setup {
     if nodes.is_highly_available() { Setup::AtWork(nodes) } else { Setup::Serving(nodes) }
 }
 
-fn open(seed: u64, setup: Setup, release: Option<EtcdRelease>) -> Result<Reader, String> {
+fn open(seed: u64, setup: Setup, Etcd { release, has_alias }: Etcd) -> Result<Reader, String> {
     let mut world = match setup {
         Setup::Kubernetes(nodes) => crate::kubernetes::of_nodes_on(seed, nodes, release, &machine::maker()),
         Setup::AtWork(nodes) | Setup::Serving(nodes) => {
             let has_service = matches!(setup, Setup::Serving(_));
-            let setup = WorldSetup::of_nodes(nodes).with_etcd(release);
+            let setup = WorldSetup { has_alias_etcdctl: has_alias, ..WorldSetup::of_nodes(nodes).with_etcd(release) };
             World::new(seed, &setup, &machine::maker()).put_to_work(world::Kubernetes::kubeadm(), has_service)?
         }
         setup => World::new(
@@ -244,7 +260,7 @@ mod tests {
     use std::path::Path;
 
     fn prove_alone(run: &Run) -> Result<(), String> {
-        super::prove_alone(run, Some(EtcdRelease::CURRENT))
+        super::prove_alone(run, Etcd::CURRENT)
     }
 
     #[test]
@@ -253,7 +269,7 @@ mod tests {
             let block = format!("```run\netcdctl version | head -1\n---\netcdctl version: {version}…\n```");
             let text = format!("---\ntitle: A\nsummary: B.\nsection: etcd\n{header}---\n{block}\n");
             let note = lesson::parse_note("a.md", &text).unwrap();
-            assert_eq!(super::prove_alone(note.runs()[0], note.etcd_release), Ok(()), "{header}");
+            assert_eq!(super::prove_alone(note.runs()[0], Etcd::of_note(&note)), Ok(()), "{header}");
         }
     }
 
@@ -335,7 +351,7 @@ mod tests {
             prediction: None,
         };
         let (first, second) = (run("etcdctl put k 1; cd /tmp", "OK"), run("etcdctl get k; pwd", "/root"));
-        let block = |path, run| Block { path, run, release: None };
+        let block = |path, run| Block { path, run, etcd: Etcd::default() };
         let problems = prove_together(&[block("a.md", &first), block("b.md", &second)]);
         assert!(matches!(problems.as_slice(), [one] if one.starts_with("b.md:7: after the blocks")), "{problems:?}");
     }

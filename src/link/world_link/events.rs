@@ -183,6 +183,11 @@ impl WorldLink {
         self.core().session().etcd_release().unwrap_or(EtcdRelease::UNNAMED)
     }
 
+    /// See [`Session::has_alias_etcdctl`].
+    pub fn has_alias_etcdctl(self) -> bool {
+        self.core().session().has_alias_etcdctl()
+    }
+
     pub fn taken_incident(self) -> Option<String> {
         self.core().taken_incident()
     }

@@ -22,6 +22,8 @@ const SCROLL_BACK: usize = 2_000;
 const BATCH: usize = 150;
 /// The class of the element in which the rows of a table with borders scroll together.
 const TABLE: &str = "ruled";
+/// The attribute of a typed line that stays in view above its tip.
+const PINNED: &str = "data-pinned";
 /// The number of commands that are remembered until they end.
 const COMMANDS: usize = 400;
 /// The maximum length of a command in accessible names.
@@ -64,6 +66,10 @@ struct Sheet {
     begins: Option<Element>,
     /// Whether the log was scrolled back to the beginning of an answer.
     is_held: bool,
+    /// The line with [`PINNED`].
+    pinned: Option<Element>,
+    /// A command whose line has yet to be added, and the text to put above it.
+    remark: Option<(u64, &'static str)>,
     last_column: LastColumn,
 }
 
@@ -83,6 +89,8 @@ impl Log {
             begun: RwSignal::new(String::new()),
             begins: None,
             is_held: false,
+            pinned: None,
+            remark: None,
             last_column: LastColumn::default(),
         })))
     }
@@ -128,6 +136,11 @@ impl Log {
         self.wake();
     }
 
+    /// Puts a comment of the page above a command of the current frame.
+    pub fn remark_on(&self, command: u64, text: &'static str) {
+        self.0.borrow_mut().remark = Some((command, text));
+    }
+
     /// Makes an addition once the log shows all output so far.
     pub fn after_output(&self, addition: Addition) {
         self.0.borrow_mut().additions.push(addition);
@@ -167,6 +180,7 @@ impl Log {
         sheet.commands.clear();
         sheet.news.clear();
         sheet.additions.clear();
+        sheet.remark = None;
     }
 
     /// What a press on an element of the log asks for.
@@ -217,6 +231,28 @@ impl Sheet {
         }
     }
 
+    /// If the log ends with tips, keeps their command in view, and below it their beginning.
+    fn keep_command_above_tip(&mut self) -> Option<()> {
+        let rows = || std::iter::successors(self.root.last_element_child(), Element::previous_element_sibling);
+        let is_tip = |row: &Element| row.matches(".tip-card, .tip-repeat") == Ok(true) && row.client_height() > 0;
+        let tip = rows().take_while(is_tip).last()?;
+        let command =
+            rows().find(|row| row.has_attribute("data-typed") && row.text_content().as_deref() != Some("^C"))?;
+        let flow = self.root.closest(".flow").ok()??;
+
+        // A tall command would cover its tip.
+        if command.client_height() * 2 > flow.client_height() {
+            self.scroll_back_to(Some(&command));
+        } else {
+            dom::set(&command, PINNED, "");
+            let room = tip.get_bounding_client_rect().top() - flow.get_bounding_client_rect().top();
+            flow.set_scroll_top(flow.scroll_top() + (room as i32 - command.client_height()).min(0));
+            self.pinned = Some(command);
+        }
+        self.is_held = true;
+        Some(())
+    }
+
     fn clear(&mut self) {
         self.root.set_text_content(None);
         self.open = None;
@@ -252,8 +288,9 @@ impl Sheet {
                 self.mark_ended(id);
                 self.hold_answer(id);
             }
-            for add in self.additions.drain(..) {
+            for add in std::mem::take(&mut self.additions) {
                 add(&self.root);
+                self.keep_command_above_tip();
                 // An unfinished line stays at the end, such as the prompt inside `ssh`.
                 if let Some((line, _)) = &self.open {
                     let _ = self.root.append_child(line);
@@ -362,6 +399,9 @@ impl Sheet {
         // Inside `ssh`, the prompt is output, so a line with typed text need not have the class `echo`.
         if stream == Stream::Echo {
             dom::set(line, "data-typed", "");
+            if let Some(earlier) = self.pinned.take() {
+                let _ = earlier.remove_attribute(PINNED);
+            }
         }
         *length += shown.chars().count();
         if stream == Stream::Echo
@@ -400,6 +440,11 @@ impl Sheet {
         }
         let Some(at) = self.echoes.iter().position(|(_, echoed)| is_echo_of(echoed, &command.text)) else { return };
         if let Some((line, _)) = self.echoes.drain(..=at).next_back() {
+            if let Some((_, text)) = self.remark.take_if(|(command, _)| *command == id)
+                && let Some(remark) = el("div", "console-remark").text(text).add_to(&self.root)
+            {
+                let _ = self.root.insert_before(&remark, Some(&line));
+            }
             self.places.insert(id, line);
         }
     }

@@ -31,7 +31,8 @@ use key_row::KeyRow;
 use keys::Keys;
 use leptos::{ev, html, prelude::*};
 use log::{Action, Log};
-use page::{console::split::Split, room};
+use page::console::{alias, split::Split};
+use page::room;
 use protocol::{ConsoleChunk, Frame, PromptState, TerminalId};
 use tabs::{TerminalTabs, log_id};
 use web_sys::{Element, KeyboardEvent, MouseEvent};
@@ -190,6 +191,8 @@ pub fn Console(
     });
     Effect::new(move |_| output.closed(&world.terminals.open.get()));
 
+    mention_alias(world, output);
+
     let dialogs = use_dialogs();
     let click = move |event: MouseEvent| {
         let log = output.of(world.terminals.active.get_untracked());
@@ -250,7 +253,7 @@ pub fn Console(
                 >
                     "Interrupt"
                 </button>
-                <button type="button" class="button small" title="Ctrl-L" on:click=move |_| output.clear()>
+                <button type="button" class="button small clear-log" title="Ctrl-L" on:click=move |_| output.clear()>
                     "Clear"
                 </button>
             </div>
@@ -277,6 +280,22 @@ pub fn Console(
             <Piece><KeyRow /></Piece>
         </section>
     }
+}
+
+/// Says once, above the first command that uses it, that `etcdctl` is an alias.
+fn mention_alias(world: ConsoleFacet, output: Output) {
+    let is_said = StoredValue::new(false);
+    world.on_reset(move || is_said.set_value(false));
+    world.on_frame(move |frame: &Frame| {
+        if !is_said.get_value()
+            && let Some(command) = frame.commands.iter().find(|command| alias::is_used_by(&command.text))
+            && world.has_alias_etcdctl()
+            && let Some(log) = output.of(command.terminal)
+        {
+            is_said.set_value(true);
+            log.remark_on(command.id, alias::REMARK);
+        }
+    });
 }
 
 /// Reports the length of each command's output.

@@ -131,6 +131,7 @@ fn a_machine() -> machine_api::Setup {
         bare: false,
         has_base: false,
         has_alias_k: false,
+        has_alias_etcdctl: false,
         variables: Vec::new(),
         neighbors: Vec::new(),
         names_release: false,

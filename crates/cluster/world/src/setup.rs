@@ -41,6 +41,8 @@ pub struct WorldSetup {
     pub has_base: bool,
     /// See [`protocol::Session::has_alias_k`].
     pub has_alias_k: bool,
+    /// See [`protocol::Session::has_alias_etcdctl`].
+    pub has_alias_etcdctl: bool,
     /// See [`protocol::Session::has_etcd_variables`]. Such a world also has the machines of those tutorials.
     pub has_etcd_variables: bool,
     /// See [`protocol::Session::reads_objects_as_json`].
@@ -70,6 +72,7 @@ impl WorldSetup {
             bare: false,
             has_base: false,
             has_alias_k: false,
+            has_alias_etcdctl: false,
             has_etcd_variables: false,
             reads_objects_as_json: false,
             flags: Vec::new(),
@@ -94,6 +97,7 @@ impl WorldSetup {
             epoch: epoch.unwrap_or(EPOCH),
             serves_outside: epoch.is_some(),
             has_alias_k: session.has_alias_k(),
+            has_alias_etcdctl: session.has_alias_etcdctl(),
             has_etcd_variables: session.has_etcd_variables(),
             reads_objects_as_json: session.reads_objects_as_json(),
             ..setup.with_etcd(session.etcd_release())
@@ -165,6 +169,7 @@ impl WorldSetup {
             bare,
             has_base: self.has_base,
             has_alias_k: self.has_alias_k,
+            has_alias_etcdctl: self.has_alias_etcdctl,
             variables: if self.has_etcd_variables { self.etcd_variables() } else { Vec::new() },
             neighbors: hosts.map(|number| (format!("host{number}"), format!("10.240.0.{number}"))).collect(),
             names_release: self.names_release,

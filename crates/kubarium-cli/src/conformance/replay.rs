@@ -71,6 +71,7 @@ impl Run {
             bare: false,
             has_base: false,
             has_alias_k: false,
+            has_alias_etcdctl: false,
             has_etcd_variables: false,
             names_release: false,
             reads_objects_as_json: false,

@@ -17,6 +17,9 @@ pub fn text(line: &str, tip: &Tip, is_repeat: bool) -> String {
     text.extend(tip.place.as_ref().filter(|_| !is_repeat).and_then(|place| excerpt(line, place)));
     text.extend(tip.command.iter().map(|command| format!("     Tab at an empty prompt types: {command}\n")));
     if !is_repeat {
+        if let Some(alias) = &tip.alias {
+            text.extend(["     Or define an alias: ", alias, "\n"]);
+        }
         text.extend(further_causes(tip));
         text.extend(tip.note.iter().map(|slug| format!("     More: {} in `kubarium serve`\n", note_path(slug))));
     }

@@ -3,7 +3,7 @@
 //! `$` begins a command that prepares the world, and `?` a mistake that is typed in a fork, with `⏎` for a line break.
 //! The indented lines are its tip, its correction and its notices. The sentences of `why` have tests of their own.
 
-use crate::{etcd, kubernetes, prepare, tip};
+use crate::{etcd, front_page, kubernetes, prepare, tip};
 use protocol::{Session, Setup, Stream};
 use world::{Tact, World, WorldSetup};
 
@@ -26,6 +26,7 @@ fn check(name: &str, mut world: World) {
             } else {
                 found.push(format!("  {}", tip.text));
                 found.extend(tip.command.map(|command| format!("  > {}", command.replace('\n', "⏎"))));
+                found.extend(tip.alias.map(|alias| format!("  or > {alias}")));
             }
         }
         let notices = fork.take_console(usize::MAX).into_iter().filter(|chunk| chunk.stream == Stream::Notice);
@@ -85,4 +86,9 @@ fn traps_of_the_shell_and_etcdctl() {
 #[test]
 fn questions() {
     check("questions", kubernetes());
+}
+
+#[test]
+fn lines_from_courses_with_the_alias() {
+    check("courses", front_page());
 }

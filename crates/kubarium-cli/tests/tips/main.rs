@@ -1,5 +1,6 @@
 //! The tips for mistakes that are typed at a terminal.
 
+mod alias;
 mod causes;
 mod damaged_answers;
 mod examples;
@@ -11,7 +12,7 @@ mod solutions;
 use calendar::micros::SECOND;
 use machine_api::tips::{LineState, TypedLine};
 use protocol::help::Tip;
-use protocol::{Input, Nodes, TerminalId};
+use protocol::{EtcdRelease, Input, Nodes, Session, Setup, TerminalId};
 use world::{Tact, World, WorldSetup};
 
 /// Longer than the deadline of `etcdctl`.
@@ -25,6 +26,13 @@ fn etcd() -> World {
 
 fn kubernetes() -> World {
     World::serving(1, Nodes::FEW, &machine::maker(), world::Kubernetes::kubeadm()).expect("a cluster")
+}
+
+/// A new cluster of the site, whose shells have aliases.
+fn front_page() -> World {
+    let session = Session::fresh(1, Setup::Serving(Nodes::FEW)).with_etcd(Some(EtcdRelease::CURRENT));
+    let setup = WorldSetup::of_session(&session.with_alias_k().with_alias_etcdctl());
+    World::new(1, &setup, &machine::maker()).put_to_work(world::Kubernetes::kubeadm(), true).expect("a cluster")
 }
 
 /// Runs a script that has to succeed, without a terminal.

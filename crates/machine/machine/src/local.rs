@@ -159,7 +159,13 @@ impl Local {
         if id.0 >= TERMINALS_MAX {
             return;
         }
-        let aliases: shell::Aliases = if self.setup.has_alias_k { &[("k", "kubectl")] } else { &[] };
+
+        let aliases: shell::Aliases = match (self.setup.has_alias_k, self.setup.has_alias_etcdctl) {
+            (true, true) => &[("k", "kubectl"), ("etcdctl", tips::ETCDCTL_ALIAS)],
+            (true, false) => &[("k", "kubectl")],
+            (false, true) => &[("etcdctl", tips::ETCDCTL_ALIAS)],
+            (false, false) => &[],
+        };
         act(self.terminals.entry(id).or_insert_with(|| match &self.base {
             Some(base) => ConsoleTerminal::open(base, id, base::login_session).with_aliases(aliases),
             None => {

@@ -85,8 +85,25 @@ impl<'a> Case<'a> {
         self.line.runs().len() == 1
     }
 
+    /// The line with other arguments. It leaves out those that an alias adds again.
     pub fn rewrite(&self, args: &Args) -> String {
-        self.source.rewrite(&self.line.text, &self.args, args)
+        let (mut old, mut new) = (self.args.clone(), args.clone());
+        for flag in self.flags_of_alias() {
+            old = old.replace(flag, &[]);
+            new = new.replace(flag, &[]);
+        }
+        self.source.rewrite(&self.line.text, &old, &new)
+    }
+
+    /// The flags that you have not typed, because an alias with the name of the program has added them.
+    pub fn flags_of_alias(&self) -> Vec<&str> {
+        let alias = self.search.evidence.session.alias(&self.args.0[0]).unwrap_or_default();
+        let words: Vec<&str> = alias.split_whitespace().collect();
+        let Some((_, flags)) = words.split_first() else { return Vec::new() };
+
+        let is_expanded =
+            self.args.words().starts_with(&words) && self.args.0.len() >= self.source.words.len() + flags.len();
+        if is_expanded && flags.iter().all(|flag| flag.starts_with('-')) { flags.to_vec() } else { Vec::new() }
     }
 
     /// See [`Search::offer`]. The result is never `None`.

@@ -16,6 +16,8 @@ pub struct Finding {
     pub place: Option<Place>,
     /// A line that has worked in a fork, or the `why` that prints the explanation.
     pub command: Option<String>,
+    /// See [`Tip::alias`].
+    pub alias: Option<String>,
     pub explanation: Option<Why>,
     /// The slug of the note that teaches this.
     pub note: Option<String>,
@@ -31,7 +33,15 @@ pub(crate) use say;
 
 impl Finding {
     pub fn new(text: std::fmt::Arguments<'_>) -> Self {
-        Self { text: text.to_string(), word: None, place: None, command: None, explanation: None, note: None }
+        Self {
+            text: text.to_string(),
+            word: None,
+            place: None,
+            command: None,
+            alias: None,
+            explanation: None,
+            note: None,
+        }
     }
 
     /// Links to the note with this slug.
@@ -55,8 +65,8 @@ impl Finding {
 }
 
 impl From<Finding> for Tip {
-    fn from(Finding { text, place, command, explanation, note, .. }: Finding) -> Self {
-        Self { text, place, command, explanation, note }
+    fn from(Finding { text, place, command, alias, explanation, note, .. }: Finding) -> Self {
+        Self { text, place, command, alias, explanation, note }
     }
 }
 

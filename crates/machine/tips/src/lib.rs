@@ -29,6 +29,8 @@ mod text_tools;
 mod traps;
 mod variables;
 
+pub use etcd::ETCDCTL_ALIAS;
+
 use machine_api::tips::{Inquiry, Refusal, Topic};
 use protocol::help::Tip;
 use shell::record::{Line, Recorder, Stage};

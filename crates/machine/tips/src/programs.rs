@@ -50,7 +50,8 @@ pub fn not_started(case: &Case<'_>) -> Option<Finding> {
         }
         SpawnError::NoSuchFile => {
             let finding = say!("`{}` is installed in another directory. Type its name without a path.", case.program());
-            case.confirm(finding, case.args.splice(0..1, &[case.program()]))
+            crate::etcd::courses::downloaded_client(case, &installed(case))
+                .or_else(|| case.confirm(finding, case.args.splice(0..1, &[case.program()])))
                 .or_else(|| crate::files::missing(case, name))
         }
         SpawnError::Denied if case.exists(name) && !case.is_part_of_exercise(name) => {
@@ -74,6 +75,10 @@ fn not_found(case: &Case<'_>, name: &str) -> Option<Finding> {
                  it."
             );
             return case.offer(finding, instead(&["kubectl"]));
+        }
+        "kube" if has("kubectl") && case.args.words().get(1) == Some(&"control") => {
+            let finding = say!("People say “kube control”, but you type `kubectl`.");
+            return case.offer(finding, case.args.splice(0..2, &["kubectl"]));
         }
         "ll" => {
             return case.offer(

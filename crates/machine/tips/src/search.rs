@@ -31,6 +31,7 @@ const RULES: &[fn(&Case<'_>) -> Option<Finding>] = &[
     |case| Some(variables::not_exported(case)?.see("the-shell")),
     syntax::missing_pipe,
     etcd::other_api::explain,
+    etcd::courses::needless_api,
     crate::privileges::explain,
     crate::traps::consequences::explain,
     declared::explain,

@@ -31,6 +31,8 @@ pub struct Setup {
     pub has_base: bool,
     /// See [`protocol::Session::has_alias_k`].
     pub has_alias_k: bool,
+    /// See [`protocol::Session::has_alias_etcdctl`].
+    pub has_alias_etcdctl: bool,
     /// The names and values of the variables with which the shells at the terminals begin.
     pub variables: Vec<(String, String)>,
     /// The names and addresses of other machines that have etcd installed. Only a world without nodes has any.

@@ -41,6 +41,8 @@ pub struct Tip {
     pub place: Option<Place>,
     /// The corrected line.
     pub command: Option<String>,
+    /// A line that defines an alias, after which the typed line works as it is.
+    pub alias: Option<String>,
     /// The whole chain of causes, if the text is taken from an answer of `why`.
     pub explanation: Option<Why>,
     /// The slug of the note that teaches this.

@@ -25,6 +25,8 @@ const ALIAS_K: u32 = 2;
 const ETCD_RELEASE: u32 = 5;
 /// The tag of the empty section for [`Session::has_etcd_variables`].
 const ETCD_VARIABLES: u32 = 12;
+/// The tag of the empty section for [`Session::has_alias_etcdctl`].
+const ALIAS_ETCDCTL: u32 = 13;
 /// The tag of a section for each of [`Session::finished_steps`]: eight bytes of time, and the ID.
 const FINISHED_STEP: u32 = 16;
 /// The latest epoch: the year 2200.
@@ -213,6 +215,20 @@ impl Session {
     #[must_use]
     pub fn with_alias_k(mut self) -> Self {
         self.more.push((ALIAS_K, Vec::new()));
+        self
+    }
+
+    /// Whether the shells at its terminals begin with an alias that gives `etcdctl` the certificates of kubeadm.
+    pub fn has_alias_etcdctl(&self) -> bool {
+        self.section(ALIAS_ETCDCTL).is_some()
+    }
+
+    /// Gives a new session that alias, if its world begins with Kubernetes.
+    #[must_use]
+    pub fn with_alias_etcdctl(mut self) -> Self {
+        if self.has_kubernetes() {
+            self.more.push((ALIAS_ETCDCTL, Vec::new()));
+        }
         self
     }
 

@@ -142,8 +142,15 @@ fn LoggedTip(tips: Tips, tip: Tip, summary: Option<&'static str>) -> impl IntoVi
     let report = move |_| dialogs.open(SiteDialog::Report { quote: Some(quote.clone()) });
     let show = subject_of(&tip).map(|part| view! { <ShowSubject world=tips.world part /> });
 
+    let alias = tip.alias.clone().map(|line| {
+        let title = line.clone();
+        let fill = move |_| tips.world.draft.set(Some(line.clone()));
+        view! { <button type="button" class="tip-more" title=title on:click=fill>"Define an alias"</button> }
+    });
+
     let card = view! {
         <TipCard tip key="Alt-Enter" on_fill=move |command| tips.world.draft.set(Some(command))>
+            {alias}
             {show}
             <TipSwitch tips />
             <button type="button" class="report" aria-label="Report this message" on:click=report></button>

@@ -27,6 +27,9 @@ const NOTES: [&str; 2] = ["how-kubernetes-works", "etcdctl"];
 const FIRST_STEPS: usize = 1;
 const LAB: &str = "first-pod";
 
+/// What the front page suggests, and the obvious next line. Both need the alias.
+const GREETING: [&str; 2] = ["etcdctl put greeting \"Hello, etcd\"", "etcdctl get greeting"];
+
 /// Which of the two modules runs the world.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Cluster {
@@ -48,7 +51,10 @@ impl Cluster {
         match (stage, self) {
             (Stage::First, _) => (1..=FIRST_SEEDS).try_for_each(|seed| self.first_answer(worker, seed)),
             (Stage::Common, Self::Etcd) => (1..=LATER_SEEDS).try_for_each(|seed| etcd_playground(worker, seed)),
-            (Stage::Common, Self::Kubernetes) => (1..=LATER_SEEDS).try_for_each(|seed| front_page(worker, seed)),
+            (Stage::Common, Self::Kubernetes) => (1..=LATER_SEEDS).try_for_each(|seed| {
+                front_page(worker, seed)?;
+                store_beside_diagram(worker, seed)
+            }),
             (Stage::Lessons, _) => (1..=LATER_SEEDS).try_for_each(|seed| self.lessons(worker, content, seed)),
             (Stage::Rest, _) => Ok(()),
         }
@@ -56,7 +62,8 @@ impl Cluster {
 
     fn session(self, seed: u64) -> Session {
         let setup = if self == Self::Etcd { Setup::default() } else { Setup::Serving(Nodes::FEW) };
-        Session::fresh(seed, setup).with_alias_k().with_etcd_variables().with_etcd(Some(EtcdRelease::CURRENT))
+        let session = Session::fresh(seed, setup).with_alias_k().with_etcd_variables();
+        session.with_etcd(Some(EtcdRelease::CURRENT)).with_alias_etcdctl()
     }
 
     fn first_commands(self) -> &'static [&'static str] {
@@ -100,6 +107,9 @@ impl Cluster {
         worker.set_machine(true)?;
         let succeeded = vec![0; self.first_commands().len()];
         worker.wait_for("the first answer", |seen| seen.exit_codes == succeeded)?;
+        if self == Self::Kubernetes {
+            worker.run_all(&GREETING)?;
+        }
         worker.pass(IDLE_TIME)
     }
 
@@ -229,6 +239,21 @@ fn front_page(worker: &mut Worker, seed: u64) -> Result<()> {
     worker.run("kubectl get pods --request-timeout=2s")?;
     stop_at_caption(worker)?;
     skip(worker, 30)
+}
+
+/// The store that `etcdctl` opens on the front page.
+fn store_beside_diagram(worker: &mut Worker, seed: u64) -> Result<()> {
+    open_front_page(worker, seed)?;
+    worker.run_all(&GREETING[..1])?;
+
+    let objects = page::cluster::diagram_query(&lesson::spotlight::Spotlight::default());
+    worker.send(&ToWorld::Subscribe(Subscription::ObjectsAndKeys(objects, KeysQuery::default())))?;
+    let later = ["type etcdctl", "etcdctl get / --prefix --keys-only", "kubectl create deployment shop --image=nginx"];
+    for command in GREETING.into_iter().chain(later) {
+        worker.pass(1_000)?;
+        worker.run_all(&[command])?;
+    }
+    worker.pass(IDLE_TIME)
 }
 
 /// The stories of `/etcd`, up to the restore.

@@ -156,6 +156,7 @@ impl Local {
             Verdict::Try(text) => {
                 // A trial has no terminal for the editor of `kubectl edit`.
                 session.set_env("KUBE_EDITOR", "true");
+                session.keep_aliases_in_scripts();
                 trials.wanted = Some(Wanted { text, session, user: User::clone(&line.user), node });
                 Advice::NeedsTrial
             }

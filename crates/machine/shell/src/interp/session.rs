@@ -187,6 +187,18 @@ impl Session {
         self.status
     }
 
+    /// Makes the aliases of an interactive shell work in a script that runs in this session.
+    pub fn keep_aliases_in_scripts(&mut self) {
+        if self.options.interactive {
+            self.options.enable_shopt("expand_aliases");
+        }
+    }
+
+    /// The text that an alias stands for.
+    pub fn alias(&self, name: &str) -> Option<&str> {
+        self.aliases.get(name).map(String::as_str)
+    }
+
     /// Sets a variable and exports it.
     pub fn set_env(&mut self, name: &str, value: &str) {
         let var = self.vars.entry(name.to_owned()).or_default();

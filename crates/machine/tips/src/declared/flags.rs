@@ -153,6 +153,10 @@ fn unknown(call: &Call<'_>, index: usize, name: &str, value: Option<&str>) -> Op
             renamed(&name.to_lowercase()),
         );
     }
+    if call.tool == "etcdctl" && call.path.is_empty() && bare == "version" {
+        let finding = say!("`{name}` belongs to version 2 of etcd's API. Version 3 has the subcommand `version`.");
+        return call.offer(finding, instead(&[bare]));
+    }
     if call.commands.iter().any(|command| command.path.split_last() == Some((&bare, &call.path))) {
         return call.offer(say!("`{bare}` is a subcommand, so it has no hyphens."), instead(&[bare]));
     }

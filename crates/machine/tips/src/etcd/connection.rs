@@ -15,6 +15,10 @@ pub const CERTIFICATES: [(&str, &str); 3] = [
     ("key", "/etc/kubernetes/pki/etcd/server.key"),
 ];
 
+/// The text of the alias that passes those files. It names no endpoint, because `--endpoints` in the line would add to it.
+pub const ETCDCTL_ALIAS: &str = "etcdctl --cacert=/etc/kubernetes/pki/etcd/ca.crt \
+    --cert=/etc/kubernetes/pki/etcd/server.crt --key=/etc/kubernetes/pki/etcd/server.key";
+
 fn variable_name(flag: &str) -> String {
     format!("ETCDCTL_{}", flag.to_uppercase().replace('-', "_"))
 }
@@ -51,6 +55,25 @@ fn with_settings(call: &Call<'_>, settings: &[(&str, &str)]) -> String {
 
 pub fn offer_setting(call: &Call<'_>, finding: Finding, flag: &str, value: &str) -> Option<Finding> {
     Some(call.search.offer(finding, with_settings(call, &[(flag, value)])))
+}
+
+/// A variable and a flag set the same thing.
+pub fn conflict(call: &Call<'_>, variable: &str) -> Finding {
+    let line = &call.line.text;
+    let mut of_alias = call.flags_of_alias().into_iter().filter_map(|flag| flag.strip_prefix("--")?.split('=').next());
+    if let Some(flag) = of_alias.find(|flag| variable_name(flag) == variable) {
+        let finding = say!(
+            "The alias `etcdctl` adds `--{flag}`, which etcdctl refuses together with `{variable}`. To use variables, \
+             type `unalias etcdctl`."
+        );
+        // bash expands the aliases of a line before it runs any of its commands.
+        return call.search.offer(finding, format!("unalias etcdctl\n{line}"));
+    }
+
+    let finding = say!(
+        "You have set both `{variable}` and its flag, which etcdctl refuses. Leave out the flag, or unset the variable."
+    );
+    call.search.offer(finding, format!("unset {variable}; {line}"))
 }
 
 pub fn explain(call: &Call<'_>) -> Option<Finding> {
@@ -171,13 +194,7 @@ fn failed_connection(call: &Call<'_>, FailedConnection { host, port, cause }: &F
             )
             .filter(|_| call.search.is_open())
         }
-        _ if CERTIFICATES.iter().all(|(flag, _)| setting(call, flag).is_empty()) => Some(call.search.offer(
-            say!(
-                "This etcd only accepts TLS connections with a client certificate. Add `--cacert`, `--cert` and \
-                 `--key`."
-            ),
-            usual,
-        )),
+        _ if CERTIFICATES.iter().all(|(flag, _)| setting(call, flag).is_empty()) => Some(no_certificates(call, usual)),
         ConnectionCause::NoClientCertificate | ConnectionCause::ClientWithoutTls => {
             Some(call.search.offer(
                 say!("This etcd requires a certificate from its clients, too. Add `--cert` and `--key`."),
@@ -208,6 +225,22 @@ fn failed_connection(call: &Call<'_>, FailedConnection { host, port, cause }: &F
     }
 }
 
+/// `usual` is the line with the certificates of kubeadm.
+fn no_certificates(call: &Call<'_>, usual: String) -> Finding {
+    const CURE: &str = "Add `--cacert`, `--cert` and `--key`.";
+    if call.search.evidence.session.alias("etcdctl") == Some(ETCDCTL_ALIAS) {
+        let finding = say!("The alias with etcd's certificates only applies if `etcdctl` is the first word. {CURE}");
+        return call.search.offer(finding, usual);
+    }
+
+    let finding = say!("This etcd only accepts TLS connections with a client certificate. {CURE}");
+    let mut finding = call.search.offer(finding, usual.clone());
+    if finding.command == Some(usual) && call.run.args[0] == "etcdctl" {
+        finding.alias = Some(format!("alias etcdctl='{ETCDCTL_ALIAS}'"));
+    }
+    finding
+}
+
 /// The file of your only unit for etcd, if it is meant to serve clients with TLS.
 fn unit_with_tls(call: &Call<'_>) -> Option<String> {
     const UNITS: &str = "/etc/systemd/system";
@@ -234,6 +267,12 @@ fn certificate_files(call: &Call<'_>) -> Option<Finding> {
     let usual = with_settings(call, &CERTIFICATES);
     if let Some(file) = [&authority, &certificate, &key].into_iter().find(|file| !file.is_empty() && !call.exists(file))
     {
+        if !call.flags_of_alias().is_empty()
+            && let Some(finding) = on_node_without_member(call)
+        {
+            return Some(finding);
+        }
+
         let finding = say!("`{file}` does not exist. etcd's certificates are in `/etc/kubernetes/pki/etcd`.").at(file);
         let plain = say!("`{file}` does not exist, and this etcd needs no certificates.").at(file);
         let line = call.rewrite(&call.without(&["cacert", "cert", "key"])).replace("https://", "http://");
@@ -283,6 +322,14 @@ fn is_working(member: &&Member) -> bool {
     member.view.power == Power::Running && !member.view.cut_off
 }
 
+fn on_node_without_member(call: &Call<'_>) -> Option<Finding> {
+    let nodes = &call.search.evidence.nodes;
+    let machine = nodes.iter().position(|node| Some(node) == call.run.hostname().as_ref())?;
+    let has_member = call.search.evidence.inquiry.members.iter().any(|member| member.view.machine as usize == machine);
+    (machine > 0 && !has_member)
+        .then(|| say!("No etcd member runs on `{}`. Use etcdctl on `{}`.", nodes[machine], nodes[0]))
+}
+
 fn refused(call: &Call<'_>, host: &str, port: u16) -> Option<Finding> {
     let evidence = call.search.evidence;
     let members = &evidence.inquiry.members;
@@ -292,15 +339,8 @@ fn refused(call: &Call<'_>, host: &str, port: u16) -> Option<Finding> {
         return Some(finding);
     }
 
-    let machine = evidence.nodes.iter().position(|node| Some(node) == call.run.hostname().as_ref());
-    if let Some(machine) =
-        machine.filter(|machine| *machine > 0 && members.iter().all(|member| member.view.machine as usize != *machine))
-    {
-        return Some(say!(
-            "No etcd member runs on `{}`. Use etcdctl on `{}`.",
-            evidence.nodes[machine],
-            evidence.nodes[0]
-        ));
+    if let Some(finding) = on_node_without_member(call) {
+        return Some(finding);
     }
 
     let is_local =

@@ -2,13 +2,14 @@
 
 mod auth;
 mod connection;
+pub mod courses;
 mod keys;
 mod leases;
 mod members;
 pub mod other_api;
 pub mod server;
 
-pub use connection::CERTIFICATES;
+pub use connection::{CERTIFICATES, ETCDCTL_ALIAS};
 
 use crate::case::Case;
 use crate::declared::Call;
@@ -23,12 +24,7 @@ const BAD_ARGUMENTS: i32 = 128;
 
 pub fn explain(call: &Call<'_>) -> Option<Finding> {
     if let Some(conflict) = call.run.fact::<ConflictingVariable>() {
-        let variable = &conflict.0;
-        let finding = say!(
-            "You have set both `{variable}` and its flag, which etcdctl refuses. Leave out the flag, or unset the \
-             variable."
-        );
-        return Some(call.search.offer(finding, format!("unset {variable}; {}", call.line.text)));
+        return Some(connection::conflict(call, &conflict.0));
     }
 
     let by_command = || match call.verb() {
@@ -79,7 +75,7 @@ pub fn server_for_client(case: &Case<'_>) -> Option<Finding> {
                  `etcdctl`."
             ))
         }
-        ["ctl", ..] => case.offer(finding, case.args.splice(0..2, &["etcdctl"])),
+        ["ctl" | "control", ..] => case.offer(finding, case.args.splice(0..2, &["etcdctl"])),
         [word, ..]
             if !word.starts_with('-') && !is_among(word, "gateway grpc-proxy") || word.starts_with("--endpoints") =>
         {
@@ -225,7 +221,7 @@ fn general(call: &Call<'_>) -> Option<Finding> {
     match required.get(operands.len()) {
         _ if call.run.code() != Some(BAD_ARGUMENTS) && call.run.fact::<Status>().is_some() => None,
         Some(_) if call.verb() == "put" && !operands.is_empty() || call.flags.bool("from-key") => None,
-        Some(_) => Some(say!("An argument is missing. The form is `{form}`.")),
+        Some(_) => Some(say!("An argument is missing. The form is `{form}`.{}", example(call))),
         None if call.run.code() != Some(BAD_ARGUMENTS) && call.verb() != "compaction" => None,
         None if operands.len() > required.len() && !usage.contains('[') => {
             Some(say!("There are too many arguments. The form is `{form}`.").at(operands[required.len()]))
@@ -237,5 +233,17 @@ fn general(call: &Call<'_>) -> Option<Finding> {
             Some(say!("`watch` needs a key. `watch \"\" --prefix` watches all keys."))
         }
         None => None,
+    }
+}
+
+/// A sentence with a whole line, for the commands that courses list without their arguments.
+fn example(call: &Call<'_>) -> &'static str {
+    match call.path[..] {
+        // An exercise has names of its own.
+        _ if !call.search.is_open() => "",
+        ["get"] => " To list all keys, type `etcdctl get \"\" --prefix --keys-only`.",
+        ["put"] => " For example, type `etcdctl put greeting hello`.",
+        ["snapshot", "save"] => " For example, type `etcdctl snapshot save backup.db`.",
+        _ => "",
     }
 }

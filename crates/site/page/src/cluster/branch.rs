@@ -70,8 +70,11 @@ impl<B: Browser> Cluster<'_, B> {
 
     fn start_with_release(&mut self, setup: Setup, release: Option<EtcdRelease>) {
         if let Some(lab) = self.session().exercise().cloned() {
-            self.start_over(lab);
-        } else if self.choose(Keeper::fresh(self.store, setup, release)) {
+            return self.start_over(lab);
+        }
+
+        let session = self.page.new_session(self.store.browser().random(), setup, release);
+        if self.choose(Keeper::fresh(self.store, session)) {
             self.state.notice = Some(wording::started_fresh());
         }
     }

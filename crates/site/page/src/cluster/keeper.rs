@@ -6,7 +6,7 @@ use crate::route::Route;
 use crate::session::{self, Record};
 use crate::store::heads::{self, Slot};
 use crate::store::{Browser, Draft, Entry, Origin, Snapshot, Store};
-use protocol::{Digest, EtcdRelease, Frame, Input, Session, Setup, TerminalId};
+use protocol::{Digest, Frame, Input, Session, Setup, TerminalId};
 use std::sync::Arc;
 
 /// How far a session is from being stored.
@@ -75,24 +75,13 @@ impl Keeper {
     }
 
     /// A new cluster of the learner.
-    pub fn fresh(store: &Store<impl Browser>, setup: Setup, release: Option<EtcdRelease>) -> Self {
-        Self::with_seed(store, store.browser().random(), setup, release)
-    }
-
-    fn with_seed(store: &Store<impl Browser>, seed: u64, setup: Setup, release: Option<EtcdRelease>) -> Self {
-        let session = Session::fresh(seed, setup).with_alias_k().with_etcd_variables().with_etcd(release);
+    pub fn fresh(store: &Store<impl Browser>, session: Session) -> Self {
         Self::new(store.new_entry(session::name(&session), Origin::Own), Record::of(session), Standing::Current)
     }
 
     /// A new cluster that leaves no trace unless the learner uses it.
-    pub fn placeholder(store: &Store<impl Browser>, setup: Setup, release: Option<EtcdRelease>) -> Self {
-        Self { is_placeholder: true, ..Self::fresh(store, setup, release) }
-    }
-
-    /// The placeholder of a visit that begins on the front page. It has the same pods as the recorded stories.
-    pub fn first(store: &Store<impl Browser>, setup: Setup) -> Self {
-        let keeper = Self::with_seed(store, crate::breakage::FIRST_SEED, setup, Some(EtcdRelease::CURRENT));
-        Self { is_placeholder: true, ..keeper }
+    pub fn placeholder(store: &Store<impl Browser>, session: Session) -> Self {
+        Self { is_placeholder: true, ..Self::fresh(store, session) }
     }
 
     pub fn of_slot(store: &Store<impl Browser>, slot: Slot) -> Option<Self> {

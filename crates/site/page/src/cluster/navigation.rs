@@ -16,6 +16,8 @@ pub struct Page {
     need: Need,
     pub fallback: Setup,
     pub is_embedded: bool,
+    /// Whether new clusters get that alias. The commands of other people's pages expect a node without it.
+    has_alias_etcdctl: bool,
 }
 
 /// What had not reached a cluster when the learner left it. It does when they return.
@@ -27,8 +29,9 @@ pub struct Parked {
 
 impl Page {
     pub fn new(Arrival { route, need, fallback, is_embedded }: Arrival) -> Self {
+        let has_alias_etcdctl = !is_embedded || need == Some(Need::Architecture);
         let need = if is_embedded { Need::Any } else { need.unwrap_or_else(|| Need::of_route(&route)) };
-        Self { route, need, fallback, is_embedded }
+        Self { route, need, fallback, is_embedded, has_alias_etcdctl }
     }
 
     /// The cluster that the tab had open before it was loaded.
@@ -39,7 +42,11 @@ impl Page {
         }
 
         Keeper::of_slot(store, Slot::Current).unwrap_or_else(|| match self.route {
-            Route::Front if !self.is_embedded => Keeper::first(store, self.fallback),
+            // With this seed, it has the same pods as the recorded stories.
+            Route::Front if !self.is_embedded => {
+                let session = self.new_session(crate::breakage::FIRST_SEED, self.fallback, Some(EtcdRelease::CURRENT));
+                Keeper::placeholder(store, session)
+            }
             _ => self.placeholder(store, self.fallback),
         })
     }
@@ -48,7 +55,14 @@ impl Page {
     /// the blocks of a note need the current one.
     fn placeholder(&self, store: &Store<impl Browser>, setup: Setup) -> Keeper {
         let is_current = !self.is_embedded || matches!(self.route, Route::Note(_) | Route::Tour);
-        Keeper::placeholder(store, setup, self.etcd_release().filter(|_| is_current))
+        let release = if is_current { self.etcd_release() } else { None };
+        Keeper::placeholder(store, self.new_session(store.browser().random(), setup, release))
+    }
+
+    /// The session of a new cluster of the learner.
+    pub fn new_session(&self, seed: u64, setup: Setup, release: Option<EtcdRelease>) -> Session {
+        let session = Session::fresh(seed, setup).with_alias_k().with_etcd_variables().with_etcd(release);
+        if self.has_alias_etcdctl { session.with_alias_etcdctl() } else { session }
     }
 
     /// The release of etcd that the commands of the page are written for.
@@ -63,12 +77,17 @@ fn remember(store: &Store<impl Browser>, entry: &Entry, session: &Session, repla
     let needs = Need::OF_OWN_CLUSTERS;
     let own_slots = needs.iter().filter(|need| need.is_met_by(session)).filter_map(Need::slot);
     let exercise_slot = session.exercise().map(|lab| slot_of_exercise(&lab.name));
+    let is_shared = !belongs_to_architecture(store, entry);
 
     for slot in own_slots.chain(exercise_slot) {
-        if replaces(slot) || heads::read(store, slot).is_none_or(|(other, _)| other.id == entry.id) {
+        if replaces(slot) || heads::read(store, slot).map_or(is_shared, |(other, _)| other.id == entry.id) {
             heads::write(store, slot, Some((entry, session)));
         }
     }
+}
+
+fn belongs_to_architecture(store: &Store<impl Browser>, entry: &Entry) -> bool {
+    heads::read(store, Slot::Architecture).is_some_and(|(other, _)| other.id == entry.id)
 }
 
 impl<B: Browser> Cluster<'_, B> {
@@ -93,10 +112,15 @@ impl<B: Browser> Cluster<'_, B> {
 
     /// Replaces the placeholder of an embedded page whose author has only named a note.
     fn start_for_embedded_note(&mut self, need: &Need) {
+        self.page.has_alias_etcdctl = *need == Need::Architecture;
+
         let keeper = match need {
             _ if need.is_met_by(self.session()) => None,
             Need::Note(note) => Some(note.keeper(self.store)),
-            _ => need.setup().map(|setup| Keeper::placeholder(self.store, setup, need.etcd_release())),
+            _ => need.setup().map(|setup| {
+                let session = self.page.new_session(self.store.browser().random(), setup, need.etcd_release());
+                Keeper::placeholder(self.store, session)
+            }),
         };
         if let Some(keeper) = keeper {
             self.switch(keeper);
@@ -169,7 +193,12 @@ impl<B: Browser> Cluster<'_, B> {
         let remembered = Keeper::of_slot(self.store, need.slot()?);
         remembered.filter(|keeper| need.is_met_by(keeper.record.session())).or_else(|| {
             let setup = need.setup()?;
-            let stays = suits && (!self.keeper.is_unused() || self.setup() == setup);
+            let stays = suits
+                && match (self.keeper.is_unused(), need) {
+                    (true, _) => self.setup() == setup,
+                    (false, Need::Architecture) => false,
+                    (false, _) => !belongs_to_architecture(self.store, self.entry()),
+                };
             (!stays).then(|| self.page.placeholder(self.store, setup))
         })
     }
@@ -228,6 +257,11 @@ impl<B: Browser> Cluster<'_, B> {
         let entry = Entry { inputs, ..self.entry().clone() };
         heads::write_current(self.store, &entry, session);
         heads::write_choice(self.store, &entry.id, self.keeper.chosen_on.as_ref());
+
+        let is_beside_architecture = self.page.need == Need::Architecture && self.page.need.is_met_by(session);
+        if is_beside_architecture || belongs_to_architecture(self.store, &entry) {
+            heads::write(self.store, Slot::Architecture, Some((&entry, session)));
+        }
 
         let replaces_all = self.keeper.chosen_on.is_some() || session.lab.is_some();
         remember(self.store, &entry, session, &|slot| replaces_all || self.page.need.slot() == Some(slot));

@@ -22,6 +22,8 @@ pub enum Need {
     Playground,
     /// One that has begun with the Deployment `web`.
     Website,
+    /// One like [`Self::Website`] with the alias `etcdctl`. Other pages do not share it, because they invite you to break it.
+    Architecture,
     HighlyAvailable,
     /// One like this world, for a note that names another release of etcd than the current one, or none.
     OtherEtcd(Setup, Option<EtcdRelease>),
@@ -34,7 +36,7 @@ pub enum Need {
 }
 
 impl Need {
-    /// One for each slot in which a cluster of the learner can be.
+    /// One for each slot whose cluster several pages share.
     pub(super) const OF_OWN_CLUSTERS: [Self; 4] = [Self::Etcd, Self::Kubernetes, Self::Website, Self::HighlyAvailable];
 
     pub(super) fn of_route(route: &Route) -> Self {
@@ -77,6 +79,7 @@ impl Need {
             (Self::HighlyAvailable, None) => nodes.is_some_and(Nodes::is_highly_available),
             // Earlier releases began without the Service.
             (Self::Website, None) => matches!(session.setup, Setup::Serving(_) | Setup::AtWork(Nodes::FEW)),
+            (Self::Architecture, None) => session.setup == TOUR && session.has_alias_etcdctl(),
         }
     }
 
@@ -88,6 +91,7 @@ impl Need {
             Self::OtherEtcd(setup, _) => Self::of_setup(*setup).slot(),
             Self::Kubernetes | Self::Playground => Some(Slot::Kubernetes),
             Self::Website => Some(Slot::Website),
+            Self::Architecture => Some(Slot::Architecture),
             Self::HighlyAvailable => Some(Slot::HighlyAvailable),
             Self::Exercise(name) => Some(slot_of_exercise(name)),
             Self::Task(series) => Some(slot_of_series(series)),
@@ -104,7 +108,7 @@ impl Need {
         match self {
             Self::Etcd => Some(Setup::default()),
             Self::OtherEtcd(setup, _) => Some(*setup),
-            Self::Kubernetes | Self::Website => Some(TOUR),
+            Self::Kubernetes | Self::Website | Self::Architecture => Some(TOUR),
             Self::Playground => Some(EMPTY),
             Self::HighlyAvailable => Some(Setup::AtWork(Nodes::HIGHLY_AVAILABLE)),
             Self::Any | Self::Undecided | Self::Own | Self::Note(_) | Self::Exercise(_) | Self::Task(_) => None,

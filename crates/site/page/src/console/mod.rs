@@ -1,5 +1,6 @@
 //! What keys, clicks and output mean in a console.
 
+pub mod alias;
 pub mod history;
 pub mod keyboard;
 pub mod keymap;

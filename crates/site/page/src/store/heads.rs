@@ -24,10 +24,11 @@ pub enum Slot {
     Incident,
     ExamTask,
     TrialTask,
+    Architecture,
 }
 
 /// The key of each slot, in the order of the enum.
-const KEYS: [(Slot, &str); 10] = [
+const KEYS: [(Slot, &str); 11] = [
     (Slot::Current, "kubarium.current"),
     (Slot::Own, "kubarium.own"),
     (Slot::Etcd, "kubarium.head.etcd"),
@@ -38,6 +39,7 @@ const KEYS: [(Slot, &str); 10] = [
     (Slot::Incident, "kubarium.head.incident"),
     (Slot::ExamTask, "kubarium.head.exam"),
     (Slot::TrialTask, "kubarium.head.trial"),
+    (Slot::Architecture, "kubarium.head.architecture"),
 ];
 
 /// What a page has written to each slot, which it must find again even if the browser has refused it.
@@ -94,7 +96,8 @@ pub fn forget(store: &Store<impl Browser>, id: &str) {
 /// The page on which the learner has chosen a session, if that is the current one.
 pub fn read_choice(store: &Store<impl Browser>, id: &str) -> Option<Route> {
     let value = store.browser.get_for_tab(CHOICE)?;
-    value.strip_prefix(id)?.strip_prefix('\n').map(Route::parse)
+    let route = Route::parse(value.strip_prefix(id)?.strip_prefix('\n')?);
+    Some(crate::moved::new_address(&route, "").map_or(route, |(new, _)| new))
 }
 
 pub fn write_choice(store: &Store<impl Browser>, id: &str, page: Option<&Route>) {

@@ -47,6 +47,15 @@ impl Options {
         (bit == 1) != SHOPTS_ON.split(' ').any(|known| known == name)
     }
 
+    /// Turns an option of `shopt` on.
+    pub fn enable_shopt(&mut self, name: &str) {
+        if !self.shopt(name)
+            && let Some(at) = SHOPTS.split(' ').position(|known| known == name)
+        {
+            self.shopt ^= 1 << at;
+        }
+    }
+
     /// Whether functions and subshells inherit the ERR, DEBUG or RETURN trap.
     pub fn inherits(&self, trap: &str) -> bool {
         if trap == "ERR" { self.inherits_errors } else { self.inherits_debug }

@@ -51,7 +51,7 @@ impl Reader {
 
     fn get_tip(&mut self, command: &str) {
         let command = Some(command.to_owned());
-        let tip = Tip { text: "Try this.".into(), place: None, command, explanation: None, note: None };
+        let tip = Tip { text: "Try this.".into(), command, ..Tip::default() };
         self.tell_steps(Event::Tips(&[tip]));
     }
 }
