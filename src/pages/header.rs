@@ -1,4 +1,4 @@
-//! The header of every page: a door for each feature, and the menus for the cluster and the layout.
+//! The header of every page: a door for each use, and the menus for the cluster and the layout.
 
 use crate::base::{
     dialog::{SiteDialog, use_dialogs},
@@ -33,7 +33,7 @@ pub fn Doors() -> impl IntoView {
     let door = move |(path, label): (&str, &'static str)| {
         let route = Route::parse(path);
         let href = router.href(&route);
-        let current = move || (router.route.get().door() == route).then_some("page");
+        let current = move || (router.route.get().door(&router.fragment.get()) == route).then_some("page");
         view! { <a href=href aria-current=current>{label}</a> }
     };
 

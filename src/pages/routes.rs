@@ -26,6 +26,7 @@ pub fn component_of(route: &Route) -> AnyView {
         | Route::Etcd
         | Route::Tour
         | Route::Learn
+        | Route::Practice
         | Route::Playground
         | Route::Tracks
         | Route::Today

@@ -5,11 +5,9 @@ use super::links::{Link, Signpost, Suggestions};
 use crate::base::{
     dom,
     island::{Mount, Place},
-    route::Route,
-    router::Router,
 };
 use crate::link::{progress::Progress, store};
-use leptos::prelude::*;
+use leptos::{either::Either, prelude::*};
 use lesson::site::TODAY;
 use page::today::{Round, suggestions};
 use page::track::{History, Lead};
@@ -18,7 +16,6 @@ use page::words::count;
 /// Without the files of the course, the page stays as it is for a newcomer.
 #[component]
 pub fn ResumeCard(place: Place) -> impl IntoView {
-    let router: Router = expect_context();
     let progress: Progress = expect_context();
     let course = use_course();
     let changes = use_progress_changes();
@@ -40,22 +37,33 @@ pub fn ResumeCard(place: Place) -> impl IntoView {
             }
         };
 
-        // The first screen of the front page ends with its heading, so Today goes before that.
-        if let Some(parent) = place.element().parent_element().filter(|_| router.route.get_untracked() == Route::Front)
-        {
-            let _ = parent.insert_adjacent_element("afterbegin", &place.element());
-        }
+        let next_step = view! {
+            <Signpost lead />
+            {afterward.map(|Lead { address, title, .. }| view! {
+                <p>"After that: " <Link path=address text=title /></p>
+            })}
+        };
 
-        Some(view! {
-            <Mount at=place replace=true>
-                <section class="resume" aria-label="Where you were">
-                    <Signpost lead />
-                    {afterward.map(|Lead { address, title, .. }| view! {
-                        <p>"After that: " <Link path=address text=title /></p>
-                    })}
-                    <Suggestions leads />
-                </section>
-            </Mount>
+        Some(match greeting_place(place) {
+            Some(greeting) => Either::Left(view! {
+                <Mount at=greeting replace=true>
+                    <section class="resume" aria-label="Where you were">
+                        <h2>"Welcome back"</h2>
+                        {next_step}
+                    </section>
+                </Mount>
+                <Mount at=place replace=true><Suggestions leads /></Mount>
+            }),
+            None => Either::Right(view! {
+                <Mount at=place replace=true>
+                    <section class="resume" aria-label="Where you were">{next_step}<Suggestions leads /></section>
+                </Mount>
+            }),
         })
     }
+}
+
+/// The place on the first screen of the front page, which only has room for the next step.
+fn greeting_place(island: Place) -> Option<Place> {
+    Place::new(island.element().closest("main.front").ok()??).find(".front-greeting")
 }

@@ -1,7 +1,7 @@
 // Runs axe on every kind of page and its dialogs, in the light and the dark theme.
 import { readdirSync } from 'node:fs';
 import { isSampled } from '../support/sample.mjs';
-import { button, door, expect, hold, test, violations } from '../support/site';
+import { button, door, expect, hold, practice, test, violations } from '../support/site';
 
 const notes = readdirSync(new URL('../../../content/notes', import.meta.url)).filter((name) => name.endsWith('.md'));
 
@@ -14,8 +14,9 @@ test('the page has two looks, and neither has violations, wherever one is', asyn
     seen.add(await background());
   }
   expect(seen.size).toBe(2);
-  for (const place of ['Learn', 'Drills', 'Labs', 'Incidents', 'Exam', 'Playground']) {
-    await door(page, place).click();
+  const exercises = ['Drills', 'Labs', 'Incidents', 'Exam'];
+  for (const place of ['Learn', 'Practice', ...exercises, 'Playground']) {
+    await (exercises.includes(place) ? practice(page, place) : door(page, place).click());
     await expect(page.getByRole('heading', { level: 1, name: place })).toBeVisible();
     expect(await violations(page), place).toEqual([]);
   }

@@ -1,7 +1,7 @@
 // The site's face: its typefaces, its left edge, the pictures of the indexes, and the development page.
 import AxeBuilder from '@axe-core/playwright';
 import type { Locator } from '@playwright/test';
-import { door, expect, test, violations } from '../support/site';
+import { door, expect, practice, test, violations } from '../support/site';
 
 const left = async (element: Locator) => (await element.boundingBox())?.x;
 
@@ -20,10 +20,12 @@ test('every title begins below the name of the site, and every index has a pictu
     await expect(picture, name).toBeInViewport({ ratio: 1 });
     pictures.add(await picture.getAttribute('aria-label'));
   };
-  for (const name of ['Drills', 'Labs', 'Incidents', 'Exam', 'Learn']) {
-    await door(page, name).click();
+  for (const name of ['Drills', 'Labs', 'Incidents', 'Exam']) {
+    await practice(page, name);
     await check(name);
   }
+  await door(page, 'Learn').click();
+  await check('Learn');
   await page.locator('.tiles').getByRole('link', { name: 'The shell and containers' }).click();
   await check('The shell and containers');
   expect(pictures.size).toBe(6);

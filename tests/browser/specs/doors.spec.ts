@@ -1,4 +1,4 @@
-// Each feature has a door, and each page decides what stands beside it.
+// Each use has a door, and each page decides what stands beside it.
 import { button, door, expect, hold, test } from '../support/site';
 
 test('the first screen has a picture before any code, and few controls', { tag: '@gate' }, async ({ site, page }) => {
@@ -39,8 +39,8 @@ test('the anchors of the tour still work on the front page, and Back returns to 
   await expect(page.getByRole('heading', { level: 1, name: 'Pods' })).toBeInViewport();
   const heading = page.locator('.note h2').nth(2);
   await heading.scrollIntoViewIfNeeded();
-  await door(page, 'Labs').click();
-  await expect(page.getByRole('link', { name: /^Next for you/ })).toBeVisible();
+  await door(page, 'Practice').click();
+  await expect(page.getByRole('link', { name: 'Labs', exact: true })).toBeVisible();
   await expect(site.input).toBeHidden();
   await page.goBack();
   await expect(page.getByRole('heading', { level: 1, name: 'Pods' })).toBeAttached();
@@ -84,4 +84,33 @@ test('the Playground shows the application of the manifest in its editor, also d
   await expect(site.log).toContainText('service/cache created');
   await expect(page.getByRole('tabpanel', { name: 'Objects' })).toContainText('shop');
   await expect(button(page, 'Apply')).toBeVisible();
+});
+
+test('the first screen offers the three uses, and its etcdctl command works', { tag: '@gate' }, async ({ site, page }) => {
+  await page.setViewportSize({ width: 1366, height: 650 });
+  await site.open('');
+  await expect(site.input).toBeEditable({ timeout: 120_000 });
+  for (const name of ['Read the architecture', 'Practice etcdctl', 'Learn how Kubernetes works']) {
+    await expect(page.getByRole('navigation', { name: 'Ways to begin' }).getByRole('link', { name })).toBeInViewport({ ratio: 1 });
+  }
+
+  const suggestion = page.locator('.front-starters code', { hasText: 'etcdctl' });
+  await expect(suggestion).toBeInViewport();
+  await site.run(await suggestion.innerText());
+  await site.run('etcdctl get greeting');
+  await expect(site.log.getByText('Hello, etcd', { exact: true })).toBeVisible({ timeout: 60_000 });
+  await expect(site.log.getByText('etcdctl is an alias')).toHaveCount(1);
+
+  // Without the alias, the error and its tip are taller than the console.
+  await site.outputOf('unalias etcdctl');
+  await site.run('etcdctl get a --command-timeout=1s');
+  await expect(site.log.getByText('only accepts TLS')).toBeInViewport({ timeout: 60_000 });
+  await expect(site.log.locator('[data-typed]').last()).toBeInViewport({ ratio: 0.9 });
+  await button(page, 'Define an alias').click();
+  await expect(site.input).toHaveValue(/^alias etcdctl='etcdctl --cacert=/);
+
+  await door(page, 'etcdctl').click();
+  await page.getByRole('navigation', { name: 'etcdctl' }).getByRole('link', { name: 'Cheat sheet' }).click();
+  await expect(page.getByRole('heading', { level: 1 })).toHaveText('etcdctl cheat sheet');
+  await expect(door(page, 'etcdctl')).toHaveAttribute('aria-current', 'page');
 });

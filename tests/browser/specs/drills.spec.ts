@@ -2,7 +2,7 @@
 import type { Page } from '@playwright/test';
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
-import { button, door, excess, expect, test, violations } from '../support/site';
+import { button, excess, expect, practice, test, violations } from '../support/site';
 
 const prompt = (page: Page) => page.getByRole('textbox', { name: 'Your command' });
 const verdict = (page: Page) => page.locator('.drill-verdict');
@@ -132,7 +132,7 @@ test('a round works by keyboard, explains a mistake, and brings it back', async 
   await expect(page.getByRole('heading', { name: '1 of 3 from memory' })).toBeVisible();
   await expect(button(page, 'Repeat what you missed')).toBeFocused();
 
-  await door(page, 'Drills').click();
+  await practice(page, 'Drills');
   await expect(page.getByRole('link', { name: 'put: known' })).toBeVisible();
   await page.clock.setFixedTime(Date.now() + 49 * 3_600_000);
   await page.reload();

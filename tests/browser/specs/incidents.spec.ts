@@ -1,5 +1,5 @@
 // Incidents: from a symptom to the repair, the cause and the debrief.
-import { button, door, expect, test, violations } from '../support/site';
+import { button, expect, practice, test, violations } from '../support/site';
 
 test('an incident shows its symptom, accepts a repair, and explains its cause', { tag: '@gate' }, async ({ site, page }) => {
   await page.goto('incidents');
@@ -31,7 +31,7 @@ test('an incident shows its symptom, accepts a repair, and explains its cause', 
   await expect(page.locator('#debrief')).toBeFocused();
   expect(await violations(page, '.incidents')).toEqual([]);
 
-  await door(page, 'Incidents').click();
+  await practice(page, 'Incidents');
   await expect(page.getByText('One fault. You have resolved 1.')).toBeVisible();
   await page.getByRole('radio', { name: /^Nodes 0 of/ }).check();
   await expect(page.getByRole('link', { name: 'Easy' })).toHaveAttribute('href', /#easy-\d+-nodes$/);

@@ -2,7 +2,7 @@
 // and the progress is stored.
 import { drawnValue, putSetting } from '../support/lab-values';
 import { isSampled } from '../support/sample.mjs';
-import { button, clock, door, excess, expect, newCluster, setSpeed, type Site, test, violations, newMark } from '../support/site';
+import { button, clock, excess, expect, newCluster, newMark, practice, setSpeed, type Site, test, violations } from '../support/site';
 import type { Page } from '@playwright/test';
 import { readdirSync, readFileSync } from 'node:fs';
 
@@ -67,7 +67,7 @@ async function titles(site: Site, page: Page, kubernetes: boolean): Promise<stri
 }
 
 async function openLab(page: Page, title: string) {
-  await door(page, 'Labs').click();
+  await practice(page, 'Labs');
   await expect(page.getByText(/\d+ solved$/)).toBeVisible();
   const link = page.locator('.all-labs').getByText(title, { exact: true });
   if (await link.isHidden()) await page.locator('details').filter({ has: page.getByText(title, { exact: true }) }).locator('summary').click();

@@ -30,6 +30,7 @@ test('reading, watching and typing are a tap apart', { tag: '@gate' }, async ({ 
   await expect(page.getByRole('heading', { level: 1 })).toBeVisible();
   await page.getByRole('tab', { name: 'Console' }).tap();
   await button(page, 'Menu').tap();
+  await page.getByRole('link', { name: 'Practice', exact: true }).tap();
   await page.getByRole('link', { name: 'Labs', exact: true }).tap();
   await expect(page.getByRole('heading', { level: 1, name: 'Labs' })).toBeVisible();
 });

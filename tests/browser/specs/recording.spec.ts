@@ -46,6 +46,6 @@ test('another button plays its own recording, and another page ends it', async (
   await expect(page.getByText('Kubernetes does not know yet').filter({ visible: true }).first()).toBeVisible();
 
   await expect(page.locator('#shell')).toHaveCount(0);
-  await door(page, 'Labs').click();
+  await door(page, 'Practice').click();
   await expect(page.locator(':root')).not.toHaveAttribute('data-recorded');
 });

@@ -9,7 +9,7 @@ test('a track continues where you were, and a wrong answer comes back', { tag: '
   await page.addInitScript(() => localStorage.setItem('kubarium.progress', 'kubarium-progress 1\nsolved first-steps\n'));
   await site.ready();
   await door(page, 'Learn').click();
-  await expect(page.getByRole('link', { name: 'Take the tour' })).toBeVisible();
+  await expect(page.getByRole('link', { name: 'Read the overview' })).toBeVisible();
   await page.locator('.tiles').getByRole('link', { name: 'etcd', exact: true }).click();
   await expect(page.getByText(/^1 of \d+ done$/)).toBeVisible();
   expect(await violations(page, '.note')).toEqual([]);
@@ -32,6 +32,7 @@ test('a track continues where you were, and a wrong answer comes back', { tag: '
   await site.open('');
   const resume = page.getByRole('region', { name: 'Where you were' });
   await expect(resume).toContainText(/After that: .*key-value store/);
+  await expect(resume.getByRole('link', { name: /Repeat 1 thing/ })).toBeInViewport({ ratio: 0.5 });
   expect(await excess(page)).toBeLessThanOrEqual(0);
   await resume.getByRole('link', { name: /Repeat 1 thing/ }).click();
   await page.getByRole('radio', { name: /^keep its data/ }).check();

@@ -148,6 +148,12 @@ export function door(page: Page, name: string): Locator {
   return page.getByRole('navigation', { name: 'Site' }).getByRole('link', { name, exact: true });
 }
 
+/** Goes to a kind of exercise, through the door Practice. */
+export async function practice(page: Page, name: string) {
+  await door(page, 'Practice').click();
+  await page.locator('.exercises').getByRole('link', { name, exact: true }).click();
+}
+
 /** The timeline's button with the time, which opens the speed and the lists. */
 export function clock(page: Page): Locator {
   return page.getByRole('button', { name: /^Clock/ });

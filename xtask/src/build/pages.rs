@@ -2,6 +2,7 @@
 //! parser of about 45 kB. A page without its script uses the same fragments.
 
 mod cheat_sheet;
+mod components;
 mod design;
 mod docs;
 mod drills;
@@ -10,6 +11,8 @@ mod front;
 mod introductions;
 mod lab;
 mod lists;
+mod overview;
+mod practice;
 mod tracks;
 
 pub use design::PAGE as DESIGN;
@@ -25,10 +28,8 @@ use lesson::drill::Drill;
 use lesson::folder::Content;
 use lesson::html::{Context, blocks, escape, href};
 use lesson::spotlight::{Spotlight, View};
-use lesson::{Component, Glossary, Index, IndexEntry, Note, Target, Tour};
-use picture::component::{named, target_of};
+use lesson::{Index, IndexEntry, Note, Target, Tour};
 use picture::emblem::Emblem;
-use picture::insides::profile::profile;
 
 /// The placeholder for the parts of a page that need its script (`src/pages/practice`).
 const CONTROLS: &str = "<!--controls-->";
@@ -55,30 +56,22 @@ pub fn write(content: &Content, base: &str, folder: &Path) -> Result<()> {
     sh::files().write_file(folder.join("front.html"), with_islands(&context, |page| front::page(page, content)))?;
     sh::files().create_dir(folder.join("docs"))?;
     sh::files().write_file(folder.join("lists/etcd.html"), etcd::page(base))?;
+    sh::files().write_file(folder.join("lists/practice.html"), practice::page(base, content))?;
     sh::files().write_file(folder.join("lists/design.html"), design::fragment(&context)?)?;
     cheat_sheet::write(&content.drills, base, folder)?;
     for page in docs::all() {
         sh::files().write_file(folder.join(format!("{}.html", page.path)), docs::page(base, page)?)?;
     }
-    let components: String = content.components.components.values().map(|found| component(base, found)).collect();
-    Ok(sh::files().write_file(folder.join("components.html"), components)?)
+    sh::files().write_file(folder.join("lists/poster.html"), components::for_poster(base, &content.components)?)?;
+    Ok(sh::files().write_file(folder.join("components.html"), components::for_panels(base, &content.components))?)
 }
 
 fn note(context: &Context<'_>, note: &Note, drills: &[&Drill], index: &Index) -> String {
     let context = context.for_page();
-    let mut page = head(&note.section, &note.title, &note.summary);
-    let headings = note.headings();
-    if headings.len() >= CONTENTS_FROM {
-        page.push_str("<details class=\"contents\"><summary>On this page</summary><ul>");
-        for (id, words) in headings {
-            let _ = write!(page, "<li><a href=\"#{}\">{}</a></li>", escape(&id), escape(&words));
-        }
-        page.push_str("</ul></details>");
-    }
+    let mut page = if note.is_overview() { overview::text(&context, note) } else { note_text(&context, note) };
     let _ = write!(
         page,
-        "{}{}<footer class=\"note-footer\"{}>",
-        lesson::html::body(&context, note),
+        "{}<footer class=\"note-footer\"{}>",
         drills::of_note(&context, drills),
         context.island(Island::Footer)
     );
@@ -89,6 +82,20 @@ fn note(context: &Context<'_>, note: &Note, drills: &[&Drill], index: &Index) ->
     page.push_str(&neighbours(context.base, index.neighbours(&note.slug), address));
     page.extend([REPORT, "</footer>"]);
     context.finish(page, note.data())
+}
+
+/// The head of a note, its table of contents and its body.
+fn note_text(context: &Context<'_>, note: &Note) -> String {
+    let mut page = head(&note.section, &note.title, &note.summary);
+    let headings = note.headings();
+    if headings.len() >= CONTENTS_FROM {
+        page.push_str("<details class=\"contents\"><summary>On this page</summary><ul>");
+        for (id, words) in headings {
+            let _ = write!(page, "<li><a href=\"#{}\">{}</a></li>", escape(&id), escape(&words));
+        }
+        page.push_str("</ul></details>");
+    }
+    page + &lesson::html::body(context, note)
 }
 
 /// Links to the previous and the next page.
@@ -195,29 +202,10 @@ fn tour(context: &Context<'_>, tour: &Tour) -> String {
     context.finish(page, PageData { title: tour.title.clone(), spotlight, ..PageData::default() })
 }
 
-/// The introduction of a part, for its inside and its panel. The page selects it by its id.
-fn component(base: &str, component: &Component) -> String {
-    // The panel is small, so glossary terms are plain text in it.
-    let glossary = Glossary::default();
-    let mut part = format!("<section data-about=\"{}\">", escape(&component.id));
-    part.push_str(&blocks(&Context::new(base, &glossary), &component.body));
-
-    let inside = target_of(&named(&component.id)).filter(|_| component.family == component.id);
-    if let Some(inside) = inside {
-        let _ = write!(part, "<p><strong>Without it,</strong> {}</p>", escape(profile(inside.component).outage));
-    }
-    if !component.ports.is_empty() {
-        let _ = write!(part, "<p class=\"ports\">Ports: {}</p>", escape(&component.ports.join(", ")));
-    }
-
-    let address = href(base, &Target::Note { slug: component.note.clone(), heading: None });
-    let _ = write!(part, "<a class=\"button small\" href=\"{}\">Read the note</a></section>", escape(&address));
-    part
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
+    use lesson::Glossary;
 
     fn context(glossary: &Glossary) -> Context<'_> {
         Context::new("/x/", glossary)
@@ -238,15 +226,5 @@ mod tests {
         assert!(page.contains("<a href=\"#two\">Two</a>"), "{page}");
         assert!(page.contains("<a class=\"after\" href=\"/x/notes/second\">"), "{page}");
         assert!(!page.contains("Before"), "{page}");
-    }
-
-    #[test]
-    fn component_descriptions_are_found_by_id() {
-        let source = "## etcd\n\n- name: etcd\n- ports: 2379 clients\n- note: quorum\n\nA store.\n";
-        let words = lesson::parse_components(source).unwrap();
-        let part = component("/x/", &words.components["etcd"]);
-        assert!(part.starts_with("<section data-about=\"etcd\"><p>A store.</p>"), "{part}");
-        assert!(part.contains("Without it,</strong> nothing can be stored"), "{part}");
-        assert!(part.contains("Ports: 2379 clients</p><a class=\"button small\" href=\"/x/notes/quorum\">"), "{part}");
     }
 }

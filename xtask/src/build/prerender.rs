@@ -29,6 +29,9 @@ pub const SHELL_END: &str = "<!-- end of the shell -->";
 const SITE_DESCRIPTION: &str = "Learn Kubernetes and etcd on a simulated cluster in your browser. Practice kubectl and \
     etcdctl with labs, drills and mock CKA and CKAD exams. No account needed.";
 
+/// The keyboard's way to the introductions of the poster. It only shows while it has the focus.
+const POSTER_BUTTON: &str = "<button type=\"button\" class=\"skip-link\" data-intro>Introduce each part</button>";
+
 /// A route as a file.
 struct Route {
     /// The path relative to the site's folder. Static hosts answer `/notes/etcd` with `notes/etcd.html`.
@@ -42,7 +45,7 @@ struct Route {
 /// Writes a page for every route to `out`, which already contains the finished `index.html` and `content/pages`.
 pub fn write_all(content: &Content, page: &str, out: &Path, base: &str) -> Result<()> {
     let index = content.index();
-    let poster = picture::poster::markup();
+    let poster = format!("<div class=\"poster\">{}{POSTER_BUTTON}</div>", picture::poster::markup());
     // Hosts answer unknown addresses with this page, and the router shows that there is nothing.
     write(&out.join(BLANK_PAGE), page)?;
     let mut sitemap = Sitemap::new(crate::build::page::public_address(base));
@@ -77,8 +80,22 @@ pub fn write_all(content: &Content, page: &str, out: &Path, base: &str) -> Resul
             write_page(out, FRAME, base, &embedding(&fill(page, &route, &embedded_shell(COMING))?))?;
         }
     }
+    write_former_notes(content, out)?;
     write_design_page(page, out, base)?;
     sitemap.write(out)
+}
+
+/// A static host cannot redirect, so the address of a note that has moved gets a copy of its successor's page.
+fn write_former_notes(content: &Content, out: &Path) -> Result<()> {
+    for folder in [out.join("notes"), out.join(EMBED).join("notes")] {
+        let file = |slug: &str| folder.join(format!("{slug}.html"));
+        for (_, note) in &content.notes {
+            for former in &note.former_slugs {
+                sh::files().copy_file(file(&note.slug), file(former))?;
+            }
+        }
+    }
+    Ok(())
 }
 
 /// Writes the development page, which only the site's code draws.
@@ -150,7 +167,9 @@ fn routes(content: &Content, index: &Index) -> Vec<Route> {
     routes.extend(PAGES.iter().map(|page| {
         let fragment = match page.path {
             "" => Some("front".to_owned()),
-            "learn" | "tracks" | "today" | "notes" | "drills" | "labs" | "etcd" => Some(format!("lists/{}", page.path)),
+            "learn" | "practice" | "tracks" | "today" | "notes" | "drills" | "labs" | "etcd" => {
+                Some(format!("lists/{}", page.path))
+            }
             path => path.starts_with("docs/").then(|| path.to_owned()),
         };
         let name = if page.path.is_empty() { "index" } else { page.path };
@@ -209,7 +228,7 @@ fn main(base: &str, route: &Route, body: &str, poster: &str) -> String {
     if path == "index" || path == "etcd" {
         let (class, picture) = match path {
             "etcd" => (" etcd-page", "<div class=\"starting\"><p>Starting the cluster…</p></div>".to_owned()),
-            _ => ("", format!("<div class=\"poster\">{poster}</div>")),
+            _ => ("", poster.to_owned()),
         };
         return format!(
             "<main class=\"workbench front{class}\">{body}<div class=\"pane pane-cluster\"><div class=\"cluster\"><div \
@@ -229,9 +248,17 @@ fn main(base: &str, route: &Route, body: &str, poster: &str) -> String {
     } else {
         ("wide", String::new())
     };
+    let column = match path {
+        lesson::site::ARCHITECTURE => format!(
+            "<div class=\"column\"><div class=\"pane pane-cluster\"><div class=\"cluster\"><div \
+             class=\"pane-bar\"></div><div class=\"stage\">{poster}</div><div \
+             class=\"timeline-place\"></div></div></div><div class=\"pane pane-console\"></div></div>"
+        ),
+        _ => String::new(),
+    };
     format!(
         "<main class=\"workbench {class}\"><div class=\"tabs shell-tabs\"></div><div class=\"pane pane-notes\"><div \
-         class=\"notes\">{nav}<div class=\"note-scroll\">{body}</div></div></div></main>"
+         class=\"notes\">{nav}<div class=\"note-scroll\">{body}</div></div></div>{column}</main>"
     )
 }
 

@@ -22,14 +22,16 @@ impl Page {
 }
 
 /// The paths and the labels of the links in the header.
-pub const DOORS: [(&str, &str); 6] = [
-    ("learn", "Learn"),
-    ("drills", "Drills"),
-    ("labs", "Labs"),
-    ("incidents", "Incidents"),
-    ("exam", "Exam"),
+pub const DOORS: [(&str, &str); 5] = [
+    (ARCHITECTURE, "Architecture"),
+    (ETCD.path, "etcdctl"),
+    (LEARN.path, "Learn"),
+    (PRACTICE.path, "Practice"),
     ("playground", "Playground"),
 ];
+
+/// The path of the note that has the whole architecture on one page.
+pub const ARCHITECTURE: &str = "notes/cluster-architecture";
 
 /// The path of the note that assembles a cluster part by part, which is also the name of its session.
 pub const ESSAY: &str = "notes/how-kubernetes-works";
@@ -47,6 +49,9 @@ pub const TODAY: Page =
     page("today", "Today", "Repeat what you have missed, in about ten minutes, and then continue where you were.");
 pub const NOTES: Page = page("notes", "Notes", "How a Kubernetes cluster works, one component at a time.")
     .found_as("Notes on Kubernetes and etcd");
+pub const PRACTICE: Page =
+    page("practice", "Practice", "From a single command to a whole exam. A simulated cluster checks your work.")
+        .found_as("Practice Kubernetes: drills, labs, incidents and mock exams");
 pub const DRILLS: Page = page(
     "drills",
     "Drills",
@@ -84,6 +89,7 @@ const KUBECTL_SHEET: Page = page(
 pub static PAGES: &[Page] = &[
     FRONT,
     LEARN,
+    PRACTICE,
     DRILLS,
     QUESTIONS,
     LABS,

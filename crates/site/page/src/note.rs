@@ -47,6 +47,7 @@ impl Shown {
             Route::Track(slug) => listed(route.path(), index.map(|index| index.track(slug).is_some())),
             Route::Trial(slug) if index.is_some_and(|index| index.track(slug).is_none()) => Self::Missing,
             Route::Learn => list("learn"),
+            Route::Practice => list("practice"),
             Route::Tracks => list("tracks"),
             Route::Today => list("today"),
             Route::Notes => list("notes"),
@@ -73,6 +74,10 @@ pub fn need(note: &PageData) -> Need {
     let with_kubernetes: Vec<RunWorld> = worlds.iter().copied().filter(|world| *world != RunWorld::Etcd).collect();
     let typical = if with_kubernetes.len() * 2 > worlds.len() { with_kubernetes.first() } else { worlds.first() };
     let Some(setup) = typical.map(|world| setup_of(*world)) else { return Need::Own };
+
+    if note.is_overview() && setup == TOUR {
+        return Need::Architecture;
+    }
 
     // Nodes have the current release whichever the note names.
     let release = note.etcd_release.map(|release| if setup.has_fixed_etcd() { EtcdRelease::CURRENT } else { release });

@@ -51,6 +51,8 @@ routes! {
         Tour: "tour",
         /// The tour, the tracks and the notes.
         Learn: "learn",
+        /// The ways to drills, labs, incidents and the exam.
+        Practice: "practice",
         /// The editor beside the cluster.
         Playground: "playground",
         /// Every track.
@@ -127,14 +129,16 @@ impl Route {
         )
     }
 
-    /// The link of the header that leads to the page.
-    pub fn door(self) -> Self {
+    /// The link of the header that leads to the page, whose address has this part after `#`.
+    pub fn door(self, fragment: &str) -> Self {
+        let [etcdctl_sheet, _] = site::CHEAT_SHEETS;
         match self {
+            Self::Note(_) if self.path() == site::ARCHITECTURE => self,
+            Self::Document(_) if self.path() == etcdctl_sheet.path => Self::Etcd,
+            Self::Drills if fragment == "etcdctl" => Self::Etcd,
             Self::Tour | Self::Tracks | Self::Track(_) | Self::Today | Self::Notes | Self::Note(_) => Self::Learn,
             Self::Trial(_) => Self::Learn,
-            Self::Etcd => Self::Playground,
-            Self::Questions => Self::Drills,
-            Self::Lab(_) => Self::Labs,
+            Self::Drills | Self::Questions | Self::Labs | Self::Lab(_) | Self::Incidents | Self::Exam => Self::Practice,
             route => route,
         }
     }

@@ -75,8 +75,9 @@ impl Sheets<'_> {
             sections.push_str(&self.section(deck));
         }
 
+        let pages = if tool == "etcdctl" { super::etcd::door_pages(self.base, page.path) } else { String::new() };
         format!(
-            "<div class=\"cheat-sheet\">{}<p>The output comes from Kubarium's simulated cluster. A ★ marks the everyday \
+            "<div class=\"cheat-sheet\">{pages}{}<p>The output comes from Kubarium's simulated cluster. A ★ marks the everyday \
              commands. <span class=\"on-screen\"><b>Try it</b> prepares a cluster for the task, with other names, and checks \
              your command.</span></p><input type=\"checkbox\" id=\"print-all\"> <label for=\"print-all\">Print all \
              commands with their output, instead of the everyday ones on one page</label>{}<nav \

@@ -15,6 +15,17 @@ const BUTTONS: Buttons = [
 /// Only shown for releases whose etcdctl needs it.
 const API_VARIABLE: &str = "<span class=\"api-variable\">ETCDCTL_API=3 </span>";
 
+/// The links between the pages behind the door etcdctl, for the one with the path `current`.
+pub fn door_pages(base: &str, current: &str) -> String {
+    let [sheet, _] = CHEAT_SHEETS;
+    let pages = [(ETCD.path, "Playground"), ("drills#etcdctl", "Drills"), (sheet.path, "Cheat sheet")];
+    let links = pages.map(|(path, label)| {
+        let state = if path == current { " aria-current=\"page\"" } else { "" };
+        format!("<a href=\"{base}{path}\"{state}>{label}</a>")
+    });
+    format!("<nav class=\"door-pages\" aria-label=\"etcdctl\">{}</nav>", links.concat())
+}
+
 pub fn page(base: &str) -> String {
     let [sheet, _] = CHEAT_SHEETS;
     let doors = [
@@ -24,11 +35,10 @@ pub fn page(base: &str) -> String {
     ];
     let doors = doors.map(|(path, title, about)| card("", &format!("{base}{path}"), title, about, "")).concat();
     let hint = hint(
-        "New to etcd?",
-        "Several members, one store",
-        "etcd copies each write to its members. A write counts once most of them have it.",
         &format!(
-            "<p class=\"etcd-links\"><a class=\"button primary small\" href=\"{base}tracks/etcd\">Start the etcd track</a> \
+            "<p class=\"eyebrow\">New to etcd?</p><h2>Several members, one store</h2><p>etcd copies each write to its \
+             members. A write counts once most of them have it.</p>\
+             <p class=\"etcd-links\"><a class=\"button primary small\" href=\"{base}tracks/etcd\">Start the etcd track</a> \
              <a href=\"{base}{sheet}#releases\">How do the releases differ?</a></p>",
             sheet = sheet.path,
         ),
@@ -41,10 +51,11 @@ pub fn page(base: &str) -> String {
     ]);
 
     format!(
-        "<div class=\"front-head\"><h1>{title}</h1></div>{hint}<div class=\"front-buttons\" role=\"group\" \
+        "<div class=\"front-head\"><h1>{title}</h1>{pages}</div>{hint}<div class=\"front-buttons\" role=\"group\" \
          aria-label=\"Stories\">{buttons}</div>{starters}{CONTROLS}<div class=\"front-more\"><h2>Go on with \
          etcd</h2><ul class=\"tiles\">{doors}</ul>{footer}</div>",
         title = ETCD.title,
+        pages = door_pages(base, ETCD.path),
         buttons = buttons(BUTTONS),
         footer = footer(base),
     )

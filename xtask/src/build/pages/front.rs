@@ -3,7 +3,7 @@
 use lesson::data::Island;
 use lesson::folder::Content;
 use lesson::html::Context;
-use lesson::site::{ESSAY, FRONT};
+use lesson::site::{ARCHITECTURE, ESSAY, ETCD, FRONT};
 use picture::emblem::Emblem;
 
 use super::{CONTROLS, footer, pictured_card, tracks::essay_duration};
@@ -34,11 +34,27 @@ pub fn buttons(buttons: Buttons) -> String {
 }
 
 /// The card that says how to begin, until a story takes its place. All arguments are HTML.
-pub fn hint(eyebrow: &str, title: &str, about: &str, link: &str, otherwise: &str) -> String {
+pub fn hint(beginning: &str, otherwise: &str) -> String {
     format!(
-        "<div class=\"front-hint card-surface\"><p class=\"eyebrow\">{eyebrow}</p><h2>{title}</h2><p>{about}</p>{link}<p><span \
-         class=\"until-pressed\">{otherwise}</span><span class=\"when-pressed\">The cluster is starting. Your choice runs as \
-         soon as it is ready.</span></p></div>"
+        "<div class=\"front-hint card-surface\">{beginning}<p><span class=\"until-pressed\">{otherwise}</span><span \
+         class=\"when-pressed\">The cluster is starting. Your choice runs as soon as it is ready.</span></p></div>"
+    )
+}
+
+/// The three uses of the site, after the place where it greets a visitor who returns (`src/pages/learning/resume.rs`).
+fn uses(base: &str, content: &Content) -> String {
+    let essay = format!("Build a cluster in about {}", essay_duration(content));
+    let uses = [
+        (ARCHITECTURE, "Read the architecture", "Every component, on one page"),
+        (ETCD.path, "Practice etcdctl", "A playground, drills and a cheat sheet"),
+        (ESSAY, "Learn how Kubernetes works", &essay),
+    ];
+    let links = uses.map(|(path, title, about)| {
+        format!("<a href=\"{base}{path}\"><strong>{title}</strong> <span>{about}</span></a>")
+    });
+    format!(
+        "<div class=\"front-greeting\"></div><nav class=\"front-uses\" aria-label=\"Ways to begin\">{}</nav>",
+        links.concat()
     )
 }
 
@@ -50,19 +66,10 @@ pub fn starters(commands: [(&str, &str); 3]) -> String {
 
 pub fn page(context: &Context<'_>, content: &Content) -> String {
     let base = context.base;
-    let hint = hint(
-        "New here?",
-        "Build a cluster, part by part",
-        &format!(
-            "Do the job of each component by hand, then start the real one. It takes about {}.",
-            essay_duration(content)
-        ),
-        &format!("<a class=\"button primary\" href=\"{base}{ESSAY}\">Learn how Kubernetes works</a>"),
-        "Or explore: click any part of this cluster, or break it.",
-    );
+    let hint = hint(&uses(base, content), "Or explore: click any part of this cluster, or break it.");
     let starters = starters([
         ("kubectl get pods", "lists what runs"),
-        ("kubectl describe svc website", "shows the Service"),
+        ("etcdctl put greeting \"Hello, etcd\"", "stores a key"),
         ("kubectl run db --image=redis", "starts a pod"),
     ]);
 
@@ -89,12 +96,18 @@ fn doors(base: &str, content: &Content) -> String {
 
     let doors = [
         (
+            ARCHITECTURE,
+            Emblem::Architecture,
+            "Cluster architecture",
+            "Start here. The nodes, each component and etcd, on one page.",
+        ),
+        (
             ESSAY,
             Emblem::Essay,
             "How Kubernetes works",
-            "Start here. Do the job of each component by hand, then start the real one.",
+            "Do the job of each component by hand, then start the real one.",
         ),
-        ("learn", Emblem::Architecture, "Follow the path", &notes),
+        ("learn", Emblem::FirstPod, "Follow the path", &notes),
         (
             "drills",
             Emblem::KubectlDrill,
@@ -125,12 +138,6 @@ fn doors(base: &str, content: &Content) -> String {
             Emblem::Etcd,
             "etcd playground",
             "etcd on its own: write a key, kill the leader, and split the network.",
-        ),
-        (
-            "tour",
-            Emblem::FirstPod,
-            "Take the tour",
-            "A quick look around the cluster above, with commands that you type.",
         ),
     ];
     let card = |(path, emblem, title, about)| pictured_card("", &emblem, &format!("{base}{path}"), title, about, "");

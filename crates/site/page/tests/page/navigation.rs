@@ -378,3 +378,56 @@ fn a_page_finds_its_cluster_even_if_the_browser_stores_nothing() {
     tab.settle();
     assert_eq!(tab.lines(), ["echo mine"]);
 }
+
+#[test]
+fn each_page_is_behind_the_door_of_its_use() {
+    for (path, fragment, expected) in [
+        ("notes/cluster-architecture", "etcd", "Architecture"),
+        ("notes/pods", "", "Learn"),
+        ("etcd", "", "etcdctl"),
+        ("docs/etcdctl-cheat-sheet", "", "etcdctl"),
+        ("drills", "etcdctl", "etcdctl"),
+        ("drills", "", "Practice"),
+        ("labs/first-pod", "", "Practice"),
+        ("incidents", "today", "Practice"),
+        ("exam", "", "Practice"),
+    ] {
+        let door = Route::parse(path).door(fragment).path();
+        assert!(lesson::site::DOORS.contains(&(door.as_str(), expected)), "{path} is behind {door}");
+    }
+}
+
+#[test]
+fn new_clusters_with_kubernetes_have_the_alias_for_etcdctl() {
+    for (route, need, has_alias) in [
+        (Route::Front, None, true),
+        (Route::Playground, None, true),
+        (note("a"), Some(Need::Architecture), true),
+        (Route::Etcd, None, false),
+    ] {
+        let tab = Browser::start().load(route.clone(), need);
+        assert_eq!(tab.core().session().has_alias_etcdctl(), has_alias, "{route:?}");
+    }
+}
+
+#[test]
+fn the_architecture_shares_no_cluster_with_the_front_page() {
+    let open = |tab: &Tab, is_front: bool| {
+        if is_front {
+            tab.visit(Route::Front);
+        } else {
+            tab.read("architecture", Need::Architecture);
+        }
+        use_cluster(tab)
+    };
+
+    for begins_at_front in [true, false] {
+        let tab = Browser::start().load(Route::Learn, None);
+        let first = open(&tab, begins_at_front);
+        let second = open(&tab, !begins_at_front);
+
+        assert_ne!(first, second);
+        assert_eq!(open(&tab, begins_at_front), first);
+        assert_eq!(open(&tab, !begins_at_front), second);
+    }
+}
