@@ -135,7 +135,12 @@ fn in_today(round: &Round, history: &History<'_>) -> Next {
 
 fn in_track(address: &str, history: &History<'_>) -> Option<Next> {
     let onward = history.onward(address)?;
-    let place = format!("Page {} of {} in ", onward.number, onward.track.items.len());
+    // The overview has its own door, and a number would suggest that you have missed the pages before it.
+    let place = if address.split('#').next() == Some(lesson::site::ARCHITECTURE) {
+        "Go deeper with the track ".to_owned()
+    } else {
+        format!("Page {} of {} in ", onward.number, onward.track.items.len())
+    };
     let position = Some((place, format!("tracks/{}", onward.track.slug), onward.track.title));
     Some(Next { lead: onward.lead, shortcut: onward.shortcut, position, is_in_today: false })
 }
