@@ -49,6 +49,14 @@ async function scaleAndDescribe(page) {
 }
 
 /** @param {Page} page */
+async function clickScheduler(page) {
+  await shows(page, '#shell[data-started], #main');
+  // On a busy machine, Playwright's own click takes seconds, in which the download goes on.
+  await page.evaluate(() => document.querySelector('.poster .for-low [data-intro=kube-scheduler]')?.dispatchEvent(new MouseEvent('click', { bubbles: true })));
+  await shows(page, '.poster-card section:not([hidden])', 'finds the nodes');
+}
+
+/** @param {Page} page */
 async function killPod(page) {
   await page.waitForLoadState('domcontentloaded');
   await page.getByRole('button', { name: /^Kill a pod/ }).click();
@@ -106,6 +114,8 @@ const VISITS = [
   { name: 'drill', path: 'drills#keys/put', milestones: [{ until: 'the verdict of an etcd drill', limit: 2_700, reach: answerDrill }] },
   { name: 'essay', path: 'notes/how-kubernetes-works', milestones: [{ until: "the essay's first step", limit: 4_700, reach: doFirstStep }] },
   { name: 'lab', path: 'labs/first-pod', milestones: [{ until: 'the first answer in a lab', limit: 4_000, reach: answerInLab }] },
+  // The line carries 800 kB in four seconds. The limit leaves room for a busy machine, on which the click comes later.
+  { name: 'click', path: '', milestones: [{ until: 'the answer to a click on a component', limit: 1_200, reach: clickScheduler }] },
 ];
 
 /** In MiB. */

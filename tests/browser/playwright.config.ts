@@ -8,6 +8,7 @@ const UNDER_LOAD = /smooth\.spec\.ts$/;
 
 export default defineConfig({
   testDir: 'specs',
+  snapshotPathTemplate: 'references/{arg}{ext}',
   outputDir: '../../test-results',
   // These limits only delay failures, so they are long enough for a machine that compiles at the same time.
   timeout: 360_000,

@@ -3,14 +3,16 @@
 
 use crate::base::{
     dom, fetch,
-    layout::{Breakage, Layout, Purpose, Stage, prerendered::Prerendered},
+    layout::{Breakage, ClusterView, Layout, Purpose, Stage, prerendered::Prerendered},
     lazy::Lazy,
+    route::Route,
     router::{MAIN, Router},
 };
 use crate::link::world_link::{Phase, WorkbenchFacet};
 use crate::pages::notes::Body;
 use crate::views::{diagram::preload_diagram, etcd_page::lazy_choices, hooks::closest, player::Players};
 use leptos::{prelude::*, task::spawn_local};
+use lesson::site::ARCHITECTURE;
 use protocol::Frame;
 use web_sys::{Element, MouseEvent};
 
@@ -138,6 +140,7 @@ fn follow_presses(layout: Layout, is_kubernetes: Memo<bool>, is_etcd: Memo<bool>
 pub fn Poster() -> impl IntoView {
     let world = WorkbenchFacet::from_context();
     let layout: Layout = expect_context();
+    let router: Router = expect_context();
     let is_ready = Memo::new(move |_| world.phase.get() == Phase::Ready);
     let diagram_has_loaded = LocalResource::new(move || {
         let is_ready = is_ready.get();
@@ -150,16 +153,20 @@ pub fn Poster() -> impl IntoView {
     });
 
     let poster = document().query_selector("#shell .poster").ok().flatten();
+    let html = RwSignal::new(poster.map(|poster| poster.inner_html()));
     // It shows the cluster of a first visit.
-    let html =
-        RwSignal::new(poster.filter(|_| world.setup() == crate::link::session::TOUR).map(|poster| poster.inner_html()));
+    let fits = move || {
+        let is_its_page = router.route.with(|route| *route == Route::Front || route.path() == ARCHITECTURE);
+        let is_its_cluster = !world.is_decided.get() || world.setup() == page::session::TOUR;
+        is_its_page && is_its_cluster && layout.view.get() == ClusterView::Diagram
+    };
     Effect::new(move |_| {
         let is_starting = || match world.phase.get() {
             Phase::Failed { .. } => false,
             Phase::Ready => diagram_has_loaded.get() != Some(true),
             _ => true,
         };
-        if html.with_untracked(Option::is_some) && !(layout.is_front() && !layout.is_etcd() && is_starting()) {
+        if html.with_untracked(Option::is_some) && !(fits() && is_starting()) {
             // The diagram is measured in one frame, and drawn in the next.
             request_animation_frame(move || request_animation_frame(move || html.set(None)));
         }

@@ -19,6 +19,5 @@ use picture::{kinds, labels, layers, layout, pods, routes, schedule, shapes, sta
 
 pub use camera::emphasize;
 pub use kinds::mark;
-pub use state::State;
 pub use surface::Surface;
 pub(crate) use svg::{lazy_diagram, preload_diagram};

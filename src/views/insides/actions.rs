@@ -16,7 +16,9 @@ use protocol::decisions::{Report, Target};
 pub fn Suggestions(inside: Inside, situation: Memo<Situation>) -> impl IntoView {
     let world = InsidesFacet::from_context();
     let suggestions = Memo::new(move |_| {
-        inside.shown.read().as_ref().map_or_else(Vec::new, |report| suggestions::commands(report, situation.get()))
+        let controller = inside.controller.get();
+        let commands = |report: &Report| suggestions::commands(report, controller.as_deref(), situation.get());
+        inside.shown.read().as_ref().map_or_else(Vec::new, commands)
     });
 
     view! {

@@ -73,6 +73,7 @@ fn Insides() -> impl IntoView {
     keep_focus(host, move || {
         inside.report.track();
         inside.target.track();
+        inside.controller.track();
         situation.track();
     });
 
@@ -165,8 +166,13 @@ fn Introduction(
                 <SmallMap acting=Signal::derive(move || Some(part.get())) on_open=open />
             </Show>
             <div class="in-words">
-                <About part has_kubernetes />
-                <Faults inside situation />
+                <div class="in-about" aria-live="polite"><About part has_kubernetes controller=inside.controller /></div>
+                // A fault hits the whole process, not the controller that is introduced.
+                <Show when=move || inside.controller.read().is_some() fallback=move || view! { <Faults inside situation /> }>
+                    <button type="button" class="button small" on:click=move |_| inside.controller.set(None)>
+                        "All controllers"
+                    </button>
+                </Show>
                 <Show when=move || component.get() == Component::Etcd && inside.report.read().is_some()>
                     <EtcdSections />
                 </Show>

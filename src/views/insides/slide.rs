@@ -140,7 +140,10 @@ fn follow_decisions(
 fn ExampleLabel(inside: Inside, slide: Memo<slide::Slide>) -> impl IntoView {
     let subject = Memo::new(move |_| slide.read().example.clone());
     let has_example = move || inside.report.read().as_ref().is_some_and(|report| report.example.is_some());
-    let toggle = move |_| inside.allows_example.update(|allows| *allows = !*allows);
+    let toggle = move |_| {
+        inside.controller.set(None);
+        inside.allows_example.update(|allows| *allows = !*allows);
+    };
 
     view! {
         {move || subject.get().map(|subject| view! {
@@ -175,6 +178,7 @@ fn Picture(inside: Inside, stage: Memo<usize>) -> impl IntoView {
 
     let press = move |event: MouseEvent| match painted.pressed(&event) {
         Some(Action::Select(id)) => inside.selection.set(Some(id)),
+        Some(Action::ChooseController(name)) => inside.choose_controller(name),
         Some(Action::Run(command)) => {
             layout.reveal(Pane::Console);
             world.run(command);

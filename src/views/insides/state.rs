@@ -19,6 +19,8 @@ pub struct Inside {
     pub allows_example: RwSignal<bool>,
     /// The id of the decision that you have selected, until the component makes another.
     pub selection: RwSignal<Option<String>>,
+    /// The name of the controller that you have chosen, which stays while others act.
+    pub controller: RwSignal<Option<String>>,
     pub target: RwSignal<Option<Target>>,
 }
 
@@ -67,12 +69,21 @@ impl Inside {
         });
         Effect::new(move |_| latest.with(|_| selection.set(None)));
 
-        Self { report, shown, allows_example, selection, target }
+        let controller = RwSignal::new(None);
+        Effect::watch(move || target.track(), move |_, _, _| controller.set(None), false);
+
+        Self { report, shown, allows_example, selection, controller, target }
+    }
+
+    /// An example is a moment of the past, at which most controllers had nothing to do.
+    pub fn choose_controller(self, name: String) {
+        self.allows_example.set(false);
+        self.controller.set(Some(name));
     }
 
     /// What there is to see at a stage of the decision.
     pub fn slide(self, stage: usize) -> Slide {
-        let selection = self.selection.read();
+        let selection = self.controller.get().or_else(|| self.selection.get());
         let choice = Choice { selection: selection.as_deref(), allows_example: self.allows_example.get(), stage };
         Slide::new(self.report.read().as_ref(), choice)
     }

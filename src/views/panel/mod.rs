@@ -16,14 +16,14 @@ use crate::base::{
     lazy::{Lazy, LazyView, wasm_split},
 };
 use crate::link::world_link::{PanelFacet, Scene};
-use crate::views::{about::About, diagram::State, hooks::after};
+use crate::views::{about::About, hooks::after};
 use actions::Actions;
 use commands::Commands;
 use leptos::{either::EitherOf3, html, prelude::*};
 use now::Now;
 use object::{Causes, Details, Sections};
 use partners::Partners;
-use picture::panel::{away, commands::Section};
+use picture::panel::{away, commands::Section, is_group};
 use pods::Pods;
 use protocol::Part;
 use watches::Watches;
@@ -70,10 +70,9 @@ fn Open(name: Part) -> impl IntoView {
     let section = RwSignal::new(if world.inside.asks_why.get_untracked() { Section::Why } else { Section::Status });
     world.inside.asks_why.set(false);
 
-    let way_in = crate::base::inside::target_of(&name).filter(|_| is_known.get_untracked()).map(|target| {
-        let enter = move |_| layout.inside.set(Some(target.clone()));
-        view! { <button type="button" class="button small look-inside" on:click=enter>"Look inside"</button> }
-    });
+    let inside = move || crate::base::inside::target_of(&part.read_value());
+    let has_inside = move || inside().is_some() && (is_known.get() || is_group(&part.read_value(), &scene(world)));
+    let enter = move |_| layout.inside.set(inside());
     let sections = subject.is_some().then(|| view! { <Sections chosen=section /> });
     let content = move || match (subject.clone(), section.get()) {
         (Some(subject), Section::Why) => EitherOf3::A(view! { <Causes subject /> }),
@@ -115,7 +114,9 @@ fn Open(name: Part) -> impl IntoView {
         >
             <div class="panel-head">
                 <h3>{title(&name)}</h3>
-                {way_in}
+                <Show when=has_inside>
+                    <button type="button" class="button small look-inside" on:click=enter>"Look inside"</button>
+                </Show>
                 <button type="button" class="icon-button" aria-label="Close the details" on:click=move |_| close()>
                     <svg viewBox="0 0 20 20" width="16" height="16" aria-hidden="true">
                         <path d="M4 4l12 12M16 4L4 16" fill="none" stroke="currentColor" stroke-width="1.8" />
@@ -159,14 +160,19 @@ fn Status(name: Part, is_known: Memo<bool>) -> impl IntoView {
     }
 }
 
+fn scene(world: PanelFacet) -> Scene {
+    Scene { members: world.members.get(), known: world.kubernetes.get() }
+}
+
 /// Why there is no data about a component, and the way to a cluster that has it.
 #[component]
 fn Away(name: Part) -> impl IntoView {
     let world = PanelFacet::from_context();
-    let scene = Scene { members: Vec::new(), known: world.kubernetes.get_untracked() };
+    let part = name.clone();
+    let reason = move || away(&part, world.setup(), &scene(world));
 
     view! {
-        <p class="quiet">{away(&name, world.setup(), State::of(&name, &scene))}</p>
+        <p class="quiet">{reason}</p>
         {offers_kubernetes(&name, world).then(|| begin_kubernetes(name.clone(), world))}
     }
 }

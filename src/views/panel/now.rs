@@ -2,11 +2,14 @@
 
 use crate::link::world_link::PanelFacet;
 use leptos::prelude::*;
+use picture::panel::without_facts;
 use protocol::{Fact, Part};
 
 #[component]
 pub fn Now(name: Part) -> impl IntoView {
     let world = PanelFacet::from_context();
+    let part = name.clone();
+    let excuse = Memo::new(move |_| without_facts(&part, &world.members.read()));
     let details = Memo::new(move |_| world.details.get().filter(|details| details.component == name));
 
     // The parts are compared individually, so that a heartbeat does not redraw the log.
@@ -18,7 +21,7 @@ pub fn Now(name: Part) -> impl IntoView {
         <h4>"Now"</h4>
         <Show
             when=move || facts.read().is_some()
-            fallback=|| view! { <p class="quiet">"Waiting for data from the cluster…"</p> }
+            fallback=move || view! { <p class="quiet">{excuse}</p> }
         >
             <dl class="facts">{move || facts.get().into_iter().flatten().map(fact).collect_view()}</dl>
         </Show>

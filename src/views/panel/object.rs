@@ -7,9 +7,9 @@ use leptos::{
     html,
     prelude::*,
 };
-use picture::panel::commands::Section;
+use picture::panel::{WITHOUT_ETCD, commands::Section};
 use protocol::objects::{ObjectDetails, ObjectEvent};
-use protocol::{Step, Subject, Subscription, ToWorld};
+use protocol::{Step, Subject, ToWorld};
 
 /// The buttons that choose a section.
 #[component]
@@ -41,14 +41,14 @@ enum Found {
 }
 
 fn find(world: PanelFacet, subject: &Subject) -> Found {
-    if !matches!(*world.inside.subscription.read(), Subscription::Objects(_)) {
+    if world.inside.subscription.read().objects().is_none() {
         return Found::Excuse("This section pauses while the tab etcd is open.".into());
     }
 
     let view = world.inside.objects.read().open().filter(|view| view.selected.as_ref() == Some(subject));
     match view.map(|view| (view.details, view.is_stale)) {
         Some((Some(details), _)) => Found::Details(Box::new(details)),
-        Some((None, true)) => Found::Excuse("etcd is not running, so the object cannot be read.".into()),
+        Some((None, true)) => Found::Excuse(WITHOUT_ETCD.into()),
         Some((None, false)) => Found::Excuse(format!("This {} does not exist.", subject.kind)),
         None => Found::NothingYet,
     }

@@ -70,7 +70,7 @@ test('a click moves nothing, and typing leaves the text as it is', async ({ site
   // At this scale, the smallest text has 11 px.
   await expect.poll(scale).toBeGreaterThan(0.84);
 
-  const panel = await site.inspect('kube-scheduler');
+  const panel = await site.inspect('worker1');
   expect(await box(page, '#pane-console')).toEqual(inUse);
   await panel.hover();
   await expect.poll(async () => (await box(page, '#pane-console')).height).toBeLessThan(inUse.height);

@@ -1,7 +1,8 @@
 //! Which pane gets the room. `style/room.css` has the sizes.
 //!
-//! Typing gives the console the room at once. Any other use of a pane waits until the pointer is somewhere that stays in
-//! place. A size that you chose only gives way to an editor or a pager, and returns afterward.
+//! Typing gives the console the room at once, and opening an inside gives it to the cluster. Any other use of a pane waits
+//! until the pointer is somewhere that stays in place.
+//! A size that you chose only gives way to an editor or a pager, and returns afterward.
 
 use std::ops::RangeInclusive;
 use std::{convert::Infallible, fmt, str::FromStr};
@@ -68,6 +69,8 @@ pub enum Event {
     /// An editor or a pager has appeared in the visible terminal, or is gone.
     Document(bool),
     ClusterUsed,
+    /// A click has replaced the diagram with an inside, so nothing under the pointer has to stay in place.
+    InsideOpened,
     /// Whether the diagram needs more height than usual.
     TallDiagram(bool),
     PointerMoved(Pointer),
@@ -111,6 +114,7 @@ impl Room {
                 }
             }
             Event::ClusterUsed => self.wanted = Emphasis::Cluster,
+            Event::InsideOpened => self.give_to(Emphasis::Cluster),
             Event::TallDiagram(is_tall) => self.is_diagram_tall = is_tall,
             Event::PointerMoved(pointer) => self.pointer = pointer,
             Event::Resized(sizes) => self.sizes = sizes,

@@ -1,6 +1,7 @@
-//! The diagram of the first cluster as plain markup, which the front page shows until the cluster runs.
+//! The diagram of the first cluster as plain markup, which a page shows until that cluster runs.
 
 use super::still::{SHAPES, Still};
+use crate::{introduction::Introduction, press::Node};
 use lesson::spotlight::Spotlight;
 use page::cluster::Scene;
 use protocol::facts::{Facts, NameServer, OwnerFacts, PortMapping, ServiceAddress, ServiceFacts};
@@ -119,12 +120,37 @@ pub(crate) fn healthy_member() -> MemberView {
     }
 }
 
+/// What the clicks on the poster say, each once, with the arrows last.
+pub fn introductions() -> Vec<Introduction> {
+    let (scene, flow) = first_scene();
+    let still = Still { scene: &scene, flow: Some(&flow), spotlight: &Spotlight::default() };
+    let pictures = SHAPES.map(|shape| still.draw(shape));
+
+    let mut all = Vec::new();
+    for introduction in pictures.iter().flat_map(Node::actions).map(Introduction::of) {
+        if !all.contains(&introduction) {
+            all.push(introduction);
+        }
+    }
+    all.sort_by_key(|it| matches!(it, Introduction::Arrow(_)));
+    all
+}
+
+/// Gives everything that you can press the id of its introduction.
+fn with_introductions(mut node: Node) -> Node {
+    node.kids = node.kids.into_iter().map(with_introductions).collect();
+    match node.action.as_ref().map(Introduction::of) {
+        Some(introduction) => node.with("data-intro", introduction.id()),
+        None => node,
+    }
+}
+
 /// The poster, with a picture for each shape of the pane.
 pub fn markup() -> String {
     let (scene, flow) = first_scene();
     let still = Still { scene: &scene, flow: Some(&flow), spotlight: &Spotlight::default() };
 
-    let pictures = SHAPES.map(|shape| still.markup(shape)).join("\n");
+    let pictures = SHAPES.map(|shape| still.write(&with_introductions(still.draw(shape)))).join("\n");
     let pictures = PODS.iter().fold(pictures, |text, (name, _)| text.replace(name, "web"));
     let pictures = pictures.replace(&format!("{ADDRESS}:80"), "");
     let about = "A cluster with a control plane and two workers. A Service leads visitors to three pods.";

@@ -1,6 +1,6 @@
 //! What a click on the diagram, or Enter on one of its buttons, does.
 
-use crate::{component::target_of, element};
+use crate::{component::target_of, element, panel::is_group};
 use page::cluster::Scene;
 use protocol::{Fault, Part, decisions::Target};
 
@@ -53,7 +53,8 @@ impl Control {
     }
 
     /// `selected` is the part whose panel is open.
-    pub fn press(self, Scene { members, known }: &Scene, selected: Option<&Part>, is_replaying: bool) -> Effect {
+    pub fn press(self, scene: &Scene, selected: Option<&Part>, is_replaying: bool) -> Effect {
+        let Scene { members, known } = scene;
         match self {
             Self::Arrow(_) => Effect::Explain,
             Self::Fold(fold) => Effect::ToggleFold(fold),
@@ -65,9 +66,9 @@ impl Control {
             Self::Part(part) => {
                 // The panel of a component that has never run says why. A replay needs the diagram.
                 let has_run = known.knows(&part) || members.iter().any(|member| member.part() == part);
-                match target_of(&part).filter(|_| has_run && !is_replaying) {
-                    Some(target) => Effect::OpenInside(target),
-                    None => Effect::Select(Some(part).filter(|part| Some(part) != selected)),
+                match target_of(&part) {
+                    Some(target) if (has_run || is_group(&part, scene)) && !is_replaying => Effect::OpenInside(target),
+                    _ => Effect::Select(Some(part).filter(|part| Some(part) != selected)),
                 }
             }
         }
@@ -90,6 +91,12 @@ mod tests {
         assert_eq!(press(&scene, false), Effect::OpenInside(Target::new(Component::Program(Program::Scheduler))));
         assert_eq!(press(&scene, true), Effect::Select(Some(scheduler.clone())));
         assert_eq!(press(&empty, false), Effect::Select(Some(scheduler.clone())));
+    }
+
+    #[test]
+    fn the_card_of_coredns_opens_its_inside() {
+        let card = Control::Part(crate::objects::summary::name_server_part());
+        assert_eq!(card.press(&first_scene().0, None, false), Effect::OpenInside(Target::new(Component::Dns)));
     }
 
     #[test]

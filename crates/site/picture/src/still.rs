@@ -21,8 +21,20 @@ pub const SHAPES: [Shape; 4] = [
     ("for-high", (1_220.0, 832.0)),
 ];
 /// The attributes that a picture without buttons needs.
-const KEPT: [&str; 11] =
-    ["class", "viewBox", "preserveAspectRatio", "x", "y", "dx", "width", "height", "rx", "d", "transform"];
+const KEPT: [&str; 12] = [
+    "class",
+    "viewBox",
+    "preserveAspectRatio",
+    "x",
+    "y",
+    "dx",
+    "width",
+    "height",
+    "rx",
+    "d",
+    "transform",
+    "data-intro",
+];
 
 /// A moment in a cluster with [`Nodes::FEW`].
 pub struct Still<'a> {
@@ -39,17 +51,21 @@ pub fn ground(size: Point) -> Ground {
 
 impl Still<'_> {
     /// An `<svg>` element for one shape.
-    pub fn markup(&self, (class, size): Shape) -> String {
+    pub fn markup(&self, shape: Shape) -> String {
+        self.write(&self.draw(shape))
+    }
+
+    pub(crate) fn draw(&self, (class, size): Shape) -> Node {
         let objects = self.scene.known.objects.open().unwrap_or_default();
         let sight = Sight::new(self.scene, &objects, self.flow, self.spotlight, &[]);
         let plan = Planner::new(ground(size)).plan(&sight);
         let svg = el("svg", &format!("scene {class}")).with("viewBox", &plan.picture.view_box());
 
-        self.write(&svg.with("preserveAspectRatio", "none").kids(plan.draw(&sight)))
+        svg.with("preserveAspectRatio", "none").kids(plan.draw(&sight))
     }
 
     /// The markup of what is visible of an element.
-    fn write(&self, node: &Node) -> String {
+    pub(crate) fn write(&self, node: &Node) -> String {
         let attribute = |(name, value): &(&str, String)| match *name {
             "data-part"
                 if node.action.as_ref().and_then(Control::part).is_some_and(|part| self.spotlight.contains(part)) =>

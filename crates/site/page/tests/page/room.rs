@@ -38,6 +38,7 @@ fn a_change_waits_until_the_pointer_has_left() {
         (PointerMoved(Pointer::Column), Emphasis::Cluster),
         (TraceOpened, Emphasis::Console),
         (ClusterUsed, Emphasis::Console),
+        (InsideOpened, Emphasis::Cluster),
         (Typed, Emphasis::Console),
         (PointerMoved(Pointer::Elsewhere), Emphasis::Console),
     ]);

@@ -1,16 +1,16 @@
 //! The control loops: what each wanted, what it saw, and what it did about the difference.
 
-use super::elements::{ago, cell, count, div, excerpt, span, table, table_row};
+use super::elements::{ago, cell, count, div, excerpt, span, table};
 use super::stages::{Stage, Station, Verdict, track};
 use super::{Node, Picture, icons};
-use crate::element::el;
+use crate::element::{button, el};
 use calendar::micros::SECOND;
 use protocol::decisions::{Action, Comparison, ControlLoop, ControlLoops, ObjectName, Reconciliation};
 use std::cmp::Ordering;
 
 const AUTOSCALER: &str = "horizontal-pod-autoscaler-controller";
 /// The loops that compare numbers: the name in `--controllers`, the title, and what the loop counts.
-const COUNTING: [(&str, &str, &str); 11] = [
+const COUNTING: [(&str, &str, &str); 12] = [
     ("deployment-controller", "Deployment", "up-to-date replica"),
     ("replicaset-controller", "ReplicaSet", "pod"),
     ("endpointslice-controller", "EndpointSlice", "ready endpoint"),
@@ -21,14 +21,16 @@ const COUNTING: [(&str, &str, &str); 11] = [
     ("replicationcontroller-controller", "Replication", "pod"),
     ("statefulset-controller", "StatefulSet", "pod"),
     ("daemonset-controller", "DaemonSet", "placed pod"),
+    ("endpoints-controller", "Endpoints", "ready endpoint"),
     (AUTOSCALER, "Autoscaler", "replica"),
 ];
-/// This many of them are always shown, and the autoscaler once it has work. One more row is for whichever other loop has acted last.
-const FIXED_ROWS: usize = 7;
+/// This many of them are always shown, and the autoscaler once it has work. One more is whichever other loop has acted last.
+const ALWAYS_SHOWN: usize = 8;
 /// Passes that are this close to the latest one are shown as one chain of reactions.
 const CHAIN: u64 = 4 * SECOND;
 const DOTS_MAX: usize = 10;
 
+/// `selection` is the id of a pass, or the name of a controller.
 pub fn draw(manager: &ControlLoops, now: u64, selection: Option<&str>, stage: usize) -> Picture {
     let latest = manager.loops.iter().filter_map(acted_at).max().unwrap_or(0);
     let is_recent = |it: &ControlLoop| acted_at(it).is_some_and(|at| at + CHAIN >= latest);
@@ -39,28 +41,38 @@ pub fn draw(manager: &ControlLoops, now: u64, selection: Option<&str>, stage: us
         (differs && unit(it) == "live node", changes_pods, differs, acted_at(it))
     };
 
+    let is_selected = |it: &ControlLoop| selection.is_some_and(|chosen| chosen == it.name || chosen == id(it));
     let named = |name: &str| manager.loops.iter().find(|it| it.name == name);
-    let mut loops: Vec<&ControlLoop> = COUNTING[..FIXED_ROWS].iter().filter_map(|(name, ..)| named(name)).collect();
+    let mut loops: Vec<&ControlLoop> = COUNTING[..ALWAYS_SHOWN].iter().filter_map(|(name, ..)| named(name)).collect();
     loops.extend(named(AUTOSCALER).filter(|it| it.pass.is_some()));
     let others =
         manager.loops.iter().filter(|it| acted_at(it).is_some() && loops.iter().all(|fixed| fixed.name != it.name));
-    loops.extend(others.max_by_key(|it| (Some(id(it).as_str()) == selection, importance(it))));
+    loops.extend(others.max_by_key(|it| (is_selected(it), importance(it))));
 
-    let chosen = loops.iter().copied().find(|it| Some(id(it).as_str()) == selection);
+    let chosen = loops.iter().copied().find(|it| is_selected(it));
     let Some(shown) = chosen.or(loops.iter().copied().max_by_key(importance)) else { return Picture::standby() };
 
-    loops.sort_by_key(|it| !is_recent(it));
-    let rows = loops.iter().map(|it| row(it, now, it.name == shown.name)).collect();
-    let first = format!("{} of {}", loops.len(), count(manager.loops.len(), "loop"));
-    let all = table("Control loops", &[&first, "Object", "Wanted", "Saw", "So it", "When"], rows);
+    let choices = div("in-choices", loops.iter().map(|it| choice(it, it.name == shown.name)).collect())
+        .with("role", "group")
+        .with("aria-label", "Controllers");
+
+    let reactions = loops.iter().filter(|it| is_recent(it));
+    let rows: Vec<Node> = reactions.filter_map(|it| row(it, now, it.name == shown.name)).collect();
+    let columns = ["Controller", "Object", "Wanted", "Saw", "So it", "When"];
+    // The table can scroll, and has no button that would let the keyboard do so.
+    let chain =
+        (is_recent(shown) && rows.len() > 1).then(|| table("Chain of reactions", &columns, rows).with("tabindex", "0"));
 
     let pass = shown.pass.as_ref().filter(|_| shown.is_enabled);
     let lead_in = pass.map_or_else(Vec::new, |pass| lead_in(shown, pass));
     let stage = Stage::new(stage, &lead_in);
-    let stations = pass.map(|pass| track("", stations(shown, pass), stage, object(pass)));
+    let decision = match pass {
+        Some(pass) => track("", stations(shown, pass), stage, object(pass)),
+        None => el("p", "in-empty").text(if shown.is_enabled { "Waiting for work" } else { "Disabled" }),
+    };
 
     Picture {
-        body: div("in-loops", stations.into_iter().chain([all]).collect()),
+        body: div("in-loops", vec![choices, decision]).kids_after(chain),
         lead_in,
         sentence: sentence(shown),
         is_trouble: shown.pass.as_ref().is_some_and(|pass| pass.error.is_some()),
@@ -102,26 +114,31 @@ fn object(pass: &Reconciliation) -> &str {
     if pass.object.name.is_empty() { "the cluster" } else { &pass.object.name }
 }
 
-fn row(control_loop: &ControlLoop, now: u64, is_shown: bool) -> Node {
-    let rest =
-        |words| vec![cell("in-wide", ""), cell("", ""), cell("", ""), cell("in-note", words), cell("in-wide", "")];
-    let cells = match &control_loop.pass {
-        _ if !control_loop.is_enabled => rest("is disabled"),
-        None => rest("has no work on record"),
-        Some(pass) => {
-            let number = |pick: fn(Comparison) -> usize| {
-                telling_comparison(pass).map(|it| pick(it).to_string()).unwrap_or_default()
-            };
-            vec![
-                cell("in-clipped in-wide", object(pass)),
-                cell("", &number(|it| it.desired)),
-                cell("", &number(|it| it.current)),
-                cell(if pass.error.is_some() { "in-clipped of in-bad" } else { "in-clipped" }, &deeds(pass)),
-                cell("in-note in-wide", &ago(now, pass.at)),
-            ]
-        }
+fn choice(control_loop: &ControlLoop, is_shown: bool) -> Node {
+    let has_failed = control_loop.pass.as_ref().is_some_and(|pass| pass.error.is_some());
+    let state = match (control_loop.is_enabled, has_failed) {
+        (false, _) => " (disabled)",
+        (true, true) => " (failed)",
+        (true, false) => "",
     };
-    table_row(&id(control_loop), title(control_loop), is_shown, cells)
+
+    let choose = super::Action::ChooseController(control_loop.name.clone());
+    button("in-choice", choose, &format!("{}{state}", title(control_loop))).with("aria-pressed", &is_shown.to_string())
+}
+
+fn row(control_loop: &ControlLoop, now: u64, is_shown: bool) -> Option<Node> {
+    let pass = control_loop.pass.as_ref()?;
+    let number =
+        |pick: fn(Comparison) -> usize| telling_comparison(pass).map(|it| pick(it).to_string()).unwrap_or_default();
+
+    Some(el("tr", if is_shown { "in-shown" } else { "" }).kids(vec![
+        el("th", "in-clipped").with("scope", "row").text(title(control_loop)),
+        cell("in-clipped in-wide", object(pass)),
+        cell("", &number(|it| it.desired)),
+        cell("", &number(|it| it.current)),
+        cell(if pass.error.is_some() { "in-clipped of in-bad" } else { "in-clipped" }, &deeds(pass)),
+        cell("in-note in-wide", &ago(now, pass.at)),
+    ]))
 }
 
 /// The comparison of a pass, if it explains what the pass has done.
@@ -213,7 +230,7 @@ fn sentence(control_loop: &ControlLoop) -> String {
     let subject = format!("The {} controller", title(control_loop));
     let pass = match &control_loop.pass {
         _ if !control_loop.is_enabled => return format!("{subject} is disabled by the flags of this process."),
-        None => return format!("{subject} has no work on record."),
+        None => return format!("{subject} is watching, but has no work on record."),
         Some(pass) => pass,
     };
 

@@ -28,6 +28,8 @@ use protocol::decisions::{ApiOutcome, Decisions, Focus, Report};
 pub enum Action {
     /// Shows the decision with this id.
     Select(String),
+    /// Turns to the controller with this name.
+    ChooseController(String),
     /// Runs a command in the console.
     Run(String),
 }

@@ -16,6 +16,9 @@ const EXPOSE_WEB: &str = "kubectl expose deployment web --name=website --port=80
 const LABEL: &str = "demo=inside";
 const PREFIX: &str = "demo-";
 
+const ACCOUNTS: &str = "serviceaccount-controller";
+const TOKENS: &str = "serviceaccount-token-controller";
+
 /// What decides which commands make sense in a cluster.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub struct Situation {
@@ -43,7 +46,8 @@ impl Situation {
     }
 }
 
-pub fn commands(report: &Report, situation: Situation) -> Vec<Suggestion> {
+/// `controller` is the name of the one that you have chosen in the controller manager.
+pub fn commands(report: &Report, controller: Option<&str>, situation: Situation) -> Vec<Suggestion> {
     if situation.is_exercise {
         return Vec::new();
     }
@@ -51,11 +55,105 @@ pub fn commands(report: &Report, situation: Situation) -> Vec<Suggestion> {
         return for_etcd_alone(report);
     }
 
-    let mut commands = for_kubernetes(report, situation.has_web);
-    commands.extend(
-        situation.has_leftovers.then(|| ("Clean up", format!("kubectl delete pods,jobs -l {LABEL} --wait=false"))),
-    );
+    let mut commands = match controller {
+        Some(name) => for_controller(name, report.now / SECOND, situation),
+        None => for_kubernetes(report, situation.has_web),
+    };
+    // What you try with these two leaves no pods.
+    if situation.has_leftovers || matches!(controller, Some(ACCOUNTS | TOKENS)) {
+        commands.push(("Clean up", format!("kubectl delete rc,jobs,pods,secrets,namespaces -l {LABEL} --wait=false")));
+    }
     commands
+}
+
+fn scale(replicas: u32) -> String {
+    format!("kubectl scale deployment web --replicas={replicas}")
+}
+
+fn deploy_website() -> Suggestion {
+    ("Deploy a website", format!("{CREATE_WEB}; {EXPOSE_WEB}"))
+}
+
+fn run_job(second: u64) -> Suggestion {
+    let name = format!("{PREFIX}{second}");
+    ("Run a Job", format!("kubectl create job {name} --image=busybox -- sleep 5; kubectl label job {name} {LABEL}"))
+}
+
+fn for_controller(controller: &str, second: u64, situation: Situation) -> Vec<Suggestion> {
+    let name = format!("{PREFIX}{second}");
+    let create = |kind: &str, metadata: &str, fields: &str| {
+        let manifest =
+            format!(r#"{{"apiVersion":"v1","kind":"{kind}","metadata":{{"name":"{name}"{metadata}}},{fields}}}"#);
+        format!("echo '{manifest}' | kubectl create -f -; kubectl label {} {name} {LABEL}", kind.to_lowercase())
+    };
+
+    match controller {
+        "deployment-controller" | "replicaset-controller" | "endpointslice-controller" | "endpoints-controller"
+            if !situation.has_web =>
+        {
+            vec![deploy_website()]
+        }
+        "deployment-controller" => vec![("Start a rollout", "kubectl rollout restart deployment web".into())],
+        "replicaset-controller" => vec![
+            ("Delete a pod", "kubectl delete $(kubectl get pods -l app=web -o name | head -n 1)".into()),
+            ("Scale to 5", scale(5)),
+        ],
+        "endpointslice-controller" => {
+            vec![("Scale to 4", scale(4)), ("List the endpoints", "kubectl get endpointslices".into())]
+        }
+        "endpoints-controller" => {
+            vec![("Scale to 4", scale(4)), ("List the endpoints", "kubectl get endpoints".into())]
+        }
+        "job-controller" => vec![run_job(second)],
+        "node-lifecycle-controller" if situation.allows_stories => vec![
+            ("Stop a kubelet", "ssh worker1 systemctl stop kubelet".into()),
+            ("Start it again", "ssh worker1 systemctl start kubelet".into()),
+        ],
+        "node-lifecycle-controller" => {
+            vec![("Show the heartbeats", "kubectl describe leases -n kube-node-lease".into())]
+        }
+        ACCOUNTS => {
+            vec![(
+                "Create a namespace",
+                format!("kubectl create namespace {name}; kubectl label namespace {name} {LABEL}"),
+            )]
+        }
+        TOKENS => {
+            let account = r#","annotations":{"kubernetes.io/service-account.name":"default"}"#;
+            vec![("Ask for a token", create("Secret", account, r#""type":"kubernetes.io/service-account-token""#))]
+        }
+        "replicationcontroller-controller" => {
+            let pod = r#""spec":{"containers":[{"name":"app","image":"nginx"}]}"#;
+            let spec =
+                format!(r#""spec":{{"replicas":2,"template":{{"metadata":{{"labels":{{"app":"{name}"}}}},{pod}}}}}"#);
+            vec![("Ask for two pods", create("ReplicationController", "", &spec))]
+        }
+        _ => vec![("List its objects", format!("kubectl get {}", objects_of(controller)))],
+    }
+}
+
+/// What a controller looks after, as arguments of `kubectl get`.
+fn objects_of(controller: &str) -> &'static str {
+    match controller.trim_end_matches("-controller") {
+        "statefulset" => "statefulsets -A",
+        "daemonset" => "daemonsets -A",
+        "horizontal-pod-autoscaler" => "hpa -A",
+        "cronjob" | "ttl-after-finished" => "cronjobs,jobs -A",
+        "endpointslice-mirroring" => "endpoints,endpointslices -A",
+        "service-cidr" => "servicecidrs",
+        "node-ipam" => "nodes -o custom-columns=NAME:.metadata.name,RANGE:.spec.podCIDR",
+        "taint-eviction" | "pod-garbage-collector" => "pods -A -o wide",
+        "disruption" => "pdb -A",
+        "namespace" => "namespaces",
+        "resourcequota" => "resourcequotas -A",
+        "root-ca-certificate-publisher" | "bootstrap-signer" => "configmaps -A",
+        "clusterrole-aggregation" => "clusterroles admin edit view",
+        "certificatesigningrequest-signing" => "csr",
+        "token-cleaner" => "secrets -n kube-system",
+        "resourceclaim" => "resourceclaims -A",
+        name if name.contains("volume") => "pv,pvc -A",
+        _ => "all",
+    }
 }
 
 fn for_etcd_alone(report: &Report) -> Vec<Suggestion> {
@@ -77,7 +175,6 @@ fn for_kubernetes(report: &Report, has_web: bool) -> Vec<Suggestion> {
     let container =
         |name: &str, fields: &str| format!(r#""containers":[{{"name":"{name}","image":"nginx",{fields}}}]"#);
     let here = format!(r#""nodeName":"{}""#, report.process.as_ref().map_or("", |process| &process.instance));
-    let scale = |replicas: u32| format!("kubectl scale deployment web --replicas={replicas}");
     let crash = || ("Crash a pod", run("crash", "busybox") + &spec(&here) + " -- sh -c 'sleep 2; exit 1'");
     let look_up = |name: &str| format!("kubectl exec deploy/web -- getent hosts {name}");
 
@@ -113,17 +210,10 @@ fn for_kubernetes(report: &Report, has_web: bool) -> Vec<Suggestion> {
             let pair = r#""containers":[{"name":"app","image":"nginx"},{"name":"cache","image":"redis"}]"#;
             vec![("Run two containers", run("pair", "nginx") + &spec(&format!("{here},{pair}"))), crash()]
         }
-        _ if !has_web => vec![("Deploy a website", format!("{CREATE_WEB}; {EXPOSE_WEB}"))],
-        Component::Program(Program::ControllerManager) => vec![
-            ("Scale to 5", scale(5)),
-            ("Scale to 2", scale(2)),
-            (
-                "Run a Job",
-                format!(
-                    "kubectl create job {PREFIX}{second} --image=busybox -- sleep 5; kubectl label job {PREFIX}{second} {LABEL}"
-                ),
-            ),
-        ],
+        _ if !has_web => vec![deploy_website()],
+        Component::Program(Program::ControllerManager) => {
+            vec![("Scale to 5", scale(5)), ("Scale to 2", scale(2)), run_job(second)]
+        }
         Component::Program(Program::KubeProxy) => {
             connect(report).into_iter().chain([("Scale to 4", scale(4)), ("Scale to 1", scale(1))]).collect()
         }

@@ -90,6 +90,7 @@ fn store(stopped: usize) -> Revisions {
         revision: 3,
         key_count: 0,
         writes: vec![write(2, 1), write(3, 0)],
+        own_revision: None,
         members: (0..3).map(member).collect(),
         voters: 3,
         pending: None,
@@ -107,6 +108,13 @@ fn etcd_offers_to_read_a_deleted_key_at_the_revision_before() {
     assert_shows(&picture, &["Revision 3 deleted", "Committed: needs 2 of 3"]);
     assert_eq!(picture.sentence, "A client deleted my color. etcd committed the write once a majority had it.");
     assert!(picture.body.actions().contains(&&read));
+}
+
+#[test]
+fn etcd_stays_on_your_write_when_others_follow() {
+    let pending = Some(PendingWrite { description: "put size".into(), holders: Vec::new() });
+    let picture = picture(Decisions::Etcd(Revisions { own_revision: Some(2), pending, ..store(0) }));
+    assert_shows(&picture, &["Revision 2 created"]);
 }
 
 #[test]
@@ -234,7 +242,7 @@ fn scaling(error: Option<&str>) -> Picture {
 fn of_a_chain_of_controllers_the_one_that_changes_pods_is_told() {
     let picture = scaling(None);
 
-    assert_shows(&picture, &["web 5 3 updated 1 ReplicaSet", "web-1 5 3 created 2 pods", "Job has no work on record"]);
+    assert_shows(&picture, &["web 5 3 updated 1 ReplicaSet", "web-1 5 3 created 2 pods", "Deployment ReplicaSet Job"]);
     assert_eq!(picture.lead_in[1], "It counts what is there, and finds 3 pods. That is 2 too few.");
     assert_eq!(picture.sentence, "The ReplicaSet controller wanted 5 pods for web-1 and saw 3, so it created 2 pods.");
 }

@@ -174,11 +174,22 @@ fn suggestions_fit_the_cluster_and_leave_a_lab_alone() {
     let (scene, _) = first_scene();
     let labels = |known, is_exercise| {
         let situation = Situation::new(known, Some(Nodes::FEW), is_exercise, is_exercise);
-        commands(&report, situation).into_iter().map(|(label, _)| label).collect::<Vec<_>>()
+        commands(&report, None, situation).into_iter().map(|(label, _)| label).collect::<Vec<_>>()
     };
     let empty = Default::default();
 
     assert_eq!(labels(&scene.known, false), ["Scale to 5", "Scale to 2", "Run a Job"]);
     assert_eq!(labels(&empty, false), ["Deploy a website"]);
     assert!(labels(&scene.known, true).is_empty());
+}
+
+#[test]
+fn a_kubelet_is_only_offered_for_stopping_where_no_note_depends_on_it() {
+    let report = report(Decisions::Controllers(ControlLoops { is_leader: true, loops: Vec::new() }));
+    let first_label = |is_prepared| {
+        let situation = Situation::new(&first_scene().0.known, Some(Nodes::FEW), is_prepared, false);
+        commands(&report, Some("node-lifecycle-controller"), situation)[0].0
+    };
+
+    assert_eq!([first_label(false), first_label(true)], ["Stop a kubelet", "Show the heartbeats"]);
 }

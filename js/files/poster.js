@@ -1,0 +1,106 @@
+// Answers a click on the poster while the cluster is loading, or on its copy in a note.
+// xtask/src/build/pages/components.rs writes the card.
+//
+// The card is outside the site's elements, so it stays while the site and then the live diagram take over.
+
+/** The distance from the clicked part and from the edges of the window, in pixels. */
+const GAP = 8;
+
+/** @type {Promise<string> | undefined} */
+let download;
+
+async function fetchCard() {
+  const response = await fetch('content/pages/lists/poster.html');
+  if (!response.ok) throw new Error(`the introductions could not be loaded: ${response.status}`);
+  return response.text();
+}
+
+/** Shows one introduction, or the first. @param {HTMLElement} card @param {string | null | undefined} id */
+function show(card, id) {
+  const sections = [...card.querySelectorAll('section')];
+  const shown = sections.find((section) => section.dataset.intro === id) ?? sections[0];
+  for (const section of sections) section.hidden = section !== shown;
+  highlight(shown.dataset.intro);
+
+  // A diagram in the text would scroll away.
+  if (card.classList.contains('in-text')) return;
+  document.querySelector(`[data-parts~="${shown.dataset.intro}"]`)?.scrollIntoView({ block: 'start' });
+}
+
+/** @param {string | undefined} id */
+function highlight(id) {
+  for (const part of document.querySelectorAll('.stills [data-intro]')) {
+    part.toggleAttribute('data-lit', part.getAttribute('data-intro') === id);
+  }
+}
+
+/** Puts the card below a part, or else above it, and always inside the window. @param {HTMLElement} card @param {DOMRect} part */
+function placeCard(card, part) {
+  const { width, height } = card.getBoundingClientRect();
+  const fitsBelow = part.bottom + height + 2 * GAP <= innerHeight;
+
+  card.style.top = `${Math.max(GAP, fitsBelow ? part.bottom + GAP : part.top - GAP - height)}px`;
+  card.style.left = `${Math.max(GAP, Math.min(part.left, innerWidth - GAP - width))}px`;
+}
+
+/** @param {HTMLElement} card @param {MouseEvent} event */
+function press(card, event) {
+  const control = event.target instanceof Element && event.target.closest('a, button');
+  if (!control) return;
+
+  if (control.matches('[name=next]')) {
+    show(card, card.querySelector('section:not([hidden]) + section')?.getAttribute('data-intro'));
+  } else if (control.matches('[data-component]')) {
+    event.preventDefault();
+    show(card, control.getAttribute('data-component'));
+    card.focus();
+  } else {
+    card.hidePopover();
+  }
+}
+
+/** Once the cluster runs, the card stops promising it, and gives way to the result of a command. @param {HTMLElement} card */
+function followCluster(card) {
+  const observer = new MutationObserver(() => {
+    if (!card.isConnected) return observer.disconnect();
+    if (document.querySelector('.poster')) return;
+
+    card.querySelector('.poster-later')?.remove();
+    if (document.querySelector('.side-store')) card.remove();
+  });
+  observer.observe(document.body, { childList: true, subtree: true });
+}
+
+/**
+ * Opens the card with an introduction, next to its part.
+ * @param {Element} part
+ * @param {DOMRect} place Where it was at the click.
+ */
+export async function introduce(part, place) {
+  download ??= fetchCard();
+  const html = await download.catch((error) => {
+    download = undefined;
+    throw error;
+  });
+
+  document.querySelector('.poster-card')?.remove();
+  document.body.insertAdjacentHTML('afterbegin', html);
+  const card = /** @type {HTMLElement} */ (document.body.firstElementChild);
+  card.addEventListener('click', (event) => {
+    press(card, event);
+    placeCard(card, place);
+  });
+  card.addEventListener('toggle', () => {
+    if (!card.isConnected || card.matches(':popover-open')) return;
+    card.remove();
+    highlight(undefined);
+  });
+
+  if (part.closest('.poster')) followCluster(card);
+  else card.classList.add('in-text');
+
+  show(card, part.getAttribute('data-intro'));
+  card.showPopover();
+  placeCard(card, place);
+  card.focus();
+}

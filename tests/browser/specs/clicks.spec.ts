@@ -1,0 +1,184 @@
+// What a click on the diagram answers. After a change of wording, run with `--update-snapshots`, and read the difference
+// in `references`: each sentence there has to be true of its part.
+import type { Locator, Page } from '@playwright/test';
+import { button, expect, hold, type Site, test, violations } from '../support/site';
+
+/** The facts of a panel that neither time nor chance changes. */
+const STEADY_FACTS = /^(Status|Summary|Type|Selector|Ports|Images|Controlled by|Ready|Why .*)$/;
+
+/** Hides the endings of generated names, and how many pods the lost node had. */
+const masked = (text: string) =>
+  text.replace(/hash=\w+/, 'hash=*').replace(/[12] of 3/, 'some of 3').replace(/\b(web|coredns|kube-proxy)(-[a-z\d]{5,10}){1,2}\b/g, '$1-*');
+
+/** The sentences of the elements that match a selector, and the notes to which they link. */
+function linesOf(answer: Locator, selector: string): Promise<string[]> {
+  return answer.locator(selector).evaluateAll((all) =>
+    all.map((it) => (it instanceof HTMLAnchorElement ? `Note: ${it.pathname.split('/').pop()}` : (it.textContent ?? '').trim())),
+  );
+}
+
+async function readPanel(panel: Locator): Promise<string[]> {
+  await expect(panel.locator('dt, .panel-body > .quiet, .object-details .quiet').first()).toBeAttached();
+  const words = await linesOf(panel, 'h3, .about p, .about > a, .partners li, p.quiet');
+  const facts = await panel.locator('dt').evaluateAll((all) => all.map((it) => [it.textContent ?? '', it.nextElementSibling?.textContent ?? '']));
+
+  await panel.getByRole('button', { name: 'Close the details' }).click();
+  return [...words, ...facts.filter(([name]) => STEADY_FACTS.test(name)).map((fact) => fact.join(': '))];
+}
+
+/** The latest decision depends on the moment, so only an example and an outage count. */
+async function readInside(inside: Locator): Promise<string[]> {
+  const words = await linesOf(inside, 'h2, .about p, .about > a, .in-example, .in-slide > .in-empty, :is(.in-down, .in-empty) ~ .player .player-text');
+  await inside.getByRole('button', { name: 'Back to the diagram' }).click();
+  return words;
+}
+
+/** Clicks each part. Replicas with the same answer count once. */
+async function clickParts({ page, inside }: Site, selector = '[data-component]'): Promise<string[]> {
+  const panel = page.locator('.panel');
+  const names = await page.locator(`.diagram ${selector}`).evaluateAll((all) => all.map((it) => it.getAttribute('data-component')));
+
+  const answers = new Set<string>();
+  for (const name of names) {
+    // The middle of a Deployment's card can belong to its ReplicaSet.
+    await page.locator(`.diagram [data-component="${name}"]`).click({ position: { x: 12, y: 10 } });
+    await expect(panel.or(inside).getByRole('link', { name: 'Read the note' })).toBeVisible();
+    await expect(panel.or(inside)).not.toContainText('Waiting for data');
+
+    const lines = (await inside.isVisible()) ? await readInside(inside) : await readPanel(panel);
+    answers.add(masked([`# ${name}`, ...lines].join('\n')));
+  }
+  return [...answers].sort();
+}
+
+async function clickArrows(page: Page): Promise<string[]> {
+  const card = page.getByRole('region', { name: 'Arrow' });
+
+  const answers = new Set<string>();
+  for (const arrow of await page.locator('.diagram :is(.edge, .visitors)').all()) {
+    // The middle of a bent arrow is not on its line.
+    await arrow.dispatchEvent('click');
+    await expect(card).toBeVisible();
+    answers.add(`# ${(await linesOf(card, '[aria-live] :is(strong, p, a)')).join('\n').replace(' Read the note', '')}`);
+    await card.press('Escape');
+  }
+  return [...answers].sort();
+}
+
+/** Stops the clock, so that the answers do not depend on how long the clicks take. */
+async function clickEverything(site: Site): Promise<string[]> {
+  await button(site.page, 'Pause time').click();
+  for (const fold of await site.page.locator('.diagram .fold', { hasText: 'system pods' }).getByRole('button').all()) {
+    await fold.click();
+    await expect(fold).toHaveAttribute('aria-expanded', 'true');
+  }
+  await expect(site.page.locator('.diagram [data-component^="pod kube-system/kube-proxy"]')).toHaveCount(3);
+
+  return [...(await clickArrows(site.page)), ...(await clickParts(site))];
+}
+
+const compare = (answers: string[], reference: string) => expect(`${answers.join('\n\n')}\n`).toMatchSnapshot(reference);
+
+test.use({ contextOptions: { reducedMotion: 'reduce' } });
+
+test.describe('every target of the diagram has a true answer', { tag: '@gate' }, () => {
+  test.use({ viewport: { width: 1600, height: 1100 } });
+  test.slow();
+
+  test('in a healthy cluster', async ({ site }) => {
+    await site.open('./');
+    await expect(site.page.locator('.diagram [data-component="Deployment web"]')).toBeVisible({ timeout: 120_000 });
+    compare(await clickEverything(site), 'clicks-healthy.txt');
+  });
+
+  test('in a broken cluster', async ({ site, page }) => {
+    await site.ready('./');
+    await button(page, 'Switch worker2 off').click();
+    await site.act('kube-scheduler', 'Stop');
+    await button(page, 'Close the details').click();
+    await site.outputOf('kubectl run waiting --image=nginx; kubectl create service clusterip lonely --tcp=80', 120_000);
+    await site.outputOf('kubectl wait --for=condition=Available=False deployment/web --timeout=2m; sleep 2', 240_000);
+    compare(await clickEverything(site), 'clicks-broken.txt');
+
+    await site.act('etcd controlplane', 'Stop');
+    await button(page, 'Close the details').click();
+    const parts = ['node worker1', 'pod default/waiting', 'service default/website'];
+    compare(await clickParts(site, `:is(${parts.map((name) => `[data-component="${name}"]`)})`), 'clicks-without-etcd.txt');
+
+    await site.component('etcd controlplane').click();
+    await expect(site.inside).toContainText('It is stopped. Without it, nothing can be stored');
+  });
+});
+
+test('each controller has a sentence, its note, and a command that makes it act', { tag: '@gate' }, async ({ site, page }) => {
+  await site.ready('./?inside=controllers');
+
+  for (const [name, note, command, deed] of [
+    ['Job', 'job-controller', 'Run a Job', /demo-\d+/],
+    ['ServiceAccount', 'service-account-controllers', 'Create a namespace', /demo-\d+.*created 1 ServiceAccount/],
+    ['Token', 'service-account-controllers', 'Ask for a token', /updated 1 Secret/],
+    ['Replication', 'replication-controller', 'Ask for two pods', /wanted 2 pods for demo-/],
+    ['ReplicaSet', 'deployment-controllers', 'Delete a pod', /saw 2, so it created 1 pod/],
+    ['EndpointSlice', 'endpoints-controllers', 'Scale to 4', /4 ready endpoints/],
+    ['Deployment', 'deployment-controllers', 'Start a rollout', /updated 1 ReplicaSet/],
+    ['Node', 'node-controller', 'Stop a kubelet', /3 live nodes .* saw 2/],
+  ] as const) {
+    await page.getByRole('group', { name: 'Controllers' }).getByRole('button', { name: new RegExp(`^${name}\\b`) }).click();
+    await expect(site.inside.locator('.about')).toContainText(`The ${name} controller`, { ignoreCase: true });
+    await expect(site.inside.getByRole('link', { name: 'Read the note' })).toHaveAttribute('href', new RegExp(`/notes/${note}$`));
+
+    await button(page, command).click();
+    await expect(site.inside.locator('.player-text')).toContainText(deed, { timeout: 180_000 });
+  }
+
+  await button(page, 'Clean up').click();
+  await expect(site.log).toContainText(/namespace "demo-\d+" deleted/);
+  await expect(site.log).not.toContainText(/error/i);
+});
+
+test('beside a note, a click opens an inside that fits and is about the application', { tag: '@gate' }, async ({ site, page }) => {
+  await page.setViewportSize({ width: 1366, height: 700 });
+  await site.open('notes/cluster-architecture');
+  await site.component('kube-scheduler').click();
+
+  for (const name of ['API server', 'etcd', 'controllers', 'scheduler', 'kubelet', 'runtime', 'kube-proxy', 'CoreDNS']) {
+    await page.getByRole('group', { name: 'Map of the cluster' }).getByRole('button', { name, exact: true }).click();
+    await expect(site.inside.locator('.in-example'), name).toContainText('web');
+    const hidden = () => site.inside.locator('.in-intro, .in-body').evaluateAll((all) => all.map((it) => it.scrollHeight - it.clientHeight));
+    await expect.poll(hidden, name).toEqual([0, 0]);
+  }
+});
+
+for (const path of ['./', 'notes/cluster-architecture']) {
+  test(`the poster at ${path} answers before any wasm, and before the simulator`, { tag: '@gate' }, async ({ site, page }) => {
+    const releaseSite = await hold(page, /site.*\.wasm/);
+    const releaseWorker = await hold(page, /start-worker/);
+    const card = page.getByRole('dialog', { name: 'Introduction' });
+    const part = (id: string) => page.locator(`.poster [data-intro="${id}"]:visible`);
+
+    await page.goto(path, { waitUntil: 'domcontentloaded' });
+    await part('kube-scheduler').click();
+    await expect(card.getByText('finds the nodes where the pod fits')).toBeInViewport({ ratio: 1 });
+    expect(await violations(page, '.poster-card')).toEqual([]);
+
+    releaseSite();
+    await expect(page.locator('#shell')).toHaveCount(0);
+    await expect(card).toBeFocused();
+    await page.keyboard.press('Escape');
+
+    await button(page, 'Introduce each part').press('Enter');
+    const first = await card.getByRole('heading').innerText();
+    await button(page, 'Next part').press('Enter');
+    await expect(card.getByRole('heading')).not.toHaveText(first);
+    await page.keyboard.press('Escape');
+
+    await part('etcd').click();
+    releaseWorker();
+    await expect(page.locator('.poster')).toHaveCount(0);
+    await expect(site.component('kube-scheduler')).toBeVisible();
+    await expect(card).not.toContainText('Once the cluster runs');
+    await card.getByRole('link', { name: 'Read the note' }).click();
+    await expect(page).toHaveURL(/notes\/key-value-store$/);
+    await expect(card).toHaveCount(0);
+  });
+}
