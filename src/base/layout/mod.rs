@@ -161,6 +161,8 @@ pub struct Layout {
     pub inside: RwSignal<Option<protocol::decisions::Target>>,
     /// The left, top, right and bottom edges in the window of the box that has just opened it.
     pub inside_origin: StoredValue<Option<[f64; 4]>>,
+    /// Whether the diagram has the store of etcd beside it.
+    pub is_store_open: RwSignal<bool>,
     /// The button whose story is being told. Each `set` is a press.
     pub pressed: RwSignal<Option<Breakage>>,
     room: RwSignal<Room>,
@@ -185,6 +187,7 @@ impl Layout {
             view: RwSignal::new(ClusterView::Diagram),
             inside: crate::base::inside::follow_address(router),
             inside_origin: StoredValue::new(None),
+            is_store_open: RwSignal::new(false),
             pressed: RwSignal::new(None),
             room: RwSignal::default(),
             router,
@@ -305,6 +308,7 @@ impl Layout {
     pub fn open_inside_from(self, target: protocol::decisions::Target, pressed: &web_sys::Element) {
         let bounds = pressed.closest("[data-component]").ok().flatten().map(|part| part.get_bounding_client_rect());
         self.inside_origin.set_value(bounds.map(|it| [it.left(), it.top(), it.right(), it.bottom()]));
+        self.report(room::Event::InsideOpened);
         self.inside.set(Some(target));
     }
 

@@ -5,6 +5,7 @@ use leptos_use_document_visibility::use_document_visibility;
 use protocol::decisions::{Report, Target};
 use protocol::objects::{ObjectsQuery, ObjectsView, Packed};
 use protocol::restore::RestoreChain;
+use protocol::store::DirectCall;
 use protocol::{Debrief, Inside, KeysQuery, KeysView, RaftView, Subscription, WatchView, Why};
 use web_sys::VisibilityState;
 
@@ -19,6 +20,8 @@ pub struct InsideSignals {
     pub keys: RwSignal<Packed<KeysView>>,
     /// What the picture of the store asks for.
     pub keys_query: RwSignal<KeysQuery>,
+    /// Your latest command that has called anything, if that was etcd.
+    pub direct_call: RwSignal<Option<DirectCall>>,
     /// The insides on the page, once for each view that shows one; `None` until the first opens.
     pub targets: RwSignal<Option<Packed<Vec<Target>>>>,
     pub decisions: RwSignal<Option<Packed<Vec<Report>>>>,
@@ -50,6 +53,7 @@ impl InsideSignals {
             raft: RwSignal::default(),
             keys: RwSignal::default(),
             keys_query: RwSignal::default(),
+            direct_call: RwSignal::default(),
             targets: RwSignal::default(),
             asks_log: RwSignal::default(),
             decisions: RwSignal::default(),
@@ -73,6 +77,7 @@ impl InsideSignals {
             Inside::Objects(view) => self.objects.set(view),
             Inside::Watches(watches) => self.watches.set(watches),
             Inside::Restores(chains) => self.restores.set(chains),
+            Inside::DirectCall(call) => self.direct_call.set(call),
             Inside::Outcome(words) => self.outcome.set(words),
         }
     }
@@ -82,6 +87,7 @@ impl InsideSignals {
         self.raft.set(RaftView::default());
         self.keys.set(Packed::default());
         self.keys_query.set(KeysQuery::default());
+        self.direct_call.set(None);
         self.decisions.set(None);
         self.objects.set(Packed::default());
         self.objects_query.set(ObjectsQuery::default());

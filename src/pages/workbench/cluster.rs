@@ -2,6 +2,7 @@
 
 use super::front::Poster;
 use super::inside::visible_target;
+use super::side_store::follow_calls;
 use super::status::{Announcer, Starting};
 use crate::base::{
     layout::{ClusterView, Layout, Pane, Piece, Purpose, Tab, TabList, mark_page},
@@ -13,7 +14,7 @@ use crate::link::world_link::WorkbenchFacet;
 use crate::views::{
     breakage::lazy_story,
     diagram::lazy_diagram,
-    etcd_view::{has_store, lazy_etcd_view},
+    etcd_view::{has_store, lazy_etcd_view, lazy_side_store},
     insides::lazy_insides,
     new_cluster::NewClusterButton,
     objects::lazy_objects,
@@ -50,6 +51,7 @@ pub fn ClusterPane() -> impl IntoView {
     }
 
     let inside = visible_target(world, layout);
+    follow_calls(world, layout);
     let is_presented = world.playback.is_presented;
     Effect::new(move || {
         if is_presented.get() {
@@ -134,9 +136,9 @@ fn ViewTabs(inside: Memo<Option<Target>>) -> impl IntoView {
         _ => layout.view.get().tab(),
     });
     let on_choose = Callback::new(move |view: ClusterView| {
-        let opens_writes = view == ClusterView::Raft && world.has_kubernetes();
-        layout.inside.set(opens_writes.then(|| Target::new(Component::Etcd)));
-        layout.view.set(if opens_writes { ClusterView::Diagram } else { view });
+        let opens_keys = view == ClusterView::Raft && world.has_kubernetes();
+        layout.inside.set(None);
+        layout.view.set(if opens_keys { ClusterView::Keys } else { view });
     });
 
     view! { <div class="views"><TabList label="Cluster views" tabs chosen on_choose /></div> }
@@ -176,6 +178,9 @@ fn Views(
             // The cluster itself takes longer than this code, and the page already says that it is starting.
             <OnceShown shown=needs_diagram><Lazy view=move || lazy_diagram(shows_diagram) fallback=|| () /></OnceShown>
         </TabPanel>
+        <Show when=move || shows_diagram.get() && layout.is_store_open.get()>
+            <section class="side-store" aria-label="The store of etcd"><Lazy view=lazy_side_store /></section>
+        </Show>
         <Show when=has_inside>
             <Lazy view=lazy_insides />
         </Show>
@@ -212,6 +217,15 @@ fn subscribe_to_visible_view(half: Option<ClusterView>) {
 
     let shows_store = move || layout.shows(Pane::Cluster) && layout.inside.read().as_ref().is_some_and(has_store);
 
+    let with_store = move |objects| {
+        let shows_diagram = layout.shows(Pane::Cluster) && layout.view.get() == ClusterView::Diagram;
+        if shows_diagram && layout.is_store_open.get() {
+            Subscription::ObjectsAndKeys(objects, inside.keys_query.get())
+        } else {
+            Subscription::Objects(objects)
+        }
+    };
+
     let subscription = Memo::new(move |_| match layout.view.get() {
         ClusterView::Objects if layout.shows(Pane::Cluster) => Subscription::Objects(inside.objects_query.get()),
         ClusterView::Raft | ClusterView::Keys if layout.shows(Pane::Cluster) => match half {
@@ -220,10 +234,10 @@ fn subscribe_to_visible_view(half: Option<ClusterView>) {
         },
         ClusterView::Diagram if shows_store() => Subscription::Keys(inside.keys_query.get()),
         _ if inside.figures.get() > 0 || inside.objects_query.with(|query| query.selected.is_some()) => {
-            Subscription::Objects(inside.objects_query.get())
+            with_store(inside.objects_query.get())
         }
         ClusterView::Diagram if layout.shows(Pane::Cluster) => {
-            Subscription::Objects(spotlight.shown.with(page::cluster::diagram_query))
+            with_store(spotlight.shown.with(page::cluster::diagram_query))
         }
         _ => Subscription::Nothing,
     });

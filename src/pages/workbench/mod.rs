@@ -6,6 +6,7 @@ mod front;
 mod inside;
 mod room;
 mod separator;
+mod side_store;
 mod status;
 
 use crate::base::{

@@ -47,9 +47,25 @@ impl Operator {
         self.shot.set_value(None);
     }
 
+    /// The member that your latest command has called, while the store is open beside the diagram.
+    pub fn called_member(self) -> Option<Part> {
+        let call = self.world.inside.direct_call.get()?;
+        self.layout.is_store_open.get().then_some(Part::Member(call.member))
+    }
+
+    /// The subject of the diagram. Not reactive.
+    pub fn spotlight(self) -> Spotlight {
+        match untrack(|| self.called_member()) {
+            Some(member) if !self.world.spotlight.shows_all.get_untracked() => {
+                Spotlight { acting: Some(member), ..Spotlight::on([Part::Learner]) }
+            }
+            _ => self.world.spotlight.shown.get_untracked(),
+        }
+    }
+
     /// Marks the parts of a drawing that has changed, and keeps its subject in view.
     pub fn follow(self, drawing: &Drawing, known: &Known) -> Option<()> {
-        let spotlight = self.world.spotlight.shown.get_untracked();
+        let spotlight = self.spotlight();
         let canvas: HtmlElement = drawing.root.parent_element()?.dyn_into().ok()?;
         let window = canvas.parent_element()?;
         if spotlight.is_whole_cluster() && !is_framed(&window) {
@@ -90,7 +106,7 @@ impl Operator {
             Some(Narrator::Text | Narrator::Lab) => {
                 self.router.route.with_untracked(|route| matches!(route, Route::Lab(_)))
             }
-            None => false,
+            Some(Narrator::Section) | None => false,
         };
         let size = window.get_bounding_client_rect();
 

@@ -13,7 +13,7 @@ use leptos::prelude::*;
 use picture::diagram::{Ground, Plan, Planner, Sight};
 use picture::press::Fold;
 use protocol::objects::{ObjectsView, Packed};
-use protocol::{Flow, Frame, Part, WireKind};
+use protocol::{Flow, Frame, Part, WireKind, WireMessage};
 use std::cell::{Cell, RefCell};
 use std::collections::VecDeque;
 use std::rc::Rc;
@@ -27,6 +27,17 @@ const CROWDED: (usize, i32) = (60, 400);
 const SAME_BREATH: u64 = 250_000;
 /// The most world time by which the diagram trails the cluster, in microseconds. A skip exceeds it.
 const DELAY_MAX: u64 = 10_000_000;
+/// For how many milliseconds a request of `etcdctl` starts again when the layout changes.
+const ETCD_REQUEST_FRESH: f64 = 3_000.0;
+
+/// The first request of your latest command for etcd. The store then opens and changes the layout, so the request is only
+/// shown once its arrow is drawn.
+struct EtcdRequest {
+    message: WireMessage,
+    /// In milliseconds since the page was opened.
+    first_shown_at: Option<f64>,
+    is_due: bool,
+}
 
 /// A scene whose messages are still on their way.
 struct Waiting {
@@ -63,6 +74,7 @@ pub struct Stage {
     changed: Rc<Cell<(u64, u64)>>,
     /// Whether it will be redrawn in the browser's next frame.
     is_stale: Rc<Cell<bool>>,
+    etcd_request: Rc<RefCell<Option<EtcdRequest>>>,
 }
 
 impl Stage {
@@ -85,6 +97,7 @@ impl Stage {
             is_seen: Rc::default(),
             changed: Rc::default(),
             is_stale: Rc::default(),
+            etcd_request: Rc::default(),
         }
     }
 
@@ -112,9 +125,10 @@ impl Stage {
         }
 
         let (objects, flow) = (self.objects.borrow(), self.flow());
-        let (spotlight, unfolded) = (self.world.spotlight.shown.get_untracked(), self.unfolded.get_untracked());
+        let (spotlight, unfolded) = (self.operator.spotlight(), self.unfolded.get_untracked());
         let mut sight = Sight::new(&scene, &objects.1, flow.as_ref(), &spotlight, &unfolded);
         sight.tells_causes = self.world.lab.with_untracked(Option::is_none);
+        sight.calls_etcd = untrack(|| self.operator.called_member()).is_some();
         let plan = self.planner.borrow_mut().as_mut()?.plan(&sight);
         Some(then(&plan, &sight))
     }
@@ -156,12 +170,40 @@ impl Stage {
         }
         self.operator.follow(drawing, &scene.known);
         keys::keep_a_stop(&drawing.root);
+        self.play_etcd_request(drawing);
+    }
+
+    /// Looks for a new request of `etcdctl`, also while the diagram is hidden.
+    pub fn note_etcd_request(&self, frame: &Frame) {
+        let known = self.etcd_request.borrow().as_ref().map(|request| request.message.root);
+        let is_new = |message: &&WireMessage| {
+            let is_for_etcd = message.from == Part::Learner && message.to.member().is_some();
+            is_for_etcd && !message.gist.words.is_empty() && Some(message.root) != known
+        };
+
+        if let Some(message) = frame.wire.iter().find(is_new).cloned() {
+            self.etcd_request.replace(Some(EtcdRequest { message, first_shown_at: None, is_due: true }));
+            self.redraw();
+        }
+    }
+
+    fn play_etcd_request(&self, drawing: &Drawing) {
+        if untrack(|| self.operator.called_member()).is_some()
+            && let Some(request) = self.etcd_request.borrow_mut().as_mut()
+            && std::mem::take(&mut request.is_due)
+            && dom::now() < *request.first_shown_at.get_or_insert_with(dom::now) + ETCD_REQUEST_FRESH
+        {
+            self.packets.play(&drawing.picture, &drawing.packets, std::slice::from_ref(&request.message));
+        }
     }
 
     /// Replaces the drawing, and shows the current scene in it. The focus stays on the same part.
     pub fn rebuild(&self, root: &web_sys::Element, packets: &web_sys::Element, ground: Ground) {
         let focused = self.drawing.borrow().as_ref().and_then(Drawing::focused);
         self.packets.clear();
+        if let Some(request) = self.etcd_request.borrow_mut().as_mut() {
+            request.is_due = true;
+        }
         self.marked.replace(None);
         self.planner.replace(Some(Planner::new(ground)));
         let picture = self.with_plan(|plan, _| plan.picture.clone());
@@ -224,7 +266,9 @@ impl Stage {
         // Among many pods, a single message of a component explains nothing.
         let is_crowded = self.shown.borrow().known.pods.len() > CROWDED.0;
         let requests = || frame.wire.iter().filter(|of| of.from == Part::Learner && of.kind == WireKind::Request);
-        if !(is_busy && is_crowded) || requests().next().is_some() {
+        // The routine would distract from the way of `etcdctl`.
+        let is_distracting = self.operator.called_member().is_some() && frame.wire.iter().all(|of| of.root == 0);
+        if !(is_busy && (is_crowded || is_distracting)) || requests().next().is_some() {
             self.packets.add_sampled(&drawing.picture, &drawing.packets, &frame.wire, is_busy);
         }
         if let Some(change) = requests().rfind(|request| request.gist.is_change) {

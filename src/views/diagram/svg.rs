@@ -66,12 +66,14 @@ fn Diagram(shown: Signal<bool>) -> impl IntoView {
         }
         world.spotlight.shown.track();
         world.spotlight.narrator.track();
+        world.inside.direct_call.track();
+        layout.is_store_open.track();
         stage.redraw();
     });
     world.on_frame(move |frame: &Frame| {
-        if let Some(stage) = stage.try_read_value().filter(|stage| stage.is_seen.get())
-            && world.playback.shot.with_untracked(Option::is_none)
-        {
+        let Some(stage) = stage.try_read_value() else { return };
+        stage.note_etcd_request(frame);
+        if stage.is_seen.get() && world.playback.shot.with_untracked(Option::is_none) {
             stage.play(frame);
         }
     });

@@ -1,11 +1,13 @@
 //! The picture of etcd's store, with its controls. `picture::store` decides what it shows and says.
 
-use crate::base::{dom, paint::use_painter};
+use super::fit::{fit, scroll_to_marks};
+use crate::base::paint::{Painter, use_painter};
 use crate::link::world_link::EtcdFacet;
 use crate::views::hooks::in_next_frame;
 use calendar::micros::SECOND;
 use leptos::{html::Div, prelude::*};
-use picture::store::{Scene, draw, follow_command, neighboring_revisions};
+use leptos_use_resize_observer::use_resize_observer;
+use picture::store::{Folding, Press, Scene, draw, follow_command, neighboring_revisions};
 use protocol::{KeysQuery, KeysView};
 use web_sys::{Element, MouseEvent};
 
@@ -14,7 +16,15 @@ const LEASE_STEP: u64 = SECOND / 4;
 
 /// The store of the open cluster. The world has to report on `keys_query` while it is `shown`.
 #[component]
-pub fn LiveStore(shown: Signal<bool>) -> impl IntoView {
+pub fn LiveStore(
+    shown: Signal<bool>,
+    /// Whether to leave out what the last command was not about.
+    #[prop(optional)]
+    is_brief: bool,
+    /// More buttons beside the title.
+    #[prop(optional)]
+    children: Option<Children>,
+) -> impl IntoView {
     let world = EtcdFacet::from_context();
     let query = world.inside.keys_query;
     let report = Memo::new(move |_| world.inside.keys.read().open());
@@ -26,6 +36,7 @@ pub fn LiveStore(shown: Signal<bool>) -> impl IntoView {
     });
     let restore = super::restore::use_restore();
     let scene = Memo::new(move |_| match &*report.read() {
+        Some(view) if is_brief => Scene::new(view, &query.read().prefix, now.get()).without_bystanders(),
         Some(view) if restore.read().is_some() => {
             Scene::new(view, &query.read().prefix, now.get()).without_restore(view)
         }
@@ -34,16 +45,12 @@ pub fn LiveStore(shown: Signal<bool>) -> impl IntoView {
     });
 
     let sentences = NodeRef::<Div>::new();
-    let tables = NodeRef::<Div>::new();
     use_painter(sentences, move || shown.get().then(|| draw::sentences(&scene.read())));
-    let painted = use_painter(tables, move || shown.get().then(|| draw::tables(&scene.read(), Some(&keys.read()))));
-    let click = move |event: MouseEvent| {
-        if let Some(press) = painted.pressed(&event) {
-            query.update(|query| press.apply(query));
-        }
-    };
 
-    let command = Memo::new(move |_| keys.read().command.as_ref().map(|command| command.id));
+    let command = Memo::new(move |_| {
+        let keys = keys.read();
+        (keys.command.as_ref().map(|command| command.id), keys.object_writes.last().map(|write| write.command))
+    });
     Effect::new(move || {
         // A memo that nobody reads is never computed, and so never changes.
         command.with(|_| ());
@@ -52,23 +59,91 @@ pub fn LiveStore(shown: Signal<bool>) -> impl IntoView {
             query.set(followed);
         }
     });
-    let title = Memo::new(move |_| scene.read().title.clone());
-    scroll_to_marks(tables, move || title.with(|_| ()));
+
+    // Where height is scarce, the stylesheet only shows the filters on request.
+    let wants_filters = RwSignal::new(false);
+    let has_filters = move || wants_filters.get() || query.with(|it| !it.member.is_empty() || !it.prefix.is_empty());
 
     view! {
-        <div class="store">
+        <div class="store" class:has-filters=has_filters>
             <div class="store-head">
                 <div node_ref=sentences></div>
                 <Show when=move || keys.read().running>
                     <Revisions keys query />
                 </Show>
+                <button
+                    type="button"
+                    class="icon-button store-filter-switch"
+                    aria-label="Filter the keys"
+                    title="Filter the keys"
+                    aria-expanded=move || has_filters().to_string()
+                    on:click=move |_| wants_filters.update(|wants| *wants = !*wants)
+                >
+                    <svg viewBox="0 0 20 20" aria-hidden="true"><path d="M3 5h14M6 10h8M8.5 15h3" /></svg>
+                </button>
+                {children.map(|children| children())}
             </div>
-            <div class="store-tables" role="group" aria-label="The store" tabindex="0" node_ref=tables on:click=click></div>
+            <Tables scene keys query shown />
             <Show when=move || !keys.read().member.is_empty()>
                 <Filters keys query />
             </Show>
         </div>
     }
+}
+
+/// The tables, folded to the height of their place.
+#[component]
+fn Tables(scene: Memo<Scene>, keys: Memo<KeysView>, query: RwSignal<KeysQuery>, shown: Signal<bool>) -> impl IntoView {
+    let host = NodeRef::<Div>::new();
+    let painter = StoredValue::new_local(Painter::<Press>::default());
+    let paint = move |tables: &Element, folding: Option<Folding>| {
+        let scene = scene.read();
+        let folded = folding.map(|folding| scene.folded(folding, &query.read()));
+        let nodes = draw::tables(folded.as_ref().unwrap_or(&*scene), Some(&keys.read()));
+        painter.read_value().paint(tables, nodes);
+    };
+
+    let folding = RwSignal::new(None);
+    Effect::new(move || {
+        if shown.get()
+            && let Some(tables) = host.get()
+        {
+            paint(&tables, folding.get());
+        }
+    });
+
+    let size = RwSignal::new((0, 0));
+    Effect::new(move || {
+        let Some(tables) = host.get().map(Element::from) else { return };
+        use_resize_observer(tables.clone(), move |_, _| size.set((tables.client_width(), tables.client_height())));
+    });
+    // While you browse, the rows stay where they are.
+    let is_browsed = StoredValue::new(false);
+    let title = Memo::new(move |_| scene.read().title.clone());
+    let shape = Memo::new(move |_| (size.get(), scene.read().foldings()));
+    Effect::new(move |previous: Option<String>| {
+        let (title, ((_, height), foldings)) = (title.get(), shape.get());
+        if *query.read() == KeysQuery::default() || previous.as_ref() != Some(&title) {
+            is_browsed.set_value(false);
+        }
+
+        if let Some(tables) = host.get()
+            && height > 0
+            && !is_browsed.get_value()
+        {
+            in_next_frame(move || folding.set(untrack(|| fit(&tables, foldings, |folding| paint(&tables, folding)))));
+        }
+        title
+    });
+
+    let click = move |event: MouseEvent| {
+        let press = painter.read_value().action_of(&event_target(&event));
+        if let Some(press) = press {
+            is_browsed.set_value(true);
+            query.update(|query| press.apply(query));
+        }
+    };
+    view! { <div class="store-tables" role="group" aria-label="The store" tabindex="0" node_ref=host on:click=click></div> }
 }
 
 /// A store that no longer changes, without controls.
@@ -78,33 +153,18 @@ pub fn StillStore(scene: Memo<Option<Scene>>) -> impl IntoView {
     let tables = NodeRef::<Div>::new();
     use_painter(sentences, move || scene.read().as_ref().map(draw::sentences));
     use_painter(tables, move || scene.read().as_ref().map(|scene| draw::tables(scene, None)));
-    scroll_to_marks(tables, move || scene.track());
+    Effect::new(move || {
+        scene.track();
+        if let Some(tables) = tables.get() {
+            in_next_frame(move || scroll_to_marks(&tables));
+        }
+    });
 
     view! {
         <div class="store">
             <div class="store-head"><div node_ref=sentences></div></div>
             <div class="store-tables" role="group" aria-label="The store" tabindex="0" node_ref=tables></div>
         </div>
-    }
-}
-
-/// After each change, scrolls the tables, and nothing around them, until their first marked row is in sight.
-fn scroll_to_marks(tables: NodeRef<Div>, changes: impl Fn() + 'static) {
-    Effect::new(move || {
-        changes();
-        if let Some(tables) = tables.get() {
-            in_next_frame(move || scroll_to_first_mark(&tables));
-        }
-    });
-}
-
-fn scroll_to_first_mark(tables: &Element) {
-    let frame = tables.get_bounding_client_rect();
-    tables.set_scroll_top(0);
-
-    let marked = dom::query(tables, ":is(tr, ol)[data-mark]").map(|row| row.get_bounding_client_rect());
-    if let Some(row) = marked.filter(|row| row.bottom() + row.height() > frame.bottom()) {
-        tables.scroll_by_with_x_and_y(0.0, row.top() - frame.top() - frame.height() / 4.0);
     }
 }
 

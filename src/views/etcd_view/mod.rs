@@ -1,12 +1,15 @@
 //! The view of etcd: its members, their keys, and their Raft logs. Its first section, the latest writes, is the inside of
 //! etcd.
 
+mod fit;
 mod keys;
 mod raft;
 mod restore;
+mod side;
 
 pub use keys::{LiveStore, StillStore};
 pub use restore::RestoreFigure;
+pub(crate) use side::lazy_side_store;
 
 use crate::base::{
     dom,

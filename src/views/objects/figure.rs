@@ -8,7 +8,6 @@ use crate::base::{
 use crate::link::world_link::ObjectsFacet;
 use leptos::prelude::*;
 use lesson::data::Island;
-use protocol::Subscription;
 use protocol::objects::{App, Card, ObjectsView};
 
 /// An object as the content format names it: `Deployment/web`.
@@ -34,7 +33,7 @@ fn Figures(text: Text) -> impl IntoView {
 fn Figure(only: Vec<Name>) -> impl IntoView {
     let world = ObjectsFacet::from_context();
     // The world reports on one view at a time.
-    let is_live = move || world.inside.subscription.with(|now| matches!(now, Subscription::Objects(_)));
+    let is_live = move || world.inside.subscription.with(|now| now.objects().is_some());
     let paused = || {
         view! {
             <div class="object-sheet">

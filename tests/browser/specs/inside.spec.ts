@@ -114,8 +114,6 @@ test('the views have no violations and fit, also on a phone', { tag: '@gate' }, 
 test('the only member of a cluster leaves room for the store, and keeps its log when it is stopped', { tag: '@gate' }, async ({ site, page }) => {
   await site.ready('tour');
   const etcd = await view(page);
-  await site.inside.getByRole('button', { name: 'Members and Raft' }).click();
-  await etcd.getByRole('button', { name: 'Keys', exact: true }).click();
   await expect(etcd.getByRole('table', { name: 'Keys' }).getByText(/^(written|deleted)$/).first()).toBeInViewport();
   await etcd.getByRole('button', { name: 'controlplane', exact: true }).click();
   await site.act('etcd controlplane', 'Stop');

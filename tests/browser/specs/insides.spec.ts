@@ -21,7 +21,7 @@ const onMap = (page: Page, name: string) =>
   page.getByRole('group', { name: 'Map of the cluster' }).getByRole('button', { name, exact: true });
 const caption = (page: Page) => page.locator('.insides .player-caption');
 
-for (const [path, subject] of [['./', /web/], ['notes/cluster-architecture', /dns/]] as const) {
+for (const [path, subject] of [['./', /web/], ['notes/taking-it-apart', /dns/]] as const) {
   test(`each inside at ${path} begins with its definition, its note and an example`, { tag: '@gate' }, async ({ site, page }) => {
     await page.setViewportSize({ width: 1366, height: 650 });
     await site.open(`${path}?inside=apiserver`);
@@ -142,8 +142,6 @@ test('each inside tells what its component does about a command, without scrolli
   ] as const) {
     await onMap(page, component).click();
     await button(page, command).click();
-    // The picture follows the latest write, and a kubelet can write at any moment.
-    if (component === 'etcd') await button(page, 'namespaces/default').click(SLOW);
     await expect(caption(page)).toContainText(sentence, SLOW);
 
     const picture = site.inside.getByRole('group', { name: 'Its decision' });

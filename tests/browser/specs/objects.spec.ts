@@ -132,7 +132,6 @@ test('a live figure shows what its block has created, and nothing else', async (
   await expect(figure.getByRole('button', { name: /^Pod / })).toHaveCount(2);
   expect(await violations(page, '.live')).toEqual([]);
   await page.getByRole('tab', { name: 'etcd', exact: true }).click();
-  await site.inside.getByRole('button', { name: 'All keys' }).click();
   await expect(figure).toContainText('pauses');
 });
 

@@ -15,6 +15,7 @@ use kube_runtime::flags::{ETCD_PATIENCE, NO_ETCD};
 use kube_runtime::{Daemon, Invocation, Log, Msg, Note, Summary};
 use protocol::Part;
 use protocol::decisions::Decisions;
+use protocol::store::ObjectWrite;
 
 /// The API server of a machine: its flags, and the process while it is running. It stores nothing on disk.
 #[derive(Clone, Debug)]
@@ -198,6 +199,10 @@ impl Daemon for ApiServer {
 
     fn writer(&self, revision: i64, key: &str) -> Option<Part> {
         self.request_log().writer(revision, key)
+    }
+
+    fn object_writes(&self) -> Vec<&ObjectWrite> {
+        self.request_log().object_writes().collect()
     }
 
     fn summary(&self) -> Summary {

@@ -5,6 +5,7 @@ use kube_api::{Request, Status, Verb, Words};
 use kube_runtime::decisions::{Exemplar, Familiarity, Inquiry, WORKLOADS, is_routine_key, remember};
 use net::HttpRequest;
 use protocol::decisions::{ApiOutcome, ApiRequest, ApiRequests, ApiStage, ObjectName};
+use protocol::store::{ObjectWrite, WriteVerb};
 use protocol::{Part, Program};
 use sim::Time;
 use std::collections::VecDeque;
@@ -35,6 +36,8 @@ pub(crate) struct RequestLog {
     others: u64,
     /// The revision, the key and the client of the latest writes.
     writers: VecDeque<(i64, String, Part)>,
+    /// Those of your commands have a list of their own, so that the components cannot push them out.
+    object_writes: VecDeque<ObjectWrite>,
     /// The watchers of the latest revisions, because etcd's event can arrive before its response.
     notifications: VecDeque<(i64, Vec<Words>)>,
 }
@@ -111,9 +114,21 @@ impl RequestLog {
     }
 
     pub(crate) fn record_write(&mut self, revision: i64, key: String, task: &Task) {
-        if !is_routine_key(key.as_bytes()) {
+        if task.is_from_command() {
+            let verb = match (task.request.verb.name(), &*task.request.subresource) {
+                ("create", "") => WriteVerb::Create,
+                ("delete" | "deletecollection", _) | (_, "eviction") => WriteVerb::Delete,
+                _ => WriteVerb::Change,
+            };
+            let write = ObjectWrite { command: task.cause.root, at: task.received().as_micros(), verb, key, revision };
+            remember(&mut self.object_writes, WRITERS_MAX, write);
+        } else if !is_routine_key(key.as_bytes()) {
             remember(&mut self.writers, WRITERS_MAX, (revision, key, client(task)));
         }
+    }
+
+    pub(crate) fn object_writes(&self) -> impl Iterator<Item = &ObjectWrite> {
+        self.object_writes.iter()
     }
 
     pub(crate) fn record_watchers(&mut self, revision: i64, watchers: Vec<Words>) {
@@ -129,6 +144,9 @@ impl RequestLog {
 
     /// The key has to match too, because a restored etcd uses revisions again.
     pub(crate) fn writer(&self, revision: i64, key: &str) -> Option<Part> {
+        if self.object_writes().any(|write| write.revision == revision && write.key == key) {
+            return Some(Part::Learner);
+        }
         self.writers.iter().rfind(|write| write.0 == revision && write.1 == key).map(|(.., client)| client.clone())
     }
 

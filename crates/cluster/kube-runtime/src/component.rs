@@ -9,6 +9,7 @@ use crate::{Log, Msg, Note};
 use machine_api::node::{Request, Response, RuntimeVerb};
 use protocol::Part;
 use protocol::decisions::Decisions;
+use protocol::store::ObjectWrite;
 use sim::{Actor, Input, NodeId, Out, Time};
 use std::sync::Arc;
 
@@ -48,6 +49,11 @@ pub trait Daemon {
     /// The client for which it has written a key to etcd, if it is an API server and still remembers that.
     fn writer(&self, _revision: i64, _key: &str) -> Option<Part> {
         None
+    }
+
+    /// Its latest writes for commands of the learner, if it is an API server.
+    fn object_writes(&self) -> Vec<&ObjectWrite> {
+        Vec::new()
     }
 
     /// The packets that it has routed and the loads that it sends, if it is a node's host.

@@ -11,6 +11,7 @@ use crate::{Component, Daemon, Summary};
 use crate::{Msg, Note};
 use protocol::Part;
 use protocol::decisions::Decisions;
+use protocol::store::ObjectWrite;
 use sim::{Input, NodeId, Out, Time};
 use std::sync::Arc;
 
@@ -170,6 +171,10 @@ impl Daemon for Process {
 
     fn writer(&self, revision: i64, key: &str) -> Option<Part> {
         self.component.writer(revision, key)
+    }
+
+    fn object_writes(&self) -> Vec<&ObjectWrite> {
+        self.component.object_writes()
     }
 
     fn configure(&mut self, invocation: &Invocation) -> Result<(), String> {

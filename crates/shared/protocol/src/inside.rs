@@ -4,7 +4,7 @@
 use crate::decisions::Report;
 use crate::objects::{ObjectsQuery, ObjectsView, Packed};
 use crate::restore::RestoreChain;
-use crate::store::{KeysQuery, KeysView};
+use crate::store::{DirectCall, KeysQuery, KeysView};
 use crate::{LogEntry, Part, PeerView, WireMessage};
 use serde::{Deserialize, Serialize};
 
@@ -21,6 +21,26 @@ pub enum Subscription {
     Objects(ObjectsQuery),
     /// Both [`Self::Raft`] and [`Self::Keys`].
     Etcd(KeysQuery),
+    /// For the store beside the diagram.
+    ObjectsAndKeys(ObjectsQuery, KeysQuery),
+}
+
+impl Subscription {
+    /// What it asks about the objects.
+    pub fn objects(&self) -> Option<&ObjectsQuery> {
+        match self {
+            Self::Objects(query) | Self::ObjectsAndKeys(query, _) => Some(query),
+            _ => None,
+        }
+    }
+
+    /// What it asks about the store.
+    pub fn keys(&self) -> Option<&KeysQuery> {
+        match self {
+            Self::Keys(query) | Self::Etcd(query) | Self::ObjectsAndKeys(_, query) => Some(query),
+            _ => None,
+        }
+    }
 }
 
 /// The contents of a view.
@@ -40,6 +60,8 @@ pub enum Inside {
     Objects(Packed<ObjectsView>),
     /// The answer to [`crate::ToWorld::Insides`].
     Decisions(Packed<Vec<Report>>),
+    /// The latest command that has called anything, if that was etcd. Sent regardless of the current view.
+    DirectCall(Option<DirectCall>),
 }
 
 /// The cluster in the Raft view.

@@ -13,7 +13,7 @@ use crate::{
 };
 use lesson::spotlight::Spotlight;
 use page::cluster::Scene;
-use protocol::{Part, Power, Role};
+use protocol::{Nodes, Part, Power, Role};
 
 /// The length of an arrowhead, and the radius of a bend.
 const HEAD: f32 = 7.5;
@@ -48,10 +48,12 @@ pub fn draw(edge: &Edge, scene: &Scene, spotlight: &Spotlight) -> Node {
             _ => {}
         }
     }
+    let is_bypass = edge.a == Part::Learner && edge.b.member() == Some(Nodes::FIRST);
     match broken {
         Some(_) if scene.known.is_off(&edge.b) => (mood, words) = (" absent", ""),
         Some(_) => mood = " broken",
         None if states[1] == State::Absent && !matches!(edge.b, Part::Pods(_) | Part::Node(_)) => mood = " absent",
+        None if is_bypass && spotlight.is_acting(&edge.b) => mood = " acts to-etcd",
         None if mood.is_empty() && spotlight.is_acting(&edge.a) && !edge.is_between_members() => mood = " acts",
         None => {}
     }

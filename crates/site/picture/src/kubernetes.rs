@@ -23,6 +23,8 @@ const AGENTS: f32 = 110.0;
 const LOW: f32 = 330.0;
 /// The height of a room in which a pod without a node can say why.
 const STUCK: f32 = 56.0;
+/// What the arrow from the learner to etcd needs: width beside the head of the control plane, and height above it.
+const BYPASS: Point = (36.0, 14.0);
 
 pub const ASKS: &[&str] = &["sends\nrequests", "requests"];
 pub const CONTROLS: &[&str] = &["watches objects,\nchanges them", "changes objects", "changes"];
@@ -99,8 +101,25 @@ impl Town<'_> {
     }
 
     fn put_learner(&mut self, at: Rect) {
-        let label = if at.h < TWO_LINES { "You: kubectl" } else { "You" };
-        self.picture.put(&Part::Learner, label, "kubectl", Look::Chip, at);
+        let tool = if self.wants.calls_etcd { "etcdctl" } else { "kubectl" };
+        let label = if at.h < TWO_LINES { format!("You: {tool}") } else { "You".to_owned() };
+        self.picture.put(&Part::Learner, &label, tool, Look::Chip, at);
+    }
+
+    /// Adds the arrow from the learner to etcd, which runs above the `frame` of the control plane.
+    fn bypass(&mut self, member: &Part, frame: Rect) -> Option<()> {
+        let (you, store) = (self.picture.find(&Part::Learner)?.rect, self.picture.find(member)?.rect);
+        let (lane, x) = (frame.y - BYPASS.1 / 2.0, store.right() - BYPASS.0 / 2.0);
+
+        let mut way = if self.is_wide {
+            let (left, y) = (frame.x - 4.0, you.y + 6.0);
+            vec![(you.right(), y), (left, y), (left, lane)]
+        } else {
+            vec![(you.center().0, you.bottom()), (you.center().0, lane)]
+        };
+        way.extend([(x, lane), (x, store.y)]);
+        self.picture.arrow(&Part::Learner, member, &[], way);
+        Some(())
     }
 
     /// Places the learner, with an arrow to the hub, and the pods without a node; in a wide layout, in `waiting`.
@@ -202,9 +221,10 @@ impl Town<'_> {
     fn single(&mut self) -> (Part, Rect, f32) {
         let (node, api) = (self.nodes.name(0), Program::ApiServer.all());
         let (left, top) = self.corner(COLUMN);
-        let frame = Rect::new(left, top, self.picture.width - EDGE - left, 0.0);
+        let (beside, above) = if self.wants.calls_etcd { BYPASS } else { (0.0, 0.0) };
+        let frame = Rect::new(left, top + above, self.picture.width - EDGE - left, 0.0);
         let room = frame.w - if self.is_wide { AGENTS } else { 0.0 };
-        let mut y = self.head(&node, ("Control plane", "on the node controlplane"), frame, room);
+        let mut y = self.head(&node, ("Control plane", "on the node controlplane"), frame, room - beside);
         let is_roomy = self.picture.is_roomy(self.wants);
         let gap = match self.wants.density {
             _ if is_roomy => 12.0,
@@ -216,7 +236,7 @@ impl Town<'_> {
         let high = self.eased(if has_jobs { TWO_LINES + 2.0 } else { 0.0 }, if is_roomy { 50.0 } else { 40.0 });
         y += if is_roomy { 4.0 } else { 0.0 };
         if !self.is_wide && (self.wants.has_agents || self.picture.height >= 560.0) {
-            let row = Rect { y, h: self.picture.target, ..inner };
+            let row = Rect { y, w: inner.w - beside, h: self.picture.target, ..inner };
             y = workers::own(&mut self.picture, &node, row) + gap;
         }
         let hub = Rect { y: y + high + self.reach, h: self.eased(26.0, high - 4.0), ..inner };
@@ -246,6 +266,9 @@ impl Town<'_> {
         }
         self.outside(&api, hub, Rect::new(EDGE, 0.0, COLUMN - 6.0, hub.center().1 - 23.0));
         self.close(&node, hub.bottom() + gap);
+        if self.wants.calls_etcd {
+            self.bypass(&Part::Member(node), frame);
+        }
         (api, hub, hub.bottom() + gap)
     }
 
@@ -406,6 +429,18 @@ mod tests {
                 !cluster(control_planes, workers, ROOMS[0], &[], Density::Tight).is_long,
                 "{control_planes} + {workers}"
             );
+        }
+    }
+
+    #[test]
+    fn the_way_of_etcdctl_crosses_no_component() {
+        let etcd = Part::Member(Nodes::FIRST.into());
+        for size in ROOMS {
+            let wants = Wants { size, calls_etcd: true, ..Wants::default() };
+            let picture = picture(&[Nodes::FIRST.into()], Nodes::FEW, &wants);
+
+            assert!(picture.edges.iter().any(|edge| edge.a == Part::Learner && edge.b == etcd));
+            check(&picture, &format!("{size:?}"));
         }
     }
 

@@ -44,6 +44,8 @@ pub struct Wants {
     pub has_stuck_pod: bool,
     /// Whether the control plane's own kubelet, kube-proxy and runtime are drawn even on a phone.
     pub has_agents: bool,
+    /// Whether your latest command has called etcd, and so needs an arrow past the API server.
+    pub calls_etcd: bool,
     pub density: Density,
     /// Whether everything is a step smaller, so that more fits.
     pub is_zoomed_out: bool,

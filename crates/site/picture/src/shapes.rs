@@ -91,7 +91,7 @@ pub fn fold(at: Rect, fold: Fold, label: &str, words: &str, is_open: bool) -> No
 /// What a component is for, the longest wording first.
 fn jobs(part: &Part) -> &'static [&'static str] {
     match part {
-        Part::Process(Program::ApiServer, _) => &["checks every request; the only client of etcd", "checks requests"],
+        Part::Process(Program::ApiServer, _) => &["checks every request; stores objects in etcd", "checks requests"],
         Part::Process(Program::Scheduler, _) => &["picks a node for each pod", "picks nodes"],
         Part::Process(Program::ControllerManager, _) => &["keeps the desired state"],
         Part::Process(Program::Kubelet, _) => &["keeps its node's pods going"],

@@ -7,6 +7,7 @@ use crate::base::dom;
 use crate::base::layout::{ClusterView, Layout};
 use crate::base::paint::{el, use_painter};
 use crate::link::world_link::EtcdFacet;
+use crate::views::player::SaveMenu;
 use leptos::{html, prelude::*};
 use leptos_use_timeout_fn::use_timeout_fn;
 use members::Members;
@@ -104,12 +105,29 @@ pub fn RaftView(shown: Signal<bool>, #[prop(optional)] children: Option<Children
     let has_keys = children.is_some();
     let prefers_keys = move || layout.view.get() == ClusterView::Keys && !is_told.get();
 
+    // On /etcd, the tables are folded, or else the Tab key would lead through them and scroll the pictures away.
+    let pictures = NodeRef::<html::Div>::new();
+    let wants_details = RwSignal::new(false);
+    let has_details = move || wants_details.get() || shared.chosen.read().is_some();
+    let toggle_details = move |_| {
+        wants_details.set(!has_details());
+        shared.chosen.set(None);
+        request_animation_frame(|| {
+            if let Some(details) = document().get_element_by_id(DETAILS) {
+                // The focus alone would scroll to the middle of the tables.
+                dom::keep_in_sight(&details);
+                dom::focus_element(&details);
+            }
+        });
+    };
+
     view! {
         <div
             class="etcd-pictures"
             class:has-keys=has_keys
             class:prefers-keys=prefers_keys
             class:prefers-members=prefers_members
+            node_ref=pictures
         >
             <div class="etcd-switch" role="group" aria-label="Picture">
                 {choice("The store", false)}
@@ -117,9 +135,23 @@ pub fn RaftView(shown: Signal<bool>, #[prop(optional)] children: Option<Children
             </div>
             <Members shared />
             {children.map(|children| children())}
-            <button type="button" class="etcd-more" on:click=move |_| dom::focus(DETAILS)>"Details"</button>
+            <Show when=move || layout.is_etcd()>
+                <div class="etcd-tools">
+                    <button
+                        type="button"
+                        class="etcd-more"
+                        aria-expanded=move || has_details().to_string()
+                        on:click=toggle_details
+                    >
+                        "Details"
+                    </button>
+                    <SaveMenu picture=move || pictures.get_untracked().map(Into::into) subject="etcd".to_owned() />
+                </div>
+            </Show>
         </div>
-        <Details shared />
+        <Show when=move || !layout.is_etcd() || has_details()>
+            <Details shared />
+        </Show>
     }
 }
 

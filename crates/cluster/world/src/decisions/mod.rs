@@ -5,7 +5,7 @@ mod network;
 mod revisions;
 
 use crate::history::{History, SAMPLE};
-use crate::{Kubernetes, World, cluster::Cluster, view};
+use crate::{Kubernetes, World, cluster::Cluster, inside::EtcdCalls, view};
 use calendar::micros::SECOND;
 use kube_runtime::decisions::Inquiry;
 use protocol::decisions::{Component, Decisions, FieldChange, Process, Report, ServiceRules, Target};
@@ -124,6 +124,7 @@ pub(crate) fn state_holder(cluster: &Cluster, program: Program, node: &str) -> O
 /// Reads the state of one component, and cannot change it.
 struct Reader<'a> {
     cluster: &'a Cluster,
+    etcd_calls: &'a EtcdCalls,
     history: Option<&'a History>,
     objects: Option<&'a dyn Objects>,
     target: &'a Target,
@@ -135,7 +136,15 @@ impl<'a> Reader<'a> {
     fn new(world: &'a World, objects: Option<&'a dyn Objects>, target: &'a Target, past: Option<u64>) -> Self {
         let past = target.focus.as_ref().map(|focus| focus.at).or(past);
         let now = past.map_or(world.now(), |past| past.min(world.now()));
-        Self { cluster: &world.cluster, history: world.history.as_ref(), objects, target, now, is_past: past.is_some() }
+        Self {
+            cluster: &world.cluster,
+            etcd_calls: &world.etcd_calls,
+            history: world.history.as_ref(),
+            objects,
+            target,
+            now,
+            is_past: past.is_some(),
+        }
     }
 
     fn report(&self) -> Report {

@@ -1,7 +1,8 @@
 //! The latest writes in the store of an etcd member. Only the API servers know who has asked for them.
 
 use super::Reader;
-use crate::{cluster::MIRROR, inside::still_raft, view};
+use crate::inside::{latest_object_writes, still_raft};
+use crate::{cluster::MIRROR, view};
 use etcd::store::{Record, Store};
 use kube_runtime::decisions::is_routine_key;
 use protocol::decisions::{FieldChange, KeyWrite, PendingWrite, Revisions};
@@ -38,12 +39,18 @@ impl Reader<'_> {
             false => members.iter().filter(|other| other.role != Role::Learner).count(),
         };
 
+        let records = store.records().take_while(|record| record.kv.mod_revision <= revision);
+        let records: Vec<&Record> =
+            records.filter(|record| self.objects.is_none() || !is_routine_key(&record.kv.key)).collect();
+        let own = self.own_write(store, &records);
+
         let alarms = state.alarms.iter().filter(|_| !self.is_past);
         let advertised = server.config().advertise_client_urls.first().cloned();
         Some(Revisions {
             revision,
             key_count: store.key_count(),
-            writes: self.writes(store, revision),
+            writes: self.writes(store, &records, own),
+            own_revision: own.map(|record| record.kv.mod_revision),
             pending: self.pending_write(name, &members).filter(|_| self.target.focus.is_none()),
             members,
             voters,
@@ -65,15 +72,34 @@ impl Reader<'_> {
         Some(PendingWrite { description: entry.text.clone(), holders })
     }
 
-    /// The last writes up to a revision.
-    fn writes(&self, store: &Store, revision: i64) -> Vec<KeyWrite> {
-        let records = store.records().take_while(|record| record.kv.mod_revision <= revision);
-        let records: Vec<&Record> =
-            records.filter(|record| self.objects.is_none() || !is_routine_key(&record.kv.key)).collect();
+    /// Your latest write in Kubernetes, unless a story has chosen another.
+    fn own_write<'a>(&self, store: &Store, records: &[&'a Record]) -> Option<&'a Record> {
+        if self.objects.is_none() || self.target.focus.is_some() {
+            return None;
+        }
 
+        let through_api = latest_object_writes(self.cluster, self.history, store, self.now);
+        records.iter().copied().rfind(|record| {
+            let (key, revision) = (&*record.kv.key, record.kv.mod_revision);
+            through_api.iter().any(|write| write.revision == revision && write.key.as_bytes() == key)
+                || self.etcd_calls.has_written(key, revision)
+        })
+    }
+
+    /// The last of the records, and your `own` however many have followed it.
+    fn writes(&self, store: &Store, records: &[&Record], own: Option<&Record>) -> Vec<KeyWrite> {
+        let mut latest: Vec<&Record> = records.iter().copied().rev().take(WRITES_MAX).collect();
         let mut keys = Vec::new();
+        if let Some(own) = own {
+            keys.push(&own.kv.key);
+            // Other keys of its revision, such as the address of a Service, must not be taken for it.
+            latest.retain(|record| record.kv.mod_revision != own.kv.mod_revision);
+            latest.truncate(WRITES_MAX - 1);
+            latest.insert(latest.partition_point(|record| record.kv.mod_revision > own.kv.mod_revision), own);
+        }
+
         let mut writes = Vec::new();
-        for record in records.into_iter().rev().take(WRITES_MAX) {
+        for record in latest {
             if keys.len() < KEYS_MAX && !keys.contains(&&record.kv.key) {
                 keys.push(&record.kv.key);
             }

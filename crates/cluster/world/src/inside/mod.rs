@@ -8,9 +8,10 @@ mod watches;
 
 use crate::World;
 use protocol::objects::Packed;
+use protocol::store::DirectCall;
 use protocol::{FromWorld, Inside, KeysView, RaftView, Subscription, WatchView};
 
-pub(crate) use keys::EtcdCalls;
+pub(crate) use keys::{EtcdCalls, latest_object_writes};
 pub(crate) use message_faults::{MessageFault, message, outcome, redirect};
 pub(crate) use raft::{held_raft, is_caught, spread, still_raft};
 
@@ -24,6 +25,7 @@ pub(crate) struct Observer {
     raft_shown: Option<RaftView>,
     keys_shown: Option<KeysView>,
     watches_shown: Vec<WatchView>,
+    call_shown: Option<DirectCall>,
 }
 
 impl Observer {
@@ -43,6 +45,13 @@ impl Observer {
             self.watches_shown.clone_from(&watches);
             out.push(FromWorld::Inside(Inside::Watches(watches)));
         }
+
+        let call = world.etcd_calls.direct_call();
+        if self.call_shown != call {
+            self.call_shown.clone_from(&call);
+            out.push(FromWorld::Inside(Inside::DirectCall(call)));
+        }
+
         if matches!(self.view, Subscription::Raft | Subscription::Etcd(_)) {
             self.recent_events.read_trace(cluster);
             let view = raft::view(cluster, self.recent_events.latest(), slow);
@@ -51,7 +60,7 @@ impl Observer {
                 out.push(FromWorld::Inside(Inside::Raft(view)));
             }
         }
-        if let Subscription::Keys(query) | Subscription::Etcd(query) = &self.view {
+        if let Some(query) = self.view.keys() {
             out.extend(self.restores.changes(world, past));
             let view = self.keys.view(world, query, past);
             if self.keys_shown.as_ref() != Some(&view) {

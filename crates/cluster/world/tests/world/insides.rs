@@ -5,7 +5,7 @@ use calendar::micros::SECOND;
 use protocol::decisions::*;
 use protocol::objects::Packed;
 use protocol::timeline::TimelineRequest;
-use protocol::{Fault, FromWorld, Input, Inside, Nodes, Part, Program, Session, Setup, ToWorld};
+use protocol::{Fault, FromWorld, Input, Inside, KeysQuery, Nodes, Part, Program, Session, Setup, ToWorld};
 
 fn cluster() -> Page {
     Page::open(Session::fresh(5, Setup::Serving(Nodes::FEW)))
@@ -64,6 +64,27 @@ fn a_request_records_its_role_its_mutations_its_revision_and_its_watchers() {
     assert_eq!(writers, [Part::Learner, Program::Scheduler.all(), Program::Kubelet.all()]);
     assert_eq!(writes[0].revision, revision);
     assert_eq!(writes[1].changes[0].path, ["spec", "nodeName"]);
+}
+
+#[test]
+fn etcd_keeps_your_write_however_many_follow_it() {
+    let key = "/registry/deployments/default/cafe";
+    let own_keys = |page: &Page| {
+        let store = page.driver.world().still_store(&KeysQuery::default()).view;
+        store.object_writes.into_iter().map(|write| write.key).collect::<Vec<_>>()
+    };
+    let mut page = cluster();
+    assert!(own_keys(&page).is_empty(), "you have not created the first application");
+
+    page.run("kubectl create deployment cafe --image=nginx --replicas=40");
+    page.wait(20 * SECOND);
+    page.run("kubectl get pods");
+    assert_eq!(own_keys(&page), [key]);
+
+    let Decisions::Etcd(store) = look(&mut page, Component::Etcd, None) else { panic!() };
+    let own = store.writes.iter().find(|write| Some(write.revision) == store.own_revision).expect("your write");
+    assert_eq!((own.key.as_str(), own.version, &own.writer), (key, 1, &Some(Part::Learner)));
+    assert!(store.revision > own.revision + 128, "{store:?}");
 }
 
 #[test]

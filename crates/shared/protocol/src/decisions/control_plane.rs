@@ -84,6 +84,8 @@ pub struct Revisions {
     pub revision: i64,
     pub key_count: u64,
     pub writes: Vec<KeyWrite>,
+    /// In Kubernetes, where components write too: the revision of your latest write, which stays among the writes.
+    pub own_revision: Option<i64>,
     /// The members of its cluster that have been started, and the number of all that vote.
     pub members: Vec<MemberView>,
     pub voters: usize,

@@ -10,6 +10,9 @@ pub use command::{
 use crate::TerminalId;
 use serde::{Deserialize, Serialize};
 
+/// Where Kubernetes keeps its objects.
+pub const REGISTRY: &[u8] = b"/registry/";
+
 /// Which part of a member's store to show. The default follows the learner's commands.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct KeysQuery {
@@ -59,8 +62,36 @@ pub struct KeysView {
     pub members: Vec<ListedMember>,
     pub alarms: Vec<Alarm>,
     pub accounts: Accounts,
-    /// `None` if the latest command that has reached the cluster was not one of etcd's tools.
+    /// `None` if a later command than those of etcd's tools may have changed the store.
     pub command: Option<LastCommand>,
+    /// Without such a command: what the learner has last written through an API server, oldest first.
+    pub object_writes: Vec<ObjectWrite>,
+}
+
+/// A write that an API server has made for a command of the learner.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ObjectWrite {
+    pub command: u64,
+    /// The world time of the request in microseconds.
+    pub at: u64,
+    pub verb: WriteVerb,
+    pub key: String,
+    pub revision: i64,
+}
+
+/// What a request has asked for. An object can outlast the request to delete it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum WriteVerb {
+    Create,
+    Change,
+    Delete,
+}
+
+/// A command of the learner that has called etcd itself.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DirectCall {
+    pub command: u64,
+    pub member: String,
 }
 
 /// A store that no longer changes, such as that of a fork.

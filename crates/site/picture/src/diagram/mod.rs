@@ -195,6 +195,7 @@ impl Planner {
             size: self.ground.size,
             open: open_nodes(sight),
             has_agents: self.ground.assembled.is_some() || Program::ON_EVERY_NODE.iter().any(matters),
+            calls_etcd: sight.calls_etcd,
             density: Density::Tight,
             ..Wants::default()
         }

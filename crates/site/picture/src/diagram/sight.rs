@@ -18,6 +18,8 @@ pub struct Sight<'a> {
     pub tells_causes: bool,
     /// Whether the pods in the spotlight show their address and their label, and a Service with endpoints its selector.
     pub tells_labels: bool,
+    /// Whether to draw the way of `etcdctl` in Kubernetes.
+    pub calls_etcd: bool,
     cards: Vec<&'a Card>,
 }
 
@@ -30,7 +32,17 @@ impl<'a> Sight<'a> {
         unfolded: &'a [Fold],
     ) -> Self {
         let cards = objects.spaces.iter().flat_map(Space::cards).filter(|card| card.role == CardRole::Object).collect();
-        Self { scene, objects, flow, spotlight, unfolded, tells_causes: true, tells_labels: true, cards }
+        Self {
+            scene,
+            objects,
+            flow,
+            spotlight,
+            unfolded,
+            tells_causes: true,
+            tells_labels: true,
+            calls_etcd: false,
+            cards,
+        }
     }
 
     /// Whether a part is in the spotlight, or at an end of the leg that a story shows.

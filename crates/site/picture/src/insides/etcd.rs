@@ -27,9 +27,10 @@ pub fn draw(store: &Revisions, selection: Option<&str>, stage: usize) -> Picture
         return Picture { body, lead_in, sentence, is_trouble: trouble(store).is_some(), ..Picture::default() };
     }
     let pages: Vec<String> = store.writes.iter().map(id).collect();
-    let index = selected(&pages, selection).unwrap_or(pages.len() - 1);
+    let own = store.writes.iter().position(|write| Some(write.revision) == store.own_revision);
+    let index = selected(&pages, selection).or(own).unwrap_or(pages.len() - 1);
     let shown = &store.writes[index];
-    // The picture is about one write: the one that you select, else the one on its way, else the latest.
+    // The picture is about one write: the one that you select, else the one on its way, else yours, else the latest.
     let pending = pending_write(store).filter(|_| selection.is_none());
     let marked = pending.is_none().then_some(index);
 
@@ -71,7 +72,7 @@ pub fn draw(store: &Revisions, selection: Option<&str>, stage: usize) -> Picture
     let folded = if is_object(shown) { "; no Leases or Events" } else { "" };
     let title = format!("{} of {}{folded}", keys.len(), count((store.key_count as usize).max(keys.len()), "key"));
     let title = div("in-foot", vec![span("in-heading in-wide", &title), div("in-legend", legend)]);
-    // The key of the latest write stays in view, even if the others have to scroll.
+    // The key of that write stays in view, even if the others have to scroll.
     if selection.is_none() {
         keys.sort_by_key(|key| *key != shown.key);
     }
@@ -104,10 +105,11 @@ pub fn id(write: &KeyWrite) -> String {
     format!("{} {}", write.revision, write.key)
 }
 
-/// The write that waits for a majority. The renewal of a Lease only counts if it is stuck.
+/// The write that waits for a majority. Unless it is stuck, it displaces none of yours, and a Lease does not count.
 fn pending_write(store: &Revisions) -> Option<&PendingWrite> {
     let pending = store.pending.as_ref().filter(|_| store.voters > 1)?;
-    (!pending.description.contains("leases/") || !has_majority(store)).then_some(pending)
+    let is_news = store.own_revision.is_none() && !pending.description.contains("leases/");
+    (is_news || !has_majority(store)).then_some(pending)
 }
 
 fn color(write: &KeyWrite) -> &'static str {

@@ -1,9 +1,10 @@
 //! Chooses what to tell about the last command, which may have sent many requests.
 
 use super::words::{self, code, count};
-use super::{Mark, Panel, Tone, cluster, keys, leases, users};
+use super::{Mark, Panel, Tone, cluster, keys, leases, objects, users};
 use protocol::store::{
-    Action, Changes, Deed, KeysView, LastCommand, Operation, Progress, Refusal, Span, ToolReport, UserAction, Version,
+    Action, Changes, Deed, KeysView, LastCommand, Operation, Progress, REGISTRY, Refusal, Span, ToolReport, UserAction,
+    Version,
 };
 
 /// The sentences and marks for what has happened, before they are placed in the table.
@@ -47,11 +48,20 @@ pub(super) struct KeyMark {
     pub replaced: Option<String>,
     /// If the key does not exist, it gets a row of its own for this mark, with this former value.
     pub absent: Option<Option<String>>,
+    /// Whether the world has been asked for this very key, which is then never among the omitted ones.
+    pub is_named: bool,
 }
 
 impl KeyMark {
     pub fn new(key: &[u8], tone: Tone, text: impl Into<String>) -> Self {
-        Self { key: key.to_vec(), mark: Mark::new(tone, text), revision: None, replaced: None, absent: None }
+        Self {
+            key: key.to_vec(),
+            mark: Mark::new(tone, text),
+            revision: None,
+            replaced: None,
+            absent: None,
+            is_named: false,
+        }
     }
 
     pub fn on_version(version: &Version, tone: Tone, text: impl Into<String>) -> Self {
@@ -81,6 +91,12 @@ impl Account {
 }
 
 pub(super) fn tell(view: &KeysView) -> Account {
+    if view.earlier.is_none()
+        && let Some(account) = objects::tell(view)
+    {
+        return account;
+    }
+
     match (&view.command, &view.changes) {
         (Some(command), _) if view.earlier.is_none() => {
             of_command(view, cluster::as_health_check(command).as_ref().unwrap_or(command))
@@ -314,6 +330,13 @@ fn tell_later_changes(view: &KeysView, command: &LastCommand, account: &mut Acco
         return;
     };
     if changes.revision <= seen || command.exit_code.is_none() {
+        return;
+    }
+
+    // Kubernetes writes all the time, which is only news if it overrules you.
+    let is_yours = |key: &[u8]| account.marks.iter().any(|mark| mark.key == key && mark.mark.tone != Tone::Read);
+    let mut changed = changes.written.iter().chain(&changes.deleted);
+    if changed.all(|version| version.key.starts_with(REGISTRY) && !is_yours(&version.key)) {
         return;
     }
 

@@ -187,10 +187,12 @@ impl Keys<'_> {
             LineKind::Folder { keys, is_open } => {
                 let name = self.name(line, Press::Folder { prefix: line.key.clone(), open: !is_open }, *is_open);
                 let class = if *is_open { "is-folder is-open" } else { "is-folder" };
-                (class, vec![name, rest(el("td", "store-quiet").text(&count(*keys, "key")), 1)], &[])
+                // Nodes were once called minions.
+                let noun = if line.key == b"/registry/minions/" { "node" } else { "key" };
+                (class, vec![name, rest(el("td", "store-quiet").text(&count(*keys, noun)), 1)], &[])
             }
             LineKind::Omitted { keys } => {
-                let text = format!("{keys} more keys");
+                let text = count(*keys, "more key");
                 let more =
                     if self.view.is_some() { button("", Press::MoreKeys, &text) } else { el("span", "").text(&text) };
                 ("is-omitted", vec![rest(el("td", "").kid(more), 0)], &[])

@@ -2,7 +2,7 @@
 
 use super::account::{Account, KeyMark, is_done};
 use super::words::{self, code, count, counted_keys, list};
-use super::{Mark, Panel, PanelRow, Tone};
+use super::{Mark, Panel, PanelRow, Tone, objects};
 use protocol::store::{
     Action, Client, Comparison, Deed, Field, KeysView, LastCommand, Operation, Progress, Read, ReadForm, Refusal,
     Relation, RowContent, Span, Version,
@@ -46,6 +46,9 @@ pub(super) fn tell_operation(
                 Some(before) => format!("It replaces {}, and makes revision {revision}.", code(before)),
                 None => format!("This write makes revision {revision}."),
             });
+            if objects::is_ignored(view, key) {
+                account.add("Kubernetes ignores it, because its objects are under `/registry/`.");
+            }
             if *lease != 0 {
                 account.add(format!("When the lease {} ends, etcd deletes the key.", words::lease(*lease)));
             }
@@ -181,11 +184,11 @@ fn mark(view: &KeysView, operation: &Operation, revision: i64, account: &mut Acc
             account.has_unlisted_keys |= *count > deleted.len() as u64;
         }
         Operation::Read(Read { span: Span::Key(key), count: 0, .. }) => account.marks.push(not_found(key)),
-        Operation::Read(read) => mark_read(view, read, account),
+        Operation::Read(read) => mark_read(view, read, revision, account),
     }
 }
 
-fn mark_read(view: &KeysView, read: &Read, account: &mut Account) {
+fn mark_read(view: &KeysView, read: &Read, read_at: i64, account: &mut Account) {
     if read.form == ReadForm::CountOnly {
         let rows = view.rows.iter().filter(|row| read.revision == 0 && read.span.contains(&row.key));
         let keys = rows.filter(|row| matches!(row.content, RowContent::Key { .. }));
@@ -206,7 +209,16 @@ fn mark_read(view: &KeysView, read: &Read, account: &mut Account) {
             }
         });
     }
-    account.has_unlisted_keys |= read.returned > read.found.len() as u64;
+
+    // The world only lists the first keys of a long answer.
+    let is_shortened = read.returned > read.found.len() as u64;
+    account.has_unlisted_keys |= is_shortened;
+    if is_shortened && read.returned == read.count && read.revision == 0 && read.order == (None, false) {
+        for row in view.rows.iter().filter(|row| read.span.contains(&row.key)) {
+            let is_newer = matches!(row.content, RowContent::Key { revision, .. } if revision > read_at);
+            account.marks.push(KeyMark::new(&row.key, Tone::Read, if is_newer { "written since" } else { verb }));
+        }
+    }
 
     if read.revision > 0 {
         account.shows_versions = true;

@@ -6,16 +6,19 @@ mod account;
 mod cluster;
 mod diff;
 pub mod draw;
+mod fold;
 mod history;
 mod json;
 mod keys;
 mod leases;
+mod objects;
 mod table;
 #[cfg(test)]
 mod tests;
 mod users;
 mod words;
 
+pub use fold::Folding;
 pub use table::{KeyLine, Line, LineKind, VersionChip, VersionState};
 
 use account::Account;
@@ -176,7 +179,7 @@ impl Scene {
         Self::with_account(view, now, account)
     }
 
-    /// Without a large store that the command was not about, for a picture in which you cannot browse.
+    /// Without a large store that the command was not about, for a picture that only tells that command.
     pub fn without_bystanders(self) -> Self {
         let is_large = self.lines.iter().any(|line| matches!(line.kind, LineKind::Folder { .. }));
         let is_concerned = self.subjects.is_empty() || self.lines.iter().any(|line| line.tone != Tone::Plain);

@@ -3,7 +3,7 @@
 use super::account::{Account, KeyMark};
 use super::words::{self, code, short_span};
 use super::{Cell, Mark, Tone, leases};
-use protocol::store::{Client, KeysView, Row, RowContent, Span, Version, Watcher};
+use protocol::store::{Client, KeysView, REGISTRY, Row, RowContent, Span, Version, Watcher};
 
 /// The most rows for keys that do not exist.
 const ABSENT_MAX: usize = 12;
@@ -76,7 +76,7 @@ pub enum VersionState {
 }
 
 impl Line {
-    fn new(key: &[u8], depth: u8, kind: LineKind) -> Self {
+    pub(super) fn new(key: &[u8], depth: u8, kind: LineKind) -> Self {
         Self { key: key.to_vec(), depth, kind, marks: Vec::new(), tone: Tone::Plain, is_watched: false }
     }
 
@@ -199,7 +199,7 @@ fn place_marks(lines: &mut Vec<Line>, account: &Account) {
     for mark in &account.marks {
         // A key that a request has named is never omitted, so it does not exist if it has no row.
         let is_gone = mark.absent.is_some()
-            && (mark.revision.is_some() || matches!(mark.mark.tone, Tone::Compare | Tone::Failure));
+            && (mark.is_named || mark.revision.is_some() || matches!(mark.mark.tone, Tone::Compare | Tone::Failure));
         let hiding =
             hiding_line(lines, &mark.key).filter(|at| !is_gone || matches!(lines[*at].kind, LineKind::Folder { .. }));
 
@@ -230,7 +230,12 @@ fn place_marks(lines: &mut Vec<Line>, account: &Account) {
 }
 
 fn mark_line(line: &mut Line, mark: &KeyMark) {
+    let is_read_object = mark.mark.tone == Tone::Read && mark.key.starts_with(REGISTRY);
     match &mut line.kind {
+        // Kubernetes keeps updating its objects, which must not take your mark away.
+        LineKind::Key(key) if is_read_object && mark.revision.is_some_and(|revision| revision < key.revision) => {
+            return line.add(Mark::new(Tone::Read, format!("{}, changed since", mark.mark.text)));
+        }
         // The key has changed since, or this member has not applied the request yet.
         LineKind::Key(key) if mark.revision.is_some_and(|revision| revision != key.revision) => return,
         LineKind::Key(_) if mark.absent.is_some() && mark.revision.is_some() => return,

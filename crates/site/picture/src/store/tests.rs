@@ -61,16 +61,21 @@ fn read(span: Span, found: Vec<Version>) -> Action {
 
 /// Each line in short: its key or sentence, `-` if the key is absent, and its marks.
 fn lines_with_prefix(view: &KeysView, prefix: &str) -> Vec<String> {
+    describe_lines(&Scene::new(view, prefix.as_bytes(), 0))
+}
+
+fn describe_lines(scene: &Scene) -> Vec<String> {
     let describe = |line: &Line| {
         let name = match &line.kind {
             LineKind::Bound(text) => text.clone(),
             LineKind::Vacancy(text) => (*text).to_owned(),
             LineKind::Absent { .. } => format!("-{}", words::shown(&line.key)),
+            LineKind::Omitted { keys } => format!("+{keys}"),
             _ => words::shown(&line.key),
         };
         line.marks.iter().fold(name, |text, mark| format!("{text} [{}]", mark.text))
     };
-    Scene::new(view, prefix.as_bytes(), 0).lines.iter().map(describe).collect()
+    scene.lines.iter().map(describe).collect()
 }
 
 fn lines(view: &KeysView) -> Vec<String> {
@@ -191,4 +196,43 @@ fn an_earlier_revision_tells_what_it_changed_instead_of_the_last_command() {
 #[test]
 fn a_value_cannot_end_its_code_in_a_sentence() {
     assert_eq!(words::code("a`b\n"), "`a\\x60b\\n`");
+}
+
+/// The keys `a` to `j`, of which those from `d` to `h` were read.
+fn long_read() -> Scene {
+    let found = ('d'..='h').map(|key| version(&key.to_string(), "x", 2)).collect();
+    let rows = ('a'..='j').map(|key| row(&key.to_string(), "x", 2)).collect();
+    let view = after(read(Span::Between("d".into(), "i".into()), found), Progress::Done(9));
+    Scene::new(&KeysView { rows, ..view }, &[], 0)
+}
+
+#[test]
+fn unmarked_rows_fold_first_and_a_range_keeps_its_ends() {
+    let scene = long_read();
+    let folded = |folding| describe_lines(&scene.folded(folding, &KeysQuery::default())).join(", ");
+    let range = "from `d`, d [read], e [read], f [read], g [read], h [read], ends before `i`";
+
+    assert_eq!(folded(Folding::Unmarked(2)), format!("+2, c, {range}, i, j"));
+    assert_eq!(folded(Folding::Unmarked(0)), format!("+3, {range}, +2"));
+    assert_eq!(folded(Folding::Marked(2)), "+3, from `d`, d [read], +3 [read], h [read], ends before `i`, +2");
+    assert_eq!(scene.foldings().last(), Some(&Folding::Marked(2)));
+}
+
+#[test]
+fn what_you_ask_for_is_not_folded() {
+    let scene = long_read();
+    let mut query = KeysQuery::default();
+
+    Press::Key("a".into()).apply(&mut query);
+    assert_eq!(describe_lines(&scene.folded(Folding::Marked(2), &query))[..2], ["a", "+2"]);
+    Press::MoreKeys.apply(&mut query);
+    assert_eq!(scene.folded(Folding::Marked(2), &query), scene);
+}
+
+#[test]
+fn a_write_of_kubernetes_is_no_news_after_your_command() {
+    let written = vec![version("/registry/minions/worker1", "Node", 10)];
+    let changes = Some(Changes { revision: 10, written, deleted: Vec::new(), count: 1 });
+    let view = KeysView { changes, ..after(Action::Keys(put("color", "blue")), Progress::Done(9)) };
+    assert_eq!(Scene::new(&view, &[], 0).details, ["This write makes revision 9."]);
 }

@@ -6,7 +6,9 @@ use crate::cluster::Cluster;
 use etcd::rpc::{self, Code, Request, Response, Status};
 use machine_api::tips::{LineState, TypedLine};
 use machine_api::{Arrival, Machine, Message, Outside, Sending};
-use protocol::store::{Action, Client, Deed, LastCommand, Operation, Progress, Refusal, ToolReport, UserAction};
+use protocol::store::{
+    Action, Client, Deed, DirectCall, LastCommand, Operation, Progress, Refusal, ToolReport, UserAction,
+};
 use protocol::{CommandState, TerminalId};
 use sim::NodeId;
 use sorted::SortedMap;
@@ -45,7 +47,9 @@ struct Command {
     requests: VecDeque<Sent>,
     /// The latest request that had to make room.
     dropped_at: Option<u64>,
-    /// The latest HTTP request, and the latest one of version 2 of etcd's API.
+    /// Whether its latest request was one of HTTP.
+    ends_with_http: bool,
+    /// The latest HTTP request that may concern the store, and the latest one of version 2 of etcd's API.
     http_at: Option<u64>,
     version_2_at: Option<u64>,
 }
@@ -130,7 +134,10 @@ impl EtcdCalls {
         let Some(command) = self.commands.back_mut() else { return };
         let server = cluster.server(to);
         if let net::Request::Http(http) = request {
-            command.http_at = Some(now);
+            command.ends_with_http = true;
+            if server.is_some() || http.method != "GET" {
+                command.http_at = Some(now);
+            }
             if server.is_some() && http.target.starts_with("/v2/") {
                 command.version_2_at = Some(now);
             }
@@ -139,6 +146,7 @@ impl EtcdCalls {
         let Some(server) = server else { return };
         let request = if let net::Request::Etcd(request) = request { Some(request.clone()) } else { None };
         if let Some((request, terminal)) = request.as_ref().zip(command.terminal) {
+            command.ends_with_http = false;
             let action = actions::begin(request, server);
             if let Action::Claim { key, is_election, .. } = &action {
                 push_bounded(&mut self.claims, (key.clone(), Client::Terminal(terminal), *is_election), REMEMBERED_MAX);
@@ -225,6 +233,26 @@ impl EtcdCalls {
         }
     }
 
+    /// The learner's latest command that has called anything, if that was etcd.
+    pub fn direct_call(&self) -> Option<DirectCall> {
+        let typed = self.commands.iter().filter(|command| command.terminal.is_some());
+        let latest = typed.max_by_key(|command| command.id).filter(|command| !command.ends_with_http)?;
+        Some(DirectCall { command: latest.id, member: latest.requests.back()?.deed.member.clone() })
+    }
+
+    /// Whether one of the learner's latest requests has written or deleted a key at a revision.
+    pub fn has_written(&self, key: &[u8], revision: i64) -> bool {
+        let writes = |operation: &Operation| !matches!(operation, Operation::Read(_)) && operation.span().contains(key);
+        let deeds = self.commands.iter().flat_map(|command| &command.requests).map(|sent| &sent.deed);
+
+        deeds.filter(|deed| deed.progress == Progress::Done(revision)).any(|deed| match &deed.action {
+            Action::Keys(operation) => writes(operation),
+            Action::Transaction { succeeded: true, success, .. } => success.iter().any(writes),
+            Action::Transaction { failure, .. } => failure.iter().any(writes),
+            _ => false,
+        })
+    }
+
     /// Who reads a stream, and the revision of its latest event; `None` if the program has closed it.
     pub(super) fn reader_of(&self, call: u64) -> Option<(Client, i64)> {
         self.open.get(&call).map(|call| (call.terminal.map_or(Client::Other, Client::Terminal), call.latest_revision))
@@ -236,8 +264,8 @@ impl EtcdCalls {
         Some((client.clone(), *is_election))
     }
 
-    /// The learner's latest line for etcd with the member that it has asked last. `None` if a later line has used the
-    /// cluster in another way, such as kubectl, so that the store no longer shows the result.
+    /// The learner's latest line for etcd with the member that it has asked last. `None` if a later line may have
+    /// changed the store in another way, such as `kubectl create`.
     ///
     /// At a `past` world time, the line has to have ended by then, and to concern only what a moment keeps.
     pub(super) fn last_command(&self, world: &World, past: Option<u64>) -> Option<(LastCommand, Option<NodeId>)> {

@@ -5,11 +5,13 @@ mod accounts;
 mod actions;
 mod calls;
 mod clients;
+mod objects;
 mod operations;
 mod rows;
 mod values;
 
 pub(crate) use calls::EtcdCalls;
+pub(crate) use objects::latest_object_writes;
 pub(super) use values::span_of;
 
 use crate::World;
@@ -67,6 +69,10 @@ impl KeysCache {
         let present = server.and_then(Server::inside).filter(|_| cluster.past.is_none());
         let past = cluster.past.as_ref().and_then(|past| past.stores.get(&member.node));
         let Some(store) = past.or(present.as_ref().map(|inside| inside.store)) else { return view };
+        if view.command.is_none() {
+            let until = looked_at.unwrap_or(world.now());
+            view.object_writes = latest_object_writes(cluster, world.history.as_ref(), store, until);
+        }
         self.read_store(store, member.node, query, &mut view);
 
         if let Some((inside, server)) = present.zip(server) {
@@ -95,7 +101,7 @@ impl KeysCache {
             revision: view.revision,
             compacted: view.compacted,
             versions: store.version_count(),
-            command_spans: view.command.as_ref().filter(|_| view.earlier.is_none()).map(spans),
+            command_spans: command_spans(view),
         };
         if self.source.as_ref() != Some(&source) {
             self.changes = view.earlier.map_or_else(|| latest_changes(store), |at| values::changes(store, at));
@@ -169,6 +175,17 @@ fn latest_changes(store: &Store) -> Option<Changes> {
 
 fn key_span(version: &Version) -> Span {
     Span::Key(version.key.clone())
+}
+
+/// The keys of the command that the picture tells, if it tells one.
+fn command_spans(view: &KeysView) -> Option<Vec<Span>> {
+    if view.earlier.is_some() {
+        return None;
+    }
+    if view.object_writes.is_empty() {
+        return view.command.as_ref().map(spans);
+    }
+    Some(view.object_writes.iter().map(|write| Span::Key(write.key.clone().into_bytes())).collect())
 }
 
 /// The keys that a command concerns.

@@ -1,9 +1,9 @@
 //! The table of keys. A large store is folded at its slashes, and shortened around the keys that matter now.
 
-use super::values::{REGISTRY, after, excerpt, range, recorded};
+use super::values::{after, excerpt, range, recorded};
 use etcd::rpc::KeyValue;
 use etcd::store::{RangeOptions, Store};
-use protocol::store::{KeysQuery, Row, RowContent, Span};
+use protocol::store::{KeysQuery, REGISTRY, Row, RowContent, Span};
 
 /// The most keys of a store that is shown without folders.
 const SMALL_STORE: u64 = 30;
@@ -133,7 +133,13 @@ impl Table<'_> {
         }
 
         let has_room = keys <= SMALL_FOLDER && self.rows.len() < SMALL_STORE as usize;
-        let is_in_focus = |span: &Span| span.start().starts_with(folder) || has_room && span.contains(folder);
+        let is_in_focus = |span: &Span| match span {
+            _ if span.start().starts_with(folder) => true,
+            Span::Prefix(prefix) if folder.strip_suffix(b"/") == Some(prefix.as_slice()) => true,
+            // A list of the whole registry says more with a row for each resource.
+            _ if parent == REGISTRY && span.contains(REGISTRY) => false,
+            _ => has_room && span.contains(folder),
+        };
         folder == REGISTRY || self.focus.iter().any(is_in_focus) || keys == self.count(parent, &after(parent))
     }
 

@@ -3,7 +3,7 @@
 use etcd::Bytes;
 use etcd::rpc::KeyValue;
 use etcd::store::{KeyRange, Record, Store};
-use protocol::store::{Changes, History, Span, Version, VersionView};
+use protocol::store::{Changes, History, REGISTRY, Span, Version, VersionView};
 
 /// The most keys that are listed for a request or a revision.
 pub(super) const LISTED_MAX: usize = 200;
@@ -16,8 +16,6 @@ const VERSIONS_MAX: usize = 100;
 const VALUE_MAX: usize = 16 << 10;
 const VALUES_MAX: usize = 256 << 10;
 
-/// Where Kubernetes keeps its objects.
-pub(super) const REGISTRY: &[u8] = b"/registry/";
 /// The fields that say most about an object of Kubernetes.
 const TELLING_FIELDS: [&str; 7] = [
     "/spec/replicas",

@@ -80,9 +80,9 @@ pub(super) struct Viewer {
 impl Viewer {
     /// Notes which view the page shows.
     pub fn subscribe(&mut self, view: &Subscription) {
-        match view {
-            Subscription::Objects(query) => (self.query, self.graph) = (Some(query.clone()), None),
-            _ => *self = Self::default(),
+        match view.objects() {
+            Some(query) => (self.query, self.graph) = (Some(query.clone()), None),
+            None => *self = Self::default(),
         }
     }
 
