@@ -47,20 +47,12 @@ pub fn InputLine() -> impl IntoView {
         (true, Some(PromptState::Running)) => "Input for the running program; Ctrl-C stops it",
         (true, Some(PromptState::Closed)) if world.is_console_off() => "This machine has no power",
         (true, Some(PromptState::Closed)) => "The shell has ended; Enter starts a new one",
-        (true, None) => "The console is loading; what you enter runs when it is ready",
+        (true, None) => "The console is loading; you can type now",
         (true, Some(_)) => "",
-    };
-    let open_early = move || {
-        let is_early = !ready.get_untracked() && !failed.get_untracked();
-        if let Some(area) = keys.area.get_untracked().filter(|_| is_early) {
-            // The signal alone would open the field too late for this event.
-            area.set_read_only(false);
-            keys.early_lines.write().get_or_insert_default();
-        }
     };
     let key_down = move |event: web_sys::KeyboardEvent| {
         if event.key().chars().count() == 1 {
-            open_early();
+            keys.open_early();
         }
         keys.down(&event);
     };
@@ -83,7 +75,7 @@ pub fn InputLine() -> impl IntoView {
                 node_ref=keys.area
                 on:keydown=key_down
                 // A phone shows no keyboard for a field that is read-only.
-                on:pointerdown=move |_| open_early()
+                on:pointerdown=move |_| keys.open_early()
                 on:input=move |event| keys.edited(&event)
                 on:compositionend=move |event: web_sys::CompositionEvent| keys.edited(&event)
             ></textarea>

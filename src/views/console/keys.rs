@@ -344,6 +344,20 @@ impl Keys {
         self.candidates.set(Vec::new());
     }
 
+    /// Lets you type while the cluster is starting.
+    pub fn open_early(self) {
+        let is_early = match self.world.phase.get_untracked() {
+            Phase::Failed { .. } => false,
+            Phase::Ready => !self.world.has_prompt.get_untracked(),
+            _ => true,
+        };
+        if is_early && let Some(area) = self.area.get_untracked() {
+            // The signal alone would open the field too late for the current event.
+            area.set_read_only(false);
+            self.early_lines.write().get_or_insert_default();
+        }
+    }
+
     fn enter(self, text: String) {
         if self.world.phase.get_untracked() != Phase::Ready || !self.world.has_prompt.get_untracked() {
             if let Some(lines) = self.early_lines.write().as_mut().filter(|_| (1..=INPUT_LIMIT).contains(&text.len())) {

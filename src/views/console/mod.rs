@@ -206,7 +206,10 @@ pub fn Console(
                 dialogs.open(SiteDialog::Report { quote: Some(notice) });
             }
             // The space below the output has nothing to read, so a tap there asks for the keyboard.
-            None if event_target::<web_sys::Element>(&event).matches(".flow") == Ok(true) => dom::focus(PROMPT),
+            None if event_target::<web_sys::Element>(&event).matches(".flow") == Ok(true) => {
+                keys.open_early();
+                dom::focus(PROMPT);
+            }
             None => type_on(),
         }
     };

@@ -3,12 +3,16 @@
 use super::handover::Held;
 use super::keeper::{Keeper, Standing};
 use super::need::{Need, slot_of_exercise};
-use super::{Arrival, Cluster, Effect};
+use super::{Arrival, Cluster, Effect, wording};
 use crate::route::{INCIDENT, Route, is_slug};
 use crate::store::heads::{self, Slot};
 use crate::store::{Browser, Entry, Store, kinds::exams};
-use protocol::{EtcdRelease, Session, Setup};
+use protocol::{EtcdRelease, Input, Session, Setup};
 use std::collections::VecDeque;
+
+/// Words of commands after which the blocks of a note may no longer work.
+const DISRUPTIVE: [&str; 12] =
+    ["cordon", "del", "delete", "drain", "edit", "mv", "rm", "scale", "set", "stop", "taint", "unalias"];
 
 /// The page that the tab shows.
 pub struct Page {
@@ -169,8 +173,26 @@ impl<B: Browser> Cluster<'_, B> {
     pub(super) fn meet_need(&mut self) {
         self.keeper.is_in_exam = self.is_in_exam();
         if let Some(keeper) = self.better_cluster().filter(|keeper| keeper.entry.id != self.entry().id) {
+            let leaves_lookalike =
+                self.page.need == Need::Architecture && self.setup() == keeper.setup() && self.is_touched();
             self.switch(keeper);
+            if leaves_lookalike {
+                self.state.notice = Some(wording::own_cluster_of_page());
+            }
+        } else if self.page.need == Need::Architecture && self.is_touched() {
+            // After a reload, the log that shows it to be intact arrives too late.
+            self.write_heads();
         }
+    }
+
+    /// Whether the log is known, and has neither a fault nor a line that may have removed or broken something.
+    fn is_intact(&self) -> bool {
+        let is_harmless = |input: &Input| match input {
+            Input::Fault { .. } | Input::Disks(_) => false,
+            Input::Submit { text, .. } => !text.split_whitespace().any(|word| DISRUPTIVE.contains(&word)),
+            _ => true,
+        };
+        self.keeper.standing != Standing::Awaited && self.session().log.iter().all(|logged| is_harmless(&logged.input))
     }
 
     /// The cluster that the page should have; `None` if the open one stays.
@@ -196,7 +218,7 @@ impl<B: Browser> Cluster<'_, B> {
             let stays = suits
                 && match (self.keeper.is_unused(), need) {
                     (true, _) => self.setup() == setup,
-                    (false, Need::Architecture) => false,
+                    (false, Need::Architecture) => self.is_intact(),
                     (false, _) => !belongs_to_architecture(self.store, self.entry()),
                 };
             (!stays).then(|| self.page.placeholder(self.store, setup))

@@ -22,7 +22,7 @@ pub enum Need {
     Playground,
     /// One that has begun with the Deployment `web`.
     Website,
-    /// One like [`Self::Website`] with the alias `etcdctl`. Other pages do not share it, because they invite you to break it.
+    /// One like [`Self::Website`] with the alias `etcdctl`. It only takes over that of another page while it is intact.
     Architecture,
     HighlyAvailable,
     /// One like this world, for a note that names another release of etcd than the current one, or none.

@@ -60,6 +60,10 @@ pub(super) fn started_fresh() -> Notice {
     with_aside("A new cluster was started.", Some("What you did in the one before was put aside."))
 }
 
+pub(super) fn own_cluster_of_page() -> Notice {
+    Notice::plain("This page has its own cluster. The one that you just used is in Your clusters.")
+}
+
 /// `names` are the reader's files and folders that the new cluster has too.
 pub(super) fn restarted_steps(names: &[String]) -> Notice {
     let kept = match names {

@@ -411,23 +411,30 @@ fn new_clusters_with_kubernetes_have_the_alias_for_etcdctl() {
 }
 
 #[test]
-fn the_architecture_shares_no_cluster_with_the_front_page() {
-    let open = |tab: &Tab, is_front: bool| {
-        if is_front {
-            tab.visit(Route::Front);
-        } else {
-            tab.read("architecture", Need::Architecture);
-        }
-        use_cluster(tab)
-    };
+fn the_architecture_only_continues_an_intact_cluster() {
+    for (line, is_continued) in [("etcdctl put greeting hello", true), ("kubectl delete service website", false)] {
+        let browser = Browser::start();
+        let tab = browser.load(Route::Front, None);
+        tab.enter(line);
+        let front = id(&tab);
 
-    for begins_at_front in [true, false] {
-        let tab = Browser::start().load(Route::Learn, None);
-        let first = open(&tab, begins_at_front);
-        let second = open(&tab, !begins_at_front);
+        tab.read("architecture", Need::Architecture);
+        assert_eq!(id(&tab) == front, is_continued, "{line}");
+        assert_eq!(tab.notice().contains("its own cluster"), !is_continued, "{line}");
 
-        assert_ne!(first, second);
-        assert_eq!(open(&tab, begins_at_front), first);
-        assert_eq!(open(&tab, !begins_at_front), second);
+        tab.close();
+        let reloaded = browser.load(note("architecture"), Some(Need::Architecture));
+        assert_eq!(id(&reloaded) == front, is_continued, "{line}");
     }
+}
+
+#[test]
+fn the_front_page_leaves_the_cluster_of_the_architecture_alone() {
+    let tab = Browser::start().load(note("architecture"), Some(Need::Architecture));
+    let own = use_cluster(&tab);
+    tab.visit(Route::Front);
+    assert_ne!(use_cluster(&tab), own);
+
+    tab.read("architecture", Need::Architecture);
+    assert_eq!(id(&tab), own);
 }
