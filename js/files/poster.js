@@ -66,7 +66,7 @@ function followCluster(card) {
     if (document.querySelector('.poster')) return;
 
     card.querySelector('.poster-later')?.remove();
-    if (document.querySelector('.side-store')) card.remove();
+    if (document.querySelector('.side-store-card')) card.remove();
   });
   observer.observe(document.body, { childList: true, subtree: true });
 }
