@@ -317,6 +317,11 @@ impl Layout {
         self.router.route.with(|route| route.path() == lesson::site::ESSAY)
     }
 
+    /// Whether the page is "Cluster architecture".
+    pub fn is_architecture(self) -> bool {
+        self.router.route.with(|route| route.path() == lesson::site::ARCHITECTURE)
+    }
+
     /// Whether the panes are tabs.
     pub fn has_tabs(self) -> bool {
         self.narrow.get() && self.has_panes()

@@ -73,6 +73,7 @@ pub fn Workbench() -> impl IntoView {
             class:teach=teaches
             class:practice=move || layout.is_for(Purpose::Practice)
             class:essay=move || layout.is_essay()
+            class:architecture=move || layout.is_architecture()
             class:more-below=move || layout.has_more_below()
             class:width-chosen=move || layout.room().sizes().notes_width.is_some()
             class:height-chosen=move || layout.room().sizes().cluster_height.is_some()

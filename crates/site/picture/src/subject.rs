@@ -50,8 +50,12 @@ impl Lighting {
         let rank = |part: &Part| found.iter().position(|target| target.contains(part) || serves(part, target, known));
         let mut ranked: Vec<_> = drawn.iter().filter(|(_, area)| area.w > 0.0).collect();
         ranked.retain(|(part, _)| rank(part).is_some());
-        // An owner or a Service says more than one of its pods.
-        ranked.sort_by_key(|(part, _)| (rank(part), matches!(part, Part::Pod { .. })));
+        // An owner or a Service says more than one of its pods, and a worker's kubelet more than that of the control plane.
+        let is_minor = |part: &Part| match part {
+            Part::Process(_, Some(node)) => protocol::Nodes::is_control_plane(node),
+            _ => matches!(part, Part::Pod { .. }),
+        };
+        ranked.sort_by_key(|(part, _)| (rank(part), is_minor(part)));
         let boxes: Vec<Rect> = ranked.iter().map(|(_, area)| *area).collect();
 
         let is_near = |area: Rect| boxes.iter().any(|lit| lit.inset(-1.0).contains(area) || area.contains(*lit));
