@@ -281,7 +281,7 @@ interface Fixtures {
 /** A test fails on uncaught errors, errors in the browser's console (also policy violations) and foreign requests. */
 export const test = seededTest.extend<Fixtures>({
   expectedComplaints: [[], { option: true }],
-  site: async ({ page, baseURL, expectedComplaints }, use) => {
+  site: async ({ page, baseURL, expectedComplaints }, use, { project }) => {
     const complaints: string[] = [];
     page.on('pageerror', (error) => complaints.push(`uncaught: ${error.message}`));
     page.on('console', (message) => {
@@ -289,7 +289,9 @@ export const test = seededTest.extend<Fixtures>({
       const isPage = message.text().includes('status of 404') && !/\.\w+$/.test(message.location().url.split(/[?#]/)[0]);
       // Tests open `robots.txt` to prepare the storage. It names no icon, so the browser guesses one.
       const isGuessedIcon = message.location().url.endsWith('/favicon.ico');
-      if (message.type() === 'error' && !isPage && !isGuessedIcon) complaints.push(`console: ${message.text()}`);
+      // The local site has no recordings, so its stories wait for the cluster.
+      const isRecording = project.name === 'gate' && /\/story-\w+\.json$/.test(message.location().url);
+      if (message.type() === 'error' && !isPage && !isGuessedIcon && !isRecording) complaints.push(`console: ${message.text()}`);
     });
     page.on('request', (request) => {
       const there = new URL(request.url());
