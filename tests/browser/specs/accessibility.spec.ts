@@ -103,7 +103,7 @@ test('a phone has no violations', async ({ site, page }) => {
   }
 });
 
-test('controls have the names of earlier releases', { tag: '@gate' }, async ({ site, page }) => {
+test('controls have the names of earlier releases', async ({ site, page }) => {
   await site.ready('notes/etcd-playground');
   const timeline = page.getByRole('group', { name: 'Clock of the cluster', exact: true });
   await expect(timeline.getByRole('timer', { name: 'Time in the cluster', exact: true })).toHaveText(/\d:\d\d/);

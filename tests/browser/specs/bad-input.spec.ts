@@ -79,7 +79,7 @@ const MISHAPS: Mishap[] = [
   },
 ];
 
-test('the console puts up with anything', { tag: '@gate' }, async ({ site, page }) => {
+test('the console puts up with anything', async ({ site, page }) => {
   await site.ready();
   await site.leader();
   expect(await site.outputOf('etcdctl put kept yes')).toEqual(['OK']);

@@ -3,7 +3,7 @@ import { expect, hold, test } from '../support/site';
 
 const MODULE = '**/kubarium-machine_bg.wasm';
 
-test('the members elect a leader before the console is there, and what was entered is done when it comes', { tag: '@gate' }, async ({ site, page }) => {
+test('the members elect a leader before the console is there, and what was entered is done when it comes', async ({ site, page }) => {
   const come = await hold(page, MODULE);
   await site.open();
   expect(await site.leader()).toBe('etcd-0');

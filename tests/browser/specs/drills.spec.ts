@@ -24,7 +24,7 @@ async function remember(page: Page, ...ids: string[]) {
   await page.addInitScript((text) => localStorage.getItem('kubarium.drills') ?? localStorage.setItem('kubarium.drills', text), record);
 }
 
-test('a new command comes as an example, and then from memory', { tag: '@gate' }, async ({ page }) => {
+test('a new command comes as an example, and then from memory', async ({ page }) => {
   await page.goto('drills#keys/get');
   const [shown] = await task(page, /^Read the key/);
   await expect(page.locator('#drill-example').getByRole('term')).toHaveText(['etcdctl', 'get', `${shown}`]);

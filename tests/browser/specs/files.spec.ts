@@ -20,7 +20,7 @@ async function choose(page: Page, action: string, name: string, content: string 
   await (await chooser).setFiles({ name, mimeType: 'application/octet-stream', buffer: Buffer.from(content) });
 }
 
-test('a dropped manifest is corrected in the editor, applied and downloaded', { tag: '@gate' }, async ({ site, page }) => {
+test('a dropped manifest is corrected in the editor, applied and downloaded', async ({ site, page }) => {
   await site.ready('tour');
   const view = await tab(page);
   await expect(view.getByRole('button', { name: '.kube', exact: true })).toBeVisible();

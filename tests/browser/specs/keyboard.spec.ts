@@ -66,7 +66,7 @@ test('the line is edited as in a terminal', async ({ site, page }) => {
   await expect(site.input).toHaveValue('');
 });
 
-test('history, completion and a clean screen', { tag: '@gate' }, async ({ site, page }) => {
+test('history, completion and a clean screen', async ({ site, page }) => {
   await site.ready('console');
   await site.outputOf('echo first');
   await site.input.focus();

@@ -210,7 +210,7 @@ test('labs are chosen by exam, level and time, and the choice stays', async ({ s
   await expect(shown).toHaveCount(all);
 });
 
-test('the items of a goal are ticked as they are reached, and what is solved is explained', { tag: '@gate' }, async ({ site, page }) => {
+test('the items of a goal are ticked as they are reached, and what is solved is explained', async ({ site, page }) => {
   await site.open('labs/first-steps');
   await start(page);
   await site.answers();

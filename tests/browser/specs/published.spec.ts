@@ -1,7 +1,7 @@
 // What has to work before a site is published (`cargo xtask smoke`). It names no note, because a fork has its own.
 import { door, expect, test } from '../support/site';
 
-test('both clusters answer, and a note opens from a link and from its address', { tag: '@gate' }, async ({ site, page }) => {
+test('both clusters answer, and a note opens from a link and from its address', async ({ site, page }) => {
   await site.ready('');
   expect(await site.outputOf('kubectl get nodes -o name')).toContain('node/controlplane');
 

@@ -44,7 +44,7 @@ The subcommand writes.
 \`\`\`
 `;
 
-test('a closing task has help in stages, and is done alone with other values', { tag: '@gate' }, async ({ site, page }) => {
+test('a closing task has help in stages, and is done alone with other values', async ({ site, page }) => {
   await page.goto(`embed.htm?page=labs/foreign#lab=${Buffer.from(TASK).toString('base64url')}`);
   const task = page.locator('#step-on-your-own');
   await expect(task).toContainText('There is no fig yet.', { timeout: 60_000 });

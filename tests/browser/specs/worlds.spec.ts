@@ -11,7 +11,7 @@ async function begin(site: Site, page: Page, world: RegExp) {
   await site.answers();
 }
 
-test('another cluster is begun by keys alone, and the old one can be downloaded', { tag: '@gate' }, async ({ site, page }) => {
+test('another cluster is begun by keys alone, and the old one can be downloaded', async ({ site, page }) => {
   await site.ready();
   await site.outputOf('etcdctl put mine yes');
   await door(page, 'Playground').focus();
