@@ -42,7 +42,7 @@ pub fn page(base: &str) -> String {
              <a href=\"{base}{sheet}#releases\">How do the releases differ?</a></p>",
             sheet = sheet.path,
         ),
-        "It is all simulated in this tab. Click a member or a link to break it.",
+        "This page has its own etcd. Click a member or link to break it.",
     );
     let starters = starters([
         (&format!("{API_VARIABLE}etcdctl put color blue"), "stores a key"),

@@ -192,6 +192,8 @@ fn op_words(op: &Op, outcome: Option<&Outcome>) -> String {
         Op::Compact(r) => format!("compact up to revision {}", r.revision),
         Op::LeaseGrant(r) => format!("grant lease {:x} for {} s", r.id, r.ttl),
         Op::LeaseRevoke(r) => format!("revoke lease {:x}", r.id),
+        // `endpoint health` only asks for the alarms, but that goes through the log too.
+        Op::Alarm(r) if r.action == crate::rpc::AlarmAction::Get => "check for alarms".to_owned(),
         Op::ClusterVersionSet { version } => format!("cluster version {version}"),
         Op::MemberAttributes { name, .. } => format!("{name} has started"),
         other => other.name().to_owned(),

@@ -82,7 +82,8 @@ pub fn stem(mut word: String) -> String {
             break;
         }
     }
-    if has(&word, "e", 3) {
+    // `note` would become `not`, which is part of many symptoms.
+    if has(&word, "e", 3) && word != "note" {
         word.pop();
     }
     word

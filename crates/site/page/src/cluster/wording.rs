@@ -61,7 +61,7 @@ pub(super) fn started_fresh() -> Notice {
 }
 
 pub(super) fn own_cluster_of_page() -> Notice {
-    Notice::plain("This page has its own cluster. The one that you just used is in Your clusters.")
+    Notice::plain("This page has its own cluster. The Clusters menu leads back to the one that you just used.")
 }
 
 /// `names` are the reader's files and folders that the new cluster has too.

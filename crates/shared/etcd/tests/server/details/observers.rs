@@ -27,7 +27,10 @@ fn the_view_describes_the_entries_of_the_log() {
     words[2..4].sort_unstable();
     let cut = format!("put {}…", "k".repeat(76));
     let beginning = ["added member b71f75320dc06a6c", "new leader", "cluster version 3.5.0", "default has started"];
-    assert_eq!(words, [&beginning[..], &[&cut, "delete a", "delete from a to c", "Alarm", "put a"]].concat());
+    assert_eq!(
+        words,
+        [&beginning[..], &[&cut, "delete a", "delete from a to c", "check for alarms", "put a"]].concat()
+    );
     assert_eq!((view.name.as_str(), view.keys, view.leases, view.watchers), ("default", 2, 0, 0));
 }
 
