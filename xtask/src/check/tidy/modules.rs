@@ -45,7 +45,7 @@ impl Module {
     fn new(file: &str, source: &str) -> Self {
         let path = file.trim_end_matches(".rs").trim_end_matches("/mod").split('/').map(str::to_owned).collect();
         let lines = source.lines().take_while(|line| *line != "mod tests {");
-        Self { path, code: lines.filter(|line| !line.trim_start().starts_with("//")).collect::<Vec<_>>().join("\n") }
+        Self { path, code: lines.filter_map(|line| line.split("//").next()).collect::<Vec<_>>().join("\n") }
     }
 
     /// The paths of what it uses, from the crate's root.
