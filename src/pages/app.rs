@@ -22,7 +22,7 @@ use crate::pages::{
     notes, practice, startup,
     workbench::Workbench,
 };
-use crate::views::player::Players;
+use crate::views::{player::Players, task_bar::TaskPlace};
 use leptos::{html, prelude::*};
 use leptos_meta::{Title, provide_meta_context};
 
@@ -71,6 +71,7 @@ fn Site() -> impl IntoView {
     let layout = Layout::new(router);
     provide_context(layout);
     provide_context(Players::default());
+    TaskPlace::provide();
     provide_context(Catalog::fetch(router));
     provide_context(Progress::restore());
     provide_context(notes::LabIslands(|text| view! { <practice::Labs text /> }.into_any()));

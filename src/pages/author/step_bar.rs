@@ -99,6 +99,7 @@ fn describe(status: &StepsStatus, has_check: bool) -> String {
     match state(status) {
         StepState::Current(Progress::Open(missing)) if status.is_rejected => format!("Not yet. {}", plain(missing)),
         StepState::Current(Progress::Open(_)) => "Your turn.".to_owned(),
+        StepState::Current(Progress::Wrong(reply)) => plain(reply),
         StepState::Current(Progress::Running) => "Running…".to_owned(),
         StepState::Current(Progress::Waiting(missing)) if missing.is_empty() => "Checking…".to_owned(),
         StepState::Current(Progress::Waiting(missing)) => format!("Waiting. {}", plain(missing)),

@@ -1,10 +1,11 @@
 //! The end of a round.
 
 use super::progress::{CoreBar, Dots, Streak};
-use super::text::{CommandLine, Heading, Prose};
+use super::text::{CommandLine, Heading};
 use super::{Setting, backup::BackupReminder, link::RoundLink};
 use crate::base::{dom, flow::FlowLink, route::Route};
 use crate::pages::learning::NextUp;
+use crate::views::prose::Prose;
 use leptos::{html::Button, prelude::*};
 use lesson::drill::TOOLS;
 use page::drills::{Command, Event, Round, Turn};

@@ -1,11 +1,12 @@
 //! The current turn of a round: its task, its console and its buttons.
 
 use super::prompt::{Keys, Prompt};
-use super::text::{Heading, Prose};
+use super::text::Heading;
 use super::verdict::{Example, Response};
 use super::{Setting, changes::Changes, link::RoundLink, log::Log, progress::Dots};
 use crate::base::{dom, flow::FlowLink, route::Route};
 use crate::views::hooks::{closest, in_next_frame};
+use crate::views::prose::Prose;
 use leptos::{html::Div, prelude::*};
 use page::drills::{Command, Event, Purpose, Turn};
 use web_sys::MouseEvent;

@@ -1,10 +1,11 @@
 //! What a turn tells the learner: the verdict with its tips, and the model answer.
 
 use super::link::RoundLink;
-use super::text::{CommandLine, Prose};
+use super::text::CommandLine;
 use crate::base::dom;
 use crate::views::help::{TipCard, WordByWord};
 use crate::views::hooks::in_next_frame;
+use crate::views::prose::Prose;
 use leptos::{html::Div, prelude::*};
 use page::console::line::Line;
 use page::drills::{Comeback, Feedback, Purpose, Turn};

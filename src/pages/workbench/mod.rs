@@ -28,6 +28,7 @@ use crate::views::{
     files::{Hub, lazy_transfers},
     hooks::in_next_frame,
     panel::Panel,
+    task_bar::{TaskPlace, TaskSlot},
     timeline::Timeline,
 };
 use cluster::ClusterPane;
@@ -128,11 +129,13 @@ fn follow_address() {
 fn Column() -> impl IntoView {
     let layout: Layout = expect_context();
     let world = WorkbenchFacet::from_context();
+    let task: TaskPlace = expect_context();
+    let has_panes = move || layout.shows(Pane::Cluster) || layout.shows(Pane::Console);
     let shows_both = move || layout.shows(Pane::Cluster) && layout.shows(Pane::Console);
     let is_replaying = move || world.playback.story.with(Option::is_some) || layout.pressed.with(Option::is_some);
 
     view! {
-        <div class="column" hidden=move || !layout.shows(Pane::Cluster) && !layout.shows(Pane::Console)>
+        <div class="column" class:only-task=move || !has_panes() hidden=move || !has_panes() && !task.is_taken()>
             <Show when=move || layout.has_more_below()>
                 <button
                     type="button"
@@ -150,6 +153,7 @@ fn Column() -> impl IntoView {
             <div class="separator-slot" hidden=move || !shows_both() || layout.is_for(Purpose::Teach)>
                 <Separator axis=Axis::Down label="Height of the diagram" controls=Pane::Cluster />
             </div>
+            <TaskSlot />
             <PaneFrame pane=Pane::Console>
                 <Show when=move || layout.is_for(Purpose::Teach)>
                     <Lazy view=lazy_story_buttons fallback=|| () />

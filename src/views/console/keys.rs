@@ -4,6 +4,7 @@ use super::{Output, PROMPT, field, selection};
 use crate::base::{dom, layout::Layout};
 use crate::base::{route::Route, router::Router};
 use crate::link::world_link::{ConsoleFacet, Phase};
+use crate::views::task_bar::TaskPlace;
 use leptos::prelude::*;
 use page::console::{
     history::History,
@@ -36,6 +37,7 @@ pub struct Keys {
     world: ConsoleFacet,
     output: Output,
     layout: Layout,
+    task: TaskPlace,
     pub area: NodeRef<leptos::html::Textarea>,
     readline: StoredValue<Readline>,
     /// The editors and the unsent lines of the terminals that are not visible.
@@ -62,6 +64,7 @@ impl Keys {
             world,
             output,
             layout,
+            task: expect_context(),
             area: NodeRef::new(),
             readline: StoredValue::default(),
             hidden: StoredValue::default(),
@@ -371,6 +374,10 @@ impl Keys {
         }
 
         let is_command = matches!(self.prompt_state(), Some(PromptState::Ready | PromptState::Closed));
+        if is_command && text.is_empty() && self.task.go_on() {
+            return;
+        }
+
         let entered = if text.len() > INPUT_LIMIT {
             let limit = INPUT_LIMIT / 1024;
             let size = text.len() / 1024;

@@ -36,6 +36,7 @@ pub mod separator;
 pub mod session;
 pub mod shelf;
 pub mod store;
+pub mod task_bar;
 pub mod theme;
 pub mod time;
 pub mod timeline;

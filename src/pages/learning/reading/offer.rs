@@ -125,7 +125,7 @@ impl Situation {
                 "Your turn.",
                 if missing.is_empty() { "Enter your command in the console." } else { missing },
             ),
-            StepState::Current(Progress::Open(missing)) => Sentence::plain(missing),
+            StepState::Current(Progress::Open(missing) | Progress::Wrong(missing)) => Sentence::plain(missing),
             StepState::Current(Progress::Running) if self.may_be_stuck => {
                 Sentence::with_lead("Still running.", "You can wait, or redo the step if it seems to be stuck.")
             }

@@ -25,6 +25,8 @@ const PRESS_PAUSE: u64 = SECOND;
 pub enum Progress {
     /// It is the reader's turn. With a sentence about what is missing, which may be empty.
     Open(String),
+    /// It is still the reader's turn, after a try that was refused. With the reply, which says how the try differs.
+    Wrong(String),
     /// Its solution is running.
     Running,
     /// The solution has run, and the cluster needs time. With what is missing.

@@ -1,0 +1,101 @@
+//! What the task bar says. Each kind of exercise describes its present moment as a [`Bar`], and one component draws it.
+
+/// How far a task is.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum TaskState {
+    /// It is your turn, and nothing has gone wrong.
+    #[default]
+    Open,
+    /// Your last try was not what the task asks for.
+    Wrong,
+    /// Only time is missing.
+    Waiting,
+    Done,
+}
+
+impl TaskState {
+    /// Its name in the styles.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Open => "open",
+            Self::Wrong => "wrong",
+            Self::Waiting => "waiting",
+            Self::Done => "done",
+        }
+    }
+}
+
+/// A button of the bar, which asks the exercise for an action.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Button<Action> {
+    pub label: String,
+    pub action: Action,
+}
+
+impl<Action> Button<Action> {
+    pub fn new(label: impl Into<String>, action: Action) -> Self {
+        Self { label: label.into(), action }
+    }
+}
+
+/// The present moment of an exercise. Its texts are plain, with code between backticks.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Bar<Action> {
+    pub state: TaskState,
+    /// What to do, in one line. A long goal stays in the page's text.
+    pub task: String,
+    /// Such as "Step 2 of 4".
+    pub position: String,
+    /// The answer to your last try, or what you are waiting for. Screen readers announce it.
+    pub reply: String,
+    /// Undo, Hint, Skip and the like, in this order.
+    pub help: Vec<Button<Action>>,
+    /// The way on. Once the task is done, Enter at an empty prompt presses it.
+    pub next: Option<Button<Action>>,
+}
+
+impl<Action> Bar<Action> {
+    /// An open task without buttons.
+    pub fn open(task: impl Into<String>, position: impl Into<String>) -> Self {
+        Self {
+            state: TaskState::Open,
+            task: task.into(),
+            position: position.into(),
+            reply: String::new(),
+            help: Vec::new(),
+            next: None,
+        }
+    }
+
+    /// The same bar with other actions.
+    pub fn map<Other>(self, mut convert: impl FnMut(Action) -> Other) -> Bar<Other> {
+        let Self { state, task, position, reply, help, next } = self;
+        let mut button = |Button { label, action }| Button { label, action: convert(action) };
+
+        let help = help.into_iter().map(&mut button).collect();
+        Bar { state, task, position, reply, help, next: next.map(button) }
+    }
+
+    /// The button that Enter at an empty prompt presses.
+    pub fn way_on(&self) -> Option<&Button<Action>> {
+        self.next.as_ref().filter(|_| self.state == TaskState::Done)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn enter_only_goes_on_from_a_task_that_is_done() {
+        let mut bar = Bar::open("Store a key", "Task 1 of 2");
+        bar.next = Some(Button::new("Next task", ()));
+        for state in [TaskState::Open, TaskState::Wrong, TaskState::Waiting] {
+            bar.state = state;
+            assert_eq!(bar.way_on(), None, "{state:?}");
+        }
+
+        bar.state = TaskState::Done;
+        assert_eq!(bar.way_on(), bar.next.as_ref());
+    }
+}

@@ -1,0 +1,145 @@
+//! The task bar: the task, your position, the reply, the help and the way on, in the same places for every exercise.
+
+mod place;
+
+pub use place::{TaskPlace, TaskSlot};
+
+use crate::base::island::Mount;
+use crate::views::hooks::{closest, keep_focus};
+use crate::views::prose::Prose;
+use leptos::{html, prelude::*};
+use page::task_bar::{Bar, Button, TaskState};
+use web_sys::MouseEvent;
+
+/// Where a bar stands.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+pub enum Placement {
+    /// Above the workbench's console.
+    #[default]
+    Workbench,
+    /// The same, in front of the page's own bar, for a scene or a question within a note.
+    InFront,
+    /// Where the component is, for an exercise that has no workbench around it.
+    Here,
+}
+
+/// Draws the bar of an exercise for as long as it exists.
+#[component]
+pub fn TaskBar<Action>(
+    #[prop(into)] bar: Signal<Bar<Action>>,
+    #[prop(into)] on_press: Callback<Action>,
+    #[prop(optional)] placement: Placement,
+    /// Gets the code in the task that you have clicked.
+    #[prop(optional)]
+    on_pick: Option<Callback<String>>,
+    /// What the exercise shows below the reply, such as a hint or choices.
+    #[prop(optional)]
+    children: Option<Children>,
+) -> impl IntoView
+where
+    Action: Clone + Send + Sync + 'static,
+{
+    // With the actions taken out, all exercises share the code that draws.
+    let shown = Memo::new(move |_| bar.get().map(|_| ()));
+    let on_press = Callback::new(move |label: String| {
+        let Bar { help, next, .. } = bar.get_untracked();
+        if let Some(button) = help.into_iter().chain(next).find(|button| button.label == label) {
+            on_press.run(button.action);
+        }
+    });
+
+    place(shown, on_press, on_pick, placement, children)
+}
+
+fn place(
+    bar: Memo<Bar<()>>,
+    on_press: Callback<String>,
+    on_pick: Option<Callback<String>>,
+    placement: Placement,
+    children: Option<Children>,
+) -> AnyView {
+    let slot = use_context::<TaskPlace>().filter(|_| placement != Placement::Here);
+    let Some(slot) = slot else {
+        return draw(bar, on_press, on_pick, Signal::stored(true), children);
+    };
+
+    let go_on = Callback::new(move |()| {
+        let label = bar.read_untracked().way_on().map(|button| button.label.clone());
+        label.map(|label| on_press.run(label)).is_some()
+    });
+    let is_in_front = slot.claim(placement == Placement::InFront, go_on);
+
+    view! { <Mount at=slot.place()>{draw(bar, on_press, on_pick, is_in_front, children)}</Mount> }.into_any()
+}
+
+fn draw(
+    bar: Memo<Bar<()>>,
+    on_press: Callback<String>,
+    on_pick: Option<Callback<String>>,
+    is_shown: Signal<bool>,
+    children: Option<Children>,
+) -> AnyView {
+    let state = Memo::new(move |_| bar.read().state);
+    let task = Memo::new(move |_| bar.read().task.clone());
+    let reply = Memo::new(move |_| bar.read().reply.clone());
+    let help = Memo::new(move |_| bar.read().help.clone());
+    let next = Memo::new(move |_| bar.read().next.clone());
+
+    let root = NodeRef::<html::Section>::new();
+    keep_focus(root, move || bar.track());
+
+    let task_text = move || match on_pick {
+        Some(on_pick) => view! { <Prose text=task.get() on_pick /> }.into_any(),
+        None => view! { <Prose text=task.get() /> }.into_any(),
+    };
+    let help_button = move |Button { label, .. }: Button<()>| {
+        let pressed = label.clone();
+        view! { <button type="button" class="button" on:click=move |_| on_press.run(pressed.clone())>{label}</button> }
+    };
+    let next_button = move |Button { label, .. }: Button<()>| {
+        let pressed = label.clone();
+        view! {
+            <button
+                type="button"
+                class="button task-next"
+                class:primary=move || state.get() == TaskState::Done
+                on:click=move |_| on_press.run(pressed.clone())
+            >
+                {label}
+            </button>
+        }
+    };
+
+    view! {
+        <section
+            class="task-bar"
+            aria-label="Your task"
+            tabindex="-1"
+            data-state=move || state.get().name()
+            hidden=move || !is_shown.get()
+            node_ref=root
+            on:mousedown=leave_focus_in_prompt
+        >
+            <p class="task-title" aria-live="polite" aria-atomic="true">
+                <strong>{task_text}</strong>
+                " "
+                <span class="task-position">{move || bar.read().position.clone()}</span>
+            </p>
+            <p class="task-reply" role="status">{move || view! { <Prose text=reply.get() /> }}</p>
+            <div class="task-more">{children.map(|children| children())}</div>
+            <div class="task-buttons">
+                <For each=move || help.get() key=|button| button.label.clone() children=help_button />
+                {move || next.get().map(next_button)}
+            </div>
+        </section>
+    }
+    .into_any()
+}
+
+/// You go on typing after a hint, and a phone would close its keyboard.
+fn leave_focus_in_prompt(event: MouseEvent) {
+    let is_typing = document().active_element().is_some_and(|focused| focused.tag_name() == "TEXTAREA");
+    if is_typing && closest(&event, "button, code[title]").is_some() {
+        event.prevent_default();
+    }
+}
