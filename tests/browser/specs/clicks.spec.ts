@@ -102,7 +102,7 @@ test.describe('every target of the diagram has a true answer', { tag: '@gate' },
 
     await site.act('etcd controlplane', 'Stop');
     await button(page, 'Close the details').click();
-    const parts = ['node worker1', 'pod default/waiting', 'service default/website'];
+    const parts = ['node worker1', 'pod default/waiting', 'service default/website', 'Deployment web'];
     compare(await clickParts(site, `:is(${parts.map((name) => `[data-component="${name}"]`)})`), 'clicks-without-etcd.txt');
 
     await site.component('etcd controlplane').click();

@@ -221,6 +221,7 @@ impl Reporter for Observer {
 
     fn objects(&mut self, world: &World, wall: u64) -> Option<protocol::Inside> {
         if !self.viewer.is_due(wall) {
+            self.viewer.keep_up(world);
             return None;
         }
         self.read_rules(world);

@@ -196,6 +196,18 @@ fn traffic_reaches_the_pods_until_a_policy_blocks_it() {
 }
 
 #[test]
+fn a_view_that_reopens_without_etcd_has_the_last_objects() {
+    let mut page = open();
+    look(&mut page);
+    page.give(Input::Fault { component: "etcd controlplane".into(), fault: Fault::Kill });
+    page.wait(5 * SECOND);
+
+    let view = look(&mut page);
+    assert!(view.is_stale);
+    card(&view, "Deployment", "web");
+}
+
+#[test]
 fn traffic_follows_the_rules_of_a_stopped_kube_proxy() {
     let mut page = open();
     page.give(Input::Fault { component: "kube-proxy controlplane".into(), fault: Fault::Pause });

@@ -82,7 +82,20 @@ impl Viewer {
     pub fn subscribe(&mut self, view: &Subscription) {
         match view.objects() {
             Some(query) => (self.query, self.graph) = (Some(query.clone()), None),
-            None => *self = Self::default(),
+            // Once etcd has stopped, the objects cannot be read again.
+            None => *self = Self { stock: std::mem::take(&mut self.stock), ..Self::default() },
+        }
+    }
+
+    /// Now and then reads the objects of a view that is closed, so that it is up to date if it reopens without etcd.
+    pub fn keep_up(&mut self, world: &World) {
+        let is_closed = self.query.is_none() && !self.stock.all("Service").is_empty();
+        if is_closed
+            && self.waited >= CALM_INTERVAL
+            && let Some(store) = store(&world.cluster)
+        {
+            self.waited = 0;
+            self.stock.refresh(store);
         }
     }
 
