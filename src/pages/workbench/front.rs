@@ -8,7 +8,7 @@ use crate::base::{
     route::Route,
     router::{MAIN, Router},
 };
-use crate::link::world_link::{Phase, WorkbenchFacet};
+use crate::link::world_link::{NoteFacet, Phase, WorkbenchFacet};
 use crate::pages::notes::Body;
 use crate::views::{diagram::preload_diagram, etcd_page::lazy_choices, hooks::closest, player::Players};
 use leptos::{prelude::*, task::spawn_local};
@@ -23,6 +23,9 @@ const CONTROLS: &str = "<!--controls-->";
 /// this code.
 const NAME: &str = "data-break";
 const BUTTONS: &str = "button[data-break]";
+
+/// The content of the poster, for a visit that begins on a page without it.
+const POSTER: &str = "content/pages/lists/stills.html";
 
 /// Takes the place of the text if that cannot be fetched.
 const UNAVAILABLE: &str = "<div class=\"front-head\"><h1>Kubarium</h1><p role=\"alert\">A part of this page could not be \
@@ -57,7 +60,11 @@ pub fn FrontHead(text: Signal<Option<String>>) -> impl IntoView {
     let followed = WorkbenchFacet::from_context().playback.story;
     let is_telling =
         move || (layout.pressed.with(Option::is_some) || followed.with(Option::is_some)) && layout.is_front();
+    let draft = NoteFacet::from_context().draft;
     let press = move |event: MouseEvent| {
+        if let Some(command) = closest(&event, ".front-try").and_then(|link| dom::query(&link, "code")) {
+            draft.set(command.text_content());
+        }
         if let Some(pressed) = closest(&event, BUTTONS).as_ref().and_then(breakage) {
             layout.pressed.set(Some(pressed));
         }
@@ -152,23 +159,38 @@ pub fn Poster() -> impl IntoView {
         }
     });
 
-    let poster = document().query_selector("#shell .poster").ok().flatten();
-    let html = RwSignal::new(poster.map(|poster| poster.inner_html()));
     // It shows the cluster of a first visit.
-    let fits = move || {
+    let fits = Memo::new(move |_| {
+        world.phase.track();
         let is_its_page = router.route.with(|route| *route == Route::Front || route.path() == ARCHITECTURE);
         let is_its_cluster = !world.is_decided.get() || world.setup() == page::session::TOUR;
         is_its_page && is_its_cluster && layout.view.get() == ClusterView::Diagram
+    });
+    let is_starting = move || match world.phase.get() {
+        Phase::Failed { .. } => false,
+        Phase::Ready => diagram_has_loaded.get() != Some(true),
+        _ => true,
     };
+    // Once that cluster has been live, it may have changed.
+    let is_outdated = Memo::new(move |was_outdated| {
+        was_outdated == Some(&true) || fits.get() && world.is_decided.get() && !is_starting()
+    });
+    let is_wanted = Memo::new(move |_| fits.get() && !is_outdated.get() && is_starting());
+
+    let poster = document().query_selector("#shell .poster").ok().flatten();
+    let html = RwSignal::new(poster.map(|poster| poster.inner_html()));
     Effect::new(move |_| {
-        let is_starting = || match world.phase.get() {
-            Phase::Failed { .. } => false,
-            Phase::Ready => diagram_has_loaded.get() != Some(true),
-            _ => true,
+        let follow = move |found: Option<String>| {
+            _ = html.try_set(found.filter(|_| is_wanted.try_get_untracked() == Some(true)))
         };
-        if html.with_untracked(Option::is_some) && !(fits() && is_starting()) {
+        match (is_wanted.get(), html.with_untracked(Option::is_some)) {
+            // The visit has begun on another page. Without the poster, the page still says that the cluster is starting.
+            (true, false) => spawn_local(async move { follow(fetch::text(&router.asset(POSTER)).await.ok()) }),
             // The diagram is measured in one frame, and drawn in the next.
-            request_animation_frame(move || request_animation_frame(move || html.set(None)));
+            (false, true) => {
+                request_animation_frame(move || request_animation_frame(move || follow(html.get_untracked())))
+            }
+            _ => {}
         }
     });
     move || html.get().map(|html| view! { <div class="poster" inner_html=html></div> })

@@ -22,6 +22,25 @@ test('the first screen has a picture before any code, and few controls', { tag: 
   expect(controls).toBeLessThanOrEqual(25);
 });
 
+test('a phone gets the poster from another page, and a command on its first screen', { tag: '@gate' }, async ({ site, page }) => {
+  await page.setViewportSize({ width: 390, height: 664 });
+  const come = await hold(page, /start-worker/);
+  await site.open('learn');
+  await expect(page.locator('#shell')).toHaveCount(0);
+  await page.getByRole('link', { name: 'Kubarium', exact: true }).click();
+  await page.locator('.poster [data-intro="kube-scheduler"]:visible').click();
+  await expect(page.getByRole('dialog', { name: 'Introduction' })).toContainText('finds the nodes where the pod fits');
+  await page.keyboard.press('Escape');
+
+  come();
+  await expect(site.input).toBeEditable();
+  const suggestion = page.getByRole('link', { name: /^etcdctl put greeting/ });
+  await expect(suggestion).toBeInViewport({ ratio: 1 });
+  await suggestion.click();
+  await page.keyboard.press('Enter');
+  await expect(site.log.getByText('OK', { exact: true })).toBeVisible();
+});
+
 test('a press before the code has loaded is remembered', { tag: '@gate' }, async ({ site, page }) => {
   const come = await hold(page, /site.*\.wasm/);
   await hold(page, /story-pod\.json/);

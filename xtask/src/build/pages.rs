@@ -62,6 +62,7 @@ pub fn write(content: &Content, base: &str, folder: &Path) -> Result<()> {
     for page in docs::all() {
         sh::files().write_file(folder.join(format!("{}.html", page.path)), docs::page(base, page)?)?;
     }
+    sh::files().write_file(folder.join("lists/stills.html"), super::prerender::poster_content())?;
     sh::files().write_file(folder.join("lists/poster.html"), components::for_poster(base, &content.components)?)?;
     Ok(sh::files().write_file(folder.join("components.html"), components::for_panels(base, &content.components))?)
 }

@@ -45,7 +45,7 @@ struct Route {
 /// Writes a page for every route to `out`, which already contains the finished `index.html` and `content/pages`.
 pub fn write_all(content: &Content, page: &str, out: &Path, base: &str) -> Result<()> {
     let index = content.index();
-    let poster = format!("<div class=\"poster\">{}{POSTER_BUTTON}</div>", picture::poster::markup());
+    let poster = format!("<div class=\"poster\">{}</div>", poster_content());
     // Hosts answer unknown addresses with this page, and the router shows that there is nothing.
     write(&out.join(BLANK_PAGE), page)?;
     let mut sitemap = Sitemap::new(crate::build::page::public_address(base));
@@ -210,6 +210,11 @@ fn replace_between(page: &str, from: &str, to: &str, words: &str) -> Result<Stri
     let parts = page.split_once(from).and_then(|(before, rest)| Some((before, rest.split_once(to)?.1)));
     let (before, after) = parts.with_context(|| format!("index.html has no {from}…{to}"))?;
     Ok(format!("{before}{from}{words}{to}{after}"))
+}
+
+/// The diagram before the cluster runs.
+pub fn poster_content() -> String {
+    picture::poster::markup() + POSTER_BUTTON
 }
 
 /// The site's header, as far as it works without a script.

@@ -23,6 +23,8 @@ const BUTTONS: Buttons = [
     ),
 ];
 
+const FIRST_KEY: &str = "etcdctl put greeting \"Hello, etcd\"";
+
 pub fn buttons(buttons: Buttons) -> String {
     let buttons = buttons.map(|(name, label, question, icon)| {
         format!(
@@ -69,13 +71,18 @@ pub fn page(context: &Context<'_>, content: &Content) -> String {
     let hint = hint(&uses(base, content), "Or explore: click any part of this cluster, or break it.");
     let starters = starters([
         ("kubectl get pods", "lists what runs"),
-        ("etcdctl put greeting \"Hello, etcd\"", "stores a key"),
+        (FIRST_KEY, "stores a key"),
         ("kubectl run db --image=redis", "starts a pod"),
     ]);
 
+    // A phone has the console below its first screen.
+    let suggestion = format!(
+        "<a class=\"front-try\" href=\"{base}#console-input\"><code>{FIRST_KEY}</code> <span>Try it</span></a>"
+    );
+
     format!(
         "<div class=\"front-head\"><h1>{}</h1><p>{}</p></div>{hint}<div class=\"front-buttons\" role=\"group\" \
-         aria-label=\"Break the cluster\">{}</div>{starters}{CONTROLS}<div class=\"front-more\"><h2>Learn it, then \
+         aria-label=\"Break the cluster\">{}</div>{suggestion}{starters}{CONTROLS}<div class=\"front-more\"><h2>Learn it, then \
          practice</h2><div class=\"resume-place\"{}></div><ul class=\"tiles pictured\">{}</ul>{}</div>",
         FRONT.title,
         FRONT.summary,
