@@ -91,7 +91,7 @@ fn ApplicationChoices(form: RwSignal<Form>) -> impl IntoView {
                 "Run applications"
             </legend>
             <Radio form choice=Choice::AtWork name="A cluster at work">
-                "Kubernetes as in the tour, with three running pods and a Service."
+                "Kubernetes as on the front page, with three running pods and a Service."
             </Radio>
             <Radio form choice=Choice::Kubernetes name="Kubernetes">"An empty cluster. Watch it start."</Radio>
             <Radio form choice=Choice::HighlyAvailable name="Highly available Kubernetes">

@@ -112,9 +112,7 @@ fn groups(index: &Index, listed: Listed) -> Vec<Group> {
             let top = vec![page(Route::Track(slug), "About the track"), page(Route::Notes, "All notes")];
             return vec![(None, top), (Some(title), steps)];
         }
-        Listed::Notes => {
-            (vec![page(Route::Tour, "Tour"), page(Route::Notes, "All notes")], index.sections(), Route::Note)
-        }
+        Listed::Notes => (vec![page(Route::Notes, "All notes")], index.sections(), Route::Note),
         Listed::Labs(subject) => {
             let mut sections = index.lab_sections();
             sections.retain(|section| section.pages.first().map(|lab| lab.subject()) == subject.as_deref());

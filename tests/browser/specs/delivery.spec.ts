@@ -140,8 +140,8 @@ test.describe('under a path', () => {
 
   test('the site works where it is put', async ({ site, page }) => {
     await site.ready();
-    await (await site.sidebar()).getByRole('link', { name: 'Tour', exact: true }).click();
-    await expect(page).toHaveURL(`${elsewhere}tour`);
+    await page.getByRole('navigation', { name: 'Site' }).getByRole('link', { name: 'Architecture' }).click();
+    await expect(page).toHaveURL(`${elsewhere}notes/cluster-architecture`);
     await page.reload();
     await site.answers();
     expect(await site.outputOf('kubectl get deployments -o name')).toEqual(['deployment.apps/web']);

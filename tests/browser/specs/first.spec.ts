@@ -45,7 +45,9 @@ test('a shell in a container shows what is typed there', { tag: '@gate' }, async
 test('a block runs in the cluster of its page, wherever you came from', { tag: '@gate' }, async ({ site, page }) => {
   await site.ready();
   expect(await site.outputOf('etcdctl member list | wc -l')).toEqual(['3']);
-  await (await site.sidebar()).getByRole('link', { name: 'Tour', exact: true }).click();
+  // Only other people's pages link to the tour.
+  await page.evaluate(() => document.querySelector('.prose')?.append(Object.assign(document.createElement('a'), { href: 'tour', text: 'Tour' })));
+  await page.getByRole('link', { name: 'Tour', exact: true }).click();
   await page.locator('.run').filter({ hasText: 'kubectl get' }).first().getByRole('button', { name: 'Run in console' }).click();
   await expect(site.log).toContainText(/web-\S+ +1\/1 +Running/, { timeout: 60_000 });
 });
