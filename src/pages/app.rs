@@ -68,10 +68,10 @@ fn Site() -> impl IntoView {
     let world = WorldLink::new(router, notes::arrival(router, expect_context()));
     world_link::provide(world);
 
-    let layout = Layout::new(router);
+    let task = TaskPlace::provide();
+    let layout = Layout::new(router, Signal::derive(move || task.is_taken()));
     provide_context(layout);
     provide_context(Players::default());
-    TaskPlace::provide();
     provide_context(Catalog::fetch(router));
     provide_context(Progress::restore());
     provide_context(notes::LabIslands(|text| view! { <practice::Labs text /> }.into_any()));

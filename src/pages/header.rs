@@ -132,7 +132,7 @@ fn LayoutMenu() -> impl IntoView {
     let router: Router = expect_context();
     let is_single_pane = |route: &Route| matches!(route, Route::Cluster | Route::Console);
 
-    let page_to_return_to = StoredValue::new(Route::Tour);
+    let page_to_return_to = StoredValue::new(Route::Front);
     Effect::new(move || {
         let route = router.route.get();
         if !is_single_pane(&route) {
@@ -173,7 +173,20 @@ fn LayoutMenu() -> impl IntoView {
         }
     };
     let hidden = Signal::derive(move || layout.narrow.get() || !layout.has_panes());
-    view! { <Menu id="layout-menu" label="Layout" hidden>{ARRANGEMENTS.map(item).collect_view()}</Menu> }
+    view! {
+        <Menu id="layout-menu" label="Layout" hidden>
+            {ARRANGEMENTS.map(item).collect_view()}
+            <button
+                type="button"
+                hidden=move || !layout.is_lesson()
+                data-about="tabs, timeline and terminals"
+                aria-pressed=move || layout.shows_all_tools.get().to_string()
+                on:click=move |_| layout.shows_all_tools.update(|shows| *shows = !*shows)
+            >
+                "All tools"
+            </button>
+        </Menu>
+    }
 }
 
 /// The logo: three members.

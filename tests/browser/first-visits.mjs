@@ -80,7 +80,7 @@ async function answerDrill(page) {
 /** @param {Page} page */
 async function doFirstStep(page) {
   await page.locator('#shell').waitFor({ state: 'detached' });
-  await page.locator('#step-run-container').getByRole('button', { name: 'Do it for me' }).click();
+  await page.getByRole('button', { name: 'Do it for me' }).click();
   await shows(page, '#step-run-container[data-state=done]');
 }
 

@@ -18,6 +18,7 @@ use crate::base::{
 use leptos::prelude::*;
 use leptos_use_media_query::use_media_query;
 use lesson::spotlight::View;
+use page::reading::Tools;
 use page::room::{self, Room};
 
 /// Below this width, there is room for only one pane.
@@ -165,12 +166,18 @@ pub struct Layout {
     pub is_store_open: RwSignal<bool>,
     /// The button whose story is being told. Each `set` is a press.
     pub pressed: RwSignal<Option<Breakage>>,
+    /// Whether the page has a task bar.
+    pub has_task: Signal<bool>,
+    /// The tools that the open lessons use. There are two while one replaces the other.
+    lessons: RwSignal<Vec<Tools>>,
+    /// Whether you have asked for the other tools too.
+    pub shows_all_tools: RwSignal<bool>,
     room: RwSignal<Room>,
     router: Router,
 }
 
 impl Layout {
-    pub fn new(router: Router) -> Self {
+    pub fn new(router: Router, has_task: Signal<bool>) -> Self {
         let narrow = use_media_query(NARROW);
         // Embedded pages without notes need no tabs, regardless of their width.
         let alone = move || router.embedded && matches!(router.route.get(), Route::Cluster | Route::Console);
@@ -189,6 +196,9 @@ impl Layout {
             inside_origin: StoredValue::new(None),
             is_store_open: RwSignal::new(false),
             pressed: RwSignal::new(None),
+            has_task,
+            lessons: RwSignal::default(),
+            shows_all_tools: RwSignal::new(false),
             room: RwSignal::default(),
             router,
         };
@@ -235,6 +245,23 @@ impl Layout {
         if self.purpose.get_untracked() == Purpose::Teach {
             self.purpose.set(Purpose::Read);
         }
+    }
+
+    /// Hides all other tools until the current owner ends.
+    pub fn limit_tools(self, used: Tools) {
+        self.lessons.write().push(used);
+        on_cleanup(move || _ = self.lessons.try_update(|lessons| lessons.remove(0)));
+    }
+
+    /// Whether the page has limited the tools. A pane that fills the screen keeps all of its own.
+    pub fn is_lesson(self) -> bool {
+        let is_alone = self.narrow.get() && self.tab.get() == Pane::Cluster;
+        !self.lessons.read().is_empty() && self.purpose.get() == Purpose::Read && !is_alone
+    }
+
+    /// Whether a tool is hidden, given its field.
+    pub fn hides(self, is_used: fn(&Tools) -> bool) -> bool {
+        self.is_lesson() && !self.shows_all_tools.get() && !self.lessons.read().last().is_some_and(is_used)
     }
 
     /// Which pane has the room.
@@ -358,7 +385,7 @@ impl Layout {
             return (pane == Pane::Notes) == self.is_wide();
         }
         if self.narrow.get() {
-            return self.tab.get() == pane || self.has_more_below();
+            return self.tab.get() == pane || self.has_more_below() || pane == Pane::Cluster && self.is_answering();
         }
         match self.filled() {
             Some(Pane::Cluster) if self.with_console => pane != Pane::Notes,
@@ -367,6 +394,12 @@ impl Layout {
             None if self.is_for(Purpose::Teach) => pane != Pane::Notes,
             None => true,
         }
+    }
+
+    /// Whether a narrow screen shows the picture, the task and the console together.
+    pub fn is_answering(self) -> bool {
+        let is_at_console = self.has_tabs() && self.tab.get() == Pane::Console;
+        is_at_console && self.has_task.get() && self.purpose.get() != Purpose::Practice
     }
 
     /// Whether the console stands beside the notes without the cluster, whose clock it then has to show.
@@ -399,7 +432,11 @@ impl Layout {
 
     /// Makes the result of a command from the notes visible, while the notes stay visible.
     pub fn reveal_result(self) {
-        if self.narrow.get_untracked() && self.tab.get_untracked() == Pane::Notes && dom::matches_media(HIGH) {
+        let is_reading = self.narrow.get_untracked() && self.tab.get_untracked() == Pane::Notes;
+        // The task bar goes along to the console, so the notes need not stay.
+        let is_led = self.has_task.get_untracked() && !self.below.get_untracked();
+
+        if is_reading && !is_led && dom::matches_media(HIGH) {
             self.below.set(true);
         } else {
             self.reveal(Pane::Console);

@@ -128,6 +128,22 @@ impl WorldLink {
         self.act(|core| core.rewind(input));
     }
 
+    pub fn undo(self, input: usize) {
+        self.act(|core| core.undo(input));
+    }
+
+    pub fn latest_deed(self) -> Option<page::cluster::Deed> {
+        self.core().latest_deed()
+    }
+
+    pub fn guess(self, step: &str) -> Option<usize> {
+        self.core().guess(step)
+    }
+
+    pub fn store_guess(self, step: &str, choice: usize) {
+        self.act(|core| core.store_guess(step, choice));
+    }
+
     pub fn continue_from(self, at: u64) {
         self.act(|core| core.continue_from(at));
     }

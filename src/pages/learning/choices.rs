@@ -13,6 +13,9 @@ pub fn Choices(
     /// The positions in `question` of the selected choices.
     chosen: RwSignal<Vec<usize>>,
     #[prop(into, optional)] disabled: Signal<bool>,
+    /// The positions in `question` of the choices as they are shown, if that order is not to be drawn here.
+    #[prop(optional_no_strip)]
+    order: Option<Vec<usize>>,
     /// A word before the question.
     #[prop(optional)]
     eyebrow: Option<&'static str>,
@@ -30,12 +33,13 @@ pub fn Choices(
         };
         view! {
             <label>
-                <input type=if takes_several { "checkbox" } else { "radio" } name=name.clone() on:change=select />
+                <input type=if takes_several { "checkbox" } else { "radio" } name=name.clone() prop:checked=move || chosen.read().contains(&index) on:change=select />
                 <span inner_html=question.choices[index].text.clone() use:decorate></span>
             </label>
         }
     };
-    let choices = shuffled(&question, dom::random_seed).into_iter().map(choice).collect_view();
+    let order = order.unwrap_or_else(|| shuffled(&question, dom::random_seed));
+    let choices = order.into_iter().map(choice).collect_view();
 
     view! {
         <fieldset disabled=disabled>

@@ -28,7 +28,7 @@ use crate::views::{
     files::{Hub, lazy_transfers},
     hooks::in_next_frame,
     panel::Panel,
-    task_bar::{TaskPlace, TaskSlot},
+    task_bar::TaskSlot,
     timeline::Timeline,
 };
 use cluster::ClusterPane;
@@ -75,6 +75,11 @@ pub fn Workbench() -> impl IntoView {
             class:practice=move || layout.is_for(Purpose::Practice)
             class:essay=move || layout.is_essay()
             class:architecture=move || layout.is_architecture()
+            class:has-task=layout.has_task
+            class:answering=move || layout.is_answering()
+            class:no-tabs=move || layout.hides(|tools| tools.tabs)
+            class:no-timeline=move || layout.hides(|tools| tools.timeline)
+            class:no-terminals=move || layout.hides(|tools| tools.terminals)
             class:more-below=move || layout.has_more_below()
             class:width-chosen=move || layout.room().sizes().notes_width.is_some()
             class:height-chosen=move || layout.room().sizes().cluster_height.is_some()
@@ -129,13 +134,12 @@ fn follow_address() {
 fn Column() -> impl IntoView {
     let layout: Layout = expect_context();
     let world = WorkbenchFacet::from_context();
-    let task: TaskPlace = expect_context();
     let has_panes = move || layout.shows(Pane::Cluster) || layout.shows(Pane::Console);
     let shows_both = move || layout.shows(Pane::Cluster) && layout.shows(Pane::Console);
     let is_replaying = move || world.playback.story.with(Option::is_some) || layout.pressed.with(Option::is_some);
 
     view! {
-        <div class="column" class:only-task=move || !has_panes() hidden=move || !has_panes() && !task.is_taken()>
+        <div class="column" class:only-task=move || !has_panes() hidden=move || !has_panes() && !layout.has_task.get()>
             <Show when=move || layout.has_more_below()>
                 <button
                     type="button"

@@ -62,14 +62,16 @@ fn listen(layout: Layout) {
     });
 
     dom::listen(document(), ev::pointerup, move |event| {
-        if is_in(&event, CLUSTER_VIEWS) {
+        // Beside a task, the panes stay as they are unless you open an inside.
+        if is_in(&event, CLUSTER_VIEWS) && !layout.has_task.get_untracked() {
             layout.report(Event::ClusterUsed);
         }
     });
 
     dom::listen(document(), ev::keydown, move |event| {
         // Tab only passes through. With any other key, the mouse is not in use.
-        if is_in(&event, CLUSTER_VIEWS) && !matches!(event.key().as_str(), "Tab" | "Shift") {
+        let is_passing = matches!(event.key().as_str(), "Tab" | "Shift");
+        if is_in(&event, CLUSTER_VIEWS) && !is_passing && !layout.has_task.get_untracked() {
             layout.report(Event::PointerMoved(Pointer::Elsewhere));
             layout.report(Event::ClusterUsed);
         }

@@ -56,7 +56,15 @@ pub fn InputLine() -> impl IntoView {
         }
         keys.down(&event);
     };
-    let candidate = |Candidate { text, hint, .. }| view! { <li>{text} <span>{hint}</span></li> };
+    let candidate = move |Candidate { text, hint, .. }| {
+        let picked = text.clone();
+        // The prompt keeps the focus, and has Tab for the same.
+        view! {
+            <li on:mousedown=|event| event.prevent_default() on:click=move |_| keys.pick(&picked)>
+                {text} <span>{hint}</span>
+            </li>
+        }
+    };
 
     view! {
         <div class="console-line" translate="no">

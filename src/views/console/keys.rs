@@ -45,6 +45,8 @@ pub struct Keys {
     /// The pending completion request, and the line for which it was sent.
     requested: StoredValue<Option<(u64, Line, Completion)>>,
     pub candidates: RwSignal<Vec<Candidate>>,
+    /// The position in the line of the word that they complete, in bytes.
+    candidates_start: StoredValue<usize>,
     /// What a search through the history shows.
     pub search_result: RwSignal<Option<String>>,
     /// What an input method is composing for a full-screen program.
@@ -70,6 +72,7 @@ impl Keys {
             hidden: StoredValue::default(),
             requested: StoredValue::default(),
             candidates: RwSignal::default(),
+            candidates_start: StoredValue::new(0),
             search_result: RwSignal::default(),
             composition: RwSignal::default(),
             leaving: RwSignal::default(),
@@ -243,7 +246,8 @@ impl Keys {
 
         if !self.world.takes_keys() {
             self.readline.update_value(|readline| readline.typed(&line));
-            return self.refresh(&line);
+            self.refresh(&line);
+            return self.suggest();
         }
 
         let typed = line.text.replace(SENTINEL, "");
@@ -256,6 +260,24 @@ impl Keys {
             self.send_key(&KeyEvent::plain("Backspace"));
         }
         self.send_field();
+    }
+
+    /// Lists the completions without a Tab, as words to tap. Typing is slow on a phone.
+    fn suggest(self) {
+        let line = self.line();
+        let is_for_shell = self.prompt_state() == Some(PromptState::Ready) && !line.text.trim().is_empty();
+        if is_for_shell && self.layout.has_task.get_untracked() && dom::matches_media("(pointer: coarse)") {
+            let id = self.world.complete(line.text.clone(), line.cursor);
+            self.requested.set_value(Some((id, line, Completion::List)));
+        }
+    }
+
+    /// Puts a listed completion in the place of the word at the cursor.
+    pub fn pick(self, text: &str) {
+        let line = self.line().replaced(self.candidates_start.get_value(), text);
+        self.show(&line);
+        self.readline.update_value(|readline| readline.typed(&line));
+        self.suggest();
     }
 
     /// Sends a key to the full-screen program; `false` if it belongs to the browser.
@@ -374,8 +396,8 @@ impl Keys {
         }
 
         let is_command = matches!(self.prompt_state(), Some(PromptState::Ready | PromptState::Closed));
-        if is_command && text.is_empty() && self.task.go_on() {
-            return;
+        if is_command && self.task.take_line(&text) {
+            return self.show(&Line::default());
         }
 
         let entered = if text.len() > INPUT_LIMIT {
@@ -421,6 +443,7 @@ impl Keys {
         }
 
         candidates.truncate(LISTED);
+        self.candidates_start.set_value(start);
         self.candidates.set(candidates);
     }
 }

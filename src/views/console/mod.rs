@@ -249,7 +249,7 @@ pub fn Console(
                 <InBackground view=help::lazy_help />
                 <button
                     type="button"
-                    class="button small"
+                    class="button small interrupt"
                     disabled=move || world.phase.get() != Phase::Ready
                     title="Ctrl-C"
                     on:click=move |_| world.interrupt()

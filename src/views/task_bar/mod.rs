@@ -5,11 +5,16 @@ mod place;
 pub use place::{TaskPlace, TaskSlot};
 
 use crate::base::island::Mount;
+use crate::base::{
+    dom,
+    layout::{Layout, Pane},
+};
 use crate::views::hooks::{closest, keep_focus};
 use crate::views::prose::Prose;
 use leptos::{html, prelude::*};
 use page::task_bar::{Bar, Button, TaskState};
-use web_sys::MouseEvent;
+use wasm_bindgen::JsCast;
+use web_sys::{HtmlElement, MouseEvent};
 
 /// Where a bar stands.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
@@ -32,6 +37,9 @@ pub fn TaskBar<Action>(
     /// Gets the code in the task that you have clicked.
     #[prop(optional)]
     on_pick: Option<Callback<String>>,
+    /// Gets each line that you enter at the prompt, and says whether it has taken it from the shell.
+    #[prop(optional)]
+    on_line: Option<Callback<String, bool>>,
     /// What the exercise shows below the reply, such as a hint or choices.
     #[prop(optional)]
     children: Option<Children>,
@@ -48,28 +56,35 @@ where
         }
     });
 
-    place(shown, on_press, on_pick, placement, children)
+    place(shown, on_press, on_pick, on_line, placement, children)
 }
 
 fn place(
     bar: Memo<Bar<()>>,
     on_press: Callback<String>,
     on_pick: Option<Callback<String>>,
+    on_line: Option<Callback<String, bool>>,
     placement: Placement,
     children: Option<Children>,
 ) -> AnyView {
     let slot = use_context::<TaskPlace>().filter(|_| placement != Placement::Here);
     let Some(slot) = slot else {
-        return draw(bar, on_press, on_pick, Signal::stored(true), children);
+        return draw(bar, on_press, on_pick, Signal::stored(true), None, children);
     };
 
-    let go_on = Callback::new(move |()| {
+    let take_line = Callback::new(move |line: String| {
+        if !line.is_empty() {
+            return on_line.is_some_and(|on_line| on_line.run(line));
+        }
         let label = bar.read_untracked().way_on().map(|button| button.label.clone());
         label.map(|label| on_press.run(label)).is_some()
     });
-    let is_in_front = slot.claim(placement == Placement::InFront, go_on);
+    let is_in_front = slot.claim(placement == Placement::InFront, take_line);
+    close_keyboard_for_verdict(bar);
 
-    view! { <Mount at=slot.place()>{draw(bar, on_press, on_pick, is_in_front, children)}</Mount> }.into_any()
+    let answer = view! { <AnswerButton bar /> }.into_any();
+    view! { <Mount at=slot.place()>{draw(bar, on_press, on_pick, is_in_front, Some(answer), children)}</Mount> }
+        .into_any()
 }
 
 fn draw(
@@ -77,6 +92,7 @@ fn draw(
     on_press: Callback<String>,
     on_pick: Option<Callback<String>>,
     is_shown: Signal<bool>,
+    answer: Option<AnyView>,
     children: Option<Children>,
 ) -> AnyView {
     let state = Memo::new(move |_| bar.read().state);
@@ -125,15 +141,55 @@ fn draw(
                 " "
                 <span class="task-position">{move || bar.read().position.clone()}</span>
             </p>
-            <p class="task-reply" role="status">{move || view! { <Prose text=reply.get() /> }}</p>
             <div class="task-more">{children.map(|children| children())}</div>
+            <p class="task-reply" role="status">{move || view! { <Prose text=reply.get() /> }}</p>
             <div class="task-buttons">
                 <For each=move || help.get() key=|button| button.label.clone() children=help_button />
+                {answer}
                 {move || next.get().map(next_button)}
             </div>
         </section>
     }
     .into_any()
+}
+
+/// Leads from the text to the prompt, on a screen that has room for only one of them.
+#[component]
+fn AnswerButton(bar: Memo<Bar<()>>) -> impl IntoView {
+    let layout: Layout = expect_context();
+    let is_needed = move || layout.has_tabs() && !layout.shows(Pane::Console) && bar.read().state != TaskState::Done;
+    let answer = move |_| {
+        layout.reveal(Pane::Console);
+        // Safari only opens its keyboard during the tap, and the pane is visible after this task's effects.
+        leptos::task::spawn_local(async {
+            leptos::task::tick().await;
+            dom::focus_first(".pane-console textarea");
+        });
+    };
+
+    view! {
+        <Show when=is_needed>
+            <button type="button" class="button primary" on:click=answer>"Answer"</button>
+        </Show>
+    }
+}
+
+/// A phone's keyboard covers the picture, which shows what your answer has done.
+fn close_keyboard_for_verdict(bar: Memo<Bar<()>>) {
+    let verdict = Memo::new(move |_| {
+        let Bar { state, reply, .. } = &*bar.read();
+        matches!(state, TaskState::Wrong | TaskState::Done).then(|| reply.clone())
+    });
+
+    Effect::new(move || {
+        let is_open = document().document_element().is_some_and(|root| root.has_attribute("data-keyboard"));
+        if verdict.read().is_some()
+            && is_open
+            && let Some(field) = document().active_element().and_then(|focused| focused.dyn_into::<HtmlElement>().ok())
+        {
+            _ = field.blur();
+        }
+    });
 }
 
 /// You go on typing after a hint, and a phone would close its keyboard.

@@ -9,8 +9,8 @@ use leptos::{html, prelude::*};
 struct Claim {
     id: u32,
     is_in_front: bool,
-    /// Presses the bar's Next if its task is done, and says whether it did.
-    go_on: Callback<(), bool>,
+    /// Gets a line from the prompt, and says whether it was meant for the bar.
+    take_line: Callback<String, bool>,
 }
 
 /// The place, and the bars that want it; a handle that can be copied.
@@ -23,9 +23,12 @@ pub struct TaskPlace {
 }
 
 impl TaskPlace {
-    pub fn provide() {
+    /// Creates the place, and provides it as a context.
+    pub fn provide() -> Self {
         let element = Place::new(el("div", "task-place").build().expect("a page can create a <div>"));
-        provide_context(Self { element, claims: RwSignal::default(), last_id: StoredValue::new(0) });
+        let place = Self { element, claims: RwSignal::default(), last_id: StoredValue::new(0) };
+        provide_context(place);
+        place
     }
 
     /// Whether the page has a task.
@@ -35,7 +38,12 @@ impl TaskPlace {
 
     /// Goes on from a task that is done; `false` if there is none.
     pub fn go_on(self) -> bool {
-        untrack(|| self.visible().is_some_and(|claim| claim.go_on.run(())))
+        self.take_line("")
+    }
+
+    /// Offers the bar a line from the prompt; `false` if it is a command for the shell.
+    pub fn take_line(self, line: &str) -> bool {
+        untrack(|| self.visible().is_some_and(|claim| claim.take_line.run(line.trim().to_owned())))
     }
 
     pub(super) fn place(self) -> Place {
@@ -43,11 +51,11 @@ impl TaskPlace {
     }
 
     /// Asks for the place until the current owner ends, and returns whether the bar has it.
-    pub(super) fn claim(self, is_in_front: bool, go_on: Callback<(), bool>) -> Signal<bool> {
+    pub(super) fn claim(self, is_in_front: bool, take_line: Callback<String, bool>) -> Signal<bool> {
         self.last_id.update_value(|id| *id += 1);
         let id = self.last_id.get_value();
 
-        self.claims.write().push(Claim { id, is_in_front, go_on });
+        self.claims.write().push(Claim { id, is_in_front, take_line });
         on_cleanup(move || _ = self.claims.try_update(|claims| claims.retain(|claim| claim.id != id)));
 
         Signal::derive(move || self.visible().is_some_and(|claim| claim.id == id))

@@ -1,32 +1,79 @@
-import { button, expect, test } from '../support/site';
+import { expect, test } from '../support/site';
+import { expectTask, taskBar, taskButton } from '../support/task';
 
-test.use({ viewport: { width: 390, height: 664 }, hasTouch: true });
+const ESSAY = 'notes/how-kubernetes-works';
 
-test('on a phone, the essay shows your first container, and its crash', { tag: '@gate' }, async ({ site, page }) => {
-  await site.open('./');
-  await expect(page.getByRole('link', { name: 'Learn how Kubernetes works' })).toBeInViewport({ ratio: 1 });
-  await site.open('notes/how-kubernetes-works');
-  const container = page.locator('.diagram .container');
+test.describe('on a phone', () => {
+  test.use({ viewport: { width: 390, height: 664 }, hasTouch: true, isMobile: true });
 
-  for (const [id, state] of [['run-container', 'up'], ['visit', 'up'], ['crash', 'down']]) {
-    const step = page.locator(`#step-${id}`);
-    await step.getByRole('button', { name: 'Do it for me' }).tap();
-    await expect(step).toHaveAttribute('data-state', 'done', { timeout: 90_000 });
-    await expect(container).toContainText(`container, ${state}`);
-    await expect(container).toBeInViewport();
+  test('the essay shows your first container, and its crash', { tag: '@gate' }, async ({ site, page }) => {
+    await site.open('./');
+    await expect(page.getByRole('link', { name: 'Learn how Kubernetes works' })).toBeInViewport({ ratio: 1 });
+    await site.open(ESSAY);
+    const container = page.locator('.diagram .container');
+
+    for (const [id, state] of [['run-container', 'up'], ['visit', 'up'], ['crash', 'down']]) {
+      if (await taskButton(page, "I don't know").isVisible()) await taskButton(page, "I don't know").tap();
+      await taskButton(page, 'Do it for me').tap();
+      await expect(page.locator(`#step-${id}`)).toHaveAttribute('data-state', 'done', { timeout: 90_000 });
+      await expect(container).toContainText(`container, ${state}`);
+      await expect(container).toBeInViewport();
+      if (id === 'crash') break;
+
+      await taskButton(page, 'Next').tap();
+      await expectTask(page, 'open');
+    }
+
+    // The step has asked for this error, so the tip on it is folded.
+    await expect(site.log.getByText('A tip with more detail')).toBeVisible({ timeout: 60_000 });
+    await expect(site.log.locator('.tip-card')).toBeHidden();
+    await expect(site.log).not.toContainText('No Service, pod or node');
+
+    await taskButton(page, 'Next').tap();
+    await expect(site.log).toBeHidden();
+    await taskButton(page, 'Answer').tap();
+    await expect(site.input).toBeFocused();
+
+    // A completion is a word to tap, and so is the command that the step shows.
+    await site.input.pressSequentially('docke');
+    await page.getByRole('list', { name: 'Completions' }).getByText('docker').tap();
+    await expect(site.input).toHaveValue('docker ');
+    await taskBar(page).getByText('docker start hello').tap();
+    await expect(site.input).toHaveValue(/^docker start hello/);
+
+    await site.input.press('Enter');
+    await expectTask(page, 'done');
+    for (const part of [container, taskBar(page), site.input]) await expect(part).toBeInViewport();
+  });
+});
+
+test('the whole essay can be done from the prompt', async ({ site, page }) => {
+  test.setTimeout(1_200_000);
+  await page.setViewportSize({ width: 1366, height: 650 });
+  await site.ready(ESSAY);
+  const bar = taskBar(page);
+  const commands = bar.locator('.step-commands pre');
+  const enter = async (line: string) => {
+    await expect(site.input).toBeFocused();
+    await page.keyboard.insertText(line);
+    await page.keyboard.press('Enter');
+  };
+
+  const count = await page.locator('.note-step').count();
+  for (let number = 1; number <= count; number += 1) {
+    await expect(bar).toContainText(`Step ${number} of ${count}`);
+    await expect(bar).toBeInViewport({ ratio: 1 });
+    if (await bar.getByText('Predict:').isVisible()) await enter('1');
+    await expect(taskButton(page, 'Do it for me')).toBeVisible();
+
+    // Up to the answer, each `hint` opens one more stage.
+    for (let asked = 0; asked < 3 && (await commands.count()) === 0; asked += 1) await enter('hint');
+    await expect(commands.first()).toBeVisible();
+    await enter((await commands.allInnerTexts()).join('\n').trim());
+
+    await expectTask(page, 'done', 180_000);
+    await expect(page.locator('.running.on')).toHaveCount(0);
+    await page.keyboard.press('Enter');
   }
-
-  // The step has asked for this error, so the tip on it is folded.
-  await expect(site.log.getByText('A tip with more detail')).toBeVisible({ timeout: 60_000 });
-  await expect(site.log.locator('.tip-card')).toBeHidden();
-  await expect(site.log).not.toContainText('No Service, pod or node');
-
-  await button(page, 'Close cluster and console').tap();
-  await page.getByRole('tab', { name: 'Console' }).tap();
-  const reminder = page.getByRole('region', { name: 'Your step' });
-  await expect(reminder).toContainText('docker start hello');
-  await site.outputOf('docker start hello');
-  await expect(reminder).toContainText(/Step 4 of \d+ is done/, { timeout: 60_000 });
-  await reminder.getByRole('button', { name: 'Read on' }).tap();
-  await expect(page.locator('#step-restart-by-hand .step-controls')).toBeInViewport();
+  await expect(page.locator('.note-step:not([data-state=done])')).toHaveCount(0);
 });

@@ -1,5 +1,6 @@
 // Steps and run blocks look at their results. crates/site/page/tests/page/reading has the rules.
 import { expect, test, violations } from '../support/site';
+import { expectTask, taskBar, taskButton } from '../support/task';
 
 const NOTE = `---
 title: Colors
@@ -46,24 +47,51 @@ The subcommand writes.
 
 test('a closing task has help in stages, and is done alone with other values', async ({ site, page }) => {
   await page.goto(`embed.htm?page=labs/foreign#lab=${Buffer.from(TASK).toString('base64url')}`);
-  const task = page.locator('#step-on-your-own');
+  const task = taskBar(page);
   await expect(task).toContainText('There is no fig yet.', { timeout: 60_000 });
 
-  for (const [stage, help] of [['Hint', 'The subcommand writes.'], ['Show the command with gaps', 'etcdctl put ___ r___']]) {
-    await expect(task.getByText('Show the answer')).toBeHidden();
-    await task.getByText(stage).click();
-    await expect(task.getByText(help)).toBeVisible();
-  }
-  await task.getByText('Show the answer').click();
-  expect(await violations(page, '.note')).toEqual([]);
+  await site.run('hint');
+  await expect(task).toContainText('The subcommand writes.');
+  await taskButton(page, 'Show part of it').click();
+  await expect(task).toContainText('etcdctl put ___ r___');
+  await expect(task).not.toContainText('etcdctl put fig ripe');
+  await taskButton(page, 'Show the answer').click();
+  expect(await violations(page, '.workbench')).toEqual([]);
   await site.outputOf('etcdctl put fig ripe');
   await expect(task).toContainText('You did it with help.');
 
-  await task.getByRole('button', { name: 'Do it again with other values' }).click();
-  await expect(task).toHaveAccessibleName('Store the key plum');
-  await expect(task.getByText('Show the answer')).toBeHidden();
+  await taskButton(page, 'Do it again with other values').click();
+  await expect(task).toContainText('Store the key plum');
+  await expect(task).not.toContainText('The subcommand writes.');
   await site.outputOf('etcdctl put plum ripe');
   await expect(task).toContainText('You did it alone.');
+});
+
+test('a mistake gets a reply and an Undo, and Enter goes on', { tag: '@gate' }, async ({ site, page }) => {
+  await page.setViewportSize({ width: 1366, height: 650 });
+  await site.ready('notes/key-value-store');
+  const picture = await page.locator('#pane-cluster').boundingBox();
+
+  await site.run('etcdctl put /people/ben 19');
+  await expectTask(page, 'wrong');
+  await expect(taskBar(page).getByRole('status')).toContainText('/people/ben');
+  await expect(taskBar(page)).toBeInViewport({ ratio: 1 });
+  expect(await violations(page, '.task-bar')).toEqual([]);
+
+  await taskButton(page, 'Undo').click();
+  await expectTask(page, 'open');
+  await expect(site.input).toHaveValue('etcdctl put /people/ben 19');
+  await site.answers();
+  expect(await site.outputOf('etcdctl get /people/ben')).toEqual([]);
+
+  await site.run('etcdctl put people/ben 19');
+  await expectTask(page, 'done');
+  expect(await violations(page, '.task-bar')).toEqual([]);
+  await page.keyboard.press('Enter');
+  await expect(taskBar(page)).toContainText('Step 2 of');
+  await expect(page.locator('#step-get')).toBeInViewport();
+  await expect(site.input).toBeFocused();
+  expect(await page.locator('#pane-cluster').boundingBox()).toEqual(picture);
 });
 
 test('a command that you enter while the cluster starts runs afterward', async ({ site, page }) => {
@@ -82,24 +110,35 @@ test('an author’s step ticks itself, and its prediction is only judged after a
   await page.goto(`embed.htm?page=labs/foreign#lab=${Buffer.from(NOTE).toString('base64url')}`);
   const put = page.getByRole('group', { name: 'Store a key' });
   const get = page.getByRole('group', { name: 'Read it' });
-  await expect(put).toContainText('There is no color yet.', { timeout: 60_000 });
+  await expect(taskBar(page)).toContainText('There is no color yet.', { timeout: 60_000 });
   await site.outputOf('printf blue | etcdctl put color');
   await expect(put).toHaveAttribute('data-state', 'done');
 
+  await taskButton(page, 'Next').click();
   await site.outputOf('etcdctl del color');
-  await get.scrollIntoViewIfNeeded();
   await expect(page.locator('body')).toHaveClass(/predicting/);
   await expect(page.locator('body')).toHaveClass(/awaits-prediction/);
   await expect(get.getByText('What happens')).toBeHidden();
-  await get.getByRole('radio', { name: 'only the value' }).check();
+  await taskBar(page).getByRole('button', { name: 'only the value' }).click();
   await expect(page.locator('body')).not.toHaveClass(/predict/);
-  await get.getByRole('button', { name: 'Do it for me' }).click();
-  await expect(get).toContainText('The output lacks “blue”.', { timeout: 60_000 });
+  await taskButton(page, 'Do it for me').click();
+  await expect(taskBar(page)).toContainText('The output lacks “blue”.', { timeout: 60_000 });
   await expect(get.locator('.verdict')).toBeEmpty();
-  expect(await violations(page, '.note')).toEqual([]);
+  expect(await violations(page, '.workbench')).toEqual([]);
 
-  await get.getByRole('button', { name: 'Redo this in a new cluster' }).click();
-  await expect(get.locator('.verdict')).toContainText('That takes <b>an option</b>.', { timeout: 60_000 });
+  await taskButton(page, 'Redo this in a new cluster').click();
+  await expect(taskBar(page)).toContainText('That takes <b>an option</b>.', { timeout: 60_000 });
+});
+
+test('your prediction outlasts a reload', async ({ site, page }) => {
+  await site.ready('notes/pods');
+  const step = page.locator('.note-step:has(.predict)').first();
+  const choice = await step.getByRole('radio').first().evaluate((radio) => radio.parentElement?.textContent ?? '');
+  await step.getByRole('radio').first().check();
+  await site.answers();
+
+  await page.reload();
+  await expect(step.getByRole('radio', { name: choice })).toBeChecked();
 });
 
 test('a note skips to a step, and lands there after a reload', { tag: '@gate' }, async ({ site, page }) => {
@@ -123,17 +162,17 @@ test('the address #again leads to the last step, with the earlier ones done', as
   await expect(page).not.toHaveURL(/#again/);
 });
 
-test('a step reminds of its prediction once, and keeps the focus when its button goes', async ({ site: _, page }) => {
+test('you can pass a prediction, and the bar keeps the focus when its button goes', async ({ site: _, page }) => {
   await page.goto(`embed.htm?page=labs/foreign#lab=${Buffer.from(NOTE).toString('base64url')}`);
   const put = page.getByRole('group', { name: 'Store a key' });
   const get = page.getByRole('group', { name: 'Read it' });
-  await put.getByRole('button', { name: 'Do it for me' }).press('Enter', { timeout: 60_000 });
+  await taskButton(page, 'Do it for me').press('Enter', { timeout: 60_000 });
   await expect(put).toHaveAttribute('data-state', 'done', { timeout: 60_000 });
-  await expect(put.locator('.step-controls')).toBeFocused();
+  await expect(taskBar(page)).toBeFocused();
 
-  await get.getByRole('button', { name: 'Do it for me' }).click();
-  await expect(get.locator('.verdict')).toHaveText(/^Choose what you expect/);
-  await get.getByRole('button', { name: 'Do it for me' }).click();
+  await taskButton(page, 'Next').click();
+  await taskButton(page, "I don't know").click();
+  await taskButton(page, 'Do it for me').click();
   await expect(get.locator('.verdict')).toHaveText('The answer: key and value');
 
   await put.getByRole('button', { name: 'Start again' }).click();

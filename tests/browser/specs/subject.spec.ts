@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import type { Locator, Page } from '@playwright/test';
 import { isSampled } from '../support/sample.mjs';
 import { button, expect, test, violations } from '../support/site';
+import { taskBar, taskButton } from '../support/task';
 
 const LAPTOP = { width: 1366, height: 650 };
 const PHONE = { width: 390, height: 664 };
@@ -51,11 +52,11 @@ function visibleSubject(page: Page): Promise<string> {
 }
 
 async function obey(step: Locator) {
-  const choice = step.getByRole('radio').first();
-  if (await choice.isVisible()) await choice.check();
+  const page = step.page();
+  if (await taskButton(page, 'Next').isVisible()) await taskButton(page, 'Next').click();
 
   await expect(async () => {
-    const offer = step.getByRole('button', { name: /^(Do it for me|Fast-forward)$/ });
+    const offer = taskBar(page).getByRole('button', { name: /^(I don't know|Do it for me|Fast-forward)$/ });
     if (await offer.isVisible()) await offer.click({ timeout: 2_000 });
     await expect(step).toHaveAttribute('data-state', 'done', { timeout: 1_500 });
   }).toPass({ timeout: 150_000, intervals: [0] });
@@ -82,9 +83,6 @@ for (const [number, slug] of NOTES.entries()) {
     for (let index = first; index < end; index++) {
       const step = steps[index];
       const id = (await step.getAttribute('id'))?.replace('step-', '') ?? '';
-      // The picture stays with a step until the next one is on the screen.
-      await steps[index + 1]?.evaluate((next: HTMLElement) => (next.style.display = 'none'));
-      await step.evaluate((own: HTMLElement) => (own.style.display = ''));
       await obey(step);
 
       for (const size of [LAPTOP, PHONE]) {
@@ -108,7 +106,6 @@ test.describe('on a laptop', () => {
     await site.answers();
     expect(await page.locator('#pane-console').boundingBox()).toEqual(atRest);
 
-    await page.locator('#step-unplaced').evaluate((next: HTMLElement) => (next.style.display = 'none'));
     await page.locator('.diagram [data-component="kube-apiserver"]').press('Enter');
     await site.answers();
     await expect(page.locator('#view-diagram')).toBeHidden();

@@ -41,7 +41,7 @@ export function phoneVisits(browser, until) {
   return {
     async essay(site) {
       await browser.open(`${site}notes/how-kubernetes-works`);
-      await press('#step-run-container button', 'Do it for me');
+      await press('.task-bar button', 'Do it for me');
       await shows('.diagram .container', /container, up/);
     },
 

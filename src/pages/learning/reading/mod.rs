@@ -1,12 +1,11 @@
 //! The steps or the run blocks of a note, with the states that [`page::reading`] gives them.
 
 mod blocks;
-mod console_bar;
-mod offer;
 mod overview;
 mod place;
 mod predict;
 mod status;
+mod step_bar;
 mod steps;
 mod subject;
 mod veil;

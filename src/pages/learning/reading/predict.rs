@@ -14,10 +14,14 @@ pub fn Predict(
     question: Question,
     has_happened: Memo<bool>,
     /// Gets the callback that says whether a press of the button may run the commands.
+    #[prop(optional)]
     gate: StoredValue<Option<Callback<(), bool>>>,
     /// The positions of the selected choices.
     #[prop(optional)]
     chosen: RwSignal<Vec<usize>>,
+    /// The positions of the choices as they are shown.
+    #[prop(optional)]
+    order: Option<Vec<usize>>,
     /// Is told whether a choice was right. Only the first verdict on a page counts, because it shows the answer.
     #[prop(into)]
     on_judged: Callback<bool>,
@@ -58,7 +62,7 @@ pub fn Predict(
     place.find(".predict").map(|at| {
         view! {
             <Mount at replace=true>
-                <Choices question chosen disabled=has_happened eyebrow="Predict" />
+                <Choices question chosen order disabled=has_happened eyebrow="Predict" />
                 <Verdict judgment />
             </Mount>
         }
@@ -66,7 +70,7 @@ pub fn Predict(
 }
 
 #[component]
-fn Verdict(judgment: Memo<Judgment>) -> impl IntoView {
+pub fn Verdict(judgment: Memo<Judgment>) -> impl IntoView {
     let content = move || match judgment.get() {
         Judgment::Open => EitherOf5::A(()),
         Judgment::Reminder => EitherOf5::B("Choose what you expect above, or press again."),

@@ -1,10 +1,10 @@
-//! What a step and a run block both show of their state.
+//! What a run block shows of its state.
 
 use crate::base::{dom, island::Place};
 use leptos::prelude::*;
 use page::reading::{Repair, Trouble};
 
-/// A sentence about a step or a block, whose beginning may be emphasized.
+/// A sentence about a block, whose beginning may be emphasized.
 #[derive(Clone, Default, PartialEq, Eq)]
 pub struct Sentence {
     lead: Option<String>,
@@ -30,7 +30,7 @@ impl Sentence {
     }
 }
 
-/// The status below a step or a block, which screen readers announce.
+/// The status below a block, which screen readers announce.
 #[component]
 pub fn StatusLine(sentence: Memo<Sentence>) -> impl IntoView {
     view! {

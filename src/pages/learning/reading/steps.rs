@@ -1,21 +1,22 @@
-//! Gives each step of a note its status, its buttons and its values.
+//! Gives each step of a note its state, its values, and the buttons that lead to it.
 
-use super::console_bar::ConsoleBar;
-use super::offer::{Offer, Situation};
 use super::place::ReadersPlace;
 use super::predict::Predict;
-use super::status::{StatusLine, mark_state};
+use super::status::mark_state;
+use super::step_bar::{StepBar, help_selector};
 use super::subject::StepSubject;
 use super::veil::{Veil, keep_tips_back};
 use crate::base::island::{Mount, Place};
 use crate::base::{dom, layout::Layout};
 use crate::link::reading::{FlowHandle, use_steps};
-use crate::views::hooks::{in_next_frame, keep_focus};
-use leptos::{ev, html::Div, prelude::*, tachys::html::node_ref::NodeRefContainer};
-use lesson::data::StepData;
+use crate::link::world_link::NoteFacet;
+use crate::views::hooks::{keep_focus, use_is_in_view};
+use leptos::{html::Div, prelude::*, tachys::html::node_ref::NodeRefContainer};
+use lesson::data::{Question, StepData};
 use lesson::step::Task;
 use page::cluster::NoteCluster;
-use page::reading::{Request, StepState, Steps, Text, is_look};
+use page::quiz::shuffled;
+use page::reading::{HelpStage, Offer, Request, Situation, StepState, Steps, Text, Tools, is_look};
 
 /// The element of a step that the build has left empty for its status and its buttons.
 pub(super) const CONTROLS: &str = ".step-controls";
@@ -23,11 +24,15 @@ pub(super) const CONTROLS: &str = ".step-controls";
 /// All steps of a note, each with its place in the text, which is in `root`.
 #[component]
 pub fn NoteSteps(root: Place, note: NoteCluster, steps: Vec<(Place, StepData)>) -> impl IntoView {
+    let layout: Layout = expect_context();
+    layout.limit_tools(Tools::named_in(&root.element().text_content().unwrap_or_default()));
+
     let tasks = steps.iter().map(|(_, step)| step.task.clone()).collect();
     let reading = use_steps(Text::Note(note), tasks, None);
     let status = reading.status();
 
     let places: Vec<Place> = steps.iter().map(|(place, _)| *place).collect();
+    let turned_to = use_turn(places.clone(), reading);
     let readers_place = view! { <ReadersPlace root steps=places.clone() reading /> };
     let on_show_current = Callback::new(move |()| {
         let Some(place) = places.get(status.read_untracked().current) else { return };
@@ -35,105 +40,162 @@ pub fn NoteSteps(root: Place, note: NoteCluster, steps: Vec<(Place, StepData)>) 
         dom::keep_in_sight(&place.element());
     });
 
-    let signals: Vec<_> =
-        steps.iter().enumerate().map(|(index, (_, step))| Signals::new(index, step, reading)).collect();
-    let placed: Vec<_> = steps.iter().zip(&signals).map(|((place, _), signals)| (*place, signals.situation)).collect();
-    keep_tips_back(steps.iter().map(|(_, step)| step.clone()).collect(), placed.clone(), status);
+    let handle = |(index, (place, step)): (usize, &(Place, StepData))| StepHandle::new(index, *place, step, reading);
+    let handles: Vec<StepHandle> = steps.iter().enumerate().map(handle).collect();
+    keep_tips_back(steps.iter().map(|(_, step)| step.clone()).collect(), handles.clone(), status);
 
-    let step = |(index, (place, step)): (usize, _)| {
-        view! { <Step place index step signals=signals[index] reading on_show_current /> }
+    let step = |((_, data), step): (&(Place, StepData), &StepHandle)| {
+        view! { <Step step=*step task=data.task.clone() reading turned_to on_show_current /> }
     };
+    let in_text = steps.iter().zip(&handles).map(step).collect::<Vec<_>>();
+
     view! {
         {readers_place}
-        <StepSubject steps=steps.clone() status />
-        {steps.into_iter().enumerate().map(step).collect::<Vec<_>>()}
-        <ConsoleBar steps=placed status />
+        <StepSubject steps status turned_to />
+        {in_text}
+        <StepBar steps=handles reading turned_to />
     }
+}
+
+/// The index of the step to which the reader has gone on: with Next, or by scrolling from the finished step to it.
+fn use_turn(places: Vec<Place>, reading: FlowHandle<Steps>) -> RwSignal<usize> {
+    let turned_to = RwSignal::new(0);
+    let current = Memo::new(move |_| reading.status().read().current);
+
+    let follow_back = move |index: &usize, before: Option<&usize>, _| {
+        if before.is_some_and(|before| index < before) {
+            turned_to.set(*index);
+        }
+    };
+    Effect::watch(move || current.get(), follow_back, false);
+
+    Effect::new(move || {
+        let index = current.get();
+        let Some([finished, open]) = index.checked_sub(1).and_then(|first| places.get(first..=index)) else { return };
+
+        let [sees_finished, sees_open] = [finished, open].map(|place| use_is_in_view(place.element()));
+        Effect::new(move |has_seen_finished: Option<bool>| {
+            let has_seen_finished = has_seen_finished == Some(true) || sees_finished.get();
+            if has_seen_finished && !sees_finished.get() && sees_open.get() {
+                turned_to.set(index);
+            }
+            has_seen_finished
+        });
+    });
+    turned_to
 }
 
 #[component]
 fn Step(
-    place: Place,
-    /// Its position among the steps of the note.
-    index: usize,
-    step: StepData,
-    signals: Signals,
+    step: StepHandle,
+    task: Task,
     reading: FlowHandle<Steps>,
+    turned_to: RwSignal<usize>,
     /// Leads the reader to the step that is to be done.
     on_show_current: Callback<()>,
 ) -> impl IntoView {
-    let layout: Layout = expect_context();
+    let StepHandle { index, place, chosen, is_confirming, situation, .. } = step;
     let controls = place.find(CONTROLS)?;
     dom::set(&controls.element(), "tabindex", "-1");
 
-    let Signals { chosen, is_confirming, situation } = signals;
-    let sentence = Memo::new(move |_| situation.read().sentence());
-    let offers = Memo::new(move |_| situation.read().offers());
+    let jumps = Memo::new(move |_| situation.read().jumps());
     let has_happened = Memo::new(move |_| situation.read().state == StepState::Done);
 
-    let question = place.find(".predict");
-    let covers_picture = is_look(&step.task);
+    let covers_picture = is_look(&task);
+    let is_in_bar = Memo::new(move |_| reading.status().read().step_in_bar(turned_to.get()) == index);
     let needs_veil = Memo::new(move |_| situation.read().is_predicting());
 
     mark_situation(place, situation);
-    follow_help(place, index, reading);
-    show_values(place, step.task, reading);
+    let is_restored = keep_guess(step, task.id.clone(), reading);
+    show_values(place, task, reading);
 
     let host = NodeRef::<Div>::new();
     host.load(&controls.element());
-    keep_focus(host, move || offers.track());
+    keep_focus(host, move || jumps.track());
 
-    // The result may take some of the space, so the step is brought into view again after each press.
-    let pressed = Trigger::new();
-    let show_again = move |_: &(), _: Option<&()>, _| in_next_frame(move || dom::keep_in_sight(&controls.element()));
-    Effect::watch(move || pressed.track(), show_again, false);
-
-    let gate = StoredValue::new(None::<Callback<(), bool>>);
     let press = move |offer: Offer| {
-        match offer {
-            Offer::ShowCurrent => return on_show_current.run(()),
-            Offer::Solve | Offer::GiveUp if gate.get_value().is_some_and(|may_run| !may_run.run(())) => return,
-            _ => is_confirming.set(matches!(offer, Offer::StartAgain | Offer::GoBack)),
+        if offer == Offer::ShowCurrent {
+            return on_show_current.run(());
         }
+        is_confirming.set(matches!(offer, Offer::StartAgain | Offer::GoBack));
 
         // Another button takes its place, which a second Enter must not press.
         dom::focus_element(&controls.element());
         if let Some(request) = offer.request(index) {
             reading.ask(request);
-            layout.reveal_result();
         }
-        pressed.notify();
     };
-    let on_judged = move |is_right| reading.ask(Request::Predicted { step: index, is_right });
+    let on_judged = move |is_right| {
+        if !is_restored.get_untracked() {
+            reading.ask(Request::Predicted { step: index, is_right });
+        }
+    };
 
+    // The step at which the page arrives for you needs no Next.
+    Effect::new(move || {
+        if matches!(situation.read().state, StepState::Approaching(_)) {
+            turned_to.set(index);
+        }
+    });
+
+    let predict = move |question: Question| {
+        view! { <Predict place question has_happened chosen order=step.order.get_value() on_judged /> }
+    };
     Some(view! {
-        {step.prediction.map(|question| view! { <Predict place question has_happened gate chosen on_judged /> })}
-        {move || question.filter(|_| needs_veil.get()).map(|question| view! { <Veil question covers_picture /> })}
+        {step.question.get_value().map(predict)}
+        <Show when=move || needs_veil.get()><Veil place is_shown=is_in_bar covers_picture /></Show>
         <Mount at=controls>
-            <StatusLine sentence />
-            <For each=move || offers.get() key=|offer| *offer let:offer>
-                <button type="button" class=offer.class() on:click=move |_| press(offer)>{offer.label()}</button>
+            <p class="step-status">{move || situation.read().remark()}</p>
+            <For each=move || jumps.get() key=|offer| *offer let:offer>
+                <button type="button" class=class_of(offer) on:click=move |_| press(offer)>{offer.label()}</button>
             </For>
         </Mount>
     })
 }
 
-/// What the reader has entered in a step, and the situation that follows from it.
-#[derive(Clone, Copy)]
-struct Signals {
-    /// The positions of the selected choices of its prediction.
-    chosen: RwSignal<Vec<usize>>,
-    is_confirming: RwSignal<bool>,
-    situation: Memo<Situation>,
+fn class_of(jump: Offer) -> &'static str {
+    match jump {
+        Offer::Continue | Offer::Confirm => "button primary",
+        Offer::Stay | Offer::ShowCurrent => "button",
+        _ => "button step-jump",
+    }
 }
 
-impl Signals {
-    fn new(index: usize, step: &StepData, reading: FlowHandle<Steps>) -> Self {
+/// A step, with what the reader has entered in it and the situation that follows from that; a handle that can be copied.
+#[derive(Clone, Copy)]
+pub struct StepHandle {
+    /// Its position among the steps of the note.
+    index: usize,
+    pub place: Place,
+    pub question: StoredValue<Option<Question>>,
+    /// The positions in the question of its choices as they are shown, and of those that are selected.
+    pub order: StoredValue<Vec<usize>>,
+    pub chosen: RwSignal<Vec<usize>>,
+    /// Whether the reader goes on without a prediction.
+    pub has_passed: RwSignal<bool>,
+    stages: StoredValue<Vec<HelpStage>>,
+    /// How many of those stages are open.
+    opened: RwSignal<usize>,
+    is_confirming: RwSignal<bool>,
+    pub situation: Memo<Situation>,
+}
+
+impl StepHandle {
+    fn new(index: usize, place: Place, step: &StepData, reading: FlowHandle<Steps>) -> Self {
         let is_asked = step.task.is_asked;
         let has_values = step.task.draws.len() > 1;
         let has_prediction = step.prediction.is_some();
+        let order = step.prediction.as_ref().map(|question| shuffled(question, dom::random_seed));
+
+        let mut stages = vec![HelpStage::Hint, HelpStage::Gaps, HelpStage::Answer];
+        stages.retain(|stage| place.find(help_selector(*stage)).is_some());
+        let stages = StoredValue::new(stages);
+        let opened = RwSignal::new(0);
+        let new_tries = Memo::new(move |_| reading.status().read().new_tries);
+        Effect::watch(move || new_tries.track(), move |(), _, _| opened.set(0), false);
 
         let chosen = RwSignal::new(Vec::new());
+        let has_passed = RwSignal::new(false);
         let is_confirming = RwSignal::new(false);
         let situation = Memo::new(move |_| {
             let status = reading.status().read();
@@ -146,12 +208,63 @@ impl Signals {
                 level: status.levels[index],
                 is_place: status.place == Some(index) && status.is_ready,
                 may_be_stuck: status.may_be_stuck && status.current == index,
-                awaits_prediction: has_prediction && chosen.read().is_empty(),
+                awaits_prediction: has_prediction && chosen.read().is_empty() && !has_passed.get(),
                 is_confirming: is_confirming.get() && index < status.current,
+                next_help: stages.read_value().get(opened.get()).copied(),
+                too_early: status.states.iter().position(|state| *state == StepState::TooEarly),
             }
         });
-        Self { chosen, is_confirming, situation }
+
+        let question = StoredValue::new(step.prediction.clone());
+        let order = StoredValue::new(order.unwrap_or_default());
+        Self { index, place, question, order, chosen, has_passed, stages, opened, is_confirming, situation }
     }
+
+    /// The stages of help that the reader has opened.
+    pub fn open_stages(self) -> Vec<HelpStage> {
+        self.stages.read_value().iter().copied().take(self.opened.get()).collect()
+    }
+
+    /// Opens the next stage, if there is one.
+    pub fn open_help(self, reading: FlowHandle<Steps>) {
+        if self.opened.get_untracked() < self.stages.read_value().len() {
+            self.opened.update(|opened| *opened += 1);
+            reading.ask(Request::Help(self.index));
+        }
+    }
+
+    /// Selects the choice that is shown with this number; `false` if there is none.
+    pub fn choose_by_number(self, number: usize) -> bool {
+        let choice = number.checked_sub(1).and_then(|position| self.order.read_value().get(position).copied());
+        choice.map(|choice| self.chosen.set(vec![choice])).is_some()
+    }
+}
+
+/// Stores the choice of a prediction with the cluster, and brings it back after a reload. Returns whether the step was
+/// already done then, so that its verdict has been counted.
+fn keep_guess(step: StepHandle, id: String, reading: FlowHandle<Steps>) -> RwSignal<bool> {
+    let world = NoteFacet::from_context();
+    let is_ready = Memo::new(move |_| reading.status().read().is_ready);
+    let is_restored = RwSignal::new(false);
+    let Some(count) = step.question.read_value().as_ref().map(|question| question.choices.len()) else {
+        return is_restored;
+    };
+
+    Effect::new(move || {
+        if !is_ready.get() {
+            return;
+        }
+        let stored = untrack(|| world.guess(&id)).filter(|choice| *choice < count);
+        match (step.chosen.get().first().copied(), stored) {
+            (Some(choice), _) if Some(choice) != stored => untrack(|| world.store_guess(&id, choice)),
+            (None, Some(choice)) => {
+                is_restored.set(step.situation.read_untracked().state == StepState::Done);
+                step.chosen.set(vec![choice]);
+            }
+            _ => {}
+        }
+    });
+    is_restored
 }
 
 fn mark_situation(place: Place, situation: Memo<Situation>) {
@@ -170,25 +283,6 @@ fn mark_situation(place: Place, situation: Memo<Situation>) {
             }
         }
     });
-}
-
-/// Reports each stage of help that the reader opens, even before this code has loaded, and folds it for a new try.
-fn follow_help(place: Place, index: usize, reading: FlowHandle<Steps>) {
-    let new_tries = Memo::new(move |_| reading.status().read().new_tries);
-
-    for stage in place.all(".step-help > details") {
-        let report = move || {
-            if stage.element().has_attribute("open") {
-                reading.ask(Request::Help(index));
-            }
-        };
-        dom::listen(stage.element(), ev::toggle, move |_| report());
-
-        Effect::new(move || match new_tries.get() {
-            0 => report(),
-            _ => _ = stage.element().remove_attribute("open"),
-        });
-    }
 }
 
 /// Writes the values of the present draw into the elements that the build has marked.

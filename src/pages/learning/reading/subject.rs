@@ -1,30 +1,26 @@
 //! Gives the picture the subject of the step that the reader is at.
 
-use crate::base::{
-    island::Place,
-    layout::{Layout, mark_page},
-};
+use crate::base::{island::Place, layout::Layout};
 use crate::link::world_link::{Narrator, NoteFacet};
-use crate::views::hooks::after;
+use crate::views::hooks::use_is_in_view;
 use leptos::prelude::*;
-use leptos_use_intersection_observer::use_intersection_observer;
 use lesson::data::StepData;
 use lesson::spotlight::Spotlight;
 use page::reading::{StepState, StepsStatus};
 use picture::subject::describe;
 
-/// How long the picture stays with a finished step at least, in milliseconds.
-const LINGER: u64 = 6_000;
-
 /// Follows the steps of a note, and tells a screen reader what the picture shows.
 #[component]
-pub fn StepSubject(steps: Vec<(Place, StepData)>, status: ReadSignal<StepsStatus>) -> impl IntoView {
+pub fn StepSubject(
+    steps: Vec<(Place, StepData)>,
+    status: ReadSignal<StepsStatus>,
+    turned_to: RwSignal<usize>,
+) -> impl IntoView {
     let world = NoteFacet::from_context();
     let layout: Layout = expect_context();
-    mark_page("with-steps");
 
     let steps = StoredValue::new(steps);
-    let turned_to = use_turn(steps, status);
+    let turned_to = use_turn(steps, status, turned_to);
     let cue = Memo::new(move |_| status.read().cue);
     let subject = Memo::new(move |previous: Option<&Option<Spotlight>>| {
         // The picture does not visit each step that the page does on the way to a later one.
@@ -65,33 +61,19 @@ pub fn StepSubject(steps: Vec<(Place, StepData)>, status: ReadSignal<StepsStatus
     view! { <p class="visually-hidden" aria-live="polite">{sentence}</p> }
 }
 
-/// The step that the reader has turned to: it is current and on the screen, and the result of the one before has had
-/// its time. A step with a prediction waits until it is obeyed, so that its subject is no clue.
-fn use_turn(steps: StoredValue<Vec<(Place, StepData)>>, status: ReadSignal<StepsStatus>) -> RwSignal<Option<usize>> {
-    let current = Memo::new(move |_| status.read().current);
-    let turned_to = RwSignal::new(None);
-    let is_in_view = RwSignal::new(false);
-    let has_lingered = RwSignal::new(false);
+/// The step whose subject is due before the reader obeys it: the one in the task bar, and the first one once it has been
+/// on the screen. A step with a prediction waits until it is obeyed, so that its subject is no clue.
+fn use_turn(
+    steps: StoredValue<Vec<(Place, StepData)>>,
+    status: ReadSignal<StepsStatus>,
+    turned_to: RwSignal<usize>,
+) -> Memo<Option<usize>> {
+    let sees_first = steps.read_value().first().map(|(place, _)| use_is_in_view(place.element()));
+    let has_seen_first = Memo::new(move |has_seen| has_seen == Some(&true) || sees_first.is_some_and(|it| it.get()));
 
-    Effect::new(move || {
-        let index = current.get();
-        is_in_view.set(false);
-        has_lingered.set(false);
-        let Some((place, _)) = steps.read_value().get(index).filter(|(_, step)| step.prediction.is_none()).cloned()
-        else {
-            return;
-        };
-
-        let has_result = status.read_untracked().cue.is_some();
-        after(if has_result { LINGER } else { 0 }, move || has_lingered.set(true));
-        use_intersection_observer(place.element(), move |entries, _| {
-            is_in_view.set(entries.last().is_some_and(|entry| entry.is_intersecting()));
-        });
-    });
-    Effect::new(move || {
-        if is_in_view.get() && has_lingered.get() {
-            turned_to.set(Some(current.get_untracked()));
-        }
-    });
-    turned_to
+    Memo::new(move |_| {
+        let index = status.read().step_in_bar(turned_to.get());
+        let is_plain = steps.read_value().get(index).is_some_and(|(_, step)| step.prediction.is_none());
+        (is_plain && (index > 0 || has_seen_first.get())).then_some(index)
+    })
 }

@@ -22,6 +22,7 @@ mod recovery;
 pub mod saving;
 mod state;
 mod terminals;
+mod undo;
 pub mod wording;
 mod worker;
 
@@ -32,6 +33,7 @@ pub use note::NoteCluster;
 pub use recovery::InterruptWatch;
 pub use state::{Claim, Module, Notice, Offer, Phase, Stage, State};
 pub use terminals::Terminals;
+pub use undo::Deed;
 
 use crate::route::Route;
 use crate::session::Record;

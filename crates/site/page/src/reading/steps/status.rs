@@ -78,11 +78,18 @@ impl StepsStatus {
         if has_begun { Some(self.current) } else { self.current.checked_sub(1) }
     }
 
-    /// The index of the step to repeat above the console, for a reader who left the text when the step `arrived_at` was
-    /// current. A step that they finish there stays until they obey the next, because the text between is still unread.
-    pub fn step_in_console(&self, arrived_at: usize) -> usize {
-        let turned_to = (self.current <= arrived_at).then_some(self.current);
-        self.shown_step(turned_to).unwrap_or(0).min(self.states.len().saturating_sub(1))
+    /// The index of the step in the task bar, for a reader who has gone on to the step `turned_to`. A step that they
+    /// finish stays there until they go on or try the next one, because the text between is still unread.
+    pub fn step_in_bar(&self, turned_to: usize) -> usize {
+        if let Some(target) = self.states.iter().position(|state| matches!(state, StepState::Approaching(_))) {
+            return target;
+        }
+
+        let is_untried = matches!(self.states.get(self.current), Some(StepState::Current(Progress::Open(_))))
+            && !self.states.contains(&StepState::TooEarly);
+        let has_just_finished = self.cue.is_some_and(|cue| cue.step + 1 == self.current);
+        let stays = is_untried && has_just_finished && turned_to < self.current;
+        (self.current - usize::from(stays)).min(self.states.len().saturating_sub(1))
     }
 }
 

@@ -68,14 +68,14 @@ fn an_explanation_is_folded_for_an_intended_result_and_before_a_prediction() {
 }
 
 #[test]
-fn the_console_shows_a_finished_step_until_the_reader_has_been_back_in_the_text() {
+fn the_bar_shows_a_finished_step_until_the_reader_goes_on() {
     let mut reader = Reader::arrive(Browser::start(), &parse(NOTE));
-    assert_eq!(reader.status().step_in_console(0), 0);
+    assert_eq!(reader.status().step_in_bar(0), 0);
 
     finish(&mut reader, "ls nothing");
-    assert_eq!([0, 1].map(|arrived_at| reader.status().step_in_console(arrived_at)), [0, 1]);
+    assert_eq!([0, 1].map(|turned_to| reader.status().step_in_bar(turned_to)), [0, 1]);
 
     finish(&mut reader, "echo one");
     finish(&mut reader, "echo two");
-    assert_eq!([0, 3].map(|arrived_at| reader.status().step_in_console(arrived_at)), [2, 2]);
+    assert_eq!([0, 3].map(|turned_to| reader.status().step_in_bar(turned_to)), [2, 2]);
 }

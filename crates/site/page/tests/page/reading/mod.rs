@@ -7,6 +7,7 @@ mod levels;
 mod overview;
 mod sloppy;
 mod steps;
+mod undo;
 
 use crate::tab::{Browser, Core, Tab, note};
 use lesson::Note;

@@ -1,0 +1,323 @@
+//! What a step says in each state, and which buttons it has: in the task bar, and at its place in the text.
+
+use super::{Progress, Request, StepState};
+use crate::store::kinds::learning::Level;
+use crate::task_bar::{Bar, Button, TaskState};
+
+/// All that decides on the sentences and the buttons of a step.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Situation {
+    pub state: StepState,
+    /// Its position among the `count` steps of the note.
+    pub index: usize,
+    pub count: usize,
+    pub is_asked: bool,
+    pub has_values: bool,
+    pub level: Option<Level>,
+    /// Whether the reader has stopped here in an earlier cluster.
+    pub is_place: bool,
+    pub may_be_stuck: bool,
+    /// Whether it has a prediction that the reader has neither made nor passed.
+    pub awaits_prediction: bool,
+    /// Whether the reader has asked to go back, and has yet to confirm it.
+    pub is_confirming: bool,
+    /// The first stage of help that is still closed.
+    pub next_help: Option<HelpStage>,
+    /// The index of a later step whose command the reader has entered.
+    pub too_early: Option<usize>,
+}
+
+/// The help of a step, in the order in which it opens.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum HelpStage {
+    Hint,
+    /// The solution with gaps.
+    Gaps,
+    Answer,
+}
+
+/// A button of a step.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum Offer {
+    Undo,
+    Help(HelpStage),
+    PassPrediction,
+    Solve,
+    FastForward,
+    /// With its label.
+    Repair(&'static str),
+    Redo,
+    OpenCluster,
+    Cancel,
+    Next,
+    /// The same after the last step.
+    ReadOn,
+    Again,
+    StartAgain,
+    GoBack,
+    Confirm,
+    Stay,
+    Skip,
+    Continue,
+    ShowCurrent,
+}
+
+impl Offer {
+    pub fn label(self) -> &'static str {
+        match self {
+            Self::Undo => "Undo",
+            Self::Help(HelpStage::Hint) => "Hint",
+            Self::Help(HelpStage::Gaps) => "Show part of it",
+            Self::Help(HelpStage::Answer) => "Show the answer",
+            Self::PassPrediction => "I don't know",
+            Self::Solve => "Do it for me",
+            Self::FastForward => "Fast-forward",
+            Self::Repair(label) => label,
+            Self::Redo => "Redo this in a new cluster",
+            Self::OpenCluster => "Open their cluster",
+            Self::Cancel => "Cancel",
+            Self::Next => "Next",
+            Self::ReadOn => "Read on",
+            Self::Again => "Do it again with other values",
+            Self::StartAgain => "Start again",
+            Self::GoBack => "Go back to here",
+            Self::Confirm => "Start a new cluster",
+            Self::Stay => "Keep this one",
+            Self::Skip => "Skip to here",
+            Self::Continue => "Continue here",
+            Self::ShowCurrent => "Show that step",
+        }
+    }
+
+    /// What it asks for at the step with this index; `None` if it leaves the cluster alone.
+    pub fn request(self, index: usize) -> Option<Request> {
+        match self {
+            Self::Solve | Self::FastForward => Some(Request::Solve),
+            Self::Repair(_) | Self::Redo => Some(Request::Repair),
+            Self::OpenCluster => Some(Request::OpenCluster),
+            Self::Again => Some(Request::Again),
+            Self::Confirm | Self::Skip | Self::Continue => Some(Request::GoTo(index)),
+            Self::Cancel => Some(Request::Cancel),
+            Self::Undo | Self::Help(_) | Self::PassPrediction | Self::Next | Self::ReadOn => None,
+            Self::StartAgain | Self::GoBack | Self::Stay | Self::ShowCurrent => None,
+        }
+    }
+
+    fn button(self) -> Button<Self> {
+        Button::new(self.label(), self)
+    }
+}
+
+impl Situation {
+    /// Whether it is the reader's turn to predict.
+    pub fn is_predicting(&self) -> bool {
+        self.awaits_prediction && matches!(self.state, StepState::Current(Progress::Open(_)))
+    }
+
+    /// Whether the reader can enter a command for the step.
+    pub fn is_readers_turn(&self) -> bool {
+        let is_open = matches!(self.state, StepState::Current(Progress::Open(_) | Progress::Wrong(_)));
+        (is_open || matches!(self.state, StepState::Troubled(_))) && !self.is_predicting()
+    }
+
+    /// The task bar for this step. `can_undo` says whether a command has been entered for it.
+    pub fn bar(&self, title: String, can_undo: bool) -> Bar<Offer> {
+        let mut bar = Bar::open(title, format!("Step {} of {}", self.index + 1, self.count));
+        (bar.state, bar.reply) = self.reply();
+
+        if bar.state == TaskState::Wrong && can_undo {
+            bar.help.push(Offer::Undo.button());
+        }
+        if let Some(stage) = self.next_help.filter(|_| self.is_readers_turn()) {
+            bar.help.push(Offer::Help(stage).button());
+        }
+        bar.help.extend(self.way_out().map(Offer::button));
+
+        if bar.state == TaskState::Done {
+            let way_on = if self.is_last() { Offer::ReadOn } else { Offer::Next };
+            bar.next = Some(way_on.button());
+        }
+        bar
+    }
+
+    fn is_last(&self) -> bool {
+        self.index + 1 == self.count
+    }
+
+    fn reply(&self) -> (TaskState, String) {
+        use TaskState::{Done, Open, Waiting, Wrong};
+
+        if let Some(tried) = self.too_early.filter(|_| self.is_readers_turn() && !self.is_troubled()) {
+            return (Wrong, format!("That command belongs to step {}, which builds on this one.", tried + 1));
+        }
+        match &self.state {
+            StepState::Done => (Done, self.when_done()),
+            StepState::Skipped => (Done, "Skipped.".to_owned()),
+            // What the check misses can be the answer to the prediction.
+            _ if self.is_predicting() => (Open, String::new()),
+            StepState::Current(Progress::Open(missing)) => (Open, missing.clone()),
+            StepState::Current(Progress::Wrong(reply)) => (Wrong, reply.clone()),
+            StepState::Current(Progress::Running) if self.may_be_stuck => {
+                (Waiting, "Still running. You can wait, or redo the step if it seems to be stuck.".to_owned())
+            }
+            StepState::Current(Progress::Running) => (Waiting, "Running…".to_owned()),
+            StepState::Current(Progress::Waiting(missing)) if missing.is_empty() => (Waiting, "Checking…".to_owned()),
+            StepState::Current(Progress::Waiting(missing)) => (Waiting, missing.clone()),
+            StepState::Troubled(trouble) => (Wrong, format!("{} {}", trouble.explanation(), trouble.symptom)),
+            StepState::OtherCluster => {
+                (Open, "These steps have a cluster of their own, and another one is open.".into())
+            }
+            StepState::Approaching(left) => (Waiting, format!("Doing the earlier steps for you: {left} to go…")),
+            StepState::Later | StepState::TooEarly => (Open, String::new()),
+        }
+    }
+
+    fn is_troubled(&self) -> bool {
+        matches!(self.state, StepState::Troubled(_))
+    }
+
+    /// The button of the bar with which the page takes over.
+    fn way_out(&self) -> Option<Offer> {
+        match &self.state {
+            _ if self.is_predicting() => Some(Offer::PassPrediction),
+            StepState::Done if self.has_values => Some(Offer::Again),
+            StepState::Current(Progress::Open(_) | Progress::Wrong(_)) => Some(Offer::Solve),
+            StepState::Current(Progress::Running) if self.may_be_stuck => Some(Offer::Redo),
+            StepState::Current(Progress::Waiting(missing)) if !missing.is_empty() => Some(Offer::FastForward),
+            StepState::Troubled(trouble) => Some(Offer::Repair(trouble.offer())),
+            StepState::OtherCluster => Some(Offer::OpenCluster),
+            StepState::Approaching(_) => Some(Offer::Cancel),
+            _ => None,
+        }
+    }
+
+    /// The buttons in the text, which lead to another step.
+    pub fn jumps(&self) -> Vec<Offer> {
+        match &self.state {
+            _ if self.is_confirming => vec![Offer::Stay, Offer::Confirm],
+            StepState::Done if self.has_values => Vec::new(),
+            StepState::Done | StepState::Skipped if self.index == 0 => vec![Offer::StartAgain],
+            StepState::Done | StepState::Skipped => vec![Offer::GoBack],
+            StepState::Later if self.is_place => vec![Offer::Continue],
+            StepState::Later => vec![Offer::Skip],
+            StepState::TooEarly => vec![Offer::ShowCurrent, Offer::Skip],
+            _ => Vec::new(),
+        }
+    }
+
+    /// The sentence beside those buttons.
+    pub fn remark(&self) -> &'static str {
+        match &self.state {
+            _ if self.is_confirming => {
+                "Go back to this step in a new cluster? You keep your progress and your own files, and this cluster \
+                 stays in Your clusters."
+            }
+            StepState::Done => self.how_done(),
+            StepState::Skipped => "Skipped. You can still run its command.",
+            StepState::Later if self.is_place => {
+                "You were here. Your cluster lacks the earlier steps, so the page does them for you."
+            }
+            // Readers try the closing task first, and wonder why it does not tick.
+            StepState::Later if self.has_values => "Do or skip the earlier steps first.",
+            StepState::TooEarly => "This step builds on an earlier one that is not done yet.",
+            _ => "",
+        }
+    }
+
+    fn how_done(&self) -> &'static str {
+        match self.level {
+            Some(Level::Alone) => "You did it alone.",
+            Some(Level::Helped) if self.is_asked => "You did it with help.",
+            Some(Level::Seen) if self.is_asked => "You have only watched it.",
+            _ => "Done.",
+        }
+    }
+
+    fn when_done(&self) -> String {
+        let ending = if self.is_last() { " That was the last step." } else { "" };
+        format!("{}{ending}", self.how_done())
+    }
+
+    /// The name of the state, for the styles.
+    pub fn state_name(&self) -> &'static str {
+        match self.state {
+            StepState::Done => "done",
+            StepState::Skipped => "skipped",
+            StepState::Current(_) | StepState::OtherCluster => "current",
+            StepState::Troubled(_) => "troubled",
+            StepState::Later | StepState::Approaching(_) => "later",
+            StepState::TooEarly => "early",
+        }
+    }
+
+    /// The same for the level.
+    pub fn level_name(&self) -> Option<&'static str> {
+        self.level.map(|level| match level {
+            Level::Seen => "seen",
+            Level::Helped => "helped",
+            Level::Alone => "alone",
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn second_of_three(state: StepState) -> Situation {
+        Situation {
+            state,
+            index: 1,
+            count: 3,
+            is_asked: true,
+            has_values: false,
+            level: None,
+            is_place: false,
+            may_be_stuck: false,
+            awaits_prediction: false,
+            is_confirming: false,
+            next_help: Some(HelpStage::Hint),
+            too_early: None,
+        }
+    }
+
+    fn drawn(situation: &Situation) -> (TaskState, Vec<String>) {
+        let Bar { state, help, next, .. } = situation.bar("Store a key".to_owned(), true);
+        (state, help.into_iter().chain(next).map(|button| button.label).collect())
+    }
+
+    #[test]
+    fn each_state_has_its_own_look_and_buttons() {
+        let current = StepState::Current;
+        let cases: [(StepState, TaskState, &[&str]); 4] = [
+            (current(Progress::Open(String::new())), TaskState::Open, &["Hint", "Do it for me"]),
+            (current(Progress::Wrong("Another key.".into())), TaskState::Wrong, &["Undo", "Hint", "Do it for me"]),
+            (current(Progress::Waiting("0 of 3.".into())), TaskState::Waiting, &["Fast-forward"]),
+            (StepState::Done, TaskState::Done, &["Next"]),
+        ];
+        for (state, look, labels) in cases {
+            let (actual_look, actual_labels) = drawn(&second_of_three(state));
+            assert_eq!(actual_look, look);
+            assert_eq!(actual_labels, labels);
+        }
+    }
+
+    #[test]
+    fn an_open_prediction_holds_back_the_check_and_the_help() {
+        let mut situation = second_of_three(StepState::Current(Progress::Open("The pod is gone.".into())));
+        situation.awaits_prediction = true;
+
+        assert_eq!(situation.bar(String::new(), false).reply, "");
+        assert_eq!(drawn(&situation).1, ["I don't know"]);
+    }
+
+    #[test]
+    fn the_command_of_a_later_step_is_a_mistake_that_you_can_undo() {
+        let mut situation = second_of_three(StepState::Current(Progress::Open(String::new())));
+        situation.too_early = Some(2);
+
+        let bar = situation.bar(String::new(), true);
+        assert_eq!(bar.reply, "That command belongs to step 3, which builds on this one.");
+        assert_eq!(bar.help[0].action, Offer::Undo);
+    }
+}
