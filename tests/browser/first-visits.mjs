@@ -68,13 +68,13 @@ const takeOver = (page) => shows(page, ':root:not([data-recorded]) .player', 'Yo
 
 /** @param {Page} page */
 async function answerDrill(page) {
-  await shows(page, '#drill-task', 'Store');
-  const [value, key] = await page.locator('#drill-task code').allTextContents();
+  await shows(page, '.drills .task-title', 'Store');
+  const [value, key] = await page.locator('.drills .task-title code').allTextContents();
 
   const prompt = page.getByRole('textbox', { name: 'Your command' });
   await prompt.fill(`etcdctl put ${key} ${value}`);
   await prompt.press('Enter');
-  await shows(page, '.drill-verdict', 'It comes again');
+  await shows(page, '.drills .task-reply', 'It comes again');
 }
 
 /** @param {Page} page */
@@ -86,7 +86,7 @@ async function doFirstStep(page) {
 
 /** @param {Page} page */
 async function answerInLab(page) {
-  await page.getByRole('button', { name: 'Start the lab' }).click();
+  await page.locator('.task-bar').waitFor();
   await command('kubectl get pods', 'No resources')(page);
 }
 

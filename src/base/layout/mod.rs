@@ -131,13 +131,6 @@ fn parts_of(view: &View) -> (ClusterView, Option<&protocol::decisions::Target>) 
     }
 }
 
-/// Says that the cluster beside a page is not the one that the page is about, with a button that starts the right one.
-#[derive(Clone)]
-pub struct Invitation {
-    pub text: String,
-    pub accept: std::sync::Arc<dyn Fn() + Send + Sync>,
-}
-
 /// The visible panes; a handle that can be copied.
 #[derive(Clone, Copy)]
 pub struct Layout {
@@ -151,8 +144,6 @@ pub struct Layout {
     pub notes_fill: RwSignal<bool>,
     /// The page that has asked for cluster and console, although it usually gets the whole width.
     working: RwSignal<Option<Route>>,
-    /// The invitation, and the page that has made it.
-    invitation: RwSignal<Option<(Route, Invitation)>>,
     /// Whether an embedded cluster has the console below it.
     with_console: bool,
     pub purpose: RwSignal<Purpose>,
@@ -188,7 +179,6 @@ impl Layout {
             below: RwSignal::new(router.is_foreign(&router.route.get_untracked())),
             notes_fill: RwSignal::new(false),
             working: RwSignal::new(None),
-            invitation: RwSignal::new(None),
             with_console: router.embedded && router.has_flag(Parameter::Console),
             purpose: RwSignal::new(Purpose::Read),
             view: RwSignal::new(ClusterView::Diagram),
@@ -214,7 +204,6 @@ impl Layout {
         Effect::new(move |_| {
             let route = router.route.get();
             layout.working.update(|working| _ = working.take_if(|page| *page != route));
-            layout.invitation.update(|invitation| _ = invitation.take_if(|(page, _)| *page != route));
             if matches!(route, Route::Front | Route::Etcd | Route::Playground) {
                 layout.view.set(layout.usual_view());
             }
@@ -357,15 +346,6 @@ impl Layout {
     /// Adds cluster and console to a page that usually gets the whole width, or removes them.
     pub fn set_working(self, is_working: bool) {
         self.working.set(is_working.then(|| self.router.route.get_untracked()));
-    }
-
-    /// Shows an invitation until the reader leaves the page, or withdraws it.
-    pub fn invite(self, invitation: Option<Invitation>) {
-        self.invitation.set(invitation.map(|invitation| (self.router.route.get_untracked(), invitation)));
-    }
-
-    pub fn invitation(self) -> Option<Invitation> {
-        self.invitation.get().map(|(_, invitation)| invitation)
     }
 
     /// The pane that fills a wide screen.

@@ -212,6 +212,10 @@ impl WorldLink {
         self.core().is_touched()
     }
 
+    pub fn is_in_exam(self) -> bool {
+        self.core().is_in_exam()
+    }
+
     pub fn lacks(self) -> Option<String> {
         self.core().lacks()
     }

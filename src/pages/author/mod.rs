@@ -6,7 +6,6 @@
 mod folder;
 mod foreign;
 mod remote;
-mod step_bar;
 mod steps;
 mod typist;
 mod walk;

@@ -1,6 +1,5 @@
-//! A lab in steps: one text at a time, above a bar with its state and its buttons.
+//! A lab in steps: one text at a time, and the task bar.
 
-use super::step_bar::StepBar;
 use super::walk::{Scripts, use_walk};
 use crate::base::{
     dom,
@@ -8,17 +7,22 @@ use crate::base::{
     layout::{Layout, Pane},
     router::TEXT,
 };
+use crate::link::world_link::AuthorFacet;
 use crate::pages::notes::Body;
-use crate::views::hooks::in_next_frame;
+use crate::views::{console::PROMPT, hooks::in_next_frame, task_bar::TaskBar};
 use leptos::{ev, html::H1, prelude::*};
+use page::lab::in_steps::{self, VisibleStep};
 use page::reading::{Request, StepsStatus};
+use page::task_bar::Bar;
 use std::sync::Arc;
+use tutorial::compare::plain;
 use tutorial::scenario::{ACTION, Scenario};
 
 /// The page of a lab in steps.
 #[component]
 pub fn Steps(scenario: Arc<Scenario>) -> impl IntoView {
     let layout: Layout = expect_context();
+    let world = AuthorFacet::from_context();
     let (reading, scripts) = use_walk(scenario.clone());
     let scenario = StoredValue::new(scenario);
     let status = reading.status();
@@ -26,28 +30,27 @@ pub fn Steps(scenario: Arc<Scenario>) -> impl IntoView {
 
     let title = NodeRef::<H1>::new();
     let show_beginning = move || {
-        title.get_untracked().iter().for_each(|title| dom::focus_element(title));
+        let is_typing = document().active_element().is_some_and(|focused| focused.id() == PROMPT);
+        if let Some(title) = title.get_untracked().filter(|_| !is_typing) {
+            dom::focus_element(&title);
+        }
         document().get_element_by_id(TEXT).iter().for_each(|pane| pane.set_scroll_top(0));
     };
     let turned = Trigger::new();
     Effect::watch(move || turned.track(), move |_, _, _| in_next_frame(show_beginning), false);
 
-    let on_request = Callback::new(move |request| {
+    let on_request = Callback::new(move |request: Request| {
         reading.ask(request);
         match request {
-            Request::TurnTo(_) => turned.notify(),
+            Request::TurnTo(_) => {
+                layout.reveal(Pane::Notes);
+                turned.notify();
+            }
             Request::Solve | Request::Repair => reveal_console(layout),
             _ => {}
         }
     });
 
-    let position = move || {
-        let scenario = scenario.read_value();
-        match current.get() {
-            0 => format!("1 of {}", scenario.steps.len()),
-            index => format!("{} of {} · {}", index + 1, scenario.steps.len(), scenario.title),
-        }
-    };
     let remark = |text: String| view! { <p class="console-notice">{text}</p> };
     let remarks = move || scripts.remarks(current.get()).into_iter().map(remark).collect_view();
     let text = move || {
@@ -56,23 +59,33 @@ pub fn Steps(scenario: Arc<Scenario>) -> impl IntoView {
         let islands = Callback::new(move |text| view! { <Actions text step scripts /> }.into_any());
         view! { <Body html class="prose" islands /> }
     };
-    let has_check = Signal::derive(move || scenario.read_value().steps[current.get()].check.is_some());
+    let bar = Memo::new(move |_| {
+        let scenario = scenario.get_value();
+        let step = &scenario.steps[current.get()];
+        let step =
+            VisibleStep { title: &step.title, has_check: step.check.is_some(), is_preparing: scripts.is_preparing() };
+
+        let bar = in_steps::bar(&status.read(), &step, &world.phase.get());
+        Bar { reply: plain(&bar.reply), ..bar }
+    });
+
+    let lab_title = scenario.read_value().title.clone();
 
     view! {
         <div class="note step-page">
             <StepTrack status />
-            <p class="eyebrow">{position}</p>
+            <p class="eyebrow" hidden=move || current.get() == 0>{lab_title}</p>
             <h1 id="step-title" tabindex="-1" node_ref=title>
                 {move || scenario.read_value().steps[current.get()].title.clone()}
             </h1>
             <div class="step-remarks" role="status">{remarks}</div>
             {text}
         </div>
-        <StepBar status has_check is_preparing=Signal::derive(move || scripts.is_preparing()) on_request />
+        <TaskBar bar on_press=on_request />
     }
 }
 
-/// A segment for each step. The text below it says the same.
+/// A segment for each step. The task bar says the same.
 #[component]
 fn StepTrack(status: ReadSignal<StepsStatus>) -> impl IntoView {
     let segment = move |index: usize| {

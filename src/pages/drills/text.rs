@@ -10,7 +10,7 @@ pub fn CommandLine(line: String) -> impl IntoView {
     view! { <code class="drill-command" translate="no">{words}</code> }
 }
 
-/// The heading of a turn or a summary. In a note, it is one level lower than on the page of the drills.
+/// The heading of a summary. In a note, it is one level lower than on the page of the drills.
 #[component]
 pub fn Heading(setting: Setting, children: Children) -> impl IntoView {
     match setting {

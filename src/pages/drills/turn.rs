@@ -1,14 +1,14 @@
-//! The current turn of a round: its task, its console and its buttons.
+//! The current turn of a round: its task bar and its console.
 
 use super::prompt::{Keys, Prompt};
-use super::text::Heading;
-use super::verdict::{Example, Response};
+use super::verdict::{Explanations, ModelLine};
 use super::{Setting, changes::Changes, link::RoundLink, log::Log, progress::Dots};
 use crate::base::{dom, flow::FlowLink, route::Route};
 use crate::views::hooks::{closest, in_next_frame};
 use crate::views::prose::Prose;
+use crate::views::task_bar::{Placement, TaskBar};
 use leptos::{html::Div, prelude::*};
-use page::drills::{Command, Event, Purpose, Turn};
+use page::drills::{Action, Command, Event, Purpose, Round, Turn};
 use web_sys::MouseEvent;
 
 const HINT: &str = "`Tab` completes, also names from the task. `↑` repeats. `Esc` clears. `F1` explains your line. \
@@ -24,7 +24,7 @@ fn placeholder(turn: &Turn) -> &'static str {
 
 /// A phone closes its keyboard when the prompt loses the focus.
 fn keep_focus_in_prompt(event: MouseEvent) {
-    if closest(&event, "button, .drill-task code").is_some() {
+    if closest(&event, "button").is_some() {
         event.prevent_default();
     }
 }
@@ -42,31 +42,41 @@ pub fn CurrentTurn(link: RoundLink) -> impl IntoView {
         field.insert(&text);
     });
 
-    let task = link.select_turn(|turn| turn.question.as_ref().map(|question| question.task()));
+    let on_press = Callback::new(move |action: Action| {
+        on_event.run(match action {
+            Action::Run => field.submit(),
+            Action::Explain => Event::Command(Command::Explain(field.line().text)),
+            Action::Command(command) => Event::Command(command),
+        });
+    });
+
+    // In another tab, so that the round goes on.
+    let note = link.select_turn(|turn| turn.drill.notes.first().cloned());
+    let note_link = move || {
+        let href = link.router.href(&Route::Note(note.get().filter(|_| link.setting == Setting::Page)?));
+        Some(view! { <p class="drill-note"><a href=href target="_blank">"Read the note"</a></p> })
+    };
+
+    let bar = link.select(Round::bar);
     let tool = link.select_turn(|turn| turn.deck.tool.clone());
     let choices = link.select(|round| round.completions().join("  "));
 
-    // An example stands above the prompt. What you ask for later goes below, so that the prompt stays in its place.
+    // Long explanations go below the console, so that the prompt stays in its place.
     view! {
         <div class="drill-round" data-tool=tool on:mousedown=keep_focus_in_prompt>
             <div class="drill-main">
                 <Top link />
-                <Heading setting=link.setting attr:id="drill-task" attr:aria-live="polite" attr:aria-atomic="true">
-                    {move || task.get().map(|text| view! { <Prose text on_pick=on_insert /> })}
-                    <Show when=move || task.read().is_none()>
-                        <span class="drill-waiting">"Preparing the cluster…"</span>
-                    </Show>
-                </Heading>
-                <Example link />
+                <TaskBar bar on_press placement=Placement::Here on_pick=on_insert><ModelLine link /></TaskBar>
+                <p id="drill-task" hidden>{move || bar.read().task.replace('`', "")}</p>
                 <div class="drill-console">
                     <Log link />
                     <Prompt field placeholder=link.select_turn(placeholder) on_event />
                     <p class="drill-candidates" translate="no">{choices}</p>
                     <Keys field tool on_insert on_event />
                 </div>
-                <Response link />
-                <Buttons link on_event />
+                <Explanations link />
                 <p class="drill-hint" id="drill-hint"><Prose text=HINT /></p>
+                {note_link}
             </div>
             <Changes link />
         </div>
@@ -105,51 +115,6 @@ fn Top(link: RoundLink) -> impl IntoView {
                 <span>{subject}</span>
             </p>
             <Dots link />
-        </div>
-    }
-}
-
-#[component]
-fn Buttons(link: RoundLink, on_event: Callback<Event>) -> impl IntoView {
-    let field = link.field;
-    let is_solved = link.select_turn(|turn| turn.solution().is_some());
-    let is_revealed = link.select_turn(|turn| turn.is_revealed);
-    let is_example = link.select_turn(|turn| turn.purpose == Purpose::Example);
-    let note = link.select_turn(|turn| turn.drill.notes.first().cloned());
-
-    let ask = move |command| on_event.run(Event::Command(command));
-    let run_or_go_on = move |_| if is_solved.get() { ask(Command::Next) } else { on_event.run(field.submit()) };
-    let reveal_or_skip = move |_| ask(if is_revealed.get() { Command::Next } else { Command::Reveal });
-    let explain_button = move || {
-        let explain = move |_| ask(Command::Explain(field.line().text));
-        view! {
-            <button type="button" class="button" title="Explain your line word by word" on:click=explain>
-                "Explain"
-            </button>
-        }
-    };
-    // In another tab, so that the round goes on.
-    let note_link = move || {
-        let href = link.router.href(&Route::Note(note.get().filter(|_| link.setting == Setting::Page)?));
-        Some(view! { <a href=href target="_blank">"Read the note"</a> })
-    };
-
-    view! {
-        <div class="drill-buttons">
-            <button type="button" class="button primary" on:click=run_or_go_on>
-                {move || if is_solved.get() { "Next" } else { "Run" }}
-            </button>
-            <Show when=move || !is_solved.get()>
-                <button type="button" class="button" on:click=reveal_or_skip>
-                    {move || if is_revealed.get() { "Skip" } else { "Show an answer" }}
-                </button>
-            </Show>
-            <Show when=move || is_example.get() fallback=explain_button>
-                <button type="button" class="button" on:click=move |_| ask(Command::SkipExamples)>
-                    "Skip all examples"
-                </button>
-            </Show>
-            {note_link}
         </div>
     }
 }

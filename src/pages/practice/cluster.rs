@@ -26,6 +26,7 @@ pub fn snapshot(world: PracticeFacet) -> Snapshot {
         is_touched: world.is_touched(),
         is_foreign: entry.origin == Origin::Opened,
         is_elsewhere: world.is_elsewhere.get_untracked(),
+        is_in_exam: world.is_in_exam(),
     }
 }
 

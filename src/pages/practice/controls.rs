@@ -1,61 +1,45 @@
-//! The buttons with which you start, check and leave a lab or an incident.
+//! What a lab and an incident do outside the task bar.
 
-use crate::base::layout::{Invitation, Layout};
+use crate::base::dom;
 use leptos::prelude::*;
 use page::exercise::Status;
-use std::sync::Arc;
+use wasm_bindgen::JsCast;
+use web_sys::{Element, HtmlElement};
 
-/// None of them is ever disabled, because that would lose the focus. The flow ignores what it cannot do.
+/// The rare actions. None is ever disabled, because that would lose the focus. The flow ignores what it cannot do.
 #[component]
 pub fn Controls(
     #[prop(into)] status: Signal<Status>,
-    /// Shown in place of the cluster until the exercise is started.
-    invitation: &'static str,
-    #[prop(into)] start_label: Signal<&'static str>,
+    /// Whether the next press gives up the work so far.
+    #[prop(optional, into)]
+    is_confirming: Signal<bool>,
     /// `None` if the exercise cannot be left.
     leave_label: Option<&'static str>,
-    /// Whether a check is the next thing to do.
-    #[prop(into)]
-    suggests_check: Signal<bool>,
-    #[prop(optional)] check_button: NodeRef<leptos::html::Button>,
-    #[prop(into)] on_check: Callback<()>,
-    #[prop(into)] on_start: Callback<()>,
+    #[prop(into)] on_start_over: Callback<()>,
     #[prop(into)] on_leave: Callback<()>,
 ) -> impl IntoView {
-    let layout: Layout = expect_context();
-    let is_closed = move || status.get() == Status::Closed;
-    Effect::new(move || {
-        let accept = Arc::new(move || _ = on_start.try_run(()));
-        layout.invite(is_closed().then(|| Invitation { text: invitation.to_owned(), accept }));
-    });
+    let warning = move || is_confirming.get().then_some("You start again. This attempt stays in Your clusters.");
+    let leave = |label| view! { <button type="button" class="button plain" on:click=move |_| on_leave.run(())>{label}</button> };
 
     view! {
-        <div class="actions">
+        <div class="actions lab-controls" hidden=move || status.get() == Status::Closed>
             <button
                 type="button"
-                class="button check"
-                class:primary=suggests_check
-                node_ref=check_button
-                hidden=is_closed
-                aria-disabled=move || (status.get() != Status::Ready).to_string()
-                on:click=move |_| on_check.run(())
-            >
-                "Check"
-            </button>
-            <button
-                type="button"
-                class="button"
-                class:primary=is_closed
+                class="button plain"
                 aria-disabled=move || (status.get() == Status::Preparing).to_string()
-                on:click=move |_| on_start.run(())
+                on:click=move |_| on_start_over.run(())
             >
-                {start_label}
+                {move || if is_confirming.get() { "Yes, give it up" } else { "Start over" }}
             </button>
-            {leave_label.map(|label| view! {
-                <button type="button" class="button" hidden=is_closed on:click=move |_| on_leave.run(())>
-                    {label}
-                </button>
-            })}
+            {leave_label.map(leave)}
+            <p role="alert">{warning}</p>
         </div>
+    }
+}
+
+/// Follows the link to the next page that ends an explanation, so that the bar and the text never disagree.
+pub fn go_on_from(explanation: &Element) {
+    if let Some(link) = dom::query(explanation, "a.signpost:last-of-type, a.button.primary") {
+        link.unchecked_into::<HtmlElement>().click();
     }
 }

@@ -1,76 +1,61 @@
-//! The hints of a lab or an incident.
+//! The hints of a lab or an incident: the latest in the task bar, and the earlier ones in the text.
 
-use crate::base::dom;
 use crate::link::world_link::ConsoleFacet;
 use crate::pages::notes::Body;
-use crate::views::hooks::in_next_frame;
-use leptos::html::{Button, Li};
 use leptos::prelude::*;
 use lesson::HintLadder;
 use page::cluster::Phase;
-use page::exercise::{HintOffer, asks_for_hint, hint_reply, opens_hint};
+use page::exercise::{HintOffer, Hints, asks_for_hint, hint_reply, opens_hint};
 use protocol::TerminalId;
 use protocol::help::{Answer, LineTips, Tip};
 use protocol::objects::Packed;
 
-/// The label of the button for hints, and whether a press does anything.
-fn describe(offer: HintOffer) -> (&'static str, bool) {
-    match offer {
-        HintOffer::First => ("Show a hint", true),
-        HintOffer::Another => ("Show another hint", true),
-        HintOffer::Commands => ("Show the commands", true),
-        HintOffer::Checking => ("Looking at your cluster…", false),
-        HintOffer::Exhausted => ("That was the last hint", false),
-        HintOffer::Done => ("No hint is needed now", false),
-        HintOffer::DeadEnd => ("Go back to get more hints", false),
-    }
-}
-
-/// The content of the section `.hints`: the hints that are shown so far, and the buttons that ask for more.
+/// A child of the task bar. You can fold it to make room for the console.
 #[component]
-pub fn Hints(
+pub fn LatestHint(
     /// With their values filled in.
     #[prop(into)]
     ladders: Signal<Vec<HintLadder>>,
-    /// For each ladder, the number of visible hints.
-    #[prop(into)]
-    shown: Signal<Vec<usize>>,
+    hints: Memo<Hints>,
     #[prop(into)] offer: Signal<HintOffer>,
-    #[prop(into)] can_ask_why: Signal<bool>,
     #[prop(into)] on_hint: Callback<()>,
-    #[prop(into)] on_why: Callback<()>,
 ) -> impl IntoView {
-    answer_in_console(ladders, shown, offer, on_hint);
+    answer_in_console(ladders, Signal::derive(move || hints.read().shown()), offer, on_hint);
 
-    let button = NodeRef::<Button>::new();
-    let begun = move || (0..shown.read().len()).filter(|position| shown.read()[*position] > 0).collect::<Vec<_>>();
-    let group = move |position: usize| {
-        let visible = Memo::new(move |_| {
-            let mut ladder = ladders.read().get(position).cloned().unwrap_or_default();
-            ladder.hints.truncate(shown.read().get(position).copied().unwrap_or(0));
-            ladder
-        });
-        view! { <Group ladder=visible button /> }
+    let latest = Memo::new(move |_| {
+        let (ladder, hint) = hints.read().latest()?;
+        let ladder = ladders.read().get(ladder)?.clone();
+        Some((format!("Hint {} of {}", hint + 1, ladder.hints.len()), ladder.hints.get(hint)?.clone()))
+    });
+    let draw = |(title, html): (String, String)| {
+        view! { <details open><summary>{title}</summary><Body html class="hint prose" /></details> }
     };
+    view! { <div class="latest-hint" aria-live="polite">{move || latest.get().map(draw)}</div> }
+}
 
+/// The content of the section `.hints`, which is empty until a second hint has replaced the first.
+#[component]
+pub fn EarlierHints(#[prop(into)] ladders: Signal<Vec<HintLadder>>, hints: Memo<Hints>) -> impl IntoView {
+    let earlier = Memo::new(move |_| {
+        let mut ladders = ladders.get();
+        let counts = hints.read().earlier();
+        for (position, ladder) in ladders.iter_mut().enumerate() {
+            ladder.hints.truncate(counts.get(position).copied().unwrap_or(0));
+        }
+        ladders.retain(|ladder| !ladder.hints.is_empty());
+        ladders
+    });
+
+    let group = |HintLadder { title, hints, .. }: HintLadder| {
+        let items = hints.into_iter().map(|html| view! { <li><Body html class="hint" /></li> }).collect_view();
+        view! {
+            {(!title.is_empty()).then(|| view! { <h3>{title}</h3> })}
+            <ol class="prose">{items}</ol>
+        }
+    };
     view! {
-        <h2 id="hints">"Hints"</h2>
-        <div aria-live="polite"><For each=begun key=|position| *position children=group /></div>
-        <div class="actions">
-            // Disabling the button would lose the focus.
-            <button
-                type="button"
-                class="button"
-                node_ref=button
-                aria-disabled=move || (!describe(offer.get()).1).to_string()
-                on:click=move |_| on_hint.run(())
-            >
-                {move || describe(offer.get()).0}
-            </button>
-            <button type="button" class="button" hidden=move || !can_ask_why.get() on:click=move |_| on_why.run(())>
-                "Ask Why?"
-            </button>
-        </div>
+        <h2 id="hints" hidden=move || earlier.read().is_empty()>"Earlier hints"</h2>
+        {move || earlier.get().into_iter().map(group).collect_view()}
     }
 }
 
@@ -111,33 +96,4 @@ fn answer_in_console(
         let reply = Answer::Tips(LineTips { terminal, repeats: 0, line: "hint".to_owned(), tips });
         world.help.update(|answers| answers.push(Packed::of(&reply)));
     });
-}
-
-#[component]
-fn Group(ladder: Memo<HintLadder>, button: NodeRef<Button>) -> impl IntoView {
-    let title = move || Some(ladder.read().title.clone()).filter(|title| !title.is_empty());
-    view! {
-        <div class="hint-group">
-            {move || title().map(|title| view! { <h3>{title}</h3> })}
-            <ol class="prose">
-                <For each=move || ladder.get().hints.into_iter().enumerate() key=Clone::clone let((_, html))>
-                    <Hint html button />
-                </For>
-            </ol>
-        </div>
-    }
-}
-
-/// Scrolls into view if `button` has asked for it. A hint that comes back because its item is missed again does not.
-#[component]
-fn Hint(html: String, button: NodeRef<Button>) -> impl IntoView {
-    let item = NodeRef::<Li>::new();
-    in_next_frame(move || {
-        let pressed = button.get_untracked().filter(|button| button.matches(":focus") == Ok(true));
-        if let Some((button, item)) = pressed.zip(item.get_untracked()) {
-            dom::keep_in_sight(&button);
-            dom::keep_in_sight(&item);
-        }
-    });
-    view! { <li node_ref=item><Body html class="hint" /></li> }
 }

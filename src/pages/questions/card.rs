@@ -45,6 +45,7 @@ pub fn Card(
 ) -> impl IntoView {
     let (title, kind) = (question.title.clone(), question.kind);
     let link = QuestionLink::new(question, seed, terms);
+    super::trial::continue_answer(link);
     if terms.starts_at_once {
         link.send(Event::Start);
     }
@@ -152,6 +153,7 @@ fn Buttons(link: QuestionLink, on_again: Option<Callback<()>>) -> impl IntoView 
                     class="button"
                     class:primary=move || !is_incomplete.get()
                     disabled=is_incomplete
+                    hidden=link.terms.is_trial
                     on:click=send(Event::Check)
                 >
                     "Check my answer"

@@ -8,9 +8,11 @@ mod console;
 mod index;
 mod link;
 mod loading;
+mod trial;
 mod verdict;
 
 pub(crate) use index::{DrawNextUp, Page};
+pub use trial::TrialAnswer;
 
 use crate::base::{
     island::{Mount, Text},
@@ -34,7 +36,8 @@ pub fn PictureQuestion(
     #[prop(optional)]
     is_trial: bool,
 ) -> impl IntoView {
-    let terms = Terms { on_answer, is_trial, starts_at_once: true, is_repeated: false, is_in_text: false };
+    let is_repeated = TrialAnswer::is_reviewed();
+    let terms = Terms { on_answer, is_trial, starts_at_once: true, is_repeated, is_in_text: false };
     view! { <Lazy view=move || lazy_question(name.clone(), seed, terms) /> }
 }
 

@@ -11,7 +11,7 @@ mod status;
 
 use crate::base::{
     dom,
-    layout::{Invitation, Layout, Pane, PaneTabs, Piece, Purpose, Stage},
+    layout::{Layout, Pane, PaneTabs, Piece, Purpose, Stage},
     lazy::{InBackground, Lazy},
     router::{MAIN, Router},
 };
@@ -68,7 +68,7 @@ pub fn Workbench() -> impl IntoView {
             class:etcd-page=move || layout.is_etcd()
             class:wide=move || layout.is_wide()
             class:playground=move || layout.is_playground()
-            class:without-cluster=move || is_about_another_cluster() || layout.invitation().is_some()
+            class:without-cluster=is_about_another_cluster
             class:inspects=move || world.selected.with(Option::is_some)
             class:split=is_split
             class:teach=teaches
@@ -150,7 +150,6 @@ fn Column() -> impl IntoView {
                     "✕"
                 </button>
             </Show>
-            {move || layout.invitation().map(|invitation| view! { <InvitationCard invitation /> })}
             <PaneFrame pane=Pane::Cluster class:replaying=is_replaying class:alone=move || !shows_both()>
                 <Piece><ClusterPane /></Piece>
             </PaneFrame>
@@ -189,15 +188,5 @@ fn PaneFrame(pane: Pane, children: Children) -> impl IntoView {
         >
             {children()}
         </div>
-    }
-}
-
-#[component]
-fn InvitationCard(invitation: Invitation) -> impl IntoView {
-    view! {
-        <section class="invitation" aria-label="This page has its own cluster">
-            <p>{invitation.text}</p>
-            <button type="button" class="button primary" on:click=move |_| (invitation.accept)()>"Start it"</button>
-        </section>
     }
 }

@@ -1,4 +1,5 @@
 // For authors: the editor, and their own labs, manifests and buttons in a plain page of another origin.
+import { labIsReady, taskBar } from '../support/exercise';
 import { button, expect, test, violations } from '../support/site';
 import { tar, tarEntry } from '../support/archives';
 import { readFileSync } from 'node:fs';
@@ -82,7 +83,7 @@ test('a lab is written, proved, embedded in another site and solved there', asyn
   await publish(page, snippet);
   const frame = page.frameLocator('kubarium-lab iframe');
   await expect(frame.getByText('This lab is not part of Kubarium.')).toBeVisible();
-  await expect(frame.getByText("now show this lab's cluster")).toBeVisible({ timeout: 60_000 });
+  await labIsReady(frame);
   const input = frame.getByRole('textbox', { name: 'Console input' });
   await input.fill('etcdctl put door open');
   await input.press('Enter');
@@ -133,13 +134,13 @@ test("run blocks in a lab's text and hints have the session's values", async ({ 
   files.set('/door.md', lab);
   await publish(page, `${script(baseURL)}<kubarium-lab src="door.md"></kubarium-lab>`);
   const frame = page.frameLocator('kubarium-lab iframe');
-  await expect(frame.getByText("now show this lab's cluster")).toBeVisible();
+  await labIsReady(frame);
 
   await frame.getByRole('button', { name: 'Run in console' }).click();
   await expect(frame.getByRole('log')).toContainText(/text [56] bytes/);
 
-  await frame.getByRole('button', { name: 'Show a hint' }).click();
-  await frame.locator('.hints').getByRole('button', { name: 'Run in console' }).click();
+  await frame.getByRole('button', { name: 'Hint' }).click();
+  await taskBar(frame).getByRole('button', { name: 'Run in console' }).click();
   await expect(frame.getByRole('log')).toContainText('hint 42');
 });
 
@@ -229,7 +230,7 @@ test('a Killercoda folder is solved in the element', async ({ page, baseURL, sit
   for (const [name, text] of SCENARIO) files.set(`/doors/${name}`, text);
   await publish(page, `${script(baseURL)}<kubarium-lab src="doors/" width="820"></kubarium-lab>`);
   const frame = page.frameLocator('iframe');
-  const bar = frame.getByRole('group', { name: 'Steps' });
+  const bar = taskBar(frame);
   await expect(frame.getByRole('img', { name: 'A door' })).toHaveJSProperty('naturalHeight', 40, { timeout: 90_000 });
   await bar.getByRole('button', { name: 'Next' }).click();
   await bar.getByRole('button', { name: 'Check' }).click();

@@ -1,4 +1,5 @@
 // Each use has a door, and each page decides what stands beside it.
+import { labIsReady } from '../support/exercise';
 import { button, door, expect, hold, test } from '../support/site';
 
 test('the first screen has a picture before any code, and few controls', { tag: '@gate' }, async ({ site, page }) => {
@@ -95,7 +96,7 @@ test('a page without a cluster starts none, and the front page has its own', { t
 
 test('the Playground shows the application of the manifest in its editor, also during a lab', { tag: '@gate' }, async ({ site, page }) => {
   await site.open('labs/first-steps');
-  await button(page, 'Start the lab').click();
+  await labIsReady(page);
   await site.answers();
   await door(page, 'Playground').click();
   await expect(site.cluster).toContainText('Cluster: Kubernetes');

@@ -5,12 +5,12 @@ import { gunzipSync } from 'node:zlib';
 import { button, excess, expect, practice, test, violations } from '../support/site';
 
 const prompt = (page: Page) => page.getByRole('textbox', { name: 'Your command' });
-const verdict = (page: Page) => page.locator('.drill-verdict');
+const verdict = (page: Page) => page.locator('.drills .task-reply');
 
 /** Waits for a task, and returns its values. */
 async function task(page: Page, words: RegExp): Promise<string[]> {
-  await expect(page.locator('#drill-task')).toHaveText(words, { timeout: 60_000 });
-  return page.locator('#drill-task code').allTextContents();
+  await expect(page.locator('.drills .task-title')).toHaveText(words, { timeout: 60_000 });
+  return page.locator('.drills .task-title code').allTextContents();
 }
 
 async function enter(page: Page, line = '') {
@@ -27,7 +27,7 @@ async function remember(page: Page, ...ids: string[]) {
 test('a new command comes as an example, and then from memory', async ({ page }) => {
   await page.goto('drills#keys/get');
   const [shown] = await task(page, /^Read the key/);
-  await expect(page.locator('#drill-example').getByRole('term')).toHaveText(['etcdctl', 'get', `${shown}`]);
+  await expect(page.locator('.drill-words').getByRole('term')).toHaveText(['etcdctl', 'get', `${shown}`]);
   expect(await violations(page)).toEqual([]);
   await enter(page, `etcdctl get ${shown}`);
   await expect(verdict(page)).toContainText('It comes again in this round');
@@ -113,7 +113,7 @@ test('a round works by keyboard, explains a mistake, and brings it back', async 
 
   const [port] = await task(page, /^Read the key/);
   await enter(page, '?');
-  await expect(verdict(page)).toContainText(`etcdctl get ${port}`);
+  await expect(page.locator('#drill-example')).toContainText(`etcdctl get ${port}`);
   await enter(page, `etcdctl get ${port}`);
   await enter(page);
 
@@ -152,7 +152,7 @@ test('a note ends with drills, which fit a phone', async ({ site, page }) => {
   await task(page, /^List the pods with the label/);
   await button(page, 'kubectl').click();
   await page.keyboard.insertText('get po -l ');
-  await page.locator('#drill-task code').click();
+  await page.locator('.drills .task-title code').click();
   await page.locator('.drills').getByRole('button', { name: 'Run' }).click();
   await expect(verdict(page)).toContainText('Right.');
   await expect(page).toHaveURL(/labels-and-selectors$/);

@@ -1,4 +1,5 @@
 // Embedded in another site: the cluster without the rest of the page, and a link to the full site with the session.
+import { labIsReady } from '../support/exercise';
 import { player } from '../support/player';
 import { button, choose, expect, Site, test } from '../support/site';
 import { createServer, type Server } from 'node:http';
@@ -54,8 +55,7 @@ test('cluster and console stand in a frame, and what was done there goes along',
 test('a lab stands in a frame, keeps nothing, and the site itself refuses one', async ({ page, baseURL, site: _ }) => {
   const frame = await embed(page, baseURL, 'embed/labs/first-steps');
   await expect(frame.getByRole('heading', { level: 1, name: 'First steps' })).toBeVisible();
-  await frame.getByRole('button', { name: 'Start the lab' }).click();
-  await expect(frame.getByRole('button', { name: 'Check' })).toBeEnabled({ timeout: 60_000 });
+  await labIsReady(frame);
   await frame.getByRole('tab', { name: 'Console' }).click();
   await expect(frame.getByRole('textbox', { name: 'Console input' })).toBeEditable({ timeout: 30_000 });
 
@@ -68,15 +68,14 @@ test('a lab stands in a frame, keeps nothing, and the site itself refuses one', 
   expect(elements.headers()['access-control-allow-origin']).toBe('*');
   await page.goto(new URL('', baseURL).href);
   expect(await page.evaluate(() => localStorage.getItem('kubarium.session.lab'))).toBeNull();
-  await expect(button(page, 'Start the lab')).toHaveCount(0);
+  await expect(button(page, 'Start over')).toHaveCount(0);
 });
 
 for (const [query, accounts] of [['', 'anna'], ['&values=drawn', '(carla|emil)']]) {
   test(`an embedded lab has ${query ? 'drawn values if its address asks for them' : 'its first values'}`, async ({ page }) => {
     await page.addInitScript(() => (Math.random = () => 0.75));
     await page.goto(`embed.htm?page=labs/transactions${query}`);
-    await button(page, 'Start the lab').click();
-    await expect(button(page, 'Check')).toBeEnabled();
+    await labIsReady(page);
 
     const account = await page.getByText(/has moved from/).locator('code').first().innerText();
     expect(account).toMatch(new RegExp(`^/bank/${accounts}$`));

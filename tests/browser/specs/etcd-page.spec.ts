@@ -43,7 +43,6 @@ test('a write stops at each copy, and Follow stays in the picture', { tag: '@gat
 
 test('in a lab with only etcd, Follow shows the members, and then the keys again', { tag: '@gate' }, async ({ site, page }) => {
   await site.open('labs/first-steps');
-  await button(page, 'Start the lab').click();
   await expect(button(page, 'Check')).toBeEnabled({ timeout: 60_000 });
   await site.answers();
   await site.run('etcdctl put color blue');

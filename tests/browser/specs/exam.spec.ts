@@ -1,4 +1,5 @@
 // The mock exam: tasks against the clock, each in its own cluster, and a score from their final state.
+import { reply } from '../support/exercise';
 import { putSetting } from '../support/lab-values';
 import { button, excess, expect, Site, test, violations } from '../support/site';
 
@@ -48,7 +49,7 @@ test('an exam keeps the work on each task, and scores the final state, whatever 
   await site.outputOf(`k -n ${namespace} rollout resume deployment ${app}`, 90_000);
   await expect(site.log).toContainText('echo aside');
   await button(page, 'Flag').click();
-  expect(await violations(page, '.exam-top, .exam-page')).toEqual([]);
+  expect(await violations(page, '.exam-top, .exam-page, .task-bar')).toEqual([]);
   await bar.getByRole('link', { name: `Task ${other}` }).click();
   await expect(site.log).not.toContainText('resumed');
   await page.reload();
@@ -83,8 +84,9 @@ test('an exam keeps the work on each task, and scores the final state, whatever 
   await page.reload();
   await expect(text).toHaveText(again, { useInnerText: true, timeout: 30_000 });
   await expect(page.locator('.exam-clock')).toBeHidden();
-  await button(page, 'Check it as it is now').click();
-  await expect(page.getByRole('status').getByRole('img', { name: 'Missed' })).toHaveCount(2, { timeout: 90_000 });
+  await button(page, 'Check').click();
+  await expect(reply(page)).toHaveText(/^Not yet/, { timeout: 90_000 });
+  await expect(page.getByRole('img', { name: 'Missed' })).toHaveCount(2);
   expect(await violations(page, '.exam-page')).toEqual([]);
   await button(page, 'Leave the task').click();
   await expect(page.getByRole('heading', { level: 1 })).toHaveText('Mock CKAD exam: 25 %');

@@ -1,23 +1,20 @@
 // Labs: the solution of each lab works in the console and on the diagram, the learner's own cluster is restored after a lab,
 // and the progress is stored.
+import { labIsReady, reply, taskBar } from '../support/exercise';
 import { drawnValue, putSetting } from '../support/lab-values';
 import { isSampled } from '../support/sample.mjs';
-import { button, clock, excess, expect, newCluster, newMark, practice, setSpeed, type Site, test, violations } from '../support/site';
+import { button, clock, excess, expect, newCluster, newMark, practice, setSpeed, Site, test, violations } from '../support/site';
 import type { Page } from '@playwright/test';
 import { readdirSync, readFileSync } from 'node:fs';
 
-const controls = (page: Page) => page.getByRole('region', { name: 'Your work' });
-const verdict = (page: Page) => controls(page).getByRole('status');
-
-/** Starts the lab whose page is open, and waits until its world is prepared. */
-async function start(page: Page) {
-  await button(page, 'Start the lab').click();
-  await expect(button(page, 'Check')).toBeEnabled({ timeout: 60_000 });
-}
-
 async function check(page: Page, expected: RegExp) {
   await button(page, 'Check').click();
-  await expect(verdict(page)).toHaveText(expected);
+  await expect(reply(page)).toHaveText(expected);
+}
+
+/** A lab checks itself, with pauses that grow on a slow machine. */
+async function isSolved(page: Page) {
+  await expect(reply(page)).toHaveText(/^Solved\./, { timeout: 60_000 });
 }
 
 /** Submits the text in the console's input, and waits until it has run. */
@@ -105,13 +102,10 @@ function shares(usual: number) {
 for (const share of shares(1)) {
   test(`labs of etcd are solved through the console by their own solutions, ${share.name}`, async ({ site, page }) => {
     await solveEach(site, page, false, share, async () => {
-      await start(page);
+      await labIsReady(page);
       await check(page, /^Not yet\. \S/);
       await solve(site, page);
-      await check(page, /^Solved\./);
-      // Otherwise, the next lab would ask before it discards the work on this one.
-      await button(page, 'Leave the lab').click();
-      await expect(button(page, 'Start the lab')).toBeEnabled();
+      await isSolved(page);
     });
   });
 }
@@ -119,15 +113,13 @@ for (const share of shares(1)) {
 for (const share of shares(2)) {
   test(`labs of Kubernetes are solved through the console by their own solutions, ${share.name}`, async ({ site, page }) => {
     await solveEach(site, page, true, share, async () => {
-      // The next lab uses the same worker, so the Kubernetes modules stay loaded. Work on a solved lab can be discarded.
-      await button(page, 'Start the lab').click();
-      await expect(button(page, 'Check')).toBeEnabled({ timeout: 60_000 });
-      await expect(page.getByText("The diagram and the console now show this lab's cluster.")).toBeVisible({ timeout: 60_000 });
+      // The next lab uses the same worker, so the Kubernetes modules stay loaded.
+      await labIsReady(page);
       // Solutions wait for pods and nodes, so the test runs the clock faster.
       await setSpeed(page, 100);
       await check(page, /^Not yet\. \S/);
       await solve(site, page);
-      await check(page, /^Solved\./);
+      await isSolved(page);
     });
   });
 }
@@ -153,13 +145,12 @@ test('a lab leaves the learner their own cluster, and a reload leaves them the l
   await site.ready();
   await site.outputOf('etcdctl put mine yes');
   await openLab(page, 'First steps with etcd');
-  await expect(site.input).toBeHidden();
-  await start(page);
+  await labIsReady(page);
   expect(await site.outputOf('etcdctl get mine')).toEqual([]);
   await site.outputOf(await putSetting(page, 'currency'));
 
   await page.reload();
-  await expect(button(page, 'Check')).toBeEnabled({ timeout: 60_000 });
+  await labIsReady(page);
   await check(page, /Not yet\. .*retries/);
   expect(await site.outputOf('etcdctl get /pay/currency')).toEqual(['/pay/currency', await drawnValue(page, 'currency')]);
 
@@ -169,16 +160,16 @@ test('a lab leaves the learner their own cluster, and a reload leaves them the l
   await expect(site.cluster).toContainText('Lab: First steps');
   await expect(site.log).toContainText(await putSetting(page, 'currency'));
   await button(page, 'Leave the lab').click();
-  await expect(site.input).toBeHidden();
+  await expect(page.getByRole('heading', { level: 1, name: 'Labs' })).toBeVisible();
 });
 
 test('going back keeps a copy, and work is given up only when asked twice', { tag: '@gate' }, async ({ site, page }) => {
   await site.open('labs/first-steps');
-  await start(page);
+  await labIsReady(page);
   await site.answers();
   await site.run(`${await putSetting(page, 'currency')}; ${await putSetting(page, 'retries')}`);
   await expect(site.log).toContainText('OK');
-  await check(page, /^Solved/);
+  await isSolved(page);
   await clock(page).click();
   await page.getByRole('button', { name: /^Continue from before etcdctl put/ }).click();
   await expect(button(page, 'Bring it back')).toBeVisible();
@@ -186,10 +177,10 @@ test('going back keeps a copy, and work is given up only when asked twice', { ta
   await check(page, /^Not yet/);
 
   await button(page, 'Start over').click();
-  await expect(page.getByText('starts from the beginning')).toBeVisible();
+  await expect(page.getByText('This attempt stays in Your clusters')).toBeVisible();
   await button(page, 'Yes, give it up').click();
-  await expect(button(page, 'Start over')).toBeEnabled({ timeout: 60_000 });
-  await expect(verdict(page)).toBeEmpty();
+  await labIsReady(page);
+  await expect(reply(page)).toBeEmpty();
 });
 
 test('labs are chosen by exam, level and time, and the choice stays', async ({ site, page }) => {
@@ -212,39 +203,48 @@ test('labs are chosen by exam, level and time, and the choice stays', async ({ s
 
 test('the items of a goal are ticked as they are reached, and what is solved is explained', async ({ site, page }) => {
   await site.open('labs/first-steps');
-  await start(page);
+  await labIsReady(page);
   await site.answers();
   const ticks = page.getByRole('region', { name: 'Goal' }).getByRole('img', { name: 'Reached' });
   await expect(ticks).toHaveCount(1);
   await site.run(await putSetting(page, 'currency'));
   await expect(ticks).toHaveCount(2);
-  await expect(verdict(page)).toBeEmpty();
+  await expect(reply(page)).toBeEmpty();
   await site.run(await putSetting(page, 'retries'));
   await expect(ticks).toHaveCount(3);
-  await expect(verdict(page)).toHaveText(/^Solved\./);
+  await expect(reply(page)).toHaveText(/^Solved\./);
   const after = page.getByRole('region', { name: 'After the lab' });
   await expect(after).toContainText('string of bytes');
   await expect(after.getByRole('link')).toHaveCount(2);
   expect(await violations(page)).toEqual([]);
-  // The next lab does not show the goals of this one as reached.
-  await after.getByRole('link', { name: /^Next lab/ }).click();
-  await expect(button(page, 'Start the lab')).toBeVisible();
-  await expect(ticks).toHaveCount(0);
+
+  // Enter leads to the explanation, and then to the next lab, which is not solved.
+  await site.input.press('Enter');
+  await expect(after).toBeInViewport();
+  await expect(site.input).toBeFocused();
+  await site.input.press('Enter');
+  await expect(page).not.toHaveURL(/first-steps/);
+  await labIsReady(page);
+  await expect(taskBar(page)).toHaveAttribute('data-state', 'open');
+  await expect(after).toBeHidden();
 });
 
 test('hints skip what is done and rise to the commands, and the solution is put into the console unrun', async ({ site, page }) => {
   await site.open('labs/first-steps');
-  await start(page);
+  await labIsReady(page);
   await site.answers();
-  const hints = page.getByRole('region', { name: 'Hints' }).getByRole('listitem');
+  const hints = page.locator(':is(.hints, .latest-hint) .hint');
   await expect(hints).toHaveCount(0);
-  await button(page, 'Show a hint').click();
+  await button(page, 'Hint').click();
   await expect(hints).toHaveText([/^Which command stores/]);
 
   await site.outputOf(await putSetting(page, 'currency'));
-  for (const label of ['Show a hint', 'Show another hint', 'Show the commands']) await button(page, label).click();
+  for (const [label, hint] of [['Hint', 'What is stored'], ['Hint', 'must match exactly'], ['Show the commands', 'Hint 3 of 3']]) {
+    await button(page, label).click();
+    await expect(taskBar(page)).toContainText(hint);
+  }
   await expect(hints).toHaveText([/^What is stored/, /must match exactly/, /^etcdctl put \/pay\/retries \d/]);
-  await expect(button(page, 'That was the last hint')).toBeFocused();
+  await expect(taskBar(page).getByRole('button', { name: /Hint|commands/ })).toHaveCount(0);
 
   await hints.getByRole('button', { name: 'Put into the console' }).click();
   await expect(site.input).toBeFocused();
@@ -257,10 +257,10 @@ test('hints skip what is done and rise to the commands, and the solution is put 
 
 test('the command hint shows the next hint in the console, but not the commands', async ({ site, page }) => {
   await site.open('labs/first-steps');
-  await start(page);
+  await labIsReady(page);
   await site.answers();
   const tips = site.log.getByRole('note', { name: 'Tip' });
-  const hints = page.getByRole('region', { name: 'Hints' }).getByRole('listitem');
+  const hints = page.locator(':is(.hints, .latest-hint) .hint');
 
   await site.outputOf(await putSetting(page, 'currency'));
   for (const reply of [/What is stored/, /must match exactly/, /gives the answer away/]) {
@@ -273,20 +273,25 @@ test('the command hint shows the next hint in the console, but not the commands'
 
 test('a lab offers the way back from a dead end', async ({ site, page }) => {
   await site.open('labs/compaction');
-  await start(page);
+  await labIsReady(page);
   await site.answers();
   await check(page, /^Not yet/);
   await site.run('etcdctl compaction $(etcdctl put a b -w json | jq .header.revision)');
-  await expect(verdict(page)).toHaveText(/^You cannot reach the goal from here\. The store/, { timeout: 60_000 });
+  await expect(reply(page)).toHaveText(/^You cannot reach the goal from here\. The store/, { timeout: 60_000 });
 
-  await page.getByRole('button', { name: /^Go back to before etcdctl compaction/ }).click();
-  await expect(button(page, 'Check')).toBeFocused();
+  await expect(reply(page)).toContainText('Undo goes back to before etcdctl compaction');
+  await button(page, 'Undo').click();
+  await expect(taskBar(page)).toHaveAttribute('data-state', 'open');
   await check(page, /^Not yet\. The password can still be read/);
 });
 
 test('progress is taken along as a file, and other files are refused in words', { tag: '@gate' }, async ({ site, page }) => {
+  // Looking at a lab does not start it.
+  await site.open('labs/ranges');
+  await labIsReady(page);
   await site.open('labs/watch');
-  await start(page);
+  await labIsReady(page);
+  await site.outputOf('echo begun');
   await site.open('labs');
   await expect(page.getByText('Started', { exact: true })).toHaveCount(1);
   const download = page.waitForEvent('download');
@@ -309,46 +314,47 @@ test('progress is taken along as a file, and other files are refused in words', 
   await expect(page.getByRole('heading', { level: 1 })).toHaveText('There is no such page');
 });
 
-test('two tabs keep the progress of each other', { tag: '@gate' }, async ({ page, context }) => {
-  const other = await context.newPage();
-  await other.goto('labs/ranges');
-  await expect(other.getByRole('button', { name: 'Start the lab' })).toBeEnabled();
-  await page.goto('labs/first-steps');
+test('two tabs keep the progress of each other', { tag: '@gate' }, async ({ site, page, context }) => {
+  const other = new Site(await context.newPage());
+  await other.open('labs/ranges');
+  await labIsReady(other.page);
+  await site.open('labs/first-steps');
+  await labIsReady(page);
   const progress = () => page.evaluate(() => localStorage.getItem('kubarium.progress') ?? '');
-  await page.getByRole('button', { name: 'Start the lab' }).click();
+  await site.outputOf('echo begun');
   await expect.poll(progress).toContain('started first-steps');
-  await other.getByRole('button', { name: 'Start the lab' }).click();
+  await other.outputOf('echo begun');
   await expect.poll(progress).toContain('started ranges');
   expect(await progress()).toContain('started first-steps');
 });
 
-test('a lab draws its values, and its session keeps them', { tag: '@gate' }, async ({ site, page }) => {
+test('a lab opens with the values that you read, draws others when you start over, and keeps them', { tag: '@gate' }, async ({ site, page }) => {
   await site.open('labs/find-the-key');
   const values = async () => (await page.locator('.lab-page [data-value]').allTextContents()).join(' ');
-  await expect(button(page, 'Start the lab')).toBeEnabled();
+  await labIsReady(page);
   const first = await values();
   expect(first).toContain('8443');
-  await start(page);
+  await button(page, 'Start over').click();
+  await expect.poll(values).not.toBe(first);
+  await labIsReady(page);
   await site.answers();
   const drawn = await values();
-  expect(drawn).not.toBe(first);
   await page.reload();
-  await expect(button(page, 'Check')).toBeEnabled({ timeout: 60_000 });
+  await labIsReady(page);
   await expect.poll(values).toBe(drawn);
   await solve(site, page);
-  await check(page, /^Solved\./);
+  await isSolved(page);
 });
 
 test('a lab is worked with the keyboard alone', async ({ site, page }) => {
   await site.open('labs/first-steps');
-  await button(page, 'Start the lab').focus();
-  await page.keyboard.press('Enter');
-  await expect(button(page, 'Check')).toBeEnabled({ timeout: 60_000 });
-  await expect(button(page, 'Start over')).toBeFocused();
-  await page.keyboard.press('Shift+Tab');
+  await labIsReady(page);
+  await button(page, 'Check').press('Enter');
+  await expect(reply(page)).toHaveText(/^Not yet/);
+  await expect(taskBar(page)).toHaveAttribute('data-state', 'wrong');
   await expect(button(page, 'Check')).toBeFocused();
-  await page.keyboard.press('Enter');
-  await expect(verdict(page)).toHaveText(/^Not yet/);
+  await site.outputOf('echo again');
+  await expect(taskBar(page)).toHaveAttribute('data-state', 'open');
 });
 
 test.describe('on a phone', () => {
@@ -359,13 +365,14 @@ test.describe('on a phone', () => {
     await expect(page.getByRole('heading', { level: 1, name: 'Labs' })).toBeVisible();
     expect(await excess(page)).toBeLessThanOrEqual(0);
     await page.getByRole('link', { name: 'First steps' }).last().tap();
-    await start(page);
+    await labIsReady(page);
     expect(await excess(page)).toBeLessThanOrEqual(0);
     await page.getByText('Solution', { exact: true }).tap();
     await page.getByRole('button', { name: 'Put into the console' }).first().tap();
     await runDraft(site);
-    await page.getByRole('tab', { name: 'Notes' }).tap();
-    await check(page, /^Solved/);
+    await isSolved(page);
+    await button(page, 'See why it works').tap();
+    await expect(page.getByRole('region', { name: 'After the lab' })).toBeInViewport();
   });
 });
 
@@ -374,7 +381,7 @@ test.describe('when the page of a lab changes', () => {
 
   test('a running attempt keeps its goal and its check, and a new one gets the new ones', { tag: '@gate' }, async ({ site, page }) => {
     await page.goto('labs/first-steps');
-    await start(page);
+    await labIsReady(page);
     await site.outputOf('echo begun');
     const items = page.locator('.goal').getByRole('listitem');
     const count = await items.count();
@@ -395,7 +402,7 @@ test.describe('when the page of a lab changes', () => {
 
     await button(page, 'Start over').click();
     await button(page, 'Yes, give it up').click();
-    await expect(verdict(page)).toHaveText(/^Solved/, { timeout: 60_000 });
+    await expect(reply(page)).toHaveText(/^Solved/, { timeout: 60_000 });
     await expect(items).toHaveCount(count + 1);
   });
 });

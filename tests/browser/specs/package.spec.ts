@@ -123,16 +123,12 @@ test('a page holds a cluster and a lab, and hears that the lab is solved', async
   await expect(cluster.getByRole('log')).toContainText('OK');
 
   const lab = inside(page, 'kubarium-lab');
-  await lab.getByRole('button', { name: 'Start the lab' }).click();
   await expect(lab.getByRole('button', { name: 'Check' })).toBeEnabled({ timeout: 60_000 });
-  // After the commands, the automatic check can come before the click.
   expect(await events(page)).not.toContain('kubarium-solved first-steps');
   await lab.getByRole('tab', { name: 'Console' }).click();
   await type(lab, 'etcdctl put /pay/currency EUR; etcdctl put /pay/retries 3; echo do""ne');
   await expect(lab.getByRole('log')).toContainText('done');
-  await lab.getByRole('tab', { name: 'Notes' }).click();
-  await lab.getByRole('button', { name: 'Check' }).click();
-  await expect.poll(() => events(page)).toContain('kubarium-solved first-steps');
+  await expect.poll(() => events(page), { timeout: 60_000 }).toContain('kubarium-solved first-steps');
 
   // A change of the page's theme keeps the state of the frame.
   await page.evaluate(() => (document.documentElement.style.colorScheme = 'dark'));

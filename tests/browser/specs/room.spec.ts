@@ -1,4 +1,5 @@
 // The pane in use gets the room, on a small laptop and on a phone.
+import { labIsReady } from '../support/exercise';
 import type { Page } from '@playwright/test';
 import { button, expect, type Site, test, violations } from '../support/site';
 
@@ -47,7 +48,7 @@ test('beside a note, the console has 14 lines and an editor 24', { tag: '@gate' 
 
 test('in a lab, the console has 14 lines and an editor 24', async ({ site, page }) => {
   await site.open('labs/first-pod');
-  await button(page, 'Start it').click();
+  await labIsReady(page);
   await site.answers();
   await checkRoom(site, page);
   expect(await site.outputOf('k get namespace default -o name')).toEqual(['namespace/default']);

@@ -128,7 +128,6 @@ test.describe('on a laptop', () => {
     const drawn = page.locator('[data-value=app]').first();
     const subject = page.locator('#diagram-subject');
     await site.open('labs/update');
-    await button(page, 'Start the lab').click();
     await expect(button(page, 'Check')).toBeEnabled({ timeout: 120_000 });
     const first = await drawn.innerText();
     await expect(subject).toContainText(`Deployment ${first}`);

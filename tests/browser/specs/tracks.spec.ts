@@ -1,4 +1,5 @@
 // The learner's path: Learn, a track with its next pages, predictions, and Today. crates/site/page/tests/page/{track,today}.rs have the rules.
+import { labIsReady } from '../support/exercise';
 import { putSetting } from '../support/lab-values';
 import { button, door, excess, expect, test, violations } from '../support/site';
 
@@ -70,8 +71,9 @@ test('a lab with a hint comes back from its beginning, and Today then leads on',
   const levels = () => page.evaluate(() => localStorage.getItem('kubarium.levels'));
 
   await site.open('labs/first-steps');
-  await page.getByRole('button', { name: /hint/i }).click();
-  await button(page, 'Start the lab').click();
+  await labIsReady(page);
+  await button(page, 'Hint').click();
+  await expect(page.locator('.latest-hint .hint')).toBeVisible();
   await solve();
   await expect.poll(levels).toContain('helped labs/first-steps');
 

@@ -40,12 +40,12 @@ test('a translated note keeps its commands and output, and goes on working', { t
 
 test('a translated drill keeps its names, and can be answered', async ({ page }) => {
   await page.goto('drills#keys/get');
-  await expect(page.locator('#drill-task')).toContainText('「Read the key');
-  const key = await page.locator('#drill-task code').innerText();
+  await expect(page.locator('.drills .task-title')).toContainText('「Read the key');
+  const key = await page.locator('.drills .task-title code').innerText();
 
   await page.keyboard.insertText(`etcdctl get ${key}`);
   await page.keyboard.press('Enter');
-  await expect(page.locator('.drill-verdict')).toContainText('「Right');
+  await expect(page.locator('.drills .task-reply')).toContainText('「Right');
   await expect(page.locator(':is(.drill-log, .drill-items li > div, .store-keys tbody th, .store-value) font')).toHaveCount(0);
   await expect(button(page, '「Next」')).toBeVisible();
 });

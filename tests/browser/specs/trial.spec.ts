@@ -23,7 +23,7 @@ test('a trial survives a reload on a phone, and its result leads to the first no
   await page.reload();
   await expect(task).toContainText(key);
   await expect(page.getByRole('link', { name: 'worked on' })).toHaveText(['2']);
-  await button(page, 'Finish the trial').tap();
+  await button(page, 'Finish').tap();
   await expect(page.getByText('You have left out tasks 1, 3, 4, 5 and 6.')).toBeVisible();
   await button(page, 'Yes, finish the trial').tap();
 
@@ -35,6 +35,32 @@ test('a trial survives a reload on a phone, and its result leads to the first no
 
   const printed = (await page.pdf({ format: 'Letter' })).toString('latin1');
   expect(printed.match(/\/Type\s*\/Page\b/g)).toHaveLength(1);
+});
+
+test('a drawing survives Next task and a reload, and is judged when the trial ends', async ({ page }) => {
+  const part = (name: RegExp) => page.locator('.question-board').getByRole('button', { name });
+  await page.goto('trials/architecture');
+  await button(page, 'Start the trial').tap();
+  const places = page.locator('button.question-area');
+  for (let at = 0; at < 7; at += 1) await places.nth(at % 2).tap({ position: { x: 8, y: 8 } });
+  await part(/^etcd/).tap();
+  await part(/^kubelet/).tap();
+  const arrows = page.locator('.question-arrow');
+  await expect(arrows).toHaveCount(1);
+  await expect(button(page, 'Check my answer')).toBeHidden();
+
+  await button(page, 'Next task').tap();
+  await expect(arrows).toHaveCount(0);
+  await page.reload();
+  await button(page, 'Previous').tap();
+  await expect(arrows).toHaveCount(1);
+
+  await button(page, 'Finish').tap();
+  await button(page, 'Yes, finish the trial').tap();
+  await expect(page.getByRole('region', { name: 'Your tasks' })).toBeVisible({ timeout: 90_000 });
+  await expect(page.locator('.trial-outcome')).toContainText(/etcd (never called|did not call)/);
+  await page.locator('summary', { hasText: 'Draw the cluster' }).tap();
+  await expect(page.getByRole('list', { name: 'Your mistakes' })).toBeVisible({ timeout: 90_000 });
 });
 
 test('a command that you enter while a cluster starts stays with its task', async ({ site, page }) => {

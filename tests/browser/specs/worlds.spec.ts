@@ -111,11 +111,9 @@ test('an untouched world of another kind is there after a reload, without violat
 
 test('a lab begins again by its own button only', async ({ site, page }) => {
   await site.open('labs/first-steps');
-  await button(page, 'Clusters').click();
-  await expect(button(page, 'New cluster')).toBeVisible();
-  await button(page, 'Start the lab').click();
   await expect(button(page, 'Start over')).toBeVisible();
   await button(page, 'Clusters').click();
+  await expect(button(page, 'Share')).toBeVisible();
   await expect(button(page, 'New cluster')).toBeHidden();
 });
 

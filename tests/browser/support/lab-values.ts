@@ -1,4 +1,4 @@
-// Each start of a lab draws its values, so a test reads them from the page, as a learner does.
+// A lab can draw its values, so a test reads them from the page, as a learner does.
 import type { Page } from '@playwright/test';
 
 /** The value of a placeholder in the open lab. */

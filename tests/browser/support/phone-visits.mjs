@@ -53,10 +53,10 @@ export function phoneVisits(browser, until) {
 
     async drill(site) {
       await browser.open(`${site}drills#keys/get`);
-      await shows('#drill-task', /^Read the key/);
+      await shows('.drills .task-title', /^Read the key/);
       await press('.drill-prompt textarea');
-      await browser.type(`etcdctl get ${await browser.run(textOf, '#drill-task code')}\n`);
-      await shows('.drill-verdict', /It comes again in this round/);
+      await browser.type(`etcdctl get ${await browser.run(textOf, '.drills .task-title code')}\n`);
+      await shows('.drills .task-reply', /It comes again in this round/);
     },
 
     async question(site) {

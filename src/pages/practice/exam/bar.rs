@@ -3,6 +3,7 @@
 use super::link::DeskLink;
 use crate::base::{
     dialog::{SiteDialog, use_dialogs},
+    dom,
     flow::FlowLink,
     layout::{Layout, Pane, Purpose},
     lazy::{LazyView, wasm_split},
@@ -141,7 +142,7 @@ fn sheets(desk: &Desk) -> &[Sheet] {
     desk.running().map_or(&[], |exam| &exam.sheets)
 }
 
-/// The ways to the notes, and the button that ends the exam if you press it twice.
+/// The ways to the notes, and the button that has the task bar ask whether to end the exam.
 #[component]
 fn Actions() -> impl IntoView {
     let link = DeskLink::from_context();
@@ -152,25 +153,20 @@ fn Actions() -> impl IntoView {
         _ => last.cloned().unwrap_or(Route::Notes),
     });
 
-    let is_asking = RwSignal::new(false);
-    let end = move |_| if is_asking.get() { link.send(Event::End) } else { is_asking.set(true) };
-    let unfinished = link.select(|desk| {
-        let flagged = sheets(desk).iter().filter(|sheet| sheet.is_flagged).count();
-        let unopened = sheets(desk).iter().filter(|sheet| !sheet.is_begun).count();
-        format!("Flagged: {flagged}. Not opened: {unopened}.")
-    });
     let search = move |_| dialogs.open(SiteDialog::Search);
-    let go_on = move |_| is_asking.set(false);
+    let end = move |_| {
+        if link.router.route.get_untracked() != Route::Exam {
+            link.router.go(&Route::Exam);
+        }
+        link.send(Event::Finish);
+        request_animation_frame(|| dom::focus_first(".task-bar:not([hidden])"));
+    };
 
     view! {
         <div class="actions">
-            <span role="status" class="quiet">{move || is_asking.get().then(|| unfinished.get())}</span>
-            <a class="button small" hidden=is_asking href=move || link.router.href(&notes.get())>"Notes"</a>
-            <button type="button" class="button small" hidden=is_asking on:click=search>"Search"</button>
-            <button type="button" class="button small" class:danger=is_asking on:click=end>
-                {move || if is_asking.get() { "Yes, end the exam" } else { "End the exam" }}
-            </button>
-            <button type="button" class="button small" hidden=move || !is_asking.get() on:click=go_on>"Go on"</button>
+            <a class="button small" href=move || link.router.href(&notes.get())>"Notes"</a>
+            <button type="button" class="button small" on:click=search>"Search"</button>
+            <button type="button" class="button small" on:click=end>"End the exam"</button>
         </div>
     }
 }

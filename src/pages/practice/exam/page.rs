@@ -2,7 +2,12 @@
 
 use super::{PASS, link::DeskLink, trouble_text};
 use super::{
-    result::Results, retry::Retry, scoring::Scoring, start::Start, task::OpenTask, timed_restore::TimedRestore,
+    result::Results,
+    retry::Retry,
+    scoring::Scoring,
+    start::Start,
+    task::{DeskBar, OpenTask},
+    timed_restore::TimedRestore,
 };
 use crate::base::layout::{Layout, Purpose};
 use crate::base::router::Router;
@@ -50,7 +55,7 @@ fn Page() -> impl IntoView {
         Some(Stage::Scoring) => EitherOf7::E(view! { <Scoring /> }),
         Some(Stage::Results) => EitherOf7::F(view! { <Results /> }),
     };
-    view! { <div class="note exam-page" class:without-task=move || !has_task.get()>{content}</div> }
+    view! { <div class="note exam-page" class:without-task=move || !has_task.get()>{content}<DeskBar /></div> }
 }
 
 /// Waits for the pool of tasks.

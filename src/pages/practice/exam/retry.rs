@@ -1,11 +1,11 @@
 //! One task again, with new values and without a clock.
 
 use super::link::DeskLink;
-use super::sheet::{CheckAgain, RetryButton, Solution};
+use super::sheet::{Goals, RetryButton, Solution};
 use super::task::{Gone, Help, Title, Wording};
 use crate::base::flow::FlowLink;
 use leptos::{either::Either, prelude::*};
-use page::exam::Assignment;
+use page::exam::{Assignment, Practice};
 
 #[component]
 pub fn Retry(assignment: Assignment) -> impl IntoView {
@@ -16,10 +16,19 @@ pub fn Retry(assignment: Assignment) -> impl IntoView {
 
     let seed = assignment.seed;
     let has_host = task.host.is_some();
+
+    let session = assignment.session.clone();
+    let practice = link.select(move |desk| desk.practice(&session));
+    let checked = task.clone();
+    let goals = move || match practice.get() {
+        Practice::Checked(misses) => Some(view! { <Goals task=checked.clone() seed misses /> }),
+        Practice::Unchecked | Practice::Checking => None,
+    };
+
     Either::Right(view! {
         <header class="exam-task-head"><Title text=task.filled_title(seed) scrolls_into_view=true /></header>
         <Wording task=task.clone() seed />
-        <CheckAgain task=task.clone() assignment=assignment.clone() />
+        {goals}
         <Solution task seed />
         <div class="actions"><RetryButton assignment /></div>
         {has_host.then(Help)}

@@ -2,8 +2,9 @@
 
 use super::link::DeskLink;
 use crate::base::flow::FlowLink;
-use leptos::prelude::*;
-use page::exam::{Desk, Event, Scorer};
+use crate::pages::questions::{PictureQuestion, TrialAnswer};
+use leptos::{context::Provider, prelude::*};
+use page::exam::{Desk, Event, HandedIn, Scorer};
 
 #[component]
 pub fn Scoring() -> impl IntoView {
@@ -12,6 +13,17 @@ pub fn Scoring() -> impl IntoView {
     let progress = link.select(|desk| desk.unscored().map_or((0, 1), |(exam, at)| (at, exam.sheets.len())));
     let title = if link.series().is_trial() { "Your trial is being checked" } else { "Your exam is being scored" };
     let score_here = move |_| link.send(Event::ScoreHere);
+
+    let handed_in = link.select(Desk::handed_in);
+    let can_skip = move || scorer.get() == Scorer::Interrupted || handed_in.read().is_some();
+    let judge = move |HandedIn { at, question, seed, draft }: HandedIn| {
+        let on_answer = Callback::new(move |mistakes: Vec<String>| link.send(Event::Answered { at, mistakes }));
+        view! {
+            <Provider value=TrialAnswer::HandedIn(draft)>
+                <PictureQuestion name=question seed on_answer is_trial=true />
+            </Provider>
+        }
+    };
 
     view! {
         <h1 class="exam-scoring">{title}</h1>
@@ -22,12 +34,10 @@ pub fn Scoring() -> impl IntoView {
         <p role="status">{move || progress.with(|(at, count)| format!("Task {} of {count}", at + 1))}</p>
         <div class="actions" hidden=move || !matches!(scorer.get(), Scorer::Nobody | Scorer::Interrupted)>
             <button type="button" class="button primary" on:click=score_here>"Continue scoring"</button>
-            <button
-                type="button"
-                class="button"
-                hidden=move || scorer.get() != Scorer::Interrupted
-                on:click=move |_| link.send(Event::SkipTask)
-            >
+        </div>
+        {move || handed_in.get().map(judge)}
+        <div class="actions" hidden=move || !can_skip()>
+            <button type="button" class="button" on:click=move |_| link.send(Event::SkipTask)>
                 "Count this task as missed"
             </button>
         </div>

@@ -64,7 +64,7 @@ pub fn SheetResult(exam: Arc<Exam>, at: usize) -> impl IntoView {
 
 /// Each goal, with the reason if it was missed.
 #[component]
-fn Goals(task: Task, seed: u64, misses: Misses) -> impl IntoView {
+pub fn Goals(task: Task, seed: u64, misses: Misses) -> impl IntoView {
     let values = task.values(seed);
     let item = |(at, goal): (usize, &String)| {
         let is_reached = misses.get(at) == Some(&None);
@@ -83,7 +83,7 @@ fn Goals(task: Task, seed: u64, misses: Misses) -> impl IntoView {
 
 /// Checks a task again, for practice. It is hidden unless the task's cluster is open.
 #[component]
-pub fn CheckAgain(task: Task, assignment: Assignment) -> impl IntoView {
+fn CheckAgain(task: Task, assignment: Assignment) -> impl IntoView {
     let link = DeskLink::from_context();
     let Assignment { session, seed, .. } = assignment.clone();
     let practice = link.select(move |desk| (desk.open_session() == Some(&session)).then(|| desk.practice(&session)));

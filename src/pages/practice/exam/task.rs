@@ -1,13 +1,34 @@
 //! A task while you work on it.
 
 use super::link::DeskLink;
+use crate::base::layout::{Layout, Pane};
 use crate::base::{clipboard, dom, flow::FlowLink};
 use crate::views::console::type_on_after_click;
 use crate::views::hooks::{after, closest};
+use crate::views::task_bar::TaskBar;
 use leptos::{either::Either, html::H1, prelude::*, task::spawn_local};
 use lesson::exam::Task;
-use page::exam::Event;
+use page::exam::{Desk, Event};
+use page::task_bar::Bar;
 use web_sys::MouseEvent;
+
+/// The task bar of an exam, a trial or a retry. It stays from one task to the next, and so keeps the focus.
+#[component]
+pub fn DeskBar() -> impl IntoView {
+    let link = DeskLink::from_context();
+    let layout: Layout = expect_context();
+    let bar = link.select(Desk::bar);
+    let shown = Signal::derive(move || bar.get().unwrap_or_else(|| Bar::open("", "")));
+
+    let on_press = Callback::new(move |event: Event| {
+        // On a phone, the console may hide what you have to read next.
+        if matches!(event, Event::TurnTo(_) | Event::End | Event::Leave) {
+            layout.reveal(Pane::Notes);
+        }
+        link.send(event);
+    });
+    view! { <Show when=move || bar.read().is_some()><TaskBar bar=shown on_press /></Show> }
+}
 
 /// The task at a position of the running exam, which began at this time.
 #[component]
@@ -22,14 +43,8 @@ pub fn OpenTask(began_at: u64, at: usize) -> impl IntoView {
         None => Either::Right(view! { <Gone /> }),
     };
 
-    let session = exam.session(at);
-    let is_open = link.select(move |desk| desk.open_session() == Some(&session));
     let is_flagged = link.select(|desk| desk.running().is_some_and(|exam| exam.sheets[exam.at].is_flagged));
-    let is_waiting = link.select(|desk| desk.running().is_some_and(|exam| exam.is_waiting()));
 
-    let turn_button = move |label: &'static str, to: usize| {
-        view! { <button type="button" class="button" on:click=move |_| link.send(Event::TurnTo(to))>{label}</button> }
-    };
     Some(view! {
         <header class="exam-task-head">
             <Title text=format!("Task {} of {count}", at + 1) />
@@ -44,21 +59,23 @@ pub fn OpenTask(began_at: u64, at: usize) -> impl IntoView {
             </button>
         </header>
         {wording}
-        <div class="actions">
-            {(at > 0).then(|| turn_button("Previous task", at - 1))}
-            {(at + 1 < count).then(|| turn_button("Next task", at + 1))}
-            <button
-                type="button"
-                class="button primary"
-                hidden=is_open
-                on:click=move |_| link.send(Event::OpenTask { began_at, at })
-            >
-                "Open the task's cluster"
-            </button>
-        </div>
+        <OpenCluster began_at at session=exam.session(at) />
         <Help />
-        <p class="quiet" hidden=move || !is_waiting.get()>"The clock starts when the console is ready."</p>
     })
+}
+
+/// Leads back to the cluster of a task after you have opened another one.
+#[component]
+pub fn OpenCluster(began_at: u64, at: usize, session: String) -> impl IntoView {
+    let link = DeskLink::from_context();
+    let is_open = link.select(move |desk| desk.open_session() == Some(&session));
+    let open = move |_| link.send(Event::OpenTask { began_at, at });
+
+    view! {
+        <div class="actions" hidden=is_open>
+            <button type="button" class="button" on:click=open>"Open the task's cluster"</button>
+        </div>
+    }
 }
 
 /// The title of a task that has just been opened. The focus moves to the console after a click, and otherwise here.

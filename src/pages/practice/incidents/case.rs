@@ -1,6 +1,12 @@
-//! The page of one incident: the reports, the goal, the controls and the hints.
+//! The page of one incident: the reports, the goal, the task bar and the hints.
 
-use super::{LEVELS, debrief::Debrief, href, link::CaseLink, record::date};
+use super::{
+    LEVELS,
+    debrief::{Choices, Debrief},
+    href,
+    link::CaseLink,
+    record::date,
+};
 use crate::base::{
     flow::FlowLink,
     island::Place,
@@ -9,7 +15,12 @@ use crate::base::{
     router::Router,
 };
 use crate::pages::notes::Body;
-use crate::pages::practice::{controls::Controls, hints::Hints, ticks::Ticks};
+use crate::pages::practice::{
+    controls::Controls,
+    hints::{EarlierHints, LatestHint},
+    ticks::Ticks,
+};
+use crate::views::task_bar::TaskBar;
 use leptos::html::{Div, H1};
 use leptos::prelude::*;
 use lesson::goals;
@@ -45,7 +56,13 @@ pub fn CasePage(incident: Incident, stock: Arc<Stock>, title: NodeRef<H1>) -> im
             <div class="prose" inner_html=incident.reports()></div>
         </section>
         <Goal link html=incident.fill(&incident.system.goal) />
-        <Work link />
+        <CaseBar link />
+        <Controls
+            status=link.select(Case::status)
+            leave_label=Some("Leave the incident")
+            on_start_over=move || link.send(Event::Start)
+            on_leave=move || link.send(Event::Leave)
+        />
         <Debrief link stock />
         <details class="solution" open>
             <summary>"Runbook"</summary>
@@ -101,55 +118,33 @@ fn Goal(link: CaseLink, html: String) -> impl IntoView {
     }
 }
 
-/// The class and the text of the line with the state of the cluster.
-fn status_line(case: &Case) -> (&'static str, String) {
-    let plain = |text: &str| ("lab-controls-state", text.to_owned());
-    match (case.status(), case.verdict()) {
-        (Status::Closed, _) => plain("The incident has its own cluster. Yours comes back when you leave."),
-        (Status::Failed, _) => plain("The cluster is not running."),
-        _ if case.is_checking() => plain("Checking…"),
-        (_, None) => plain("The incident's cluster is being prepared…"),
-        (_, Some(verdict)) if verdict.reached => ("verdict right", verdict.says.clone()),
-        (_, Some(verdict)) => ("verdict wrong", goals::read(&verdict.says).0.to_owned()),
-    }
-}
-
-/// The state of the cluster, and the buttons.
 #[component]
-fn Work(link: CaseLink) -> impl IntoView {
-    let status = link.select(Case::status);
-    let line = link.select(status_line);
-    let is_closed = move || status.get() == Status::Closed;
+fn CaseBar(link: CaseLink) -> impl IntoView {
+    let stage = link.select(Case::stage);
     view! {
-        <section class="lab-controls" class:is-waiting=is_closed aria-label="Your work">
-            <p role="status" class=move || line.get().0>{move || line.get().1}</p>
-            <Controls
-                status
-                invitation="You are on call. This incident has its own cluster, and yours comes back when you leave."
-                start_label=Signal::derive(move || if is_closed() { "Take the incident" } else { "Start over" })
-                leave_label=Some("Leave the incident")
-                suggests_check=true
-                on_check=move || link.send(Event::Check)
-                on_start=move || link.send(Event::Start)
-                on_leave=move || link.send(Event::Leave)
-            />
-        </section>
+        <TaskBar bar=link.select(Case::bar) on_press={move |event: Event| link.send(event)}>
+            <Show when=move || stage.get() == Stage::Repairing>
+                <LatestHint
+                    ladders=link.peek(|case| case.incident().hint_ladders())
+                    hints=link.select(|case| case.hints().clone())
+                    offer=link.select(Case::hint_offer)
+                    on_hint=move || link.send(Event::Hint)
+                />
+            </Show>
+            <Show when=move || stage.get() == Stage::Naming><Choices link /></Show>
+        </TaskBar>
     }
 }
 
-/// The hints, and the last resorts.
+/// The earlier hints, and the last resorts.
 #[component]
 fn Help(link: CaseLink) -> impl IntoView {
     let layout: Layout = expect_context();
     view! {
         <section class="hints" aria-labelledby="hints">
-            <Hints
+            <EarlierHints
                 ladders=link.peek(|case| case.incident().hint_ladders())
-                shown=link.select(|case| case.hints().shown())
-                offer=link.select(Case::hint_offer)
-                can_ask_why=link.select(|case| case.status() == Status::Ready)
-                on_hint=move || link.send(Event::Hint)
-                on_why=move || link.send(Event::Why)
+                hints=link.select(|case| case.hints().clone())
             />
         </section>
         <div class="actions incident-help">

@@ -18,7 +18,7 @@ use std::sync::Arc;
 /// How long the button shows whether it has copied, in milliseconds.
 const COPY_RESULT_SHOWN: u64 = 2_000;
 
-/// Empty until the cluster is repaired, or the learner gives up.
+/// Empty until the learner has named the causes, or gives up.
 #[component]
 pub fn Debrief(link: CaseLink, stock: Arc<Stock>) -> impl IntoView {
     let stage = link.select(Case::stage);
@@ -26,8 +26,7 @@ pub fn Debrief(link: CaseLink, stock: Arc<Stock>) -> impl IntoView {
 
     move || {
         let (title, remark) = match stage.get() {
-            Stage::Repairing => return None,
-            Stage::Naming => return Some(Either::Left(view! { <Question link /> })),
+            Stage::Repairing | Stage::Naming => return None,
             Stage::GivenUp => ("The solution", None),
             Stage::Named { wrong, .. } if wrong.is_empty() => ("Resolved", None),
             Stage::Named { right, wrong } => {
@@ -36,33 +35,24 @@ pub fn Debrief(link: CaseLink, stock: Arc<Stock>) -> impl IntoView {
                 ("Repaired, but the cause was different", Some(text))
             }
         };
-        Some(Either::Right(view! { <Report link stock=stock.clone() title remark /> }))
+        Some(view! { <Report link stock=stock.clone() title remark /> })
     }
 }
 
+/// The possible causes, in the task bar.
 #[component]
-fn Question(link: CaseLink) -> impl IntoView {
+pub fn Choices(link: CaseLink) -> impl IntoView {
     let Incident { faults, choices, .. } = link.incident();
-    let count = faults.len();
-    let legend = if count == 1 { "What was the cause?".to_owned() } else { format!("What were the {count} causes?") };
-    let kind = if count == 1 { "radio" } else { "checkbox" };
-    let has_wrong_count = link.select(Case::has_wrong_count);
+    let kind = if faults.len() == 1 { "radio" } else { "checkbox" };
 
     let choice = |(choice, (title, _)): (usize, (String, bool))| {
         let choose = move |event| link.send(Event::Select { choice, is_selected: event_target_checked(&event) });
         view! { <label><input type=kind name="cause" on:change=choose /><span>{title}</span></label> }
     };
     view! {
-        <fieldset class="incident-question">
-            <legend>{legend}</legend>
+        <div class="incident-choices" role="group" aria-label="Possible causes">
             {choices.into_iter().enumerate().map(choice).collect_view()}
-            <div class="actions">
-                <button type="button" class="button primary" on:click=move |_| link.send(Event::NameCauses)>
-                    "Name the cause"
-                </button>
-            </div>
-            <p role="status">{move || has_wrong_count.get().then(|| format!("Select exactly {count}."))}</p>
-        </fieldset>
+        </div>
     }
 }
 

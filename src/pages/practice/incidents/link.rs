@@ -1,11 +1,17 @@
 //! Gives [`page::incident::Case`] its events, and carries out its effects.
 
-use crate::base::{dom, flow::FlowLink, layout::Layout};
+use crate::base::{
+    dom,
+    flow::FlowLink,
+    layout::{Layout, Pane},
+    route::Route,
+    router::Router,
+};
 use crate::link::{
     store::{self, Entry, Origin},
     world_link::PracticeFacet,
 };
-use crate::pages::practice::cluster;
+use crate::pages::practice::{cluster, controls::go_on_from};
 use crate::views::console::type_on_after_click;
 use leptos::{html::H2, prelude::*};
 use lesson::incident::{Incident, Stock};
@@ -23,6 +29,7 @@ pub struct CaseLink {
     pub report_title: NodeRef<H2>,
     world: PracticeFacet,
     layout: Layout,
+    router: Router,
 }
 
 impl CaseLink {
@@ -36,10 +43,14 @@ impl CaseLink {
             report_title: NodeRef::new(),
             world,
             layout: expect_context(),
+            router: expect_context(),
         };
 
         let changed = move || link.send(Event::ClusterChanged);
         cluster::follow(world, changed, move |verdict| link.send(Event::Judged(verdict)));
+        Effect::new(move || link.send(Event::Shown));
+        // A command ends the state of a check that has failed.
+        Effect::watch(move || world.prompt.track(), move |(), _, _| changed(), false);
         Effect::new(move || {
             if let Some(Postmortem { began, .. }) = link.postmortem.get() {
                 link.send(Event::OutageBegan(began));
@@ -87,7 +98,10 @@ impl FlowLink for CaseLink {
                 world.start_lab(setup, entry);
                 type_on_after_click();
             }
-            Effect::Leave => world.leave_lab(),
+            Effect::Leave => {
+                self.router.go(&Route::Incidents);
+                world.leave_lab();
+            }
             Effect::Check(script) => world.check(script),
             Effect::AskForPostmortem => world.send(&ToWorld::Debrief(String::new())),
             Effect::Run(command) => {
@@ -95,11 +109,20 @@ impl FlowLink for CaseLink {
                 world.run(command);
             }
             Effect::Record(outcome) => Record::add(store::get(), &outcome),
-            Effect::FocusReport => request_animation_frame(move || {
-                if let Some(title) = self.report_title.try_get_untracked().flatten() {
-                    dom::focus_element(&title);
+            Effect::FocusReport => {
+                self.layout.reveal(Pane::Notes);
+                request_animation_frame(move || {
+                    if let Some(title) = self.report_title.try_get_untracked().flatten() {
+                        title.scroll_into_view();
+                        dom::focus_element(&title);
+                    }
+                });
+            }
+            Effect::GoOn => {
+                if let Some(report) = self.report_title.get().and_then(|title| title.parent_element()) {
+                    go_on_from(&report);
                 }
-            }),
+            }
         }
     }
 }

@@ -1,6 +1,12 @@
 //! Gives [`page::lab::Lab`] its events, and carries out its effects.
 
-use crate::base::{dom, flow::FlowLink, layout::Layout, router::Router};
+use crate::base::{
+    dom,
+    flow::FlowLink,
+    layout::{Layout, Pane},
+    route::Route,
+    router::Router,
+};
 use crate::link::{
     catalog::Catalog,
     embed,
@@ -8,10 +14,10 @@ use crate::link::{
     store::{self, Entry, Origin, kinds::learning::Record},
     world_link::{Narrator, PracticeFacet},
 };
-use crate::pages::practice::{cluster, exam::of_labs::SittingLink};
+use crate::pages::practice::{cluster, controls::go_on_from, exam::of_labs::SittingLink};
 use crate::views::console::type_on_after_click;
-use leptos::prelude::*;
-use lesson::data::LabData;
+use leptos::{html::Section, prelude::*};
+use lesson::{HintLadder, data::LabData};
 use page::exam::of_labs::{self, Sitting};
 use page::exercise::Ladder;
 use page::kept::lab::{Version, new_world, next_seed};
@@ -30,6 +36,8 @@ pub struct LabLink {
     pub version: Memo<Version>,
     /// The exam of labs in which this lab is a task.
     pub sitting: Option<SittingLink>,
+    /// What you read once the lab is solved.
+    pub explanation: NodeRef<Section>,
     timer: StoredValue<Option<TimeoutHandle>>,
     world: PracticeFacet,
     router: Router,
@@ -57,6 +65,7 @@ impl LabLink {
             data,
             version,
             sitting,
+            explanation: NodeRef::new(),
             timer: StoredValue::new(None),
             world,
             router: expect_context(),
@@ -105,7 +114,7 @@ impl LabLink {
         self.data.read_value().setup.name.clone()
     }
 
-    /// Whether a start draws new values. The page around one of our labs may quote the first ones.
+    /// Whether starting over draws new values. The page around one of our labs may quote the first ones.
     pub fn draws_values(self) -> bool {
         let router = self.router;
         !router.embedded
@@ -117,9 +126,18 @@ impl LabLink {
         self.select(move |lab| lab.visible_debrief(self.world.inside.debrief.get()?))
     }
 
-    fn open(self) {
+    /// The hints, with the values of the open session.
+    pub fn ladders(self) -> Memo<Vec<HintLadder>> {
+        Memo::new(move |_| {
+            let values = self.version.get().values;
+            self.data.read_value().hints.iter().map(|ladder| ladder.filled(&values)).collect()
+        })
+    }
+
+    /// Without new values, a new session has those of the page that you have begun to read.
+    fn start(self, has_new_values: bool) {
         let seed = next_seed(&self.data.read_value(), &self.world.session(), dom::random_seed());
-        let setup = new_world(&self.data.read_value(), self.draws_values().then_some(seed));
+        let setup = new_world(&self.data.read_value(), has_new_values.then_some(seed));
         let title = self.catalog.lab_title(&setup.name).unwrap_or_else(|| setup.name.clone());
         let entry = match self.sitting {
             Some(sitting) => Entry::new(sitting.peek(Sitting::session_id), title, Origin::Exam),
@@ -127,7 +145,15 @@ impl LabLink {
         };
 
         self.world.start_lab(setup, entry);
-        type_on_after_click();
+    }
+
+    fn show_explanation(self) {
+        self.layout.reveal(Pane::Notes);
+        request_animation_frame(move || {
+            if let Some(explanation) = self.explanation.try_get_untracked().flatten() {
+                explanation.scroll_into_view();
+            }
+        });
     }
 
     fn ask_for_debrief(self) {
@@ -161,8 +187,24 @@ impl FlowLink for LabLink {
         use lab::Effect;
 
         match effect {
-            Effect::Open => self.open(),
-            Effect::Leave => self.world.leave_lab(),
+            // The author of a page has asked for drawn values.
+            Effect::Open => self.start(self.router.embedded && self.draws_values()),
+            Effect::StartOver => {
+                self.start(self.draws_values());
+                type_on_after_click();
+            }
+            Effect::Leave => {
+                self.world.leave_lab();
+                if !self.router.embedded {
+                    self.router.go(&Route::Labs);
+                }
+            }
+            Effect::ShowExplanation => self.show_explanation(),
+            Effect::GoOn => {
+                if let Some(explanation) = self.explanation.get() {
+                    go_on_from(&explanation);
+                }
+            }
             Effect::Check => self.world.check(self.version.get().goal.check),
             Effect::SetTimer(milliseconds) => {
                 let timer =

@@ -4,12 +4,11 @@ use super::link::LabLink;
 use crate::base::dom;
 use crate::base::flow::FlowLink;
 use crate::base::island::{Mount, Place};
-use crate::pages::practice::hints::Hints;
+use crate::pages::practice::hints::EarlierHints;
 use crate::pages::practice::ticks::{Tick, Ticks};
 use leptos::{ev, prelude::*};
-use page::exercise::Status;
 use page::kept::lab::Outdated;
-use page::lab::{Event, Lab};
+use page::lab::Event;
 
 /// Draws nothing in its own place.
 #[component]
@@ -26,10 +25,13 @@ pub fn LiveText(link: LabLink, text: Place) -> impl IntoView {
     }
 
     let goal = text.find(".goal").zip(text.find(".goal > .prose"));
-    let hints = text.find(".hints");
+    let hints = link.select(|lab| lab.hints().clone());
+    let earlier_hints = text.find(".hints").map(|section| {
+        view! { <Mount at=section replace=true><EarlierHints ladders=link.ladders() hints /></Mount> }
+    });
     view! {
         {goal.map(|(section, published)| view! { <Mount at=section><Goal link published /></Mount> })}
-        {hints.map(|section| view! { <Mount at=section replace=true><LabHints link /></Mount> })}
+        {earlier_hints}
     }
 }
 
@@ -77,23 +79,5 @@ fn Goal(link: LabLink, published: Place) -> impl IntoView {
         <Ticks goal=published is_reached=move |number| !is_replaced() && is_reached(number) />
         <Show when=is_replaced><div class="prose kept-goal"><ul>{kept_items}</ul></div></Show>
         {move || outdated.get().map(|it| view! { <p class="callout kept-goal" role="note">{explanation(it)}</p> })}
-    }
-}
-
-#[component]
-fn LabHints(link: LabLink) -> impl IntoView {
-    let ladders = Memo::new(move |_| {
-        let values = link.version.get().values;
-        link.data.read_value().hints.iter().map(|ladder| ladder.filled(&values)).collect::<Vec<_>>()
-    });
-    view! {
-        <Hints
-            ladders
-            shown=link.select(|lab| lab.hints().shown())
-            offer=link.select(Lab::hint_offer)
-            can_ask_why=link.select(|lab| lab.status() == Status::Ready)
-            on_hint=move || link.send(Event::Hint)
-            on_why=move || link.send(Event::Why)
-        />
     }
 }

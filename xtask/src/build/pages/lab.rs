@@ -41,7 +41,8 @@ fn page(context: &Context<'_>, lab: &Lab, note: Option<&Note>, index: &Index) ->
 
 fn facts_line(lab: &Lab) -> String {
     let facts = lists::facts(lab);
-    let drawn = if lab.placeholders.is_empty() { "" } else { "<span data-drawn> · new values at each start</span>" };
+    let drawn =
+        if lab.placeholders.is_empty() { "" } else { "<span data-drawn> · new values when you start over</span>" };
     if facts.is_empty() { facts } else { format!("<p class=\"lab-facts\">{facts}{drawn}</p>") }
 }
 

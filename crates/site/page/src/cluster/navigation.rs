@@ -166,7 +166,7 @@ impl<B: Browser> Cluster<'_, B> {
     }
 
     /// Whether the open cluster is a task of an exam that still has to be ended or scored.
-    fn is_in_exam(&self) -> bool {
+    pub fn is_in_exam(&self) -> bool {
         self.lab().is_some_and(|name| exams::is_in_unfinished_exam(self.store, name))
     }
 

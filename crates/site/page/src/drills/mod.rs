@@ -1,11 +1,13 @@
 //! Drills: which of them a round asks, how the round goes on after each answer, and how far the learner has come.
 
+mod bar;
 mod completion;
 mod progress;
 mod round;
 mod schedule;
 mod turn;
 
+pub use bar::Action;
 pub use completion::Candidates;
 pub(crate) use completion::Completion;
 pub use progress::{Mastery, ToolProgress};

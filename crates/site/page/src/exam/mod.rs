@@ -3,6 +3,7 @@
 //!
 //! A trial is such an exam without a clock, some of whose tasks can be questions with the picture.
 
+mod bar;
 mod clock;
 pub mod of_labs;
 mod paper;
@@ -11,11 +12,12 @@ mod scoring;
 
 pub use paper::{Assignment, Choice, TIMED_RESTORE, TIMED_RESTORE_FRAGMENT};
 pub use review::{Advice, PASS, advice, gaps};
-pub use scoring::Scorer;
+pub use scoring::{HandedIn, Scorer};
 
 use crate::exercise::{Snapshot, Status};
 use crate::kept;
 use crate::store::Records;
+use crate::store::kinds::answers::Answers;
 use crate::store::kinds::exams::{self, Exam, Series};
 use crate::trial::Outcome;
 use lesson::exam::Pool;
@@ -58,7 +60,13 @@ pub enum Event {
     StartTrial {
         random: u64,
     },
-    /// The question with the picture at this position has got its answer.
+    /// You have changed your answer to the question with the picture at this position.
+    Drafted {
+        at: usize,
+        /// See [`crate::question::Asking::draft`].
+        draft: String,
+    },
+    /// The cluster of a question has judged the answer that was [handed in](Desk::handed_in).
     Answered {
         at: usize,
         /// A sentence on each mistake; empty if the answer is right.
@@ -66,6 +74,9 @@ pub enum Event {
     },
     TurnTo(usize),
     ToggleFlag,
+    /// Ask whether to end the exam.
+    Finish,
+    KeepWorking,
     End,
     /// Open the cluster of the task at a position, in the exam that began at this time.
     OpenTask {
@@ -81,7 +92,7 @@ pub enum Event {
     Leave,
     /// Score in this tab, even if another one is doing so.
     ScoreHere,
-    /// Count the task whose scoring was interrupted as missed.
+    /// Count the task as missed whose scoring was interrupted, or whose question does not get its verdict.
     SkipTask,
     /// The answers to [`Effect::Lock`].
     Locked,
@@ -153,7 +164,10 @@ pub struct Desk {
     exams: Vec<Exam>,
     pool: Option<Arc<Pool>>,
     trial: Option<Arc<Trial>>,
+    answers: Answers,
     waits_for_exam: bool,
+    /// Whether the bar asks whether to end the exam.
+    is_finishing: bool,
     /// When the last exam began, and its tasks as they were then.
     kept_tasks: Option<(u64, Arc<Pool>)>,
     /// The event that waits for the pool.
@@ -172,9 +186,16 @@ pub struct Desk {
 
 fn stored_exams(series: &Series, store: &dyn Records) -> Vec<Exam> {
     let mut all = series.read(store);
-    // An import can bring a second unfinished exam, which gets its turn after the first.
-    if let Some(at) = all.iter().rposition(Exam::is_unfinished) {
-        all[at..].rotate_left(1);
+
+    // An import can bring a second unfinished exam, which gets its turn after the first. A trial has no clock, so the
+    // attempt that has come further is the first, and one without any work is dropped.
+    let begun = |exam: &Exam| exam.sheets.iter().filter(|sheet| sheet.is_begun).count();
+    let progress = |exam: &Exam| if series.is_trial() { (exam.is_over, begun(exam)) } else { (false, 0) };
+    let unfinished = (0..all.len()).filter(|at| all[*at].is_unfinished());
+    if let Some(at) = unfinished.max_by_key(|at| progress(&all[*at])) {
+        let first = all.remove(at);
+        all.retain(|exam| !series.is_trial() || exam.is_over || begun(exam) > 0);
+        all.push(first);
     }
     all
 }
@@ -199,6 +220,11 @@ impl Desk {
     pub fn trial_outcome(&self) -> Option<Outcome> {
         let attempt = self.exams.last().filter(|attempt| !attempt.is_unfinished())?;
         Some(Outcome::of(self.trial.as_ref()?, attempt))
+    }
+
+    /// Your answer to the question at a position of the latest attempt; empty if there is none.
+    pub fn draft(&self, at: usize) -> &str {
+        self.exams.last().map_or("", |attempt| self.answers.get(&attempt.session(at)))
     }
 
     /// Whether it is a trial that does nothing for now, because the open cluster belongs to an unfinished mock exam.
@@ -320,6 +346,10 @@ impl Desk {
         self.exams = stored_exams(&self.series, context.store);
         self.read_kept_tasks(context.store);
         self.now = context.now;
+        self.is_finishing &= self.running().is_some();
+        if self.series.is_trial() {
+            self.answers = Answers::read(context.store);
+        }
 
         let exercise = context.cluster.exercise.as_ref();
         self.open_session = exercise.filter(|name| name.starts_with(&self.series.sessions())).cloned();
@@ -382,14 +412,14 @@ impl Desk {
                     self.start(context, |_, earlier| paper::draw_trial(&trial, earlier, random, context.now));
                 }
             }
-            Event::Answered { at, mistakes } => self.change_running(context, |exam| {
-                // Only the first answer counts, also after a reload.
-                if let Some(sheet) = exam.sheets.get_mut(at).filter(|sheet| question_of(&sheet.task).is_some()) {
-                    sheet.misses.get_or_insert_with(|| vec![(!mistakes.is_empty()).then(|| mistakes.join(" "))]);
-                    sheet.is_begun = true;
-                }
-            }),
-            Event::TurnTo(at) => self.change_running(context, |exam| exam.turn_to(at, exam.clock(context.now))),
+            Event::Drafted { at, draft } => self.keep_draft(at, &draft, context),
+            Event::Answered { at, mistakes } => self.score_answer(at, &mistakes, context),
+            Event::TurnTo(at) => {
+                self.is_finishing = false;
+                self.change_running(context, |exam| exam.turn_to(at, exam.clock(context.now)));
+            }
+            Event::Finish => self.is_finishing = self.running().is_some(),
+            Event::KeepWorking => self.is_finishing = false,
             Event::ToggleFlag => self.change_running(context, |exam| exam.sheets[exam.at].is_flagged ^= true),
             Event::End => self.change_running(context, |exam| exam.end(exam.clock(context.now))),
             Event::OpenTask { began_at, at } => self.open(began_at, at, context),
@@ -404,8 +434,11 @@ impl Desk {
             Event::Leave => self.effects.push(Effect::Leave),
             Event::ScoreHere => self.claim_scoring(true, context),
             Event::SkipTask => {
-                if self.scorer == Scorer::Interrupted {
-                    self.record_score(vec![Some("The cluster of this task could not be opened.".to_owned())], context);
+                let reason = "The cluster of this task could not be opened.".to_owned();
+                if let Some(HandedIn { at, .. }) = self.handed_in() {
+                    self.score_answer(at, &[reason], context);
+                } else if self.scorer == Scorer::Interrupted {
+                    self.record_score(vec![Some(reason)], context);
                     self.scorer = Scorer::Claiming;
                     self.effects.push(Effect::Lock { takes_over: true });
                 }
@@ -441,8 +474,26 @@ impl Desk {
             }
             kept::exam::keep(context.store, &exam, pool);
             self.exams = all;
+
+            if self.series.is_trial() {
+                self.answers.forget(&self.series.sessions());
+                self.answers.write(context.store);
+            }
         }
         self.effects.push(Effect::ShowPage);
+    }
+
+    fn keep_draft(&mut self, at: usize, draft: &str, context: &Context<'_>) {
+        let Some(trial) = self.running() else { return };
+        let is_question = trial.sheets.get(at).is_some_and(|sheet| question_of(&sheet.task).is_some());
+        if !is_question || self.draft(at) == draft {
+            return;
+        }
+
+        let session = trial.session(at);
+        self.answers.set(session, draft, context.now);
+        self.answers.write(context.store);
+        self.change(context, |trial| trial.sheets[at].is_begun = true);
     }
 
     /// Opens the cluster of a task as it was left, or prepares it.

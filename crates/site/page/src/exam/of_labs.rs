@@ -4,6 +4,7 @@
 use super::PASS;
 use crate::store::Records;
 use crate::store::kinds::lab_exam::Exam;
+use crate::task_bar::{Bar, Button};
 
 /// What the list of labs says about the exam.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -77,6 +78,20 @@ impl Sitting {
     /// Whether the next [`Event::End`] ends the exam.
     pub fn is_confirming(&self) -> bool {
         self.is_confirming
+    }
+
+    /// Its buttons have the names of the labs to which they lead.
+    pub fn bar(&self) -> Bar<String> {
+        let tasks = &self.exam.tasks;
+        let at = tasks.iter().position(|task| task.lab == self.lab).unwrap_or(0);
+
+        let mut bar = Bar::open("Reach the goal in the text", format!("Task {} of {}", at + 1, tasks.len()));
+        bar.reply = "You get your result when the exam ends.".to_owned();
+        if let Some(previous) = at.checked_sub(1) {
+            bar.help.push(Button::new("Previous", tasks[previous].lab.clone()));
+        }
+        bar.next = tasks.get(at + 1).map(|next| Button::new("Next task", next.lab.clone()));
+        bar
     }
 
     pub fn handle(&mut self, event: Event, store: &dyn Records, now: u64) -> Vec<Effect> {

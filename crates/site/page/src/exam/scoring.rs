@@ -7,6 +7,7 @@ use super::{Assignment, Context, Desk, Effect, Misses};
 use crate::exercise::Status;
 use crate::store::kinds::exams::Exam;
 use lesson::exam::SETTLE;
+use lesson::trial::question_of;
 use protocol::{ClockControl, Verdict};
 
 /// The speeds of the clock in thousandths: real time, and while a cluster settles.
@@ -44,7 +45,41 @@ pub(super) struct Judgment {
     step: Step,
 }
 
+/// An answer in a trial that waits for its verdict, which is [`Event::Answered`](super::Event::Answered).
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct HandedIn {
+    pub at: usize,
+    pub question: String,
+    pub seed: u64,
+    pub draft: String,
+}
+
 impl Desk {
+    /// The answer that this tab has to judge now, with the cluster of its question.
+    pub fn handed_in(&self) -> Option<HandedIn> {
+        let (_, at) = self.unscored().filter(|_| self.scorer == Scorer::ThisTab)?;
+        self.answer_at(at)
+    }
+
+    /// The answer to the question at a position of the latest attempt, if you have given one.
+    pub fn answer_at(&self, at: usize) -> Option<HandedIn> {
+        let sheet = self.exams.last()?.sheets.get(at)?;
+        let question = question_of(&sheet.task)?.to_owned();
+        let draft = self.draft(at).to_owned();
+        (!draft.is_empty()).then_some(HandedIn { at, question, seed: sheet.seed, draft })
+    }
+
+    pub(super) fn score_answer(&mut self, at: usize, mistakes: &[String], context: &Context<'_>) {
+        if self.scorer != Scorer::ThisTab || self.judgment.is_some() {
+            return;
+        }
+
+        if self.handed_in().is_some_and(|answer| answer.at == at) {
+            self.record_score(vec![(!mistakes.is_empty()).then(|| mistakes.join(" "))], context);
+        }
+        self.score_next(context);
+    }
+
     /// The exam that has ended, and the position of its first task without a score.
     pub fn unscored(&self) -> Option<(&Exam, usize)> {
         let exam = self.exams.last().filter(|exam| exam.is_over)?;
@@ -98,6 +133,10 @@ impl Desk {
         let Some(pool) = pool.cloned() else { return self.stop_scoring(Scorer::Nobody) };
 
         while let Some((exam, at)) = self.unscored() {
+            if self.handed_in().is_some() {
+                return;
+            }
+
             let can_have_work = |task: &Assignment| exam.sheets[at].is_begun && pool.task(&task.task).is_some();
             let Some(assignment) = Assignment::in_exam(exam, at).filter(can_have_work) else {
                 self.record_score(Vec::new(), context);

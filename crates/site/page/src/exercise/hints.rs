@@ -1,5 +1,6 @@
 //! Chooses the next hint, and skips those for work that is done.
 
+use crate::task_bar::Button;
 use lesson::HintLadder;
 
 /// The hints for one piece of work, from a question to the commands.
@@ -35,18 +36,30 @@ pub enum HintOffer {
     DeadEnd,
 }
 
+/// The buttons of the task bar that ask for a hint, while there is one, and for Why.
+pub(crate) fn help_buttons<Action>(offer: HintOffer, hint: Action, why: Action) -> Vec<Button<Action>> {
+    let why = Button::new("Ask Why?", why);
+    match offer {
+        HintOffer::First | HintOffer::Another | HintOffer::Checking => vec![Button::new("Hint", hint), why],
+        HintOffer::Commands => vec![Button::new("Show the commands", hint), why],
+        HintOffer::Exhausted | HintOffer::Done | HintOffer::DeadEnd => vec![why],
+    }
+}
+
 /// How far the learner has climbed each ladder.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Hints {
     ladders: Vec<Ladder>,
     revealed: Vec<usize>,
+    /// The position of the ladder that has given the latest hint.
+    latest: Option<usize>,
     marks: Vec<bool>,
 }
 
 impl Hints {
     /// `ladders` are in the order of the work.
     pub fn new(ladders: Vec<Ladder>) -> Self {
-        Self { revealed: vec![0; ladders.len()], ladders, marks: Vec::new() }
+        Self { revealed: vec![0; ladders.len()], ladders, latest: None, marks: Vec::new() }
     }
 
     /// For each item whether it is reached; empty if that is unknown.
@@ -61,6 +74,7 @@ impl Hints {
     /// Hides all hints again, for a new attempt.
     pub fn hide_all(&mut self) {
         self.revealed.fill(0);
+        self.latest = None;
     }
 
     fn is_done(&self, ladder: &Ladder) -> bool {
@@ -83,6 +97,21 @@ impl Hints {
         self.ladders.iter().zip(&self.revealed).map(shown).collect()
     }
 
+    /// The hint in the task bar, by the position of its ladder and its own. It goes when its work is done.
+    pub fn latest(&self) -> Option<(usize, usize)> {
+        let at = self.latest.filter(|at| !self.is_done(&self.ladders[*at]))?;
+        Some((at, self.revealed[at] - 1))
+    }
+
+    /// Like [`Self::shown`], without the [latest](Self::latest) hint.
+    pub fn earlier(&self) -> Vec<usize> {
+        let mut counts = self.shown();
+        if let Some((ladder, hint)) = self.latest() {
+            counts[ladder] = hint;
+        }
+        counts
+    }
+
     /// What [`Self::reveal`] would do.
     pub fn offer(&self) -> HintOffer {
         let Some(at) = self.next_ladder() else {
@@ -103,6 +132,7 @@ impl Hints {
     pub fn reveal(&mut self) {
         if let Some(at) = self.next_ladder() {
             self.revealed[at] += 1;
+            self.latest = Some(at);
         }
     }
 }

@@ -6,10 +6,12 @@
 mod hints;
 mod typed_hint;
 
+pub(crate) use hints::help_buttons;
 pub use hints::{HintOffer, Hints, Ladder};
 pub use typed_hint::{asks_for_hint, hint_reply, opens_hint};
 
 use crate::cluster::Phase;
+use crate::task_bar::{Bar, Button, TaskState};
 
 /// What an exercise knows about the open cluster.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -29,6 +31,8 @@ pub struct Snapshot {
     pub is_foreign: bool,
     /// Whether another tab writes the session.
     pub is_elsewhere: bool,
+    /// Whether it is a task of an unfinished mock exam, which no other exercise replaces by itself.
+    pub is_in_exam: bool,
 }
 
 /// The state of an exercise's cluster.
@@ -40,6 +44,25 @@ pub enum Status {
     Preparing,
     Ready,
     Failed,
+}
+
+impl Status {
+    /// Adds to a bar why you cannot work yet, and offers to `open` a cluster that is closed.
+    pub(crate) fn explain<Action>(self, mut bar: Bar<Action>, exercise: &str, open: Action) -> Bar<Action> {
+        match self {
+            Self::Closed => {
+                bar.reply = format!("Another cluster is open. It is kept when you open the {exercise}.");
+                bar.next = Some(Button::new(format!("Open the {exercise}"), open));
+            }
+            Self::Preparing => {
+                bar.state = TaskState::Waiting;
+                bar.reply = "Preparing the cluster…".to_owned();
+            }
+            Self::Failed => bar.reply = "The cluster is not running.".to_owned(),
+            Self::Ready => {}
+        }
+        bar
+    }
 }
 
 impl Snapshot {

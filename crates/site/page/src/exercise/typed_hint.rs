@@ -27,11 +27,11 @@ pub fn hint_reply(ladders: &[HintLadder], before: &[usize], after: &[usize], off
 
     let reply = match offer {
         HintOffer::Checking => return None,
-        HintOffer::First | HintOffer::Another => "The next hint is under Hints, in the text of the exercise.",
-        HintOffer::Commands => "The next hint gives the answer away. To see it, select Show the commands under Hints.",
-        HintOffer::Exhausted => "You have seen all hints. They are under Hints, in the text of the exercise.",
+        HintOffer::First | HintOffer::Another => "For the next hint, select Hint above the console.",
+        HintOffer::Commands => "The next hint gives the answer away. To see it, select Show the commands.",
+        HintOffer::Exhausted => "You have seen all hints. The earlier ones are in the text of the exercise.",
         HintOffer::Done => "No hint is needed now.",
-        HintOffer::DeadEnd => "The goal is out of reach in this cluster. Go back to get more hints.",
+        HintOffer::DeadEnd => "The goal is out of reach in this cluster. Undo your mistake to get more hints.",
     };
     Some(reply.to_owned())
 }

@@ -1,5 +1,6 @@
 //! The flow of an incident: you get a symptom, repair the cluster, and name the causes.
 
+mod bar;
 mod record;
 
 pub use record::{Record, Repair};
@@ -23,6 +24,9 @@ pub enum Event {
     Judged(Verdict),
     /// The postmortem has arrived, according to which the outage began at this world time.
     OutageBegan(u64),
+    /// The page is there, so the incident opens.
+    Shown,
+    /// Open the incident's cluster, or start over if it is open.
     Start,
     Check,
     Hint,
@@ -34,6 +38,8 @@ pub enum Event {
         is_selected: bool,
     },
     NameCauses,
+    /// Go on from the report.
+    Next,
     Leave,
 }
 
@@ -51,6 +57,8 @@ pub enum Effect {
     /// See [`Record::add`].
     Record(Outcome),
     FocusReport,
+    /// Go to the page that comes next.
+    GoOn,
 }
 
 /// How far the learner has come.
@@ -85,6 +93,8 @@ struct Attempt {
     began_at: Option<u64>,
     asked_at: u64,
     repaired_at: Option<u64>,
+    /// The length of the log when Check was pressed, until the learner does something.
+    checked_at: Option<usize>,
     selected: Vec<usize>,
     has_wrong_count: bool,
     is_named: bool,
@@ -193,7 +203,12 @@ impl Case {
             self.request(Request::Goal, cluster, &mut effects);
         }
 
+        self.attempt.checked_at.take_if(|length| *length != log.len());
+
         match event {
+            Event::Shown if self.status == Status::Closed && !cluster.is_in_exam => {
+                effects.push(Effect::Open(self.new_world.clone()));
+            }
             Event::Start if self.status != Status::Preparing => {
                 self.has_given_up = false;
                 self.hints.hide_all();
@@ -206,11 +221,15 @@ impl Case {
                 effects.extend(self.outcome(None, cluster, log));
                 effects.extend([Effect::AskForPostmortem, Effect::FocusReport]);
             }
+            Event::Next => effects.push(Effect::GoOn),
             _ if self.status != Status::Ready => {}
-            Event::ClusterChanged | Event::Start => {}
+            Event::ClusterChanged | Event::Shown | Event::Start => {}
             Event::Judged(verdict) => self.take_verdict(verdict, cluster, log, &mut effects),
             Event::OutageBegan(at) => self.attempt.began_at = Some(at),
-            Event::Check => self.request(Request::Goal, cluster, &mut effects),
+            Event::Check => {
+                self.attempt.checked_at = Some(log.len());
+                self.request(Request::Goal, cluster, &mut effects);
+            }
             Event::Hint => self.request(Request::Hint, cluster, &mut effects),
             Event::Why => self.request(Request::Why, cluster, &mut effects),
             _ if self.stage() != Stage::Naming => {}

@@ -1,11 +1,15 @@
 //! Your answer, and what a press on the picture does to it. A part is named by its index in [`Draw::parts`].
 
+use super::Asking;
 use lesson::exam::mix;
 use lesson::question::{Draw, Kind};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// How many parts fit into a zone of the diagram that you build. No zone of a real cluster has as many.
 pub const ZONE_CAPACITY: usize = 6;
+
+/// How much of a stored answer is read. Each item takes a press or two.
+const DRAFT_ITEMS_MAX: usize = 1_000;
 
 /// Where a part of Kubernetes runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -143,6 +147,53 @@ impl Answer {
             Self::Build(diagram) => diagram.is_placed() && !diagram.calls.is_empty(),
             Self::Trace(order) => !order.is_empty(),
             Self::Find(chosen) => chosen.is_some(),
+        }
+    }
+}
+
+impl Asking {
+    /// Your answer as one line, which is empty if you have done nothing. It is stored, so it has the names of the parts,
+    /// whose order a later release may change.
+    pub fn draft(&self) -> String {
+        let name = |part: usize| &self.draw.parts[part];
+        let mut items = Vec::new();
+
+        match &self.answer {
+            Answer::Trace(order) => items.extend(order.iter().map(|part| format!("part={}", name(*part)))),
+            Answer::Find(chosen) => items.extend(chosen.map(|part| format!("part={}", name(part)))),
+            Answer::Build(diagram) => {
+                for (part, zone) in &diagram.moves {
+                    let zone = if *zone == Zone::ControlPlane { "control-plane" } else { "every-node" };
+                    items.push(format!("{zone}={}", name(*part)));
+                }
+                for call in &diagram.calls {
+                    items.push(format!("call={}>{}", name(call.from), name(call.to)));
+                }
+            }
+        }
+        items.join(";")
+    }
+
+    /// Continues with a [draft](Self::draft), which may come from a file. What does not fit the question is left out.
+    pub fn restore(&mut self, draft: &str) {
+        let names: Vec<String> = self.draw.parts.iter().map(ToString::to_string).collect();
+        let part = |name: &str| names.iter().position(|known| known == name);
+        let call = |ends: &str| {
+            let (from, to) = ends.split_once('>')?;
+            Some(Call { from: part(from)?, to: part(to)? }).filter(|call| call.from != call.to)
+        };
+
+        for (key, value) in draft.split(';').filter_map(|item| item.split_once('=')).take(DRAFT_ITEMS_MAX) {
+            match (&mut self.answer, key, part(value)) {
+                (Answer::Build(diagram), "control-plane" | "every-node", Some(part)) => {
+                    diagram.selected = Some(part);
+                    diagram.place(if key == "control-plane" { Zone::ControlPlane } else { Zone::EveryNode });
+                    diagram.latest = None;
+                }
+                (Answer::Build(diagram), "call", _) if diagram.is_placed() => diagram.calls.extend(call(value)),
+                (answer @ (Answer::Trace(_) | Answer::Find(_)), "part", Some(part)) => answer.press(part),
+                _ => {}
+            }
         }
     }
 }

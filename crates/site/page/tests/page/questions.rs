@@ -313,3 +313,27 @@ fn an_answer_outlives_its_worker_and_an_empty_one_is_not_judged() {
     assert_eq!(asking.handle(Event::Start), [Effect::Spawn]);
     assert_eq!((&asking.answer, asking.takes_answer()), (&Answer::Trace(vec![3, 2]), true));
 }
+
+#[test]
+fn a_draft_gives_the_same_answer_again_and_a_damaged_one_does_no_harm() {
+    for name in ["build-cluster", "trace-etcd", "find-member"] {
+        let draw = QUESTIONS.get(name).unwrap().draw(1);
+        let mut asking = Asking::new(draw.clone(), 1);
+        assert_eq!(asking.draft(), "");
+
+        asking.phase = Phase::Open;
+        for part in 0..draw.parts.len() {
+            asking.handle(Event::Place(if part % 2 == 0 { Zone::ControlPlane } else { Zone::EveryNode }));
+        }
+        asking.handle(Event::Press(1));
+        asking.handle(Event::Press(0));
+        assert!(asking.answer.is_complete(), "{name}");
+
+        let mut restored = Asking::new(draw, 1);
+        restored.restore(&format!("part=gone;call=a>;every-node=;=;{}", asking.draft()));
+        if let Answer::Build(diagram) = &mut asking.answer {
+            diagram.latest = None;
+        }
+        assert_eq!(restored.answer, asking.answer, "{name}");
+    }
+}

@@ -4,6 +4,7 @@ use crate::base::{flow::FlowLink, route::Route, router::Router};
 use crate::link::store::kinds::lab_exam::Task;
 use crate::link::{catalog::Catalog, store};
 use crate::pages::practice::exam::{TICK, now};
+use crate::views::task_bar::TaskBar;
 use leptos::prelude::*;
 use leptos_use_interval_fn::use_interval_fn;
 use page::exam::of_labs::{Effect, Event, Sitting};
@@ -64,6 +65,7 @@ pub fn Bar(link: SittingLink) -> impl IntoView {
     };
 
     view! {
+        <TaskBar bar=link.select(Sitting::bar) on_press={move |lab: String| link.router.go(&Route::Lab(lab))} />
         <section class="exam-bar" aria-label="Mock exam">
             <p>
                 {format!("Mock {} exam: ", exam.name)}

@@ -6,7 +6,7 @@ mod offer;
 mod result;
 mod task;
 
-use super::{link::DeskLink, page::Loading, retry::Retry, scoring::Scoring};
+use super::{link::DeskLink, page::Loading, retry::Retry, scoring::Scoring, task::DeskBar};
 use crate::base::{
     flow::FlowLink,
     layout::{Layout, Purpose},
@@ -69,7 +69,7 @@ fn Page() -> impl IntoView {
         _ if !is_loaded.get() => EitherOf7::B(view! { <Loading /> }),
         Some(Stage::Rules) => EitherOf7::C(view! { <Offer /> }),
         Some(Stage::Task { began_at, at }) => EitherOf7::D(view! { <OpenTask began_at at /> }),
-        Some(Stage::Retry(assignment)) => EitherOf7::E(view! { <BackToResult /><Retry assignment /> }),
+        Some(Stage::Retry(assignment)) => EitherOf7::E(view! { <Retry assignment /> }),
         Some(Stage::Scoring) => EitherOf7::F(view! { <Scoring /> }),
         Some(Stage::Results) => EitherOf7::G(view! { <TrialResult /> }),
     };
@@ -78,6 +78,7 @@ fn Page() -> impl IntoView {
         <div class="note exam-page trial-page" class:without-task=move || !has_task.get()>
             <Show when=move || is_running.get()><Sitting /></Show>
             {content}
+            <DeskBar />
         </div>
     }
 }
@@ -89,18 +90,6 @@ fn Eyebrow() -> impl IntoView {
     let track = link.select(|desk| desk.trial().map(|trial| (trial.track.clone(), trial.track_title.clone())));
     let to_track = move |(track, title)| view! { <a href=link.router.href(&Route::Track(track))>{title}</a>" · " };
     view! { <p class="eyebrow">{move || track.get().map(to_track)}"Trial"</p> }
-}
-
-#[component]
-fn BackToResult() -> impl IntoView {
-    let link = DeskLink::from_context();
-    view! {
-        <p class="trial-back">
-            <button type="button" class="button small" on:click=move |_| link.send(Event::Leave)>
-                "Back to your result"
-            </button>
-        </p>
-    }
 }
 
 #[component]

@@ -2,12 +2,14 @@
 
 use super::{DeskLink, Eyebrow, offer::StartButton};
 use crate::base::{dom, flow::FlowLink};
+use crate::link::store::kinds::exams::Sheet;
 use crate::pages::learning::NextUp;
 use crate::pages::practice::exam::{result::day, sheet::SheetResult};
 use crate::pages::practice::titles::LinkToNote;
+use crate::pages::questions::{PictureQuestion, TrialAnswer};
 use crate::views::hooks::in_next_frame;
-use leptos::{html::H1, prelude::*};
-use page::exam::{Desk, Event};
+use leptos::{context::Provider, either::Either, html::H1, prelude::*};
+use page::exam::{Desk, Event, HandedIn};
 use page::trial::{Outcome, Skill};
 use std::sync::Arc;
 
@@ -24,7 +26,14 @@ pub fn TrialResult() -> impl IntoView {
     let heading = if outcome.is_passed() { "You can do it alone" } else { "Your result" };
     let summary = outcome.summary();
     let date = day(attempt.began_at);
-    let sheets = (0..attempt.sheets.len()).map(|at| view! { <SheetResult exam=attempt.clone() at /> }).collect_view();
+    let sheet = |at: usize| {
+        let answer = link.peek(|desk| desk.answer_at(at));
+        match answer {
+            Some(answer) => Either::Left(view! { <AnswerResult answer sheet=attempt.sheets[at].clone() /> }),
+            None => Either::Right(view! { <SheetResult exam=attempt.clone() at /> }),
+        }
+    };
+    let sheets = (0..attempt.sheets.len()).map(sheet).collect_view();
     let Outcome { skills, known_notes, gaps, .. } = outcome;
     let (passed, missed): (Vec<_>, Vec<_>) = (1..).zip(skills).partition(|(_, skill)| skill.is_passed());
 
@@ -59,11 +68,41 @@ pub fn TrialResult() -> impl IntoView {
             </button>
         </div>
         <section class="trial-tasks" aria-labelledby="trial-tasks">
-            <h2 id="trial-tasks">"Your tasks in the console"</h2>
+            <h2 id="trial-tasks">"Your tasks"</h2>
             <p class="quiet">"Open a task to see what was missing, read its solution, or try it again."</p>
             <ol class="exam-sheets">{sheets}</ol>
         </section>
     })
+}
+
+/// Your answer to a question beside what its cluster does, which only runs while it is unfolded.
+#[component]
+fn AnswerResult(answer: HandedIn, sheet: Sheet) -> impl IntoView {
+    let HandedIn { at, question, seed, draft } = answer;
+    let is_solved = sheet.is_solved();
+    let is_unfolded = RwSignal::new(false);
+    let toggle = move |event: web_sys::Event| {
+        is_unfolded.set(event_target::<web_sys::Element>(&event).has_attribute("open"));
+    };
+    let review = move || {
+        let (name, answer) = (question.clone(), TrialAnswer::Reviewed(draft.clone()));
+        is_unfolded
+            .get()
+            .then(|| view! { <Provider value=answer><PictureQuestion name seed is_trial=true /></Provider> })
+    };
+
+    view! {
+        <li>
+            <details class:solved=is_solved on:toggle=toggle>
+                <summary>
+                    <span class="exam-number">{at + 1}</span>
+                    <strong>{sheet.domain}</strong>
+                    <span class="quiet">{if is_solved { "right" } else { "wrong" }}</span>
+                </summary>
+                {review}
+            </details>
+        </li>
+    }
 }
 
 /// A card with a sentence for each skill; nothing if there are none.

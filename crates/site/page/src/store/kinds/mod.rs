@@ -1,6 +1,7 @@
 //! The kinds of small records, with their formats. To add a setting, give it a line in the table. Any other record also
 //! needs a rule in [`Kind::merge`]. Export and import then include it.
 
+pub mod answers;
 pub mod drills;
 pub mod edits;
 pub mod exams;
@@ -72,6 +73,8 @@ kinds! {
         Trials: "kubarium.trials", "trials";
         /// See [`crate::kept::exam`].
         TrialTasks: "kubarium.trial-tasks", "trials";
+        /// See [`answers`].
+        TrialAnswers: "kubarium.trial-answers", "trials";
         /// [`texts`] in the format of [`lab_exam`].
         LabExam: "kubarium.exam", "exams";
         /// The [`texts`] of `/write`.
@@ -105,6 +108,7 @@ impl Kind {
             Self::Drills => Ok(drills::merge(ours, theirs)),
             Self::Incidents | Self::IncidentResults => Ok(texts::union(ours, theirs, "\n") + "\n"),
             Self::Exams | Self::Trials => exams::merge(ours, theirs),
+            Self::TrialAnswers => Ok(answers::merge(ours, theirs)),
             Self::ExamTasks | Self::TrialTasks | Self::LabExam | Self::LabDrafts | Self::Edits => {
                 Ok(texts::merge(ours, theirs))
             }

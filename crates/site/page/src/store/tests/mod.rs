@@ -147,6 +147,7 @@ fn an_import_merges_records_and_a_second_one_changes_nothing() {
         (Kind::Exams, [&[(1, true), (2, false)][..], &[(3, true)], &[(1, true), (3, true), (2, false)]].map(exams)),
         (Kind::Trials, [&[(1, false)][..], &[(2, true)], &[(2, true), (1, false)]].map(exams)),
         (Kind::TrialTasks, headed("", ["a", "b", "a\0b"])),
+        (Kind::TrialAnswers, headed("", ["a 1 x\nb 3 \n", "a 2 y\nb 2 z\nc\n", "a 2 y\nb 3 \n"])),
         (Kind::LabDrafts, headed("", ["a", "b", "a\0b"])),
         (Kind::Theme, headed("", ["dark", "light", "dark"])),
     ] {

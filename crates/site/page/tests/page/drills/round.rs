@@ -1,10 +1,12 @@
 //! The flow of a round.
 
 use super::{Learner, WRONG};
+use crate::flows::buttons;
 use lesson::drill::AnswerKind;
 use page::console::line::Line;
 use page::drills::{Candidates, Comeback, Command, Effect, Event, Feedback, Grade, Mode, Purpose};
 use page::store::{Kind, Records, Store, kinds::drills::Recall, memory::Profile};
+use page::task_bar::TaskState;
 use protocol::TerminalId;
 use protocol::help::{Answer, LineTips, Request, Role, Tip, Word};
 
@@ -49,6 +51,29 @@ fn a_new_command_is_shown_without_a_grade_and_then_asked() {
     assert_eq!(learner.results, [true]);
     assert_eq!(learner.round.position(), 2);
     assert_eq!(learner.round.questions().map(|turn| turn.purpose).collect::<Vec<_>>(), [Purpose::Recall]);
+}
+
+#[test]
+fn the_bar_has_the_task_the_verdict_and_the_way_on() {
+    let profile = Profile::default();
+    let store = Store::new(&profile);
+    let mut learner = Learner::new(&store, "keys/put,keys/get", Mode::Asking).start();
+    let bar = learner.round.bar();
+    assert_eq!((bar.state, &*bar.position), (TaskState::Open, "Drill 1 of 2"));
+    assert_eq!(buttons(&bar), ["Show an answer", "Explain", "Run"]);
+    assert_eq!(learner.turn().model_line(), None);
+
+    learner.enter(WRONG);
+    learner.command(Command::Reveal);
+    let bar = learner.round.bar();
+    assert_eq!((bar.state, &*bar.reply), (TaskState::Wrong, "Not yet. The command failed."));
+    assert_eq!(buttons(&bar), ["Skip", "Explain", "Run"]);
+    assert_eq!(learner.turn().model_line().unwrap().1, learner.model());
+
+    learner.enter(&learner.model());
+    let bar = learner.round.bar();
+    assert_eq!((bar.state, &*bar.reply), (TaskState::Done, "Right, this time. This drill comes back tomorrow."));
+    assert_eq!(buttons(&bar), ["Explain", "Next"]);
 }
 
 #[test]

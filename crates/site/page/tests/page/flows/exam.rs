@@ -1,4 +1,4 @@
-use super::{failed, own_cluster, preparing, ready};
+use super::{buttons, failed, own_cluster, preparing, ready};
 use lesson::exam::{Pool, Task};
 use page::exam::{Advice, Assignment, Choice, Context, Desk, Effect, Event, Stage, Trouble, advice, gaps};
 use page::exercise::Snapshot;
@@ -129,6 +129,21 @@ fn the_pool_is_fetched_when_it_is_needed_and_again_after_a_failure() {
     assert_eq!(reloaded.desk.stage(), Stage::Task { began_at: BEGAN_AT, at: 0 });
     assert_eq!(reloaded.send(Event::Shown), [Effect::LoadPool]);
     assert_eq!(reloaded.send(Event::PoolLoaded(Ok(pool()))), [tab.opens(0)]);
+}
+
+#[test]
+fn the_bar_of_an_exam_does_not_name_its_task() {
+    let profile = Profile::default();
+    let mut tab = Tab::sitting(&profile);
+    let bar = tab.desk.bar().unwrap();
+    assert_eq!((&*bar.task, &*bar.position), ("Solve the task in the text", "Task 1 of 4"));
+    assert_eq!(buttons(&bar), ["Next task"]);
+
+    tab.send(Event::ToggleFlag);
+    tab.send(Event::Finish);
+    assert_eq!(tab.desk.bar().unwrap().reply, "Flagged: 1. Not opened: 3.");
+    tab.send(Event::KeepWorking);
+    assert_eq!(tab.desk.bar(), Some(bar));
 }
 
 #[test]

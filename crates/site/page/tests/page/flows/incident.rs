@@ -1,9 +1,10 @@
-use super::{missing, own_cluster, preparing, reached, ready, typed};
+use super::{buttons, missing, own_cluster, preparing, reached, ready, typed};
 use calendar::micros::SECOND;
 use lesson::incident::{Application, Fault, Stock, System, Ticket};
 use page::exercise::{HintOffer, Snapshot, Status};
 use page::incident::{Case, Effect, Event, Record, Repair, Stage};
 use page::store::{Kind, Records, Store, kinds::incidents::Outcome, memory::Profile};
+use page::task_bar::TaskState;
 use protocol::Verdict;
 
 /// Two parts with two faults each.
@@ -100,6 +101,39 @@ fn an_incident_checks_its_own_cluster_once_for_the_symptom() {
     assert!(!page.case.is_checking());
     assert_eq!(page.case.verdict(), Some(&missing("1")));
     assert_eq!(page.send(Event::Leave), [Effect::Leave]);
+}
+
+#[test]
+fn an_incident_opens_with_its_page_unless_an_exam_runs() {
+    let mut page = Page::closed(0);
+    assert!(matches!(page.send(Event::Shown)[..], [Effect::Open(_)]));
+
+    page.cluster.is_in_exam = true;
+    assert_eq!(page.send(Event::Shown), []);
+    assert_eq!(buttons(&page.case.bar()), ["Open the incident"]);
+    assert_eq!(Page::running(0).send(Event::Shown), []);
+}
+
+#[test]
+fn the_bar_leads_from_the_symptom_to_the_cause() {
+    let mut page = Page::running(0);
+    let shown = |page: &Page| (page.case.bar().state, page.case.bar().reply);
+    assert_eq!(shown(&page), (TaskState::Open, "No pod.".into()));
+    assert_eq!(buttons(&page.case.bar()), ["Hint", "Ask Why?", "Check"]);
+
+    page.ask(Event::Check, missing("1"));
+    assert_eq!(shown(&page), (TaskState::Wrong, "Not yet. No pod.".into()));
+    page.case.handle(Event::ClusterChanged, &page.cluster, &["ls", " ", "pwd", "repair"].map(typed));
+    assert_eq!(shown(&page).0, TaskState::Open);
+
+    page.ask(Event::Check, reached());
+    assert_eq!((page.case.bar().task, shown(&page).0), ("What was the cause?".into(), TaskState::Open));
+    page.name(&[]);
+    assert_eq!(shown(&page), (TaskState::Wrong, "Select exactly 1.".into()));
+
+    page.name(&page.choices(true));
+    let next = page.case.bar().way_on().unwrap().action.clone();
+    assert_eq!(page.send(next), [Effect::GoOn]);
 }
 
 #[test]

@@ -1,10 +1,11 @@
-use super::{failed, missing, own_cluster, preparing, reached, ready, typed};
+use super::{buttons, failed, missing, own_cluster, preparing, reached, ready, typed};
 use page::exercise::{HintOffer, Hints, Ladder, Snapshot, Status};
 use page::lab::{Effect, Event, Feedback, Lab, Merit, WayBack};
 use page::store::kinds::learning::{Level, Miss, Record};
+use page::task_bar::{Bar, TaskState};
 use protocol::{Debrief, Fault, Finding, Input, Logged, TerminalId, Verdict};
 
-const STARTS: [Effect; 2] = [Effect::RecordProgress { is_solved: false }, Effect::Open];
+const STARTED: Effect = Effect::RecordProgress { is_solved: false };
 const TOOK_HELP: Effect = Effect::RecordMerit(Merit::TookHelp);
 const SOLVED: Effect = Effect::RecordMerit(Merit::Solved);
 
@@ -30,8 +31,13 @@ struct Page {
 impl Page {
     fn new(cluster: Snapshot) -> Self {
         let mut page = Self { lab: Lab::new("lab".into(), None, &cluster), cluster, log: Vec::new(), now: 500 };
-        assert!(!page.send(loaded()).contains(&Effect::Open));
+        let opens = page.send(loaded()).contains(&Effect::Open);
+        assert_eq!(opens, page.lab.status() == Status::Closed && !page.cluster.is_in_exam);
         page
+    }
+
+    fn bar(&self) -> Bar<Event> {
+        self.lab.bar(&["A pod runs.".to_owned(), "It has a label.".to_owned(), "long ".repeat(30)], true)
     }
 
     fn send(&mut self, event: Event) -> Vec<Effect> {
@@ -66,12 +72,65 @@ impl Page {
 fn a_lab_never_acts_on_another_cluster() {
     for cluster in [own_cluster(), ready("other")] {
         let mut page = Page::new(cluster);
-        for event in [Event::ClusterChanged, Event::Timer, Event::Check, Event::Why, Event::GoBack, Event::Leave] {
+        for event in [
+            Event::ClusterChanged,
+            Event::Timer,
+            Event::Check,
+            Event::Why,
+            Event::GoBack,
+            Event::Leave,
+            Event::Hint,
+            Event::StartOver,
+        ] {
             assert_eq!(page.send(event), []);
         }
         assert_eq!(page.answer(reached()), []);
         assert_eq!(page.lab.status(), Status::Closed);
-        assert_eq!(page.send(Event::Start), STARTS);
+        assert_eq!(page.send(Event::Open), [Effect::Open]);
+    }
+}
+
+#[test]
+fn a_lab_opens_by_itself_unless_an_exam_runs_and_is_started_by_a_command() {
+    let mut page = Page::new(Snapshot { is_in_exam: true, ..ready("exam/1/1") });
+    assert_eq!(buttons(&page.bar()), ["Open the lab"]);
+    assert_eq!(page.send(page.bar().next.unwrap().action), [Effect::Open]);
+
+    page.switch_to(preparing("lab"));
+    assert_eq!((page.bar().state, page.send(Event::Open)), (TaskState::Waiting, vec![]));
+    assert!(!page.switch_to(Snapshot { is_touched: false, ..ready("lab") }).contains(&STARTED));
+    assert_eq!(page.switch_to(ready("lab")), [STARTED]);
+    assert_eq!(page.send(Event::ClusterChanged), []);
+}
+
+#[test]
+fn the_bar_names_the_next_goal_and_is_only_wrong_from_a_failed_check_to_the_next_command() {
+    let mut page = Page::new(ready("lab"));
+    page.work(&["ls"], missing("2 3"));
+    let bar = page.bar();
+    assert_eq!((bar.state, &*bar.task, &*bar.position), (TaskState::Open, "Goal: It has a label.", "1 of 3 reached"));
+    assert_eq!(buttons(&bar), ["Hint", "Ask Why?", "Check"]);
+
+    page.send(Event::Check);
+    assert_eq!(page.bar().state, TaskState::Waiting);
+    page.answer(missing("2 3"));
+    page.work(&[], missing("2 3"));
+    assert_eq!((page.bar().state, &*page.bar().reply), (TaskState::Wrong, "Not yet. No pod."));
+
+    page.work(&["label"], missing("3"));
+    assert_eq!((page.bar().state, &*page.bar().task), (TaskState::Open, "Reach item 3 of the goal"));
+}
+
+#[test]
+fn a_solved_lab_leads_to_its_explanation_and_then_on() {
+    let mut page = Page::new(ready("lab"));
+    assert_eq!(page.send(Event::Next), []);
+    page.work(&["run"], reached());
+    assert_eq!(page.lab.bar(&[], false).next, None);
+
+    for (label, effect) in [("See why it works", Effect::ShowExplanation), ("Next", Effect::GoOn)] {
+        let button = page.bar().way_on().unwrap().clone();
+        assert_eq!((&*button.label, page.send(button.action)), (label, vec![effect]));
     }
 }
 
@@ -79,7 +138,7 @@ fn a_lab_never_acts_on_another_cluster() {
 fn a_lab_that_is_being_prepared_can_only_be_left() {
     assert_eq!(Lab::new("lab".into(), None, &preparing("lab")).status(), Status::Preparing);
     let mut page = Page::new(preparing("lab"));
-    for event in [Event::Start, Event::Start, Event::Check] {
+    for event in [Event::StartOver, Event::StartOver, Event::Check] {
         assert_eq!(page.send(event), []);
     }
     assert_eq!(page.send(Event::Leave), [Effect::Leave]);
@@ -88,31 +147,31 @@ fn a_lab_that_is_being_prepared_can_only_be_left() {
 #[test]
 fn starting_over_asks_only_if_it_gives_up_work() {
     let mut page = Page::new(ready("lab"));
-    assert_eq!(page.send(Event::Start), []);
+    assert_eq!(page.send(Event::StartOver), []);
     page.send(Event::ClusterChanged);
     assert!(page.lab.is_confirming());
-    assert_eq!(page.send(Event::Start), STARTS);
+    assert_eq!(page.send(Event::StartOver), [Effect::StartOver]);
     assert!(!page.lab.is_confirming());
 
-    page.send(Event::Start);
+    page.send(Event::StartOver);
     page.send(Event::Check);
     assert!(!page.lab.is_confirming());
     page.answer(reached());
-    assert_eq!(page.send(Event::Start), STARTS);
+    assert_eq!(page.send(Event::StartOver), [Effect::StartOver]);
 
     page.switch_to(failed("lab"));
-    assert_eq!(page.send(Event::Start), []);
+    assert_eq!(page.send(Event::StartOver), []);
     page.switch_to(own_cluster());
     assert!(!page.lab.is_confirming());
 
     page.switch_to(Snapshot { is_touched: false, ..ready("lab") });
-    assert_eq!(page.send(Event::Start), STARTS);
+    assert_eq!(page.send(Event::StartOver), [Effect::StartOver]);
 }
 
 #[test]
 fn automatic_checks_come_one_at_a_time_and_leave_time_for_the_cluster() {
     let mut page = Page::new(preparing("lab"));
-    assert_eq!(page.switch_to(ready("lab")), [Effect::SetTimer(1_000)]);
+    assert_eq!(page.switch_to(ready("lab")), [STARTED, Effect::SetTimer(1_000)]);
     assert_eq!(page.send(Event::ClusterChanged), []);
 
     for (duration, pause) in [(20, 1_000), (400, 4_000), (9_000, 30_000)] {
@@ -196,14 +255,14 @@ fn a_lab_that_you_finish_on_the_day_after_its_hints_is_done_with_help() {
 
 #[test]
 fn a_lab_that_comes_back_replaces_the_earlier_attempt_once() {
-    let opens = |effects: Vec<Effect>| effects.contains(&Effect::Open);
+    let starts_over = |effects: Vec<Effect>| effects.contains(&Effect::StartOver);
 
     for is_touched in [true, false] {
         let mut page = Page::new(own_cluster());
-        assert!(opens(page.send(Event::Again)));
-        assert!(!opens(page.switch_to(preparing("lab"))));
-        assert_eq!(opens(page.switch_to(Snapshot { is_touched, ..ready("lab") })), is_touched);
-        assert!(!opens(page.switch_to(ready("lab"))));
+        assert!(!starts_over(page.send(Event::Again)));
+        assert!(!starts_over(page.switch_to(preparing("lab"))));
+        assert!(starts_over(page.switch_to(Snapshot { is_touched, ..ready("lab") })));
+        assert!(!starts_over(page.switch_to(ready("lab"))));
     }
 }
 
@@ -223,7 +282,8 @@ fn a_new_world_forgets_the_verdict_and_ignores_a_late_one() {
 #[test]
 fn hints_rise_to_the_commands_and_stay_until_the_lab_starts_over() {
     use HintOffer::{Another, Commands, Exhausted, First};
-    let mut page = Page::new(own_cluster());
+    let mut page = Page::new(ready("lab"));
+    page.work(&[], missing("1 2 3"));
     let steps = [
         (First, [1, 0]),
         (Another, [2, 0]),
@@ -238,11 +298,12 @@ fn hints_rise_to_the_commands_and_stay_until_the_lab_starts_over() {
         assert_eq!(page.lab.hints().shown(), shown);
     }
 
-    page.send(Event::Start);
-    page.switch_to(ready("lab"));
-    page.send(Event::Start);
+    assert_eq!((page.lab.hints().latest(), page.lab.hints().earlier()), (Some((1, 1)), vec![3, 1]));
+    assert_eq!(buttons(&page.bar()), ["Ask Why?", "Check"]);
+
+    page.send(Event::StartOver);
     assert_eq!(page.lab.hints().shown(), [3, 2]);
-    page.send(Event::Start);
+    page.send(Event::StartOver);
     assert_eq!(page.lab.hints().shown(), [0, 0]);
 }
 
@@ -262,7 +323,7 @@ fn hints_and_why_skip_what_was_done_a_moment_ago() {
     assert_eq!(page.lab.hints().shown(), [0, 1]);
 
     page.work(&[], missing("1"));
-    assert_eq!(page.lab.hints().shown(), [1, 0]);
+    assert_eq!((page.lab.hints().shown(), page.lab.hints().latest()), (vec![1, 0], None));
 }
 
 #[test]
@@ -283,7 +344,10 @@ fn a_dead_end_leads_back_to_the_first_command_since_the_goal_was_in_reach() {
     page.work(&[" ", "\nrm a\nrm b", "ls"], dead_end());
     page.work(&["pwd"], dead_end());
     assert_eq!(page.way_back(), Some(WayBack { input: 2, label: "rm a".into() }));
-    assert_eq!(page.send(Event::GoBack), [Effect::Rewind(2)]);
+    let bar = page.bar();
+    assert_eq!((bar.state, buttons(&bar)), (TaskState::Wrong, vec!["Undo", "Ask Why?", "Check"]));
+    assert!(bar.reply.ends_with("It is gone. Undo goes back to before `rm a`."), "{}", bar.reply);
+    assert_eq!(page.send(bar.help[0].action.clone()), [Effect::Rewind(2)]);
 
     page.send(Event::Hint);
     assert_eq!(page.lab.hint_offer(), HintOffer::DeadEnd);
@@ -320,7 +384,7 @@ fn a_kept_goal_has_a_mark_for_each_of_its_own_items() {
 fn a_task_of_an_exam_starts_by_itself_and_offers_no_way_back() {
     let mut page = Page::new(preparing("lab"));
     page.lab = Lab::new("lab".into(), Some("exam/1/lab".into()), &page.cluster);
-    assert_eq!(page.send(loaded()), STARTS);
+    assert_eq!(page.send(loaded()), [Effect::Open]);
 
     page.switch_to(Snapshot { session_id: "exam/1/lab".into(), ..ready("lab") });
     assert_eq!(page.send(loaded()), []);

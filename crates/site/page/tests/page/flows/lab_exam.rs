@@ -25,6 +25,9 @@ fn only_the_labs_of_a_running_exam_are_tasks() {
     assert_eq!(sitting.lab(), "two");
     assert_eq!(sitting.session_id(), "exam/90000/two");
 
+    let bar = sitting.bar();
+    assert_eq!((&*bar.position, &*bar.help[0].action, &bar.next), ("Task 2 of 2", "one", &None));
+
     Exam::forget(&store);
     assert!(Sitting::at_lab("two", &store, 0).is_none());
 }

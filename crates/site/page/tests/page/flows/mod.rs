@@ -12,6 +12,7 @@ mod trial;
 
 use page::cluster::{Phase, Stage};
 use page::exercise::Snapshot;
+use page::task_bar::Bar;
 use protocol::{Input, Logged, TerminalId, Verdict};
 
 /// The learner's own cluster, in which they have worked.
@@ -30,6 +31,7 @@ fn ready(exercise: &str) -> Snapshot {
         is_touched: true,
         is_foreign: false,
         is_elsewhere: false,
+        is_in_exam: false,
     }
 }
 
@@ -52,4 +54,9 @@ fn missing(items: &str) -> Verdict {
 
 fn typed(text: &str) -> Logged {
     Logged { at: 0, input: Input::Submit { terminal: TerminalId(0), text: text.into() } }
+}
+
+/// The labels of a bar's buttons, in their order.
+pub fn buttons<Action>(bar: &Bar<Action>) -> Vec<&str> {
+    bar.help.iter().chain(&bar.next).map(|button| button.label.as_str()).collect()
 }

@@ -1,12 +1,13 @@
 use super::exam::{Tab, pool};
-use super::{own_cluster, ready};
+use super::{buttons, own_cluster, ready};
 use lesson::exam::SETTLE;
 use lesson::trial::{Trial, Variant};
-use page::exam::{Assignment, Effect, Event, Stage};
+use page::exam::{Assignment, Effect, Event, HandedIn, Stage};
 use page::exercise::Snapshot;
 use page::store::kinds::exams::Series;
 use page::store::kinds::learning::{Level, Record};
 use page::store::{Kind, Records, memory::Profile};
+use page::task_bar::TaskState;
 use page::trial::Skill;
 use protocol::Verdict;
 use std::sync::Arc;
@@ -43,7 +44,12 @@ fn started<'a>(profile: &'a Profile, track: &str) -> Tab<'a> {
     tab
 }
 
-/// Opens both tasks, finishes the trial, and gives their checks these outputs; `None` for a cluster without work.
+fn drafted(draft: &str) -> Event {
+    Event::Drafted { at: 0, draft: draft.into() }
+}
+
+/// Opens both tasks, finishes the trial, and gives their checks these outputs; `None` for a cluster without work. Only
+/// the answer `part=etcd` is right.
 fn finish(tab: &mut Tab<'_>, outputs: [Option<&str>; 2]) {
     for (at, output) in (1..).zip(outputs) {
         tab.send(Event::TurnTo(at));
@@ -52,6 +58,11 @@ fn finish(tab: &mut Tab<'_>, outputs: [Option<&str>; 2]) {
     }
     for event in [Event::End, Event::Shown, Event::Locked] {
         tab.send(event);
+    }
+
+    if let Some(HandedIn { at, draft, .. }) = tab.desk.handed_in() {
+        let mistakes = if draft == "part=etcd" { Vec::new() } else { vec!["You left out etcd.".into()] };
+        tab.send(Event::Answered { at, mistakes });
     }
 
     for (at, says) in (1..).zip(outputs).filter_map(|(at, output)| Some((at, output?))) {
@@ -96,7 +107,7 @@ fn doing_nothing_passes_nothing() {
 fn a_note_is_done_alone_if_you_pass_all_its_tasks() {
     let profile = Profile::default();
     let mut tab = started(&profile, "etcd");
-    tab.send(Event::Answered { at: 0, mistakes: vec!["You left out etcd.".into()] });
+    tab.send(drafted("part=kubelet"));
     finish(&mut tab, [Some("Checked."), Some("2 No pod.\nChecked.")]);
 
     let expected = ["You did not yet manage to draw it.", "You can run it.", "You partly managed to repair it."];
@@ -106,7 +117,8 @@ fn a_note_is_done_alone_if_you_pass_all_its_tasks() {
 
     tab.now += 1;
     tab.send(Event::StartTrial { random: 2 });
-    tab.send(Event::Answered { at: 0, mistakes: Vec::new() });
+    assert_eq!(tab.desk.draft(0), "");
+    tab.send(drafted("part=etcd"));
     finish(&mut tab, [Some("Checked."); 2]);
 
     assert_eq!(tab.desk.trial_outcome().unwrap().gaps, []);
@@ -128,23 +140,80 @@ fn looking_at_a_task_does_not_begin_it() {
     tab.send(Event::TurnTo(2));
     assert_eq!(begun(&tab), [false, true, false]);
 
-    tab.send(Event::Answered { at: 0, mistakes: vec!["You left out etcd.".into()] });
+    tab.send(drafted("part=kubelet"));
     assert_eq!(begun(&tab), [true, true, false]);
 }
 
 #[test]
-fn only_the_first_answer_to_a_question_counts() {
+fn an_answer_survives_other_tasks_and_a_reload_and_is_only_judged_at_the_end() {
     let profile = Profile::default();
-    started(&profile, "etcd").send(Event::Answered { at: 0, mistakes: vec!["You left out etcd.".into()] });
+    let mut tab = started(&profile, "etcd");
+    for event in [drafted("part=kubelet"), drafted("part=etcd"), Event::TurnTo(1)] {
+        tab.send(event);
+    }
+    tab.send(Event::Answered { at: 0, mistakes: Vec::new() });
 
     let mut reloaded = at_trial(&profile, "etcd");
-    for at in 0..4 {
-        reloaded.send(Event::Answered { at, mistakes: Vec::new() });
+    assert_eq!((reloaded.desk.draft(0), reloaded.desk.handed_in()), ("part=etcd", None));
+    assert_eq!(reloaded.stored().sheets[0].misses, None);
+
+    finish(&mut reloaded, [None, None]);
+    assert_eq!(sentences(&reloaded)[0], "You can draw it.");
+}
+
+#[test]
+fn a_question_whose_cluster_fails_does_not_hold_up_the_result() {
+    let profile = Profile::default();
+    let mut tab = started(&profile, "etcd");
+    for event in [drafted("part=etcd"), Event::End, Event::Shown, Event::Locked] {
+        tab.send(event);
     }
-    assert_eq!(
-        reloaded.stored().sheets.iter().map(|sheet| sheet.goals()).collect::<Vec<_>>(),
-        [(0, 1), (0, 0), (0, 0)]
-    );
+    assert_eq!(tab.desk.stage(), Stage::Scoring);
+
+    tab.send(Event::SkipTask);
+    assert_eq!((tab.desk.stage(), tab.stored().sheets[0].goals()), (Stage::Results, (0, 1)));
+}
+
+#[test]
+fn the_bar_gives_no_verdict_and_asks_before_the_end() {
+    let profile = Profile::default();
+    let mut tab = started(&profile, "etcd");
+    tab.send(drafted("part=etcd"));
+    let bar = tab.desk.bar().unwrap();
+    assert_eq!((bar.state, &*bar.task, &*bar.position), (TaskState::Open, "Draw it", "Task 1 of 3"));
+    assert_eq!(buttons(&bar), ["Finish", "Next task"]);
+
+    // The last button leads through all tasks to the question, and away from it again.
+    for expected in
+        [&["Previous", "Finish", "Next task"][..], &["Previous", "Finish"], &["Yes, finish the trial", "Keep working"]]
+    {
+        tab.send(tab.desk.bar().unwrap().next.unwrap().action);
+        assert_eq!(buttons(&tab.desk.bar().unwrap()), expected);
+    }
+    assert_eq!(tab.desk.bar().unwrap().reply, "You have left out tasks 2 and 3.");
+
+    tab.send(drafted(""));
+    assert_eq!(tab.desk.bar().unwrap().reply, "You have left out tasks 1, 2 and 3.");
+    tab.send(tab.desk.bar().unwrap().help[0].action.clone());
+    assert_eq!((tab.desk.stage(), tab.desk.bar()), (Stage::Scoring, None));
+}
+
+#[test]
+fn an_untouched_attempt_gives_way_to_an_imported_one() {
+    let profile = Profile::default();
+    let mut tab = started(&profile, "etcd");
+    tab.send(drafted("part=etcd"));
+
+    let imported = tab.stored();
+    let mut untouched = imported.clone();
+    untouched.began_at += 1;
+    untouched.sheets[0].is_begun = false;
+    Series::Trial("etcd".into()).write(&tab.store, &[imported, untouched]);
+
+    tab.send(Event::Changed);
+    assert_eq!(tab.desk.draft(0), "part=etcd");
+    finish(&mut tab, [None, None]);
+    assert_eq!(tab.desk.exams().len(), 1);
 }
 
 #[test]
@@ -198,6 +267,7 @@ fn a_retry_stays_on_the_page_of_its_trial() {
     let [Effect::Open { setup, .. }] = &effects[..] else { panic!("{effects:?}") };
 
     tab.switch_to(ready(&setup.name));
+    assert_eq!(buttons(&tab.desk.bar().unwrap()), ["Back to your result", "Check"]);
     assert!(matches!(tab.desk.stage(), Stage::Retry(retry) if retry.task == "task-1"));
 
     let mut exam = Tab::new(&profile);

@@ -1,7 +1,10 @@
 //! The steps of a lab tick themselves, are done on request, and are repaired.
 
 use super::*;
+use crate::flows::buttons;
+use page::lab::in_steps::{self, VisibleStep};
 use page::reading::{Repair, StepsStatus, bookmark, lab_task};
+use page::task_bar::TaskState;
 
 /// The setup, the blocks and the check of each step. The first check also holds before its setup.
 const STEPS: [(&str, &[&str], &str); 2] = [
@@ -139,4 +142,22 @@ fn a_check_counts_while_the_world_is_paused() {
 fn stored_sessions_find_their_steps_by_these_texts() {
     assert_eq!(bookmark(2), "# Step 2 begins.");
     assert_eq!(lab_task(2, Some("a".into()), Vec::new()).id, "2-3826002220");
+}
+
+#[test]
+fn the_bar_leads_through_the_steps_and_enter_never_starts_again() {
+    let step = VisibleStep { title: "Unlock it", has_check: true, is_preparing: false };
+    let bar_of = |status: StepsStatus| in_steps::bar(&status, &step, &page::cluster::Phase::Ready);
+    let mut reader = reader();
+
+    let bar = bar_of(reader.ask_lab(Request::Check));
+    assert_eq!((bar.state, &*bar.position, bar.reply.trim()), (TaskState::Wrong, "Step 1 of 2", "Not yet. Locked."));
+    assert_eq!(buttons(&bar), ["Do it for me", "Skip", "Check"]);
+
+    let bar = bar_of(reader.ask_lab(Request::Solve));
+    reader.ask_lab(bar.way_on().unwrap().action);
+
+    let bar = bar_of(reader.ask_lab(Request::Solve));
+    assert_eq!((bar.state, bar.way_on()), (TaskState::Done, None));
+    assert_eq!(buttons(&bar), ["Back", "Start again"]);
 }

@@ -1,4 +1,7 @@
-//! The flow of a lab: starting it, checking its goal while you work, its hints, and the way back from a dead end.
+//! The flow of a lab: opening it, checking its goal while you work, its hints, and the way back from a dead end.
+
+mod bar;
+pub mod in_steps;
 
 use crate::exercise::{HintOffer, Hints, Ladder, Snapshot, Status};
 use crate::store::kinds::learning::{Level, Miss, Record};
@@ -19,6 +22,8 @@ pub enum Event {
         item_count: usize,
         ladders: Vec<Ladder>,
     },
+    /// Open the lab's cluster, unless it is open.
+    Open,
     /// The goal now has this number of items, because a session can keep the goal of an earlier version.
     GoalChanged {
         item_count: usize,
@@ -32,7 +37,7 @@ pub enum Event {
         verdict: Verdict,
         log: Vec<Logged>,
     },
-    Start,
+    StartOver,
     /// Today has brought the lab back, so an earlier attempt has to make room for a new one.
     Again,
     Check,
@@ -40,15 +45,22 @@ pub enum Event {
     Why,
     SolutionOpened,
     GoBack,
+    /// The way on from a solved lab: first to its explanation, and then to the next page.
+    Next,
     Leave,
 }
 
 /// What the site has to do for a lab.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Effect {
-    /// Continue the lab's stored session or start one; start over if it is open.
+    /// Continue the lab's stored session, or start one with the values that its page shows.
     Open,
+    /// Start a session with other values.
+    StartOver,
     Leave,
+    ShowExplanation,
+    /// Go to the page that comes next.
+    GoOn,
     Check,
     /// Send [`Event::Timer`] after this many milliseconds.
     SetTimer(u64),
@@ -124,6 +136,9 @@ struct Attempt {
     is_current: bool,
     /// Whether the learner has ever pressed Check, after which the feedback follows every check.
     wants_feedback: bool,
+    /// The length of the log when Check has failed, until the learner does something.
+    rejected_at: Option<usize>,
+    has_shown_explanation: bool,
     /// The buttons that wait for the verdict.
     awaits_feedback: bool,
     awaits_hint: bool,
@@ -144,8 +159,10 @@ pub struct Lab {
     item_count: usize,
     status: Status,
     is_confirming: bool,
-    /// Whether to start over as soon as it turns out that the open session has been worked in.
+    /// Whether to start over as soon as the values of the stored session are known.
     wants_new_attempt: bool,
+    /// Whether the progress says that the lab is started. Looking at it does not start it.
+    is_started: bool,
     has_timer: bool,
     /// How long the last check took, in milliseconds.
     check_duration: u64,
@@ -163,7 +180,7 @@ impl Lab {
         self.status
     }
 
-    /// Whether the next [`Event::Start`] gives up the work so far.
+    /// Whether the next [`Event::StartOver`] gives up the work so far.
     pub fn is_confirming(&self) -> bool {
         self.is_confirming
     }
@@ -239,11 +256,15 @@ impl Lab {
             Event::Loaded { item_count, ladders } => {
                 self.item_count = item_count;
                 self.hints = Hints::new(ladders);
-                // In an exam, the task begins by itself, because the clock is running.
-                if self.exam_session.as_ref().is_some_and(|id| *id != cluster.session_id) {
-                    effects.extend([Effect::RecordProgress { is_solved: false }, Effect::Open]);
+                let is_missing = match &self.exam_session {
+                    Some(id) => *id != cluster.session_id,
+                    None => self.status == Status::Closed,
+                };
+                if is_missing && !cluster.is_in_exam {
+                    effects.push(Effect::Open);
                 }
             }
+            Event::Open if self.status == Status::Closed => effects.push(Effect::Open),
             Event::GoalChanged { item_count } => self.item_count = item_count,
             Event::ClusterChanged => self.attempt.is_current = false,
             Event::Timer => {
@@ -252,17 +273,10 @@ impl Lab {
                     self.check(now, &mut effects);
                 }
             }
-            Event::Start => self.start(cluster, &mut effects),
-            Event::Again => {
-                self.wants_new_attempt = true;
-                effects.extend((self.status == Status::Closed).then_some(Effect::Open));
-            }
+            Event::StartOver => self.start_over(cluster, &mut effects),
+            Event::Again => self.wants_new_attempt = true,
             Event::SolutionOpened => self.record_help(&mut effects),
             Event::Leave => effects.extend((self.status != Status::Closed).then_some(Effect::Leave)),
-            Event::Hint if !is_ready => {
-                self.hints.reveal();
-                self.record_help(&mut effects);
-            }
             _ if !is_ready => {}
             Event::Judged { verdict, log } => self.take_verdict(verdict, &log, cluster, now, &mut effects),
             Event::Check => {
@@ -279,11 +293,21 @@ impl Lab {
                 self.help_when_current(now, &mut effects);
             }
             Event::GoBack => effects.extend(self.attempt.way_back.as_ref().map(|way| Effect::Rewind(way.input))),
+            Event::Next if self.is_solved() => {
+                let has_read = std::mem::replace(&mut self.attempt.has_shown_explanation, true);
+                effects.push(if has_read { Effect::GoOn } else { Effect::ShowExplanation });
+            }
+            Event::Open | Event::Next => {}
         }
 
-        if is_ready && std::mem::take(&mut self.wants_new_attempt) && cluster.is_touched {
+        if is_ready && std::mem::take(&mut self.wants_new_attempt) {
             self.hints.hide_all();
-            effects.push(Effect::Open);
+            effects.push(Effect::StartOver);
+        }
+
+        if is_ready && cluster.is_touched && !cluster.is_foreign && !self.is_started {
+            self.is_started = true;
+            effects.push(Effect::RecordProgress { is_solved: false });
         }
 
         if self.needs_check() && !self.has_timer {
@@ -293,22 +317,17 @@ impl Lab {
         effects
     }
 
-    fn start(&mut self, cluster: &Snapshot, effects: &mut Vec<Effect>) {
-        if self.status == Status::Preparing {
+    fn start_over(&mut self, cluster: &Snapshot, effects: &mut Vec<Effect>) {
+        if matches!(self.status, Status::Closed | Status::Preparing) {
             return;
         }
 
-        let starts_over = self.status != Status::Closed;
-        let gives_up_work = starts_over && cluster.is_touched && !self.is_solved();
+        let gives_up_work = cluster.is_touched && !self.is_solved();
         self.is_confirming = gives_up_work && !self.is_confirming;
-        if self.is_confirming {
-            return;
-        }
-
-        if starts_over {
+        if !self.is_confirming {
             self.hints.hide_all();
+            effects.push(Effect::StartOver);
         }
-        effects.extend([Effect::RecordProgress { is_solved: false }, Effect::Open]);
     }
 
     /// Another request would replace the unanswered one, and a busy cluster would never get a verdict.
@@ -379,7 +398,11 @@ impl Lab {
         effects.extend(self.exam_session.is_some().then(|| Effect::RecordMarks(marks.clone())));
         self.hints.set_marks(marks);
         self.attempt.verdict = Some(verdict);
-        self.attempt.awaits_feedback = false;
+
+        if std::mem::take(&mut self.attempt.awaits_feedback) {
+            self.attempt.rejected_at = Some(log.len());
+        }
+        self.attempt.rejected_at.take_if(|length| *length != log.len());
 
         if self.feedback() != Feedback::Nothing {
             effects.push(Effect::AskForDebrief);
